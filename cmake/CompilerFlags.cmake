@@ -13,6 +13,12 @@ if(PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
   endif()
 endif()
 
+# Some hundred test programs are linked again after each change of a library.
+if(PROJECT_IS_TOP_LEVEL)
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -fuse-ld=mold POSTRIDER_HAS_MOLD)
+endif()
+
 # Directory-wide and not per target: a program in which only some objects are instrumented reports
 # nonsense.
 if(POSTRIDER_SANITIZE)

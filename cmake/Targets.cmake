@@ -118,6 +118,39 @@ function(postrider_executable name)
   endif()
 endfunction()
 
+# What code with GoogleTest in it is compiled with. Optimising its macros and parsing its headers
+# again for each file would be most of a build's time, and finds nothing: the libraries under test
+# keep the flags of the preset.
+function(postrider_test_flags target)
+  postrider_compile_flags(${target})
+  target_compile_options(${target} PRIVATE -O0)
+  target_link_options(${target} PRIVATE $<$<BOOL:${POSTRIDER_HAS_MOLD}>:-fuse-ld=mold>)
+  if(NOT target STREQUAL "postrider_test_marks")
+    target_precompile_headers(${target} REUSE_FROM postrider_test_marks)
+  endif()
+  target_include_directories(${target} PUBLIC "${PROJECT_SOURCE_DIR}/tests"
+                                              "${PROJECT_SOURCE_DIR}/include")
+  target_compile_definitions(
+    ${target} PRIVATE "POSTRIDER_TEST_SOURCE_DIR=\"${PROJECT_SOURCE_DIR}\""
+                      "POSTRIDER_TEST_BIN_DIR=\"${PROJECT_BINARY_DIR}/bin\"")
+endfunction()
+
+# postrider_test_library(<name> SOURCES <file>... [DEPENDS <target>...])
+#
+# What several test programs share, compiled once. It may use GoogleTest, and holds no tests.
+#
+#   # tests/cli/CMakeLists.txt
+#   postrider_test_library(test_program SOURCES program.hpp program.cpp)
+function(postrider_test_library name)
+  postrider_parse(postrider_test_library "" "SOURCES;DEPENDS")
+  set(target postrider_${name})
+  add_library(${target} STATIC ${arg_SOURCES})
+  add_library(postrider::${name} ALIAS ${target})
+  postrider_test_flags(${target})
+  postrider_resolve_targets(targets ${arg_DEPENDS})
+  target_link_libraries(${target} PUBLIC ${targets} GTest::gmock)
+endfunction()
+
 # postrider_suite(<name> SOURCES <file>... [DEPENDS <target>...])
 #
 # A conformance suite that the test program of each backend links and instantiates. An OBJECT
@@ -132,11 +165,9 @@ function(postrider_suite name)
   set(target postrider_${name})
   add_library(${target} OBJECT ${arg_SOURCES})
   add_library(postrider::${name} ALIAS ${target})
-  postrider_compile_flags(${target})
+  postrider_test_flags(${target})
   postrider_resolve_targets(targets ${arg_DEPENDS})
   target_link_libraries(${target} PUBLIC ${targets} GTest::gmock)
-  target_include_directories(${target} PUBLIC "${PROJECT_SOURCE_DIR}/tests"
-                                              "${PROJECT_SOURCE_DIR}/include")
 endfunction()
 
 # postrider_test(<name> LABEL <label> SOURCES <file>... [DEPENDS <target>...]
@@ -163,16 +194,11 @@ function(postrider_test name)
     message(FATAL_ERROR "postrider_test(${name}): LABEL is missing, so no `make test T=` runs it")
   endif()
   add_executable(${name} ${arg_SOURCES})
-  postrider_compile_flags(${name})
+  postrider_test_flags(${name})
   postrider_resolve_targets(targets ${arg_DEPENDS})
   # Objects: from an archive the linker would leave out what nobody calls.
   target_link_libraries(${name} PRIVATE ${targets} postrider_test_marks GTest::gmock
                                         GTest::gtest_main)
-  target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests"
-                                             "${PROJECT_SOURCE_DIR}/include")
-  target_compile_definitions(
-    ${name} PRIVATE "POSTRIDER_TEST_SOURCE_DIR=\"${PROJECT_SOURCE_DIR}\""
-                    "POSTRIDER_TEST_BIN_DIR=\"${PROJECT_BINARY_DIR}/bin\"")
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
   if(arg_ONE_PROCESS)
     add_test(NAME ${name} COMMAND ${name})

@@ -1,5 +1,17 @@
 # Each backend against the conformance suite that defines its kind.
 
+if(TARGET postrider_store_postgres)
+  postrider_test_library(test_postgres_database
+    SOURCES postgres_database.hpp postgres_database.cpp
+    DEPENDS store_postgres test_postgres)
+endif()
+
+if(TARGET postrider_store_mariadb)
+  postrider_test_library(test_mariadb_database
+    SOURCES mariadb_database.hpp mariadb_database.cpp
+    DEPENDS store_mariadb test_mariadb)
+endif()
+
 if(TARGET postrider_store_memory)
   postrider_test(memory_store_test
     LABEL conformance
@@ -126,29 +138,25 @@ endif()
 if(TARGET postrider_store_postgres AND TARGET postrider_store_conformance)
   postrider_test(postgres_store_test
     LABEL conformance
-    SOURCES
-      postgres_database.hpp postgres_database.cpp
-      postgres_store_test.cpp
-    DEPENDS store_postgres store_conformance test_postgres
+    SOURCES postgres_store_test.cpp
+    DEPENDS test_postgres_database store_conformance
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
   postrider_test(postgres_job_store_test
     LABEL jobs
     SOURCES
-      postgres_database.hpp postgres_database.cpp
       postgres_job_harness.hpp postgres_job_harness.cpp
       postgres_job_store_test.cpp
-    DEPENDS store_postgres job_store_conformance test_postgres
+    DEPENDS test_postgres_database job_store_conformance
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
   postrider_test(postgres_process_test
     LABEL process
     SOURCES
-      postgres_database.hpp postgres_database.cpp
       postgres_doctor_test.cpp
       postgres_faults_test.cpp
       postgres_reading_test.cpp
       postgres_schema_test.cpp
       postgres_trigger_test.cpp
-    DEPENDS store_postgres store_conformance test_postgres
+    DEPENDS test_postgres_database store_conformance
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
 endif()
 
@@ -156,21 +164,18 @@ endif()
 if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
   postrider_test(mariadb_store_test
     LABEL conformance
-    SOURCES
-      mariadb_database.hpp mariadb_database.cpp
-      mariadb_store_test.cpp
-    DEPENDS store_mariadb store_conformance test_mariadb
+    SOURCES mariadb_store_test.cpp
+    DEPENDS test_mariadb_database store_conformance
     PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
   postrider_test(mariadb_process_test
     LABEL process
     SOURCES
-      mariadb_database.hpp mariadb_database.cpp
       mariadb_faults_test.cpp
       mariadb_reading_test.cpp
       mariadb_rights_test.cpp
       mariadb_schema_test.cpp
       ../outbox/uninstantiated_suite.cpp
-    DEPENDS store_mariadb store_conformance test_mariadb
+    DEPENDS test_mariadb_database store_conformance
     PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
   postrider_test(mariadb_parts_test
     LABEL unit
@@ -199,10 +204,8 @@ endif()
 if(TARGET postrider_store_postgres)
   postrider_test(postgres_job_operations_test
     LABEL jobs
-    SOURCES
-      postgres_database.hpp postgres_database.cpp
-      postgres_job_operations_test.cpp
-    DEPENDS store_postgres job_operations_conformance test_postgres
+    SOURCES postgres_job_operations_test.cpp
+    DEPENDS test_postgres_database job_operations_conformance
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
 endif()
 
@@ -227,9 +230,7 @@ endif()
 if(TARGET postrider_store_postgres)
   postrider_test(postgres_schedule_store_test
     LABEL jobs
-    SOURCES
-      postgres_database.hpp postgres_database.cpp
-      postgres_schedule_store_test.cpp
-    DEPENDS store_postgres schedule_store_conformance test_postgres
+    SOURCES postgres_schedule_store_test.cpp
+    DEPENDS test_postgres_database schedule_store_conformance
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
 endif()

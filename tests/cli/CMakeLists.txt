@@ -1,25 +1,27 @@
 # The built program, run as people run it.
+postrider_test_library(test_program SOURCES program.hpp program.cpp)
+
 if(TARGET postrider AND TARGET postrider_store_sqlite)
   postrider_test(cli_test
     LABEL cli
-    SOURCES program.hpp program.cpp cli_test.cpp cli_listing_test.cpp cli_schedules_test.cpp
-    DEPENDS postrider_dep_json)
+    SOURCES cli_test.cpp cli_listing_test.cpp cli_schedules_test.cpp
+    DEPENDS test_program postrider_dep_json)
   add_dependencies(cli_test postrider)
 endif()
 
 if(TARGET postrider AND TARGET postrider_store_sqlite AND TARGET postrider_publisher_http)
   postrider_test(cli_http_test
     LABEL cli
-    SOURCES program.hpp program.cpp cli_http_test.cpp
-    DEPENDS values test_servers postrider_dep_json)
+    SOURCES cli_http_test.cpp
+    DEPENDS test_program values test_servers postrider_dep_json)
   add_dependencies(cli_http_test postrider)
 endif()
 
 if(TARGET postrider AND TARGET postrider_store_postgres)
   postrider_test(cli_postgres_test
     LABEL cli
-    SOURCES program.hpp program.cpp ../backends/postgres_database.cpp cli_postgres_test.cpp
-    DEPENDS store_postgres test_postgres
+    SOURCES cli_postgres_test.cpp
+    DEPENDS test_postgres_database test_program
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
   add_dependencies(cli_postgres_test postrider)
 endif()
@@ -27,8 +29,8 @@ endif()
 if(TARGET postrider AND TARGET postrider_store_mariadb)
   postrider_test(cli_mariadb_test
     LABEL cli
-    SOURCES program.hpp program.cpp ../backends/mariadb_database.cpp cli_mariadb_test.cpp
-    DEPENDS store_mariadb test_mariadb
+    SOURCES cli_mariadb_test.cpp
+    DEPENDS test_mariadb_database test_program
     PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
   add_dependencies(cli_mariadb_test postrider)
 endif()
@@ -37,10 +39,9 @@ if(TARGET postrider AND TARGET postrider_store_sqlite)
   postrider_test(cli_jobs_sqlite_test
     LABEL cli
     SOURCES
-      program.hpp program.cpp
       cli_jobs.hpp cli_jobs.cpp
       cli_jobs_sqlite_test.cpp
-    DEPENDS postrider_dep_json)
+    DEPENDS test_program postrider_dep_json)
   add_dependencies(cli_jobs_sqlite_test postrider)
 endif()
 
@@ -48,11 +49,9 @@ if(TARGET postrider AND TARGET postrider_store_postgres)
   postrider_test(cli_jobs_postgres_test
     LABEL cli
     SOURCES
-      program.hpp program.cpp
-      ../backends/postgres_database.cpp
       cli_jobs.hpp cli_jobs.cpp
       cli_jobs_postgres_test.cpp
-    DEPENDS store_postgres test_postgres postrider_dep_json
+    DEPENDS test_postgres_database test_program postrider_dep_json
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
   add_dependencies(cli_jobs_postgres_test postrider)
 endif()

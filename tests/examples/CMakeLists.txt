@@ -6,11 +6,10 @@ endif()
 postrider_test(transcripts_test
   LABEL examples
   SOURCES
-    ../cli/program.hpp ../cli/program.cpp
     example_service.hpp
     demo_test.cpp
     transcripts_test.cpp
-  DEPENDS test_servers)
+  DEPENDS test_program test_servers)
 add_dependencies(transcripts_test
   example_demo example_dual_write example_flaky_broker example_outbox example_three_jobs)
 
@@ -41,14 +40,13 @@ if(TARGET postrider)
   postrider_test(producers_test
     LABEL examples
     SOURCES
-      ../cli/program.hpp ../cli/program.cpp
       example_service.hpp example_service.cpp
       producers_test.cpp
-    DEPENDS postrider_examples_common test_servers postrider_dep_json
+    DEPENDS test_program postrider_examples_common test_servers postrider_dep_json
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
   add_dependencies(producers_test postrider example_shop)
   if(TARGET postrider_store_postgres)
-    target_sources(producers_test PRIVATE ../backends/postgres_database.cpp)
+    target_link_libraries(producers_test PRIVATE postrider::test_postgres_database)
     target_link_libraries(producers_test PRIVATE postrider::store_postgres postrider::test_postgres)
     target_compile_definitions(producers_test PRIVATE EXAMPLES_TEST_POSTGRES=1)
   endif()
@@ -58,10 +56,9 @@ if(TARGET postrider AND TARGET postrider_publisher_amqp)
   postrider_test(shop_rabbitmq_test
     LABEL examples
     SOURCES
-      ../cli/program.hpp ../cli/program.cpp
       example_service.hpp example_service.cpp
       shop_rabbitmq_test.cpp
-    DEPENDS postrider_examples_common test_rabbitmq
+    DEPENDS test_program postrider_examples_common test_rabbitmq
     PROPERTIES ${POSTRIDER_RABBITMQ_TEST_PROPERTIES})
   add_dependencies(shop_rabbitmq_test postrider example_shop example_delivery)
 endif()

@@ -46,12 +46,11 @@ if(TARGET postrider_store_postgres AND TARGET postrider_store_sqlite)
   postrider_test(outbox_postgres_test
     LABEL process
     SOURCES
-      ../backends/postgres_database.cpp
       ../backends/sqlite_database.cpp
       postgres_inbox_test.cpp
       postgres_outbox_test.cpp
       uninstantiated_suite.cpp
-    DEPENDS store_postgres store_sqlite store_conformance test_postgres
+    DEPENDS test_postgres_database store_sqlite store_conformance
       postrider_dep_libpq postrider_dep_sqlite3
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
   # Only <postrider/pqxx.hpp>, which the library itself does not need.
@@ -65,10 +64,9 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
   postrider_test(outbox_mariadb_test
     LABEL process
     SOURCES
-      ../backends/mariadb_database.cpp
       inbox_builders.hpp
       mariadb_outbox_test.cpp
       uninstantiated_suite.cpp
-    DEPENDS store_mariadb store_conformance test_mariadb
+    DEPENDS test_mariadb_database store_conformance
     PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
 endif()

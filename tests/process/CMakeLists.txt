@@ -1,45 +1,37 @@
 # Real processes, killed with real signals.
-set(sources
-    ../cli/program.hpp ../cli/program.cpp
-    drain_run.hpp drain_run.cpp
-    patience.hpp)
+postrider_test_library(test_drain_run
+  SOURCES drain_run.hpp drain_run.cpp patience.hpp
+  DEPENDS base test_program)
 
 if(TARGET postrider AND TARGET postrider_store_sqlite)
   postrider_test(relay_kill_test
     LABEL process
-    SOURCES ${sources} relay_kill_test.cpp
-    DEPENDS store_sqlite postrider_dep_json)
+    SOURCES relay_kill_test.cpp
+    DEPENDS test_drain_run store_sqlite postrider_dep_json)
   add_dependencies(relay_kill_test postrider)
 endif()
 
 if(TARGET postrider AND TARGET postrider_store_sqlite AND TARGET postrider_publisher_amqp)
   postrider_test(poison_event_test
     LABEL process
-    SOURCES ../cli/program.hpp ../cli/program.cpp poison_event_test.cpp
-    DEPENDS store_sqlite test_rabbitmq)
+    SOURCES poison_event_test.cpp
+    DEPENDS test_program store_sqlite test_rabbitmq)
   add_dependencies(poison_event_test postrider)
 endif()
 
 if(TARGET postrider AND TARGET postrider_store_postgres)
   postrider_test(takeover_test
     LABEL process
-    SOURCES ../cli/program.hpp ../cli/program.cpp ../backends/postgres_database.cpp
-      takeover_test.cpp
-    DEPENDS store_postgres test_postgres
+    SOURCES takeover_test.cpp
+    DEPENDS test_postgres_database test_program
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
   add_dependencies(takeover_test postrider)
 endif()
 
 if(TARGET postrider AND TARGET postrider_store_postgres AND TARGET postrider_publisher_amqp)
-  add_library(postrider_test_line STATIC
-    ${sources} ../backends/postgres_database.hpp ../backends/postgres_database.cpp
-    relay_line.hpp relay_line.cpp)
-  add_library(postrider::test_line ALIAS postrider_test_line)
-  postrider_compile_flags(postrider_test_line)
-  target_compile_definitions(postrider_test_line
-    PRIVATE "POSTRIDER_TEST_BIN_DIR=\"${PROJECT_BINARY_DIR}/bin\"")
-  postrider_resolve_targets(targets store_postgres test_postgres test_rabbitmq)
-  target_link_libraries(postrider_test_line PUBLIC ${targets} GTest::gmock)
+  postrider_test_library(test_line
+    SOURCES relay_line.hpp relay_line.cpp
+    DEPENDS test_drain_run test_postgres_database test_rabbitmq)
 
   add_library(postrider_fake_resolver MODULE fake_resolver.cpp)
   postrider_compile_flags(postrider_fake_resolver)
@@ -76,51 +68,41 @@ if(TARGET postrider_store_postgres AND TARGET postrider_engine
   postrider_test(reading_soak_test
     LABEL process
     SOURCES
-      ../backends/postgres_database.cpp
       event_readers.hpp event_readers.cpp
       one_route_relay.hpp
       reading_soak_test.cpp
       writer_load.hpp writer_load.cpp
-    DEPENDS engine store_postgres publisher_memory test_postgres
+    DEPENDS test_postgres_database engine publisher_memory
     ONE_PROCESS ON)
   postrider_test(held_transaction_test
     LABEL process
-    SOURCES ../backends/postgres_database.cpp one_route_relay.hpp held_transaction_test.cpp
-    DEPENDS engine store_postgres publisher_memory test_postgres
+    SOURCES one_route_relay.hpp held_transaction_test.cpp
+    DEPENDS test_postgres_database engine publisher_memory
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
   # Two servers of its own.
   postrider_test(failover_test
     LABEL process
     SOURCES
-      ../backends/postgres_database.cpp
       ../outbox/uninstantiated_suite.cpp
       failover_test.cpp
       one_route_relay.hpp
-    DEPENDS engine store_postgres publisher_memory store_conformance test_postgres)
+    DEPENDS test_postgres_database engine publisher_memory store_conformance)
 endif()
 
 if(TARGET postrider AND TARGET postrider_store_sqlite AND TARGET postrider_publisher_amqp)
   postrider_test(unroutable_test
     LABEL process
-    SOURCES ../cli/program.hpp ../cli/program.cpp unroutable_test.cpp
-    DEPENDS test_rabbitmq
+    SOURCES unroutable_test.cpp
+    DEPENDS test_program test_rabbitmq
     PROPERTIES ${POSTRIDER_RABBITMQ_TEST_PROPERTIES})
   add_dependencies(unroutable_test postrider)
 endif()
 
 # Jobs from an event to their end, the same on both databases.
 if(TARGET postrider AND TARGET postrider_store_sqlite AND TARGET postrider_store_postgres)
-  add_library(postrider_test_job_line STATIC
-    ../backends/postgres_database.hpp ../backends/postgres_database.cpp
-    ../cli/program.hpp ../cli/program.cpp
-    job_line.hpp job_line.cpp
-    patience.hpp)
-  add_library(postrider::test_job_line ALIAS postrider_test_job_line)
-  postrider_compile_flags(postrider_test_job_line)
-  target_compile_definitions(postrider_test_job_line
-    PRIVATE "POSTRIDER_TEST_BIN_DIR=\"${PROJECT_BINARY_DIR}/bin\"")
-  postrider_resolve_targets(targets store_postgres test_postgres postrider_dep_sqlite3)
-  target_link_libraries(postrider_test_job_line PUBLIC ${targets} GTest::gmock)
+  postrider_test_library(test_job_line
+    SOURCES job_line.hpp job_line.cpp patience.hpp
+    DEPENDS test_program test_postgres_database postrider_dep_sqlite3)
 
   add_executable(crowd-worker crowd_worker_main.cpp)
   postrider_compile_flags(crowd-worker)

@@ -1,8 +1,12 @@
 # What tells test runs and tests apart, and finds what they leave behind.
 add_library(postrider_test_marks OBJECT run_marks.hpp run_marks.cpp)
-postrider_compile_flags(postrider_test_marks)
-target_include_directories(postrider_test_marks PRIVATE "${PROJECT_SOURCE_DIR}/tests")
-target_link_libraries(postrider_test_marks PUBLIC GTest::gtest)
+postrider_test_flags(postrider_test_marks)
+target_link_libraries(postrider_test_marks PUBLIC GTest::gmock)
+# Every test program has these objects, so here is the header that all of them reuse. None of ours
+# is in it: a change of that one would compile all tests again.
+target_precompile_headers(postrider_test_marks PRIVATE
+  <gmock/gmock.h> <gtest/gtest.h>
+  <chrono> <condition_variable> <filesystem> <fstream> <future> <random> <ranges> <span> <thread>)
 
 # Leaves things behind, so it is no test of CTest's.
 add_executable(planted-leftovers planted_leftovers.cpp)

@@ -36,9 +36,8 @@ if(TARGET postrider_store_postgres AND TARGET postrider_publisher_amqp)
     SOURCES
       ${player}
       worlds_of_servers.cpp world_postgres.cpp world_rabbitmq.cpp
-      ../backends/postgres_database.cpp
-    DEPENDS engine store_memory publisher_memory store_postgres publisher_amqp
-            test_postgres test_rabbitmq
+    DEPENDS test_postgres_database engine store_memory publisher_memory publisher_amqp
+            test_rabbitmq
     ONE_PROCESS ON)
   set_tests_properties(scenario_servers_test PROPERTIES
     FIXTURES_REQUIRED "postgres;rabbitmq"
@@ -49,8 +48,8 @@ endif()
 if(TARGET postrider_store_mariadb)
   postrider_test(scenario_mariadb_test
     LABEL scenarios
-    SOURCES ${player} worlds_of_mariadb.cpp world_file.cpp ../backends/mariadb_database.cpp
-    DEPENDS engine store_memory publisher_memory publisher_file store_mariadb test_mariadb
+    SOURCES ${player} worlds_of_mariadb.cpp world_file.cpp
+    DEPENDS test_mariadb_database engine store_memory publisher_memory publisher_file
             postrider_dep_json
     PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
 endif()

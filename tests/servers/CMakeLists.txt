@@ -128,8 +128,8 @@ endif()
 if(TARGET postrider_test_postgres AND TARGET postrider_test_rabbitmq)
   postrider_test(leftovers_test
     LABEL process
-    SOURCES ../backends/postgres_database.cpp leftovers_test.cpp
-    DEPENDS store_postgres test_postgres test_rabbitmq
+    SOURCES leftovers_test.cpp
+    DEPENDS test_postgres_database test_rabbitmq
     ONE_PROCESS ON)
   set_tests_properties(leftovers_test PROPERTIES
     FIXTURES_REQUIRED "postgres;rabbitmq"
