@@ -58,6 +58,7 @@ struct Status {
   std::vector<DeliveryCounts> routes;  ///< by name; held events stand under the empty name
   std::vector<PartitionState> partitions;
   std::vector<std::string> paused_routes;
+  std::vector<Throttle> throttles = {};  ///< those that are not over, by route
 };
 
 /// Where a dead letter stands in their order.
@@ -121,6 +122,7 @@ class Operations {
   /// Idempotent; the answer tells whether it changed anything.
   virtual Result<bool> route_pause(const std::string& route, const Operator& who,
                                    std::optional<Timestamp> now, Deadline deadline) = 0;
+  /// Also ends a throttle.
   virtual Result<bool> route_resume(const std::string& route, const Operator& who,
                                     std::optional<Timestamp> now, Deadline deadline) = 0;
 };

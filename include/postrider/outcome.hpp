@@ -37,6 +37,9 @@ struct Outcome {
   std::string code;       ///< safe reason code, a short snake_case word such as "unroutable"
   std::string detail;     ///< safe text for people; no payload, no secret
   milliseconds after{0};  ///< only with `throttled`
+  /// Only with `throttled`: the wait concerns this message's target, one chat of many. The delivery
+  /// is put off without using an attempt, and the route goes on.
+  bool target_only = false;
 
   [[nodiscard]] static Outcome confirmed();
   [[nodiscard]] static Outcome refused(std::string_view code, std::string_view detail);
@@ -46,6 +49,7 @@ struct Outcome {
   [[nodiscard]] static Outcome lost_connection(std::string_view detail);
   [[nodiscard]] static Outcome unavailable(std::string_view code, std::string_view detail);
   [[nodiscard]] static Outcome throttled(milliseconds after, std::string_view detail);
+  [[nodiscard]] static Outcome target_throttled(milliseconds after, std::string_view detail);
   [[nodiscard]] static Outcome gone(std::string_view detail);
 
   friend bool operator==(const Outcome&, const Outcome&) = default;

@@ -30,6 +30,15 @@ enum class OnFailed : std::uint8_t {
   stop,  ///< the whole route waits for a person
 };
 
+/// What follows an attempt that may have arrived. All but `retry` are for destinations that cannot
+/// recognise a duplicate, such as a chat that a person reads.
+enum class OnUnknown : std::uint8_t {
+  retry,        ///< send again, by `retry_delays`
+  retry_once,   ///< send again; a second unknown outcome makes a dead letter
+  hold,         ///< make a dead letter: a person retries or discards it
+  assume_sent,  ///< complete the delivery, marked as ambiguous; the message may be lost
+};
+
 /// Which deliveries become rows.
 enum class Record : std::uint8_t {
   open,  ///< only those that did not succeed at their first attempt
@@ -38,9 +47,11 @@ enum class Record : std::uint8_t {
 
 [[nodiscard]] std::string_view to_string(Order order) noexcept;
 [[nodiscard]] std::string_view to_string(OnFailed on_failed) noexcept;
+[[nodiscard]] std::string_view to_string(OnUnknown on_unknown) noexcept;
 [[nodiscard]] std::string_view to_string(Record record) noexcept;
 [[nodiscard]] std::optional<Order> parse_order(std::string_view text) noexcept;
 [[nodiscard]] std::optional<OnFailed> parse_on_failed(std::string_view text) noexcept;
+[[nodiscard]] std::optional<OnUnknown> parse_on_unknown(std::string_view text) noexcept;
 [[nodiscard]] std::optional<Record> parse_record(std::string_view text) noexcept;
 
 /// One route. Its policy is copied into every delivery row that it makes and does not change there.
@@ -57,6 +68,7 @@ struct Route {
 
   Order order = Order::aggregate;
   OnFailed on_failed = OnFailed::halt;
+  OnUnknown on_unknown = OnUnknown::retry;  ///< not copied into rows: a change holds for all
   Record record = Record::open;
 
   /// Waits before the second, third, … attempt. Their number is the number of retries: an empty

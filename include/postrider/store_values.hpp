@@ -81,10 +81,18 @@ struct ForeignLease {
   milliseconds remaining{0};
 };
 
+/// A route whose destination has asked to be left alone. Stored, so that every relay obeys it.
+struct Throttle {
+  std::string route;
+  milliseconds remaining{0};  ///< from the database's now
+  friend bool operator==(const Throttle&, const Throttle&) = default;
+};
+
 struct LeaseGrant {
   std::vector<GrantedLease> leases;        ///< all that this owner holds now, by partition
   std::vector<ForeignLease> foreign;       ///< unexpired leases of others, by partition
   std::vector<std::string> paused_routes;  ///< paused by a person or stopped by a dead letter
+  std::vector<Throttle> throttles = {};    ///< those that are not over, by route
 };
 
 struct ClaimRequest {
@@ -221,11 +229,12 @@ struct SettleRequest {
   std::vector<std::string> stopped_routes;     ///< by a dead letter with `OnFailed::stop`
   std::optional<ReadMark> mark;                ///< to be stored on the partitions of `leases`
   std::vector<PartitionSuspicion> suspicions;  ///< to be stored in place of what is there
+  std::vector<Throttle> throttles = {};        ///< one per route; a longer stored one stays
   std::optional<Timestamp> now;
 
   [[nodiscard]] bool empty() const noexcept {
     return routed.empty() && deliveries.empty() && updates.empty() && released.empty() &&
-           stopped_routes.empty() && !mark && suspicions.empty();
+           stopped_routes.empty() && !mark && suspicions.empty() && throttles.empty();
   }
 };
 

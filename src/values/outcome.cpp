@@ -73,6 +73,12 @@ Outcome Outcome::throttled(milliseconds after, std::string_view detail) {
   return outcome;
 }
 
+Outcome Outcome::target_throttled(milliseconds after, std::string_view detail) {
+  auto outcome = throttled(after, detail);
+  outcome.target_only = true;
+  return outcome;
+}
+
 Outcome Outcome::gone(std::string_view detail) {
   return make(OutcomeKind::gone, "gone", detail);
 }

@@ -110,6 +110,20 @@ std::string_view to_string(OnFailed on_failed) noexcept {
   return "halt";
 }
 
+std::string_view to_string(OnUnknown on_unknown) noexcept {
+  switch (on_unknown) {
+    case OnUnknown::retry:
+      return "retry";
+    case OnUnknown::retry_once:
+      return "retry_once";
+    case OnUnknown::hold:
+      return "hold";
+    case OnUnknown::assume_sent:
+      return "assume_sent";
+  }
+  return "retry";
+}
+
 std::string_view to_string(Record record) noexcept {
   return record == Record::open ? "open" : "all";
 }
@@ -120,6 +134,11 @@ std::optional<Order> parse_order(std::string_view text) noexcept {
 
 std::optional<OnFailed> parse_on_failed(std::string_view text) noexcept {
   return parse_word(text, std::array{OnFailed::halt, OnFailed::skip, OnFailed::stop});
+}
+
+std::optional<OnUnknown> parse_on_unknown(std::string_view text) noexcept {
+  return parse_word(text, std::array{OnUnknown::retry, OnUnknown::retry_once, OnUnknown::hold,
+                                     OnUnknown::assume_sent});
 }
 
 std::optional<Record> parse_record(std::string_view text) noexcept {
