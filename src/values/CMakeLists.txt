@@ -19,6 +19,7 @@ postrider_library(values
     job_operations.cpp
     json_codec.cpp
     listing.cpp
+    message_format.cpp
     name_check.cpp
     notice.cpp
     outcome.cpp

@@ -17,7 +17,7 @@ endif()
 if(TARGET postrider_publisher_common)
   postrider_test(publisher_common_unit_test
     LABEL unit
-    SOURCES transport_headers_test.cpp
+    SOURCES envelope_test.cpp transport_headers_test.cpp
     DEPENDS publisher_common)
 endif()
 

@@ -1,0 +1,27 @@
+#pragma once
+/// \file
+/// For transports whose headers are lines of text.
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+namespace postrider::publisher {
+
+/// `text` with %XX for each byte for which `is_plain(byte, position)` is false.
+template <class Plain>
+[[nodiscard]] std::string percent_encoded(std::string_view text, Plain is_plain) {
+  constexpr std::string_view digits = "0123456789ABCDEF";
+  std::string encoded;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const std::size_t byte = static_cast<unsigned char>(text[i]);
+    if (is_plain(text[i], i)) {
+      encoded.push_back(text[i]);
+    } else {
+      encoded.append({'%', digits[byte / 16], digits[byte % 16]});
+    }
+  }
+  return encoded;
+}
+
+}  // namespace postrider::publisher
