@@ -1,0 +1,68 @@
+#pragma once
+/// \file
+/// What a broker hands to its consumer: the values of the seam in consumer.hpp.
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <postrider/event.hpp>
+
+namespace postrider {
+
+/// Names one delivery of a message. A consumer never reuses a tag, so a redelivery has a new one.
+struct MessageTag {
+  std::uint64_t connection = 0;  ///< counts the successful calls of `open`, from 1
+  std::uint64_t number = 0;      ///< unique within the connection
+  friend auto operator<=>(const MessageTag&, const MessageTag&) = default;
+};
+
+/// A message as the broker has it. Nothing of it has been validated.
+struct IncomingMessage {
+  MessageTag tag;
+  /// With the transport's own escaping undone. A transport that has properties for the id, the
+  /// type or the content type reports them as `postrider-id`, `postrider-type` and `content-type`.
+  Headers headers;
+  std::string body;
+  std::string key;             ///< the partition key, where the broker has one
+  bool redelivered = false;    ///< the broker says that it has delivered it before
+  bool last_delivery = false;  ///< the broker will not deliver it again, acknowledged or not
+
+  /// What it counts for in `Room::bytes`.
+  [[nodiscard]] std::size_t bytes() const noexcept {
+    std::size_t sum = body.size() + key.size();
+    for (const auto& [name, value] : headers) sum += name.size() + value.size();
+    return sum;
+  }
+};
+
+/// How much more the caller of `poll` can hold.
+struct Room {
+  std::size_t messages = 0;
+  std::size_t bytes = 0;
+
+  [[nodiscard]] bool any() const noexcept { return messages > 0 && bytes > 0; }
+  /// The last message may exceed the bytes that are left, or a large one would never fit.
+  /// Requires: `any()`.
+  void take(const IncomingMessage& message) noexcept {
+    const std::size_t size = message.bytes();
+    --messages;
+    bytes -= size < bytes ? size : bytes;
+  }
+};
+
+struct ConsumerBatch {
+  /// Unacknowledged messages of earlier batches that now belong to another consumer.
+  std::vector<MessageTag> revoked;
+  std::vector<IncomingMessage> messages;  ///< in the broker's order
+  /// How many messages were deleted at the broker before anybody had acknowledged them.
+  std::size_t vanished = 0;
+
+  [[nodiscard]] bool empty() const noexcept {
+    return revoked.empty() && messages.empty() && vanished == 0;
+  }
+};
+
+}  // namespace postrider
