@@ -21,6 +21,8 @@ struct Message {
   std::shared_ptr<const Event> event;
   DispatchId dispatch_id;
   milliseconds timeout{0};  ///< unanswered for so long it is `unknown`
+  /// Of the delivery: the same over all retries, one more each time an operator replays it.
+  int generation = 1;
 };
 
 /// What became of one message.

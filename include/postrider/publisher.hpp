@@ -33,6 +33,9 @@ struct PublisherTraits {
   /// All messages go to one address: when that is gone, the route stops and its deliveries wait for
   /// a person. Else `gone` is the end of one delivery.
   bool one_address = false;
+  /// For a limited time the destination confirms a repeated message of the same event and
+  /// generation without storing it again.
+  bool deduplicates = false;
 };
 
 /// A destination.

@@ -188,7 +188,7 @@ Message RelayCore::new_message(ItemId id) {
   item.dispatch_id = DispatchId(ids_->next());
   attempts_.emplace(attempt, id);
   const auto timeout = item.row ? item.row->timeout : routes_[item.route].route.timeout;
-  return {attempt, item.event, *item.dispatch_id, timeout};
+  return {attempt, item.event, *item.dispatch_id, timeout, item.row ? item.row->generation : 1};
 }
 
 // ---- a paused route must not hold up the others: its share becomes rows

@@ -19,15 +19,15 @@ TEST_P(PublisherConformance, The_traits_are_true) {
 }
 
 TEST_P(PublisherConformance, A_full_window_may_be_in_flight) {
-  const auto events = sendables(publisher_->traits().window);
+  const auto window = publisher_->traits().window;
   Sender sender(*publisher_);
 
   for (int round = 0; round < 2; ++round) {
-    sender.submit(events);
+    sender.submit(sendables(window));
     sender.await_all();
   }
 
-  EXPECT_EQ(harness_->received().size(), 2 * events.size());
+  EXPECT_EQ(harness_->received().size(), 2 * window);
 }
 
 TEST_P(PublisherConformance, A_payload_that_is_too_large_is_rejected_and_the_others_go) {
