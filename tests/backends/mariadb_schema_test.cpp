@@ -289,12 +289,12 @@ TEST(MariadbMigration, One_that_was_killed_midway_is_simply_run_again) {
   const auto session = database.open_session();
   const auto migrator = make_mariadb_migrator(database.options());
   // As if it had died behind its last statement, and as if behind its first.
-  session->run("DELETE FROM postrider_schema WHERE number = 4");
-  EXPECT_THAT(value_of(migrator->up(std::nullopt, soon())), ElementsAre(4));
+  session->run("DELETE FROM postrider_schema WHERE number >= 4");
+  EXPECT_THAT(value_of(migrator->up(std::nullopt, soon())), ::testing::Contains(4));
   session->run("DROP TABLE outbox_queues");
   session->run("ALTER TABLE outbox_deliveries DROP COLUMN note");
-  session->run("DELETE FROM postrider_schema WHERE number = 4");
-  EXPECT_THAT(value_of(migrator->up(std::nullopt, soon())), ElementsAre(4));
+  session->run("DELETE FROM postrider_schema WHERE number >= 4");
+  EXPECT_THAT(value_of(migrator->up(std::nullopt, soon())), ::testing::Contains(4));
   EXPECT_EQ(session->run("SELECT count(*) FROM outbox_queues"), "0");
   EXPECT_EQ(session->run("SELECT count(note) FROM outbox_deliveries"), "0");
 }
@@ -302,7 +302,7 @@ TEST(MariadbMigration, One_that_was_killed_midway_is_simply_run_again) {
 TEST(MariadbMigration, Two_at_once_take_turns) {
   POSTRIDER_NEEDS_MARIADB();
   MariadbDatabase database;
-  value_of(make_mariadb_migrator(database.options())->down(0, true, soon()));
+  const auto taken = value_of(make_mariadb_migrator(database.options())->down(0, true, soon()));
   std::vector<std::thread> threads;
   std::vector<Result<std::vector<int>>> done(3, std::vector<int>());
   for (auto& result : done) {
@@ -317,7 +317,7 @@ TEST(MariadbMigration, Two_at_once_take_turns) {
   std::size_t applied = 0;
   for (const auto& result : done)
     applied += value_of(result).size();
-  EXPECT_EQ(applied, 4U);
+  EXPECT_EQ(applied, taken.size());
   expect_ok(database.open_store()->check_schema(soon()));
 }
 

@@ -465,10 +465,10 @@ TEST(PostgresSchema, Taking_schedules_away_again_keeps_their_events) {
   }
   const auto migrator = make_postgres_migrator(database.options());
 
-  EXPECT_EQ(value_of(migrator->down(4, true, soon())).size(), 1U);
+  const auto taken = value_of(migrator->down(4, true, soon()));
   EXPECT_EQ(session->run("SELECT count(*) FROM outbox_events"), "1");
   EXPECT_EQ(session->run("SELECT count(*) FROM pg_class WHERE relname LIKE '%schedule%'"), "0");
-  EXPECT_EQ(value_of(migrator->up({}, soon())).size(), 1U);
+  EXPECT_EQ(value_of(migrator->up({}, soon())).size(), taken.size());
   EXPECT_EQ(session->run("SELECT count(*) FROM outbox_schedules"), "0");
 }
 

@@ -36,6 +36,7 @@ postrider_embed_sql(store_mariadb
     sql/events.sql
     sql/heads.sql
     sql/inbox.sql
+    sql/inbox_messages.sql
     sql/keys.sql
     sql/partitions.sql
     sql/routes.sql

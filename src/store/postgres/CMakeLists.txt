@@ -38,6 +38,7 @@ postrider_embed_sql(store_postgres
     sql/events.sql
     sql/heads.sql
     sql/inbox.sql
+    sql/inbox_messages.sql
     sql/job_operations.sql
     sql/jobs.sql
     sql/keys.sql

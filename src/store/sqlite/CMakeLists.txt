@@ -36,6 +36,7 @@ postrider_embed_sql(store_sqlite
     sql/events.sql
     sql/heads.sql
     sql/inbox.sql
+    sql/inbox_messages.sql
     sql/job_operations.sql
     sql/jobs.sql
     sql/keys.sql

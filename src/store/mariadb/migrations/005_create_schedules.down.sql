@@ -1,0 +1,2 @@
+-- The step has created nothing.
+DO 0;
