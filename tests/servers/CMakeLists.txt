@@ -3,6 +3,7 @@
 add_library(postrider_test_servers STATIC
   chaos_proxy.hpp chaos_proxy.cpp
   child_process.hpp child_process.cpp
+  database_supervisor.hpp database_supervisor.cpp
   http_endpoint.hpp http_endpoint.cpp
   line_socket.hpp line_socket.cpp
   loopback.hpp loopback.cpp

@@ -3,12 +3,14 @@
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <cstdint>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <random>
 #include <stdexcept>
 
 namespace postrider::testing {
@@ -16,6 +18,11 @@ namespace {
 
 // A path to a socket has at most 107 bytes, and the name that PostgreSQL gives to its own takes 15.
 constexpr std::size_t most_path_bytes = 92;
+
+// Below the range from which Linux gives ports to connections and to listeners on port 0: one of
+// those could take the port of a server that is starting or restarting.
+constexpr int first_port = 12'000;
+constexpr unsigned ports = 20'000;
 
 sockaddr_in loopback_address(int port) {
   sockaddr_in address{};
@@ -25,8 +32,20 @@ sockaddr_in loopback_address(int port) {
   return address;
 }
 
-const sockaddr* as_sockaddr(const sockaddr_in& address) {
+const sockaddr* as_sockaddr(const auto& address) {
   return reinterpret_cast<const sockaddr*>(&address);  // NOLINT: how sockets are written in C
+}
+
+/// Keeps other tests off the port until this process ends, by an abstract socket of its name.
+bool reserve(int port) {
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  const auto name = "postrider-test-port-" + std::to_string(port);
+  name.copy(&address.sun_path[1], name.size());
+  const int descriptor = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (bind(descriptor, as_sockaddr(address), sizeof address) == 0) return true;
+  close(descriptor);
+  return false;
 }
 
 }  // namespace
@@ -64,11 +83,15 @@ int connect_to_loopback(int port) {
 }
 
 int free_port() {
-  int port = 0;
-  const int descriptor = listen_on_loopback(port);
-  if (descriptor < 0) throw std::runtime_error("no free port on loopback");
-  close(descriptor);
-  return port;
+  const auto start = std::random_device()() % ports;
+  for (unsigned tried = 0; tried < ports; ++tried) {
+    const int port = first_port + static_cast<int>((start + tried) % ports);
+    const int descriptor = reserve(port) ? hold_port(port) : -1;
+    if (descriptor < 0) continue;
+    close(descriptor);
+    return port;
+  }
+  throw std::runtime_error("no free port on loopback");
 }
 
 TemporaryFolder::TemporaryFolder(std::string_view purpose) {

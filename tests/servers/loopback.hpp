@@ -7,7 +7,8 @@
 
 namespace postrider::testing {
 
-/// A port on 127.0.0.1 that nobody listened on a moment ago.
+/// A port on 127.0.0.1 that nobody listens on, and that no other test gets while this process
+/// lives.
 [[nodiscard]] int free_port();
 
 /// A descriptor that listens on 127.0.0.1; `port` 0 means any and becomes the one it got. -1 when

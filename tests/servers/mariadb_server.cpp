@@ -13,6 +13,8 @@
 #include <thread>
 #include <utility>
 
+#include "servers/database_supervisor.hpp"
+
 namespace postrider::testing {
 namespace {
 
@@ -192,7 +194,7 @@ void MariadbServer::kill() {
 }
 
 std::unique_ptr<Mariadb> supervised_mariadb(const std::string& folder) {
-  std::ifstream address(supervised_mariadb_address(folder));
+  std::ifstream address(supervised_address_file(folder));
   std::string server_folder;
   int port = 0;
   if (!std::getline(address, server_folder) || !(address >> port)) return nullptr;

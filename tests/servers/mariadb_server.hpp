@@ -95,11 +95,6 @@ class MariadbServer final : private TemporaryFolder, public Mariadb {
 /// The server that a supervisor holds in `folder`; null when there is none yet.
 [[nodiscard]] std::unique_ptr<Mariadb> supervised_mariadb(const std::string& folder);
 
-/// Where a supervisor says which server it holds: its folder, then its port.
-[[nodiscard]] inline std::string supervised_mariadb_address(const std::string& folder) {
-  return folder + "/address";
-}
-
 /// One session as a test needs it: SQL in, text out. Throws what the server refuses.
 class MariadbSession {
  public:

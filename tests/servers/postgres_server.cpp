@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "run/run_marks.hpp"
+#include "servers/database_supervisor.hpp"
 
 namespace postrider::testing {
 namespace {

@@ -106,11 +106,6 @@ class PostgresServer final : private TemporaryFolder, public Postgres {
 /// The server that a supervisor holds in `folder`; null when there is none yet.
 [[nodiscard]] std::unique_ptr<Postgres> supervised_postgres(const std::string& folder);
 
-/// Where a supervisor says which server it holds: its socket's folder, then its port.
-[[nodiscard]] inline std::string supervised_address_file(const std::string& folder) {
-  return folder + "/address";
-}
-
 /// One session as a test needs it: SQL in, text out. Throws what the server refuses.
 class PostgresSession {
  public:
