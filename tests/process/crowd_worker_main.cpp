@@ -1,5 +1,6 @@
 // One of several workers that tests kill or freeze at random: it appends "delivery dispatch" to a
-// file for each job that it runs, and ends in order at SIGTERM.
+// file for each job that it runs, and ends in order at SIGTERM. While there is a file `hold` in its
+// folder, jobs do not end.
 //
 //     crowd-worker STORE-URL FILE DEAD-AFTER-MS
 #include <fcntl.h>
@@ -40,7 +41,9 @@ Handlers make_handlers(int file) {
   Handlers handlers;
   for (const char* job : {"once", "again"}) {
     handlers.bind(job, [file](DeliveryId delivery, DispatchId dispatch) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(1));  // There is always one amid it.
+      do {
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
+      } while (::access("hold", F_OK) == 0);
       return append_line(file,
                          delivery.value().to_string() + " " + dispatch.value().to_string() + "\n");
     });

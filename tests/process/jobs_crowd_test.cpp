@@ -2,6 +2,7 @@
 #include <array>
 #include <chrono>
 #include <csignal>
+#include <filesystem>
 #include <map>
 #include <memory>
 #include <set>
@@ -84,6 +85,18 @@ class JobsCrowd : public JobProcesses {
     (void)comes_true([&] { return value(dead) != before; }, 4 * dead_after_);
     members_[number]->signal(SIGCONT);
   }
+  /// Writes events, and lets no job end until `release_jobs`. A random blow may find its worker
+  /// idle; one that follows this does not.
+  [[nodiscard]] bool fill_all_hands(int from, int to) {
+    shop_.write("hold", "");
+    write_events(from, to);
+    return comes_true([&] {
+      return value(
+                 "SELECT count(DISTINCT worker) FROM outbox_deliveries "
+                 "WHERE status = 'dispatched'") == std::to_string(workers);
+    });
+  }
+  void release_jobs() { std::filesystem::remove(shop_.path("hold")); }
   void stop_all() {
     for (std::size_t number = members_.size(); number-- > 0;)
       stop_cleanly(*members_[number]);
@@ -163,7 +176,10 @@ TEST_P(JobsCrowd, F129_F134_F135_under_random_kills_every_job_ends_once_complete
   const int portion = jobs_altogether / 2 / kills;  // events, of two jobs each
   start_crowd();
   const auto random = seeded_random(20261130);
-  for (int number = 0; number < kills; ++number) {
+  ASSERT_TRUE(fill_all_hands(0, portion)) << open_jobs();
+  kill_one(relays);
+  release_jobs();
+  for (int number = 1; number < kills; ++number) {
     const int aim = ends() + 1 + static_cast<int>(random->next() % static_cast<unsigned>(portion));
     write_events(portion * number, portion * (number + 1));
     ASSERT_TRUE(comes_true([&] { return ends() >= aim; })) << "nothing goes on after " << number;
@@ -181,7 +197,13 @@ TEST_P(JobsCrowd, F131_JT_10_workers_that_were_frozen_and_taken_for_dead_change_
   dead_after_ = std::chrono::milliseconds(1000);
   start_crowd();
   const auto random = seeded_random(20261130);
-  for (int number = 0; number < freezes; ++number) {
+  ASSERT_TRUE(fill_all_hands(0, portion)) << open_jobs();
+  ASSERT_TRUE(comes_true([&] {
+    freeze_one(relays);
+    return jobs("failure_code = 'worker_died'") > 0;
+  }));
+  release_jobs();
+  for (int number = 1; number < freezes; ++number) {
     const int aim = ends() + 1 + static_cast<int>(random->next() % static_cast<unsigned>(portion));
     write_events(portion * number, portion * (number + 1));
     ASSERT_TRUE(comes_true([&] { return ends() >= aim; })) << "nothing goes on after " << number;
