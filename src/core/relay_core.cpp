@@ -121,7 +121,7 @@ void RelayCore::take_leases(const LeaseGrant& grant) {
       crashes = std::max(crashes, granted.suspicion.crashes);
     } else if (held->second.generation != granted.generation) {
       held->second.generation = granted.generation;
-      forget_rows_not_in_flight(partition);
+      forget_rows_not_in_flight();
       wants_.due = !stopping_;
     }
     take_suspicion(granted, !same);
@@ -177,6 +177,7 @@ bool RelayCore::is_namesake(const std::string& owner) const {
 void RelayCore::gain_partition(const GrantedLease& granted) {
   holdings_[granted.lease.partition] = {granted.lease.token, granted.generation};
   reading_.gain(granted.lease.partition, granted.mark);
+  routes_to_read_.clear();
   wants_.held = true;
   held_after_ = {};
 }
@@ -214,8 +215,9 @@ void RelayCore::on(input::TookDue& took) {
   report_.more = report_.more || batch.more;
   more_due_ = batch.more;
   if (batch.next_in) note_next_due(*batch.next_in);
-  due_at_ =
-      batch.more ? now_ : now_ + std::min(options_.sleep, batch.next_in.value_or(options_.sleep));
+  due_at_ = now_ + std::min(options_.sleep, batch.next_in.value_or(options_.sleep));
+  // Where none could be taken up, asking again at once would bring the same rows.
+  if (batch.more) due_at_ = rows_in_memory_.empty() ? now_ + settle_delay : now_;
 }
 
 void RelayCore::on(input::TookHeld& took) {
@@ -244,6 +246,9 @@ void RelayCore::on(input::Settled& settled) {
       drop_partition(partition);
     tell_of_partitions(NoticeKind::lease_lost, settled.result.lost);
     tell_of_suspicion();
+    // The other partitions may be lost as well, and under global order what is left of a lane would
+    // pass what was dropped: nothing is sent until the store has said who owns what.
+    lease_until_ = now_;
     wants_.lease = true;
     return;
   }
@@ -280,7 +285,6 @@ void RelayCore::on(input::StoreFailed& failed) {
   if (call == StoreCall::settle) {
     settle_in_question_ = true;
     settling_.reset();
-    draft_ = {};
   }
   error_ = std::move(failed.error);
   wants_ = {};

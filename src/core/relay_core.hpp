@@ -203,7 +203,7 @@ class RelayCore {
   void drop_partition(Partition partition);
   void drop_from(SettleDraft& draft, Partition partition);
   std::optional<ItemId> drop_item(ItemId id);
-  void forget_rows_not_in_flight(Partition partition);
+  void forget_rows_not_in_flight();
   void forget_unsettled();
   [[nodiscard]] std::vector<ItemId> items_of(Partition partition) const;
   [[nodiscard]] bool is_in_doubt(ItemId id) const;
@@ -281,6 +281,8 @@ class RelayCore {
   bool ask_lease();
   bool ask_settle();
   bool ask_held();
+  void choose_routes_to_read();
+  [[nodiscard]] std::vector<std::string> next_routes_to_read();
   bool ask_due();
   bool ask_claim();
   bool ask_claim_in_turn();
@@ -294,7 +296,7 @@ class RelayCore {
   /// Of a job route: makes jobs.
   [[nodiscard]] bool may_send(const RouteState& state) const;
   [[nodiscard]] bool any_route_may_send() const;
-  [[nodiscard]] bool another_route_is_healthy(const RouteState& state) const;
+  [[nodiscard]] bool another_route_wants_work(const RouteState& state) const;
   [[nodiscard]] bool nothing_moves() const;
   [[nodiscard]] bool has_room() const;
   [[nodiscard]] std::size_t read_limit() const { return settle_in_question_ ? 1 : options_.batch; }
@@ -346,6 +348,7 @@ class RelayCore {
   // Whether the last look at each was cut by a limit; what has not been looked at yet may be long.
   bool more_events_ = true;
   bool more_due_ = true;
+  std::vector<std::string> routes_to_read_;  // the rest of a look for due rows, route by route
 
   Instant now_{};  // of the step that is being taken
   bool active_ = false;

@@ -230,13 +230,18 @@ std::optional<ItemId> RelayCore::drop_item(ItemId id) {
   return next;
 }
 
-// An operator changed deliveries of this partition: what is believed about rows that have not been
-// sent is read again. Those in flight are settled by compare-and-set.
-void RelayCore::forget_rows_not_in_flight(Partition partition) {
-  for (const auto id : items_of(partition)) {
+// An operator changed deliveries: what is believed about rows not yet sent is read again.
+// Those in flight are settled by compare-and-set. Rows of all partitions go, as a lane of global
+// order spans them and must not lose its middle.
+void RelayCore::forget_rows_not_in_flight() {
+  std::vector<ItemId> rows;
+  for (const auto& [delivery, id] : rows_in_memory_)
+    rows.push_back(id);
+  std::sort(rows.begin(), rows.end());
+  for (const auto id : rows) {
     if (!items_.contains(id)) continue;
     const auto& item = items_.at(id);
-    if (!item.row || item.attempt || is_in_doubt(id)) continue;
+    if (item.attempt || is_in_doubt(id)) continue;
     const auto route = item.route;
     move_up_in_blocked_lane(route, drop_item(id));
   }
@@ -249,10 +254,11 @@ bool RelayCore::is_in_doubt(ItemId id) const {
 }
 
 void RelayCore::forget_unsettled() {
-  const bool held_again = std::any_of(entries_.begin(), entries_.end(), [](const auto& entry) {
+  const bool held_in_memory = std::any_of(entries_.begin(), entries_.end(), [](const auto& entry) {
     return entry.second.held_row.has_value();
   });
-  if (held_again) {
+  // An error may have cut the reading of held events short, or cost the settle that released them.
+  if (held_in_memory || error_ || !draft_.released.empty()) {
     wants_.held = true;
     held_after_ = {};
   }
@@ -268,6 +274,7 @@ void RelayCore::forget_unsettled() {
   items_.clear();
   entries_.clear();
   rows_in_memory_.clear();
+  routes_to_read_.clear();
   complete_.clear();
   partly_decided_.clear();
   alone_.reset();

@@ -14,6 +14,8 @@ void RelayCore::plan() {
   park_paused_routes();
   complete_entries();
   follow_round();
+  // Nothing is written behind a settle that was given up: rows would lack their predecessors.
+  if (error_ && settle_in_question_) draft_ = {};
   if (draft_.empty()) {
     drafted_at_.reset();
   } else if (!drafted_at_) {
@@ -68,8 +70,8 @@ void RelayCore::store_head(ItemId id) {
   } else if (item.attempt || is_in_doubt(id)) {
     item.queued = false;  // its outcome finds the row
     advance_blocked_lane(item.route, std::string(*item.key), id);
-  } else if (routes_[item.route].queue.take(id)) {
-    park(id);
+  } else if (!crash_watch_.alone() && routes_[item.route].queue.take(id)) {
+    park(id);  // not a suspect: its round would end without its being sent
   }
 }
 
@@ -195,7 +197,7 @@ Message RelayCore::new_message(ItemId id) {
 
 void RelayCore::park_paused_routes() {
   for (auto& state : routes_) {
-    if (!state.circuit.paused() || !another_route_is_healthy(state)) continue;
+    if (!state.circuit.paused() || !another_route_wants_work(state)) continue;
     if (may_probe_alone(state)) continue;
     while (state.queue.has_ready())
       park(state.queue.take_ready());
@@ -215,9 +217,12 @@ void RelayCore::park(ItemId id) {
   write_row(id, std::move(row), true);
 }
 
-bool RelayCore::another_route_is_healthy(const RouteState& state) const {
+// A paused route that has nothing to probe with counts, too: its rows are not read while memory is
+// taken by this one's, so it would stay paused for as long as this one is down.
+bool RelayCore::another_route_wants_work(const RouteState& state) const {
   return std::any_of(routes_.begin(), routes_.end(), [&](const RouteState& other) {
-    return &other != &state && !other.circuit.paused();
+    if (&other == &state) return false;
+    return !other.circuit.paused() || (may_send(other) && !other.queue.has_ready());
   });
 }
 
@@ -285,15 +290,29 @@ bool RelayCore::ask_held() {
   return true;
 }
 
+void RelayCore::choose_routes_to_read() {
+  for (auto& state : routes_) {
+    if (state.job || !may_send(state)) continue;
+    routes_to_read_.push_back(state.route.name);
+    if (state.circuit.paused()) state.probed_for_rows = state.circuit.probe_at();
+  }
+}
+
+// After a crash each route is read by itself. In a common batch the backlog of a route that is down
+// would hide the row that kills relays on another one, from every successor again.
+std::vector<std::string> RelayCore::next_routes_to_read() {
+  if (routes_to_read_.empty()) choose_routes_to_read();
+  if (crash_watch_.calm() || routes_to_read_.empty()) return std::exchange(routes_to_read_, {});
+  std::vector first{routes_to_read_.front()};
+  routes_to_read_.erase(routes_to_read_.begin());
+  return first;
+}
+
 bool RelayCore::ask_due() {
   if (!due_is_wanted()) return false;
   DueRequest request;
-  for (auto& state : routes_) {
-    if (state.job || !may_send(state)) continue;
-    request.routes.push_back(state.route.name);
-    if (state.circuit.paused()) state.probed_for_rows = state.circuit.probe_at();
-  }
-  wants_.due = false;
+  request.routes = next_routes_to_read();
+  wants_.due = !routes_to_read_.empty();
   more_due_ = more_due_ && !request.routes.empty();
   if (request.routes.empty()) {
     due_at_ = now_ + options_.sleep;
@@ -310,7 +329,9 @@ bool RelayCore::ask_due() {
 // Stored deliveries are taken up a batch at a time: the next look only after the last one's rows
 // are settled or forgotten, so that what it returns is new.
 bool RelayCore::due_is_wanted() const {
-  if (holdings_.empty() || error_ || stopping_ || !rows_in_memory_.empty()) return false;
+  if (holdings_.empty() || error_ || stopping_) return false;
+  if (!routes_to_read_.empty()) return true;
+  if (!rows_in_memory_.empty()) return false;
   if (wants_.due) return draft_.empty() && !settling_;
   if (!continuous_) return false;
   const bool probe = std::any_of(routes_.begin(), routes_.end(), [&](const RouteState& state) {
@@ -334,9 +355,10 @@ bool RelayCore::ask_claim() {
 }
 
 // Reading and settling take turns while both have work: what was read leaves while the batch before
-// it is settled.
+// it is settled. Held events are older than any that a claim returns, so they come first.
 bool RelayCore::ask_claim_in_turn() {
-  return claim_before_settle_ && !settling_ && ask_claim();
+  return claim_before_settle_ && !settling_ && !wants_.held && routes_to_read_.empty() &&
+         ask_claim();
 }
 
 // When no route may send, nothing is read: the events are safe where they are.
@@ -435,7 +457,7 @@ std::optional<Instant> RelayCore::wake_at() const {
   if (!partly_decided_.empty()) consider(partly_decided_.front().first);
   if (!continuous_ || stopping_ || error_ || holdings_.empty()) return wake;
   if (has_room() && any_route_may_send()) consider(claim_at_);
-  if (rows_in_memory_.empty()) consider(due_at_);
+  if (rows_in_memory_.empty() && draft_.empty()) consider(due_at_);
   if (const auto due_at = purge_.due_at(); due_at && may_purge()) consider(*due_at);
   for (const auto& state : routes_) {
     const auto& circuit = state.circuit;

@@ -200,7 +200,9 @@ TEST(RelayCoreCrashes, An_event_is_settled_on_one_route_before_it_is_sent_on_the
 TEST(RelayCoreCrashes, What_is_quarantined_are_the_deliveries_that_are_still_open) {
   Script script({route_named("first"), route_named("second")});
   script.begin(false, {4, Seq(1)});
-  (void)script.take<action::TakeDue>();
+  EXPECT_THAT(script.take<action::TakeDue>().request.routes, ::testing::ElementsAre("first"));
+  script.give(input::TookDue{});
+  EXPECT_THAT(script.take<action::TakeDue>().request.routes, ::testing::ElementsAre("second"));
   DueBatch batch;
   DueDelivery due;
   due.delivery.id = DeliveryId(script.ids_.next());

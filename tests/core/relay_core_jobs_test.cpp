@@ -419,9 +419,7 @@ TEST(RelayCoreJobs, What_was_not_settled_makes_its_jobs_again) {
   }
   EXPECT_TRUE(script.take<action::Done>().error);
 
-  script.give(input::Begin{});
-  (void)script.take<action::Lease>();
-  script.give(script.leased());
+  script.begin();
   claim(script, claimed_event());
   EXPECT_EQ(next_settle(script).deliveries.size(), 1U);
 }

@@ -74,9 +74,7 @@ TEST(RelayCore, A_settle_whose_answer_is_lost_is_given_again_and_then_the_pass_f
   }
   EXPECT_TRUE(script.take<action::Done>().error);
 
-  script.give(input::Begin{});
-  (void)script.take<action::Lease>();
-  script.give(script.leased());
+  script.begin();
   (void)script.take<action::TakeDue>();
   script.give(input::TookDue{});
   const auto claim = script.take<action::Claim>();
@@ -94,9 +92,7 @@ TEST(RelayCore, F34_after_a_settle_that_failed_one_event_at_a_time_is_sent_until
   }
   (void)script.take<action::Done>();
 
-  script.give(input::Begin{true});
-  (void)script.take<action::Lease>();
-  script.give(script.leased());
+  script.begin(true);
   EXPECT_EQ(script.take<action::TakeDue>().request.limit, 1U);
   script.give(input::TookDue{});
   EXPECT_EQ(script.take<action::Claim>().request.limit, 1U);
@@ -440,8 +436,8 @@ TEST(RelayCore, Due_deliveries_that_wait_hold_a_purge_back) {
   DueBatch batch;
   batch.more = true;
   script.give(input::TookDue{batch});
-  (void)script.take<action::TakeDue>();
-  script.give(input::TookDue{batch});
+  (void)script.take<action::Claim>();
+  script.give(Script::claimed({}));
   EXPECT_FALSE(script.wants<action::Purge>());
 }
 

@@ -94,8 +94,10 @@ class Script {
     return {std::move(batch)};
   }
   void read(std::vector<std::int64_t> seqs) {
-    (void)take<action::TakeDue>();
-    give(input::TookDue{});
+    do {
+      (void)take<action::TakeDue>();
+      give(input::TookDue{});
+    } while (wants<action::TakeDue>());
     (void)take<action::Claim>();
     give(claimed(std::move(seqs)));
   }
