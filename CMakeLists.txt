@@ -46,6 +46,7 @@ set(postrider_folders
     src/runner/process
     src/runner/exec
     src/runner/http
+    src/simulation
     src/registry
     src/config
     src/observe

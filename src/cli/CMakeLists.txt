@@ -45,6 +45,7 @@ postrider_library(cli
     schedule_commands.cpp
     schedule_view.hpp schedule_view.cpp
     session.hpp session.cpp
+    simulate.cpp
     status.cpp
     status_view.hpp status_view.cpp
     stop_signals.hpp stop_signals.cpp
@@ -54,6 +55,7 @@ postrider_library(cli
     worker_list.cpp
   DEPENDS config observe registry
   PRIVATE_DEPENDS
+    simulation
     base values engine postrider_dep_cli11 postrider_dep_fmt postrider_dep_json Threads::Threads)
 target_compile_definitions(postrider_cli PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")
 

@@ -9,6 +9,7 @@
 #include <postrider/listing.hpp>
 
 #include "cli/command_parts.hpp"
+#include "simulation/simulator.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -374,6 +375,26 @@ void add_purge(App& app, Options& options) {
   add_database(*purge, options.database);
 }
 
+void add_simulate(App& app, SimulateOptions& chosen) {
+  auto* simulate =
+      command(app, "simulate", "Run this program's relay through simulated faults",
+              "  postrider simulate --seeds 20000\n"
+              "  postrider simulate --seed 42             the time line of one seed\n"
+              "  postrider simulate --mutant no_fence     plant a defect and see it found\n\n"
+              "Needs no database and no configuration. Exits with 70 when a guarantee is broken.");
+  const auto range = between(1, 1'000'000'000'000'000);
+  auto* seed = simulate->add_option("--seed", chosen.seed, "Play one seed and print its time line");
+  seed->type_name("N")->check(range);
+  for (auto* option : {simulate->add_option("--seeds", chosen.seeds, "Seeds to play [2000]"),
+                       simulate->add_option("--first-seed", chosen.first_seed, "Start here [1]")})
+    option->type_name("N")->check(range)->excludes(seed);
+  const auto mutants = simulation::mutant_names();
+  simulate->add_option("--mutant", chosen.mutant, "Plant a known defect")
+      ->type_name("NAME")
+      ->check(one_of({mutants.begin(), mutants.end()}));
+  add_format(*simulate, chosen.json);
+}
+
 void add_rest(App& app, Options& options) {
   auto* version = command(app, "version", "Show the version, and those of the client libraries",
                           "  postrider version --format json\n");
@@ -414,6 +435,7 @@ std::unique_ptr<App> make_app(Options& options) {
   add_job_commands(*app, options);
   add_schedule_commands(*app, options);
   add_purge(*app, options);
+  add_simulate(*app, options.simulate);
   add_rest(*app, options);
   return app;
 }

@@ -49,6 +49,7 @@ ExitCode run_attempt_extend(const Options& options, Console& console);
 ExitCode run_attempt_progress(const Options& options, Console& console);
 ExitCode run_attempt_checkpoint(const Options& options, Console& console);
 ExitCode run_purge(const Options& options, Console& console);
+ExitCode run_simulate(const Options& options, Console& console);
 ExitCode run_version(const Options& options, Console& console);
 ExitCode run_completion_bash(const Options& options, Console& console);
 

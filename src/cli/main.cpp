@@ -55,6 +55,7 @@ constexpr std::array commands{
     Command{"attempt progress", run_attempt_progress},
     Command{"attempt checkpoint", run_attempt_checkpoint},
     Command{"purge", run_purge},
+    Command{"simulate", run_simulate},
     Command{"version", run_version},
     Command{"completion bash", run_completion_bash},
 };

@@ -215,6 +215,14 @@ struct PurgeOptions {
   std::string operator_name;
 };
 
+struct SimulateOptions {
+  std::uint64_t seeds = 2000;
+  std::uint64_t first_seed = 1;
+  std::optional<std::uint64_t> seed;  ///< this one only, with its time line
+  std::string mutant;
+  bool json = false;
+};
+
 struct VersionOptions {
   bool json = false;
 };
@@ -240,6 +248,7 @@ struct Options {
   WorkerCommandOptions worker;
   AttemptOptions attempt;
   PurgeOptions purge;
+  SimulateOptions simulate;
   VersionOptions version;
 };
 

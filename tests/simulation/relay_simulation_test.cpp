@@ -1,122 +1,57 @@
-// Order and no loss of the relay's core under random faults. A failing seed prints its history.
-#include <gtest/gtest.h>
+// The relay's guarantees under random schedules, by `postrider simulate`.
+#include <string>
+#include <vector>
 
-#include <iostream>
+#include <gmock/gmock.h>
+#include <nlohmann/json.hpp>
 
-#include "simulation/relay_world.hpp"
+#include "cli/program.hpp"
+#include "simulation/simulator.hpp"
 
-namespace postrider::simulation {
+namespace postrider::testing {
 namespace {
 
-constexpr std::uint64_t seeds = 400;
+using ::testing::HasSubstr;
 
-// How many events were purged on the way.
-std::int64_t expect_sound(const WorldOptions& options) {
-  RelayWorld world(options);
-  const auto violations = world.play();
-  if (violations.empty()) return world.purged();
-  for (const auto& line : world.history())
-    std::cout << line << "\n";
-  ADD_FAILURE() << "seed " << options.seed << ": " << violations.front();
-  return world.purged();
+constexpr int seeds = 20'000;
+constexpr int seeds_per_test = 2000;
+
+nlohmann::json sweep(int first, int count) {
+  const auto result = Workshop().run({"simulate", "--first-seed", std::to_string(first), "--seeds",
+                                      std::to_string(count), "--format", "json"});
+  EXPECT_EQ(result.code, 0) << result.err << result.out;
+  return nlohmann::json::parse(result.out);
 }
 
-std::int64_t expect_sound_for_all_seeds(WorldOptions options, std::uint64_t most = seeds) {
-  std::int64_t purged = 0;
-  for (std::uint64_t seed = 1; seed <= most; ++seed) {
-    options.seed = seed;
-    purged += expect_sound(options);
-    if (::testing::Test::HasFailure()) break;
-  }
-  return purged;
+using RelaySimulation = ::testing::TestWithParam<int>;
+
+TEST_P(RelaySimulation, No_guarantee_is_broken_and_every_rare_situation_is_reached) {
+  const auto report = sweep(GetParam(), seeds_per_test);
+  for (const auto situation : simulation::situation_names)
+    EXPECT_GT(report.at("situations").at(std::string(situation)), 0) << situation;
 }
 
-TEST(RelaySimulation, One_relay_in_passes_keeps_order_and_loses_nothing) {
-  WorldOptions options;
-  options.relays = 1;
-  options.continuous = false;
-  expect_sound_for_all_seeds(options);
+INSTANTIATE_TEST_SUITE_P(FromSeed, RelaySimulation, ::testing::Range(1, seeds, seeds_per_test));
+
+TEST(Simulate, The_digest_is_the_same_in_another_process_and_differs_for_other_seeds) {
+  EXPECT_EQ(sweep(1, 50).at("digest"), sweep(1, 50).at("digest"));
+  EXPECT_NE(sweep(1, 50).at("digest"), sweep(2, 50).at("digest"));
 }
 
-TEST(RelaySimulation, One_continuous_relay_keeps_order_and_loses_nothing) {
-  WorldOptions options;
-  options.relays = 1;
-  expect_sound_for_all_seeds(options);
+TEST(Simulate, One_sound_seed_is_printed_whole) {
+  const auto result = Workshop().run({"simulate", "--seed", "42"});
+  EXPECT_EQ(result.code, 0);
+  EXPECT_THAT(result.out, HasSubstr("faults end"));
+  EXPECT_THAT(result.out, ::testing::EndsWith("Seed 42 breaks no guarantee.\n"));
 }
 
-TEST(RelaySimulation, Three_relays_that_take_over_keep_order_and_lose_nothing) {
-  WorldOptions options;
-  options.relays = 3;
-  expect_sound_for_all_seeds(options);
-}
-
-TEST(RelaySimulation, Purging_what_was_delivered_loses_nothing_and_reorders_nothing) {
-  WorldOptions options;
-  options.relays = 2;
-  options.steps = 1200;  // long enough for the second sweep
-  EXPECT_GT(expect_sound_for_all_seeds(options, 60), 0);
-}
-
-TEST(RelaySimulation, Relays_in_passes_on_one_partition_keep_order_and_lose_nothing) {
-  WorldOptions options;
-  options.partitions = 1;
-  options.continuous = false;
-  expect_sound_for_all_seeds(options);
-}
-
-TEST(RelaySimulation, A_single_route_keeps_order_and_loses_nothing) {
-  WorldOptions options;
-  options.routes = 1;
-  options.aggregates = 2;
-  expect_sound_for_all_seeds(options);
-}
-
-TEST(RelaySimulation, R_170_every_event_makes_its_job_once_and_order_holds_beside_it) {
-  WorldOptions options;
-  options.relays = 3;
-  options.jobs = true;
-  for (const bool continuous : {true, false}) {
-    for (const bool poison : {true, false}) {
-      options.continuous = continuous;
-      options.poison = poison;
-      expect_sound_for_all_seeds(options, seeds / 8);
-      if (HasFailure()) return;
-    }
-  }
-}
-
-TEST(RelaySimulation, G10_poison_is_quarantined_within_four_crashes_and_everything_else_arrives) {
-  WorldOptions options;
-  options.faults = false;
-  options.poison = true;
-  for (const bool continuous : {true, false}) {
-    for (const std::size_t relays : {1, 3}) {
-      for (const auto on_failed : {OnFailed::halt, OnFailed::skip}) {
-        options.continuous = continuous;
-        options.relays = relays;
-        options.on_failed = on_failed;
-        expect_sound_for_all_seeds(options, seeds / 8);
-        if (HasFailure()) return;
-      }
-    }
-  }
-}
-
-TEST(RelaySimulation, G10_poison_amid_other_faults_is_quarantined_and_order_holds) {
-  WorldOptions options;
-  options.relays = 3;
-  options.poison = true;
-  expect_sound_for_all_seeds(options);
-}
-
-TEST(RelaySimulation, The_same_seed_plays_the_same_history) {
-  WorldOptions options;
-  options.seed = 42;
-  RelayWorld first(options);
-  RelayWorld second(options);
-  EXPECT_EQ(first.play(), second.play());
-  EXPECT_EQ(first.history(), second.history());
+TEST(Simulate, Wrong_options_are_refused) {
+  Workshop shop;
+  EXPECT_EQ(shop.run({"simulate", "--seeds", "0"}).code, 64);
+  EXPECT_EQ(shop.run({"simulate", "--seed", "-1"}).code, 64);
+  EXPECT_EQ(shop.run({"simulate", "--seed", "1", "--seeds", "2"}).code, 64);
+  EXPECT_THAT(shop.run({"simulate", "--mutant", "nofence"}).err, HasSubstr("no_fence"));
 }
 
 }  // namespace
-}  // namespace postrider::simulation
+}  // namespace postrider::testing

@@ -1,0 +1,98 @@
+// postrider simulate: a sweep over seeds, or the time line of one.
+#include <unistd.h>
+
+#include <array>
+#include <chrono>
+#include <csignal>
+#include <cstring>
+#include <tuple>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/commands.hpp"
+#include "cli/json_text.hpp"
+#include "cli/table.hpp"
+#include "simulation/simulator.hpp"
+
+namespace postrider::cli {
+namespace {
+
+using Json = nlohmann::ordered_json;
+using simulation::situation_names;
+
+constexpr std::uint64_t seeds_per_progress = 200;
+
+// A failed assertion of the core ends the process, and would take the seed with it.
+std::array<char, 64> last_words;  // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
+
+void say_last_words(int /*signal*/) {
+  std::ignore = ::write(STDERR_FILENO, last_words.data(), std::strlen(last_words.data()));
+}
+
+ExitCode show_seed(std::uint64_t seed, const SimulateOptions& options, Console& console) {
+  const auto [steps, time_line, violation] = simulation::explain(seed, options.mutant);
+  const auto replay = fmt::format("postrider simulate --seed {}{}{}", seed,
+                                  options.mutant.empty() ? "" : " --mutant ", options.mutant);
+  Json json{{"seed", seed}, {"steps", steps}, {"time_line", time_line}, {"violation", nullptr}};
+  auto verdict = fmt::format("Seed {} breaks no guarantee.", seed);
+  if (violation) {
+    json["violation"] = {{"guarantee", violation->guarantee}, {"message", violation->message}};
+    json["replay"] = replay;
+    verdict =
+        fmt::format("Seed {}, shrunk to {} steps, breaks {}: {}.\nReplay: {}", seed, steps,
+                    console.styled(Style::red, violation->guarantee), violation->message, replay);
+  }
+  console.print(options.json ? printed(json)
+                             : fmt::format("{}\n\n{}\n", fmt::join(time_line, "\n"), verdict));
+  return violation ? ExitCode::software : ExitCode::ok;
+}
+
+void show_sweep(const simulation::Sweep& sweep, std::chrono::duration<double> took, bool as_json,
+                Console& console) {
+  const auto rate = static_cast<std::int64_t>(static_cast<double>(sweep.schedules) / took.count());
+  const auto digest = fmt::format("{:016x}", sweep.digest);
+  Json json{{"seeds", sweep.seeds},
+            {"schedules_per_second", rate},
+            {"digest", digest},
+            {"violation", nullptr}};
+  Table table({{"SITUATION"}, {"SEEDS", true}});
+  for (std::size_t i = 0; i < situation_names.size(); ++i) {
+    const std::string name(situation_names[i]);
+    json["situations"][name] = sweep.reached[i];
+    table.add({{name}, {std::to_string(sweep.reached[i])}});
+  }
+  if (as_json) return console.print(printed(json));
+  console.print(fmt::format(
+      "{}\nNo guarantee is broken in {}, each played twice.\n{} schedules a second, digest {}\n",
+      table.text(console), counted(static_cast<std::int64_t>(sweep.seeds), "seed"), rate, digest));
+}
+
+}  // namespace
+
+ExitCode run_simulate(const Options& options, Console& console) {
+  const auto& chosen = options.simulate;
+  if (chosen.seed) return show_seed(*chosen.seed, chosen, console);
+
+  std::ignore = std::signal(SIGABRT, say_last_words);
+  const auto on_seed = [&](std::uint64_t seed) {
+    *fmt::format_to(last_words.begin(), "postrider: simulate: this was seed {}\n", seed) = '\0';
+    const auto done = seed - chosen.first_seed;
+    if (done % seeds_per_progress != 0) return;
+    console.progress(fmt::format("{} of {} seeds", done, chosen.seeds));
+  };
+  const auto start = system_clock().steady();
+  const auto sweep = simulation::sweep(chosen.first_seed, chosen.seeds, chosen.mutant, on_seed);
+  console.end_progress();
+  if (!sweep.violation) {
+    show_sweep(sweep, system_clock().steady() - start, chosen.json, console);
+    return ExitCode::ok;
+  }
+  const auto seed = chosen.first_seed + sweep.seeds - 1;
+  if (show_seed(seed, chosen, console) == ExitCode::ok) {  // it does not replay
+    console.complain("simulate", sweep.violation->message + ". Please report this seed.");
+  }
+  return ExitCode::software;
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,87 @@
+#pragma once
+/// \file
+/// The guarantees of docs/guarantees.md as checks. The checker sees what an outsider can see, the
+/// wire and the tables, and nothing of a relay's memory. It reports to the history.
+
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <postrider/outcome.hpp>
+
+#include "simulation/history.hpp"
+#include "simulation/setup.hpp"
+#include "store/memory/memory_database.hpp"
+
+namespace postrider::simulation {
+
+class Checker {
+ public:
+  /// Ownership: everything is borrowed. `clock` is the database's.
+  Checker(const Setup& setup, const testing::Tables& tables, const Clock& clock, History& history)
+      : setup_(setup), tables_(tables), clock_(clock), history_(history) {}
+
+  /// Compares the tables with what they held before. `relay` is who has settled; empty for writers,
+  /// operators and purges, which need no lease.
+  void on_commit(std::string_view relay = {});
+  void on_sent(std::string_view relay, std::size_t route, Seq seq);
+  void on_arrived(std::size_t route, Seq seq);
+  void on_outcome(std::string_view relay, std::size_t route, Seq seq, OutcomeKind outcome);
+  /// From now on a relay cannot know when its lease ends, or what is due.
+  void on_clock_jump() { clock_jumped_ = true; }
+
+  /// The first event that is not routed, or has a delivery that is open or a dead letter.
+  [[nodiscard]] std::optional<Seq> unfinished() const;
+  /// The first event that has not come to its end on this route.
+  [[nodiscard]] std::optional<Seq> unfinished_on(std::size_t route) const;
+
+ private:
+  struct SeenDelivery {
+    std::optional<std::string> ordering_key;
+    std::optional<Delivery> row;  // of the latest generation
+    bool arrived = false;
+    bool out_of_order = false;  // by the configuration or by a person: nothing has to wait for it
+    int failures = 0;           // reasons to use an attempt
+  };
+  struct SeenEvent {
+    std::shared_ptr<const Event> event;
+    Partition partition;
+    std::vector<SeenDelivery> deliveries;  // by route
+    bool held = false;
+    bool routed = false;
+    bool purged = false;
+  };
+
+  void see_written(const testing::EventRow& row);
+  void see_row(const Delivery& row, std::string_view relay);
+  void see_held(SeenEvent& seen);
+  void see_routed(SeenEvent& seen, std::string_view relay);
+  void see_purged(SeenEvent& seen);
+  void see_failure(std::size_t route, SeenDelivery& delivery);
+
+  void check_fence(const SeenEvent& seen, std::string_view relay);
+  void check_transition(const SeenDelivery& delivery, const Delivery& row);
+  void check_quarantine(const SeenEvent& seen);
+  void check_head_of_line(std::size_t route, Seq seq);
+  void check_due(const SeenEvent& seen, std::size_t route);
+
+  [[nodiscard]] bool owns(std::string_view relay, const SeenEvent& seen) const;
+  [[nodiscard]] const testing::PartitionRow& partition_of(const SeenEvent& seen) const;
+  [[nodiscard]] bool is_finished(const SeenEvent& seen) const;
+  [[nodiscard]] bool is_finished(const SeenEvent& seen, std::size_t route) const;
+  [[nodiscard]] std::size_t route_named(std::string_view name) const;
+
+  const Setup& setup_;
+  const testing::Tables& tables_;
+  const Clock& clock_;
+  History& history_;
+  std::map<Seq, SeenEvent> events_;
+  int poison_sent_ = 0;
+  bool clock_jumped_ = false;
+};
+
+}  // namespace postrider::simulation

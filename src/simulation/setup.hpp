@@ -1,0 +1,52 @@
+#pragma once
+/// \file
+/// What is fixed for a run: configuration, workload, and how much goes wrong. All of it is drawn
+/// per seed, as a fault that strikes in every run hides the states that only its absence reaches.
+
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include <postrider/relay_values.hpp>
+#include <postrider/route.hpp>
+
+#include "simulation/choices.hpp"
+
+namespace postrider::simulation {
+
+inline constexpr std::string_view known_type = "known";
+/// No route matches it until relays are restarted with a newer configuration.
+inline constexpr std::string_view new_type = "new";
+/// The payload that kills whoever sends it.
+inline constexpr std::string_view poison = "poison";
+
+/// Whose turn it is.
+enum class Scheduler : std::uint8_t {
+  uniform,
+  bursts,    ///< mostly the relay that had the last turn
+  starving,  ///< seldom the first relay
+};
+
+struct Setup {
+  std::size_t relays = 1;
+  std::int32_t partitions = 1;
+  bool continuous = true;
+  RelayOptions options;
+  std::vector<Route> routes;  ///< a job route, if there is one, is the last
+
+  std::size_t aggregates = 1;
+  bool has_new_type = false;  ///< the events of the first aggregate are of `new_type`
+  bool has_poison = false;
+  unsigned delayed_percent = 0;  ///< of events
+
+  Scheduler scheduler = Scheduler::uniform;
+  unsigned store_fault_percent = 0;    ///< of calls
+  unsigned message_fault_percent = 0;  ///< of attempts
+  /// The first route's destination is down until the second route has everything.
+  bool has_long_outage = false;
+};
+
+[[nodiscard]] Setup draw_setup(Choices& choices);
+
+}  // namespace postrider::simulation
