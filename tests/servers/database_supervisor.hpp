@@ -12,6 +12,10 @@
 
 namespace postrider::testing {
 
+/// For LD_PRELOAD of a server: flushes do nothing, and its settings stay those of production.
+/// Making and dropping a database per test is mostly flushing, needed only if the power fails.
+inline constexpr const char* without_flushes = "libeatmydata.so.1";
+
 struct SupervisedDatabase {
   using Serve = std::function<void(const std::string& server_folder, int port)>;
 

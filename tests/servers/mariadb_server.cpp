@@ -41,7 +41,10 @@ std::string file_content(const std::string& path) {
 }
 
 Environment mariadb_environment() {
-  return {{"PATH", "/usr/sbin:/usr/bin:/bin"}, {"LC_ALL", "C.UTF-8"}, {"TZ", "UTC"}};
+  return {{"PATH", "/usr/sbin:/usr/bin:/bin"},
+          {"LC_ALL", "C.UTF-8"},
+          {"TZ", "UTC"},
+          {"LD_PRELOAD", without_flushes}};
 }
 
 std::vector<std::string> as_mariadb_user(std::vector<std::string> arguments) {
@@ -155,6 +158,7 @@ void MariadbServer::start() {
                                         "--bind-address=127.0.0.1",
                                         "--skip-name-resolve",
                                         "--max-connections=200",
+                                        "--innodb-flush-method=fsync",
                                         "--innodb-buffer-pool-size=32M"};
   for (const auto& setting : settings_)
     arguments.push_back("--" + setting);

@@ -254,11 +254,12 @@ std::unique_ptr<Postgres> supervised_postgres(const std::string& folder) {
 }
 
 Postgres& shared_postgres() {
-  static const std::unique_ptr<Postgres> server = [] {
+  static const std::unique_ptr<Postgres> server = []() -> std::unique_ptr<Postgres> {
     const char* const folder = std::getenv("POSTRIDER_TEST_POSTGRES");
     auto supervised = folder == nullptr ? nullptr : supervised_postgres(folder);
-    return supervised ? std::move(supervised)
-                      : std::unique_ptr<Postgres>(std::make_unique<PostgresServer>());
+    if (supervised) return supervised;
+    return std::make_unique<PostgresServer>(std::vector<std::string>{},
+                                            Environment{{"LD_PRELOAD", without_flushes}});
   }();
   return *server;
 }

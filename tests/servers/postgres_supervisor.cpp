@@ -7,7 +7,7 @@ int main(int count, char** arguments) {
   const SupervisedDatabase database{
       why_no_postgres(),
       [](const auto& serve) {
-        const PostgresServer server;
+        const PostgresServer server({}, {{"LD_PRELOAD", without_flushes}});
         serve(server.folder(), server.port());
       },
       [](const auto& folder) { return supervised_postgres(folder)->leftovers(); }};
