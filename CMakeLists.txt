@@ -40,6 +40,9 @@ set(postrider_folders
     src/publisher/file
     src/publisher/amqp
     src/consumer/amqp
+    src/broker/kafka
+    src/publisher/kafka
+    src/consumer/kafka
     src/publisher/http
     src/runner/common
     src/runner/thread
@@ -62,6 +65,9 @@ if(NOT POSTRIDER_HAS_MARIADB)
 endif()
 if(NOT POSTRIDER_HAS_SQLITE)
   list(REMOVE_ITEM postrider_folders src/store/sqlite)
+endif()
+if(NOT POSTRIDER_HAS_KAFKA)
+  list(FILTER postrider_folders EXCLUDE REGEX "/kafka$")
 endif()
 if(NOT POSTRIDER_HAS_RABBITMQ)
   list(REMOVE_ITEM postrider_folders src/broker/amqp src/publisher/amqp src/consumer/amqp)

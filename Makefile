@@ -25,11 +25,13 @@ demo: ## Install what is needed, build, and show two services, a relay between t
 
 test: ## Install what is needed, build, and run the tests; T=unit,cli for some labels only
 	scripts/install-deps run build test
+	scripts/fetch-kafka
 	$(MAKE) build
 	scripts/run-tests --build-dir build/$(PRESET) $(T)
 
 bench: ## Measure against baselines on servers of its own; about 14 minutes, B="--pairs 3" for less
 	scripts/install-deps run build test bench
+	scripts/fetch-kafka
 	cmake --preset $(PRESET)
 	cmake --build --preset $(PRESET) --target bench
 	build/$(PRESET)/bench/bench --out build/$(PRESET)/bench/results.json $(B)
@@ -47,6 +49,7 @@ format: ## Format all C++ files in place
 
 asan: ## Build with address and undefined-behaviour sanitizers and run the fast tests
 	scripts/install-deps run build test
+	scripts/fetch-kafka
 	cmake --preset asan
 	cmake --build --preset asan
 	scripts/run-tests --build-dir build/asan $(sanitized_labels)

@@ -12,6 +12,7 @@ set(postrider_linked_libraries
     "libpq     pkg-config    libpq        -                libpq        libpq-dev"
     "libmariadb pkg-config libmariadb -               libmariadb   libmariadb-dev"
     "sqlite3   pkg-config    sqlite3      -                sqlite3      libsqlite3-dev"
+    "rdkafka   pkg-config    rdkafka      -                rdkafka      librdkafka-dev"
     "rabbitmq  pkg-config    librabbitmq  -                librabbitmq  librabbitmq-dev"
     "curl      pkg-config    libcurl      -                libcurl      libcurl4-openssl-dev")
 

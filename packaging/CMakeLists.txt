@@ -22,6 +22,9 @@ postrider_component(mariadb
 postrider_component(file
   DESCRIPTION "Postrider's destination of files and standard output"
   LIBRARIES publisher_file)
+postrider_component(kafka
+  DESCRIPTION "Postrider on Apache Kafka: destination and consumer"
+  LIBRARIES publisher_kafka consumer_kafka broker_kafka)
 postrider_component(amqp
   DESCRIPTION "Postrider on RabbitMQ: destination, and source of jobs for workers"
   LIBRARIES publisher_amqp consumer_amqp broker_amqp)

@@ -18,6 +18,7 @@ postrider_library(cli
     dead.cpp
     deliveries.cpp
     delivery_view.hpp delivery_view.cpp
+    destinations.hpp
     doctor.cpp
     emit.cpp
     event_record.hpp event_record.cpp

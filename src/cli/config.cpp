@@ -43,6 +43,13 @@ std::string name_in_route(const config::Key& key, const std::string& route) {
   return "routes." + route + full_name(key).substr(std::string_view("routes").size());
 }
 
+// A destination's section is named after its scheme: routes.amqp is for amqp:// and amqps://.
+bool is_section_of(std::string_view section, const Route& route) {
+  constexpr std::string_view prefix = "routes.";
+  return section == "routes" || (section.starts_with(prefix) &&
+                                 route.destination.starts_with(section.substr(prefix.size())));
+}
+
 std::vector<ShownValue> shown_values(const config::Loaded& loaded) {
   std::vector<ShownValue> values;
   for (const auto& key : config::all_keys()) {
@@ -52,9 +59,7 @@ std::vector<ShownValue> shown_values(const config::Loaded& loaded) {
   for (std::size_t i = 0; i < loaded.settings.routes.size(); ++i) {
     const auto& route = loaded.settings.routes[i].route;
     for (const auto& key : config::all_keys()) {
-      const bool amqp = key.section == "routes.amqp" && route.destination.starts_with("amqp");
-      const bool http = key.section == "routes.http" && route.destination.starts_with("http");
-      if ((key.section != "routes" && !amqp && !http) || !applies(key, route)) continue;
+      if (!is_section_of(key.section, route) || !applies(key, route)) continue;
       values.push_back(shown(loaded, key, static_cast<int>(i), name_in_route(key, route.name)));
     }
   }

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "cli/destinations.hpp"
 #include "registry/registry.hpp"
 
 namespace postrider::cli {
@@ -40,7 +41,8 @@ struct SecretFile {
 };
 
 std::set<std::string> paths_of_keys(const config::RouteSettings& route) {
-  std::set<std::string> paths{route.amqp.key_file, route.http.key_file};
+  std::set<std::string> paths{route.amqp.key_file, route.http.key_file,
+                              route.kafka.cluster.key_file};
   paths.erase("");
   return paths;
 }
@@ -80,8 +82,7 @@ void diagnose_file(const SecretFile& file, std::vector<Finding>& findings) {
 void diagnose_route(const config::RouteSettings& settings, std::vector<Finding>& findings) {
   const auto& route = settings.route;
   const bool from_database = route.job && route.destination.empty();
-  const auto found =
-      registry::find_destination(route.destination, {route.window, settings.amqp, settings.http});
+  const auto found = registry::find_destination(route.destination, options_of(settings));
   if (!from_database && !found) {
     findings.push_back({"destination_unusable", FindingSeverity::error, "route " + route.name,
                         found.error().message, "A relay does not start with it.",
@@ -166,7 +167,8 @@ std::vector<Finding> diagnose_patterns(const config::Settings& settings,
                                        const std::vector<EventSummary>& latest) {
   std::vector<Finding> findings;
   if (latest.empty()) return findings;
-  for (const auto& [route, job, amqp, http] : settings.routes) {
+  for (const auto& configured : settings.routes) {
+    const auto& route = configured.route;
     for (const auto& pattern : route.events) {
       auto alone = route;
       alone.events = {pattern};

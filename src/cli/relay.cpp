@@ -6,6 +6,7 @@
 #include <postrider/relay.hpp>
 
 #include "cli/commands.hpp"
+#include "cli/destinations.hpp"
 #include "cli/relay_summary.hpp"
 #include "cli/session.hpp"
 #include "cli/stop_signals.hpp"
@@ -70,13 +71,6 @@ struct Destinations {
   bool standard_output = false;  ///< belongs to the events, so the summary goes elsewhere
   bool jobs = false;             ///< a route makes jobs
 };
-
-// A task goes to the queue that its route names, which is where workers look for it.
-registry::DestinationOptions options_of(const config::RouteSettings& settings) {
-  registry::DestinationOptions options{settings.route.window, settings.amqp, settings.http};
-  if (settings.route.job) options.amqp.routing_key = settings.route.job->queue;
-  return options;
-}
 
 std::optional<ExitCode> open_destinations(const config::Settings& settings, Console& console,
                                           Destinations& destinations) {

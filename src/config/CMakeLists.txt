@@ -5,6 +5,8 @@ postrider_library(config
     document.hpp document.cpp
     duration.hpp duration.cpp
     expand.hpp expand.cpp
+    kafka_keys.cpp
+    key_builders.hpp
     keys.hpp keys.cpp
     load.hpp load.cpp
     schedule_check.hpp schedule_check.cpp

@@ -11,162 +11,12 @@
 #include <fmt/ranges.h>
 
 #include "config/duration.hpp"
+#include "config/key_builders.hpp"
 
 namespace postrider::config {
 namespace {
 
-// A key without its setter and default, which come from the member it sets.
-struct Head {
-  std::string section;
-  std::string name;
-  std::string purpose;
-};
-
-constexpr std::int64_t ms = 1;
-constexpr std::int64_t second = 1000 * ms;
-constexpr std::int64_t minute = 60 * second;
-constexpr std::int64_t hour = 60 * minute;
-constexpr std::int64_t day = 24 * hour;
-
-std::string quoted(std::string_view text) {
-  return text.empty() ? std::string() : fmt::format("\"{}\"", text);
-}
-
-std::string shown(const std::string& value) {
-  return quoted(value);
-}
-std::string shown(std::size_t value) {
-  return std::to_string(value);
-}
-std::string shown(int value) {
-  return std::to_string(value);
-}
-std::string shown(const std::optional<std::size_t>& value) {
-  return value ? std::to_string(*value) : "";
-}
-std::string shown(bool value) {
-  return value ? "true" : "false";
-}
-std::string shown(milliseconds value) {
-  return quoted(duration_text(value));
-}
-std::string shown(const std::vector<std::string>& values) {
-  if (values.empty()) return "[]";
-  return fmt::format("[\"{}\"]", fmt::join(values, "\", \""));
-}
-std::string shown(const std::vector<milliseconds>& values) {
-  std::vector<std::string> texts;
-  std::transform(values.begin(), values.end(), std::back_inserter(texts), duration_text);
-  return shown(texts);
-}
-
-void assign(std::string& member, const Checked& value) {
-  member = std::get<std::string>(value);
-}
-void assign(std::size_t& member, const Checked& value) {
-  member = static_cast<std::size_t>(std::get<std::int64_t>(value));
-}
-void assign(int& member, const Checked& value) {
-  member = static_cast<int>(std::get<std::int64_t>(value));
-}
-void assign(std::optional<std::size_t>& member, const Checked& value) {
-  member = static_cast<std::size_t>(std::get<std::int64_t>(value));
-}
-void assign(milliseconds& member, const Checked& value) {
-  member = milliseconds(std::get<std::int64_t>(value));
-}
-void assign(bool& member, const Checked& value) {
-  member = std::get<bool>(value);
-}
-void assign(std::vector<std::string>& member, const Checked& value) {
-  member = std::get<std::vector<std::string>>(value);
-}
-void assign(std::vector<milliseconds>& member, const Checked& value) {
-  member = std::get<std::vector<milliseconds>>(value);
-}
-
-// `member` finds the value that the key sets in a target; what it holds in fresh settings is the
-// default.
-template <class Member>
-Key key(Head head, KeyType type, std::int64_t least, std::int64_t most, Member member) {
-  Settings settings;
-  RouteSettings route;
-  ScheduleSettings schedule;
-  Key made;
-  made.section = std::move(head.section);
-  made.name = std::move(head.name);
-  made.purpose = std::move(head.purpose);
-  made.type = type;
-  made.least = least;
-  made.most = most;
-  made.default_value = shown(member(Target{&settings, &route, &schedule}));
-  made.set = [member](const Target& target, const Checked& value) {
-    assign(member(target), value);
-  };
-  return made;
-}
-
-// A choice's member is an enum: `parse` reads one of `values`.
-template <class Member, class Enum, class Parse>
-Key choice(Head head, std::vector<Enum> values, Parse parse, Member member) {
-  Settings settings;
-  RouteSettings route;
-  ScheduleSettings schedule;
-  Key made;
-  made.section = std::move(head.section);
-  made.name = std::move(head.name);
-  made.purpose = std::move(head.purpose);
-  made.type = KeyType::choice;
-  for (const auto value : values)
-    made.choices.emplace_back(to_string(value));
-  made.default_value = quoted(to_string(member(Target{&settings, &route, &schedule})));
-  made.set = [member, parse](const Target& target, const Checked& value) {
-    member(target) = parse(std::get<std::string>(value)).value();
-  };
-  return made;
-}
-
-Key required(Key key) {
-  key.required = true;
-  return key;
-}
-
-Key expanding(Key key) {
-  key.expands = true;
-  return key;
-}
-
-Key secret(Key key) {
-  key.expands = key.secret = true;
-  return key;
-}
-
-Key identifier(Key key) {
-  key.identifier = true;
-  return key;
-}
-
-Key publish_only(Key key) {
-  key.route_kind = RouteKind::publish;
-  return key;
-}
-
-Key job_only(Key key) {
-  key.route_kind = RouteKind::job;
-  return key;
-}
-
-// What it holds is zero when it is off.
-Key retention(Key key) {
-  key.type = KeyType::retention;
-  return key;
-}
-
-using K = KeyType;
-#define MEMBER(path)             \
-  [](const Target& t) -> auto& { \
-    return t.path;               \
-  }
+using namespace builders;
 
 std::vector<Key> top_keys() {
   return {
@@ -394,7 +244,7 @@ std::vector<Key> amqp_keys() {
   const auto amqp = [](std::string name, std::string purpose) {
     return Head{"routes.amqp", std::move(name), std::move(purpose)};
   };
-  return {
+  std::vector keys = {
       key(amqp("exchange", "The exchange; the default exchange when left out."), K::text, 1, 255,
           MEMBER(route->amqp.exchange)),
       key(amqp("routing_key",
@@ -414,6 +264,7 @@ std::vector<Key> amqp_keys() {
       key(amqp("connect_timeout", "Patience of connecting."), K::duration, 100 * ms, 10 * minute,
           MEMBER(route->amqp.connect_timeout)),
   };
+  return add_format_keys(std::move(keys), MEMBER(route->amqp.format));
 }
 
 std::vector<Key> http_keys() {
@@ -421,16 +272,11 @@ std::vector<Key> http_keys() {
     return Head{"routes.http", std::move(name), std::move(purpose)};
   };
   const auto count = [](std::size_t value) { return static_cast<std::int64_t>(value); };
-  return {
+  std::vector keys = {
       secret(key(http("secrets", "whsec_…, by reference; the first one signs first."), K::texts, 1,
                  count(WebhookKeys::most_keys), MEMBER(route->http.secrets))),
       secret(key(http("headers", "\"Name: value\" for every request, such as Authorization."),
                  K::texts, 1, 32, MEMBER(route->http.headers))),
-      choice(http("format", "How an event is told beside its payload."),
-             std::vector{HttpFormat::plain, HttpFormat::cloudevents}, parse_http_format,
-             MEMBER(route->http.format)),
-      key(http("source", "With cloudevents: whose ids these are, as a URI."), K::text, 1, 255,
-          MEMBER(route->http.source)),
       key(http("idempotency_key", "Also send the event's id as Idempotency-Key."), K::boolean, 0, 0,
           MEMBER(route->http.idempotency_key)),
       key(http("statuses", "Changes of what statuses mean: \"404=rejected\", \"5xx=unavailable\"."),
@@ -457,9 +303,8 @@ std::vector<Key> http_keys() {
       key(http("gone_after", "How long it has to answer 410, and nothing else, to be gone."),
           K::duration, 0, HttpOptions::longest_pause.count(), MEMBER(route->http.gone_after)),
   };
+  return add_format_keys(std::move(keys), MEMBER(route->http.format));
 }
-
-#undef MEMBER
 
 /// What may be read by others: a reference, and the name of a header.
 std::string masked(const std::string& text) {
@@ -471,8 +316,9 @@ std::string masked(const std::string& text) {
 
 std::vector<Key> make_keys() {
   std::vector<Key> keys;
-  for (auto&& part : {top_keys(), relay_keys(), worker_keys(), retention_keys(), log_keys(),
-                      schedule_keys(), route_keys(), job_keys(), amqp_keys(), http_keys()}) {
+  for (auto&& part :
+       {top_keys(), relay_keys(), worker_keys(), retention_keys(), log_keys(), schedule_keys(),
+        route_keys(), job_keys(), amqp_keys(), kafka_keys(), http_keys()}) {
     keys.insert(keys.end(), part.begin(), part.end());
   }
   return keys;
@@ -549,13 +395,17 @@ std::string environment_name(const Key& key) {
 }
 
 std::string value_text(const Key& key, const Checked& value) {
+  if (key.secret && key.type == KeyType::text) {
+    const auto& text = std::get<std::string>(value);
+    return in_quotes(text.find("${") == std::string::npos ? secret_mask : text);
+  }
   if (key.secret) {
     auto texts = std::get<std::vector<std::string>>(value);
     std::transform(texts.begin(), texts.end(), texts.begin(), masked);
     return shown(texts);
   }
   const auto* const count = std::get_if<std::int64_t>(&value);
-  if (key.type == KeyType::retention && *count == 0) return quoted("off");
+  if (key.type == KeyType::retention && *count == 0) return in_quotes("off");
   if (key.type == KeyType::duration || key.type == KeyType::retention) {
     return shown(milliseconds(*count));
   }

@@ -250,7 +250,8 @@ class Loader {
   }
 
   void make_job_route(std::size_t number) {
-    auto& [route, job, amqp, http] = loaded_.settings.routes[number];
+    auto& route = loaded_.settings.routes[number].route;
+    auto& job = loaded_.settings.routes[number].job;
     const auto& names = route_names_[number];
     const auto timeout = names.count("timeout") != 0 ? route.timeout : JobPolicy::default_timeout;
     if (names.count("timeout_limit") == 0) job.timeout_limit = std::max(job.timeout_limit, timeout);

@@ -12,6 +12,7 @@
 #include <postrider/observer.hpp>
 #include <postrider/publisher/amqp.hpp>
 #include <postrider/publisher/http.hpp>
+#include <postrider/publisher/kafka.hpp>
 #include <postrider/relay_values.hpp>
 #include <postrider/route.hpp>
 #include <postrider/schedule.hpp>
@@ -35,6 +36,7 @@ struct RouteSettings {
   JobPolicy job;     ///< becomes the route's own when it names a job
   AmqpOptions amqp;  ///< for amqp:// and amqps://; without `url` and `window`
   HttpOptions http;  ///< for http:// and https://; without `url` and `window`
+  KafkaOptions kafka = {};  ///< for kafka:// and kafkas://; without `url` and `window`
 };
 
 struct ScheduleSettings {

@@ -10,6 +10,7 @@ extern "C" {
 const char* sqlite3_libversion(void);
 int PQlibVersion(void);
 const char* mysql_get_client_info(void);
+const char* rd_kafka_version_str(void);
 const char* amqp_version(void);
 char* curl_version(void);
 }
@@ -27,6 +28,9 @@ std::vector<ClientVersion> client_versions() {
 #endif
 #if POSTRIDER_REGISTRY_MARIADB
   versions.push_back({"libmariadb", mysql_get_client_info()});
+#endif
+#if POSTRIDER_REGISTRY_KAFKA
+  versions.push_back({"librdkafka", rd_kafka_version_str()});
 #endif
 #if POSTRIDER_REGISTRY_AMQP
   versions.push_back({"rabbitmq-c", amqp_version()});

@@ -22,6 +22,9 @@
 #ifndef POSTRIDER_REGISTRY_MARIADB
 #define POSTRIDER_REGISTRY_MARIADB 0
 #endif
+#ifndef POSTRIDER_REGISTRY_KAFKA
+#define POSTRIDER_REGISTRY_KAFKA 0
+#endif
 #ifndef POSTRIDER_REGISTRY_AMQP
 #define POSTRIDER_REGISTRY_AMQP 0
 #endif
@@ -135,16 +138,35 @@ Result<Destination> stdout_destination(const std::string& url, const Destination
   return Destination{url, true, [file] { return make_file_publisher(file); }};
 }
 
+/// The destination that `make` connects to, unless its options have faults.
+template <class Options>
+Result<Destination> validated(const std::string& url, const Options& options,
+                              std::unique_ptr<Publisher> (*make)(Options)) {
+  if (const auto faults = validate(options); !faults.empty()) {
+    return unusable(fmt::format("{}: {}", redacted(url), fmt::join(faults, " ")));
+  }
+  return Destination{redacted(url), false, [options, make] { return make(options); }};
+}
+
+Result<Destination> kafka_destination([[maybe_unused]] const std::string& url,
+                                      [[maybe_unused]] const DestinationOptions& options) {
+#if POSTRIDER_REGISTRY_KAFKA
+  auto kafka = options.kafka;
+  kafka.cluster.url = url;
+  kafka.window = options.window;
+  return validated(url, kafka, make_kafka_publisher);
+#else
+  return Destination{};
+#endif
+}
+
 Result<Destination> amqp_destination([[maybe_unused]] const std::string& url,
                                      [[maybe_unused]] const DestinationOptions& options) {
 #if POSTRIDER_REGISTRY_AMQP
   auto amqp = options.amqp;
   amqp.url = url;
   amqp.window = options.window;
-  if (const auto faults = validate(amqp); !faults.empty()) {
-    return unusable(fmt::format("{}: {}", redacted(url), fmt::join(faults, " ")));
-  }
-  return Destination{redacted(url), false, [amqp] { return make_amqp_publisher(amqp); }};
+  return validated(url, amqp, make_amqp_publisher);
 #else
   return Destination{};
 #endif
@@ -215,6 +237,10 @@ constexpr std::array destinations{
                                             POSTRIDER_REGISTRY_AMQP, amqp_destination},
     Scheme<Destination, DestinationOptions>{"amqps", "amqps://…", "POSTRIDER_WITH_RABBITMQ",
                                             POSTRIDER_REGISTRY_AMQP, amqp_destination},
+    Scheme<Destination, DestinationOptions>{"kafka", "kafka://…", "POSTRIDER_WITH_KAFKA",
+                                            POSTRIDER_REGISTRY_KAFKA, kafka_destination},
+    Scheme<Destination, DestinationOptions>{"kafkas", "kafkas://…", "POSTRIDER_WITH_KAFKA",
+                                            POSTRIDER_REGISTRY_KAFKA, kafka_destination},
     Scheme<Destination, DestinationOptions>{"https", "https://…", "POSTRIDER_WITH_HTTP",
                                             POSTRIDER_REGISTRY_WEBHOOK, http_destination},
     Scheme<Destination, DestinationOptions>{"http", "http://…", "POSTRIDER_WITH_HTTP",

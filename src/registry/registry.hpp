@@ -20,6 +20,7 @@
 #include <postrider/publisher.hpp>
 #include <postrider/publisher/amqp.hpp>
 #include <postrider/publisher/http.hpp>
+#include <postrider/publisher/kafka.hpp>
 #include <postrider/purger.hpp>
 #include <postrider/result.hpp>
 #include <postrider/schedule_store.hpp>
@@ -53,8 +54,9 @@ struct Backend {
 /// What a route says beyond its URL. Only the options of the URL's own scheme are looked at.
 struct DestinationOptions {
   std::size_t window = 1000;
-  AmqpOptions amqp;       ///< `url` and `window` are overwritten
-  HttpOptions http = {};  ///< the same
+  AmqpOptions amqp;         ///< `url` and `window` are overwritten
+  HttpOptions http = {};    ///< the same
+  KafkaOptions kafka = {};  ///< the same
 };
 
 struct Destination {
@@ -64,7 +66,7 @@ struct Destination {
 };
 
 /// The destination that `url` names: file:PATH (relative to the working directory), stdout:,
-/// amqp://…, amqps://…, https://… or http://….
+/// amqp://…, amqps://…, kafka://…, kafkas://…, https://… or http://….
 ///
 /// Errors: as for `open_backend`.
 [[nodiscard]] Result<Destination> find_destination(const std::string& url,

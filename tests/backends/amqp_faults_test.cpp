@@ -72,6 +72,22 @@ class AmqpFaults : public ::testing::Test {
   Rabbitmq* server_ = nullptr;
 };
 
+TEST_F(AmqpFaults, EachFormatArrives) {
+  const auto event = make_event(42);
+  for (const auto format : message_formats) {
+    auto formatted = options();
+    formatted.format.kind = format;
+    EXPECT_EQ(AmqpSender(formatted).send(event), Outcome::confirmed());
+  }
+  const auto messages = RabbitmqSession(server_->ports().amqp).take_all(name_);
+  ASSERT_EQ(messages.size(), 4U);
+  EXPECT_THAT(messages[1].headers,
+              ::testing::Contains(::testing::Pair("cloudEvents_id", id_of(*event))));
+  EXPECT_EQ(messages[2].content_type, "application/cloudevents+json");
+  EXPECT_THAT(messages[2].body, ::testing::HasSubstr(R"("data_base64":"cGF5bG9hZCA0Mg==")"));
+  EXPECT_THAT(messages[3].headers, ::testing::ElementsAre(::testing::Pair("id", id_of(*event))));
+}
+
 TEST_F(AmqpFaults, AMessageArrivesWithEverythingThatBelongsToIt) {
   AmqpSender sender(options());
   const auto event = make_event(42);

@@ -62,6 +62,23 @@ TEST(HttpFaults, WT_11_and_F111_both_keys_of_a_rotation_sign_what_is_sent) {
   EXPECT_TRUE(verifies(requests[1], new_secret));
 }
 
+TEST(HttpFaults, In_structured_mode_the_document_is_what_is_sent_and_signed) {
+  HttpEndpoint endpoint;
+  auto options = loopback_options(endpoint.url());
+  options.secrets = {new_secret};
+  options.format = {MessageFormat::cloudevents_structured, "/shop"};
+
+  EXPECT_EQ(words_of(HttpSender(options).send(http_event(1))), "confirmed");
+
+  const auto request = endpoint.requests().at(0);
+  EXPECT_EQ(request.header("content-type"), "application/cloudevents+json");
+  EXPECT_NE(request.body.find(R"("source":"/shop")"), std::string::npos);
+  const WebhookHeaders headers{request.header("webhook-id"), request.header("webhook-timestamp"),
+                               request.header("webhook-signature")};
+  const auto keys = WebhookKeys::parse(options.secrets).value();
+  EXPECT_TRUE(keys.verify(headers, request.body, system_clock().wall()).ok());
+}
+
 TEST(HttpFaults, WT_13_an_answer_that_does_not_come_in_time_is_unknown_and_retried) {
   HttpEndpoint endpoint({Reply::holding(), Reply::of(204)});
   HttpSender sender(loopback_options(endpoint.url()));

@@ -32,7 +32,7 @@ Result<OutgoingMessage> prepared(const std::function<void(Event&)>& change,
                                  std::string_view routing_key = "{type}",
                                  std::size_t most = frame_max) {
   const auto key = EventTemplate::parse("The routing key", routing_key);
-  return prepare(message_with(change), key.value(), most, Instant());
+  return prepare(message_with(change), key.value(), {}, most, Instant());
 }
 
 TEST(AmqpMessage, CarriesKeyHeadersAndExpiry) {

@@ -260,12 +260,17 @@ Event event() {
   return made;
 }
 
+Result<HeaderLines> lines_of(const Event& sent, const HeaderSettings& settings) {
+  const auto envelope = publisher::wrap(sent, settings.format, publisher::http_binding);
+  return header_lines(sent, envelope, settings);
+}
+
 TEST(HttpMessage, An_event_is_told_by_headers) {
   auto told = event();
   told.aggregate = Aggregate{"order", "\xd0\x81/1"};
   told.headers = {{"traceparent", "00-ab-cd-01"}, {"empty", ""}};
 
-  const auto lines = header_lines(told, {{"Authorization: Bearer x"}, true}).value();
+  const auto lines = lines_of(told, {{"Authorization: Bearer x"}, true}).value();
 
   EXPECT_THAT(lines,
               ElementsAre("Authorization: Bearer x", "Expect:", "Content-Type: application/json",
@@ -279,18 +284,20 @@ TEST(HttpMessage, An_event_can_be_one_of_CloudEvents_in_binary_mode) {
   auto told = event();
   told.aggregate = Aggregate{"order", "a \"1\""};
   told.created_at = Timestamp(seconds(784'111'777));
-  told.headers = {{"ce-source", "forged"}};
+  told.headers = {{"ce-source", "forged"}, {"CE-Source", "forged"}};
 
-  const auto lines = header_lines(told, {{}, false, "https://shop.example/50%"}).value();
+  const auto lines =
+      lines_of(told, {{}, false, {MessageFormat::cloudevents, "https://shop.example/50%"}}).value();
 
   for (const auto* const expected :
        {"ce-specversion: 1.0", "ce-id: 01890a5d-ac96-774b-bcce-b302099a8057",
         "ce-source: https://shop.example/50%25", "ce-type: order.placed",
         "ce-sequence: 0000000000000000007", "ce-subject: order/a%20%221%22",
-        "ce-partitionkey: order/a%20%221%22", "postrider-header-ce-source: forged",
+        "ce-partitionkey: order/a%20%221%22", "postrider-header-CE-Source: forged",
         "Content-Type: application/json"}) {
     EXPECT_THAT(lines, Contains(expected));
   }
+  EXPECT_THAT(lines, ::testing::Not(Contains("ce-source: forged")));
   EXPECT_THAT(lines, Contains(::testing::StartsWith("ce-time: 1994-11-06T08:49:37")));
 }
 
@@ -304,7 +311,7 @@ TEST(HttpMessage, F118_nothing_of_an_event_can_end_a_line_or_speak_for_the_sende
                      {"postrider-seq", "99"},
                      {"percent", "50%41"}};
 
-  const auto lines = header_lines(hostile, {}).value();
+  const auto lines = lines_of(hostile, {}).value();
 
   for (const auto& line : lines) {
     EXPECT_EQ(line.find_first_of("\r\n"), std::string::npos) << line;
@@ -324,7 +331,7 @@ TEST(HttpMessage, Headers_that_no_server_takes_are_rejected_before_they_leave) {
   for (int i = 0; i < 9; ++i)
     heavy.headers["h" + std::to_string(i)] = std::string(8'000, 'x');
 
-  const auto lines = header_lines(heavy, {});
+  const auto lines = lines_of(heavy, {});
 
   ASSERT_FALSE(lines.ok());
   EXPECT_EQ(lines.error().code, ErrorCode::limit_exceeded);
@@ -354,7 +361,7 @@ TEST(HttpOptions, All_faults_are_told_at_once_and_none_holds_a_secret) {
   options.headers = {"canary", "Host: x", "X-Key: \rcanary"};
   options.statuses = {"404=never"};
   options.allow = {"everything"};
-  options.source = "canary";
+  options.format.source = "a canary";
   options.proxy = "socks5://canary";
   options.certificate_file = "cert.pem";
   options.connections = 0;
@@ -368,7 +375,7 @@ TEST(HttpOptions, All_faults_are_told_at_once_and_none_holds_a_secret) {
   EXPECT_THAT(faults,
               ElementsAre(HasSubstr("plain_http"), HasSubstr("'everything'"), HasSubstr("number 1"),
                           HasSubstr("404=never"), HasSubstr("Name: value"), HasSubstr("Host"),
-                          HasSubstr("X-Key"), HasSubstr("cloudevents"), HasSubstr("proxy"),
+                          HasSubstr("X-Key"), HasSubstr("source"), HasSubstr("proxy"),
                           HasSubstr("belong together"), HasSubstr("no TLS"),
                           HasSubstr("window is 0"), HasSubstr("connections is 0"),
                           HasSubstr("rate is 10001"), HasSubstr("connect_timeout is 0"),

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include <postrider/message_format.hpp>
 #include <postrider/publisher.hpp>
 
 namespace postrider {
@@ -44,6 +45,7 @@ struct AmqpOptions {
   /// Of each of connecting, login and opening the channel. 1 ms to 10 min.
   milliseconds connect_timeout{5'000};
   Unroutable unroutable = Unroutable::fail;
+  FormatOptions format = {};
 };
 
 /// Every fault of `options` at once, one sentence each. The password is in none of them.

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "publisher/common/envelope.hpp"
 #include "publisher/common/message_limits.hpp"
-#include "publisher/common/transport_headers.hpp"
 
 namespace postrider::amqp {
 namespace {
@@ -69,14 +69,16 @@ std::size_t header_frame_bytes(const OutgoingMessage& message) {
 }
 
 Result<OutgoingMessage> prepare(const Message& message, const EventTemplate& routing_key,
-                                std::size_t frame_max, Instant now) {
+                                const FormatOptions& format, std::size_t frame_max, Instant now) {
   auto key = routing_key.render(*message.event);
   if (!key) return std::move(key).error();
+  auto envelope = publisher::wrap(*message.event, format, publisher::amqp_binding);
+  envelope.headers.merge(envelope.attributes);
   OutgoingMessage outgoing{message.attempt,
-                           message.event,
+                           publisher::as_sent(message.event, envelope),
                            message.event->id.value().to_string(),
                            std::move(key).value(),
-                           publisher::transport_headers(*message.event),
+                           std::move(envelope.headers),
                            now + message.timeout};
   if (auto fits = check(outgoing, frame_max); !fits) return std::move(fits).error();
   return outgoing;

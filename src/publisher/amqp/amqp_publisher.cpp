@@ -16,6 +16,7 @@
 #include "publisher/amqp/amqp_driver.hpp"
 #include "publisher/amqp/amqp_message.hpp"
 #include "publisher/amqp/mailbox.hpp"
+#include "publisher/common/envelope.hpp"
 #include "values/event_template.hpp"
 
 namespace postrider {
@@ -130,7 +131,7 @@ Result<void> AmqpPublisher::submit(std::span<const Message> messages, Deadline d
     std::vector<OutgoingMessage> outgoing;
     std::vector<MessageOutcome> unsendable;
     for (const auto& message : messages) {
-      auto prepared = prepare(message, routing_key_, frame_max, now);
+      auto prepared = prepare(message, routing_key_, options_.format, frame_max, now);
       if (prepared) {
         outgoing.push_back(std::move(prepared).value());
       } else {
@@ -170,6 +171,7 @@ std::vector<std::string> validate(const AmqpOptions& options) {
     amqp::check_tls_files({options.ca_file, options.certificate_file, options.key_file},
                           address->tls, faults);
   }
+  publisher::check_format(options.format, faults);
   amqp::check_window(options, faults);
   amqp::check_times(options.heartbeat, options.connect_timeout, faults);
   return faults;

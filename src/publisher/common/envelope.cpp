@@ -63,6 +63,14 @@ Envelope wrap(const Event& event, const FormatOptions& format, const Binding& bi
   return envelope;
 }
 
+std::shared_ptr<const Event> as_sent(std::shared_ptr<const Event> event, const Envelope& envelope) {
+  if (!envelope.document) return event;
+  auto sent = std::make_shared<Event>(*event);
+  sent->payload = *envelope.document;
+  sent->content_type = envelope.content_type;
+  return sent;
+}
+
 std::optional<std::string> partition_key(const Event& event, MessageFormat format) {
   if (!event.aggregate) return std::nullopt;
   return format == MessageFormat::debezium ? event.aggregate->id : aggregate_key(*event.aggregate);

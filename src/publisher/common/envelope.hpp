@@ -5,6 +5,7 @@
 /// A publisher names its `Binding`, calls `wrap` and sends the result; it knows no format itself.
 /// The event's own headers travel unchanged in every format, and with them the W3C trace context.
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -57,6 +58,11 @@ struct Envelope {
 /// The same event and options always give the same bytes, so retries are identical.
 [[nodiscard]] Envelope wrap(const Event& event, const FormatOptions& format,
                             const Binding& binding);
+
+/// `event` with the envelope's body as its payload and content type, for a transport that keeps the
+/// event until its bytes have left. The same object when the body is the payload.
+[[nodiscard]] std::shared_ptr<const Event> as_sent(std::shared_ptr<const Event> event,
+                                                   const Envelope& envelope);
 
 /// What a broker partitions by: TYPE/ID of the aggregate, or its id alone in Debezium's layout.
 /// Nothing for an event without an aggregate.

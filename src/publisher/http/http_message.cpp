@@ -6,12 +6,14 @@
 #include <fmt/format.h>
 
 #include "base/http_fields.hpp"
-#include "base/timestamp_text.hpp"
 #include "publisher/common/message_limits.hpp"
+#include "publisher/common/percent_encoding.hpp"
 #include "publisher/common/transport_headers.hpp"
 
 namespace postrider::http {
 namespace {
+
+using publisher::percent_encoded;
 
 constexpr std::string_view type_header = "postrider-type";
 constexpr std::string_view reserved_prefix = "postrider-header-";
@@ -49,19 +51,6 @@ bool contains(const Names& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
-template <class Plain>
-std::string percent_encoded(std::string_view text, Plain is_plain) {
-  std::string encoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (is_plain(text[i], i)) {
-      encoded.push_back(text[i]);
-    } else {
-      encoded += fmt::format("%{:02X}", static_cast<unsigned char>(text[i]));
-    }
-  }
-  return encoded;
-}
-
 std::string line(std::string_view name, std::string_view value) {
   return value.empty() ? std::string(name) + ";" : fmt::format("{}: {}", name, value);
 }
@@ -71,26 +60,6 @@ std::size_t bytes_of(const HeaderLines& lines) {
   for (const auto& one : lines)
     bytes += one.size() + 2;
   return bytes;
-}
-
-/// More is encoded than elsewhere: also blanks and quotes. Source: CloudEvents 1.0.2, HTTP binding.
-std::string attribute(std::string_view value) {
-  return percent_encoded(
-      value, [](char c, std::size_t) { return c > ' ' && c < '\x7f' && c != '%' && c != '"'; });
-}
-
-void add_cloudevents(const Event& event, const std::string& source, HeaderLines& lines) {
-  lines.push_back(line("ce-specversion", "1.0"));
-  lines.push_back(line("ce-id", event.id.value().to_string()));
-  lines.push_back(line("ce-source", attribute(source)));
-  lines.push_back(line("ce-type", attribute(event.type)));
-  lines.push_back(line("ce-time", timestamp_text(event.created_at)));
-  // Sequences are compared as texts, so they all have the length of the largest.
-  lines.push_back(line("ce-sequence", fmt::format("{:019}", event.seq.value())));
-  if (!event.aggregate) return;
-  const auto key = attribute(aggregate_key(*event.aggregate));
-  lines.push_back(line("ce-subject", key));
-  lines.push_back(line("ce-partitionkey", key));
 }
 
 bool is_ours(std::string_view name) {
@@ -126,20 +95,22 @@ std::string encoded_name(std::string_view name) {
   return encoded;
 }
 
-Result<HeaderLines> header_lines(const Event& event, const HeaderSettings& settings) {
+Result<HeaderLines> header_lines(const Event& event, const publisher::Envelope& envelope,
+                                 const HeaderSettings& settings) {
   HeaderLines lines = settings.fixed;
   // No `Expect`: it costs a round trip, and many servers ignore it.
   lines.emplace_back("Expect:");
-  lines.push_back(event.content_type.empty()
+  lines.push_back(envelope.content_type.empty()
                       ? "Content-Type:"
-                      : line("Content-Type", encoded_value(event.content_type)));
+                      : line("Content-Type", encoded_value(envelope.content_type)));
   lines.push_back(line(type_header, encoded_value(event.type)));
   if (settings.idempotency_key) {
     lines.push_back(line("Idempotency-Key", event.id.value().to_string()));
   }
-  const bool cloudevents = !settings.cloudevents_source.empty();
-  if (cloudevents) add_cloudevents(event, settings.cloudevents_source, lines);
-  for (const auto& [name, value] : publisher::transport_headers(event)) {
+  const bool cloudevents = !envelope.attributes.empty();
+  for (const auto& [name, value] : envelope.attributes)
+    lines.push_back(line(name, value));
+  for (const auto& [name, value] : envelope.headers) {
     auto sent_name = is_ours(name) ? name : encoded_name(name);
     if (cloudevents && is_of_cloudevents(name)) sent_name.insert(0, reserved_prefix);
     lines.push_back(line(sent_name, encoded_value(value)));

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// An event as a request: its header lines. The body is the payload as it is.
+/// An event as a request: its header lines.
 
 #include <string>
 #include <string_view>
@@ -9,6 +9,8 @@
 #include <postrider/event.hpp>
 #include <postrider/result.hpp>
 #include <postrider/webhook.hpp>
+
+#include "publisher/common/envelope.hpp"
 
 namespace postrider::http {
 
@@ -35,13 +37,15 @@ using HeaderLines = std::vector<std::string>;
 struct HeaderSettings {
   HeaderLines fixed;  ///< of the route
   bool idempotency_key = false;
-  std::string cloudevents_source = {};  ///< empty: no headers of CloudEvents
+  FormatOptions format = {};
 };
 
 /// What is the same at every attempt.
 ///
 /// Errors: `limit_exceeded` with `reject` when they are too large.
-[[nodiscard]] Result<HeaderLines> header_lines(const Event& event, const HeaderSettings& settings);
+[[nodiscard]] Result<HeaderLines> header_lines(const Event& event,
+                                               const publisher::Envelope& envelope,
+                                               const HeaderSettings& settings);
 
 /// What an attempt at the time `at` adds.
 [[nodiscard]] HeaderLines signature_lines(const Event& event, const WebhookKeys& keys,

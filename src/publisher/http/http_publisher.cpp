@@ -127,10 +127,14 @@ void HttpPublisher::enqueue(const Message& message) {
       !fits) {
     return report(message.attempt, postrider::outcome_of(fits.error()));
   }
-  auto lines = header_lines(event, settings_->headers);
+  const auto envelope = publisher::wrap(event, settings_->headers.format, publisher::http_binding);
+  auto lines = header_lines(event, envelope, settings_->headers);
   if (!lines) return report(message.attempt, postrider::outcome_of(lines.error()));
   auto key = event.aggregate ? std::optional(aggregate_key(*event.aggregate)) : std::nullopt;
-  queue_.push_back({message, std::move(lines).value(), std::move(key), now() + message.timeout});
+  auto sent = message;
+  sent.event = publisher::as_sent(message.event, envelope);
+  queue_.push_back(
+      {std::move(sent), std::move(lines).value(), std::move(key), now() + message.timeout});
 }
 
 /// In the order given, except that a message whose aggregate is busy is passed by others.

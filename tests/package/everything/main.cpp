@@ -9,6 +9,7 @@
 #include <postrider/publisher/amqp.hpp>
 #include <postrider/publisher/file.hpp>
 #include <postrider/publisher/http.hpp>
+#include <postrider/publisher/kafka.hpp>
 #include <postrider/relay.hpp>
 #include <postrider/runner/exec.hpp>
 #include <postrider/runner/http.hpp>
@@ -80,6 +81,9 @@ int main() {
 #endif
 #ifdef WITH_mariadb
   made += postrider::make_mariadb_store({}) != nullptr ? 1 : 0;
+#endif
+#ifdef WITH_kafka
+  made += postrider::make_kafka_publisher({}) != nullptr ? 1 : 0;
 #endif
 #ifdef WITH_amqp
   postrider::AmqpOptions amqp;

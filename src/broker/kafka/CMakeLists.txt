@@ -1,0 +1,9 @@
+# What Kafka's publisher and consumer share: settings, connecting, and what error codes mean.
+postrider_library(broker_kafka
+  SOURCES
+    kafka_client.hpp kafka_client.cpp
+    kafka_errors.hpp kafka_errors.cpp
+    kafka_handles.hpp
+    kafka_settings.hpp kafka_settings.cpp
+  DEPENDS base values postrider_dep_rdkafka
+  PRIVATE_DEPENDS postrider_dep_fmt)

@@ -1,0 +1,17 @@
+#pragma once
+/// \file
+/// What librdkafka's error codes mean. The texts are ours: a broker's may quote what it was sent.
+
+#include <postrider/result.hpp>
+
+#include "broker/kafka/kafka_handles.hpp"
+
+namespace postrider::kafka {
+
+/// A code that the table does not know is `protocol` and `in_doubt`.
+[[nodiscard]] Error error_of(rd_kafka_resp_err_t native);
+
+/// Settings that cannot be used.
+[[nodiscard]] Error invalid_settings(std::string message);
+
+}  // namespace postrider::kafka

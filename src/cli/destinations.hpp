@@ -1,0 +1,25 @@
+#pragma once
+/// \file
+/// From the settings of a route to what the registry makes its destination of.
+
+#include "config/settings.hpp"
+#include "registry/registry.hpp"
+
+namespace postrider::cli {
+
+[[nodiscard]] inline registry::DestinationOptions options_of(
+    const config::RouteSettings& settings) {
+  registry::DestinationOptions options;
+  options.window = settings.route.window;
+  options.amqp = settings.amqp;
+  options.http = settings.http;
+  options.kafka = settings.kafka;
+  // A task goes where workers look for it, in the form that they read.
+  if (settings.route.job) {
+    options.amqp.routing_key = options.kafka.topic = settings.route.job->queue;
+    options.amqp.format = options.kafka.format = {};
+  }
+  return options;
+}
+
+}  // namespace postrider::cli

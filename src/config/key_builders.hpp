@@ -1,0 +1,191 @@
+#pragma once
+/// \file
+/// What the table of keys is written with. Only for the files that hold its sections.
+
+#include <algorithm>
+#include <iterator>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <postrider/message_format.hpp>
+
+#include "config/duration.hpp"
+#include "config/keys.hpp"
+
+namespace postrider::config::builders {
+
+// A key without its setter and default, which come from the member it sets.
+struct Head {
+  std::string section;
+  std::string name;
+  std::string purpose;
+};
+
+inline constexpr std::int64_t ms = 1;
+inline constexpr std::int64_t second = 1000 * ms;
+inline constexpr std::int64_t minute = 60 * second;
+inline constexpr std::int64_t hour = 60 * minute;
+inline constexpr std::int64_t day = 24 * hour;
+
+inline std::string in_quotes(std::string_view text) {
+  return text.empty() ? std::string() : fmt::format("\"{}\"", text);
+}
+
+inline std::string shown(const std::string& value) {
+  return in_quotes(value);
+}
+inline std::string shown(std::size_t value) {
+  return std::to_string(value);
+}
+inline std::string shown(int value) {
+  return std::to_string(value);
+}
+inline std::string shown(const std::optional<std::size_t>& value) {
+  return value ? std::to_string(*value) : "";
+}
+inline std::string shown(bool value) {
+  return value ? "true" : "false";
+}
+inline std::string shown(milliseconds value) {
+  return in_quotes(duration_text(value));
+}
+inline std::string shown(const std::vector<std::string>& values) {
+  if (values.empty()) return "[]";
+  return fmt::format("[\"{}\"]", fmt::join(values, "\", \""));
+}
+inline std::string shown(const std::vector<milliseconds>& values) {
+  std::vector<std::string> texts;
+  std::transform(values.begin(), values.end(), std::back_inserter(texts), duration_text);
+  return shown(texts);
+}
+
+inline void assign(std::string& member, const Checked& value) {
+  member = std::get<std::string>(value);
+}
+inline void assign(std::size_t& member, const Checked& value) {
+  member = static_cast<std::size_t>(std::get<std::int64_t>(value));
+}
+inline void assign(int& member, const Checked& value) {
+  member = static_cast<int>(std::get<std::int64_t>(value));
+}
+inline void assign(std::optional<std::size_t>& member, const Checked& value) {
+  member = static_cast<std::size_t>(std::get<std::int64_t>(value));
+}
+inline void assign(milliseconds& member, const Checked& value) {
+  member = milliseconds(std::get<std::int64_t>(value));
+}
+inline void assign(bool& member, const Checked& value) {
+  member = std::get<bool>(value);
+}
+inline void assign(std::vector<std::string>& member, const Checked& value) {
+  member = std::get<std::vector<std::string>>(value);
+}
+inline void assign(std::vector<milliseconds>& member, const Checked& value) {
+  member = std::get<std::vector<milliseconds>>(value);
+}
+
+// `member` finds the value that the key sets in a target; what it holds in fresh settings is the
+// default.
+template <class Member>
+Key key(Head head, KeyType type, std::int64_t least, std::int64_t most, Member member) {
+  Settings settings;
+  RouteSettings route;
+  ScheduleSettings schedule;
+  Key made;
+  made.section = std::move(head.section);
+  made.name = std::move(head.name);
+  made.purpose = std::move(head.purpose);
+  made.type = type;
+  made.least = least;
+  made.most = most;
+  made.default_value = shown(member(Target{&settings, &route, &schedule}));
+  made.set = [member](const Target& target, const Checked& value) {
+    assign(member(target), value);
+  };
+  return made;
+}
+
+// A choice's member is an enum: `parse` reads one of `values`.
+template <class Member, class Enum, class Parse>
+Key choice(Head head, std::vector<Enum> values, Parse parse, Member member) {
+  Settings settings;
+  RouteSettings route;
+  ScheduleSettings schedule;
+  Key made;
+  made.section = std::move(head.section);
+  made.name = std::move(head.name);
+  made.purpose = std::move(head.purpose);
+  made.type = KeyType::choice;
+  for (const auto value : values)
+    made.choices.emplace_back(to_string(value));
+  made.default_value = in_quotes(to_string(member(Target{&settings, &route, &schedule})));
+  made.set = [member, parse](const Target& target, const Checked& value) {
+    member(target) = parse(std::get<std::string>(value)).value();
+  };
+  return made;
+}
+
+inline Key required(Key key) {
+  key.required = true;
+  return key;
+}
+
+inline Key expanding(Key key) {
+  key.expands = true;
+  return key;
+}
+
+inline Key secret(Key key) {
+  key.expands = key.secret = true;
+  return key;
+}
+
+inline Key identifier(Key key) {
+  key.identifier = true;
+  return key;
+}
+
+inline Key publish_only(Key key) {
+  key.route_kind = RouteKind::publish;
+  return key;
+}
+
+inline Key job_only(Key key) {
+  key.route_kind = RouteKind::job;
+  return key;
+}
+
+// What it holds is zero when it is off.
+inline Key retention(Key key) {
+  key.type = KeyType::retention;
+  return key;
+}
+
+using K = KeyType;
+#define MEMBER(path)             \
+  [](const Target& t) -> auto& { \
+    return t.path;               \
+  }
+
+/// `keys` of a destination's section, then `format` and `source`; `member` finds its FormatOptions.
+template <class Member>
+std::vector<Key> add_format_keys(std::vector<Key> keys, Member member) {
+  const auto section = keys.front().section;
+  const auto kind = [member](const Target& t) -> MessageFormat& { return member(t).kind; };
+  const auto source = [member](const Target& t) -> std::string& { return member(t).source; };
+  keys.push_back(choice({section, "format", "How an event is laid out as a message."},
+                        std::vector(message_formats.begin(), message_formats.end()),
+                        parse_message_format, kind));
+  keys.push_back(key({section, "source", "With CloudEvents: whose ids these are, as a URI."},
+                     K::text, 1, 255, source));
+  return keys;
+}
+
+// Sections that have a file of their own.
+[[nodiscard]] std::vector<Key> kafka_keys();
+
+}  // namespace postrider::config::builders

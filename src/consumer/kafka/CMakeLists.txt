@@ -1,0 +1,7 @@
+# A member of a Kafka consumer group.
+postrider_library(consumer_kafka
+  SOURCES
+    group_member.hpp group_member.cpp
+    kafka_consumer.cpp
+    offset_ledger.hpp offset_ledger.cpp
+  DEPENDS base values broker_kafka)

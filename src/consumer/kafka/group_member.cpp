@@ -1,0 +1,189 @@
+#include "consumer/kafka/group_member.hpp"
+
+#include <map>
+#include <string_view>
+
+#include "broker/kafka/kafka_errors.hpp"
+
+namespace postrider::kafka {
+namespace {
+
+using PartitionList = rd_kafka_topic_partition_list_t;
+
+/// Fetching stops above this many KiB; one fetch may add as many again, or one larger batch.
+constexpr int buffered_kib = 16 << 10;
+/// What was acknowledged this long before a crash comes again, and is skipped by the inbox.
+constexpr milliseconds commit_interval{1000};
+/// Heartbeats also bring the news of a rebalance.
+constexpr int heartbeats_per_session = 10;
+constexpr int leave_turn_ms = 10;
+
+/// A publisher waits for a topic or a grant message by message; a consumer can do nothing at all.
+Result<void> checked(rd_kafka_resp_err_t native) {
+  if (native == RD_KAFKA_RESP_ERR_NO_ERROR) return {};
+  auto error = error_of(native);
+  if (error.code == ErrorCode::not_found || error.code == ErrorCode::permission_denied) {
+    error.disposition = Disposition::stop;
+  } else if (error.disposition != Disposition::stop) {
+    error.disposition = Disposition::retry;
+  }
+  return error;
+}
+
+std::string bytes_of(const void* bytes, std::size_t size) {
+  return bytes == nullptr ? std::string() : std::string(static_cast<const char*>(bytes), size);
+}
+
+/// Of a repeated name the last value counts, as in Kafka's own clients.
+Headers headers_of(const rd_kafka_message_t& record) {
+  Headers headers;
+  rd_kafka_headers_t* list = nullptr;
+  if (rd_kafka_message_headers(&record, &list) != RD_KAFKA_RESP_ERR_NO_ERROR) return headers;
+  const char* name = nullptr;
+  const void* value = nullptr;
+  std::size_t size = 0;
+  for (std::size_t i = 0; rd_kafka_header_get_all(list, i, &name, &value, &size) == 0; ++i)
+    headers[name] = bytes_of(value, size);
+  return headers;
+}
+
+Result<void> change_assignment(rd_kafka_t* handle, const PartitionList* partitions, bool assigned) {
+  const char* const protocol = rd_kafka_rebalance_protocol(handle);
+  if (protocol == nullptr || std::string_view(protocol) != "COOPERATIVE") {
+    return checked(rd_kafka_assign(handle, assigned ? partitions : nullptr));
+  }
+  const auto change = assigned ? rd_kafka_incremental_assign : rd_kafka_incremental_unassign;
+  const Owned<rd_kafka_error_t> error(change(handle, partitions));
+  return checked(rd_kafka_error_code(error.get()));
+}
+
+}  // namespace
+
+Properties consumer_properties(const KafkaConsumerOptions& options) {
+  const auto session_ms = options.session_timeout.count();
+  return {
+      {"group.id", options.group},
+      // Only what `acknowledge` has stored is ever committed.
+      {"enable.auto.offset.store", "false"},
+      {"enable.auto.commit", "true"},
+      {"auto.commit.interval.ms", std::to_string(commit_interval.count())},
+      // The default would skip everything that was published before the group's first start.
+      {"auto.offset.reset", "earliest"},
+      {"check.crcs", "true"},
+      {"session.timeout.ms", std::to_string(session_ms)},
+      {"heartbeat.interval.ms", std::to_string(session_ms / heartbeats_per_session)},
+      {"queued.max.messages.kbytes", std::to_string(buffered_kib)},
+  };
+}
+
+GroupMember::GroupMember(Client client, std::string topic, std::uint64_t connection, Wakeup& wakeup)
+    : client_(std::move(client)),
+      records_(rd_kafka_queue_new(client_.handle())),
+      topic_(std::move(topic)),
+      connection_(connection) {
+  wakeup.watch(records_.get());
+}
+
+Result<void> GroupMember::join(Deadline deadline) {
+  if (auto there = check_topic(deadline); !there) return there;
+  const Owned<PartitionList> topics(rd_kafka_topic_partition_list_new(1));
+  rd_kafka_topic_partition_list_add(topics.get(), topic_.c_str(), RD_KAFKA_PARTITION_UA);
+  return checked(rd_kafka_subscribe(client_.handle(), topics.get()));
+}
+
+Result<void> GroupMember::check_topic(Deadline deadline) {
+  const Owned<rd_kafka_topic_t> topic(
+      rd_kafka_topic_new(client_.handle(), topic_.c_str(), nullptr));
+  if (!topic) return checked(rd_kafka_last_error());
+  const rd_kafka_metadata_t* metadata = nullptr;
+  auto error = rd_kafka_metadata(client_.handle(), /*all_topics=*/0, topic.get(), &metadata,
+                                 timeout_ms(deadline.remaining()));
+  if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return checked(error);
+  if (metadata->topic_cnt > 0) error = metadata->topics->err;
+  rd_kafka_metadata_destroy(metadata);
+  return checked(error);
+}
+
+Result<ConsumerBatch> GroupMember::collect(Room room) {
+  ConsumerBatch batch;
+  // In this order, so that no message of a batch is revoked by the same batch.
+  if (auto served = serve_group(batch); !served) return served.error();
+  if (auto taken = take_records(room, batch); !taken) return taken.error();
+  return batch;
+}
+
+Result<void> GroupMember::serve_group(ConsumerBatch& batch) {
+  while (const auto event = client_.next_event()) {
+    if (client_.failure()) return *client_.failure();
+    if (rd_kafka_event_type(event.get()) == RD_KAFKA_EVENT_REBALANCE) {
+      if (auto done = rebalance(event.get(), batch); !done) return done;
+      continue;
+    }
+    // librdkafka recovers from the others by itself, such as the loss of one broker.
+    auto reported = checked(rd_kafka_event_error(event.get()));
+    if (!reported && reported.error().disposition == Disposition::stop) return reported;
+  }
+  return {};
+}
+
+Result<void> GroupMember::rebalance(rd_kafka_event_t* event, ConsumerBatch& batch) {
+  const bool assigned = rd_kafka_event_error(event) == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
+  const auto* const list = rd_kafka_event_topic_partition_list(event);
+  for (const auto& entry : std::span(list->elems, static_cast<std::size_t>(list->cnt))) {
+    if (assigned) {
+      const Owned<rd_kafka_queue_t> fetched(
+          rd_kafka_queue_get_partition(client_.handle(), entry.topic, entry.partition));
+      if (!fetched) return checked(RD_KAFKA_RESP_ERR__STATE);
+      rd_kafka_queue_forward(fetched.get(), records_.get());
+    } else {
+      for (const auto delivery : ledger_.revoke(entry.partition))
+        batch.revoked.push_back({connection_, delivery});
+    }
+  }
+  return change_assignment(client_.handle(), list, assigned);
+}
+
+Result<void> GroupMember::take_records(Room room, ConsumerBatch& batch) {
+  while (room.any()) {
+    const Owned<rd_kafka_event_t> event(rd_kafka_queue_poll(records_.get(), 0));
+    if (!event) break;
+    // librdkafka goes on behind a record that it cannot read; committing there would lose it.
+    if (auto read = checked(rd_kafka_event_error(event.get())); !read) return read;
+    const auto* const record = rd_kafka_event_message_next(event.get());
+    if (record == nullptr) continue;
+    batch.messages.push_back({{connection_, ledger_.deliver({record->partition, record->offset})},
+                              headers_of(*record),
+                              bytes_of(record->payload, record->len),
+                              bytes_of(record->key, record->key_len)});
+    room.take(batch.messages.back());
+  }
+  return {};
+}
+
+void GroupMember::acknowledge(std::span<const MessageTag> tags) {
+  std::map<std::int32_t, std::int64_t> offsets;
+  for (const auto& tag : tags) {
+    if (tag.connection != connection_) continue;
+    if (const auto next = ledger_.acknowledge(tag.number)) offsets[next->partition] = next->offset;
+  }
+  if (offsets.empty()) return;
+  const Owned<PartitionList> list(rd_kafka_topic_partition_list_new(1));
+  for (const auto& [partition, offset] : offsets)
+    rd_kafka_topic_partition_list_add(list.get(), topic_.c_str(), partition)->offset = offset;
+  // Fails only for a partition that is no longer ours; its next owner gets the records again.
+  (void)rd_kafka_offsets_store(client_.handle(), list.get());
+}
+
+void GroupMember::leave(Deadline deadline) {
+  const Owned<rd_kafka_queue_t> events(rd_kafka_queue_new(client_.handle()));
+  const Owned<rd_kafka_error_t> error(
+      rd_kafka_consumer_close_queue(client_.handle(), events.get()));
+  ConsumerBatch unreported;
+  while (!error && rd_kafka_consumer_closed(client_.handle()) == 0 && !deadline.passed()) {
+    const Owned<rd_kafka_event_t> event(rd_kafka_queue_poll(events.get(), leave_turn_ms));
+    if (rd_kafka_event_type(event.get()) != RD_KAFKA_EVENT_REBALANCE) continue;
+    (void)rebalance(event.get(), unreported);
+  }
+}
+
+}  // namespace postrider::kafka

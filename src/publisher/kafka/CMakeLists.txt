@@ -1,0 +1,8 @@
+# Apache Kafka as destination.
+postrider_library(publisher_kafka
+  SOURCES
+    kafka_outcome.hpp kafka_outcome.cpp
+    kafka_producer.hpp kafka_producer.cpp
+    kafka_publisher.cpp
+  DEPENDS base values broker_kafka publisher_common
+  PRIVATE_DEPENDS postrider_dep_fmt)

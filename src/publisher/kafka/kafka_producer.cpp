@@ -1,0 +1,164 @@
+#include "publisher/kafka/kafka_producer.hpp"
+
+#include <algorithm>
+#include <bit>
+
+#include "broker/kafka/kafka_errors.hpp"
+#include "publisher/common/envelope.hpp"
+#include "publisher/kafka/kafka_outcome.hpp"
+
+namespace postrider::kafka {
+namespace {
+
+constexpr std::size_t most_topics = 10'000;
+/// Just below a broker's default `socket.request.max.bytes`, beyond which it drops the connection.
+/// Up to here the topic's own limit decides.
+constexpr std::size_t most_record_bytes = 100'000'000;
+/// A larger record travels alone, so a broker that refuses it for its size refuses no other.
+constexpr std::size_t batch_bytes = 64U << 10U;
+/// librdkafka's timer has a resolution of a second. Ours decides; its own frees the record.
+constexpr milliseconds timeout_margin{1000};
+
+Owned<rd_kafka_headers_t> headers_of(const publisher::Envelope& envelope) {
+  Owned<rd_kafka_headers_t> headers(
+      rd_kafka_headers_new(envelope.headers.size() + envelope.attributes.size()));
+  for (const auto* part : {&envelope.headers, &envelope.attributes}) {
+    for (const auto& [name, value] : *part) {
+      rd_kafka_header_add(headers.get(), name.data(), std::ssize(name), value.data(),
+                          std::ssize(value));
+    }
+  }
+  return headers;
+}
+
+std::int32_t pinned_partition(const rd_kafka_topic_t* topic, const std::string& key, int count) {
+  return rd_kafka_msg_partitioner_murmur2(topic, key.data(), key.size(), count, nullptr, nullptr);
+}
+
+}  // namespace
+
+Properties producer_properties(milliseconds timeout) {
+  return {
+      {"enable.idempotence", "true"},
+      {"acks", "all"},
+      {"message.timeout.ms", std::to_string((timeout + timeout_margin).count())},
+      // The Java client's hash, so that other producers put equal keys into the same partition.
+      {"partitioner", "murmur2_random"},
+      // An aggregate's next event waits for this one's report, so lingering limits its rate.
+      {"linger.ms", "1"},
+      {"batch.size", std::to_string(batch_bytes)},
+      {"message.max.bytes", std::to_string(most_record_bytes)},
+      // Long enough for a topic that is created on first use, well below the default timeout.
+      {"topic.metadata.propagation.max.ms", "5000"},
+  };
+}
+
+Producer::Producer(Client client, const KafkaOptions& options)
+    : options_(options), client_(std::move(client)) {}
+
+Producer::~Producer() {
+  rd_kafka_purge(client_.handle(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
+  while (client_.next_event()) {
+  }
+}
+
+void Producer::send(const Message& message, const std::string& topic, Outcomes& outcomes) {
+  const auto error = produce(*message.event, topic, ++last_tag_);
+  // After a fatal error the message shares the outcome of those in flight.
+  if (error != RD_KAFKA_RESP_ERR_NO_ERROR && error != RD_KAFKA_RESP_ERR__FATAL) {
+    const DeliveryReport report{error, topic, message.event->payload.size()};
+    outcomes.push_back({message.attempt, judge(report, options_.fail_unknown_topic)});
+    return;
+  }
+  const auto expires_at = system_clock().steady() + message.timeout;
+  flights_.emplace_hint(flights_.end(), last_tag_, Flight{message.attempt, expires_at, reports_});
+  next_expiry_ = std::min(next_expiry_, expires_at);
+}
+
+rd_kafka_resp_err_t Producer::produce(const Event& event, const std::string& topic,
+                                      std::uintptr_t tag) {
+  // A handle asks for the topic's metadata at once; a bare name would wait for a timer.
+  auto& handle = topics_[topic];
+  if (!handle) handle.reset(rd_kafka_topic_new(client_.handle(), topic.c_str(), nullptr));
+  if (!handle) return rd_kafka_last_error();
+
+  const auto envelope = publisher::wrap(event, options_.format, publisher::kafka_binding);
+  const auto value = envelope.body(event);
+  const auto key = publisher::partition_key(event, options_.format.kind);
+  const std::int32_t partition =
+      options_.pin_partitions == 0
+          ? RD_KAFKA_PARTITION_UA
+          : pinned_partition(handle.get(), key ? *key : event.id.value().to_string(),
+                             options_.pin_partitions);
+  auto headers = headers_of(envelope);
+  // The RD_KAFKA_V_ macros are not standard C++.
+  // clang-format off
+  const auto error = rd_kafka_producev(client_.handle(),
+      RD_KAFKA_VTYPE_RKT, handle.get(),
+      RD_KAFKA_VTYPE_PARTITION, partition,
+      RD_KAFKA_VTYPE_MSGFLAGS, RD_KAFKA_MSG_F_COPY,
+      RD_KAFKA_VTYPE_KEY, key ? key->data() : nullptr, key ? key->size() : std::size_t{0},
+      RD_KAFKA_VTYPE_VALUE, value.data(), value.size(),
+      RD_KAFKA_VTYPE_HEADERS, headers.get(),
+      RD_KAFKA_VTYPE_OPAQUE, std::bit_cast<void*>(tag),
+      RD_KAFKA_VTYPE_END);
+  // clang-format on
+  if (error == RD_KAFKA_RESP_ERR_NO_ERROR) (void)headers.release();  // The record owns them now.
+  return error;
+}
+
+void Producer::collect(Outcomes& outcomes) {
+  while (const auto event = client_.next_event()) {
+    if (rd_kafka_event_type(event.get()) == RD_KAFKA_EVENT_DR) take_reports(event.get(), outcomes);
+  }
+  if (const auto now = system_clock().steady(); now >= next_expiry_) expire(now, outcomes);
+}
+
+void Producer::take_reports(rd_kafka_event_t* batch, Outcomes& outcomes) {
+  const bool alone = rd_kafka_event_message_count(batch) == 1;
+  while (const auto* const record = rd_kafka_event_message_next(batch)) {
+    const auto flight = flights_.find(std::bit_cast<std::uintptr_t>(record->_private));
+    if (flight == flights_.end()) continue;
+    // What fails with its producer is not at fault itself, and is left to `abandon`.
+    if (record->err != RD_KAFKA_RESP_ERR_NO_ERROR && client_.failure()) continue;
+    const DeliveryReport report{
+        record->err, rd_kafka_topic_name(record->rkt), record->len,
+        rd_kafka_message_status(record) != RD_KAFKA_MSG_STATUS_NOT_PERSISTED, alone};
+    outcomes.push_back({flight->second.attempt, judge(report, options_.fail_unknown_topic)});
+    flights_.erase(flight);
+    ++reports_;
+  }
+}
+
+void Producer::expire(Instant now, Outcomes& outcomes) {
+  next_expiry_ = Instant::max();
+  for (auto at = flights_.begin(); at != flights_.end();) {
+    const auto& flight = at->second;
+    if (flight.expires_at > now) {
+      next_expiry_ = std::min(next_expiry_, flight.expires_at);
+      ++at;
+      continue;
+    }
+    // While others are answered one partition is in trouble; else the connections may be dead.
+    if (flight.reports_before == reports_) silent_ = true;
+    outcomes.push_back({flight.attempt, outcome_of(error_of(RD_KAFKA_RESP_ERR__MSG_TIMED_OUT))});
+    at = flights_.erase(at);
+  }
+}
+
+void Producer::abandon(const Outcome& outcome, Outcomes& outcomes) {
+  for (const auto& [tag, flight] : flights_)
+    outcomes.push_back({flight.attempt, outcome});
+  flights_.clear();
+}
+
+std::optional<Error> Producer::failure() const {
+  if (client_.failure() || !silent_) return client_.failure();
+  return error_of(RD_KAFKA_RESP_ERR__TIMED_OUT);
+}
+
+bool Producer::worn_out() const noexcept {
+  return topics_.size() > most_topics;
+}
+
+}  // namespace postrider::kafka

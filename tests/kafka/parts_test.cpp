@@ -1,0 +1,112 @@
+// What needs no cluster: the error table, the options, and the page that describes them.
+
+#include <fstream>
+#include <sstream>
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <postrider/publisher/kafka.hpp>
+
+#include "publisher/kafka/kafka_outcome.hpp"
+
+namespace postrider::kafka {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::Not;
+using ::testing::SizeIs;
+
+KafkaOptions options_of(std::string url = "kafka://broker") {
+  KafkaOptions options;
+  options.cluster.url = std::move(url);
+  return options;
+}
+
+TEST(KafkaParts, Each_error_code_has_its_outcome) {
+  const std::map<rd_kafka_resp_err_t, std::string> rows{
+      {RD_KAFKA_RESP_ERR__TRANSPORT, "refused unavailable"},
+      {RD_KAFKA_RESP_ERR__RESOLVE, "refused unavailable"},
+      {RD_KAFKA_RESP_ERR__TIMED_OUT, "refused timeout"},
+      {RD_KAFKA_RESP_ERR__SSL, "unavailable auth_failed"},
+      {RD_KAFKA_RESP_ERR__AUTHENTICATION, "unavailable auth_failed"},
+      {RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED, "unavailable permission_denied"},
+      {RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED, "unavailable permission_denied"},
+      {RD_KAFKA_RESP_ERR_INVALID_SESSION_TIMEOUT, "unavailable config_invalid"},
+      {RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED, "refused permission_denied"},
+      {RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC, "refused unknown_topic"},
+      {RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION, "refused config_invalid"},
+      {RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE, "refused unavailable"},
+      {RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS_AFTER_APPEND, "unknown unavailable"},
+      {RD_KAFKA_RESP_ERR__MSG_TIMED_OUT, "unknown timeout"},
+      {RD_KAFKA_RESP_ERR__QUEUE_FULL, "throttled throttled"},
+      {RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE, "rejected limit_exceeded"},
+      {RD_KAFKA_RESP_ERR_INVALID_RECORD, "rejected invalid_argument"},
+      {RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION, "rejected invalid_argument"},
+      {RD_KAFKA_RESP_ERR_UNKNOWN, "unknown protocol"},
+  };
+  for (const auto& [native, expected] : rows) {
+    const auto outcome = judge({native}, false);
+    EXPECT_EQ(std::string(to_string(outcome.kind)) + " " + outcome.code, expected) << native;
+    EXPECT_EQ(judge({.error = native, .possibly_persisted = true}, true).kind,
+              OutcomeKind::unknown);
+  }
+}
+
+TEST(KafkaParts, A_URL_is_a_list_of_servers_and_nothing_else) {
+  for (const auto* url : {"kafka://a", "kafkas://a.b:9093,c:1", "kafka://[::1],[::2]:9092"}) {
+    EXPECT_THAT(validate(options_of(url)), IsEmpty()) << url;
+  }
+  for (const auto* url : {"", "kafka://", "amqp://a", "kafka://a,", "kafka://a:0", "kafka://a:",
+                          "kafka://a:65536", "kafka://a/topic", "kafka://me:sesame@a"}) {
+    EXPECT_THAT(validate(options_of(url)), ElementsAre(HasSubstr("The URL must be"))) << url;
+  }
+}
+
+TEST(KafkaParts, A_bad_property_is_named_without_its_value) {
+  const std::map<std::string, std::string> rows{
+      {"acks: sesame", "acks, which Postrider sets"},
+      {"topic.acks: 0", "which Postrider sets"},
+      {"lingr.ms: sesame", "has no property lingr.ms"},
+      {"compression.type: sesame", "the value of compression.type"},
+      {"ssl.key.password=sesame:1", "name: value"}};
+  for (const auto& [property, fault] : rows) {
+    auto options = options_of();
+    options.cluster.properties = {"linger.ms: 5", property};
+    EXPECT_THAT(validate(options), ElementsAre(AllOf(HasSubstr(fault), Not(HasSubstr("sesame")))));
+  }
+}
+
+TEST(KafkaParts, The_page_for_users_states_the_traits) {
+  const auto traits = make_kafka_publisher(options_of())->traits();
+  std::ostringstream page;
+  page << std::ifstream(POSTRIDER_TEST_SOURCE_DIR "/docs/brokers/kafka.md").rdbuf();
+  const auto word = [](bool value) { return value ? "yes" : "no"; };
+  EXPECT_THAT(
+      page.str(),
+      HasSubstr(fmt::format(
+          "| `name` | `{}` |\n| `window` | {} |\n| `most_payload_bytes` | {} |\n"
+          "| `confirms` | {} |\n| `durable` | {} |\n| `detects_unroutable` | {} |\n"
+          "| `keeps_headers` | {} |\n",
+          traits.name, traits.window, traits.most_payload_bytes, word(traits.confirms),
+          word(traits.durable), word(traits.detects_unroutable), word(traits.keeps_headers))));
+}
+
+TEST(KafkaParts, All_faults_are_told_at_once) {
+  auto options = options_of();
+  options.cluster.username = "relay";
+  options.cluster.sasl_mechanism = "plain";
+  options.cluster.ca_file = "ca.pem";
+  options.cluster.key_file = "key.pem";
+  options.topic = "two words";
+  options.pin_partitions = -1;
+  options.window = 0;
+  EXPECT_THAT(validate(options), SizeIs(7));
+}
+
+}  // namespace
+}  // namespace postrider::kafka
