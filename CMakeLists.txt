@@ -36,6 +36,7 @@ set(postrider_folders
     src/broker/amqp
     src/store/mariadb
     src/publisher/common
+    src/consumer/common
     src/publisher/memory
     src/publisher/file
     src/publisher/amqp

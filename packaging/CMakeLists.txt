@@ -4,9 +4,9 @@
 postrider_component(outbox
   DESCRIPTION "Events and receipts as values, typed events, and the seams of stores and publishers"
   # Also what several backends share, as a library belongs to one component.
-  LIBRARIES store_common publisher_common values base)
+  LIBRARIES store_common publisher_common consumer_common values base)
 postrider_component(relay
-  DESCRIPTION "The relay and the worker as objects inside an application"
+  DESCRIPTION "Relay, worker and receiver as objects inside an application"
   LIBRARIES engine core schedule)
 
 postrider_component(sqlite
@@ -26,7 +26,7 @@ postrider_component(kafka
   DESCRIPTION "Postrider on Apache Kafka: destination and consumer"
   LIBRARIES publisher_kafka consumer_kafka broker_kafka)
 postrider_component(amqp
-  DESCRIPTION "Postrider on RabbitMQ: destination, and source of jobs for workers"
+  DESCRIPTION "Postrider on RabbitMQ: destination, consumer, and source of jobs for workers"
   LIBRARIES publisher_amqp consumer_amqp broker_amqp)
 postrider_component(http
   DESCRIPTION "Postrider's destination of HTTP endpoints, signed by Standard Webhooks"

@@ -1,5 +1,5 @@
 // What is a task, and why something is none.
-#include "consumer/amqp/task_message.hpp"
+#include "consumer/common/task_message.hpp"
 
 #include <memory>
 #include <string>
@@ -10,7 +10,7 @@
 
 #include "core/job_keeper.hpp"
 
-namespace postrider::amqp {
+namespace postrider::tasks {
 namespace {
 
 const std::string event_id = "018f0000-0000-7000-8000-000000000001";
@@ -111,4 +111,4 @@ TEST(AmqpSourceOptions, Every_fault_is_told_and_the_password_is_not) {
 }
 
 }  // namespace
-}  // namespace postrider::amqp
+}  // namespace postrider::tasks

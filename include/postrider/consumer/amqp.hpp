@@ -1,13 +1,15 @@
 #pragma once
 /// \file
-/// A queue of RabbitMQ (AMQP 0-9-1) as source of tasks, over rabbitmq-c: manual acknowledgement,
-/// bounded prefetch, nothing declared, nothing requeued. See docs/brokers/rabbitmq.md.
+/// A queue of RabbitMQ (AMQP 0-9-1) as consumer or as source of tasks, over rabbitmq-c: manual
+/// acknowledgement, bounded prefetch, nothing declared, nothing requeued.
+/// See docs/brokers/rabbitmq.md.
 
 #include <memory>
 #include <string>
 #include <vector>
 
 #include <postrider/clock.hpp>
+#include <postrider/consumer.hpp>
 #include <postrider/task_source.hpp>
 
 namespace postrider {
@@ -28,5 +30,8 @@ struct AmqpSourceOptions {
 
 /// Requires: the options pass `validate`. Nothing is connected before `open`.
 [[nodiscard]] std::unique_ptr<TaskSource> make_amqp_task_source(AmqpSourceOptions options);
+/// The same for a receiver. Several keep the order of aggregates only on a queue that was declared
+/// with `x-single-active-consumer`.
+[[nodiscard]] std::unique_ptr<Consumer> make_amqp_consumer(AmqpSourceOptions options);
 
 }  // namespace postrider

@@ -1,8 +1,8 @@
-# RabbitMQ as source of tasks for workers. The thread is the worker's, see task_source.hpp.
+# RabbitMQ as consumer for receivers and as source of tasks for workers. The thread is theirs.
 postrider_library(consumer_amqp
   SOURCES
+    amqp_consumer.hpp amqp_consumer.cpp
     amqp_subscription.hpp amqp_subscription.cpp
     amqp_task_source.cpp
-    task_message.hpp task_message.cpp
-  DEPENDS base broker_amqp values
-  PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_json)
+  DEPENDS base broker_amqp consumer_common values
+  PRIVATE_DEPENDS postrider_dep_fmt)

@@ -4,12 +4,44 @@
 #include <limits>
 #include <utility>
 
-#include "consumer/amqp/task_message.hpp"
-
 namespace postrider::amqp {
 namespace {
 
 constexpr std::string_view consumer_tag = "postrider";
+
+/// Nothing for what has no plain text, such as a nested table.
+std::optional<std::string> header_text(const amqp_field_value_t& field) {
+  switch (field.kind) {
+    case AMQP_FIELD_KIND_UTF8:
+    case AMQP_FIELD_KIND_BYTES:
+      return std::string(text_of(field.value.bytes));
+    case AMQP_FIELD_KIND_BOOLEAN:
+      return field.value.boolean != 0 ? "true" : "false";
+    case AMQP_FIELD_KIND_I8:
+      return std::to_string(field.value.i8);
+    case AMQP_FIELD_KIND_I16:
+      return std::to_string(field.value.i16);
+    case AMQP_FIELD_KIND_I32:
+      return std::to_string(field.value.i32);
+    case AMQP_FIELD_KIND_I64:
+      return std::to_string(field.value.i64);
+    default:
+      return std::nullopt;
+  }
+}
+
+Headers headers_of(const amqp_basic_properties_t& properties) {
+  const auto has = [&](amqp_flags_t flag) { return (properties._flags & flag) != 0; };
+  Headers headers;
+  for (int i = 0; has(AMQP_BASIC_HEADERS_FLAG) && i < properties.headers.num_entries; ++i) {
+    const auto& entry = properties.headers.entries[i];
+    if (auto text = header_text(entry.value)) headers.emplace(text_of(entry.key), std::move(*text));
+  }
+  if (has(AMQP_BASIC_MESSAGE_ID_FLAG)) headers["postrider-id"] = text_of(properties.message_id);
+  if (has(AMQP_BASIC_TYPE_FLAG)) headers["postrider-type"] = text_of(properties.type);
+  if (has(AMQP_BASIC_CONTENT_TYPE_FLAG)) headers["content-type"] = text_of(properties.content_type);
+  return headers;
+}
 
 }  // namespace
 
@@ -34,17 +66,17 @@ Result<void> Subscription::begin(const std::string& queue, std::size_t prefetch)
   return link_->last_answer(ErrorSource::consumer);
 }
 
-Result<std::optional<ReceivedMessage>> Subscription::next() {
+Result<std::optional<IncomingMessage>> Subscription::next() {
   for (;;) {
     const auto frame = link_->next_frame();
     if (!frame) return frame.error();
-    if (!*frame) return std::optional<ReceivedMessage>();
+    if (!*frame) return std::optional<IncomingMessage>();
     auto message = understand(**frame);
     if (!message || *message) return message;
   }
 }
 
-Result<std::optional<ReceivedMessage>> Subscription::understand(const amqp_frame_t& frame) {
+Result<std::optional<IncomingMessage>> Subscription::understand(const amqp_frame_t& frame) {
   if (frame.frame_type == AMQP_FRAME_METHOD) {
     if (auto understood = understand_method(frame.payload.method); !understood) {
       return std::move(understood).error();
@@ -54,10 +86,10 @@ Result<std::optional<ReceivedMessage>> Subscription::understand(const amqp_frame
   } else if (frame.frame_type == AMQP_FRAME_BODY && has_header_) {
     add_to_body(frame.payload.body_fragment);
   }
-  if (!is_complete()) return std::optional<ReceivedMessage>();
+  if (!is_complete()) return std::optional<IncomingMessage>();
   announced_ = false;
   has_header_ = false;
-  return std::optional<ReceivedMessage>(std::exchange(message_, {}));
+  return std::optional<IncomingMessage>(std::exchange(message_, {}));
 }
 
 Result<void> Subscription::understand_method(const amqp_method_t& method) {
@@ -70,7 +102,7 @@ Result<void> Subscription::understand_method(const amqp_method_t& method) {
   if (method.id != AMQP_BASIC_DELIVER_METHOD) return {};
   const auto* deliver = static_cast<amqp_basic_deliver_t*>(method.decoded);
   message_ = {};
-  message_.tag = deliver->delivery_tag;
+  message_.tag.number = deliver->delivery_tag;
   message_.redelivered = deliver->redelivered != 0;
   announced_ = true;
   return {};
@@ -80,16 +112,13 @@ void Subscription::begin_body(const amqp_frame_t& frame) {
   const auto& header = frame.payload.properties;
   has_header_ = true;
   missing_ = header.body_size;
-  message_.too_big = header.body_size > most_task_bytes;
-  const auto* properties = static_cast<const amqp_basic_properties_t*>(header.decoded);
-  if (header.class_id == AMQP_BASIC_CLASS && (properties->_flags & AMQP_BASIC_TYPE_FLAG) != 0) {
-    message_.type = text_of(properties->type);
-  }
+  if (header.class_id != AMQP_BASIC_CLASS) return;
+  message_.headers = headers_of(*static_cast<const amqp_basic_properties_t*>(header.decoded));
 }
 
 void Subscription::add_to_body(const amqp_bytes_t& fragment) {
   missing_ -= std::min<std::uint64_t>(missing_, fragment.len);
-  if (!message_.too_big) message_.body += text_of(fragment);
+  message_.body += text_of(fragment).substr(0, kept_bytes_ - message_.body.size());
 }
 
 Result<void> Subscription::acknowledge(std::uint64_t tag) {
@@ -105,6 +134,12 @@ Result<void> Subscription::cancel(milliseconds patience) {
   amqp_set_rpc_timeout(link_->state(), &limit);
   amqp_basic_cancel(link_->state(), channel, bytes_of(consumer_tag));
   return link_->last_answer(ErrorSource::consumer);
+}
+
+Result<void> Subscription::send_heartbeat() {
+  amqp_frame_t frame{};
+  frame.frame_type = AMQP_FRAME_HEARTBEAT;
+  return sent(amqp_send_frame(link_->state(), &frame));
 }
 
 Result<void> Subscription::sent(int status) {

@@ -12,20 +12,12 @@
 #include <string>
 
 #include <postrider/clock.hpp>
+#include <postrider/consumer_values.hpp>
 #include <postrider/result.hpp>
 
 #include "broker/amqp/amqp_link.hpp"
 
 namespace postrider::amqp {
-
-/// A message as it came off the queue.
-struct ReceivedMessage {
-  std::uint64_t tag = 0;
-  bool redelivered = false;
-  std::string type;
-  std::string body;
-  bool too_big = false;  ///< `body` is cut off
-};
 
 /// Thread safety and blocking: as of `Link`. Any error means that the connection is of no use any
 /// more, as nothing is left to be done on one whose only channel is closed.
@@ -37,13 +29,16 @@ class Subscription {
                                                                   std::size_t prefetch,
                                                                   SocketGuard& guard);
 
+  void keep_of_bodies(std::size_t bytes) { kept_bytes_ = bytes; }
+
   /// The next message, as far as one is there. Blocking: never.
-  [[nodiscard]] Result<std::optional<ReceivedMessage>> next();
+  [[nodiscard]] Result<std::optional<IncomingMessage>> next();
   [[nodiscard]] Result<void> acknowledge(std::uint64_t tag);
   /// For good: it goes to the dead letters of its queue, if there are any.
   [[nodiscard]] Result<void> reject(std::uint64_t tag);
   /// Asks for no more messages.
   [[nodiscard]] Result<void> cancel(milliseconds patience);
+  [[nodiscard]] Result<void> send_heartbeat();
   void say_goodbye(milliseconds patience) { link_->say_goodbye(patience); }
 
   void release_buffers() { link_->release_buffers(); }
@@ -54,7 +49,7 @@ class Subscription {
 
   [[nodiscard]] Result<void> begin(const std::string& queue, std::size_t prefetch);
   /// The message that `frame` completes.
-  [[nodiscard]] Result<std::optional<ReceivedMessage>> understand(const amqp_frame_t& frame);
+  [[nodiscard]] Result<std::optional<IncomingMessage>> understand(const amqp_frame_t& frame);
   [[nodiscard]] Result<void> understand_method(const amqp_method_t& method);
   void begin_body(const amqp_frame_t& frame);
   void add_to_body(const amqp_bytes_t& fragment);
@@ -62,7 +57,8 @@ class Subscription {
   [[nodiscard]] Result<void> sent(int status);
 
   std::unique_ptr<Link> link_;
-  ReceivedMessage message_;  // as far as it is read
+  std::size_t kept_bytes_ = 0;
+  IncomingMessage message_;  // as far as it is read
   bool announced_ = false;
   bool has_header_ = false;
   std::uint64_t missing_ = 0;  // bytes of its body that have not come

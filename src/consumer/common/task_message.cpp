@@ -1,5 +1,5 @@
 // Read by events of the parser, as a document would let repeated members pass.
-#include "consumer/amqp/task_message.hpp"
+#include "consumer/common/task_message.hpp"
 
 #include <map>
 #include <utility>
@@ -10,7 +10,7 @@
 
 #include "values/job_check.hpp"
 
-namespace postrider::amqp {
+namespace postrider::tasks {
 namespace {
 
 constexpr std::string_view event_member = "outbox_event_id";
@@ -88,11 +88,11 @@ Result<void> check_type(std::string_view type) {
   return no_task("its property 'type' is no name of a job");
 }
 
-}  // namespace
-
 Error task_too_big() {
   return no_task(fmt::format("its body has more than {} bytes", most_task_bytes));
 }
+
+}  // namespace
 
 Result<Ticket> read_task(std::string_view type, std::string_view body) {
   if (body.size() > most_task_bytes) return task_too_big();
@@ -114,4 +114,4 @@ Result<Ticket> read_task(std::string_view type, std::string_view body) {
   return ticket;
 }
 
-}  // namespace postrider::amqp
+}  // namespace postrider::tasks

@@ -16,7 +16,7 @@
 #include <postrider/result.hpp>
 #include <postrider/task_source.hpp>
 
-namespace postrider::amqp {
+namespace postrider::tasks {
 
 /// Ours have about 220 bytes; nothing larger is even kept.
 inline constexpr std::size_t most_task_bytes = 4096;
@@ -24,7 +24,4 @@ inline constexpr std::size_t most_task_bytes = 4096;
 /// Errors: with `reject`, why it is no task: one of few sentences that hold nothing of the message.
 [[nodiscard]] Result<Ticket> read_task(std::string_view type, std::string_view body);
 
-/// That a body was larger than `most_task_bytes`.
-[[nodiscard]] Error task_too_big();
-
-}  // namespace postrider::amqp
+}  // namespace postrider::tasks

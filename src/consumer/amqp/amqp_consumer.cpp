@@ -1,0 +1,156 @@
+#include "consumer/amqp/amqp_consumer.hpp"
+
+#include <poll.h>
+
+#include <algorithm>
+#include <array>
+#include <limits>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/assert.hpp"
+#include "broker/amqp/amqp_limits.hpp"
+
+namespace postrider {
+namespace amqp {
+namespace {
+
+constexpr std::size_t most_queue_bytes = 255;
+
+Error not_open() {
+  return {ErrorCode::unavailable, Disposition::retry,
+          "The consumer is not connected; nothing to do, it is opened again.", "amqp", ""};
+}
+
+}  // namespace
+
+AmqpConsumer::AmqpConsumer(AmqpSourceOptions options, std::size_t kept_bytes)
+    : options_(std::move(options)), kept_bytes_(kept_bytes) {}
+
+template <class T>
+Result<T> AmqpConsumer::checked(Result<T> result) {
+  if (!result) subscription_.reset();
+  return result;
+}
+
+Result<void> AmqpConsumer::open(std::size_t prefetch, Deadline deadline) {
+  POSTRIDER_ASSERT(prefetch > 0);
+  subscription_.reset();
+  read_ahead_.reset();
+  unacknowledged_.clear();
+  const auto address = parse_url(options_.url);
+  if (!address) return address.error();
+  const LinkSettings settings{
+      *address,
+      {options_.ca_file, options_.certificate_file, options_.key_file},
+      options_.heartbeat,
+      std::clamp(deadline.remaining(), milliseconds(1), options_.connect_timeout)};
+  auto opened = Subscription::open(settings, options_.queue, prefetch, guard_);
+  if (!opened) return std::move(opened).error();
+  subscription_ = std::move(opened).value();
+  subscription_->keep_of_bodies(kept_bytes_);
+  ++connections_;
+  return {};
+}
+
+Result<ConsumerBatch> AmqpConsumer::poll(Room room, Deadline deadline) {
+  for (;;) {
+    if (!subscription_) return not_open();
+    auto batch = checked(collect(room));
+    if (!batch || !batch->empty() || !await_frames(deadline)) return batch;
+  }
+}
+
+Result<ConsumerBatch> AmqpConsumer::collect(Room room) {
+  ConsumerBatch batch;
+  for (;;) {
+    if (!read_ahead_) {
+      auto next = subscription_->next();
+      if (!next) return next.error();
+      read_ahead_ = std::move(next).value();
+      subscription_->release_buffers();
+    }
+    if (!read_ahead_) return batch;
+    if (!room.any()) break;
+    read_ahead_->tag.connection = connections_;
+    unacknowledged_.insert(read_ahead_->tag);
+    room.take(*read_ahead_);
+    batch.messages.push_back(std::move(*read_ahead_));
+    read_ahead_.reset();
+  }
+  if (auto kept = keep_alive(); !kept) return kept.error();
+  return batch;
+}
+
+/// rabbitmq-c sends heartbeats only while it reads, which we do not while there is no room.
+Result<void> AmqpConsumer::keep_alive() {
+  if (!heartbeat_due_.passed()) return {};
+  heartbeat_due_ = Deadline::after(options_.heartbeat / 4);
+  return subscription_->send_heartbeat();
+}
+
+bool AmqpConsumer::await_frames(Deadline deadline) {
+  const auto patience = std::min(deadline.remaining(), options_.heartbeat / 4);
+  std::array<pollfd, 2> waiting{pollfd{bell_.descriptor(), POLLIN, 0},
+                                pollfd{read_ahead_ ? -1 : subscription_->descriptor(), POLLIN, 0}};
+  (void)::poll(waiting.data(), waiting.size(), static_cast<int>(patience.count()));
+  const bool woken = (waiting[0].revents & POLLIN) != 0;
+  if (woken) bell_.silence();
+  return !woken && !deadline.passed();
+}
+
+Result<void> AmqpConsumer::acknowledge(std::span<const MessageTag> tags, Deadline /*deadline*/) {
+  if (!subscription_) return not_open();
+  for (const auto& tag : tags) {
+    if (unacknowledged_.erase(tag) == 0) continue;
+    if (auto sent = checked(subscription_->acknowledge(tag.number)); !sent) return sent;
+  }
+  return {};
+}
+
+Result<void> AmqpConsumer::reject(const MessageTag& tag) {
+  if (!subscription_) return not_open();
+  unacknowledged_.erase(tag);
+  return checked(subscription_->reject(tag.number));
+}
+
+Result<void> AmqpConsumer::cancel(Deadline deadline) {
+  if (!subscription_) return {};
+  return checked(subscription_->cancel(deadline.remaining()));
+}
+
+void AmqpConsumer::close(Deadline deadline) noexcept {
+  if (subscription_) subscription_->say_goodbye(deadline.remaining());
+  subscription_.reset();
+}
+
+void AmqpConsumer::cut() noexcept {
+  guard_.cut_for_good();
+  bell_.ring();
+}
+
+}  // namespace amqp
+
+std::vector<std::string> validate(const AmqpSourceOptions& options) {
+  std::vector<std::string> faults;
+  const auto address = amqp::parse_url(options.url);
+  if (!address) faults.push_back(address.error().message);
+  if (options.queue.empty() || options.queue.size() > amqp::most_queue_bytes) {
+    faults.push_back(fmt::format("The name of RabbitMQ's queue has {} bytes; give 1 to {}.",
+                                 options.queue.size(), amqp::most_queue_bytes));
+  }
+  if (address) {
+    amqp::check_tls_files({options.ca_file, options.certificate_file, options.key_file},
+                          address->tls, faults);
+  }
+  amqp::check_times(options.heartbeat, options.connect_timeout, faults);
+  return faults;
+}
+
+std::unique_ptr<Consumer> make_amqp_consumer(AmqpSourceOptions options) {
+  return std::make_unique<amqp::AmqpConsumer>(std::move(options),
+                                              std::numeric_limits<std::size_t>::max());
+}
+
+}  // namespace postrider
