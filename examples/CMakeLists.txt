@@ -26,12 +26,6 @@ add_library(postrider_examples_common STATIC
   common/shop_scene.hpp common/shop_scene.cpp)
 postrider_compile_flags(postrider_examples_common)
 target_include_directories(postrider_examples_common PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
-if(POSTRIDER_HAS_RABBITMQ)
-  target_sources(postrider_examples_common
-    PRIVATE common/rabbitmq_consumer.hpp common/rabbitmq_consumer.cpp)
-  target_link_libraries(postrider_examples_common PRIVATE postrider_dep_rabbitmq)
-  target_compile_definitions(postrider_examples_common PUBLIC EXAMPLES_WITH_RABBITMQ=1)
-endif()
 target_link_libraries(postrider_examples_common
   PUBLIC postrider::engine postrider::store_sqlite
   PRIVATE postrider_dep_boost postrider_dep_sqlite3 Threads::Threads)
@@ -59,6 +53,10 @@ add_library(postrider_examples_delivery STATIC
 postrider_compile_flags(postrider_examples_delivery)
 target_link_libraries(postrider_examples_delivery PUBLIC postrider_examples_common)
 postrider_example(delivery SOURCES delivery/main.cpp DEPENDS postrider_examples_delivery)
+if(POSTRIDER_HAS_RABBITMQ)
+  target_link_libraries(example_delivery PRIVATE postrider::consumer_amqp)
+  target_compile_definitions(example_delivery PRIVATE EXAMPLES_WITH_RABBITMQ=1)
+endif()
 
 postrider_example(demo
   SOURCES

@@ -4,16 +4,18 @@
 //     delivery --database delivery.db --port 8081
 //     delivery --database delivery.db --from amqp://localhost
 
+#include <chrono>
+#include <future>
 #include <iostream>
+
+#include <postrider/consumer/amqp.hpp>
+#include <postrider/receiver.hpp>
 
 #include "common/http.hpp"
 #include "common/http_publisher.hpp"
 #include "common/options.hpp"
 #include "common/stop_request.hpp"
 #include "delivery/packing_desk.hpp"
-#if EXAMPLES_WITH_RABBITMQ
-#include "common/rabbitmq_consumer.hpp"
-#endif
 
 namespace {
 
@@ -42,30 +44,49 @@ void serve(PackingDesk& desk, int port) {
   server.run();
 }
 
-void consume(PackingDesk& desk, const examples::Options& given) {
 #if EXAMPLES_WITH_RABBITMQ
-  examples::StopRequest stop;
-  examples::RabbitmqConsumerOptions options;
-  options.url = given.text("--from", "");
-  options.exchange = given.text("--exchange", "shop");
-  options.queue = given.text("--queue", "delivery");
-  const auto handler = [&](const postrider::Event& event) -> postrider::Result<void> {
-    const auto received = desk.receive(event);
-    return received ? postrider::Result<void>() : received.error();
-  };
-  examples::consume(options, handler, [&] { return stop.came(); });
-#else
-  static_cast<void>(desk);
-  throw examples::UsageError(given.text("--from", "") + ": this build has no RabbitMQ");
-#endif
+class ErrorLog final : public postrider::Observer {
+  void notice(const postrider::Notice& notice) override {
+    std::cerr << "delivery: " << to_string(notice.kind) << ' ' << notice.code << std::endl;
+  }
+};
+
+void run_until_signal(postrider::Receiver& receiver) {
+  examples::StopRequest signal;
+  std::stop_source stop;
+  auto running = std::async(std::launch::async, [&] { return receiver.run(stop.get_token()); });
+  while (running.wait_for(std::chrono::milliseconds(100)) != std::future_status::ready) {
+    if (signal.came()) stop.request_stop();
+  }
+  if (const auto ran = running.get(); !ran) throw std::runtime_error(describe(ran.error()));
 }
+
+void consume(PackingDesk& desk, const examples::Options& given) {
+  if (given.has("--without-inbox")) throw examples::UsageError("--from always uses the inbox");
+  // [consume]
+  postrider::AmqpSourceOptions queue;
+  queue.url = given.required("--from");
+  queue.queue = given.text("--queue", "delivery");
+  postrider::ReceiverOptions options;
+  options.consumer = "packing-desk";
+  options.source = "shop";
+  ErrorLog log;
+  postrider::Receiver receiver(options, postrider::make_amqp_consumer(queue), desk.inbox(), log);
+  // [consume]
+  std::cout << "delivery: reading the queue " << queue.queue << std::endl;
+  run_until_signal(receiver);
+}
+#else
+void consume(PackingDesk& /*desk*/, const examples::Options& /*given*/) {
+  throw examples::UsageError("--from: this build has no RabbitMQ");
+}
+#endif
 
 }  // namespace
 
 int main(int argc, char** argv) {
   try {
-    const examples::Options options(argc, argv,
-                                    {"--database", "--port", "--from", "--exchange", "--queue"},
+    const examples::Options options(argc, argv, {"--database", "--port", "--from", "--queue"},
                                     {"--without-inbox"});
     const auto trust =
         options.has("--without-inbox") ? PackingDesk::Trust::luck : PackingDesk::Trust::inbox;
@@ -78,8 +99,8 @@ int main(int argc, char** argv) {
     return 0;
   } catch (const examples::UsageError& error) {
     std::cerr << "delivery: " << error.what()
-              << ". Usage: delivery --database FILE [--port PORT | --from amqp://… [--exchange "
-                 "NAME] [--queue NAME]] [--without-inbox]\n";
+              << ". Usage: delivery --database FILE [--port PORT | --from amqp://… "
+                 "[--queue NAME]] [--without-inbox]\n";
     return 64;
   } catch (const std::exception& error) {
     std::cerr << "delivery: " << error.what() << '\n';

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include <postrider/sqlite.hpp>
+#include <postrider/store/inbox.hpp>
 
 #include "common/order_events.hpp"
 
@@ -48,6 +49,24 @@ Result<InboxResult> PackingDesk::receive(const Event& event) {
   } catch (const DatabaseError& error) {
     return cannot_write(error);
   }
+}
+
+postrider::InboxStoreFactory PackingDesk::inbox() {
+  const auto borrow = [this] {
+    return std::shared_ptr<sqlite3>(database_.handle(), [](sqlite3*) {});
+  };
+  const auto handle = [this](sqlite3*, const postrider::ReceivedEvent& received) -> Result<void> {
+    Event event;
+    event.type = received.type;
+    event.aggregate = received.aggregate;
+    event.payload = received.payload;
+    try {
+      return act_on(event);
+    } catch (const DatabaseError& error) {
+      return cannot_write(error);
+    }
+  };
+  return postrider::sqlite_inbox_store(borrow, handle);
 }
 
 void PackingDesk::note_arrival(const Event& event, InboxResult result) {

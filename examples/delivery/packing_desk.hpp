@@ -8,6 +8,7 @@
 
 #include <postrider/event.hpp>
 #include <postrider/inbox.hpp>
+#include <postrider/inbox_store.hpp>
 
 #include "common/database.hpp"
 
@@ -30,6 +31,10 @@ class PackingDesk {
   /// Errors: `reject` when this event can never be taken: it is malformed, or its order is unknown
   ///   here. `retry` when the database is busy or its disk full. Nothing is written then.
   postrider::Result<postrider::InboxResult> receive(const postrider::Event& event);
+
+  /// The same work for a `Receiver`, which brings transaction and inbox itself. The desk has one
+  /// connection, so the receiver's concurrency must be 1.
+  [[nodiscard]] postrider::InboxStoreFactory inbox();
 
  private:
   postrider::Result<postrider::InboxResult> process(const postrider::Event& event);

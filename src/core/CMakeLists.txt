@@ -1,17 +1,21 @@
 # Decisions only. No thread, clock, I/O or log: whoever drives the core has those.
 postrider_library(core
   SOURCES
+    arrival.hpp arrival.cpp
     backoff.hpp backoff.cpp
     circuit.hpp circuit.cpp
     crash_watch.hpp crash_watch.cpp
+    inbox_verdict.hpp inbox_verdict.cpp
     job_hooks.hpp job_hooks.cpp
     job_keeper.hpp job_keeper.cpp
     job_notices.hpp job_notices.cpp
     job_route.hpp job_route.cpp
     job_verdict.hpp job_verdict.cpp
     keeper_steps.hpp
+    outage.hpp
     purge_plan.hpp purge_plan.cpp
     reading.hpp reading.cpp
+    receiver_core.hpp receiver_core.cpp
     relay_core.hpp relay_core.cpp
     relay_core_crashes.cpp
     relay_core_intake.cpp

@@ -5,9 +5,11 @@ postrider_library(engine
   SOURCES
     attempt_desk.hpp attempt_desk.cpp
     call_lane.hpp
+    inbox_processor.hpp inbox_processor.cpp
     keeper_engine.hpp keeper_engine.cpp
     patience.hpp
     publisher_lane.hpp publisher_lane.cpp
+    receiver.cpp
     relay.cpp
     relay_engine.hpp relay_engine.cpp
     runner_lane.hpp runner_lane.cpp

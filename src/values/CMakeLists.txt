@@ -26,6 +26,7 @@ postrider_library(values
     parse_word.hpp
     pass_report.cpp
     range_check.hpp range_check.cpp
+    receiver_values.cpp
     relay_options.cpp
     retention.cpp
     route.cpp

@@ -22,6 +22,10 @@ class ShopWithRabbitmq : public ::testing::Test {
     need_rabbitmq();
     if (IsSkipped() || HasFatalFailure()) return;
     broker_ = &shared_rabbitmq();
+    RabbitmqSession session(broker_->ports().amqp);
+    session.declare_exchange(name);
+    session.declare_queue(name, {{"x-single-active-consumer", "true"}});
+    session.bind(name, name, "#");
     shop_ = std::make_unique<ExampleService>(
         folder_, "shop", std::vector<std::string>{"--database", folder_.file("shop.db")},
         "listening on");
@@ -47,8 +51,8 @@ class ShopWithRabbitmq : public ::testing::Test {
     delivery_ = std::make_unique<ExampleService>(
         folder_, "delivery",
         std::vector<std::string>{"--database", folder_.file("delivery.db"), "--from", url(),
-                                 "--exchange", name, "--queue", name},
-        "consumer: connected");
+                                 "--queue", name},
+        "reading the queue");
   }
 
   int post(const std::string& target, const std::string& body = {}) const {
@@ -86,6 +90,10 @@ class ShopWithRabbitmq : public ::testing::Test {
 TEST_F(ShopWithRabbitmq,
        R036_R037_orders_are_answered_while_the_broker_is_down_and_have_their_effect_once_after) {
   start_delivery();
+  // A dead letter shows that it is connected: a queue that goes away at its start would end it.
+  RabbitmqSession(broker_->ports().amqp).send(name, "greeting", "without an id");
+  ASSERT_TRUE(
+      eventually([&] { return delivery_->output().find("undecodable") != std::string::npos; }));
   const auto relay = workshop_.start({"relay", "--loop"});
   broker_->stop();
 
@@ -120,7 +128,8 @@ TEST_F(ShopWithRabbitmq, A_message_that_can_never_be_taken_is_set_aside_and_hold
   EXPECT_EQ(workshop_.run({"relay"}).code, 0);
 
   ASSERT_TRUE(eventually([&] { return effects() >= 1; }));
-  EXPECT_THAT(delivery_->output(), ::testing::HasSubstr("invalid_argument"));
+  EXPECT_TRUE(eventually(
+      [&] { return delivery_->output().find("invalid_argument") != std::string::npos; }));
   EXPECT_THAT(delivery_->output(), ::testing::Not(::testing::HasSubstr("4711")))
       << "a payload stands in no log";
   EXPECT_EQ(effects_by_order().size(), 1U);

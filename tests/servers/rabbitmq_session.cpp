@@ -41,6 +41,9 @@ std::vector<amqp_table_entry_t> table_of(const QueueArguments& arguments) {
     if (is_number) {
       entry.value.kind = AMQP_FIELD_KIND_I64;
       entry.value.value.i64 = std::stoll(value);
+    } else if (value == "true") {
+      entry.value.kind = AMQP_FIELD_KIND_BOOLEAN;
+      entry.value.value.boolean = 1;
     } else {
       entry.value.kind = AMQP_FIELD_KIND_UTF8;
       entry.value.value.bytes = bytes_of(value);

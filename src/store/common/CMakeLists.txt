@@ -5,9 +5,12 @@ postrider_library(store_common
     event_row.cpp
     headers_codec.cpp
     hooks_codec.hpp hooks_codec.cpp
+    inbox_sql.hpp inbox_sql.cpp
     listing_span.hpp listing_span.cpp
     outbox_writing.cpp
     sql_names.cpp
+    sql_inbox_operations.hpp sql_inbox_operations.cpp
+    sql_inbox_store.hpp sql_inbox_store.cpp
     strings_codec.hpp strings_codec.cpp
     token_bucket.hpp
   DEPENDS base values

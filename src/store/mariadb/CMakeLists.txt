@@ -7,6 +7,7 @@ postrider_library(store_mariadb
     mariadb_due.hpp mariadb_due.cpp
     mariadb_errors.hpp mariadb_errors.cpp
     mariadb_inbox.cpp
+    mariadb_inbox_store.cpp
     mariadb_keys.hpp
     mariadb_lease.hpp mariadb_lease.cpp
     mariadb_listing.hpp mariadb_listing.cpp

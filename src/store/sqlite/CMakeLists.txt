@@ -8,6 +8,7 @@ postrider_library(store_sqlite
     sqlite_due_jobs.hpp sqlite_due_jobs.cpp
     sqlite_errors.cpp
     sqlite_inbox.cpp
+    sqlite_inbox_store.cpp
     sqlite_job_operations.cpp
     sqlite_job_recording.hpp sqlite_job_recording.cpp
     sqlite_job_rows.hpp sqlite_job_rows.cpp

@@ -1,0 +1,80 @@
+#pragma once
+/// \file
+/// The seam between a receiver and the application's database: `InboxStore`.
+///
+/// It is one connection of the application together with the handler that writes through it, so
+/// that receipt and effect share a transaction. Applications get one from `sqlite_inbox_store`,
+/// `postgres_inbox_store` or `mariadb_inbox_store` and call nothing of it themselves.
+///
+/// Requires: every call but `begin` and `roll_back` is made inside a transaction.
+/// Blocking: as the application's connection does. Thread safety: one thread at a time.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include <postrider/inbox.hpp>
+#include <postrider/receiver_values.hpp>
+#include <postrider/result.hpp>
+
+namespace postrider {
+
+class InboxStore {
+ public:
+  virtual ~InboxStore() = default;
+
+  virtual Result<void> begin() = 0;
+  virtual Result<void> commit() = 0;
+  /// Idempotent; nothing after `commit`.
+  virtual void roll_back() noexcept = 0;
+
+  /// Writes the receipt; see inbox.hpp.
+  virtual Result<InboxResult> claim(const InboxMessage& identity) = 0;
+  /// Calls the application's handler, which may throw.
+  virtual Result<void> handle(const ReceivedEvent& event) = 0;
+
+  /// Dead letters count as part of the line only when they `halt` it.
+  virtual Result<InboxLine> line(const InboxMessage& identity, const InboxPlace& place,
+                                 bool halt) = 0;
+  /// Due messages that are first in their lines, the longest due first.
+  virtual Result<std::vector<InboxEntry>> due(std::string_view consumer, std::string_view source,
+                                              bool halt, std::size_t limit) = 0;
+
+  /// Stores a message; does nothing when it is stored already.
+  virtual Result<void> insert(const InboxMessage& identity, std::string_view type,
+                              const InboxPlace& place, const IncomingMessage& message,
+                              const InboxVerdict& verdict) = 0;
+  /// Locks and reads a message, if it is pending, due and not locked by another receiver.
+  virtual Result<std::optional<StoredMessage>> take(std::int64_t id) = 0;
+  /// Locks a message in any state, waiting for whoever has it.
+  virtual Result<std::optional<InboxEntry>> lock(std::int64_t id) = 0;
+  /// Does nothing when the message no longer has `expected_attempts`.
+  virtual Result<void> update(std::int64_t id, int expected_attempts,
+                              const InboxVerdict& verdict) = 0;
+  virtual Result<void> remove(std::int64_t id) = 0;
+  /// Makes a message due, with all its attempts, if it waits for a missing version.
+  virtual Result<void> wake(std::int64_t id) = 0;
+
+  /// The highest version of the aggregate that was processed.
+  virtual Result<std::optional<std::int64_t>> version(const InboxMessage& identity,
+                                                      const InboxPlace& place) = 0;
+  virtual Result<void> advance_version(const InboxMessage& identity, const InboxPlace& place) = 0;
+};
+
+/// Connects. Called by each handler's thread at its start and after each failure of the database.
+using InboxStoreFactory = std::function<Result<std::unique_ptr<InboxStore>>()>;
+
+/// Opens a new connection of the application, with the deleter that closes it; null when it cannot.
+template <class Handle>
+using Connect = std::function<std::shared_ptr<Handle>()>;
+
+/// Writes the effect of an event in the transaction that is open on the connection, and leaves the
+/// end of the transaction to the receiver. What its errors mean stands in receiver.hpp.
+template <class Handle>
+using EventHandler = std::function<Result<void>(Handle*, const ReceivedEvent&)>;
+
+}  // namespace postrider

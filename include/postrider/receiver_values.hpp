@@ -1,0 +1,146 @@
+#pragma once
+/// \file
+/// The values of the receiving side: what a handler is given, the options of a receiver, and the
+/// messages that it stores. See receiver.hpp.
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <postrider/clock.hpp>
+#include <postrider/consumer_values.hpp>
+#include <postrider/event.hpp>
+#include <postrider/result.hpp>
+
+namespace postrider {
+
+/// An event as a handler sees it.
+struct ReceivedEvent {
+  std::string id;  ///< the same on every delivery; 1 to 255 bytes
+  std::string type;
+  std::optional<Aggregate> aggregate;  ///< absent: no order with any other event
+  std::optional<std::int64_t> aggregate_version;
+  std::string content_type;
+  Headers headers;  ///< all that the message came with, the broker's own included
+  std::string payload;
+};
+
+/// Reads the event of a message by its headers: Postrider's, those of CloudEvents in binary mode,
+/// or Debezium's `id`. Where no header names an aggregate, the partition key stands for one of the
+/// type "key". The body is never parsed.
+///
+/// Errors: `invalid_argument` when there is no id, or the version is not a number.
+[[nodiscard]] Result<ReceivedEvent> decode_message(const IncomingMessage& message);
+
+/// What becomes of an event whose version is not the next one of its aggregate.
+enum class VersionPolicy : std::uint8_t {
+  accept,  ///< versions are not checked
+  wait,    ///< an early one waits for the missing ones through `retry_delays`; an old one fails
+  reject,  ///< it becomes a dead letter at once
+};
+
+struct ReceiverOptions {
+  std::string consumer;  ///< whose effect it is; the same in all its processes. 1 to 255 bytes
+  std::string source;    ///< whose ids these are: the sending service. 1 to 255 bytes
+
+  /// Handlers at a time, each with a thread and a database connection. 1 to 64; 1 suits SQLite.
+  std::size_t concurrency = 1;
+  std::size_t prefetch = 256;  ///< unacknowledged messages held. 1 to 10,000
+  /// Their bytes, exceeded by at most one message. Each is held twice, raw and decoded.
+  /// 1 to 1 GiB.
+  std::size_t prefetch_bytes = 16U << 20U;
+
+  /// Waits between attempts; after the last one the message is a dead letter. At most 100, each
+  /// 1 ms to 30 d.
+  std::vector<milliseconds> retry_delays = {std::chrono::seconds(1), std::chrono::seconds(5),
+                                            std::chrono::seconds(30), std::chrono::minutes(2),
+                                            std::chrono::minutes(10)};
+  /// Whether a dead letter holds back the later messages of its aggregate.
+  bool halt_on_failure = true;
+
+  VersionPolicy versions = VersionPolicy::accept;
+  std::int64_t first_version = 1;  ///< expected of an aggregate that was never seen. At least 0
+
+  milliseconds poll_interval{1'000};    ///< between looks for due stored messages. 10 ms to 1 h
+  milliseconds broker_timeout{10'000};  ///< of one call of the consumer. 100 ms to 10 min
+
+  /// For senders with another layout. An error or exception makes the message a dead letter.
+  /// Thread safety: called by several threads at once.
+  std::function<Result<ReceivedEvent>(const IncomingMessage&)> decode = decode_message;
+};
+
+/// Every fault of `options` at once, one sentence each.
+[[nodiscard]] std::vector<std::string> validate(const ReceiverOptions& options);
+
+/// Why a message is stored, beside the codes of handlers.
+namespace inbox_code {
+inline constexpr std::string_view behind = "behind";            ///< an earlier one is stored
+inline constexpr std::string_view redelivered = "redelivered";  ///< stored to count crashes
+inline constexpr std::string_view unfinished = "unfinished";    ///< running, or its process died
+inline constexpr std::string_view contention = "contention";    ///< deadlocks or lock time-outs
+inline constexpr std::string_view version_gap = "version_gap";
+inline constexpr std::string_view version_stale = "version_stale";
+inline constexpr std::string_view content_conflict = "content_conflict";
+inline constexpr std::string_view undecodable = "undecodable";
+inline constexpr std::string_view receiver_crashed = "receiver_crashed";
+}  // namespace inbox_code
+
+enum class InboxStatus : std::uint8_t {
+  pending,  ///< a receiver processes it when it is due and first in its line
+  failed,   ///< a dead letter: it waits for a person
+};
+
+[[nodiscard]] std::string_view to_string(InboxStatus status) noexcept;
+
+/// Where a message stands among the stored ones. Those of one key form a *line*, sorted by version
+/// and then by arrival.
+struct InboxPlace {
+  static constexpr std::int64_t unchecked = -1;
+
+  std::string ordering_key;  ///< empty: in no line
+  std::int64_t version = unchecked;
+};
+
+/// What a receiver decides about a message that it could not process.
+struct InboxVerdict {
+  InboxStatus status = InboxStatus::pending;
+  int attempts = 0;
+  std::string failure_code;
+  milliseconds delay{0};     ///< until it is due
+  bool leaves_line = false;  ///< nothing has to wait for it
+};
+
+/// A row of `inbox_messages`, without the message itself.
+struct InboxEntry {
+  std::int64_t id = 0;
+  std::string consumer;
+  std::string source;
+  std::string message_id;
+  std::string type;
+  InboxPlace place;
+  InboxStatus status = InboxStatus::pending;
+  int attempts = 0;
+  std::string failure_code;
+  Timestamp available_at;
+  Timestamp received_at;
+};
+
+struct StoredMessage {
+  InboxEntry entry;
+  IncomingMessage message;      ///< key, headers and body as they were delivered
+  bool version_waived = false;  ///< a person has overruled the version check
+};
+
+/// What is stored of a message and of its line.
+struct InboxLine {
+  std::optional<std::int64_t> own_id;
+  std::optional<std::int64_t> head_id;
+  std::int64_t head_version = InboxPlace::unchecked;
+};
+
+}  // namespace postrider

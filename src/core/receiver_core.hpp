@@ -1,0 +1,111 @@
+#pragma once
+/// \file
+/// Which work a receiver starts next, how much it takes from its broker, and what it acknowledges.
+///
+/// Invariants: work of one ordering key runs one at a time, and delivered messages of a key in the
+/// order of their delivery. A tag is acknowledged only after its work is done, and never after it
+/// was revoked. Held messages stay within `prefetch` and `prefetch_bytes`.
+///
+/// Thread safety: one caller.
+
+#include <cstddef>
+#include <cstdint>
+#include <list>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "core/arrival.hpp"
+#include "core/outage.hpp"
+
+namespace postrider::core {
+
+/// A stored message that may be due.
+struct DueMessage {
+  std::int64_t id = 0;
+  std::string ordering_key;
+  bool suspect = false;  ///< a process may have died of it, so it runs alone
+};
+
+/// A look for due messages. It also shows whether the database works.
+struct Scan {
+  static constexpr std::size_t limit = 256;
+};
+
+struct Work {
+  using Delivered = std::shared_ptr<const Arrival>;
+
+  std::uint64_t number = 0;
+  std::variant<Scan, DueMessage, Delivered> subject;
+};
+
+class ReceiverCore {
+ public:
+  /// Ownership: both must outlive it.
+  ReceiverCore(const ReceiverOptions& options, Random& random)
+      : options_(&options), database_(random) {}
+
+  /// None before the database has answered, while it is down, and after `stop`.
+  [[nodiscard]] Room room() const;
+  void deliver(Arrival arrival);
+  /// These messages are another consumer's now. Those that run go on, but are not acknowledged.
+  void revoke(std::span<const MessageTag> tags);
+  void revoke_all();
+
+  /// The next work, if any may begin. Requires: a handler's thread is free.
+  [[nodiscard]] std::optional<Work> start(Instant now);
+  /// The work has committed, and has found `due`. True when this ends an outage of the database.
+  bool finish(std::uint64_t number, const std::vector<DueMessage>& due, Instant now);
+  /// The database failed; the work keeps its place. True when this begins an outage.
+  bool fail(std::uint64_t number, Instant now);
+  [[nodiscard]] std::vector<MessageTag> take_acknowledgements();
+
+  void stop() { stopping_ = true; }
+  [[nodiscard]] bool stopping() const { return stopping_; }
+  [[nodiscard]] bool stopped() const { return stopping_ && running_ == 0; }
+
+  /// When `start` has to be asked again, if nothing else happens.
+  [[nodiscard]] Instant next_look(Instant now) const;
+  [[nodiscard]] const Outage& database() const { return database_; }
+
+ private:
+  struct Item {
+    Work work;
+    std::string key;
+    bool alone = false;
+    bool running = false;
+    bool revoked = false;
+
+    /// Null unless it was delivered by the broker.
+    [[nodiscard]] const IncomingMessage* message() const;
+    [[nodiscard]] bool is_abandoned() const;
+  };
+  using Items = std::list<Item>;
+
+  void plan_scan(Instant now);
+  void add_due(const std::vector<DueMessage>& due);
+  [[nodiscard]] Items::iterator end_run(std::uint64_t number);
+  Items::iterator erase(Items::iterator item);
+  template <class Predicate>
+  void revoke_if(Predicate is_revoked);
+
+  const ReceiverOptions* options_;
+  Outage database_;
+  Items items_;  // stored messages before delivered ones, as they are older
+  std::set<std::string> running_keys_;
+  std::set<std::int64_t> due_ids_;
+  std::vector<MessageTag> acknowledgements_;
+  std::optional<Instant> scan_at_ = Instant();  // nothing while a scan is among the items
+  std::uint64_t last_number_ = 0;
+  std::size_t running_ = 0;
+  std::size_t held_ = 0;
+  std::size_t held_bytes_ = 0;
+  bool running_alone_ = false;
+  bool stopping_ = false;
+};
+
+}  // namespace postrider::core

@@ -1,0 +1,247 @@
+#include "engine/inbox_processor.hpp"
+
+#include <exception>
+#include <utility>
+#include <variant>
+
+#include <postrider/handlers.hpp>
+
+namespace postrider::engine {
+namespace {
+
+using core::InboxOutcome;
+using Kind = InboxOutcome::Kind;
+
+// A conflict usually has a winner, so repeating at once helps. After so many the message waits.
+constexpr int most_repeats = 3;
+
+bool is_contention(const Error& error) {
+  return error.disposition == Disposition::retry &&
+         (error.code == ErrorCode::conflict || error.code == ErrorCode::busy);
+}
+
+bool is_other_content(const Error& error) {
+  return error.disposition == Disposition::reject && error.code == ErrorCode::conflict;
+}
+
+InboxOutcome outcome_of(const JobOutcome& handled) {
+  if (handled.kind == JobOutcome::Kind::done) return {Kind::processed};
+  return {handled.kind == JobOutcome::Kind::retry ? Kind::refused : Kind::rejected, handled.code,
+          handled.delay};
+}
+
+/// Calls the application's code. What it throws is not quoted, as it may hold a payload.
+template <class Call, class Otherwise>
+auto guarded(Call call, Otherwise otherwise) -> decltype(call()) {
+  try {
+    return call();
+  } catch (...) {
+    return otherwise();
+  }
+}
+
+Error callback_threw() {
+  return {ErrorCode::unavailable, Disposition::retry,
+          "a function given to the receiver threw an exception. Check that it can connect.",
+          "receiver", ""};
+}
+
+}  // namespace
+
+core::Arrival arrival_of(IncomingMessage message, const ReceiverOptions& options) {
+  auto decoded = guarded([&] { return options.decode(message); }, callback_threw);
+  if (!decoded) return core::identify(std::move(message), std::nullopt, options);
+  return core::identify(std::move(message), std::move(decoded).value(), options);
+}
+
+template <class Body>
+auto InboxProcessor::in_transaction(Body body) -> decltype(body()) {
+  if (auto begun = store_->begin(); !begun) return begun.error();
+  auto result = body();
+  if (!result) {
+    store_->roll_back();
+  } else if (auto committed = store_->commit(); !committed) {
+    return committed.error();
+  }
+  return result;
+}
+
+Result<WorkReport> InboxProcessor::run(const core::Work& work) {
+  if (!store_) {
+    auto connected = guarded([&] { return (*stores_)(); }, callback_threw);
+    if (!connected) return connected.error();
+    store_ = std::move(connected).value();
+  }
+  auto report = std::visit([&](const auto& subject) { return process(subject); }, work.subject);
+  if (!report) store_.reset();
+  return report;
+}
+
+Result<WorkReport> InboxProcessor::process(const core::Scan& /*scan*/) {
+  const auto entries = in_transaction([&] {
+    return store_->due(options_->consumer, options_->source, options_->halt_on_failure,
+                       core::Scan::limit);
+  });
+  if (!entries) return entries.error();
+  WorkReport report;
+  for (const auto& entry : *entries) {
+    report.due.push_back(
+        {entry.id, entry.place.ordering_key, entry.failure_code == inbox_code::unfinished});
+  }
+  return report;
+}
+
+Result<WorkReport> InboxProcessor::process(const core::Work::Delivered& arrival) {
+  return settle({*arrival});
+}
+
+Result<WorkReport> InboxProcessor::process(const core::DueMessage& due) {
+  InboxVerdict presumed;
+  auto taken = in_transaction([&]() -> Result<std::optional<StoredMessage>> {
+    auto stored = store_->take(due.id);
+    if (!stored || !*stored) return stored;
+    const auto& entry = (*stored)->entry;
+    presumed = core::presume_crash(entry, *options_);
+    if (auto counted = store_->update(entry.id, entry.attempts, presumed); !counted) {
+      return counted.error();
+    }
+    return stored;
+  });
+  if (!taken) return taken.error();
+  if (!*taken) return WorkReport{};
+  auto& stored = **taken;
+  if (presumed.status == InboxStatus::failed) {
+    return WorkReport{stored.entry.message_id, stored.entry.type, {}, presumed, {}};
+  }
+  auto arrival = arrival_of(std::move(stored.message), *options_);
+  arrival.place = stored.entry.place;
+  return settle({arrival, &stored});
+}
+
+Result<WorkReport> InboxProcessor::settle(Subject subject) {
+  const auto& arrival = subject.arrival;
+  const auto outcome = attempt(subject);
+  if (!outcome) return outcome.error();
+  WorkReport report;
+  report.message_id = arrival.identity.message_id;
+  if (arrival.event) report.type = arrival.event->type;
+  if (outcome->settled()) {
+    report.result =
+        outcome->kind == Kind::processed ? InboxResult::processed : InboxResult::duplicate;
+  } else {
+    const int attempts = subject.stored != nullptr ? subject.stored->entry.attempts : 0;
+    report.verdict = core::judge_message(*outcome, attempts, *options_);
+    const auto deferred = in_transaction([&] { return defer(subject, *report.verdict); });
+    if (!deferred) return deferred.error();
+  }
+  if (subject.next) report.due.push_back({*subject.next, arrival.place.ordering_key, false});
+  return report;
+}
+
+Result<InboxOutcome> InboxProcessor::attempt(Subject& subject) {
+  if (!subject.arrival.event) return InboxOutcome{Kind::undecodable};
+  for (int repeats = 0; repeats <= most_repeats; ++repeats) {
+    auto outcome = attempt_once(subject);
+    store_->roll_back();
+    const bool contended =
+        outcome ? outcome->kind == Kind::contention : is_contention(outcome.error());
+    if (!contended) return outcome;
+  }
+  return InboxOutcome{Kind::contention};
+}
+
+/// Commits only when there is something to keep; the caller rolls back the rest.
+Result<InboxOutcome> InboxProcessor::attempt_once(Subject& subject) {
+  if (auto begun = store_->begin(); !begun) return begun.error();
+  if (subject.stored != nullptr) {
+    const auto locked = store_->lock(subject.stored->entry.id);
+    if (!locked) return locked.error();
+    if (!*locked) return InboxOutcome{Kind::duplicate};
+  }
+  auto outcome = admit_and_handle(subject);
+  if (!outcome || !outcome->settled()) return outcome;
+  if (outcome->kind == Kind::duplicate && subject.stored == nullptr) return outcome;
+  auto ended = advance_line(subject);
+  if (ended) ended = store_->commit();
+  if (ended) return outcome;
+  if (ended.error().disposition != Disposition::reject) return ended.error();
+  // The handler has ignored a failed statement, or broken a deferred constraint.
+  return InboxOutcome{Kind::refused, std::string(to_string(ended.error().code))};
+}
+
+Result<InboxOutcome> InboxProcessor::admit_and_handle(Subject& subject) {
+  const auto& arrival = subject.arrival;
+  // First, as it waits for another receiver that has the same message in an open transaction.
+  const auto claimed = store_->claim(arrival.identity);
+  if (!claimed && is_other_content(claimed.error())) return InboxOutcome{Kind::content_conflict};
+  if (!claimed) return claimed.error();
+  if (*claimed == InboxResult::duplicate) return InboxOutcome{Kind::duplicate};
+  const auto obstacle = find_obstacle(subject);
+  if (!obstacle) return obstacle.error();
+  if (*obstacle) return InboxOutcome{**obstacle};
+  if (arrival.place.version != InboxPlace::unchecked) {
+    const auto advanced = store_->advance_version(arrival.identity, arrival.place);
+    if (!advanced) return advanced.error();
+  }
+  return handle(*arrival.event);
+}
+
+Result<core::Obstacle> InboxProcessor::find_obstacle(Subject& subject) {
+  const auto& arrival = subject.arrival;
+  const auto* stored = subject.stored;
+  const auto line = line_of(subject);
+  if (!line) return line.error();
+  subject.has_line = line->head_id.has_value();
+  const auto in_line = stored != nullptr ? core::check_line(*line, stored->entry)
+                                         : core::check_line(*line, arrival.place, arrival.message);
+  const bool waived =
+      options_->versions == VersionPolicy::accept || (stored != nullptr && stored->version_waived);
+  if (in_line || waived || arrival.place.version == InboxPlace::unchecked) return in_line;
+  const auto last = store_->version(arrival.identity, arrival.place);
+  if (!last) return last.error();
+  return core::check_version(arrival.place.version, *last, *options_);
+}
+
+InboxOutcome InboxProcessor::handle(const ReceivedEvent& event) {
+  return guarded(
+      [&] {
+        const auto handled = store_->handle(event);
+        if (!handled && is_contention(handled.error())) return InboxOutcome{Kind::contention};
+        return outcome_of(job_outcome_of(handled));
+      },
+      [] { return outcome_of(job_outcome_of(std::current_exception())); });
+}
+
+Result<void> InboxProcessor::advance_line(Subject& subject) {
+  if (subject.stored != nullptr) {
+    if (auto removed = store_->remove(subject.stored->entry.id); !removed) return removed;
+  } else if (!subject.has_line) {
+    return {};
+  }
+  const auto line = line_of(subject);
+  if (!line) return line.error();
+  subject.next = line->head_id;
+  if (!line->head_id || line->head_version == InboxPlace::unchecked) return {};
+  return store_->wake(*line->head_id);
+}
+
+Result<void> InboxProcessor::defer(Subject& subject, const InboxVerdict& verdict) {
+  subject.next.reset();
+  if (const auto* stored = subject.stored) {
+    return store_->update(stored->entry.id, stored->entry.attempts + 1, verdict);
+  }
+  const auto& arrival = subject.arrival;
+  auto inserted = store_->insert(arrival.identity, arrival.event ? arrival.event->type : "",
+                                 arrival.place, arrival.message, verdict);
+  if (!inserted || verdict.failure_code != inbox_code::redelivered) return inserted;
+  const auto line = line_of(subject);
+  if (!line) return line.error();
+  subject.next = line->own_id;
+  return {};
+}
+
+Result<InboxLine> InboxProcessor::line_of(const Subject& subject) {
+  return store_->line(subject.arrival.identity, subject.arrival.place, options_->halt_on_failure);
+}
+
+}  // namespace postrider::engine

@@ -1,0 +1,51 @@
+# The receiving side. The suite that each broker instantiates is in consumer_suite.hpp.
+if(NOT TARGET postrider_store_sqlite)
+  return()
+endif()
+
+postrider_test_library(test_receiver_program
+  SOURCES
+    effect_log.hpp effect_log.cpp
+    receiver_program.hpp receiver_program.cpp
+  DEPENDS engine store_sqlite postrider_dep_sqlite3)
+
+postrider_suite(test_consumer_suite
+  SOURCES consumer_suite.hpp consumer_suite.cpp
+  DEPENDS consumer_common test_receiver_program test_servers)
+
+if(TARGET postrider_consumer_amqp)
+  add_executable(amqp-receiver amqp_receiver_main.cpp)
+  postrider_test_flags(amqp-receiver)
+  target_link_libraries(amqp-receiver PRIVATE postrider_test_receiver_program postrider_consumer_amqp)
+  set_target_properties(amqp-receiver PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
+
+  postrider_test(amqp_consumer_test
+    LABEL consumers
+    SOURCES amqp_consumer_test.cpp
+    DEPENDS consumer_amqp publisher_amqp test_consumer_suite test_rabbitmq
+    PROPERTIES ${POSTRIDER_RABBITMQ_TEST_PROPERTIES})
+  add_dependencies(amqp_consumer_test amqp-receiver)
+endif()
+
+# The receiver on each database, behind a broker that the test plays.
+postrider_suite(test_receiver_suite
+  SOURCES receiver_suite.hpp receiver_suite.cpp running_receiver.hpp scripted_broker.hpp
+  DEPENDS engine)
+postrider_test(sqlite_receiver_test
+  LABEL consumers
+  SOURCES receiver_core_test.cpp sqlite_receiver_test.cpp
+  DEPENDS core test_receiver_program test_receiver_suite test_servers)
+if(TARGET postrider_store_postgres)
+  postrider_test(postgres_receiver_test
+    LABEL consumers
+    SOURCES postgres_receiver_test.cpp
+    DEPENDS test_postgres_database test_receiver_suite postrider_dep_libpq
+    PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
+endif()
+if(TARGET postrider_store_mariadb)
+  postrider_test(mariadb_receiver_test
+    LABEL consumers
+    SOURCES mariadb_receiver_test.cpp
+    DEPENDS test_mariadb_database test_receiver_suite postrider_dep_libmariadb
+    PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
+endif()

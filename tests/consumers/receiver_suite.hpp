@@ -1,0 +1,34 @@
+#pragma once
+/// \file
+/// What a receiver does on every database. The test of a database supplies a harness.
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <postrider/inbox_operations.hpp>
+#include <postrider/inbox_store.hpp>
+
+namespace postrider::testing {
+
+/// A migrated database with a table `effects (n, payload)`, where `n` counts up.
+class ReceiverDatabase {
+ public:
+  using Verdict = std::function<Result<void>(const ReceivedEvent&)>;
+
+  virtual ~ReceiverDatabase() = default;
+
+  /// Its handler inserts the payload into `effects`, and then returns what `verdict` says.
+  [[nodiscard]] virtual InboxStoreFactory stores(Verdict verdict) = 0;
+  [[nodiscard]] virtual std::unique_ptr<InboxOperations> operations() = 0;
+  /// Runs a statement of at most one column.
+  virtual std::vector<std::string> column(const std::string& sql) = 0;
+  /// Makes the database useless for receivers, or mends it.
+  virtual void set_down(bool down) = 0;
+};
+
+/// Defined by the test program. Null, and the test skipped or failed, when there is no server.
+[[nodiscard]] std::unique_ptr<ReceiverDatabase> make_receiver_database();
+
+}  // namespace postrider::testing
