@@ -6,7 +6,7 @@ postrider_library(config
     duration.hpp duration.cpp
     expand.hpp expand.cpp
     kafka_keys.cpp
-    key_builders.hpp
+    key_builders.hpp key_builders.cpp
     keys.hpp keys.cpp
     load.hpp load.cpp
     schedule_check.hpp schedule_check.cpp

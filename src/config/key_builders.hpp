@@ -2,18 +2,12 @@
 /// \file
 /// What the table of keys is written with. Only for the files that hold its sections.
 
-#include <algorithm>
-#include <iterator>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <postrider/message_format.hpp>
 
-#include "config/duration.hpp"
 #include "config/keys.hpp"
 
 namespace postrider::config::builders {
@@ -31,62 +25,25 @@ inline constexpr std::int64_t minute = 60 * second;
 inline constexpr std::int64_t hour = 60 * minute;
 inline constexpr std::int64_t day = 24 * hour;
 
-inline std::string in_quotes(std::string_view text) {
-  return text.empty() ? std::string() : fmt::format("\"{}\"", text);
-}
+// A value as the file would have it.
+std::string in_quotes(std::string_view text);
+std::string shown(const std::string& value);
+std::string shown(std::size_t value);
+std::string shown(int value);
+std::string shown(const std::optional<std::size_t>& value);
+std::string shown(bool value);
+std::string shown(milliseconds value);
+std::string shown(const std::vector<std::string>& values);
+std::string shown(const std::vector<milliseconds>& values);
 
-inline std::string shown(const std::string& value) {
-  return in_quotes(value);
-}
-inline std::string shown(std::size_t value) {
-  return std::to_string(value);
-}
-inline std::string shown(int value) {
-  return std::to_string(value);
-}
-inline std::string shown(const std::optional<std::size_t>& value) {
-  return value ? std::to_string(*value) : "";
-}
-inline std::string shown(bool value) {
-  return value ? "true" : "false";
-}
-inline std::string shown(milliseconds value) {
-  return in_quotes(duration_text(value));
-}
-inline std::string shown(const std::vector<std::string>& values) {
-  if (values.empty()) return "[]";
-  return fmt::format("[\"{}\"]", fmt::join(values, "\", \""));
-}
-inline std::string shown(const std::vector<milliseconds>& values) {
-  std::vector<std::string> texts;
-  std::transform(values.begin(), values.end(), std::back_inserter(texts), duration_text);
-  return shown(texts);
-}
-
-inline void assign(std::string& member, const Checked& value) {
-  member = std::get<std::string>(value);
-}
-inline void assign(std::size_t& member, const Checked& value) {
-  member = static_cast<std::size_t>(std::get<std::int64_t>(value));
-}
-inline void assign(int& member, const Checked& value) {
-  member = static_cast<int>(std::get<std::int64_t>(value));
-}
-inline void assign(std::optional<std::size_t>& member, const Checked& value) {
-  member = static_cast<std::size_t>(std::get<std::int64_t>(value));
-}
-inline void assign(milliseconds& member, const Checked& value) {
-  member = milliseconds(std::get<std::int64_t>(value));
-}
-inline void assign(bool& member, const Checked& value) {
-  member = std::get<bool>(value);
-}
-inline void assign(std::vector<std::string>& member, const Checked& value) {
-  member = std::get<std::vector<std::string>>(value);
-}
-inline void assign(std::vector<milliseconds>& member, const Checked& value) {
-  member = std::get<std::vector<milliseconds>>(value);
-}
+void assign(std::string& member, const Checked& value);
+void assign(std::size_t& member, const Checked& value);
+void assign(int& member, const Checked& value);
+void assign(std::optional<std::size_t>& member, const Checked& value);
+void assign(milliseconds& member, const Checked& value);
+void assign(bool& member, const Checked& value);
+void assign(std::vector<std::string>& member, const Checked& value);
+void assign(std::vector<milliseconds>& member, const Checked& value);
 
 // `member` finds the value that the key sets in a target; what it holds in fresh settings is the
 // default.

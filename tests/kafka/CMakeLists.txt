@@ -16,4 +16,10 @@ postrider_test(kafka_test
     publisher_faults_test.cpp
   DEPENDS consumer_kafka publisher_kafka publisher_conformance test_kafka
   ONE_PROCESS ON)
+if(TARGET postrider_store_postgres)
+  target_sources(kafka_test PRIVATE relay_test.cpp)
+  target_link_libraries(kafka_test PRIVATE postrider::test_program postrider::test_postgres_database)
+  add_dependencies(kafka_test postrider)
+  set_tests_properties(kafka_test PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
+endif()
 set_tests_properties(kafka_test PROPERTIES LABELS "conformance;chaos" TIMEOUT 1200)

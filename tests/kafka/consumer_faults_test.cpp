@@ -152,6 +152,8 @@ TEST_F(KafkaConsuming, F161_No_offset_is_committed_before_its_acknowledgement) {
   second.await(2);
   EXPECT_EQ(second.bodies(), "bc");
   EXPECT_EQ(second.held.at(0).key, "21");
+  EXPECT_TRUE(second.held.at(0).redelivered);
+  EXPECT_FALSE(second.held.at(1).redelivered);
 }
 
 TEST_F(KafkaConsuming, An_outage_is_an_error_that_may_be_retried) {
@@ -165,6 +167,19 @@ TEST_F(KafkaConsuming, An_outage_is_an_error_that_may_be_retried) {
   ASSERT_FALSE(batch.ok());
   EXPECT_EQ(batch.error().code, ErrorCode::unavailable);
   EXPECT_EQ(batch.error().disposition, Disposition::retry);
+}
+
+TEST_F(KafkaConsuming, F71_Closing_does_not_wait_for_a_black_hole) {
+  fill(1);
+  Member member(options_);
+  member.await(3);
+  broker_->proxy().tell("both black-hole");
+  member.acknowledge("a");
+  const auto before_any_timeout = Deadline::after(std::chrono::seconds(40));
+
+  member.consumer->close(Deadline::after(milliseconds(200)));
+
+  EXPECT_FALSE(before_any_timeout.passed());
 }
 
 TEST_F(KafkaConsuming, A_missing_topic_and_a_wrong_password_need_a_person) {

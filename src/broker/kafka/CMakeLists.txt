@@ -3,7 +3,7 @@ postrider_library(broker_kafka
   SOURCES
     kafka_client.hpp kafka_client.cpp
     kafka_errors.hpp kafka_errors.cpp
-    kafka_handles.hpp
+    kafka_handles.hpp kafka_handles.cpp
     kafka_settings.hpp kafka_settings.cpp
   DEPENDS base values postrider_dep_rdkafka
   PRIVATE_DEPENDS postrider_dep_fmt)

@@ -9,15 +9,16 @@
 namespace postrider::kafka {
 
 struct Destroy {
-  void operator()(rd_kafka_t* client) const noexcept {
-    // Closing a consumer waits for the network without a deadline; its owner does that beforehand.
-    rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
-  }
+  /// Blocking: two seconds at most, unless many earlier clients are still ending.
+  void operator()(rd_kafka_t* client) const noexcept;
   void operator()(rd_kafka_conf_t* conf) const noexcept { rd_kafka_conf_destroy(conf); }
   void operator()(rd_kafka_error_t* error) const noexcept { rd_kafka_error_destroy(error); }
   void operator()(rd_kafka_event_t* event) const noexcept { rd_kafka_event_destroy(event); }
   void operator()(rd_kafka_headers_t* headers) const noexcept { rd_kafka_headers_destroy(headers); }
-  void operator()(rd_kafka_queue_t* queue) const noexcept { rd_kafka_queue_destroy(queue); }
+  void operator()(rd_kafka_queue_t* queue) const noexcept {
+    rd_kafka_queue_cb_event_enable(queue, nullptr, nullptr);  // The client may outlive its watcher.
+    rd_kafka_queue_destroy(queue);
+  }
   void operator()(rd_kafka_topic_t* topic) const noexcept { rd_kafka_topic_destroy(topic); }
   void operator()(rd_kafka_topic_partition_list_t* list) const noexcept {
     rd_kafka_topic_partition_list_destroy(list);

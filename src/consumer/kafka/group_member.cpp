@@ -1,5 +1,6 @@
 #include "consumer/kafka/group_member.hpp"
 
+#include <bit>
 #include <map>
 #include <string_view>
 
@@ -151,10 +152,13 @@ Result<void> GroupMember::take_records(Room room, ConsumerBatch& batch) {
     if (auto read = checked(rd_kafka_event_error(event.get())); !read) return read;
     const auto* const record = rd_kafka_event_message_next(event.get());
     if (record == nullptr) continue;
+    // Kafka does not count deliveries. If a record killed the last owner, it ends up being first.
+    const bool first = !ledger_.knows(record->partition);
     batch.messages.push_back({{connection_, ledger_.deliver({record->partition, record->offset})},
                               headers_of(*record),
                               bytes_of(record->payload, record->len),
-                              bytes_of(record->key, record->key_len)});
+                              bytes_of(record->key, record->key_len),
+                              /*redelivered=*/first});
     room.take(batch.messages.back());
   }
   return {};
@@ -172,6 +176,8 @@ void GroupMember::acknowledge(std::span<const MessageTag> tags) {
     rd_kafka_topic_partition_list_add(list.get(), topic_.c_str(), partition)->offset = offset;
   // Fails only for a partition that is no longer ours; its next owner gets the records again.
   (void)rd_kafka_offsets_store(client_.handle(), list.get());
+  // A process that crashes within every commit interval would otherwise never advance.
+  if (std::has_single_bit(++stores_)) (void)rd_kafka_commit(client_.handle(), nullptr, /*async=*/1);
 }
 
 void GroupMember::leave(Deadline deadline) {

@@ -45,6 +45,7 @@ class GroupMember {
   std::string topic_;
   std::uint64_t connection_;
   OffsetLedger ledger_;
+  std::uint64_t stores_ = 0;  ///< of offsets; the 1st, 2nd, 4th, 8th, … is committed at once
 };
 
 }  // namespace postrider::kafka

@@ -29,6 +29,7 @@ class OffsetLedger {
   [[nodiscard]] std::optional<Position> acknowledge(std::uint64_t delivery);
   /// Forgets a partition. Returns its open deliveries.
   [[nodiscard]] std::vector<std::uint64_t> revoke(std::int32_t partition);
+  [[nodiscard]] bool knows(std::int32_t partition) const { return partitions_.contains(partition); }
 
  private:
   struct Partition {
