@@ -94,6 +94,17 @@ struct Operator {
   std::string filter = {};
 };
 
+/// One row of `postrider_audit`.
+struct AuditRecord {
+  std::int64_t id = 0;
+  Timestamp at;
+  std::string who;
+  std::string action;  ///< "dead_retry", "route_pause", "payload_view", …
+  std::string object;
+  std::string reason;
+  std::string detail;
+};
+
 class Operations {
  public:
   virtual ~Operations() = default;
@@ -125,6 +136,14 @@ class Operations {
   /// Also ends a throttle.
   virtual Result<bool> route_resume(const std::string& route, const Operator& who,
                                     std::optional<Timestamp> now, Deadline deadline) = 0;
+
+  /// The newest `limit` audit records whose id is below `below`, newest first.
+  /// Requires: `limit` is 1 to `most_listed`.
+  virtual Result<std::vector<AuditRecord>> audit_records(std::int64_t below, std::size_t limit,
+                                                         Deadline deadline) = 0;
+  /// Records in the audit that `who` is about to read the payload of an event.
+  virtual Result<void> record_payload_view(const EventId& id, const Operator& who,
+                                           std::optional<Timestamp> now, Deadline deadline) = 0;
 };
 
 }  // namespace postrider

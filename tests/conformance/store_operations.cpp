@@ -515,5 +515,24 @@ TEST_P(StoreConformance, Dead_letters_can_be_gone_through_page_by_page) {
   EXPECT_EQ(found, all);
 }
 
+TEST_P(StoreConformance, The_audit_lists_changes_and_payload_views_newest_first_in_pages) {
+  const auto operations = harness_->open_operations();
+  const std::string id = "01890a5d-ac96-774b-bcce-b302099a8057";
+  ASSERT_TRUE(operations->route_pause("out", {"ann", "upgrade"}, {}, soon()).ok());
+  ASSERT_TRUE(
+      operations->record_payload_view(EventId(*Uuid::parse(id)), {"bob", ""}, {}, soon()).ok());
+
+  const auto newest = value_of(operations->audit_records(INT64_MAX, 1, soon()));
+  ASSERT_EQ(newest.size(), 1U);
+  const auto older = value_of(operations->audit_records(newest[0].id, 10, soon()));
+
+  EXPECT_EQ(newest[0].who, "bob");
+  EXPECT_EQ(newest[0].action, "payload_view");
+  EXPECT_EQ(newest[0].object, id);
+  ASSERT_EQ(older.size(), 1U);
+  EXPECT_EQ(older[0].action, "route_pause");
+  EXPECT_EQ(older[0].reason, "upgrade");
+}
+
 }  // namespace
 }  // namespace postrider::testing

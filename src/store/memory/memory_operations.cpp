@@ -271,6 +271,28 @@ class MemoryOperations final : public Operations {
     return ended;
   }
 
+  Result<std::vector<AuditRecord>> audit_records(std::int64_t below, std::size_t limit,
+                                                 Deadline /*deadline*/) override {
+    const MutexLock lock(database_->mutex);
+    const auto& entries = database_->tables.audit();
+    std::vector<AuditRecord> records;
+    for (auto id = std::ssize(entries); id > 0 && records.size() < limit; --id) {
+      if (id >= below) continue;
+      const auto& entry = entries[static_cast<std::size_t>(id - 1)];
+      records.push_back(
+          {id, entry.at, entry.who.name, entry.action, entry.subject, entry.who.reason, ""});
+    }
+    return records;
+  }
+
+  Result<void> record_payload_view(const EventId& id, const Operator& who,
+                                   std::optional<Timestamp> now, Deadline /*deadline*/) override {
+    const MutexLock lock(database_->mutex);
+    database_->tables.audit().push_back(
+        {database_->time_of(now), "payload_view", id.value().to_string(), who});
+    return {};
+  }
+
   Result<bool> route_pause(const std::string& route, const Operator& who,
                            std::optional<Timestamp> now, Deadline /*deadline*/) override {
     const MutexLock lock(database_->mutex);

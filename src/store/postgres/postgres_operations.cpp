@@ -182,6 +182,30 @@ class PostgresOperations final : public Operations {
     return change_dead("dead_discard", "deliveries_discard", filter, who, now, deadline);
   }
 
+  Result<std::vector<AuditRecord>> audit_records(std::int64_t below, std::size_t limit,
+                                                 Deadline deadline) override {
+    Call call{"audit_list"};
+    call.parameters.integer(below).integer(static_cast<std::int64_t>(limit));
+    const auto results = connection_.read(std::vector<Call>{std::move(call)}, deadline);
+    if (!results) return results.error();
+    const auto& rows = results->front();
+    std::vector<AuditRecord> records;
+    for (int row = 0; row < rows.size(); ++row) {
+      const auto text = [&](int column) { return std::string(rows.text(row, column)); };
+      records.push_back(
+          {rows.integer(row, 0), rows.time(row, 1), text(2), text(3), text(4), text(5), text(6)});
+    }
+    return records;
+  }
+
+  Result<void> record_payload_view(const EventId& id, const Operator& who,
+                                   std::optional<Timestamp> now, Deadline deadline) override {
+    if (auto begun = connection_.begin(deadline); !begun) return begun;
+    auto written = audit({"payload_view", id.value().to_string()}, who, now, deadline);
+    if (!written) return written;
+    return connection_.commit(deadline);
+  }
+
   Result<bool> route_pause(const std::string& route, const Operator& who,
                            std::optional<Timestamp> now, Deadline deadline) override {
     Call call{"routes_pause"};

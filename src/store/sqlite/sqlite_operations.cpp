@@ -150,6 +150,30 @@ class SqliteOperations final : public Operations {
                        [&](const Delivery& dead, Timestamp at) { return discard(dead, who, at); });
   }
 
+  Result<std::vector<AuditRecord>> audit_records(std::int64_t below, std::size_t limit,
+                                                 Deadline deadline) override {
+    return reader_.read(deadline, [&]() -> Result<std::vector<AuditRecord>> {
+      auto row = reader_.query(statements::audit_list);
+      row.bind(":below", below).bind(":limit", static_cast<std::int64_t>(limit));
+      std::vector<AuditRecord> records;
+      while (row.next()) {
+        records.push_back({row.integer(0), parse_timestamp(row.text(1)).value_or(Timestamp()),
+                           row.text(2), row.text(3), row.text(4), row.text(5), row.text(6)});
+      }
+      if (auto done = row.result(); !done) return done.error();
+      return records;
+    });
+  }
+
+  Result<void> record_payload_view(const EventId& id, const Operator& who,
+                                   std::optional<Timestamp> now, Deadline deadline) override {
+    return writer_.write(deadline, [&]() -> Result<void> {
+      const auto at = writer_.now(now);
+      if (!at) return at.error();
+      return audit({who, "payload_view", id.value().to_string()}, *at);
+    });
+  }
+
   Result<bool> route_pause(const std::string& route, const Operator& who,
                            std::optional<Timestamp> now, Deadline deadline) override {
     return change_route(now, deadline, {who, "route_pause", route}, [&](Timestamp at) {
