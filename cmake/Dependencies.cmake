@@ -92,6 +92,9 @@ postrider_dependency(boost Boost::headers HEADER_ONLY)
 # shared); two translation units that disagree on this do not link, or worse, do.
 pkg_check_modules(POSTRIDER_TOML QUIET IMPORTED_TARGET GLOBAL tomlplusplus)
 postrider_dependency(toml PkgConfig::POSTRIDER_TOML)
+# Only the core: the CMake package would also ask for the library's own HTTP server.
+pkg_check_modules(POSTRIDER_PROMETHEUS QUIET IMPORTED_TARGET GLOBAL prometheus-cpp-core)
+postrider_dependency(prometheus PkgConfig::POSTRIDER_PROMETHEUS)
 
 if(postrider_missing)
   list(JOIN postrider_missing ", " missing)

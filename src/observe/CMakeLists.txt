@@ -1,5 +1,12 @@
-# What people and machines get to see of a running relay.
+# What people and machines get to see of a running relay or worker.
 postrider_library(observe
-  SOURCES log.hpp log.cpp log_line.cpp
+  SOURCES
+    health.hpp health.cpp
+    log.hpp log.cpp log_line.cpp
+    metered.hpp metered.cpp
+    metrics.hpp metrics.cpp
+    sample_metrics.cpp
+    sampler.hpp sampler.cpp
+    systemd.hpp systemd.cpp
   DEPENDS base values
-  PRIVATE_DEPENDS postrider_dep_json postrider_dep_spdlog)
+  PRIVATE_DEPENDS postrider_dep_json postrider_dep_prometheus postrider_dep_spdlog Threads::Threads)

@@ -1,0 +1,339 @@
+#include "observe/metered.hpp"
+
+#include <algorithm>
+#include <map>
+#include <unordered_map>
+#include <utility>
+
+#include <prometheus/counter.h>
+#include <prometheus/gauge.h>
+#include <prometheus/histogram.h>
+
+namespace postrider::observe {
+namespace {
+
+constexpr Metric call_duration{"postrider_store_call_duration_seconds",
+                               "Duration of database calls."};
+constexpr Metric call_errors{"postrider_store_errors_total", "Database calls that failed."};
+constexpr Metric last_success{"postrider_store_last_success_timestamp_seconds",
+                              "When a database call last succeeded."};
+constexpr Metric partitions_owned{"postrider_partitions_owned",
+                                  "Partitions that this relay was last granted."};
+constexpr Metric events_routed{"postrider_events_routed_total", "Events that this relay settled."};
+constexpr Metric publish_attempts{"postrider_publish_attempts_total",
+                                  "Publish attempts by outcome."};
+constexpr Metric in_flight{"postrider_publish_in_flight", "Messages sent and not yet answered."};
+constexpr Metric publish_duration{"postrider_publish_duration_seconds",
+                                  "Time from sending a message to its confirmation."};
+constexpr Metric delivery_latency{"postrider_delivery_latency_seconds",
+                                  "Time from an event being written, or due, to its confirmation."};
+constexpr Metric circuit_open{"postrider_circuit_open",
+                              "1 while a destination is down, suspect or throttling."};
+constexpr Metric retries{"postrider_retries_total", "Retries that this process scheduled."};
+constexpr Metric dead_letters{"postrider_dead_letters_total",
+                              "Dead letters that this process made."};
+constexpr Metric notices{"postrider_notices_total", "Notices by kind, whatever the log level."};
+constexpr Metric job_notices{"postrider_job_notices_total", "The same for notices about a job."};
+constexpr Metric worker_slots{"postrider_worker_slots", "Jobs that this worker can run at once."};
+constexpr Metric jobs_running{"postrider_worker_running_jobs", "Jobs that this worker runs now."};
+constexpr Metric job_duration{"postrider_job_duration_seconds", "Duration of job attempts."};
+
+Instant now() {
+  return system_clock().steady();
+}
+
+/// Times database calls, and reports each as progress.
+class CallMeter {
+ public:
+  CallMeter(Metrics& metrics, Health& health) : metrics_(metrics), health_(health) {}
+
+  template <class Call>
+  auto operator()(const char* name, Call call) {
+    const auto begun = now();
+    auto result = call();
+    record({{"call", name}}, begun, result.ok());
+    return result;
+  }
+
+ private:
+  void record(const Labels& labels, Instant begun, bool succeeded) {
+    metrics_.histogram(call_duration, labels).Observe(in_seconds(now() - begun));
+    metrics_.counter(call_errors, labels).Increment(succeeded ? 0 : 1);
+    if (succeeded) metrics_.gauge(last_success, labels).SetToCurrentTime();
+    health_.call_finished(succeeded);
+  }
+
+  Metrics& metrics_;
+  Health& health_;
+};
+
+class MeteredStore final : public Store {
+ public:
+  MeteredStore(std::unique_ptr<Store> inner, Metrics& metrics, Health& health)
+      : inner_(std::move(inner)),
+        meter_(metrics, health),
+        owned_(metrics.gauge(partitions_owned)),
+        routed_(metrics.counter(events_routed)) {}
+
+  StoreTraits traits() const override { return inner_->traits(); }
+  Result<void> check_schema(Deadline deadline) override { return inner_->check_schema(deadline); }
+  Result<std::vector<EventId>> add(std::span<const NewEvent> events, Deadline deadline) override {
+    return inner_->add(events, deadline);
+  }
+  Result<EventId> add_once(const NewEvent& event, const IdempotencyKey& key,
+                           Deadline deadline) override {
+    return inner_->add_once(event, key, deadline);
+  }
+  Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
+    auto grant = meter_("lease", [&] { return inner_->lease(request, deadline); });
+    owned_.Set(grant ? static_cast<double>(grant->leases.size()) : 0);
+    return grant;
+  }
+  Result<void> release(std::span<const Lease> leases, Deadline deadline) override {
+    return inner_->release(leases, deadline);
+  }
+  Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {
+    return meter_("claim", [&] { return inner_->claim(request, deadline); });
+  }
+  Result<DueBatch> due(const DueRequest& request, Deadline deadline) override {
+    return meter_("due", [&] { return inner_->due(request, deadline); });
+  }
+  Result<HeldBatch> held(const HeldRequest& request, Deadline deadline) override {
+    return meter_("held", [&] { return inner_->held(request, deadline); });
+  }
+  Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
+    auto result = meter_("settle", [&] { return inner_->settle(request, deadline); });
+    if (result && result->lost.empty() && request.routed.size() > result->stale_events.size()) {
+      routed_.Increment(static_cast<double>(request.routed.size() - result->stale_events.size()));
+    }
+    return result;
+  }
+
+ private:
+  const std::unique_ptr<Store> inner_;
+  CallMeter meter_;
+  prometheus::Gauge& owned_;
+  prometheus::Counter& routed_;
+};
+
+/// Meters only what the coordinator asks for: waiting for work and the calls of running jobs go
+/// on when it is stuck.
+class MeteredJobStore final : public JobStore {
+ public:
+  MeteredJobStore(std::unique_ptr<JobStore> inner, CallMeter meter)
+      : inner_(std::move(inner)), meter_(meter) {}
+
+  JobStoreTraits traits() const override { return inner_->traits(); }
+  Result<void> check_schema(Deadline deadline) override {
+    return meter_("check_schema", [&] { return inner_->check_schema(deadline); });
+  }
+  Result<HeartbeatAnswer> heartbeat(const HeartbeatRequest& request, Deadline deadline) override {
+    return meter_("heartbeat", [&] { return inner_->heartbeat(request, deadline); });
+  }
+  Result<TaskBatch> take(const TakeRequest& request, Deadline deadline) override {
+    return meter_("take", [&] { return inner_->take(request, deadline); });
+  }
+  Result<StartAnswer> start(const StartRequest& request, Deadline deadline) override {
+    return meter_("start", [&] { return inner_->start(request, deadline); });
+  }
+  Result<std::vector<RecordAnswer>> record(const RecordRequest& request,
+                                           Deadline deadline) override {
+    return meter_("record", [&] { return inner_->record(request, deadline); });
+  }
+  Result<void> declare_dead(WorkerId worker, std::optional<Timestamp> at,
+                            Deadline deadline) override {
+    return inner_->declare_dead(worker, at, deadline);
+  }
+  Result<std::vector<WorkerInfo>> workers_on(const std::string& host, Deadline deadline) override {
+    return inner_->workers_on(host, deadline);
+  }
+  Result<TaskBatch> hand_out(const HandOutRequest& request, Deadline deadline) override {
+    return inner_->hand_out(request, deadline);
+  }
+  Result<AttemptState> touch(const AttemptUpdate& update, Deadline deadline) override {
+    return inner_->touch(update, deadline);
+  }
+  Result<LostBatch> lost(const LostRequest& request, Deadline deadline) override {
+    return inner_->lost(request, deadline);
+  }
+  Result<void> await_work(const std::vector<std::string>& queues, Deadline deadline) override {
+    return inner_->await_work(queues, deadline);
+  }
+  void wake() noexcept override { inner_->wake(); }
+
+ private:
+  const std::unique_ptr<JobStore> inner_;
+  CallMeter meter_;
+};
+
+class MeteredPublisher final : public Publisher {
+ public:
+  MeteredPublisher(std::unique_ptr<Publisher> inner, Labels route, Metrics& metrics)
+      : inner_(std::move(inner)),
+        in_flight_(metrics.gauge(in_flight, route)),
+        circuit_open_(metrics.gauge(circuit_open, route)),
+        duration_(metrics.histogram(publish_duration, route)),
+        latency_(metrics.histogram(delivery_latency, route)) {
+    // Counters exist from the start: `increase` does not see the step from absent to 1.
+    metrics.counter(retries, route);
+    metrics.counter(dead_letters, route);
+    using enum OutcomeKind;
+    for (const auto kind : {confirmed, refused, rejected, unknown, unavailable, throttled, gone}) {
+      route["outcome"] = to_string(kind);
+      attempts_[kind] = &metrics.counter(publish_attempts, route);
+    }
+  }
+  // A route that a reload removes must not keep an alert firing.
+  ~MeteredPublisher() override { circuit_open_.Set(0); }
+
+  PublisherTraits traits() const override { return inner_->traits(); }
+
+  Result<void> submit(std::span<const Message> messages, Deadline deadline) override {
+    const auto begun = now();
+    auto result = inner_->submit(messages, deadline);
+    if (!result) {
+      attempts_.at(outcome_of(result.error()).kind)
+          ->Increment(static_cast<double>(messages.size()));
+      return result;
+    }
+    for (const auto& message : messages) {
+      const auto& event = *message.event;
+      const auto due = std::max(event.created_at, event.available_at.value_or(Timestamp()));
+      flights_[message.attempt.value()] = {begun, due};
+    }
+    in_flight_.Set(static_cast<double>(flights_.size()));
+    return result;
+  }
+
+  std::vector<MessageOutcome> poll(Deadline deadline) override {
+    return counted(inner_->poll(deadline));
+  }
+  void wake() noexcept override { inner_->wake(); }
+  std::vector<MessageOutcome> close(Deadline deadline) override {
+    return counted(inner_->close(deadline));
+  }
+
+ private:
+  struct Flight {
+    Instant sent;
+    Timestamp due;
+  };
+
+  std::vector<MessageOutcome> counted(std::vector<MessageOutcome> outcomes) {
+    const auto answered = now();
+    const auto wall = system_clock().wall();
+    for (const auto& [attempt, outcome] : outcomes) {
+      attempts_.at(outcome.kind)->Increment();
+      const auto flight = flights_.extract(attempt.value());
+      if (!flight || outcome.kind != OutcomeKind::confirmed) continue;
+      duration_.Observe(in_seconds(answered - flight.mapped().sent));
+      // `due` is by the database's clock, which may be ahead of ours.
+      latency_.Observe(std::max(0.0, in_seconds(wall - flight.mapped().due)));
+    }
+    in_flight_.Set(static_cast<double>(flights_.size()));
+    return outcomes;
+  }
+
+  const std::unique_ptr<Publisher> inner_;
+  prometheus::Gauge& in_flight_;
+  prometheus::Gauge& circuit_open_;
+  prometheus::Histogram& duration_;
+  prometheus::Histogram& latency_;
+  std::map<OutcomeKind, prometheus::Counter*> attempts_;
+  std::unordered_map<std::uint64_t, Flight> flights_;  // by attempt; bounded by the window
+};
+
+class MeteredRunner final : public JobRunner {
+ public:
+  MeteredRunner(std::unique_ptr<JobRunner> inner, Metrics& metrics)
+      : inner_(std::move(inner)), metrics_(metrics), running_(metrics.gauge(jobs_running)) {
+    metrics.gauge(worker_slots).Set(static_cast<double>(inner_->traits().slots));
+  }
+
+  void start(Task task) override {
+    started(task);
+    inner_->start(std::move(task));
+  }
+
+  std::vector<RunnerReport> poll(Deadline deadline) override {
+    auto reports = inner_->poll(deadline);
+    const MutexLock lock(mutex_);
+    for (const auto& report : reports) {
+      const auto run = runs_.extract(report.dispatch_id);
+      if (run) run.mapped().duration->Observe(in_seconds(now() - run.mapped().begun));
+    }
+    running_.Set(static_cast<double>(runs_.size()));
+    return reports;
+  }
+
+  JobRunnerTraits traits() const override { return inner_->traits(); }
+  Result<void> check_job(std::string_view job) const override { return inner_->check_job(job); }
+  void request_stop(const DispatchId& dispatch) override { inner_->request_stop(dispatch); }
+  void kill(const DispatchId& dispatch) override { inner_->kill(dispatch); }
+  void wake() noexcept override { inner_->wake(); }
+  void close() override { inner_->close(); }
+
+ private:
+  struct Run {
+    Instant begun;
+    prometheus::Histogram* duration = nullptr;
+  };
+
+  void started(const Task& task) {
+    const Labels labels{{"queue", task.job.queue}, {"job_name", task.job.job}};
+    const MutexLock lock(mutex_);
+    runs_[task.dispatch_id] = {now(), &metrics_.histogram(job_duration, labels)};
+    running_.Set(static_cast<double>(runs_.size()));
+  }
+
+  const std::unique_ptr<JobRunner> inner_;
+  Metrics& metrics_;
+  prometheus::Gauge& running_;
+  Mutex mutex_;
+  std::map<DispatchId, Run> runs_ POSTRIDER_GUARDED_BY(mutex_);  // bounded by the slots
+};
+
+}  // namespace
+
+std::unique_ptr<Store> metered(std::unique_ptr<Store> store, Metrics& metrics, Health& health) {
+  return std::make_unique<MeteredStore>(std::move(store), metrics, health);
+}
+
+std::unique_ptr<Publisher> metered(std::unique_ptr<Publisher> publisher, const std::string& route,
+                                   Metrics& metrics) {
+  return std::make_unique<MeteredPublisher>(std::move(publisher), Labels{{"route", route}},
+                                            metrics);
+}
+
+JobStoreFactory metered(JobStoreFactory stores, Metrics& metrics, Health& health) {
+  return [stores = std::move(stores), meter = CallMeter(metrics, health)] {
+    return std::make_unique<MeteredJobStore>(stores(), meter);
+  };
+}
+
+JobRunnerFactory metered(JobRunnerFactory runner, Metrics& metrics) {
+  return [runner = std::move(runner), &metrics](AttemptDesk& desk) {
+    auto made = runner(desk);
+    if (made) *made = std::make_unique<MeteredRunner>(std::move(*made), metrics);
+    return made;
+  };
+}
+
+void MeteredObserver::notice(const Notice& notice) {
+  const std::string kind(to_string(notice.kind));
+  metrics_.counter(notices, {{"kind", kind}}).Increment();
+  if (!notice.job.empty()) {
+    // Not `job`: Prometheus uses that label for the scrape target.
+    const Labels labels{{"kind", kind}, {"queue", notice.queue}, {"job_name", notice.job}};
+    metrics_.counter(job_notices, labels).Increment();
+  }
+  const Labels route{{"route", notice.route}};
+  if (notice.kind == NoticeKind::retry_scheduled) metrics_.counter(retries, route).Increment();
+  if (notice.kind == NoticeKind::delivery_failed) metrics_.counter(dead_letters, route).Increment();
+  if (notice.kind == NoticeKind::route_resumed) metrics_.gauge(circuit_open, route).Set(0);
+  if (opens_circuit(notice)) metrics_.gauge(circuit_open, route).Set(1);
+  health_.notice(notice);
+  inner_.notice(notice);
+}
+
+}  // namespace postrider::observe

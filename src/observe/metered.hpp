@@ -1,0 +1,41 @@
+#pragma once
+/// \file
+/// Decorators that measure what passes through the seams, so that neither the core nor a
+/// backend counts anything.
+///
+/// Ownership: `Metrics` and `Health` are borrowed. Thread safety: as the decorated seam.
+
+#include <memory>
+#include <string>
+
+#include <postrider/observer.hpp>
+#include <postrider/publisher.hpp>
+#include <postrider/store.hpp>
+#include <postrider/worker.hpp>
+
+#include "observe/health.hpp"
+#include "observe/metrics.hpp"
+
+namespace postrider::observe {
+
+[[nodiscard]] std::unique_ptr<Store> metered(std::unique_ptr<Store> store, Metrics& metrics,
+                                             Health& health);
+[[nodiscard]] std::unique_ptr<Publisher> metered(std::unique_ptr<Publisher> publisher,
+                                                 const std::string& route, Metrics& metrics);
+[[nodiscard]] JobStoreFactory metered(JobStoreFactory stores, Metrics& metrics, Health& health);
+[[nodiscard]] JobRunnerFactory metered(JobRunnerFactory runner, Metrics& metrics);
+
+/// Counts every notice, tells `health`, and hands it on to `inner`, which is borrowed.
+class MeteredObserver final : public Observer {
+ public:
+  MeteredObserver(Observer& inner, Metrics& metrics, Health& health)
+      : inner_(inner), metrics_(metrics), health_(health) {}
+  void notice(const Notice& notice) override;
+
+ private:
+  Observer& inner_;
+  Metrics& metrics_;
+  Health& health_;
+};
+
+}  // namespace postrider::observe

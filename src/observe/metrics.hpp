@@ -1,0 +1,51 @@
+#pragma once
+/// \file
+/// A set of Prometheus series. docs/operate/monitoring.md lists them all; a test compares it with
+/// real output. Label values are names and fixed words, never ids.
+///
+/// Thread safety: any thread. A returned series lives as long as its `Metrics`.
+
+#include <chrono>
+#include <map>
+#include <memory>
+#include <string>
+
+namespace prometheus {
+class Counter;
+class Gauge;
+class Histogram;
+class Registry;
+}  // namespace prometheus
+
+namespace postrider::observe {
+
+struct Metric {
+  const char* name;
+  const char* help;
+};
+
+using Labels = std::map<std::string, std::string>;
+
+class Metrics {
+ public:
+  Metrics();
+  ~Metrics();
+
+  /// These find or create a series under a lock: on a hot path, keep the reference.
+  prometheus::Counter& counter(Metric metric, const Labels& labels = {});
+  prometheus::Gauge& gauge(Metric metric, const Labels& labels = {});
+  /// Of durations, with buckets from 1 ms to 1 h.
+  prometheus::Histogram& histogram(Metric metric, const Labels& labels = {});
+
+  /// In the Prometheus text exposition format.
+  [[nodiscard]] std::string text() const;
+
+ private:
+  std::unique_ptr<prometheus::Registry> registry_;
+};
+
+[[nodiscard]] constexpr double in_seconds(std::chrono::duration<double> duration) {
+  return duration.count();
+}
+
+}  // namespace postrider::observe

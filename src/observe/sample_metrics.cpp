@@ -1,0 +1,115 @@
+// Gauges of the database. They are made anew for each scrape, so a series is absent as soon as
+// there is nothing to measure.
+
+#include <algorithm>
+#include <utility>
+
+#include <prometheus/gauge.h>
+
+#include "observe/metrics.hpp"
+#include "observe/sampler.hpp"
+
+namespace postrider::observe {
+namespace {
+
+constexpr Metric sample_success{"postrider_sample_success",
+                                "1 if the last count of the database succeeded."};
+constexpr Metric sample_time{"postrider_sample_timestamp_seconds", "When that count began."};
+constexpr Metric stored_events{"postrider_stored_events", "Rows in the event table."};
+constexpr Metric unrouted_events{"postrider_unrouted_events", "Events that no relay has settled."};
+constexpr Metric held_events{"postrider_held_events", "Events that match no route."};
+constexpr Metric unrouted_age{"postrider_oldest_unrouted_age_seconds",
+                              "Age of the oldest unrouted event."};
+constexpr Metric stored_deliveries{"postrider_deliveries", "Open and failed deliveries by state."};
+constexpr Metric due_age{"postrider_oldest_due_age_seconds",
+                         "How long the oldest due delivery has waited."};
+constexpr Metric route_paused{"postrider_route_paused", "1 for a route that waits to be resumed."};
+constexpr Metric unowned_partitions{"postrider_unowned_partitions", "Partitions without a lease."};
+constexpr Metric relay_crashes{"postrider_relay_crashes", "Relay crashes in a row."};
+constexpr Metric stored_jobs{"postrider_jobs", "Open and failed jobs by state."};
+constexpr Metric due_job_age{"postrider_oldest_due_job_age_seconds",
+                             "How long the oldest due job has waited."};
+constexpr Metric queue_paused{"postrider_queue_paused", "1 for a paused queue."};
+
+class Gauges {
+ public:
+  void set(Metric metric, std::int64_t value, const Labels& labels = {}) {
+    metrics_.gauge(metric, labels).Set(static_cast<double>(value));
+  }
+
+  void set(Metric metric, std::optional<milliseconds> time, const Labels& labels = {}) {
+    if (time) metrics_.gauge(metric, labels).Set(in_seconds(*time));
+  }
+
+  template <class Counts>
+  void set_states(Metric metric, const Counts& counts, Labels labels) {
+    const std::map<std::string, std::int64_t> states{{"due", counts.due},
+                                                     {"delayed", counts.delayed},
+                                                     {"dispatched", counts.dispatched},
+                                                     {"overdue", counts.overdue},
+                                                     {"failed", counts.failed}};
+    for (const auto& [state, count] : states) {
+      labels["state"] = state;
+      set(metric, count, labels);
+    }
+  }
+
+  [[nodiscard]] std::string text() const { return metrics_.text(); }
+
+ private:
+  Metrics metrics_;
+};
+
+void add_backlog(Gauges& gauges, const Status& status) {
+  gauges.set(stored_events, status.events.total);
+  gauges.set(unrouted_events, status.events.unrouted);
+  gauges.set(unrouted_age, status.events.oldest_unrouted_age);
+  std::int64_t held = 0;
+  for (const auto& counts : status.routes) {
+    held += counts.held;
+    if (counts.route.empty()) continue;
+    gauges.set_states(stored_deliveries, counts, {{"route", counts.route}});
+    gauges.set(due_age, counts.oldest_due_age, {{"route", counts.route}});
+  }
+  gauges.set(held_events, held);
+  for (const auto& route : status.paused_routes)
+    gauges.set(route_paused, 1, {{"route", route}});
+}
+
+void add_partitions(Gauges& gauges, const std::vector<PartitionState>& partitions) {
+  std::int64_t unowned = 0;
+  std::int64_t crashes = 0;
+  for (const auto& partition : partitions) {
+    if (partition.owner.empty() || !partition.remaining) ++unowned;
+    crashes = std::max<std::int64_t>(crashes, partition.suspicion.crashes);
+  }
+  gauges.set(unowned_partitions, unowned);
+  gauges.set(relay_crashes, crashes);
+}
+
+void add_jobs(Gauges& gauges, const JobStatus& status) {
+  for (const auto& counts : status.jobs) {
+    const Labels labels{{"queue", counts.queue}, {"job_name", counts.job}};
+    gauges.set_states(stored_jobs, counts, labels);
+    gauges.set(due_job_age, counts.oldest_due_age, labels);
+  }
+  for (const auto& queue : status.queues) {
+    if (queue.paused_at) gauges.set(queue_paused, 1, {{"queue", queue.queue}});
+  }
+}
+
+}  // namespace
+
+std::string metrics_text(const std::optional<Sample>& sample) {
+  Gauges gauges;
+  gauges.set(sample_success, sample ? 1 : 0);
+  if (sample) {
+    gauges.set(sample_time, std::chrono::floor<milliseconds>(sample->at.time_since_epoch()));
+    add_backlog(gauges, sample->status);
+    add_partitions(gauges, sample->status.partitions);
+    add_jobs(gauges, sample->jobs);
+  }
+  return gauges.text();
+}
+
+}  // namespace postrider::observe

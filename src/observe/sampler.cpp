@@ -1,0 +1,144 @@
+#include "observe/sampler.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "observe/metrics.hpp"
+
+namespace postrider::observe {
+namespace {
+
+constexpr std::chrono::minutes idle_after{15};  // longer than any sensible scrape interval
+constexpr std::chrono::seconds reader_patience{2};
+constexpr int rest_factor = 10;
+constexpr std::chrono::minutes longest_rest{1};  // and the greatest interval
+constexpr std::size_t most_history = 720;        // an hour at the default interval
+
+milliseconds time_until(Instant instant) {
+  return std::chrono::ceil<milliseconds>(instant - system_clock().steady());
+}
+
+bool has_passed(Instant instant) {
+  return system_clock().steady() >= instant;
+}
+
+}  // namespace
+
+Result<Sample> take_sample(Operations& operations, JobOperations& jobs, Deadline deadline) {
+  const auto at = system_clock().wall();
+  EventFilter newest;
+  newest.limit = 1;
+  const auto page = operations.events(newest, std::nullopt, deadline);
+  if (!page) return page.error();
+  auto status = operations.status(std::nullopt, deadline);
+  if (!status) return status.error();
+  auto job_status = jobs.status(std::nullopt, deadline);
+  if (!job_status) return job_status.error();
+  return Sample{at, std::move(*status), std::move(*job_status),
+                page->events.empty() ? 0 : page->events.front().seq.value()};
+}
+
+std::optional<milliseconds> lag_of(const Status& status) {
+  auto lag = status.events.oldest_unrouted_age;
+  for (const auto& route : status.routes)
+    lag = std::max(lag, route.oldest_due_age);
+  return lag;
+}
+
+Trend trend_between(const Sample& earlier, const Sample& later) {
+  const auto seconds = in_seconds(later.at - earlier.at);
+  const auto rate = [seconds](std::int64_t count) {
+    return count > 0 && seconds > 0 ? static_cast<double>(count) / seconds : 0;
+  };
+  // The bound holds where `seq` jumps, as after a purge that left the table empty.
+  const auto written = std::min(later.newest_seq - earlier.newest_seq, later.status.events.total);
+  const auto growth = later.status.events.unrouted - earlier.status.events.unrouted;
+  return {later.at, lag_of(later.status).value_or(milliseconds(0)), rate(written),
+          rate(written - growth)};
+}
+
+Sampler::Sampler(std::unique_ptr<Operations> operations, std::unique_ptr<JobOperations> jobs,
+                 SamplerOptions options)
+    : operations_(std::move(operations)), jobs_(std::move(jobs)), options_(options) {
+  if (options_.health != nullptr) {
+    wanted_until_ = Instant::max();
+    invalidate();
+  }
+  thread_ = std::thread([this] { run(); });
+}
+
+Sampler::~Sampler() {
+  {
+    const MutexLock lock(mutex_);
+    stopped_ = true;
+  }
+  changed_.notify_all();
+  thread_.join();
+}
+
+Sampler::Snapshot Sampler::snapshot() {
+  const MutexLock lock(mutex_);
+  if (has_passed(wanted_until_)) {  // what is left from before the pause is stale
+    snapshot_ = {};
+    trend_base_.reset();
+    request_count();
+  }
+  wanted_until_ = std::max(wanted_until_, system_clock().steady() + idle_after);
+  while (!has_passed(readers_wait_until_))
+    changed_.wait_for(mutex_, time_until(readers_wait_until_));
+  return snapshot_;
+}
+
+void Sampler::invalidate() {
+  const MutexLock lock(mutex_);
+  if (!has_passed(wanted_until_)) request_count();
+}
+
+void Sampler::request_count() {
+  requested_ = true;
+  readers_wait_until_ = system_clock().steady() + reader_patience;
+  changed_.notify_all();
+}
+
+void Sampler::run() {
+  for (Instant due; await_turn(due);) {
+    const auto begun = system_clock().steady();
+    auto sample = take_sample(*operations_, *jobs_, Deadline::after(options_.store_timeout));
+    const auto ended = system_clock().steady();
+    due = ended + std::clamp<Instant::duration>((ended - begun) * rest_factor, options_.interval,
+                                                longest_rest);
+    if (options_.health != nullptr) options_.health->call_finished(sample.ok());
+    publish(std::move(sample));
+  }
+}
+
+bool Sampler::await_turn(Instant due) {
+  const MutexLock lock(mutex_);
+  while (!stopped_ && !std::exchange(requested_, false)) {
+    if (has_passed(wanted_until_)) {
+      changed_.wait(mutex_);
+    } else if (has_passed(due)) {
+      break;
+    } else {
+      changed_.wait_for(mutex_, time_until(due));
+    }
+  }
+  return !stopped_;
+}
+
+void Sampler::publish(Result<Sample> sample) {
+  const MutexLock lock(mutex_);
+  snapshot_.error = sample ? "" : sample.error().message;
+  snapshot_.sample = sample ? std::optional(*sample) : std::nullopt;
+  // A count out of turn is too close to the one before it to give a rate.
+  if (sample &&
+      (!trend_base_ || std::chrono::abs(sample->at - trend_base_->at) >= options_.interval)) {
+    if (trend_base_) snapshot_.history.push_back(trend_between(*trend_base_, *sample));
+    if (snapshot_.history.size() > most_history) snapshot_.history.pop_front();
+    trend_base_ = std::move(*sample);
+  }
+  if (!requested_) readers_wait_until_ = {};
+  changed_.notify_all();
+}
+
+}  // namespace postrider::observe

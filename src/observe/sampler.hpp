@@ -1,0 +1,95 @@
+#pragma once
+/// \file
+/// The state of the database for metrics and the dashboard, counted once for all who ask.
+///
+/// Counting reads whole tables. So the sampler connects only when somebody asks, stops when nobody
+/// has asked for a while, and rests ten times as long as a count took.
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+
+#include <postrider/job_operations.hpp>
+#include <postrider/operations.hpp>
+
+#include "base/mutex.hpp"
+#include "observe/health.hpp"
+
+namespace postrider::observe {
+
+struct Sample {
+  Timestamp at;
+  Status status;
+  JobStatus jobs;
+  std::int64_t newest_seq = 0;  ///< 0 without events
+};
+
+[[nodiscard]] Result<Sample> take_sample(Operations& operations, JobOperations& jobs,
+                                         Deadline deadline);
+
+/// How long the oldest event or delivery that should be on its way has waited.
+[[nodiscard]] std::optional<milliseconds> lag_of(const Status& status);
+
+/// The gauges of a sample in the Prometheus text format; without one, only that there is none.
+[[nodiscard]] std::string metrics_text(const std::optional<Sample>& sample);
+
+/// What happened between two samples, over all relays. Rates follow `seq`, which purging does not
+/// disturb; numbers drawn by transactions that rolled back are counted too.
+struct Trend {
+  Timestamp at;
+  milliseconds lag{0};
+  double written_per_second = 0;
+  double routed_per_second = 0;
+};
+
+[[nodiscard]] Trend trend_between(const Sample& earlier, const Sample& later);
+
+struct SamplerOptions {
+  milliseconds interval;
+  milliseconds store_timeout;
+  /// For a process without other database calls: sampling never stops, and is reported here.
+  Health* health = nullptr;
+};
+
+/// Thread safety: any thread. The destructor waits for a running count, at most `store_timeout`.
+class Sampler {
+ public:
+  struct Snapshot {
+    std::optional<Sample> sample;  ///< nothing when the last count failed or the first still runs
+    std::string error;             ///< why it failed
+    std::deque<Trend> history;     ///< oldest first
+  };
+
+  Sampler(std::unique_ptr<Operations> operations, std::unique_ptr<JobOperations> jobs,
+          SamplerOptions options);
+  ~Sampler();
+
+  /// Blocking: only while the first count, or the one after `invalidate`, runs; at most 2 s.
+  [[nodiscard]] Snapshot snapshot();
+  /// Somebody has changed the database and expects to see it: count again now.
+  void invalidate();
+
+ private:
+  void run();
+  [[nodiscard]] bool await_turn(Instant due);
+  void publish(Result<Sample> sample);
+  void request_count() POSTRIDER_REQUIRES(mutex_);
+
+  const std::unique_ptr<Operations> operations_;
+  const std::unique_ptr<JobOperations> jobs_;
+  const SamplerOptions options_;
+  Mutex mutex_;
+  Condition changed_;
+  Snapshot snapshot_ POSTRIDER_GUARDED_BY(mutex_);
+  std::optional<Sample> trend_base_ POSTRIDER_GUARDED_BY(mutex_);
+  Instant wanted_until_ POSTRIDER_GUARDED_BY(mutex_);
+  Instant readers_wait_until_ POSTRIDER_GUARDED_BY(mutex_);
+  bool requested_ POSTRIDER_GUARDED_BY(mutex_) = false;
+  bool stopped_ POSTRIDER_GUARDED_BY(mutex_) = false;
+  std::thread thread_;
+};
+
+}  // namespace postrider::observe

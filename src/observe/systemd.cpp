@@ -1,0 +1,75 @@
+#include "observe/systemd.hpp"
+
+#include <sys/socket.h>
+#include <sys/un.h>
+
+#include <algorithm>
+#include <charconv>
+#include <condition_variable>
+#include <cstddef>
+#include <cstdlib>
+#include <mutex>
+
+#include "base/descriptor.hpp"
+
+namespace postrider::observe {
+namespace {
+
+constexpr milliseconds starting_tick{50};
+constexpr milliseconds running_tick{1000};
+
+std::string variable(const char* name) {
+  const char* value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
+// Zero when the watchdog is off, or meant for another process.
+milliseconds watchdog_timeout() {
+  const auto pid = variable("WATCHDOG_PID");
+  if (!pid.empty() && pid != std::to_string(::getpid())) return {};
+  const auto text = variable("WATCHDOG_USEC");
+  std::int64_t microseconds = 0;
+  std::from_chars(text.data(), text.data() + text.size(), microseconds);
+  return std::chrono::ceil<milliseconds>(std::chrono::microseconds(microseconds));
+}
+
+}  // namespace
+
+SystemdNotifier::SystemdNotifier(const Health& health)
+    : health_(health), socket_path_(variable("NOTIFY_SOCKET")) {
+  if (socket_path_.empty()) return;
+  thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+}
+
+void SystemdNotifier::run(const std::stop_token& stop) const {
+  const auto timeout = watchdog_timeout();
+  const bool watched = timeout.count() > 0;
+  const auto tick = watched ? std::clamp(timeout / 3, starting_tick, running_tick) : running_tick;
+  std::mutex mutex;
+  std::unique_lock lock(mutex);
+  std::condition_variable_any sleep;
+  bool announced = false;
+  std::string reported;
+  while (!stop.stop_requested()) {
+    const auto trouble = health_.not_ready();
+    const auto status = std::string("STATUS=").append(trouble.value_or("ready"));
+    if (!announced && !trouble) announced = send("READY=1");
+    if (status != reported && send(status)) reported = status;
+    if (watched && health_.live()) send("WATCHDOG=1");
+    sleep.wait_for(lock, stop, announced ? tick : starting_tick, [] { return false; });
+  }
+}
+
+bool SystemdNotifier::send(std::string_view message) const {
+  sockaddr_un address{};
+  if (socket_path_.empty() || socket_path_.size() >= sizeof(address.sun_path)) return false;
+  address.sun_family = AF_UNIX;
+  socket_path_.copy(address.sun_path, socket_path_.size());
+  if (socket_path_.front() == '@') address.sun_path[0] = '\0';  // the abstract namespace
+  const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + socket_path_.size());
+  const Descriptor socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  return ::sendto(socket.get(), message.data(), message.size(), MSG_DONTWAIT | MSG_NOSIGNAL,
+                  reinterpret_cast<const sockaddr*>(&address), size) >= 0;
+}
+
+}  // namespace postrider::observe
