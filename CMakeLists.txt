@@ -54,6 +54,7 @@ set(postrider_folders
     src/registry
     src/config
     src/observe
+    src/admin
     src/cli
     packaging)
 

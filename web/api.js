@@ -1,0 +1,39 @@
+// The client of the admin API. The token lives as long as the tab and travels in a header, so no
+// other site can make the browser send it.
+
+const TOKEN_KEY = 'postrider-token';
+const READ_TIMEOUT_MS = 30000;
+
+export const session = {
+  principal: null,
+  get token() { return sessionStorage.getItem(TOKEN_KEY) ?? ''; },
+  set token(value) { sessionStorage.setItem(TOKEN_KEY, value); },
+  get mayOperate() { return ['operator', 'admin'].includes(this.principal?.role); },
+};
+
+async function request(path, options, token) {
+  const headers = { 'Content-Type': 'application/json' };
+  if (token) headers.Authorization = `Bearer ${token}`;
+  const response = await fetch(`api/v1/${path}`, { ...options, headers }).catch(() => {
+    throw new Error('Postrider does not answer.');
+  });
+  if (response.ok) return response.json();
+  const { detail } = await response.json().catch(() => ({ detail: `HTTP ${response.status}` }));
+  throw Object.assign(new Error(detail), { status: response.status });
+}
+
+const withoutBlanks = (parameters) =>
+  Object.fromEntries(Object.entries(parameters).filter(([, value]) => (value ?? '') !== ''));
+
+export function get(path, parameters = {}, token = session.token) {
+  const query = new URLSearchParams(withoutBlanks(parameters));
+  return request(`${path}?${query}`, { signal: AbortSignal.timeout(READ_TIMEOUT_MS) }, token);
+}
+
+export function post(path, parameters = {}) {
+  const body = JSON.stringify(withoutBlanks(parameters));
+  return request(path, { method: 'POST', body }, session.token);
+}
+
+/** Asks the page to load its data again now. */
+export const refreshNow = () => window.dispatchEvent(new Event('refresh'));

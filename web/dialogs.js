@@ -1,0 +1,104 @@
+// Everything that asks or tells: confirmations, details, signing in.
+
+import { get, post, refreshNow, session } from './api.js';
+import { h } from './dom.js';
+
+const TOAST_MS = 6000;
+let toastTimer;
+
+export function toast(text) {
+  const element = document.getElementById('toast');
+  element.textContent = text;
+  clearTimeout(toastTimer);
+  toastTimer = setTimeout(() => element.replaceChildren(), TOAST_MS);
+}
+
+/** A button whose failure is shown. `subject` completes its name for screen readers. */
+export function button(label, subject, act, attributes = {}) {
+  const click = () => Promise.resolve().then(act).catch((error) => toast(error.message));
+  const name = subject && `${label} ${subject}`;
+  return h('button', { type: 'button', 'aria-label': name, click, ...attributes }, label);
+}
+
+export const operatorButton = (label, subject, act) => button(label, subject, act,
+  session.mayOperate ? {} : { disabled: true, title: 'Sign in with an operator token' });
+
+function openDialog(title, content, { dismiss = 'Close', actions = [], submit } = {}) {
+  const dialog = h('dialog', { class: 'card', 'aria-label': title, close: () => dialog.remove() },
+    h('form', { class: 'stack', submit }, h('h2', {}, title), content,
+      h('div', { class: 'toolbar' }, button(dismiss, '', () => dialog.close()), actions)));
+  document.body.append(dialog);
+  dialog.showModal();
+  return dialog;
+}
+
+/** A dialog with one field. It stays open, with the error, until `act` succeeds. */
+function ask({ title, text, field, type = 'text', verb, danger, act }) {
+  const input = h('input', { type, autocomplete: 'off', maxlength: '200' });
+  const fault = h('p', { class: 'banner bad', role: 'alert', hidden: true });
+  const accept = h('button', { class: danger ? 'primary danger' : 'primary' }, verb);
+  const submit = async (event) => {
+    event.preventDefault();
+    accept.disabled = true;
+    try {
+      toast(await act(input.value.trim()));
+      dialog.close();
+      refreshNow();
+    } catch (error) {
+      Object.assign(fault, { textContent: error.message, hidden: false });
+      accept.disabled = false;
+    }
+  };
+  const content = [h('p', {}, text), h('label', {}, field, input), fault];
+  const dialog = openDialog(title, content, { dismiss: 'Back', actions: [accept], submit });
+}
+
+export const confirmChange = (options) => ask({ field: 'Reason, for the audit', ...options });
+
+/** Confirms and posts `<noun>s/<name>/<verb>`. */
+export function changeButton(verb, noun, name, text) {
+  const path = `${noun}s/${encodeURIComponent(name)}/${verb.toLowerCase()}`;
+  const act = async (reason) => (await post(path, { reason })).message ?? 'Done.';
+  return operatorButton(verb, `${noun} ${name}`,
+    () => confirmChange({ title: `${verb} ${noun} ${name}?`, text, verb: `${verb} ${noun}`, act }));
+}
+
+export const pauseButton = (noun, name, paused, consequence) => (paused
+  ? changeButton('Resume', noun, name, 'It goes on at once.')
+  : changeButton('Pause', noun, name, consequence));
+
+export const signIn = () => ask({
+  title: 'Sign in',
+  text: ['Make a token with ', h('code', {}, 'postrider token NAME --role operator'), '.'],
+  field: 'Token',
+  type: 'password',
+  verb: 'Sign in',
+  act: async (token) => {
+    const { principal } = await get('overview', {}, token);
+    session.token = token;
+    return `Signed in as ${principal.name}.`;
+  },
+});
+
+function describe(value) {
+  if (typeof value !== 'object') return String(value);
+  if (Array.isArray(value)) return typeof value[0] === 'object' ? value.map(describe) : value.join(', ');
+  const present = Object.entries(value).filter(([, each]) => each != null && each.length !== 0);
+  return h('dl', {}, present.flatMap(([name, each]) =>
+    [h('dt', {}, name.replaceAll('_', ' ')), h('dd', {}, describe(each))]));
+}
+
+async function showPayload(eventId) {
+  const event = await post(`events/${eventId}/payload`);
+  openDialog(event.payload_base64 ? 'Payload, in base64' : 'Payload', [
+    h('p', { class: 'muted' }, 'This view has been recorded in the audit.'),
+    h('pre', { tabindex: '0' }, event.payload ?? event.payload_base64),
+  ]);
+}
+
+/** Shows all fields of `<collection>/<id>`. */
+export const inspectButton = (title, collection, id) => button('Inspect', id, async () => {
+  const record = await get(`${collection}/${id}`);
+  const payload = operatorButton('View payload', '', () => showPayload(record.event_id ?? id));
+  openDialog(title, describe(record), { actions: [payload] });
+});

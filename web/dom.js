@@ -1,0 +1,74 @@
+// Building blocks. Data reaches the page only as text nodes and attribute values; the server's
+// content security policy makes the browser refuse HTML strings.
+
+/** Makes an element. A function among the attributes listens to the event of its name. */
+export function h(tag, attributes = {}, ...children) {
+  const element = document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes)) {
+    if (typeof value === 'function') element.addEventListener(name, value);
+    else if (value) element.setAttribute(name, value === true ? '' : value);
+  }
+  element.append(...children.flat().filter((child) => child != null && child !== false));
+  return element;
+}
+
+/**
+ * Makes `children` the content of `parent` and keeps the nodes that did not change, so that a
+ * refresh takes away neither focus nor scroll position. A control that looks the same keeps its
+ * old listener, so its `aria-label` has to name what it acts on.
+ */
+export function patch(parent, ...children) {
+  const wanted = children.flat().filter(Boolean);
+  wanted.forEach((node, index) => {
+    const old = parent.childNodes[index];
+    if (!old) parent.append(node);
+    else if (old.isEqualNode(node)) return;
+    else if (node.nodeName !== 'BUTTON' && old.cloneNode().isEqualNode(node.cloneNode())) {
+      patch(old, ...node.childNodes);
+    } else old.replaceWith(node);
+  });
+  while (parent.childNodes.length > wanted.length) parent.lastChild.remove();
+}
+
+export const number = (value) => value.toLocaleString('en', { maximumFractionDigits: 1 });
+export const counted = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
+export const time = (text) => text && `${text.slice(0, 10)} ${text.slice(11, 19)}`;
+
+export function duration(ms) {
+  if (ms == null) return null;
+  const units = [[86400e3, 'd'], [3600e3, 'h'], [60e3, 'min'], [1e3, 's']];
+  const [size, unit] = units.find(([least]) => ms >= least) ?? [1, 'ms'];
+  return `${number(ms / size)} ${unit}`;
+}
+
+const TONES = {
+  good: ['active', 'routed', 'completed', 'running'],
+  warn: ['paused', 'held', 'late'],
+  bad: ['failed', 'dead', 'circuit open'],
+};
+
+export function badge(state) {
+  const tone = Object.keys(TONES).find((name) => TONES[name].includes(state)) ?? 'muted';
+  return h('span', { class: `badge ${tone}` }, state);
+}
+
+/** A column of counts; `tone` marks those that are not zero. */
+export const countColumn = (title, key, tone) =>
+  [title, (row) => h('span', { class: row[key] ? tone : 'muted' }, number(row[key])), 'end'];
+
+/** A column is [title, key or function of the row, class]. */
+export function table(name, columns, rows, empty) {
+  if (rows.length === 0) return h('p', { class: 'empty' }, empty);
+  const head = columns.map(([title, , kind]) => h('th', { scope: 'col', class: kind }, title));
+  const cell = (row, [, value, kind]) => {
+    const content = typeof value === 'function' ? value(row) : row[value];
+    const title = typeof content === 'string' && content.length > 40 && content;
+    return h('td', { class: kind, title }, content ?? h('span', { class: 'muted' }, '–'));
+  };
+  const body = rows.map((row) => h('tr', {}, columns.map((column) => cell(row, column))));
+  return h('div', { class: 'scroll', role: 'region', 'aria-label': name, tabindex: '0' },
+    h('table', {}, h('thead', {}, h('tr', {}, head)), h('tbody', {}, body)));
+}
+
+export const card = (title, ...content) =>
+  h('section', { class: 'card' }, h('h2', {}, title), content);

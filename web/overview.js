@@ -1,0 +1,97 @@
+// The first view: whether anything is wrong, and where.
+
+import { timeChart } from './charts.js';
+import { pauseButton } from './dialogs.js';
+import { badge, card, countColumn, counted, duration, h, number, patch, table } from './dom.js';
+
+const LAG_LIMIT_MS = 5 * 60e3; // as the alert rule and `postrider check`
+
+const isLeased = (partition) => partition.owner != null && partition.remaining_ms != null;
+
+function findings({ status, open_circuits: circuits }) {
+  const { held, failed } = status.total;
+  const found = [];
+  const add = (tone, ...text) => found.push({ tone, text });
+  if (!status.partitions.some(isLeased)) add('bad', 'No relay is running.');
+  if (status.lag_ms > LAG_LIMIT_MS) add('bad', `Delivery is ${duration(status.lag_ms)} behind.`);
+  for (const [route, code] of Object.entries(circuits)) {
+    add('bad', `The destination of ${route} is not taking events (${code}). They wait in the database.`);
+  }
+  if (failed) add('warn', h('a', { href: '#dead' }, counted(failed, 'dead letter')), ' to retry or discard.');
+  if (held) add('warn', h('a', { href: '#events?state=held' }, counted(held, 'event')), ' without a route.');
+  for (const route of status.paused_routes) add('warn', `The route ${route} is paused.`);
+  for (const { queue } of status.queues.filter((each) => each.paused)) {
+    add('warn', `The queue ${queue} is paused.`);
+  }
+  if (found.length === 0) add('good', 'Nothing needs attention.');
+  return h('ul', { class: `banner ${found[0].tone}` }, found.map(({ text }) => h('li', {}, text)));
+}
+
+function tiles({ status, history }) {
+  const tile = (title, value, note, alarming) => h('div', { class: 'card tile' }, title,
+    h('strong', { class: alarming && 'bad' }, value), h('span', { class: 'muted' }, note));
+  const { events, total, lag_ms: lag } = status;
+  const rate = history.length ? number(history.at(-1).routed_per_second) : '–';
+  return h('div', { class: 'tiles' },
+    tile('Lag', duration(lag), 'longest wait now', lag > LAG_LIMIT_MS),
+    tile('Throughput', rate, 'events per second'),
+    tile('Backlog', number(events.unrouted + total.due),
+      `${number(events.unrouted)} unrouted, ${number(total.due)} due`),
+    tile('Dead letters', number(total.failed), `of ${counted(events.total, 'event')}`, total.failed > 0));
+}
+
+function routes({ status, open_circuits: circuits, publish_routes: pausable }) {
+  const paused = (route) => status.paused_routes.includes(route);
+  const state = ({ route }) => {
+    if (paused(route)) return badge('paused');
+    return badge(Object.hasOwn(circuits, route) ? 'circuit open' : 'active');
+  };
+  const action = ({ route }) => (paused(route) || pausable.includes(route))
+    && pauseButton('route', route, paused(route), 'Its events wait in the database until it is resumed.');
+  return card('Routes', table('Routes', [
+    ['Route', 'route'],
+    ['State', state],
+    countColumn('Due', 'due'),
+    countColumn('Delayed', 'delayed'),
+    countColumn('Dispatched', 'dispatched'),
+    countColumn('Dead', 'failed', 'bad'),
+    ['Oldest due', (row) => duration(row.oldest_due_age_ms), 'end'],
+    ['Action', action, 'end'],
+  ], status.routes.filter((row) => row.route), 'No routes are configured.'));
+}
+
+function relays({ status }) {
+  const leased = status.partitions.filter(isLeased);
+  const rows = [...new Set(leased.map((each) => each.owner))].map((owner) => {
+    const owned = leased.filter((each) => each.owner === owner);
+    return { owner, owned: owned.length, crashes: Math.max(...owned.map((each) => each.crashes)) };
+  });
+  return card('Relays', table('Relays', [
+    ['Owner', 'owner'],
+    ['Partitions', (row) => `${row.owned} of ${status.partitions.length}`, 'end'],
+    countColumn('Crashes in a row', 'crashes', 'bad'),
+  ], rows, 'No relay holds a lease.'));
+}
+
+export function overviewView() {
+  const charts = [
+    timeChart('Throughput', [
+      { label: 'Written', key: 'written_per_second', tone: 'muted', dashed: true },
+      { label: 'Routed', key: 'routed_per_second', tone: 'accent' },
+    ], { format: (value) => `${number(value)}/s`, least: 4 }),
+    timeChart('Lag', [{ label: 'Longest wait', key: 'lag_ms', tone: 'warn' }],
+      { format: duration, least: 1000 }),
+  ];
+  const summary = h('div', { class: 'stack' }, h('p', { class: 'empty' }, 'Waiting for the database…'));
+  const tables = h('div', { class: 'stack' });
+  return {
+    elements: [summary, h('div', { class: 'pair' }, charts.map((chart) => chart.element)), tables],
+    update(overview) {
+      charts.forEach((chart) => chart.update(overview.history));
+      if (!overview.status) return;
+      patch(summary, findings(overview), tiles(overview));
+      patch(tables, routes(overview), relays(overview));
+    },
+    destroy: () => charts.forEach((chart) => chart.destroy()),
+  };
+}
