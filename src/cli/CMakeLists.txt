@@ -5,7 +5,13 @@ endif()
 
 postrider_library(cli
   SOURCES
+    admin_commands.cpp
+    admin_site.hpp admin_site.cpp
+    api_call.hpp api_call.cpp
+    api_endpoints.hpp api_endpoints.cpp
+    api_views.hpp api_views.cpp
     attempt.cpp
+    audit.cpp
     check.cpp
     command_line.hpp command_line.cpp
     command_parts.hpp command_parts.cpp
@@ -15,6 +21,7 @@ postrider_library(cli
     config.cpp
     config_findings.hpp config_findings.cpp
     console.hpp console.cpp
+    daemon.hpp daemon.cpp
     dead.cpp
     deliveries.cpp
     delivery_view.hpp delivery_view.cpp
@@ -36,6 +43,7 @@ postrider_library(cli
     job_view.hpp job_view.cpp
     json_text.hpp json_text.cpp
     migrate.cpp
+    monitor.hpp monitor.cpp
     options.hpp
     purge.cpp
     queue.cpp
@@ -45,16 +53,19 @@ postrider_library(cli
     schedule.cpp
     schedule_commands.cpp
     schedule_view.hpp schedule_view.cpp
+    serve.cpp
     session.hpp session.cpp
     simulate.cpp
     status.cpp
     status_view.hpp status_view.cpp
     stop_signals.hpp stop_signals.cpp
     table.hpp table.cpp
+    token.cpp
+    top.cpp
     version.cpp
     worker.cpp
     worker_list.cpp
-  DEPENDS config observe registry
+  DEPENDS admin config observe registry
   PRIVATE_DEPENDS
     simulation
     base values engine postrider_dep_cli11 postrider_dep_fmt postrider_dep_json Threads::Threads)

@@ -87,6 +87,20 @@ void collect_words(App& app, const std::string& command, std::vector<CommandWord
   all.push_back(std::move(words));
 }
 
+std::map<std::string, CommandHelp> collect_help(App& app, const std::string& command) {
+  CommandHelp help{app.get_description(), {}};
+  for (const auto* option : app.get_options()) {
+    help.options[option->get_single_name()] = {
+        option->get_description(),
+        option->get_items_expected_max() == 0 ? "" : option->get_type_name(),
+        option->get_positional(), option->get_items_expected_max() > 1, option->get_required()};
+  }
+  std::map<std::string, CommandHelp> all{{command, std::move(help)}};
+  for (auto* inner : app.get_subcommands([](const App*) { return true; }))
+    all.merge(collect_help(*inner, (command.empty() ? "" : command + " ") + inner->get_name()));
+  return all;
+}
+
 }  // namespace
 
 std::variant<Options, HelpText, UsageError> parse_command_line(int count,
@@ -121,6 +135,14 @@ std::vector<CommandWords> command_words() {
   Options options;
   std::vector<CommandWords> all;
   collect_words(*make_app(options), "", all);
+  return all;
+}
+
+const std::map<std::string, CommandHelp>& command_help() {
+  static const auto all = [] {
+    Options options;
+    return collect_help(*make_app(options), "");
+  }();
   return all;
 }
 

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <optional>
 #include <string>
 #include <variant>
@@ -26,5 +27,20 @@ struct CommandWords {
   std::vector<std::string> words;  ///< subcommands and long options
 };
 [[nodiscard]] std::vector<CommandWords> command_words();
+
+/// What the help says about one option or positional argument.
+struct OptionHelp {
+  std::string purpose;
+  std::string type_name;  ///< "N", "DURATION", …; empty for a flag
+  bool positional = false;
+  bool repeated = false;
+  bool required = false;
+};
+struct CommandHelp {
+  std::string purpose;
+  std::map<std::string, OptionHelp> options;  ///< by name, without the leading dashes
+};
+/// By command: "dead retry".
+[[nodiscard]] const std::map<std::string, CommandHelp>& command_help();
 
 }  // namespace postrider::cli

@@ -79,6 +79,9 @@ void add_relay(App& app, Options& options) {
                    "Seconds to wait when there is nothing to do, 1 to 3600 [1]")
       ->type_name("N")
       ->check(between(1, 3600));
+  relay->add_option("--listen", chosen.listen, "Dashboard, API and metrics, or off [auto]")
+      ->type_name("ADDRESS:PORT")
+      ->needs("--loop");
   relay
       ->add_option("--log-level", chosen.log_level,
                    "Least severity that is logged [info with --loop, else warning]")
@@ -298,6 +301,7 @@ void add_dead_change(App& dead, const std::string& name, const std::string& purp
   change->add_flag("--all", chosen.all, "All dead letters, when nothing else selects some");
   change->add_flag("--dry-run", chosen.dry_run, "Show the first and how many, change nothing");
   change->add_flag("--yes", chosen.yes, "Do not ask");
+  add_format(*change, chosen.json);
   add_operator(*change, chosen.reason, chosen.operator_name);
   add_database(*change, options.database);
 }
@@ -436,6 +440,7 @@ std::unique_ptr<App> make_app(Options& options) {
   add_schedule_commands(*app, options);
   add_purge(*app, options);
   add_simulate(*app, options.simulate);
+  add_admin_commands(*app, options);
   add_rest(*app, options);
   return app;
 }

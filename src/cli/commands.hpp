@@ -50,6 +50,10 @@ ExitCode run_attempt_progress(const Options& options, Console& console);
 ExitCode run_attempt_checkpoint(const Options& options, Console& console);
 ExitCode run_purge(const Options& options, Console& console);
 ExitCode run_simulate(const Options& options, Console& console);
+ExitCode run_serve(const Options& options, Console& console);
+ExitCode run_token(const Options& options, Console& console);
+ExitCode run_audit(const Options& options, Console& console);
+ExitCode run_top(const Options& options, Console& console);
 ExitCode run_version(const Options& options, Console& console);
 ExitCode run_completion_bash(const Options& options, Console& console);
 

@@ -5,6 +5,7 @@
 
 #include "cli/commands.hpp"
 #include "cli/config_findings.hpp"
+#include "cli/daemon.hpp"
 #include "cli/finding_view.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
@@ -115,6 +116,11 @@ ExitCode run_config_check(const Options& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.load(Needs::store_and_routes, console)) return *failed;
   auto findings = diagnose_store(session);
+  if (const auto usable = check_daemon_settings(session.settings()); !usable) {
+    findings.push_back({"admin_unusable", FindingSeverity::error, "admin", usable.error().message,
+                        "`relay --loop` and `serve` do not start with it.",
+                        "Correct [admin] or [metrics]."});
+  }
   const auto rest = diagnose_config(session.loaded(), session.path());
   findings.insert(findings.end(), rest.begin(), rest.end());
   if (options.config.json) {

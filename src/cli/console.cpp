@@ -48,16 +48,19 @@ Console::Console()
       colour_(output_is_terminal_ && colour_is_wanted()) {}
 
 void Console::print(std::string_view text) {
-  put(stdout, text);
+  if (transcript_ == nullptr) return put(stdout, text);
+  transcript_->output += text;
 }
 
 void Console::note(std::string_view text) {
   end_progress();
-  put(stderr, text);
+  if (transcript_ == nullptr) put(stderr, text);
 }
 
 void Console::complain(std::string_view what, std::string_view why) {
-  note(fmt::format("postrider: {}: {}\n", what, why));
+  if (transcript_ == nullptr) return note(fmt::format("postrider: {}: {}\n", what, why));
+  auto& complaints = transcript_->complaints;
+  complaints += fmt::format("{}{}: {}", complaints.empty() ? "" : "\n", what, why);
 }
 
 ExitCode Console::fail(std::string_view what, const Error& error) {

@@ -17,9 +17,17 @@ namespace postrider::cli {
 
 enum class Style { plain, bold, red, yellow, green };
 
+/// What a command has said, when it does not run for a terminal.
+struct Transcript {
+  std::string output;
+  std::string complaints;  ///< "WHAT: WHY", one per line, without a final newline
+};
+
 class Console {
  public:
   Console();
+  /// Writes into `transcript`, which is borrowed; drops notes and never asks.
+  explicit Console(Transcript& transcript) : transcript_(&transcript) {}
 
   /// Results. A reader that went away (`postrider status | head -1`) is no error.
   void print(std::string_view text);
@@ -45,9 +53,10 @@ class Console {
   [[nodiscard]] std::optional<std::size_t> width() const;
 
  private:
-  bool output_is_terminal_;
-  bool errors_are_terminal_;
-  bool colour_;
+  Transcript* transcript_ = nullptr;
+  bool output_is_terminal_ = false;
+  bool errors_are_terminal_ = false;
+  bool colour_ = false;
   bool progress_shown_ = false;
 };
 

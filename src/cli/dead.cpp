@@ -156,11 +156,14 @@ class ChangeRun {
   ExitCode run() {
     if (const auto failed = find()) return *failed;
     if (found_ == 0) {
-      console_.print("No dead letter fits.\n");
+      report(0, "No dead letter fits.\n");
       return ExitCode::ok;
     }
-    if (options_.dry_run || !options_.yes) show();
-    if (options_.dry_run) return ExitCode::ok;
+    if (!options_.json && (options_.dry_run || !options_.yes)) show();
+    if (options_.dry_run) {
+      report(0, "");
+      return ExitCode::ok;
+    }
     if (const auto stopped = ask()) return *stopped;
     return change_all();
   }
@@ -202,6 +205,10 @@ class ChangeRun {
     pages_.push_back(std::move(page));
   }
 
+  void report(std::size_t changed, const std::string& text) {
+    console_.print(options_.json ? dumped({{"matched", found_}, {"changed", changed}}) : text);
+  }
+
   void show() {
     console_.print(table_of(shown_, console_));
     if (found_ > shown_.size()) {
@@ -241,7 +248,7 @@ class ChangeRun {
       console_.progress(fmt::format("{} of {} {}", changed, found_, change_.done));
     }
     console_.end_progress();
-    console_.print(fmt::format("{} {}.\n", counted_letters(changed), change_.done));
+    report(changed, fmt::format("{} {}.\n", counted_letters(changed), change_.done));
     return ExitCode::ok;
   }
 
@@ -249,9 +256,9 @@ class ChangeRun {
   ExitCode failed_after(std::size_t changed, const Error& error) {
     console_.end_progress();
     if (changed > 0) {
-      console_.print(
-          fmt::format("{} {} before a failure; the same command goes on with the rest.\n",
-                      counted_letters(changed), change_.done));
+      report(changed,
+             fmt::format("{} {} before a failure; the same command goes on with the rest.\n",
+                         counted_letters(changed), change_.done));
     }
     return console_.fail(change_.command, error);
   }

@@ -56,6 +56,10 @@ constexpr std::array commands{
     Command{"attempt checkpoint", run_attempt_checkpoint},
     Command{"purge", run_purge},
     Command{"simulate", run_simulate},
+    Command{"serve", run_serve},
+    Command{"token", run_token},
+    Command{"audit", run_audit},
+    Command{"top", run_top},
     Command{"version", run_version},
     Command{"completion bash", run_completion_bash},
 };

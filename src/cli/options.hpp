@@ -11,12 +11,16 @@
 
 namespace postrider::cli {
 
+class Session;
+
 /// Options that every command on a database has.
 struct DatabaseOptions {
   std::string config;  ///< path; empty: POSTRIDER_CONFIG, then ./postrider.toml if there is one
   std::string store;
   std::string schema;
   std::string prefix;
+  /// Set by the admin API: the command uses these settings and does not read the file again.
+  const Session* inherited = nullptr;
 };
 
 struct InitOptions {
@@ -35,6 +39,7 @@ struct MigrateOptions {
 struct RelayCommandOptions {
   bool loop = false;
   bool drain = false;
+  std::string listen;
   std::optional<std::int64_t> max_passes;
   std::optional<std::int64_t> sleep;
   bool json = false;
@@ -223,6 +228,27 @@ struct SimulateOptions {
   bool json = false;
 };
 
+struct ServeOptions {
+  std::string listen;
+};
+
+struct TokenOptions {
+  std::string name;
+  std::string role = "viewer";
+  std::optional<std::string> expires_in;
+  bool json = false;
+};
+
+struct AuditOptions {
+  std::optional<std::int64_t> after;
+  std::int64_t limit = 100;
+  bool json = false;
+};
+
+struct TopOptions {
+  std::optional<std::int64_t> iterations;
+};
+
 struct VersionOptions {
   bool json = false;
 };
@@ -250,6 +276,10 @@ struct Options {
   PurgeOptions purge;
   SimulateOptions simulate;
   VersionOptions version;
+  ServeOptions serve;
+  TokenOptions token;
+  AuditOptions audit;
+  TopOptions top;
 };
 
 }  // namespace postrider::cli

@@ -6,11 +6,13 @@
 #include <postrider/relay.hpp>
 
 #include "cli/commands.hpp"
+#include "cli/daemon.hpp"
 #include "cli/destinations.hpp"
 #include "cli/relay_summary.hpp"
 #include "cli/session.hpp"
 #include "cli/stop_signals.hpp"
 #include "observe/log.hpp"
+#include "observe/metered.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -28,6 +30,7 @@ std::vector<config::Override> overrides_of(const RelayCommandOptions& options) {
   if (!options.log_format.empty()) {
     overrides.push_back({"log.format", options.log_format, "--log-format"});
   }
+  if (!options.listen.empty()) overrides.push_back({"admin.listen", options.listen, "--listen"});
   return overrides;
 }
 
@@ -35,15 +38,6 @@ std::vector<config::Override> overrides_of(const RelayCommandOptions& options) {
 Severity log_level(const RelayCommandOptions& options, const config::Settings& settings) {
   if (options.loop || !options.log_level.empty()) return settings.log_level;
   return std::max(settings.log_level, Severity::warning);
-}
-
-observe::LogOptions log_options(const RelayCommandOptions& options,
-                                const config::Settings& settings, const Console& console) {
-  const bool text =
-      settings.log_format == config::LogFormat::text ||
-      (settings.log_format == config::LogFormat::automatic && console.errors_are_terminal());
-  return {text ? observe::LineFormat::text : observe::LineFormat::json,
-          log_level(options, settings), ""};
 }
 
 /// Remembers which routes are paused, for the summary, and hands everything on to the log.
@@ -102,50 +96,101 @@ std::optional<ExitCode> open_destinations(const config::Settings& settings, Cons
   return std::nullopt;
 }
 
-/// One run of the relay command, from the open session on.
+// Opens the routes, and refuses jobs and schedules on a store that has none.
+std::optional<ExitCode> open_routes(const Session& session, Console& console,
+                                    Destinations& destinations) {
+  if (const auto failed = open_destinations(session.settings(), console, destinations))
+    return failed;
+  const auto& backend = session.backend();
+  if (backend.keeps_jobs || (!destinations.jobs && session.settings().schedules.empty())) {
+    return std::nullopt;
+  }
+  return console.fail("relay", backend.job_store()->check_schema(session.deadline()).error());
+}
+
+/// A configuration that has been checked and is ready to run.
+struct Setup {
+  Session session;
+  Destinations destinations;
+};
+
+/// One run of the relay command with one configuration.
 class RelayRun {
  public:
-  RelayRun(const RelayCommandOptions& options, const Session& session, Console& console,
-           StopSignals& signals)
-      : options_(options),
+  RelayRun(const Options& options, const Session& session, Console& console, StopSignals& signals)
+      : options_(options.relay),
+        database_(options.database),
         session_(session),
         console_(console),
         signals_(signals),
-        log_(log_options(options, session.settings(), console), system_clock()),
+        log_(log_options(session.settings(), log_level(options_, session.settings()), console),
+             system_clock()),
         observer_(log_),
         random_(system_random()) {}
 
-  ExitCode run() {
-    auto store = session_.backend().store();
-    if (const auto usable = store->check_schema(session_.deadline()); !usable) {
-      return console_.fail("relay", usable.error());
+  /// One pass, or a drain.
+  ExitCode run_once(std::unique_ptr<Store> store, Destinations destinations) {
+    auto relay = make_relay(std::move(store), std::move(destinations), observer_);
+    signals_.on_stop([&relay] { relay.request_stop(); });
+    return close(relay, options_.drain ? drain(relay) : pass(relay));
+  }
+
+  /// Until a stop, or a reload; after a reload `successor` is set.
+  ExitCode run_loop(std::unique_ptr<Store> store, Destinations destinations, Daemon& daemon) {
+    auto& monitor = daemon.monitor();
+    const auto& options = session_.settings().relay;
+    monitor.health().expect_calls(options.lease_renewal + options.store_timeout);
+    for (auto& [route, publisher] : destinations.bindings) {
+      if (publisher)
+        publisher = observe::metered(std::move(publisher), route.name, monitor.metrics());
     }
-    Destinations destinations;
-    if (const auto failed = open_destinations(session_.settings(), console_, destinations)) {
-      return *failed;
-    }
+    observe::MeteredObserver observer(observer_, monitor.metrics(), monitor.health());
+    auto relay = make_relay(observe::metered(std::move(store), monitor.metrics(), monitor.health()),
+                            std::move(destinations), observer);
+    signals_.on_stop([&] {
+      monitor.stopping();
+      relay.request_stop();
+    });
+    signals_.on_reload([&] {
+      if (logged_reload(log_, [&](Console& console) { return reload(daemon, console); })) {
+        relay.request_stop();
+      }
+    });
+    return close(relay, loop(relay, daemon));
+  }
+
+  [[nodiscard]] std::optional<Setup>& successor() { return successor_; }
+
+ private:
+  Relay make_relay(std::unique_ptr<Store> store, Destinations destinations, Observer& observer) {
     shown_ = destinations.shown;
     summary_to_errors_ = destinations.standard_output;
     const auto& backend = session_.backend();
-    if ((destinations.jobs || !session_.settings().schedules.empty()) && !backend.keeps_jobs) {
-      const auto refused = backend.job_store()->check_schema(session_.deadline());
-      return console_.fail("relay", refused.error());
-    }
     // Jobs come from elsewhere, too, and every daemon ends those that are lost.
     const bool keeps_jobs = backend.keeps_jobs && (options_.loop || destinations.jobs);
-    Relay relay(std::move(store), std::move(destinations.bindings), relay_options(), system_clock(),
-                *random_, observer_, options_.loop ? backend.purger() : nullptr,
-                keeps_jobs ? backend.job_store() : nullptr, schedules());
-    signals_.on_stop([&relay] { relay.request_stop(); });
-    const auto code = options_.loop ? loop(relay) : options_.drain ? drain(relay) : pass(relay);
+    return Relay(std::move(store), std::move(destinations.bindings), relay_options(),
+                 system_clock(), *random_, observer, options_.loop ? backend.purger() : nullptr,
+                 keeps_jobs ? backend.job_store() : nullptr, schedules());
+  }
+
+  ExitCode close(Relay& relay, ExitCode code) {
     signals_.forget();
-    if (const auto closed = relay.close(); !closed && code == ExitCode::ok) {
+    if (const auto closed = relay.close(); !closed && code == ExitCode::ok && !successor_) {
       return console_.fail("relay", closed.error());
     }
     return code;
   }
 
- private:
+  // Everything that can be refused is tried while the running relay is still untouched.
+  std::optional<ExitCode> reload(Daemon& daemon, Console& console) {
+    Setup next{Session(database_), {}};
+    auto failed = next.session.open(Needs::store_and_routes, console, overrides_of(options_));
+    if (!failed) failed = open_routes(next.session, console, next.destinations);
+    if (!failed) failed = daemon.reload(console);
+    if (!failed) successor_ = std::move(next);
+    return failed;
+  }
+
   [[nodiscard]] RelayOptions relay_options() const {
     auto options = session_.settings().relay;
     options.worker_dead_after = session_.settings().worker.dead_after;
@@ -185,11 +230,13 @@ class RelayRun {
     return finish(report->total);
   }
 
-  ExitCode loop(Relay& relay) {
+  ExitCode loop(Relay& relay, const Daemon& daemon) {
     log_.write(Severity::info, "relay_started",
                {{"name", session_.settings().relay.name},
                 {"store", session_.backend().shown_url},
-                {"routes", static_cast<std::int64_t>(shown_.size())}});
+                {"routes", static_cast<std::int64_t>(shown_.size())},
+                {"admin", daemon.url()},
+                {"metrics", daemon.metrics_url()}});
     const auto report = relay.run();
     if (!report) return console_.fail("relay", report.error());
     log_.write(report->clean ? Severity::info : Severity::warning, "relay_stopped",
@@ -211,6 +258,7 @@ class RelayRun {
   }
 
   const RelayCommandOptions& options_;
+  const DatabaseOptions& database_;
   const Session& session_;
   Console& console_;
   StopSignals& signals_;
@@ -219,18 +267,42 @@ class RelayRun {
   std::unique_ptr<Random> random_;
   ShownRoutes shown_;
   bool summary_to_errors_ = false;
+  std::optional<Setup> successor_;  // written by the signal thread until `forget`
 };
+
+// A reload replaces the relay; listeners, metrics and history stay.
+ExitCode run_daemon(const Options& options, Setup setup, std::unique_ptr<Store> store,
+                    Console& console, StopSignals& signals) {
+  Daemon daemon(options.database, overrides_of(options.relay));
+  if (const auto failed = daemon.start(Daemon::Kind::relay, console)) return *failed;
+  while (true) {
+    RelayRun run(options, setup.session, console, signals);
+    const auto code = run.run_loop(std::move(store), std::move(setup.destinations), daemon);
+    if (!run.successor() || signals.wait_for(milliseconds(0))) return code;
+    setup = std::move(*run.successor());
+    store = setup.session.backend().store();
+  }
+}
 
 }  // namespace
 
 ExitCode run_relay(const Options& options, Console& console) {
-  StopSignals signals;
-  Session session(options.database);
+  StopSignals signals(options.relay.loop);
+  Setup setup{Session(options.database), {}};
+  auto& session = setup.session;
   if (const auto failed =
           session.open(Needs::store_and_routes, console, overrides_of(options.relay))) {
     return *failed;
   }
-  return RelayRun(options.relay, session, console, signals).run();
+  auto store = session.backend().store();
+  if (const auto usable = store->check_schema(session.deadline()); !usable) {
+    return console.fail("relay", usable.error());
+  }
+  if (const auto failed = open_routes(session, console, setup.destinations)) return *failed;
+  if (options.relay.loop)
+    return run_daemon(options, std::move(setup), std::move(store), console, signals);
+  return RelayRun(options, session, console, signals)
+      .run_once(std::move(store), std::move(setup.destinations));
 }
 
 }  // namespace postrider::cli

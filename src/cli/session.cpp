@@ -40,6 +40,11 @@ std::optional<std::string> environment(std::string_view name) {
 
 std::optional<ExitCode> Session::load(Needs needs, Console& console,
                                       std::vector<config::Override> overrides) {
+  if (options_->inherited != nullptr) {
+    path_ = options_->inherited->path_;
+    loaded_ = options_->inherited->loaded_;
+    return std::nullopt;
+  }
   add_override(overrides, "store", options_->store);
   add_override(overrides, "schema", options_->schema);
   add_override(overrides, "prefix", options_->prefix);

@@ -14,9 +14,7 @@ ExitCode run_status(const Options& options, Console& console) {
   const auto states = session.backend().schedule_store()->states(std::nullopt, session.deadline());
   if (!states) return console.fail("status", states.error());
   const auto schedules = shown_schedules(session.settings().schedules, *states);
-  std::vector<std::string> routes;
-  for (const auto& each : session.settings().routes)
-    routes.push_back(each.route.name);
+  const auto routes = route_names(session.settings());
   console.print(options.status.json ? status_json(*status, *jobs, routes, schedules)
                                     : status_text(*status, *jobs, routes, schedules, console));
   return ExitCode::ok;

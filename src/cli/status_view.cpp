@@ -150,6 +150,13 @@ Json route_json(const DeliveryCounts& row) {
 
 }  // namespace
 
+std::vector<std::string> route_names(const config::Settings& settings) {
+  std::vector<std::string> names;
+  for (const auto& each : settings.routes)
+    names.push_back(each.route.name);
+  return names;
+}
+
 DeliveryCounts total_of(const Status& status) {
   DeliveryCounts total;
   total.route = "total";

@@ -7,6 +7,7 @@
 
 #include "cli/console.hpp"
 #include "cli/schedule_view.hpp"
+#include "config/settings.hpp"
 
 namespace postrider::cli {
 
@@ -19,6 +20,8 @@ namespace postrider::cli {
 [[nodiscard]] std::string status_json(const Status& status, const JobStatus& jobs,
                                       const std::vector<std::string>& routes,
                                       const std::vector<ShownSchedule>& schedules);
+
+[[nodiscard]] std::vector<std::string> route_names(const config::Settings& settings);
 
 /// The sum over all routes, under the name "total".
 [[nodiscard]] DeliveryCounts total_of(const Status& status);

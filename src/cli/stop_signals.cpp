@@ -11,6 +11,7 @@
 #include <csignal>
 #include <mutex>
 #include <thread>
+#include <utility>
 
 #include "cli/exit_code.hpp"
 
@@ -25,11 +26,12 @@ constexpr std::chrono::seconds one_wish{1};
 
 class StopSignals::Watcher {
  public:
-  Watcher() {
+  explicit Watcher(bool reloads) {
     sigset_t signals;
     sigemptyset(&signals);
     sigaddset(&signals, SIGTERM);
     sigaddset(&signals, SIGINT);
+    if (reloads) sigaddset(&signals, SIGHUP);
     pthread_sigmask(SIG_BLOCK, &signals, nullptr);
     signals_ = ::signalfd(-1, &signals, SFD_CLOEXEC);
     end_ = ::eventfd(0, EFD_CLOEXEC);
@@ -53,6 +55,12 @@ class StopSignals::Watcher {
     if (hurried_ && hurry_) hurry_();
   }
 
+  void on_reload(std::function<void()> reload) {
+    const std::lock_guard lock(mutex_);
+    reload_ = std::move(reload);
+    if (reload_ && std::exchange(reload_pending_, false)) reload_();
+  }
+
   bool wait_for(milliseconds patience) {
     std::unique_lock lock(mutex_);
     return changed_.wait_for(lock, patience, [this] { return stopped_; });
@@ -65,8 +73,19 @@ class StopSignals::Watcher {
       if (::poll(watched.data(), watched.size(), -1) < 0) continue;
       if (watched[1].revents != 0) return;
       signalfd_siginfo signal{};
-      if (::read(signals_, &signal, sizeof(signal)) == sizeof(signal)) stop();
+      if (::read(signals_, &signal, sizeof(signal)) != sizeof(signal)) continue;
+      if (signal.ssi_signo == SIGHUP) {
+        reload();
+      } else {
+        stop();
+      }
     }
+  }
+
+  void reload() {
+    const std::lock_guard lock(mutex_);
+    reload_pending_ = !reload_;
+    if (reload_ && !stopped_) reload_();
   }
 
   void stop() {
@@ -96,15 +115,21 @@ class StopSignals::Watcher {
   bool hurried_ = false;
   std::function<void()> request_;
   std::function<void()> hurry_;
+  std::function<void()> reload_;
+  bool reload_pending_ = false;
   std::thread thread_;
 };
 
-StopSignals::StopSignals() : watcher_(std::make_unique<Watcher>()) {}
+StopSignals::StopSignals(bool reloads) : watcher_(std::make_unique<Watcher>(reloads)) {}
 StopSignals::~StopSignals() = default;
 void StopSignals::on_stop(std::function<void()> request, std::function<void()> hurry) {
   watcher_->on_stop(std::move(request), std::move(hurry));
 }
+void StopSignals::on_reload(std::function<void()> reload) {
+  watcher_->on_reload(std::move(reload));
+}
 void StopSignals::forget() {
+  watcher_->on_reload({});
   watcher_->on_stop({}, {});
 }
 bool StopSignals::wait_for(milliseconds patience) {

@@ -12,7 +12,8 @@ namespace postrider::cli {
 /// Made before any other thread, so that all of them inherit the blocked signals.
 class StopSignals {
  public:
-  StopSignals();
+  /// With `reloads`, SIGHUP is a request to reload instead of the end of the process.
+  explicit StopSignals(bool reloads = false);
   ~StopSignals();
   StopSignals(const StopSignals&) = delete;
   StopSignals& operator=(const StopSignals&) = delete;
@@ -20,7 +21,9 @@ class StopSignals {
   /// What the first signal does, and the second; called at once for those that have come already.
   /// Both are called from another thread and must stay valid until `forget`.
   void on_stop(std::function<void()> request, std::function<void()> hurry = {});
-  /// After this the request is not called any more.
+  /// What SIGHUP does, under the same rules. One that comes while nothing is set is kept.
+  void on_reload(std::function<void()> reload);
+  /// After this none of them is called any more.
   void forget();
 
   /// Waits for `patience` or for a signal; tells whether one has come.

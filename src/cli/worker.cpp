@@ -6,9 +6,11 @@
 #include <postrider/worker.hpp>
 
 #include "cli/commands.hpp"
+#include "cli/monitor.hpp"
 #include "cli/session.hpp"
 #include "cli/stop_signals.hpp"
 #include "observe/log.hpp"
+#include "observe/metered.hpp"
 #include "registry/registry.hpp"
 #include "registry/runners.hpp"
 
@@ -30,13 +32,6 @@ std::vector<config::Override> worker_overrides(const WorkerCommandOptions& optio
     add("worker.concurrency", std::to_string(*options.concurrency), "--concurrency");
   }
   return overrides;
-}
-
-observe::LogOptions worker_log_options(const config::Settings& settings, const Console& console) {
-  const bool text =
-      settings.log_format == config::LogFormat::text ||
-      (settings.log_format == config::LogFormat::automatic && console.errors_are_terminal());
-  return {text ? observe::LineFormat::text : observe::LineFormat::json, settings.log_level, ""};
 }
 
 /// `postrider attempt` in a handler finds the database by the same file as its worker.
@@ -61,8 +56,11 @@ class WorkerRun {
         session_(session),
         console_(console),
         signals_(signals),
-        log_(worker_log_options(session.settings(), console), system_clock()),
-        observer_(log_),
+        log_(log_options(session.settings(), session.settings().log_level, console),
+             system_clock()),
+        monitor_(session.settings().metrics),
+        log_observer_(log_),
+        observer_(log_observer_, monitor_.metrics(), monitor_.health()),
         random_(system_random()) {}
 
   ExitCode run() {
@@ -104,9 +102,18 @@ class WorkerRun {
   }
 
   ExitCode work(const JobRunnerFactory& runner, const WorkerOptions& options) {
-    Worker worker(session_.backend().job_store, runner, options, system_clock(), *random_,
-                  observer_, source_.source);
-    const auto stop = [&worker] { worker.request_stop(); };
+    Worker worker(
+        observe::metered(session_.backend().job_store, monitor_.metrics(), monitor_.health()),
+        observe::metered(runner, monitor_.metrics()), options, system_clock(), *random_, observer_,
+        source_.source);
+    monitor_.health().expect_calls(options.heartbeat + options.store_timeout);
+    if (const auto started = monitor_.start(session_.settings().metrics.worker_listen); !started) {
+      return console_.fail("metrics.worker_listen", started.error());
+    }
+    const auto stop = [&] {
+      monitor_.stopping();
+      worker.request_stop();
+    };
     signals_.on_stop(stop, stop);
     say_started(options);
     const auto report = worker.run();
@@ -124,6 +131,7 @@ class WorkerRun {
                               {"concurrency", static_cast<std::int64_t>(options.concurrency)},
                               {"runner", runner_}};
     if (!source_.shown_url.empty()) fields.emplace_back("from", source_.shown_url);
+    fields.emplace_back("metrics", monitor_.url());
     log_.write(Severity::info, "worker_started", fields);
     for (const auto& queue : queue_names(options)) {
       if (has_route(queue)) continue;
@@ -166,7 +174,9 @@ class WorkerRun {
   Console& console_;
   StopSignals& signals_;
   observe::Log log_;
-  observe::LogObserver observer_;
+  Monitor monitor_;
+  observe::LogObserver log_observer_;
+  observe::MeteredObserver observer_;
   std::unique_ptr<Random> random_;
   std::string runner_;
   registry::Source source_;  // empty without `from`

@@ -132,6 +132,35 @@ std::vector<Key> log_keys() {
   };
 }
 
+std::vector<Key> daemon_keys() {
+  return {
+      key({"admin", "listen",
+           "Dashboard, API, metrics and health: ADDRESS:PORT, off, or auto (127.0.0.1:7678 if it "
+           "is free)."},
+          K::text, 1, 64, MEMBER(settings->admin.listen)),
+      key({"admin", "hosts",
+           "Host names under which it is reached, beside localhost and IP addresses."},
+          K::texts, 1, 100, MEMBER(settings->admin.hosts)),
+      key({"admin", "tokens",
+           "Hashed tokens, as `postrider token` prints them. Without any, access is read-only."},
+          K::texts, 1, 100, MEMBER(settings->admin.tokens)),
+      key({"admin", "certificate_file", "PEM certificate chain; turns TLS on."}, K::text, 1, 4096,
+          MEMBER(settings->admin.certificate_file)),
+      key({"admin", "key_file", "PEM private key of that certificate."}, K::text, 1, 4096,
+          MEMBER(settings->admin.key_file)),
+      key({"metrics", "listen",
+           "A second address with metrics and health only, without TLS or tokens."},
+          K::text, 1, 64, MEMBER(settings->metrics.listen)),
+      key({"metrics", "worker_listen", "The same for `postrider worker`."}, K::text, 1, 64,
+          MEMBER(settings->metrics.worker_listen)),
+      key({"metrics", "sample_interval", "Least time between two counts of the backlog."},
+          K::duration, 100 * ms, minute, MEMBER(settings->metrics.sample_interval)),
+      key({"metrics", "stall_after",
+           "A process whose next database call is overdue by this much is unhealthy."},
+          K::duration, second, hour, MEMBER(settings->metrics.stall_after)),
+  };
+}
+
 std::vector<Key> schedule_keys() {
   const auto schedules = [](std::string name, std::string purpose) {
     return Head{"schedules", std::move(name), std::move(purpose)};
@@ -317,8 +346,8 @@ std::string masked(const std::string& text) {
 std::vector<Key> make_keys() {
   std::vector<Key> keys;
   for (auto&& part :
-       {top_keys(), relay_keys(), worker_keys(), retention_keys(), log_keys(), schedule_keys(),
-        route_keys(), job_keys(), amqp_keys(), kafka_keys(), http_keys()}) {
+       {top_keys(), relay_keys(), worker_keys(), retention_keys(), log_keys(), daemon_keys(),
+        schedule_keys(), route_keys(), job_keys(), amqp_keys(), kafka_keys(), http_keys()}) {
     keys.insert(keys.end(), part.begin(), part.end());
   }
   return keys;

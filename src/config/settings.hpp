@@ -44,6 +44,24 @@ struct ScheduleSettings {
   std::string aggregate;  ///< TYPE/ID, as `emit` reads it; `schedule` has it taken apart
 };
 
+/// The dashboard and the admin API.
+struct AdminSettings {
+  std::string listen = "auto";  ///< "auto", "off" or ADDRESS:PORT
+  std::vector<std::string> hosts;
+  std::vector<std::string> tokens;  ///< NAME:ROLE:SHA256[:EXPIRY]
+  std::string certificate_file;
+  std::string key_file;
+};
+
+/// Metrics and health checks.
+struct MetricsSettings {
+  std::string listen = "off";
+  std::string worker_listen = "off";
+  milliseconds sample_interval{5000};
+  milliseconds stall_after{30'000};
+  friend bool operator==(const MetricsSettings&, const MetricsSettings&) = default;
+};
+
 struct Settings {
   std::string store;  ///< URL; may hold a secret
   SchemaNames names;
@@ -56,6 +74,8 @@ struct Settings {
   std::vector<ScheduleSettings> schedules;
   LogFormat log_format = LogFormat::automatic;
   Severity log_level = Severity::info;
+  AdminSettings admin;
+  MetricsSettings metrics;
 };
 
 }  // namespace postrider::config

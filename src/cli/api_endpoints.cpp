@@ -1,0 +1,100 @@
+#include "cli/api_endpoints.hpp"
+
+#include <algorithm>
+
+#include "admin/http.hpp"
+#include "cli/commands.hpp"
+
+namespace postrider::cli {
+
+const std::vector<Endpoint>& api_endpoints() {
+  using enum admin::Role;
+  using Kind = Endpoint::Kind;
+  static const std::vector<std::string> dead_change{
+      "ids", "route", "type", "code", "ambiguous", "limit", "all", "dry_run", "yes", "reason"};
+  // clang-format off
+  static const std::vector<Endpoint> all{
+      {"GET", "/metrics", view, "", nullptr, {}, Kind::metrics, "Metrics for Prometheus"},
+      {"GET", "/api/v1/openapi.json", view, "", nullptr, {}, Kind::openapi, "This document"},
+      {"GET", "/api/v1/overview", view, "", nullptr, {}, Kind::overview,
+       "The last sampled status with its history and open circuits; cheap to poll"},
+      {"GET", "/api/v1/status", view, "status", run_status},
+      {"GET", "/api/v1/check", view, "check", run_check,
+       {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue", "allow_paused"}},
+      {"GET", "/api/v1/version", view, "version", run_version},
+      {"GET", "/api/v1/audit", view, "audit", run_audit, {"after", "limit"}},
+
+      {"GET", "/api/v1/events", view, "events", run_events,
+       {"id", "type", "aggregate", "state", "since", "until", "after", "limit"}},
+      {"GET", "/api/v1/events/{id}", view, "events show", run_events_show},
+      {"POST", "/api/v1/events/{id}/payload", operate, "events show", run_events_show, {},
+       Kind::payload, "Show one event with its payload; each call is audited"},
+      {"GET", "/api/v1/deliveries", view, "deliveries", run_deliveries,
+       {"route", "status", "event", "aggregate", "due", "history", "after", "limit"}},
+      {"GET", "/api/v1/deliveries/{id}", view, "deliveries show", run_deliveries_show},
+
+      {"GET", "/api/v1/dead", view, "dead list", run_dead_list,
+       {"route", "type", "code", "ambiguous", "limit"}},
+      {"POST", "/api/v1/dead/retry", operate, "dead retry", run_dead_retry, dead_change},
+      {"POST", "/api/v1/dead/discard", operate, "dead discard", run_dead_discard, dead_change},
+      {"GET", "/api/v1/dead/{id}", view, "dead show", run_dead_show},
+
+      {"GET", "/api/v1/routes", view, "route list", run_route_list},
+      {"POST", "/api/v1/routes/{name}/pause", operate, "route pause", run_route_pause, {"reason"}},
+      {"POST", "/api/v1/routes/{name}/resume", operate, "route resume", run_route_resume,
+       {"reason"}},
+
+      {"GET", "/api/v1/jobs", view, "job list", run_job_list,
+       {"queue", "job", "status", "after", "limit"}},
+      {"GET", "/api/v1/jobs/{id}", view, "job show", run_job_show},
+      {"POST", "/api/v1/jobs/{id}/cancel", operate, "job cancel", run_job_cancel, {"reason"}},
+      {"POST", "/api/v1/jobs/{id}/reschedule", operate, "job reschedule", run_job_reschedule,
+       {"available_at", "delay", "reason"}},
+      {"GET", "/api/v1/workers", view, "worker list", run_worker_list, {"ended"}},
+
+      {"GET", "/api/v1/queues", view, "queue list", run_queue_list},
+      {"POST", "/api/v1/queues/{name}/pause", operate, "queue pause", run_queue_pause, {"reason"}},
+      {"POST", "/api/v1/queues/{name}/resume", operate, "queue resume", run_queue_resume,
+       {"reason"}},
+      {"POST", "/api/v1/queues/{name}/limit", operate, "queue limit", run_queue_limit,
+       {"rate", "reason"}},
+
+      {"GET", "/api/v1/schedules", view, "schedule list", run_schedule_list},
+      {"POST", "/api/v1/schedules/{name}/run", operate, "schedule run", run_schedule_run,
+       {"reason"}},
+      {"POST", "/api/v1/schedules/{name}/pause", operate, "schedule pause", run_schedule_pause,
+       {"reason"}},
+      {"POST", "/api/v1/schedules/{name}/resume", operate, "schedule resume", run_schedule_resume,
+       {"reason"}},
+      {"POST", "/api/v1/schedules/{name}/forget", administer, "schedule forget",
+       run_schedule_forget, {"reason"}},
+
+      {"GET", "/api/v1/config", administer, "config show", run_config_show},
+      {"POST", "/api/v1/purge", administer, "purge", run_purge,
+       {"events", "keys", "receipts", "workers", "older_than", "dry_run", "reason"}},
+  };
+  // clang-format on
+  return all;
+}
+
+const Endpoint* find_endpoint(std::string_view path) {
+  const auto segments = admin::split(path, '/');
+  const auto fits = [](const std::string& pattern, const std::string& segment) {
+    return pattern.starts_with('{') ? !segment.empty() : pattern == segment;
+  };
+  for (const auto& endpoint : api_endpoints()) {
+    if (std::ranges::equal(admin::split(endpoint.path, '/'), segments, fits)) return &endpoint;
+  }
+  return nullptr;
+}
+
+std::string option_name(std::string parameter) {
+  std::ranges::replace(parameter, '_', '-');
+  return parameter;
+}
+
+const OptionHelp& help_of(const Endpoint& endpoint, const std::string& parameter) {
+  return command_help().at(endpoint.command).options.at(option_name(parameter));
+}
+
+}  // namespace postrider::cli

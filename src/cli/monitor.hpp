@@ -1,0 +1,53 @@
+#pragma once
+/// \file
+/// What every long-running command offers to machines: metrics, health checks, sd_notify, a log.
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "admin/http_server.hpp"
+#include "cli/session.hpp"
+#include "observe/health.hpp"
+#include "observe/log.hpp"
+#include "observe/metrics.hpp"
+#include "observe/sampler.hpp"
+#include "observe/systemd.hpp"
+
+namespace postrider::cli {
+
+/// Thread safety: after `start`, any thread.
+class Monitor {
+ public:
+  explicit Monitor(const config::MetricsSettings& settings)
+      : health_(settings.stall_after, system_clock()) {}
+
+  /// Adds the gauges of the database. Requires: before `start`.
+  void sample(const Session& session, bool decides_readiness);
+  /// Starts to notify systemd and, unless `listen` is "off", to serve metrics and health there.
+  [[nodiscard]] Result<void> start(const std::string& listen);
+  void stopping();
+
+  /// The answer to /healthz and /readyz; nothing for other requests. Never blocks.
+  [[nodiscard]] std::optional<admin::Response> probe(const admin::Request& request) const;
+  /// The answer to /metrics.
+  [[nodiscard]] admin::Deferred scrape();
+
+  [[nodiscard]] observe::Metrics& metrics() { return metrics_; }
+  [[nodiscard]] observe::Health& health() { return health_; }
+  /// Requires: after `sample`.
+  [[nodiscard]] observe::Sampler& sampler() { return *sampler_; }
+  [[nodiscard]] std::string url() const { return server_ ? server_->url() : "off"; }
+
+ private:
+  observe::Metrics metrics_;
+  observe::Health health_;
+  std::unique_ptr<observe::Sampler> sampler_;
+  std::unique_ptr<observe::SystemdNotifier> systemd_;
+  std::unique_ptr<admin::HttpServer> server_;
+};
+
+[[nodiscard]] observe::LogOptions log_options(const config::Settings& settings, Severity level,
+                                              const Console& console);
+
+}  // namespace postrider::cli

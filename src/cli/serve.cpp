@@ -1,0 +1,34 @@
+#include "cli/commands.hpp"
+#include "cli/daemon.hpp"
+#include "cli/stop_signals.hpp"
+
+namespace postrider::cli {
+
+// Starts without the database, too: an outage is when the page and the metrics are needed.
+ExitCode run_serve(const Options& options, Console& console) {
+  StopSignals signals(/*reloads=*/true);
+  std::vector<config::Override> overrides;
+  if (!options.serve.listen.empty()) {
+    overrides.push_back({"admin.listen", options.serve.listen, "--listen"});
+  }
+  Daemon daemon(options.database, std::move(overrides));
+  if (const auto failed = daemon.start(Daemon::Kind::serve, console)) return *failed;
+  const auto settings = daemon.site()->settings();
+  if (settings.admin.listen == "off" && settings.metrics.listen == "off") {
+    console.complain("serve", "admin.listen and metrics.listen are both off. Give --listen.");
+    return ExitCode::config;
+  }
+  observe::Log log(log_options(settings, settings.log_level, console), system_clock());
+  log.write(Severity::info, "serve_started",
+            {{"admin", daemon.url()}, {"metrics", daemon.metrics_url()}});
+  signals.on_reload(
+      [&] { logged_reload(log, [&](Console& said) { return daemon.reload(said); }); });
+  while (!signals.wait_for(std::chrono::hours(1))) {
+  }
+  signals.forget();
+  daemon.monitor().stopping();
+  log.write(Severity::info, "serve_stopped", {});
+  return ExitCode::ok;
+}
+
+}  // namespace postrider::cli

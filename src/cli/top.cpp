@@ -1,0 +1,52 @@
+#include <fmt/format.h>
+
+#include "cli/commands.hpp"
+#include "cli/session.hpp"
+#include "cli/status_view.hpp"
+#include "cli/stop_signals.hpp"
+#include "cli/table.hpp"
+#include "observe/log.hpp"
+#include "observe/sampler.hpp"
+
+namespace postrider::cli {
+namespace {
+
+constexpr std::string_view clear_screen = "\x1b[H\x1b[2J";
+
+std::string screen_of(const observe::Sampler::Snapshot& snapshot, const config::Settings& settings,
+                      const Console& console) {
+  if (!snapshot.error.empty()) return console.styled(Style::red, harmless(snapshot.error)) + "\n";
+  if (!snapshot.sample) return "Counting...\n";
+  const auto& sample = *snapshot.sample;
+  auto headline = fmt::format("{}   lag {}", observe::time_text(sample.at),
+                              age_text(observe::lag_of(sample.status)));
+  if (!snapshot.history.empty()) {
+    const auto& trend = snapshot.history.back();
+    headline += fmt::format("   written {:.1f}/s   routed {:.1f}/s", trend.written_per_second,
+                            trend.routed_per_second);
+  }
+  return console.styled(Style::bold, headline) + "\n\n" +
+         status_text(sample.status, sample.jobs, route_names(settings), {}, console);
+}
+
+}  // namespace
+
+ExitCode run_top(const Options& options, Console& console) {
+  StopSignals signals;
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto& settings = session.settings();
+  const auto interval = settings.metrics.sample_interval;
+  observe::Sampler sampler(session.backend().operations(), session.backend().job_operations(),
+                           {interval, settings.relay.store_timeout});
+  for (std::int64_t shown = 1;; ++shown) {
+    const auto snapshot = sampler.snapshot();
+    console.print(fmt::format("{}{}\n", console.width() ? clear_screen : "",
+                              screen_of(snapshot, settings, console)));
+    if (shown == options.top.iterations || signals.wait_for(interval)) {
+      return snapshot.error.empty() ? ExitCode::ok : ExitCode::unavailable;
+    }
+  }
+}
+
+}  // namespace postrider::cli
