@@ -11,7 +11,7 @@ B ?=
 sanitized_labels := unit,conformance,scenarios
 
 .DEFAULT_GOAL := build
-.PHONY: build demo test bench bench-check lint format asan tsan clean help
+.PHONY: build demo deb test bench bench-check lint format asan tsan clean help
 
 build: ## Build the release: build/release/bin/postrider (the default)
 	cmake --preset $(PRESET)
@@ -28,6 +28,11 @@ test: ## Install what is needed, build, and run the tests; T=unit,cli for some l
 	scripts/fetch-kafka
 	$(MAKE) build
 	scripts/run-tests --build-dir build/$(PRESET) $(T)
+
+deb: ## Build the Debian packages: build/release/packages
+	scripts/install-deps run build deb
+	$(MAKE) build
+	cpack --config build/$(PRESET)/CPackConfig.cmake
 
 bench: ## Measure against baselines on servers of its own; about 14 minutes, B="--pairs 3" for less
 	scripts/install-deps run build test bench

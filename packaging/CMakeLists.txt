@@ -43,3 +43,6 @@ postrider_component(memory
 if(POSTRIDER_INSTALL)
   postrider_install_package()
 endif()
+if(POSTRIDER_INSTALL AND PROJECT_IS_TOP_LEVEL AND TARGET postrider)
+  add_subdirectory(debian)
+endif()
