@@ -1,0 +1,94 @@
+# Prometheus alert rules. Use one scrape job per database: every relay reports the same backlog,
+# so the rules aggregate by `job`. tests/operate/metrics_test.py makes each of them fire.
+groups:
+  - name: postrider
+    rules:
+      - alert: PostriderLag
+        expr: max by (job) (postrider_oldest_unrouted_age_seconds) > 300
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The oldest unrouted event has waited {{ $value | humanizeDuration }}."
+          runbook: docs/operate/runbooks.md#a-large-backlog
+
+      - alert: PostriderDeliveryLag
+        expr: max by (job, route) (postrider_oldest_due_age_seconds) > 900
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A delivery or job of {{ $labels.route }} has been due for {{ $value | humanizeDuration }}."
+          runbook: docs/operate/runbooks.md#a-large-backlog
+
+      - alert: PostriderNoRelay
+        expr: min by (job) (postrider_unowned_partitions) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No relay owns {{ $value }} of the partitions."
+          runbook: docs/operate/runbooks.md#no-relay-is-working
+
+      - alert: PostriderAbsent
+        expr: absent(postrider_sample_success)
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No relay and no `postrider serve` can be scraped."
+          runbook: docs/operate/runbooks.md#no-relay-is-working
+
+      - alert: PostriderDatabaseErrors
+        expr: sum by (job, instance) (rate(postrider_store_errors_total[2m])) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Database calls of {{ $labels.instance }} keep failing."
+          runbook: docs/operate/runbooks.md#the-database-fails
+
+      - alert: PostriderBacklogUnknown
+        expr: max by (job) (postrider_sample_success) == 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The backlog cannot be counted, so the alerts about it cannot fire."
+          runbook: docs/operate/runbooks.md#the-database-fails
+
+      - alert: PostriderDestinationDown
+        expr: max by (job, route) (postrider_circuit_open) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The destination of {{ $labels.route }} is not taking events."
+          runbook: docs/operate/runbooks.md#a-destination-is-down
+
+      - alert: PostriderDeadLetters
+        expr: max by (job, route) (postrider_deliveries{state="failed"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.route }} has {{ $value }} dead letters, which may hold up their aggregates."
+          runbook: docs/operate/runbooks.md#dead-letters-and-poison-events
+
+      - alert: PostriderHeldEvents
+        expr: max by (job) (postrider_held_events) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} events match no route."
+          runbook: docs/operate/runbooks.md#events-without-a-route
+
+      - alert: PostriderRoutePaused
+        expr: max by (job, route) (postrider_route_paused) == 1
+        for: 20m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.route }} waits for somebody to resume it."
+          runbook: docs/operate/runbooks.md#a-route-is-paused
