@@ -1,0 +1,32 @@
+# The daemons as monitoring systems, API clients, attackers and browsers see them. In Python, so
+# that no client shares code with the server.
+if(NOT TARGET postrider OR NOT TARGET postrider_store_sqlite OR NOT TARGET postrider_publisher_http)
+  return()
+endif()
+
+function(postrider_python_test name label)
+  add_test(NAME ${name} COMMAND /usr/bin/python3 -B -m unittest -v ${name}
+           WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
+  set_tests_properties(${name} PROPERTIES
+    LABELS ${label} TIMEOUT 600 SKIP_REGULAR_EXPRESSION "OK \\(skipped="
+    ENVIRONMENT "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR}")
+endfunction()
+
+# One test of CTest for each method of the module's one class.
+function(postrider_python_tests module class label)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${module}.py)
+  file(STRINGS ${module}.py definitions REGEX "^    def test_")
+  foreach(definition IN LISTS definitions)
+    string(REGEX MATCH "test_[A-Za-z0-9_]+" method "${definition}")
+    postrider_python_test(${module}.${class}.${method} ${label})
+  endforeach()
+endfunction()
+
+postrider_python_tests(daemon_test Daemons process)
+postrider_python_tests(metrics_test Metrics process)
+postrider_python_tests(api_test Api cli)
+postrider_python_tests(security_test Security security)
+postrider_python_test(dashboard_test browser)  # shares one browser
+if(POSTRIDER_INSTALL)
+  postrider_python_test(debian_test package)
+endif()

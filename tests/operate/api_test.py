@@ -1,0 +1,120 @@
+"""The admin API against its OpenAPI document and against the command line."""
+
+from harness import JOB_ROUTE, SCHEDULE, SOURCE, Deployment, eventually
+
+
+def without_ages(value):
+    if isinstance(value, dict):
+        return {key: without_ages(each) for key, each in value.items() if "age_ms" not in key}
+    return [without_ages(each) for each in value] if isinstance(value, list) else value
+
+
+class Api(Deployment):
+    def populate(self):
+        """Returns the id or name of one member of each collection."""
+        self.configure(JOB_ROUTE + SCHEDULE + SCHEDULE.replace("leap", "old"))
+        letter = self.make_dead_letters(2)[0]
+        self.configure(JOB_ROUTE + SCHEDULE)
+        job = self.cli_json("job", "enqueue", "ship", "--queue", "parcels", "--delay", "1h")
+        return {"events": letter["event_id"], "deliveries": letter["id"], "dead": letter["id"],
+                "jobs": job["id"]}
+
+    def test_every_documented_get_answers_as_its_command_does(self):
+        ids = self.populate()
+        api = self.start("serve")
+        for method, path, operation in api.endpoints():
+            if method != "GET":
+                continue
+            with self.subTest(path):
+                id_ = [ids[path.split("/")[3]]] if "{id}" in path else []
+                answer = api.get(path.replace("{id}", "".join(id_)))
+                self.assertEqual(answer.status, 200, answer.text)
+                self.assertIn(answer.headers.get_content_type(), operation["responses"]["200"]["content"])
+                if operation.get("x-command", "check") != "check":  # which exits with 1 here
+                    printed = self.cli_json(*operation["x-command"].split(), *id_)
+                    self.assertEqual(without_ages(answer.json), without_ages(printed))
+
+    def test_every_documented_post_acts_and_is_audited_under_the_name_of_the_token(self):
+        ids = self.populate()
+        api = self.start("serve")
+        calls = [
+            ("events/{id}/payload", ids["events"], {}, "payload_view"),
+            ("dead/retry", "", {"ids": [ids["dead"]], "yes": True}, "dead_retry"),
+            ("dead/discard", "", {"route": "orders", "yes": True}, "dead_discard"),
+            ("routes/{name}/pause", "orders", {}, "route_pause"),
+            ("routes/{name}/resume", "orders", {}, "route_resume"),
+            ("jobs/{id}/reschedule", ids["jobs"], {"delay": "2h"}, "job_reschedule"),
+            ("jobs/{id}/cancel", ids["jobs"], {}, "job_cancel"),
+            ("queues/{name}/pause", "parcels", {}, "queue_pause"),
+            ("queues/{name}/resume", "parcels", {}, "queue_resume"),
+            ("queues/{name}/limit", "parcels", {"rate": "5/1m"}, "queue_limit"),
+            ("schedules/{name}/run", "leap", {}, "schedule_run"),
+            ("schedules/{name}/pause", "leap", {}, "schedule_pause"),
+            ("schedules/{name}/resume", "leap", {}, "schedule_resume"),
+            ("schedules/{name}/forget", "old", {}, "schedule_forget"),
+        ]
+        for path, member, parameters, action in calls:
+            self.assertTrue(api.post(path.format(id=member, name=member), **parameters).json)
+            self.assertEqual(self.audit()[-1][:2], ("the-admin", action))
+        eventually(lambda: api.post("purge", events=True, older_than="1s").json
+                   and self.audit()[-1][:2] == ("the-admin", "purge"), interval=0.3)
+
+        self.assertEqual({path for method, path, _ in api.endpoints() if method == "POST"},
+                         {f"/api/v1/{call[0]}" for call in calls} | {"/api/v1/purge"})
+
+    def test_the_manual_lists_every_endpoint_with_its_role(self):
+        manual = (SOURCE / "docs/operate/admin.md").read_text()
+        for method, path, operation in self.start("serve").endpoints():
+            row = f"| `{method} {path}` | {operation['x-role']} |"
+            self.assertTrue(row in manual, row)
+
+    def test_the_curl_example_of_the_manual_works(self):
+        self.make_dead_letters(1)
+        self.environment |= {"POSTRIDER": self.start("serve").url, "no_proxy": "*",
+                             "TOKEN": self.tokens["operator"]}
+        blocks = (SOURCE / "docs/operate/admin.md").read_text().split("```")
+        script = next(block for block in blocks if "curl" in block).removeprefix("bash")
+
+        self.assertRegex(self.run_program("sh", "-ec", script), '(?s)"failed".*"changed": 1')
+
+    def test_lists_are_filtered_and_paged(self):
+        ids = [self.emit(type="a b&c") for _ in range(3)]
+        self.emit()
+        api = self.start("serve")
+
+        first = api.get("events?type=a+b%26c&limit=2").json
+        second = api.get(f"events?type=a+b%26c&after={first['next']}").json
+
+        self.assertEqual([each["id"] for each in first["events"] + second["events"]], ids[::-1])
+
+    def test_mistakes_get_a_status_and_a_reason(self):
+        api = self.start("serve")
+        for answer, status, reason in [
+            (api.get("events?limit=0"), 400, "limit"),
+            (api.get("events?limit=1&limit=2"), 400, "once"),
+            (api.get("events?type=%zz"), 400, "malformed"),
+            (api.get("events?typ=x"), 400, "takes: [id, type"),
+            (api.get("deliveries?due=maybe"), 400, "true or false"),
+            (api.get("events?since=soon"), 422, "duration"),
+            (api.get("events/01890a5d-ac96-774b-bcce-b302099a8057"), 404, "Not found"),
+            (api.post("status"), 405, "method"),
+            (api.post("routes/order/pause"), 422, "Did you mean orders?"),
+            (api.post("queues/parcels/limit"), 400, "rate"),
+            (api.request("POST", "purge", "{"), 400, "JSON"),
+        ]:
+            self.assertEqual(answer.status, status, answer.text)
+            self.assertEqual(answer.headers["Content-Type"], "application/problem+json")
+            self.assertIn(reason, answer.text)
+
+    def test_the_history_tells_written_from_routed(self):
+        api = self.start("serve")
+
+        def has_seen(written, routed):
+            return any((point["written_per_second"] > 0, point["routed_per_second"] > 0)
+                       == (written, routed) for point in api.get("overview").json["history"])
+        eventually(lambda: has_seen(False, False))
+        eventually(lambda: self.emit() and has_seen(True, False), interval=0.2)
+        samples = len(api.get("overview").json["history"])
+        eventually(lambda: len(api.get("overview").json["history"]) > samples + 1)
+        self.cli("relay")
+        eventually(lambda: has_seen(False, True))

@@ -1,0 +1,184 @@
+"""Health checks, sd_notify, reloads and ports."""
+
+import contextlib
+import fcntl
+import json
+import os
+import signal
+import socket
+import threading
+
+from harness import BUILD, PATIENCE, Client, Deployment, Receiver, eventually
+
+FILE_ROUTE = '[[routes]]\nname = "carts"\nevents = ["cart.*"]\nto = "file:carts.jsonl"\n'
+
+
+class Daemons(Deployment):
+    def play_systemd(self):
+        """Returns the list, which grows, of what daemons send to NOTIFY_SOCKET."""
+        line = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
+        line.bind("")  # a free abstract name
+        self.environment |= {"NOTIFY_SOCKET": "@" + line.getsockname()[1:].decode(),
+                             "WATCHDOG_USEC": "300000"}
+        messages = []
+
+        def listen():
+            while message := line.recv(256):
+                messages.append(message.decode())
+        listener = threading.Thread(target=listen)
+        listener.start()
+        self.addCleanup(listener.join)
+        self.addCleanup(line.shutdown, socket.SHUT_RD)
+        return messages
+
+    def test_a_relay_with_a_dead_destination_and_its_standby_are_ready(self):
+        self.receiver.status = Receiver.DOWN
+        self.emit()
+        relay = self.start("relay", "--loop")
+        relay.await_metric('circuit_open{route="orders"}', 1)
+        standby = self.start("relay", "--loop")
+
+        self.assertEqual(relay.get("/readyz").status, 200)
+        eventually(lambda: standby.get("/readyz").status == 200)
+        self.assertEqual(standby.metrics()["postrider_partitions_owned"], 0)
+
+    def test_without_the_database_relay_and_worker_are_live_but_not_ready(self):
+        self.environment |= {"POSTRIDER_RELAY_STORE_TIMEOUT": "2s",
+                             "POSTRIDER_WORKER_HEARTBEAT": "200ms"}
+        daemons = [self.start("relay", "--loop"),
+                   self.start("worker", "--queue", "parcels", "--exec", "true")]
+        eventually(lambda: all(each.get("/readyz").status == 200 for each in daemons))
+
+        with self.database() as database:
+            database.execute("BEGIN EXCLUSIVE")
+            for daemon in daemons:
+                eventually(lambda: daemon.get("/readyz").text == "database unavailable\n")
+                self.assertEqual(daemon.get("/healthz").status, 200)
+
+        eventually(lambda: all(each.get("/readyz").status == 200 for each in daemons))
+
+    def test_serve_starts_without_a_database_and_is_ready_once_there_is_one(self):
+        self.environment["POSTRIDER_STORE"] = "sqlite:later.db"
+        serve = self.start("serve")
+        eventually(lambda: serve.get("/readyz").text == "database unavailable\n")
+        self.assertEqual(serve.metrics(), {"postrider_sample_success": 0})
+        self.assertEqual(serve.get("status").status, 503)
+
+        self.cli("migrate")
+
+        eventually(lambda: serve.get("/readyz").status == 200)
+
+    def test_systemd_hears_ready_watchdog_and_stopping_from_each_daemon(self):
+        for words in ["relay --loop", "serve", "worker --queue parcels --exec true"]:
+            messages = self.play_systemd()
+            daemon = self.start(*words.split())
+            eventually(lambda: {"READY=1", "STATUS=ready", "WATCHDOG=1"} <= set(messages))
+            self.assertEqual(daemon.stop(), 0)
+            eventually(lambda: "STOPPING=1" in messages)
+
+    def test_the_watchdog_is_not_fed_while_the_relay_is_stuck_on_a_full_log_pipe(self):
+        messages = self.play_systemd()
+        self.environment |= {"POSTRIDER_RELAY_STORE_TIMEOUT": "2s",
+                             "POSTRIDER_RELAY_LEASE_RENEWAL": "100ms",
+                             "POSTRIDER_METRICS_STALL_AFTER": "1s"}
+        output, pipe = os.pipe()
+        fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, 4096)
+        self.spawn(BUILD / "bin/postrider", "relay", "--loop", stderr=pipe)
+        os.close(pipe)
+        log = self.enterContext(open(output, "rb", buffering=0))
+        relay = Client(json.loads(log.readline())["admin"])
+        eventually(lambda: "READY=1" in messages)
+
+        # Each held event is a line, and nobody reads them.
+        self.sql("""WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500)
+                    INSERT INTO outbox_events (type) SELECT 'unknown.' || i FROM n""")
+
+        eventually(lambda: messages[-1] == "STATUS=stalled" and relay.get("/healthz").status == 503)
+        os.set_blocking(output, False)
+        eventually(lambda: log.read() is None and messages[-1] == "WATCHDOG=1"
+                   and relay.get("/healthz").status == 200)
+
+    def test_a_taken_default_port_does_not_stop_a_relay(self):
+        def relay_without_the_port():
+            with socket.socket() as squatter:
+                squatter.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+                # The relay of another test may have it, and may let go of it at any moment.
+                with contextlib.suppress(OSError):
+                    squatter.bind(("127.0.0.1", 7678))
+                    squatter.listen()
+                relay = self.start("relay", "--loop", "--listen", "auto")
+            if relay.started["admin"] == "off (127.0.0.1:7678 is taken)":
+                return relay
+            relay.stop()
+            return None
+        relay = eventually(relay_without_the_port)
+
+        self.emit()
+
+        eventually(lambda: self.receiver.accepted)
+        self.assertEqual(relay.stop(), 0)
+
+    def test_an_address_that_was_asked_for_must_work(self):
+        taken = f"127.0.0.1:{self.receiver.server_port}"
+        self.assertIn("cannot listen on", self.cli("relay", "--loop", "--listen", taken, code=69))
+        for wrong in ["localhost:80", "127.0.0.1", "127.0.0.1:65536", "::1:80"]:
+            self.assertIn("not an IP address", self.cli("serve", "--listen", wrong, code=78))
+
+    def test_sighup_brings_new_routes_and_tokens_and_keeps_the_counters(self):
+        self.emit()
+        self.emit(type="cart.viewed")
+        relay = self.start("relay", "--loop")
+        relay.await_metric("held_events", 1)
+        relay.await_metric("events_routed_total", 1)
+        self.entries.clear()
+        newcomer = Client(relay.url, self.add_token("new"))
+        self.configure(FILE_ROUTE)
+
+        relay.process.send_signal(signal.SIGHUP)
+
+        relay.await_record("relay_started", 2)
+        newcomer.await_metric("events_routed_total", 2)
+        self.assertIn("cart.viewed", (self.folder / "carts.jsonl").read_text())
+        self.assertEqual(relay.get("status").status, 401)
+        self.assertEqual(relay.stop(), 0)
+
+    def test_sighup_with_a_wrong_configuration_keeps_the_old_one(self):
+        relay = self.start("relay", "--loop")
+        file = self.folder / "postrider.toml"
+        good = file.read_text()
+        cases = [(good + "[[", "TOML"),
+                 (good + FILE_ROUTE.replace("file:", "pigeon:"), "route carts"),
+                 (good.replace("the-admin:admin", "the-admin:king"), "entry 3"),
+                 (good.replace("app.db", "other.db"), "Restart")]
+        for count, (text, reason) in enumerate(cases, 1):
+            file.write_text(text)
+            relay.process.send_signal(signal.SIGHUP)
+            self.assertIn(reason, relay.await_record("reload_refused", count)["detail"])
+            self.emit()
+            eventually(lambda: len(self.receiver.accepted) == count)
+            self.assertEqual(relay.get("status").json["events"]["total"], count)
+
+    def test_reloads_while_events_flow_lose_and_reorder_nothing(self):
+        relay = self.start("relay", "--loop")
+        payloads = [str(number) for number in range(60)]
+        for number, payload in enumerate(payloads):
+            self.emit(aggregate_type="order", aggregate_id="1", payload=payload)
+            if number % 6 == 0:
+                relay.process.send_signal(signal.SIGHUP)
+
+        eventually(lambda: payloads[-1] in self.receiver.accepted)
+        self.assertEqual(list(dict.fromkeys(self.receiver.accepted)), payloads)
+        relay.process.send_signal(signal.SIGHUP)
+        self.assertEqual(relay.stop(), 0)
+
+    def test_top_shows_lag_rates_and_routes_until_it_is_interrupted(self):
+        self.emit()
+        screen = self.folder / "screen"
+        screen.touch()
+        top = self.spawn("sh", "-c", 'exec "$0" top >screen', BUILD / "bin/postrider", stderr=None)
+        eventually(lambda: "written 0.0/s" in screen.read_text())
+        top.terminate()
+
+        self.assertEqual(top.wait(PATIENCE), 0)
+        self.assertRegex(screen.read_text(), r"(?s)lag \d.*orders.*no relay is running")
+        self.assertNotIn("\x1b", self.cli("top", "--iterations", "1"))

@@ -1,0 +1,248 @@
+"""The dashboard in headless Chromium. Screenshots are kept in <build>/screenshots."""
+
+import json
+import os
+import tempfile
+
+from harness import BUILD, JOB_ROUTE, PATIENCE, SCHEDULE, Deployment, Receiver, eventually, need
+
+CHROMIUM, CHROMEDRIVER = need("chromium"), need("chromedriver")
+
+from selenium import webdriver
+from selenium.common import exceptions
+from selenium.webdriver.chrome.service import Service
+from selenium.webdriver.common.by import By
+from selenium.webdriver.common.keys import Keys
+
+VIEWS = ["Dead letters", "Events", "Jobs", "Queues", "Audit", "Overview"]
+FLAGS = """--headless --disable-gpu --disable-quic --no-first-run --disable-background-networking
+    --disable-component-update --disable-sync --disable-dev-shm-usage --no-proxy-server""".split()
+ATTACKS = [escape + vector
+           for escape in ("", '">', "'>", "</td></pre></script>")
+           for vector in ("<script data-x>alert(1)</script>", "<img data-x src=x onerror=alert(1)>",
+                          "<svg data-x onload=alert(1)>", "<a data-x href=javascript:alert(1)>x",
+                          '" data-x onfocus="alert(1)', "&lt;b data-x&gt;${alert(1)}")]
+
+
+class Dashboard(Deployment):
+    @classmethod
+    def setUpClass(cls):
+        home = cls.enterClassContext(tempfile.TemporaryDirectory())
+        options = webdriver.ChromeOptions()
+        options.binary_location = CHROMIUM
+        for flag in FLAGS + (["--no-sandbox"] if os.geteuid() == 0 else []):
+            options.add_argument(flag)
+        options.add_argument(f"--user-data-dir={home}/profile")
+        options.set_capability("goog:loggingPrefs", {"browser": "SEVERE"})
+        service = Service(CHROMEDRIVER, env=os.environ | {"HOME": home, "TMPDIR": home})
+        cls.addClassCleanup(eventually, lambda: not cls.processes_naming(home))
+        cls.browser = cls.enterClassContext(webdriver.Chrome(service=service, options=options))
+        cls.browser.set_script_timeout(PATIENCE)
+        (BUILD / "screenshots").mkdir(exist_ok=True)
+
+    @staticmethod
+    def processes_naming(folder):
+        """Chromium's children outlive it for a moment, and write to its profile."""
+        def names_it(pid):
+            try:
+                with open(f"/proc/{pid}/cmdline", "rb") as file:
+                    return folder.encode() in file.read()
+            except OSError:
+                return False
+        return [pid for pid in os.listdir("/proc") if pid.isdigit() and names_it(pid)]
+
+    def tearDown(self):
+        """No script failed, and the content security policy had nothing to block."""
+        self.browser.get("about:blank")
+        errors = [each for each in self.browser.get_log("browser") if each["source"] != "network"]
+        self.assertEqual(errors, [])
+
+    def use_screen(self, width, height, scheme):
+        self.browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
+            "width": width, "height": height, "deviceScaleFactor": 1, "mobile": False})
+        self.browser.execute_cdp_cmd("Emulation.setEmulatedMedia", {
+            "features": [{"name": "prefers-color-scheme", "value": scheme}]})
+
+    def use(self, xpath, act=lambda element: None):
+        """Retries: a refresh or a navigation may replace an element between finding and using."""
+        def attempt():
+            try:
+                act(self.browser.find_element(By.XPATH, xpath))
+                return True
+            except exceptions.UnexpectedAlertPresentException:
+                raise
+            except exceptions.WebDriverException:
+                return False
+        eventually(attempt, interval=0.1)
+
+    def click(self, name):
+        self.use(f'//*[self::a or self::button or self::input][not(@disabled)]'
+                 f'[.="{name}" or @aria-label="{name}"]', lambda element: element.click())
+
+    def enter(self, label, text):
+        self.use(f'//label[starts-with(., "{label}")]/input', lambda field: field.send_keys(text, Keys.ENTER))
+
+    def escape(self):
+        self.browser.switch_to.active_element.send_keys(Keys.ESCAPE)
+
+    def evaluate(self, expression):
+        return self.browser.execute_script(f"return {expression}")
+
+    def see(self, *texts):
+        def shown():
+            page = self.evaluate("document.body?.innerText ?? ''")
+            return all(text in page for text in texts)
+        eventually(shown, interval=0.1)
+
+    def go(self, view):
+        self.click(view)
+        self.use(f'//main[@aria-busy="false"]/h1[.="{view}"]')
+
+    def open(self, daemon, role="operator"):
+        self.use_screen(1280, 900, "light")
+        self.browser.get(daemon.url)
+        self.enter("Token", self.tokens[role])
+        self.see(f"the-{role} · {role}")
+
+    def screenshot(self, name):
+        self.browser.save_screenshot(str(BUILD / "screenshots" / f"{name}.png"))
+
+    def test_an_outage_is_seen_and_dead_letters_are_retried_and_discarded(self):
+        letter = self.make_dead_letters(2, payload='{"order":7}')[0]
+        self.make_dead_letters(1, type="order.viewed")
+        self.receiver.status = Receiver.DOWN
+        self.emit()
+        relay = self.start("relay", "--loop")
+        self.open(relay)
+        self.see("circuit open", "3 dead letters")
+        self.receiver.status = Receiver.ACCEPT
+
+        self.go("Dead letters")
+        self.click(f"Select {letter['id']}")
+        self.click("Retry 1 selected")
+        self.see("Retry 1 dead letter?")
+        self.screenshot("confirm")
+        self.enter("Reason", "receiver is mended")
+        eventually(lambda: '{"order":7}' in self.receiver.accepted)
+        self.assertIn(("the-operator", "dead_retry", letter["id"], "receiver is mended"), self.audit())
+
+        self.use("//body[not(dialog)]")
+        self.enter("Event type", "order.viewed")
+        self.use("//tbody[count(tr) = 1]")
+        self.click("Discard all matching")
+        self.click("Discard")
+        self.see("No dead letters.")
+        self.assertEqual([each["event_type"] for each in self.cli_json("dead", "list")], ["order.placed"])
+
+        self.go("Overview")
+        self.click("Pause route orders")
+        self.click("Pause route")
+        self.click("Resume route orders")
+        self.click("Resume route")
+        self.see("active")
+        self.use("//canvas")
+        relay.stop()
+        self.see("Postrider does not answer.")
+
+    def test_a_wrong_token_is_told_and_a_viewer_cannot_act(self):
+        self.use_screen(1280, 900, "light")
+        self.browser.get(self.start("serve").url)
+        self.enter("Token", "wrong")
+        self.see("A valid bearer token is required.")
+        self.enter("Token", Keys.BACKSPACE * 5 + self.tokens["viewer"])
+        self.see("No relay is running.")
+        self.use('//button[.="Pause"][@disabled]')
+        self.click("Sign out")
+        self.use('//dialog[@aria-label="Sign in"]')
+
+    def test_S4_a_page_of_another_origin_changes_nothing(self):
+        serve = self.start("serve")
+        self.open(serve)
+        self.browser.get(self.receiver.url)
+        self.browser.execute_async_script("""
+            const [url, done] = arguments;
+            fetch(url, {method: 'POST', mode: 'no-cors', credentials: 'include', body: '{}'})
+              .catch(() => {})
+              .then(() => Object.assign(new Image(), {src: url, onerror: () => {
+                document.body.innerHTML = `<form method=post action=${url}><button>Win</button></form>`;
+                done();
+              }}));""", f"{serve.url}/api/v1/routes/orders/pause")
+        self.click("Win")
+        self.use('//body[contains(., "other origins are refused")]')
+        self.assertEqual(self.audit(), [])
+        self.browser.get("about:blank")
+        self.browser.get_log("browser")  # the attacker's errors are not ours
+
+    def test_S6_markup_in_events_failures_names_and_the_audit_stays_text(self):
+        every = " ".join(ATTACKS)
+        letter = self.make_dead_letters(1, type="order." + ATTACKS[1], payload=every)[0]
+        self.sql("UPDATE outbox_deliveries SET failure_detail = ?", ATTACKS[2])
+        for attack in ATTACKS:
+            event = self.emit(type=attack, aggregate_type="x", aggregate_id=attack, payload=every,
+                              content_type=attack, headers=json.dumps({"x": attack}))
+            self.sql("INSERT INTO postrider_audit VALUES (NULL, ?2, ?1, ?1, ?1, ?1, ?1)",
+                     attack, letter["finished_at"])
+        self.start("worker", "--name", ATTACKS[1], "--queue", "parcels", "--exec", "true")
+        self.environment["POSTRIDER_RELAY_NAME"] = ATTACKS[2]
+        self.open(self.start("relay", "--loop"))
+
+        def see_as_text(*texts):
+            self.see(*texts)
+            self.assertIsNone(self.evaluate("document.querySelector('[data-x]')"))
+        see_as_text(ATTACKS[2])
+        for view, texts in [("Queues", ATTACKS[1:2]), ("Audit", ATTACKS), ("Events", ATTACKS)]:
+            self.go(view)
+            see_as_text(*texts)
+        self.click(f"Inspect {event}")
+        see_as_text("content type")
+        self.escape()
+        self.go("Dead letters")
+        self.click(f"Inspect {letter['id']}")
+        see_as_text(ATTACKS[1], ATTACKS[2])
+        self.screenshot("inspect")
+        self.click("View payload")
+        see_as_text(every)
+
+    def fill(self, events, dead):
+        """Routed events, the first of them with a copy of a real dead letter."""
+        self.make_dead_letters(1)
+        with self.database() as database:
+            columns = [row[1] for row in database.execute("PRAGMA table_info(outbox_deliveries)")]
+            own = {"id": "e.id", "event_id": "e.id", "event_seq": "e.seq"}
+            database.executescript(f"""
+                PRAGMA ignore_check_constraints = ON;
+                PRAGMA synchronous = OFF;
+                WITH RECURSIVE n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < {events})
+                INSERT INTO outbox_events (id, aggregate_type, aggregate_id, type, payload, created_at, routed_at)
+                SELECT printf('00000000-0000-7000-8000-%012x', i), 'order', i, 'order.placed', '{{}}',
+                  '2100-01-01T00:00:00.000000Z', '2100-01-01T00:00:00.000000Z' FROM n;
+                INSERT INTO outbox_deliveries
+                SELECT {", ".join(own.get(name, f"d.{name}") for name in columns)}
+                FROM outbox_deliveries d, outbox_events e WHERE e.seq BETWEEN 2 AND {dead};""")
+
+    def test_every_view_works_with_a_million_events_on_a_large_and_a_small_screen(self):
+        self.configure(JOB_ROUTE + SCHEDULE)
+        self.fill(events=1_000_000, dead=10_000)
+        job = self.cli_json("job", "enqueue", "ship", "--queue", "parcels")["id"]
+        serve = self.start("serve")
+        self.open(serve)
+        self.see("10,000 dead letters", "1,000,001 events")
+        for size, screen in [("small", (390, 844, "dark")), ("large", (1280, 900, "light"))]:
+            self.use_screen(*screen)
+            for view in VIEWS:
+                self.go(view)
+                self.use("//tbody/tr")
+                took = self.evaluate("performance.getEntriesByName('view').at(-1).duration")
+                print(f"{view}, {size} screen: {took:.0f} ms")
+                self.assertLessEqual(self.evaluate("document.documentElement.scrollWidth"), screen[0])
+                self.screenshot(f"{size}-{view.split()[0].lower()}")
+
+        self.go("Events")
+        self.click("Older")
+        self.see("order/999951")
+        self.go("Jobs")
+        self.click(f"Cancel job {job}")
+        self.click("Cancel job")
+        self.use('//td[.="cancelled"]')
+        loaded = self.evaluate("performance.getEntriesByType('resource').map((each) => each.name)")
+        self.assertEqual([url for url in loaded if not url.startswith(serve.url)], [])
