@@ -27,7 +27,7 @@ struct IncomingMessage {
   Headers headers;
   std::string body;
   std::string key;             ///< the partition key, where the broker has one
-  bool redelivered = false;    ///< the broker says that it has delivered it before
+  bool redelivered = false;    ///< it may have been delivered before, and killed its receiver
   bool last_delivery = false;  ///< the broker will not deliver it again, acknowledged or not
 
   /// What it counts for in `Room::bytes`.

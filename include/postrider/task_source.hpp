@@ -52,7 +52,8 @@ class TaskSource {
   virtual Result<void> open(std::size_t prefetch, Deadline deadline) = 0;
 
   /// Waits for tickets until there is one, `wake` was called, or the deadline has passed; keeps the
-  /// connection alive meanwhile. Refuses what is no task, so that it comes to nobody again.
+  /// connection alive meanwhile. Refuses what is no task, so that it comes to nobody again. It may
+  /// return early with nothing.
   ///
   /// Requires: it is open.
   /// Errors: the connection is gone. Its tickets come again, here or elsewhere.

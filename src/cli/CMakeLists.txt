@@ -36,6 +36,8 @@ postrider_library(cli
     finding_view.hpp finding_view.cpp
     given.hpp given.cpp
     given_event.hpp given_event.cpp
+    inbox.cpp
+    inbox_commands.cpp
     init.cpp
     job.cpp
     job_commands.cpp

@@ -1,6 +1,5 @@
-// Every command with its options, but for those of jobs and schedules, which stand in
-// job_commands.cpp and schedule_commands.cpp. These three, command_parts.cpp and command_line.cpp
-// are the files that see CLI11.
+// Every command with its options, but for the groups that have a *_commands.cpp of their own. Only
+// these files, command_parts.cpp and command_line.cpp see CLI11.
 
 #include "cli/command_tree.hpp"
 
@@ -436,6 +435,7 @@ std::unique_ptr<App> make_app(Options& options) {
   add_config(*app, options);
   add_dead(*app, options);
   add_route(*app, options);
+  add_inbox_commands(*app, options);
   add_job_commands(*app, options);
   add_schedule_commands(*app, options);
   add_purge(*app, options);

@@ -141,6 +141,20 @@ struct RouteOptions {
   std::string operator_name;
 };
 
+/// All that begin with `inbox`.
+struct InboxOptions {
+  std::string consumer;
+  std::string status;
+  std::int64_t after = 0;
+  std::size_t limit = 50;
+  std::int64_t id = 0;
+  std::vector<std::int64_t> ids;
+  bool payload = false;
+  bool json = false;
+  std::string reason;
+  std::string operator_name;
+};
+
 /// `job enqueue`, `job list`, `job show`, `job cancel` and `job reschedule`.
 struct JobOptions {
   std::string name;  ///< of the job
@@ -273,6 +287,7 @@ struct Options {
   ScheduleOptions schedule;
   WorkerCommandOptions worker;
   AttemptOptions attempt;
+  InboxOptions inbox;
   PurgeOptions purge;
   SimulateOptions simulate;
   VersionOptions version;

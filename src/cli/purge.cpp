@@ -40,6 +40,14 @@ class PurgeRun {
   /// With an age, all that is named goes by that; else each by its retention.
   ExitCode run(std::optional<milliseconds> age) {
     const bool all = !options_.events && !options_.keys && !options_.receipts && !options_.workers;
+    const auto horizon = session_.settings().redelivery_horizon;
+    if (options_.receipts && age && *age < horizon) {
+      console_.complain("purge",
+                        fmt::format("receipts are needed for retention.redelivery_horizon ({}). "
+                                    "Give a greater age, or name what else to purge.",
+                                    config::duration_text(horizon)));
+      return ExitCode::usage;
+    }
     for (const auto kept : all_kept) {
       if (!all && !is_named(kept)) continue;
       const auto retention = session_.settings().relay.retention.of(kept);

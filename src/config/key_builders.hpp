@@ -119,6 +119,7 @@ inline Key job_only(Key key) {
 // What it holds is zero when it is off.
 inline Key retention(Key key) {
   key.type = KeyType::retention;
+  if (key.default_value == in_quotes("0s")) key.default_value = in_quotes("off");
   return key;
 }
 

@@ -116,6 +116,9 @@ std::vector<Key> retention_keys() {
            MEMBER(settings->relay.retention.keys)),
       kept("receipts", "How long the inbox remembers a message; longer than a copy may take.",
            MEMBER(settings->relay.retention.receipts)),
+      kept("redelivery_horizon",
+           "The longest that a copy may take; no younger receipt may be purged.",
+           MEMBER(settings->redelivery_horizon)),
       kept("workers", "How long a worker that has stopped or died is listed.",
            MEMBER(settings->relay.retention.workers)),
   };

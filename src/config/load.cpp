@@ -10,6 +10,7 @@
 
 #include "config/check.hpp"
 #include "config/document.hpp"
+#include "config/duration.hpp"
 #include "config/keys.hpp"
 #include "config/schedule_check.hpp"
 #include "config/suggestion.hpp"
@@ -30,6 +31,7 @@ class Loader {
       read_override(override);
     read_worker_queues();
     check_relay();
+    check_horizon();
     check_worker();
     check_routes();
     check_schedules();
@@ -269,6 +271,17 @@ class Loader {
     for (auto& fault : validate(loaded_.settings.relay)) {
       problem(request_->path.value_or("relay"), "relay: " + std::move(fault));
     }
+  }
+
+  void check_horizon() {
+    const auto receipts = loaded_.settings.relay.retention.receipts;
+    const auto horizon = loaded_.settings.redelivery_horizon;
+    if (receipts == milliseconds::zero() || receipts >= horizon) return;
+    problem(
+        origin_of("retention", "redelivery_horizon"),
+        fmt::format("retention.receipts ({}) is shorter than retention.redelivery_horizon ({}), so "
+                    "a late copy would have its effect again. Keep receipts for longer.",
+                    duration_text(receipts), duration_text(horizon)));
   }
 
   std::string origin_of(const char* section, const char* name) const {

@@ -67,6 +67,7 @@ struct Settings {
   SchemaNames names;
   RelayOptions relay;
   std::optional<std::size_t> max_passes;
+  milliseconds redelivery_horizon{0};      ///< no younger receipt may be purged; zero: not stated
   WorkerOptions worker;                    ///< `queues` are those of `worker_queues`
   std::vector<std::string> worker_queues;  ///< "mail", or "mail:3" with a weight
   AmqpSourceOptions worker_source;         ///< its `url` may hold a secret; empty: there is none

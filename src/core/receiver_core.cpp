@@ -21,7 +21,8 @@ const IncomingMessage* ReceiverCore::Item::message() const {
 
 bool ReceiverCore::Item::is_abandoned() const {
   // A last delivery is the only copy that is left, whatever has become of its connection.
-  return revoked && !running && !message()->last_delivery;
+  const auto* delivered = message();
+  return revoked && !running && delivered != nullptr && !delivered->last_delivery;
 }
 
 Room ReceiverCore::room() const {

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include <postrider/publisher/file.hpp>
+#include <postrider/store/inbox.hpp>
 #include <postrider/store/mariadb.hpp>
 #include <postrider/store/postgres.hpp>
 #include <postrider/store/sqlite.hpp>
@@ -70,6 +71,7 @@ Result<Backend> sqlite_backend(const std::string& url, const SchemaNames& names)
                  [options] { return make_sqlite_store(options); },
                  [creating] { return make_sqlite_migrator(creating); },
                  [options] { return make_sqlite_operations(options); },
+                 [options] { return make_sqlite_inbox_operations(options); },
                  [options] { return make_sqlite_purger(options); },
                  [options] { return make_sqlite_doctor(options); },
                  [options] { return make_sqlite_job_store(options); },
@@ -90,6 +92,7 @@ Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
                  [options] { return make_postgres_store(options); },
                  [options] { return make_postgres_migrator(options); },
                  [options] { return make_postgres_operations(options); },
+                 [options] { return make_postgres_inbox_operations(options); },
                  [options] { return make_postgres_purger(options); },
                  [options] { return make_postgres_doctor(options); },
                  [options] { return make_postgres_job_store(options); },
@@ -114,6 +117,7 @@ Result<Backend> mariadb_backend([[maybe_unused]] const std::string& url, const S
                  [options] { return make_mariadb_store(options); },
                  [options] { return make_mariadb_migrator(options); },
                  [options] { return make_mariadb_operations(options); },
+                 [options] { return make_mariadb_inbox_operations(options); },
                  [options] { return make_mariadb_purger(options); },
                  [options] { return make_mariadb_doctor(options); },
                  [] { return make_jobless_store("MariaDB"); },

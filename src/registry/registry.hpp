@@ -14,6 +14,7 @@
 
 #include <postrider/consumer/amqp.hpp>
 #include <postrider/diagnosis.hpp>
+#include <postrider/inbox_operations.hpp>
 #include <postrider/job_operations.hpp>
 #include <postrider/job_store.hpp>
 #include <postrider/operations.hpp>
@@ -30,12 +31,13 @@
 
 namespace postrider::registry {
 
-/// One database, from eight sides. Each call makes a new object with a connection of its own.
+/// One database, from all its sides. Each call makes a new object with a connection of its own.
 struct Backend {
   std::string shown_url;  ///< without secrets: for messages
   std::function<std::unique_ptr<Store>()> store;
   std::function<std::unique_ptr<Migrator>()> migrator;
   std::function<std::unique_ptr<Operations>()> operations;
+  std::function<std::unique_ptr<InboxOperations>()> inbox_operations;
   std::function<std::unique_ptr<Purger>()> purger;
   std::function<std::unique_ptr<Doctor>()> doctor;
   std::function<std::unique_ptr<JobStore>()> job_store;

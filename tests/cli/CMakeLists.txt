@@ -4,7 +4,7 @@ postrider_test_library(test_program SOURCES program.hpp program.cpp)
 if(TARGET postrider AND TARGET postrider_store_sqlite)
   postrider_test(cli_test
     LABEL cli
-    SOURCES cli_test.cpp cli_listing_test.cpp cli_schedules_test.cpp
+    SOURCES cli_test.cpp cli_inbox_test.cpp cli_listing_test.cpp cli_schedules_test.cpp
     DEPENDS test_program postrider_dep_json)
   add_dependencies(cli_test postrider)
 endif()

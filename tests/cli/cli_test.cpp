@@ -874,6 +874,7 @@ TEST_F(CliTest, help_shows_every_command_with_examples) {
       {"help_dead_list.txt", {"dead", "list", "--help"}},
       {"help_dead_retry.txt", {"dead", "retry", "--help"}},
       {"help_route.txt", {"route", "--help"}},
+      {"help_inbox.txt", {"inbox", "--help"}},
       {"help_job.txt", {"job", "--help"}},
       {"help_job_enqueue.txt", {"job", "enqueue", "--help"}},
       {"help_job_list.txt", {"job", "list", "--help"}},
