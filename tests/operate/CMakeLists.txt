@@ -26,7 +26,7 @@ postrider_python_tests(daemon_test Daemons process)
 postrider_python_tests(metrics_test Metrics process)
 postrider_python_tests(api_test Api cli)
 postrider_python_tests(security_test Security security)
-postrider_python_test(dashboard_test browser)  # shares one browser
+postrider_python_tests(dashboard_test Dashboard browser)
 if(POSTRIDER_INSTALL)
   postrider_python_test(debian_test package)
 endif()
