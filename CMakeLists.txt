@@ -29,6 +29,7 @@ set(postrider_folders
     src/schedule
     src/core
     src/engine
+    src/saga
     src/store/common
     src/store/memory
     src/store/sqlite

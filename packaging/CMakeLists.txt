@@ -6,8 +6,8 @@ postrider_component(outbox
   # Also what several backends share, as a library belongs to one component.
   LIBRARIES store_common publisher_common consumer_common values base)
 postrider_component(relay
-  DESCRIPTION "Relay, worker and receiver as objects inside an application"
-  LIBRARIES engine core schedule)
+  DESCRIPTION "Relay, worker, receiver and sagas as objects inside an application"
+  LIBRARIES saga engine core schedule)
 
 postrider_component(sqlite
   DESCRIPTION "Postrider on SQLite: store, outbox, inbox"

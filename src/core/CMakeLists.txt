@@ -23,6 +23,10 @@ postrider_library(core
     relay_core_plan.cpp
     relay_steps.hpp
     route_queue.hpp route_queue.cpp
+    saga_decisions.hpp saga_decisions.cpp
+    saga_machine.hpp saga_machine.cpp
+    saga_machine_inputs.cpp
+    saga_machine_operators.cpp
     schedule_plan.hpp schedule_plan.cpp
     settle_draft.hpp settle_draft.cpp
     take_plan.hpp take_plan.cpp

@@ -30,6 +30,8 @@ postrider_library(values
     relay_options.cpp
     retention.cpp
     route.cpp
+    saga.cpp
+    saga_json.hpp saga_json.cpp
     schedule.cpp
     typed_event.cpp
     webhook.cpp

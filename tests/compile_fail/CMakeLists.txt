@@ -31,7 +31,11 @@ set(cases
   member_twice.cpp
   no_default_constructor.cpp
   no_member_listed.cpp
-  not_an_event.cpp)
+  not_an_event.cpp
+  saga_retriable_first.cpp
+  saga_two_pivots.cpp
+  saga_undo_after_pivot.cpp
+  saga_without_undo.cpp)
 
 set(compile "${CMAKE_CXX_COMPILER}" -std=c++20 -fsyntax-only "-I${PROJECT_SOURCE_DIR}/include"
     "-I${PROJECT_SOURCE_DIR}/tests")

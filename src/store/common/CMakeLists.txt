@@ -8,6 +8,7 @@ postrider_library(store_common
     inbox_sql.hpp inbox_sql.cpp
     listing_span.hpp listing_span.cpp
     outbox_writing.cpp
+    query_session.hpp
     sql_names.cpp
     sql_inbox_operations.hpp sql_inbox_operations.cpp
     sql_inbox_store.hpp sql_inbox_store.cpp

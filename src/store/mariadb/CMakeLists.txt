@@ -18,6 +18,7 @@ postrider_library(store_mariadb
     mariadb_query.hpp mariadb_query.cpp
     mariadb_read_mark.hpp mariadb_read_mark.cpp
     mariadb_rows.hpp mariadb_rows.cpp
+    mariadb_sagas.cpp
     mariadb_schema.hpp mariadb_schema.cpp
     mariadb_script.hpp mariadb_script.cpp
     mariadb_settle.hpp mariadb_settle.cpp

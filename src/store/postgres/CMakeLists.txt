@@ -22,6 +22,7 @@ postrider_library(store_postgres
     postgres_purger.cpp
     postgres_read_mark.cpp
     postgres_rows.cpp
+    postgres_sagas.cpp
     postgres_schedule_store.cpp
     postgres_schema.cpp
     postgres_settle.cpp

@@ -374,7 +374,8 @@ bool PostgresConnection::send(std::span<const Call> calls, Syncs syncs,
   for (const auto& call : calls) {
     const std::string name(call.statement);
     if (!prepared_.contains(name) && preparing.insert(call.statement).second) {
-      const auto text = render(call.statement);
+      const auto text =
+          call.text.empty() ? render(call.statement) : substitute_names(call.text, names_);
       if (PQsendPrepare(connection, name.c_str(), text.c_str(), 0, nullptr) == 0) return false;
       awaited.push_back({call.statement, true});
     }

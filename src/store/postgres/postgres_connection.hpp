@@ -34,6 +34,7 @@ namespace postrider::store::postgres {
 struct Call {
   std::string_view statement;
   Parameters parameters = {};
+  std::string_view text = {};  ///< of a statement from elsewhere, prepared under that name
 };
 
 /// What a connection is for.

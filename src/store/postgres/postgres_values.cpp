@@ -2,6 +2,7 @@
 
 #include <libpq-fe.h>
 
+#include <cstdlib>
 #include <cstring>
 #include <utility>
 
@@ -204,6 +205,10 @@ Parameters::Raw Parameters::raw() const {
 
 Rows::Rows(pg_result* result)
     : result_(result, [](pg_result* owned) { PQclear(owned); }), size_(PQntuples(result)) {}
+
+std::int64_t Rows::affected() const {
+  return std::strtoll(PQcmdTuples(result_.get()), nullptr, 10);
+}
 
 bool Rows::is_null(int row, int column) const {
   return PQgetisnull(result_.get(), row, column) != 0;

@@ -87,6 +87,8 @@ class Rows {
 
   [[nodiscard]] int size() const noexcept { return size_; }
   [[nodiscard]] bool empty() const noexcept { return size_ == 0; }
+  /// Rows that an INSERT, UPDATE or DELETE wrote.
+  [[nodiscard]] std::int64_t affected() const;
 
   /// Requires: the column is there, has this type, and is not null.
   [[nodiscard]] std::int64_t integer(int row, int column) const;  ///< bigint, xid8

@@ -20,6 +20,7 @@ postrider_library(store_sqlite
     sqlite_outbox.cpp
     sqlite_purger.cpp
     sqlite_rows.cpp
+    sqlite_sagas.cpp
     sqlite_schedule_store.cpp
     sqlite_schema.cpp
     sqlite_settle.cpp

@@ -67,5 +67,6 @@ WHERE table_schema = database()
   AND table_name IN (
     '{prefix}outbox_events', '{prefix}outbox_deliveries', '{prefix}outbox_partitions',
     '{prefix}outbox_keys', '{prefix}outbox_routes', '{prefix}outbox_aggregates',
-    '{prefix}inbox_receipts', '{prefix}inbox_messages', '{prefix}inbox_versions')
+    '{prefix}inbox_receipts', '{prefix}inbox_messages', '{prefix}inbox_versions',
+    '{prefix}saga_instances', '{prefix}saga_keys', '{prefix}saga_locks', '{prefix}saga_barrier')
 ORDER BY table_name;

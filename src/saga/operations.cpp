@@ -1,0 +1,192 @@
+#include <postrider/saga/operations.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include "core/saga_decisions.hpp"
+#include "saga/saga_tables.hpp"
+#include "values/name_check.hpp"
+#include "values/saga_json.hpp"
+
+namespace postrider {
+namespace {
+
+using saga_sql::as_integer;
+using saga_sql::as_text;
+using saga_sql::as_time;
+using saga_sql::SagaTables;
+
+void mark_overdue(SagaInstance& instance, Timestamp now) {
+  const auto timer = next_timer(instance);
+  if (instance.stuck_reason.empty() && timer && timer->due_at < now - saga_timer_grace) {
+    instance.stuck_reason = "timer_overdue";
+  }
+}
+
+/// Locks an instance, lets `edit` change it, and stores the change.
+Result<SagaDetail> modify(SagaTables tables, const std::string& id, DryRun dry_run,
+                          const std::function<Result<void>(SagaGraph&, core::SagaChange&)>& edit) {
+  auto instance = tables.lock(id);
+  if (!instance) return instance.error();
+  auto graph = tables.graph_of(*instance);
+  if (!graph) return graph.error();
+  const auto now = tables.now();
+  if (!now) return now.error();
+  core::SagaChange change(std::move(instance).value(), *now);
+  if (auto edited = edit(*graph, change); !edited) return edited.error();
+  if (dry_run == DryRun::no && !change.history.empty()) {
+    if (auto saved = tables.save(change); !saved) return saved.error();
+  }
+  return SagaDetail{std::move(graph).value(), std::move(change.instance),
+                    std::move(change.history)};
+}
+
+}  // namespace
+
+Result<std::vector<SagaInstance>> SagaOperations::list(const SagaTransaction& transaction,
+                                                       const SagaFilter& filter) const {
+  SagaTables tables(transaction, *clock_);
+  const auto now = tables.now();
+  if (!now) return now.error();
+  auto found = tables.instances(
+      "saga_list", {{":saga", filter.saga},
+                    {":key", filter.key},
+                    {":state", std::string(filter.state ? to_string(*filter.state) : "")},
+                    {":overdue", filter.stuck ? SqlValue(*now - saga_timer_grace) : SqlValue()},
+                    {":limit", filter.limit}});
+  if (!found) return found;
+  for (auto& instance : *found)
+    mark_overdue(instance, *now);
+  return found;
+}
+
+Result<SagaDetail> SagaOperations::show(const SagaTransaction& transaction,
+                                        const std::string& id) const {
+  using enum SqlType;
+  SagaTables tables(transaction, *clock_);
+  auto instance = tables.get(id);
+  if (!instance) return instance.error();
+  auto graph = tables.graph_of(*instance);
+  if (!graph) return graph.error();
+  const auto now = tables.now();
+  if (!now) return now.error();
+  const auto last = instance->progress.history_size;
+  const auto rows =
+      saga_sql::query(transaction.session(), "saga_history_get",
+                      {{":id", id}, {":after", last - SagaDetail::most_history}, {":last", last}},
+                      {integer, time, text, text, text, text});
+  if (!rows) return rows.error();
+
+  SagaDetail detail{std::move(graph).value(), std::move(instance).value(), {}};
+  mark_overdue(detail.instance, *now);
+  for (const auto& row : *rows) {
+    detail.history.push_back({as_integer(row[0]), as_time(row[1]), as_text(row[2]), as_text(row[3]),
+                              as_text(row[4]), as_text(row[5])});
+  }
+  return detail;
+}
+
+Result<std::vector<SagaVersion>> SagaOperations::versions(
+    const SagaTransaction& transaction) const {
+  const auto rows = saga_sql::query(transaction.session(), "saga_versions", {},
+                                    {SqlType::text, SqlType::integer, SqlType::integer});
+  if (!rows) return rows.error();
+  std::vector<SagaVersion> found;
+  for (const auto& row : *rows) {
+    auto graph = decode_graph(as_text(row[0]));
+    if (!graph) return graph.error();
+    found.push_back({std::move(graph).value(), as_integer(row[1]), as_integer(row[2])});
+  }
+  return found;
+}
+
+Result<SagaDetail> SagaOperations::intervene(const SagaTransaction& transaction,
+                                             const std::string& id,
+                                             const SagaIntervention& intervention,
+                                             DryRun dry_run) const {
+  return modify({transaction, *clock_}, id, dry_run,
+                [&](SagaGraph& graph, core::SagaChange& change) {
+                  return core::SagaMachine(graph, change).intervene(intervention);
+                });
+}
+
+Result<void> SagaOperations::submit_reply(const SagaTransaction& transaction, const std::string& id,
+                                          const Uuid& command_id, const SagaReply& reply) const {
+  SagaTables tables(transaction, *clock_);
+  const auto instance = tables.get(id);
+  if (!instance) return instance.error();
+  const auto event =
+      reply_event({id, command_id.to_string(), saga_event_type(instance->saga, "reply")}, reply);
+  if (auto checked = check(event); !checked) return checked;
+  return tables.emit(event);
+}
+
+Result<SagaDetail> SagaOperations::migrate(const SagaTransaction& transaction,
+                                           const std::string& id, const SagaMigration& migration,
+                                           DryRun dry_run) const {
+  SagaTables tables(transaction, *clock_);
+  return modify(tables, id, dry_run, [&](SagaGraph& graph, core::SagaChange& change) {
+    auto moved = core::guarded([&] { return core::SagaMachine(graph, change).migrate(migration); });
+    graph = migration.to;
+    if (!moved || dry_run == DryRun::yes) return moved;
+    return tables.add_graph(graph, change.instance.fingerprint, to_json(graph));
+  });
+}
+
+Result<void> SagaOperations::lock(const SagaTransaction& transaction, const std::string& id,
+                                  const std::string& resource) const {
+  if (auto checked = check_name("the resource", resource, EventLimits{}.name_bytes); !checked)
+    return checked;
+  const auto take = [&](SagaGraph&, core::SagaChange& change) -> Result<void> {
+    auto& held = change.instance.progress.locks;
+    if (std::ranges::count(held, resource) > 0) return {};
+    if (change.instance.finished_at || held.size() >= SagaLock::most_per_saga) {
+      return invalid_value(
+          "the saga has finished or holds too many locks. Lock fewer resources, when it starts.");
+    }
+    const auto taken =
+        saga_sql::try_write(transaction.session(), "saga_resource_claim",
+                            {{":resource", resource}, {":id", id}, {":since", change.now}});
+    if (!taken) return taken.error();
+    if (!*taken) {
+      return Error{ErrorCode::busy, Disposition::retry,
+                   "another saga holds the resource. Try again when it has finished.", "saga", ""};
+    }
+    held.push_back(resource);
+    change.record("locked", "", resource);
+    return {};
+  };
+  if (const auto locked = modify({transaction, *clock_}, id, DryRun::no, take); !locked)
+    return locked.error();
+  return {};
+}
+
+Result<std::vector<SagaLock>> SagaOperations::locks(const SagaTransaction& transaction,
+                                                    std::int64_t limit) const {
+  const auto rows = saga_sql::query(transaction.session(), "saga_resources", {{":limit", limit}},
+                                    {SqlType::text, SqlType::text, SqlType::time});
+  if (!rows) return rows.error();
+  std::vector<SagaLock> found;
+  for (const auto& row : *rows)
+    found.push_back({as_text(row[0]), as_text(row[1]), as_time(row[2])});
+  return found;
+}
+
+Result<std::int64_t> SagaOperations::purge(const SagaTransaction& transaction, milliseconds age,
+                                           std::int64_t limit) const {
+  SagaTables tables(transaction, *clock_);
+  const auto now = tables.now();
+  if (!now) return now.error();
+  const auto expired =
+      tables.instances("saga_expired", {{":before", *now - age}, {":limit", limit}});
+  if (!expired) return expired.error();
+  std::int64_t count = 0;
+  for (const auto& instance : *expired) {
+    const auto removed = tables.remove(instance);
+    if (!removed) return removed.error();
+    if (*removed) ++count;
+  }
+  return count;
+}
+
+}  // namespace postrider

@@ -1,0 +1,109 @@
+#include <postrider/saga/participant.hpp>
+
+#include "saga/number_header.hpp"
+#include "saga/portable_sql.hpp"
+
+namespace postrider {
+namespace {
+
+using Handler = std::function<Result<SagaReply>()>;
+
+/// The row of one step; the table of its decisions is in the header.
+class Barrier {
+ public:
+  Barrier(SqlSession& session, const Headers& command, std::int64_t round)
+      : session_(session),
+        key_{{":saga_id", command.at(saga_header::id)}, {":step", command.at(saga_header::step)}},
+        round_(round) {}
+
+  Result<SagaReply> pass(CommandKind kind, const Handler& handler) {
+    using saga_sql::as_text;
+    const auto row = lock();
+    if (!row) return row.error();
+    const auto& state = as_text(row->at(0));
+    if (kind == CommandKind::undo)
+      return state == "done" ? undo(handler) : store("undone", {AnswerKind::ok});
+    if (state == "undone") return SagaReply{AnswerKind::refused, "undone"};
+    if (state == "done" || (state == "refused" && round_ <= saga_sql::as_integer(row->at(1)))) {
+      return SagaReply{state == "done" ? AnswerKind::ok : AnswerKind::refused, as_text(row->at(2)),
+                       as_text(row->at(3))};
+    }
+    if (kind == CommandKind::question) return store("refused", {AnswerKind::refused, "never_ran"});
+    return act(handler);
+  }
+
+ private:
+  Result<SqlRow> lock() {
+    using enum SqlType;
+    if (auto opened = saga_sql::execute(session_, "barrier_open", key_); !opened)
+      return opened.error();
+    const auto rows = saga_sql::query(session_, "barrier_lock", key_, {text, integer, text, text});
+    if (!rows) return rows.error();
+    if (rows->empty()) return saga_sql::changed_meanwhile();
+    return rows->front();
+  }
+
+  Result<SagaReply> act(const Handler& handler) {
+    auto reply = run(handler);
+    if (!reply || reply->answer == AnswerKind::unknown) return reply;
+    return store(reply->answer == AnswerKind::ok ? "done" : "refused", *reply);
+  }
+
+  /// A refused undo is not stored, so that an operator's retry runs it again.
+  Result<SagaReply> undo(const Handler& handler) {
+    auto reply = run(handler);
+    if (!reply || reply->answer != AnswerKind::ok) return reply;
+    return store("undone", *reply);
+  }
+
+  Result<SagaReply> run(const Handler& handler) {
+    if (auto set = saga_sql::execute(session_, "barrier_savepoint"); !set) return set.error();
+    auto reply = handler();
+    if (!reply) return reply;
+    if (reply->answer != AnswerKind::ok) {
+      if (auto undone = saga_sql::execute(session_, "barrier_rollback"); !undone)
+        return undone.error();
+    }
+    if (auto released = saga_sql::execute(session_, "barrier_release"); !released)
+      return released.error();
+    return reply;
+  }
+
+  Result<SagaReply> store(const std::string& state, const SagaReply& reply) {
+    auto row = key_;
+    row.insert(
+        row.end(),
+        {{":state", state}, {":round", round_}, {":code", reply.code}, {":reply", reply.payload}});
+    if (auto stored = saga_sql::execute(session_, "barrier_update", std::move(row)); !stored)
+      return stored.error();
+    return reply;
+  }
+
+  SqlSession& session_;
+  saga_sql::Parameters key_;
+  std::int64_t round_;
+};
+
+}  // namespace
+
+Result<void> answer_command(const SagaTransaction& transaction, const Event& command,
+                            CommandKind kind, const Handler& handler) {
+  if (command.headers.contains(saga_header::replay)) return {};
+  const auto address = reply_address(command.headers);
+  if (!address) return address.error();
+  const auto round = number_header(command, saga_header::round);
+  if (!round) return round.error();
+  const auto reply = Barrier(transaction.session(), command.headers, *round).pass(kind, handler);
+  if (!reply) return reply.error();
+  const auto event = reply_event(*address, *reply);
+  if (auto checked = check(event); !checked) return checked;
+  return transaction.session().add({&event, 1});
+}
+
+Error unknown_command(const Event& command) {
+  return {ErrorCode::not_found, Disposition::reject,
+          "the participant has no handler for " + command.type + ". Add one, or change the route.",
+          "saga", ""};
+}
+
+}  // namespace postrider

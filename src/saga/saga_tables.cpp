@@ -1,0 +1,201 @@
+#include "saga/saga_tables.hpp"
+
+#include <utility>
+
+#include "values/name_check.hpp"
+#include "values/saga_json.hpp"
+
+namespace postrider::saga_sql {
+namespace {
+
+Error no_instance() {
+  return {ErrorCode::not_found, Disposition::reject,
+          "there is no such saga. `postrider saga list` shows those that exist.", "saga", ""};
+}
+
+Error unreadable(const std::string& id) {
+  return {ErrorCode::protocol, Disposition::reject,
+          "the stored state of saga " + id + " cannot be read. Restore its rows from a backup.",
+          "saga", ""};
+}
+
+Result<SagaInstance> instance_of(const SqlRow& row) {
+  const auto state = parse_saga_state(as_text(row[5]));
+  auto progress = decode_progress(as_text(row[7]));
+  if (!state || !progress) return unreadable(as_text(row[0]));
+  const auto* const finished_at = std::get_if<Timestamp>(&row[13]);
+  return SagaInstance{
+      .id = as_text(row[0]),
+      .saga = as_text(row[1]),
+      .version = as_integer(row[2]),
+      .fingerprint = as_text(row[3]),
+      .key = as_text(row[4]),
+      .state = *state,
+      .saga_data = as_text(row[6]),
+      .progress = std::move(progress).value(),
+      .failure_code = as_text(row[8]),
+      .stuck_reason = as_text(row[9]),
+      .row_version = as_integer(row[10]),
+      .started_at = as_time(row[11]),
+      .updated_at = as_time(row[12]),
+      .finished_at = finished_at != nullptr ? std::optional(*finished_at) : std::nullopt};
+}
+
+Parameters key_of(const SagaInstance& instance) {
+  return {{":saga", instance.saga}, {":key", instance.key}, {":id", instance.id}};
+}
+
+}  // namespace
+
+Result<Timestamp> SagaTables::now() {
+  if (const auto given = clock_.database_override()) return *given;
+  const auto rows = query(session_, "saga_now", {}, {SqlType::time});
+  if (!rows) return rows.error();
+  return as_time(rows->at(0)[0]);
+}
+
+Result<bool> SagaTables::claim_receipt(const std::string& saga, const std::string& message_id,
+                                       const ContentHash& hash) {
+  const SqlBytes bytes{std::string(hash.bytes.begin(), hash.bytes.end())};
+  return try_write(session_, "saga_receipt_claim",
+                   {{":saga", saga}, {":message_id", message_id}, {":content_hash", bytes}});
+}
+
+Result<bool> SagaTables::claim_key(const SagaInstance& instance, bool reuse) {
+  if (instance.key.empty()) return true;
+  auto claimed = try_write(session_, "saga_key_claim", key_of(instance));
+  if (!claimed || *claimed || !reuse) return claimed;
+  const auto holder = lock_by_key(instance.saga, instance.key);
+  if (!holder)
+    return holder.error().code == ErrorCode::not_found ? changed_meanwhile() : holder.error();
+  if (!holder->finished_at) return false;
+  return try_write(session_, "saga_key_reuse", key_of(instance));
+}
+
+Result<std::vector<SagaInstance>> SagaTables::instances(std::string_view statement,
+                                                        Parameters parameters) {
+  using enum SqlType;
+  const auto rows = query(
+      session_, statement, std::move(parameters),
+      {text, text, integer, text, text, text, text, text, text, text, integer, time, time, time});
+  if (!rows) return rows.error();
+  std::vector<SagaInstance> found;
+  for (const auto& row : *rows) {
+    auto instance = instance_of(row);
+    if (!instance) return instance.error();
+    found.push_back(std::move(instance).value());
+  }
+  return found;
+}
+
+Result<SagaInstance> SagaTables::one(std::string_view statement, const std::string& id) {
+  if (!check_text("the id", id)) return no_instance();
+  auto found = instances(statement, {{":id", id}});
+  if (!found) return found.error();
+  if (found->empty()) return no_instance();
+  return std::move(found->front());
+}
+
+Result<SagaInstance> SagaTables::lock_by_key(const std::string& saga, const std::string& key) {
+  if (auto checked = check_text("the key", key); !checked) return checked.error();
+  const auto rows =
+      query(session_, "saga_key_lock", {{":saga", saga}, {":key", key}}, {SqlType::text});
+  if (!rows) return rows.error();
+  if (rows->empty()) return no_instance();
+  return lock(as_text(rows->front()[0]));
+}
+
+Result<void> SagaTables::add_graph(const SagaGraph& graph, const std::string& print,
+                                   const std::string& json) {
+  const auto added = try_write(session_, "saga_definition_insert",
+                               {{":fingerprint", print},
+                                {":saga", graph.name},
+                                {":version", graph.version},
+                                {":graph", json}});
+  if (!added) return added.error();
+  return {};
+}
+
+Result<SagaGraph> SagaTables::graph_of(const SagaInstance& instance) {
+  const auto rows = query(session_, "saga_definition_get", {{":fingerprint", instance.fingerprint}},
+                          {SqlType::text});
+  if (!rows) return rows.error();
+  if (rows->empty()) return unreadable(instance.id);
+  auto graph = decode_graph(as_text(rows->front()[0]));
+  if (!graph || graph->steps.size() != instance.progress.steps.size())
+    return unreadable(instance.id);
+  return graph;
+}
+
+Result<void> SagaTables::save(core::SagaChange& change) {
+  if (change.instance.finished_at) {
+    if (auto released = release_resources(change.instance); !released) return released;
+  }
+  if (auto written = write_row(change.instance); !written) return written;
+  for (const auto& entry : change.history) {
+    auto written = execute(session_, "saga_history_insert",
+                           {{":id", change.instance.id},
+                            {":seq", entry.seq},
+                            {":at", entry.at},
+                            {":what", entry.what},
+                            {":step", entry.step},
+                            {":note", entry.note},
+                            {":actor", entry.actor}});
+    if (!written) return written;
+  }
+  if (change.events.empty()) return {};
+  return session_.add(change.events);
+}
+
+Result<void> SagaTables::release_resources(SagaInstance& instance) {
+  for (const auto& resource : std::exchange(instance.progress.locks, {})) {
+    auto released =
+        execute(session_, "saga_resource_release", {{":resource", resource}, {":id", instance.id}});
+    if (!released) return released;
+  }
+  return {};
+}
+
+Result<void> SagaTables::write_row(const SagaInstance& instance) {
+  const auto progress = encode_progress(instance.progress);
+  if (!progress) return progress.error();
+  const auto timer = next_timer(instance);
+  Parameters row{
+      {":id", instance.id},
+      {":version", instance.version},
+      {":fingerprint", instance.fingerprint},
+      {":state", std::string(to_string(instance.state))},
+      {":saga_data", instance.saga_data},
+      {":progress", *progress},
+      {":failure_code", instance.failure_code},
+      {":stuck_reason", instance.stuck_reason},
+      {":updated_at", instance.updated_at},
+      {":finished_at", instance.finished_at ? SqlValue(*instance.finished_at) : SqlValue()},
+      {":next_timer_at", timer ? SqlValue(timer->due_at) : SqlValue()}};
+  if (instance.row_version == 0) {
+    const auto& parent = instance.progress.parent;
+    row.insert(row.end(), {{":saga", instance.saga},
+                           {":key", instance.key},
+                           {":started_at", instance.started_at},
+                           {":parent_id", parent ? SqlValue(parent->saga_id) : SqlValue()}});
+    return execute(session_, "saga_insert", std::move(row));
+  }
+  row.insert(row.end(), {SqlParameter{":row_version", instance.row_version}});
+  const auto written = try_write(session_, "saga_update", std::move(row));
+  if (!written) return written.error();
+  if (!*written) return changed_meanwhile();
+  return {};
+}
+
+Result<bool> SagaTables::remove(const SagaInstance& instance) {
+  auto removed = try_write(session_, "saga_delete",
+                           {{":id", instance.id}, {":row_version", instance.row_version}});
+  if (!removed || !*removed) return removed;
+  if (auto done = execute(session_, "saga_key_delete", key_of(instance)); !done)
+    return done.error();
+  if (auto done = execute(session_, "saga_history_delete", {{":id", instance.id}}); !done)
+    return done.error();
+  return true;
+}
+
+}  // namespace postrider::saga_sql

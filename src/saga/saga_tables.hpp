@@ -1,0 +1,58 @@
+#pragma once
+/// \file
+/// The orchestrator's tables within one transaction. Locks are taken in the order receipt, key,
+/// instance.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <postrider/content_hash.hpp>
+
+#include "core/saga_machine.hpp"
+#include "saga/portable_sql.hpp"
+
+namespace postrider::saga_sql {
+
+/// Ownership: borrows the transaction and the clock.
+class SagaTables {
+ public:
+  SagaTables(const SagaTransaction& transaction, const Clock& clock)
+      : session_(transaction.session()), clock_(clock) {}
+
+  Result<Timestamp> now();
+
+  /// False when `saga` has seen this message before.
+  Result<bool> claim_receipt(const std::string& saga, const std::string& message_id,
+                             const ContentHash& hash);
+  /// False when another instance keeps the key.
+  Result<bool> claim_key(const SagaInstance& instance, bool reuse);
+
+  /// Runs one of the statements that select instances.
+  Result<std::vector<SagaInstance>> instances(std::string_view statement, Parameters parameters);
+  /// Errors of these three: `not_found`, after which the transaction can go on.
+  Result<SagaInstance> get(const std::string& id) { return one("saga_get", id); }
+  Result<SagaInstance> lock(const std::string& id) { return one("saga_lock", id); }
+  Result<SagaInstance> lock_by_key(const std::string& saga, const std::string& key);
+
+  Result<void> add_graph(const SagaGraph& graph, const std::string& print, const std::string& json);
+  Result<SagaGraph> graph_of(const SagaInstance& instance);
+
+  /// Writes the instance, its history and its events. Errors: `conflict` when the row no longer has
+  /// the version that was read.
+  Result<void> save(core::SagaChange& change);
+  /// False when the row no longer has the version that was read.
+  Result<bool> remove(const SagaInstance& instance);
+
+  Result<void> emit(const NewEvent& event) { return session_.add({&event, 1}); }
+
+ private:
+  Result<SagaInstance> one(std::string_view statement, const std::string& id);
+  Result<void> write_row(const SagaInstance& instance);
+  Result<void> release_resources(SagaInstance& instance);
+
+  SqlSession& session_;
+  const Clock& clock_;
+};
+
+}  // namespace postrider::saga_sql

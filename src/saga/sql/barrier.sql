@@ -1,0 +1,34 @@
+-- The participant's statements; see postrider/saga/participant.hpp.
+
+-- name: barrier_open
+-- Makes sure that there is a row to lock. Primary key.
+INSERT INTO {schema}{prefix}saga_barrier (saga_id, step, state, round_no, code, reply, created_at)
+VALUES (:saga_id, :step, 'open', 0, '', '', {now})
+{or_keep_barrier};
+
+-- name: barrier_lock
+-- An action and its undo queue here. Primary key.
+SELECT state, round_no, code, reply
+FROM {schema}{prefix}saga_barrier
+WHERE saga_id = :saga_id
+  AND step = :step
+{for_update};
+
+-- name: barrier_update
+-- Primary key.
+UPDATE {schema}{prefix}saga_barrier
+SET state = :state, round_no = :round, code = :code, reply = :reply
+WHERE saga_id = :saga_id
+  AND step = :step;
+
+-- name: barrier_savepoint
+-- A refusal promises that nothing was done, whatever the handler wrote before it refused.
+SAVEPOINT postrider_barrier;
+
+-- name: barrier_rollback
+-- Takes back what the handler wrote.
+ROLLBACK TO SAVEPOINT postrider_barrier;
+
+-- name: barrier_release
+-- Keeps savepoints from piling up in a transaction with many commands.
+RELEASE SAVEPOINT postrider_barrier;

@@ -1,0 +1,158 @@
+-- The orchestrator's statements, the same for every database. portable_sql.cpp fills in the few
+-- fragments in braces on which the databases differ.
+
+-- name: saga_now
+-- The clock that judges timers. No table.
+SELECT {now};
+
+-- name: saga_receipt_claim
+-- Records a start event or a signal. Primary key.
+INSERT INTO {schema}{prefix}inbox_receipts (consumer, source, message_id, content_hash)
+VALUES ('postrider.sagas', :saga, :message_id, :content_hash)
+{if_absent};
+
+-- name: saga_definition_insert
+-- Primary key.
+INSERT INTO {schema}{prefix}saga_definitions (fingerprint, saga, version, graph)
+VALUES (:fingerprint, :saga, :version, :graph)
+{if_absent};
+
+-- name: saga_definition_get
+-- Primary key.
+SELECT graph
+FROM {schema}{prefix}saga_definitions
+WHERE fingerprint = :fingerprint;
+
+-- name: saga_versions
+-- For operators. Reads all instances.
+SELECT d.graph, coalesce(i.total - i.finished, 0), coalesce(i.finished, 0)
+FROM {schema}{prefix}saga_definitions AS d
+  LEFT JOIN (
+    SELECT fingerprint, count(*) AS total, count(finished_at) AS finished
+    FROM {schema}{prefix}saga_instances
+    GROUP BY fingerprint) AS i ON i.fingerprint = d.fingerprint
+ORDER BY d.saga, d.version, d.fingerprint;
+
+-- name: saga_key_claim
+-- The primary key lets one of two concurrent starts through.
+INSERT INTO {schema}{prefix}saga_keys (saga, saga_key, instance_id)
+VALUES (:saga, :key, :id)
+{if_absent};
+
+-- name: saga_key_lock
+-- Primary key.
+SELECT instance_id
+FROM {schema}{prefix}saga_keys
+WHERE saga = :saga
+  AND saga_key = :key
+{for_update};
+
+-- name: saga_key_reuse
+-- Primary key.
+UPDATE {schema}{prefix}saga_keys
+SET instance_id = :id
+WHERE saga = :saga
+  AND saga_key = :key;
+
+-- name: saga_key_delete
+-- Leaves a key that a newer instance has taken. Primary key.
+DELETE FROM {schema}{prefix}saga_keys
+WHERE saga = :saga
+  AND saga_key = :key
+  AND instance_id = :id;
+
+-- name: saga_insert
+-- Primary key.
+INSERT INTO {schema}{prefix}saga_instances (
+  id, saga, version, fingerprint, saga_key, state, saga_data, progress, failure_code, stuck_reason,
+  row_version, started_at, updated_at, finished_at, next_timer_at, parent_id)
+VALUES (
+  :id, :saga, :version, :fingerprint, :key, :state, :saga_data, :progress, :failure_code,
+  :stuck_reason, 1, :started_at, :updated_at, :finished_at, :next_timer_at, :parent_id);
+
+-- name: saga_update
+-- Compare and set. Primary key.
+UPDATE {schema}{prefix}saga_instances
+SET version = :version, fingerprint = :fingerprint, state = :state, saga_data = :saga_data,
+  progress = :progress, failure_code = :failure_code, stuck_reason = :stuck_reason,
+  updated_at = :updated_at, finished_at = :finished_at, next_timer_at = :next_timer_at,
+  row_version = row_version + 1
+WHERE id = :id
+  AND row_version = :row_version;
+
+-- name: saga_delete
+-- Compare and delete. Primary key.
+DELETE FROM {schema}{prefix}saga_instances
+WHERE id = :id
+  AND row_version = :row_version;
+
+-- name: saga_get
+-- Primary key.
+SELECT {instance}
+FROM {schema}{prefix}saga_instances
+WHERE id = :id;
+
+-- name: saga_lock
+-- Messages of one instance queue here. Primary key.
+SELECT {instance}
+FROM {schema}{prefix}saga_instances
+WHERE id = :id
+{for_update};
+
+-- name: saga_list
+-- For operators. Index: saga_instances_started_idx, read until the limit is reached.
+SELECT {instance}
+FROM {schema}{prefix}saga_instances
+WHERE (saga = :saga OR length(:saga) = 0)
+  AND (saga_key = :key OR length(:key) = 0)
+  AND (state = :state OR length(:state) = 0)
+  AND (next_timer_at < :overdue OR stuck_reason <> '' OR :overdue IS NULL)
+ORDER BY started_at DESC, id DESC
+LIMIT :limit;
+
+-- name: saga_expired
+-- A parent may still undo its finished child. Index: saga_instances_finished_idx.
+SELECT {instance}
+FROM {schema}{prefix}saga_instances AS i
+WHERE finished_at <= :before
+  AND NOT EXISTS (SELECT 1 FROM {schema}{prefix}saga_instances AS p WHERE p.id = i.parent_id)
+ORDER BY finished_at
+LIMIT :limit;
+
+-- name: saga_history_insert
+-- Primary key.
+INSERT INTO {schema}{prefix}saga_history (instance_id, seq, recorded_at, what, step, note, actor)
+VALUES (:id, :seq, :at, :what, :step, :note, :actor);
+
+-- name: saga_history_get
+-- Bounded above, so that it matches the row of the instance that was read before. Primary key.
+SELECT seq, recorded_at, what, step, note, actor
+FROM {schema}{prefix}saga_history
+WHERE instance_id = :id
+  AND seq > :after
+  AND seq <= :last
+ORDER BY seq;
+
+-- name: saga_history_delete
+-- Primary key.
+DELETE FROM {schema}{prefix}saga_history
+WHERE instance_id = :id;
+
+-- name: saga_resource_claim
+-- Takes a semantic lock. Primary key.
+INSERT INTO {schema}{prefix}saga_locks (resource, instance_id, since)
+VALUES (:resource, :id, :since)
+{if_absent};
+
+-- name: saga_resource_release
+-- Primary key.
+DELETE FROM {schema}{prefix}saga_locks
+WHERE resource = :resource
+  AND instance_id = :id;
+
+-- name: saga_resources
+-- For operators. Reads all locks.
+SELECT resource, instance_id, since
+FROM {schema}{prefix}saga_locks
+ORDER BY since, resource
+LIMIT :limit;

@@ -1,0 +1,133 @@
+#include "values/saga_json.hpp"
+
+#include <fmt/format.h>
+
+#include <postrider/typed_event.hpp>
+
+#include "base/digest.hpp"
+
+namespace postrider {
+
+// Durations are stored as whole milliseconds.
+template <>
+struct FieldType<milliseconds> : std::true_type {};
+
+template <>
+struct FieldCodec<milliseconds> {
+  static Result<FieldValue> write(milliseconds duration) {
+    return FieldCodec<std::int64_t>::write(duration.count());
+  }
+  static Result<milliseconds> read(const FieldValue& value) {
+    const auto count = FieldCodec<std::int64_t>::read(value);
+    if (!count) return count.error();
+    return milliseconds(*count);
+  }
+};
+
+POSTRIDER_ENUM(StepKind, compensatable, pivot, retriable)
+POSTRIDER_ENUM(IfMissing, wait, discard, fail)
+POSTRIDER_ENUM(AnswerKind, unknown, ok, refused)
+POSTRIDER_ENUM(SagaState, running, waiting, compensating, completed, compensated, undo_failed,
+               needs_decision, needs_version, cancelled, abandoned)
+POSTRIDER_ENUM(StepState, planned, sent, asking, waiting, ok, refused, unknown, undecided, skipped,
+               undoing, undone, undo_failed)
+POSTRIDER_ENUM(SagaResult, applied, duplicate, late, stale_timer, held, ignored)
+POSTRIDER_ENUM(TimerKind, timeout, retry, deadline, resume)
+POSTRIDER_ENUM(SagaInputKind, reply, timer, signal, undo)
+POSTRIDER_ENUM(SagaAction, retry_step, skip_step, answer_ok, answer_refused, signal, compensate,
+               cancel, abandon)
+
+POSTRIDER_STRUCT(SagaStep, name, kind, parallel, conditional, command, undo, ask, signal, timeout,
+                 retry_delays, undo_retry_delays)
+POSTRIDER_STRUCT(SagaGraph, name, version, started_by, deadline, reuse_key, continue_undo,
+                 if_missing, steps)
+POSTRIDER_STRUCT(SagaReply, answer, code, payload)
+POSTRIDER_STRUCT(ReplyAddress, saga_id, command_id, reply_type)
+POSTRIDER_STRUCT(SagaTimer, kind, step, generation, due_at)
+POSTRIDER_STRUCT(StepProgress, state, attempts, round, send_due, signalled, code, since)
+POSTRIDER_STRUCT(SagaInput, kind, subject, content)
+POSTRIDER_STRUCT(SagaProgress, steps, timers, last_generation, history_size, turned_back, cancelled,
+                 overdue, parked, held, locks, parent, parent_undoes)
+
+namespace {
+
+constexpr std::size_t fingerprint_bytes = 8;
+
+template <class Enum>
+std::string_view name_of(Enum value) {
+  for (const auto& enumerator : postrider_enumerators(&value)) {
+    if (enumerator.value == value) return enumerator.name;
+  }
+  return {};
+}
+
+template <class T>
+Result<std::string> encode(const T& value) {
+  const auto fields = FieldCodec<T>::write(value);
+  if (!fields) return fields.error();
+  return json_codec().encode(*fields);
+}
+
+template <class T>
+Result<T> decode(std::string_view json) {
+  const auto fields = json_codec().decode(json);
+  if (!fields) return fields.error();
+  return FieldCodec<T>::read(*fields);
+}
+
+}  // namespace
+
+std::string_view to_string(StepKind kind) noexcept {
+  return name_of(kind);
+}
+std::string_view to_string(IfMissing rule) noexcept {
+  return name_of(rule);
+}
+std::string_view to_string(AnswerKind kind) noexcept {
+  return name_of(kind);
+}
+std::string_view to_string(SagaState state) noexcept {
+  return name_of(state);
+}
+std::string_view to_string(StepState state) noexcept {
+  return name_of(state);
+}
+std::string_view to_string(SagaResult result) noexcept {
+  return name_of(result);
+}
+std::string_view to_string(TimerKind kind) noexcept {
+  return name_of(kind);
+}
+std::string_view to_string(SagaAction action) noexcept {
+  return name_of(action);
+}
+
+std::optional<SagaState> parse_saga_state(std::string_view text) noexcept {
+  for (const auto& enumerator : postrider_enumerators(static_cast<const SagaState*>(nullptr))) {
+    if (enumerator.name == text) return enumerator.value;
+  }
+  return std::nullopt;
+}
+
+Result<std::string> encode_progress(const SagaProgress& progress) {
+  return encode(progress);
+}
+
+Result<SagaProgress> decode_progress(std::string_view json) {
+  return decode<SagaProgress>(json);
+}
+
+Result<SagaGraph> decode_graph(std::string_view json) {
+  return decode<SagaGraph>(json);
+}
+
+std::string to_json(const SagaGraph& graph) {
+  return encode(graph).value();
+}
+
+std::string fingerprint(const SagaGraph& graph) {
+  const auto digest = sha256({to_json(graph)});
+  return fmt::format("{:02x}", fmt::join(digest.begin(), digest.begin() + fingerprint_bytes, ""));
+}
+
+}  // namespace postrider
