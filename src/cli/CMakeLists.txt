@@ -52,6 +52,10 @@ postrider_library(cli
     relay.cpp
     relay_summary.hpp relay_summary.cpp
     route.cpp
+    saga.hpp saga.cpp
+    saga_commands.cpp
+    saga_options.hpp
+    saga_view.hpp saga_view.cpp
     schedule.cpp
     schedule_commands.cpp
     schedule_view.hpp schedule_view.cpp
@@ -70,7 +74,7 @@ postrider_library(cli
   DEPENDS admin config observe registry
   PRIVATE_DEPENDS
     simulation
-    base values engine postrider_dep_cli11 postrider_dep_fmt postrider_dep_json Threads::Threads)
+    base values engine saga postrider_dep_cli11 postrider_dep_fmt postrider_dep_json Threads::Threads)
 target_compile_definitions(postrider_cli PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")
 
 postrider_executable(postrider SOURCES main.cpp DEPENDS cli)

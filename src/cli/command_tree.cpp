@@ -438,6 +438,7 @@ std::unique_ptr<App> make_app(Options& options) {
   add_inbox_commands(*app, options);
   add_job_commands(*app, options);
   add_schedule_commands(*app, options);
+  add_saga_commands(*app, options);
   add_purge(*app, options);
   add_simulate(*app, options.simulate);
   add_admin_commands(*app, options);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "cli/destinations.hpp"
+#include "cli/saga.hpp"
 #include "registry/registry.hpp"
 
 namespace postrider::cli {
@@ -82,7 +83,7 @@ void diagnose_file(const SecretFile& file, std::vector<Finding>& findings) {
 void diagnose_route(const config::RouteSettings& settings, std::vector<Finding>& findings) {
   const auto& route = settings.route;
   const bool from_database = route.job && route.destination.empty();
-  const auto found = registry::find_destination(route.destination, options_of(settings));
+  const auto found = find_route_destination(route.destination, options_of(settings));
   if (!from_database && !found) {
     findings.push_back({"destination_unusable", FindingSeverity::error, "route " + route.name,
                         found.error().message, "A relay does not start with it.",

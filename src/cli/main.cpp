@@ -4,6 +4,7 @@
 
 #include "cli/command_line.hpp"
 #include "cli/commands.hpp"
+#include "cli/saga.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -81,6 +82,7 @@ ExitCode run(int count, const char* const* arguments) {
     return ExitCode::usage;
   }
   const auto& options = std::get<Options>(parsed);
+  if (options.command.starts_with("saga ")) return run_saga(options, console);
   for (const auto& command : commands) {
     if (command.name == options.command) return command.run(options, console);
   }

@@ -9,6 +9,8 @@
 
 #include <postrider/job.hpp>
 
+#include "cli/saga_options.hpp"
+
 namespace postrider::cli {
 
 class Session;
@@ -285,6 +287,7 @@ struct Options {
   JobOptions job;
   QueueOptions queue;
   ScheduleOptions schedule;
+  SagaOptions saga;
   WorkerCommandOptions worker;
   AttemptOptions attempt;
   InboxOptions inbox;

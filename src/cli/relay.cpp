@@ -9,6 +9,7 @@
 #include "cli/daemon.hpp"
 #include "cli/destinations.hpp"
 #include "cli/relay_summary.hpp"
+#include "cli/saga.hpp"
 #include "cli/session.hpp"
 #include "cli/stop_signals.hpp"
 #include "observe/log.hpp"
@@ -66,8 +67,9 @@ struct Destinations {
   bool jobs = false;             ///< a route makes jobs
 };
 
-std::optional<ExitCode> open_destinations(const config::Settings& settings, Console& console,
+std::optional<ExitCode> open_destinations(const Session& session, Console& console,
                                           Destinations& destinations) {
+  const auto& settings = session.settings();
   if (settings.routes.empty()) {
     console.complain("configuration",
                      "there is no route. Add a [[routes]] table with name and to, or with name, "
@@ -82,7 +84,8 @@ std::optional<ExitCode> open_destinations(const config::Settings& settings, Cons
       destinations.bindings.push_back({route, nullptr});
       continue;
     }
-    auto found = registry::find_destination(route.destination, options_of(route_settings));
+    auto found =
+        find_route_destination(route.destination, options_of(route_settings), session.backend());
     if (!found) {
       console.complain("route " + route.name, found.error().message);
       failed = true;
@@ -99,8 +102,7 @@ std::optional<ExitCode> open_destinations(const config::Settings& settings, Cons
 // Opens the routes, and refuses jobs and schedules on a store that has none.
 std::optional<ExitCode> open_routes(const Session& session, Console& console,
                                     Destinations& destinations) {
-  if (const auto failed = open_destinations(session.settings(), console, destinations))
-    return failed;
+  if (const auto failed = open_destinations(session, console, destinations)) return failed;
   const auto& backend = session.backend();
   if (backend.keeps_jobs || (!destinations.jobs && session.settings().schedules.empty())) {
     return std::nullopt;

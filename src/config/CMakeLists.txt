@@ -2,6 +2,7 @@
 postrider_library(config
   SOURCES
     check.hpp check.cpp
+    declared_sagas.hpp declared_sagas.cpp
     document.hpp document.cpp
     duration.hpp duration.cpp
     expand.hpp expand.cpp

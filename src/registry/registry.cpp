@@ -9,6 +9,7 @@
 #include <postrider/store/inbox.hpp>
 #include <postrider/store/mariadb.hpp>
 #include <postrider/store/postgres.hpp>
+#include <postrider/store/sagas.hpp>
 #include <postrider/store/sqlite.hpp>
 
 #include "registry/jobless.hpp"
@@ -74,6 +75,7 @@ Result<Backend> sqlite_backend(const std::string& url, const SchemaNames& names)
                  [options] { return make_sqlite_inbox_operations(options); },
                  [options] { return make_sqlite_purger(options); },
                  [options] { return make_sqlite_doctor(options); },
+                 [options] { return make_sqlite_saga_store(options); },
                  [options] { return make_sqlite_job_store(options); },
                  [options] { return make_sqlite_job_operations(options); },
                  [options] { return make_sqlite_schedule_store(options); }};
@@ -95,6 +97,7 @@ Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
                  [options] { return make_postgres_inbox_operations(options); },
                  [options] { return make_postgres_purger(options); },
                  [options] { return make_postgres_doctor(options); },
+                 [options] { return make_postgres_saga_store(options); },
                  [options] { return make_postgres_job_store(options); },
                  [options] { return make_postgres_job_operations(options); },
                  [options] { return make_postgres_schedule_store(options); }};
@@ -120,6 +123,7 @@ Result<Backend> mariadb_backend([[maybe_unused]] const std::string& url, const S
                  [options] { return make_mariadb_inbox_operations(options); },
                  [options] { return make_mariadb_purger(options); },
                  [options] { return make_mariadb_doctor(options); },
+                 [options] { return make_mariadb_saga_store(options); },
                  [] { return make_jobless_store("MariaDB"); },
                  [] { return make_jobless_operations("MariaDB"); },
                  [] { return make_jobless_schedules("MariaDB"); },

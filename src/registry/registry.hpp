@@ -24,6 +24,7 @@
 #include <postrider/publisher/kafka.hpp>
 #include <postrider/purger.hpp>
 #include <postrider/result.hpp>
+#include <postrider/saga/store.hpp>
 #include <postrider/schedule_store.hpp>
 #include <postrider/schema.hpp>
 #include <postrider/store.hpp>
@@ -40,6 +41,7 @@ struct Backend {
   std::function<std::unique_ptr<InboxOperations>()> inbox_operations;
   std::function<std::unique_ptr<Purger>()> purger;
   std::function<std::unique_ptr<Doctor>()> doctor;
+  std::function<std::unique_ptr<SagaStore>()> saga_store;
   std::function<std::unique_ptr<JobStore>()> job_store;
   std::function<std::unique_ptr<JobOperations>()> job_operations;
   std::function<std::unique_ptr<ScheduleStore>()> schedule_store;

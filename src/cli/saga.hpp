@@ -1,0 +1,21 @@
+#pragma once
+/// \file
+/// `postrider saga …`, and the destination that runs declared sagas inside a relay.
+
+#include <string>
+
+#include "cli/console.hpp"
+#include "cli/options.hpp"
+#include "registry/registry.hpp"
+
+namespace postrider::cli {
+
+ExitCode run_saga(const Options& options, Console& console);
+
+/// `registry::find_destination`, and also `sagas:FILE`, which runs the sagas of that file on
+/// `backend`, one transaction per event. The backend is used only once a publisher is made.
+[[nodiscard]] Result<registry::Destination> find_route_destination(
+    const std::string& url, const registry::DestinationOptions& options,
+    const registry::Backend& backend = {});
+
+}  // namespace postrider::cli

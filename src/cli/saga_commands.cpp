@@ -1,0 +1,148 @@
+// The commands of sagas with their options.
+
+#include <fmt/format.h>
+#include <CLI/CLI.hpp>
+
+#include "cli/command_parts.hpp"
+
+namespace postrider::cli {
+namespace {
+
+constexpr std::int64_t most_rows = 10'000;
+
+class SagaCommands {
+ public:
+  SagaCommands(CLI::App& saga, Options& options)
+      : saga_(saga), database_(options.database), chosen_(options.saga) {}
+
+  void add_lists() {
+    auto* list = add("list", "List sagas, newest first", " --stuck", {"table", "json"});
+    list->add_option("--saga", chosen_.saga, "Only of this definition")->type_name("NAME");
+    list->add_option("--key", chosen_.key, "Only with this key")->type_name("KEY");
+    list->add_option("--state", chosen_.state, "Only in this state")
+        ->type_name("STATE")
+        ->check(
+            one_of({"running", "waiting", "compensating", "completed", "compensated", "undo_failed",
+                    "needs_decision", "needs_version", "cancelled", "abandoned"}));
+    list->add_flag("--stuck", chosen_.stuck, "Only those that need attention");
+    add("versions", "Count the instances of each version", "", {"table", "json"});
+    for (auto* limited :
+         {list, add("locks", "List the resources that sagas hold", "", {"table", "json"})}) {
+      limited->add_option("--limit", chosen_.limit, "At most so many, 1 to 10000 [100]")
+          ->type_name("N")
+          ->check(between(1, most_rows));
+    }
+  }
+
+  void add_views() {
+    with_id(add("show", "Show a saga's steps, next timer and history", " ID",
+                {"table", "json", "mermaid", "dot"}))
+        ->add_flag("--data", chosen_.with_data, "Include the saga's data");
+    with_id(
+        add("trace", "Draw a saga's history as a sequence diagram", " ID", {"mermaid", "json"}));
+    auto* graph =
+        add("graph", "Draw a definition", " place_order --format dot", {"mermaid", "dot", "json"});
+    graph->add_option("name", chosen_.saga, "The definition")->type_name("NAME")->required();
+    add_version(*graph, "--version", "Its version [the highest]");
+  }
+
+  void add_changes() {
+    with_step(change("retry-step", "Send a step's command or undo again", " stock"));
+    with_step(change("skip-step", "Go on without a step or its undo", " stock"));
+    with_step(change("answer", "Record the known outcome of a step or its undo", " payment ok"))
+        ->add_option("outcome", chosen_.answer, "What happened")
+        ->type_name("ok|refused")
+        ->required()
+        ->check(one_of({"ok", "refused"}));
+    with_step(change("signal", "Release a step that waits for a signal", " approval"));
+    change("cancel", "Turn a live saga back, before its pivot", "");
+    change("compensate", "Turn a saga back, even a completed one without a pivot", "");
+    change("abandon", "End a saga now, without undoing anything", "");
+    add_version(*change("migrate", "Move a waiting saga to another version", " --to 2"), "--to",
+                "The new version")
+        ->required();
+    add("purge", "Delete finished sagas", " --older-than 30d", {})
+        ->add_option("--older-than", chosen_.older_than, "Finished at least so long ago")
+        ->type_name("DURATION")
+        ->required();
+  }
+
+  void add_reply() {
+    auto* reply = with_id(add("reply", "Hand in a participant's reply to a command",
+                              " ID --command-id UUID --answer refused --code out_of_stock",
+                              {"table", "json"}));
+    reply->add_option("--command-id", chosen_.command_id, "The command's header saga-command-id")
+        ->type_name("UUID")
+        ->required();
+    reply->add_option("--answer", chosen_.answer, "refused: nothing was done")
+        ->type_name("ok|refused")
+        ->required()
+        ->check(one_of({"ok", "refused"}));
+    reply->add_option("--code", chosen_.code, "A short reason")->type_name("WORD");
+    reply->add_option("--payload", chosen_.payload, "What the saga keeps of a success [{}]")
+        ->type_name("JSON");
+  }
+
+ private:
+  /// The first of `formats` is the default.
+  CLI::App* add(const std::string& name, const std::string& purpose, const std::string& example,
+                const std::vector<std::string>& formats) {
+    auto* made = command(saga_, name, purpose, "  postrider saga " + name + example + "\n");
+    if (!formats.empty()) {
+      made->add_option("--format", chosen_.format, "Form of the output [" + formats.front() + "]")
+          ->type_name(fmt::format("{}", fmt::join(formats, "|")))
+          ->check(one_of({formats.begin(), formats.end()}));
+    }
+    add_database(*made, database_);
+    return made;
+  }
+
+  CLI::App* change(const std::string& name, const std::string& purpose,
+                   const std::string& example) {
+    auto* made =
+        with_id(add(name, purpose, " ID" + example + " --reason 'ticket 4711'", {"table", "json"}));
+    add_operator(*made, chosen_.reason, chosen_.operator_name);
+    made->add_flag("--dry-run", chosen_.dry_run, "Say what would happen, and change nothing");
+    return made;
+  }
+
+  CLI::App* with_id(CLI::App* app) {
+    app->add_option("id", chosen_.id, "The saga")->type_name("ID")->required();
+    return app;
+  }
+
+  CLI::App* with_step(CLI::App* app) {
+    app->add_option("step", chosen_.step, "The step")->type_name("STEP")->required();
+    return app;
+  }
+
+  CLI::Option* add_version(CLI::App& app, const std::string& flag, const std::string& purpose) {
+    app.add_option("--file", chosen_.file,
+                   "Take the definition from this TOML file, not from the database")
+        ->type_name("FILE");
+    return app.add_option(flag, chosen_.version, purpose)
+        ->type_name("N")
+        ->check(between(1, INT64_MAX));
+  }
+
+  CLI::App& saga_;
+  DatabaseOptions& database_;
+  SagaOptions& chosen_;
+};
+
+}  // namespace
+
+void add_saga_commands(CLI::App& app, Options& options) {
+  auto* saga = command(app, "saga", "Inspect, draw and repair sagas",
+                       "  postrider saga list --stuck\n"
+                       "  postrider saga show ID\n"
+                       "  postrider saga answer ID payment ok --reason 'seen at the bank'\n");
+  saga->require_subcommand(1);
+  SagaCommands commands(*saga, options);
+  commands.add_lists();
+  commands.add_views();
+  commands.add_reply();
+  commands.add_changes();
+}
+
+}  // namespace postrider::cli

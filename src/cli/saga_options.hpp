@@ -1,0 +1,30 @@
+#pragma once
+#include <cstdint>
+#include <string>
+
+namespace postrider::cli {
+
+/// All commands that begin with `saga`.
+struct SagaOptions {
+  std::string id;
+  std::string step;
+  std::string answer;  ///< "ok" or "refused"
+  std::string command_id;
+  std::string code;
+  std::string payload = "{}";
+  std::string saga;
+  std::string key;
+  std::string state;
+  bool stuck = false;
+  std::int64_t limit = 100;
+  std::int64_t version = 0;  ///< 0: the highest
+  std::string file;
+  std::string older_than;
+  std::string format;  ///< empty: the command's default
+  bool with_data = false;
+  bool dry_run = false;
+  std::string reason;
+  std::string operator_name;
+};
+
+}  // namespace postrider::cli
