@@ -44,6 +44,13 @@ target_link_libraries(postrider_examples_shop
   PRIVATE postrider_dep_json)
 postrider_example(shop SOURCES shop/main.cpp DEPENDS postrider_examples_shop)
 
+add_library(postrider_examples_order_saga STATIC
+  order_saga/place_order.hpp
+  order_saga/services.hpp order_saga/services.cpp)
+postrider_compile_flags(postrider_examples_order_saga)
+target_link_libraries(postrider_examples_order_saga PUBLIC postrider_examples_common postrider::saga)
+postrider_example(order_saga SOURCES order_saga/main.cpp DEPENDS postrider_examples_order_saga)
+
 postrider_example(embedded_worker
   SOURCES jobs/embedded_worker.cpp
   DEPENDS runner_thread postrider_dep_json)
