@@ -46,6 +46,13 @@ set(postrider_folders
     src/publisher/kafka
     src/consumer/kafka
     src/publisher/http
+    src/broker/common
+    src/broker/nats
+    src/publisher/nats
+    src/consumer/nats
+    src/broker/redis
+    src/publisher/redis
+    src/consumer/redis
     src/runner/common
     src/runner/thread
     src/runner/process
@@ -71,6 +78,12 @@ if(NOT POSTRIDER_HAS_SQLITE)
 endif()
 if(NOT POSTRIDER_HAS_KAFKA)
   list(FILTER postrider_folders EXCLUDE REGEX "/kafka$")
+endif()
+if(NOT POSTRIDER_HAS_NATS)
+  list(REMOVE_ITEM postrider_folders src/broker/nats src/publisher/nats src/consumer/nats)
+endif()
+if(NOT POSTRIDER_HAS_REDIS)
+  list(REMOVE_ITEM postrider_folders src/broker/redis src/publisher/redis src/consumer/redis)
 endif()
 if(NOT POSTRIDER_HAS_RABBITMQ)
   list(REMOVE_ITEM postrider_folders src/broker/amqp src/publisher/amqp src/consumer/amqp)

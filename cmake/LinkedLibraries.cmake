@@ -13,6 +13,8 @@ set(postrider_linked_libraries
     "libmariadb pkg-config libmariadb -               libmariadb   libmariadb-dev"
     "sqlite3   pkg-config    sqlite3      -                sqlite3      libsqlite3-dev"
     "rdkafka   pkg-config    rdkafka      -                rdkafka      librdkafka-dev"
+    "libnats   pkg-config    libnats      -                libnats      libnats-dev"
+    "hiredis   pkg-config    hiredis      -                hiredis      libhiredis-dev"
     "rabbitmq  pkg-config    librabbitmq  -                librabbitmq  librabbitmq-dev"
     "curl      pkg-config    libcurl      -                libcurl      libcurl4-openssl-dev")
 

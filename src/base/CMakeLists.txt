@@ -7,6 +7,7 @@ postrider_library(base
     bounded_queue.hpp
     clock.cpp
     descriptor.hpp
+    detached_call.hpp
     digest.hpp digest.cpp
     http_fields.hpp http_fields.cpp
     http_url.hpp http_url.cpp

@@ -8,11 +8,14 @@ add_library(postrider_test_servers STATIC
   line_socket.hpp line_socket.cpp
   loopback.hpp loopback.cpp
   moved_clock.hpp
-  small_disk.hpp small_disk.cpp)
+  need_server.hpp
+  server_process.hpp server_process.cpp
+  small_disk.hpp small_disk.cpp
+  test_authority.hpp test_authority.cpp)
 add_library(postrider::test_servers ALIAS postrider_test_servers)
 postrider_compile_flags(postrider_test_servers)
 target_include_directories(postrider_test_servers PUBLIC "${PROJECT_SOURCE_DIR}/tests")
-target_link_libraries(postrider_test_servers PUBLIC Threads::Threads)
+target_link_libraries(postrider_test_servers PUBLIC Threads::Threads PRIVATE postrider_dep_openssl)
 
 add_executable(chaos-proxy chaos_proxy_main.cpp)
 postrider_compile_flags(chaos-proxy)
@@ -24,7 +27,6 @@ if(POSTRIDER_HAS_RABBITMQ)
     rabbitmq_server.hpp rabbitmq_server.cpp
     rabbitmq_session.hpp rabbitmq_session.cpp
     scripted_amqp_server.hpp scripted_amqp_server.cpp
-    test_authority.hpp test_authority.cpp
     tls_listener.hpp tls_listener.cpp)
   add_library(postrider::test_rabbitmq ALIAS postrider_test_rabbitmq)
   postrider_compile_flags(postrider_test_rabbitmq)
@@ -52,6 +54,24 @@ if(POSTRIDER_HAS_RABBITMQ)
       ENVIRONMENT "POSTRIDER_TEST_RABBITMQ=${folder}"
       PARENT_SCOPE)
   set(POSTRIDER_RABBITMQ_FOLDER "${folder}" PARENT_SCOPE)
+endif()
+
+if(POSTRIDER_HAS_NATS)
+  add_library(postrider_test_nats STATIC nats_server.hpp nats_server.cpp)
+  add_library(postrider::test_nats ALIAS postrider_test_nats)
+  postrider_compile_flags(postrider_test_nats)
+  target_link_libraries(postrider_test_nats
+    PUBLIC postrider::test_servers
+    PRIVATE postrider_dep_libnats)
+endif()
+
+if(POSTRIDER_HAS_REDIS)
+  add_library(postrider_test_redis STATIC redis_server.hpp redis_server.cpp)
+  add_library(postrider::test_redis ALIAS postrider_test_redis)
+  postrider_compile_flags(postrider_test_redis)
+  target_link_libraries(postrider_test_redis
+    PUBLIC postrider::test_servers
+    PRIVATE postrider_dep_hiredis)
 endif()
 
 postrider_test(chaos_proxy_test

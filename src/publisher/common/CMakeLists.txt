@@ -5,6 +5,7 @@ postrider_library(publisher_common
     envelope.hpp envelope.cpp
     message_limits.hpp message_limits.cpp
     percent_encoding.hpp
+    pipeline.hpp pipeline.cpp
     transport_headers.hpp transport_headers.cpp
   DEPENDS base values
-  PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_json)
+  PRIVATE_DEPENDS postrider_dep_fmt Threads::Threads postrider_dep_json)

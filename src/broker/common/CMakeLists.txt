@@ -1,0 +1,8 @@
+# What the clients of several brokers share.
+postrider_library(broker_common
+  SOURCES
+    error_row.hpp
+    option_checks.hpp option_checks.cpp
+    server_url.hpp server_url.cpp
+  DEPENDS base values
+  PRIVATE_DEPENDS postrider_dep_fmt)

@@ -1,0 +1,10 @@
+# What everybody who talks to NATS shares: connecting, login, TLS, and what its answers mean.
+postrider_library(broker_nats
+  SOURCES
+    jetstream_reply.hpp jetstream_reply.cpp
+    nats_connection.hpp nats_connection.cpp
+    nats_errors.hpp nats_errors.cpp
+    nats_login.hpp nats_login.cpp
+    nats_packet.hpp nats_packet.cpp
+  DEPENDS base broker_common postrider_dep_libnats
+  PRIVATE_DEPENDS postrider_dep_json)

@@ -1,0 +1,52 @@
+#include "broker/nats/jetstream_reply.hpp"
+
+#include <cstdint>
+#include <string>
+
+#include <nlohmann/json.hpp>
+
+#include "broker/nats/nats_errors.hpp"
+
+namespace postrider::nats {
+namespace {
+
+using Json = nlohmann::json;
+
+/// Null when there is none.
+const Json& member(const Json& object, const char* name) {
+  static const Json null;
+  const auto found = object.find(name);
+  return found == object.end() ? null : *found;
+}
+
+std::int64_t integer(const Json& object, const char* name) {
+  const auto& value = member(object, name);
+  return value.is_number_integer() ? value.get<std::int64_t>() : 0;
+}
+
+std::string_view text(const Json& object, const char* name) {
+  const auto& value = member(object, name);
+  return value.is_string() ? value.get_ref<const std::string&>() : std::string_view();
+}
+
+Json parse(const Packet& reply) {
+  return Json::parse(reply.body(), nullptr, /*allow_exceptions=*/false);
+}
+
+const broker::ErrorRow& failure_of(const Packet& reply, const Json& document) {
+  if (natsMsg_IsNoResponders(reply.native())) return find_error(NATS_NO_RESPONDERS);
+  return find_jetstream_error(integer(member(document, "error"), "err_code"));
+}
+
+}  // namespace
+
+Outcome outcome_of_ack(const Packet& reply, std::string_view stream) {
+  const auto ack = parse(reply);
+  const auto stored_in = text(ack, "stream");
+  // A cluster answers a duplicate with sequence 0 while the original is not yet stored.
+  const bool stored = !ack.contains("error") && !stored_in.empty() && integer(ack, "seq") > 0;
+  if (stored && (stream.empty() || stored_in == stream)) return Outcome::confirmed();
+  return failure_of(reply, ack).outcome();
+}
+
+}  // namespace postrider::nats

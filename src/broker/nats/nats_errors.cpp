@@ -1,0 +1,107 @@
+#include "broker/nats/nats_errors.hpp"
+
+#include <array>
+#include <span>
+#include <string>
+
+namespace postrider::nats {
+namespace {
+
+using broker::ErrorRow;
+using enum Disposition;
+using enum ErrorCode;
+
+constexpr ErrorRow unreachable{
+    unavailable, retry, "unavailable",
+    "NATS cannot be reached or ended the connection; check it and the network."};
+constexpr ErrorRow no_stream{
+    not_found, retry, "stream_missing",
+    "No JetStream stream answers for this subject or name; create it, or wait for its leader."};
+constexpr ErrorRow full{storage_failed, retry, "stream_full",
+                        "The stream, its account or its disk is full; raise the limit or consume."};
+constexpr ErrorRow no_jetstream{unsupported, stop, "unsupported",
+                                "JetStream is not enabled for this server or account; enable it."};
+constexpr ErrorRow unlisted{protocol, in_doubt, "broker_error",
+                            "The reply is not one that JetStream should give; see the server's log "
+                            "and who subscribes to the subject."};
+
+struct Row {
+  std::int64_t code;
+  ErrorRow meaning;
+};
+
+constexpr std::array client_table{
+    Row{NATS_TIMEOUT,
+        {timeout, retry, "timeout", "NATS did not answer in time; check it and the network."}},
+    Row{NATS_PROTOCOL_ERROR,
+        {protocol, retry, "protocol",
+         "The server does not answer like NATS; check host and port."}},
+    Row{NATS_CONNECTION_AUTH_FAILED,
+        {auth_failed, stop, "auth_failed", "NATS refused the login; check the credentials."}},
+    Row{NATS_NOT_PERMITTED,
+        {permission_denied, stop, "permission_denied",
+         "The NATS user may not publish to this subject or subscribe to _INBOX.>; allow it."}},
+    Row{NATS_SSL_ERROR,
+        {config_invalid, stop, "tls_failed",
+         "TLS with NATS failed; check ca_file, the host's name and the dates of the "
+         "certificates."}},
+    Row{NATS_SECURE_CONNECTION_WANTED,
+        {config_invalid, stop, "tls_missing",
+         "The URL demands TLS and the server offers none; enable it there."}},
+    Row{NATS_MAX_PAYLOAD,
+        {limit_exceeded, reject, "limit_exceeded",
+         "Payload and headers are over the server's max_payload; raise it."}},
+    Row{NATS_NO_SERVER_SUPPORT, no_jetstream},
+    Row{NATS_NO_RESPONDERS, no_stream},
+};
+
+constexpr std::int64_t headers_too_large = 10097;  // libnats 3.4 has no name for it
+
+constexpr std::array jetstream_table{
+    Row{JSStreamNotFoundErr, no_stream},
+    Row{JSClusterNotAvailErr, no_stream},
+    Row{JSStreamStoreFailedErr, full},
+    Row{JSAccountResourcesExceededErr, full},
+    Row{JSInsufficientResourcesErr, full},
+    Row{JSMemoryResourcesExceededErr, full},
+    Row{JSStorageResourcesExceededErr, full},
+    Row{JSNotEnabledErr, no_jetstream},
+    Row{JSNotEnabledForAccountErr, no_jetstream},
+    Row{JSStreamNotMatchErr,
+        {config_invalid, stop, "wrong_stream",
+         "The subject belongs to another stream than `stream`; correct one of them."}},
+    Row{JSStreamSealedErr,
+        {config_invalid, stop, "stream_sealed", "The stream is sealed; publish to another one."}},
+    Row{JSStreamMessageExceedsMaximumErr,
+        {limit_exceeded, reject, "limit_exceeded",
+         "The message is over the stream's max_msg_size; raise it."}},
+    Row{headers_too_large,
+        {limit_exceeded, reject, "limit_exceeded",
+         "The headers are over JetStream's 64 KiB; write fewer."}},
+    Row{JSConsumerNotFoundErr,
+        {not_found, retry, "consumer_missing",
+         "The stream has no consumer of this name; create a durable pull consumer."}},
+};
+
+const ErrorRow& find(std::span<const Row> table, std::int64_t code, const ErrorRow& otherwise) {
+  for (const auto& row : table) {
+    if (row.code == code) return row.meaning;
+  }
+  return otherwise;
+}
+
+}  // namespace
+
+const ErrorRow& find_error(natsStatus status) {
+  return find(client_table, status, unreachable);
+}
+
+Error error_of(natsStatus status) {
+  return find_error(status).error("nats", std::to_string(status));
+}
+
+const ErrorRow& find_jetstream_error(std::int64_t code) {
+  return find(jetstream_table, code, unlisted);
+}
+
+}  // namespace postrider::nats

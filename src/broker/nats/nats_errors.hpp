@@ -1,0 +1,20 @@
+#pragma once
+/// \file
+/// The only place that reads the codes of libnats and of JetStream.
+
+#include <cstdint>
+
+#include <nats/nats.h>
+
+#include "broker/common/error_row.hpp"
+
+namespace postrider::nats {
+
+/// Of a call of libnats. One that is not in the table is an outage.
+[[nodiscard]] const broker::ErrorRow& find_error(natsStatus status);
+[[nodiscard]] Error error_of(natsStatus status);
+
+/// Of `err_code` in a reply of JetStream. One that is not in the table is `in_doubt`.
+[[nodiscard]] const broker::ErrorRow& find_jetstream_error(std::int64_t code);
+
+}  // namespace postrider::nats

@@ -1,0 +1,159 @@
+#include "broker/redis/redis_connection.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <array>
+#include <cerrno>
+#include <new>
+#include <utility>
+
+#include <hiredis/hiredis.h>
+
+#include "broker/redis/redis_errors.hpp"
+
+namespace postrider::redis {
+namespace {
+
+constexpr std::size_t read_bytes = 64U << 10U;
+// Redis's own limit of a string. A peer that sends more without completing one is not Redis.
+constexpr std::size_t most_unparsed_bytes = (512U << 20U) + read_bytes;
+
+Error outage(ErrorCode code, std::string message) {
+  return {code, Disposition::retry, std::move(message), "redis", ""};
+}
+
+// hiredis bounds the depth.
+Reply copy_of(const redisReply& native) {
+  Reply reply;
+  if (native.type == REDIS_REPLY_INTEGER) {
+    reply.kind = Reply::Kind::integer;
+    reply.integer = native.integer;
+  } else if (native.type == REDIS_REPLY_ARRAY) {
+    reply.kind = Reply::Kind::array;
+    for (std::size_t i = 0; i < native.elements; ++i)
+      reply.elements.push_back(copy_of(*native.element[i]));
+  } else if (native.str != nullptr) {
+    reply.kind = native.type == REDIS_REPLY_ERROR ? Reply::Kind::error : Reply::Kind::text;
+    reply.text.assign(native.str, native.len);
+  }
+  return reply;
+}
+
+}  // namespace
+
+Error protocol_error() {
+  return outage(ErrorCode::protocol, "The server does not answer like Redis; check host and port.");
+}
+
+const Reply& Reply::operator[](std::size_t index) const {
+  static const Reply nil;
+  return index < elements.size() ? elements[index] : nil;
+}
+
+const Reply& Reply::field(std::string_view name) const {
+  std::size_t index = 0;
+  while (index < elements.size() && elements[index].text != name)
+    index += 2;
+  return (*this)[index + 1];
+}
+
+Connection::Connection(redisContext* context) : context_(context, redisFree) {
+  if (!context_) throw std::bad_alloc();
+}
+
+Result<Connection> Connection::open(const broker::ServerAddress& address, milliseconds patience) {
+  const timeval limit{patience.count() / 1000, patience.count() % 1000 * 1000};
+  Connection connection(redisConnectWithTimeout(address.host.c_str(), address.port, limit));
+  auto& context = *connection.context_;
+  if (context.err != 0 || redisEnableKeepAlive(&context) != REDIS_OK) {
+    return outage(ErrorCode::unavailable, "Redis cannot be reached (" +
+                                              std::string(context.errstr) +
+                                              "); check host, port and network.");
+  }
+  (void)::fcntl(context.fd, F_SETFD, FD_CLOEXEC);  // Cannot fail on an open descriptor.
+  return connection;
+}
+
+void Connection::append(const Command& command) {
+  std::vector<const char*> starts(command.size());
+  std::vector<std::size_t> sizes(command.size());
+  for (std::size_t i = 0; i < command.size(); ++i) {
+    starts[i] = command[i].data();
+    sizes[i] = command[i].size();
+  }
+  char* encoded = nullptr;
+  const auto size = redisFormatCommandArgv(&encoded, static_cast<int>(command.size()),
+                                           starts.data(), sizes.data());
+  if (size < 0) throw std::bad_alloc();
+  const std::unique_ptr<char, void (*)(char*)> owner(encoded, redisFreeCommand);
+  output_.append(encoded, static_cast<std::size_t>(size));
+  ++unanswered_;
+  if (output_.size() - written_ >= read_bytes) write();  // Redis works while we encode.
+}
+
+Result<void> Connection::exchange(std::vector<Reply>& replies, const Bell* bell,
+                                  milliseconds patience) {
+  write();
+  const short events = output_.empty() ? POLLIN : POLLIN | POLLOUT;
+  std::array waiting{pollfd{context_->fd, events, 0},
+                     pollfd{bell != nullptr ? bell->descriptor() : -1, POLLIN, 0}};
+  if (patience.count() > 0) {
+    (void)::poll(waiting.data(), waiting.size(), static_cast<int>(patience.count()));
+  }
+  return read(replies);
+}
+
+Result<Reply> Connection::call(const Command& command, Deadline deadline) {
+  append(command);
+  std::vector<Reply> replies;
+  do {
+    if (auto alive = exchange(replies, nullptr, deadline.remaining()); !alive) return alive.error();
+  } while (replies.empty() && !deadline.passed());
+  if (replies.empty()) {
+    return outage(ErrorCode::timeout, "Redis did not answer in time; check it and the network.");
+  }
+  if (replies[0].kind != Reply::Kind::error) return std::move(replies[0]);
+  return find_error(replies[0].text).error("redis");
+}
+
+// A failure is left for `read` to find, after the replies that came before it.
+void Connection::write() {
+  if (output_.empty()) return;
+  const auto sent = ::send(context_->fd, output_.data() + written_, output_.size() - written_,
+                           MSG_DONTWAIT | MSG_NOSIGNAL);
+  if (sent > 0) written_ += static_cast<std::size_t>(sent);
+  // Not after every write: moving a large backlog each time would be quadratic.
+  if (written_ > output_.size() / 2) output_.erase(0, std::exchange(written_, 0));
+}
+
+Result<void> Connection::read(std::vector<Reply>& replies) {
+  std::array<char, read_bytes> buffer;  // NOLINT(*-member-init): recv fills it
+  const auto size = ::recv(context_->fd, buffer.data(), buffer.size(), MSG_DONTWAIT);
+  if (size < 0 && (errno == EAGAIN || errno == EINTR)) return {};
+  if (size <= 0) {
+    return outage(ErrorCode::unavailable,
+                  "The connection to Redis ended; check it and the network.");
+  }
+  if (context_->reader->len > most_unparsed_bytes ||
+      redisReaderFeed(context_->reader, buffer.data(), static_cast<std::size_t>(size)) !=
+          REDIS_OK) {
+    return protocol_error();
+  }
+  return parse(replies);
+}
+
+Result<void> Connection::parse(std::vector<Reply>& replies) {
+  for (;;) {
+    void* native = nullptr;
+    if (redisReaderGetReply(context_->reader, &native) != REDIS_OK) return protocol_error();
+    if (native == nullptr) return {};
+    const std::unique_ptr<void, void (*)(void*)> owner(native, freeReplyObject);
+    if (unanswered_ == 0) return protocol_error();
+    --unanswered_;
+    replies.push_back(copy_of(*static_cast<const redisReply*>(native)));
+  }
+}
+
+}  // namespace postrider::redis

@@ -1,0 +1,43 @@
+#pragma once
+/// \file
+/// A publisher for brokers that take many requests on one connection and answer each.
+///
+/// A backend supplies the `Pipeline`. The rest of the seam's contract is kept here: connecting
+/// within a deadline, one outcome per message, timeouts, late answers, lost connections.
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include <postrider/publisher.hpp>
+
+#include "base/bell.hpp"
+
+namespace postrider::publisher {
+
+/// One connection. It never reconnects. Thread safety: one thread at a time.
+class Pipeline {
+ public:
+  virtual ~Pipeline() = default;
+
+  /// Errors: this message did not leave. A broken connection is for `exchange` to report.
+  virtual Result<void> send(const Message& message) = 0;
+
+  /// Writes what is buffered and appends the broker's answers, also when it then fails.
+  ///
+  /// Blocking: at most until there is an answer, `bell` rings or `patience` is over.
+  /// Errors: the connection is finished. `permission_denied` means that the broker dropped a
+  ///   message and did not say which.
+  virtual Result<void> exchange(std::vector<MessageOutcome>& answers, const Bell& bell,
+                                milliseconds patience) = 0;
+};
+
+/// Connects; `turn` counts the calls from 0, for rotating through servers. It is called on a thread
+/// of its own that may outlive the publisher, so it must own everything that it uses.
+using PipelineFactory = std::function<Result<std::unique_ptr<Pipeline>>(std::size_t turn)>;
+
+[[nodiscard]] std::unique_ptr<Publisher> make_pipelined_publisher(PublisherTraits traits,
+                                                                  PipelineFactory connect);
+
+}  // namespace postrider::publisher

@@ -1,0 +1,3 @@
+postrider_library(publisher_nats
+  SOURCES nats_publisher.cpp
+  DEPENDS base values broker_nats publisher_common)

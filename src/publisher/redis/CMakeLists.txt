@@ -1,0 +1,3 @@
+postrider_library(publisher_redis
+  SOURCES redis_publisher.cpp
+  DEPENDS base values broker_redis publisher_common)

@@ -1,0 +1,195 @@
+// Redis answers in the order of commands, so a queue matches replies to attempts. With `replicas`,
+// a WAIT follows the entries that were sent together, and its reply decides about all of them.
+
+#include <postrider/publisher/redis.hpp>
+
+#include <deque>
+#include <optional>
+#include <utility>
+
+#include <postrider/route.hpp>
+
+#include "broker/common/option_checks.hpp"
+#include "broker/redis/redis_errors.hpp"
+#include "broker/redis/redis_login.hpp"
+#include "publisher/common/envelope.hpp"
+#include "publisher/common/pipeline.hpp"
+#include "values/event_template.hpp"
+
+namespace postrider {
+namespace redis {
+namespace {
+
+constexpr std::size_t usual_arguments = 32;
+
+Result<EventTemplate> parse_stream(const RedisOptions& options) {
+  const bool debezium = options.format.kind == MessageFormat::debezium;
+  const auto fallback = debezium ? publisher::debezium_topic : "events";
+  return EventTemplate::parse("The stream", options.stream.empty() ? fallback : options.stream);
+}
+
+Result<void> add_fields(const Event& event, const publisher::Envelope& envelope,
+                        MessageFormat format, Command& command) {
+  const bool debezium = format == MessageFormat::debezium;
+  const std::string_view body_field = debezium ? "value" : "payload";
+  if (envelope.headers.contains(body_field) || (debezium && envelope.headers.contains("key"))) {
+    return Error{ErrorCode::invalid_argument, Disposition::reject,
+                 "A header is named like a field of the entry (payload; key and value in "
+                 "Debezium's format); rename it.",
+                 "redis", ""};
+  }
+  const auto add = [&](std::string_view name, std::string_view value) {
+    command.push_back(name);
+    command.push_back(value);
+  };
+  if (debezium) add("key", event.aggregate ? event.aggregate->id : std::string_view("default"));
+  add(body_field, envelope.body(event));
+  for (const auto& [name, value] : envelope.headers)
+    add(name, value);
+  for (const auto& [name, value] : envelope.attributes)
+    add(name, value);
+  return {};
+}
+
+class RedisPipeline final : public publisher::Pipeline {
+ public:
+  RedisPipeline(const RedisOptions& options, Connection connection)
+      : options_(options),
+        stream_(parse_stream(options).value()),
+        connection_(std::move(connection)) {}
+
+  Result<void> send(const Message& message) override;
+  Result<void> exchange(std::vector<MessageOutcome>& answers, const Bell& bell,
+                        milliseconds patience) override;
+
+ private:
+  void ask_for_replicas();
+  Outcome outcome_of_add(const Reply& reply);
+  Outcome outcome_of_wait(const Reply& reply) const;
+  void take(const Reply& reply, std::vector<MessageOutcome>& answers);
+
+  const RedisOptions options_;
+  const EventTemplate stream_;
+  const std::string max_length_ = std::to_string(options_.max_length);
+  Connection connection_;
+  std::deque<std::optional<AttemptId>> unanswered_;  // an empty one stands for a WAIT
+  std::vector<AttemptId> unreplicated_;
+  std::optional<Error> wrong_server_;
+};
+
+Result<void> RedisPipeline::send(const Message& message) {
+  if (wrong_server_) return *wrong_server_;
+  const auto key = stream_.render(*message.event);
+  if (!key) return key.error();
+  Command command{"XADD", *key};
+  command.reserve(usual_arguments);
+  if (!options_.create_stream) command.emplace_back("NOMKSTREAM");
+  if (options_.max_length > 0) command.insert(command.end(), {"MAXLEN", "~", max_length_});
+  command.emplace_back("*");
+  const auto envelope = wrap(*message.event, options_.format, publisher::redis_binding);
+  if (auto added = add_fields(*message.event, envelope, options_.format.kind, command); !added) {
+    return added;
+  }
+  connection_.append(command);
+  unanswered_.emplace_back(message.attempt);
+  return {};
+}
+
+Result<void> RedisPipeline::exchange(std::vector<MessageOutcome>& answers, const Bell& bell,
+                                     milliseconds patience) {
+  ask_for_replicas();
+  std::vector<Reply> replies;
+  auto alive = connection_.exchange(replies, &bell, patience);
+  for (const auto& reply : replies)
+    take(reply, answers);
+  // Only after the last reply: leaving earlier would turn clear refusals into doubts.
+  if (wrong_server_ && unanswered_.empty()) return *wrong_server_;
+  return alive;
+}
+
+void RedisPipeline::ask_for_replicas() {
+  if (options_.replicas == 0 || unanswered_.empty() || !unanswered_.back()) return;
+  connection_.append({"WAIT", std::to_string(options_.replicas),
+                      std::to_string(options_.replica_timeout.count())});
+  unanswered_.emplace_back();
+}
+
+Outcome RedisPipeline::outcome_of_add(const Reply& reply) {
+  if (reply.kind == Reply::Kind::text) return Outcome::confirmed();
+  if (reply.kind == Reply::Kind::nil) {
+    return Outcome::unavailable("stream_missing",
+                                "The stream does not exist; create it with XGROUP CREATE and "
+                                "MKSTREAM, or set create_stream.");
+  }
+  const auto& row = find_error(reply.text);
+  if (row.code == ErrorCode::primary_not_writable) wrong_server_ = row.error("redis");
+  return row.outcome();
+}
+
+Outcome RedisPipeline::outcome_of_wait(const Reply& reply) const {
+  if (std::cmp_greater_equal(reply.integer, options_.replicas)) return Outcome::confirmed();
+  return Outcome::unknown("not_replicated",
+                          reply.kind == Reply::Kind::error
+                              ? find_error(reply.text).sentence
+                              : "Too few replicas acknowledged the entry; see INFO replication.");
+}
+
+void RedisPipeline::take(const Reply& reply, std::vector<MessageOutcome>& answers) {
+  const auto attempt = unanswered_.front();
+  unanswered_.pop_front();
+  if (!attempt) {
+    for (const auto waiting : std::exchange(unreplicated_, {}))
+      answers.push_back({waiting, outcome_of_wait(reply)});
+    return;
+  }
+  auto outcome = outcome_of_add(reply);
+  if (outcome.kind == OutcomeKind::confirmed && options_.replicas > 0) {
+    unreplicated_.push_back(*attempt);
+  } else {
+    answers.push_back({*attempt, std::move(outcome)});
+  }
+}
+
+/// A cache evicts a whole stream without telling anybody. Where INFO is withheld, nobody can know.
+Result<void> refuse_eviction(Connection& connection, milliseconds patience) {
+  const auto memory = connection.call({"INFO", "memory"}, Deadline::after(patience));
+  if (!memory && memory.error().disposition == Disposition::retry) return memory.error();
+  if (!memory || memory->text.find("maxmemory_policy:allkeys") == std::string::npos) return {};
+  return Error{ErrorCode::config_invalid, Disposition::stop,
+               "Redis may evict the stream with all unread events; set its maxmemory-policy to "
+               "noeviction.",
+               "redis", ""};
+}
+
+Result<std::unique_ptr<publisher::Pipeline>> open_pipeline(const RedisOptions& options,
+                                                           std::size_t turn) {
+  if (auto valid = broker::require_none(validate(options)); !valid) return valid.error();
+  auto connection = connect_to_primary(options, turn);
+  if (!connection) return connection.error();
+  if (auto safe = refuse_eviction(*connection, options.connect_timeout); !safe) return safe.error();
+  return {std::make_unique<RedisPipeline>(options, std::move(connection).value())};
+}
+
+}  // namespace
+}  // namespace redis
+
+std::vector<std::string> validate(const RedisOptions& options) {
+  auto faults = redis::faults_of(options);
+  if (const auto key = redis::parse_stream(options); !key) faults.push_back(key.error().message);
+  broker::check_count("replicas", options.replicas, 0, RedisOptions::most_replicas, faults);
+  broker::check_timeout("replica_timeout", options.replica_timeout, faults);
+  publisher::check_format(options.format, faults);
+  broker::check_count("window", options.window, 1, Route::most_window, faults);
+  return faults;
+}
+
+std::unique_ptr<Publisher> make_redis_publisher(RedisOptions options) {
+  const PublisherTraits traits{.name = "redis",
+                               .window = options.window,
+                               .durable = false,
+                               .detects_unroutable = !options.create_stream};
+  return publisher::make_pipelined_publisher(
+      traits, std::bind_front(redis::open_pipeline, std::move(options)));
+}
+
+}  // namespace postrider

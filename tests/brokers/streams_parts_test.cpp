@@ -1,0 +1,157 @@
+// What needs no server: URLs, options, tables of errors, connecting, the pages for users.
+
+#include <atomic>
+#include <fstream>
+#include <future>
+
+#include <gmock/gmock.h>
+
+#include <postrider/publisher/nats.hpp>
+#include <postrider/publisher/redis.hpp>
+
+#include "broker/common/server_url.hpp"
+#include "broker/nats/nats_errors.hpp"
+#include "broker/redis/redis_errors.hpp"
+#include "publisher/common/pipeline.hpp"
+
+namespace postrider {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::Not;
+using ::testing::SizeIs;
+
+TEST(ServerUrl, Has_a_login_several_servers_and_a_path) {
+  const auto url = broker::parse_server_url("redis://me:a%2Fb@c@one,[::1]:7,[::2]/3", 9).value();
+
+  EXPECT_EQ(url.user, "me");
+  EXPECT_EQ(url.password, "a/b@c");
+  EXPECT_EQ(url.servers, (std::vector<broker::ServerAddress>{{"one", 9}, {"::1", 7}, {"::2", 9}}));
+  EXPECT_EQ(url.path, "3");
+}
+
+TEST(ServerUrl, A_bad_one_is_refused_without_being_quoted) {
+  for (const auto* url :
+       {"x:secret", "x://", "x://secret@h", "x://:secret%2@h", "x://:secret%00@h", "x://u:secret",
+        "x://h:0", "x://h:65536", "x://h,,i", "x://[::1", "x://h?password=secret"}) {
+    const auto parsed = broker::parse_server_url(url, 9);
+    ASSERT_FALSE(parsed.ok()) << url;
+    EXPECT_THAT(parsed.error().message, Not(HasSubstr("secret")));
+  }
+}
+
+TEST(RedisOptions, F74_TLS_is_refused_with_the_reason_and_never_becomes_plain_text) {
+  RedisOptions options;
+  options.url = "rediss://localhost";
+
+  EXPECT_THAT(validate(options), ElementsAre(AllOf(HasSubstr("no TLS"), HasSubstr("stunnel"))));
+  const auto submitted =
+      make_redis_publisher(options)->submit({}, Deadline::after(std::chrono::minutes(1)));
+  EXPECT_EQ(submitted.error().code, ErrorCode::config_invalid);
+}
+
+TEST(RedisOptions, All_faults_are_reported_at_once) {
+  RedisOptions options;
+  options.url = "redis://localhost/orders";
+  options.stream = "{nothing}";
+  options.replica_timeout = {};
+  options.window = 0;
+
+  EXPECT_THAT(validate(options), SizeIs(4));
+}
+
+TEST(NatsOptions, All_faults_are_reported_at_once) {
+  NatsOptions options;
+  options.url = "nats://:token@localhost";
+  options.credentials_file = "relay.creds";
+  options.key_file = "key.pem";
+  options.subject = "orders.>";
+  options.stream = "a.b";
+
+  EXPECT_THAT(validate(options), SizeIs(5));
+}
+
+TEST(RedisErrors, The_state_of_the_server_is_an_outage_and_the_unforeseen_is_in_doubt) {
+  for (const auto* reply : {"NOAUTH x",
+                            "WRONGPASS x",
+                            "DENIED x",
+                            "NOPERM x",
+                            "OOM x",
+                            "MISCONF x",
+                            "NOREPLICAS x",
+                            "READONLY x",
+                            "MOVED 1",
+                            "ASK 1",
+                            "LOADING x",
+                            "BUSY x",
+                            "TRYAGAIN x",
+                            "CLUSTERDOWN x",
+                            "MASTERDOWN x",
+                            "UNBLOCKED x",
+                            "WRONGTYPE x",
+                            "NOGROUP x",
+                            "ERR max number of clients reached",
+                            "ERR DB index is out of range",
+                            "ERR unknown command 'HELLO'"}) {
+    EXPECT_EQ(redis::find_error(reply).outcome().kind, OutcomeKind::unavailable) << reply;
+  }
+  EXPECT_EQ(redis::find_error("ERR Protocol error: invalid bulk length").disposition,
+            Disposition::reject);
+  EXPECT_TRUE(redis::find_error("BUSYKEY x").outcome().answered);
+}
+
+TEST(NatsErrors, Each_code_of_JetStream_has_its_reason) {
+  const std::map<std::string, std::vector<int>> codes{
+      {"stream_missing", {10008, 10059}}, {"stream_full", {10002, 10023, 10028, 10047, 10077}},
+      {"unsupported", {10039, 10076}},    {"wrong_stream", {10060}},
+      {"stream_sealed", {10109}},         {"limit_exceeded", {10054, 10097}},
+      {"consumer_missing", {10014}},      {"broker_error", {0, 1}}};
+  for (const auto& [reason, numbers] : codes) {
+    for (const int code : numbers)
+      EXPECT_EQ(nats::find_jetstream_error(code).reason, reason) << code;
+  }
+}
+
+TEST(PipelinedPublisher, Connecting_that_hangs_misses_no_deadline_and_is_not_started_twice) {
+  std::promise<void> release;
+  const auto calls = std::make_shared<std::atomic<int>>(0);
+  const auto stuck = publisher::make_pipelined_publisher(
+      {}, [calls, released = release.get_future().share()](std::size_t) {
+        ++*calls;
+        released.wait();
+        return Error{ErrorCode::unavailable, Disposition::retry, "no such host", "test", ""};
+      });
+
+  for (int probe = 0; probe < 3; ++probe)
+    EXPECT_EQ(stuck->submit({}, Deadline::after(milliseconds(5))).error().code, ErrorCode::timeout);
+  release.set_value();
+
+  EXPECT_EQ(stuck->submit({}, Deadline::after(std::chrono::minutes(1))).error().message,
+            "no such host");
+  EXPECT_EQ(*calls, 1);
+}
+
+TEST(StreamTraits, The_pages_for_users_tell_them_as_they_are) {
+  const auto word = [](bool value) { return value ? "yes" : "no"; };
+  for (const auto& traits :
+       {make_nats_publisher({})->traits(), make_redis_publisher({})->traits()}) {
+    std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/docs/brokers/" + std::string(traits.name) +
+                       ".md");
+    const std::string page(std::istreambuf_iterator<char>(file), {});
+    for (const auto& [name, value] :
+         Headers{{"window", std::to_string(traits.window)},
+                 {"most_payload_bytes", std::to_string(traits.most_payload_bytes)},
+                 {"confirms", word(traits.confirms)},
+                 {"durable", word(traits.durable)},
+                 {"detects_unroutable", word(traits.detects_unroutable)},
+                 {"keeps_headers", word(traits.keeps_headers)},
+                 {"deduplicates", word(traits.deduplicates)}}) {
+      EXPECT_THAT(page, HasSubstr("| `" + name + "` | " + value + " |"));
+    }
+  }
+}
+
+}  // namespace
+}  // namespace postrider
