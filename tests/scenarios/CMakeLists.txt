@@ -14,42 +14,56 @@ list(JOIN scenario_files "," scenario_files)
 set_source_files_properties(scenario_test.cpp PROPERTIES
   COMPILE_DEFINITIONS "POSTRIDER_SCENARIO_FILES=${scenario_files}")
 
-set(player
+postrider_suite(scenario_player
+  SOURCES
     destination.cpp
+    mortal_store.hpp mortal_store.cpp
     player.hpp player.cpp
     scenario.hpp scenario.cpp
     scenario_test.cpp
-    mortal_store.hpp mortal_store.cpp
-    world.hpp world_memory.cpp)
+    stores.cpp
+    world.hpp
+  DEPENDS engine store_memory publisher_memory test_servers)
 
 if(TARGET postrider_store_sqlite)
-  postrider_test(scenario_test
-    LABEL scenarios
-    SOURCES ${player} worlds_local.cpp world_file.cpp ../backends/sqlite_database.cpp
-    DEPENDS engine store_memory publisher_memory publisher_file store_sqlite
-            postrider_dep_json postrider_dep_sqlite3)
+  target_sources(postrider_scenario_player PRIVATE ../backends/sqlite_database.cpp)
+  target_link_libraries(postrider_scenario_player PUBLIC postrider::store_sqlite postrider_dep_sqlite3)
+  target_compile_definitions(postrider_scenario_player PRIVATE WITH_sqlite)
 endif()
+set(store_fixtures "")
+foreach(store IN ITEMS postgres mariadb)
+  if(TARGET postrider_store_${store})
+    target_link_libraries(postrider_scenario_player PUBLIC postrider::test_${store}_database)
+    target_compile_definitions(postrider_scenario_player PRIVATE WITH_${store})
+    list(APPEND store_fixtures ${store})
+  endif()
+endforeach()
 
-if(TARGET postrider_store_postgres AND TARGET postrider_publisher_amqp)
-  postrider_test(scenario_servers_test
+# A column of the matrix: world_<name>.cpp becomes scenario_<name>_test, which plays all scenarios
+# on all stores. FIXTURE names a server that CTest starts.
+function(postrider_scenario_destination source publisher)
+  cmake_parse_arguments(PARSE_ARGV 2 column "" "FIXTURE" "DEPENDS")
+  if(NOT TARGET postrider_${publisher})
+    return()
+  endif()
+  string(REGEX REPLACE "^world_(.*)\\.cpp$" "scenario_\\1_test" test ${source})
+  postrider_test(${test}
     LABEL scenarios
-    SOURCES
-      ${player}
-      worlds_of_servers.cpp world_postgres.cpp world_rabbitmq.cpp
-    DEPENDS test_postgres_database engine store_memory publisher_memory publisher_amqp
-            test_rabbitmq
+    SOURCES ${source}
+    DEPENDS scenario_player ${publisher} ${column_DEPENDS}
     ONE_PROCESS ON)
-  set_tests_properties(scenario_servers_test PROPERTIES
-    FIXTURES_REQUIRED "postgres;rabbitmq"
-    RESOURCE_LOCK rabbitmq
-    ENVIRONMENT "POSTRIDER_TEST_POSTGRES=${POSTRIDER_POSTGRES_FOLDER};POSTRIDER_TEST_RABBITMQ=${POSTRIDER_RABBITMQ_FOLDER}")
-endif()
+  set_property(TEST ${test} PROPERTY RESOURCE_LOCK ${column_FIXTURE})
+  foreach(fixture IN LISTS store_fixtures column_FIXTURE)
+    string(TOUPPER ${fixture} server)
+    set_property(TEST ${test} APPEND PROPERTY FIXTURES_REQUIRED ${fixture})
+    set_property(TEST ${test} APPEND
+                 PROPERTY ENVIRONMENT "POSTRIDER_TEST_${server}=${POSTRIDER_${server}_FOLDER}")
+  endforeach()
+endfunction()
 
-if(TARGET postrider_store_mariadb)
-  postrider_test(scenario_mariadb_test
-    LABEL scenarios
-    SOURCES ${player} worlds_of_mariadb.cpp world_file.cpp
-    DEPENDS test_mariadb_database engine store_memory publisher_memory publisher_file
-            postrider_dep_json
-    PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
-endif()
+postrider_scenario_destination(world_file.cpp publisher_file DEPENDS postrider_dep_json)
+postrider_scenario_destination(world_http.cpp publisher_http)
+postrider_scenario_destination(world_memory.cpp publisher_memory)
+postrider_scenario_destination(world_nats.cpp publisher_nats DEPENDS test_nats)
+postrider_scenario_destination(world_rabbitmq.cpp publisher_amqp DEPENDS test_rabbitmq FIXTURE rabbitmq)
+postrider_scenario_destination(world_redis.cpp publisher_redis DEPENDS test_redis)

@@ -1,5 +1,7 @@
 // Faults on top of any real publisher. They count attempts over relay restarts and know events,
 // which FlakyPublisher, whose script belongs to one publisher, does not.
+#include <unistd.h>
+
 #include <algorithm>
 #include <map>
 #include <mutex>
@@ -112,7 +114,7 @@ class Destination::FaultyPublisher final : public Publisher {
   std::set<AttemptId> hidden_;  // forwarded, and their answer is to be replaced
 };
 
-Destination::Destination(std::unique_ptr<testing::PublisherHarness> harness)
+Destination::Destination(std::unique_ptr<DestinationHarness> harness)
     : harness_(std::move(harness)), faults_(std::make_shared<Faults>()) {}
 Destination::~Destination() = default;
 
@@ -148,10 +150,12 @@ void Destination::heal() {
 }
 
 std::vector<std::string> Destination::received_ids() {
-  std::vector<std::string> ids;
-  for (auto& received : harness_->received())
-    ids.push_back(std::move(received.event_id));
-  return ids;
+  return harness_->received_ids();
+}
+
+std::string DestinationHarness::fresh_name() {
+  static int last = 0;
+  return "scenario-" + std::to_string(getpid()) + "-" + std::to_string(++last);
 }
 
 }  // namespace postrider::scenarios

@@ -98,7 +98,7 @@ bool is_number(const std::string& word) {
 Player::Player(const World& world)
     : world_(world),
       random_(seeded_random(1)),
-      harness_(world.make_store()),
+      harness_(world.store.make()),
       store_(harness_->open_store()),
       operations_(harness_->open_operations()),
       observer_(std::make_unique<SilentObserver>()) {
@@ -429,7 +429,7 @@ Relay& Player::relay(const std::string& name) {
 Destination& Player::destination(const std::string& route) {
   const auto name = split(route, ':').front();
   auto& found = destinations_[name];
-  if (!found) found = std::make_unique<Destination>(world_.make_destination());
+  if (!found) found = std::make_unique<Destination>(world_.destination.make());
   return *found;
 }
 

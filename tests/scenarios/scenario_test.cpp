@@ -27,7 +27,12 @@ const std::vector<Scenario>& scenarios() {
 }
 
 const std::vector<World>& worlds() {
-  static const auto all = all_worlds();
+  static const auto all = [] {
+    std::vector<World> made;
+    for (const auto& store : store_kinds())
+      made.push_back({store, destination_kind()});
+    return made;
+  }();
   return all;
 }
 
@@ -35,7 +40,8 @@ class Scenarios : public ::testing::TestWithParam<std::tuple<std::size_t, std::s
 
 TEST_P(Scenarios, holds) {
   const auto& [world, scenario] = GetParam();
-  if (!worlds().at(world).has_its_servers()) return;
+  const auto& [store, destination] = worlds().at(world);
+  if (!store.has_its_server() || !destination.has_its_server()) return;
   Player(worlds().at(world)).play(scenarios().at(scenario));
 }
 
@@ -47,9 +53,9 @@ std::string identifier(std::string text) {
 }
 
 std::string case_name(const ::testing::TestParamInfo<Scenarios::ParamType>& info) {
-  const auto world = std::get<0>(info.param);
+  const auto& [store, destination] = worlds()[std::get<0>(info.param)];
   const auto scenario = std::get<1>(info.param);
-  return identifier(worlds()[world].name + "__" + scenarios()[scenario].name);
+  return identifier(store.name + "_to_" + destination.name + "__" + scenarios()[scenario].name);
 }
 
 INSTANTIATE_TEST_SUITE_P(All, Scenarios,

@@ -11,37 +11,48 @@
 #include <postrider/relay.hpp>
 #include <postrider/testing/manual_clock.hpp>
 #include <postrider/testing/memory_publisher.hpp>
-#include <postrider/testing/publisher_conformance.hpp>
 #include <postrider/testing/store_conformance.hpp>
 
 namespace postrider::scenarios {
 
-/// Makes a fresh store or destination for one scenario.
-using StoreMaker = std::function<std::unique_ptr<testing::StoreHarness>()>;
-using DestinationMaker = std::function<std::unique_ptr<testing::PublisherHarness>()>;
+/// A fresh, empty destination of one scenario.
+class DestinationHarness {
+ public:
+  virtual ~DestinationHarness() = default;
+  virtual std::unique_ptr<Publisher> open_publisher() = 0;
+  /// The event ids of all that has arrived since the start, in order and with repetitions.
+  virtual std::vector<std::string> received_ids() = 0;
 
-struct World {
-  std::string name;
-  StoreMaker make_store;
-  DestinationMaker make_destination;
-  /// Fails or skips the running test when a server is missing, and then returns false.
-  std::function<bool()> has_its_servers = [] { return true; };
+ protected:
+  /// For a queue, topic or stream on a server that scenarios and programs share.
+  static std::string fresh_name();
 };
 
-/// The worlds of this test program.
-std::vector<World> all_worlds();
+/// A row or a column of the matrix.
+template <class Harness>
+struct Kind {
+  std::string name;
+  std::function<std::unique_ptr<Harness>()> make;
+  /// Fails or skips the running test when the server is missing, and then returns false.
+  std::function<bool()> has_its_server = [] { return true; };
+};
+using StoreKind = Kind<testing::StoreHarness>;
+using DestinationKind = Kind<DestinationHarness>;
 
-// The parts that worlds are made of.
-std::unique_ptr<testing::StoreHarness> memory_store(std::int32_t partitions);
-std::unique_ptr<testing::StoreHarness> postgres_store();
-std::unique_ptr<testing::PublisherHarness> memory_destination();
-std::unique_ptr<testing::PublisherHarness> file_destination();
-std::unique_ptr<testing::PublisherHarness> rabbitmq_destination();
+struct World {
+  StoreKind store;
+  DestinationKind destination;
+};
+
+/// All that this build has.
+std::vector<StoreKind> store_kinds();
+/// That of this test program: each world_<name>.cpp defines it.
+DestinationKind destination_kind();
 
 /// A destination that scenarios can take away, and whose attempts they can make fail.
 class Destination {
  public:
-  explicit Destination(std::unique_ptr<testing::PublisherHarness> harness);
+  explicit Destination(std::unique_ptr<DestinationHarness> harness);
   ~Destination();
 
   /// A publisher for one more relay. Attempts are counted over all publishers of the destination.
@@ -57,7 +68,7 @@ class Destination {
  private:
   struct Faults;
   class FaultyPublisher;
-  std::unique_ptr<testing::PublisherHarness> harness_;
+  std::unique_ptr<DestinationHarness> harness_;
   std::shared_ptr<Faults> faults_;
 };
 

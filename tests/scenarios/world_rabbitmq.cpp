@@ -1,11 +1,9 @@
-#include <unistd.h>
-
-#include <atomic>
 #include <string>
 
 #include <postrider/publisher/amqp.hpp>
 
 #include "scenarios/world.hpp"
+#include "servers/need_rabbitmq.hpp"
 #include "servers/rabbitmq_server.hpp"
 #include "servers/rabbitmq_session.hpp"
 
@@ -13,7 +11,7 @@ namespace postrider::scenarios {
 namespace {
 
 /// An exchange and a queue of its own on the shared server.
-class RabbitmqDestination final : public testing::PublisherHarness {
+class RabbitmqDestination final : public DestinationHarness {
  public:
   RabbitmqDestination() : session_(testing::shared_rabbitmq().ports().amqp) {
     session_.declare_exchange(name_);
@@ -31,32 +29,27 @@ class RabbitmqDestination final : public testing::PublisherHarness {
     options.exchange = name_;
     return make_amqp_publisher(options);
   }
-  std::vector<testing::Received> received() override {
-    for (auto& message : session_.take_all(name_)) {
-      testing::Received one;
-      one.event_id = message.message_id;
-      received_.push_back(std::move(one));
-    }
+  std::vector<std::string> received_ids() override {
+    for (const auto& message : session_.take_all(name_))
+      received_.push_back(message.message_id);
     return received_;
   }
-  bool take_down() override { return false; }
-  bool bring_up() override { return false; }
 
  private:
-  static std::string fresh_name() {
-    static std::atomic<int> last = 0;
-    return "scenario-" + std::to_string(getpid()) + "-" + std::to_string(++last);
-  }
-
   const std::string name_ = fresh_name();
   testing::RabbitmqSession session_;
-  std::vector<testing::Received> received_;
+  std::vector<std::string> received_;
 };
+
+bool has_rabbitmq() {
+  testing::need_rabbitmq();
+  return !::testing::Test::IsSkipped() && !::testing::Test::HasFailure();
+}
 
 }  // namespace
 
-std::unique_ptr<testing::PublisherHarness> rabbitmq_destination() {
-  return std::make_unique<RabbitmqDestination>();
+DestinationKind destination_kind() {
+  return {"rabbitmq", [] { return std::make_unique<RabbitmqDestination>(); }, has_rabbitmq};
 }
 
 }  // namespace postrider::scenarios

@@ -89,18 +89,6 @@ void NatsServer::add_stream(const std::string& name, const std::string& more) co
       R"({"name":")" + name + R"(","subjects":[")" + name + R"(.>"])" + more + "}");
 }
 
-void NatsServer::publish(const std::vector<NatsMessage>& messages) const {
-  const auto client = connect(url());
-  const auto context = jetstream(client.get());
-  for (const auto& [subject, headers, body] : messages) {
-    const auto message = make(natsMsg_Destroy, natsMsg_Create, subject.c_str(), nullptr,
-                              body.data(), static_cast<int>(body.size()));
-    for (const auto& [name, value] : headers)
-      must(natsMsgHeader_Set(message.get(), name.c_str(), value.c_str()));
-    must(js_PublishMsg(nullptr, context.get(), message.get(), nullptr, nullptr));
-  }
-}
-
 std::vector<NatsMessage> NatsServer::messages(const std::string& stream) const {
   const auto client = connect(url());
   const auto context = jetstream(client.get());

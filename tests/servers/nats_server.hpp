@@ -31,7 +31,6 @@ class NatsServer : public ServerProcess {
   std::string api(const std::string& operation, const std::string& json = "") const;
   /// On disk, for the subjects `name`.>; `more` are JSON members, each after a comma.
   void add_stream(const std::string& name, const std::string& more = "") const;
-  void publish(const std::vector<NatsMessage>& messages) const;
   [[nodiscard]] std::vector<NatsMessage> messages(const std::string& stream) const;
   /// Until the result is dropped, a plain subscriber answers each request with all of `replies`.
   [[nodiscard]] std::shared_ptr<void> respond(const std::string& subject,
