@@ -41,11 +41,29 @@ postrider_bench(bench
     machine.hpp machine.cpp
     drain_block.cpp
     jobs_block.cpp job_rows.hpp
+    publishers_block.cpp
     rounds.hpp rounds.cpp
     writer_block.cpp
   DEPENDS store_postgres test_postgres test_rabbitmq postrider_dep_cli11 postrider_dep_libpq
           postrider_dep_json)
 add_dependencies(bench bench-bare bench-writer bench-drain bench-jobs)
+
+if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
+  postrider_bench(bench-publishers
+    SOURCES
+      publishers/race.hpp publishers/race_main.cpp
+      publishers/race_http.cpp
+      publishers/race_nats.cpp
+      publishers/race_rabbitmq.cpp bare_publish.cpp
+      publishers/race_redis.cpp
+    DEPENDS
+      postrider_dep_json
+      publisher_http postrider_dep_curl
+      publisher_nats test_nats postrider_dep_libnats
+      publisher_amqp test_rabbitmq postrider_dep_rabbitmq
+      publisher_redis test_redis postrider_dep_hiredis)
+  add_dependencies(bench bench-publishers)
+endif()
 
 # Parts, one function at a time.
 find_package(benchmark QUIET)

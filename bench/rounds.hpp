@@ -30,7 +30,8 @@ struct Sizes {
 
 /// What `Sizes::only` may name, in the order in which they run.
 [[nodiscard]] inline std::vector<std::string> block_names() {
-  return {"writer", "jobs", "held_writer", "rabbitmq_small", "memory", "rabbitmq_large"};
+  return {"writer",         "jobs",   "publishers",    "held_writer",
+          "rabbitmq_small", "memory", "rabbitmq_large"};
 }
 
 class Run {
@@ -73,6 +74,8 @@ class Run {
   void measure_held_writer();
   void measure_rabbitmq(const std::string& figure, const std::string& source, std::int64_t events,
                         int pairs);
+  // publishers_block.cpp
+  void measure_publishers();
   // writer_block.cpp
   void measure_writer();
   // jobs_block.cpp

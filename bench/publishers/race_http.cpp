@@ -1,0 +1,87 @@
+#include <map>
+#include <memory>
+
+#include <curl/curl.h>
+
+#include <postrider/publisher/http.hpp>
+
+#include "bench/publishers/race.hpp"
+#include "servers/http_endpoint.hpp"
+
+namespace postrider::bench {
+namespace {
+
+constexpr std::size_t connections = 8;
+
+class BareClient {
+ public:
+  BareClient(const std::string& url, std::size_t messages) : messages_(messages) {
+    for (std::size_t i = 0; i < connections; ++i) {
+      CURL* const easy = curl_easy_init();
+      curl_easy_setopt(easy, CURLOPT_URL, url.c_str());
+      curl_easy_setopt(easy, CURLOPT_PROXY, "");
+      curl_easy_setopt(easy, CURLOPT_POSTFIELDS, payload.c_str());
+      curl_easy_setopt(easy, CURLOPT_FAILONERROR, 1L);
+      start_next(easy);
+    }
+  }
+  ~BareClient() {
+    for (const auto& [easy, headers] : headers_) {
+      curl_easy_cleanup(easy);
+      curl_slist_free_all(headers);
+    }
+    curl_multi_cleanup(multi_);
+  }
+  BareClient(const BareClient&) = delete;
+  BareClient& operator=(const BareClient&) = delete;
+
+  void run() {
+    int ignored = 0;
+    for (std::size_t answered = 0; answered < messages_;) {
+      curl_multi_poll(multi_, nullptr, 0, 1000, nullptr);
+      curl_multi_perform(multi_, &ignored);
+      while (const auto* done = curl_multi_info_read(multi_, &ignored)) {
+        if (done->data.result != CURLE_OK) throw std::runtime_error("the endpoint refuses");
+        CURL* const easy = done->easy_handle;
+        curl_multi_remove_handle(multi_, easy);
+        start_next(easy);
+        ++answered;
+      }
+    }
+  }
+
+ private:
+  void start_next(CURL* easy) {
+    auto& headers = headers_[easy];
+    if (sent_ == messages_) return;
+    curl_slist_free_all(std::exchange(headers, nullptr));
+    for (const auto& [name, value] : bare_headers(++sent_))
+      headers = curl_slist_append(headers, (std::string(name) + ": " + value).c_str());
+    curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers);
+    curl_multi_add_handle(multi_, easy);
+  }
+
+  const std::size_t messages_;
+  std::size_t sent_ = 0;
+  CURLM* multi_ = curl_multi_init();
+  std::map<CURL*, curl_slist*> headers_;
+};
+
+double bare_rate(std::size_t messages) {
+  const testing::HttpEndpoint endpoint;
+  return rate_of(messages, [&] { BareClient(endpoint.url(), messages).run(); });
+}
+
+}  // namespace
+
+Rates race_http(std::size_t messages, const Arguments& /*arguments*/) {
+  const testing::HttpEndpoint endpoint;
+  HttpOptions options;
+  options.url = endpoint.url();
+  options.plain_http = true;
+  options.allow = {"127.0.0.1"};
+  options.connections = connections;
+  return {bare_rate(messages), rate_of(messages, *make_http_publisher(options))};
+}
+
+}  // namespace postrider::bench

@@ -1,0 +1,54 @@
+#include <memory>
+#include <vector>
+
+#include <hiredis/hiredis.h>
+
+#include <postrider/publisher/redis.hpp>
+
+#include "bench/publishers/race.hpp"
+#include "servers/redis_server.hpp"
+
+namespace postrider::bench {
+namespace {
+
+void append(redisContext* context, std::size_t number) {
+  const auto headers = bare_headers(number);
+  std::vector<const char*> words{"XADD", "events", "*", "payload", payload.c_str()};
+  for (const auto& [name, value] : headers) {
+    words.push_back(name);
+    words.push_back(value.c_str());
+  }
+  redisAppendCommandArgv(context, static_cast<int>(words.size()), words.data(), nullptr);
+}
+
+void await_reply(redisContext* context) {
+  void* reply = nullptr;
+  if (redisGetReply(context, &reply) != REDIS_OK) throw std::runtime_error(context->errstr);
+  const bool added = static_cast<redisReply*>(reply)->type == REDIS_REPLY_STRING;
+  freeReplyObject(reply);
+  if (!added) throw std::runtime_error("Redis refuses XADD");
+}
+
+void send_bare(int port, std::size_t messages) {
+  const std::shared_ptr<redisContext> context(redisConnect("127.0.0.1", port), redisFree);
+  for (std::size_t sent = 0, answered = 0; answered < messages; ++answered) {
+    while (sent < messages && sent - answered < window)
+      append(context.get(), ++sent);
+    await_reply(context.get());
+  }
+}
+
+}  // namespace
+
+Rates race_redis(std::size_t messages, const Arguments& /*arguments*/) {
+  // A rewrite of the log would fall into one side only.
+  const testing::RedisServer server("auto-aof-rewrite-percentage 0");
+  const auto bare = rate_of(messages, [&] { send_bare(server.port(), messages); });
+  server.call({"DEL", "events"});
+  RedisOptions options;
+  options.url = server.url();
+  options.create_stream = true;
+  return {bare, rate_of(messages, *make_redis_publisher(options))};
+}
+
+}  // namespace postrider::bench
