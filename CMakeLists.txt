@@ -47,6 +47,7 @@ set(postrider_folders
     src/consumer/kafka
     src/publisher/http
     src/broker/common
+    src/consumer/pull
     src/broker/nats
     src/publisher/nats
     src/consumer/nats

@@ -4,7 +4,7 @@
 postrider_component(outbox
   DESCRIPTION "Events and receipts as values, typed events, and the seams of stores and publishers"
   # Also what several backends share, as a library belongs to one component.
-  LIBRARIES store_common publisher_common consumer_common broker_common values base)
+  LIBRARIES store_common publisher_common consumer_common consumer_pull broker_common values base)
 postrider_component(relay
   DESCRIPTION "Relay, worker, receiver and sagas as objects inside an application"
   LIBRARIES saga engine core schedule)
@@ -27,10 +27,10 @@ postrider_component(kafka
   LIBRARIES publisher_kafka consumer_kafka broker_kafka)
 postrider_component(nats
   DESCRIPTION "Postrider on NATS JetStream"
-  LIBRARIES publisher_nats broker_nats)
+  LIBRARIES publisher_nats consumer_nats broker_nats)
 postrider_component(redis
   DESCRIPTION "Postrider on Redis Streams"
-  LIBRARIES publisher_redis broker_redis)
+  LIBRARIES publisher_redis consumer_redis broker_redis)
 postrider_component(amqp
   DESCRIPTION "Postrider on RabbitMQ: destination, consumer, and source of jobs for workers"
   LIBRARIES publisher_amqp consumer_amqp broker_amqp)

@@ -26,18 +26,6 @@ std::uint16_t number_of(std::string_view text, int base) {
   return std::from_chars(text.data(), end, number, base).ptr == end ? number : std::uint16_t{0};
 }
 
-std::optional<std::string> percent_decoded(std::string_view text) {
-  std::string decoded;
-  while (text.find('%') != npos) {
-    decoded += take_until(text, "%");
-    const auto byte = number_of(text.substr(0, 2), 16);
-    if (text.size() < 2 || byte == 0) return std::nullopt;
-    decoded += static_cast<char>(byte);
-    text.remove_prefix(2);
-  }
-  return decoded.append(text);
-}
-
 Result<void> read_credentials(std::string_view text, ServerUrl& url) {
   // Logs show the user, so a secret must never be accepted in that place.
   if (text.find(':') == npos) {
@@ -64,6 +52,18 @@ std::optional<ServerAddress> parse_address(std::string_view text, std::uint16_t 
 }
 
 }  // namespace
+
+std::optional<std::string> percent_decoded(std::string_view text) {
+  std::string decoded;
+  while (text.find('%') != npos) {
+    decoded += take_until(text, "%");
+    const auto byte = number_of(text.substr(0, 2), 16);
+    if (text.size() < 2 || byte == 0) return std::nullopt;
+    decoded += static_cast<char>(byte);
+    text.remove_prefix(2);
+  }
+  return decoded.append(text);
+}
 
 Error bad_url(std::string message) {
   return {ErrorCode::config_invalid, Disposition::stop, std::move(message), "config", ""};

@@ -3,6 +3,7 @@
 /// scheme://[[user]:password@]host[:port][,host[:port]…][/path]
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,6 +28,9 @@ struct ServerUrl {
 
 /// Errors: `config_invalid`; the URL is not quoted, as it may hold a secret.
 [[nodiscard]] Result<ServerUrl> parse_server_url(std::string_view text, std::uint16_t default_port);
+
+/// Nothing when a % is not followed by two hexadecimal digits, or encodes NUL.
+[[nodiscard]] std::optional<std::string> percent_decoded(std::string_view text);
 
 /// For what a broker demands of its URL beyond the grammar.
 [[nodiscard]] Error bad_url(std::string message);

@@ -49,4 +49,30 @@ Outcome outcome_of_ack(const Packet& reply, std::string_view stream) {
   return failure_of(reply, ack).outcome();
 }
 
+Result<ConsumerState> consumer_state_of(const Packet& reply) {
+  const auto document = parse(reply);
+  const auto& config = member(document, "config");
+  if (!config.is_object()) return failure_of(reply, document).error("nats");
+  const std::chrono::nanoseconds ack_wait(integer(config, "ack_wait"));
+  return ConsumerState{.explicit_pull = text(config, "ack_policy") == "explicit" &&
+                                        text(config, "deliver_subject").empty(),
+                       .ack_wait = std::chrono::ceil<milliseconds>(ack_wait),
+                       .max_deliver = integer(config, "max_deliver"),
+                       .max_ack_pending = integer(config, "max_ack_pending"),
+                       .ack_pending = integer(document, "num_ack_pending")};
+}
+
+std::string pull_request(std::size_t batch, milliseconds expiry) {
+  return Json{{"batch", batch}, {"expires", std::chrono::nanoseconds(expiry).count()}}.dump();
+}
+
+Result<void> check_pull_status(const Packet& status) {
+  const auto code = status.headers()["Status"].substr(0, 3);
+  if (code == "404" || code == "408") return {};
+  return Error{ErrorCode::unavailable, Disposition::retry,
+               "JetStream refused a pull request; check that the consumer exists and has a leader, "
+               "and its max_batch, max_expires and max_waiting.",
+               "nats", code};
+}
+
 }  // namespace postrider::nats

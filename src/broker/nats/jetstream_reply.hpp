@@ -3,6 +3,9 @@
 /// The JSON documents with which JetStream replies. Any subscriber can reply, so nothing about them
 /// is taken for granted.
 
+#include <cstddef>
+#include <cstdint>
+#include <string>
 #include <string_view>
 
 #include <postrider/outcome.hpp>
@@ -14,5 +17,21 @@ namespace postrider::nats {
 /// Of the reply to a publish. The acknowledgement of a duplicate is a confirmation. It must name
 /// `stream`, unless that is empty.
 [[nodiscard]] Outcome outcome_of_ack(const Packet& reply, std::string_view stream);
+
+struct ConsumerState {
+  bool explicit_pull = false;  ///< a pull consumer that wants each message acknowledged
+  milliseconds ack_wait{0};
+  std::int64_t max_deliver = 0;  ///< not positive: no limit
+  std::int64_t max_ack_pending = 0;
+  std::int64_t ack_pending = 0;
+};
+
+/// Of the reply to CONSUMER.INFO.
+[[nodiscard]] Result<ConsumerState> consumer_state_of(const Packet& reply);
+
+/// The body of CONSUMER.MSG.NEXT.
+[[nodiscard]] std::string pull_request(std::size_t batch, milliseconds expiry);
+/// Errors: `status` ends a pull request for another reason than a lack of messages.
+[[nodiscard]] Result<void> check_pull_status(const Packet& status);
 
 }  // namespace postrider::nats

@@ -72,13 +72,10 @@ Result<Connection> Connection::open(const NatsConnectionOptions& options) {
   auto client = log_in(options);
   if (!client) return client.error();
   Connection connection(std::move(client).value());
-  auto status = connection.subscribe();
-  // A round trip, so that a denied inbox is known before anything is published.
-  if (status == NATS_OK) {
-    status = natsConnection_FlushTimeout(connection.client_.get(), options.connect_timeout.count());
-  }
-  if (status == NATS_OK) status = connection.last_error();
-  if (status != NATS_OK) return error_of(status);
+  if (const auto status = connection.subscribe(); status != NATS_OK) return error_of(status);
+  // A denied inbox must be known before anything is published.
+  const auto flushed = connection.flush(Deadline::after(options.connect_timeout));
+  if (!flushed) return flushed.error();
   return connection;
 }
 
@@ -124,6 +121,14 @@ Result<void> Connection::publish(const Packet& packet) {
   const auto status = natsConnection_PublishMsg(client_.get(), packet.native());
   if (status == NATS_MAX_PAYLOAD || status == NATS_NO_SERVER_SUPPORT) return error_of(status);
   failure_ = status;
+  return {};
+}
+
+Result<void> Connection::flush(Deadline deadline) {
+  const auto patience = std::max(deadline.remaining(), milliseconds(1));
+  if (failure_ == NATS_OK) failure_ = natsConnection_FlushTimeout(client_.get(), patience.count());
+  if (failure_ == NATS_OK) failure_ = last_error();
+  if (failure_ != NATS_OK) return error_of(failure_);
   return {};
 }
 

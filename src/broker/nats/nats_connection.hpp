@@ -31,6 +31,9 @@ class Connection {
   /// Errors: nothing of `packet` left. A write that fails is reported by `receive`.
   [[nodiscard]] Result<void> publish(const Packet& packet);
 
+  /// Waits until the server has read all that was published. Errors: the connection is finished.
+  [[nodiscard]] Result<void> flush(Deadline deadline);
+
   /// Appends what has come into the inbox.
   ///
   /// Blocking: at most until something comes, `bell` (may be null) rings or `patience` is over.

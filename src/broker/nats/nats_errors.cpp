@@ -58,7 +58,8 @@ constexpr std::array client_table{
 constexpr std::int64_t headers_too_large = 10097;  // libnats 3.4 has no name for it
 
 constexpr std::array jetstream_table{
-    Row{JSStreamNotFoundErr, no_stream},
+    Row{JSStreamNotFoundErr,
+        {not_found, stop, "stream_missing", "JetStream has no stream of this name; create it."}},
     Row{JSClusterNotAvailErr, no_stream},
     Row{JSStreamStoreFailedErr, full},
     Row{JSAccountResourcesExceededErr, full},
@@ -79,7 +80,7 @@ constexpr std::array jetstream_table{
         {limit_exceeded, reject, "limit_exceeded",
          "The headers are over JetStream's 64 KiB; write fewer."}},
     Row{JSConsumerNotFoundErr,
-        {not_found, retry, "consumer_missing",
+        {not_found, stop, "consumer_missing",
          "The stream has no consumer of this name; create a durable pull consumer."}},
 };
 

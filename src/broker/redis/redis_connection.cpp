@@ -24,6 +24,10 @@ Error outage(ErrorCode code, std::string message) {
   return {code, Disposition::retry, std::move(message), "redis", ""};
 }
 
+Error protocol_error() {
+  return outage(ErrorCode::protocol, "The server does not answer like Redis; check host and port.");
+}
+
 // hiredis bounds the depth.
 Reply copy_of(const redisReply& native) {
   Reply reply;
@@ -43,8 +47,8 @@ Reply copy_of(const redisReply& native) {
 
 }  // namespace
 
-Error protocol_error() {
-  return outage(ErrorCode::protocol, "The server does not answer like Redis; check host and port.");
+Error timeout_error() {
+  return outage(ErrorCode::timeout, "Redis did not answer in time; check it and the network.");
 }
 
 const Reply& Reply::operator[](std::size_t index) const {
@@ -111,9 +115,7 @@ Result<Reply> Connection::call(const Command& command, Deadline deadline) {
   do {
     if (auto alive = exchange(replies, nullptr, deadline.remaining()); !alive) return alive.error();
   } while (replies.empty() && !deadline.passed());
-  if (replies.empty()) {
-    return outage(ErrorCode::timeout, "Redis did not answer in time; check it and the network.");
-  }
+  if (replies.empty()) return timeout_error();
   if (replies[0].kind != Reply::Kind::error) return std::move(replies[0]);
   return find_error(replies[0].text).error("redis");
 }

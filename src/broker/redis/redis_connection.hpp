@@ -68,7 +68,7 @@ class Connection {
   std::size_t unanswered_ = 0;
 };
 
-/// For a reply that its command cannot have.
-[[nodiscard]] Error protocol_error();
+/// For a reply that did not come.
+[[nodiscard]] Error timeout_error();
 
 }  // namespace postrider::redis

@@ -55,7 +55,7 @@ constexpr std::array table{
         {config_invalid, stop, "not_a_stream",
          "The key holds something other than a stream; choose another key."}},
     Row{"NOGROUP ",
-        {not_found, retry, "group_missing",
+        {not_found, stop, "group_missing",
          "The stream or its consumer group does not exist; use XGROUP CREATE."}},
     Row{"ERR DB index",
         {config_invalid, stop, "database_missing",

@@ -1,0 +1,31 @@
+#pragma once
+/// \file
+/// A client of a durable pull consumer of JetStream. Several clients of one consumer keep the order
+/// of the stream only if its max_ack_pending is 1: docs/brokers/nats.md.
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <postrider/broker/nats.hpp>
+#include <postrider/consumer.hpp>
+
+namespace postrider {
+
+struct NatsConsumerOptions : NatsConnectionOptions {
+  std::string stream;
+  std::string consumer;  ///< must exist, with explicit acknowledgements
+  /// At most a third of the consumer's ack_wait; 100 ms to 10 min.
+  milliseconds progress_interval{1'000};
+  /// If `open` finds unacknowledged messages, nothing is read until they are due again, so that
+  /// their successors do not overtake them.
+  bool ordered = true;
+};
+
+/// Every fault of `options` at once, one sentence each. The password is in none of them.
+[[nodiscard]] std::vector<std::string> validate(const NatsConsumerOptions& options);
+
+/// Nothing is connected before `open`, which also reports invalid options.
+[[nodiscard]] std::unique_ptr<Consumer> make_nats_consumer(NatsConsumerOptions options);
+
+}  // namespace postrider

@@ -1,0 +1,3 @@
+postrider_library(consumer_nats
+  SOURCES nats_consumer.cpp
+  DEPENDS base broker_nats consumer_pull)

@@ -1,0 +1,199 @@
+// One pull request is outstanding at a time. It ends when its batch is complete, or with a status
+// message. Source: NATS's reference of the JetStream wire API.
+
+#include <postrider/consumer/nats.hpp>
+
+#include <algorithm>
+#include <charconv>
+#include <sstream>
+#include <utility>
+
+#include "broker/common/option_checks.hpp"
+#include "broker/common/server_url.hpp"
+#include "broker/nats/jetstream_reply.hpp"
+#include "broker/nats/nats_connection.hpp"
+#include "broker/nats/nats_errors.hpp"
+#include "consumer/pull/pull_consumer.hpp"
+
+namespace postrider {
+namespace nats {
+namespace {
+
+constexpr milliseconds status_patience{1'000};  // beyond the expiry of a request
+constexpr milliseconds redelivery_slack{500};   // for the server's timer behind ack_wait
+constexpr int reports_per_ack_wait = 3;
+
+std::string api_subject(const std::string& operation, const NatsConsumerOptions& options) {
+  return "$JS.API.CONSUMER." + operation + '.' + options.stream + '.' + options.consumer;
+}
+
+Headers unescaped_headers(const Packet& packet) {
+  auto headers = packet.headers();
+  for (auto& [name, value] : headers) {
+    if (name.starts_with("ce-")) value = broker::percent_decoded(value).value_or(value);
+  }
+  if (auto type = headers.extract("Content-Type"))
+    headers["content-type"] = std::move(type.mapped());
+  return headers;
+}
+
+/// The reply subject is $JS.ACK.[domain.account.]stream.consumer.deliveries.sequence and three or
+/// more further tokens.
+Result<pull::Entry> entry_of(const Packet& packet, const ConsumerState& consumer) {
+  constexpr std::size_t short_form = 9;
+  const std::string handle(packet.reply());
+  std::vector<std::string> tokens;
+  std::istringstream text(handle);
+  for (std::string token; std::getline(text, token, '.');)
+    tokens.push_back(token);
+  if (tokens.size() < short_form || !handle.starts_with("$JS.ACK."))
+    return error_of(NATS_PROTOCOL_ERROR);
+  const std::size_t at = tokens.size() == short_form ? 4 : 6;
+  std::int64_t deliveries = 0;
+  std::from_chars(tokens[at].data(), tokens[at].data() + tokens[at].size(), deliveries);
+
+  IncomingMessage message;
+  message.headers = unescaped_headers(packet);
+  message.body = packet.body();
+  message.redelivered = deliveries > 1;
+  message.last_delivery = consumer.max_deliver > 0 && deliveries >= consumer.max_deliver;
+  return pull::Entry{tokens[at + 1], handle, std::move(message)};
+}
+
+/// JetStream hands out new messages while those of a dead client wait for their ack_wait to pass.
+milliseconds wait_for_redeliveries(const ConsumerState& consumer) {
+  const bool could_overtake = consumer.ack_pending > 0 && consumer.max_ack_pending != 1;
+  return could_overtake ? consumer.ack_wait + redelivery_slack : milliseconds(0);
+}
+
+class PullSubscription final : public pull::Subscription {
+ public:
+  PullSubscription(NatsConsumerOptions options, ConsumerState consumer, Connection connection)
+      : options_(std::move(options)), consumer_(consumer), connection_(std::move(connection)) {}
+
+  Result<pull::Fetched> fetch(pull::Demand demand, const Bell& bell,
+                              milliseconds patience) override {
+    if (demand.messages > 0 && awaited_ == 0 && (!options_.ordered || first_pull_.passed())) {
+      if (auto asked = ask(demand.messages); !asked) return asked.error();
+    }
+    std::vector<Packet> packets;
+    if (auto alive = connection_.receive(packets, &bell, patience); !alive) return alive.error();
+    pull::Fetched fetched;
+    for (const auto& packet : packets) {
+      if (auto taken = take(packet, fetched); !taken) return taken.error();
+    }
+    // A server may drop a request without a word; a dead connection is for the pings to find.
+    if (packets.empty() && answered_by_.passed()) awaited_ = 0;
+    return fetched;
+  }
+
+  Result<void> acknowledge(const std::vector<pull::Handle>& handles, Deadline deadline) override {
+    return signal(handles, "+ACK", deadline);
+  }
+
+  // JetStream does not tell a client that it has given a message to another.
+  Result<std::set<pull::Handle>> keep(const std::vector<pull::Handle>& handles,
+                                      Deadline deadline) override {
+    if (auto sent = signal(handles, "+WPI", deadline); !sent) return sent.error();
+    return std::set<pull::Handle>();
+  }
+
+  // What is left comes again after ack_wait. A -NAK could hand it to our own outstanding request.
+  void leave(Deadline /*deadline*/) override {}
+
+ private:
+  Result<void> ask(std::size_t count) {
+    awaited_ = count;
+    // The request of a dead client must be gone before its messages are due again.
+    const auto expiry = options_.progress_interval;
+    answered_by_ = Deadline::after(expiry + status_patience);
+    return connection_.publish(Packet(api_subject("MSG.NEXT", options_),
+                                      connection_.reply_subject(++request_),
+                                      pull_request(count, expiry)));
+  }
+
+  Result<void> take(const Packet& packet, pull::Fetched& fetched) {
+    if (packet.reply().empty()) {
+      if (connection_.request_of(packet) == request_) awaited_ = 0;
+      return check_pull_status(packet);
+    }
+    auto entry = entry_of(packet, consumer_);
+    if (!entry) return entry.error();
+    fetched.entries.push_back(std::move(entry).value());
+    if (awaited_ > 0) --awaited_;
+    return {};
+  }
+
+  Result<void> signal(const std::vector<pull::Handle>& handles, std::string_view word,
+                      Deadline deadline) {
+    for (const auto& handle : handles) {
+      if (auto sent = connection_.publish(Packet(handle, "", word)); !sent) return sent;
+    }
+    return connection_.flush(deadline);
+  }
+
+  const NatsConsumerOptions options_;
+  const ConsumerState consumer_;
+  const Deadline first_pull_ = Deadline::after(wait_for_redeliveries(consumer_));
+  Connection connection_;
+  std::uint64_t request_ = 0;
+  std::size_t awaited_ = 0;  // messages of the outstanding request
+  Deadline answered_by_ = Deadline::after({});
+};
+
+Result<ConsumerState> look_up(Connection& connection, const NatsConsumerOptions& options) {
+  const auto deadline = Deadline::after(options.connect_timeout);
+  auto alive =
+      connection.publish(Packet(api_subject("INFO", options), connection.reply_subject(0), ""));
+  std::vector<Packet> replies;
+  while (alive && replies.empty() && !deadline.passed())
+    alive = connection.receive(replies, nullptr, deadline.remaining());
+  if (!alive) return alive.error();
+  if (replies.empty()) return error_of(NATS_TIMEOUT);
+  return consumer_state_of(replies.front());
+}
+
+std::vector<std::string> mismatches(const ConsumerState& consumer,
+                                    const NatsConsumerOptions& options) {
+  std::vector<std::string> faults;
+  if (!consumer.explicit_pull) {
+    faults.emplace_back(
+        "The consumer could lose messages; create it as a pull consumer with ack_policy explicit.");
+  }
+  if (consumer.ack_wait < reports_per_ack_wait * options.progress_interval) {
+    faults.emplace_back(
+        "The consumer's ack_wait is below three times progress_interval; raise it.");
+  }
+  return faults;
+}
+
+Result<std::unique_ptr<pull::Subscription>> subscribe(const NatsConsumerOptions& options,
+                                                      std::size_t /*turn*/) {
+  if (auto valid = broker::require_none(validate(options)); !valid) return valid.error();
+  auto connection = Connection::open(options);
+  if (!connection) return connection.error();
+  const auto consumer = look_up(*connection, options);
+  if (!consumer) return consumer.error();
+  if (auto fits = broker::require_none(mismatches(*consumer, options)); !fits) return fits.error();
+  return {std::make_unique<PullSubscription>(options, *consumer, std::move(connection).value())};
+}
+
+}  // namespace
+}  // namespace nats
+
+std::vector<std::string> validate(const NatsConsumerOptions& options) {
+  auto faults = nats::faults_of(options);
+  if (!nats::is_name(options.stream) || !nats::is_name(options.consumer)) {
+    faults.emplace_back(
+        "stream and consumer must be names without spaces, dots, wildcards and slashes.");
+  }
+  broker::check_timeout("progress_interval", options.progress_interval, faults);
+  return faults;
+}
+
+std::unique_ptr<Consumer> make_nats_consumer(NatsConsumerOptions options) {
+  const ConsumerTraits traits{"nats", options.progress_interval};
+  return pull::make_consumer(traits, std::bind_front(nats::subscribe, std::move(options)));
+}
+
+}  // namespace postrider

@@ -1,0 +1,163 @@
+// A script cannot block, so an idle member waits in a plain XREAD, which consumes nothing and
+// returns when the stream grows. A member that holds entries polls instead: a blocked connection
+// would delay its acknowledgements.
+
+#include <postrider/consumer/redis.hpp>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/common/option_checks.hpp"
+#include "broker/redis/redis_errors.hpp"
+#include "broker/redis/redis_login.hpp"
+#include "consumer/pull/pull_consumer.hpp"
+#include "consumer/redis/group_scripts.hpp"
+
+namespace postrider {
+namespace redis {
+namespace {
+
+constexpr milliseconds idle_block{100};  // also how often a standby looks for abandoned entries
+constexpr milliseconds busy_poll{10};
+constexpr int reports_per_claim = 4;
+
+std::string take_field(Headers& fields, const std::string& name) {
+  auto field = fields.extract(name);
+  return field ? std::move(field.mapped()) : std::string();
+}
+
+pull::Entry entry_of(const Reply& reply, bool redelivered) {
+  IncomingMessage message;
+  message.redelivered = redelivered;
+  const auto& fields = reply[1];
+  for (std::size_t i = 0; i < fields.elements.size(); i += 2)
+    message.headers.emplace(fields[i].text, fields[i + 1].text);
+  const bool debezium = !message.headers.contains("payload");
+  message.body = take_field(message.headers, debezium ? "value" : "payload");
+  if (debezium) message.key = take_field(message.headers, "key");
+  return {reply[0].text, reply[0].text, std::move(message)};
+}
+
+class GroupMember final : public pull::Subscription {
+ public:
+  GroupMember(RedisConsumerOptions options, std::string name, Connection connection)
+      : options_(std::move(options)), name_(std::move(name)), connection_(std::move(connection)) {}
+
+  /// Makes what this member holds, also from an earlier connection, free for anybody to claim.
+  Result<void> release(Deadline deadline) {
+    for (const auto script : {set_idle_script, prune_script}) {
+      if (auto ran = run(script, options_.claim_after, 0, deadline); !ran) return ran.error();
+    }
+    return {};
+  }
+
+  Result<pull::Fetched> fetch(pull::Demand demand, const Bell& bell,
+                              milliseconds patience) override {
+    if (demand.messages > 0 && !blocked_) {
+      auto fetched = read(demand.messages);
+      if (!fetched || !fetched->entries.empty() || fetched->vanished > 0) return fetched;
+      if (demand.holding) {
+        patience = std::min(patience, busy_poll);
+      } else {
+        block();
+      }
+    }
+    if (auto waited = wait(bell, patience); !waited) return waited.error();
+    return pull::Fetched{};
+  }
+
+  Result<void> acknowledge(const std::vector<pull::Handle>& handles, Deadline deadline) override {
+    Command command{"XACK", options_.stream, options_.group};
+    command.insert(command.end(), handles.begin(), handles.end());
+    if (auto reply = connection_.call(command, deadline); !reply) return reply.error();
+    return {};
+  }
+
+  Result<std::set<pull::Handle>> keep(const std::vector<pull::Handle>& handles,
+                                      Deadline deadline) override {
+    const auto ours = run(set_idle_script, milliseconds(0), 0, deadline);
+    if (!ours) return ours.error();
+    std::set lost(handles.begin(), handles.end());
+    for (const auto& id : ours->elements)
+      lost.erase(id.text);
+    return lost;
+  }
+
+  // If this fails, the entries are claimed after `claim_after`.
+  void leave(Deadline deadline) override {
+    if (!blocked_) (void)release(deadline);
+  }
+
+ private:
+  Result<Reply> run(std::string_view script, milliseconds idle, std::size_t count,
+                    Deadline deadline) {
+    return connection_.call(
+        {"EVAL", script, "1", options_.stream, options_.group, name_, std::to_string(idle.count()),
+         std::to_string(count), options_.ordered ? "ordered" : "shared"},
+        deadline);
+  }
+
+  Result<pull::Fetched> read(std::size_t count) {
+    const auto answer =
+        run(fetch_script, options_.claim_after, count, Deadline::after(options_.connect_timeout));
+    if (!answer) return answer.error();
+    const auto& reply = *answer;
+    pull::Fetched fetched{{}, static_cast<std::size_t>(reply[2].integer)};
+    for (const auto& entry : reply[0].elements)
+      fetched.entries.push_back(entry_of(entry, reply[1].integer == 1));
+    return fetched;
+  }
+
+  void block() {
+    connection_.append({"XREAD", "COUNT", "1", "BLOCK", std::to_string(idle_block.count()),
+                        "STREAMS", options_.stream, "$"});
+    blocked_ = true;
+    unblocked_by_ = Deadline::after(2 * idle_block + options_.connect_timeout);
+  }
+
+  Result<void> wait(const Bell& bell, milliseconds patience) {
+    std::vector<Reply> replies;
+    if (auto alive = connection_.exchange(replies, &bell, patience); !alive) return alive;
+    if (replies.empty())
+      return blocked_ && unblocked_by_.passed() ? timeout_error() : Result<void>();
+    blocked_ = false;
+    if (replies[0].kind == Reply::Kind::error) return find_error(replies[0].text).error("redis");
+    return {};
+  }
+
+  const RedisConsumerOptions options_;
+  const std::string name_;
+  Connection connection_;
+  bool blocked_ = false;  // only while nothing is held
+  Deadline unblocked_by_ = Deadline::after({});
+};
+
+Result<std::unique_ptr<pull::Subscription>> join(const RedisConsumerOptions& options,
+                                                 const std::string& name, std::size_t turn) {
+  if (auto valid = broker::require_none(validate(options)); !valid) return valid.error();
+  auto connection = connect_to_primary(options, turn);
+  if (!connection) return connection.error();
+  auto member = std::make_unique<GroupMember>(options, name, std::move(connection).value());
+  const auto released = member->release(Deadline::after(options.connect_timeout));
+  if (!released) return released.error();
+  return {std::move(member)};
+}
+
+}  // namespace
+}  // namespace redis
+
+std::vector<std::string> validate(const RedisConsumerOptions& options) {
+  auto faults = redis::faults_of(options);
+  if (options.stream.empty()) faults.emplace_back("stream is empty; name the key of the stream.");
+  if (options.group.empty()) faults.emplace_back("group is empty; name the consumer group.");
+  broker::check_timeout("claim_after", options.claim_after, faults);
+  return faults;
+}
+
+std::unique_ptr<Consumer> make_redis_consumer(RedisConsumerOptions options) {
+  const ConsumerTraits traits{"redis", options.claim_after / redis::reports_per_claim};
+  const auto name = "postrider-" + std::to_string(system_random()->next());
+  return pull::make_consumer(traits, std::bind_front(redis::join, std::move(options), name));
+}
+
+}  // namespace postrider
