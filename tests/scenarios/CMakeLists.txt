@@ -18,6 +18,7 @@ postrider_suite(scenario_player
   SOURCES
     destination.cpp
     mortal_store.hpp mortal_store.cpp
+    one_at_a_time.cpp
     player.hpp player.cpp
     scenario.hpp scenario.cpp
     scenario_test.cpp

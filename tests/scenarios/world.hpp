@@ -28,6 +28,10 @@ class DestinationHarness {
   static std::string fresh_name();
 };
 
+/// Scenarios have several messages in flight and name their order of arrival, across aggregates
+/// too. For a destination that takes requests in parallel, this sends each after the last answer.
+std::unique_ptr<Publisher> one_at_a_time(std::unique_ptr<Publisher> publisher);
+
 /// A row or a column of the matrix.
 template <class Harness>
 struct Kind {

@@ -13,8 +13,7 @@ class HttpDestination final : public DestinationHarness {
     options.url = endpoint_.url();
     options.plain_http = true;
     options.allow = {"127.0.0.1"};
-    options.connections = 1;  // Scenarios name the order of arrival across aggregates, too.
-    return make_http_publisher(options);
+    return one_at_a_time(make_http_publisher(options));
   }
   std::vector<std::string> received_ids() override {
     std::vector<std::string> ids;
