@@ -14,10 +14,15 @@ namespace postrider::cli {
   options.amqp = settings.amqp;
   options.http = settings.http;
   options.kafka = settings.kafka;
+  options.nats = settings.nats;
+  options.redis = settings.redis;
   // A task goes where workers look for it, in the form that they read.
   if (settings.route.job) {
     options.amqp.routing_key = options.kafka.topic = settings.route.job->queue;
     options.amqp.format = options.kafka.format = {};
+    options.nats.subject = options.redis.stream = settings.route.job->queue;
+    options.nats.format = options.redis.format = {};
+    options.nats.deduplicate = false;  // The next dispatch of a job is not a duplicate.
   }
   return options;
 }

@@ -12,6 +12,7 @@ postrider_library(config
     load.hpp load.cpp
     schedule_check.hpp schedule_check.cpp
     settings.hpp
+    stream_keys.cpp
     suggestion.hpp suggestion.cpp
     time_text.hpp time_text.cpp
   DEPENDS base values

@@ -13,6 +13,8 @@
 #include <postrider/publisher/amqp.hpp>
 #include <postrider/publisher/http.hpp>
 #include <postrider/publisher/kafka.hpp>
+#include <postrider/publisher/nats.hpp>
+#include <postrider/publisher/redis.hpp>
 #include <postrider/relay_values.hpp>
 #include <postrider/route.hpp>
 #include <postrider/schedule.hpp>
@@ -37,6 +39,8 @@ struct RouteSettings {
   AmqpOptions amqp;  ///< for amqp:// and amqps://; without `url` and `window`
   HttpOptions http;  ///< for http:// and https://; without `url` and `window`
   KafkaOptions kafka = {};  ///< for kafka:// and kafkas://; without `url` and `window`
+  NatsOptions nats = {};    ///< for nats://; without `url` and `window`
+  RedisOptions redis = {};  ///< for redis://; without `url` and `window`
 };
 
 struct ScheduleSettings {

@@ -14,6 +14,10 @@ postrider_register_backend(store_sqlite POSTRIDER_REGISTRY_SQLITE)
 postrider_register_backend(store_postgres POSTRIDER_REGISTRY_POSTGRES)
 postrider_register_backend(store_mariadb POSTRIDER_REGISTRY_MARIADB)
 postrider_register_backend(publisher_kafka POSTRIDER_REGISTRY_KAFKA)
+postrider_register_backend(publisher_nats POSTRIDER_REGISTRY_NATS)
+postrider_register_backend(consumer_nats POSTRIDER_REGISTRY_NATS)
+postrider_register_backend(publisher_redis POSTRIDER_REGISTRY_REDIS)
+postrider_register_backend(consumer_redis POSTRIDER_REGISTRY_REDIS)
 postrider_register_backend(publisher_amqp POSTRIDER_REGISTRY_AMQP)
 postrider_register_backend(consumer_amqp POSTRIDER_REGISTRY_AMQP_SOURCE)
 postrider_register_backend(publisher_http POSTRIDER_REGISTRY_WEBHOOK)
@@ -27,5 +31,5 @@ postrider_library(registry
     redact.cpp
     registry.hpp registry.cpp
     runners.hpp runners.cpp
-  PRIVATE_DEPENDS base values publisher_file ${backends} postrider_dep_fmt)
+  PRIVATE_DEPENDS base values consumer_common publisher_file ${backends} postrider_dep_fmt)
 target_compile_definitions(postrider_registry PRIVATE ${definitions})

@@ -12,6 +12,7 @@ int PQlibVersion(void);
 const char* mysql_get_client_info(void);
 const char* rd_kafka_version_str(void);
 const char* amqp_version(void);
+const char* nats_GetVersion(void);
 char* curl_version(void);
 }
 
@@ -31,6 +32,9 @@ std::vector<ClientVersion> client_versions() {
 #endif
 #if POSTRIDER_REGISTRY_KAFKA
   versions.push_back({"librdkafka", rd_kafka_version_str()});
+#endif
+#if POSTRIDER_REGISTRY_NATS
+  versions.push_back({"libnats", nats_GetVersion()});
 #endif
 #if POSTRIDER_REGISTRY_AMQP
   versions.push_back({"rabbitmq-c", amqp_version()});

@@ -5,6 +5,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <postrider/consumer/nats.hpp>
+#include <postrider/consumer/redis.hpp>
+#include <postrider/consumer/tasks.hpp>
 #include <postrider/publisher/file.hpp>
 #include <postrider/store/inbox.hpp>
 #include <postrider/store/mariadb.hpp>
@@ -26,6 +29,12 @@
 #endif
 #ifndef POSTRIDER_REGISTRY_KAFKA
 #define POSTRIDER_REGISTRY_KAFKA 0
+#endif
+#ifndef POSTRIDER_REGISTRY_NATS
+#define POSTRIDER_REGISTRY_NATS 0
+#endif
+#ifndef POSTRIDER_REGISTRY_REDIS
+#define POSTRIDER_REGISTRY_REDIS 0
 #endif
 #ifndef POSTRIDER_REGISTRY_AMQP
 #define POSTRIDER_REGISTRY_AMQP 0
@@ -195,6 +204,69 @@ Result<Source> amqp_source([[maybe_unused]] const std::string& url,
 #endif
 }
 
+Result<Destination> nats_destination([[maybe_unused]] const std::string& url,
+                                     [[maybe_unused]] const DestinationOptions& options) {
+#if POSTRIDER_REGISTRY_NATS
+  auto nats = options.nats;
+  nats.url = url;
+  nats.window = options.window;
+  return validated(url, nats, make_nats_publisher);
+#else
+  return Destination{};
+#endif
+}
+
+Result<Destination> redis_destination([[maybe_unused]] const std::string& url,
+                                      [[maybe_unused]] const DestinationOptions& options) {
+#if POSTRIDER_REGISTRY_REDIS
+  auto redis = options.redis;
+  redis.url = url;
+  redis.window = options.window;
+  return validated(url, redis, make_redis_publisher);
+#else
+  return Destination{};
+#endif
+}
+
+/// The tasks of a queue are in the stream of its name, and all workers take them at once.
+template <class Options>
+Result<Source> stream_source(const std::string& url, const std::string& queue, Options options,
+                             std::unique_ptr<Consumer> (*make)(Options)) {
+  options.url = url;
+  options.stream = queue;
+  options.ordered = false;
+  if (const auto faults = validate(options); !faults.empty()) {
+    return unusable(fmt::format("{}: {}", redacted(url), fmt::join(faults, " ")));
+  }
+  return Source{fmt::format("{} {}", redacted(url), queue),
+                [options, make] { return make_task_source(make(options)); }};
+}
+
+Result<Source> nats_source([[maybe_unused]] const std::string& url,
+                           [[maybe_unused]] const SourceOptions& options) {
+#if POSTRIDER_REGISTRY_NATS
+  NatsConsumerOptions nats;
+  nats.consumer = "workers";
+  nats.ca_file = options.amqp.ca_file;
+  nats.certificate_file = options.amqp.certificate_file;
+  nats.key_file = options.amqp.key_file;
+  return stream_source(url, options.amqp.queue, nats, make_nats_consumer);
+#else
+  return Source{};
+#endif
+}
+
+Result<Source> redis_source([[maybe_unused]] const std::string& url,
+                            [[maybe_unused]] const SourceOptions& options) {
+#if POSTRIDER_REGISTRY_REDIS
+  RedisConsumerOptions redis;
+  redis.group = "workers";
+  return stream_source(url, options.amqp.queue, redis, make_redis_consumer);
+#else
+  return Source{};
+#endif
+}
+
 /// Without the query, in which many endpoints have their secret.
 [[maybe_unused]] std::string endpoint_of(const std::string& url) {
   const auto question = url.find('?');
@@ -221,7 +293,7 @@ Result<Destination> http_destination([[maybe_unused]] const std::string& url,
 template <class Made, class Options>
 struct Scheme {
   std::string_view name;
-  std::string_view form;    // for the list in messages
+  std::string_view form;    // for the list in messages; empty: known only to be refused
   std::string_view option;  // the CMake option that leaves it out
   bool built;
   Result<Made> (*make)(const std::string& url, const Options& options);
@@ -249,6 +321,14 @@ constexpr std::array destinations{
                                             POSTRIDER_REGISTRY_KAFKA, kafka_destination},
     Scheme<Destination, DestinationOptions>{"kafkas", "kafkas://…", "POSTRIDER_WITH_KAFKA",
                                             POSTRIDER_REGISTRY_KAFKA, kafka_destination},
+    Scheme<Destination, DestinationOptions>{"nats", "nats://…", "POSTRIDER_WITH_NATS",
+                                            POSTRIDER_REGISTRY_NATS, nats_destination},
+    Scheme<Destination, DestinationOptions>{"nats+tls", "nats+tls://…", "POSTRIDER_WITH_NATS",
+                                            POSTRIDER_REGISTRY_NATS, nats_destination},
+    Scheme<Destination, DestinationOptions>{"redis", "redis://…", "POSTRIDER_WITH_REDIS",
+                                            POSTRIDER_REGISTRY_REDIS, redis_destination},
+    Scheme<Destination, DestinationOptions>{"rediss", "", "POSTRIDER_WITH_REDIS",
+                                            POSTRIDER_REGISTRY_REDIS, redis_destination},
     Scheme<Destination, DestinationOptions>{"https", "https://…", "POSTRIDER_WITH_HTTP",
                                             POSTRIDER_REGISTRY_WEBHOOK, http_destination},
     Scheme<Destination, DestinationOptions>{"http", "http://…", "POSTRIDER_WITH_HTTP",
@@ -260,13 +340,22 @@ constexpr std::array sources{
                                   POSTRIDER_REGISTRY_AMQP_SOURCE, amqp_source},
     Scheme<Source, SourceOptions>{"amqps", "amqps://…", "POSTRIDER_WITH_RABBITMQ",
                                   POSTRIDER_REGISTRY_AMQP_SOURCE, amqp_source},
+    Scheme<Source, SourceOptions>{"nats", "nats://…", "POSTRIDER_WITH_NATS",
+                                  POSTRIDER_REGISTRY_NATS, nats_source},
+    Scheme<Source, SourceOptions>{"nats+tls", "nats+tls://…", "POSTRIDER_WITH_NATS",
+                                  POSTRIDER_REGISTRY_NATS, nats_source},
+    Scheme<Source, SourceOptions>{"redis", "redis://…", "POSTRIDER_WITH_REDIS",
+                                  POSTRIDER_REGISTRY_REDIS, redis_source},
+    Scheme<Source, SourceOptions>{"rediss", "", "POSTRIDER_WITH_REDIS", POSTRIDER_REGISTRY_REDIS,
+                                  redis_source},
 };
 
 template <class Table>
 Error unknown_scheme(std::string_view kind, std::string_view scheme, const Table& table) {
   std::vector<std::string_view> forms;
-  for (const auto& known : table)
-    forms.push_back(known.form);
+  for (const auto& known : table) {
+    if (!known.form.empty()) forms.push_back(known.form);
+  }
   // Only the scheme is shown: what follows it may hold a password in a form nobody can tell.
   return unusable(fmt::format("'{}:' is no {} that is known. Write one of {}.", scheme, kind,
                               fmt::join(forms, ", ")));

@@ -22,6 +22,8 @@
 #include <postrider/publisher/amqp.hpp>
 #include <postrider/publisher/http.hpp>
 #include <postrider/publisher/kafka.hpp>
+#include <postrider/publisher/nats.hpp>
+#include <postrider/publisher/redis.hpp>
 #include <postrider/purger.hpp>
 #include <postrider/result.hpp>
 #include <postrider/saga/store.hpp>
@@ -61,6 +63,8 @@ struct DestinationOptions {
   AmqpOptions amqp;         ///< `url` and `window` are overwritten
   HttpOptions http = {};    ///< the same
   KafkaOptions kafka = {};  ///< the same
+  NatsOptions nats = {};    ///< the same
+  RedisOptions redis = {};  ///< the same
 };
 
 struct Destination {
@@ -70,7 +74,7 @@ struct Destination {
 };
 
 /// The destination that `url` names: file:PATH (relative to the working directory), stdout:,
-/// amqp://…, amqps://…, kafka://…, kafkas://…, https://… or http://….
+/// amqp://…, amqps://…, kafka://…, kafkas://…, nats://…, nats+tls://…, redis://…, https://… or http://….
 ///
 /// Errors: as for `open_backend`.
 [[nodiscard]] Result<Destination> find_destination(const std::string& url,
@@ -86,7 +90,7 @@ struct Source {
   TaskSourceFactory source;
 };
 
-/// The source of tasks that `url` names: amqp://… or amqps://….
+/// The source of tasks that `url` names: amqp://…, nats://…, redis://… and the like.
 ///
 /// Errors: as for `open_backend`.
 [[nodiscard]] Result<Source> find_source(const std::string& url, const SourceOptions& options);

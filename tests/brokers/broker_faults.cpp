@@ -42,15 +42,6 @@ EventPtr event_with(const std::function<void(Event&)>& change) {
   return event;
 }
 
-bool comes_true(const std::function<bool()>& condition) {
-  const auto deadline = Deadline::after(std::chrono::minutes(1));
-  while (!condition()) {
-    if (deadline.passed()) return false;
-    std::this_thread::sleep_for(milliseconds(5));  // Polls another process.
-  }
-  return true;
-}
-
 void BrokerFaults::SetUp() {
   broker_ = GetParam().make();
   if (broker_) sender_.emplace(broker_->open_publisher());

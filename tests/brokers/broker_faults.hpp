@@ -12,6 +12,7 @@
 
 #include "brokers/broker_harness.hpp"
 #include "conformance/publisher_builders.hpp"
+#include "process/patience.hpp"
 
 namespace postrider::testing {
 
@@ -60,7 +61,5 @@ class ScriptedPeer {
 
 /// A fresh event after `change`.
 [[nodiscard]] EventPtr event_with(const std::function<void(Event&)>& change);
-/// False when `condition` did not come true within a minute.
-[[nodiscard]] bool comes_true(const std::function<bool()>& condition);
 
 }  // namespace postrider::testing

@@ -63,3 +63,11 @@ if(TARGET postrider_cli)
     SOURCES cli_unit_test.cpp
     DEPENDS cli base postrider_dep_json)
 endif()
+
+if(TARGET postrider_store_sqlite AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
+  postrider_test(cli_streams_test
+    LABEL cli
+    SOURCES cli_streams_test.cpp
+    DEPENDS test_program test_nats test_redis)
+  add_dependencies(cli_streams_test postrider)
+endif()

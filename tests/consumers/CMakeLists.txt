@@ -27,6 +27,21 @@ if(TARGET postrider_consumer_amqp)
   add_dependencies(amqp_consumer_test amqp-receiver)
 endif()
 
+if(POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
+  add_executable(streams-receiver stream_members.hpp streams_receiver_main.cpp)
+  postrider_test_flags(streams-receiver)
+  target_link_libraries(streams-receiver
+    PRIVATE postrider_test_receiver_program postrider_consumer_nats postrider_consumer_redis)
+  set_target_properties(streams-receiver PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
+
+  postrider_test(streams_consumer_test
+    LABEL consumers
+    SOURCES streams_consumer_test.cpp
+    DEPENDS consumer_nats consumer_redis publisher_nats publisher_redis test_consumer_suite test_nats
+            test_redis)
+  add_dependencies(streams_consumer_test streams-receiver)
+endif()
+
 # The receiver on each database, behind a broker that the test plays.
 postrider_suite(test_receiver_suite
   SOURCES receiver_suite.hpp receiver_suite.cpp running_receiver.hpp scripted_broker.hpp

@@ -26,12 +26,13 @@ std::shared_ptr<T> make(void (*destroy)(T*), Create create, Arguments... argumen
   return {made, destroy};
 }
 
-std::shared_ptr<natsConnection> connect(const std::string& url) {
+std::shared_ptr<natsConnection> connect(const std::string& url, bool tls) {
   const auto options = make(natsOptions_Destroy, natsOptions_Create);
   must(natsOptions_SetURL(options.get(), url.c_str()));
   must(natsOptions_SetTimeout(options.get(), patience_ms));
   must(natsOptions_SetAllowReconnect(options.get(), false));
-  must(natsOptions_SkipServerVerification(options.get(), true));
+  // Only when needed: it loads all authorities of the system, which is slow.
+  if (tls) must(natsOptions_SkipServerVerification(options.get(), true));
   return make(natsConnection_Destroy, natsConnection_Connect, options.get());
 }
 
@@ -65,7 +66,8 @@ NatsServer::NatsServer(const std::string& settings) {
   start({find_server(program), "--config", write_settings(settings)}, "Server is ready");
 }
 
-std::string NatsServer::write_settings(const std::string& settings) const {
+std::string NatsServer::write_settings(const std::string& settings) {
+  tls_ = settings.find("tls {") != std::string::npos;
   return folder().write("nats.conf", "listen: " + address() +
                                          "\nmax_payload: 2MB\njetstream { store_dir: \"" +
                                          folder().path() + "\" }\n" + settings);
@@ -77,7 +79,7 @@ void NatsServer::reload(const std::string& settings) {
 }
 
 std::string NatsServer::api(const std::string& operation, const std::string& json) const {
-  const auto reply = make(natsMsg_Destroy, natsConnection_RequestString, connect(url()).get(),
+  const auto reply = make(natsMsg_Destroy, natsConnection_RequestString, connect(url(), tls_).get(),
                           ("$JS.API." + operation).c_str(), json.c_str(), patience_ms);
   auto body = copy_of(reply.get()).body;
   if (body.find("\"error\"") != std::string::npos) throw std::runtime_error(body);
@@ -90,7 +92,7 @@ void NatsServer::add_stream(const std::string& name, const std::string& more) co
 }
 
 std::vector<NatsMessage> NatsServer::messages(const std::string& stream) const {
-  const auto client = connect(url());
+  const auto client = connect(url(), tls_);
   const auto context = jetstream(client.get());
   const auto count =
       make(jsStreamInfo_Destroy, js_GetStreamInfo, context.get(), stream.c_str(), nullptr, nullptr)
@@ -112,7 +114,7 @@ std::vector<NatsMessage> NatsServer::messages(const std::string& stream) const {
 
 std::shared_ptr<void> NatsServer::respond(const std::string& subject,
                                           std::vector<std::string> replies) const {
-  const auto client = connect(url());
+  const auto client = connect(url(), tls_);
   const auto subscription =
       make(natsSubscription_Destroy, natsConnection_SubscribeSync, client.get(), subject.c_str());
   must(natsConnection_FlushTimeout(client.get(), patience_ms));

@@ -37,7 +37,9 @@ class NatsServer : public ServerProcess {
                                               std::vector<std::string> replies) const;
 
  private:
-  std::string write_settings(const std::string& settings) const;
+  std::string write_settings(const std::string& settings);
+
+  bool tls_ = false;
 };
 
 }  // namespace postrider::testing

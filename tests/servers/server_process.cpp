@@ -1,7 +1,5 @@
 #include "servers/server_process.hpp"
 
-#include <netinet/in.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include <fstream>
@@ -19,19 +17,6 @@ constexpr std::chrono::seconds patience{60};
 std::string find_server(const std::string& program) {
   const auto in_sbin = "/usr/sbin/" + program;
   return ::access(in_sbin.c_str(), X_OK) == 0 ? in_sbin : find_program(program);
-}
-
-ReservedPort::ReservedPort() : descriptor_(hold_port(0)) {}
-
-ReservedPort::~ReservedPort() {
-  ::close(descriptor_);
-}
-
-int ReservedPort::number() const {
-  sockaddr_in address{};
-  socklen_t size = sizeof address;
-  getsockname(descriptor_, reinterpret_cast<sockaddr*>(&address), &size);  // NOLINT: C sockets
-  return ntohs(address.sin_port);
 }
 
 void ServerProcess::start(std::vector<std::string> arguments, std::string ready) {

@@ -14,23 +14,10 @@ namespace postrider::testing {
 /// Where `program` is, in PATH or /usr/sbin; empty when it is not installed.
 [[nodiscard]] std::string find_server(const std::string& program);
 
-/// A free port on loopback that nobody else is given, also while its server is down.
-class ReservedPort {
- public:
-  ReservedPort();
-  ~ReservedPort();
-  ReservedPort(const ReservedPort&) = delete;
-  ReservedPort& operator=(const ReservedPort&) = delete;
-  [[nodiscard]] int number() const;
-
- private:
-  int descriptor_;
-};
-
 /// Port and folder last over restarts. Failures throw.
 class ServerProcess {
  public:
-  [[nodiscard]] int port() const { return port_.number(); }
+  [[nodiscard]] int port() const { return port_; }
   /// "127.0.0.1:port"
   [[nodiscard]] std::string address() const { return "127.0.0.1:" + std::to_string(port()); }
   void kill() { process_.reset(); }
@@ -49,7 +36,7 @@ class ServerProcess {
   void await_log(const std::string& text, std::size_t from);
 
   TemporaryFolder folder_{"server"};
-  ReservedPort port_;
+  int port_ = free_port();
   std::vector<std::string> arguments_;
   std::string ready_;
   std::optional<ChildProcess> process_;

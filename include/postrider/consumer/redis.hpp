@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// A member of a consumer group of Redis Streams. By default one member holds entries at a time, so the
-/// group keeps the order of the stream: docs/brokers/redis.md.
+/// A member of a consumer group of Redis Streams. By default one member holds entries at a time,
+/// so the group keeps the order of the stream: docs/brokers/redis.md.
 
 #include <memory>
 #include <string>

@@ -10,6 +10,8 @@
 #include <postrider/publisher/file.hpp>
 #include <postrider/publisher/http.hpp>
 #include <postrider/publisher/kafka.hpp>
+#include <postrider/publisher/nats.hpp>
+#include <postrider/publisher/redis.hpp>
 #include <postrider/relay.hpp>
 #include <postrider/runner/exec.hpp>
 #include <postrider/runner/http.hpp>
@@ -89,6 +91,12 @@ int main() {
   postrider::AmqpOptions amqp;
   amqp.url = "amqp://127.0.0.1:1";
   made += postrider::make_amqp_publisher(amqp) != nullptr ? 1 : 0;
+#endif
+#ifdef WITH_nats
+  made += postrider::make_nats_publisher({}) != nullptr ? 1 : 0;
+#endif
+#ifdef WITH_redis
+  made += postrider::make_redis_publisher({}) != nullptr ? 1 : 0;
 #endif
 #ifdef WITH_http
   postrider::HttpOptions http;
