@@ -4,6 +4,15 @@
 #include <utility>
 
 namespace postrider::core {
+namespace {
+
+constexpr const char* throttled_reason = "throttled";
+
+}  // namespace
+
+bool Circuit::throttled() const noexcept {
+  return state_ == State::open && reason_ == throttled_reason;
+}
 
 std::size_t Circuit::allowance(Instant now, std::size_t in_flight,
                                std::size_t window) const noexcept {
@@ -26,7 +35,7 @@ void Circuit::on_submitted() noexcept {
 Circuit::Change Circuit::on_confirmed() noexcept {
   remember(false);
   openings_ = 0;
-  return close();
+  return throttled() ? Change::none : close();
 }
 
 Circuit::Change Circuit::on_failed(Instant now) {
@@ -47,8 +56,15 @@ Circuit::Change Circuit::on_outage(Instant now, std::string reason) {
 
 Circuit::Change Circuit::on_throttled(Instant now, milliseconds after) {
   const auto until = now + std::max(after, policy_.probe_least);
-  if (state_ == State::open && probe_at_ >= until) return Change::none;
-  return open(until, "throttled");
+  return open(state_ == State::open ? std::max(until, probe_at_) : until, throttled_reason);
+}
+
+Circuit::Change Circuit::end_throttle() noexcept {
+  return throttled() ? close() : Change::none;
+}
+
+Circuit::Change Circuit::on_target_failed() noexcept {
+  return state_ == State::probing ? close() : Change::none;
 }
 
 Circuit::Change Circuit::set_blocked(bool blocked) noexcept {

@@ -49,6 +49,8 @@ class Circuit {
   /// How often the destination was found down since it last took a message.
   [[nodiscard]] unsigned openings() const noexcept { return openings_; }
   [[nodiscard]] const std::string& reason() const noexcept { return reason_; }
+  /// The destination has asked to wait, and no probe has left since.
+  [[nodiscard]] bool throttled() const noexcept;
 
   /// What a call did to the state, for the log.
   enum class Change : std::uint8_t { none, paused, resumed };
@@ -61,8 +63,12 @@ class Circuit {
   Change on_failed(Instant now);
   /// The destination as a whole is down.
   Change on_outage(Instant now, std::string reason);
-  /// The destination asked to wait.
+  /// The destination asked to wait. Confirms of what was in flight do not shorten the wait.
   Change on_throttled(Instant now, milliseconds after);
+  /// The wait is over, or a person has ended it.
+  Change end_throttle() noexcept;
+  /// One of the destination's many targets is dead or busy, which is no failure of the route.
+  Change on_target_failed() noexcept;
   /// A person or a dead letter keeps the route from sending, or lets it send again.
   Change set_blocked(bool blocked) noexcept;
 

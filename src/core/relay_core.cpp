@@ -92,8 +92,26 @@ void RelayCore::on(input::Leased& leased) {
     const bool not_sole_owner = state.route.order == Order::global && foreign_partitions_;
     note_circuit(state, state.circuit.set_blocked(by_person || not_sole_owner ||
                                                   is_being_stopped(state.route.name)));
+    follow_throttle(state, leased.grant.throttles);
   }
   if (holdings_.empty()) wants_ = {};
+}
+
+// A stored throttle binds every relay, whichever of them was told, and ends for all of them.
+void RelayCore::follow_throttle(RouteState& state, const std::vector<Throttle>& stored) {
+  const auto find_in = [&](const std::vector<Throttle>& throttles) -> const Throttle* {
+    const auto found = std::ranges::find(throttles, state.route.name, &Throttle::route);
+    return found == throttles.end() ? nullptr : &*found;
+  };
+  const auto* throttle = find_in(stored);
+  const bool was_stored = std::exchange(state.throttle_stored, throttle != nullptr);
+  const bool being_stored = find_in(draft_.throttles) != nullptr ||
+                            (settling_ && find_in(settling_->throttles) != nullptr);
+  if (throttle != nullptr) {
+    note_circuit(state, state.circuit.on_throttled(now_, throttle->remaining));
+  } else if (was_stored && !being_stored) {
+    note_circuit(state, state.circuit.end_throttle());
+  }
 }
 
 // The grant was read before the settle that stops the route.

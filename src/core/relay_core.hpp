@@ -116,6 +116,7 @@ class RelayCore {
     bool queued = false;  // it stands in its route's queue
     int attempts = 0;
     bool ambiguous = false;
+    bool maybe_duplicate = false;      // it was ambiguous already when its last attempt left
     std::optional<AttemptId> attempt;  // set while in flight
     std::optional<DispatchId> dispatch_id;
   };
@@ -137,6 +138,7 @@ class RelayCore {
     AttemptId last_answered;         // the newest attempt that the destination itself answered
     bool lost_connection = false;
     std::optional<Instant> probed_for_rows;  // the probe time for which stored rows were looked up
+    bool throttle_stored = false;            // the last grant held one
   };
 
   struct Holding {
@@ -178,6 +180,7 @@ class RelayCore {
   void on(input::PublisherFailed& failed);
   void take_arrived();
   void take_leases(const LeaseGrant& grant);
+  void follow_throttle(RouteState& state, const std::vector<Throttle>& stored);
   void gain_partition(const GrantedLease& granted);
   void tell_of_partitions(NoticeKind kind, const std::vector<Partition>& partitions,
                           int crashes = 0);

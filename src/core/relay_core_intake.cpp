@@ -164,6 +164,7 @@ void RelayCore::take_delivery(DueDelivery& due) {
   item.key = due.delivery.ordering_key;
   item.attempts = due.delivery.attempts;
   item.ambiguous = due.delivery.ambiguous;
+  item.maybe_duplicate = item.ambiguous;
   item.row = std::move(due.delivery);
   rows_in_memory_.emplace(item.row->id, id);
   if (!due.malformed.empty()) {

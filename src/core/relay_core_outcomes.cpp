@@ -63,6 +63,9 @@ void RelayCore::on_answer(ItemId id, AttemptId attempt, const Outcome& outcome) 
 
 // What an outcome says about the destination as a whole.
 void RelayCore::tell_circuit(RouteState& state, const Outcome& outcome) {
+  if (outcome.target_only || (outcome.kind == OutcomeKind::gone && !state.route.one_address)) {
+    return note_circuit(state, state.circuit.on_target_failed());
+  }
   switch (outcome.kind) {
     case OutcomeKind::confirmed:
       note_circuit(state, state.circuit.on_confirmed());
@@ -77,6 +80,7 @@ void RelayCore::tell_circuit(RouteState& state, const Outcome& outcome) {
       break;
     case OutcomeKind::throttled:
       note_circuit(state, state.circuit.on_throttled(now_, outcome.after));
+      draft_.throttle({state.route.name, outcome.after});
       break;
     case OutcomeKind::unknown:  // without an answer nobody can say yet
       if (outcome.answered) note_circuit(state, state.circuit.on_failed(now_));
@@ -127,7 +131,8 @@ void RelayCore::decide(ItemId id, const Outcome& outcome, bool outage) {
     return keep_item(id);
   }
   const bool excused = outage && !state.route.outage_counts;
-  const auto verdict = judge(outcome, excused, item.attempts, retry_delays(item));
+  const auto verdict = judge(outcome, excused, item.attempts, retry_delays(item),
+                             {state.route.on_unknown, item.maybe_duplicate});
   switch (verdict.kind) {
     case Verdict::Kind::completed:
       complete_item(id);
@@ -175,7 +180,9 @@ void RelayCore::complete_item(ItemId id) {
     return;
   }
   const EntryId entry = *item.entry;
-  if (route.record == Record::all) {
+  // Where duplicates hurt, the row is how a person finds what may be doubled or missing.
+  const bool in_question = item.ambiguous && route.on_unknown != OnUnknown::retry;
+  if (route.record == Record::all || in_question) {
     entries_.at(entry).rows.push_back(new_row(item, DeliveryStatus::completed));
   }
   finish_in_lane(id);
@@ -404,6 +411,9 @@ void RelayCore::note_circuit(RouteState& state, Circuit::Change change) {
       change == Circuit::Change::paused ? NoticeKind::route_paused : NoticeKind::route_resumed;
   notice.route = state.route.name;
   notice.code = state.circuit.blocked() ? "blocked" : state.circuit.reason();
+  if (state.circuit.throttled() && !state.circuit.blocked()) {
+    notice.wait = std::chrono::ceil<milliseconds>(state.circuit.probe_at() - now_);
+  }
   notify(std::move(notice));
 }
 

@@ -187,6 +187,7 @@ Message RelayCore::new_message(ItemId id) {
   auto& item = items_.at(id);
   const AttemptId attempt(++last_attempt_);
   item.attempt = attempt;
+  item.maybe_duplicate = item.ambiguous;
   item.dispatch_id = DispatchId(ids_->next());
   attempts_.emplace(attempt, id);
   const auto timeout = item.row ? item.row->timeout : routes_[item.route].route.timeout;

@@ -34,6 +34,15 @@ void SettleDraft::put(const std::vector<PartitionSuspicion>& changes) {
   suspicions.insert(suspicions.end(), changes.begin(), changes.end());
 }
 
+void SettleDraft::throttle(const Throttle& asked) {
+  const auto known = std::ranges::find(throttles, asked.route, &Throttle::route);
+  if (known == throttles.end()) {
+    throttles.push_back(asked);
+  } else {
+    known->remaining = std::max(known->remaining, asked.remaining);
+  }
+}
+
 void SettleDraft::append(SettleDraft later) {
   move_behind(routed, later.routed);
   move_behind(deliveries, later.deliveries);
@@ -44,6 +53,8 @@ void SettleDraft::append(SettleDraft later) {
   move_behind(lane_rows, later.lane_rows);
   move_behind(notices, later.notices);
   put(later.suspicions);
+  for (const auto& asked : later.throttles)
+    throttle(asked);
 }
 
 SettleDraft::Removed SettleDraft::remove(Partition partition) {
@@ -82,6 +93,7 @@ SettleRequest SettleDraft::request() const {
   for (const auto& row : released)
     request.released.push_back(row.id);
   request.stopped_routes = stopped_routes;
+  request.throttles = throttles;
   request.suspicions = suspicions;
   if (mark) request.mark = mark->mark;
   return request;

@@ -35,6 +35,7 @@ struct SettleDraft {
   std::vector<DeliveryUpdate> updates;
   std::vector<ReleasedRow> released;
   std::vector<std::string> stopped_routes;
+  std::vector<Throttle> throttles;
   std::vector<SettledEvent> events;  ///< of a batch, settled by this commit
   std::vector<LaneRow> lane_rows;    ///< open rows that become visible to claims
   std::vector<Notice> notices;       ///< true once this is committed
@@ -44,7 +45,7 @@ struct SettleDraft {
 
   [[nodiscard]] bool empty() const noexcept {
     return routed.empty() && deliveries.empty() && updates.empty() && stopped_routes.empty() &&
-           events.empty() && suspicions.empty() && !mark;
+           throttles.empty() && events.empty() && suspicions.empty() && !mark;
   }
   [[nodiscard]] std::size_t size() const noexcept {
     return routed.size() + deliveries.size() + updates.size();
@@ -52,6 +53,8 @@ struct SettleDraft {
 
   /// In place of what this draft would store on the same partitions.
   void put(const std::vector<PartitionSuspicion>& changes);
+  /// Of two throttles of one route the longer stays.
+  void throttle(const Throttle& asked);
   /// Puts `later` behind this one.
   void append(SettleDraft later);
   /// What a commit of the part that was taken out would have led to.

@@ -21,10 +21,20 @@ Verdict failed_attempt(const Outcome& outcome, bool final, int attempts,
   return verdict;
 }
 
+// An outage is no excuse here: only a row remembers that a copy may have arrived.
+Verdict with_bounded_duplicates(const Outcome& outcome, int attempts,
+                                std::span<const milliseconds> retry_delays, DoubtPolicy doubt) {
+  if (doubt.on_unknown == OnUnknown::assume_sent) {
+    return {Verdict::Kind::completed, attempts, {}, {}, {}};
+  }
+  const bool final = doubt.on_unknown == OnUnknown::hold || doubt.maybe_duplicate;
+  return failed_attempt(outcome, final, attempts, retry_delays);
+}
+
 }  // namespace
 
 Verdict judge(const Outcome& outcome, bool outage, int attempts,
-              std::span<const milliseconds> retry_delays) {
+              std::span<const milliseconds> retry_delays, DoubtPolicy doubt) {
   POSTRIDER_ASSERT(attempts >= 0);
   switch (outcome.kind) {
     case OutcomeKind::confirmed:
@@ -32,10 +42,14 @@ Verdict judge(const Outcome& outcome, bool outage, int attempts,
     case OutcomeKind::rejected:
     case OutcomeKind::gone:
       return failed_attempt(outcome, true, attempts, retry_delays);
-    case OutcomeKind::refused:
     case OutcomeKind::unknown:
-    case OutcomeKind::unavailable:
+      if (doubt.on_unknown == OnUnknown::retry) break;
+      return with_bounded_duplicates(outcome, attempts, retry_delays, doubt);
     case OutcomeKind::throttled:
+      if (!outcome.target_only) break;
+      return {Verdict::Kind::retry, attempts, outcome.after, outcome.code, outcome.detail};
+    case OutcomeKind::refused:
+    case OutcomeKind::unavailable:
       break;
   }
   if (outage) return {Verdict::Kind::unchanged, attempts, {}, outcome.code, outcome.detail};

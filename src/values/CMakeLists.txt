@@ -33,6 +33,7 @@ postrider_library(values
     saga.cpp
     saga_json.hpp saga_json.cpp
     schedule.cpp
+    target_state.cpp
     typed_event.cpp
     webhook.cpp
     worker_options.cpp

@@ -55,6 +55,7 @@ TEST(MariadbRights, A_relay_works_with_the_rights_that_its_page_names) {
   user.grant("UPDATE", "outbox_partitions");
   user.grant("INSERT, UPDATE, DELETE", "outbox_deliveries");
   user.grant("INSERT", "outbox_routes");
+  user.grant("INSERT, UPDATE", "outbox_throttles");
   auto options = database.options();
   options.url = "mariadb://" + user.name() + "@localhost/" + database.name() +
                 "?socket=" + database.server().socket();
@@ -68,6 +69,7 @@ TEST(MariadbRights, A_relay_works_with_the_rights_that_its_page_names) {
   ASSERT_THAT(batch.events, SizeIs(2));
   auto request = routing(relay.settle_request(), batch.events[0], {delivery_of(batch.events[0])});
   request.stopped_routes = {"out"};
+  request.throttles = {{"out", milliseconds(1)}};
   request.mark = batch.mark;
   relay.settle(request);
   const auto held = delivery_of(

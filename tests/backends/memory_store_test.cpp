@@ -11,6 +11,9 @@ class MemoryStoreHarness final : public StoreHarness {
 
   std::unique_ptr<Store> open_store() override { return make_memory_store(database_); }
   std::unique_ptr<Purger> open_purger() override { return make_memory_purger(database_); }
+  std::unique_ptr<TargetStore> open_targets() override {
+    return make_memory_target_store(database_);
+  }
   std::unique_ptr<Operations> open_operations() override {
     return make_memory_operations(database_);
   }

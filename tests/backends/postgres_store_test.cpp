@@ -18,6 +18,9 @@ class PostgresStoreHarness final : public StoreHarness {
   std::unique_ptr<Purger> open_purger() override {
     return make_postgres_purger(database_.options());
   }
+  std::unique_ptr<TargetStore> open_targets() override {
+    return make_postgres_target_store(database_.options());
+  }
   std::unique_ptr<Migrator> open_migrator() override {
     return make_postgres_migrator(database_.options());
   }

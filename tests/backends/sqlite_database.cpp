@@ -34,6 +34,9 @@ class SqliteHarness final : public StoreHarness {
     return make_sqlite_operations(database_.options());
   }
   std::unique_ptr<Purger> open_purger() override { return make_sqlite_purger(database_.options()); }
+  std::unique_ptr<TargetStore> open_targets() override {
+    return make_sqlite_target_store(database_.options());
+  }
   std::unique_ptr<Migrator> open_migrator() override {
     return make_sqlite_migrator(database_.options());
   }

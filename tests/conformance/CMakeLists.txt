@@ -18,6 +18,7 @@ postrider_suite(store_conformance
     store_operations.cpp
     store_retention.cpp
     store_settle.cpp
+    store_targets.cpp
   DEPENDS base values)
 
 postrider_suite(job_store_conformance

@@ -11,6 +11,7 @@
 #include <postrider/purger.hpp>
 #include <postrider/schema.hpp>
 #include <postrider/store.hpp>
+#include <postrider/target_store.hpp>
 
 namespace postrider {
 
@@ -28,6 +29,7 @@ struct MariadbOptions {
 
 /// Nothing is connected before the first call.
 [[nodiscard]] std::unique_ptr<Store> make_mariadb_store(MariadbOptions options);
+[[nodiscard]] std::unique_ptr<TargetStore> make_mariadb_target_store(MariadbOptions options);
 [[nodiscard]] std::unique_ptr<Migrator> make_mariadb_migrator(MariadbOptions options);
 [[nodiscard]] std::unique_ptr<Operations> make_mariadb_operations(MariadbOptions options);
 [[nodiscard]] std::unique_ptr<Purger> make_mariadb_purger(MariadbOptions options);

@@ -18,6 +18,7 @@
 #include <postrider/schedule_store.hpp>
 #include <postrider/schema.hpp>
 #include <postrider/store.hpp>
+#include <postrider/target_store.hpp>
 
 namespace postrider {
 
@@ -35,6 +36,7 @@ struct PostgresOptions {
 /// With a second connection while it waits for work, which it is told of by NOTIFY: not behind a
 /// pooler in transaction mode.
 [[nodiscard]] std::unique_ptr<JobStore> make_postgres_job_store(PostgresOptions options);
+[[nodiscard]] std::unique_ptr<TargetStore> make_postgres_target_store(PostgresOptions options);
 [[nodiscard]] std::unique_ptr<Migrator> make_postgres_migrator(PostgresOptions options);
 [[nodiscard]] std::unique_ptr<Operations> make_postgres_operations(PostgresOptions options);
 [[nodiscard]] std::unique_ptr<JobOperations> make_postgres_job_operations(PostgresOptions options);

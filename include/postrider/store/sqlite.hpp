@@ -14,6 +14,7 @@
 #include <postrider/schedule_store.hpp>
 #include <postrider/schema.hpp>
 #include <postrider/store.hpp>
+#include <postrider/target_store.hpp>
 
 namespace postrider {
 
@@ -29,6 +30,7 @@ struct SqliteOptions {
 /// Its `await_work` watches the file's write-ahead log with inotify: any commit ends it. Where the
 /// kernel grants no watch, it looks five times a second.
 [[nodiscard]] std::unique_ptr<JobStore> make_sqlite_job_store(SqliteOptions options);
+[[nodiscard]] std::unique_ptr<TargetStore> make_sqlite_target_store(SqliteOptions options);
 [[nodiscard]] std::unique_ptr<Migrator> make_sqlite_migrator(SqliteOptions options);
 [[nodiscard]] std::unique_ptr<Operations> make_sqlite_operations(SqliteOptions options);
 [[nodiscard]] std::unique_ptr<JobOperations> make_sqlite_job_operations(SqliteOptions options);

@@ -17,6 +17,7 @@
 #include <postrider/purger.hpp>
 #include <postrider/schedule_store.hpp>
 #include <postrider/store.hpp>
+#include <postrider/target_store.hpp>
 
 namespace postrider::testing {
 
@@ -31,6 +32,8 @@ class MemoryDatabase;
                                                                    Random& random);
 
 [[nodiscard]] std::unique_ptr<Store> make_memory_store(std::shared_ptr<MemoryDatabase> database);
+[[nodiscard]] std::unique_ptr<TargetStore> make_memory_target_store(
+    std::shared_ptr<MemoryDatabase> database);
 [[nodiscard]] std::unique_ptr<JobStore> make_memory_job_store(
     std::shared_ptr<MemoryDatabase> database);
 [[nodiscard]] std::unique_ptr<Operations> make_memory_operations(

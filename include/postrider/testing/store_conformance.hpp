@@ -20,6 +20,7 @@
 #include <postrider/purger.hpp>
 #include <postrider/schema.hpp>
 #include <postrider/store.hpp>
+#include <postrider/target_store.hpp>
 #include <postrider/testing/manual_clock.hpp>
 
 namespace postrider::testing {
@@ -42,6 +43,8 @@ class StoreHarness {
   virtual std::unique_ptr<Purger> open_purger() = 0;
   /// Null where a store has no schema.
   virtual std::unique_ptr<Migrator> open_migrator() = 0;
+  /// Null for a store that keeps no targets.
+  virtual std::unique_ptr<TargetStore> open_targets() { return nullptr; }
 
   /// Writes one event that no store of ours would write: unreadable headers, say, or two payloads.
   virtual bool plant_malformed_event() { return false; }

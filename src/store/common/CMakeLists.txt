@@ -12,6 +12,7 @@ postrider_library(store_common
     sql_names.cpp
     sql_inbox_operations.hpp sql_inbox_operations.cpp
     sql_inbox_store.hpp sql_inbox_store.cpp
+    sql_target_store.hpp
     strings_codec.hpp strings_codec.cpp
     token_bucket.hpp
   DEPENDS base values

@@ -23,6 +23,7 @@ postrider_library(store_mariadb
     mariadb_script.hpp mariadb_script.cpp
     mariadb_settle.hpp mariadb_settle.cpp
     mariadb_store.cpp
+    mariadb_target_store.cpp
     mariadb_transaction.cpp
     mariadb_url.hpp mariadb_url.cpp
     mariadb_writing.hpp
@@ -42,5 +43,6 @@ postrider_embed_sql(store_mariadb
     sql/keys.sql
     sql/partitions.sql
     sql/routes.sql
-    sql/schema.sql)
+    sql/schema.sql
+    sql/targets.sql)
 postrider_embed_migrations(store_mariadb DIR migrations)

@@ -131,6 +131,9 @@ class Leasing {
     auto paused = texts_of(routes);
     if (!paused) return paused.error();
     grant.paused_routes = std::move(paused).value();
+    const auto throttled =
+        read_throttles(connection_.query(statements::throttles_list), now_, grant.throttles);
+    if (!throttled) return throttled.error();
     return grant;
   }
 

@@ -186,12 +186,7 @@ class MariadbOperations final : public Operations {
   Result<bool> route_resume(const std::string& route, const Operator& who,
                             std::optional<Timestamp> now, Deadline deadline) override {
     return change_route(now, deadline, {who, "route_resume", route},
-                        [&](Timestamp) -> Result<bool> {
-                          auto row = writer_.query(statements::routes_resume);
-                          row.bind(":route", route);
-                          if (auto done = row.run(); !done) return done.error();
-                          return writer_.changes() > 0;
-                        });
+                        [&](Timestamp at) { return resume(route, at); });
   }
 
  private:
@@ -217,11 +212,22 @@ class MariadbOperations final : public Operations {
     return rows.result();
   }
 
-  Result<void> list_paused(Timestamp, Status& status) {
+  Result<bool> resume(const std::string& route, Timestamp now) {
+    auto pause = writer_.query(statements::routes_resume);
+    if (auto done = pause.bind(":route", route).run(); !done) return done.error();
+    const bool was_paused = writer_.changes() > 0;
+    auto throttle = writer_.query(statements::throttles_end);
+    throttle.bind(":route", route).bind(":now", now);
+    if (auto done = throttle.run(); !done) return done.error();
+    return was_paused || writer_.changes() > 0;
+  }
+
+  Result<void> list_paused(Timestamp now, Status& status) {
     auto rows = reader_.query(statements::routes_list);
     while (rows.next())
       status.paused_routes.push_back(rows.text(0));
-    return rows.result();
+    if (auto read = rows.result(); !read) return read;
+    return read_throttles(reader_.query(statements::throttles_list), now, status.throttles);
   }
 
   static Result<std::vector<DeadLetter>> find_dead(MariadbConnection& connection,

@@ -182,4 +182,11 @@ Result<std::vector<std::string>> texts_of(MariadbQuery& rows) {
   return texts;
 }
 
+Result<void> read_throttles(MariadbQuery rows, Timestamp now, std::vector<Throttle>& throttles) {
+  rows.bind(":now", now);
+  while (rows.next())
+    throttles.push_back({rows.text(0), until(rows.time(1).value_or(now), now)});
+  return rows.result();
+}
+
 }  // namespace postrider::store::mariadb

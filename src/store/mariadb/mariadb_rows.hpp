@@ -62,4 +62,7 @@ Result<void> bind_event(MariadbQuery& row, const NewEvent& event, const EventId&
 [[nodiscard]] Result<std::vector<std::int64_t>> integers_of(MariadbQuery& rows);
 [[nodiscard]] Result<std::vector<std::string>> texts_of(MariadbQuery& rows);
 
+/// Runs throttles_list.
+Result<void> read_throttles(MariadbQuery rows, Timestamp now, std::vector<Throttle>& throttles);
+
 }  // namespace postrider::store::mariadb

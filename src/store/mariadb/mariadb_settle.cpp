@@ -63,8 +63,8 @@ class Settling {
     for (const auto step :
          {&Settling::lock_events, &Settling::set_routed, &Settling::store_deliveries,
           &Settling::find_stale_deliveries, &Settling::store_jobs, &Settling::update_deliveries,
-          &Settling::release_held, &Settling::stop_routes, &Settling::store_mark,
-          &Settling::set_suspicions}) {
+          &Settling::release_held, &Settling::stop_routes, &Settling::throttle_routes,
+          &Settling::store_mark, &Settling::set_suspicions}) {
       if (auto done = (this->*step)(); !done) return done.error();
     }
     return std::move(result_);
@@ -285,6 +285,15 @@ class Settling {
       row.bind(":reason", "a dead letter on a route with on_failed = stop").bind(":now", now_);
       auto done = row.run();
       if (!done && done.error().code != ErrorCode::already_exists) return done;
+    }
+    return {};
+  }
+
+  Result<void> throttle_routes() {
+    for (const auto& [route, remaining] : request_.throttles) {
+      auto row = connection_.query(statements::throttles_extend);
+      row.bind(":route", route).bind(":throttled_until", now_ + remaining);
+      if (auto done = row.run(); !done) return done;
     }
     return {};
   }

@@ -10,4 +10,5 @@ postrider_library(store_memory
     memory_purger.cpp
     memory_schedule_store.cpp
     memory_store.cpp
+    memory_target_store.cpp
   DEPENDS base values store_common)

@@ -6,6 +6,14 @@
 
 namespace postrider::testing {
 
+std::vector<Throttle> Tables::throttles_at(Timestamp now) const {
+  std::vector<Throttle> running;
+  for (const auto& [route, until] : throttles_) {
+    if (until > now) running.push_back({route, std::chrono::ceil<milliseconds>(until - now)});
+  }
+  return running;
+}
+
 Seq Tables::insert_event(Event event, std::string malformed) {
   const Seq seq(++last_seq_);
   event.seq = seq;

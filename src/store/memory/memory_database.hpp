@@ -104,6 +104,12 @@ class Tables {
   const std::vector<PartitionRow>& partitions() const { return partitions_; }
   std::set<std::string>& paused_routes() { return paused_routes_; }
   const std::set<std::string>& paused_routes() const { return paused_routes_; }
+  /// Until when, by route.
+  std::map<std::string, Timestamp>& throttles() { return throttles_; }
+  /// Those that are not over.
+  [[nodiscard]] std::vector<Throttle> throttles_at(Timestamp now) const;
+  /// By destination and target; `remaining` counts from `since`.
+  std::map<std::pair<std::string, std::string>, TargetRecord>& targets() { return targets_; }
   std::vector<AuditEntry>& audit() { return audit_; }
   const std::vector<AuditEntry>& audit() const { return audit_; }
   const std::map<DeliveryKey, Delivery>& deliveries() const { return deliveries_; }
@@ -185,6 +191,8 @@ class Tables {
   std::set<DeliveryKey> open_;
   std::vector<PartitionRow> partitions_;
   std::set<std::string> paused_routes_;
+  std::map<std::string, Timestamp> throttles_;
+  std::map<std::pair<std::string, std::string>, TargetRecord> targets_;
   std::vector<AuditEntry> audit_;
   std::map<DeliveryId, JobColumns> jobs_;
   std::map<WorkerId, WorkerRow> workers_;

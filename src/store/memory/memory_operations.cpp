@@ -193,6 +193,7 @@ class MemoryOperations final : public Operations {
     status.routes = count_deliveries(tables, at);
     status.partitions = partition_states(tables, at);
     status.paused_routes = {tables.paused_routes().begin(), tables.paused_routes().end()};
+    status.throttles = tables.throttles_at(at);
     return status;
   }
 
@@ -306,7 +307,9 @@ class MemoryOperations final : public Operations {
                             std::optional<Timestamp> now, Deadline /*deadline*/) override {
     const MutexLock lock(database_->mutex);
     auto& tables = database_->tables;
-    if (tables.paused_routes().erase(route) == 0) return false;
+    const auto throttle = tables.throttles().extract(route);
+    const bool was_throttled = throttle && throttle.mapped() > database_->time_of(now);
+    if (tables.paused_routes().erase(route) == 0 && !was_throttled) return false;
     tables.audit().push_back({database_->time_of(now), "route_resume", route, who});
     return true;
   }

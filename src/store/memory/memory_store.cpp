@@ -231,6 +231,10 @@ class Settling {
     update_deliveries();
     release_held();
     tables_.paused_routes().insert(request_.stopped_routes.begin(), request_.stopped_routes.end());
+    for (const auto& [route, remaining] : request_.throttles) {
+      auto& until = tables_.throttles()[route];
+      until = std::max(until, now_ + remaining);
+    }
     if (request_.mark) {
       for (const auto& lease : request_.leases) {
         tables_.partition(lease.partition).mark = *request_.mark;
@@ -401,6 +405,7 @@ Result<LeaseGrant> MemoryStore::lease(const LeaseRequest& request, Deadline /*de
   }
   const auto& paused = tables.paused_routes();
   grant.paused_routes.assign(paused.begin(), paused.end());
+  grant.throttles = tables.throttles_at(now);
   return grant;
 }
 

@@ -27,6 +27,7 @@ postrider_library(store_postgres
     postgres_schema.cpp
     postgres_settle.cpp
     postgres_store.cpp
+    postgres_target_store.cpp
     postgres_transaction.cpp
     postgres_values.cpp
   DEPENDS base values store_common
@@ -49,5 +50,6 @@ postrider_embed_sql(store_postgres
     sql/schedules.sql
     sql/schema.sql
     sql/session.sql
+    sql/targets.sql
     sql/transactions.sql)
 postrider_embed_migrations(store_postgres DIR migrations)

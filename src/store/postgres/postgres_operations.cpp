@@ -133,7 +133,8 @@ class PostgresOperations final : public Operations {
     const std::vector<Call> calls = {now_call("events_count", now),
                                      now_call("deliveries_count", now),
                                      now_call("partitions_list", now),
-                                     {"routes_list"}};
+                                     {"routes_list"},
+                                     now_call("throttles_list", now)};
     const auto results = connection_.read(calls, deadline);
     if (!results) return results.error();
     Status status;
@@ -144,6 +145,7 @@ class PostgresOperations final : public Operations {
     for (int row = 0; row < paused.size(); ++row) {
       status.paused_routes.emplace_back(paused.text(row, 0));
     }
+    status.throttles = read_throttles(results->at(4));
     return status;
   }
 
@@ -211,14 +213,16 @@ class PostgresOperations final : public Operations {
     Call call{"routes_pause"};
     call.parameters.texts(std::vector{route}).text("paused").text(who.name).text(who.reason);
     call.parameters.time_if(now);
-    return change_route(std::move(call), "route_pause", route, who, now, deadline);
+    return change_route({call}, "route_pause", route, who, now, deadline);
   }
 
   Result<bool> route_resume(const std::string& route, const Operator& who,
                             std::optional<Timestamp> now, Deadline deadline) override {
     Call call{"routes_resume"};
     call.parameters.text(route);
-    return change_route(std::move(call), "route_resume", route, who, now, deadline);
+    auto end_throttle = now_call("throttles_end", now);
+    end_throttle.parameters.text(route);
+    return change_route({call, end_throttle}, "route_resume", route, who, now, deadline);
   }
 
  private:
@@ -269,12 +273,13 @@ class PostgresOperations final : public Operations {
   }
 
   /// A change that changes nothing is no line in the audit.
-  Result<bool> change_route(Call change, std::string_view action, const std::string& route,
-                            const Operator& who, std::optional<Timestamp> now, Deadline deadline) {
+  Result<bool> change_route(const std::vector<Call>& changes, std::string_view action,
+                            const std::string& route, const Operator& who,
+                            std::optional<Timestamp> now, Deadline deadline) {
     if (auto begun = connection_.begin(deadline); !begun) return begun.error();
-    const auto changed = connection_.run(std::vector<Call>{std::move(change)}, deadline);
+    const auto changed = connection_.run(changes, deadline);
     if (!changed) return changed.error();
-    const bool any = !changed->front().empty();
+    const bool any = !std::ranges::all_of(*changed, &Rows::empty);
     if (any) {
       if (auto written = audit({action, route}, who, now, deadline); !written) {
         return written.error();

@@ -116,4 +116,13 @@ Suspicion read_suspicion(const Rows& rows, int row, int first_column) {
   return suspicion;
 }
 
+std::vector<Throttle> read_throttles(const Rows& rows) {
+  std::vector<Throttle> throttles;
+  for (int row = 0; row < rows.size(); ++row) {
+    throttles.push_back(
+        {std::string(rows.text(row, 0)), until(rows.time(row, 1), rows.time(row, 2))});
+  }
+  return throttles;
+}
+
 }  // namespace postrider::store::postgres

@@ -51,4 +51,7 @@ struct DeliveryColumns {
 
 [[nodiscard]] std::vector<Uuid> uuids_in(const Rows& rows, int column);
 
+/// Of throttles_list.
+[[nodiscard]] std::vector<Throttle> read_throttles(const Rows& rows);
+
 }  // namespace postrider::store::postgres

@@ -97,6 +97,7 @@ class Settling {
           column(request_.released, [](const auto& id) { return id.value(); }));
     }
     if (!request_.stopped_routes.empty()) add_stopped_routes();
+    if (!request_.throttles.empty()) add_throttles();
     if (!request_.suspicions.empty()) add_suspicions();
     return request_.mark ? add_mark() : Result<void>();
   }
@@ -245,6 +246,15 @@ class Settling {
     auto& parameters = calls_.back().parameters;
     parameters.texts(request_.stopped_routes).text("stopped").text("postrider");
     parameters.text("a dead letter on a route with on_failed = stop").time_if(request_.now);
+  }
+
+  void add_throttles() {
+    const auto& rows = request_.throttles;
+    add("throttles_extend");
+    auto& parameters = calls_.back().parameters;
+    parameters.time_if(request_.now).texts(column(rows, [](const auto& row) { return row.route; }));
+    parameters.integers(
+        column(rows, [](const auto& row) { return std::int64_t{row.remaining.count()}; }));
   }
 
   void add_suspicions() {

@@ -177,8 +177,9 @@ class PostgresStore final : public Store {
     const auto lock = connection_.session_lock(deadline);
     if (!lock) return lock.error();
     connection_.hold_to(connection_.identity());
-    const auto results =
-        connection_.write(std::vector<Call>{lease_call(request, *lock), {"routes_list"}}, deadline);
+    std::vector<Call> calls{lease_call(request, *lock), {"routes_list"}, {"throttles_list"}};
+    calls.back().parameters.time_if(request.now);
+    const auto results = connection_.write(calls, deadline);
     if (!results) return results.error();
     auto grant = read_grant(results->at(0), request.owner);
     for (const auto& granted : grant.leases)
@@ -187,6 +188,7 @@ class PostgresStore final : public Store {
     for (int row = 0; row < routes.size(); ++row) {
       grant.paused_routes.emplace_back(routes.text(row, 0));
     }
+    grant.throttles = read_throttles(results->at(2));
     return grant;
   }
 

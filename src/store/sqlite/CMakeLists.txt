@@ -25,6 +25,7 @@ postrider_library(store_sqlite
     sqlite_schema.cpp
     sqlite_settle.cpp
     sqlite_store.cpp
+    sqlite_target_store.cpp
     sqlite_transaction.cpp
   DEPENDS base values store_common
   PRIVATE_DEPENDS postrider_dep_sqlite3 postrider_dep_fmt)
@@ -45,5 +46,6 @@ postrider_embed_sql(store_sqlite
     sql/partitions.sql
     sql/routes.sql
     sql/schedules.sql
-    sql/schema.sql)
+    sql/schema.sql
+    sql/targets.sql)
 postrider_embed_migrations(store_sqlite DIR migrations)

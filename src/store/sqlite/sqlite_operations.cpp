@@ -176,21 +176,20 @@ class SqliteOperations final : public Operations {
 
   Result<bool> route_pause(const std::string& route, const Operator& who,
                            std::optional<Timestamp> now, Deadline deadline) override {
-    return change_route(now, deadline, {who, "route_pause", route}, [&](Timestamp at) {
-      auto row = writer_.query(statements::routes_pause);
-      row.bind(":route", route).bind(":kind", "paused").bind(":now", timestamp_text(at));
-      row.bind(":paused_by", who.name).bind(":reason", who.reason);
-      return row.run();
-    });
+    return change_route(
+        now, deadline, {who, "route_pause", route}, [&](Timestamp at) -> Result<bool> {
+          auto row = writer_.query(statements::routes_pause);
+          row.bind(":route", route).bind(":kind", "paused").bind(":now", timestamp_text(at));
+          row.bind(":paused_by", who.name).bind(":reason", who.reason);
+          if (auto done = row.run(); !done) return done.error();
+          return writer_.changes() > 0;
+        });
   }
 
   Result<bool> route_resume(const std::string& route, const Operator& who,
                             std::optional<Timestamp> now, Deadline deadline) override {
-    return change_route(now, deadline, {who, "route_resume", route}, [&](Timestamp) {
-      auto row = writer_.query(statements::routes_resume);
-      row.bind(":route", route);
-      return row.run();
-    });
+    return change_route(now, deadline, {who, "route_resume", route},
+                        [&](Timestamp at) { return resume(route, at); });
   }
 
  private:
@@ -216,11 +215,22 @@ class SqliteOperations final : public Operations {
     return rows.result();
   }
 
-  Result<void> list_paused(Timestamp, Status& status) {
+  Result<bool> resume(const std::string& route, Timestamp now) {
+    auto pause = writer_.query(statements::routes_resume);
+    if (auto done = pause.bind(":route", route).run(); !done) return done.error();
+    const bool was_paused = writer_.changes() > 0;
+    auto throttle = writer_.query(statements::throttles_end);
+    throttle.bind(":route", route).bind(":now", timestamp_text(now));
+    if (auto done = throttle.run(); !done) return done.error();
+    return was_paused || writer_.changes() > 0;
+  }
+
+  Result<void> list_paused(Timestamp now, Status& status) {
     auto rows = reader_.query(statements::routes_list);
     while (rows.next())
       status.paused_routes.push_back(rows.text(0));
-    return rows.result();
+    if (auto read = rows.result(); !read) return read;
+    return read_throttles(reader_.query(statements::throttles_list), now, status.throttles);
   }
 
   static Result<std::vector<DeadLetter>> find_dead(SqliteConnection& connection,
@@ -330,8 +340,7 @@ Result<bool> SqliteOperations::change_route(std::optional<Timestamp> now, Deadli
   return writer_.write(deadline, [&]() -> Result<bool> {
     const auto at = writer_.now(now);
     if (!at) return at.error();
-    if (auto done = change(*at); !done) return done.error();
-    if (writer_.changes() == 0) return false;
+    if (auto changed = change(*at); !changed || !*changed) return changed;
     if (auto done = audit(line, *at); !done) return done.error();
     if (auto done = bump(); !done) return done.error();
     return true;

@@ -175,4 +175,11 @@ Suspicion read_suspicion(const SqliteQuery& row) {
   return suspicion;
 }
 
+Result<void> read_throttles(SqliteQuery rows, Timestamp now, std::vector<Throttle>& throttles) {
+  rows.bind(":now", timestamp_text(now));
+  while (rows.next())
+    throttles.push_back({rows.text(0), until(parse_timestamp(rows.text(1)).value_or(now), now)});
+  return rows.result();
+}
+
 }  // namespace postrider::store::sqlite

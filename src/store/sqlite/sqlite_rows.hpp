@@ -50,4 +50,7 @@ Result<void> bind_event(SqliteQuery& row, const NewEvent& event, const EventId& 
 /// From a row of partitions_list.
 [[nodiscard]] Suspicion read_suspicion(const SqliteQuery& row);
 
+/// Runs throttles_list.
+Result<void> read_throttles(SqliteQuery rows, Timestamp now, std::vector<Throttle>& throttles);
+
 }  // namespace postrider::store::sqlite

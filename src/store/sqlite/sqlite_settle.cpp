@@ -56,8 +56,8 @@ class Settling {
     if (!result_.lost.empty()) return std::move(result_);
     for (const auto step :
          {&Settling::set_routed, &Settling::store_deliveries, &Settling::update_deliveries,
-          &Settling::release_held, &Settling::stop_routes, &Settling::store_mark,
-          &Settling::set_suspicions}) {
+          &Settling::release_held, &Settling::stop_routes, &Settling::throttle_routes,
+          &Settling::store_mark, &Settling::set_suspicions}) {
       if (auto done = (this->*step)(); !done) return done.error();
     }
     return std::move(result_);
@@ -217,6 +217,15 @@ class Settling {
       row.bind(":route", route).bind(":kind", "stopped").bind(":paused_by", "postrider");
       row.bind(":reason", "a dead letter on a route with on_failed = stop");
       row.bind(":now", now_text_);
+      if (auto done = row.run(); !done) return done;
+    }
+    return {};
+  }
+
+  Result<void> throttle_routes() {
+    for (const auto& [route, remaining] : request_.throttles) {
+      auto row = connection_.query(statements::throttles_extend);
+      row.bind(":route", route).bind(":throttled_until", timestamp_text(now_ + remaining));
       if (auto done = row.run(); !done) return done;
     }
     return {};

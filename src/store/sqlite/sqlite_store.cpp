@@ -220,6 +220,9 @@ Result<LeaseGrant> SqliteStore::read_grant(const LeaseRequest& request, Timestam
   auto paused = names(statements::routes_list);
   if (!paused) return paused.error();
   grant.paused_routes = std::move(paused).value();
+  const auto throttled =
+      read_throttles(connection_.query(statements::throttles_list), now, grant.throttles);
+  if (!throttled) return throttled.error();
   return grant;
 }
 

@@ -3,6 +3,8 @@
 -- Locks: waits for every transaction that has touched one of the tables.
 DROP VIEW IF EXISTS {prefix}outbox;
 DROP TABLE IF EXISTS {prefix}postrider_audit;
+DROP TABLE IF EXISTS {prefix}outbox_targets;
+DROP TABLE IF EXISTS {prefix}outbox_throttles;
 DROP TABLE IF EXISTS {prefix}outbox_routes;
 DROP TABLE IF EXISTS {prefix}outbox_partitions;
 DROP TABLE IF EXISTS {prefix}outbox_deliveries;

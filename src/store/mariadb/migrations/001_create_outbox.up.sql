@@ -269,6 +269,29 @@ CREATE TABLE IF NOT EXISTS {prefix}outbox_routes (
   CONSTRAINT kind_is_known CHECK (kind IN ('paused', 'stopped'))
 ) ENGINE = InnoDB;
 
+-- Routes whose destinations have asked to wait. A row whose time has passed means nothing.
+CREATE TABLE IF NOT EXISTS {prefix}outbox_throttles (
+  route VARCHAR(255) CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin NOT NULL,
+  throttled_until DATETIME(6) NOT NULL,
+  PRIMARY KEY (route)
+) ENGINE = InnoDB;
+
+-- Recipients of a destination that are dead, have moved, or have to be left alone for a time.
+CREATE TABLE IF NOT EXISTS {prefix}outbox_targets (
+  destination VARCHAR(255) CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin NOT NULL,
+  target VARCHAR(255) CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin NOT NULL,
+  state VARCHAR(255) CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin NOT NULL,
+  reason VARCHAR(255) CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin NOT NULL,
+  event_id VARCHAR(255) CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin NOT NULL,
+  moved_to VARCHAR(255) CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin NOT NULL,
+  throttled_until DATETIME(6),
+  since DATETIME(6) NOT NULL,
+  PRIMARY KEY (destination, target),
+  CONSTRAINT state_is_known CHECK (state IN ('dead', 'moved', 'throttled')),
+  CONSTRAINT moved_to_is_set_exactly_when_moved CHECK ((moved_to <> '') = (state = 'moved')),
+  CONSTRAINT only_a_throttle_ends CHECK ((throttled_until IS NOT NULL) = (state = 'throttled'))
+) ENGINE = InnoDB;
+
 -- What people did. Insert-only.
 CREATE TABLE IF NOT EXISTS {prefix}postrider_audit (
   id BIGINT NOT NULL AUTO_INCREMENT,

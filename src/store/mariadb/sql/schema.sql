@@ -66,6 +66,7 @@ WHERE table_schema = database()
   AND engine <> 'InnoDB'
   AND table_name IN (
     '{prefix}outbox_events', '{prefix}outbox_deliveries', '{prefix}outbox_partitions',
+    '{prefix}outbox_throttles', '{prefix}outbox_targets',
     '{prefix}outbox_keys', '{prefix}outbox_routes', '{prefix}outbox_aggregates',
     '{prefix}inbox_receipts', '{prefix}inbox_messages', '{prefix}inbox_versions',
     '{prefix}saga_instances', '{prefix}saga_keys', '{prefix}saga_locks', '{prefix}saga_barrier')

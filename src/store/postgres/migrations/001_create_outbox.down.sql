@@ -6,6 +6,10 @@ DROP VIEW {schema}{prefix}outbox;
 
 DROP TABLE {schema}{prefix}postrider_audit;
 
+DROP TABLE {schema}{prefix}outbox_targets;
+
+DROP TABLE {schema}{prefix}outbox_throttles;
+
 DROP TABLE {schema}{prefix}outbox_routes;
 
 DROP FUNCTION {schema}{prefix}outbox_fence(integer[], bigint[], boolean);

@@ -388,6 +388,29 @@ CREATE TABLE {schema}{prefix}outbox_routes (
   CONSTRAINT kind_is_known CHECK (kind IN ('paused', 'stopped'))
 );
 
+-- Routes whose destinations have asked to wait. A row whose time has passed means nothing.
+CREATE TABLE {schema}{prefix}outbox_throttles (
+  route text NOT NULL,
+  throttled_until timestamptz NOT NULL,
+  CONSTRAINT {prefix}outbox_throttles_pkey PRIMARY KEY (route)
+);
+
+-- Recipients of a destination that are dead, have moved, or have to be left alone for a time.
+CREATE TABLE {schema}{prefix}outbox_targets (
+  destination text NOT NULL,
+  target text NOT NULL,
+  state text NOT NULL,
+  reason text NOT NULL,
+  event_id text NOT NULL,
+  moved_to text NOT NULL,
+  throttled_until timestamptz,
+  since timestamptz NOT NULL,
+  CONSTRAINT {prefix}outbox_targets_pkey PRIMARY KEY (destination, target),
+  CONSTRAINT state_is_known CHECK (state IN ('dead', 'moved', 'throttled')),
+  CONSTRAINT moved_to_is_set_exactly_when_moved CHECK ((moved_to <> '') = (state = 'moved')),
+  CONSTRAINT only_a_throttle_ends CHECK ((throttled_until IS NOT NULL) = (state = 'throttled'))
+);
+
 -- What people did. Insert-only.
 CREATE TABLE {schema}{prefix}postrider_audit (
   id bigint GENERATED ALWAYS AS IDENTITY,

@@ -117,6 +117,7 @@ SELECT
   coalesce(c.relrowsecurity, false) AS row_security,
   coalesce('autovacuum_enabled=false' = ANY (c.reloptions), false) AS without_autovacuum
 FROM unnest(ARRAY['outbox_events', 'outbox_deliveries', 'outbox_partitions', 'outbox_routes',
+    'outbox_throttles', 'outbox_targets',
     'outbox_keys', 'outbox_job_failures', 'outbox_workers', 'outbox_queues', 'outbox_schedules',
     'outbox_schedule_slots', 'inbox_receipts', 'postrider_audit', 'postrider_schema']) AS n (name)
   LEFT JOIN pg_class AS c ON c.oid = to_regclass('{schema}{prefix}' || n.name)
@@ -177,6 +178,12 @@ FROM (
       ('relay', 'outbox_partitions', 'UPDATE'),
       ('relay', 'outbox_routes', 'SELECT'),
       ('relay', 'outbox_routes', 'INSERT'),
+      ('relay', 'outbox_throttles', 'SELECT'),
+      ('relay', 'outbox_throttles', 'INSERT'),
+      ('relay', 'outbox_throttles', 'UPDATE'),
+      ('relay', 'outbox_targets', 'SELECT'),
+      ('relay', 'outbox_targets', 'INSERT'),
+      ('relay', 'outbox_targets', 'UPDATE'),
       ('relay', 'outbox_keys', 'SELECT'),
       ('relay', 'outbox_keys', 'UPDATE'),
       ('relay', 'outbox_keys', 'DELETE'),
@@ -218,6 +225,8 @@ FROM (
       ('reader', 'outbox_deliveries', 'SELECT'),
       ('reader', 'outbox_partitions', 'SELECT'),
       ('reader', 'outbox_routes', 'SELECT'),
+      ('reader', 'outbox_throttles', 'SELECT'),
+      ('reader', 'outbox_targets', 'SELECT'),
       ('reader', 'outbox_job_failures', 'SELECT'),
       ('reader', 'outbox_workers', 'SELECT'),
       ('reader', 'outbox_queues', 'SELECT'),

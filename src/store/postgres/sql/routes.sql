@@ -20,3 +20,27 @@ RETURNING route;
 DELETE FROM {schema}{prefix}outbox_routes
 WHERE route = $1::text
 RETURNING route;
+
+-- name: throttles_list
+-- Those that are not over. Primary key; there is one row per route at most.
+SELECT t.route, t.throttled_until, c.now
+FROM {schema}{prefix}outbox_throttles AS t,
+  (SELECT coalesce($1::timestamptz, clock_timestamp())) AS c (now)
+WHERE t.throttled_until > c.now
+ORDER BY t.route;
+
+-- name: throttles_extend
+-- Never shortens a wait. Primary key.
+INSERT INTO {schema}{prefix}outbox_throttles AS t (route, throttled_until)
+SELECT n.route, coalesce($1::timestamptz, clock_timestamp()) + n.ms * interval '1 millisecond'
+FROM unnest($2::text[], $3::bigint[]) AS n (route, ms)
+ORDER BY n.route
+ON CONFLICT (route) DO UPDATE
+SET throttled_until = greatest(t.throttled_until, excluded.throttled_until);
+
+-- name: throttles_end
+-- Ends a wait before its time. Primary key.
+DELETE FROM {schema}{prefix}outbox_throttles
+WHERE route = $2::text
+  AND throttled_until > coalesce($1::timestamptz, clock_timestamp())
+RETURNING route;

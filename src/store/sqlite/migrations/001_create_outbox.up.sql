@@ -247,6 +247,29 @@ CREATE TABLE {prefix}outbox_routes (
   paused_at TEXT NOT NULL
 ) STRICT;
 
+-- Routes whose destinations have asked to wait. A row whose time has passed means nothing.
+CREATE TABLE {prefix}outbox_throttles (
+  route TEXT NOT NULL,
+  throttled_until TEXT NOT NULL,
+  PRIMARY KEY (route)
+) STRICT, WITHOUT ROWID;
+
+-- Recipients of a destination that are dead, have moved, or have to be left alone for a time.
+CREATE TABLE {prefix}outbox_targets (
+  destination TEXT NOT NULL,
+  target TEXT NOT NULL,
+  state TEXT NOT NULL,
+  reason TEXT NOT NULL,
+  event_id TEXT NOT NULL,
+  moved_to TEXT NOT NULL,
+  throttled_until TEXT,
+  since TEXT NOT NULL,
+  PRIMARY KEY (destination, target),
+  CONSTRAINT state_is_known CHECK (state IN ('dead', 'moved', 'throttled')),
+  CONSTRAINT moved_to_is_set_exactly_when_moved CHECK ((moved_to <> '') = (state = 'moved')),
+  CONSTRAINT only_a_throttle_ends CHECK ((throttled_until IS NOT NULL) = (state = 'throttled'))
+) STRICT, WITHOUT ROWID;
+
 -- What people did. Insert-only.
 CREATE TABLE {prefix}postrider_audit (
   id INTEGER PRIMARY KEY AUTOINCREMENT,

@@ -1,0 +1,76 @@
+#pragma once
+/// \file
+/// The seam for what a destination has said about its targets: `TargetStore`.
+///
+/// A *target* is one recipient of a destination that has many, such as a chat of a Telegram bot.
+/// Only targets that cannot simply be sent to have a record.
+///
+/// One call is one transaction; calls block until their deadline at most.
+/// Time: an empty `now` (production) means the database's own clock.
+/// Thread safety: one thread at a time per object; several objects on one database are fine.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <postrider/clock.hpp>
+#include <postrider/operations.hpp>
+#include <postrider/result.hpp>
+
+namespace postrider {
+
+enum class TargetState : std::uint8_t {
+  dead,       ///< takes nothing until it is revived; time does not heal it
+  moved,      ///< its messages go to `moved_to`
+  throttled,  ///< takes nothing for `remaining`; then the record counts as absent
+};
+
+[[nodiscard]] std::string_view to_string(TargetState state) noexcept;
+[[nodiscard]] std::optional<TargetState> parse_target_state(std::string_view text) noexcept;
+
+/// Texts are UTF-8 of at most 255 bytes.
+struct TargetRecord {
+  std::string destination;  ///< without secrets: "telegram:123456"
+  std::string target;
+  TargetState state = TargetState::dead;
+  std::string reason = {};    ///< safe reason code: "blocked"
+  std::string event_id = {};  ///< of the message that was answered so
+  std::string moved_to = {};  ///< set exactly when `moved`
+  milliseconds remaining{0};  ///< only when `throttled`
+  Timestamp since = {};       ///< set by the store
+
+  friend bool operator==(const TargetRecord&, const TargetRecord&) = default;
+};
+
+class TargetStore {
+ public:
+  virtual ~TargetStore() = default;
+
+  /// The records of those of `targets` that have one, in no particular order.
+  ///
+  /// Requires: no target is named twice. Cost: one lookup by primary key each.
+  virtual Result<std::vector<TargetRecord>> find(const std::string& destination,
+                                                 std::span<const std::string> targets,
+                                                 std::optional<Timestamp> now,
+                                                 Deadline deadline) = 0;
+
+  /// Stores `record` in place of the one that its target has.
+  virtual Result<void> put(const TargetRecord& record, std::optional<Timestamp> now,
+                           Deadline deadline) = 0;
+
+  /// The newest `limit` records of all destinations, newest first. Cost: reads all of them.
+  virtual Result<std::vector<TargetRecord>> list(std::size_t limit, std::optional<Timestamp> now,
+                                                 Deadline deadline) = 0;
+
+  /// Deletes a target's record, with a line in the audit; false when it has none. Call it when a
+  /// user who had blocked the bot writes to it again. Dead letters stay as they are.
+  virtual Result<bool> revive(const std::string& destination, const std::string& target,
+                              const Operator& who, std::optional<Timestamp> now,
+                              Deadline deadline) = 0;
+};
+
+}  // namespace postrider

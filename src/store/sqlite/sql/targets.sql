@@ -1,0 +1,38 @@
+-- Targets that are dead, moved or throttled.
+
+-- name: targets_find
+-- Before messages are sent. Primary key.
+SELECT t.destination, t.target, t.state, t.reason, t.event_id, t.moved_to, t.throttled_until,
+  t.since
+FROM {prefix}outbox_targets AS t
+WHERE (t.throttled_until IS NULL OR t.throttled_until > :now)
+  AND t.destination = :destination
+  AND t.target = :target;
+
+-- name: targets_list
+-- For people. No index: it is rare, and one would be paid for with every record.
+SELECT t.destination, t.target, t.state, t.reason, t.event_id, t.moved_to, t.throttled_until,
+  t.since
+FROM {prefix}outbox_targets AS t
+WHERE (t.throttled_until IS NULL OR t.throttled_until > :now)
+ORDER BY t.since DESC, t.destination, t.target
+LIMIT :limit;
+
+-- name: targets_put
+-- The destination's latest word counts. Primary key.
+INSERT INTO {prefix}outbox_targets
+  (destination, target, state, reason, event_id, moved_to, throttled_until, since)
+VALUES (:destination, :target, :state, :reason, :event_id, :moved_to, :throttled_until, :since)
+ON CONFLICT (destination, target) DO UPDATE
+SET state = excluded.state,
+  reason = excluded.reason,
+  event_id = excluded.event_id,
+  moved_to = excluded.moved_to,
+  throttled_until = excluded.throttled_until,
+  since = excluded.since;
+
+-- name: targets_delete
+-- Revives a target. Primary key.
+DELETE FROM {prefix}outbox_targets
+WHERE destination = :destination
+  AND target = :target;
