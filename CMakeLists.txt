@@ -46,6 +46,7 @@ set(postrider_folders
     src/publisher/kafka
     src/consumer/kafka
     src/publisher/http
+    src/publisher/telegram
     src/broker/common
     src/consumer/pull
     src/broker/nats
@@ -90,7 +91,7 @@ if(NOT POSTRIDER_HAS_RABBITMQ)
   list(REMOVE_ITEM postrider_folders src/broker/amqp src/publisher/amqp src/consumer/amqp)
 endif()
 if(NOT POSTRIDER_HAS_HTTP)
-  list(REMOVE_ITEM postrider_folders src/publisher/http)
+  list(REMOVE_ITEM postrider_folders src/publisher/http src/publisher/telegram)
 endif()
 
 if(POSTRIDER_BUILD_EXAMPLES)

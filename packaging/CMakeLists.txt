@@ -35,8 +35,8 @@ postrider_component(amqp
   DESCRIPTION "Postrider on RabbitMQ: destination, consumer, and source of jobs for workers"
   LIBRARIES publisher_amqp consumer_amqp broker_amqp)
 postrider_component(http
-  DESCRIPTION "Postrider's destination of HTTP endpoints, signed by Standard Webhooks"
-  LIBRARIES publisher_http)
+  DESCRIPTION "Postrider's destinations over HTTP: signed webhooks, and Telegram"
+  LIBRARIES publisher_telegram publisher_http)
 
 postrider_component(runners
   DESCRIPTION "Jobs in threads, child processes, commands of any language, and as HTTP requests"

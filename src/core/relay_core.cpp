@@ -281,6 +281,8 @@ void RelayCore::on_committed(const SettleDraft& draft, const SettleResult& resul
     routes_[row.route].queue.on_row_committed(row.key);
   for (const auto& notice : draft.notices)
     notify(notice);
+  for (const auto& throttle : draft.throttles)
+    routes_[*route_by_name(throttle.route)].throttle_stored = true;
   if (draft.mark) {
     reading_.on_stored(*draft.mark);
     mark_stored_at_ = now_;

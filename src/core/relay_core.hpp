@@ -138,7 +138,7 @@ class RelayCore {
     AttemptId last_answered;         // the newest attempt that the destination itself answered
     bool lost_connection = false;
     std::optional<Instant> probed_for_rows;  // the probe time for which stored rows were looked up
-    bool throttle_stored = false;            // the last grant held one
+    bool throttle_stored = false;            // by our last settle, or as the last grant had it
   };
 
   struct Holding {

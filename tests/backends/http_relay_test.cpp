@@ -8,6 +8,7 @@
 #include <gmock/gmock.h>
 
 #include <postrider/relay.hpp>
+#include <postrider/testing/manual_clock.hpp>
 #include <postrider/testing/memory_store.hpp>
 
 #include "backends/http_sender.hpp"
@@ -58,7 +59,7 @@ class HttpRelay : public ::testing::Test {
   }
   std::unique_ptr<Relay> relay(std::vector<RouteBinding> routes) {
     return std::make_unique<Relay>(make_memory_store(database_), std::move(routes), options_,
-                                   system_clock(), *random_, observer_);
+                                   *clock_, *random_, observer_);
   }
   std::unique_ptr<Relay> relay(const HttpEndpoint& endpoint) {
     std::vector<RouteBinding> routes;
@@ -79,6 +80,7 @@ class HttpRelay : public ::testing::Test {
 
   std::shared_ptr<MemoryDatabase> database_ = make_memory_database(4);
   std::unique_ptr<Random> random_ = seeded_random(3);
+  const Clock* clock_ = &system_clock();
   Silent observer_;
   RelayOptions options_;
 };
@@ -132,6 +134,38 @@ TEST_F(HttpRelay, WT_14_and_F109_a_dead_endpoint_with_a_backlog_does_not_hold_up
   running->request_stop();
   dead.release();
   thread.join();
+}
+
+TEST_F(HttpRelay, WT_16_a_pause_that_one_relay_was_asked_for_binds_the_other) {
+  ManualClock clock;
+  clock_ = &clock;
+  HttpEndpoint endpoint({Reply::of(429, "Retry-After", "120"), Reply::of(204)});
+  add({{"1", "a"}, {"1", "b"}});
+  const auto first = relay(endpoint);
+  const auto second = relay(endpoint);
+  ASSERT_TRUE(first->run_once());
+
+  clock.advance(std::chrono::seconds(119));
+  EXPECT_THAT(second->run_once()->foreign, IsEmpty()) << "it has taken over";
+  ASSERT_TRUE(first->run_once());
+  EXPECT_THAT(endpoint.requests(), SizeIs(1));
+
+  clock.advance(std::chrono::seconds(1));
+  ASSERT_TRUE(second->run_once());
+  EXPECT_THAT(bodies(endpoint.requests()), ElementsAre("a", "a", "b"));
+}
+
+TEST_F(HttpRelay, Resuming_a_route_ends_the_pause_of_a_running_relay) {
+  HttpEndpoint endpoint({Reply::of(429, "Retry-After", "86400"), Reply::of(204)});
+  add({{"1", "a"}});
+  const auto running = relay(endpoint);
+  ASSERT_TRUE(running->run_once());
+
+  ASSERT_TRUE(make_memory_operations(database_)->route_resume("hook", {"test", ""}, std::nullopt,
+                                                              Deadline::after(http_patience)));
+  ASSERT_TRUE(running->run_once());
+
+  EXPECT_THAT(bodies(endpoint.requests()), ElementsAre("a", "a"));
 }
 
 TEST_F(HttpRelay, F121_an_event_that_is_never_taken_becomes_a_dead_letter_and_others_flow) {

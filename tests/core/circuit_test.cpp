@@ -98,6 +98,13 @@ TEST_F(CircuitTest, Throttling_waits_as_long_as_asked_and_the_longest_wish_count
   EXPECT_EQ(circuit_.probe_at() - now_, milliseconds(700));
 }
 
+TEST_F(CircuitTest, The_confirm_of_a_message_that_was_in_flight_does_not_end_a_wait) {
+  (void)circuit_.on_throttled(now_, milliseconds(700));
+  EXPECT_EQ(circuit_.on_confirmed(), Change::none);
+  EXPECT_EQ(circuit_.allowance(now_ + milliseconds(699), 0, 10), 0U);
+  EXPECT_EQ(circuit_.end_throttle(), Change::resumed);
+}
+
 TEST_F(CircuitTest, A_jump_of_failures_makes_the_route_suspect_before_thousands_fail) {
   std::size_t failures = 0;
   while (!circuit_.paused() && failures < 1000) {

@@ -215,8 +215,8 @@ TEST(HttpAnswer, F108_headers_and_bodies_have_a_bound) {
   while (endless.take_header(line))
     ++taken;
   EXPECT_LE(static_cast<std::size_t>(taken) * line.size(), Answer::most_header_bytes);
-  EXPECT_TRUE(endless.take_body(Answer::most_body_bytes));
-  EXPECT_FALSE(endless.take_body(1));
+  EXPECT_TRUE(endless.take_body(std::string(Answer::most_body_bytes, 'x')));
+  EXPECT_FALSE(endless.take_body("x"));
 }
 
 TEST(HttpAnswer, A_status_and_a_pause_become_an_outcome) {

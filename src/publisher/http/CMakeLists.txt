@@ -3,6 +3,7 @@ postrider_library(publisher_http
   SOURCES
     http_addresses.hpp http_addresses.cpp
     http_answer.hpp http_answer.cpp
+    http_client.hpp http_client.cpp
     http_errors.hpp http_errors.cpp
     http_message.hpp http_message.cpp
     http_options.hpp http_options.cpp

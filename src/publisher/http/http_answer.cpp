@@ -61,9 +61,10 @@ bool Answer::take_header(std::string_view line) {
   return true;
 }
 
-bool Answer::take_body(std::size_t bytes) noexcept {
-  body_bytes_ += bytes;
-  return body_bytes_ <= most_body_bytes;
+bool Answer::take_body(std::string_view bytes) {
+  if (body_.size() + bytes.size() > most_body_bytes) return false;
+  body_ += bytes;
+  return true;
 }
 
 std::optional<milliseconds> asked_pause(const Answer& answer, Timestamp now, milliseconds most) {

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// What an endpoint answered, as far as it counts: status and two headers. Nothing else of it is
-/// kept, so nothing else can come into a log.
+/// What an endpoint answered, as far as it counts: two headers and a bounded body, which is
+/// a third party's text and never goes into an outcome.
 
 #include <cstddef>
 #include <optional>
@@ -23,11 +23,12 @@ class Answer {
 
   /// False when the answer has become too large: the connection is closed then.
   bool take_header(std::string_view line);
-  bool take_body(std::size_t bytes) noexcept;
+  bool take_body(std::string_view bytes);
 
   /// Of the last header that was begun. Empty when the endpoint did not say it, or twice.
   [[nodiscard]] const std::string& retry_after() const noexcept { return retry_after_.value; }
   [[nodiscard]] const std::string& date() const noexcept { return date_.value; }
+  [[nodiscard]] const std::string& body() const noexcept { return body_; }
 
  private:
   struct Field {
@@ -37,7 +38,7 @@ class Answer {
   };
 
   std::size_t header_bytes_ = 0;
-  std::size_t body_bytes_ = 0;
+  std::string body_;
   Field retry_after_;
   Field date_;
 };

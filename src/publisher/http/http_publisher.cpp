@@ -6,22 +6,16 @@
 #include <postrider/publisher/http.hpp>
 
 #include <algorithm>
-#include <atomic>
 #include <deque>
-#include <limits>
 #include <map>
 #include <optional>
 #include <set>
 #include <utility>
 
-#include <curl/curl.h>
-
-#include "base/assert.hpp"
-#include "base/mutex.hpp"
 #include "publisher/common/message_limits.hpp"
+#include "publisher/http/http_client.hpp"
 #include "publisher/http/http_options.hpp"
 #include "publisher/http/http_pace.hpp"
-#include "publisher/http/http_transfer.hpp"
 
 namespace postrider {
 namespace http {
@@ -39,19 +33,6 @@ struct Waiting {
   Instant expires_at;
 };
 
-struct FreeMulti {
-  void operator()(CURLM* multi) const noexcept { curl_multi_cleanup(multi); }
-};
-using Multi = std::unique_ptr<CURLM, FreeMulti>;
-
-Multi make_multi(std::size_t connections) {
-  Multi multi(curl_multi_init());
-  POSTRIDER_ASSERT(multi != nullptr);
-  curl_multi_setopt(multi.get(), CURLMOPT_MAXCONNECTS, static_cast<long>(connections));
-  curl_multi_setopt(multi.get(), CURLMOPT_PIPELINING, static_cast<long>(CURLPIPE_NOTHING));
-  return multi;
-}
-
 class HttpPublisher final : public Publisher {
  public:
   HttpPublisher(HttpOptions options, const Clock& clock)
@@ -60,11 +41,8 @@ class HttpPublisher final : public Publisher {
         clock_(clock),
         pace_(options.rate),
         gone_after_(options.gone_after) {
-    if (!faults_.empty()) return;
-    settings_ = settings_of(std::move(options)).value();
-    multi_ = make_multi(window_);
+    if (faults_.empty()) client_.emplace(settings_of(std::move(options)).value());
   }
-  ~HttpPublisher() override { (void)close(Deadline::after(milliseconds(0))); }
 
   PublisherTraits traits() const override;
   Result<void> submit(std::span<const Message> messages, Deadline deadline) override;
@@ -76,12 +54,12 @@ class HttpPublisher final : public Publisher {
   void enqueue(const Message& message);
   void begin_what_may();
   void begin(Waiting& waiting);
-  void collect_ended();
-  void end(Transfer& transfer, CURLcode code);
+  void end(const Response& response);
+  [[nodiscard]] Outcome judge(const Response& response) const;
   [[nodiscard]] Outcome patient_with_gone(Outcome outcome);
   void give_back_queue(const Outcome& outcome);
   void expire_queue();
-  [[nodiscard]] int time_to_wait(Deadline deadline) const;
+  [[nodiscard]] milliseconds time_to_wait(Deadline deadline) const;
   void report(AttemptId attempt, Outcome outcome) {
     outcomes_.push_back({attempt, std::move(outcome)});
   }
@@ -89,19 +67,14 @@ class HttpPublisher final : public Publisher {
   const std::vector<std::string> faults_;
   const std::size_t window_;
   const Clock& clock_;
-  std::optional<RequestSettings> settings_;
+  std::optional<Client> client_;  ///< there when the options are valid
   std::deque<Waiting> queue_;
-  std::vector<std::unique_ptr<Transfer>> idle_;
-  std::map<Transfer*, std::unique_ptr<Transfer>> running_;
+  std::map<AttemptId, std::optional<std::string>> running_;  ///< with their keys
   std::set<std::string> busy_keys_;
   Pace pace_;
   const milliseconds gone_after_;
   std::optional<Instant> gone_since_;
   std::vector<MessageOutcome> outcomes_;
-
-  std::atomic<bool> woken_{false};
-  Mutex multi_mutex_;  ///< `wake` comes from other threads, and `close` makes a new one
-  Multi multi_;
 };
 
 PublisherTraits HttpPublisher::traits() const {
@@ -127,8 +100,9 @@ void HttpPublisher::enqueue(const Message& message) {
       !fits) {
     return report(message.attempt, postrider::outcome_of(fits.error()));
   }
-  const auto envelope = publisher::wrap(event, settings_->headers.format, publisher::http_binding);
-  auto lines = header_lines(event, envelope, settings_->headers);
+  const auto& headers = client_->settings().headers;
+  const auto envelope = publisher::wrap(event, headers.format, publisher::http_binding);
+  auto lines = header_lines(event, envelope, headers);
   if (!lines) return report(message.attempt, postrider::outcome_of(lines.error()));
   auto key = event.aggregate ? std::optional(aggregate_key(*event.aggregate)) : std::nullopt;
   auto sent = message;
@@ -154,61 +128,47 @@ void HttpPublisher::begin_what_may() {
 }
 
 void HttpPublisher::begin(Waiting& waiting) {
-  std::unique_ptr<Transfer> transfer;
-  if (idle_.empty()) {
-    transfer = std::make_unique<Transfer>(*settings_);
-  } else {
-    transfer = std::move(idle_.back());
-    idle_.pop_back();
-  }
-  transfer->begin(waiting.message, waiting.lines, clock_.wall());
+  const auto attempt = waiting.message.attempt;
+  const auto& event = waiting.message.event;
+  const auto& settings = client_->settings();
+  const auto at = std::chrono::floor<std::chrono::seconds>(clock_.wall().time_since_epoch());
+  for (auto& line : signature_lines(*event, settings.keys, at))
+    waiting.lines.push_back(std::move(line));
+  client_->begin({attempt,
+                  settings.options.url,
+                  std::move(waiting.lines),
+                  {event, &event->payload},
+                  waiting.message.timeout});
   pace_.on_begin(now());
   if (waiting.key) busy_keys_.insert(*waiting.key);
-  const auto added = curl_multi_add_handle(multi_.get(), transfer->handle());
-  POSTRIDER_ASSERT(added == CURLM_OK);
-  auto* const address = transfer.get();
-  running_.emplace(address, std::move(transfer));
+  running_.emplace(attempt, std::move(waiting.key));
 }
 
 std::vector<MessageOutcome> HttpPublisher::poll(Deadline deadline) {
-  for (;;) {
+  while (client_) {
     expire_queue();
     begin_what_may();
-    int running = 0;
-    if (multi_) curl_multi_perform(multi_.get(), &running);
-    collect_ended();
+    for (const auto& response : client_->collect())
+      end(response);
     begin_what_may();
-    if (!outcomes_.empty() || woken_.exchange(false) || deadline.passed() || !multi_) {
-      return std::exchange(outcomes_, {});
-    }
-    curl_multi_poll(multi_.get(), nullptr, 0, time_to_wait(deadline), nullptr);
+    if (!outcomes_.empty() || client_->take_wake() || deadline.passed()) break;
+    client_->wait(time_to_wait(deadline));
   }
+  return std::exchange(outcomes_, {});
 }
 
-void HttpPublisher::collect_ended() {
-  int left = 0;
-  while (multi_) {
-    const auto* const message = curl_multi_info_read(multi_.get(), &left);
-    if (message == nullptr) return;
-    if (message->msg != CURLMSG_DONE) continue;
-    Transfer* transfer = nullptr;
-    curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer);
-    const auto code =
-        message->data.result;  // before the handle is removed, and the message with it
-    end(*transfer, code);
-  }
+Outcome HttpPublisher::judge(const Response& response) const {
+  if (response.fault) return *response.fault;
+  const auto& settings = client_->settings();
+  const auto pause = asked_pause(response.answer, clock_.wall(), settings.options.most_retry_after);
+  return judge_status(response.status, pause, settings.statuses, settings.authority);
 }
 
-void HttpPublisher::end(Transfer& transfer, CURLcode code) {
-  curl_multi_remove_handle(multi_.get(), transfer.handle());
-  const auto attempt = transfer.attempt();
-  if (const auto& aggregate = transfer.event().aggregate) {
-    busy_keys_.erase(aggregate_key(*aggregate));
-  }
-  const auto outcome = patient_with_gone(transfer.end(code, clock_.wall()));
-  auto ended = running_.extract(&transfer);
-  idle_.push_back(std::move(ended.mapped()));
-  report(attempt, outcome);
+void HttpPublisher::end(const Response& response) {
+  if (const auto& key = running_.at(response.attempt)) busy_keys_.erase(*key);
+  running_.erase(response.attempt);
+  const auto outcome = patient_with_gone(judge(response));
+  report(response.attempt, outcome);
   const auto kind = outcome.kind;
   if (kind == OutcomeKind::unavailable || kind == OutcomeKind::throttled ||
       kind == OutcomeKind::gone) {
@@ -245,14 +205,14 @@ void HttpPublisher::expire_queue() {
   std::erase_if(queue_, [&](const Waiting& waiting) {
     if (waiting.expires_at > at) return false;
     report(waiting.message.attempt,
-           Outcome::unavailable("stalled", settings_->authority +
+           Outcome::unavailable("stalled", client_->settings().authority +
                                                " took earlier requests too slowly to send this "
                                                "one in time. Raise the timeout, or the rate."));
     return true;
   });
 }
 
-int HttpPublisher::time_to_wait(Deadline deadline) const {
+milliseconds HttpPublisher::time_to_wait(Deadline deadline) const {
   auto wait = deadline.remaining();
   const auto at = now();
   const bool free = running_.size() < window_ && !queue_.empty();
@@ -260,34 +220,24 @@ int HttpPublisher::time_to_wait(Deadline deadline) const {
   for (const auto& waiting : queue_) {
     wait = std::min(wait, std::chrono::ceil<milliseconds>(waiting.expires_at - at));
   }
-  const std::int64_t most = std::numeric_limits<int>::max();
-  return static_cast<int>(std::clamp<std::int64_t>(wait.count(), 0, most));
+  return wait;
 }
 
 void HttpPublisher::wake() noexcept {
-  woken_ = true;
-  const MutexLock lock(multi_mutex_);
-  if (multi_) curl_multi_wakeup(multi_.get());
+  if (client_) client_->wake();
 }
 
 std::vector<MessageOutcome> HttpPublisher::close(Deadline /*deadline*/) {
   const auto closed =
       Outcome::unknown("closed", "The destination was closed before the endpoint answered.");
-  for (const auto& [address, transfer] : running_) {
-    curl_multi_remove_handle(multi_.get(), transfer->handle());
-    report(transfer->attempt(), closed);
-  }
+  for (const auto& [attempt, key] : running_)
+    report(attempt, closed);
   for (const auto& waiting : queue_)
     report(waiting.message.attempt, closed);
   running_.clear();
-  idle_.clear();
   queue_.clear();
   busy_keys_.clear();
-  if (multi_) {
-    auto fresh = make_multi(window_);
-    const MutexLock lock(multi_mutex_);
-    multi_ = std::move(fresh);  // with the old one its connections end
-  }
+  if (client_) client_->disconnect();
   return std::exchange(outcomes_, {});
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <new>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -20,12 +21,6 @@ constexpr int first_final_status = 200;
 constexpr long most_idle_s = 30;
 constexpr long most_age_s = 300;
 
-// Without it the first handle would do it, which is not safe beside other threads.
-void initialize_curl() {
-  static const CURLcode done = curl_global_init(CURL_GLOBAL_DEFAULT);
-  POSTRIDER_ASSERT(done == CURLE_OK);
-}
-
 long milliseconds_of(milliseconds time) {
   return static_cast<long>(time.count());
 }
@@ -33,7 +28,6 @@ long milliseconds_of(milliseconds time) {
 }  // namespace
 
 Transfer::Transfer(const RequestSettings& settings) : settings_(settings) {
-  initialize_curl();
   handle_.reset(curl_easy_init());
   if (!handle_) throw std::bad_alloc();
   set_up();
@@ -51,11 +45,9 @@ void Transfer::set(CURLoption option, Value value) {
 
 void Transfer::set_up() {
   const auto& options = settings_.options;
-  set(CURLOPT_PRIVATE, this);
   set(CURLOPT_NOSIGNAL, 1L);
   // A look-up of a name cannot be ended; with this it is left to itself and not waited for.
   set(CURLOPT_QUICK_EXIT, 1L);
-  set(CURLOPT_URL, options.url.c_str());
   set(CURLOPT_PATH_AS_IS, 1L);
   set(CURLOPT_PROTOCOLS_STR, "http,https");
   set(CURLOPT_FOLLOWLOCATION, 0L);
@@ -102,29 +94,28 @@ void Transfer::add(const std::string& line) {
   lines_.reset(longer);
 }
 
-void Transfer::begin(const Message& message, const HeaderLines& lines, Timestamp now) {
-  attempt_ = message.attempt;
-  event_ = message.event;
-  answer_ = {};
+void Transfer::begin(const Request& request) {
+  attempt_ = request.attempt;
+  body_ = request.body;
   sent_ = refused_address_ = opened_socket_ = false;
-  const auto at = std::chrono::floor<std::chrono::seconds>(now.time_since_epoch());
-  for (const auto& line : lines)
+  for (const auto& line : request.lines)
     add(line);
-  for (const auto& line : signature_lines(*event_, settings_.keys, at))
-    add(line);
+  set(CURLOPT_URL, request.url.c_str());
   set(CURLOPT_HTTPHEADER, lines_.get());
-  set(CURLOPT_POSTFIELDS, event_->payload.data());
-  set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(event_->payload.size()));
-  set(CURLOPT_TIMEOUT_MS, milliseconds_of(std::max(message.timeout, milliseconds(1))));  // 0: none
+  set(CURLOPT_POSTFIELDS, body_->data());
+  set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body_->size()));
+  set(CURLOPT_TIMEOUT_MS, milliseconds_of(std::max(request.timeout, milliseconds(1))));  // 0: none
 }
 
-Outcome Transfer::end(CURLcode code, Timestamp now) {
-  auto outcome = outcome_of(code, now);
+Response Transfer::end(CURLcode code) {
+  Response response{attempt_, std::nullopt, sent_ ? status() : 0, std::exchange(answer_, {})};
+  // Whatever becomes of the rest of the answer: with its status it has been given.
+  if (response.status < first_final_status) response.fault = fault_of(code);
   set(CURLOPT_HTTPHEADER, static_cast<curl_slist*>(nullptr));
   set(CURLOPT_POSTFIELDS, static_cast<const char*>(nullptr));
   lines_.reset();
-  event_.reset();
-  return outcome;
+  body_.reset();
+  return response;
 }
 
 int Transfer::status() const {
@@ -133,13 +124,7 @@ int Transfer::status() const {
   return static_cast<int>(status);
 }
 
-Outcome Transfer::outcome_of(CURLcode code, Timestamp now) const {
-  const auto final_status = sent_ ? status() : 0;
-  // Whatever becomes of the rest of the answer: with its status it has been given.
-  if (final_status >= first_final_status) {
-    return judge_status(final_status, asked_pause(answer_, now, settings_.options.most_retry_after),
-                        settings_.statuses, settings_.authority);
-  }
+Outcome Transfer::fault_of(CURLcode code) const {
   if (!sent_ && refused_address_ && !opened_socket_) {
     return Outcome::unavailable(
         "address_refused",
@@ -176,10 +161,10 @@ std::size_t Transfer::on_header(char* bytes, std::size_t size, std::size_t count
   return static_cast<Transfer*>(self)->answer_.take_header({bytes, total}) ? total : 0;
 }
 
-std::size_t Transfer::on_body(char* /*bytes*/, std::size_t size, std::size_t count,
+std::size_t Transfer::on_body(char* bytes, std::size_t size, std::size_t count,
                               void* self) noexcept {
   const auto total = size * count;
-  return static_cast<Transfer*>(self)->answer_.take_body(total) ? total : 0;
+  return static_cast<Transfer*>(self)->answer_.take_body({bytes, total}) ? total : 0;
 }
 
 }  // namespace postrider::http

@@ -10,6 +10,7 @@
 /// repetition is the relay's to decide.
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include <curl/curl.h>
@@ -33,6 +34,23 @@ struct RequestSettings {
   WebhookKeys keys;
 };
 
+/// One POST.
+struct Request {
+  AttemptId attempt;
+  std::string url;
+  HeaderLines lines;
+  std::shared_ptr<const std::string> body;
+  milliseconds timeout{0};
+};
+
+/// What became of a request: a fault, or a status with its answer.
+struct Response {
+  AttemptId attempt;
+  std::optional<Outcome> fault;
+  int status = 0;
+  Answer answer;  ///< may be cut short
+};
+
 /// Not movable: libcurl holds its address.
 class Transfer {
  public:
@@ -42,14 +60,12 @@ class Transfer {
   Transfer& operator=(const Transfer&) = delete;
   ~Transfer() = default;
 
-  /// Makes the handle ready for a request that is signed at `now`. `lines` are the message's own.
-  void begin(const Message& message, const HeaderLines& lines, Timestamp now);
+  /// Makes the handle ready for `request`.
+  void begin(const Request& request);
   /// What became of it, with what libcurl said. Idle from here on.
-  [[nodiscard]] Outcome end(CURLcode code, Timestamp now);
+  [[nodiscard]] Response end(CURLcode code);
 
   [[nodiscard]] CURL* handle() const noexcept { return handle_.get(); }
-  [[nodiscard]] AttemptId attempt() const noexcept { return attempt_; }
-  [[nodiscard]] const Event& event() const noexcept { return *event_; }
 
  private:
   struct FreeHandle {
@@ -74,13 +90,13 @@ class Transfer {
   void set_up_tls();
   void add(const std::string& line);
   [[nodiscard]] int status() const;
-  [[nodiscard]] Outcome outcome_of(CURLcode code, Timestamp now) const;
+  [[nodiscard]] Outcome fault_of(CURLcode code) const;
 
   const RequestSettings& settings_;
   std::unique_ptr<CURL, FreeHandle> handle_;
   std::unique_ptr<curl_slist, FreeLines> lines_;
   AttemptId attempt_;
-  std::shared_ptr<const Event> event_;
+  std::shared_ptr<const std::string> body_;
   Answer answer_;
   bool sent_ = false;
   bool refused_address_ = false;  ///< at least one of the name's addresses

@@ -1,0 +1,231 @@
+//   submit ──▶ queue ──(its chat is idle, the pace allows it)──▶ running ──▶ outcome
+//               │ ▲                                                │
+//               │ └────────────── the chat has moved ──────────────┘
+//               └──▶ outcome without a request: its chat is dead or throttled, or its turn is far off
+
+#include <postrider/publisher/telegram.hpp>
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "publisher/http/http_client.hpp"
+#include "publisher/http/http_options.hpp"
+#include "publisher/telegram/telegram_answer.hpp"
+#include "publisher/telegram/telegram_call.hpp"
+#include "publisher/telegram/telegram_options.hpp"
+#include "publisher/telegram/telegram_pace.hpp"
+#include "publisher/telegram/telegram_targets.hpp"
+
+namespace postrider {
+namespace telegram {
+namespace {
+
+struct Pending {
+  Message message;
+  Call call;
+  Instant begin_by;
+  bool followed_move = false;
+};
+
+/// Of a message to a target that is dead or throttled.
+Outcome outcome_under(const TargetRecord& record) {
+  if (record.state == TargetState::dead) return dead_chat(record.reason);
+  auto outcome = flood_wait(record.remaining);
+  outcome.target_only = record.target != all_chats;
+  return outcome;
+}
+
+class TelegramPublisher final : public Publisher {
+ public:
+  TelegramPublisher(TelegramOptions options, std::unique_ptr<TargetStore> store, const Clock& clock)
+      : options_(std::move(options)),
+        clock_(clock),
+        client_(http::settings_of(http_options_of(options_)).value()),
+        targets_(options_, std::move(store), clock),
+        pacer_(options_.pace) {}
+
+  PublisherTraits traits() const override;
+  Result<void> submit(std::span<const Message> messages, Deadline deadline) override;
+  std::vector<MessageOutcome> poll(Deadline deadline) override;
+  void wake() noexcept override { client_.wake(); }
+  std::vector<MessageOutcome> close(Deadline deadline) override;
+
+ private:
+  void obey(const TargetRecord& record);
+  [[nodiscard]] milliseconds advance_queue();
+  void begin(Pending pending, Instant now);
+  void put_off(const Pending& pending, std::size_t ahead, Instant now);
+  void end(const http::Response& response);
+  [[nodiscard]] Verdict judge(const http::Response& response) const;
+  void give_back_queue(const Outcome& outcome);
+  void report(const Pending& pending, Outcome outcome) {
+    outcomes_.push_back({pending.message.attempt, std::move(outcome)});
+  }
+
+  const TelegramOptions options_;
+  const Clock& clock_;
+  http::Client client_;
+  Targets targets_;
+  Pacer pacer_;
+  std::deque<Pending> queue_;  ///< with `running_` at most one window
+  std::map<AttemptId, Pending> running_;
+  std::set<std::string> busy_chats_;
+  std::vector<MessageOutcome> outcomes_;
+};
+
+PublisherTraits TelegramPublisher::traits() const {
+  PublisherTraits traits;
+  traits.name = "telegram";
+  traits.window = options_.connections;
+  traits.most_payload_bytes = most_payload_bytes;
+  traits.detects_unroutable = true;
+  traits.keeps_headers = false;
+  return traits;
+}
+
+Result<void> TelegramPublisher::submit(std::span<const Message> messages, Deadline /*deadline*/) {
+  std::set<std::string> chats;
+  for (const auto& message : messages) {
+    auto call = call_of(message.event);
+    if (!call) {
+      outcomes_.push_back({message.attempt, outcome_of(call.error())});
+      continue;
+    }
+    chats.insert(call->chat);
+    const auto begin_by = clock_.steady() + std::min(options_.pace.patience, message.timeout);
+    queue_.push_back({message, std::move(call).value(), begin_by});
+  }
+  if (chats.empty()) return {};
+  if (const auto records = targets_.look_up(chats)) {
+    for (const auto& record : *records)
+      obey(record);
+  } else {
+    give_back_queue(outcome_of(records.error()));
+  }
+  return {};
+}
+
+/// Applies a record to the messages that have not left.
+void TelegramPublisher::obey(const TargetRecord& record) {
+  for (auto& pending : std::exchange(queue_, {})) {
+    const bool concerned = record.target == all_chats || record.target == pending.call.chat;
+    if (concerned && record.state != TargetState::moved) {
+      report(pending, outcome_under(record));
+      continue;
+    }
+    if (concerned) pending.call = redirected(pending.call, record.moved_to);
+    queue_.push_back(std::move(pending));
+  }
+}
+
+std::vector<MessageOutcome> TelegramPublisher::poll(Deadline deadline) {
+  for (;;) {
+    const auto next_turn = advance_queue();
+    const auto responses = client_.collect();
+    for (const auto& response : responses)
+      end(response);
+    // Outcomes must not be lost to the database's trouble; the next submit repeats and reports it.
+    if (!responses.empty()) (void)targets_.save();
+    if (!outcomes_.empty() || client_.take_wake() || deadline.passed()) break;
+    if (responses.empty()) client_.wait(std::min(next_turn, deadline.remaining()));
+  }
+  return std::exchange(outcomes_, {});
+}
+
+/// Begins what may leave and puts off what cannot in time. Returns when to look again.
+milliseconds TelegramPublisher::advance_queue() {
+  const auto now = clock_.steady();
+  auto next_turn = milliseconds::max();
+  std::map<std::string, std::size_t> waiting;
+  for (auto& pending : std::exchange(queue_, {})) {
+    auto& ahead = waiting[pending.call.chat];
+    const auto wait = pacer_.wait(pending.call.chat, ahead, now);
+    const auto left = std::chrono::ceil<milliseconds>(pending.begin_by - now);
+    if (wait == milliseconds(0) && ahead == 0 && !busy_chats_.contains(pending.call.chat)) {
+      begin(std::move(pending), now);
+    } else if (wait >= left) {
+      put_off(pending, ahead, now);
+    } else {
+      ++ahead;
+      next_turn = std::min(next_turn, wait > milliseconds(0) ? wait : left);
+      queue_.push_back(std::move(pending));
+    }
+  }
+  return next_turn;
+}
+
+void TelegramPublisher::begin(Pending pending, Instant now) {
+  const auto attempt = pending.message.attempt;
+  const auto& call = pending.call;
+  client_.begin({attempt,
+                 methods_url(options_) + call.method,
+                 {"Content-Type: application/json", "Expect:"},
+                 call.body,
+                 pending.message.timeout});
+  pacer_.on_sent(call.chat, now);
+  busy_chats_.insert(call.chat);
+  running_.emplace(attempt, std::move(pending));
+}
+
+void TelegramPublisher::put_off(const Pending& pending, std::size_t ahead, Instant now) {
+  // Also without any pace a message must not circle between here and the database.
+  constexpr milliseconds least_wait{40};
+  const auto wait = std::max(pacer_.put_off(pending.call.chat, ahead, now), least_wait);
+  auto outcome = Outcome::target_throttled(wait, "The message waits for its turn in the chat.");
+  outcome.code = "paced";
+  report(pending, std::move(outcome));
+}
+
+Verdict TelegramPublisher::judge(const http::Response& response) const {
+  if (response.fault) return {*response.fault};
+  return judge_answer(response.status, response.answer.body(),
+                      http::asked_pause(response.answer, clock_.wall(), longest_pause),
+                      options_.dead_chat_errors);
+}
+
+void TelegramPublisher::end(const http::Response& response) {
+  auto pending = std::move(running_.extract(response.attempt).mapped());
+  busy_chats_.erase(pending.call.chat);
+  auto verdict = judge(response);
+  if (std::exchange(pending.followed_move, true)) verdict.moved_to.clear();
+  if (const auto record = targets_.learn(pending.call.chat, pending.message.event->id, verdict)) {
+    queue_.push_front(std::move(pending));  // it was not taken, and fares as those behind it
+    return obey(*record);
+  }
+  report(pending, verdict.outcome);
+  if (verdict.outcome.kind == OutcomeKind::unavailable) give_back_queue(verdict.outcome);
+}
+
+void TelegramPublisher::give_back_queue(const Outcome& outcome) {
+  for (const auto& pending : std::exchange(queue_, {}))
+    report(pending, outcome);
+}
+
+std::vector<MessageOutcome> TelegramPublisher::close(Deadline /*deadline*/) {
+  const auto closed =
+      Outcome::unknown("closed", "The destination was closed before Telegram answered.");
+  client_.disconnect();
+  for (const auto& [attempt, pending] : std::exchange(running_, {}))
+    report(pending, closed);
+  busy_chats_.clear();
+  give_back_queue(closed);
+  return std::exchange(outcomes_, {});
+}
+
+}  // namespace
+}  // namespace telegram
+
+Result<std::unique_ptr<Publisher>> make_telegram_publisher(TelegramOptions options,
+                                                           std::unique_ptr<TargetStore> targets,
+                                                           const Clock& clock) {
+  POSTRIDER_ASSERT(targets != nullptr);
+  if (const auto faults = validate(options); !faults.empty()) return http::options_error(faults);
+  return {
+      std::make_unique<telegram::TelegramPublisher>(std::move(options), std::move(targets), clock)};
+}
+
+}  // namespace postrider

@@ -1,0 +1,18 @@
+# Telegram, against a double of the Bot API on a real socket.
+if(NOT TARGET postrider_publisher_telegram)
+  return()
+endif()
+
+postrider_test_library(test_telegram
+  SOURCES bot_api.hpp bot_api.cpp telegram_harness.hpp telegram_harness.cpp
+  DEPENDS publisher_telegram store_memory test_servers postrider_dep_json)
+
+postrider_test(telegram_publisher_test
+  LABEL conformance
+  SOURCES telegram_parts_test.cpp telegram_publisher_test.cpp
+  DEPENDS test_telegram publisher_conformance)
+
+postrider_test(telegram_faults_test
+  LABEL chaos
+  SOURCES telegram_relay_test.cpp
+  DEPENDS test_telegram engine)
