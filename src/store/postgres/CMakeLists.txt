@@ -1,6 +1,7 @@
 postrider_library(store_postgres
   SOURCES
     libpq_driver.cpp
+    postgres_adoption.hpp postgres_adoption.cpp
     postgres_claim.cpp
     postgres_connection.cpp
     postgres_doctor.cpp
@@ -35,6 +36,7 @@ postrider_library(store_postgres
 
 postrider_embed_sql(store_postgres
   FILES
+    sql/adoption.sql
     sql/audit.sql
     sql/deliveries.sql
     sql/doctor.sql

@@ -7,6 +7,7 @@
 #include <postrider/store/postgres.hpp>
 
 #include "store/common/sql_names.hpp"
+#include "store/postgres/postgres_adoption.hpp"
 #include "store/postgres/postgres_connection.hpp"
 #include "store/postgres/postgres_schema.hpp"
 #include "store_postgres_sql.hpp"
@@ -97,6 +98,21 @@ class PostgresMigrator final : public Migrator {
       if (*taken) done.push_back(step->number);
     }
     return done;
+  }
+
+  Result<AdoptionReport> adopt(const Adoption& adoption, Deadline deadline) {
+    AdoptionReport report;
+    const auto done = in_transaction(deadline, [&]() -> Result<bool> {
+      auto planned = plan_adoption(connection_, adoption, deadline);
+      if (!planned) return planned.error();
+      report = std::move(planned).value();
+      if (adoption.dry_run || report.was_adopted) return false;
+      const auto ran = connection_.run_script(report.sql, "adopting a table", deadline);
+      if (!ran) return ran.error();
+      return true;
+    });
+    if (!done) return done.error();
+    return report;
   }
 
  private:
@@ -206,6 +222,11 @@ class PostgresMigrator final : public Migrator {
 
 std::unique_ptr<Migrator> make_postgres_migrator(PostgresOptions options) {
   return std::make_unique<store::postgres::PostgresMigrator>(std::move(options));
+}
+
+Result<AdoptionReport> adopt_postgres_table(PostgresOptions options, const Adoption& adoption,
+                                            Deadline deadline) {
+  return store::postgres::PostgresMigrator(std::move(options)).adopt(adoption, deadline);
 }
 
 }  // namespace postrider

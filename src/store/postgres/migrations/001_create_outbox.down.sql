@@ -2,6 +2,10 @@
 --
 -- Locks: every table exclusively, for a moment; it waits for open transactions of writers.
 
+-- With the triggers of adopted tables, whose inserts would fail without outbox_events.
+DROP FUNCTION IF EXISTS {schema}{prefix}outbox_forward_text(),
+  {schema}{prefix}outbox_forward_bytea() CASCADE;
+
 DROP VIEW {schema}{prefix}outbox;
 
 DROP TABLE {schema}{prefix}postrider_audit;
