@@ -66,6 +66,7 @@ postrider_library(cli
     status_view.hpp status_view.cpp
     stop_signals.hpp stop_signals.cpp
     table.hpp table.cpp
+    target.cpp
     token.cpp
     top.cpp
     version.cpp

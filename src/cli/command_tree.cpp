@@ -46,6 +46,7 @@ void add_migrate(App& app, Options& options) {
                           "  postrider migrate\n"
                           "  postrider migrate --status\n"
                           "  postrider migrate --print > postrider.sql\n"
+                          "  postrider migrate --adopt outboxevent\n"
                           "  postrider migrate --down-to 0\n");
   auto& chosen = options.migrate;
   auto* print = migrate->add_flag("--print", chosen.print, "Print the SQL and change nothing");
@@ -57,7 +58,33 @@ void add_migrate(App& app, Options& options) {
       ->needs(down);
   print->excludes(status)->excludes(down);
   status->excludes(down);
+  auto* adopt =
+      migrate->add_option("--adopt", chosen.adopt, "Also relay this table in Debezium's layout");
+  adopt->type_name("TABLE")->excludes(status)->excludes(down);
+  migrate->add_flag("--with-rows", chosen.with_rows, "With --adopt: also the rows that it has")
+      ->needs(adopt);
   add_database(*migrate, options.database);
+}
+
+void add_target(App& app, Options& options) {
+  auto* target = command(app, "target", "List and revive dead, moved and throttled chats",
+                         "  postrider target list\n"
+                         "  postrider target revive telegram:123456 42\n");
+  target->require_subcommand(1);
+  auto& chosen = options.target;
+  auto* list = command(*target, "list", "List targets that cannot simply be sent to, newest first",
+                       "  postrider target list --limit 1000 --format json\n");
+  list->add_option("--limit", chosen.limit, "At most so many, up to 100000 [100]")
+      ->type_name("N")
+      ->check(between(1, 100'000));
+  add_format(*list, chosen.json);
+  add_database(*list, options.database);
+  auto* revive = command(*target, "revive", "Forget what is known of a target",
+                         "  postrider target revive telegram:123456 42 --reason 'sent /start'\n");
+  revive->add_option("destination", chosen.destination, "As the list shows it")->required();
+  revive->add_option("target", chosen.target, "The chat's id")->required();
+  add_operator(*revive, chosen.reason, chosen.operator_name);
+  add_database(*revive, options.database);
 }
 
 void add_relay(App& app, Options& options) {
@@ -435,6 +462,7 @@ std::unique_ptr<App> make_app(Options& options) {
   add_config(*app, options);
   add_dead(*app, options);
   add_route(*app, options);
+  add_target(*app, options);
   add_inbox_commands(*app, options);
   add_job_commands(*app, options);
   add_schedule_commands(*app, options);

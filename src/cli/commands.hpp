@@ -25,6 +25,8 @@ ExitCode run_dead_list(const Options& options, Console& console);
 ExitCode run_dead_show(const Options& options, Console& console);
 ExitCode run_dead_retry(const Options& options, Console& console);
 ExitCode run_dead_discard(const Options& options, Console& console);
+ExitCode run_target_list(const Options& options, Console& console);
+ExitCode run_target_revive(const Options& options, Console& console);
 ExitCode run_route_list(const Options& options, Console& console);
 ExitCode run_route_pause(const Options& options, Console& console);
 ExitCode run_route_resume(const Options& options, Console& console);

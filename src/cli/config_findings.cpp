@@ -187,4 +187,23 @@ std::vector<Finding> diagnose_patterns(const config::Settings& settings,
   return findings;
 }
 
+std::vector<Finding> diagnose_removed_routes(const config::Settings& settings,
+                                             const Status& status) {
+  std::vector<Finding> findings;
+  if (settings.routes.empty()) return findings;  // a database that is looked at without its file
+  for (const auto& counts : status.routes) {
+    const auto waiting = counts.due + counts.delayed;
+    const bool configured = std::ranges::any_of(
+        settings.routes, [&](const auto& each) { return each.route.name == counts.route; });
+    if (configured || waiting == 0 || counts.route == enqueue_route) continue;
+    findings.push_back(
+        {"route_removed", FindingSeverity::warning, "route " + counts.route,
+         fmt::format("it is not configured; deliveries that wait for it: {}.", waiting),
+         "Workers still take jobs; anything else is neither sent nor purged.",
+         "Configure a route of this name until they are done; to give them up, point it at a "
+         "file."});
+  }
+  return findings;
+}
+
 }  // namespace postrider::cli

@@ -16,6 +16,7 @@ namespace postrider::cli {
   options.kafka = settings.kafka;
   options.nats = settings.nats;
   options.redis = settings.redis;
+  options.telegram = settings.telegram;
   // A task goes where workers look for it, in the form that they read.
   if (settings.route.job) {
     options.amqp.routing_key = options.kafka.topic = settings.route.job->queue;

@@ -32,6 +32,8 @@ constexpr std::array commands{
     Command{"dead show", run_dead_show},
     Command{"dead retry", run_dead_retry},
     Command{"dead discard", run_dead_discard},
+    Command{"target list", run_target_list},
+    Command{"target revive", run_target_revive},
     Command{"route list", run_route_list},
     Command{"route pause", run_route_pause},
     Command{"route resume", run_route_resume},

@@ -58,6 +58,33 @@ ExitCode migrate_up(Migrator& migrator, const Steps& steps, Console& console) {
   return ExitCode::ok;
 }
 
+// The table is checked first, so that nothing is created for one that cannot be adopted.
+ExitCode adopt(const MigrateOptions& options, const registry::Backend& backend, Migrator& migrator,
+               const Steps& steps, Console& console) {
+  if (!backend.adopt) {
+    console.complain("migrate",
+                     "--adopt needs PostgreSQL. On this store, insert into outbox_events.");
+    return ExitCode::usage;
+  }
+  Adoption adoption{.table = *options.adopt, .with_rows = options.with_rows, .dry_run = true};
+  const auto plan = backend.adopt(adoption, Deadline::after(patience));
+  if (!plan) return console.fail("migrate", plan.error());
+  if (options.print) {
+    console.print(fmt::format("-- After the migrations.\nBEGIN;\n{}COMMIT;\n", plan->sql));
+    return ExitCode::ok;
+  }
+  if (const auto code = migrate_up(migrator, steps, console); code != ExitCode::ok) return code;
+  adoption.dry_run = false;
+  const auto done = backend.adopt(adoption, Deadline::after(patience));
+  if (!done) return console.fail("migrate", done.error());
+  const auto* adopted = options.with_rows ? "is adopted, with the rows that it had."
+                                          : "is adopted: new rows become events, old ones do not.";
+  console.print(
+      fmt::format("{} {}\n", harmless(done->table),
+                  done->was_adopted ? "was adopted already; no row was copied." : adopted));
+  return ExitCode::ok;
+}
+
 }  // namespace
 
 ExitCode run_migrate(const Options& options, Console& console) {
@@ -67,6 +94,9 @@ ExitCode run_migrate(const Options& options, Console& console) {
   const auto steps = migrator->steps(session.deadline());
   if (!steps) return console.fail("migrate", steps.error());
 
+  if (options.migrate.adopt) {
+    return adopt(options.migrate, session.backend(), *migrator, *steps, console);
+  }
   if (options.migrate.print) {
     print_sql(*steps, console);
     return ExitCode::ok;

@@ -36,6 +36,18 @@ struct MigrateOptions {
   bool status = false;
   std::optional<int> down_to;
   bool even_with_rows = false;
+  std::optional<std::string> adopt;
+  bool with_rows = false;
+};
+
+/// `target list` and `target revive`.
+struct TargetOptions {
+  std::string destination;
+  std::string target;
+  std::size_t limit = 100;
+  bool json = false;
+  std::string reason;
+  std::string operator_name;
 };
 
 struct RelayCommandOptions {
@@ -274,6 +286,7 @@ struct Options {
   DatabaseOptions database;
   InitOptions init;
   MigrateOptions migrate;
+  TargetOptions target;
   RelayCommandOptions relay;
   EmitOptions emit;
   StatusOptions status;

@@ -84,8 +84,9 @@ std::optional<ExitCode> open_destinations(const Session& session, Console& conso
       destinations.bindings.push_back({route, nullptr});
       continue;
     }
-    auto found =
-        find_route_destination(route.destination, options_of(route_settings), session.backend());
+    auto options = options_of(route_settings);
+    options.target_store = session.backend().target_store;
+    auto found = find_route_destination(route.destination, options, session.backend());
     if (!found) {
       console.complain("route " + route.name, found.error().message);
       failed = true;

@@ -180,6 +180,10 @@ std::string status_text(const Status& status, const JobStatus& jobs,
     text += fmt::format("paused: {}. See `postrider route resume`.\n",
                         fmt::join(status.paused_routes, ", "));
   }
+  for (const auto& [route, remaining] : status.throttles) {
+    text += fmt::format("throttled: {} for {}, as its destination asks.\n", harmless(route),
+                        age_text(remaining));
+  }
   return text + schedule_status_text(schedules);
 }
 
@@ -208,6 +212,9 @@ std::string status_json(const Status& status, const JobStatus& jobs,
     json["partitions"].push_back(std::move(each));
   }
   json["paused_routes"] = status.paused_routes;
+  json["throttles"] = Json::array();
+  for (const auto& [route, remaining] : status.throttles)
+    json["throttles"].push_back({{"route", route}, {"remaining_ms", remaining.count()}});
   json["schedules"] = schedules_json(schedules);
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }

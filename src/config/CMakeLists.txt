@@ -14,6 +14,7 @@ postrider_library(config
     settings.hpp
     stream_keys.cpp
     suggestion.hpp suggestion.cpp
+    telegram_keys.cpp
     time_text.hpp time_text.cpp
   DEPENDS base values
   PRIVATE_DEPENDS schedule postrider_dep_fmt postrider_dep_toml)

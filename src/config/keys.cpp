@@ -215,6 +215,10 @@ std::vector<Key> route_keys() {
       publish_only(choice(routes("on_failed", "What a dead letter does to its successors."),
                           std::vector{OnFailed::halt, OnFailed::skip, OnFailed::stop},
                           parse_on_failed, MEMBER(route->route.on_failed))),
+      publish_only(choice(routes("on_unknown", "What follows an attempt that may have arrived."),
+                          std::vector{OnUnknown::retry, OnUnknown::retry_once, OnUnknown::hold,
+                                      OnUnknown::assume_sent},
+                          parse_on_unknown, MEMBER(route->route.on_unknown))),
       publish_only(choice(routes("record", "Which deliveries become rows."),
                           std::vector{Record::open, Record::all}, parse_record,
                           MEMBER(route->route.record))),
@@ -350,7 +354,7 @@ std::vector<Key> make_keys() {
   std::vector<Key> keys;
   for (auto&& part : {top_keys(), relay_keys(), worker_keys(), retention_keys(), log_keys(),
                       daemon_keys(), schedule_keys(), route_keys(), job_keys(), amqp_keys(),
-                      nats_keys(), redis_keys(), kafka_keys(), http_keys()}) {
+                      nats_keys(), redis_keys(), kafka_keys(), http_keys(), telegram_keys()}) {
     keys.insert(keys.end(), part.begin(), part.end());
   }
   return keys;
@@ -408,8 +412,17 @@ bool applies(const Key& key, const Route& route) noexcept {
          (key.route_kind == RouteKind::job) == route.job.has_value();
 }
 
+Route defaults_for(std::string_view destination) {
+  return destination.starts_with("telegram:") ? telegram_route() : Route();
+}
+
 std::string default_text(const Key& key, const Route& route) {
   if (route.job && key.name == "timeout") return shown(JobPolicy::default_timeout);
+  if (key.section != "routes") return key.default_value;
+  const auto defaults = defaults_for(route.destination);
+  if (key.name == "timeout") return shown(defaults.timeout);
+  if (key.name == "on_failed") return shown(std::string(to_string(defaults.on_failed)));
+  if (key.name == "on_unknown") return shown(std::string(to_string(defaults.on_unknown)));
   return key.default_value;
 }
 

@@ -64,6 +64,8 @@ struct Key {
 
 /// Whether `key`, one of a route, may be given on `route`.
 [[nodiscard]] bool applies(const Key& key, const Route& route) noexcept;
+/// What a route to `destination` is where the file says nothing.
+[[nodiscard]] Route defaults_for(std::string_view destination);
 /// What `key` is on `route` when it is left out, as it would be written.
 [[nodiscard]] std::string default_text(const Key& key, const Route& route);
 

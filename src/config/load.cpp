@@ -82,6 +82,7 @@ class Loader {
     for (std::size_t i = 0; i < route_lines_.size(); ++i) {
       check_required(i);
       if (!route_has_problem_[i]) check_kind(i);
+      take_defaults_of_destination(i);
       if (route_names_[i].count("job") != 0) make_job_route(i);
     }
     for (auto& schedule : schedules_)
@@ -240,6 +241,15 @@ class Loader {
               "routes.max_deaths needs on_worker_death = \"retry\". Add it, or remove max_deaths.");
     }
     route_has_problem_[route] = loaded_.problems.size() > before;
+  }
+
+  void take_defaults_of_destination(std::size_t number) {
+    auto& route = loaded_.settings.routes[number].route;
+    const auto& given = route_names_[number];
+    const auto defaults = defaults_for(route.destination);
+    if (!given.contains("timeout")) route.timeout = defaults.timeout;
+    if (!given.contains("on_failed")) route.on_failed = defaults.on_failed;
+    if (!given.contains("on_unknown")) route.on_unknown = defaults.on_unknown;
   }
 
   static std::string without_job(const std::string& name) {

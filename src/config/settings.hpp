@@ -15,6 +15,7 @@
 #include <postrider/publisher/kafka.hpp>
 #include <postrider/publisher/nats.hpp>
 #include <postrider/publisher/redis.hpp>
+#include <postrider/publisher/telegram.hpp>
 #include <postrider/relay_values.hpp>
 #include <postrider/route.hpp>
 #include <postrider/schedule.hpp>
@@ -38,9 +39,10 @@ struct RouteSettings {
   JobPolicy job;     ///< becomes the route's own when it names a job
   AmqpOptions amqp;  ///< for amqp:// and amqps://; without `url` and `window`
   HttpOptions http;  ///< for http:// and https://; without `url` and `window`
-  KafkaOptions kafka = {};  ///< for kafka:// and kafkas://; without `url` and `window`
-  NatsOptions nats = {};    ///< for nats://; without `url` and `window`
-  RedisOptions redis = {};  ///< for redis://; without `url` and `window`
+  KafkaOptions kafka = {};        ///< for kafka:// and kafkas://; without `url` and `window`
+  NatsOptions nats = {};          ///< for nats://; without `url` and `window`
+  RedisOptions redis = {};        ///< for redis://; without `url` and `window`
+  TelegramOptions telegram = {};  ///< for telegram:; without `token`
 };
 
 struct ScheduleSettings {

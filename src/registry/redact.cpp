@@ -43,9 +43,23 @@ std::string without_secret_parameters(std::string_view query) {
   return shown;
 }
 
+// The id before the colon is public, and so is a reference that has not been looked up.
+std::string without_bot_secret(std::string_view token) {
+  if (token.starts_with("${") && token.ends_with('}')) return std::string(token);
+  const auto id_end = token.find_first_not_of("0123456789");
+  const bool has_id = id_end != std::string_view::npos && token[id_end] == ':';
+  return std::string(token.substr(0, has_id ? id_end + 1 : 0)).append(mask);
+}
+
 }  // namespace
 
 std::string redacted(std::string_view url) {
+  if (url.size() > 1 && url.starts_with('"') && url.ends_with('"')) {  // as a setting is shown
+    return std::string(1, '"').append(redacted(url.substr(1, url.size() - 2))).append(1, '"');
+  }
+  if (constexpr std::string_view bot = "telegram:"; url.starts_with(bot)) {
+    return std::string(bot).append(without_bot_secret(url.substr(bot.size())));
+  }
   const auto scheme_end = url.find("://");
   if (scheme_end == std::string_view::npos) return std::string(url);
   const auto body = url.substr(scheme_end + 3);

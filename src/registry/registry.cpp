@@ -24,6 +24,9 @@
 #ifndef POSTRIDER_REGISTRY_POSTGRES
 #define POSTRIDER_REGISTRY_POSTGRES 0
 #endif
+#ifndef POSTRIDER_REGISTRY_TELEGRAM
+#define POSTRIDER_REGISTRY_TELEGRAM 0
+#endif
 #ifndef POSTRIDER_REGISTRY_MARIADB
 #define POSTRIDER_REGISTRY_MARIADB 0
 #endif
@@ -79,6 +82,8 @@ Result<Backend> sqlite_backend(const std::string& url, const SchemaNames& names)
   creating.create = true;
   return Backend{redacted(url),
                  [options] { return make_sqlite_store(options); },
+                 [options] { return make_sqlite_target_store(options); },
+                 /*adopt=*/nullptr,
                  [creating] { return make_sqlite_migrator(creating); },
                  [options] { return make_sqlite_operations(options); },
                  [options] { return make_sqlite_inbox_operations(options); },
@@ -101,6 +106,8 @@ Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
   options.names = names;
   return Backend{redacted(url),
                  [options] { return make_postgres_store(options); },
+                 [options] { return make_postgres_target_store(options); },
+                 std::bind_front(adopt_postgres_table, options),
                  [options] { return make_postgres_migrator(options); },
                  [options] { return make_postgres_operations(options); },
                  [options] { return make_postgres_inbox_operations(options); },
@@ -127,6 +134,8 @@ Result<Backend> mariadb_backend([[maybe_unused]] const std::string& url, const S
   options.names = names;
   return Backend{redacted(url),
                  [options] { return make_mariadb_store(options); },
+                 [options] { return make_mariadb_target_store(options); },
+                 /*adopt=*/nullptr,
                  [options] { return make_mariadb_migrator(options); },
                  [options] { return make_mariadb_operations(options); },
                  [options] { return make_mariadb_inbox_operations(options); },
@@ -290,6 +299,22 @@ Result<Destination> http_destination([[maybe_unused]] const std::string& url,
 #endif
 }
 
+Result<Destination> telegram_destination([[maybe_unused]] const std::string& url,
+                                         [[maybe_unused]] const DestinationOptions& options) {
+#if POSTRIDER_REGISTRY_TELEGRAM
+  auto telegram = options.telegram;
+  telegram.token = url.substr(url.find(':') + 1);
+  if (const auto faults = validate(telegram); !faults.empty()) {
+    return unusable(fmt::format("{}: {}", redacted(url), fmt::join(faults, " ")));
+  }
+  return Destination{redacted(url), false, [telegram, targets = options.target_store] {
+                       return make_telegram_publisher(telegram, targets()).value();
+                     }};
+#else
+  return Destination{};
+#endif
+}
+
 template <class Made, class Options>
 struct Scheme {
   std::string_view name;
@@ -333,6 +358,8 @@ constexpr std::array destinations{
                                             POSTRIDER_REGISTRY_WEBHOOK, http_destination},
     Scheme<Destination, DestinationOptions>{"http", "http://…", "POSTRIDER_WITH_HTTP",
                                             POSTRIDER_REGISTRY_WEBHOOK, http_destination},
+    Scheme<Destination, DestinationOptions>{"telegram", "telegram:TOKEN", "POSTRIDER_WITH_HTTP",
+                                            POSTRIDER_REGISTRY_TELEGRAM, telegram_destination},
 };
 
 constexpr std::array sources{

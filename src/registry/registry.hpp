@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include <postrider/adoption.hpp>
 #include <postrider/consumer/amqp.hpp>
 #include <postrider/diagnosis.hpp>
 #include <postrider/inbox_operations.hpp>
@@ -24,12 +25,14 @@
 #include <postrider/publisher/kafka.hpp>
 #include <postrider/publisher/nats.hpp>
 #include <postrider/publisher/redis.hpp>
+#include <postrider/publisher/telegram.hpp>
 #include <postrider/purger.hpp>
 #include <postrider/result.hpp>
 #include <postrider/saga/store.hpp>
 #include <postrider/schedule_store.hpp>
 #include <postrider/schema.hpp>
 #include <postrider/store.hpp>
+#include <postrider/target_store.hpp>
 #include <postrider/task_source.hpp>
 
 namespace postrider::registry {
@@ -38,6 +41,9 @@ namespace postrider::registry {
 struct Backend {
   std::string shown_url;  ///< without secrets: for messages
   std::function<std::unique_ptr<Store>()> store;
+  std::function<std::unique_ptr<TargetStore>()> target_store;
+  /// Empty where the store cannot adopt a table.
+  std::function<Result<AdoptionReport>(const Adoption&, Deadline)> adopt;
   std::function<std::unique_ptr<Migrator>()> migrator;
   std::function<std::unique_ptr<Operations>()> operations;
   std::function<std::unique_ptr<InboxOperations>()> inbox_operations;
@@ -60,11 +66,14 @@ struct Backend {
 /// What a route says beyond its URL. Only the options of the URL's own scheme are looked at.
 struct DestinationOptions {
   std::size_t window = 1000;
-  AmqpOptions amqp;         ///< `url` and `window` are overwritten
-  HttpOptions http = {};    ///< the same
-  KafkaOptions kafka = {};  ///< the same
-  NatsOptions nats = {};    ///< the same
-  RedisOptions redis = {};  ///< the same
+  AmqpOptions amqp;               ///< `url` and `window` are overwritten
+  HttpOptions http = {};          ///< the same
+  KafkaOptions kafka = {};        ///< the same
+  NatsOptions nats = {};          ///< the same
+  RedisOptions redis = {};        ///< the same
+  TelegramOptions telegram = {};  ///< `token` is overwritten
+  /// Has to be set before a publisher for Telegram is made.
+  std::function<std::unique_ptr<TargetStore>()> target_store = {};
 };
 
 struct Destination {
@@ -96,7 +105,7 @@ struct Source {
 [[nodiscard]] Result<Source> find_source(const std::string& url, const SourceOptions& options);
 
 /// `url` with passwords replaced by ***: what stands between the user's name and the last @, and
-/// query parameters whose names speak of a secret.
+/// query parameters whose names speak of a secret, and a bot's token.
 [[nodiscard]] std::string redacted(std::string_view url);
 
 /// A client library that this program runs with.

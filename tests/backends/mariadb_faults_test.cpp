@@ -5,6 +5,7 @@
 
 #include "backends/mariadb_database.hpp"
 #include "conformance/store_builders.hpp"
+#include "process/patience.hpp"
 #include "servers/chaos_proxy.hpp"
 
 namespace postrider::testing {
@@ -155,6 +156,33 @@ TEST_F(MariadbFaults, F47_a_silent_network_holds_no_call_beyond_its_deadline) {
   proxy.tell("both reset");
   proxy.tell("both pass");
   EXPECT_THAT(add(*through_proxy, {order_event("1")}), SizeIs(1));
+}
+
+// Any snapshot of the settle says "not routed": the other transaction commits while it waits.
+TEST_F(MariadbFaults, F44_a_settle_decides_by_the_locked_row_and_not_by_its_snapshot) {
+  NEEDS_FAULTY_MARIADB();
+  Claimant relay(*store_, clock_);
+  relay.lease();
+  add(*store_, {order_event("1")});
+  const auto claimed = relay.claim().events.at(0);
+  const auto other = database_->open_session();
+  other->run("START TRANSACTION");
+  other->run("UPDATE outbox_events SET routed_at = utc_timestamp(6)");
+
+  SettleResult result;
+  std::thread settling([&] {
+    result = relay.settle(routing(relay.settle_request(), claimed, {delivery_of(claimed)}));
+  });
+  EXPECT_TRUE(comes_true([&] {
+    return count(
+               "information_schema.processlist WHERE db = database() AND id <> connection_id() AND "
+               "info LIKE '%outbox_events%' AND time_ms > 50") == "1";
+  }));
+  other->run("COMMIT");
+  settling.join();
+
+  EXPECT_THAT(result.stale_events, ElementsAre(claimed.event->seq));
+  EXPECT_EQ(count("outbox_deliveries"), "0");
 }
 
 TEST_F(MariadbFaults, F46_a_settle_that_meets_a_lock_changes_nothing_and_can_be_repeated) {

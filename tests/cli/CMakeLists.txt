@@ -12,15 +12,15 @@ endif()
 if(TARGET postrider AND TARGET postrider_store_sqlite AND TARGET postrider_publisher_http)
   postrider_test(cli_http_test
     LABEL cli
-    SOURCES cli_http_test.cpp
-    DEPENDS test_program values test_servers postrider_dep_json)
+    SOURCES cli_http_test.cpp cli_telegram_test.cpp
+    DEPENDS test_program test_telegram values test_servers postrider_dep_json)
   add_dependencies(cli_http_test postrider)
 endif()
 
 if(TARGET postrider AND TARGET postrider_store_postgres)
   postrider_test(cli_postgres_test
     LABEL cli
-    SOURCES cli_postgres_test.cpp
+    SOURCES cli_adoption_test.cpp cli_postgres_test.cpp
     DEPENDS test_postgres_database test_program
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
   add_dependencies(cli_postgres_test postrider)

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <map>
 
@@ -116,6 +117,27 @@ TEST_F(CliHttp, an_endpoint_that_is_gone_pauses_its_route_until_a_person_resumes
   EXPECT_EQ(shop_.run({"relay"}).code, 0);
 
   EXPECT_THAT(endpoint_.requests(), SizeIs(2));
+}
+
+TEST_F(CliHttp, F120_what_has_no_route_or_has_lost_it_is_kept_and_named_until_there_is_one) {
+  const auto route_to_file = [&](const std::string& name, const std::string& events) {
+    shop_.write("postrider.toml", "store = 'sqlite:app.db'\n[[routes]]\nname = '" + name +
+                                      "'\nto = 'file:" + name + ".jsonl'\nevents = ['" + events +
+                                      "']\n");
+  };
+  configure_loopback();
+  status_ = 500;
+  emit();
+  (void)shop_.run({"relay"});
+  route_to_file("users", "user.*");
+  emit();
+
+  (void)shop_.run({"relay"});
+  EXPECT_THAT(shop_.run({"doctor"}).out, AllOf(HasSubstr("route_removed"), HasSubstr("held")));
+
+  route_to_file("hook", "order.*");
+  EXPECT_EQ(shop_.run({"relay", "--drain"}).code, 0);
+  EXPECT_EQ(std::ranges::count(shop_.read("hook.jsonl"), '\n'), 2);
 }
 
 }  // namespace

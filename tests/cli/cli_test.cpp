@@ -884,6 +884,7 @@ TEST_F(CliTest, help_shows_every_command_with_examples) {
       {"help_queue.txt", {"queue", "--help"}},
       {"help_queue_list.txt", {"queue", "list", "--help"}},
       {"help_queue_limit.txt", {"queue", "limit", "--help"}},
+      {"help_target.txt", {"target", "--help"}},
       {"help_schedule.txt", {"schedule", "--help"}},
       {"help_schedule_list.txt", {"schedule", "list", "--help"}},
       {"help_schedule_run.txt", {"schedule", "run", "--help"}},

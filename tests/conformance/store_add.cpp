@@ -315,5 +315,19 @@ TEST_P(StoreConformance, Requests_with_one_key_at_once_write_one_event) {
   EXPECT_THAT(relay.claim().events, SizeIs(rounds));
 }
 
+TEST_P(StoreConformance, F115_json_is_neither_reordered_nor_normalised_nor_parsed) {
+  const std::string odd = R"({"b":1e2, "a":1,"a":2.50,"c":"\u0000\/"})";
+  const auto deep = std::string(100'000, '[') + std::string(100'000, ']');
+  add(*store_, {order_event("1", odd), order_event("1", deep)});
+  Claimant relay(*store_, clock_);
+  relay.lease();
+
+  const auto events = relay.claim().events;
+
+  ASSERT_EQ(events.size(), 2U);
+  EXPECT_EQ(events[0].event->payload, odd);
+  EXPECT_TRUE(events[1].event->payload == deep);
+}
+
 }  // namespace
 }  // namespace postrider::testing

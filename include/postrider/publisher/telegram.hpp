@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// A Telegram bot as destination. An event's payload is the JSON object of parameters of one call
-/// of the Bot API: `{"chat_id": 42, "text": "Your order has shipped"}`. See docs/brokers/telegram.md.
+/// of the Bot API: `{"chat_id": 42, "text": "Order confirmed"}`. See docs/brokers/telegram.md.
 
 #include <cstddef>
 #include <cstdint>
@@ -104,8 +104,8 @@ struct TelegramMessage {
 
 /// An event of the type "telegram.message". Its aggregate is the chat, which keeps its order.
 ///
-/// Errors: `invalid_argument` or `limit_exceeded` for what Telegram would surely refuse. Markup, and
-///   the length of a text that has some, are left to Telegram.
+/// Errors: `invalid_argument` or `limit_exceeded` for what Telegram would surely refuse. Markup,
+///   and the length of a text that has some, are left to Telegram.
 [[nodiscard]] Result<NewEvent> telegram_event(const TelegramMessage& message);
 
 }  // namespace postrider

@@ -1,7 +1,7 @@
 //   submit ──▶ queue ──(its chat is idle, the pace allows it)──▶ running ──▶ outcome
 //               │ ▲                                                │
 //               │ └────────────── the chat has moved ──────────────┘
-//               └──▶ outcome without a request: its chat is dead or throttled, or its turn is far off
+//               └──▶ outcome, unsent: its chat is dead or throttled, or its turn is far off
 
 #include <postrider/publisher/telegram.hpp>
 
