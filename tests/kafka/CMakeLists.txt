@@ -1,4 +1,4 @@
-# Everything about Kafka. A broker takes seconds to start, so all tests that need one share a process.
+# Everything about Kafka. A broker takes seconds to start, so these tests share one process.
 if(NOT POSTRIDER_HAS_KAFKA)
   return()
 endif()
@@ -16,10 +16,22 @@ postrider_test(kafka_test
     publisher_faults_test.cpp
   DEPENDS consumer_kafka publisher_kafka publisher_conformance test_kafka
   ONE_PROCESS ON)
+set_tests_properties(kafka_test PROPERTIES LABELS "conformance;chaos;consumers" TIMEOUT 1200)
+
+if(TARGET postrider_store_sqlite)
+  add_executable(kafka-receiver receiver_main.cpp)
+  postrider_test_flags(kafka-receiver)
+  target_link_libraries(kafka-receiver PRIVATE postrider::test_receiver_program postrider::consumer_kafka)
+  set_target_properties(kafka-receiver PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
+
+  target_sources(kafka_test PRIVATE consumer_conformance_test.cpp)
+  target_link_libraries(kafka_test PRIVATE postrider::test_consumer_suite)
+  add_dependencies(kafka_test kafka-receiver)
+endif()
+
 if(TARGET postrider_store_postgres)
   target_sources(kafka_test PRIVATE relay_test.cpp)
   target_link_libraries(kafka_test PRIVATE postrider::test_program postrider::test_postgres_database)
   add_dependencies(kafka_test postrider)
   set_tests_properties(kafka_test PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
 endif()
-set_tests_properties(kafka_test PROPERTIES LABELS "conformance;chaos" TIMEOUT 1200)
