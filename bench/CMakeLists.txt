@@ -48,17 +48,19 @@ postrider_bench(bench
           postrider_dep_json)
 add_dependencies(bench bench-bare bench-writer bench-drain bench-jobs)
 
-if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
+if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
   postrider_bench(bench-publishers
     SOURCES
       publishers/race.hpp publishers/race_main.cpp
       publishers/race_http.cpp
+      publishers/race_kafka.cpp
       publishers/race_nats.cpp
       publishers/race_rabbitmq.cpp bare_publish.cpp
       publishers/race_redis.cpp
     DEPENDS
       postrider_dep_json
       publisher_http postrider_dep_curl
+      publisher_kafka test_kafka
       publisher_nats test_nats postrider_dep_libnats
       publisher_amqp test_rabbitmq postrider_dep_rabbitmq
       publisher_redis test_redis postrider_dep_hiredis)

@@ -62,6 +62,7 @@ const std::vector<Goal>& goals() {
       {"rabbitmq_large", Kind::ratio_at_least, 0.95,
        "1,000,000 events into a quorum queue, against publishing alone"},
       {"publisher_http", Kind::ratio_at_least, 0.90, "the publisher alone, against bare libcurl"},
+      {"publisher_kafka", Kind::ratio_at_least, 0.80, "the publisher alone, against librdkafka"},
       {"publisher_nats", Kind::ratio_at_least, 0.80, "the publisher alone, against bare libnats"},
       {"publisher_rabbitmq", Kind::ratio_at_least, 0.90,
        "the publisher alone, against bare rabbitmq-c"},

@@ -31,6 +31,7 @@ struct Rates {
 [[nodiscard]] double rate_of(std::size_t messages, Publisher& publisher);
 
 Rates race_http(std::size_t messages, const Arguments& arguments);
+Rates race_kafka(std::size_t messages, const Arguments& arguments);
 Rates race_nats(std::size_t messages, const Arguments& arguments);
 Rates race_rabbitmq(std::size_t messages, const Arguments& arguments);
 Rates race_redis(std::size_t messages, const Arguments& arguments);

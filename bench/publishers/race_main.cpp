@@ -18,10 +18,8 @@ constexpr std::size_t aggregates = 50'000;
 constexpr milliseconds patience{60'000};
 
 const std::map<std::string, Rates (*)(std::size_t, const Arguments&)> races{
-    {"http", race_http},
-    {"nats", race_nats},
-    {"rabbitmq", race_rabbitmq},
-    {"redis", race_redis},
+    {"http", race_http},         {"kafka", race_kafka}, {"nats", race_nats},
+    {"rabbitmq", race_rabbitmq}, {"redis", race_redis},
 };
 
 std::string id_of(std::size_t number) {

@@ -5,7 +5,7 @@ endif()
 
 postrider_test_library(test_kafka
   SOURCES broker.hpp broker.cpp cluster.hpp cluster.cpp
-  DEPENDS base test_servers test_rabbitmq postrider_dep_rdkafka postrider_dep_fmt)
+  DEPENDS base test_servers postrider_dep_rdkafka postrider_dep_fmt)
 
 postrider_test(kafka_test
   LABEL conformance

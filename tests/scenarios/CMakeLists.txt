@@ -64,6 +64,7 @@ endfunction()
 
 postrider_scenario_destination(world_file.cpp publisher_file DEPENDS postrider_dep_json)
 postrider_scenario_destination(world_http.cpp publisher_http)
+postrider_scenario_destination(world_kafka.cpp publisher_kafka DEPENDS test_kafka)
 postrider_scenario_destination(world_memory.cpp publisher_memory)
 postrider_scenario_destination(world_nats.cpp publisher_nats DEPENDS test_nats)
 postrider_scenario_destination(world_rabbitmq.cpp publisher_amqp DEPENDS test_rabbitmq FIXTURE rabbitmq)

@@ -11,7 +11,8 @@ add_library(postrider_test_servers STATIC
   need_server.hpp
   server_process.hpp server_process.cpp
   small_disk.hpp small_disk.cpp
-  test_authority.hpp test_authority.cpp)
+  test_authority.hpp test_authority.cpp
+  tls_listener.hpp tls_listener.cpp)
 add_library(postrider::test_servers ALIAS postrider_test_servers)
 postrider_compile_flags(postrider_test_servers)
 target_include_directories(postrider_test_servers PUBLIC "${PROJECT_SOURCE_DIR}/tests")
@@ -26,8 +27,7 @@ if(POSTRIDER_HAS_RABBITMQ)
   add_library(postrider_test_rabbitmq STATIC
     rabbitmq_server.hpp rabbitmq_server.cpp
     rabbitmq_session.hpp rabbitmq_session.cpp
-    scripted_amqp_server.hpp scripted_amqp_server.cpp
-    tls_listener.hpp tls_listener.cpp)
+    scripted_amqp_server.hpp scripted_amqp_server.cpp)
   add_library(postrider::test_rabbitmq ALIAS postrider_test_rabbitmq)
   postrider_compile_flags(postrider_test_rabbitmq)
   target_link_libraries(postrider_test_rabbitmq
