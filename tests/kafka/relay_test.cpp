@@ -82,5 +82,26 @@ key_file = "{}"
               AllOf(HasSubstr("kafka.password"), Not(HasSubstr("sesame"))));
 }
 
+TEST_F(KafkaRelay, An_adopted_Debezium_table_arrives_as_with_the_defaults_of_its_event_router) {
+  broker_->create_topic("outbox.event.Order", 1);
+  configure(broker_->url(), R"(format = "debezium")");
+  execute(R"(CREATE TABLE outboxevent (
+               id uuid PRIMARY KEY, aggregatetype varchar(255) NOT NULL,
+               aggregateid varchar(255) NOT NULL, type varchar(255) NOT NULL, payload jsonb))");
+  run({"migrate", "--adopt", "outboxevent"});
+  // Applications delete the row in the same transaction, since Debezium reads the log.
+  execute(R"(INSERT INTO outboxevent VALUES ('5d0c3f1e-8a47-4b62-9c15-e2f6a7b8d903', 'Order', '7',
+                                             'OrderCreated', '{"total":1.10,"id":7}');
+             DELETE FROM outboxevent)");
+
+  run({"relay"});
+
+  const auto records = broker_->records("outbox.event.Order");
+  ASSERT_THAT(records, SizeIs(1));
+  EXPECT_EQ(records[0].key, "7");
+  EXPECT_EQ(records[0].headers, (Headers{{"id", "5d0c3f1e-8a47-4b62-9c15-e2f6a7b8d903"}}));
+  EXPECT_EQ(records[0].value, R"({"id": 7, "total": 1.10})") << "jsonb, as PostgreSQL prints it";
+}
+
 }  // namespace
 }  // namespace postrider::testing
