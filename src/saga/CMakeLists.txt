@@ -9,6 +9,7 @@ postrider_library(saga
     operations.cpp
     participant.cpp
     portable_sql.hpp portable_sql.cpp
+    received.cpp
     saga_tables.hpp saga_tables.cpp
     sagas.cpp
   DEPENDS base values core

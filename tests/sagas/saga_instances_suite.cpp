@@ -10,6 +10,7 @@
 #include <latch>
 
 #include <postrider/saga/choreography.hpp>
+#include <postrider/saga/received.hpp>
 
 #include "saga/saga_tables.hpp"
 #include "sagas/saga_fixture.hpp"
@@ -89,6 +90,15 @@ TEST_F(SagaSuite, ST16_a_join_fires_once_after_its_last_part_in_every_order) {
     EXPECT_EQ(sent(), "do a, do b, do p");
   } while (std::ranges::next_permutation(order).found);
   EXPECT_THAT(list(), SizeIs(6));
+}
+
+TEST_F(SagaSuite, a_received_event_starts_one_saga_whatever_the_form_of_its_id) {
+  deploy({saga<Cart>("keyless", 1).started_by<Cart>(std::identity()).then(undoable("a")).build()});
+  for (const auto* id : {"17", "18", "019b76da-a800-7000-8000-000000000001"}) {
+    const ReceivedEvent received{id, "cart.placed", {}, {}, "", {}, R"({"id":"1","sum":0})"};
+    EXPECT_EQ(must(handle(saga_message(received))), SagaResult::applied);
+    EXPECT_EQ(must(handle(saga_message(received))), SagaResult::duplicate);
+  }
 }
 
 TEST_F(SagaSuite, ST41_a_replayed_event_starts_nothing) {
