@@ -27,6 +27,9 @@ postrider_bench(bench-writer
 postrider_bench(bench-drain
   SOURCES drain_main.cpp arguments.hpp
   DEPENDS engine store_postgres publisher_memory publisher_amqp postrider_dep_json)
+postrider_bench(bench-sagas
+  SOURCES sagas_main.cpp sagas.hpp sagas_product.cpp bare_sagas.cpp
+  DEPENDS saga store_postgres postrider_dep_libpq Threads::Threads)
 postrider_bench(bench-jobs
   SOURCES
     jobs_main.cpp jobs.hpp job_rows.hpp arguments.hpp
@@ -43,10 +46,11 @@ postrider_bench(bench
     jobs_block.cpp job_rows.hpp
     publishers_block.cpp
     rounds.hpp rounds.cpp
+    sagas_block.cpp
     writer_block.cpp
   DEPENDS store_postgres test_postgres test_rabbitmq postrider_dep_cli11 postrider_dep_libpq
           postrider_dep_json)
-add_dependencies(bench bench-bare bench-writer bench-drain bench-jobs)
+add_dependencies(bench bench-bare bench-writer bench-drain bench-jobs bench-sagas)
 
 if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
   postrider_bench(bench-publishers

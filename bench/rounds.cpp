@@ -104,6 +104,7 @@ nlohmann::ordered_json Run::measure(const Keep& keep) {
   block("writer", [this] { measure_writer(); });
   block("jobs", [this] { measure_jobs(); });
   block("publishers", [this] { measure_publishers(); });
+  block("sagas", [this] { measure_sagas(); });
   say("filling");
   small_ = postgres_.create_database();
   fill(small_, sizes_.small);

@@ -30,8 +30,8 @@ struct Sizes {
 
 /// What `Sizes::only` may name, in the order in which they run.
 [[nodiscard]] inline std::vector<std::string> block_names() {
-  return {"writer",         "jobs",   "publishers",    "held_writer",
-          "rabbitmq_small", "memory", "rabbitmq_large"};
+  return {"writer",      "jobs",           "sagas",  "publishers",
+          "held_writer", "rabbitmq_small", "memory", "rabbitmq_large"};
 }
 
 class Run {
@@ -78,6 +78,8 @@ class Run {
   void measure_publishers();
   // writer_block.cpp
   void measure_writer();
+  // sagas_block.cpp
+  void measure_sagas();
   // jobs_block.cpp
   void plant_jobs(const std::string& database, std::int64_t jobs);
   double complete_jobs(const std::string& source, std::vector<std::string> program);
