@@ -4,6 +4,7 @@
 
 #include "admin/http.hpp"
 #include "cli/commands.hpp"
+#include "cli/saga.hpp"
 
 namespace postrider::cli {
 
@@ -68,6 +69,11 @@ const std::vector<Endpoint>& api_endpoints() {
        {"reason"}},
       {"POST", "/api/v1/schedules/{name}/forget", administer, "schedule forget",
        run_schedule_forget, {"reason"}},
+
+      {"GET", "/api/v1/sagas", view, "saga list", run_saga,
+       {"saga", "key", "state", "stuck", "limit"}},
+      {"POST", "/api/v1/sagas/{id}/replies", operate, "saga reply", run_saga,
+       {"command_id", "answer", "code", "payload"}},
 
       {"GET", "/api/v1/config", administer, "config show", run_config_show},
       {"POST", "/api/v1/purge", administer, "purge", run_purge,

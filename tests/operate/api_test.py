@@ -60,7 +60,28 @@ class Api(Deployment):
                    and self.audit()[-1][:2] == ("the-admin", "purge"), interval=0.3)
 
         self.assertEqual({path for method, path, _ in api.endpoints() if method == "POST"},
-                         {f"/api/v1/{call[0]}" for call in calls} | {"/api/v1/purge"})
+                         {f"/api/v1/{call[0]}" for call in calls}
+                         | {"/api/v1/purge", "/api/v1/sagas/{id}/replies"})
+
+    def test_a_posted_reply_moves_a_declared_saga_on(self):
+        self.configure(f"""
+            [[routes]]
+            name = "sagas"
+            events = ["order.placed", "saga.*"]
+            to = "sagas:{SOURCE}/examples/declared_saga/sagas.toml"
+            """)
+        self.sql("INSERT INTO outbox_events (type, payload) VALUES ('order.placed', ?)", '{"order":1}')
+        api = self.start("relay", "--loop")
+        saga = eventually(lambda: api.get("sagas?key=1").json)[0]["id"]
+        [(command_id,)] = self.sql("SELECT json_extract(headers, '$.saga-command-id') "
+                                   "FROM outbox_events WHERE type = 'stock.reserve'")
+        reply = {"command_id": command_id, "answer": "refused", "code": "out_of_stock"}
+
+        self.assertEqual(api.post("sagas/unknown/replies", **reply).status, 422)
+        self.assertEqual(api.post(f"sagas/{saga}/replies", **reply).json, {"accepted": True})
+
+        [ended] = eventually(lambda: api.get("sagas?state=compensated").json)
+        self.assertEqual(ended["failure_code"], "out_of_stock")
 
     def test_the_manual_lists_every_endpoint_with_its_role(self):
         manual = (SOURCE / "docs/operate/admin.md").read_text()
