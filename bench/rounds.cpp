@@ -103,8 +103,8 @@ nlohmann::ordered_json Run::measure(const Keep& keep) {
               {"figures", nlohmann::ordered_json::array()}};
   block("writer", [this] { measure_writer(); });
   block("jobs", [this] { measure_jobs(); });
-  block("publishers", [this] { measure_publishers(); });
   block("sagas", [this] { measure_sagas(); });
+  block("publishers", [this] { measure_publishers(); });
   say("filling");
   small_ = postgres_.create_database();
   fill(small_, sizes_.small);
