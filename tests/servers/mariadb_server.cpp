@@ -166,17 +166,20 @@ void MariadbServer::start() {
   process_.emplace(as_mariadb_user(std::move(arguments)), mariadb_environment(),
                    file("server.log"));
   const auto give_up = std::chrono::steady_clock::now() + mariadb_patience;
-  for (int descriptor = -1; descriptor < 0;) {
+  // The socket's file is there before the server listens on it, so only a session proves it.
+  const auto answers = [this] {
+    try {
+      const MariadbSession root(*this, "mysql", "root");
+      return true;
+    } catch (const std::runtime_error&) {
+      return false;
+    }
+  };
+  while (!answers()) {
     if (!running() || std::chrono::steady_clock::now() > give_up) {
       throw std::runtime_error("MariaDB did not start: " + file_content(file("server.log")));
     }
-    // The socket is made last.
-    descriptor = std::filesystem::exists(socket()) ? connect_to_loopback(port()) : -1;
-    if (descriptor >= 0) {
-      ::close(descriptor);
-    } else {
-      std::this_thread::sleep_for(milliseconds(10));
-    }
+    std::this_thread::sleep_for(milliseconds(10));
   }
 }
 
