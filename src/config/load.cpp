@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <charconv>
+#include <filesystem>
 #include <fstream>
 #include <map>
 #include <set>
 
 #include <fmt/format.h>
 
+#include "base/mutex.hpp"
 #include "config/check.hpp"
 #include "config/document.hpp"
 #include "config/duration.hpp"
@@ -19,6 +21,26 @@ namespace postrider::config {
 namespace {
 
 constexpr std::size_t most_file_bytes = 1U << 20U;
+
+/// Up to one byte more than is allowed; nothing when it cannot be read.
+std::optional<std::string> read_text(const std::string& path) {
+  std::ifstream file(path, std::ios::binary);
+  std::string text(most_file_bytes + 1, '\0');
+  file.read(text.data(), static_cast<std::streamsize>(text.size()));
+  if (!file.is_open() || file.bad()) return std::nullopt;
+  return text.substr(0, static_cast<std::size_t>(file.gcount()));
+}
+
+// A pipe (`--config <(…)`) can be read once, and a daemon loads its configuration more than once.
+std::optional<std::string> text_of(const std::string& path) {
+  std::error_code unreadable;
+  if (!std::filesystem::is_fifo(path, unreadable)) return read_text(path);
+  static Mutex mutex;
+  static std::map<std::string, std::optional<std::string>> pipes;
+  const MutexLock lock(mutex);
+  if (!pipes.contains(path)) pipes[path] = read_text(path);
+  return pipes[path];
+}
 
 class Loader {
  public:
@@ -48,19 +70,16 @@ class Loader {
   }
 
   void read_file(const std::string& path) {
-    std::ifstream file(path, std::ios::binary);
-    std::string text(most_file_bytes + 1, '\0');
-    file.read(text.data(), static_cast<std::streamsize>(text.size()));
-    text.resize(static_cast<std::size_t>(file.gcount()));
-    if (!file.is_open() || file.bad()) {
+    const auto text = text_of(path);
+    if (!text) {
       return problem(path,
                      "the file cannot be read. Check its path and rights, or write one with "
                      "`postrider init`.");
     }
-    if (text.size() > most_file_bytes) {
+    if (text->size() > most_file_bytes) {
       return problem(path, "the file is larger than 1 MiB. Is it a configuration?");
     }
-    const auto document = read_document(text);
+    const auto document = read_document(*text);
     if (!document.fault.empty()) {
       return problem(at(document.fault_line),
                      document.fault + ". Correct the line; the file is written in TOML.");

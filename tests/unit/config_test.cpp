@@ -1,7 +1,9 @@
 // postrider.toml, the environment and flags: what is taken, and what is refused with which words.
 
 #include <gmock/gmock.h>
+#include <unistd.h>
 
+#include <array>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -724,6 +726,19 @@ TEST(ConfigDocument, lists_every_key_with_type_default_and_purpose) {
     if (manual.compare(at, 5, "\n| `$") != 0) ++found;  // the table of references to secrets
   }
   EXPECT_EQ(found, rows) << "the manual has rows for keys that do not exist";
+}
+
+TEST(ConfigPipe, A_configuration_from_a_pipe_can_be_loaded_again) {
+  const std::string text = "store = 'sqlite:piped.db'\n";
+  std::array<int, 2> ends{};
+  ASSERT_EQ(::pipe(ends.data()), 0);
+  ASSERT_EQ(::write(ends[1], text.data(), text.size()), std::ssize(text));
+  ::close(ends[1]);
+  const LoadRequest request{
+      "/dev/fd/" + std::to_string(ends[0]), [](std::string_view) { return std::nullopt; }, {}};
+  EXPECT_EQ(load(request).settings.store, "sqlite:piped.db");
+  EXPECT_EQ(load(request).settings.store, "sqlite:piped.db");
+  ::close(ends[0]);
 }
 
 }  // namespace
