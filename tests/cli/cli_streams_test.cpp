@@ -51,7 +51,7 @@ TEST_F(CliStreams, F92_a_dead_letter_that_is_replayed_to_NATS_has_a_new_message_
   const NatsServer server;
   server.add_stream("shop", R"(,"max_msg_size":1)");
   emit_to(server.url(), "[routes.nats]\nsubject = \"shop.{type}\"\nstream = \"shop\"\n");
-  EXPECT_NE(shop_.run({"relay"}).code, 0);
+  succeed({"relay"});
   server.api("STREAM.DELETE.shop");
   server.add_stream("shop");
 

@@ -36,6 +36,7 @@ class NatsGroup final : public ConsumerHarness {
   }
   std::unique_ptr<Publisher> publisher() override {
     options.url = server.url();
+    options.subject = "order.{type}";
     return make_nats_publisher(options);
   }
   std::unique_ptr<Consumer> consumer() override { return nats_member(server.url()); }

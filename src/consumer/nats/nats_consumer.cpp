@@ -22,9 +22,15 @@ namespace {
 constexpr milliseconds status_patience{1'000};  // beyond the expiry of a request
 constexpr milliseconds redelivery_slack{500};   // for the server's timer behind ack_wait
 constexpr int reports_per_ack_wait = 3;
+constexpr std::uint64_t state_request = 0;  // pull requests count from 1
 
 std::string api_subject(const std::string& operation, const NatsConsumerOptions& options) {
   return "$JS.API.CONSUMER." + operation + '.' + options.stream + '.' + options.consumer;
+}
+
+Result<void> ask_for_state(Connection& connection, const NatsConsumerOptions& options) {
+  return connection.publish(
+      Packet(api_subject("INFO", options), connection.reply_subject(state_request), ""));
 }
 
 Headers unescaped_headers(const Packet& packet) {
@@ -82,8 +88,11 @@ class PullSubscription final : public pull::Subscription {
     for (const auto& packet : packets) {
       if (auto taken = take(packet, fetched); !taken) return taken.error();
     }
-    // A server may drop a request without a word; a dead connection is for the pings to find.
-    if (packets.empty() && answered_by_.passed()) awaited_ = 0;
+    // Server 2.9 ignores requests to a deleted consumer, so silence is a reason to ask for it.
+    if (awaited_ > 0 && packets.empty() && answered_by_.passed()) {
+      awaited_ = 0;
+      if (auto asked = ask_for_state(connection_, options_); !asked) return asked.error();
+    }
     return fetched;
   }
 
@@ -113,6 +122,10 @@ class PullSubscription final : public pull::Subscription {
   }
 
   Result<void> take(const Packet& packet, pull::Fetched& fetched) {
+    if (connection_.request_of(packet) == state_request) {
+      if (const auto state = consumer_state_of(packet); !state) return state.error();
+      return {};
+    }
     if (packet.reply().empty()) {
       if (connection_.request_of(packet) == request_) awaited_ = 0;
       return check_pull_status(packet);
@@ -143,8 +156,7 @@ class PullSubscription final : public pull::Subscription {
 
 Result<ConsumerState> look_up(Connection& connection, const NatsConsumerOptions& options) {
   const auto deadline = Deadline::after(options.connect_timeout);
-  auto alive =
-      connection.publish(Packet(api_subject("INFO", options), connection.reply_subject(0), ""));
+  auto alive = ask_for_state(connection, options);
   std::vector<Packet> replies;
   while (alive && replies.empty() && !deadline.passed())
     alive = connection.receive(replies, nullptr, deadline.remaining());
