@@ -228,14 +228,15 @@ void RelayCore::on(input::TookDue& took) {
   POSTRIDER_ASSERT(call_ == StoreCall::due);
   call_ = StoreCall::none;
   auto& batch = took.batch;
+  const auto rows_before = rows_in_memory_.size();
   for (auto& due : batch.deliveries)
     take_delivery(due);
   report_.more = report_.more || batch.more;
   more_due_ = batch.more;
   if (batch.next_in) note_next_due(*batch.next_in);
-  due_at_ = now_ + std::min(options_.sleep, batch.next_in.value_or(options_.sleep));
+  due_at_ = std::min(due_at_, now_ + batch.next_in.value_or(options_.sleep));
   // Where none could be taken up, asking again at once would bring the same rows.
-  if (batch.more) due_at_ = rows_in_memory_.empty() ? now_ + settle_delay : now_;
+  if (batch.more) due_at_ = rows_in_memory_.size() == rows_before ? now_ + settle_delay : now_;
 }
 
 void RelayCore::on(input::TookHeld& took) {

@@ -139,6 +139,8 @@ class RelayCore {
     bool lost_connection = false;
     std::optional<Instant> probed_for_rows;  // the probe time for which stored rows were looked up
     bool throttle_stored = false;            // by our last settle, or as the last grant had it
+    std::size_t rows = 0;                    // its share of `rows_in_memory_`
+    bool passed_over = false;                // by the last look for due rows, because of those
   };
 
   struct Holding {
@@ -284,6 +286,7 @@ class RelayCore {
   bool ask_lease();
   bool ask_settle();
   bool ask_held();
+  [[nodiscard]] bool has_room_for_rows() const;
   void choose_routes_to_read();
   [[nodiscard]] std::vector<std::string> next_routes_to_read();
   bool ask_due();

@@ -167,6 +167,7 @@ void RelayCore::take_delivery(DueDelivery& due) {
   item.maybe_duplicate = item.ambiguous;
   item.row = std::move(due.delivery);
   rows_in_memory_.emplace(item.row->id, id);
+  ++state.rows;
   if (!due.malformed.empty()) {
     item.row_instead = RowInstead{Outcome::rejected(undecodable, due.malformed), {}};
   } else if (crash_watch_.blames(item.partition, item.event->seq)) {
@@ -267,6 +268,7 @@ void RelayCore::forget_unsettled() {
     state.queue.clear();
     state.doubtful.clear();
     state.returned.clear();
+    state.rows = 0;
     state.lost_connection = false;
   }
   for (const auto& [attempt, item] : attempts_)

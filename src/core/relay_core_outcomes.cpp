@@ -380,7 +380,11 @@ void RelayCore::complete_entry(Entry entry) {
 void RelayCore::erase_item(ItemId id) {
   const auto found = items_.find(id);
   if (round_until_ && id <= *round_until_) --round_open_;
-  if (found->second.row) rows_in_memory_.erase(found->second.row->id);
+  if (const auto& item = found->second; item.row) {
+    rows_in_memory_.erase(item.row->id);
+    auto& state = routes_[item.route];
+    if (--state.rows == 0 && state.passed_over) due_at_ = now_;
+  }
   items_.erase(found);
 }
 

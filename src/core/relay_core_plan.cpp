@@ -111,6 +111,7 @@ void RelayCore::store_in_flight(ItemId id) {
   stored.on_failed = row.on_failed;
   stored.dispatch_id = row.dispatch_id;
   rows_in_memory_.emplace(row.id, id);
+  ++routes_[item.route].rows;
   item.row = std::move(stored);
   auto& entry = entries_.at(entry_id);
   entry.rows.push_back(std::move(row));
@@ -293,7 +294,8 @@ bool RelayCore::ask_held() {
 
 void RelayCore::choose_routes_to_read() {
   for (auto& state : routes_) {
-    if (state.job || !may_send(state)) continue;
+    state.passed_over = state.rows > 0;
+    if (state.job || state.passed_over || !may_send(state)) continue;
     routes_to_read_.push_back(state.route.name);
     if (state.circuit.paused()) state.probed_for_rows = state.circuit.probe_at();
   }
@@ -315,10 +317,8 @@ bool RelayCore::ask_due() {
   request.routes = next_routes_to_read();
   wants_.due = !routes_to_read_.empty();
   more_due_ = more_due_ && !request.routes.empty();
-  if (request.routes.empty()) {
-    due_at_ = now_ + options_.sleep;
-    return false;
-  }
+  due_at_ = now_ + options_.sleep;  // what happens before the answer may bring it forward
+  if (request.routes.empty()) return false;
   call_ = StoreCall::due;
   request.partitions = partitions();
   request.limit = read_limit();
@@ -328,15 +328,23 @@ bool RelayCore::ask_due() {
 }
 
 // Stored deliveries are taken up a batch at a time: the next look only after the last one's rows
-// are settled or forgotten, so that what it returns is new.
+// are settled or forgotten, so that what it returns is new. A loop keeps to this route by route, or a
+// destination that hangs would hold up the rows of all others until its timeout.
+bool RelayCore::has_room_for_rows() const {
+  if (rows_in_memory_.empty()) return true;
+  if (!continuous_ || !crash_watch_.calm()) return false;
+  return std::any_of(routes_.begin(), routes_.end(),
+                     [](const RouteState& state) { return !state.job && state.rows == 0; });
+}
+
 bool RelayCore::due_is_wanted() const {
   if (holdings_.empty() || error_ || stopping_) return false;
   if (!routes_to_read_.empty()) return true;
-  if (!rows_in_memory_.empty()) return false;
+  if (!has_room_for_rows()) return false;
   if (wants_.due) return draft_.empty() && !settling_;
   if (!continuous_) return false;
   const bool probe = std::any_of(routes_.begin(), routes_.end(), [&](const RouteState& state) {
-    return state.circuit.paused() && may_send(state) && state.in_flight == 0 &&
+    return state.circuit.paused() && may_send(state) && state.in_flight == 0 && state.rows == 0 &&
            state.probed_for_rows != state.circuit.probe_at();
   });
   return (probe || now_ >= due_at_) && draft_.empty();
@@ -458,7 +466,7 @@ std::optional<Instant> RelayCore::wake_at() const {
   if (!partly_decided_.empty()) consider(partly_decided_.front().first);
   if (!continuous_ || stopping_ || error_ || holdings_.empty()) return wake;
   if (has_room() && any_route_may_send()) consider(claim_at_);
-  if (rows_in_memory_.empty() && draft_.empty()) consider(due_at_);
+  if (has_room_for_rows() && draft_.empty()) consider(due_at_);
   if (const auto due_at = purge_.due_at(); due_at && may_purge()) consider(*due_at);
   for (const auto& state : routes_) {
     const auto& circuit = state.circuit;

@@ -49,17 +49,13 @@ class HttpRelay : public ::testing::Test {
     ASSERT_TRUE(make_memory_store(database_)->add(events, Deadline::after(http_patience)));
   }
 
-  static RouteBinding binding(const std::string& name, const HttpEndpoint& endpoint,
-                              std::size_t connections = HttpOptions().connections) {
+  static RouteBinding binding(const std::string& name, const HttpEndpoint& endpoint) {
     Route route;
     route.name = name;
     route.destination = endpoint.url();
     route.retry_delays = {milliseconds(1), milliseconds(1)};
     route.timeout = http_patience;
-    auto options = loopback_options(endpoint.url());
-    options.connections = connections;
-    options.connect_timeout = http_patience;
-    return {route, make_http_publisher(options)};
+    return {route, make_http_publisher(loopback_options(endpoint.url()))};
   }
   std::unique_ptr<Relay> relay(std::vector<RouteBinding> routes) {
     return std::make_unique<Relay>(make_memory_store(database_), std::move(routes), options_,
@@ -119,18 +115,16 @@ TEST_F(HttpRelay, WT_06_and_F106_a_route_whose_endpoint_is_gone_holds_everything
   EXPECT_THAT(bodies(endpoint.requests()), ElementsAre("a", "a", "b", "c", "d"));
 }
 
-// About first attempts only. The good route has room for every event, so none becomes a pending
-// row: those are not read while the dead route has rows in flight (docs/brokers/http.md, "Pauses").
 TEST_F(HttpRelay, WT_14_and_F109_a_dead_endpoint_with_a_backlog_does_not_hold_up_another) {
   HttpEndpoint dead([](const SeenRequest&, std::size_t) { return Reply::holding(); });
   HttpEndpoint good;
   std::vector<std::pair<std::string, std::string>> events;
-  for (int i = 0; i < 200; ++i)
-    events.emplace_back(std::to_string(i), std::to_string(i));
+  for (int i = 0; i < 600; ++i)
+    events.emplace_back(std::to_string(i % 100), std::to_string(i));
   add(events);
   std::vector<RouteBinding> routes;
   routes.push_back(binding("dead", dead));
-  routes.push_back(binding("good", good, events.size()));
+  routes.push_back(binding("good", good));
   auto running = relay(std::move(routes));
   std::thread thread([&] { EXPECT_TRUE(running->run()); });
 

@@ -94,6 +94,21 @@ TEST_F(RelayCoreRaces, G5_the_loss_of_one_partition_leaves_no_gap_in_global_orde
   EXPECT_FALSE(script.wants<action::Submit>()) << "3 would pass 1 and 2";
 }
 
+TEST_F(RelayCoreRaces, G6_rows_of_one_route_are_read_while_a_row_of_another_is_unanswered) {
+  RelayOptions options;
+  options.sleep = 100ms;
+  Script script({global_route(), route_named("other")}, options);
+  script.begin(true);
+  (void)script.take<action::TakeDue>();
+  DueBatch batch;
+  batch.deliveries = {due(script, 1, 0)};
+  script.give(input::TookDue{batch});
+  ASSERT_TRUE(script.wants<action::Submit>());
+  script.clock_.advance(options.sleep);
+  script.give(Script::claimed({}));
+  EXPECT_THAT(script.take<action::TakeDue>().request.routes, ::testing::ElementsAre("other"));
+}
+
 TEST_F(RelayCoreRaces, G25_a_result_that_waits_for_its_settle_does_not_make_the_relay_spin) {
   RelayOptions options;
   options.sleep = 100ms;
