@@ -328,8 +328,8 @@ bool RelayCore::ask_due() {
 }
 
 // Stored deliveries are taken up a batch at a time: the next look only after the last one's rows
-// are settled or forgotten, so that what it returns is new. A loop keeps to this route by route, or a
-// destination that hangs would hold up the rows of all others until its timeout.
+// are settled or forgotten, so that what it returns is new. A loop keeps to this route by route,
+// or a destination that hangs would hold up the rows of all others until its timeout.
 bool RelayCore::has_room_for_rows() const {
   if (rows_in_memory_.empty()) return true;
   if (!continuous_ || !crash_watch_.calm()) return false;
