@@ -64,7 +64,7 @@ std::size_t bytes_of(const HeaderLines& lines) {
 
 bool is_ours(std::string_view name) {
   return name == publisher::seq_header || name == publisher::aggregate_type_header ||
-         name == publisher::aggregate_id_header;
+         name == publisher::aggregate_id_header || name == publisher::aggregate_version_header;
 }
 
 }  // namespace
