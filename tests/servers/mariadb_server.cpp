@@ -88,8 +88,16 @@ std::string Mariadb::create_database() {
   return name;
 }
 
+// While several sessions create triggers, MariaDB 10.11 now and then leaves a backup file of its
+// own behind (TABLE.TRG-). It then drops all tables, and cannot remove the database's folder.
 void Mariadb::drop_database(const std::string& name) {
-  MariadbSession(*this).run("DROP DATABASE IF EXISTS " + name);
+  constexpr unsigned folder_not_empty = 1010;  // ER_DB_DROP_RMDIR
+  const auto drop = "DROP DATABASE IF EXISTS " + name;
+  MariadbSession session(*this);
+  if (session.refusal(drop) == folder_not_empty) {
+    std::filesystem::remove_all(session.rows("SELECT @@datadir").at(0) + name);
+  }
+  session.run(drop);
 }
 
 std::vector<std::string> Mariadb::leftovers() const {
