@@ -234,3 +234,11 @@ if(TARGET postrider_store_postgres)
     DEPENDS test_postgres_database schedule_store_conformance
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
 endif()
+
+if(TARGET postrider_store_sqlite AND TARGET postrider_store_postgres
+   AND TARGET postrider_store_mariadb)
+  postrider_test(rows_at_risk_test
+    LABEL process
+    SOURCES rows_at_risk_test.cpp
+    DEPENDS store_sqlite test_mariadb_database test_postgres_database test_program)
+endif()

@@ -9,6 +9,7 @@ postrider_library(store_common
     listing_span.hpp listing_span.cpp
     outbox_writing.cpp
     query_session.hpp
+    rows_at_risk.hpp
     sql_names.cpp
     sql_inbox_operations.hpp sql_inbox_operations.cpp
     sql_inbox_store.hpp sql_inbox_store.cpp

@@ -6,6 +6,7 @@
 
 #include <postrider/store/mariadb.hpp>
 
+#include "store/common/rows_at_risk.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/mariadb/mariadb_connection.hpp"
 #include "store/mariadb/mariadb_schema.hpp"
@@ -145,6 +146,7 @@ class MariadbMigrator final : public Migrator {
     if (!applied->contains(migration.number)) return false;
     if (!even_with_rows) {
       if (auto checked = check_nothing_open(); !checked) return checked.error();
+      if (auto checked = check_own_rows(migration.number); !checked) return checked.error();
     }
 
     const auto doing = fmt::format("migration {} down", migration.number);
@@ -156,14 +158,26 @@ class MariadbMigrator final : public Migrator {
     return true;
   }
 
+  // What a migration that was killed midway has removed already, it cannot lose.
+  static Result<void> unless_table_is_gone(Result<void> read) {
+    if (!read && read.error().native_code == "1146") return {};
+    return read;
+  }
+
+  Result<void> check_own_rows(int migration) {
+    const auto check = [&](const RowsAtRisk& rows, const auto& statement) -> Result<void> {
+      if (rows.migration != migration) return {};
+      auto count = connection_.query(statement);
+      return count.next() ? rows.check_none(count.integer(0), "mariadb")
+                          : unless_table_is_gone(count.result());
+    };
+    if (auto none = check(stored_messages, statements::schema_messages_at_risk); !none) return none;
+    return check(unfinished_sagas, statements::schema_sagas_at_risk);
+  }
+
   Result<void> check_nothing_open() {
     auto counts = connection_.query(statements::schema_rows_at_risk);
-    if (!counts.next()) {
-      auto read = counts.result();
-      // What a migration that was killed midway has removed already, it cannot lose.
-      if (!read && read.error().native_code == "1146") return {};
-      return read;
-    }
+    if (!counts.next()) return unless_table_is_gone(counts.result());
     const auto events = counts.integer(0);
     const auto deliveries = counts.integer(1);
     if (events == 0 && deliveries == 0) return {};

@@ -6,6 +6,7 @@
 
 #include <postrider/store/postgres.hpp>
 
+#include "store/common/rows_at_risk.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/postgres/postgres_adoption.hpp"
 #include "store/postgres/postgres_connection.hpp"
@@ -190,6 +191,8 @@ class PostgresMigrator final : public Migrator {
     if (!applied->contains(migration.number)) return false;
     if (!even_with_rows) {
       if (auto checked = check_nothing_open(deadline); !checked) return checked.error();
+      if (auto checked = check_own_rows(migration.number, deadline); !checked)
+        return checked.error();
     }
 
     const auto doing = fmt::format("migration {} down", migration.number);
@@ -200,6 +203,17 @@ class PostgresMigrator final : public Migrator {
     const auto statement = last ? "schema_drop" : "schema_delete";
     if (auto done = run(statement, std::move(record), deadline); !done) return done.error();
     return true;
+  }
+
+  Result<void> check_own_rows(int migration, Deadline deadline) {
+    const auto check = [&](const RowsAtRisk& rows, const auto& statement) -> Result<void> {
+      if (rows.migration != migration) return {};
+      const auto counted = connection_.run(std::vector<Call>{{statement}}, deadline);
+      if (!counted) return counted.error();
+      return rows.check_none(counted->front().integer(0, 0), "postgres");
+    };
+    if (auto none = check(stored_messages, "schema_messages_at_risk"); !none) return none;
+    return check(unfinished_sagas, "schema_sagas_at_risk");
   }
 
   Result<void> check_nothing_open(Deadline deadline) {

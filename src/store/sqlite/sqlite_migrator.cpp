@@ -6,6 +6,7 @@
 
 #include <postrider/store/sqlite.hpp>
 
+#include "store/common/rows_at_risk.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/sqlite/sqlite_connection.hpp"
 #include "store/sqlite/sqlite_schema.hpp"
@@ -119,6 +120,7 @@ class SqliteMigrator final : public Migrator {
     if (!applied->contains(migration.number)) return false;
     if (!even_with_rows) {
       if (auto checked = check_nothing_open(); !checked) return checked.error();
+      if (auto checked = check_own_rows(migration.number); !checked) return checked.error();
     }
 
     const auto doing = fmt::format("migration {} down", migration.number);
@@ -128,6 +130,16 @@ class SqliteMigrator final : public Migrator {
     if (applied->size() > 1) record.bind(":number", std::int64_t{migration.number});
     if (auto done = record.run(); !done) return done.error();
     return true;
+  }
+
+  Result<void> check_own_rows(int migration) {
+    const auto check = [&](const RowsAtRisk& rows, const auto& statement) -> Result<void> {
+      if (rows.migration != migration) return {};
+      auto count = writer_.query(statement);
+      return count.next() ? rows.check_none(count.integer(0), "sqlite") : count.result();
+    };
+    if (auto none = check(stored_messages, statements::schema_messages_at_risk); !none) return none;
+    return check(unfinished_sagas, statements::schema_sagas_at_risk);
   }
 
   Result<void> check_nothing_open() {

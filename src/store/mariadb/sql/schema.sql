@@ -46,6 +46,17 @@ VALUES (:number, :name);
 DELETE FROM {prefix}postrider_schema
 WHERE number = :number;
 
+-- name: schema_messages_at_risk
+-- Retries and dead letters of receivers, of which no broker has a copy. Reads the whole table.
+SELECT count(*)
+FROM {prefix}inbox_messages;
+
+-- name: schema_sagas_at_risk
+-- Sagas that have not finished. Reads the whole table.
+SELECT count(*)
+FROM {prefix}saga_instances
+WHERE finished_at IS NULL;
+
 -- name: schema_rows_at_risk
 -- How much would be lost: events that have not left, and deliveries that are open. Indexes:
 -- outbox_events_unrouted_idx and outbox_deliveries_status_idx.

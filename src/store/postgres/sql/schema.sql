@@ -47,6 +47,17 @@ VALUES ($1::integer, $2::text);
 DELETE FROM {schema}{prefix}postrider_schema
 WHERE number = $1::integer;
 
+-- name: schema_messages_at_risk
+-- Retries and dead letters of receivers, of which no broker has a copy. Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}inbox_messages;
+
+-- name: schema_sagas_at_risk
+-- Sagas that have not finished. Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}saga_instances
+WHERE finished_at IS NULL;
+
 -- name: schema_rows_at_risk
 -- How much would be lost: events that have not left, and deliveries that are open. Both tables are
 -- read once.
