@@ -207,7 +207,9 @@ function(postrider_test name)
   endif()
   # PRE_TEST asks the program for its tests when CTest starts: a program that cannot even start
   # then fails as a test, and does not break the build of everything else.
-  gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST
+  # CTest sets properties by name: without the prefix, programs that share a suite would overwrite
+  # each other's fixtures.
+  gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST TEST_PREFIX "${name}/"
                        PROPERTIES LABELS ${arg_LABEL} TIMEOUT 300 ${arg_PROPERTIES})
 endfunction()
 
