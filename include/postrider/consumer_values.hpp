@@ -33,7 +33,8 @@ struct IncomingMessage {
   /// What it counts for in `Room::bytes`.
   [[nodiscard]] std::size_t bytes() const noexcept {
     std::size_t sum = body.size() + key.size();
-    for (const auto& [name, value] : headers) sum += name.size() + value.size();
+    for (const auto& [name, value] : headers)
+      sum += name.size() + value.size();
     return sum;
   }
 };
