@@ -7,13 +7,8 @@
 namespace postrider {
 namespace {
 
-constexpr std::array<std::size_t, 4> dash_before_byte = {4, 6, 8, 10};
-
 bool is_dash_before(std::size_t byte) {
-  for (const auto position : dash_before_byte) {
-    if (position == byte) return true;
-  }
-  return false;
+  return byte == 4 || byte == 6 || byte == 8 || byte == 10;
 }
 
 std::optional<std::uint8_t> nibble(char digit) {
@@ -48,12 +43,12 @@ Result<Uuid> Uuid::parse(std::string_view text) {
 
 std::string Uuid::to_string() const {
   constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  text.reserve(text_size);
+  std::string text(text_size, '-');
+  auto next = text.begin();
   for (std::size_t byte = 0; byte < bytes_.size(); ++byte) {
-    if (is_dash_before(byte)) text += '-';
-    text += digits[bytes_[byte] >> 4U];
-    text += digits[bytes_[byte] & 0x0FU];
+    if (is_dash_before(byte)) ++next;
+    *next++ = digits[bytes_[byte] >> 4U];
+    *next++ = digits[bytes_[byte] & 0x0FU];
   }
   return text;
 }

@@ -366,14 +366,14 @@ TEST_F(KafkaBrokerFaults, Bad_credentials_are_a_named_outage_that_shows_no_passw
 }
 
 TEST_F(KafkaBrokerFaults, F85_A_record_over_the_limit_of_its_topic_is_rejected_and_no_other) {
-  broker_->create_topic(topic_, 1, {{"max.message.bytes", "100000"}});
+  broker_->create_topic(topic_, 1, {{"max.message.bytes", "600000"}});
   open();
 
-  const auto outcomes = sender_->send({first_, sendable(std::string(200'000, 'x')), event_});
+  const auto outcomes = sender_->send({first_, sendable(std::string(700'000, 'x')), event_});
 
   EXPECT_EQ(told(outcomes.at(0)), "confirmed");
   EXPECT_EQ(told(outcomes.at(1)), "rejected limit_exceeded");
-  EXPECT_THAT(outcomes.at(1).detail, HasSubstr("200000 bytes"));
+  EXPECT_THAT(outcomes.at(1).detail, HasSubstr("700000 bytes"));
   // If it had left already, the gap in the sequence numbers may end the producer.
   EXPECT_THAT(outcomes.at(2).kind, AnyOf(OutcomeKind::confirmed, OutcomeKind::unknown));
   send_until_confirmed(event_);

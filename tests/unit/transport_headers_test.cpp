@@ -1,4 +1,4 @@
-#include "publisher/common/transport_headers.hpp"
+#include "publisher/common/envelope.hpp"
 
 #include <gtest/gtest.h>
 
@@ -14,6 +14,10 @@ Event order_placed() {
   event.type = "order.placed";
   event.headers = {{"tenant", "north"}};
   return event;
+}
+
+Headers transport_headers(const Event& event) {
+  return publisher::wrap(event, {}, publisher::amqp_binding).headers;
 }
 
 TEST(TransportHeaders, AddSeqAndAggregateToTheEventsOwn) {

@@ -31,7 +31,8 @@ bool is_word(std::string_view text, std::string_view forbidden) {
 // Server 2.9 looks for these anywhere in the block of headers, in values too.
 bool holds_directive(std::string_view text) {
   constexpr std::array directives{"Nats-Msg-Id", "Nats-Expected-", "Nats-Rollup"};
-  return std::ranges::any_of(directives, [&](const char* name) { return text.find(name) != npos; });
+  return text.find("Nats-") != npos &&
+         std::ranges::any_of(directives, [&](const char* name) { return text.find(name) != npos; });
 }
 
 // With valid arguments these calls fail for one reason only.
@@ -73,33 +74,30 @@ bool is_name(std::string_view name) {
   return is_word(name, " .*>/\\") && name.size() <= most_name_bytes;
 }
 
-Result<void> check_headers(const Headers& headers) {
-  for (const auto& [name, value] : headers) {
-    if (!is_word(name, " :") || first_control(value)) {
-      return unsendable(
-          "A header has a control character, or a space or colon in its name; NATS cannot carry "
-          "that. Encode it.");
-    }
-    if (name.starts_with("Nats-") || name == empty_headers || holds_directive(name) ||
-        holds_directive(value)) {
-      return unsendable("A header uses a reserved name such as Nats-Msg-Id; rename it.");
-    }
+Result<void> check_header(std::string_view name, std::string_view value) {
+  if (!is_word(name, " :") || first_control(value)) {
+    return unsendable(
+        "A header has a control character, or a space or colon in its name; NATS cannot carry "
+        "that. Encode it.");
+  }
+  if (name.starts_with("Nats-") || name == empty_headers || holds_directive(name) ||
+      holds_directive(value)) {
+    return unsendable("A header uses a reserved name such as Nats-Msg-Id; rename it.");
   }
   return {};
 }
 
-Packet::Packet(const std::string& subject, const std::string& reply, std::string_view body,
-               const Headers& headers)
-    : Packet(create(subject, reply, body)) {
-  std::string empty;
-  for (const auto& [name, value] : headers) {
-    if (value.find_first_not_of(' ') == npos) {
-      empty.append(empty.empty() ? "" : " ").append(name);
-    } else {
-      allocated(natsMsgHeader_Set(native(), name.c_str(), value.c_str()));
-    }
+Packet::Packet(const std::string& subject, const std::string& reply, std::string_view body)
+    : Packet(create(subject, reply, body)) {}
+
+void Packet::add_header(std::string_view name, std::string_view value) {
+  std::string key(name);
+  if (value.find_first_not_of(' ') != npos) {
+    return allocated(natsMsgHeader_Set(native(), key.c_str(), std::string(value).c_str()));
   }
-  if (!empty.empty()) allocated(natsMsgHeader_Set(native(), empty_headers, empty.c_str()));
+  const char* others = nullptr;
+  if (natsMsgHeader_Get(native(), empty_headers, &others) == NATS_OK) key = others + (' ' + key);
+  allocated(natsMsgHeader_Set(native(), empty_headers, key.c_str()));
 }
 
 std::string_view Packet::subject() const {

@@ -21,15 +21,17 @@ namespace postrider::nats {
 /// Whether `name` can be that of a stream or a consumer.
 [[nodiscard]] bool is_name(std::string_view name);
 /// Errors: with `reject`, for what would break a header's line or give orders to JetStream.
-[[nodiscard]] Result<void> check_headers(const Headers& headers);
+[[nodiscard]] Result<void> check_header(std::string_view name, std::string_view value);
 
 class Packet {
  public:
   /// Takes ownership.
   explicit Packet(natsMsg* message) : message_(message, natsMsg_Destroy) {}
-  /// `reply` may be empty. Requires: subject and headers have passed their checks.
-  Packet(const std::string& subject, const std::string& reply, std::string_view body,
-         const Headers& headers = {});
+  /// `reply` may be empty. Requires: the subject has passed its check.
+  Packet(const std::string& subject, const std::string& reply, std::string_view body);
+
+  /// Requires: a header that is not ours has passed its check.
+  void add_header(std::string_view name, std::string_view value);
 
   [[nodiscard]] std::string_view subject() const;
   [[nodiscard]] std::string_view reply() const;

@@ -6,6 +6,6 @@ postrider_library(publisher_common
     message_limits.hpp message_limits.cpp
     percent_encoding.hpp
     pipeline.hpp pipeline.cpp
-    transport_headers.hpp transport_headers.cpp
+    transport_headers.hpp
   DEPENDS base values
   PRIVATE_DEPENDS postrider_dep_fmt Threads::Threads postrider_dep_json)

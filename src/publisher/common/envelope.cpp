@@ -10,6 +10,8 @@ namespace postrider::publisher {
 namespace {
 
 constexpr std::size_t most_source_bytes = 255;
+constexpr std::string_view id_header = "postrider-id";
+constexpr std::string_view type_header = "postrider-type";
 
 bool is_visible_ascii(char c) {
   return c > ' ' && c < '\x7f';
@@ -25,41 +27,70 @@ void add_attributes(const Event& event, const std::string& source, const Binding
   auto attributes = cloudevents_attributes(event, source);
   if (!binding.content_type_attribute) attributes.erase("datacontenttype");
   for (const auto& [name, value] : attributes) {
-    auto header = std::string(binding.attribute_prefix) + name;
-    envelope.headers.erase(header);
-    envelope.attributes[std::move(header)] =
+    envelope.attributes[std::string(binding.attribute_prefix) + name] =
         binding.percent_encodes ? encoded_attribute(value) : value;
   }
 }
 
-void add_identity(const Event& event, const Binding& binding, Envelope& envelope) {
-  envelope.headers["postrider-id"] = event.id.value().to_string();
-  envelope.headers["postrider-type"] = event.type;
-  if (envelope.content_type.empty()) return;
-  envelope.headers[std::string(binding.content_type_header)] = envelope.content_type;
+/// A receiver that orders by seq, or deduplicates by id, must not be misled by a writer's header.
+bool is_set_by_us(std::string_view name, const Envelope& envelope, const Binding& binding) {
+  if (is_transport_header(name) || envelope.attributes.contains(name)) return true;
+  if (binding.content_type_header.empty()) return false;
+  return name == id_header || name == type_header ||
+         (name == binding.content_type_header && !envelope.content_type.empty());
 }
 
-Envelope debezium_envelope(const Event& event) {
-  Envelope envelope{event.headers, {}, event.content_type, std::nullopt};
+void give_position(const Event& event, const HeaderSink& sink) {
+  sink(seq_header, std::to_string(event.seq.value()));
+  if (event.aggregate) {
+    sink(aggregate_type_header, event.aggregate->type);
+    sink(aggregate_id_header, event.aggregate->id);
+  }
+  if (event.aggregate_version) {
+    sink(aggregate_version_header, std::to_string(*event.aggregate_version));
+  }
+}
+
+void give_identity(const Event& event, const Envelope& envelope, const Binding& binding,
+                   const HeaderSink& sink) {
+  sink(id_header, event.id.value().to_string());
+  sink(type_header, event.type);
+  if (!envelope.content_type.empty()) sink(binding.content_type_header, envelope.content_type);
+}
+
+void give_debezium_headers(const Event& event, const HeaderSink& sink) {
+  sink("id", event.id.value().to_string());
   // We write none of ours here, and a writer must not be able to forge them.
-  std::erase_if(envelope.headers,
-                [](const auto& header) { return header.first.starts_with("postrider-"); });
-  envelope.headers["id"] = event.id.value().to_string();
-  return envelope;
+  for (const auto& [name, value] : event.headers)
+    if (name != "id" && !name.starts_with("postrider-")) sink(name, value);
 }
 
 }  // namespace
 
-Envelope wrap(const Event& event, const FormatOptions& format, const Binding& binding) {
-  if (format.kind == MessageFormat::debezium) return debezium_envelope(event);
-  Envelope envelope{transport_headers(event), {}, event.content_type, std::nullopt};
+Envelope wrap_body(const Event& event, const FormatOptions& format, const Binding& binding) {
+  Envelope envelope{{}, {}, event.content_type, std::nullopt};
   if (format.kind == MessageFormat::cloudevents) {
     add_attributes(event, format.source, binding, envelope);
   } else if (format.kind == MessageFormat::cloudevents_structured) {
     envelope.content_type = cloudevents_media_type;
     envelope.document = cloudevents_document(event, format.source);
   }
-  if (!binding.content_type_header.empty()) add_identity(event, binding, envelope);
+  return envelope;
+}
+
+void for_each_header(const Event& event, const Envelope& envelope, MessageFormat format,
+                     const Binding& binding, const HeaderSink& sink) {
+  if (format == MessageFormat::debezium) return give_debezium_headers(event, sink);
+  if (!binding.content_type_header.empty()) give_identity(event, envelope, binding, sink);
+  give_position(event, sink);
+  for (const auto& [name, value] : event.headers)
+    if (!is_set_by_us(name, envelope, binding)) sink(name, value);
+}
+
+Envelope wrap(const Event& event, const FormatOptions& format, const Binding& binding) {
+  auto envelope = wrap_body(event, format, binding);
+  for_each_header(event, envelope, format.kind, binding,
+                  [&](auto name, auto value) { envelope.headers.emplace(name, value); });
   return envelope;
 }
 

@@ -5,6 +5,7 @@
 /// A publisher names its `Binding`, calls `wrap` and sends the result; it knows no format itself.
 /// The event's own headers travel unchanged in every format, and with them the W3C trace context.
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -58,6 +59,16 @@ struct Envelope {
 /// The same event and options always give the same bytes, so retries are identical.
 [[nodiscard]] Envelope wrap(const Event& event, const FormatOptions& format,
                             const Binding& binding);
+
+/// `wrap` in two steps, for a client library that copies each header itself: building the map first
+/// would cost a fifth of the rate. This one leaves `Envelope::headers` empty.
+[[nodiscard]] Envelope wrap_body(const Event& event, const FormatOptions& format,
+                                 const Binding& binding);
+/// The views are valid during the call.
+using HeaderSink = std::function<void(std::string_view name, std::string_view value)>;
+/// Gives `sink` what `wrap` would have put into `Envelope::headers`, each name once.
+void for_each_header(const Event& event, const Envelope& envelope, MessageFormat format,
+                     const Binding& binding, const HeaderSink& sink);
 
 /// `event` with the envelope's body as its payload and content type, for a transport that keeps the
 /// event until its bytes have left. The same object when the body is the payload.

@@ -4,8 +4,6 @@
 
 #include <string_view>
 
-#include <postrider/event.hpp>
-
 namespace postrider::publisher {
 
 inline constexpr std::string_view seq_header = "postrider-seq";
@@ -13,8 +11,9 @@ inline constexpr std::string_view aggregate_type_header = "postrider-aggregate-t
 inline constexpr std::string_view aggregate_id_header = "postrider-aggregate-id";
 inline constexpr std::string_view aggregate_version_header = "postrider-aggregate-version";
 
-/// The event's own headers and the reserved ones above. Where an event brings a reserved name, ours
-/// stands: a receiver that orders by seq must not be led astray by what a writer put there.
-[[nodiscard]] Headers transport_headers(const Event& event);
+[[nodiscard]] constexpr bool is_transport_header(std::string_view name) noexcept {
+  return name == seq_header || name == aggregate_type_header || name == aggregate_id_header ||
+         name == aggregate_version_header;
+}
 
 }  // namespace postrider::publisher

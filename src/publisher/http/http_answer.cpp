@@ -74,12 +74,12 @@ std::optional<milliseconds> asked_pause(const Answer& answer, Timestamp now, mil
 
 Outcome judge_status(int status, std::optional<milliseconds> pause, const StatusTable& table,
                      std::string_view authority) {
+  const auto kind = table.kind_of(status);
+  if (kind == OutcomeKind::confirmed) return Outcome::confirmed();
   const auto code =
       is_redirect(status) ? std::string("redirect_refused") : fmt::format("http_{}", status);
   const auto detail = fmt::format("{} answered {}. {}", authority, status, advice(status));
-  switch (table.kind_of(status)) {
-    case OutcomeKind::confirmed:
-      return Outcome::confirmed();
+  switch (kind) {
     case OutcomeKind::refused:
       return Outcome::refused(code, detail);
     case OutcomeKind::rejected:
@@ -90,6 +90,7 @@ Outcome judge_status(int status, std::optional<milliseconds> pause, const Status
       return Outcome::throttled(pause.value_or(usual_pause), detail);
     case OutcomeKind::gone:
       return Outcome::gone(detail);
+    case OutcomeKind::confirmed:
     case OutcomeKind::unknown:
       break;
   }

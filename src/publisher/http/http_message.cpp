@@ -62,11 +62,6 @@ std::size_t bytes_of(const HeaderLines& lines) {
   return bytes;
 }
 
-bool is_ours(std::string_view name) {
-  return name == publisher::seq_header || name == publisher::aggregate_type_header ||
-         name == publisher::aggregate_id_header || name == publisher::aggregate_version_header;
-}
-
 }  // namespace
 
 bool is_reserved(std::string_view name) {
@@ -111,7 +106,7 @@ Result<HeaderLines> header_lines(const Event& event, const publisher::Envelope& 
   for (const auto& [name, value] : envelope.attributes)
     lines.push_back(line(name, value));
   for (const auto& [name, value] : envelope.headers) {
-    auto sent_name = is_ours(name) ? name : encoded_name(name);
+    auto sent_name = publisher::is_transport_header(name) ? name : encoded_name(name);
     if (cloudevents && is_of_cloudevents(name)) sent_name.insert(0, reserved_prefix);
     lines.push_back(line(sent_name, encoded_value(value)));
   }

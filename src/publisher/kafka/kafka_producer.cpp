@@ -14,20 +14,23 @@ constexpr std::size_t most_topics = 10'000;
 /// Just below a broker's default `socket.request.max.bytes`, beyond which it drops the connection.
 /// Up to here the topic's own limit decides.
 constexpr std::size_t most_record_bytes = 100'000'000;
-/// A larger record travels alone, so a broker that refuses it for its size refuses no other.
-constexpr std::size_t batch_bytes = 64U << 10U;
+/// Below a topic's default limit: a larger record travels alone, so a broker that refuses it for its
+/// size refuses no other. With 64 KiB a window needs several round trips and the rate halves.
+constexpr std::size_t batch_bytes = 512U << 10U;
 /// librdkafka's timer has a resolution of a second. Ours decides; its own frees the record.
 constexpr milliseconds timeout_margin{1000};
 
-Owned<rd_kafka_headers_t> headers_of(const publisher::Envelope& envelope) {
-  Owned<rd_kafka_headers_t> headers(
-      rd_kafka_headers_new(envelope.headers.size() + envelope.attributes.size()));
-  for (const auto* part : {&envelope.headers, &envelope.attributes}) {
-    for (const auto& [name, value] : *part) {
-      rd_kafka_header_add(headers.get(), name.data(), std::ssize(name), value.data(),
-                          std::ssize(value));
-    }
-  }
+Owned<rd_kafka_headers_t> headers_of(const Event& event, const publisher::Envelope& envelope,
+                                     MessageFormat format) {
+  constexpr std::size_t usual_headers = 8;
+  Owned<rd_kafka_headers_t> headers(rd_kafka_headers_new(usual_headers));
+  const auto add = [&](std::string_view name, std::string_view value) {
+    rd_kafka_header_add(headers.get(), name.data(), std::ssize(name), value.data(),
+                        std::ssize(value));
+  };
+  for_each_header(event, envelope, format, publisher::kafka_binding, add);
+  for (const auto& [name, value] : envelope.attributes)
+    add(name, value);
   return headers;
 }
 
@@ -82,7 +85,7 @@ rd_kafka_resp_err_t Producer::produce(const Event& event, const std::string& top
   if (!handle) handle.reset(rd_kafka_topic_new(client_.handle(), topic.c_str(), nullptr));
   if (!handle) return rd_kafka_last_error();
 
-  const auto envelope = publisher::wrap(event, options_.format, publisher::kafka_binding);
+  const auto envelope = publisher::wrap_body(event, options_.format, publisher::kafka_binding);
   const auto value = envelope.body(event);
   const auto key = publisher::partition_key(event, options_.format.kind);
   const std::int32_t partition =
@@ -90,7 +93,7 @@ rd_kafka_resp_err_t Producer::produce(const Event& event, const std::string& top
           ? RD_KAFKA_PARTITION_UA
           : pinned_partition(handle.get(), key ? *key : event.id.value().to_string(),
                              options_.pin_partitions);
-  auto headers = headers_of(envelope);
+  auto headers = headers_of(event, envelope, options_.format.kind);
   // The RD_KAFKA_V_ macros are not standard C++.
   // clang-format off
   const auto error = rd_kafka_producev(client_.handle(),

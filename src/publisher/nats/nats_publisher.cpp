@@ -49,15 +49,13 @@ class NatsPipeline final : public publisher::Pipeline {
     if (!subject) return subject.error();
     if (auto valid = check_subject(*subject); !valid) return valid;
 
-    auto envelope = wrap(*message.event, options_.format, publisher::nats_binding);
-    auto& headers = envelope.headers;
-    headers.merge(envelope.attributes);
-    if (auto valid = check_headers(headers); !valid) return valid;
-    if (options_.deduplicate) headers.emplace("Nats-Msg-Id", message_id(message, *subject));
-    if (!options_.stream.empty()) headers.emplace("Nats-Expected-Stream", options_.stream);
-
-    return connection_.publish(Packet(*subject, connection_.reply_subject(message.attempt.value()),
-                                      envelope.body(*message.event), headers));
+    const auto envelope = wrap_body(*message.event, options_.format, publisher::nats_binding);
+    Packet packet(*subject, connection_.reply_subject(message.attempt.value()),
+                  envelope.body(*message.event));
+    if (auto added = add_headers(*message.event, envelope, packet); !added) return added;
+    if (options_.deduplicate) packet.add_header("Nats-Msg-Id", message_id(message, *subject));
+    if (!options_.stream.empty()) packet.add_header("Nats-Expected-Stream", options_.stream);
+    return connection_.publish(packet);
   }
 
   Result<void> exchange(std::vector<MessageOutcome>& answers, const Bell& bell,
@@ -73,6 +71,19 @@ class NatsPipeline final : public publisher::Pipeline {
   }
 
  private:
+  Result<void> add_headers(const Event& event, const publisher::Envelope& envelope,
+                           Packet& packet) const {
+    Result<void> valid;
+    const auto add = [&](std::string_view name, std::string_view value) {
+      if (valid) valid = check_header(name, value);
+      if (valid) packet.add_header(name, value);
+    };
+    for_each_header(event, envelope, options_.format.kind, publisher::nats_binding, add);
+    for (const auto& [name, value] : envelope.attributes)
+      add(name, value);
+    return valid;
+  }
+
   const NatsOptions options_;
   const EventTemplate subject_;
   Connection connection_;
