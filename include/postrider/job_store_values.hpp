@@ -80,6 +80,8 @@ struct TaskBatch {
   std::vector<Task> tasks;
   bool more = false;                    ///< a limit cut the batch
   std::optional<milliseconds> next_in;  ///< until something of these queues becomes due
+  /// Of `JobStore::take`: one of the tasks holds a slot of a serial key until its end is recorded.
+  bool holds_slots = false;
 };
 
 /// Takes up an attempt that a task from a broker names.

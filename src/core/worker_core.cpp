@@ -73,6 +73,7 @@ void WorkerCore::on(worker_input::Taken& taken) {
   taking_ = 0;
   call_succeeded(takes_);
   take_plan_.on_taken(taken.batch, now_);
+  if (!taken.batch.tasks.empty()) holds_slots_ = taken.batch.holds_slots;
   const bool ours = taking_as_ == info_.id && last_beat_ && now_ < isolated_at();
   const bool start = ours && phase_ <= Phase::quiet;
   for (auto& task : taken.batch.tasks)

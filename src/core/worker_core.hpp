@@ -266,6 +266,7 @@ class WorkerCore {
   TakePlan take_plan_;
   Calls takes_;
   Calls records_;
+  bool holds_slots_ = false;    // of the last take that brought jobs
   bool take_next_ = false;      // without overlap: taking's turn, when there is a record as well
   std::size_t one_by_one_ = 0;  // so many ends were refused together: which of them is at fault?
   WorkerId taking_as_;          // who the open take is for

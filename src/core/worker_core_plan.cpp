@@ -163,7 +163,12 @@ std::size_t WorkerCore::free_slots() const {
   const auto busy = attempts_.size() + taking_ + tickets_.asked();
   const auto held = busy + unrecorded();
   if (busy >= slots_ || held >= 2 * slots_) return 0;
-  return std::min(slots_ - busy, 2 * slots_ - held);
+  if (!holds_slots_) return std::min(slots_ - busy, 2 * slots_ - held);
+  // An end frees its serial slot only once it is recorded; a take in its place before that would
+  // step over the key's whole backlog and find nothing. And as takers of a key queue up, a few free
+  // slots wait for many that are about to be.
+  const auto free = slots_ - std::min(held, slots_);
+  return free >= unrecorded() ? free : 0;
 }
 
 // ---- heartbeats

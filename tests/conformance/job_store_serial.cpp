@@ -40,6 +40,15 @@ TEST_P(JobStoreConformance, Other_serial_keys_and_other_queues_do_not_wait) {
   EXPECT_THAT(ids_of(take(request)), ElementsAre(first, other_key, no_key, other_queue));
 }
 
+TEST_P(JobStoreConformance, JT_21_a_take_says_whether_its_jobs_hold_slots) {
+  (void)plant();
+  EXPECT_FALSE(take().holds_slots);
+
+  (void)plant(serial("all", 40));
+  (void)plant();
+  EXPECT_TRUE(take().holds_slots);
+}
+
 TEST_P(JobStoreConformance, A_serial_limit_is_the_number_that_runs_at_once) {
   const auto ids = plant_many(5, serial("customer-1", 2));
 

@@ -31,6 +31,22 @@ TEST(WorkerCoreOverlap, The_next_jobs_are_taken_while_ends_are_recorded) {
   EXPECT_EQ(script.take<Record>().request.updates.size(), 1U);
 }
 
+TEST(WorkerCoreOverlap, JT_21_a_job_with_a_serial_slot_is_replaced_once_its_end_is_recorded) {
+  WorkerScript script(four_slots(), true, true);
+  script.run({1, 2});
+  script.give(worker_input::Woken{});
+  script.advance(milliseconds(1));
+  (void)script.take<Take>();
+  auto taken = script.taken({task_numbered(3), task_numbered(4)}, true);
+  taken.batch.holds_slots = true;
+  script.give(std::move(taken));
+  script.end(3);
+  script.advance(milliseconds(1));
+  EXPECT_FALSE(script.wants<Take>());
+  (void)script.record();
+  EXPECT_EQ(script.take<Take>().request.limit, 1U);
+}
+
 TEST(WorkerCoreOverlap, Each_call_waits_a_moment_for_company_while_something_runs) {
   WorkerScript script(four_slots(), true, true);
   script.run({1, 2, 3});

@@ -220,6 +220,7 @@ class JobTaker {
     delivery.delivery_timeout_at = now_ + delivery.timeout;
     job.worker = worker_;
     job.serial_slot = slot;
+    batch_.holds_slots |= slot.has_value();
     ++job.deaths;
     job.result.reset();
     job.percent.reset();

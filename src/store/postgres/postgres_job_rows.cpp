@@ -16,6 +16,7 @@ constexpr int now_column = job_columns;
 constexpr int timeout_column = job_columns + 1;
 constexpr int checkpoint_column = job_columns + 2;
 constexpr int task_event_column = job_columns + 3;
+constexpr int serial_column = task_event_column + event_columns;
 
 void read_hooks(std::string_view text, JobColumns& read) {
   auto hooks = decode_hooks(text);
@@ -74,6 +75,12 @@ Task read_task(const Rows& rows, int row) {
   task.until_timeout = until(rows.time(row, timeout_column), rows.time(row, now_column));
   task.malformed = columns.malformed.empty() ? std::move(event.malformed) : columns.malformed;
   return task;
+}
+
+bool holds_slots(const Rows& taken) {
+  for (int row = 0; row < taken.size(); ++row)
+    if (taken.boolean(row, serial_column)) return true;
+  return false;
 }
 
 std::string storable_text(std::string_view text) {

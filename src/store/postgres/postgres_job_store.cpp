@@ -250,6 +250,7 @@ class PostgresJobStore final : public JobStore {
     }
     auto batch = read_batch(results->at(1), results->at(2));
     batch.more = reached_a_limit(batch, request);
+    batch.holds_slots = holds_slots(results->at(1));
     return batch;
   }
 

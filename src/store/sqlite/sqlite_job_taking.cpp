@@ -67,7 +67,7 @@ class JobTaking {
     dispatched,
     waits,    ///< behind others of its serial key
     held,     ///< by its queue, as are all others of it
-    too_many  ///< could run, and does not fit
+    too_many  ///< is due, and does not fit
   };
 
   template <class DueJobs>
@@ -89,6 +89,11 @@ class JobTaking {
     const auto paused = rules_.is_paused(job.queue);
     if (!paused) return paused.error();
     if (*paused) return Verdict::held;
+    // Before its key is asked: looking on for one that may run would walk the key's whole backlog.
+    if (full) {
+      batch_.more = true;
+      return Verdict::too_many;
+    }
 
     std::optional<std::int64_t> slot;
     if (job.serial_key) {
@@ -96,10 +101,6 @@ class JobTaking {
       if (!free) return free.error();
       if (!*free) return Verdict::waits;
       slot = *free;
-    }
-    if (full) {
-      batch_.more = true;
-      return Verdict::too_many;
     }
     const auto admitted = rules_.admit(job.queue);
     if (!admitted) return admitted.error();
@@ -121,6 +122,7 @@ class JobTaking {
     auto dispatched = read_dispatched_job(row);
     if (auto rest = row.run(); !rest) return rest;
     if (serial_slot) serial_keys_.occupy(job, *serial_slot);
+    batch_.holds_slots |= serial_slot.has_value();
     auto task = tasks_.read(std::move(dispatched));
     if (!task) return task.error();
     batch_.tasks.push_back(std::move(task).value());

@@ -65,18 +65,20 @@ asked AS MATERIALIZED (
       FROM {schema}{prefix}outbox_queues AS q
       WHERE q.queue = a.queue
         AND q.paused_at IS NOT NULL)),
+running AS MATERIALIZED (
+  SELECT
+    u.queue,
+    u.serial_key,
+    u.serial_limit,
+    sum(count(*)) OVER (PARTITION BY u.queue, u.serial_key) AS jobs_of_key
+  FROM {schema}{prefix}outbox_deliveries AS u
+  WHERE u.queue = ANY ($3::text[])
+    AND u.serial_slot IS NOT NULL
+  GROUP BY u.queue, u.serial_key, u.serial_limit),
 full_keys AS MATERIALIZED (
   SELECT r.queue, r.serial_key, r.serial_limit
-  FROM (
-    SELECT
-      u.queue,
-      u.serial_key,
-      u.serial_limit,
-      count(*) OVER (PARTITION BY u.queue, u.serial_key) AS running
-    FROM {schema}{prefix}outbox_deliveries AS u
-    WHERE u.queue = ANY ($3::text[])
-      AND u.serial_slot IS NOT NULL) AS r
-  WHERE r.running >= r.serial_limit),
+  FROM running AS r
+  WHERE r.jobs_of_key >= r.serial_limit),
 lanes AS (
   SELECT a.queue, h.priority, h.available_at, h.serial_key, h.serial_limit
   FROM asked AS a
@@ -111,11 +113,9 @@ wide_keys AS MATERIALIZED (
     coalesce(f.event_seq, 9223372036854775807) AS event_seq,
     coalesce(f.id, 'ffffffff-ffff-ffff-ffff-ffffffffffff') AS id
   FROM (
-    SELECT u.queue, u.serial_key, u.serial_limit
-    FROM {schema}{prefix}outbox_deliveries AS u
-    WHERE u.queue = ANY ($3::text[])
-      AND u.serial_slot IS NOT NULL
-      AND u.serial_limit > 1
+    SELECT r.queue, r.serial_key, r.serial_limit
+    FROM running AS r
+    WHERE r.serial_limit > 1
     UNION
     SELECT l.queue, l.serial_key, l.serial_limit
     FROM lanes AS l
@@ -192,27 +192,27 @@ picked AS MATERIALIZED (
     LIMIT $6::bigint) AS p
   LIMIT 1000),
 free_slots AS MATERIALIZED (
-  SELECT k.queue, k.serial_key, s.slot, s.nth
+  SELECT
+    k.queue,
+    k.serial_key,
+    ARRAY(
+      SELECT n.slot
+      FROM generate_series(0, k.serial_limit - 1) AS n (slot)
+      EXCEPT
+      SELECT u.serial_slot
+      FROM {schema}{prefix}outbox_deliveries AS u
+      WHERE u.queue = k.queue
+        AND u.serial_key = k.serial_key
+        AND u.serial_slot IS NOT NULL
+      ORDER BY slot
+      LIMIT k.jobs) AS slots
   FROM (
     SELECT p.queue, p.serial_key, max(p.serial_limit) AS serial_limit, count(*) AS jobs
     FROM picked AS p
     WHERE p.serial_key IS NOT NULL
-    GROUP BY p.queue, p.serial_key) AS k
-    CROSS JOIN LATERAL (
-      SELECT g.slot, row_number() OVER (ORDER BY g.slot) AS nth
-      FROM (
-        SELECT n.slot
-        FROM generate_series(0, k.serial_limit - 1) AS n (slot)
-        EXCEPT
-        SELECT u.serial_slot
-        FROM {schema}{prefix}outbox_deliveries AS u
-        WHERE u.queue = k.queue
-          AND u.serial_key = k.serial_key
-          AND u.serial_slot IS NOT NULL) AS g
-      ORDER BY g.slot
-      LIMIT k.jobs) AS s),
+    GROUP BY p.queue, p.serial_key) AS k),
 slotted AS MATERIALIZED (
-  SELECT n.id, n.place, n.serial_key IS NOT NULL AS serial, f.slot
+  SELECT n.id, n.place, n.serial_key IS NOT NULL AS serial, f.slots[n.nth] AS slot
   FROM (
     SELECT
       p.*,
@@ -222,8 +222,7 @@ slotted AS MATERIALIZED (
     FROM picked AS p) AS n
     LEFT JOIN free_slots AS f ON f.queue = n.queue
       AND f.serial_key = n.serial_key
-      AND f.nth = n.nth
-      AND f.slot < n.serial_limit),
+      AND f.slots[n.nth] < n.serial_limit),
 taken AS (
   UPDATE {schema}{prefix}outbox_deliveries AS d
   SET status = 'dispatched',
@@ -242,7 +241,7 @@ taken AS (
     d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
     d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
     d.interruptions, d.cancel_requested_at IS NOT NULL AS cancel_requested, d.hooks, d.dispatch_id,
-    c.now, d.delivery_timeout_at, d.checkpoint, s.place),
+    c.now, d.delivery_timeout_at, d.checkpoint, s.place, s.serial),
 charged AS (
   UPDATE {schema}{prefix}outbox_queues AS q
   SET tokens = b.tokens - t.jobs,
@@ -259,7 +258,8 @@ SELECT
   t.timeout_ms, t.timeout_limit_ms, t.on_worker_death, t.max_deaths, t.deaths, t.snoozes,
   t.interruptions, t.cancel_requested, t.hooks, t.dispatch_id, t.now, t.delivery_timeout_at,
   t.checkpoint, e.seq, e.id AS event_uuid, e.aggregate_type, e.aggregate_id, e.aggregate_version,
-  e.type, e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot
+  e.type, e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot,
+  t.serial
 FROM taken AS t
   INNER JOIN {schema}{prefix}outbox_events AS e ON e.seq = t.event_seq
 ORDER BY t.place;
@@ -479,27 +479,27 @@ admitted AS MATERIALIZED (
   WHERE q.queue IS NULL
     OR r.nth <= floor(b.tokens + 1e-9)),
 free_slots AS MATERIALIZED (
-  SELECT k.queue, k.serial_key, s.slot, s.nth
+  SELECT
+    k.queue,
+    k.serial_key,
+    ARRAY(
+      SELECT n.slot
+      FROM generate_series(0, k.serial_limit - 1) AS n (slot)
+      EXCEPT
+      SELECT u.serial_slot
+      FROM {schema}{prefix}outbox_deliveries AS u
+      WHERE u.queue = k.queue
+        AND u.serial_key = k.serial_key
+        AND u.serial_slot IS NOT NULL
+      ORDER BY slot
+      LIMIT k.jobs) AS slots
   FROM (
     SELECT p.queue, p.serial_key, max(p.serial_limit) AS serial_limit, count(*) AS jobs
     FROM admitted AS p
     WHERE p.serial_key IS NOT NULL
-    GROUP BY p.queue, p.serial_key) AS k
-    CROSS JOIN LATERAL (
-      SELECT g.slot, row_number() OVER (ORDER BY g.slot) AS nth
-      FROM (
-        SELECT n.slot
-        FROM generate_series(0, k.serial_limit - 1) AS n (slot)
-        EXCEPT
-        SELECT u.serial_slot
-        FROM {schema}{prefix}outbox_deliveries AS u
-        WHERE u.queue = k.queue
-          AND u.serial_key = k.serial_key
-          AND u.serial_slot IS NOT NULL) AS g
-      ORDER BY g.slot
-      LIMIT k.jobs) AS s),
+    GROUP BY p.queue, p.serial_key) AS k),
 slotted AS MATERIALIZED (
-  SELECT n.id, n.place, n.serial_key IS NOT NULL AS serial, f.slot
+  SELECT n.id, n.place, n.serial_key IS NOT NULL AS serial, f.slots[n.nth] AS slot
   FROM (
     SELECT
       p.*,
@@ -509,8 +509,7 @@ slotted AS MATERIALIZED (
     FROM admitted AS p) AS n
     LEFT JOIN free_slots AS f ON f.queue = n.queue
       AND f.serial_key = n.serial_key
-      AND f.nth = n.nth
-      AND f.slot < n.serial_limit),
+      AND f.slots[n.nth] < n.serial_limit),
 taken AS (
   UPDATE {schema}{prefix}outbox_deliveries AS d
   SET status = 'dispatched',
