@@ -1,7 +1,7 @@
 # What `make bench` measures, and the smoke test that keeps it from rotting. Baselines share no code
 # with the product: bench-bare and bench-writer link client libraries only.
 if(NOT POSTRIDER_HAS_TESTS OR NOT TARGET postrider_store_postgres
-   OR NOT TARGET postrider_publisher_amqp)
+   OR NOT TARGET postrider_store_sqlite OR NOT TARGET postrider_publisher_amqp)
   return()
 endif()
 
@@ -34,7 +34,7 @@ postrider_bench(bench-jobs
   SOURCES
     jobs_main.cpp jobs.hpp job_rows.hpp arguments.hpp
     jobs_latency.cpp jobs_throughput.cpp jobs_workers.cpp
-  DEPENDS engine store_postgres runner_thread postrider_dep_libpq postrider_dep_json)
+  DEPENDS engine store_postgres store_sqlite runner_thread postrider_dep_libpq postrider_dep_json)
 
 postrider_bench(bench
   SOURCES
@@ -43,13 +43,14 @@ postrider_bench(bench
     goals.hpp goals.cpp
     machine.hpp machine.cpp
     drain_block.cpp
+    global_limit_block.cpp
     jobs_block.cpp job_rows.hpp
     publishers_block.cpp
     rounds.hpp rounds.cpp
     sagas_block.cpp
     writer_block.cpp
   DEPENDS store_postgres test_postgres test_rabbitmq postrider_dep_cli11 postrider_dep_libpq
-          postrider_dep_json)
+          postrider_dep_json store_sqlite postrider_dep_sqlite3)
 add_dependencies(bench bench-bare bench-writer bench-drain bench-jobs bench-sagas)
 
 if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
@@ -62,12 +63,13 @@ if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRID
       publishers/race_rabbitmq.cpp bare_publish.cpp
       publishers/race_redis.cpp
     DEPENDS
-      postrider_dep_json
-      publisher_http postrider_dep_curl
-      publisher_kafka test_kafka
-      publisher_nats test_nats postrider_dep_libnats
-      publisher_amqp test_rabbitmq postrider_dep_rabbitmq
-      publisher_redis test_redis postrider_dep_hiredis)
+      # Of a template the linker keeps the first copy, and those of the tests are not optimised: all
+      # that is measured stands before them.
+      publisher_amqp publisher_http publisher_kafka publisher_nats publisher_redis publisher_common
+      broker_amqp broker_kafka broker_nats broker_redis broker_common values base
+      test_kafka test_nats test_rabbitmq test_redis
+      postrider_dep_curl postrider_dep_hiredis postrider_dep_json postrider_dep_libnats
+      postrider_dep_rabbitmq)
   add_dependencies(bench bench-publishers)
 endif()
 

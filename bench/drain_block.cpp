@@ -43,6 +43,15 @@ void Run::fill(const std::string& database, std::int64_t events) {
   session.run("VACUUM ANALYZE outbox_events");
 }
 
+const std::string& Run::backlog_of(std::int64_t events) {
+  auto& database = backlogs_[events];
+  if (database.empty()) {
+    database = postgres_.create_database();
+    fill(database, events);
+  }
+  return database;
+}
+
 std::string Run::copy_of(const std::string& database) {
   static int copies = 0;
   const auto copy = "bench_copy_" + std::to_string(++copies);
@@ -92,11 +101,11 @@ void Run::measure_memory() {
   const std::vector<std::string> snapshot = {"BEGIN ISOLATION LEVEL REPEATABLE READ",
                                              "SELECT count(*) FROM outbox_partitions"};
   for (int pair = 0; pair < sizes_.pairs; ++pair) {
-    const double bare_small = bare_loop(small_, sizes_.small);
-    const auto product_small = drain(small_, sizes_.small);
-    const double bare_large = bare_loop(large_, sizes_.large);
-    const auto product_large = drain(large_, sizes_.large);
-    const auto product_held = drain(large_, sizes_.large, snapshot);
+    const double bare_small = bare_loop(backlog_of(sizes_.small), sizes_.small);
+    const auto product_small = drain(backlog_of(sizes_.small), sizes_.small);
+    const double bare_large = bare_loop(backlog_of(sizes_.large), sizes_.large);
+    const auto product_large = drain(backlog_of(sizes_.large), sizes_.large);
+    const auto product_held = drain(backlog_of(sizes_.large), sizes_.large, snapshot);
     small.pairs.push_back({bare_small, product_small.rate});
     large.pairs.push_back({bare_large, product_large.rate});
     growth.pairs.push_back({product_small.rate, product_large.tail_rate});
@@ -114,8 +123,8 @@ void Run::measure_held_writer() {
   const std::vector<std::string> writer = {
       "BEGIN", "INSERT INTO outbox_events (type, payload) VALUES ('late', '{}')"};
   for (int pair = 0; pair < sizes_.pairs; ++pair) {
-    const auto alone = drain(small_, sizes_.small);
-    const auto beside = drain(small_, sizes_.small, writer);
+    const auto alone = drain(backlog_of(sizes_.small), sizes_.small);
+    const auto beside = drain(backlog_of(sizes_.small), sizes_.small, writer);
     held.pairs.push_back({alone.rate, beside.rate});
   }
   report(held);

@@ -74,10 +74,13 @@ const std::vector<Goal>& goals() {
        "20,000 jobs with an empty handler, one worker, against the same row changes"},
       {"jobs_4", Kind::ratio_at_least, 0.70,
        "20,000 jobs with an empty handler, four workers, against the same row changes"},
+      {"global_limit_postgres", Kind::ratio_at_least, 0.90,
+       "JT-21: jobs of 200 ms, four workers of 10 and a limit of 40, against no limit"},
+      {"global_limit_sqlite", Kind::ratio_at_least, 0.90, "JT-21: the same on SQLite"},
       {"jobs_4_limited", Kind::ratio_at_least, 0.90,
-       "JT-21: a limit of 400 running jobs for four workers with 100 each, against no limit"},
+       "empty jobs, four workers of 100 and a limit of 400, against no limit"},
       {"jobs_4_rated", Kind::ratio_at_least, 0.90,
-       "JT-21: a rate that four workers do not reach, against no rate"},
+       "empty jobs and a rate that four workers do not reach, against no rate"},
   };
   return all;
 }

@@ -41,7 +41,7 @@ class CompletionCount final : public Observer {
 /// Workers of one process, each with its own connections and threads.
 class WorkerGroup {
  public:
-  /// `handlers` and `observer` are borrowed.
+  /// `conninfo` is PostgreSQL's, or sqlite:PATH. `handlers` and `observer` are borrowed.
   WorkerGroup(const std::string& conninfo, const Handlers& handlers, std::size_t workers,
               std::size_t concurrency, Observer& observer);
   ~WorkerGroup();
@@ -61,9 +61,11 @@ class WorkerGroup {
   std::vector<std::unique_ptr<Member>> members_;
 };
 
-/// {"seconds"}: from before the workers are made until the last completion is recorded.
+/// {"seconds"}: from before the workers are made until the last completion is recorded. A job
+/// lasts between half and one and a half times `mean_duration`.
 [[nodiscard]] nlohmann::json measure_throughput(const std::string& conninfo, std::int64_t jobs,
-                                                std::size_t workers, std::size_t concurrency);
+                                                std::size_t workers, std::size_t concurrency,
+                                                milliseconds mean_duration);
 
 /// {"median_ms", "p99_ms"} from the moment at which the writer of a job has the answer to its
 /// commit until its handler begins, of so many jobs after a few that do not count: `rate` a second,

@@ -56,7 +56,7 @@ void Run::measure_job_rate(const std::string& source, const std::string& workers
   report(rate);
 }
 
-/// Four workers on the same jobs without and with a limit that never holds one up (JT-21).
+/// Four workers on the same jobs without and with a limit that never holds one up.
 void Run::measure_job_limit(const std::string& source, const std::string& figure,
                             const std::vector<std::string>& changes) {
   const auto limited = copy_of(source);

@@ -1,4 +1,4 @@
-// bench-jobs throughput --conninfo C --jobs N --workers W [--concurrency K]
+// bench-jobs throughput --conninfo C --jobs N --workers W [--concurrency K] [--mean-ms D]
 // bench-jobs latency --conninfo C --jobs N --rate R [--concurrency K]
 //
 // Runs jobs of the queue `bench` as `postrider worker` does, with C++ handlers in threads. Prints
@@ -21,7 +21,8 @@ nlohmann::json run(const std::string& what, const Arguments& arguments) {
   const auto concurrency = static_cast<std::size_t>(arguments.number("concurrency", 100));
   if (what == "throughput") {
     const auto workers = static_cast<std::size_t>(arguments.number("workers", 1));
-    return measure_throughput(conninfo, jobs, workers, concurrency);
+    return measure_throughput(conninfo, jobs, workers, concurrency,
+                              milliseconds(arguments.number("mean-ms", 0)));
   }
   if (what == "latency") {
     return measure_latency(conninfo, jobs, arguments.number("rate", 50), concurrency);

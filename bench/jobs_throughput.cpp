@@ -6,9 +6,13 @@
 namespace postrider::bench {
 
 nlohmann::json measure_throughput(const std::string& conninfo, std::int64_t jobs,
-                                  std::size_t workers, std::size_t concurrency) {
+                                  std::size_t workers, std::size_t concurrency,
+                                  milliseconds mean_duration) {
   Handlers handlers;
-  handlers.bind(job_name, [](const Event& /*event*/) {});
+  handlers.bind(job_name, [=](const Event& event) {
+    const auto percent = 50 + event.seq.value() * 37 % 101;
+    std::this_thread::sleep_for(mean_duration * percent / 100);
+  });
   CompletionCount count(jobs);
   const auto begun = system_clock().steady();
   Instant ended = begun;

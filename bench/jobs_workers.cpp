@@ -4,6 +4,7 @@
 
 #include <postrider/runner/thread.hpp>
 #include <postrider/store/postgres.hpp>
+#include <postrider/store/sqlite.hpp>
 
 #include "bench/job_rows.hpp"
 #include "bench/jobs.hpp"
@@ -17,6 +18,12 @@ WorkerOptions worker_options(std::size_t concurrency) {
   options.queues = {{job_queue, 1}};
   options.concurrency = concurrency;
   return options;
+}
+
+std::unique_ptr<JobStore> open_job_store(const std::string& conninfo) {
+  constexpr std::string_view sqlite = "sqlite:";
+  return conninfo.starts_with(sqlite) ? make_sqlite_job_store({conninfo.substr(sqlite.size()), {}})
+                                      : make_postgres_job_store({conninfo, {}, 64});
 }
 
 }  // namespace
@@ -34,9 +41,7 @@ WorkerGroup::WorkerGroup(const std::string& conninfo, const Handlers& handlers, 
   for (std::size_t i = 0; i < workers; ++i) {
     auto member = std::make_unique<Member>();
     member->worker = std::make_unique<Worker>(
-        [&conninfo] {
-          return make_postgres_job_store({conninfo, {}, 64});
-        },
+        [&conninfo] { return open_job_store(conninfo); },
         [&](AttemptDesk& desk) { return make_thread_runner(handlers, concurrency, desk); },
         worker_options(concurrency), system_clock(), *member->random, observer);
     members_.push_back(std::move(member));

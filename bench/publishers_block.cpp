@@ -1,6 +1,5 @@
 // Each publisher beside its bare client library; the rows are those of publishers/race_main.cpp.
 #include <filesystem>
-#include <map>
 
 #include "bench/rounds.hpp"
 
@@ -10,15 +9,15 @@ void Run::measure_publishers() {
   if (!std::filesystem::exists(programs_ + "/bench-publishers")) {
     return say("left out: this build lacks a client library");
   }
-  std::map<std::string, std::vector<Pair>> rows;
-  for (int pair = 0; pair < sizes_.pairs; ++pair) {
-    const auto result = run_program({"bench-publishers", "--events", std::to_string(sizes_.small),
-                                     "--rabbitmq-port", std::to_string(rabbitmq_->ports().amqp)});
-    for (const auto& [name, rates] : result.items())
-      rows[name].push_back({rates.at("bare"), rates.at("product")});
+  const auto result = run_program({"bench-publishers", "--events", std::to_string(sizes_.small),
+                                   "--pairs", std::to_string(sizes_.pairs), "--rabbitmq-port",
+                                   std::to_string(rabbitmq_->ports().amqp)});
+  for (const auto& [name, pairs] : result.items()) {
+    Figure figure{"publisher_" + name, "messages/s", {}};
+    for (const auto& pair : pairs)
+      figure.pairs.push_back({pair.at(0), pair.at(1)});
+    report(figure);
   }
-  for (const auto& [name, pairs] : rows)
-    report({"publisher_" + name, "messages/s", pairs});
 }
 
 }  // namespace postrider::bench

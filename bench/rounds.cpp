@@ -17,7 +17,7 @@
 namespace postrider::bench {
 namespace {
 
-constexpr std::chrono::minutes patience{5};
+constexpr std::chrono::minutes patience{15};
 
 /// Sized as a small production server, so that no checkpoint falls into a run; fsync stays on. Old
 /// segments of the log are kept for reuse, as those of a server that has run for an hour are.
@@ -103,19 +103,17 @@ nlohmann::ordered_json Run::measure(const Keep& keep) {
               {"figures", nlohmann::ordered_json::array()}};
   block("writer", [this] { measure_writer(); });
   block("jobs", [this] { measure_jobs(); });
+  block("global_limit", [this] { measure_global_limit(); });
   block("sagas", [this] { measure_sagas(); });
   block("publishers", [this] { measure_publishers(); });
-  say("filling");
-  small_ = postgres_.create_database();
-  fill(small_, sizes_.small);
   block("held_writer", [this] { measure_held_writer(); });
-  block("rabbitmq_small",
-        [this] { measure_rabbitmq("rabbitmq_small", small_, sizes_.small, sizes_.pairs); });
-  large_ = postgres_.create_database();
-  fill(large_, sizes_.large);
+  block("rabbitmq_small", [this] {
+    measure_rabbitmq("rabbitmq_small", backlog_of(sizes_.small), sizes_.small, sizes_.pairs);
+  });
   block("memory", [this] { measure_memory(); });
   block("rabbitmq_large", [this] {
-    measure_rabbitmq("rabbitmq_large", large_, sizes_.large, sizes_.large_broker_pairs);
+    measure_rabbitmq("rabbitmq_large", backlog_of(sizes_.large), sizes_.large,
+                     sizes_.large_broker_pairs);
   });
   if (most_resident_mib_ > 0) report({"resident_mib", "MiB", {{0, most_resident_mib_}}});
   keep_(results_);

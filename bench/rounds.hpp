@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -30,8 +31,8 @@ struct Sizes {
 
 /// What `Sizes::only` may name, in the order in which they run.
 [[nodiscard]] inline std::vector<std::string> block_names() {
-  return {"writer",      "jobs",           "sagas",  "publishers",
-          "held_writer", "rabbitmq_small", "memory", "rabbitmq_large"};
+  return {"writer",      "jobs",           "global_limit", "sagas",         "publishers",
+          "held_writer", "rabbitmq_small", "memory",       "rabbitmq_large"};
 }
 
 class Run {
@@ -63,6 +64,7 @@ class Run {
   // drain_block.cpp
   void migrate(const std::string& database);
   void fill(const std::string& database, std::int64_t events);
+  const std::string& backlog_of(std::int64_t events);
   [[nodiscard]] std::string copy_of(const std::string& database);
   void drop(const std::string& database);
   double bare_loop(const std::string& source, std::int64_t events);
@@ -88,14 +90,16 @@ class Run {
                          const std::vector<std::string>& changes);
   void measure_job_latency();
   void measure_jobs();
+  // global_limit_block.cpp
+  double complete_lasting_jobs(const std::string& conninfo);
+  void measure_global_limit();
 
   const Sizes sizes_;
   const std::string programs_;
   testing::TemporaryFolder folder_;
   testing::PostgresServer postgres_;
   std::unique_ptr<testing::Rabbitmq> rabbitmq_;
-  std::string small_;  ///< databases that are copied for each run
-  std::string large_;
+  std::map<std::int64_t, std::string> backlogs_;  ///< by size; copied for each run
   double most_resident_mib_ = 0;
   nlohmann::ordered_json results_;
   Keep keep_;

@@ -22,6 +22,7 @@ class BareClient {
       curl_easy_setopt(easy, CURLOPT_PROXY, "");
       curl_easy_setopt(easy, CURLOPT_POSTFIELDS, payload.c_str());
       curl_easy_setopt(easy, CURLOPT_FAILONERROR, 1L);
+      curl_easy_setopt(easy, CURLOPT_USERAGENT, "bare-curl/0.1.0");
       start_next(easy);
     }
   }
@@ -57,6 +58,7 @@ class BareClient {
     curl_slist_free_all(std::exchange(headers, nullptr));
     for (const auto& [name, value] : bare_headers(++sent_))
       headers = curl_slist_append(headers, (std::string(name) + ": " + value).c_str());
+    headers = curl_slist_append(headers, "webhook-timestamp: 1720000000");
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers);
     curl_multi_add_handle(multi_, easy);
   }
@@ -67,21 +69,25 @@ class BareClient {
   std::map<CURL*, curl_slist*> headers_;
 };
 
-double bare_rate(std::size_t messages) {
+double post_bare(std::size_t messages) {
   const testing::HttpEndpoint endpoint;
-  return rate_of(messages, [&] { BareClient(endpoint.url(), messages).run(); });
+  return seconds_of([&] { BareClient(endpoint.url(), messages).run(); });
 }
 
-}  // namespace
-
-Rates race_http(std::size_t messages, const Arguments& /*arguments*/) {
+double post_by_publisher(std::size_t messages) {
   const testing::HttpEndpoint endpoint;
   HttpOptions options;
   options.url = endpoint.url();
   options.plain_http = true;
   options.allow = {"127.0.0.1"};
   options.connections = connections;
-  return {bare_rate(messages), rate_of(messages, *make_http_publisher(options))};
+  return seconds_of(messages, *make_http_publisher(options));
+}
+
+}  // namespace
+
+Rates race_http(const Arguments& arguments) {
+  return alternate(arguments, post_bare, post_by_publisher);
 }
 
 }  // namespace postrider::bench

@@ -36,7 +36,7 @@ std::size_t await_report(rd_kafka_queue_t* reports) {
   return rd_kafka_event_message_count(event.get());
 }
 
-void send_bare(const std::string& servers, const std::string& name, std::size_t messages) {
+void send_to_kafka(const std::string& servers, const std::string& name, std::size_t messages) {
   const auto producer = testing::open_kafka_client(
       RD_KAFKA_PRODUCER, {{"bootstrap.servers", servers},
                           {"enable.idempotence", "true"},
@@ -56,18 +56,21 @@ void send_bare(const std::string& servers, const std::string& name, std::size_t 
 
 }  // namespace
 
-Rates race_kafka(std::size_t messages, const Arguments& /*arguments*/) {
+Rates race_kafka(const Arguments& arguments) {
   if (const auto why = testing::why_no_kafka(); !why.empty()) throw std::runtime_error(why);
   testing::KafkaBroker broker;
-  for (const auto* const topic : {"warm-up", "bare", "product"})
+  for (const auto* const topic : {"bare", "product"})
     broker.create_topic(topic, partitions);
-  send_bare(broker.servers(), "warm-up", messages);  // Or the first side would pay for the JIT.
   KafkaOptions options;
   options.cluster.url = "kafka://" + broker.servers();
   options.cluster.connect_timeout = milliseconds(testing::kafka_patience_ms);
   options.topic = "product";
-  return {rate_of(messages, [&] { send_bare(broker.servers(), "bare", messages); }),
-          rate_of(messages, *make_kafka_publisher(options))};
+  const auto bare = [&](std::size_t messages) {
+    return seconds_of([&] { send_to_kafka(broker.servers(), "bare", messages); });
+  };
+  return alternate(arguments, bare, [&](std::size_t messages) {
+    return seconds_of(messages, *make_kafka_publisher(options));
+  });
 }
 
 }  // namespace postrider::bench

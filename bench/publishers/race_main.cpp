@@ -1,6 +1,6 @@
-// bench-publishers --events N --rabbitmq-port P
+// bench-publishers --events N --pairs K --rabbitmq-port P [--only DESTINATION]
 //
-// Prints {"nats": {"bare": R, "product": R}, …}.
+// Prints {"nats": [[bare, product], …], …}.
 #include <algorithm>
 #include <iostream>
 #include <map>
@@ -15,9 +15,10 @@ namespace postrider::bench {
 namespace {
 
 constexpr std::size_t aggregates = 50'000;
+constexpr std::size_t heat_messages = 25'000;
 constexpr milliseconds patience{60'000};
 
-const std::map<std::string, Rates (*)(std::size_t, const Arguments&)> races{
+const std::map<std::string, Rates (*)(const Arguments&)> races{
     {"http", race_http},         {"kafka", race_kafka}, {"nats", race_nats},
     {"rabbitmq", race_rabbitmq}, {"redis", race_redis},
 };
@@ -66,18 +67,40 @@ std::array<std::pair<const char*, std::string>, 6> bare_headers(std::size_t numb
            {"content-type", "application/json"}}};
 }
 
-double rate_of(std::size_t messages, const std::function<void()>& send) {
+Rates alternate(const Arguments& arguments, const Side& bare, const Side& product) {
+  const auto events = static_cast<std::size_t>(arguments.number("events", 1));
+  const auto heats = std::max<std::size_t>(1, events / heat_messages);
+  const auto messages = events / heats;
+  const auto run_pair = [&] {
+    double bare_seconds = 0;
+    double product_seconds = 0;
+    for (std::size_t heat = 0; heat < heats; ++heat) {
+      if (heat % 2 == 0) bare_seconds += bare(messages);
+      product_seconds += product(messages);
+      if (heat % 2 == 1) bare_seconds += bare(messages);
+    }
+    const auto sent = static_cast<double>(heats * messages);
+    return std::pair(sent / bare_seconds, sent / product_seconds);
+  };
+  bare(2 * messages);
+  product(2 * messages);
+  Rates rates(static_cast<std::size_t>(arguments.number("pairs", 1)));
+  std::ranges::generate(rates, run_pair);
+  return rates;
+}
+
+double seconds_of(const std::function<void()>& send) {
   const auto begun = std::chrono::steady_clock::now();
   send();
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begun;
-  return static_cast<double>(messages) / took.count();
+  return took.count();
 }
 
-double rate_of(std::size_t messages, Publisher& publisher) {
+double seconds_of(std::size_t messages, Publisher& publisher) {
   std::vector<Message> all;
   for (std::size_t number = 1; number <= messages; ++number)
     all.push_back(message_of(number));
-  return rate_of(messages, [&] { send_all(all, publisher); });
+  return seconds_of([&] { send_all(all, publisher); });
 }
 
 }  // namespace postrider::bench
@@ -88,8 +111,7 @@ int main(int count, char** words) {
     const Arguments arguments(count, words);
     nlohmann::json result;
     for (const auto& [name, race] : races) {
-      const auto rates = race(static_cast<std::size_t>(arguments.number("events", 1)), arguments);
-      result[name] = {{"bare", rates.bare}, {"product", rates.product}};
+      if (arguments.text("only", name) == name) result[name] = race(arguments);
     }
     std::cout << result << "\n";
     return 0;

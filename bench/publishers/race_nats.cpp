@@ -28,7 +28,7 @@ void publish_async(jsCtx* context, std::size_t number) {
   expect(js_PublishMsgAsync(context, &message, nullptr));
 }
 
-void send_bare(const std::string& url, std::size_t messages) {
+void send_to_nats(const std::string& url, std::size_t messages) {
   natsConnection* client = nullptr;
   expect(natsConnection_ConnectTo(&client, url.c_str()));
   const std::shared_ptr<natsConnection> client_owner(client, natsConnection_Destroy);
@@ -48,22 +48,29 @@ void send_bare(const std::string& url, std::size_t messages) {
 
 }  // namespace
 
-Rates race_nats(std::size_t messages, const Arguments& /*arguments*/) {
+Rates race_nats(const Arguments& arguments) {
   const testing::NatsServer server;
-  const auto into_fresh_stream = [&](auto&& sender) {
-    server.add_stream("account");
-    const auto rate = rate_of(messages, sender);
-    const auto state = server.api("STREAM.INFO.account");
-    if (state.find("\"messages\":" + std::to_string(messages)) == std::string::npos) {
-      throw std::runtime_error("the stream lacks messages: " + state);
-    }
-    server.api("STREAM.DELETE.account");
-    return rate;
+  const auto into_fresh_stream = [&](const Side& side) {
+    return [&server, side](std::size_t messages) {
+      server.add_stream("account");
+      const auto seconds = side(messages);
+      const auto state = server.api("STREAM.INFO.account");
+      if (state.find("\"messages\":" + std::to_string(messages)) == std::string::npos) {
+        throw std::runtime_error("the stream lacks messages: " + state);
+      }
+      server.api("STREAM.DELETE.account");
+      return seconds;
+    };
   };
   NatsOptions options;
   options.url = server.url();
-  return {into_fresh_stream([&] { send_bare(server.url(), messages); }),
-          into_fresh_stream(*make_nats_publisher(options))};
+  const auto bare = [&](std::size_t messages) {
+    return seconds_of([&] { send_to_nats(server.url(), messages); });
+  };
+  const auto product = [&](std::size_t messages) {
+    return seconds_of(messages, *make_nats_publisher(options));
+  };
+  return alternate(arguments, into_fresh_stream(bare), into_fresh_stream(product));
 }
 
 }  // namespace postrider::bench

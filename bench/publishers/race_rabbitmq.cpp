@@ -6,21 +6,27 @@
 
 namespace postrider::bench {
 
-Rates race_rabbitmq(std::size_t messages, const Arguments& arguments) {
+Rates race_rabbitmq(const Arguments& arguments) {
   const auto port = static_cast<int>(arguments.number("rabbitmq-port", 0));
   AmqpOptions options;
   options.url = "amqp://127.0.0.1:" + std::to_string(port);
   options.routing_key = "race";
-  const auto into_fresh_queue = [&](auto&& sender) {
-    testing::RabbitmqSession(port).declare_queue("race", {{"x-queue-type", "quorum"}});
-    const auto rate = rate_of(messages, sender);
-    testing::RabbitmqSession(port).delete_queue("race");
-    return rate;
+  const auto into_fresh_queue = [port](const Side& side) {
+    return [port, side](std::size_t messages) {
+      testing::RabbitmqSession(port).declare_queue("race", {{"x-queue-type", "quorum"}});
+      const auto seconds = side(messages);
+      testing::RabbitmqSession(port).delete_queue("race");
+      return seconds;
+    };
   };
-  const auto bare = [&] {
-    (void)publish(port, "race", static_cast<std::int64_t>(messages), window);
+  const auto bare = [&](std::size_t messages) {
+    return seconds_of(
+        [&] { (void)publish(port, "race", static_cast<std::int64_t>(messages), window); });
   };
-  return {into_fresh_queue(bare), into_fresh_queue(*make_amqp_publisher(options))};
+  const auto product = [&](std::size_t messages) {
+    return seconds_of(messages, *make_amqp_publisher(options));
+  };
+  return alternate(arguments, into_fresh_queue(bare), into_fresh_queue(product));
 }
 
 }  // namespace postrider::bench

@@ -29,7 +29,7 @@ void await_reply(redisContext* context) {
   if (!added) throw std::runtime_error("Redis refuses XADD");
 }
 
-void send_bare(int port, std::size_t messages) {
+void send_to_redis(int port, std::size_t messages) {
   const std::shared_ptr<redisContext> context(redisConnect("127.0.0.1", port), redisFree);
   for (std::size_t sent = 0, answered = 0; answered < messages; ++answered) {
     while (sent < messages && sent - answered < window)
@@ -40,15 +40,20 @@ void send_bare(int port, std::size_t messages) {
 
 }  // namespace
 
-Rates race_redis(std::size_t messages, const Arguments& /*arguments*/) {
+Rates race_redis(const Arguments& arguments) {
   // A rewrite of the log would fall into one side only.
   const testing::RedisServer server("auto-aof-rewrite-percentage 0");
-  const auto bare = rate_of(messages, [&] { send_bare(server.port(), messages); });
-  server.call({"DEL", "events"});
   RedisOptions options;
   options.url = server.url();
   options.create_stream = true;
-  return {bare, rate_of(messages, *make_redis_publisher(options))};
+  const auto bare = [&](std::size_t messages) {
+    server.call({"DEL", "events"});
+    return seconds_of([&] { send_to_redis(server.port(), messages); });
+  };
+  return alternate(arguments, bare, [&](std::size_t messages) {
+    server.call({"DEL", "events"});
+    return seconds_of(messages, *make_redis_publisher(options));
+  });
 }
 
 }  // namespace postrider::bench
