@@ -25,13 +25,18 @@ std::vector<KeeperAction> JobKeeper::step(KeeperInput input, Instant now) {
   return std::exchange(actions_, {});
 }
 
+// Only times at which `plan` would ask for something: any other one in the past is a busy loop.
 std::optional<Instant> JobKeeper::wake_at() const {
-  if (!running_ || stopping_ || call_ != StoreCall::none) return std::nullopt;
-  auto at = lost_at_;
+  if (!running_ || call_ != StoreCall::none) return std::nullopt;
+  if (!ends_.empty()) return std::max(now_, store_at_);
+  if (stopping_) return std::nullopt;
+  auto at = continuous_ || !lost_looked_ ? lost_at_ : Instant::max();
   for (const auto& route : routes_) {
-    if (route.in_flight < route.route.window) at = std::min(at, next_look(route));
+    const auto look = next_look(route);
+    const bool has_room = route.circuit.allowance(look, route.in_flight, route.route.window) > 0;
+    if (has_room && (continuous_ || !route.looked)) at = std::min(at, look);
   }
-  if (!ends_.empty()) at = now_;
+  if (at == Instant::max()) return std::nullopt;
   return std::max(at, store_at_);
 }
 

@@ -15,9 +15,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include <postrider/clock.hpp>
@@ -113,7 +113,7 @@ class JobKeeper {
 
   const KeeperOptions options_;
   std::vector<BrokerRoute> routes_;
-  std::unordered_map<AttemptId, Attempt> attempts_;  // in flight
+  std::map<AttemptId, Attempt> attempts_;  // in flight
   std::uint64_t last_attempt_ = 0;
   std::vector<End> ends_;       // to be recorded
   std::vector<End> recording_;  // what the store was given

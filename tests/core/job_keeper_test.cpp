@@ -353,5 +353,38 @@ TEST(JobKeeper, a_keeper_can_begin_again_after_a_pass) {
   (void)keeping.take<keeper_action::Done>();
 }
 
+TEST(JobKeeper, It_sleeps_while_a_probe_is_unanswered) {
+  Keeping keeping({broker_route()});
+  keeping.begin_with_nothing_lost();
+  keeping.answer(keeping.hand_out({kept_task(1)}).at(0), Outcome::unavailable("down", ""));
+  (void)keeping.only_update();
+  keeping.give(keeper_input::Recorded{{RecordAnswer::recorded}});
+  keeping.pass(milliseconds(100));
+  keeping.give(keeper_input::Woken{});
+  (void)keeping.hand_out({kept_task(1)});
+  keeping.give(keeper_input::Woken{});
+  EXPECT_GT(keeping.keeper_.wake_at(), keeping.clock_.steady());
+}
+
+TEST(JobKeeper, A_single_pass_sleeps_while_it_waits_for_a_slow_broker) {
+  Keeping keeping({broker_route()});
+  keeping.begin_with_nothing_lost(false);
+  (void)keeping.hand_out({kept_task(1)});
+  keeping.pass(seconds(2));
+  EXPECT_EQ(keeping.keeper_.wake_at(), std::nullopt);
+}
+
+TEST(JobKeeper, A_stop_during_the_back_off_of_a_record_still_wakes_for_it) {
+  Keeping keeping;
+  keeping.begin();
+  keeping.give(keeper_input::Found{lost(true)});
+  (void)keeping.only_update();
+  keeping.give(keeper_input::StoreFailed{failure()});
+  keeping.give(keeper_input::Stop{});
+  keeping.pass(
+      std::chrono::ceil<milliseconds>(keeping.keeper_.wake_at().value() - keeping.clock_.steady()));
+  EXPECT_EQ(keeping.only_update().status, DeliveryStatus::failed);
+}
+
 }  // namespace
 }  // namespace postrider::core
