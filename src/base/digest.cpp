@@ -13,6 +13,14 @@
 namespace postrider {
 namespace {
 
+// Kept for the life of the process. With EVP_md5() and its like, OpenSSL 3 looks the algorithm up
+// under a lock for every digest, which costs more than a short digest itself.
+const EVP_MD* fetch_digest(const char* name) {
+  const auto* const algorithm = EVP_MD_fetch(nullptr, name, nullptr);
+  POSTRIDER_ASSERT(algorithm != nullptr);
+  return algorithm;
+}
+
 template <std::size_t size>
 std::array<std::uint8_t, size> digest_of(const EVP_MD* algorithm,
                                          std::initializer_list<std::string_view> parts) {
@@ -32,11 +40,13 @@ std::array<std::uint8_t, size> digest_of(const EVP_MD* algorithm,
 }  // namespace
 
 std::array<std::uint8_t, 16> md5(std::initializer_list<std::string_view> parts) {
-  return digest_of<16>(EVP_md5(), parts);
+  static const auto* const algorithm = fetch_digest("MD5");
+  return digest_of<16>(algorithm, parts);
 }
 
 std::array<std::uint8_t, 32> sha256(std::initializer_list<std::string_view> parts) {
-  return digest_of<32>(EVP_sha256(), parts);
+  static const auto* const algorithm = fetch_digest("SHA256");
+  return digest_of<32>(algorithm, parts);
 }
 
 std::array<std::uint8_t, 32> hmac_sha256(std::string_view key,
