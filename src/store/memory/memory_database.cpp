@@ -50,25 +50,26 @@ bool Tables::insert_delivery(Delivery delivery) {
   POSTRIDER_ASSERT(events_.contains(delivery.event_seq));
   const auto key = key_of(delivery);
   if (delivery_ids_.contains(delivery.id) || deliveries_.contains(key)) return false;
-  delivery_ids_.emplace(delivery.id, key);
   if (key.generation > 1) open_.erase({key.event_seq, key.route, key.generation - 1});
-  index(deliveries_.emplace(key, std::move(delivery)).first->second);
+  auto& row = deliveries_.emplace(key, std::move(delivery)).first->second;
+  delivery_ids_.emplace(row.id, &row);
+  index(row);
   return true;
 }
 
 const Delivery* Tables::find_delivery(const DeliveryId& id) const {
-  const auto key = delivery_ids_.find(id);
-  return key == delivery_ids_.end() ? nullptr : &deliveries_.at(key->second);
+  const auto found = delivery_ids_.find(id);
+  return found == delivery_ids_.end() ? nullptr : found->second;
 }
 
 void Tables::write_delivery(Delivery delivery) {
-  auto& row = deliveries_.at(delivery_ids_.at(delivery.id));
+  auto& row = *delivery_ids_.at(delivery.id);
   row = std::move(delivery);
   index(row);
 }
 
 void Tables::erase_delivery(const DeliveryId& id) {
-  const auto key = delivery_ids_.at(id);
+  const auto key = key_of(*delivery_ids_.at(id));
   delivery_ids_.erase(id);
   jobs_.erase(id);
   open_.erase(key);
@@ -119,8 +120,8 @@ void Tables::write_job_quietly(Delivery delivery, JobColumns job) {
 std::vector<const Delivery*> Tables::open_deliveries() const {
   std::vector<const Delivery*> open;
   open.reserve(open_.size());
-  for (const auto& key : open_)
-    open.push_back(&deliveries_.at(key));
+  for (const auto& [key, row] : open_)
+    open.push_back(row);
   return open;
 }
 
@@ -132,7 +133,7 @@ void Tables::index(const Delivery& delivery) {
   if (ended || is_superseded(key)) {
     open_.erase(key);
   } else {
-    open_.insert(key);
+    open_.try_emplace(key, &delivery);
   }
 }
 

@@ -187,8 +187,8 @@ class Tables {
   std::map<std::pair<std::string, std::string>, KeyRow> keys_;
   std::set<std::pair<Aggregate, std::int64_t>> versions_;
   std::map<DeliveryKey, Delivery> deliveries_;
-  std::map<DeliveryId, DeliveryKey> delivery_ids_;
-  std::set<DeliveryKey> open_;
+  std::map<DeliveryId, Delivery*> delivery_ids_;
+  std::map<DeliveryKey, const Delivery*> open_;
   std::vector<PartitionRow> partitions_;
   std::set<std::string> paused_routes_;
   std::map<std::string, Timestamp> throttles_;
