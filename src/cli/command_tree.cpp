@@ -407,7 +407,7 @@ void add_purge(App& app, Options& options) {
 
 void add_simulate(App& app, SimulateOptions& chosen) {
   auto* simulate =
-      command(app, "simulate", "Run this program's relay through simulated faults",
+      command(app, "simulate", "Run relay, worker, inbox and sagas through simulated faults",
               "  postrider simulate --seeds 20000\n"
               "  postrider simulate --seed 42             the time line of one seed\n"
               "  postrider simulate --mutant no_fence     plant a defect and see it found\n\n"

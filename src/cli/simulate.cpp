@@ -1,8 +1,8 @@
 // postrider simulate: a sweep over seeds, or the time line of one.
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
-#include <chrono>
 #include <csignal>
 #include <cstring>
 #include <tuple>
@@ -31,29 +31,39 @@ void say_last_words(int /*signal*/) {
 }
 
 ExitCode show_seed(std::uint64_t seed, const SimulateOptions& options, Console& console) {
-  const auto [steps, time_line, violation] = simulation::explain(seed, options.mutant);
+  const auto runs = simulation::explain(seed, options.mutant);
+  const auto& violation = runs.front().violation;
   const auto replay = fmt::format("postrider simulate --seed {}{}{}", seed,
                                   options.mutant.empty() ? "" : " --mutant ", options.mutant);
-  Json json{{"seed", seed}, {"steps", steps}, {"time_line", time_line}, {"violation", nullptr}};
+  Json json{{"seed", seed}, {"violation", nullptr}};
+  std::string text;
+  for (const auto& run : runs) {
+    json["runs"].push_back(
+        {{"world", run.world}, {"time_line", run.time_line}, {"tape", run.tape}});
+    text += fmt::format("World: {}\n{}\n\n", run.world, fmt::join(run.time_line, "\n"));
+  }
   auto verdict = fmt::format("Seed {} breaks no guarantee.", seed);
   if (violation) {
     json["violation"] = {{"guarantee", violation->guarantee}, {"message", violation->message}};
     json["replay"] = replay;
-    verdict =
-        fmt::format("Seed {}, shrunk to {} steps, breaks {}: {}.\nReplay: {}", seed, steps,
-                    console.styled(Style::red, violation->guarantee), violation->message, replay);
+    verdict = fmt::format("Seed {}, shrunk to {} steps, breaks {}: {}.\nReplay: {}", seed,
+                          runs.front().steps(), console.styled(Style::red, violation->guarantee),
+                          violation->message, replay);
   }
-  console.print(options.json ? printed(json)
-                             : fmt::format("{}\n\n{}\n", fmt::join(time_line, "\n"), verdict));
+  console.print(options.json ? printed(json) : text + verdict + "\n");
   return violation ? ExitCode::software : ExitCode::ok;
 }
 
-void show_sweep(const simulation::Sweep& sweep, std::chrono::duration<double> took, bool as_json,
-                Console& console) {
-  const auto rate = static_cast<std::int64_t>(static_cast<double>(sweep.schedules) / took.count());
+std::int64_t schedules_per_second(const simulation::WorldEffort& effort) {
+  constexpr double clock_resolution = 1e-6;
+  return static_cast<std::int64_t>(static_cast<double>(effort.schedules) /
+                                   std::max(effort.processor_seconds, clock_resolution));
+}
+
+void show_sweep(const simulation::Sweep& sweep, bool as_json, Console& console) {
   const auto digest = fmt::format("{:016x}", sweep.digest);
   Json json{{"seeds", sweep.seeds},
-            {"schedules_per_second", rate},
+
             {"digest", digest},
             {"violation", nullptr}};
   Table table({{"SITUATION"}, {"SEEDS", true}});
@@ -62,10 +72,23 @@ void show_sweep(const simulation::Sweep& sweep, std::chrono::duration<double> to
     json["situations"][name] = sweep.reached[i];
     table.add({{name}, {std::to_string(sweep.reached[i])}});
   }
+  Table speeds({{"WORLD"}, {"SCHEDULES/S", true}});
+  simulation::WorldEffort total;
+  for (const auto& effort : sweep.worlds) {
+    const std::string name(effort.world);
+    json["worlds"][name]["schedules_per_second"] = schedules_per_second(effort);
+    speeds.add({{name}, {std::to_string(schedules_per_second(effort))}});
+    total.schedules += effort.schedules;
+    total.processor_seconds += effort.processor_seconds;
+  }
+  const auto rate = schedules_per_second(total);
+  json["schedules_per_second"] = rate;
   if (as_json) return console.print(printed(json));
-  console.print(fmt::format(
-      "{}\nNo guarantee is broken in {}, each played twice.\n{} schedules a second, digest {}\n",
-      table.text(console), counted(static_cast<std::int64_t>(sweep.seeds), "seed"), rate, digest));
+  console.print(
+      fmt::format("{}\n{}\nNo guarantee is broken in {}, each played twice in each world.\n"
+                  "{} schedules per second of one core, digest {}\n",
+                  table.text(console), speeds.text(console),
+                  counted(static_cast<std::int64_t>(sweep.seeds), "seed"), rate, digest));
 }
 
 }  // namespace
@@ -81,11 +104,10 @@ ExitCode run_simulate(const Options& options, Console& console) {
     if (done % seeds_per_progress != 0) return;
     console.progress(fmt::format("{} of {} seeds", done, chosen.seeds));
   };
-  const auto start = system_clock().steady();
   const auto sweep = simulation::sweep(chosen.first_seed, chosen.seeds, chosen.mutant, on_seed);
   console.end_progress();
   if (!sweep.violation) {
-    show_sweep(sweep, system_clock().steady() - start, chosen.json, console);
+    show_sweep(sweep, chosen.json, console);
     return ExitCode::ok;
   }
   const auto seed = chosen.first_seed + sweep.seeds - 1;

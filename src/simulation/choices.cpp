@@ -39,42 +39,62 @@ std::uint64_t SplitMix::next() {
 }
 
 Choices::Choices(std::uint64_t seed, std::size_t steps)
-    : random_(seed), replaying_(false), tape_(steps + 1) {}
+    : random_(seed), replaying_(false), row_ends_(steps + 1) {}
 
-Choices::Choices(Tape tape) : random_(0), replaying_(true), tape_(std::move(tape)) {}
+Choices::Choices(const Tape& tape) : random_(0), replaying_(true) {
+  for (const auto& row : tape) {
+    values_.insert(values_.end(), row.begin(), row.end());
+    row_ends_.push_back(values_.size());
+  }
+}
 
 bool Choices::next_step() {
-  column_ = 0;
-  return ++row_ < tape_.size();
+  if (row_ < row_ends_.size()) next_ = row_ends_[row_++];
+  if (draws()) row_ends_[row_] = next_;
+  return row_ < row_ends_.size();
 }
 
 std::size_t Choices::below(std::size_t bound) {
-  return choose(random_.next() % bound, bound);
+  return draws() ? record(random_.next() % bound) : read(bound);
 }
 
 std::size_t Choices::weighted(std::span<const unsigned> weights) {
+  if (!draws()) return read(weights.size());
   auto rest = random_.next() % std::accumulate(weights.begin(), weights.end(), 0U);
   std::size_t index = 0;
   while (rest >= weights[index])
     rest -= weights[index++];
-  return choose(index, weights.size());
+  return record(index);
 }
 
 bool Choices::chance(unsigned percent) {
   return weighted(std::array{100 - percent, percent}) == 1;
 }
 
-std::size_t Choices::choose(std::size_t drawn, std::size_t bound) {
-  if (row_ >= tape_.size()) return 0;
-  auto& row = tape_[row_];
-  if (!replaying_) return row.emplace_back(drawn);
-  const auto recorded = column_ < row.size() ? row[column_++] : 0;
+std::size_t Choices::record(std::size_t drawn) {
+  ++row_ends_[row_];
+  return values_.emplace_back(drawn);
+}
+
+std::size_t Choices::read(std::size_t bound) {
+  if (row_ >= row_ends_.size() || next_ >= row_ends_[row_]) return 0;
+  const auto recorded = values_[next_++];
   return recorded < bound ? recorded : 0;
 }
 
-Tape Choices::played() && {
-  tape_.resize(std::min(tape_.size(), row_ + 1));
-  return std::move(tape_);
+Tape Choices::played() const {
+  Tape tape(std::min(row_ends_.size(), row_ + 1));
+  for (std::size_t row = 0, value = 0; row < tape.size(); ++row) {
+    while (value < row_ends_[row])
+      tape[row].push_back(values_[value++]);
+  }
+  return tape;
+}
+
+void Choices::rewind() {
+  row_ends_.resize(std::min(row_ends_.size(), row_ + 1));
+  replaying_ = true;
+  row_ = next_ = 0;
 }
 
 Tape shrink(Tape tape, const Predicate& fails) {

@@ -36,7 +36,7 @@ class Choices {
   /// Draws a setup and `steps` steps.
   Choices(std::uint64_t seed, std::size_t steps);
   /// Replays. What the tape lacks, or has out of range, is 0. Requires: it has its first row.
-  explicit Choices(Tape tape);
+  explicit Choices(const Tape& tape);
 
   /// Goes on to the next row. After the last it returns false, and every choice is 0.
   bool next_step();
@@ -60,16 +60,21 @@ class Choices {
   }
 
   /// The rows that have been played.
-  [[nodiscard]] Tape played() &&;
+  [[nodiscard]] Tape played() const;
+  /// Starts again, to replay what has been drawn.
+  void rewind();
 
  private:
-  [[nodiscard]] std::size_t choose(std::size_t drawn, std::size_t bound);
+  [[nodiscard]] bool draws() const { return !replaying_ && row_ < row_ends_.size(); }
+  [[nodiscard]] std::size_t record(std::size_t drawn);
+  [[nodiscard]] std::size_t read(std::size_t bound);
 
   SplitMix random_;
   bool replaying_;
-  Tape tape_;
+  std::vector<std::size_t> values_;    // of all rows, which saves an allocation per step
+  std::vector<std::size_t> row_ends_;  // in `values_`
   std::size_t row_ = 0;
-  std::size_t column_ = 0;
+  std::size_t next_ = 0;
 };
 
 /// A tape that still `fails`, and from which no step can be removed and no choice set to 0.

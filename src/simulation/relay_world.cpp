@@ -12,11 +12,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Many times what leases, probes, retries and jumps of the clock add up to.
-constexpr auto time_to_recover = 120s;
-/// A relay that needs more turns without any time passing is spinning.
-constexpr int most_turns_at_once = 5000;
-
 Operator on_call() {
   return {"simulator", "simulation"};
 }
@@ -48,7 +43,7 @@ void RelayWorld::play() {
   describe_setup();
   for (auto& relay : relays_)
     start(relay);
-  play_hostile();
+  play_moves(*this, moves(), choices_, history_);
   if (history_.violation()) return;
   heal();
   if (setup_.has_long_outage) {
@@ -93,20 +88,14 @@ std::span<const RelayWorld::Move> RelayWorld::moves() {
   return all;
 }
 
-void RelayWorld::play_hostile() {
-  std::vector<unsigned> weights;
-  for (const auto& move : moves())
-    weights.push_back(move.always || choices_.chance(50) ? move.weight : 0);
-  while (!history_.violation() && choices_.next_step())
-    (this->*moves()[choices_.weighted(weights)].make)();
+RelayWorld::Process& RelayWorld::choose_relay() {
+  return scheduler_.choose(relays_, [&](const Process& relay) { return is_ready(relay); });
 }
 
-RelayWorld::Process& RelayWorld::choose_relay() {
-  std::vector<unsigned> weights(relays_.size(), 10);
-  if (setup_.scheduler == Scheduler::bursts) weights[last_turn_] = 300;
-  if (setup_.scheduler == Scheduler::starving) weights.front() = 1;
-  last_turn_ = choices_.weighted(weights);
-  return relays_[last_turn_];
+bool RelayWorld::is_ready(const Process& relay) const {
+  if (!relay.in_flight.empty() || !relay.calls.empty() || !relay.answers.empty()) return true;
+  const auto wake_at = relay.next_pass ? relay.next_pass : relay.core->wake_at();
+  return wake_at && *wake_at <= host_clock_.steady();
 }
 
 void RelayWorld::advance(milliseconds by) {
@@ -279,15 +268,8 @@ void RelayWorld::resolve_dead_letters() {
 
 void RelayWorld::run_until_idle(Process& relay) {
   for (int turn = 0; turn < most_turns_at_once; ++turn) {
-    const auto wake_at = relay.next_pass ? relay.next_pass : relay.core->wake_at();
-    const bool awake = wake_at && *wake_at <= host_clock_.steady();
-    if (!relay.in_flight.empty()) {
-      answer(relay);
-    } else if (awake || !relay.calls.empty() || !relay.answers.empty()) {
-      take_turn(relay);
-    } else {
-      return;
-    }
+    if (!is_ready(relay)) return;
+    relay.in_flight.empty() ? take_turn(relay) : answer(relay);
   }
   history_.violate("G25", "{} spins without waiting", relay.name);
 }

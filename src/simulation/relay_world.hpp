@@ -24,6 +24,8 @@
 #include "core/relay_core.hpp"
 #include "simulation/checker.hpp"
 #include "simulation/mutants.hpp"
+#include "simulation/scheduler.hpp"
+#include "simulation/world.hpp"
 
 namespace postrider::simulation {
 
@@ -56,20 +58,16 @@ class RelayWorld {
     bool knows_new_type = false;
     bool stopping = false;
   };
-  struct Move {
-    void (RelayWorld::*make)();
-    unsigned weight;
-    bool always;  // else in half of the runs
-  };
+  using Move = MoveOf<RelayWorld>;
 
   // relay_world.cpp: the two phases, and what is done to relays.
   [[nodiscard]] static std::span<const Move> moves();
   void describe_setup();
-  void play_hostile();
   void heal();
   void play_healed(std::string_view guarantee,
                    const std::function<std::optional<Seq>()>& unfinished);
   void run_until_idle(Process& relay);
+  [[nodiscard]] bool is_ready(const Process& relay) const;
   void sleep_until_wanted();
   void resolve_dead_letters();
   void advance(milliseconds by);
@@ -135,7 +133,7 @@ class RelayWorld {
   Checker checker_;
 
   std::vector<Process> relays_;
-  std::size_t last_turn_ = 0;
+  Scheduler scheduler_{choices_};
   std::size_t starts_ = 0;
   std::vector<bool> down_;  // by route
   std::vector<InFlight> late_copies_;

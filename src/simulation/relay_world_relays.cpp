@@ -187,7 +187,7 @@ core::Input RelayWorld::fail(Call call) {
   history_.note("{} gets no answer to {}, which is {}", call.relay,
                 is_settle ? "a settle" : "a store call", applied ? "applied" : "rolled back");
   if (applied) (void)execute(std::move(call));
-  Error error{ErrorCode::unavailable, Disposition::retry, "no answer", "simulation", ""};
+  auto error = no_answer();
   if (is_purge) return input::PurgeFailed{error};
   if (is_settle) {
     history_.reach(applied ? Situation::unknown_commit_applied

@@ -60,7 +60,6 @@ Setup draw_setup(Choices& choices) {
   setup.has_new_type = choices.chance(25);
   setup.has_poison = choices.chance(15);
   setup.delayed_percent = choices.one_of({0U, 10U});
-  setup.scheduler = choices.one_of({Scheduler::uniform, Scheduler::bursts, Scheduler::starving});
   setup.store_fault_percent = choices.one_of({0U, 5U, 25U});
   setup.message_fault_percent = choices.one_of({0U, 10U, 40U});
   setup.has_long_outage = choices.chance(50) && setup.routes.size() > 1;

@@ -21,13 +21,6 @@ inline constexpr std::string_view new_type = "new";
 /// The payload that kills whoever sends it.
 inline constexpr std::string_view poison = "poison";
 
-/// Whose turn it is.
-enum class Scheduler : std::uint8_t {
-  uniform,
-  bursts,    ///< mostly the relay that had the last turn
-  starving,  ///< seldom the first relay
-};
-
 struct Setup {
   std::size_t relays = 1;
   std::int32_t partitions = 1;
@@ -40,7 +33,6 @@ struct Setup {
   bool has_poison = false;
   unsigned delayed_percent = 0;  ///< of events
 
-  Scheduler scheduler = Scheduler::uniform;
   unsigned store_fault_percent = 0;    ///< of calls
   unsigned message_fault_percent = 0;  ///< of attempts
   /// The first route's destination is down until the second route has everything.

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// The deterministic simulator of the relay: `sweep` looks for a broken guarantee, `explain` tells
+/// The deterministic simulator: `sweep` looks for a broken guarantee, `explain` tells
 /// how it came about. What is simulated, and what is not: docs/extend/simulator.md.
 ///
 /// The same seed plays the same schedule with the same version of Postrider.
@@ -14,6 +14,8 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "simulation/choices.hpp"
 
 namespace postrider::simulation {
 
@@ -33,46 +35,135 @@ enum class Situation : std::uint8_t {
   event_purged,
   clean_stop,
   forced_stop,
+  // worker
+  result_of_stale_dispatch,
+  result_repeated,
+  attempts_overlap,
+  living_worker_declared_dead,
+  death_retried,
+  attempt_killed,
+  running_job_cancelled,
+  ticket_repeated,
+  // inbox
+  copy_of_processed_message,
+  receipt_awaited,
+  effect_after_revocation,
+  effect_commit_unknown,
+  version_gap_awaited,
+  content_conflict_kept,
+  receiver_poison_found,
+  // saga
+  compensation_retried,
+  undo_before_action,
+  undo_given_up,
+  pivot_undecided,
+  late_reply,
+  stale_timer,
+  saga_parked,
+  // sql
+  late_commit_read,
+  late_rows_cut,
+  writer_above_xmax,
+  sequence_gap,
+  writer_deadlock,
+  takeover_waits_for_settle,
+  sent_event_lost_in_failover,
+  mark_of_restored_dump,
 };
 
 /// In the order of `Situation`.
-inline constexpr auto situation_names = std::to_array<std::string_view>(
-    {"duplicate", "late_copy_of_dead_letter", "outcome_after_takeover", "settle_fenced",
-     "settle_of_dead_relay", "unknown_commit_applied", "unknown_commit_rolled_back",
-     "late_outcome_stored", "dead_letter_retried", "held_event_routed", "poison_quarantined",
-     "event_purged", "clean_stop", "forced_stop"});
+inline constexpr auto situation_names =
+    std::to_array<std::string_view>({"duplicate",
+                                     "late_copy_of_dead_letter",
+                                     "outcome_after_takeover",
+                                     "settle_fenced",
+                                     "settle_of_dead_relay",
+                                     "unknown_commit_applied",
+                                     "unknown_commit_rolled_back",
+                                     "late_outcome_stored",
+                                     "dead_letter_retried",
+                                     "held_event_routed",
+                                     "poison_quarantined",
+                                     "event_purged",
+                                     "clean_stop",
+                                     "forced_stop",
+                                     "result_of_stale_dispatch",
+                                     "result_repeated",
+                                     "attempts_overlap",
+                                     "living_worker_declared_dead",
+                                     "death_retried",
+                                     "attempt_killed",
+                                     "running_job_cancelled",
+                                     "ticket_repeated",
+                                     "copy_of_processed_message",
+                                     "receipt_awaited",
+                                     "effect_after_revocation",
+                                     "effect_commit_unknown",
+                                     "version_gap_awaited",
+                                     "content_conflict_kept",
+                                     "receiver_poison_found",
+                                     "compensation_retried",
+                                     "undo_before_action",
+                                     "undo_given_up",
+                                     "pivot_undecided",
+                                     "late_reply",
+                                     "stale_timer",
+                                     "saga_parked",
+                                     "late_commit_read",
+                                     "late_rows_cut",
+                                     "writer_above_xmax",
+                                     "sequence_gap",
+                                     "writer_deadlock",
+                                     "takeover_waits_for_settle",
+                                     "sent_event_lost_in_failover",
+                                     "mark_of_restored_dump"});
 
 struct Violation {
   std::string_view guarantee;  ///< "G5", as in docs/guarantees.md, or "determinism"
   std::string message;
 };
 
-struct Sweep {
-  std::uint64_t seeds = 0;      ///< played; with a violation, the last one has it
+struct WorldEffort {
+  std::string_view world;
   std::uint64_t schedules = 0;  ///< played: each seed twice
-  std::uint64_t digest = 0;     ///< of everything that happened
+  double processor_seconds = 0;
+};
+
+struct Sweep {
+  std::uint64_t seeds = 0;  ///< played; with a violation, the last one has it
+  std::vector<WorldEffort> worlds;
+  std::uint64_t digest = 0;                                     ///< of everything that happened
   std::array<std::uint64_t, situation_names.size()> reached{};  ///< by so many seeds
   std::optional<Violation> violation;
 };
 
 struct Explanation {
-  std::size_t steps = 0;  ///< of the hostile phase, after shrinking
+  std::string_view world;
+  Tape tape;
   std::vector<std::string> time_line;
   std::optional<Violation> violation;
+
+  /// Of the hostile phase.
+  [[nodiscard]] std::size_t steps() const { return tape.size() - 1; }
 };
 
 /// The known-bad variants that can be planted.
 [[nodiscard]] std::vector<std::string_view> mutant_names();
 
 /// Plays `seeds` seeds from `first` on, up to the first violation. `on_seed` is called before each.
+/// A seed is played in every world; with a mutant, in the mutant's world only.
 ///
 /// Requires: `mutant` is empty or one of `mutant_names`.
 [[nodiscard]] Sweep sweep(std::uint64_t first, std::uint64_t seeds, std::string_view mutant = {},
                           const std::function<void(std::uint64_t)>& on_seed = {});
 
-/// The time line of one seed; if it breaks a guarantee, of a shrunk schedule that breaks the same.
+/// The time lines of one seed. If it breaks a guarantee there is just one: that of a shrunk
+/// schedule which breaks the same.
 ///
 /// Requires: as `sweep`.
-[[nodiscard]] Explanation explain(std::uint64_t seed, std::string_view mutant = {});
+[[nodiscard]] std::vector<Explanation> explain(std::uint64_t seed, std::string_view mutant = {});
+
+/// Plays the tape of an `Explanation`. Requires: `world` exists, and `mutant` is empty or its own.
+[[nodiscard]] Explanation replay(std::string_view world, Tape tape, std::string_view mutant = {});
 
 }  // namespace postrider::simulation

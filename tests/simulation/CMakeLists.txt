@@ -3,14 +3,22 @@ if(NOT TARGET postrider)
   return()
 endif()
 
-postrider_test(relay_simulation_test
+postrider_test(simulation_test
   LABEL simulation
-  SOURCES choices_test.cpp relay_simulation_test.cpp
+  SOURCES choices_test.cpp simulation_test.cpp
   DEPENDS simulation test_program postrider_dep_json)
-add_dependencies(relay_simulation_test postrider)
+add_dependencies(simulation_test postrider)
 
 postrider_test(mutants_test
   LABEL mutants
   SOURCES mutants_test.cpp
   DEPENDS simulation test_program)
 add_dependencies(mutants_test postrider)
+
+if(TARGET postrider_store_postgres AND TARGET postrider_store_mariadb AND TARGET postrider_store_sqlite)
+  postrider_test(sql_honesty_test
+    LABEL simulation
+    SOURCES sql_honesty_test.cpp sql_script.hpp sql_script.cpp
+    DEPENDS simulation test_mariadb_database test_postgres_database postrider_dep_sqlite3
+    PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
+endif()

@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <utility>
 
 #include <gtest/gtest.h>
+
+#include "simulation/scheduler.hpp"
 
 namespace postrider::simulation {
 namespace {
@@ -25,7 +26,7 @@ TEST(Choices, The_tape_holds_what_was_drawn_up_to_the_last_step_played) {
   const auto first = choices.below(1000);
   ASSERT_TRUE(choices.next_step());
   EXPECT_EQ(choices.weighted(std::array{0U, 0U, 5U, 0U}), 2U);
-  EXPECT_EQ(std::move(choices).played(), (Tape{{first}, {2}}));
+  EXPECT_EQ(choices.played(), (Tape{{first}, {2}}));
 }
 
 TEST(Choices, Shrinking_leaves_the_setup_row_and_what_the_failure_needs) {
@@ -34,6 +35,23 @@ TEST(Choices, Shrinking_leaves_the_setup_row_and_what_the_failure_needs) {
   };
   EXPECT_EQ(shrink({{3}, {1}, {7, 4}, {2}, {5}, {7}, {6}}, has_two_sevens),
             (Tape{{0}, {7, 0}, {7}}));
+}
+
+TEST(Scheduler, Pct_keeps_to_one_ready_actor_between_its_change_points) {
+  int most_changes = 0;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    Choices choices(seed, 0);
+    Scheduler scheduler(choices);
+    if (scheduler.policy() != Scheduler::Policy::pct) continue;
+    std::array actors{0, 1, 2};
+    std::array<int, 300> turns{};
+    for (auto& turn : turns)
+      turn = scheduler.choose(actors, [](int actor) { return actor != 1; });
+    EXPECT_EQ(std::ranges::count(turns, 1), 0);
+    const auto runs = std::unique(turns.begin(), turns.end()) - turns.begin();
+    most_changes = std::max(most_changes, static_cast<int>(runs) - 1);
+  }
+  EXPECT_EQ(most_changes, 3);
 }
 
 }  // namespace

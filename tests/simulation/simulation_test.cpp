@@ -1,4 +1,6 @@
-// The relay's guarantees under random schedules, by `postrider simulate`.
+// The guarantees under random schedules, by `postrider simulate`.
+#include <filesystem>
+#include <fstream>
 #include <string>
 #include <vector>
 
@@ -23,15 +25,15 @@ nlohmann::json sweep(int first, int count) {
   return nlohmann::json::parse(result.out);
 }
 
-using RelaySimulation = ::testing::TestWithParam<int>;
+using Simulation = ::testing::TestWithParam<int>;
 
-TEST_P(RelaySimulation, No_guarantee_is_broken_and_every_rare_situation_is_reached) {
+TEST_P(Simulation, No_guarantee_is_broken_and_every_rare_situation_is_reached) {
   const auto report = sweep(GetParam(), seeds_per_test);
   for (const auto situation : simulation::situation_names)
     EXPECT_GT(report.at("situations").at(std::string(situation)), 0) << situation;
 }
 
-INSTANTIATE_TEST_SUITE_P(FromSeed, RelaySimulation, ::testing::Range(1, seeds, seeds_per_test));
+INSTANTIATE_TEST_SUITE_P(FromSeed, Simulation, ::testing::Range(1, seeds, seeds_per_test));
 
 TEST(Simulate, The_digest_is_the_same_in_another_process_and_differs_for_other_seeds) {
   EXPECT_EQ(sweep(1, 50).at("digest"), sweep(1, 50).at("digest"));
@@ -41,8 +43,34 @@ TEST(Simulate, The_digest_is_the_same_in_another_process_and_differs_for_other_s
 TEST(Simulate, One_sound_seed_is_printed_whole) {
   const auto result = Workshop().run({"simulate", "--seed", "42"});
   EXPECT_EQ(result.code, 0);
+  for (const std::string world : {"relay", "worker", "inbox", "saga", "sql"})
+    EXPECT_THAT(result.out, HasSubstr("World: " + world));
   EXPECT_THAT(result.out, HasSubstr("faults end"));
   EXPECT_THAT(result.out, ::testing::EndsWith("Seed 42 breaks no guarantee.\n"));
+}
+
+simulation::Explanation replay(const nlohmann::json& report, std::string_view mutant = {}) {
+  const auto& run = report.at("runs").at(0);
+  return simulation::replay(run.at("world").get<std::string>(),
+                            run.at("tape").get<simulation::Tape>(), mutant);
+}
+
+TEST(Simulate, The_report_of_a_failure_holds_a_tape_that_plays_it_again) {
+  const auto report = nlohmann::json::parse(
+      Workshop().run({"simulate", "--mutant", "bare_cursor", "--format", "json"}).out);
+  EXPECT_EQ(replay(report, "bare_cursor").violation.value().message,
+            report.at("violation").at("message").get<std::string>());
+  EXPECT_FALSE(replay(report).violation);
+}
+
+TEST(Simulate, The_seeds_and_tapes_of_mended_defects_break_no_guarantee) {
+  const std::filesystem::path corpus = POSTRIDER_TEST_SOURCE_DIR "/tests/simulation/corpus";
+  ASSERT_FALSE(std::filesystem::is_empty(corpus));
+  for (const auto& file : std::filesystem::directory_iterator(corpus)) {
+    const auto report = nlohmann::json::parse(std::ifstream(file.path()));
+    EXPECT_FALSE(replay(report).violation) << file;
+    EXPECT_FALSE(simulation::sweep(report.at("seed").get<std::uint64_t>(), 1).violation) << file;
+  }
 }
 
 TEST(Simulate, Wrong_options_are_refused) {

@@ -1,0 +1,194 @@
+// A relay's statements, one per turn: take over; then read, stamp, send, fence, mark, commit.
+#include <algorithm>
+#include <utility>
+
+#include "simulation/sql_world.hpp"
+
+namespace postrider::simulation {
+
+namespace postgres = store::postgres;
+
+void SqlWorld::disconnect(Reader& relay) {
+  if (relay.token == partition().token || relay.next == &SqlWorld::take_over) lease_is_free_ = true;
+  relay.token.reset();
+  relay.next = nullptr;
+  relay.transaction = autocommit;
+}
+
+bool SqlWorld::goes_on(Reader& relay, SqlStatus status) {
+  if (status == SqlStatus::ok || status == SqlStatus::waits) return status == SqlStatus::ok;
+  history_.note("relay-{} rolls back and gives up its lease", relay.number);
+  database_.roll_back(relay.transaction);
+  disconnect(relay);
+  return false;
+}
+
+void SqlWorld::begin(Reader& relay) {
+  relay.batch.clear();
+  relay.look = {{}, database_.next_xid(), relay.position.seq, std::nullopt};
+  if (run_.planted("skip_locked_per_row")) return read_skipping_locked(relay);
+  if (relay.token) {
+    if (run_.planted("two_statements")) read_late_rows(relay);
+    relay.next = &SqlWorld::read;
+  } else if (std::exchange(lease_is_free_, false)) {
+    relay.transaction = database_.begin();
+    relay.next = &SqlWorld::take_over;
+  }
+}
+
+void SqlWorld::take_over(Reader& relay) {
+  const auto status = partitions_.update(relay.transaction, 0, [](PartitionRow& row) {
+    ++row.token;
+    return true;
+  });
+  if (status == SqlStatus::waits) history_.reach(Situation::takeover_waits_for_settle);
+  if (!goes_on(relay, status)) return;
+  database_.commit(relay.transaction);
+  relay.token = partition().token;
+  relay.next = nullptr;
+  auto& position = relay.position;
+  if (!run_.planted("position_kept_over_failover")) {
+    position = postgres::decode_mark(partition().mark).value();
+  }
+  if (position.identity && *position.identity != server_) {
+    if (position.identity->system != server_.system)
+      history_.reach(Situation::mark_of_restored_dump);
+    position = postgres::adopt(std::move(position), database_.last_value());
+  }
+  history_.note("relay-{} takes over: token {}, position {}", relay.number, *relay.token,
+                position.seq);
+}
+
+// ---- reading
+
+postgres::Snapshot SqlWorld::snapshot() const {
+  auto taken = database_.snapshot();
+  return {taken.xmin, taken.xmax, std::move(taken.in_progress)};
+}
+
+// events_claim: one statement, so one snapshot.
+void SqlWorld::read(Reader& relay) {
+  relay.look.snapshot = snapshot();
+  if (!run_.planted("two_statements")) read_late_rows(relay);
+  if (!relay.look.late_up_to) read_new_rows(relay);
+  for (const auto index : relay.batch) {
+    history_.note("relay-{} reads {} in snapshot {}:{}", relay.number, written_[index].seq,
+                  relay.look.snapshot.xmin, relay.look.snapshot.xmax);
+  }
+  relay.next = &SqlWorld::stamp;
+}
+
+void SqlWorld::read_late_rows(Reader& relay) {
+  const auto& position = relay.position;
+  events_.scan(autocommit, [&](std::int64_t seq, const EventRow& row) {
+    const auto is_listed = [&](const postgres::XidRange& range) {
+      return range.first <= row.xid && row.xid <= range.last && seq > range.floor;
+    };
+    if (row.routed || seq > position.seq || seq <= position.floor) return;
+    if (std::ranges::none_of(position.in_flight, is_listed)) return;
+    history_.reach(Situation::late_commit_read);
+    if (relay.batch.size() < batch_) return relay.batch.push_back(row.written);
+    history_.reach(Situation::late_rows_cut);
+    relay.look.late_up_to = written_[relay.batch.back()].seq;
+  });
+}
+
+void SqlWorld::read_new_rows(Reader& relay) {
+  bool cut = false;
+  events_.scan(autocommit, [&](std::int64_t seq, const EventRow& row) {
+    if (cut || seq <= relay.position.seq) return;
+    cut = (!row.routed && relay.batch.size() == batch_) ||
+          (run_.planted("xid_watermark") && bystander_ && row.xid >= relay.look.snapshot.xmin);
+    if (cut) return;
+    relay.look.last_seq = seq;
+    if (!row.routed) relay.batch.push_back(row.written);
+  });
+}
+
+void SqlWorld::read_skipping_locked(Reader& relay) {
+  relay.transaction = database_.begin();
+  events_.scan(relay.transaction, [&](std::int64_t seq, const EventRow& row) {
+    if (row.routed || relay.batch.size() == batch_) return;
+    if (events_.lock(relay.transaction, seq, LockMode::exclusive, IfLocked::skip) == SqlStatus::ok)
+      relay.batch.push_back(row.written);
+  });
+  relay.next = &SqlWorld::send;
+}
+
+// session_next_xid, in a transaction of its own behind the snapshot.
+void SqlWorld::stamp(Reader& relay) {
+  auto& look = relay.look;
+  if (!run_.planted("stamp_before_poll")) look.next_xid = database_.next_xid();
+  if (look.next_xid > look.snapshot.xmax) history_.reach(Situation::writer_above_xmax);
+  if (run_.planted("stamp_is_xmax")) look.next_xid = look.snapshot.xmax;
+  if (run_.planted("snapshot_after_rows")) look.snapshot = snapshot();
+  if (run_.planted("position_from_sequence")) look.last_seq = database_.last_value();
+  relay.position = postgres::advance(relay.position, look, server_);
+  distort_position(relay);
+  relay.next = relay.batch.empty() && relay.token == partition().token ? nullptr : &SqlWorld::send;
+}
+
+// The mutants that stop looking for late commits too soon.
+void SqlWorld::distort_position(Reader& relay) {
+  const auto& seen = relay.look.snapshot;
+  const bool xmin_moved = std::exchange(relay.last_xmin, seen.xmin) < seen.xmin;
+  const bool idle = relay.batch.empty();
+  relay.empty_looks = idle ? relay.empty_looks + 1 : 0;
+  if (run_.planted("bare_cursor") || (run_.planted("retired_by_age") && relay.empty_looks > 2) ||
+      (run_.planted("retired_when_xmin_moves") && idle && xmin_moved) ||
+      (run_.planted("retired_when_quiet") && seen.xmin == seen.xmax)) {
+    relay.position.in_flight.clear();
+  }
+}
+
+// ---- sending and settling
+
+void SqlWorld::send(Reader& relay) {
+  for (const auto index : relay.batch) {
+    auto& event = written_[index];
+    history_.note("relay-{} sends {}", relay.number, event.seq);
+    if (!std::exchange(event.sent, true)) check_order(event);
+  }
+  if (relay.token) relay.transaction = database_.begin();
+  const bool fenced = relay.token && !run_.planted("lease_by_own_clock");
+  relay.next = fenced ? &SqlWorld::fence : &SqlWorld::mark;
+}
+
+void SqlWorld::fence(Reader& relay) {
+  auto status = SqlStatus::ok;
+  if (!run_.planted("token_in_subquery")) {
+    status = partitions_.lock(relay.transaction, 0, LockMode::share);
+  }
+  if (status == SqlStatus::ok && relay.token != partition().token) status = SqlStatus::no_row;
+  if (goes_on(relay, status)) relay.next = &SqlWorld::mark;
+}
+
+void SqlWorld::mark(Reader& relay) {
+  for (const auto index : relay.batch) {
+    const auto status = events_.update(relay.transaction, written_[index].seq, [](EventRow& row) {
+      return !std::exchange(row.routed, true);
+    });
+    if (status != SqlStatus::no_row && !goes_on(relay, status)) return;
+  }
+  const auto store_position = [&](PartitionRow& row) {
+    row.mark = postgres::encode_mark(relay.position);
+    return row.token == relay.token;
+  };
+  const bool is_due = relay.token && !choices_.chance(50);
+  if (is_due && !goes_on(relay, partitions_.update(relay.transaction, 0, store_position))) return;
+  relay.next = &SqlWorld::commit;
+}
+
+void SqlWorld::commit(Reader& relay) {
+  history_.note("relay-{} settles", relay.number);
+  if (relay.token && relay.token != partition().token && !relay.batch.empty()) {
+    history_.violate("G8", "relay-{} commits with token {} after the takeover", relay.number,
+                     *relay.token);
+  }
+  // A settle that a crash takes back only makes copies, so either is right.
+  database_.commit(relay.transaction,
+                   choices_.one_of({Durability::synchronous, Durability::asynchronous}));
+  relay.next = nullptr;
+}
+
+}  // namespace postrider::simulation

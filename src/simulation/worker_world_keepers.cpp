@@ -1,0 +1,111 @@
+// What the engine, the store and the publisher are to a simulated keeper.
+#include <algorithm>
+
+#include "simulation/worker_world.hpp"
+
+namespace postrider::simulation {
+
+namespace keeper_action = core::keeper_action;
+namespace keeper_input = core::keeper_input;
+
+void WorkerWorld::start(KeeperProcess& keeper) {
+  for (const auto& message : keeper.in_flight) {
+    if (choices_.chance(50)) queue_ticket(message);
+  }
+  keeper = {};
+  keeper.name = "keeper-" + std::to_string(++starts_);
+  const core::KeeperOptions options{options_.poll, options_.dead_after, milliseconds(100),
+                                    milliseconds(2000)};
+  keeper.core = std::make_unique<core::JobKeeper>(
+      options, std::vector<Route>(broker_percent_ > 0 ? 1 : 0, route_), run_.random);
+  keeper.next_pass = run_.now();
+}
+
+// A second stop stands for the end of `drain_timeout`. A single pass is never stopped.
+void WorkerWorld::stop(KeeperProcess& keeper) {
+  if (!keepers_loop_ || keeper.next_pass) return;
+  history_.note("{} is asked to stop", keeper.name);
+  std::exchange(keeper.stopping, true) ? step(keeper, keeper_input::GiveUp{})
+                                       : step(keeper, keeper_input::Stop{});
+}
+
+void WorkerWorld::take_turn(KeeperProcess& keeper) {
+  if (std::exchange(keeper.next_pass, std::nullopt)) {
+    step(keeper, keeper_input::Begin{keepers_loop_});
+  } else if (!keeper.in_flight.empty() && !choices_.chance(50)) {
+    const auto message = choices_.take_from(keeper.in_flight);
+    auto outcome = transmit(message);
+    history_.note("{} hears that the ticket of job {} is {}", keeper.name,
+                  message.event->seq.value(), to_string(outcome.kind));
+    step(keeper, keeper_input::Outcomes{{{message.attempt, std::move(outcome)}}});
+  } else if (keeper.answer) {
+    step(keeper, *std::exchange(keeper.answer, std::nullopt));
+  } else if (keeper.call) {
+    serve(keeper);
+  } else {
+    step(keeper, keeper_input::Tick{});
+    check_sleeps(keeper.name, keeper.core->wake_at());
+  }
+}
+
+void WorkerWorld::step(KeeperProcess& keeper, core::KeeperInput input) {
+  for (auto& asked : keeper.core->step(std::move(input), run_.now())) {
+    if (const auto* submit = std::get_if<keeper_action::Submit>(&asked)) {
+      keeper.in_flight.insert(keeper.in_flight.end(), submit->messages.begin(),
+                              submit->messages.end());
+    } else if (std::holds_alternative<keeper_action::Done>(asked)) {
+      keeper.next_pass = run_.now() + options_.poll;
+      if (keeper.stopping) start(keeper);
+    } else if (!std::holds_alternative<keeper_action::Notify>(asked)) {
+      keeper.call = std::move(asked);
+    }
+  }
+}
+
+void WorkerWorld::serve(KeeperProcess& keeper) {
+  if (choices_.chance(call_fault_percent_)) {
+    history_.note("{} gets no answer from the database", keeper.name);
+    if (choices_.chance(50)) (void)execute(*keeper.call);
+    keeper.answer = keeper_input::StoreFailed{no_answer()};
+  } else {
+    keeper.answer = execute(*keeper.call);
+  }
+  keeper.call.reset();
+}
+
+core::KeeperInput WorkerWorld::execute(const core::KeeperAction& call) {
+  if (const auto* hand_out = std::get_if<keeper_action::HandOut>(&call))
+    return keeper_input::HandedOut{ask(&JobStore::hand_out, hand_out->request)};
+  if (const auto* ends = std::get_if<keeper_action::Record>(&call))
+    return keeper_input::Recorded{record(ends->request)};
+  auto lost = ask(&JobStore::lost, std::get<keeper_action::FindLost>(call).request);
+  if (run_.planted("lost_jobs_ignored")) lost.attempts.clear();
+  for (const auto& attempt : lost.attempts) {
+    history_.note("job {} is found {}", attempt.job.event_seq.value(),
+                  attempt.worker_died ? "without a worker" : "overdue");
+  }
+  return keeper_input::Found{std::move(lost)};
+}
+
+// A fault leaves no ticket in the queue, or one, or two.
+Outcome WorkerWorld::transmit(const Message& message) {
+  if (!choices_.chance(2 * call_fault_percent_)) {
+    queue_ticket(message);
+    return Outcome::confirmed();
+  }
+  if (choices_.chance(50)) {
+    return choices_.one_of({Outcome::unavailable("down", ""), Outcome::refused("nacked", ""),
+                            Outcome::throttled(milliseconds(500), "")});
+  }
+  for (auto copies = choices_.below(3); copies > 0; --copies)
+    queue_ticket(message);
+  return choices_.one_of(
+      {Outcome::confirmed(), Outcome::unknown("no_confirm", ""), Outcome::lost_connection("cut")});
+}
+
+void WorkerWorld::queue_ticket(const Message& message) {
+  const auto job = std::ranges::find(jobs_, message.event->seq, &std::pair<Seq, DeliveryId>::first);
+  queue_.push_back({job->second, message.dispatch_id, message.event->type, {}});
+}
+
+}  // namespace postrider::simulation
