@@ -60,6 +60,8 @@ set(postrider_folders
     src/runner/process
     src/runner/exec
     src/runner/http
+    src/checker
+    src/verify
     src/simulation
     src/registry
     src/config

@@ -69,12 +69,15 @@ postrider_library(cli
     target.cpp
     token.cpp
     top.cpp
+    verify.cpp
+    verify_commands.cpp
+    verify_report.hpp verify_report.cpp
     version.cpp
     worker.cpp
     worker_list.cpp
   DEPENDS admin config observe registry
   PRIVATE_DEPENDS
-    simulation
+    checker simulation verify
     base values engine saga postrider_dep_cli11 postrider_dep_fmt postrider_dep_json Threads::Threads)
 target_compile_definitions(postrider_cli PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")
 

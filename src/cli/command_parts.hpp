@@ -33,5 +33,7 @@ void add_job_commands(CLI::App& app, Options& options);
 void add_saga_commands(CLI::App& app, Options& options);
 /// `schedule`.
 void add_schedule_commands(CLI::App& app, Options& options);
+/// `verify`.
+void add_verify_command(CLI::App& app, Options& options);
 
 }  // namespace postrider::cli

@@ -459,6 +459,7 @@ std::unique_ptr<App> make_app(Options& options) {
   add_deliveries(*app, options);
   add_check(*app, options);
   add_doctor(*app, options);
+  add_verify_command(*app, options);
   add_config(*app, options);
   add_dead(*app, options);
   add_route(*app, options);

@@ -19,6 +19,7 @@ ExitCode run_deliveries(const Options& options, Console& console);
 ExitCode run_deliveries_show(const Options& options, Console& console);
 ExitCode run_check(const Options& options, Console& console);
 ExitCode run_doctor(const Options& options, Console& console);
+ExitCode run_verify(const Options& options, Console& console);
 ExitCode run_config_check(const Options& options, Console& console);
 ExitCode run_config_show(const Options& options, Console& console);
 ExitCode run_dead_list(const Options& options, Console& console);

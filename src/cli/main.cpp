@@ -26,6 +26,7 @@ constexpr std::array commands{
     Command{"deliveries show", run_deliveries_show},
     Command{"check", run_check},
     Command{"doctor", run_doctor},
+    Command{"verify", run_verify},
     Command{"config check", run_config_check},
     Command{"config show", run_config_show},
     Command{"dead list", run_dead_list},

@@ -112,6 +112,13 @@ struct DeliveriesOptions {
   bool json = false;
 };
 
+struct VerifyOptions {
+  std::string history;
+  std::string save;
+  bool offline = false;
+  bool json = false;
+};
+
 struct DoctorOptions {
   std::string as = "relay";
   bool deep = false;
@@ -294,6 +301,7 @@ struct Options {
   DeliveriesOptions deliveries;
   CheckOptions check;
   DoctorOptions doctor;
+  VerifyOptions verify;
   ConfigOptions config;
   DeadOptions dead;
   RouteOptions route;

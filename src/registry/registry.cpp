@@ -14,6 +14,7 @@
 #include <postrider/store/postgres.hpp>
 #include <postrider/store/sagas.hpp>
 #include <postrider/store/sqlite.hpp>
+#include <postrider/store/table_readers.hpp>
 
 #include "registry/jobless.hpp"
 
@@ -89,6 +90,7 @@ Result<Backend> sqlite_backend(const std::string& url, const SchemaNames& names)
                  [options] { return make_sqlite_inbox_operations(options); },
                  [options] { return make_sqlite_purger(options); },
                  [options] { return make_sqlite_doctor(options); },
+                 [options] { return make_sqlite_table_reader(options); },
                  [options] { return make_sqlite_saga_store(options); },
                  [options] { return make_sqlite_job_store(options); },
                  [options] { return make_sqlite_job_operations(options); },
@@ -113,6 +115,7 @@ Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
                  [options] { return make_postgres_inbox_operations(options); },
                  [options] { return make_postgres_purger(options); },
                  [options] { return make_postgres_doctor(options); },
+                 [options] { return make_postgres_table_reader(options); },
                  [options] { return make_postgres_saga_store(options); },
                  [options] { return make_postgres_job_store(options); },
                  [options] { return make_postgres_job_operations(options); },
@@ -141,6 +144,7 @@ Result<Backend> mariadb_backend([[maybe_unused]] const std::string& url, const S
                  [options] { return make_mariadb_inbox_operations(options); },
                  [options] { return make_mariadb_purger(options); },
                  [options] { return make_mariadb_doctor(options); },
+                 [options] { return make_mariadb_table_reader(options); },
                  [options] { return make_mariadb_saga_store(options); },
                  [] { return make_jobless_store("MariaDB"); },
                  [] { return make_jobless_operations("MariaDB"); },

@@ -32,6 +32,7 @@
 #include <postrider/schedule_store.hpp>
 #include <postrider/schema.hpp>
 #include <postrider/store.hpp>
+#include <postrider/table_reader.hpp>
 #include <postrider/target_store.hpp>
 #include <postrider/task_source.hpp>
 
@@ -49,6 +50,7 @@ struct Backend {
   std::function<std::unique_ptr<InboxOperations>()> inbox_operations;
   std::function<std::unique_ptr<Purger>()> purger;
   std::function<std::unique_ptr<Doctor>()> doctor;
+  std::function<std::unique_ptr<TableReader>()> table_reader;
   std::function<std::unique_ptr<SagaStore>()> saga_store;
   std::function<std::unique_ptr<JobStore>()> job_store;
   std::function<std::unique_ptr<JobOperations>()> job_operations;

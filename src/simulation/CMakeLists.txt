@@ -19,7 +19,7 @@ postrider_library(simulation
     sql_world.hpp sql_world.cpp sql_world_relays.cpp
     worker_world.hpp worker_world.cpp worker_world_keepers.cpp worker_world_workers.cpp
     world.hpp
-  PRIVATE_DEPENDS base values core engine store_memory postrider_dep_fmt)
+  PRIVATE_DEPENDS base values checker core engine store_memory postrider_dep_fmt)
 
 # The SQL world moves PostgreSQL's read mark with the store's own code, which needs no libpq.
 if(TARGET postrider_store_postgres)

@@ -12,11 +12,22 @@ auto state_of(const Delivery& row) {
   return std::tie(row.generation, row.status, row.attempts, row.available_at, row.finished_at);
 }
 
-bool may_become(DeliveryStatus from, DeliveryStatus to) {
-  return from == pending || from == dispatched || (from == failed && to == discarded);
-}
-
 }  // namespace
+
+Checker::Checker(const Setup& setup, const testing::Tables& tables, const Clock& clock,
+                 History& history)
+    : setup_(setup),
+      tables_(tables),
+      clock_(clock),
+      history_(history),
+      checks_([&history](const checker::Rule& rule, const std::string& what) {
+        history.violate(rule.guarantee, "{}", what);
+      }) {
+  for (const auto& route : setup.routes) {
+    checks_.see(
+        checker::RouteDeclared{route.name, route.on_failed == OnFailed::halt, route.retry_delays});
+  }
+}
 
 void Checker::on_commit(std::string_view relay) {
   for (const auto& [key, row] : tables_.deliveries())
@@ -36,12 +47,10 @@ void Checker::on_commit(std::string_view relay) {
 
 void Checker::on_sent(std::string_view relay, std::size_t route, Seq seq) {
   history_.note("{} sends {} on {}", relay, seq.value(), setup_.routes[route].name);
-  check_head_of_line(route, seq);
-  if (clock_jumped_) return;
   const auto& seen = events_.at(seq);
-  if (!owns(relay, seen)) history_.violate("G9", "{} sends without a lease", relay);
-  check_due(seen, route);
-  if (seen.event->payload == poison) ++poison_sent_;
+  see_lease_and_time(seen);
+  checks_.see(checker::Sent{seq.value(), setup_.routes[route].name, std::string(relay)});
+  if (!clock_jumped_ && seen.event->payload == poison) ++poison_sent_;
 }
 
 void Checker::on_arrived(std::size_t route, Seq seq) {
@@ -52,15 +61,16 @@ void Checker::on_arrived(std::size_t route, Seq seq) {
     history_.reach(Situation::late_copy_of_dead_letter);
   }
   delivery.arrived = true;
+  checks_.see(checker::Arrived{seq.value(), setup_.routes[route].name, {}});
 }
 
 void Checker::on_outcome(std::string_view relay, std::size_t route, Seq seq, OutcomeKind outcome) {
   history_.note("{} hears that {} on {} is {}", relay, seq.value(), setup_.routes[route].name,
                 to_string(outcome));
-  auto& seen = events_.at(seq);
-  if (!owns(relay, seen)) history_.reach(Situation::outcome_after_takeover);
+  if (!owns(relay, events_.at(seq))) history_.reach(Situation::outcome_after_takeover);
   const bool outage = outcome == OutcomeKind::unavailable || outcome == OutcomeKind::throttled;
-  if (outcome != OutcomeKind::confirmed && !outage) see_failure(route, seen.deliveries[route]);
+  if (outcome == OutcomeKind::confirmed || outage) return;
+  checks_.see(checker::AttemptFailed{seq.value(), setup_.routes[route].name});
 }
 
 std::optional<Seq> Checker::unfinished() const {
@@ -82,12 +92,15 @@ void Checker::see_written(const testing::EventRow& row) {
   history_.note("event {} is written: {}{}{}", event.seq.value(),
                 event.aggregate ? aggregate_key(*event.aggregate) : "no aggregate",
                 event.available_at ? ", delayed" : "", event.payload == poison ? ", poison" : "");
-  auto& seen = events_[event.seq] = {row.event, row.partition, {}};
+  events_[event.seq] = {row.event, row.partition, std::vector<SeenDelivery>(setup_.routes.size())};
+  checker::Written written{event.seq.value(), {}, {}, row.partition.value(), event.available_at};
   for (const auto& route : setup_.routes) {
     // A relay that has no route for an event sends those of other types past it.
     const bool has_place = event.type != new_type || route.order != Order::global;
-    seen.deliveries.push_back({has_place ? ordering_key(route.order, event) : std::nullopt, {}});
+    written.lanes.push_back(
+        {route.name, has_place ? ordering_key(route.order, event) : std::nullopt});
   }
+  checks_.see(written);
 }
 
 void Checker::see_row(const Delivery& row, std::string_view relay) {
@@ -102,13 +115,15 @@ void Checker::see_row(const Delivery& row, std::string_view relay) {
                 to_string(row.status), row.attempts);
   const bool quarantined = row.failure_code == "relay_crashed";
   // A dispatched row may pass its deadline, which is a failure without an outcome.
-  if (row.status == dispatched || quarantined) see_failure(route, delivery);
-  if (row.status == discarded) delivery.out_of_order = true;
+  if (row.status == dispatched || quarantined) {
+    checks_.see(checker::AttemptFailed{row.event_seq.value(), row.route});
+  }
   if (row.status == dispatched) history_.reach(Situation::late_outcome_stored);
   if (row.generation > 1) history_.reach(Situation::dead_letter_retried);
   if (quarantined) check_quarantine(seen);
-  check_fence(seen, relay);
-  check_transition(delivery, row);
+  see_lease_and_time(seen);
+  checks_.see(checker::Settled{row.event_seq.value(), row.route, std::string(relay), row.status,
+                               row.generation, row.attempts, row.available_at});
   delivery.row = row;
 }
 
@@ -122,12 +137,8 @@ void Checker::see_routed(SeenEvent& seen, std::string_view relay) {
   history_.note("  event {} is routed", seq);
   seen.routed = true;
   if (seen.held) history_.reach(Situation::held_event_routed);
-  check_fence(seen, relay);
-  for (std::size_t route = 0; route < setup_.routes.size(); ++route) {
-    if (seen.deliveries[route].arrived || seen.deliveries[route].row) continue;
-    history_.violate("G2", "event {} is routed, but on {} it has neither arrived nor a row", seq,
-                     setup_.routes[route].name);
-  }
+  see_lease_and_time(seen);
+  checks_.see(checker::Routed{seq, std::string(relay)});
 }
 
 void Checker::see_purged(SeenEvent& seen) {
@@ -135,38 +146,12 @@ void Checker::see_purged(SeenEvent& seen) {
   history_.note("  event {} is purged", seq);
   history_.reach(Situation::event_purged);
   seen.purged = true;
-  if (!is_finished(seen)) history_.violate("G21", "event {} is purged before its end", seq);
+  checks_.see(checker::Purged{seq});
 }
 
-// Unless dead letters halt, a relay goes on as soon as it has given a delivery up. Whether it has
-// cannot be seen from outside before the commit; that the delivery has failed at all can.
-void Checker::see_failure(std::size_t route, SeenDelivery& delivery) {
-  ++delivery.failures;
-  if (setup_.routes[route].on_failed != OnFailed::halt) delivery.out_of_order = true;
-}
-
-void Checker::check_fence(const SeenEvent& seen, std::string_view relay) {
-  if (relay.empty() || owns(relay, seen)) return;
-  history_.violate("G8", "{} settles event {} without a lease", relay, seen.event->seq.value());
-}
-
-void Checker::check_transition(const SeenDelivery& delivery, const Delivery& row) {
-  const auto violate = [&](std::string_view guarantee, std::string_view what) {
-    history_.violate(guarantee, "the delivery of {} on {} {}", row.event_seq.value(), row.route,
-                     what);
-  };
-  const bool updated = delivery.row && delivery.row->generation == row.generation;
-  if (updated && !may_become(delivery.row->status, row.status)) violate("G7", "was final");
-  if (row.status == completed && !delivery.arrived) violate("G2", "is completed without arriving");
-  if (row.attempts > delivery.failures) violate("G10", "has used an attempt without failing");
-
-  const bool is_retry =
-      row.status == pending && row.attempts > (updated ? delivery.row->attempts : 0);
-  if (!is_retry) return;
-  const auto& delays = setup_.routes[route_named(row.route)].retry_delays;
-  const auto retry = static_cast<std::size_t>(row.attempts);
-  if (retry > delays.size()) return violate("G10", "has more retries than delays");
-  if (row.available_at < clock_.wall() + delays[retry - 1]) violate("G11", "is due too early");
+void Checker::see_lease_and_time(const SeenEvent& seen) {
+  checks_.see(checker::Leased{seen.partition.value(), partition_of(seen).owner});
+  checks_.see(checker::Tick{clock_.wall(), clock_jumped_});
 }
 
 // An innocent event can be blamed only where relays were replaced for another reason than poison.
@@ -175,26 +160,6 @@ void Checker::check_quarantine(const SeenEvent& seen) {
   const auto takeovers = partition_of(seen).token.value() - 1;
   if (takeovers > poison_sent_) return;
   history_.violate("G10", "event {} is blamed for what another one did", seen.event->seq.value());
-}
-
-// G4 follows: what is not sent before its predecessors have arrived cannot arrive before them.
-void Checker::check_head_of_line(std::size_t route, Seq seq) {
-  const auto& key = events_.at(seq).deliveries[route].ordering_key;
-  for (auto earlier = events_.begin(); key && earlier->first < seq; ++earlier) {
-    const auto& delivery = earlier->second.deliveries[route];
-    if (delivery.arrived || delivery.out_of_order || delivery.ordering_key != key) continue;
-    history_.violate("G5", "{} is sent on {} before {} has arrived", seq.value(),
-                     setup_.routes[route].name, earlier->first.value());
-  }
-}
-
-void Checker::check_due(const SeenEvent& seen, std::size_t route) {
-  const auto& row = seen.deliveries[route].row;
-  if (row && row->generation > 1 && row->attempts == 0) return;  // a person wants it now
-  const auto now = clock_.wall();
-  if (seen.event->available_at > now || (row && row->available_at > now)) {
-    history_.violate("G11", "{} is sent before it is due", seen.event->seq.value());
-  }
 }
 
 bool Checker::owns(std::string_view relay, const SeenEvent& seen) const {

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// The guarantees of docs/guarantees.md as checks. The checker sees what an outsider can see, the
-/// wire and the tables, and nothing of a relay's memory. It reports to the history.
+/// Turns what an outsider can see of a simulated run, the wire and the tables, into records for
+/// src/checker, and notes it in the time line. It sees nothing of a relay's memory.
 
 #include <cstddef>
 #include <map>
@@ -13,6 +13,7 @@
 
 #include <postrider/outcome.hpp>
 
+#include "checker/trace_checks.hpp"
 #include "simulation/history.hpp"
 #include "simulation/setup.hpp"
 #include "store/memory/memory_database.hpp"
@@ -22,8 +23,7 @@ namespace postrider::simulation {
 class Checker {
  public:
   /// Ownership: everything is borrowed. `clock` is the database's.
-  Checker(const Setup& setup, const testing::Tables& tables, const Clock& clock, History& history)
-      : setup_(setup), tables_(tables), clock_(clock), history_(history) {}
+  Checker(const Setup& setup, const testing::Tables& tables, const Clock& clock, History& history);
 
   /// Compares the tables with what they held before. `relay` is who has settled; empty for writers,
   /// operators and purges, which need no lease.
@@ -41,11 +41,8 @@ class Checker {
 
  private:
   struct SeenDelivery {
-    std::optional<std::string> ordering_key;
     std::optional<Delivery> row;  // of the latest generation
     bool arrived = false;
-    bool out_of_order = false;  // by the configuration or by a person: nothing has to wait for it
-    int failures = 0;           // reasons to use an attempt
   };
   struct SeenEvent {
     std::shared_ptr<const Event> event;
@@ -61,13 +58,8 @@ class Checker {
   void see_held(SeenEvent& seen);
   void see_routed(SeenEvent& seen, std::string_view relay);
   void see_purged(SeenEvent& seen);
-  void see_failure(std::size_t route, SeenDelivery& delivery);
-
-  void check_fence(const SeenEvent& seen, std::string_view relay);
-  void check_transition(const SeenDelivery& delivery, const Delivery& row);
+  void see_lease_and_time(const SeenEvent& seen);
   void check_quarantine(const SeenEvent& seen);
-  void check_head_of_line(std::size_t route, Seq seq);
-  void check_due(const SeenEvent& seen, std::size_t route);
 
   [[nodiscard]] bool owns(std::string_view relay, const SeenEvent& seen) const;
   [[nodiscard]] const testing::PartitionRow& partition_of(const SeenEvent& seen) const;
@@ -79,6 +71,7 @@ class Checker {
   const testing::Tables& tables_;
   const Clock& clock_;
   History& history_;
+  checker::TraceChecks checks_;
   std::map<Seq, SeenEvent> events_;
   int poison_sent_ = 0;
   bool clock_jumped_ = false;

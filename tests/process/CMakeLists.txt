@@ -1,7 +1,7 @@
 # Real processes, killed with real signals.
 postrider_test_library(test_drain_run
   SOURCES drain_run.hpp drain_run.cpp patience.hpp
-  DEPENDS base test_program)
+  DEPENDS base checker test_program)
 
 if(TARGET postrider AND TARGET postrider_store_sqlite)
   postrider_test(relay_kill_test

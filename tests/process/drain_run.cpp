@@ -1,12 +1,12 @@
 #include "process/drain_run.hpp"
 
 #include <csignal>
-#include <map>
 #include <set>
 #include <utility>
 
 #include <gtest/gtest.h>
 
+#include "checker/checker.hpp"
 #include "process/patience.hpp"
 
 namespace postrider::testing {
@@ -74,18 +74,16 @@ std::size_t repeats_among(const std::vector<Arrived>& arrived) {
 }
 
 void expect_ordered(const std::vector<Arrived>& arrived) {
-  std::map<std::string, std::string> bytes_of;
-  std::map<std::string, std::int64_t> last_of;
+  checker::Checker history([](const checker::Rule& rule, const std::string& what) {
+    ADD_FAILURE() << rule.guarantee << " " << rule.code << ": " << what;
+  });
+  std::set<std::string> ids;
   for (const auto& one : arrived) {
-    const auto [first, is_first] = bytes_of.emplace(one.id, one.bytes);
-    if (!is_first) {
-      EXPECT_EQ(first->second, one.bytes) << "a repeat differs from the first";
-      continue;
-    }
-    auto& last = last_of[one.aggregate];
-    EXPECT_LT(last, one.seq) << "aggregate " << one.aggregate << " arrived out of order";
-    last = one.seq;
+    if (!ids.insert(one.id).second) continue;
+    history.see(checker::Written{one.seq, {{"all", one.aggregate}}, one.id + one.bytes});
   }
+  for (const auto& one : arrived)
+    history.see(checker::Arrived{one.seq, "all", one.id + one.bytes});
 }
 
 void expect_sound(const DrainRun& run, const std::vector<Arrived>& arrived) {
@@ -106,6 +104,8 @@ void expect_survival(Workshop& shop, const DrainRun& run) {
   EXPECT_EQ(drain.code, 0) << drain.err;
   const auto dead = shop.run({"dead", "list", "--format", "json"});
   EXPECT_EQ(dead.out.find("event_id"), std::string::npos) << dead.out;
+  const auto verified = shop.run({"verify"});
+  EXPECT_EQ(verified.code, 0) << verified.out << verified.err;
   expect_sound(run, run.arrived());
 }
 

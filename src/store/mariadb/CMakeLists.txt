@@ -3,6 +3,7 @@ postrider_library(store_mariadb
     mariadb_borrowed.hpp mariadb_borrowed.cpp
     mariadb_claim.hpp mariadb_claim.cpp
     mariadb_connection.hpp mariadb_connection.cpp
+    mariadb_dialect.hpp
     mariadb_doctor.cpp
     mariadb_due.hpp mariadb_due.cpp
     mariadb_errors.hpp mariadb_errors.cpp
@@ -23,6 +24,7 @@ postrider_library(store_mariadb
     mariadb_script.hpp mariadb_script.cpp
     mariadb_settle.hpp mariadb_settle.cpp
     mariadb_store.cpp
+    mariadb_table_reader.cpp
     mariadb_target_store.cpp
     mariadb_transaction.cpp
     mariadb_url.hpp mariadb_url.cpp

@@ -27,7 +27,9 @@ postrider_library(store_postgres
     postgres_schedule_store.cpp
     postgres_schema.cpp
     postgres_settle.cpp
+    postgres_sql_call.hpp postgres_sql_call.cpp
     postgres_store.cpp
+    postgres_table_reader.cpp
     postgres_target_store.cpp
     postgres_transaction.cpp
     postgres_values.cpp

@@ -3,6 +3,7 @@ postrider_library(store_sqlite
     sqlite_borrowed.cpp
     sqlite_commit_watch.hpp sqlite_commit_watch.cpp
     sqlite_connection.cpp
+    sqlite_dialect.hpp
     sqlite_doctor.hpp sqlite_doctor.cpp
     sqlite_due.cpp
     sqlite_due_jobs.hpp sqlite_due_jobs.cpp
@@ -25,6 +26,7 @@ postrider_library(store_sqlite
     sqlite_schema.cpp
     sqlite_settle.cpp
     sqlite_store.cpp
+    sqlite_table_reader.cpp
     sqlite_target_store.cpp
     sqlite_transaction.cpp
   DEPENDS base values store_common

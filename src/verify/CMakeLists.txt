@@ -1,0 +1,6 @@
+# Reads the tables of any SQL database as records for the checker.
+postrider_library(verify
+  SOURCES table_scan.hpp table_scan.cpp
+  DEPENDS base checker)
+
+postrider_embed_sql(verify FILES sql/verify.sql)

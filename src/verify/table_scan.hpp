@@ -1,0 +1,29 @@
+#pragma once
+/// \file
+/// Turns the tables of a live system into records for the checker.
+///
+/// No snapshot spans the scan: it would hold back vacuum and checkpoints for as long. The order of
+/// reading makes up for it. Read marks come first, so what a mark counts as settled was settled
+/// before any event is read.
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include <postrider/table_reader.hpp>
+
+#include "checker/records.hpp"
+
+namespace postrider::verify {
+
+using RecordSink = std::function<void(const checker::Record&)>;
+
+/// Gives `sink` the partitions, every event that exists at the start, and orphans. Returns the
+/// names of the side tables that were skipped because the role may not read them.
+///
+/// Blocking: each statement for at most `timeout`.
+/// Errors: those of the database. Cost: reads all events and deliveries once, without payloads.
+Result<std::vector<std::string>> scan_tables(TableReader& reader, milliseconds timeout,
+                                             const RecordSink& sink);
+
+}  // namespace postrider::verify
