@@ -6,12 +6,14 @@ PRESET ?= release
 T ?=
 # For `make bench`: options such as --pairs 3 or --only writer.
 B ?=
+# For `make soak`: how long faults go on.
+MINUTES ?= 60
 
 # Instrumented programs are slow, so they run what finds most.
 sanitized_labels := unit,conformance,scenarios
 
 .DEFAULT_GOAL := build
-.PHONY: build demo deb test bench bench-check lint format asan tsan clean help
+.PHONY: build demo deb test soak bench bench-check lint format asan tsan clean help
 
 build: ## Build the release: build/release/bin/postrider (the default)
 	cmake --preset $(PRESET)
@@ -28,6 +30,13 @@ test: ## Install what is needed, build, and run the tests; T=unit,cli for some l
 	scripts/fetch-kafka
 	$(MAKE) build
 	scripts/run-tests --build-dir build/$(PRESET) $(T)
+
+soak: ## Run relays and workers under random faults, then check the guarantees; MINUTES=60
+	scripts/install-deps run build test
+	cmake --preset $(PRESET)
+	cmake --build --preset $(PRESET) --target postrider chaos-proxy postgres-supervisor
+	cd tests/chaos && POSTRIDER_TEST_BUILD_DIR="$(CURDIR)/build/$(PRESET)" \
+	  POSTRIDER_SOAK_MINUTES=$(MINUTES) /usr/bin/python3 -B -m unittest chaos_test
 
 deb: ## Build the Debian packages: build/release/packages
 	scripts/install-deps run build deb
