@@ -15,6 +15,7 @@ postrider_library(base
     mutex.hpp
     random.cpp
     result.cpp
+    sigpipe_guard.hpp
     timestamp_text.hpp timestamp_text.cpp
     utf8.hpp utf8.cpp
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_openssl)

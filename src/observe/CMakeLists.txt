@@ -3,6 +3,7 @@ postrider_library(observe
   SOURCES
     health.hpp health.cpp
     log.hpp log.cpp log_line.cpp
+    lossy_sink.hpp lossy_sink.cpp
     metered.hpp metered.cpp
     metrics.hpp metrics.cpp
     sample_metrics.cpp

@@ -4,10 +4,10 @@
 #include "observe/log.hpp"
 
 #include <spdlog/sinks/basic_file_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
 #include "base/timestamp_text.hpp"
+#include "observe/lossy_sink.hpp"
 
 namespace postrider::observe {
 namespace {
@@ -26,9 +26,9 @@ spdlog::level::level_enum level_of(Severity severity) {
   return spdlog::level::err;
 }
 
-spdlog::sink_ptr sink_of(const std::string& path) {
-  if (path.empty()) return std::make_shared<spdlog::sinks::stderr_sink_mt>();
-  return std::make_shared<spdlog::sinks::basic_file_sink_mt>(path);
+spdlog::sink_ptr sink_of(const LogOptions& options, const Clock& clock) {
+  if (options.path.empty()) return make_lossy_sink(options.format, clock);
+  return std::make_shared<spdlog::sinks::basic_file_sink_mt>(options.path);
 }
 
 template <class Value>
@@ -50,7 +50,7 @@ void add(Fields& fields, std::string_view name, const std::string& text) {
 class Log::Engine {
  public:
   Engine(const LogOptions& options, const Clock& clock)
-      : format_(options.format), clock_(&clock), logger_("postrider", sink_of(options.path)) {
+      : format_(options.format), clock_(&clock), logger_("postrider", sink_of(options, clock)) {
     logger_.set_pattern("%v");
     logger_.set_level(level_of(options.level));
     logger_.flush_on(spdlog::level::trace);  // the last line before a crash is the one wanted

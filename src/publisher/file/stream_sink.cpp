@@ -1,5 +1,4 @@
 #include <poll.h>
-#include <pthread.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -7,43 +6,13 @@
 #include <array>
 #include <cerrno>
 #include <climits>
-#include <csignal>
-#include <ctime>
 
+#include "base/sigpipe_guard.hpp"
 #include "publisher/file/file_errors.hpp"
 #include "publisher/file/line_sink.hpp"
 
 namespace postrider::file {
 namespace {
-
-// A reader that went away must be an error of this destination and not the end of the process. The
-// signal is kept away from this thread only, as a library must not change the process's handlers.
-class SigpipeGuard {
- public:
-  SigpipeGuard() {
-    sigemptyset(&pipe_);
-    sigaddset(&pipe_, SIGPIPE);
-    sigset_t pending;
-    sigpending(&pending);
-    was_pending_ = sigismember(&pending, SIGPIPE) == 1;
-    pthread_sigmask(SIG_BLOCK, &pipe_, &before_);
-  }
-  ~SigpipeGuard() {
-    if (!was_pending_) {
-      const timespec at_once{};
-      while (sigtimedwait(&pipe_, nullptr, &at_once) == -1 && errno == EINTR) {
-      }
-    }
-    pthread_sigmask(SIG_SETMASK, &before_, nullptr);
-  }
-  SigpipeGuard(const SigpipeGuard&) = delete;
-  SigpipeGuard& operator=(const SigpipeGuard&) = delete;
-
- private:
-  sigset_t pipe_{};
-  sigset_t before_{};
-  bool was_pending_ = false;
-};
 
 // Standard output has no O_NONBLOCK, and setting it would change it for everybody who shares the
 // terminal. A pipe that is reported as writable takes this much without blocking.
