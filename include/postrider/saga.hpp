@@ -45,7 +45,8 @@ class Sagas {
   Result<std::string> start(const SagaTransaction& transaction, const SagaGraph& graph,
                             const FieldValue& saga_data) const;
 
-  /// Applies a reply, a timer, a signal or a start event. Commit, then acknowledge the message.
+  /// Applies a reply, a timer, a signal or a start event, or runs a local step. Commit, then
+  /// acknowledge the message.
   ///
   /// Order: any. Messages may be repeated, late, or overtake each other.
   /// Blocking: until other transactions on the same instance have ended.

@@ -54,6 +54,7 @@ postrider_library(cli
     route.cpp
     saga.hpp saga.cpp
     saga_commands.cpp
+    saga_flow.cpp
     saga_options.hpp
     saga_view.hpp saga_view.cpp
     schedule.cpp

@@ -29,7 +29,7 @@ void add_admin_commands(CLI::App& app, Options& options);
 void add_inbox_commands(CLI::App& app, Options& options);
 /// `job`, `queue`, `worker` and `attempt`.
 void add_job_commands(CLI::App& app, Options& options);
-/// `saga`.
+/// `saga` and `flow`.
 void add_saga_commands(CLI::App& app, Options& options);
 /// `schedule`.
 void add_schedule_commands(CLI::App& app, Options& options);

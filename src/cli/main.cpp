@@ -86,6 +86,7 @@ ExitCode run(int count, const char* const* arguments) {
   }
   const auto& options = std::get<Options>(parsed);
   if (options.command.starts_with("saga ")) return run_saga(options, console);
+  if (options.command.starts_with("flow ")) return run_flow(options, console);
   for (const auto& command : commands) {
     if (command.name == options.command) return command.run(options, console);
   }

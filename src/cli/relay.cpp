@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <postrider/relay.hpp>
+#include <postrider/saga/retention.hpp>
 
 #include "cli/commands.hpp"
 #include "cli/daemon.hpp"
@@ -171,9 +172,11 @@ class RelayRun {
     const auto& backend = session_.backend();
     // Jobs come from elsewhere, too, and every daemon ends those that are lost.
     const bool keeps_jobs = backend.keeps_jobs && (options_.loop || destinations.jobs);
-    return Relay(std::move(store), std::move(destinations.bindings), relay_options(),
-                 system_clock(), *random_, observer, options_.loop ? backend.purger() : nullptr,
-                 keeps_jobs ? backend.job_store() : nullptr, schedules());
+    return Relay(
+        std::move(store), std::move(destinations.bindings), relay_options(), system_clock(),
+        *random_, observer,
+        options_.loop ? with_saga_retention(backend.purger(), backend.saga_store) : nullptr,
+        keeps_jobs ? backend.job_store() : nullptr, schedules());
   }
 
   ExitCode close(Relay& relay, ExitCode code) {

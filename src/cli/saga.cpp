@@ -131,6 +131,7 @@ class SagaCommand {
         {"saga signal", SagaAction::signal},
         {"saga cancel", SagaAction::cancel},
         {"saga compensate", SagaAction::compensate},
+        {"saga resume", SagaAction::resume},
         {"saga abandon", SagaAction::abandon}};
     return operations_.intervene(
         transaction, options_.id,

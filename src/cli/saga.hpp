@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// `postrider saga …`, and the destination that runs declared sagas inside a relay.
+/// `postrider saga` and `flow`, and the destination that runs declared sagas inside a relay.
 
 #include <string>
 
@@ -11,6 +11,7 @@
 namespace postrider::cli {
 
 ExitCode run_saga(const Options& options, Console& console);
+ExitCode run_flow(const Options& options, Console& console);
 
 /// `registry::find_destination`, and also `sagas:FILE`, which runs the sagas of that file on
 /// `backend`, one transaction per event. The backend is used only once a publisher is made.

@@ -10,6 +10,14 @@ namespace {
 
 constexpr std::int64_t most_rows = 10'000;
 
+/// The first of `formats` is the default.
+void add_format_choice(CLI::App& app, std::string& format,
+                       const std::vector<std::string>& formats) {
+  app.add_option("--format", format, "Form of the output [" + formats.front() + "]")
+      ->type_name(fmt::format("{}", fmt::join(formats, "|")))
+      ->check(one_of({formats.begin(), formats.end()}));
+}
+
 class SagaCommands {
  public:
   SagaCommands(CLI::App& saga, Options& options)
@@ -55,6 +63,7 @@ class SagaCommands {
         ->required()
         ->check(one_of({"ok", "refused"}));
     with_step(change("signal", "Release a step that waits for a signal", " approval"));
+    change("resume", "Try the held or quarantined messages of a saga again", "");
     change("cancel", "Turn a live saga back, before its pivot", "");
     change("compensate", "Turn a saga back, even a completed one without a pivot", "");
     change("abandon", "End a saga now, without undoing anything", "");
@@ -84,15 +93,10 @@ class SagaCommands {
   }
 
  private:
-  /// The first of `formats` is the default.
   CLI::App* add(const std::string& name, const std::string& purpose, const std::string& example,
                 const std::vector<std::string>& formats) {
     auto* made = command(saga_, name, purpose, "  postrider saga " + name + example + "\n");
-    if (!formats.empty()) {
-      made->add_option("--format", chosen_.format, "Form of the output [" + formats.front() + "]")
-          ->type_name(fmt::format("{}", fmt::join(formats, "|")))
-          ->check(one_of({formats.begin(), formats.end()}));
-    }
+    if (!formats.empty()) add_format_choice(*made, chosen_.format, formats);
     add_database(*made, database_);
     return made;
   }
@@ -130,6 +134,28 @@ class SagaCommands {
   SagaOptions& chosen_;
 };
 
+void add_flow_commands(CLI::App& app, SagaOptions& chosen) {
+  const std::string merge_example = "  postrider flow merge orders.json stock.json\n";
+  auto* flow = command(app, "flow", "Check and draw a choreography from manifests", merge_example);
+  flow->require_subcommand(1);
+  auto* manifest = command(*flow, "export", "Write the manifest of sagas declared in TOML",
+                           "  postrider flow export orders --file sagas.toml > orders.json\n");
+  manifest->add_option("service", chosen.service, "The service that runs them")
+      ->type_name("NAME")
+      ->required();
+  manifest->add_option("--file", chosen.file, "The sagas")->type_name("FILE")->required();
+  auto* merge = command(*flow, "merge", "Find loose ends and cycles; exit code 1 if there are any",
+                        merge_example);
+  auto* graph = command(*flow, "graph", "Draw the events of all services",
+                        "  postrider flow graph orders.json stock.json --format dot\n");
+  add_format_choice(*merge, chosen.format, {"table", "json"});
+  add_format_choice(*graph, chosen.format, {"mermaid", "dot"});
+  for (auto* reader : {merge, graph})
+    reader->add_option("manifests", chosen.manifests, "One file per service")
+        ->type_name("FILE")
+        ->required();
+}
+
 }  // namespace
 
 void add_saga_commands(CLI::App& app, Options& options) {
@@ -143,6 +169,7 @@ void add_saga_commands(CLI::App& app, Options& options) {
   commands.add_views();
   commands.add_reply();
   commands.add_changes();
+  add_flow_commands(app, options.saga);
 }
 
 }  // namespace postrider::cli

@@ -1,10 +1,11 @@
 #pragma once
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace postrider::cli {
 
-/// All commands that begin with `saga`.
+/// All commands that begin with `saga` or `flow`.
 struct SagaOptions {
   std::string id;
   std::string step;
@@ -25,6 +26,8 @@ struct SagaOptions {
   bool dry_run = false;
   std::string reason;
   std::string operator_name;
+  std::string service;
+  std::vector<std::string> manifests;
 };
 
 }  // namespace postrider::cli

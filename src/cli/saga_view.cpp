@@ -87,8 +87,29 @@ std::string waits_for(const SagaStep& step, const StepProgress& progress) {
   }
 }
 
+/// The current state of a process, in the form of a step.
+Json process_state_json(const SagaDetail& saga) {
+  const auto& process = *saga.graph.process;
+  const auto& progress = *saga.instance.progress.process;
+  Members awaited;
+  for (const auto& rule : process.rules) {
+    if (!saga.instance.finished_at && rule.state == progress.state && rule.kind == RuleKind::handle)
+      awaited.push_back(rule.event);
+  }
+  const bool done = saga.instance.state == SagaState::completed;
+  return {{"step", progress.state},
+          {"kind", "state"},
+          {"state", to_string(done ? StepState::ok : StepState::waiting)},
+          {"attempts", 0},
+          {"code", nullptr},
+          {"since", json_if(progress.since)},
+          {"waits_for", or_null(fmt::format("{}", fmt::join(awaited, " or ")))}};
+}
+
 Json steps_json(const SagaDetail& saga) {
   auto steps = Json::array();
+  if (saga.graph.process && saga.instance.progress.process)
+    steps.push_back(process_state_json(saga));
   for (std::size_t i = 0; i < saga.graph.steps.size(); ++i) {
     const auto& step = saga.graph.steps[i];
     const auto& progress = saga.instance.progress.steps[i];
@@ -119,7 +140,9 @@ Json history_json(const SagaDetail& saga) {
 Json detail_json(const SagaDetail& saga, bool with_data) {
   auto json = instance_json(saga.instance);
   json["fingerprint"] = saga.instance.fingerprint;
-  json["held_messages"] = saga.instance.progress.held.size();
+  const auto& progress = saga.instance.progress;
+  json["held_messages"] =
+      progress.held.size() + (progress.process ? progress.process->deferred.size() : 0);
   const auto timer = next_timer(saga.instance);
   json["next_timer"] = timer ? Json(to_string(timer->kind)) : Json();
   json["next_timer_step"] = timer ? or_null(timer->step) : Json();
@@ -128,6 +151,37 @@ Json detail_json(const SagaDetail& saga, bool with_data) {
   json["steps"] = steps_json(saga);
   json["history"] = history_json(saga);
   return json;
+}
+
+/// The history, followed by what the saga waits for now.
+std::vector<SagaHistoryEntry> with_outlook(const SagaDetail& saga) {
+  auto entries = saga.history;
+  for (const auto& step : steps_json(saga)) {
+    if (step["waits_for"].is_null()) continue;
+    entries.push_back({0,
+                       {},
+                       "step",
+                       "",
+                       fmt::format("{} waits for {} since {}", cell(step["step"]),
+                                   cell(step["waits_for"]), cell(step["since"]))});
+  }
+  if (const auto timer = next_timer(saga.instance)) {
+    entries.push_back(
+        {0,
+         {},
+         "next timer",
+         "",
+         fmt::format("{}{}{} at {}", to_string(timer->kind), timer->step.empty() ? "" : " of ",
+                     timer->step, cell(json_if(timer->due_at)))});
+  }
+  return entries;
+}
+
+std::string_view meaning_of_finding(std::string_view kind) {
+  if (kind == "unconsumed") return "it emits this, and nobody consumes it";
+  if (kind == "unfed") return "it waits for this, and nobody emits it";
+  if (kind == "missing_undo") return "it has to undo an effect on this, and has no handler";
+  return "its reaction to this leads back to it";
 }
 
 std::string_view remedy(std::string_view stuck_reason) {
@@ -143,6 +197,8 @@ std::string_view remedy(std::string_view stuck_reason) {
            "one a new version.";
   if (stuck_reason == "handler_failed")
     return "A function of the definition fails. Deploy a fix; the instance then goes on by itself.";
+  if (stuck_reason == "quarantined")
+    return "A function of the definition keeps failing. Deploy a fix, then use `saga resume`.";
   if (stuck_reason == "timer_overdue")
     return "Check that a relay routes saga.* to the orchestrator, and look at `dead list`.";
   return "The saga can only go forward. Check the service that it waits for.";
@@ -179,8 +235,8 @@ std::string SagaView::locks(const std::vector<SagaLock>& found) const {
 }
 
 std::string SagaView::show(const SagaDetail& saga) const {
-  if (options.format == "mermaid") return to_mermaid(saga.graph, saga.instance.progress.steps);
-  if (options.format == "dot") return to_dot(saga.graph, saga.instance.progress.steps);
+  if (options.format == "mermaid") return to_mermaid(saga.graph, saga.instance.progress);
+  if (options.format == "dot") return to_dot(saga.graph, saga.instance.progress);
   const auto json = detail_json(saga, options.with_data);
   if (options.format == "json") return printed(json);
   std::string text;
@@ -204,12 +260,24 @@ std::string SagaView::show(const SagaDetail& saga) const {
 
 std::string SagaView::trace(const SagaDetail& saga) const {
   return options.format == "json" ? printed(history_json(saga))
-                                  : trace_to_mermaid(saga.graph, saga.history);
+                                  : trace_to_mermaid(saga.graph, with_outlook(saga));
 }
 
 std::string SagaView::graph(const SagaGraph& definition) const {
   if (options.format == "json") return postrider::to_json(definition) + "\n";
   return options.format == "dot" ? to_dot(definition) : to_mermaid(definition);
+}
+
+std::string SagaView::findings(const std::vector<FlowFinding>& found) const {
+  if (found.empty() && options.format != "json") return "No loose ends and no cycles.\n";
+  auto rows = Json::array();
+  for (const auto& each : found) {
+    rows.push_back({{"finding", each.kind},
+                    {"service", each.service},
+                    {"event", each.event},
+                    {"meaning", meaning_of_finding(each.kind)}});
+  }
+  return rows_text(*this, rows, {"finding", "service", "event", "meaning"});
 }
 
 std::string SagaView::change(const SagaDetail& saga) const {

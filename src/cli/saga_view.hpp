@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include <postrider/saga/flow_manifest.hpp>
 #include <postrider/saga/operations.hpp>
 
 #include "cli/console.hpp"
@@ -23,6 +24,7 @@ struct SagaView {
   [[nodiscard]] std::string show(const SagaDetail& saga) const;
   [[nodiscard]] std::string trace(const SagaDetail& saga) const;
   [[nodiscard]] std::string graph(const SagaGraph& definition) const;
+  [[nodiscard]] std::string findings(const std::vector<FlowFinding>& found) const;
   /// What an operator's command has done, or would do.
   [[nodiscard]] std::string change(const SagaDetail& saga) const;
 };

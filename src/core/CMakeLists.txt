@@ -27,6 +27,7 @@ postrider_library(core
     saga_machine.hpp saga_machine.cpp
     saga_machine_inputs.cpp
     saga_machine_operators.cpp
+    saga_process.hpp saga_process.cpp
     schedule_plan.hpp schedule_plan.cpp
     settle_draft.hpp settle_draft.cpp
     take_plan.hpp take_plan.cpp

@@ -5,19 +5,42 @@
 #include <postrider/codec.hpp>
 
 #include "base/utf8.hpp"
+#include "core/saga_process.hpp"
 #include "values/name_check.hpp"
 
 namespace postrider::core {
 namespace {
 
 constexpr std::size_t most_code_bytes = 64;
+constexpr const char* quarantined = "quarantined";
 
 void park(SagaChange& change, SagaState state, const std::string& reason) {
   change.instance.progress.parked = reason;
   change.instance.finished_at.reset();  // a finished child can be asked to undo
   change.enter(state, reason);
-  change.set_timer(TimerKind::resume, "", parked_retry_delay);
+  if (reason != quarantined) change.set_timer(TimerKind::resume, "", parked_retry_delay);
   change.result = SagaResult::held;
+}
+
+void park_failing(SagaChange& change, const Error& failure) {
+  auto& since = change.instance.progress.failing_since;
+  if (!since) {
+    since = change.now;
+    change.record("failed", "", failure.message);
+  }
+  park(change, SagaState::needs_decision,
+       change.now - *since < quarantine_after ? "handler_failed" : quarantined);
+}
+
+Result<SagaResult> apply_input(const SagaDefinition& definition, SagaChange& change,
+                               const SagaInput& input) {
+  if (definition.graph.process) return ProcessMachine(definition, change).apply(input);
+  return SagaMachine(definition.graph, change).apply(input, definition.steps);
+}
+
+Result<void> advance_instance(const SagaDefinition& definition, SagaChange& change) {
+  if (definition.graph.process) return ProcessMachine(definition, change).advance();
+  return SagaMachine(definition.graph, change).advance(definition.steps);
 }
 
 /// Applies the oldest held message, if there is one, and moves on. Works on a copy, so that a
@@ -25,15 +48,15 @@ void park(SagaChange& change, SagaState state, const std::string& reason) {
 Result<SagaChange> take_held(const SagaDefinition& definition, SagaChange change) {
   auto& progress = change.instance.progress;
   progress.parked.clear();
-  SagaMachine machine(definition.graph, change);
+  progress.failing_since.reset();
   if (!progress.held.empty()) {
     const auto input = std::move(progress.held.front());
     progress.held.erase(progress.held.begin());
-    const auto result = machine.apply(input, definition.steps);
+    const auto result = apply_input(definition, change, input);
     if (!result) return result.error();
     change.result = *result;
   }
-  if (auto advanced = machine.advance(definition.steps); !advanced) return advanced.error();
+  if (auto advanced = advance_instance(definition, change); !advanced) return advanced.error();
   return change;
 }
 
@@ -41,10 +64,7 @@ void drain_held(const SagaDefinition& definition, SagaChange& change) {
   do {
     auto next = guarded([&] { return take_held(definition, change); });
     if (!next) {
-      const std::string reason = "handler_failed";
-      if (change.instance.progress.parked != reason)
-        change.record("failed", "", next.error().message);
-      park(change, SagaState::needs_decision, reason);
+      park_failing(change, next.error());
       return;
     }
     change = std::move(next).value();
@@ -93,8 +113,7 @@ Result<SagaChange> start_saga(const SagaDefinition& definition, const SagaStart&
   change.record("started", "", "version " + std::to_string(graph.version));
   if (graph.deadline > milliseconds::zero())
     change.set_timer(TimerKind::deadline, "", graph.deadline);
-  const auto advanced =
-      guarded([&] { return SagaMachine(graph, change).advance(definition.steps); });
+  const auto advanced = guarded([&] { return advance_instance(definition, change); });
   if (!advanced) return advanced.error();
   return change;
 }
@@ -112,6 +131,10 @@ Result<SagaChange> deliver(const DefinitionLookup& lookup, SagaInstance instance
     return change;
   }
 
+  if (lookup.definition != nullptr && lookup.definition->graph.process) {
+    if (auto room = ProcessMachine(*lookup.definition, change).check_room(input); !room)
+      return room.error();
+  }
   if (is_timer && timer->kind == TimerKind::resume) {
     std::erase_if(progress.timers,
                   [](const SagaTimer& each) { return each.kind == TimerKind::resume; });

@@ -5,7 +5,7 @@
 /// An instance that cannot take a message, because its definition is missing or one of its
 /// functions fails, is *parked*: the message is stored with it, and later ones behind that. Each
 /// further message, and a timer, tries them again in order, so a deployment of the right code is
-/// all that it takes to go on.
+/// all that it takes to go on. A message that keeps failing is *quarantined*: the timer stops.
 
 #include <chrono>
 #include <cstddef>
@@ -19,6 +19,8 @@ namespace postrider::core {
 /// Held messages are part of the instance's row. Further ones stay with their transport.
 inline constexpr std::size_t most_held_messages = 256;
 inline constexpr std::chrono::seconds parked_retry_delay{30};
+/// Long enough to roll back a deployment. Beyond it, retries would only fill the outbox.
+inline constexpr std::chrono::hours quarantine_after{1};
 
 /// Calls application code. The text of an exception may quote a payload, so it is left out.
 template <class Call>

@@ -7,6 +7,7 @@
 
 #include "base/digest.hpp"
 #include "base/utf8.hpp"
+#include "core/saga_decisions.hpp"
 
 namespace postrider::core {
 namespace {
@@ -61,12 +62,43 @@ void SagaChange::enter(SagaState state, const std::string& stuck_reason) {
       auto& event = emit(to_string(state));
       event.payload = instance.saga_data;
       if (!instance.failure_code.empty()) event.headers[saga_header::code] = instance.failure_code;
+      if (const auto& process = instance.progress.process)
+        event.headers[saga_header::code] = process->state;
     }
   }
   if (std::exchange(instance.stuck_reason, stuck_reason) != stuck_reason && !stuck_reason.empty()) {
     record("stuck", "", stuck_reason);
     emit("stuck").headers[saga_header::code] = stuck_reason;
   }
+}
+
+void SagaChange::finish(SagaState state) {
+  instance.progress.timers.clear();
+  instance.finished_at = now;
+  enter(state, "");
+  if (const auto& parent = instance.progress.parent)
+    events.push_back(reply_event(*parent, reply_of_child(instance)));
+}
+
+void SagaChange::cancel_timer(const std::string& step) {
+  std::erase_if(instance.progress.timers,
+                [&](const SagaTimer& timer) { return timer.step == step; });
+}
+
+Result<void> SagaChange::merge_data(FieldValue saga_data, FieldValue changes) {
+  auto& members = std::get<FieldMembers>(saga_data.content);
+  for (auto& changed : std::get<FieldMembers>(changes.content)) {
+    const auto found = std::ranges::find(members, changed.name, &FieldMember::name);
+    if (found == members.end()) {
+      members.push_back(std::move(changed));
+    } else {
+      *found = std::move(changed);
+    }
+  }
+  auto encoded = encode_saga_data(saga_data);
+  if (!encoded) return encoded.error();
+  instance.saga_data = std::move(encoded).value();
+  return {};
 }
 
 std::string derived_id(std::string_view saga_id, std::string_view step, std::string_view purpose) {
@@ -104,7 +136,7 @@ Result<void> SagaMachine::go_forward(const Functions& functions) {
     }
     open = open || !is(step, ok, skipped);
   }
-  if (!open) finish(SagaState::completed);
+  if (!open) change_.finish(SagaState::completed);
   return {};
 }
 
@@ -142,7 +174,7 @@ void SagaMachine::go_back() {
     }
   }
   if (!any_step(undo_failed))
-    finish(progress_.cancelled ? SagaState::cancelled : SagaState::compensated);
+    change_.finish(progress_.cancelled ? SagaState::cancelled : SagaState::compensated);
 }
 
 /// Once the saga has turned back, only an attempt that is in flight and has a timeout is awaited.
@@ -195,15 +227,6 @@ void SagaMachine::turn_back(std::string_view code) {
   change_.enter(SagaState::compensating, "");
 }
 
-void SagaMachine::finish(SagaState state) {
-  progress_.timers.clear();
-  change_.instance.finished_at = change_.now;
-  change_.enter(state, "");
-  if (progress_.parent) {
-    change_.events.push_back(reply_event(*progress_.parent, reply_of_child(change_.instance)));
-  }
-}
-
 void SagaMachine::update_state() {
   if (change_.instance.finished_at || !progress_.parked.empty()) return;
   if (any_step(undo_failed)) {
@@ -240,8 +263,7 @@ void SagaMachine::move(Index step, StepState state) {
   current.since = change_.now;
   current.send_due = is(step, sent, asking, undoing);
   if (current.send_due) current.attempts = 0;
-  std::erase_if(progress_.timers,
-                [&](const SagaTimer& timer) { return timer.step == graph_.steps[step].name; });
+  change_.cancel_timer(graph_.steps[step].name);
 }
 
 bool SagaMachine::can_turn_back() const {

@@ -35,6 +35,11 @@ struct SagaChange {
   void set_timer(TimerKind kind, const std::string& step, milliseconds delay);
   /// Records a new state, and announces the end of the saga or that it has become stuck.
   void enter(SagaState state, const std::string& stuck_reason);
+  /// Ends the instance, and answers its parent.
+  void finish(SagaState state);
+  void cancel_timer(const std::string& step);
+  /// Replaces members of the data. Others stay: newer code may have written them.
+  Result<void> merge_data(FieldValue saga_data, FieldValue changes);
 
   SagaInstance instance;
   Timestamp now;
@@ -99,7 +104,6 @@ class SagaMachine {
   void stop_step(Index step);
   Result<void> send(Index step, const StepFunctions& functions);
   void turn_back(std::string_view code);
-  void finish(SagaState state);
   void update_state();
   void move(Index step, StepState state);
   [[nodiscard]] bool can_turn_back() const;

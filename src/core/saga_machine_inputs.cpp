@@ -18,18 +18,6 @@ std::string note_of(const SagaReply& reply) {
   return reply.code.empty() ? answer : answer + " (" + reply.code + ")";
 }
 
-/// Members that `changes` lacks stay: newer code may have written them.
-void merge(FieldMembers& members, FieldMembers changes) {
-  for (auto& changed : changes) {
-    const auto found = std::ranges::find(members, changed.name, &FieldMember::name);
-    if (found == members.end()) {
-      members.push_back(std::move(changed));
-    } else {
-      *found = std::move(changed);
-    }
-  }
-}
-
 }  // namespace
 
 const SagaTimer* find_timer(const SagaInstance& instance, const SagaInput& input) {
@@ -214,12 +202,7 @@ Result<void> SagaMachine::keep(const StepFunctions& functions, std::string_view 
   if (!message) return message.error();
   auto changes = functions.keep(*saga_data, *message);
   if (!changes) return changes.error();
-  merge(std::get<FieldMembers>(saga_data->content),
-        std::get<FieldMembers>(std::move(changes->content)));
-  auto encoded = encode_saga_data(*saga_data);
-  if (!encoded) return encoded.error();
-  change_.instance.saga_data = std::move(encoded).value();
-  return {};
+  return change_.merge_data(std::move(saga_data).value(), std::move(changes).value());
 }
 
 }  // namespace postrider::core

@@ -23,7 +23,7 @@ Error not_allowed(std::string message, std::string code = {}) {
 
 bool concerns_whole_saga(SagaAction action) {
   return action == SagaAction::cancel || action == SagaAction::compensate ||
-         action == SagaAction::abandon;
+         action == SagaAction::abandon || action == SagaAction::resume;
 }
 
 template <class Request>
@@ -39,6 +39,21 @@ bool same_role(const SagaStep& one, const SagaStep& other) {
          one.signal == other.signal && one.command.empty() == other.command.empty();
 }
 
+Result<void> check_process_migration(const SagaInstance& instance, const SagaGraph& to) {
+  const auto& progress = instance.progress;
+  if (instance.finished_at || !progress.process || !to.process)
+    return not_allowed(
+        "only a live process can move to a process. Let it finish on its own version.");
+  const auto declared = [&](const SagaTimer& timer) {
+    return timer.step.empty() || std::ranges::count(to.process->timers, timer.step) > 0;
+  };
+  if (std::ranges::count(to.process->live_states, progress.process->state) > 0 &&
+      std::ranges::all_of(progress.timers, declared))
+    return {};
+  return not_allowed("the new version lacks the state '" + progress.process->state +
+                     "' or a timer that is set. Migrate the process when it has moved on.");
+}
+
 }  // namespace
 
 Result<void> SagaMachine::intervene(const SagaIntervention& intervention) {
@@ -49,6 +64,7 @@ Result<void> SagaMachine::intervene(const SagaIntervention& intervention) {
     return not_allowed("this leaves work undone, so the history has to say why. Give a reason.");
   }
   if (action == SagaAction::cancel && progress_.turned_back) return {};
+  if (action == SagaAction::resume && progress_.parked.empty()) return {};
   const bool reopens = action == SagaAction::compensate && instance.state == SagaState::completed;
   if (instance.finished_at && !reopens) {
     return not_allowed(
@@ -70,8 +86,16 @@ Result<void> SagaMachine::intervene_in_saga(SagaAction action) {
   if (action == SagaAction::abandon) {
     progress_.parked.clear();
     progress_.held.clear();
-    finish(SagaState::abandoned);
+    change_.finish(SagaState::abandoned);
     return {};
+  }
+  if (action == SagaAction::resume) {
+    progress_.failing_since.reset();
+    return {};
+  }
+  if (graph_.process) {
+    return not_allowed(
+        "an event-driven process has no steps to undo. Send it an event, or abandon it.");
   }
   if (!can_turn_back()) {
     return not_allowed(
@@ -152,6 +176,7 @@ Result<void> SagaMachine::check_migration(const SagaGraph& to) const {
   if (const auto faults = validate(to); !faults.empty()) return not_allowed(faults.front());
   if (to.name != graph_.name)
     return not_allowed("that is another saga. Name a version of '" + graph_.name + "'.");
+  if (graph_.process || to.process) return check_process_migration(change_.instance, to);
   if (change_.instance.finished_at || progress_.turned_back || any_step(sent) || any_step(asking) ||
       any_step(undecided)) {
     return not_allowed(

@@ -1,15 +1,20 @@
 # Drives the saga machine of the core inside the caller's transaction, on any SQL database.
 postrider_library(saga
   SOURCES
+    barrier.hpp
     bench.cpp
     choreography.cpp
     diagram.cpp
+    flow_manifest.cpp
     local_publisher.cpp
+    local_step.hpp local_step.cpp
     number_header.hpp
     operations.cpp
     participant.cpp
+    picture.hpp picture.cpp
     portable_sql.hpp portable_sql.cpp
     received.cpp
+    retention.cpp
     saga_tables.hpp saga_tables.cpp
     sagas.cpp
   DEPENDS base values core

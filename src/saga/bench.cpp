@@ -1,10 +1,12 @@
 #include <postrider/saga/bench.hpp>
 
 #include <algorithm>
+#include <numeric>
 #include <stdexcept>
 #include <utility>
 
 #include "core/saga_decisions.hpp"
+#include "values/saga_json.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -13,6 +15,35 @@ template <class T>
 T value_or_throw(Result<T> result) {
   if (!result) throw std::logic_error(describe(result.error()));
   return std::move(result).value();
+}
+
+bool same_outcome(const core::SagaChange& one, const core::SagaChange& other) {
+  const auto same_event = [](const NewEvent& a, const NewEvent& b) {
+    return a.type == b.type && a.payload == b.payload && a.headers == b.headers;
+  };
+  return one.instance.saga_data == other.instance.saga_data &&
+         value_or_throw(encode_progress(one.instance.progress)) ==
+             value_or_throw(encode_progress(other.instance.progress)) &&
+         std::ranges::equal(one.events, other.events, same_event);
+}
+
+/// `change` is what `input` made of `before`.
+void check_crashes(const SagaDefinition& definition, const SagaInstance& before,
+                   const SagaInput& input, const core::SagaChange& change) {
+  const auto after_restart = [&](SagaInstance stored) {
+    stored.progress =
+        value_or_throw(decode_progress(value_or_throw(encode_progress(stored.progress))));
+    return value_or_throw(core::deliver({&definition}, std::move(stored), input, change.now));
+  };
+  if (!same_outcome(change, after_restart(before))) {
+    throw std::logic_error(
+        "after a crash the same message has another outcome. Let the functions "
+        "of the definition depend on their arguments only.");
+  }
+  // A repeated signal is stopped by its receipt, and a parked instance holds repeats too.
+  if (input.kind == SagaInputKind::signal || change.result == SagaResult::held) return;
+  if (!after_restart(change.instance).events.empty())
+    throw std::logic_error("a message that is delivered again takes effect again");
 }
 
 }  // namespace
@@ -28,9 +59,10 @@ SagaBench::SagaBench(SagaDefinition definition, const Result<FieldValue>& saga_d
 }
 
 SagaBench& SagaBench::reply(const std::string& step, const Result<SagaReply>& content) {
-  const auto command = std::find_if(
-      commands_.rbegin(), commands_.rend(),
-      [&](const NewEvent& sent) { return sent.headers.at(saga_header::step) == step; });
+  const auto command =
+      std::find_if(commands_.rbegin(), commands_.rend(), [&](const NewEvent& sent) {
+        return saga_header_of(sent.headers, saga_header::step) == step;
+      });
   if (command == commands_.rend())
     throw std::logic_error("step '" + step + "' has sent no command");
   return deliver({SagaInputKind::reply, command->headers.at(saga_header::command_id),
@@ -55,8 +87,27 @@ SagaBench& SagaBench::advance(milliseconds duration) {
   return *this;
 }
 
+SagaBench& SagaBench::crash_at_every_commit() {
+  crashes_ = true;
+  return *this;
+}
+
+std::vector<SagaBench> SagaBench::permutations(const std::vector<Move>& moves) const {
+  if (moves.size() > most_moves) throw std::logic_error("more than 7 moves have too many orders");
+  std::vector<std::size_t> order(moves.size());
+  std::iota(order.begin(), order.end(), 0U);
+  std::vector<SagaBench> ends;
+  do {
+    auto& bench = ends.emplace_back(*this);
+    for (const auto index : order)
+      moves[index](bench);
+  } while (std::ranges::next_permutation(order).found);
+  return ends;
+}
+
 SagaBench& SagaBench::deliver(const SagaInput& input) {
   const auto change = value_or_throw(core::deliver({&definition_}, instance_, input, now_));
+  if (crashes_) check_crashes(definition_, instance_, input, change);
   keep(change.instance, change.events);
   return *this;
 }
@@ -64,7 +115,8 @@ SagaBench& SagaBench::deliver(const SagaInput& input) {
 void SagaBench::keep(const SagaInstance& instance, const std::vector<NewEvent>& events) {
   instance_ = instance;
   for (const auto& event : events) {
-    if (event.headers.contains(saga_header::step)) commands_.push_back(event);
+    if (event.headers.contains(saga_header::step) || !event.type.starts_with("saga."))
+      commands_.push_back(event);
   }
 }
 

@@ -1,5 +1,3 @@
-// A graph becomes nodes and edges once; Mermaid and DOT only differ in how they write them.
-
 #include <postrider/saga/diagram.hpp>
 
 #include <algorithm>
@@ -8,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "saga/picture.hpp"
+
 namespace postrider {
 namespace {
 
@@ -15,18 +15,6 @@ constexpr std::string_view green = "#c8e6c9";
 constexpr std::string_view amber = "#ffe082";
 constexpr std::string_view red = "#ef9a9a";
 constexpr std::string_view grey = "#e0e0e0";
-
-struct Node {
-  std::string id;
-  std::string label;
-  std::string_view fill = {};
-};
-
-struct Edge {
-  std::string from;
-  std::string to;
-  std::string label = {};
-};
 
 std::string_view fill_of(StepState state) {
   using enum StepState;
@@ -63,17 +51,23 @@ std::string label_of(const SagaStep& step) {
   return label;
 }
 
+std::string title_of(const SagaGraph& graph) {
+  auto title = fmt::format("{} v{}", graph.name, graph.version);
+  if (graph.deadline.count() > 0)
+    title += fmt::format(", deadline {}", seconds_text(graph.deadline));
+  if (graph.process ||
+      std::ranges::any_of(graph.steps, [](const SagaStep& step) { return !step.signal.empty(); })) {
+    title += fmt::format(", early signals {}", to_string(graph.if_missing));
+  }
+  return title;
+}
+
 /// Forward steps are s0, s1, …; their undos u0, u1, ….
-class Drawing {
+class Drawing : public Picture {
  public:
   Drawing(const SagaGraph& graph, std::span<const StepProgress> progress) : steps_(graph.steps) {
-    auto title = fmt::format("{} v{}", graph.name, graph.version);
-    if (graph.deadline.count() > 0)
-      title += fmt::format(", deadline {}", seconds_text(graph.deadline));
-    if (std::ranges::any_of(steps_, [](const SagaStep& step) { return !step.signal.empty(); })) {
-      title += fmt::format(", early signals {}", to_string(graph.if_missing));
-    }
-    nodes = {{"started", title}, {"completed", "completed"}, {"compensated", "compensated"}};
+    nodes = {
+        {"started", title_of(graph)}, {"completed", "completed"}, {"compensated", "compensated"}};
     std::vector<std::string> previous;
     std::vector<std::string> group = {"started"};
     for (std::size_t i = 0; i < steps_.size(); ++i) {
@@ -89,9 +83,6 @@ class Drawing {
     for (const auto& from : group)
       edges.push_back({from, "completed"});
   }
-
-  std::vector<Node> nodes;
-  std::vector<Edge> edges;
 
  private:
   void add_nodes(std::size_t i, StepState state) {
@@ -140,24 +131,33 @@ class Drawing {
   const std::vector<SagaStep>& steps_;
 };
 
-/// Whatever could be syntax becomes one of Mermaid's entity codes.
-std::string mermaid_text(std::string_view text) {
-  constexpr std::string_view syntax = "\"#$%&:;<>[\\]`{|}";
-  std::string escaped;
-  for (const char c : text) {
-    escaped +=
-        syntax.find(c) == std::string_view::npos ? std::string(1, c) : fmt::format("#{};", int{c});
+Picture picture_of_process(const SagaGraph& graph, const std::string& current_state) {
+  const auto& process = *graph.process;
+  auto states = process.live_states;
+  states.insert(states.end(), process.final_states.begin(), process.final_states.end());
+  const auto id = [&](const std::string& state) {
+    return fmt::format("s{}", std::ranges::find(states, state) - states.begin());
+  };
+  Picture picture{{{"started", title_of(graph)}},
+                  {{"started", id(process.initial_state), graph.started_by}}};
+  for (const auto& state : process.live_states)
+    picture.nodes.push_back({id(state), state, state == current_state ? amber : ""});
+  for (const auto& state : process.final_states)
+    picture.nodes.push_back({id(state), state + " (final)", state == current_state ? green : ""});
+  for (const auto& rule : process.rules) {
+    const bool is_timer = std::ranges::count(process.timers, rule.event) > 0;
+    for (const auto& target : rule.targets)
+      picture.edges.push_back(
+          {id(rule.state), id(target), is_timer ? "timer " + rule.event : rule.event});
+    if (rule.kind == RuleKind::defer)
+      picture.edges.push_back({id(rule.state), id(rule.state), "defer " + rule.event});
   }
-  return escaped;
+  return picture;
 }
 
-std::string dot_text(std::string_view text) {
-  std::string escaped;
-  for (const char c : text) {
-    if (c == '"' || c == '\\') escaped += '\\';
-    escaped += c;
-  }
-  return escaped;
+Picture picture_of(const SagaGraph& graph, const SagaProgress& progress) {
+  if (!graph.process) return Drawing(graph, progress.steps);
+  return picture_of_process(graph, progress.process ? progress.process->state : "");
 }
 
 std::string trace_line(const SagaGraph& graph, const SagaHistoryEntry& entry) {
@@ -176,39 +176,19 @@ std::string trace_line(const SagaGraph& graph, const SagaHistoryEntry& entry) {
 
 }  // namespace
 
-std::string to_mermaid(const SagaGraph& graph, std::span<const StepProgress> progress) {
-  const Drawing drawing(graph, progress);
-  std::string text = "stateDiagram-v2\n";
-  for (const auto& node : drawing.nodes)
-    text += fmt::format("  state \"{}\" as {}\n", mermaid_text(node.label), node.id);
-  for (const auto& edge : drawing.edges) {
-    text += fmt::format("  {} --> {}{}{}\n", edge.from, edge.to, edge.label.empty() ? "" : ": ",
-                        mermaid_text(edge.label));
-  }
-  for (const auto& node : drawing.nodes) {
-    if (node.fill.empty()) continue;
-    text += fmt::format("  classDef fill_{0} fill:{1},color:#000\n  class {0} fill_{0}\n", node.id,
-                        node.fill);
-  }
-  return text;
+std::string to_mermaid(const SagaGraph& graph, const SagaProgress& progress) {
+  return picture_of(graph, progress).mermaid();
 }
 
-std::string to_dot(const SagaGraph& graph, std::span<const StepProgress> progress) {
-  const Drawing drawing(graph, progress);
-  std::string text = "digraph saga {\n  node [shape=box, style=\"rounded,filled\"];\n";
-  for (const auto& node : drawing.nodes) {
-    text += fmt::format("  {} [label=\"{}\", fillcolor=\"{}\"];\n", node.id, dot_text(node.label),
-                        node.fill.empty() ? "white" : node.fill);
-  }
-  for (const auto& edge : drawing.edges)
-    text += fmt::format("  {} -> {} [label=\"{}\"];\n", edge.from, edge.to, dot_text(edge.label));
-  return text + "}\n";
+std::string to_dot(const SagaGraph& graph, const SagaProgress& progress) {
+  return picture_of(graph, progress).dot("saga");
 }
 
 std::string trace_to_mermaid(const SagaGraph& graph, std::span<const SagaHistoryEntry> history) {
   auto text = fmt::format("sequenceDiagram\n  participant saga as {}\n", graph.name);
   for (std::size_t i = 0; i < graph.steps.size(); ++i)
     text += fmt::format("  participant s{} as {}\n", i, graph.steps[i].name);
+  if (graph.process) text += "  participant s0 as services\n";
   for (const auto& entry : history)
     text += fmt::format("  {}\n", trace_line(graph, entry));
   return text;

@@ -1,5 +1,6 @@
 #include <postrider/saga/participant.hpp>
 
+#include "saga/barrier.hpp"
 #include "saga/number_header.hpp"
 #include "saga/portable_sql.hpp"
 
@@ -11,10 +12,10 @@ using Handler = std::function<Result<SagaReply>()>;
 /// The row of one step; the table of its decisions is in the header.
 class Barrier {
  public:
-  Barrier(SqlSession& session, const Headers& command, std::int64_t round)
+  Barrier(SqlSession& session, const saga_sql::BarrierCommand& command)
       : session_(session),
-        key_{{":saga_id", command.at(saga_header::id)}, {":step", command.at(saga_header::step)}},
-        round_(round) {}
+        key_{{":saga_id", command.saga_id}, {":step", command.step}},
+        round_(command.round) {}
 
   Result<SagaReply> pass(CommandKind kind, const Handler& handler) {
     using saga_sql::as_text;
@@ -86,6 +87,11 @@ class Barrier {
 
 }  // namespace
 
+Result<SagaReply> saga_sql::pass_barrier(SqlSession& session, const BarrierCommand& command,
+                                         const Handler& handler) {
+  return Barrier(session, command).pass(command.kind, handler);
+}
+
 Result<void> answer_command(const SagaTransaction& transaction, const Event& command,
                             CommandKind kind, const Handler& handler) {
   if (command.headers.contains(saga_header::replay)) return {};
@@ -93,7 +99,9 @@ Result<void> answer_command(const SagaTransaction& transaction, const Event& com
   if (!address) return address.error();
   const auto round = number_header(command, saga_header::round);
   if (!round) return round.error();
-  const auto reply = Barrier(transaction.session(), command.headers, *round).pass(kind, handler);
+  const auto reply = saga_sql::pass_barrier(
+      transaction.session(),
+      {address->saga_id, command.headers.at(saga_header::step), *round, kind}, handler);
   if (!reply) return reply.error();
   const auto event = reply_event(*address, *reply);
   if (auto checked = check(event); !checked) return checked;

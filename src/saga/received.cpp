@@ -1,6 +1,8 @@
 #include <postrider/saga/received.hpp>
 
-#include "core/saga_machine.hpp"
+#include <cctype>
+
+#include "core/saga_decisions.hpp"
 
 namespace postrider {
 
@@ -15,6 +17,35 @@ Event saga_message(const ReceivedEvent& received) {
   event.content_type = received.content_type;
   event.headers = received.headers;
   return event;
+}
+
+Result<Event> saga_webhook(const WebhookKeys& keys, const Headers& headers, std::string_view body,
+                           const Clock& clock) {
+  ReceivedEvent received;
+  for (const auto& [name, value] : headers) {
+    auto lower = name;
+    for (char& c : lower)
+      c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    received.headers[lower] = value;
+  }
+  const auto header = [&](std::string_view name) { return saga_header_of(received.headers, name); };
+  received.id = header("webhook-id");
+  const auto verified = keys.verify(
+      {received.id, header("webhook-timestamp"), header("webhook-signature")}, body, clock.wall());
+  if (!verified) return verified.error();
+  received.type = header("postrider-type");
+  if (received.type.empty())
+    return core::invalid_saga_message(
+        "the request lacks the header postrider-type. Use the plain format.");
+  received.content_type = header("content-type");
+  received.payload = body;
+  return saga_message(received);
+}
+
+int webhook_status(const Error& error) noexcept {
+  if (error.code == ErrorCode::auth_failed) return 401;
+  if (error.disposition == Disposition::reject) return 422;
+  return error.code == ErrorCode::unavailable ? 503 : 500;
 }
 
 }  // namespace postrider

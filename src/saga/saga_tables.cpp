@@ -193,8 +193,10 @@ Result<bool> SagaTables::remove(const SagaInstance& instance) {
   if (!removed || !*removed) return removed;
   if (auto done = execute(session_, "saga_key_delete", key_of(instance)); !done)
     return done.error();
-  if (auto done = execute(session_, "saga_history_delete", {{":id", instance.id}}); !done)
-    return done.error();
+  for (const auto* statement : {"saga_history_delete", "barrier_delete_local"}) {
+    if (auto done = execute(session_, statement, {{":id", instance.id}}); !done)
+      return done.error();
+  }
   return true;
 }
 

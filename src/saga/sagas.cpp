@@ -13,6 +13,7 @@
 
 #include "base/mutex.hpp"
 #include "core/saga_decisions.hpp"
+#include "saga/local_step.hpp"
 #include "saga/saga_tables.hpp"
 
 namespace postrider {
@@ -149,6 +150,8 @@ class Sagas::Impl {
       return on_addressed(tables, message, core::timer_input(message.headers));
     if (is_saga_event(message, ".reply"))
       return on_addressed(tables, message, core::reply_input(message.headers, message.payload));
+    if (is_saga_event(message, ".local") || is_saga_event(message, ".local_undo"))
+      return on_local(transaction, tables, message);
     auto overall = SagaResult::ignored;
     for (const auto& [name, versions] : sagas_) {
       auto result = on_event(tables, versions, message);
@@ -177,6 +180,24 @@ class Sagas::Impl {
     return deliver(tables, std::move(instance), input);
   }
 
+  Result<SagaResult> on_local(const SagaTransaction& transaction, SagaTables& tables,
+                              const Event& command) {
+    const auto address = reply_address(command.headers);
+    if (!address) return address.error();
+    auto instance = tables.lock(address->saga_id);
+    if (is_missing(instance)) return SagaResult::ignored;
+    if (!instance) return instance.error();
+    // Without the definition this answer parks the instance, which retries the step later.
+    SagaInput input{SagaInputKind::reply, address->command_id, {AnswerKind::unknown, "not_run"}};
+    if (const auto* const definition = definition_of(*instance).definition) {
+      const auto reply = saga_sql::run_local_step(transaction, *definition, *instance, command);
+      if (!reply) return reply.error();
+      if (!*reply) return SagaResult::late;
+      input.content = **reply;
+    }
+    return deliver(tables, std::move(instance), input);
+  }
+
   Result<SagaResult> on_event(SagaTables& tables, const Versions& versions, const Event& message) {
     const auto& newest = versions.begin()->second;
     const auto& graph = newest.definition.graph;
@@ -188,6 +209,8 @@ class Sagas::Impl {
       return undo_child(tables, graph, message);
     for (const auto& [version, registered] : versions) {
       const auto& definition = registered.definition;
+      if (const auto& keys = definition.process.keys; keys.contains(message.type))
+        return on_signal(tables, definition.graph, keys.at(message.type), message);
       for (std::size_t i = 0; i < definition.steps.size(); ++i) {
         if (definition.graph.steps[i].signal != message.type) continue;
         return on_signal(tables, definition.graph, definition.steps[i].signal_key, message);
@@ -239,8 +262,8 @@ class Sagas::Impl {
     const auto lookup = definition_of(*instance);
     auto change = core::deliver(lookup, std::move(instance).value(), input, *now);
     if (!change) return change.error();
-    if (change->result == SagaResult::applied || !change->history.empty() ||
-        !change->events.empty()) {
+    if (change->result == SagaResult::applied || change->result == SagaResult::held ||
+        !change->history.empty() || !change->events.empty()) {
       if (auto saved = tables.save(*change); !saved) return saved.error();
     }
     return change->result;

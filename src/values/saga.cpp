@@ -10,7 +10,6 @@ namespace postrider {
 namespace {
 
 constexpr std::size_t most_name_bytes = 64;
-constexpr milliseconds longest_duration = std::chrono::days(365);
 /// Keeps a participant that always answers `unknown` from being called in a tight loop.
 constexpr milliseconds shortest_delay{100};
 
@@ -34,7 +33,7 @@ struct Rules {
     if (!checked) require(false, checked.error().message);
   }
   void duration(const std::string& what, milliseconds value, milliseconds least = {}) const {
-    require(value >= least && value <= longest_duration,
+    require(value >= least && value <= longest_saga_duration,
             what + " must be between " + std::to_string(least.count()) + " ms and 365 days.");
   }
 };
@@ -77,6 +76,58 @@ bool fits(const SagaStep& step, const StepFunctions& functions) {
          (!step.conditional || functions.condition);
 }
 
+/// The barrier that pairs an action with its undo and its question is in one database.
+bool stays_in_one_place(const SagaStep& step, const StepFunctions& functions) {
+  if (!functions.local) return !functions.local_undo;
+  return step.ask.empty() && (step.undo.empty() || functions.local_undo);
+}
+
+bool lists_name(const std::vector<std::string>& names, const std::string& name) {
+  return std::ranges::count(names, name) > 0;
+}
+
+void check_process_rule(const ProcessGraph& process, const ProcessRule& rule, const Rules& rules) {
+  rules.require(lists_name(process.live_states, rule.state), "the state must be a live one.");
+  rules.require(rule.kind != RuleKind::defer || lists_name(process.events, rule.event),
+                "a timer cannot be deferred. Handle it and set it again.");
+  for (const auto& target : rule.targets) {
+    rules.require(
+        lists_name(process.live_states, target) || lists_name(process.final_states, target),
+        "a target is not a state of the process. List it in POSTRIDER_ENUM.");
+  }
+}
+
+void check_process(const SagaGraph& graph, const Rules& rules) {
+  const auto& process = *graph.process;
+  rules.require(graph.steps.empty() && graph.deadline == milliseconds::zero(),
+                "a process has neither steps nor a deadline. Use states and timers.");
+  rules.require(lists_name(process.live_states, process.initial_state),
+                "the first state must be a live one.");
+  rules.require(!lists_name(process.events, graph.started_by),
+                "the event that starts the process cannot have rules as well.");
+  std::set<std::pair<std::string_view, std::string_view>> pairs;
+  for (const auto& rule : process.rules) {
+    pairs.emplace(rule.state, rule.event);
+    check_process_rule(
+        process, rule,
+        {rules.subject + ", " + rule.event + " in '" + rule.state + "'", rules.faults});
+  }
+  const auto needed = process.live_states.size() * (process.events.size() + process.timers.size());
+  rules.require(pairs.size() == needed && process.rules.size() == needed,
+                "each live state needs exactly one rule for each event and timer, and no two of "
+                "those may have the same name.");
+}
+
+bool process_fits(const ProcessGraph& process, const ProcessFunctions& functions) {
+  const auto served = [](const ProcessRule& rule, const ProcessFunctions::Handler& handler) {
+    return rule.kind != RuleKind::handle || handler;
+  };
+  return functions.begin && std::ranges::equal(process.rules, functions.handlers, served) &&
+         std::ranges::all_of(process.events, [&](const std::string& type) {
+           return functions.keys.contains(type);
+         });
+}
+
 }  // namespace
 
 std::vector<std::string> validate(const SagaGraph& graph) {
@@ -86,6 +137,10 @@ std::vector<std::string> validate(const SagaGraph& graph) {
   rules.event_type(graph.started_by);
   rules.duration("the deadline", graph.deadline);
   rules.require(graph.version > 0, "the version must be 1 or more.");
+  if (graph.process) {
+    check_process(graph, rules);
+    return faults;
+  }
   rules.require(!graph.steps.empty() && graph.steps.size() <= SagaGraph::most_steps,
                 "it must have 1 to 100 steps.");
   std::set<std::string_view> names;
@@ -106,9 +161,14 @@ std::vector<std::string> validate(const SagaDefinition& definition) {
   const auto& graph = definition.graph;
   auto faults = validate(graph);
   const Rules rules{"saga '" + graph.name + "'", faults};
-  rules.require(std::ranges::equal(graph.steps, definition.steps, fits) &&
-                    (graph.started_by.empty() || definition.start),
-                "every message and condition of the graph needs its function.");
+  rules.require(
+      std::ranges::equal(graph.steps, definition.steps, fits) &&
+          (graph.started_by.empty() || definition.start) &&
+          (!graph.process || (definition.key && process_fits(*graph.process, definition.process))),
+      "every message and condition of the graph needs its function.");
+  rules.require(graph.steps.size() != definition.steps.size() ||
+                    std::ranges::equal(graph.steps, definition.steps, stays_in_one_place),
+                "local() goes with local_undo(), and send() with undo() and ask().");
   rules.require(
       definition.key || std::ranges::all_of(
                             graph.steps, [](const SagaStep& step) { return step.signal.empty(); }),

@@ -35,19 +35,23 @@ POSTRIDER_ENUM(SagaResult, applied, duplicate, late, stale_timer, held, ignored)
 POSTRIDER_ENUM(TimerKind, timeout, retry, deadline, resume)
 POSTRIDER_ENUM(SagaInputKind, reply, timer, signal, undo)
 POSTRIDER_ENUM(SagaAction, retry_step, skip_step, answer_ok, answer_refused, signal, compensate,
-               cancel, abandon)
+               cancel, abandon, resume)
+POSTRIDER_ENUM(RuleKind, handle, ignore, defer)
 
 POSTRIDER_STRUCT(SagaStep, name, kind, parallel, conditional, command, undo, ask, signal, timeout,
                  retry_delays, undo_retry_delays)
+POSTRIDER_STRUCT(ProcessRule, state, event, kind, targets)
+POSTRIDER_STRUCT(ProcessGraph, initial_state, live_states, final_states, events, timers, rules)
 POSTRIDER_STRUCT(SagaGraph, name, version, started_by, deadline, reuse_key, continue_undo,
-                 if_missing, steps)
+                 if_missing, steps, process)
 POSTRIDER_STRUCT(SagaReply, answer, code, payload)
 POSTRIDER_STRUCT(ReplyAddress, saga_id, command_id, reply_type)
 POSTRIDER_STRUCT(SagaTimer, kind, step, generation, due_at)
 POSTRIDER_STRUCT(StepProgress, state, attempts, round, send_due, signalled, code, since)
 POSTRIDER_STRUCT(SagaInput, kind, subject, content)
+POSTRIDER_STRUCT(ProcessProgress, state, since, deferred)
 POSTRIDER_STRUCT(SagaProgress, steps, timers, last_generation, history_size, turned_back, cancelled,
-                 overdue, parked, held, locks, parent, parent_undoes)
+                 overdue, parked, held, locks, parent, parent_undoes, failing_since, process)
 
 namespace {
 
@@ -63,8 +67,11 @@ std::string_view name_of(Enum value) {
 
 template <class T>
 Result<std::string> encode(const T& value) {
-  const auto fields = FieldCodec<T>::write(value);
+  auto fields = FieldCodec<T>::write(value);
   if (!fields) return fields.error();
+  std::erase_if(std::get<FieldMembers>(fields->content), [](const FieldMember& member) {
+    return std::holds_alternative<std::monostate>(member.value.content);
+  });
   return json_codec().encode(*fields);
 }
 

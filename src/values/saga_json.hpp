@@ -1,7 +1,8 @@
 #pragma once
 /// \file
 /// The JSON columns of sagas. Member names are a storage format, and those of the graph are part
-/// of every fingerprint: renaming or adding one parks all running instances.
+/// of every fingerprint: renaming or adding one parks all running instances. Only an optional
+/// member at the top level can be added, because it is left out while it is empty.
 
 #include <string>
 #include <string_view>

@@ -32,6 +32,7 @@ set(cases
   no_default_constructor.cpp
   no_member_listed.cpp
   not_an_event.cpp
+  process_missing_rule.cpp
   saga_retriable_first.cpp
   saga_two_pivots.cpp
   saga_undo_after_pivot.cpp

@@ -2,11 +2,13 @@
 /// \file
 /// Runs one instance of a saga without a database, on the state machine that production uses.
 ///
-/// A bench is a value: copy it to try several orders of replies from one point. Its functions throw
+/// A bench is a value: copy it to try several futures from one point. Its functions throw
 /// `std::logic_error` where `Sagas` would return an error, and when they are misused.
 ///
 /// Thread safety: one thread at a time.
 
+#include <cstddef>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -24,6 +26,7 @@ class SagaBench {
       : SagaBench(definition, FieldCodec<Data>::write(saga_data), Untyped{}) {}
 
   /// Answers the latest command of `step`, whether that is its action, its question or its undo.
+  /// Local steps are answered in the same way; their functions are not called.
   template <DescribedStruct Reply = Succeeded>
   SagaBench& succeed(const std::string& step, const Reply& content = {}) {
     return reply(step, StepAnswer<Reply>(content).reply());
@@ -39,6 +42,16 @@ class SagaBench {
 
   /// Lets time pass, and fires the timers that come due, in order.
   SagaBench& advance(milliseconds duration);
+
+  /// From now on the orchestrator dies before and after each commit: it handles the message again
+  /// from the stored instance, and then receives it once more. Throws if that changes the outcome,
+  /// as it does when a function of the definition reads a clock or keeps state.
+  SagaBench& crash_at_every_commit();
+
+  using Move = std::function<void(SagaBench&)>;
+  static constexpr std::size_t most_moves = 7;  ///< 5,040 orders
+  /// One copy of this bench for each order of `moves`, after they were made in that order.
+  [[nodiscard]] std::vector<SagaBench> permutations(const std::vector<Move>& moves) const;
 
   [[nodiscard]] const SagaInstance& instance() const noexcept { return instance_; }
   /// All commands so far, retries included.
@@ -57,6 +70,7 @@ class SagaBench {
   SagaInstance instance_;
   std::vector<NewEvent> commands_;
   Timestamp now_;
+  bool crashes_ = false;
 };
 
 }  // namespace postrider::testing

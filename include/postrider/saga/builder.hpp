@@ -12,8 +12,8 @@
 /// The compiler checks the phases: each step before the pivot says how it is undone, there is at
 /// most one pivot, and only retriable steps follow it. `Sagas::add` checks names and durations.
 ///
-/// Functions given here must have no side effects. When one throws, the instance is parked with
-/// its messages until the function works again or an operator steps in.
+/// Functions given here, apart from those of local steps, must have no side effects. When one
+/// throws, the instance is parked with its messages until it works again or an operator steps in.
 
 #include <cstdint>
 #include <functional>
@@ -68,6 +68,34 @@ std::function<Result<To>(const FieldValue&)> erase_read(Function function) {
   };
 }
 
+template <class Start, class Data, class Make>
+auto erase_start(Make make) {
+  return erase_read<Start, FieldValue>(
+      [make](const Start& event) { return FieldCodec<Data>::write(std::invoke(make, event)); });
+}
+
+template <class Data, class Run>
+StepFunctions::Run erase_run(Run run) {
+  return [run](const SagaTransaction& transaction, const FieldValue& fields) -> Result<SagaReply> {
+    const auto saga_data = FieldCodec<Data>::read(fields);
+    if (!saga_data) return saga_data.error();
+    return std::invoke(run, transaction, *saga_data).reply();
+  };
+}
+
+/// Gives a local step its commands, which are addressed to the orchestrator and have no content.
+inline void address_locally(const std::string& saga, SagaStep& step, StepFunctions& functions) {
+  const auto empty = [](const FieldValue&, const StepRef&) { return FieldValue{FieldMembers()}; };
+  if (functions.local) {
+    step.command = saga_event_type(saga, "local");
+    functions.command = empty;
+  }
+  if (functions.local_undo) {
+    step.undo = saga_event_type(saga, "local_undo");
+    functions.undo = empty;
+  }
+}
+
 }  // namespace saga_detail
 
 /// One step; begin with `step<Data>(name)`. A function that builds a command takes `(const Data&)`
@@ -85,6 +113,24 @@ class [[nodiscard]] StepBuilder {
   StepBuilder<Data, sends> send(Build build) && {
     static_assert(stage == named, "POSTRIDER: a step has one action. Add another step.");
     set_command(step_.command, functions_.command, std::move(build));
+    return {std::move(step_), std::move(functions_)};
+  }
+
+  /// An action in the orchestrator's own database: `StepAnswer<Reply>(const SagaTransaction&, const
+  /// Data&)`. What it writes commits together with the saga's progress, and only if it succeeds.
+  /// Each local step has a transaction of its own. An error or exception fails `Sagas::handle`.
+  template <class Run>
+  StepBuilder<Data, sends> local(Run run) && {
+    static_assert(stage == named, "POSTRIDER: a step has one action. Add another step.");
+    functions_.local = saga_detail::erase_run<Data>(std::move(run));
+    return {std::move(step_), std::move(functions_)};
+  }
+
+  /// The compensation of a local step, of the same form. It runs only if the action took effect.
+  template <class Run>
+  StepBuilder<Data, undo_declared> local_undo(Run run) && {
+    static_assert(stage == sends, "POSTRIDER: an undo is declared once, after local().");
+    functions_.local_undo = saga_detail::erase_run<Data>(std::move(run));
     return {std::move(step_), std::move(functions_)};
   }
 
@@ -219,8 +265,7 @@ class [[nodiscard]] SagaBuilder {
   template <IntegrationEvent Start, class Make>
   SagaBuilder started_by(Make make) && {
     definition_.graph.started_by = event_name<Start>();
-    definition_.start = saga_detail::erase_read<Start, FieldValue>(
-        [make](const Start& event) { return FieldCodec<Data>::write(std::invoke(make, event)); });
+    definition_.start = saga_detail::erase_start<Start, Data>(std::move(make));
     return std::move(*this);
   }
 
@@ -256,6 +301,15 @@ class [[nodiscard]] SagaBuilder {
     return append<before_pivot>(StepKind::compensatable, steps...);
   }
 
+  /// Exactly one of two compensatable steps, by `condition(const Data&)`, which replaces their own.
+  template <class Condition, Stage first, Stage second>
+  SagaBuilder<Data, before_pivot> choose(Condition condition, StepBuilder<Data, first> if_true,
+                                         StepBuilder<Data, second> if_false) && {
+    // As a group, so that both see the data as it is before either has run.
+    return std::move(*this).parallel(std::move(if_true).when(condition),
+                                     std::move(if_false).when(std::not_fn(condition)));
+  }
+
   /// The point of no return. If it is refused, the saga turns back; if its outcome stays unknown,
   /// the saga waits for an operator.
   template <Stage stage>
@@ -284,6 +338,7 @@ class [[nodiscard]] SagaBuilder {
   SagaBuilder<Data, next> append(StepKind kind, Steps&... steps) {
     bool follows_sibling = false;
     const auto add = [&](SagaStep& step, StepFunctions& functions) {
+      saga_detail::address_locally(definition_.graph.name, step, functions);
       step.kind = kind;
       step.parallel = std::exchange(follows_sibling, true);
       definition_.graph.steps.push_back(std::move(step));

@@ -9,6 +9,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,8 +18,11 @@
 #include <postrider/clock.hpp>
 #include <postrider/field_value.hpp>
 #include <postrider/result.hpp>
+#include <postrider/saga/protocol.hpp>
 
 namespace postrider {
+
+class SagaTransaction;
 
 enum class StepKind : std::uint8_t {
   compensatable,  ///< is undone when the saga turns back
@@ -54,6 +59,33 @@ struct SagaStep {
                                                  std::chrono::minutes(2), std::chrono::minutes(10)};
 };
 
+enum class RuleKind : std::uint8_t {
+  handle,
+  ignore,
+  defer,  ///< keep the event until the process is in a state that does not defer it
+};
+
+/// What an event-driven process does with one event or timer in one state.
+struct ProcessRule {
+  std::string state;
+  std::string event;
+  RuleKind kind = RuleKind::handle;
+  std::vector<std::string> targets = {};  ///< the states that its handler may lead to
+};
+
+/// The state machine of an event-driven process; see postrider/saga/process.hpp.
+struct ProcessGraph {
+  std::string initial_state;
+  std::vector<std::string> live_states;
+  std::vector<std::string> final_states;
+  std::vector<std::string> events;
+  std::vector<std::string> timers;
+  std::vector<ProcessRule> rules;  ///< one for each live state and each event or timer
+};
+
+/// The longest timeout, delay or timer.
+inline constexpr milliseconds longest_saga_duration = std::chrono::days(365);
+
 struct SagaGraph {
   /// The progress of all steps is one column, rewritten with every message.
   static constexpr std::size_t most_steps = 100;
@@ -67,6 +99,7 @@ struct SagaGraph {
   bool continue_undo = false;  ///< earlier steps are undone although a later undo has failed
   IfMissing if_missing = IfMissing::wait;
   std::vector<SagaStep> steps;
+  std::optional<ProcessGraph> process = {};  ///< instead of steps
 };
 
 /// Every fault of `graph` at once, one sentence each; empty when it can be used.
@@ -90,9 +123,10 @@ struct StepRef {
 /// Reads the correlation key from the saga's data or from a signal.
 using SagaKeyOf = std::function<Result<std::string>(const FieldValue&)>;
 
-/// The functions of one step. They must have no side effects: a transaction may be repeated.
+/// The functions of one step. They must have no effect outside the transaction, which may repeat.
 struct StepFunctions {
   using Build = std::function<Result<FieldValue>(const FieldValue& saga_data, const StepRef&)>;
+  using Run = std::function<Result<SagaReply>(const SagaTransaction&, const FieldValue& saga_data)>;
 
   Build command;
   Build undo;
@@ -102,6 +136,27 @@ struct StepFunctions {
   std::function<Result<FieldValue>(const FieldValue& saga_data, const FieldValue& message)> keep;
   std::function<Result<bool>(const FieldValue& saga_data)> condition;
   SagaKeyOf signal_key;
+  /// Of a local step: the orchestrator answers its own command and undo with these.
+  Run local = {};
+  Run local_undo = {};
+};
+
+/// What a handler of a process has decided.
+struct ProcessDecision {
+  FieldValue saga_data;
+  std::string next_state;
+  std::vector<NewEvent> events;
+  std::map<std::string, std::optional<milliseconds>> timers;  ///< without a delay: cancelled
+};
+
+/// The functions of a process. They must have no side effects.
+struct ProcessFunctions {
+  using Handler =
+      std::function<Result<ProcessDecision>(const FieldValue& saga_data, const FieldValue& event)>;
+
+  Handler begin;
+  std::vector<Handler> handlers;          ///< one for each rule; empty unless the rule handles
+  std::map<std::string, SagaKeyOf> keys;  ///< by event type
 };
 
 struct SagaDefinition {
@@ -109,6 +164,7 @@ struct SagaDefinition {
   std::vector<StepFunctions> steps;  ///< one for each step of the graph
   SagaKeyOf key;                     ///< optional; at most one instance has a key
   std::function<Result<FieldValue>(const FieldValue& event)> start;  ///< with `started_by`
+  ProcessFunctions process = {};
 };
 
 /// The faults of the graph, and the functions that it needs and lacks.

@@ -12,13 +12,11 @@
 
 namespace postrider {
 
-/// A Mermaid state diagram. With the `progress` of an instance, steps are coloured by their state.
-[[nodiscard]] std::string to_mermaid(const SagaGraph& graph,
-                                     std::span<const StepProgress> progress = {});
+/// A Mermaid state diagram. With the `progress` of an instance, colours show what has happened.
+[[nodiscard]] std::string to_mermaid(const SagaGraph& graph, const SagaProgress& progress = {});
 
 /// The same for Graphviz.
-[[nodiscard]] std::string to_dot(const SagaGraph& graph,
-                                 std::span<const StepProgress> progress = {});
+[[nodiscard]] std::string to_dot(const SagaGraph& graph, const SagaProgress& progress = {});
 
 /// A Mermaid sequence diagram of what an instance has done.
 [[nodiscard]] std::string trace_to_mermaid(const SagaGraph& graph,

@@ -65,7 +65,7 @@ enum class TimerKind : std::uint8_t { timeout, retry, deadline, resume };
 /// A timer that is set. A timer event whose generation is not listed in its instance is stale.
 struct SagaTimer {
   TimerKind kind = TimerKind::timeout;
-  std::string step;  ///< of a timeout or retry
+  std::string step;  ///< of a timeout or retry; in a process, the name of the timer
   std::int64_t generation = 0;
   Timestamp due_at;
 };
@@ -89,6 +89,13 @@ struct SagaInput {
   SagaReply content = {};
 };
 
+/// Where an event-driven process stands.
+struct ProcessProgress {
+  std::string state;
+  Timestamp since;
+  std::vector<SagaInput> deferred = {};  ///< oldest first
+};
+
 struct SagaProgress {
   std::vector<StepProgress> steps;  ///< one for each step of the graph
   std::vector<SagaTimer> timers;
@@ -99,9 +106,11 @@ struct SagaProgress {
   bool overdue = false;  ///< the deadline has passed
   std::string parked;    ///< why messages are held; empty when they are not
   std::vector<SagaInput> held;
-  std::vector<std::string> locks;      ///< resources that are released when it finishes
-  std::optional<ReplyAddress> parent;  ///< of a child: the parent's latest command
-  bool parent_undoes = false;          ///< that command is the undo
+  std::vector<std::string> locks;               ///< resources that are released when it finishes
+  std::optional<ReplyAddress> parent;           ///< of a child: the parent's latest command
+  bool parent_undoes = false;                   ///< that command is the undo
+  std::optional<Timestamp> failing_since = {};  ///< when a function of the definition began to fail
+  std::optional<ProcessProgress> process = {};
 };
 
 struct SagaInstance {
@@ -143,6 +152,7 @@ enum class SagaAction : std::uint8_t {
   compensate,      ///< turn back, also after completion; not once the pivot was sent
   cancel,          ///< turn back a live saga; idempotent; not once the pivot was sent
   abandon,         ///< finish now and undo nothing; needs a reason
+  resume,          ///< try the messages of a parked saga again, quarantined ones too
 };
 
 [[nodiscard]] std::string_view to_string(SagaAction action) noexcept;

@@ -77,7 +77,16 @@ class SagaTransaction {
 
   [[nodiscard]] SqlSession& session() const noexcept { return *session_; }
 
+  /// The application's connection, for a local step: `transaction.connection<PGconn>()`. Null when
+  /// the transaction belongs to another driver or to a `SagaStore`.
+  template <class Connection>
+  [[nodiscard]] Connection* connection() const noexcept {
+    const auto* const held = std::get_if<Connection*>(&connection_);
+    return held == nullptr ? nullptr : *held;
+  }
+
  private:
+  std::variant<std::monostate, sqlite3*, pg_conn*, st_mysql*> connection_;
   std::unique_ptr<SqlSession> owned_;
   SqlSession* session_ = owned_.get();
 };

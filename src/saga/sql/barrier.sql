@@ -21,6 +21,12 @@ SET state = :state, round_no = :round, code = :code, reply = :reply
 WHERE saga_id = :saga_id
   AND step = :step;
 
+-- name: barrier_delete_local
+-- Local steps cannot run without their instance, so their rows go with it. Primary key.
+DELETE FROM {schema}{prefix}saga_barrier
+WHERE saga_id = :id
+  AND step LIKE 'local/%';
+
 -- name: barrier_savepoint
 -- A refusal promises that nothing was done, whatever the handler wrote before it refused.
 SAVEPOINT postrider_barrier;

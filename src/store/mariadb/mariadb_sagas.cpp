@@ -12,7 +12,8 @@ namespace mariadb = store::mariadb;
 }  // namespace
 
 SagaTransaction::SagaTransaction(st_mysql* connection, const SchemaNames& names)
-    : owned_(std::make_unique<
+    : connection_(connection),
+      owned_(std::make_unique<
              store::BorrowedSession<mariadb::MariadbDialect, mariadb::BorrowedMariadb>>(connection,
                                                                                         names)) {}
 

@@ -98,7 +98,8 @@ class PostgresSagaStore final : public SagaStore, public BinarySession {
 }  // namespace store::postgres
 
 SagaTransaction::SagaTransaction(pg_conn* connection, const SchemaNames& names)
-    : owned_(std::make_unique<store::postgres::LibpqSession>(connection, names)) {}
+    : connection_(connection),
+      owned_(std::make_unique<store::postgres::LibpqSession>(connection, names)) {}
 
 std::unique_ptr<SagaStore> make_postgres_saga_store(PostgresOptions options) {
   return std::make_unique<store::postgres::PostgresSagaStore>(std::move(options));

@@ -12,7 +12,8 @@ namespace sqlite = store::sqlite;
 }  // namespace
 
 SagaTransaction::SagaTransaction(sqlite3* database, const SchemaNames& names)
-    : owned_(
+    : connection_(database),
+      owned_(
           std::make_unique<store::BorrowedSession<sqlite::SqliteDialect, sqlite::BorrowedSqlite>>(
               database, names)) {}
 
