@@ -28,6 +28,7 @@ demo: ## Install what is needed, build, and show two services, a relay between t
 test: ## Install what is needed, build, and run the tests; T=unit,cli for some labels only
 	scripts/install-deps run build test
 	scripts/fetch-kafka
+	scripts/fetch-mermaid
 	$(MAKE) build
 	scripts/run-tests --build-dir build/$(PRESET) $(T)
 
