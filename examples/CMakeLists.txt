@@ -45,11 +45,22 @@ target_link_libraries(postrider_examples_shop
 postrider_example(shop SOURCES shop/main.cpp DEPENDS postrider_examples_shop)
 
 add_library(postrider_examples_order_saga STATIC
+  order_saga/participants.hpp
   order_saga/place_order.hpp
+  order_saga/query.hpp
   order_saga/services.hpp order_saga/services.cpp)
 postrider_compile_flags(postrider_examples_order_saga)
 target_link_libraries(postrider_examples_order_saga PUBLIC postrider_examples_common postrider::saga)
 postrider_example(order_saga SOURCES order_saga/main.cpp DEPENDS postrider_examples_order_saga)
+
+if(TARGET postrider_store_postgres AND TARGET postrider_publisher_http AND POSTRIDER_HAS_RABBITMQ)
+  postrider_example(order_service
+    SOURCES
+      order_service/databases.hpp order_service/databases.cpp
+      order_service/main.cpp
+      order_service/network.hpp order_service/network.cpp
+    DEPENDS saga store_postgres consumer_amqp publisher_amqp publisher_http postrider_dep_libpq)
+endif()
 
 postrider_example(embedded_worker
   SOURCES jobs/embedded_worker.cpp

@@ -73,16 +73,7 @@ void Database::script(const std::string& sql) {
 }
 
 std::vector<SqlRow> Database::run(std::string_view sql, std::initializer_list<SqlValue> values) {
-  const auto statement = prepare(handle_, sql);
-  int index = 0;
-  for (const auto& value : values)
-    expect(handle_, bind(statement.get(), ++index, value), SQLITE_OK);
-  std::vector<SqlRow> rows;
-  int step = sqlite3_step(statement.get());
-  for (; step == SQLITE_ROW; step = sqlite3_step(statement.get()))
-    rows.push_back(row_of(statement.get()));
-  expect(handle_, step, SQLITE_DONE);
-  return rows;
+  return run_statement(handle_, sql, values);
 }
 
 std::string Database::value(std::string_view sql, std::initializer_list<SqlValue> values) {
@@ -93,6 +84,20 @@ std::string Database::value(std::string_view sql, std::initializer_list<SqlValue
 
 std::int64_t Database::number(std::string_view sql, std::initializer_list<SqlValue> values) {
   return std::stoll(value(sql, values));
+}
+
+std::vector<SqlRow> run_statement(sqlite3* handle, std::string_view sql,
+                                  std::initializer_list<SqlValue> values) {
+  const auto statement = prepare(handle, sql);
+  int index = 0;
+  for (const auto& value : values)
+    expect(handle, bind(statement.get(), ++index, value), SQLITE_OK);
+  std::vector<SqlRow> rows;
+  int step = sqlite3_step(statement.get());
+  for (; step == SQLITE_ROW; step = sqlite3_step(statement.get()))
+    rows.push_back(row_of(statement.get()));
+  expect(handle, step, SQLITE_DONE);
+  return rows;
 }
 
 void create_postrider_tables(const std::string& path) {

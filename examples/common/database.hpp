@@ -56,6 +56,10 @@ class Database {
   sqlite3* handle_ = nullptr;
 };
 
+/// `Database::run` on a borrowed handle.
+std::vector<SqlRow> run_statement(sqlite3* handle, std::string_view sql,
+                                  std::initializer_list<SqlValue> values = {});
+
 /// Brings the tables of Postrider into the database, as `postrider migrate` does.
 void create_postrider_tables(const std::string& path);
 

@@ -7,18 +7,14 @@
 #include <postrider/sqlite.hpp>
 #include <postrider/store/sqlite.hpp>
 
+#include "order_saga/participants.hpp"
+
 namespace examples {
 namespace {
 
 using postrider::Deadline;
 using postrider::Event;
-using postrider::Refused;
 using postrider::Result;
-using postrider::StepAnswer;
-using postrider::Succeeded;
-
-constexpr std::int64_t card_limit_cents = 100'000;
-constexpr const char* in_stock = "SELECT 100 + coalesce(sum(items), 0) FROM movements";
 
 postrider::RouteBinding local_route(const std::string& name, postrider::LocalHandler handler) {
   postrider::RouteBinding binding;
@@ -42,51 +38,25 @@ postrider::RouteBinding route_to(Service& service) {
 
 }  // namespace
 
-Service::Service(const std::string& folder, const std::string& service_name,
-                 const std::string& schema)
-    : name(service_name), path(folder + "/" + service_name + ".db"), database(path) {
+Service::Service(const std::string& folder, const std::string& service_name)
+    : name(service_name),
+      path(folder + "/" + name + ".db"),
+      database(path),
+      participant(participant_of<sqlite3*>(name)) {
   create_postrider_tables(path);
-  database.script(schema);
+  database.script(order_schemas.at(name));
 }
 
 Services::Services(const std::string& folder)
-    : orders(folder, "orders", "CREATE TABLE IF NOT EXISTS orders (id TEXT PRIMARY KEY)"),
-      stock(folder, "stock", "CREATE TABLE IF NOT EXISTS movements (items INTEGER)"),
-      payment(folder, "payment", "CREATE TABLE IF NOT EXISTS charges (cents INTEGER)"),
-      shipping(folder, "shipping", "CREATE TABLE IF NOT EXISTS parcels (order_id TEXT)") {
+    : orders(folder, "orders"),
+      stock(folder, "stock"),
+      payment(folder, "payment"),
+      shipping(folder, "shipping") {
   if (const auto added = sagas_.add(place_order()); !added)
     throw std::runtime_error(describe(added.error()));
-  add_handlers();
   add_relay(orders, {&stock, &payment, &shipping});
   for (const auto* service : {&stock, &payment, &shipping})
     add_relay(*service, {});
-}
-
-// None of these handlers is idempotent. The barrier runs each at most once per saga.
-void Services::add_handlers() {
-  // [participant]
-  stock.participant.on<ReserveStock>([this](sqlite3*, const ReserveStock& command) -> StepAnswer<> {
-    if (stock.database.number(in_stock) < command.items) return Refused{"out_of_stock"};
-    stock.database.run("INSERT INTO movements VALUES (?)", {-command.items});
-    return Succeeded{};
-  });
-  stock.participant.undo<ReleaseStock>([this](sqlite3*, const ReleaseStock& undo) -> StepAnswer<> {
-    stock.database.run("INSERT INTO movements VALUES (?)", {undo.items});
-    return Succeeded{};
-  });
-  // [participant]
-
-  payment.participant.on<Charge>([this](sqlite3*, const Charge& command) -> StepAnswer<Charged> {
-    if (command.cents > card_limit_cents) return Refused{"card_declined"};
-    return Charged{
-        payment.database.number("INSERT INTO charges VALUES (?) RETURNING rowid", {command.cents})};
-  });
-  payment.participant.answers<QueryCharge>();
-
-  shipping.participant.on<Ship>([this](sqlite3*, const Ship& command) -> StepAnswer<> {
-    shipping.database.run("INSERT INTO parcels VALUES (?)", {command.order});
-    return Succeeded{};
-  });
 }
 
 // The relays take turns here, so their routes can share one connection to the orders.

@@ -22,7 +22,7 @@ namespace examples {
 enum class Health { up, replies_delayed, down };
 
 struct Service {
-  Service(const std::string& folder, const std::string& service_name, const std::string& schema);
+  Service(const std::string& folder, const std::string& service_name);
 
   std::string name;
   std::string path;
@@ -57,7 +57,6 @@ class Services {
     std::unique_ptr<postrider::Relay> relay;
   };
 
-  void add_handlers();
   postrider::RouteBinding route_to_orchestrator();
   void add_relay(const Service& service, const std::vector<Service*>& participants);
   void deliver_all();

@@ -23,6 +23,8 @@ function(postrider_python_tests module class label)
 endfunction()
 
 postrider_python_tests(daemon_test Daemons process)
+postrider_python_tests(log_faults_test LogFaults process)
+postrider_python_tests(saga_participant_test SagaParticipant sagas)
 postrider_python_tests(metrics_test Metrics process)
 postrider_python_tests(api_test Api cli)
 postrider_python_tests(security_test Security security)

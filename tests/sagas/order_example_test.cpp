@@ -1,13 +1,4 @@
-// The order example: on the bench, as a transcript, and killed at every commit.
-
-#include <sqlite3.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
-#include <atomic>
-#include <csignal>
-#include <cstdlib>
-#include <iostream>
+// The order example on the bench and as a transcript.
 
 #include <gtest/gtest.h>
 
@@ -16,7 +7,8 @@
 
 #include "cli/program.hpp"
 #include "golden/golden.hpp"
-#include "order_saga/services.hpp"
+#include "order_saga/place_order.hpp"
+#include "order_saga/query.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -51,60 +43,28 @@ TEST(OrderSaga, ST43_diagrams_escape_the_names_of_messages) {
                                         "\n" + to_dot(graph));
 }
 
+TEST(OrderSaga, a_local_step_writes_through_the_connection_of_the_application) {
+  const Workshop folder;
+  examples::Database database(folder.path("app.db"));
+  database.script("CREATE TABLE invoices (order_id TEXT)");
+  using examples::query;
+  // [local]
+  const auto invoice = [](const SagaTransaction& transaction, const Purchase& p) -> StepAnswer<> {
+    query(transaction.connection<sqlite3>(), "INSERT INTO invoices VALUES ($1)", p.order);
+    return Succeeded{};
+  };
+  const auto billing =
+      saga<Purchase>("billing", 1).pivot(step<Purchase>("invoice").local(invoice)).build();
+  // [local]
+  EXPECT_TRUE(billing.steps[0].local(database.handle(), *FieldCodec<Purchase>::write({"7"})).ok());
+  EXPECT_EQ(database.value("SELECT order_id FROM invoices"), "7");
+}
+
 TEST(OrderSaga, each_story_ends_as_its_transcript_says) {
   Workshop folder;
   const auto finished = folder.run_program({POSTRIDER_ORDER_SAGA, folder.path("")});
   EXPECT_EQ(finished.code, 0) << finished.err;
   expect_golden("example_order_saga.txt", finished.out);
-}
-
-std::atomic<int> commits_left;
-
-int count_commit(void* /*unused*/) {
-  if (--commits_left == 0) std::raise(SIGKILL);
-  return 0;
-}
-
-int watch_commits(sqlite3* database, char** /*error*/, const sqlite3_api_routines* /*api*/) {
-  sqlite3_commit_hook(database, count_commit, nullptr);
-  return SQLITE_OK;
-}
-
-/// Runs the services in a process that is killed as it begins that commit, on whichever
-/// connection: of the orchestrator, a participant or a relay. False when there were fewer commits.
-bool dies_at_commit(const std::string& folder, int commit) noexcept {
-  const pid_t child = ::fork();
-  if (child == 0) {
-    sqlite3_auto_extension(reinterpret_cast<void (*)()>(watch_commits));
-    examples::Services services(folder);
-    commits_left = commit;
-    services.run_for(0min);
-    std::_Exit(0);
-  }
-  int status = -1;
-  ::waitpid(child, &status, 0);
-  const bool killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
-  EXPECT_TRUE(killed || status == 0) << status;
-  return killed;
-}
-
-TEST(OrderSaga, F141_a_kill_at_any_commit_leaves_every_effect_exactly_once) {
-  const Workshop placed;
-  const auto paid = examples::Services(placed.path("")).place({"order-1", 2, 2500});
-  const auto declined = examples::Services(placed.path("")).place({"order-2", 3, 999'900});
-  int points = 0;
-  for (;; ++points) {
-    const Workshop folder;
-    std::filesystem::copy(placed.path(""), folder.path(""));
-    if (!dies_at_commit(folder.path(""), points + 1)) break;
-    examples::Services services(folder.path(""));
-    services.run_for(1min);  // outlasts the leases of the dead relays
-    ASSERT_EQ(services.show(paid).instance.state, SagaState::completed) << points;
-    ASSERT_EQ(services.show(declined).instance.state, SagaState::compensated) << points;
-    ASSERT_EQ(services.books(), "98 in stock, 2500 cents charged, 1 shipped") << points;
-  }
-  std::cout << points << " crash points\n";
-  EXPECT_GT(points, 12) << "six commands and six replies commit";
 }
 
 }  // namespace

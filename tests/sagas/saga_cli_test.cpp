@@ -166,6 +166,19 @@ TEST_F(SagaCli, the_daemon_fires_timers_by_itself) {
   EXPECT_EQ(daemon->finish().code, 0);
 }
 
+TEST_F(SagaCli, the_daemon_deletes_a_finished_saga_after_the_retention_of_receipts) {
+  place();
+  reply("refused");
+  const auto aged = folder_.run_program(
+      {"sqlite3", "app.db",
+       "UPDATE saga_instances SET finished_at = '2020-01-01T00:00:00.000000Z'"});
+  ASSERT_EQ(aged.code, 0) << aged.err;
+  folder_.variables["POSTRIDER_RELAY_SLEEP"] = "50ms";
+  const auto daemon = folder_.start({"relay", "--loop"});
+  EXPECT_TRUE(daemon->says("receipts")) << daemon->err();
+  EXPECT_EQ(run({"saga", "list"}), "There are none.\n");
+}
+
 TEST_F(SagaCli, a_file_is_drawn_and_its_faults_are_named_with_their_lines) {
   saga({"--help"});
   saga({"locks"});

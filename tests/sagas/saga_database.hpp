@@ -38,6 +38,9 @@ class DriverConnection final : public ApplicationConnection {
 struct SagaDatabase {
   std::function<std::unique_ptr<ApplicationConnection>()> connect;
   std::function<std::unique_ptr<SagaStore>()> own_connection;
+  std::function<std::unique_ptr<Store>()> relay_store;
+  std::function<std::unique_ptr<Purger>()> purger;
+  std::string url;  ///< for the command line
 };
 
 inline SchemaNames saga_names() {

@@ -1,5 +1,8 @@
 #include "sagas/saga_fixture.hpp"
 
+#include <postrider/saga/local_publisher.hpp>
+
+#include "common/silent_observer.hpp"
 #include "store/common/headers_codec.hpp"
 
 namespace postrider::testing {
@@ -26,7 +29,8 @@ void SagaSuite::SetUp() {
   }
   connection_ = database_.connect();
   for (const auto* statement :
-       {"DELETE FROM effects", "DELETE FROM shop_outbox_events", "DELETE FROM shop_inbox_receipts",
+       {"DELETE FROM effects", "DELETE FROM shop_outbox_deliveries",
+        "DELETE FROM shop_outbox_events", "DELETE FROM shop_inbox_receipts",
         "DELETE FROM shop_saga_instances", "DELETE FROM shop_saga_keys",
         "DELETE FROM shop_saga_locks", "DELETE FROM shop_saga_definitions"}) {
     sql({"clear", statement, {}, {}});
@@ -80,6 +84,32 @@ void SagaSuite::advance(milliseconds duration) {
   clock_.advance(end - clock_.wall());
 }
 
+PassReport SagaSuite::relay_pass(std::unique_ptr<Publisher> to,
+                                 const std::vector<std::string>& types) {
+  std::vector<RouteBinding> routes;
+  auto& route = routes.emplace_back(RouteBinding{{}, std::move(to)}).route;
+  route.name = "test";
+  route.destination = "test:";
+  route.events = types;
+  route.order = Order::none;
+  route.retry_delays = {1s};
+  RelayOptions options;
+  options.store_timeout = 60s;
+  examples::SilentObserver observer;
+  const auto random = system_random();
+  return must(Relay(database_.relay_store(), std::move(routes), options, clock_, *random, observer)
+                  .run_once());
+}
+
+PassReport SagaSuite::relay_pass() {
+  const auto connection = database_.connect();
+  const auto orchestrate = [&](const Event& message, Deadline) {
+    const auto handled = within(*connection, [&](Tx tx) { return sagas_.handle(tx, message); });
+    return handled ? Result<void>() : handled.error();
+  };
+  return relay_pass(make_local_publisher(orchestrate), {"*"});
+}
+
 Result<SagaDetail> SagaSuite::intervene(SagaAction what, const std::string& step) {
   auto result = within(*database_.own_connection(), [&](Tx tx) {
     return operations_.intervene(tx, id_, {what, step, "Zoë", "checked"});
@@ -93,13 +123,16 @@ Result<void> SagaSuite::participate(Tx tx, const Event& command, const SagaReply
                     : command.type == "undo" ? CommandKind::undo
                                              : CommandKind::question;
   return answer_command(tx, command, kind, [&]() -> Result<SagaReply> {
-    const auto noted = tx.session().run({"effect",
-                                         "INSERT INTO effects SELECT count(*), :what FROM effects",
-                                         {{":what", name_of(command)}},
-                                         {}});
+    const auto noted = note_effect(tx, name_of(command));
     if (!noted) return noted.error();
     return content;
   });
+}
+
+Result<void> SagaSuite::note_effect(Tx tx, const std::string& what) {
+  const auto noted = tx.session().run(
+      {"effect", "INSERT INTO effects SELECT count(*), :what FROM effects", {{":what", what}}, {}});
+  return noted ? Result<void>() : noted.error();
 }
 
 std::string SagaSuite::served(const Event& command, const SagaReply& content) {

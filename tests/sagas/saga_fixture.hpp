@@ -11,6 +11,7 @@
 
 #include <gmock/gmock.h>
 
+#include <postrider/relay.hpp>
 #include <postrider/saga.hpp>
 #include <postrider/saga/operations.hpp>
 #include <postrider/saga/participant.hpp>
@@ -124,10 +125,15 @@ class SagaSuite : public ::testing::Test {
   void succeed(std::string_view steps);
   /// Moves the clock, and delivers every timer at its time, stale ones too.
   void advance(milliseconds duration);
+  /// Instead of the test as the transport: one pass of a real relay, which retries once after 1 s.
+  PassReport relay_pass(std::unique_ptr<Publisher> to, const std::vector<std::string>& types);
+  /// Everything to the orchestrator.
+  PassReport relay_pass();
   Result<SagaDetail> intervene(SagaAction what, const std::string& step = {});
 
   /// A participant that notes its effect, then answers `content`.
   static Result<void> participate(Tx tx, const Event& command, const SagaReply& content);
+  static Result<void> note_effect(Tx tx, const std::string& what);
   /// The reply that it writes: "ok", "refused undone".
   std::string served(const Event& command, const SagaReply& content = success);
 

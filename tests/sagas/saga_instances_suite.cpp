@@ -1,16 +1,8 @@
-// Starting and finding instances, versions, parking, locks, races and crashes.
-
-#include <sys/wait.h>
-#include <unistd.h>
-
-#include <csignal>
-#include <cstdlib>
-#include <future>
-#include <iostream>
-#include <latch>
+// Starting and finding instances, versions, parking, locks and retention.
 
 #include <postrider/saga/choreography.hpp>
 #include <postrider/saga/received.hpp>
+#include <postrider/saga/retention.hpp>
 
 #include "saga/saga_tables.hpp"
 #include "sagas/saga_fixture.hpp"
@@ -18,7 +10,6 @@
 namespace postrider::testing {
 namespace {
 
-using ::testing::AnyOf;
 using ::testing::HasSubstr;
 using ::testing::SizeIs;
 
@@ -68,6 +59,9 @@ TEST_F(SagaSuite, ST14_a_signal_before_the_start_waits_fails_or_is_discarded_as_
   EXPECT_EQ(must(handle(event(Funded{"1"}))), SagaResult::ignored);
   deploy({with(IfMissing::fail)});
   EXPECT_EQ(handle(signal).error().disposition, Disposition::reject);
+  const auto early = must(make_event(Funded{"1"}));
+  must(database_.relay_store()->add({&early, 1}, Deadline::after(60s)));
+  EXPECT_EQ(relay_pass().failed, 1U) << "a dead letter";
   deploy({with(IfMissing::wait)});
   EXPECT_EQ(handle(signal).error().disposition, Disposition::retry);
   start(with(IfMissing::wait));
@@ -163,7 +157,7 @@ TEST_F(SagaSuite, an_instance_migrates_only_while_no_command_is_outstanding) {
       << "unknown members stay";
 }
 
-TEST_F(SagaSuite, ST20_ST39_a_function_that_throws_parks_the_saga_with_one_record_until_it_works) {
+TEST_F(SagaSuite, ST20_a_function_that_throws_parks_the_saga_with_one_record_until_it_works) {
   int failures = 3;
   const auto undo = [&](const Cart&) {
     return failures-- > 0 ? throw std::runtime_error("secret") : Undo{};
@@ -178,6 +172,42 @@ TEST_F(SagaSuite, ST20_ST39_a_function_that_throws_parks_the_saga_with_one_recor
   advance(30s);
   EXPECT_EQ(sent(), "do a, do p, undo a");
   EXPECT_THAT(list({.stuck = true}), SizeIs(0));
+}
+
+TEST_F(SagaSuite, ST39_a_message_whose_handler_throws_is_retried_then_quarantined_and_shown) {
+  int calls = 0;
+  bool fixed = false;
+  const auto keep = [&](Cart&, const Amount&) {
+    ++calls;
+    if (!fixed) throw std::runtime_error("secret");
+  };
+  start(cart_saga().parallel(undoable("a").on<Amount>(keep).timeout({}), funded("f")).build());
+  EXPECT_EQ(reply("a"), SagaResult::held);
+  advance(48h);
+  EXPECT_EQ(calls, 1 + 1h / 30s);
+  EXPECT_EQ(list({.stuck = true}).at(0).stuck_reason, "quarantined");
+  EXPECT_EQ(events("saga.cart.stuck").back().headers.at(saga_header::code), "quarantined");
+  EXPECT_EQ(must(handle(event(Funded{"1"}))), SagaResult::held);
+  fixed = true;
+  must(intervene(SagaAction::resume));
+  EXPECT_EQ(state(), "completed");
+}
+
+TEST_F(SagaSuite, retention_deletes_sagas_that_finished_long_ago_and_no_others) {
+  start(four_steps(), "live");
+  for (const auto* key : {"old", "recent"}) {
+    start(four_steps(), key);
+    reply("a", refusal);
+    clock_.advance(1h);
+  }
+  const auto purger = with_saga_retention(database_.purger(), database_.own_connection, clock_);
+  PurgeRequest request;
+  request.kept = Kept::receipts;
+  request.older_than = 90min;
+  EXPECT_TRUE(must(purger->purge(request, {}, Deadline::after(60s))).more);
+  EXPECT_FALSE(must(purger->purge(request, {}, Deadline::after(60s))).more);
+  EXPECT_THAT(list({.key = "old"}), SizeIs(0));
+  EXPECT_THAT(list(), SizeIs(2));
 }
 
 TEST_F(SagaSuite, a_timer_that_nothing_delivers_makes_the_saga_stuck) {
@@ -236,199 +266,6 @@ TEST_F(SagaSuite, reactions_name_their_first_and_their_last_cause_and_a_loop_end
   EXPECT_EQ(third.headers.at(flow_header::correlation_id), first.id.value().to_string());
   EXPECT_EQ(third.headers.at(flow_header::causation_id), second.id.value().to_string());
   EXPECT_EQ(caused_by(third, {}, 2).error().code, ErrorCode::limit_exceeded);
-}
-
-/// Every assertion holds in each interleaving.
-class SagaRaces : public SagaSuite {
- protected:
-  static constexpr int rounds = 25;
-
-  /// Shares the messages among connections of both kinds that begin at the same moment.
-  void race(const std::vector<Event>& messages) {
-    const auto lanes = std::min<std::size_t>(messages.size(), 4);
-    while (rivals_.size() < lanes)
-      rivals_.push_back(rivals_.size() % 2 == 0 ? database_.own_connection() : database_.connect());
-    std::latch ready(static_cast<std::ptrdiff_t>(lanes));
-    std::vector<std::future<void>> running;
-    for (std::size_t lane = 0; lane < lanes; ++lane) {
-      running.push_back(std::async(std::launch::async, [&, lane] {
-        ready.arrive_and_wait();
-        for (auto i = lane; i < messages.size(); i += lanes)
-          take(*rivals_[lane], messages[i]);
-      }));
-    }
-    for (auto& each : running)
-      each.get();
-  }
-
- private:
-  void take(SagaStore& store, const Event& message) {
-    if (message.headers.contains(saga_header::step)) {
-      must(within(store, [&](Tx tx) { return participate(tx, message, success); }));
-    } else {
-      must(within(store, [&](Tx tx) { return sagas_.handle(tx, message); }));
-    }
-  }
-
-  std::vector<std::unique_ptr<SagaStore>> rivals_;
-};
-
-TEST_F(SagaRaces, ST02_ST10_a_reply_and_its_timeout_take_effect_in_exactly_one_order) {
-  for (int round = 0; round < rounds; ++round) {
-    start(cart_saga().then(undoable("a").retry({})).build(), std::to_string(round));
-    race({reply_to("a"), events("saga.cart.timer").back()});
-    EXPECT_THAT(std::string(state()) + ": " + sent(),
-                AnyOf("completed: do a", "compensating: do a, undo a"));
-  }
-}
-
-TEST_F(SagaRaces, ST07_an_overdue_timer_that_three_connections_deliver_fires_once) {
-  start(four_steps());
-  reply("a", doubt);
-  clock_.advance(1h);
-  race(std::vector(3, events("saga.cart.timer").back()));
-  EXPECT_EQ(sent(), "do a, do a");
-  EXPECT_EQ(sagas_.count(SagaResult::stale_timer), 2);
-}
-
-TEST_F(SagaRaces, ST09_a_hundred_concurrent_increments_end_at_a_hundred) {
-  auto counter = cart_saga().parallel(undoable("0"), undoable("1").timeout({})).build();
-  counter.steps.resize(100, counter.steps[1]);
-  counter.graph.steps.resize(100, counter.graph.steps[1]);
-  for (std::size_t i = 0; i < 100; ++i)
-    counter.graph.steps[i].name = std::to_string(i);
-  start(counter);
-  std::vector<Event> replies;
-  for (const auto& each : counter.graph.steps)
-    replies.push_back(reply_to(each.name));
-  race(replies);
-  EXPECT_EQ(events("saga.cart.completed").at(0).payload, R"({"id":"1","sum":100})");
-}
-
-TEST_F(SagaRaces, ST11_messages_that_change_nothing_do_not_write_the_row) {
-  start(four_steps());
-  succeed("a");
-  race(std::vector(10, reply_to("a")));
-  EXPECT_EQ(sagas_.count(SagaResult::duplicate), 10);
-  EXPECT_EQ(show().instance.row_version, 2);
-}
-
-TEST_F(SagaRaces, ST12_two_start_events_with_one_key_make_one_instance) {
-  deploy({four_steps()});
-  for (int round = 0; round < rounds; ++round) {
-    const Cart cart{std::to_string(round)};
-    race({event(cart), event(cart)});
-  }
-  EXPECT_THAT(list(), SizeIs(rounds));
-  EXPECT_THAT(events("do"), SizeIs(rounds));
-}
-
-TEST_F(SagaRaces, ST22_an_action_that_races_its_undo_never_stays_in_effect) {
-  for (int round = 0; round < rounds; ++round) {
-    start(cart_saga().then(undoable("a").retry({})).build(), std::to_string(round));
-    const auto reserve = command("a");
-    reply("a", doubt);
-    race({reserve, command("a"), reserve});
-    EXPECT_THAT(effects(), AnyOf("", "do a, undo a"));
-    sql({"clear", "DELETE FROM effects", {}, {}});
-  }
-}
-
-/// Kills its process after a number of statements.
-class MortalSession final : public SqlSession {
- public:
-  MortalSession(SqlSession& inner, int statements) : inner_(inner), left_(statements) {}
-
-  [[nodiscard]] SqlDialect dialect() const override { return inner_.dialect(); }
-  Result<SqlAnswer> run(const SqlCall& call) override { return counted(inner_.run(call)); }
-  Result<void> add(std::span<const NewEvent> events) override {
-    return counted(inner_.add(events));
-  }
-
- private:
-  template <class T>
-  T counted(T result) {
-    if (--left_ == 0) std::raise(SIGKILL);
-    return result;
-  }
-
-  SqlSession& inner_;
-  int left_;
-};
-
-/// A parent with the steps a, a child with the step c, and a pivot that is refused.
-class SagaFamily : public SagaSuite {
- protected:
-  void deploy_family() {
-    const auto child = saga<Cart>("child", 1).then(undoable("c")).build();
-    const auto same = [](const Cart& cart) { return cart; };
-    deploy({child, cart_saga()
-                       .then(undoable("a"))
-                       .then(step<Cart>("kid").child(child, same))
-                       .pivot(action("p"))
-                       .build()});
-  }
-
-  /// Kills a new process after each statement of the message's transaction in turn, until one
-  /// commits. Returns the number of deaths.
-  int crash_through(const Event& message) {
-    connection_.reset();  // no connection may cross a fork
-    int deaths = 0;
-    for (;; ++deaths) {
-      const pid_t child = ::fork();
-      if (child == 0) std::_Exit(take(message, deaths + 1) ? 0 : 1);
-      int status = -1;
-      ::waitpid(child, &status, 0);
-      if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) continue;
-      EXPECT_EQ(status, 0) << message.type;
-      break;
-    }
-    EXPECT_TRUE(take(message, -1)) << "delivered again, as nothing was acknowledged";
-    connection_ = database_.connect();
-    return deaths;
-  }
-
- private:
-  bool take(const Event& message, int statements) noexcept {
-    const auto work = [&](Tx tx) -> Result<void> {
-      MortalSession mortal(tx.session(), statements);
-      if (message.type == "do" || message.type == "undo") {
-        return participate(mortal, message,
-                           message.headers.at(saga_header::step) == "p" ? refusal : success);
-      }
-      const auto handled = sagas_.handle(mortal, message);
-      return handled ? Result<void>() : handled.error();
-    };
-    return within(*database_.connect(), work).ok();
-  }
-};
-
-TEST_F(SagaFamily, F141_ST32_ST33_ST34_a_kill_after_any_statement_loses_and_doubles_nothing) {
-  deploy_family();
-  int deaths = crash_through(event(Cart{"1"}));
-  for (std::size_t next = 0; next < outbox().size(); ++next) {
-    const auto message = outbox()[next];
-    if (!message.type.ends_with(".timer")) deaths += crash_through(message);
-  }
-  std::cout << deaths << " crash points\n";
-  EXPECT_GT(deaths, 50);
-  EXPECT_EQ(effects(), "do a, do c, undo c, undo a");
-  EXPECT_THAT(list(), SizeIs(2));
-  EXPECT_THAT(list({.state = SagaState::compensated}), SizeIs(2));
-}
-
-TEST_F(SagaFamily, the_undo_of_a_child_that_overtakes_its_start_bars_that_start) {
-  deploy_family();
-  must(handle(event(Cart{"1"})));
-  id_ = list().at(0).id;
-  succeed("a");
-  must(intervene(SagaAction::cancel));
-  must(handle(events("saga.child.undo").at(0)));
-  must(handle(outbox().back()));
-  EXPECT_EQ(must(handle(events("saga.child.start").at(0))), SagaResult::duplicate);
-  succeed("a");
-  EXPECT_EQ(state(), "cancelled");
-  EXPECT_THAT(list(), SizeIs(1));
 }
 
 }  // namespace

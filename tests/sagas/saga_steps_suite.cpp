@@ -223,7 +223,7 @@ TEST_F(SagaSuite, ST21_an_undo_that_no_participant_handles_never_ends_as_compens
   EXPECT_THAT(events("saga.cart.compensated"), SizeIs(0));
 }
 
-TEST_F(SagaSuite, ST03_ST28_a_repeated_cancel_is_no_error_and_does_not_stop_the_undo) {
+TEST_F(SagaSuite, ST28_a_repeated_cancel_is_no_error_and_does_not_stop_the_undo) {
   start(four_steps());
   succeed("a");
   must(intervene(SagaAction::cancel));
@@ -256,6 +256,17 @@ TEST_F(SagaSuite, a_step_skipped_by_its_condition_is_not_undone_and_one_skipped_
   succeed("b");
   EXPECT_EQ(sent(), "do b, do p, undo b");
   EXPECT_EQ(state(), "compensated");
+}
+
+TEST_F(SagaSuite, a_choice_runs_one_step_even_if_that_changes_the_condition) {
+  const auto empty = [](const Cart& cart) { return cart.sum == 0; };
+  start(cart_saga()
+            .choose(empty, undoable("a"), undoable("b"))
+            .choose(empty, undoable("c"), undoable("d"))
+            .build());
+  succeed("ad");
+  EXPECT_EQ(sent(), "do a, do d");
+  EXPECT_EQ(state(), "completed");
 }
 
 TEST_F(SagaSuite, ST22_ST23_an_undo_that_overtakes_its_action_does_nothing_and_bars_the_action) {

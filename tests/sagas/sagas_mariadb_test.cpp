@@ -11,7 +11,9 @@ SagaDatabase saga_database() {
     const std::shared_ptr<st_mysql> handle(session, static_cast<st_mysql*>(session->handle()));
     return std::make_unique<DriverConnection<st_mysql>>(handle, saga_names());
   };
-  return {connect, [database] { return make_mariadb_saga_store(database->options()); }};
+  return {connect, [database] { return make_mariadb_saga_store(database->options()); },
+          [database] { return make_mariadb_store(database->options()); },
+          [database] { return make_mariadb_purger(database->options()); }, database->options().url};
 }
 
 }  // namespace postrider::testing

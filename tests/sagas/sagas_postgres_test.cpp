@@ -1,5 +1,7 @@
 #include <libpq-fe.h>
 
+#include <algorithm>
+
 #include "backends/postgres_database.hpp"
 #include "sagas/saga_database.hpp"
 
@@ -12,7 +14,11 @@ SagaDatabase saga_database() {
     const std::shared_ptr<pg_conn> handle(PQconnectdb(database->conninfo().c_str()), PQfinish);
     return std::make_unique<DriverConnection<pg_conn>>(handle, saga_names());
   };
-  return {connect, [database] { return make_postgres_saga_store(database->options()); }};
+  auto url = "postgresql://?" + database->conninfo();
+  std::ranges::replace(url, ' ', '&');
+  return {connect, [database] { return make_postgres_saga_store(database->options()); },
+          [database] { return make_postgres_store(database->options()); },
+          [database] { return make_postgres_purger(database->options()); }, url};
 }
 
 }  // namespace postrider::testing

@@ -19,7 +19,9 @@ SagaDatabase saga_database() {
     return std::make_unique<DriverConnection<sqlite3>>(
         std::shared_ptr<sqlite3>(handle, sqlite3_close), options.names);
   };
-  return {connect, [options] { return make_sqlite_saga_store(options); }};
+  return {connect, [options] { return make_sqlite_saga_store(options); },
+          [options] { return make_sqlite_store(options); },
+          [options] { return make_sqlite_purger(options); }, "sqlite:" + options.path};
 }
 
 }  // namespace postrider::testing
