@@ -20,6 +20,15 @@ install(FILES postrider.toml DESTINATION /etc/postrider ${system})
 install(FILES sysusers.conf DESTINATION lib/sysusers.d RENAME postrider.conf ${system})
 install(FILES completion.bash DESTINATION share/bash-completion/completions RENAME postrider
         ${system})
+install(FILES completion.zsh DESTINATION share/zsh/vendor-completions RENAME _postrider ${system})
+install(FILES completion.fish DESTINATION share/fish/vendor_completions.d RENAME postrider.fish
+        ${system})
+install(CODE [[
+  set(man "$ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}/share/man")
+  execute_process(COMMAND "$<TARGET_FILE:postrider-manual>" man "${man}" COMMAND_ERROR_IS_FATAL ANY)
+  file(GLOB pages "${man}/man[15]/postrider*.[15]")
+  execute_process(COMMAND gzip -9 --no-name --force ${pages} COMMAND_ERROR_IS_FATAL ANY)
+  ]] ${system})
 install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" DESTINATION share/doc/postrider RENAME copyright
         ${system})
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/docs" "${PROJECT_SOURCE_DIR}/monitoring"

@@ -83,3 +83,9 @@ postrider_library(cli
 target_compile_definitions(postrider_cli PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")
 
 postrider_executable(postrider SOURCES main.cpp DEPENDS cli)
+
+# Writes the man pages and docs/reference. It is not installed.
+add_executable(postrider-manual manual_main.cpp)
+postrider_compile_flags(postrider-manual)
+target_link_libraries(postrider-manual PRIVATE postrider::cli postrider_dep_fmt)
+target_compile_definitions(postrider-manual PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")

@@ -73,31 +73,33 @@ std::size_t end_of_own_words(const std::vector<std::string>& words) {
   return static_cast<std::size_t>(exec - words.begin());
 }
 
-void collect_words(App& app, const std::string& command, std::vector<CommandWords>& all) {
-  CommandWords words{command, {}};
+std::map<std::string, OptionHelp> collect_options(App& app) {
+  std::map<std::string, OptionHelp> all;
   for (const auto* option : app.get_options()) {
-    for (const auto& name : option->get_lnames())
-      words.words.push_back("--" + name);
+    const auto& name = option->get_single_name();
+    const auto most_values = option->get_items_expected_max();
+    all.emplace(
+        name, OptionHelp{name, all.size(), option->get_description(),
+                         most_values == 0 ? "" : option->get_type_name(), option->get_positional(),
+                         most_values > 1, option->get_required()});
   }
-  for (auto* inner : app.get_subcommands([](const App*) { return true; })) {
-    words.words.push_back(inner->get_name());
-    collect_words(*inner, command.empty() ? inner->get_name() : command + " " + inner->get_name(),
-                  all);
-  }
-  all.push_back(std::move(words));
+  return all;
 }
 
 std::map<std::string, CommandHelp> collect_help(App& app, const std::string& command) {
-  CommandHelp help{app.get_description(), {}};
-  for (const auto* option : app.get_options()) {
-    help.options[option->get_single_name()] = {
-        option->get_description(),
-        option->get_items_expected_max() == 0 ? "" : option->get_type_name(),
-        option->get_positional(), option->get_items_expected_max() > 1, option->get_required()};
-  }
-  std::map<std::string, CommandHelp> all{{command, std::move(help)}};
-  for (auto* inner : app.get_subcommands([](const App*) { return true; }))
+  CommandHelp help{command.empty() ? "postrider" : "postrider " + command,
+                   app.get_description(),
+                   app.get_footer(),
+                   {},
+                   collect_options(app)};
+  constexpr std::string_view heading = "Examples:\n";
+  if (help.examples.starts_with(heading)) help.examples.erase(0, heading.size());
+  std::map<std::string, CommandHelp> all;
+  for (auto* inner : app.get_subcommands([](const App*) { return true; })) {
+    help.subcommands.push_back({inner->get_name(), inner->get_description()});
     all.merge(collect_help(*inner, (command.empty() ? "" : command + " ") + inner->get_name()));
+  }
+  all.emplace(command, std::move(help));
   return all;
 }
 
@@ -131,11 +133,11 @@ std::variant<Options, HelpText, UsageError> parse_command_line(int count,
   return options;
 }
 
-std::vector<CommandWords> command_words() {
-  Options options;
-  std::vector<CommandWords> all;
-  collect_words(*make_app(options), "", all);
-  return all;
+std::vector<OptionHelp> options_in_order(const CommandHelp& command) {
+  std::vector<OptionHelp> ordered(command.options.size());
+  for (const auto& [name, option] : command.options)
+    ordered[option.position] = option;
+  return ordered;
 }
 
 const std::map<std::string, CommandHelp>& command_help() {

@@ -1,4 +1,5 @@
 #pragma once
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
@@ -21,26 +22,29 @@ struct UsageError {
 [[nodiscard]] std::variant<Options, HelpText, UsageError> parse_command_line(
     int count, const char* const* arguments);
 
-/// A command with its options, for completion.
-struct CommandWords {
-  std::string command;             ///< "" for the program itself, "dead", "dead retry", …
-  std::vector<std::string> words;  ///< subcommands and long options
-};
-[[nodiscard]] std::vector<CommandWords> command_words();
-
 /// What the help says about one option or positional argument.
 struct OptionHelp {
+  std::string name;          ///< without the leading dashes
+  std::size_t position = 0;  ///< in the order of definition
   std::string purpose;
   std::string type_name;  ///< "N", "DURATION", …; empty for a flag
   bool positional = false;
   bool repeated = false;
   bool required = false;
 };
-struct CommandHelp {
+struct SubcommandHelp {
+  std::string name;
   std::string purpose;
-  std::map<std::string, OptionHelp> options;  ///< by name, without the leading dashes
 };
-/// By command: "dead retry".
+struct CommandHelp {
+  std::string invocation;  ///< "postrider dead retry"
+  std::string purpose;
+  std::string examples;  ///< preformatted, with the notes that follow them
+  std::vector<SubcommandHelp> subcommands;
+  std::map<std::string, OptionHelp> options;  ///< by name
+};
+/// By command: "dead retry"; "" is the program itself.
 [[nodiscard]] const std::map<std::string, CommandHelp>& command_help();
+[[nodiscard]] std::vector<OptionHelp> options_in_order(const CommandHelp& command);
 
 }  // namespace postrider::cli

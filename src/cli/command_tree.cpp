@@ -433,6 +433,8 @@ void add_rest(App& app, Options& options) {
                              "  source <(postrider completion bash)\n");
   completion->require_subcommand(1);
   command(*completion, "bash", "For bash", "  source <(postrider completion bash)\n");
+  command(*completion, "zsh", "For zsh", "  source <(postrider completion zsh)\n");
+  command(*completion, "fish", "For fish", "  postrider completion fish | source\n");
 }
 
 }  // namespace

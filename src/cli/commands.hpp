@@ -63,6 +63,6 @@ ExitCode run_token(const Options& options, Console& console);
 ExitCode run_audit(const Options& options, Console& console);
 ExitCode run_top(const Options& options, Console& console);
 ExitCode run_version(const Options& options, Console& console);
-ExitCode run_completion_bash(const Options& options, Console& console);
+ExitCode run_completion(const Options& options, Console& console);
 
 }  // namespace postrider::cli

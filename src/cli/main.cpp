@@ -70,7 +70,9 @@ constexpr std::array commands{
     Command{"audit", run_audit},
     Command{"top", run_top},
     Command{"version", run_version},
-    Command{"completion bash", run_completion_bash},
+    Command{"completion bash", run_completion},
+    Command{"completion zsh", run_completion},
+    Command{"completion fish", run_completion},
 };
 
 ExitCode run(int count, const char* const* arguments) {

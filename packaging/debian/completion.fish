@@ -1,0 +1,1 @@
+postrider completion fish | source

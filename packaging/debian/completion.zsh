@@ -1,0 +1,3 @@
+#compdef postrider
+eval "$(postrider completion zsh)"
+_postrider "$@"
