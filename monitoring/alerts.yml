@@ -75,6 +75,24 @@ groups:
           summary: "{{ $labels.route }} has {{ $value }} dead letters, which may hold up their aggregates."
           runbook: docs/operate/runbooks.md#dead-letters-and-poison-events
 
+      - alert: PostriderInboxDeadLetters
+        expr: max by (job, consumer, source) (postrider_inbox_messages{state="failed"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.consumer }} has given up {{ $value }} received messages."
+          runbook: docs/operate/runbooks.md#a-receiver-has-dead-letters
+
+      - alert: PostriderStuckSagas
+        expr: max by (job, saga, reason) (postrider_stuck_sagas) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} instances of {{ $labels.saga }} are stuck: {{ $labels.reason }}."
+          runbook: docs/operate/runbooks.md#a-saga-is-stuck
+
       - alert: PostriderHeldEvents
         expr: max by (job) (postrider_held_events) > 0
         for: 5m

@@ -3,6 +3,7 @@
 
 const TOKEN_KEY = 'postrider-token';
 const READ_TIMEOUT_MS = 30000;
+const SILENCE_MS = 10000; // the server writes to a stream every second
 
 export const session = {
   principal: null,
@@ -11,9 +12,10 @@ export const session = {
   get mayOperate() { return ['operator', 'admin'].includes(this.principal?.role); },
 };
 
+const credentials = (token) => (token ? { Authorization: `Bearer ${token}` } : {});
+
 async function request(path, options, token) {
-  const headers = { 'Content-Type': 'application/json' };
-  if (token) headers.Authorization = `Bearer ${token}`;
+  const headers = { 'Content-Type': 'application/json', ...credentials(token) };
   const response = await fetch(`api/v1/${path}`, { ...options, headers }).catch(() => {
     throw new Error('Postrider does not answer.');
   });
@@ -33,6 +35,30 @@ export function get(path, parameters = {}, token = session.token) {
 export function post(path, parameters = {}) {
   const body = JSON.stringify(withoutBlanks(parameters));
   return request(path, { method: 'POST', body }, session.token);
+}
+
+/**
+ * Passes each server-sent event to `receive`, until the stream ends, falls silent or is aborted by
+ * `controller`. `EventSource` cannot send a token.
+ */
+export async function subscribe(path, receive, controller) {
+  const unlessSilent = (promise) => {
+    const timer = setTimeout(() => controller.abort(), SILENCE_MS);
+    return promise.finally(() => clearTimeout(timer));
+  };
+  const headers = { Accept: 'text/event-stream', ...credentials(session.token) };
+  const response = await unlessSilent(fetch(`api/v1/${path}`, { headers, signal: controller.signal }));
+  if (!response.ok) return;
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  for (let rest = ''; ;) {
+    const { value, done } = await unlessSilent(reader.read());
+    if (done) return;
+    const events = (rest + value).split('\n\n');
+    rest = events.pop();
+    for (const event of events.filter((each) => each.startsWith('data:'))) {
+      receive(JSON.parse(`\n${event}`.replaceAll('\ndata:', '')));
+    }
+  }
 }
 
 /** Asks the page to load its data again now. */

@@ -1,11 +1,13 @@
-// Navigation and polling. A view is a function of the address's query that returns
+// Navigation and updates: the overview is pushed by a stream, or polled while there is none; lists
+// are polled. A view is a function of the address's query that returns
 // {elements, load?(), update(overview, loaded), destroy?()}.
 
-import { get, session } from './api.js';
+import { get, session, subscribe } from './api.js';
 import { signIn } from './dialogs.js';
 import { h, patch } from './dom.js';
-import { auditView, deadView, eventsView, jobsView, queuesView } from './lists.js';
+import { auditView, deadView, eventsView, inboxView, jobsView, queuesView } from './lists.js';
 import { overviewView } from './overview.js';
+import { sagasView } from './sagas.js';
 
 const REFRESH_MS = 2500;
 const VIEWS = [
@@ -14,6 +16,8 @@ const VIEWS = [
   { name: 'events', title: 'Events', make: eventsView },
   { name: 'jobs', title: 'Jobs', make: jobsView },
   { name: 'queues', title: 'Queues', make: queuesView },
+  { name: 'inbox', title: 'Inbox', make: inboxView },
+  { name: 'sagas', title: 'Sagas', make: sagasView },
   { name: 'audit', title: 'Audit', make: auditView },
 ];
 
@@ -21,6 +25,8 @@ const main = document.querySelector('main');
 let view;
 let timer;
 let latestRefresh = 0;
+let stream; // {controller, overview}
+let redraw; // with another overview; absent until the view has loaded
 
 /** Old numbers must not look current: with any trouble the view is dimmed. */
 function showTrouble(text) {
@@ -45,11 +51,35 @@ function requireSignIn() {
   if (!document.querySelector('dialog')) signIn();
 }
 
+function keepStreaming() {
+  if (stream || document.hidden) return;
+  const own = { controller: new AbortController() };
+  const receive = (overview) => {
+    own.overview = overview;
+    redraw?.(overview);
+  };
+  // The next poll reports why it ended.
+  const ended = () => {
+    own.controller.abort();
+    if (stream === own) stream = null;
+  };
+  stream = own;
+  subscribe('overview', receive, own.controller).then(ended, ended);
+}
+
+/** After a change or a sign-in, what was pushed is out of date. A hidden tab holds no connection. */
+function restart() {
+  stream?.controller.abort();
+  stream = null;
+  refresh();
+}
+
 async function refresh() {
   clearTimeout(timer);
   const turn = ++latestRefresh;
-  const [overview, loaded] = await Promise.allSettled([get('overview'), view.load?.()]);
+  const [overview, loaded] = await Promise.allSettled([stream?.overview ?? get('overview'), view.load?.()]);
   if (turn !== latestRefresh) return;
+  redraw = null;
   const error = overview.reason ?? loaded.reason;
   if (error?.status === 401) {
     requireSignIn();
@@ -57,9 +87,17 @@ async function refresh() {
   }
   timer = setTimeout(refresh, document.hidden ? 10 * REFRESH_MS : REFRESH_MS);
   main.hidden = false;
-  showTrouble(error?.message ?? overview.value.error);
   if (overview.value) showPrincipal(overview.value.principal);
-  if (!error) view.update(overview.value, loaded.value);
+  if (error) {
+    showTrouble(error.message);
+  } else {
+    redraw = (latest) => {
+      showTrouble(latest.error);
+      view.update(latest, loaded.value);
+    };
+    redraw(stream?.overview ?? overview.value);
+    keepStreaming();
+  }
   if (main.ariaBusy === 'true') performance.measure('view', 'navigate');
   main.ariaBusy = 'false';
 }
@@ -71,6 +109,7 @@ function navigate(event) {
   patch(document.querySelector('nav'), VIEWS.map((each) =>
     h('a', { href: `#${each.name}`, 'aria-current': each === chosen && 'page' }, each.title)));
   document.title = `${chosen.title} – Postrider`;
+  redraw = null;
   view?.destroy?.();
   view = chosen.make(new URLSearchParams(query));
   const heading = h('h1', { tabindex: '-1' }, chosen.title);
@@ -86,7 +125,7 @@ function signOut() {
 }
 
 document.getElementById('account').addEventListener('click', () => (session.token ? signOut() : signIn()));
-document.addEventListener('visibilitychange', refresh);
-window.addEventListener('refresh', refresh);
+document.addEventListener('visibilitychange', restart);
+window.addEventListener('refresh', restart);
 window.addEventListener('hashchange', navigate);
 navigate();

@@ -42,15 +42,15 @@ export function duration(ms) {
 }
 
 const TONES = {
-  good: ['active', 'routed', 'completed', 'running'],
-  warn: ['paused', 'held', 'late'],
-  bad: ['failed', 'dead', 'circuit open'],
+  good: ['active', 'routed', 'completed', 'running', 'ok'],
+  busy: ['sent', 'asking', 'waiting'],
+  warn: ['paused', 'held', 'late', 'compensating', 'undoing', 'unknown', 'refused'],
+  bad: ['failed', 'dead', 'circuit open', 'undo_failed', 'undecided', 'needs_decision', 'needs_version'],
 };
 
-export function badge(state) {
-  const tone = Object.keys(TONES).find((name) => TONES[name].includes(state)) ?? 'muted';
-  return h('span', { class: `badge ${tone}` }, state);
-}
+export const toneOf = (state) => Object.keys(TONES).find((name) => TONES[name].includes(state)) ?? 'muted';
+export const badge = (state, tone = toneOf(state)) =>
+  h('span', { class: `badge ${tone}` }, state.replaceAll('_', ' '));
 
 /** A column of counts; `tone` marks those that are not zero. */
 export const countColumn = (title, key, tone) =>
@@ -60,10 +60,10 @@ export const countColumn = (title, key, tone) =>
 export function table(name, columns, rows, empty) {
   if (rows.length === 0) return h('p', { class: 'empty' }, empty);
   const head = columns.map(([title, , kind]) => h('th', { scope: 'col', class: kind }, title));
-  const cell = (row, [, value, kind]) => {
+  const cell = (row, [label, value, kind]) => {
     const content = typeof value === 'function' ? value(row) : row[value];
     const title = typeof content === 'string' && content.length > 40 && content;
-    return h('td', { class: kind, title }, content ?? h('span', { class: 'muted' }, '–'));
+    return h('td', { class: kind, title, 'data-label': label }, content ?? h('span', { class: 'muted' }, '–'));
   };
   const body = rows.map((row) => h('tr', {}, columns.map((column) => cell(row, column))));
   return h('div', { class: 'scroll', role: 'region', 'aria-label': name, tabindex: '0' },

@@ -7,10 +7,10 @@ import {
 } from './dialogs.js';
 import { badge, card, countColumn, counted, duration, h, patch, table, time } from './dom.js';
 
-const PAGE_ROWS = 50;
+export const PAGE_ROWS = 50;
 const STATUSES = ['pending', 'dispatched', 'completed', 'failed', 'discarded', 'cancelled'];
 
-const timeColumn = (title, key) => [`${title} (UTC)`, (row) => time(row[key]), 'muted'];
+export const timeColumn = (title, key) => [`${title} (UTC)`, (row) => time(row[key]), 'muted'];
 
 function addressWith(parameters) {
   const given = Object.entries(parameters).filter(([, value]) => value);
@@ -18,10 +18,10 @@ function addressWith(parameters) {
 }
 
 /** Only the view's own fields: a link must not slip further parameters into a change. */
-const filterOf = (fields, query) => Object.fromEntries(fields.map(([, name]) => [name, query.get(name)]));
+export const filterOf = (fields, query) => Object.fromEntries(fields.map(([, name]) => [name, query.get(name)]));
 
 /** A field is [label, parameter, choices]. */
-function filterForm(fields, filter) {
+export function filterForm(fields, filter) {
   const control = ([label, name, choices]) => h('label', {}, label, choices
     ? h('select', { name }, ['', ...choices].map((each) =>
       new Option(each || 'any', each, false, each === filter[name])))
@@ -34,7 +34,7 @@ function filterForm(fields, filter) {
     fields.map(control), h('button', {}, 'Filter'));
 }
 
-const pagedView = ({ path, member = path, fields = [], columns }) => (query) => {
+const pagedView = ({ path, member = path, fields = [], columns, links = ['Newest', 'Older'] }) => (query) => {
   const filter = filterOf(fields, query);
   const after = query.get('after');
   const list = h('section', { class: 'card' });
@@ -45,8 +45,8 @@ const pagedView = ({ path, member = path, fields = [], columns }) => (query) => 
     update(overview, page) {
       const empty = page.next ? 'No match in this stretch. Try older rows.' : `No ${member} found.`;
       patch(list, table(member, columns, page[member], empty));
-      patch(pager, after && h('a', { href: addressWith(filter) }, 'Newest'),
-        page.next && h('a', { href: addressWith({ ...filter, after: page.next }) }, 'Older'));
+      patch(pager, after && h('a', { href: addressWith(filter) }, links[0]),
+        page.next && h('a', { href: addressWith({ ...filter, after: page.next }) }, links[1]));
     },
   };
 };
@@ -152,6 +152,34 @@ export function deadView(query) {
     },
   };
 }
+
+// ---- Inbox
+
+function inboxButton(id, verb, text, danger) {
+  const act = (reason) => post(`inbox/${verb.toLowerCase()}`, { ids: [id], reason }).then(() => 'Done.');
+  return operatorButton(verb, `message ${id}`,
+    () => confirmChange({ title: `${verb} message ${id}?`, text, verb: `${verb} message`, danger, act }));
+}
+
+export const inboxView = pagedView({
+  path: 'inbox',
+  member: 'messages',
+  links: ['Oldest', 'Newer'],
+  fields: [['Consumer', 'consumer'], ['Status', 'status', ['pending', 'failed']]],
+  columns: [
+    ['Consumer', 'consumer'],
+    ['Type', 'type'],
+    ['Status', (row) => badge(row.status)],
+    ['Aggregate', 'ordering_key'],
+    ['Failure', (row) => row.failure_code || null],
+    countColumn('Attempts', 'attempts'),
+    timeColumn('Received', 'received_at'),
+    ['Actions', ({ id, status }) => [
+      status === 'failed' && inboxButton(id, 'Discard', 'It will never be processed. This cannot be undone.', true),
+      inboxButton(id, 'Retry', 'It becomes due now, with all its attempts.'),
+    ], 'end'],
+  ],
+});
 
 // ---- Queues, workers, schedules
 

@@ -8,17 +8,25 @@ const LAG_LIMIT_MS = 5 * 60e3; // as the alert rule and `postrider check`
 
 const isLeased = (partition) => partition.owner != null && partition.remaining_ms != null;
 
-function findings({ status, open_circuits: circuits }) {
+function findings({ status, open_circuits: circuits, reload_refused: refused }) {
   const { held, failed } = status.total;
   const found = [];
   const add = (tone, ...text) => found.push({ tone, text });
   if (!status.partitions.some(isLeased)) add('bad', 'No relay is running.');
   if (status.lag_ms > LAG_LIMIT_MS) add('bad', `Delivery is ${duration(status.lag_ms)} behind.`);
   for (const [route, code] of Object.entries(circuits)) {
-    add('bad', `The destination of ${route} is not taking events (${code}). They wait in the database.`);
+    add('bad', 'The destination of the route ', h('strong', {}, route),
+      ` is not taking events (${code}). They wait in the database.`);
   }
+  if (refused) add('warn', 'The last reload was refused; the log says why. The old configuration is in use.');
   if (failed) add('warn', h('a', { href: '#dead' }, counted(failed, 'dead letter')), ' to retry or discard.');
   if (held) add('warn', h('a', { href: '#events?state=held' }, counted(held, 'event')), ' without a route.');
+  if (status.inbox_failed) {
+    add('warn', h('a', { href: '#inbox?status=failed' }, counted(status.inbox_failed, 'received message')), ' failed.');
+  }
+  if (status.stuck_sagas) {
+    add('warn', h('a', { href: '#sagas?stuck=true' }, counted(status.stuck_sagas, 'stuck saga')), ' to repair.');
+  }
   for (const route of status.paused_routes) add('warn', `The route ${route} is paused.`);
   for (const { queue } of status.queues.filter((each) => each.paused)) {
     add('warn', `The queue ${queue} is paused.`);
@@ -60,15 +68,23 @@ function routes({ status, open_circuits: circuits, publish_routes: pausable }) {
   ], status.routes.filter((row) => row.route), 'No routes are configured.'));
 }
 
-function relays({ status }) {
-  const leased = status.partitions.filter(isLeased);
-  const rows = [...new Set(leased.map((each) => each.owner))].map((owner) => {
-    const owned = leased.filter((each) => each.owner === owner);
-    return { owner, owned: owned.length, crashes: Math.max(...owned.map((each) => each.crashes)) };
+function fullest(partitions) {
+  const waiting = partitions.filter((each) => each.backlog).sort((a, b) => b.backlog - a.backlog);
+  return waiting.slice(0, 3).map((each) => `#${each.partition}: ${number(each.backlog)}`).join(' · ') || null;
+}
+
+function relays({ status: { partitions } }) {
+  const ownerOf = (partition) => (isLeased(partition) ? partition.owner : null);
+  const rows = [...new Set(partitions.map(ownerOf))].map((owner) => {
+    const owned = partitions.filter((each) => ownerOf(each) === owner);
+    const backlog = owned.reduce((sum, each) => sum + each.backlog, 0);
+    return { owner, owned, backlog, crashes: Math.max(...owned.map((each) => each.crashes)) };
   });
   return card('Relays', table('Relays', [
-    ['Owner', 'owner'],
-    ['Partitions', (row) => `${row.owned} of ${status.partitions.length}`, 'end'],
+    ['Owner', (row) => row.owner ?? badge('no owner', 'bad')],
+    ['Partitions', (row) => `${row.owned.length} of ${partitions.length}`, 'end'],
+    countColumn('Backlog', 'backlog'),
+    ['Fullest partitions', (row) => fullest(row.owned), 'end'],
     countColumn('Crashes in a row', 'crashes', 'bad'),
   ], rows, 'No relay holds a lease.'));
 }

@@ -31,7 +31,9 @@ constexpr std::uint32_t most_header_bytes = 16 * 1024;
 constexpr std::size_t most_body_bytes = 64 * 1024;  // about 1,500 ids
 // Far below the usual limit of 1024 descriptors, which the relay shares.
 constexpr std::size_t most_connections = 128;
-constexpr std::size_t most_deferred = 32;  // per pool
+constexpr std::size_t most_deferred = 32;                // per pool
+constexpr std::size_t most_streams = most_deferred / 2;  // so that they cannot fill a pool
+constexpr std::chrono::seconds stream_interval{1};
 constexpr std::size_t command_threads = 4;
 constexpr std::chrono::seconds transfer_timeout{10};  // of a whole request, or a whole response
 constexpr std::chrono::milliseconds accept_pause{100};
@@ -62,7 +64,8 @@ std::string serialized(const Response& response, bool with_body) {
   http::response_header<> header;
   header.result(response.status);
   header.set("Content-Type", response.content_type);
-  header.set("Content-Length", std::to_string(response.body.size()));
+  if (response.content_type != event_stream_type)
+    header.set("Content-Length", std::to_string(response.body.size()));
   header.set("Connection", "close");
   header.set("Cache-Control", "no-store");
   header.set("Content-Security-Policy", content_security_policy);
@@ -75,6 +78,13 @@ std::string serialized(const Response& response, bool with_body) {
   text << header;
   if (with_body) text << response.body;
   return std::move(text).str();
+}
+
+std::string server_sent_event(std::string_view body) {
+  std::string event;
+  for (const auto& line : split(body, '\n'))
+    event += fmt::format("data: {}\n", line);
+  return event + "\n";
 }
 
 Response refusal_of(error_code error) {
@@ -102,19 +112,25 @@ struct WorkPool {
 /// What the connections of a server share. The pools end before the loop that they post to.
 struct Shared {
   Handler handler;
+  std::size_t streams = 0;
   std::optional<asio::ssl::context> tls;
   asio::io_context loop;
   WorkPool monitoring{asio::thread_pool(1)};
   WorkPool commands{asio::thread_pool(command_threads)};
 };
 
-/// handshake → read → handle → write → drain. Kept alive by its pending operation.
+/// handshake → read → handle → write → drain; a stream goes from write back to handle. Kept alive
+/// by its pending operation.
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
   Connection(tcp::socket socket, Shared& shared)
       : shared_(shared), socket_(std::move(socket)), timer_(shared.loop) {
     parser_.header_limit(most_header_bytes);
     parser_.body_limit(most_body_bytes);
+  }
+
+  ~Connection() {
+    if (last_event_) --shared_.streams;
   }
 
   void start() {
@@ -162,7 +178,12 @@ class Connection : public std::enable_shared_from_this<Connection> {
         request.header("content-length").find(',') != std::string_view::npos) {
       return write(problem(400, "Send the body with one Content-Length."));
     }
-    auto reply = guarded([&] { return shared_.handler(request); });
+    request_ = std::move(request);
+    answer();
+  }
+
+  void answer() {
+    auto reply = guarded([&] { return shared_.handler(request_); });
     if (const auto* response = std::get_if<Response>(&reply)) return write(*response);
     defer(std::get<Deferred>(std::move(reply)));
   }
@@ -174,6 +195,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     }
     ++pool.pending;
     deferred_ = true;
+    wants_stream_ = work.stream && with_body_;
     timer_.cancel();  // database calls have deadlines of their own
     asio::post(pool.threads,
                [self = shared_from_this(), make = std::move(work.make), &pool]() mutable {
@@ -187,14 +209,45 @@ class Connection : public std::enable_shared_from_this<Connection> {
   }
 
   void write(const Response& response) {
+    if (wants_stream_ && response.status == 200) return write_event(response.body);
+    if (last_event_) return close();
+    send(serialized(response, with_body_), &Connection::finish);
+  }
+
+  void write_event(const std::string& body) {
+    // An empty comment tells each side whether the other is still there.
+    auto text = body == last_event_ ? ":\n\n" : server_sent_event(body);
+    if (!last_event_) {
+      if (shared_.streams == most_streams)
+        return write(problem(503, "Too many streams are open. Poll instead."));
+      ++shared_.streams;
+      text = serialized({200, event_stream_type, text, {{"X-Accel-Buffering", "no"}}}, true);
+    }
+    last_event_ = body;
+    send(std::move(text), &Connection::answer_later);
+  }
+
+  void answer_later() {
+    timer_.expires_after(stream_interval);
+    timer_.async_wait([self = shared_from_this()](error_code error) {
+      if (!error) self->answer();
+    });
+  }
+
+  void send(std::string text, void (Connection::*then)()) {
     start_timer();
-    output_ = serialized(response, with_body_);
-    auto done = [self = shared_from_this()](error_code error, std::size_t) {
-      if (!error) self->socket_.shutdown(tcp::socket::shutdown_send, error);
-      if (!error) self->drain();
+    output_ = std::move(text);
+    auto done = [self = shared_from_this(), then](error_code error, std::size_t) {
+      if (!error) (*self.*then)();
     };
     if (tls_) return asio::async_write(*tls_, asio::buffer(output_), std::move(done));
     asio::async_write(socket_, asio::buffer(output_), std::move(done));
+  }
+
+  void finish() {
+    error_code error;
+    socket_.shutdown(tcp::socket::shutdown_send, error);
+    if (!error) drain();
   }
 
   // Closing with unread input would reset the connection, and the client could lose the response.
@@ -213,6 +266,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   http::request_parser<http::string_body> parser_;
   std::string output_;
   std::array<char, 4096> discarded_{};
+  Request request_;
+  std::optional<std::string> last_event_;  // set once a stream has begun
+  bool wants_stream_ = false;
   bool with_body_ = true;
   bool deferred_ = false;
 };

@@ -16,10 +16,16 @@ namespace postrider::admin {
 /// Each has threads of its own, so that commands on a hung database do not hold up a scrape.
 enum class Pool : std::uint8_t { monitoring, commands };
 
+inline constexpr const char* event_stream_type = "text/event-stream";
+
 /// A response whose making may block.
 struct Deferred {
   Pool pool;
   std::function<Response()> make;
+  /// Send it as server-sent events. The handler is given the request again every second, and so
+  /// checks its token again. Each body that differs from the last is an event; the first answer
+  /// that is not 200 ends the stream.
+  bool stream = false;
 };
 
 using Reply = std::variant<Response, Deferred>;

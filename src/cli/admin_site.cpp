@@ -48,7 +48,8 @@ admin::Reply AdminSite::dispatch(const Endpoint& endpoint, const admin::Request&
     case Endpoint::Kind::openapi:
       return admin::Response{200, "application/json", openapi_json()};
     case Endpoint::Kind::overview:
-      return admin::Deferred{admin::Pool::monitoring, [=] { return self->overview(principal); }};
+      return admin::Deferred{admin::Pool::monitoring, [=] { return self->overview(principal); },
+                             request.header("accept") == admin::event_stream_type};
     case Endpoint::Kind::command:
     case Endpoint::Kind::payload:
       break;
@@ -62,8 +63,7 @@ admin::Reply AdminSite::dispatch(const Endpoint& endpoint, const admin::Request&
 }
 
 admin::Response AdminSite::overview(const admin::Principal& principal) {
-  return {200, "application/json",
-          overview_json(monitor_.sampler().snapshot(), monitor_.health(), settings(), principal)};
+  return {200, "application/json", overview_json(monitor_, settings(), principal)};
 }
 
 }  // namespace postrider::cli

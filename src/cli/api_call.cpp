@@ -1,6 +1,7 @@
 #include "cli/api_call.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -94,7 +95,7 @@ class CommandLine {
     for (const auto& word : words_)
       arguments.push_back(word.c_str());
     if (!positionals_.empty()) arguments.push_back("--");
-    for (const auto& word : positionals_)
+    for (const auto& [position, word] : positionals_)
       arguments.push_back(word.c_str());
     auto parsed = parse_command_line(static_cast<int>(arguments.size()), arguments.data());
     if (const auto* fault = std::get_if<UsageError>(&parsed)) return bad_request(fault->message);
@@ -117,12 +118,17 @@ class CommandLine {
     const auto& help = help_of(endpoint_, name);
     // An empty filter would select more than was meant, and CLI11 reads "[]" and "{}" as an
     // empty list.
-    const bool list_syntax = text == "{}" || (help.repeated && text.starts_with('['));
+    const bool list_syntax =
+        (text == "{}" && name != "payload") || (help.repeated && text.starts_with('['));
     if (text.empty() || list_syntax || text.find('\0') != text.npos) {
       return bad_request(name + " is empty or malformed.");
     }
+    // These would read the daemon's files or its standard input.
+    if (name == "payload" && (text == "-" || text.starts_with('@'))) {
+      return bad_request("payload cannot be - or @FILE here. Give the text itself.");
+    }
     if (help.positional) {
-      positionals_.push_back(text);
+      positionals_.emplace(help.position, text);
     } else {
       words_.push_back(fmt::format("--{}={}", option_name(name), text));
     }
@@ -131,7 +137,7 @@ class CommandLine {
 
   const Endpoint& endpoint_;
   std::vector<std::string> words_;
-  std::vector<std::string> positionals_;
+  std::multimap<std::size_t, std::string> positionals_;  // the members of a body have no order
 };
 
 Result<Options> options_for(const Endpoint& endpoint, const admin::Request& request,

@@ -13,12 +13,14 @@ const std::vector<Endpoint>& api_endpoints() {
   using Kind = Endpoint::Kind;
   static const std::vector<std::string> dead_change{
       "ids", "route", "type", "code", "ambiguous", "limit", "all", "dry_run", "yes", "reason"};
+  static const std::vector<std::string> saga_change{"dry_run", "reason"};
+  static const std::vector<std::string> step_change{"step", "dry_run", "reason"};
   // clang-format off
   static const std::vector<Endpoint> all{
       {"GET", "/metrics", view, "", nullptr, {}, Kind::metrics, "Metrics for Prometheus"},
       {"GET", "/api/v1/openapi.json", view, "", nullptr, {}, Kind::openapi, "This document"},
       {"GET", "/api/v1/overview", view, "", nullptr, {}, Kind::overview,
-       "The last sampled status with its history and open circuits; cheap to poll"},
+       "The last sampled status with its history and open circuits, once or as a stream"},
       {"GET", "/api/v1/status", view, "status", run_status},
       {"GET", "/api/v1/check", view, "check", run_check,
        {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue", "allow_paused"}},
@@ -27,6 +29,9 @@ const std::vector<Endpoint>& api_endpoints() {
 
       {"GET", "/api/v1/events", view, "events", run_events,
        {"id", "type", "aggregate", "state", "since", "until", "after", "limit"}},
+      {"POST", "/api/v1/events/emit", administer, "emit", run_emit,
+       {"type", "aggregate", "aggregate_version", "payload", "content_type", "header", "id", "key",
+        "available_at", "delay"}},
       {"GET", "/api/v1/events/{id}", view, "events show", run_events_show},
       {"POST", "/api/v1/events/{id}/payload", operate, "events show", run_events_show, {},
        Kind::payload, "Show one event with its payload; each call is audited"},
@@ -45,8 +50,25 @@ const std::vector<Endpoint>& api_endpoints() {
       {"POST", "/api/v1/routes/{name}/resume", operate, "route resume", run_route_resume,
        {"reason"}},
 
+      {"GET", "/api/v1/targets", view, "target list", run_target_list, {"limit"}},
+      {"POST", "/api/v1/targets/revive", operate, "target revive", run_target_revive,
+       {"destination", "target", "reason"}},
+
+      {"GET", "/api/v1/inbox", view, "inbox list", run_inbox_list,
+       {"consumer", "status", "after", "limit"}},
+      {"GET", "/api/v1/inbox/status", view, "inbox status", run_inbox_status},
+      {"POST", "/api/v1/inbox/retry", operate, "inbox retry", run_inbox_retry, {"ids", "reason"}},
+      {"POST", "/api/v1/inbox/discard", operate, "inbox discard", run_inbox_discard,
+       {"ids", "reason"}},
+      {"GET", "/api/v1/inbox/{id}", view, "inbox show", run_inbox_show},
+
       {"GET", "/api/v1/jobs", view, "job list", run_job_list,
        {"queue", "job", "status", "after", "limit"}},
+      {"POST", "/api/v1/jobs/enqueue", administer, "job enqueue", run_job_enqueue,
+       {"name", "queue", "type", "payload", "content_type", "header", "aggregate", "id",
+        "available_at", "delay", "retry_delays", "timeout", "timeout_limit", "priority",
+        "serial_key", "serial_limit", "unique_key", "on_worker_death", "max_deaths",
+        "completed_event", "retry_event", "failed_event", "death_event", "reason"}},
       {"GET", "/api/v1/jobs/{id}", view, "job show", run_job_show},
       {"POST", "/api/v1/jobs/{id}/cancel", operate, "job cancel", run_job_cancel, {"reason"}},
       {"POST", "/api/v1/jobs/{id}/reschedule", operate, "job reschedule", run_job_reschedule,
@@ -72,9 +94,27 @@ const std::vector<Endpoint>& api_endpoints() {
 
       {"GET", "/api/v1/sagas", view, "saga list", run_saga,
        {"saga", "key", "state", "stuck", "limit"}},
+      {"GET", "/api/v1/sagas/versions", view, "saga versions", run_saga},
+      {"GET", "/api/v1/sagas/graph", view, "saga graph", run_saga, {"name", "version"}},
+      {"GET", "/api/v1/sagas/locks", view, "saga locks", run_saga, {"limit"}},
+      {"POST", "/api/v1/sagas/purge", administer, "saga purge", run_saga, {"older_than"}},
+      {"GET", "/api/v1/sagas/{id}", view, "saga show", run_saga},
+      {"GET", "/api/v1/sagas/{id}/trace", view, "saga trace", run_saga},
+      {"POST", "/api/v1/sagas/{id}/retry-step", operate, "saga retry-step", run_saga, step_change},
+      {"POST", "/api/v1/sagas/{id}/skip-step", operate, "saga skip-step", run_saga, step_change},
+      {"POST", "/api/v1/sagas/{id}/signal", operate, "saga signal", run_saga, step_change},
+      {"POST", "/api/v1/sagas/{id}/answer", operate, "saga answer", run_saga,
+       {"step", "outcome", "dry_run", "reason"}},
+      {"POST", "/api/v1/sagas/{id}/cancel", operate, "saga cancel", run_saga, saga_change},
+      {"POST", "/api/v1/sagas/{id}/compensate", operate, "saga compensate", run_saga, saga_change},
+      {"POST", "/api/v1/sagas/{id}/abandon", administer, "saga abandon", run_saga, saga_change},
+      {"POST", "/api/v1/sagas/{id}/migrate", administer, "saga migrate", run_saga,
+       {"to", "dry_run", "reason"}},
       {"POST", "/api/v1/sagas/{id}/replies", operate, "saga reply", run_saga,
        {"command_id", "answer", "code", "payload"}},
 
+      {"GET", "/api/v1/doctor", administer, "doctor", run_doctor, {"as"}},
+      {"POST", "/api/v1/migrate", administer, "migrate", run_migrate, {"status", "print"}},
       {"GET", "/api/v1/config", administer, "config show", run_config_show},
       {"POST", "/api/v1/purge", administer, "purge", run_purge,
        {"events", "keys", "receipts", "workers", "older_than", "dry_run", "reason"}},

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "admin/http.hpp"
+#include "admin/http_server.hpp"
 #include "cli/api_endpoints.hpp"
 #include "cli/json_text.hpp"
 #include "cli/status_view.hpp"
@@ -73,6 +73,8 @@ Json success_of(const Endpoint& endpoint) {
   Json response{{"description", endpoint.summary}};
   const auto* type = endpoint.kind == Endpoint::Kind::metrics ? "text/plain" : "application/json";
   response["content"][type] = Json::object();
+  if (endpoint.kind == Endpoint::Kind::overview)
+    response["content"][admin::event_stream_type] = Json::object();
   if (endpoint.kind != Endpoint::Kind::command) return response;
   response["description"] =
       command_help().at(endpoint.command).options.contains("format")
@@ -99,6 +101,18 @@ Json sampled_status(const observe::Sample& sample, const config::Settings& setti
   json.erase("schedules");  // not sampled
   json["sampled_at"] = json_if(sample.at);
   json["lag_ms"] = observe::lag_of(sample.status).value_or(milliseconds(0)).count();
+  for (auto& partition : json["partitions"]) {
+    const auto found = sample.partition_backlog.find(partition["partition"].get<std::int64_t>());
+    partition["backlog"] = found == sample.partition_backlog.end() ? 0 : found->second;
+  }
+  std::int64_t inbox_failed = 0;
+  for (const auto& backlog : sample.inbox)
+    inbox_failed += backlog.failed;
+  json["inbox_failed"] = inbox_failed;
+  std::int64_t stuck_sagas = 0;
+  for (const auto& count : sample.sagas)
+    stuck_sagas += count.stuck_reason.empty() ? 0 : count.instances;
+  json["stuck_sagas"] = stuck_sagas;
   return json;
 }
 
@@ -112,13 +126,15 @@ std::string openapi_json() {
   return printed(document);
 }
 
-std::string overview_json(const observe::Sampler::Snapshot& snapshot, const observe::Health& health,
-                          const config::Settings& settings, const admin::Principal& principal) {
+std::string overview_json(Monitor& monitor, const config::Settings& settings,
+                          const admin::Principal& principal) {
+  const auto snapshot = monitor.sampler().snapshot();
   Json json;
   json["principal"] = {{"name", principal.name}, {"role", to_string(principal.role)}};
   json["status"] = snapshot.sample ? sampled_status(*snapshot.sample, settings) : Json(nullptr);
   json["error"] = snapshot.error.empty() ? Json(nullptr) : Json(snapshot.error);
-  json["open_circuits"] = health.open_circuits();
+  json["open_circuits"] = monitor.health().open_circuits();
+  json["reload_refused"] = monitor.reload_refused();
   json["publish_routes"] = Json::array();
   for (const auto& each : settings.routes) {
     if (!each.route.job) json["publish_routes"].push_back(each.route.name);

@@ -1,5 +1,6 @@
 #include "cli/daemon.hpp"
 
+#include <csignal>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -63,6 +64,7 @@ Result<void> check_daemon_settings(const config::Settings& settings) {
 // The session is not the relay's: it never looks up the secrets of routes, so no answer can
 // hold one.
 std::optional<ExitCode> Daemon::start(Kind kind, Console& console) {
+  std::signal(SIGPIPE, SIG_IGN);  // a log collector that goes away must not stop delivery
   Session session(database_);
   if (const auto failed = session.open(Needs::store, console, overrides_)) return failed;
   const auto& settings = session.settings();
@@ -128,11 +130,13 @@ std::string Daemon::metrics_url() const {
   return server_ && site()->settings().metrics.listen == "off" ? url_ : monitor_->url();
 }
 
-bool logged_reload(observe::Log& log,
-                   const std::function<std::optional<ExitCode>(Console&)>& reload) {
+bool Daemon::logged_reload(observe::Log& log,
+                           const std::function<std::optional<ExitCode>(Console&)>& attempt) {
   Transcript transcript;
   Console console(transcript);
-  if (reload(console).has_value()) {
+  const bool refused = attempt(console).has_value();
+  monitor_->set_reload_refused(refused);
+  if (refused) {
     log.write(Severity::error, "reload_refused", {{"detail", transcript.complaints}});
     return false;
   }

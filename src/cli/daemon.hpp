@@ -28,6 +28,9 @@ class Daemon {
   /// reload changes nothing.
   [[nodiscard]] std::optional<ExitCode> start(Kind kind, Console& console);
   [[nodiscard]] std::optional<ExitCode> reload(Console& console);
+  /// Calls `attempt`, and tells the log and the dashboard how it went. True when it succeeded.
+  bool logged_reload(observe::Log& log,
+                     const std::function<std::optional<ExitCode>(Console&)>& attempt);
 
   [[nodiscard]] Monitor& monitor() { return *monitor_; }
   [[nodiscard]] std::shared_ptr<AdminSite> site() const;
@@ -51,9 +54,5 @@ class Daemon {
 /// Whether [admin] and [metrics] can be used, as far as that shows without listening.
 /// Errors: `config_invalid`.
 [[nodiscard]] Result<void> check_daemon_settings(const config::Settings& settings);
-
-/// Calls `reload` and logs how it went, with its complaints. True when it succeeded.
-bool logged_reload(observe::Log& log,
-                   const std::function<std::optional<ExitCode>(Console&)>& reload);
 
 }  // namespace postrider::cli

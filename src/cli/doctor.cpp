@@ -107,7 +107,9 @@ ExitCode run_doctor(const Options& options, Console& console) {
   auto diagnosis = session.backend().doctor()->examine(
       examination, Deadline::after(chosen.deep ? deep_patience : patience));
   if (!diagnosis) return console.fail("doctor", diagnosis.error());
-  if (relays) append(diagnosis->findings, diagnose_config(session.loaded(), session.path()));
+  // The admin API has not looked up the secrets of routes, without which they cannot be judged.
+  if (relays && options.database.inherited == nullptr)
+    append(diagnosis->findings, diagnose_config(session.loaded(), session.path()));
   if (has_tables(*diagnosis) && examination.purpose != Purpose::writer) {
     if (examination.purpose != Purpose::worker) examine_work(session, diagnosis->findings);
     examine_jobs(session, diagnosis->findings);

@@ -13,9 +13,9 @@ admin::Response probe_response(std::optional<std::string_view> trouble) {
 
 void Monitor::sample(const Session& session, bool decides_readiness) {
   const auto& settings = session.settings();
-  const observe::SamplerOptions options{settings.metrics.sample_interval,
-                                        settings.relay.store_timeout,
-                                        decides_readiness ? &health_ : nullptr};
+  const observe::SamplerOptions options{
+      settings.metrics.sample_interval, settings.relay.store_timeout,
+      decides_readiness ? &health_ : nullptr, session.backend().table_reader()};
   sampler_ = std::make_unique<observe::Sampler>(session.backend().operations(),
                                                 session.backend().job_operations(), options);
 }

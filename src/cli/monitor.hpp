@@ -2,6 +2,7 @@
 /// \file
 /// What every long-running command offers to machines: metrics, health checks, sd_notify, a log.
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <string>
@@ -27,6 +28,9 @@ class Monitor {
   /// Starts to notify systemd and, unless `listen` is "off", to serve metrics and health there.
   [[nodiscard]] Result<void> start(const std::string& listen);
   void stopping();
+  /// Whether the last reload was refused, so that the file is not what the process runs with.
+  [[nodiscard]] bool reload_refused() const { return reload_refused_; }
+  void set_reload_refused(bool refused) { reload_refused_ = refused; }
 
   /// The answer to /healthz and /readyz; nothing for other requests. Never blocks.
   [[nodiscard]] std::optional<admin::Response> probe(const admin::Request& request) const;
@@ -42,6 +46,7 @@ class Monitor {
  private:
   observe::Metrics metrics_;
   observe::Health health_;
+  std::atomic<bool> reload_refused_ = false;
   std::unique_ptr<observe::Sampler> sampler_;
   std::unique_ptr<observe::SystemdNotifier> systemd_;
   std::unique_ptr<admin::HttpServer> server_;

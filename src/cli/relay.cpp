@@ -156,7 +156,7 @@ class RelayRun {
       relay.request_stop();
     });
     signals_.on_reload([&] {
-      if (logged_reload(log_, [&](Console& console) { return reload(daemon, console); })) {
+      if (daemon.logged_reload(log_, [&](Console& console) { return reload(daemon, console); })) {
         relay.request_stop();
       }
     });

@@ -22,7 +22,7 @@ ExitCode run_serve(const Options& options, Console& console) {
   log.write(Severity::info, "serve_started",
             {{"admin", daemon.url()}, {"metrics", daemon.metrics_url()}});
   signals.on_reload(
-      [&] { logged_reload(log, [&](Console& said) { return daemon.reload(said); }); });
+      [&] { daemon.logged_reload(log, [&](Console& said) { return daemon.reload(said); }); });
   while (!signals.wait_for(std::chrono::hours(1))) {
   }
   signals.forget();

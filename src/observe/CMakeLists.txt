@@ -1,6 +1,7 @@
 # What people and machines get to see of a running relay or worker.
 postrider_library(observe
   SOURCES
+    census.hpp census.cpp
     health.hpp health.cpp
     log.hpp log.cpp log_line.cpp
     lossy_sink.hpp lossy_sink.cpp
@@ -11,3 +12,5 @@ postrider_library(observe
     systemd.hpp systemd.cpp
   DEPENDS base values
   PRIVATE_DEPENDS postrider_dep_json postrider_dep_prometheus postrider_dep_spdlog Threads::Threads)
+
+postrider_embed_sql(observe FILES sql/census.sql)

@@ -25,11 +25,19 @@ constexpr Metric due_age{"postrider_oldest_due_age_seconds",
                          "How long the oldest due delivery has waited."};
 constexpr Metric route_paused{"postrider_route_paused", "1 for a route that waits to be resumed."};
 constexpr Metric unowned_partitions{"postrider_unowned_partitions", "Partitions without a lease."};
+constexpr Metric partition_backlog{"postrider_partition_backlog_events",
+                                   "Events that wait for the owner of a partition."};
 constexpr Metric relay_crashes{"postrider_relay_crashes", "Relay crashes in a row."};
 constexpr Metric stored_jobs{"postrider_jobs", "Open and failed jobs by state."};
 constexpr Metric due_job_age{"postrider_oldest_due_job_age_seconds",
                              "How long the oldest due job has waited."};
 constexpr Metric queue_paused{"postrider_queue_paused", "1 for a paused queue."};
+constexpr Metric inbox_messages{"postrider_inbox_messages",
+                                "Messages that receivers have stored, by state."};
+constexpr Metric inbox_age{"postrider_oldest_inbox_message_age_seconds",
+                           "Age of the oldest stored message."};
+constexpr Metric stored_sagas{"postrider_sagas", "Stored sagas by state."};
+constexpr Metric stuck_sagas{"postrider_stuck_sagas", "Sagas that need an operator, by reason."};
 
 class Gauges {
  public:
@@ -39,6 +47,10 @@ class Gauges {
 
   void set(Metric metric, std::optional<milliseconds> time, const Labels& labels = {}) {
     if (time) metrics_.gauge(metric, labels).Set(in_seconds(*time));
+  }
+
+  void add(Metric metric, std::int64_t value, const Labels& labels) {
+    metrics_.gauge(metric, labels).Increment(static_cast<double>(value));
   }
 
   template <class Counts>
@@ -98,6 +110,25 @@ void add_jobs(Gauges& gauges, const JobStatus& status) {
   }
 }
 
+void add_inbox(Gauges& gauges, const Sample& sample) {
+  for (const auto& backlog : sample.inbox) {
+    Labels labels{{"consumer", backlog.consumer}, {"source", backlog.source}};
+    const auto age = std::chrono::floor<milliseconds>(sample.at - backlog.oldest_received_at);
+    gauges.set(inbox_age, std::max(age, milliseconds(0)), labels);
+    labels["state"] = "pending";
+    gauges.set(inbox_messages, backlog.pending, labels);
+    labels["state"] = "failed";
+    gauges.set(inbox_messages, backlog.failed, labels);
+  }
+}
+
+void add_sagas(Gauges& gauges, const std::vector<SagaCount>& counts) {
+  for (const auto& [saga, state, reason, instances] : counts) {
+    gauges.add(stored_sagas, instances, {{"saga", saga}, {"state", state}});
+    if (!reason.empty()) gauges.add(stuck_sagas, instances, {{"saga", saga}, {"reason", reason}});
+  }
+}
+
 }  // namespace
 
 std::string metrics_text(const std::optional<Sample>& sample) {
@@ -107,7 +138,11 @@ std::string metrics_text(const std::optional<Sample>& sample) {
     gauges.set(sample_time, std::chrono::floor<milliseconds>(sample->at.time_since_epoch()));
     add_backlog(gauges, sample->status);
     add_partitions(gauges, sample->status.partitions);
+    for (const auto& [partition, events] : sample->partition_backlog)
+      gauges.set(partition_backlog, events, {{"partition", std::to_string(partition)}});
     add_jobs(gauges, sample->jobs);
+    add_inbox(gauges, *sample);
+    add_sagas(gauges, sample->sagas);
   }
   return gauges.text();
 }

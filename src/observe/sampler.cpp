@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "observe/census.hpp"
 #include "observe/metrics.hpp"
 
 namespace postrider::observe {
@@ -59,7 +60,7 @@ Trend trend_between(const Sample& earlier, const Sample& later) {
 
 Sampler::Sampler(std::unique_ptr<Operations> operations, std::unique_ptr<JobOperations> jobs,
                  SamplerOptions options)
-    : operations_(std::move(operations)), jobs_(std::move(jobs)), options_(options) {
+    : operations_(std::move(operations)), jobs_(std::move(jobs)), options_(std::move(options)) {
   if (options_.health != nullptr) {
     wanted_until_ = Instant::max();
     invalidate();
@@ -103,7 +104,9 @@ void Sampler::request_count() {
 void Sampler::run() {
   for (Instant due; await_turn(due);) {
     const auto begun = system_clock().steady();
-    auto sample = take_sample(*operations_, *jobs_, Deadline::after(options_.store_timeout));
+    const auto deadline = Deadline::after(options_.store_timeout);
+    auto sample = take_sample(*operations_, *jobs_, deadline);
+    if (sample && options_.tables) add_census(*options_.tables, *sample, deadline);
     const auto ended = system_clock().steady();
     due = ended + std::clamp<Instant::duration>((ended - begun) * rest_factor, options_.interval,
                                                 longest_rest);

@@ -7,24 +7,38 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <thread>
+#include <vector>
 
+#include <postrider/inbox_operations.hpp>
 #include <postrider/job_operations.hpp>
 #include <postrider/operations.hpp>
+#include <postrider/table_reader.hpp>
 
 #include "base/mutex.hpp"
 #include "observe/health.hpp"
 
 namespace postrider::observe {
 
+struct SagaCount {
+  std::string saga;
+  std::string state;
+  std::string stuck_reason;  ///< empty: they are not stuck
+  std::int64_t instances = 0;
+};
+
 struct Sample {
   Timestamp at;
   Status status;
   JobStatus jobs;
   std::int64_t newest_seq = 0;  ///< 0 without events
+  std::vector<InboxBacklog> inbox = {};
+  std::vector<SagaCount> sagas = {};
+  std::map<std::int64_t, std::int64_t> partition_backlog = {};  ///< of those that have one
 };
 
 [[nodiscard]] Result<Sample> take_sample(Operations& operations, JobOperations& jobs,
@@ -52,6 +66,8 @@ struct SamplerOptions {
   milliseconds store_timeout;
   /// For a process without other database calls: sampling never stops, and is reported here.
   Health* health = nullptr;
+  /// For inbox, sagas and partitions; without it they are not counted.
+  std::shared_ptr<TableReader> tables = {};
 };
 
 /// Thread safety: any thread. The destructor waits for a running count, at most `store_timeout`.

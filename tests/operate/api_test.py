@@ -1,6 +1,22 @@
 """The admin API against its OpenAPI document and against the command line."""
 
-from harness import JOB_ROUTE, SCHEDULE, SOURCE, Deployment, eventually
+import http.client
+import json
+import signal
+
+from harness import JOB_ROUTE, LONG_AGO, SAGA_ROUTE, SCHEDULE, SOURCE, Deployment, eventually
+
+SAGA_CHANGES = ["replies", "retry-step", "skip-step", "signal", "answer", "cancel", "compensate",
+                "abandon", "migrate"]
+NOT_IN_THE_AUDIT = ["events/emit", "migrate", "sagas/purge"] + [f"sagas/{{id}}/{each}" for each in SAGA_CHANGES]
+
+
+def next_event(stream):
+    """None after a comment, which the server sends while nothing changes."""
+    lines = []
+    while line := stream.readline().strip():
+        lines.append(line.partition(b":")[2])
+    return json.loads(b"".join(lines) or "null")
 
 
 def without_ages(value):
@@ -14,10 +30,15 @@ class Api(Deployment):
         """Returns the id or name of one member of each collection."""
         self.configure(JOB_ROUTE + SCHEDULE + SCHEDULE.replace("leap", "old"))
         letter = self.make_dead_letters(2)[0]
-        self.configure(JOB_ROUTE + SCHEDULE)
+        self.configure(JOB_ROUTE + SCHEDULE + SAGA_ROUTE)
+        saga = self.start_saga(1)
+        self.store_failed_message("m1")
+        self.store_failed_message("m2")
+        self.sql("""INSERT INTO outbox_targets (destination, target, state, reason, event_id, moved_to, since)
+                    VALUES ('telegram:1', '-42', 'dead', 'blocked', '', '', ?)""", LONG_AGO)
         job = self.cli_json("job", "enqueue", "ship", "--queue", "parcels", "--delay", "1h")
         return {"events": letter["event_id"], "deliveries": letter["id"], "dead": letter["id"],
-                "jobs": job["id"]}
+                "jobs": job["id"], "sagas": saga, "inbox": "1"}
 
     def test_every_documented_get_answers_as_its_command_does(self):
         ids = self.populate()
@@ -27,10 +48,13 @@ class Api(Deployment):
                 continue
             with self.subTest(path):
                 id_ = [ids[path.split("/")[3]]] if "{id}" in path else []
+                if path.endswith("/graph"):
+                    path, id_ = path + "?name={id}", ["place_order"]
                 answer = api.get(path.replace("{id}", "".join(id_)))
                 self.assertEqual(answer.status, 200, answer.text)
                 self.assertIn(answer.headers.get_content_type(), operation["responses"]["200"]["content"])
-                if operation.get("x-command", "check") != "check":  # which exits with 1 here
+                # These two exit with 1 when they find something.
+                if operation.get("x-command") not in (None, "check", "doctor"):
                     printed = self.cli_json(*operation["x-command"].split(), *id_)
                     self.assertEqual(without_ages(answer.json), without_ages(printed))
 
@@ -45,6 +69,10 @@ class Api(Deployment):
             ("routes/{name}/resume", "orders", {}, "route_resume"),
             ("jobs/{id}/reschedule", ids["jobs"], {"delay": "2h"}, "job_reschedule"),
             ("jobs/{id}/cancel", ids["jobs"], {}, "job_cancel"),
+            ("jobs/enqueue", "", {"name": "ship", "queue": "parcels", "priority": -1}, "job_enqueue"),
+            ("inbox/retry", "", {"ids": [1]}, "inbox_retry"),
+            ("inbox/discard", "", {"ids": [2]}, "inbox_discard"),
+            ("targets/revive", "", {"target": -42, "destination": "telegram:1"}, "target_revive"),
             ("queues/{name}/pause", "parcels", {}, "queue_pause"),
             ("queues/{name}/resume", "parcels", {}, "queue_resume"),
             ("queues/{name}/limit", "parcels", {"rate": "5/1m"}, "queue_limit"),
@@ -61,7 +89,70 @@ class Api(Deployment):
 
         self.assertEqual({path for method, path, _ in api.endpoints() if method == "POST"},
                          {f"/api/v1/{call[0]}" for call in calls}
-                         | {"/api/v1/purge", "/api/v1/sagas/{id}/replies"})
+                         | {f"/api/v1/{path}" for path in ["purge", *NOT_IN_THE_AUDIT]})
+
+    def test_repairs_of_a_saga_stand_in_its_history_under_the_name_of_the_token(self):
+        self.configure(SAGA_ROUTE)
+        sagas = [self.start_saga(key) for key in range(3)]
+        api = self.start("serve")
+        for saga, change, parameters in [
+            (0, "retry-step", {"step": "stock"}), (0, "skip-step", {"step": "stock"}),
+            (0, "answer", {"outcome": "ok", "step": "payment"}), (0, "signal", {"step": "packing"}),
+            (0, "abandon", {}), (1, "cancel", {}), (2, "compensate", {}),
+        ]:
+            history = api.post(f"sagas/{sagas[saga]}/{change}", reason="asked", **parameters).json["history"]
+            self.assertIn("the-admin", [each["actor"] for each in history], change)
+            self.cli("relay")
+
+        self.assertIn("no such definition", api.post(f"sagas/{sagas[1]}/migrate", to=2).text)
+        self.assertIn("1 saga deleted", api.post("sagas/purge", older_than="1ms").json["message"])
+
+    def test_an_empty_database_is_migrated_and_takes_an_event_but_no_file_of_the_daemon(self):
+        self.cli("migrate", "--down-to", "0")
+        api = self.start("serve")
+        self.assertIn("applied 001", api.post("migrate").json["message"])
+        for payload in ("@postrider.toml", "-"):
+            self.assertEqual(api.post("events/emit", type="a", payload=payload).status, 400)
+            self.assertEqual(api.post("jobs/enqueue", name="a", queue="b", payload=payload).status, 400)
+
+        for payload in ("{}", "[1, 2]", "[]", "[@postrider.toml]", '"@postrider.toml"'):
+            event = api.post("events/emit", type="a", payload=payload).json["message"]
+            self.assertEqual(api.post(f"events/{event}/payload").json["payload"], payload)
+
+    def open_stream(self, api):
+        with api.connect() as line:
+            line.sendall(f"GET /api/v1/overview HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n"
+                         f"Authorization: Bearer {api.token}\r\n\r\n".encode())
+            stream = self.enterContext(http.client.HTTPResponse(line))
+        stream.begin()
+        return stream
+
+    def test_a_stream_pushes_changes_until_its_token_is_revoked(self):
+        api = self.start("serve")
+        api.await_metric("stored_events", 0)
+        stream = self.open_stream(api)
+        self.assertEqual(next_event(stream)["status"]["events"]["total"], 0)
+        self.emit()
+        eventually(lambda: (event := next_event(stream)) and event["status"]["events"]["total"] == 1)
+
+        self.entries.pop()
+        self.configure()
+        api.process.send_signal(signal.SIGHUP)
+
+        eventually(lambda: stream.read1() == b"")
+        self.assertEqual(self.open_stream(api).status, 401)
+
+    def test_streams_are_bounded_and_hold_up_neither_scrapes_nor_a_stop(self):
+        self.environment["POSTRIDER_METRICS_SAMPLE_INTERVAL"] = "1m"
+        api = self.start("serve")
+        streams = [self.open_stream(api) for _ in range(17)]
+        self.assertEqual([each.status for each in streams], [200] * 16 + [503])
+        self.assertEqual(api.get("/metrics").status, 200)
+
+        streams[0].close()
+
+        eventually(lambda: self.open_stream(api).status == 200, interval=0.5)
+        self.assertEqual(api.stop(), 0)
 
     def test_a_posted_reply_moves_a_declared_saga_on(self):
         self.configure(f"""

@@ -142,7 +142,7 @@ class Daemons(Deployment):
         self.assertEqual(relay.get("status").status, 401)
         self.assertEqual(relay.stop(), 0)
 
-    def test_sighup_with_a_wrong_configuration_keeps_the_old_one(self):
+    def test_F11_sighup_with_a_wrong_configuration_keeps_the_old_one(self):
         relay = self.start("relay", "--loop")
         file = self.folder / "postrider.toml"
         good = file.read_text()
@@ -157,6 +157,37 @@ class Daemons(Deployment):
             self.emit()
             eventually(lambda: len(self.receiver.accepted) == count)
             self.assertEqual(relay.get("status").json["events"]["total"], count)
+            self.assertTrue(relay.get("overview").json["reload_refused"])
+
+        file.write_text(good)
+        relay.process.send_signal(signal.SIGHUP)
+        eventually(lambda: not relay.get("overview").json["reload_refused"])
+
+    def test_a_second_signal_ends_a_draining_relay_as_forced_and_loses_nothing(self):
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        file = self.folder / "postrider.toml"
+        file.write_text(file.read_text().replace(
+            f'{self.receiver.url}/hook"', f'http://127.0.0.1:{silent.getsockname()[1]}"\ntimeout = "1h"'))
+        self.environment["POSTRIDER_RELAY_DRAIN_TIMEOUT"] = "10m"
+        self.emit()
+        relay = self.start("relay", "--loop")
+        relay.await_metric('publish_in_flight{route="orders"}', 1)
+
+        eventually(lambda: relay.process.terminate() or relay.process.poll() is not None, interval=0.3)
+
+        self.assertEqual(relay.process.returncode, 75)
+        self.assertEqual(self.sql("SELECT routed_at FROM outbox_events"), [(None,)])
+
+    def test_a_relay_goes_on_when_nobody_reads_its_log(self):
+        reader, writer = os.pipe()
+        os.close(reader)
+        relay = self.spawn(BUILD / "bin/postrider", "relay", "--loop", stderr=writer)
+        os.close(writer)
+        self.emit()
+
+        eventually(lambda: self.receiver.accepted)
+        relay.terminate()
+        self.assertEqual(relay.wait(PATIENCE), 0)
 
     def test_reloads_while_events_flow_lose_and_reorder_nothing(self):
         relay = self.start("relay", "--loop")

@@ -1,22 +1,12 @@
 """The dashboard in headless Chromium. Screenshots are kept in <build>/screenshots."""
 
 import json
-import os
-import tempfile
 
-from harness import BUILD, JOB_ROUTE, PATIENCE, SCHEDULE, Deployment, Receiver, eventually, need
+from browser import Browser, Keys
+from harness import JOB_ROUTE, SAGA_ROUTE, SCHEDULE, Receiver, eventually
 
-CHROMIUM, CHROMEDRIVER = need("chromium"), need("chromedriver")
-
-from selenium import webdriver
-from selenium.common import exceptions
-from selenium.webdriver.chrome.service import Service
-from selenium.webdriver.common.by import By
-from selenium.webdriver.common.keys import Keys
-
-VIEWS = ["Dead letters", "Events", "Jobs", "Queues", "Audit", "Overview"]
-FLAGS = """--headless --disable-gpu --disable-quic --no-first-run --disable-background-networking
-    --disable-component-update --disable-sync --disable-dev-shm-usage --no-proxy-server""".split()
+VIEWS = ["Dead letters", "Events", "Jobs", "Queues", "Inbox", "Sagas", "Audit", "Overview"]
+SCREENS = [("small", (390, 844, "dark")), ("large", (1280, 900, "light"))]
 ATTACKS = [escape + vector
            for escape in ("", '">', "'>", "</td></pre></script>")
            for vector in ("<script data-x>alert(1)</script>", "<img data-x src=x onerror=alert(1)>",
@@ -24,89 +14,7 @@ ATTACKS = [escape + vector
                           '" data-x onfocus="alert(1)', "&lt;b data-x&gt;${alert(1)}")]
 
 
-class Dashboard(Deployment):
-    @classmethod
-    def setUpClass(cls):
-        home = cls.enterClassContext(tempfile.TemporaryDirectory())
-        options = webdriver.ChromeOptions()
-        options.binary_location = CHROMIUM
-        for flag in FLAGS + (["--no-sandbox"] if os.geteuid() == 0 else []):
-            options.add_argument(flag)
-        options.add_argument(f"--user-data-dir={home}/profile")
-        options.set_capability("goog:loggingPrefs", {"browser": "SEVERE"})
-        service = Service(CHROMEDRIVER, env=os.environ | {"HOME": home, "TMPDIR": home})
-        cls.addClassCleanup(eventually, lambda: not cls.processes_naming(home))
-        cls.browser = cls.enterClassContext(webdriver.Chrome(service=service, options=options))
-        cls.browser.set_script_timeout(PATIENCE)
-        (BUILD / "screenshots").mkdir(exist_ok=True)
-
-    @staticmethod
-    def processes_naming(folder):
-        """Chromium's children outlive it for a moment, and write to its profile."""
-        def names_it(pid):
-            try:
-                with open(f"/proc/{pid}/cmdline", "rb") as file:
-                    return folder.encode() in file.read()
-            except OSError:
-                return False
-        return [pid for pid in os.listdir("/proc") if pid.isdigit() and names_it(pid)]
-
-    def tearDown(self):
-        """No script failed, and the content security policy had nothing to block."""
-        self.browser.get("about:blank")
-        errors = [each for each in self.browser.get_log("browser") if each["source"] != "network"]
-        self.assertEqual(errors, [])
-
-    def use_screen(self, width, height, scheme):
-        self.browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
-            "width": width, "height": height, "deviceScaleFactor": 1, "mobile": False})
-        self.browser.execute_cdp_cmd("Emulation.setEmulatedMedia", {
-            "features": [{"name": "prefers-color-scheme", "value": scheme}]})
-
-    def use(self, xpath, act=lambda element: None):
-        """Retries: a refresh or a navigation may replace an element between finding and using."""
-        def attempt():
-            try:
-                act(self.browser.find_element(By.XPATH, xpath))
-                return True
-            except exceptions.UnexpectedAlertPresentException:
-                raise
-            except exceptions.WebDriverException:
-                return False
-        eventually(attempt, interval=0.1)
-
-    def click(self, name):
-        self.use(f'//*[self::a or self::button or self::input][not(@disabled)]'
-                 f'[.="{name}" or @aria-label="{name}"]', lambda element: element.click())
-
-    def enter(self, label, text):
-        self.use(f'//label[starts-with(., "{label}")]/input', lambda field: field.send_keys(text, Keys.ENTER))
-
-    def escape(self):
-        self.browser.switch_to.active_element.send_keys(Keys.ESCAPE)
-
-    def evaluate(self, expression):
-        return self.browser.execute_script(f"return {expression}")
-
-    def see(self, *texts):
-        def shown():
-            page = self.evaluate("document.body?.innerText ?? ''")
-            return all(text in page for text in texts)
-        eventually(shown, interval=0.1)
-
-    def go(self, view):
-        self.click(view)
-        self.use(f'//main[@aria-busy="false"]/h1[.="{view}"]')
-
-    def open(self, daemon, role="operator"):
-        self.use_screen(1280, 900, "light")
-        self.browser.get(daemon.url)
-        self.enter("Token", self.tokens[role])
-        self.see(f"the-{role} · {role}")
-
-    def screenshot(self, name):
-        self.browser.save_screenshot(str(BUILD / "screenshots" / f"{name}.png"))
-
+class Dashboard(Browser):
     def test_an_outage_is_seen_and_dead_letters_are_retried_and_discarded(self):
         letter = self.make_dead_letters(2, payload='{"order":7}')[0]
         self.make_dead_letters(1, type="order.viewed")
@@ -143,6 +51,37 @@ class Dashboard(Deployment):
         self.use("//canvas")
         relay.stop()
         self.see("Postrider does not answer.")
+
+    def test_a_saga_shows_its_diagram_and_what_it_waits_for_and_is_repaired(self):
+        self.configure(SAGA_ROUTE)
+        self.start_saga(4711)
+        self.store_failed_message("m1")
+        self.open(self.start("relay", "--loop"))
+        self.click("1 received message")
+        self.click("Discard message 1")
+        self.click("Discard message")
+        self.see("No messages found.")
+
+        self.go("Sagas")
+        self.click("4711")
+        self.see("Waits for reply to stock.reserve")
+        self.click("Succeeded step stock")
+        self.enter("Reason", "reserved by phone")
+        self.see("Waits for reply to payment.charge", "reserved by phone")
+        self.use('//ol[count(li) = 4]/li[1]//span[.="ok"]')
+        for size, screen in SCREENS:
+            self.use_screen(*screen)
+            self.screenshot(f"{size}-saga")
+        self.click("Refused step payment")
+        self.enter("Reason", "declined by the bank")
+        self.see("compensating", "Waits for reply to stock.release")
+
+    def test_the_overview_follows_the_stream_when_polling_brings_nothing(self):
+        self.open(self.start("serve"))
+        self.evaluate("""window.fetch = ((fetch) => (url, options) =>
+            options.headers.Accept ? fetch(url, options) : new Promise(() => {}))(window.fetch)""")
+        self.emit()
+        self.see("1 unrouted")
 
     def test_a_wrong_token_is_told_and_a_viewer_cannot_act(self):
         self.use_screen(1280, 900, "light")
@@ -223,11 +162,14 @@ class Dashboard(Deployment):
     def test_every_view_works_with_a_million_events_on_a_large_and_a_small_screen(self):
         self.configure(JOB_ROUTE + SCHEDULE)
         self.fill(events=1_000_000, dead=10_000)
+        self.configure(JOB_ROUTE + SCHEDULE + SAGA_ROUTE)
+        self.start_saga(4711)
+        self.store_failed_message("m1")
         job = self.cli_json("job", "enqueue", "ship", "--queue", "parcels")["id"]
         serve = self.start("serve")
         self.open(serve)
-        self.see("10,000 dead letters", "1,000,001 events")
-        for size, screen in [("small", (390, 844, "dark")), ("large", (1280, 900, "light"))]:
+        self.see("10,000 dead letters", f"{self.cli_json('status')['events']['total']:,} events")
+        for size, screen in SCREENS:
             self.use_screen(*screen)
             for view in VIEWS:
                 self.go(view)
@@ -239,7 +181,7 @@ class Dashboard(Deployment):
 
         self.go("Events")
         self.click("Older")
-        self.see("order/999951")
+        self.see("order/999950")
         self.go("Jobs")
         self.click(f"Cancel job {job}")
         self.click("Cancel job")

@@ -23,6 +23,18 @@ PATIENCE = 60  # seconds; a test that runs into it fails
 ROLES = ["viewer", "operator", "admin"]
 JOB_ROUTE = '[[routes]]\nname = "ship"\nevents = ["parcel.*"]\njob = "ship"\nqueue = "parcels"\n'
 SCHEDULE = '[[schedules]]\nname = "leap"\ncron = "0 0 29 2 *"\ntype = "order.report"\n'
+SAGA_ROUTE = f"""
+    [[routes]]
+    name = "sagas"
+    events = ["order.placed", "saga.*"]
+    to = "sagas:{SOURCE}/examples/declared_saga/sagas.toml"
+    [[routes]]
+    name = "commands"
+    events = ["stock.*", "payment.*", "shipping.*"]
+    to = "file:commands.jsonl"
+    """
+LONG_AGO = "2020-01-01T00:00:00.000000Z"
+UPDATE_GOLDEN = os.environ.get("POSTRIDER_UPDATE_GOLDEN") == "1"
 
 
 def eventually(condition, interval=0.03):
@@ -215,9 +227,9 @@ class Deployment(unittest.TestCase):
         self.addCleanup(process.kill)
         return process
 
-    def start(self, command, *words):
+    def start(self, command, *words, program=BUILD / "bin/postrider"):
         with tempfile.NamedTemporaryFile(dir=self.folder, delete=False) as log:
-            process = self.spawn(BUILD / "bin/postrider", command, *words, stderr=log)
+            process = self.spawn(program, command, *words, stderr=log)
         token = self.tokens["admin"] if self.entries else None
         return Daemon(process, pathlib.Path(log.name), command, token)
 
@@ -243,6 +255,20 @@ class Deployment(unittest.TestCase):
         self.cli("relay")
         self.receiver.status = Receiver.ACCEPT
         return self.cli_json("dead", "list")
+
+    def start_saga(self, key):
+        """Returns its id. Requires: SAGA_ROUTE, and no relay is running."""
+        self.emit(payload=json.dumps({"order": key}))
+        self.cli("relay")
+        return self.cli_json("saga", "list", "--key", str(key))[0]["id"]
+
+    def store_failed_message(self, message_id):
+        """What a receiver leaves when its handler gives up."""
+        self.sql("""INSERT INTO inbox_messages (consumer, source, message_id, content_hash,
+                      ordering_key, version, type, partition_key, headers, body, status, attempts,
+                      failure_code, available_at, received_at)
+                    VALUES ('billing', 'shop', ?1, zeroblob(32), 'order/7', -1, 'order.placed', x'',
+                      x'', x'', 'failed', 3, 'unknown_customer', ?2, ?2)""", message_id, LONG_AGO)
 
     def audit(self):
         return self.sql("SELECT who, action, object, reason FROM postrider_audit ORDER BY id")

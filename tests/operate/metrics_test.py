@@ -2,11 +2,32 @@
 
 import json
 import re
+import urllib.parse
 
-from harness import JOB_ROUTE, SOURCE, Deployment, Receiver, eventually, need
+from harness import JOB_ROUTE, LONG_AGO, SAGA_ROUTE, SOURCE, UPDATE_GOLDEN, Client, Deployment, Receiver, eventually, need
 
 RULES = SOURCE / "monitoring/alerts.yml"
-LONG_AGO = "2020-01-01T00:00:00.000000Z"
+MANUAL = SOURCE / "docs/operate/monitoring.md"
+
+
+def grafana_queries():
+    panels = json.loads((SOURCE / "monitoring/grafana.json").read_text())["panels"]
+    return [target["expr"].replace("$job", "postrider").replace("$__rate_interval", "5m")
+            for panel in panels for target in panel["targets"]]
+
+
+def manual_rows(exposition):
+    rows = set()
+    for name, purpose, kind, sample in re.findall(r"# HELP (\S+) (.*)\n.* (\w+)\n(.*)", exposition):
+        labels = ", ".join(re.findall(r'(\w+)="', sample))
+        rows.add(f"| `{name}` | {kind} | {labels} | {purpose} |")
+    return rows
+
+
+def rewrite_tables(*tables):
+    """Replaces the rows of the manual's tables of metrics, in their order."""
+    texts = ("\n".join(sorted(rows)) + "\n" for rows in tables)
+    MANUAL.write_text(re.sub(r"(?m)(^\| `postrider_.*\n)+", lambda _: next(texts), MANUAL.read_text()))
 
 
 def replayed(**scrapes):
@@ -38,6 +59,11 @@ class Metrics(Deployment):
 
     def make_every_trouble(self):
         """Returns a relay and a worker that between them export every series."""
+        self.configure(SAGA_ROUTE)
+        self.start_saga(1)
+        self.cli("relay")
+        self.sql("UPDATE saga_instances SET next_timer_at = ?", LONG_AGO)
+        self.store_failed_message("m1")
         self.configure(JOB_ROUTE + '[[routes]]\nname = "log"\nevents = ["log"]\nto = "file:log"\n')
         self.make_dead_letters(1)
         self.cli("route", "pause", "log")
@@ -85,27 +111,25 @@ class Metrics(Deployment):
             relay.await_metric(series, value)
 
     def test_the_manual_lists_exactly_the_exported_names_types_and_labels(self):
-        rows = set()
+        rows, of_processes = set(), set()
         for daemon in self.make_every_trouble():
             text = daemon.get("/metrics").text
             self.run_program(need("promtool"), "check", "metrics", stdin=text)
-            for name, purpose, kind, sample in re.findall(r"# HELP (\S+) (.*)\n.* (\w+)\n(.*)", text):
-                labels = ", ".join(re.findall(r'(\w+)="', sample))
-                rows.add(f"| `{name}` | {kind} | {labels} | {purpose} |")
+            rows |= manual_rows(text)
+            of_processes |= manual_rows(text.partition("# HELP postrider_sample_success")[0])
+        if UPDATE_GOLDEN:
+            rewrite_tables(of_processes, rows - of_processes)
 
-        manual = (SOURCE / "docs/operate/monitoring.md").read_text()
+        manual = MANUAL.read_text()
         self.assertEqual(rows, set(re.findall(r"^\| `postrider_.*", manual, re.MULTILINE)))
 
     def test_every_grafana_query_has_data_and_each_trouble_fires_its_alert(self):
         relay, worker = self.make_every_trouble()
         inputs = replayed(relay=relay.metrics(), worker=worker.metrics())
-        panels = json.loads((SOURCE / "monitoring/grafana.json").read_text())["panels"]
-        queries = [target["expr"].replace("$job", "postrider").replace("$__rate_interval", "5m")
-                   for panel in panels for target in panel["targets"]]
 
-        self.promtool_test(inputs, {f"group({query})": ["{}"] for query in queries})
+        self.promtool_test(inputs, {f"group({query})": ["{}"] for query in grafana_queries()})
         self.assert_firing(inputs, ["Lag", "DeliveryLag", "DestinationDown", "DeadLetters",
-                                    "HeldEvents", "RoutePaused"])
+                                    "HeldEvents", "RoutePaused", "InboxDeadLetters", "StuckSagas"])
 
     def test_the_lag_alert_fires_while_the_relay_is_stopped_and_not_while_it_runs(self):
         self.emit(created_at=LONG_AGO)
@@ -118,6 +142,51 @@ class Metrics(Deployment):
             daemon.await_metric("unrouted_events", 0)
             daemon.await_metric("unowned_partitions", 0)
         self.assert_firing(replayed(serve=serve.metrics(), relay=relay.metrics()), [])
+
+    def start_prometheus(self, *daemons):
+        """Returns a function that evaluates an expression on what it scrapes from them."""
+        job = {"job_name": "postrider", "scrape_interval": "2s",
+               "authorization": {"credentials": self.tokens["viewer"]},
+               "static_configs": [{"targets": [f"127.0.0.1:{each.port}" for each in daemons]}]}
+        (self.folder / "prometheus.yml").write_text(json.dumps({"scrape_configs": [job]}))
+        log = self.folder / "prometheus.log"
+        with log.open("w") as file:
+            self.spawn(need("prometheus"), "--config.file=prometheus.yml", "--storage.tsdb.path=tsdb",
+                       "--web.listen-address=127.0.0.1:0", stderr=file)
+        address = eventually(lambda: re.search(r"address=(127.0.0.1:[1-9]\d*)\s", log.read_text()))[1]
+        server = Client(f"http://{address}")
+        eventually(lambda: server.get("/-/ready").status == 200)
+        return lambda query: server.get(f"query?query={urllib.parse.quote(query)}").json["data"]["result"]
+
+    def test_a_live_prometheus_evaluates_every_expression_and_sees_the_relay_stop(self):
+        relay, worker = self.make_every_trouble()
+        evaluate = self.start_prometheus(relay, worker, self.start("serve"))
+        alerts = dict(re.findall(r"alert: (\w+)\n +expr: (.*)", RULES.read_text()))
+        for query in grafana_queries() + [alerts["PostriderStuckSagas"], alerts["PostriderInboxDeadLetters"]]:
+            eventually(lambda: evaluate(query), interval=0.3)
+        for expression in alerts.values():
+            evaluate(expression)
+        relay.stop()
+
+        self.receiver.status = Receiver.ACCEPT
+        self.configure('[[routes]]\nname = "rest"\nevents = ["unknown"]\nto = "file:rest"')
+        relay = self.start("relay", "--loop")
+        eventually(lambda: evaluate(f"max(postrider_unrouted_events) == 0 unless on () ({alerts['PostriderLag']})"), 0.3)
+        relay.stop()
+        self.emit(created_at=LONG_AGO)
+        eventually(lambda: evaluate(alerts["PostriderLag"]), interval=0.3)
+
+    def test_without_the_tables_of_sagas_only_their_series_are_absent(self):
+        self.configure(SAGA_ROUTE)
+        self.start_saga(1)
+        self.store_failed_message("m1")
+        serve = self.start("serve")
+        serve.await_metric('sagas{saga="place_order",state="running"}', 1)
+
+        self.sql("ALTER TABLE saga_instances RENAME TO moved")
+
+        serve.await_metric('sagas{saga="place_order",state="running"}', None)
+        serve.await_metric('inbox_messages{consumer="billing",source="shop",state="failed"}', 1)
 
     def test_a_broken_database_and_silence_fire_their_alerts(self):
         relay = self.start("relay", "--loop")

@@ -1,0 +1,69 @@
+#include "observe/census.hpp"
+
+#include <iterator>
+#include <string>
+#include <variant>
+
+#include <postrider/saga/operations.hpp>
+
+#include "observe_sql.hpp"
+
+namespace postrider::observe {
+namespace {
+
+void count_inbox(TableReader& tables, Sample& sample, Deadline deadline) {
+  const auto answer = tables.select(
+      {"census_inbox",
+       sql::observe::census_inbox,
+       {},
+       {SqlType::text, SqlType::text, SqlType::integer, SqlType::integer, SqlType::time}},
+      deadline);
+  if (!answer) return;
+  for (const auto& row : answer->rows) {
+    const auto* oldest = std::get_if<Timestamp>(&row[4]);  // SQLite stores any text
+    sample.inbox.push_back({std::get<std::string>(row[0]), std::get<std::string>(row[1]),
+                            std::get<std::int64_t>(row[2]), std::get<std::int64_t>(row[3]),
+                            oldest != nullptr ? *oldest : sample.at});
+  }
+}
+
+void count_sagas(TableReader& tables, Sample& sample, Deadline deadline) {
+  const auto answer =
+      tables.select({"census_sagas",
+                     sql::observe::census_sagas,
+                     {{":overdue", Timestamp(sample.at - saga_timer_grace)}},
+                     {SqlType::text, SqlType::text, SqlType::text, SqlType::integer}},
+                    deadline);
+  if (!answer) return;
+  for (const auto& row : answer->rows) {
+    sample.sagas.push_back({std::get<std::string>(row[0]), std::get<std::string>(row[1]),
+                            std::get<std::string>(row[2]), std::get<std::int64_t>(row[3])});
+  }
+}
+
+void count_partitions(TableReader& tables, Sample& sample, Deadline deadline) {
+  const std::int64_t partitions = std::ssize(sample.status.partitions);
+  if (sample.status.events.unrouted == 0 || partitions == 0) return;
+  if (partitions == 1) {
+    sample.partition_backlog[0] = sample.status.events.unrouted;
+    return;
+  }
+  const auto text = tables.dialect() == SqlDialect::postgres ? sql::observe::census_backlog_postgres
+                                                             : sql::observe::census_backlog;
+  const auto answer = tables.select(
+      {"census_backlog", text, {{":partitions", partitions}}, {SqlType::integer, SqlType::integer}},
+      deadline);
+  if (!answer) return;
+  for (const auto& row : answer->rows)
+    sample.partition_backlog[std::get<std::int64_t>(row[0])] = std::get<std::int64_t>(row[1]);
+}
+
+}  // namespace
+
+void add_census(TableReader& tables, Sample& sample, Deadline deadline) {
+  count_inbox(tables, sample, deadline);
+  count_sagas(tables, sample, deadline);
+  count_partitions(tables, sample, deadline);
+}
+
+}  // namespace postrider::observe

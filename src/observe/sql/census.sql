@@ -1,0 +1,39 @@
+-- Counts for metrics that need no code of a store.
+
+-- name: census_inbox
+-- As `inbox status`, but without SQLite's write lock. Reads all stored messages.
+SELECT consumer, source, count(CASE WHEN status = 'pending' THEN 1 END),
+  count(CASE WHEN status = 'failed' THEN 1 END), min(received_at)
+FROM {schema}{prefix}inbox_messages
+GROUP BY consumer, source
+ORDER BY consumer, source;
+
+-- name: census_sagas
+-- Reads all instances.
+SELECT saga, state,
+  CASE WHEN stuck_reason = '' AND next_timer_at < :overdue THEN 'timer_overdue'
+    ELSE stuck_reason END AS reason,
+  count(*)
+FROM {schema}{prefix}saga_instances
+GROUP BY saga, state, reason
+ORDER BY saga, state, reason;
+
+-- name: census_backlog
+-- By partition. Reads the unrouted events.
+SELECT slot % :partitions AS part, count(*)
+FROM {schema}{prefix}outbox_events
+WHERE routed_at IS NULL
+GROUP BY part
+ORDER BY part;
+
+-- name: census_backlog_postgres
+-- The same above the stored positions, because routed_at has no index there. Primary key.
+SELECT CAST(p.partition AS bigint), count(*)
+FROM {schema}{prefix}outbox_events AS e
+  INNER JOIN {schema}{prefix}outbox_partitions AS p
+    ON p.partition = e.slot % CAST(:partitions AS bigint)
+WHERE e.seq > (SELECT min(coalesce(position, 0)) FROM {schema}{prefix}outbox_partitions)
+  AND e.seq > coalesce(p.position, 0)
+  AND e.routed_at IS NULL
+GROUP BY p.partition
+ORDER BY p.partition;

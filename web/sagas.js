@@ -1,0 +1,110 @@
+// The list of sagas, and one saga with its diagram, what it waits for, and its history.
+
+import { get, post } from './api.js';
+import { changeButton, confirmChange, operatorButton } from './dialogs.js';
+import { badge, card, h, patch, table, time, toneOf } from './dom.js';
+import { PAGE_ROWS, filterForm, filterOf, timeColumn } from './lists.js';
+
+const STATES = ['running', 'waiting', 'compensating', 'completed', 'compensated', 'undo_failed',
+  'needs_decision', 'needs_version', 'cancelled', 'abandoned'];
+const FIELDS = [['Saga', 'saga'], ['Key', 'key'], ['State', 'state', STATES], ['Stuck', 'stuck', ['true']]];
+
+const link = (id, text) => h('a', { href: `#sagas?${new URLSearchParams({ id })}` }, text);
+const stateOf = ({ state, stuck_reason: reason }) =>
+  [badge(state), ' ', reason && reason !== state && badge(reason, 'bad')];
+
+const COLUMNS = [
+  ['Key', (row) => link(row.id, row.key ?? row.id)],
+  ['Saga', (row) => `${row.saga} v${row.version}`],
+  ['State', stateOf],
+  ['Failure', 'failure_code'],
+  timeColumn('Started', 'started_at'),
+  timeColumn('Changed', 'updated_at'),
+];
+const HISTORY_COLUMNS = [timeColumn('Time', 'at'), ['What', 'what'], ['Step', 'step'], ['Who', 'actor'],
+  ['Note', (row) => row.note || null]];
+
+const UNANSWERED = ['sent', 'asking', 'undecided', 'undoing', 'undo_failed'];
+const REPAIRS = [
+  { verb: 'Retry', path: 'retry-step', states: UNANSWERED, text: 'Its command, or its undo, is sent again.' },
+  { verb: 'Signal', path: 'signal', states: ['waiting'], text: 'The saga goes on as if the signal had come.' },
+  { verb: 'Succeeded', path: 'answer', outcome: 'ok', states: UNANSWERED,
+    text: 'Record this only if you know that the participant has done what it was last asked to do.' },
+  { verb: 'Refused', path: 'answer', outcome: 'refused', states: ['sent', 'asking', 'undecided'],
+    text: 'Record this only if you know that the participant has done nothing, and will not.' },
+];
+
+function repairButton(saga, { step }, { verb, path, outcome, text }) {
+  const act = (reason) =>
+    post(`sagas/${encodeURIComponent(saga.id)}/${path}`, { step, outcome, reason }).then(() => 'Recorded.');
+  const title = outcome ? `Record ${step} as ${verb.toLowerCase()}?` : `${verb} ${step}?`;
+  return operatorButton(verb, `step ${step}`, () => confirmChange({ title, text, verb: 'Confirm', act }));
+}
+
+function stepBox(saga, step, definition) {
+  const note = (label, value) => (value ? h('div', { class: 'muted' }, `${label} ${value}`) : null);
+  const repairs = REPAIRS.filter(({ states }) => !saga.finished_at && definition.name && states.includes(step.state));
+  return h('div', { class: `step ${toneOf(step.state)}` },
+    h('div', { class: 'toolbar spread' }, h('strong', {}, step.step), badge(step.state)),
+    note('Command:', definition.command), note('Signal:', definition.signal), note('Undo:', definition.undo),
+    note('Pivot:', step.kind === 'pivot' && 'no way back after it'),
+    note('Attempt', step.attempts > 1 && step.attempts), note('Code:', step.code),
+    step.waits_for && h('div', {}, `Waits for ${step.waits_for}`),
+    h('div', { class: 'toolbar' }, repairs.map((repair) => repairButton(saga, step, repair))));
+}
+
+function diagram(saga, graph) {
+  const stages = [];
+  for (const step of saga.steps) {
+    const definition = graph.steps.find(({ name }) => name === step.step) ?? {};
+    if (!definition.parallel) stages.push([]);
+    stages.at(-1).push(stepBox(saga, step, definition));
+  }
+  return h('ol', { class: 'flow', tabindex: '0', 'aria-label': 'Steps' }, stages.map((boxes) => h('li', {}, boxes)));
+}
+
+function facts(saga) {
+  const rows = [
+    ['State', stateOf(saga)],
+    ['Failure', saga.failure_code],
+    ['Started', `${time(saga.started_at)} UTC`],
+    ['Next timer', saga.next_timer && `${time(saga.next_timer_at)} UTC (${saga.next_timer})`],
+    ['Parent', saga.parent_id && link(saga.parent_id, saga.parent_id)],
+    ['Id', saga.id],
+  ].filter(([, value]) => value);
+  return h('div', { class: 'toolbar spread facts' },
+    h('dl', {}, rows.flatMap(([name, value]) => [h('dt', {}, name), h('dd', {}, value)])),
+    !saga.finished_at && changeButton('Cancel', 'saga', saga.id, 'Its steps are undone, unless it is past its pivot.'));
+}
+
+function instanceView(id) {
+  const stack = h('div', { class: 'stack' });
+  let graph;
+  return {
+    elements: [stack],
+    async load() {
+      const saga = await get(`sagas/${encodeURIComponent(id)}`);
+      if (graph?.version !== saga.version) graph = await get('sagas/graph', { name: saga.saga, version: saga.version });
+      return saga;
+    },
+    update: (overview, saga) => patch(stack,
+      card([`${saga.saga} v${saga.version}`, saga.key && ` · ${saga.key}`], facts(saga)),
+      card('Steps', diagram(saga, graph)),
+      card('History', table('History', HISTORY_COLUMNS, [...saga.history].reverse(), 'Nothing has happened yet.'))),
+  };
+}
+
+export function sagasView(query) {
+  if (query.has('id')) return instanceView(query.get('id'));
+  const filter = filterOf(FIELDS, query);
+  const list = h('section', { class: 'card' });
+  const more = h('div', { class: 'muted', hidden: true }, `Showing the newest ${PAGE_ROWS}. Filter to find others.`);
+  return {
+    elements: [filterForm(FIELDS, filter), list, more],
+    load: () => get('sagas', { ...filter, limit: PAGE_ROWS }),
+    update(overview, sagas) {
+      patch(list, table('Sagas', COLUMNS, sagas, 'No sagas found.'));
+      more.hidden = sagas.length < PAGE_ROWS;
+    },
+  };
+}
