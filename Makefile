@@ -29,6 +29,7 @@ test: ## Install what is needed, build, and run the tests; T=unit,cli for some l
 	scripts/install-deps run build test
 	scripts/fetch-kafka
 	scripts/fetch-mermaid
+	scripts/fetch-debian-root
 	$(MAKE) build
 	scripts/run-tests --build-dir build/$(PRESET) $(T)
 
@@ -43,6 +44,13 @@ deb: ## Build the Debian packages: build/release/packages
 	scripts/install-deps run build deb
 	$(MAKE) build
 	cpack --config build/$(PRESET)/CPackConfig.cmake
+
+.PHONY: reference
+reference: ## Generate docs/reference and the tables of metrics from the source
+	cmake --preset $(PRESET)
+	cmake --build --preset $(PRESET) --target postrider postrider-manual
+	POSTRIDER_UPDATE_GOLDEN=1 ctest --test-dir build/$(PRESET)/tests/operate --output-on-failure \
+	  -R 'the_reference_is_current|lists_exactly_the_exported'
 
 bench: ## Measure against baselines on servers of its own; about 14 minutes, B="--pairs 3" for less
 	scripts/install-deps run build test bench

@@ -1,0 +1,1 @@
+ALTER TABLE {prefix}outbox_events DROP COLUMN added_later;

@@ -1,0 +1,2 @@
+-- Only in postrider-next. Locks: the table, exclusively.
+ALTER TABLE {prefix}outbox_events ADD COLUMN added_later TEXT;

@@ -1,0 +1,1 @@
+ALTER TABLE {prefix}outbox_deliveries DROP COLUMN added_later;

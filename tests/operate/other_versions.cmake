@@ -1,0 +1,54 @@
+# Two other versions of the program for the upgrade tests; see ADR 0040. They differ from this one
+# in the migrations that they know:
+#
+#   postrider-previous   lacks the last one
+#   postrider-next       also has ${next_migrations}, which alter the tables that a relay works on
+#
+# Only the two files of each store that read the migrations are compiled again. The linker then
+# leaves their namesakes in the archive, so these must not share a unity file with others.
+function(postrider_add_store_of_version version store)
+  set(library postrider_store_${store})
+  set(folder "${CMAKE_CURRENT_BINARY_DIR}/${version}")
+  get_target_property(statements ${library} POSTRIDER_SQL_FILES)
+  get_target_property(migrations ${library} POSTRIDER_MIGRATION_FILES)
+  list(SORT migrations)
+  if(version STREQUAL "previous")
+    list(POP_BACK migrations up down)
+  else()
+    list(APPEND migrations ${next_migrations})
+  endif()
+
+  set(header "${folder}/store_${store}_sql.hpp")
+  set(script "${PROJECT_SOURCE_DIR}/cmake/embed_sql_script.cmake")
+  add_custom_command(
+    OUTPUT "${header}"
+    COMMAND "${CMAKE_COMMAND}" -DNAME=store_${store} "-DOUTPUT=${header}"
+            "-DSTATEMENTS=${statements}" "-DMIGRATIONS=${migrations}" -P "${script}"
+    DEPENDS "${script}" ${statements} ${migrations}
+    VERBATIM)
+
+  set(sources schema.cpp migrator.cpp)
+  list(TRANSFORM sources PREPEND "${PROJECT_SOURCE_DIR}/src/store/${store}/${store}_")
+  set_source_files_properties(${sources} TARGET_DIRECTORY ${library}
+                              PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  target_sources(postrider-${version} PRIVATE ${sources} "${header}")
+  target_include_directories(postrider-${version} PRIVATE "${folder}"
+                             $<TARGET_PROPERTY:${library},INCLUDE_DIRECTORIES>)
+  get_target_property(links ${library} POSTRIDER_LINKS)
+  target_link_libraries(postrider-${version} PRIVATE ${links})
+endfunction()
+
+foreach(version previous next)
+  set(target postrider-${version})
+  add_executable(${target} $<TARGET_OBJECTS:postrider>)
+  postrider_compile_flags(${target})
+  target_compile_options(${target} PRIVATE -O0)
+  target_link_options(${target} PRIVATE -s)
+  target_link_libraries(${target} PRIVATE postrider::cli)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF)
+  foreach(store sqlite postgres mariadb)
+    if(TARGET postrider_store_${store})
+      postrider_add_store_of_version(${version} ${store})
+    endif()
+  endforeach()
+endforeach()

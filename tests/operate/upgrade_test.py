@@ -1,0 +1,187 @@
+"""A migration under a running relay of the older version, on every database."""
+
+import concurrent.futures
+import contextlib
+import os
+import threading
+
+from harness import BUILD, SAGA_ROUTE, Deployment, Receiver, eventually, need
+
+PREVIOUS, NEXT = (BUILD / f"tests/operate/postrider-{name}" for name in ("previous", "next"))
+CURRENT = BUILD / "bin/postrider"
+AGGREGATES = 4
+ROUTES = """
+    [[routes]]
+    name = "recorded"
+    events = ["order.early"]
+    to = "file:recorded.jsonl"
+    record = "all"
+    [[routes]]
+    name = "paused"
+    events = ["order.early"]
+    to = "file:paused.jsonl"
+    """
+# A migration gives way when it cannot get its locks, and asks to be run again.
+MIGRATE = 'until "$0" migrate; do [ $? = 75 ] || exit 1; done'
+UNTIL_RELEASED = "until [ -e released ]; do sleep 0.1; done"
+
+
+class Upgrade:
+    """A database adds `shell`, the command line that runs the statement behind it."""
+
+    has_jobs = True
+
+    def query(self, statement):
+        return self.run_program(*self.shell, statement).splitlines()
+
+    def write(self, type_, *payloads):
+        rows = ", ".join(f"('{type_}', '{each % AGGREGATES}', '{type_}', '{each}')" for each in payloads)
+        self.query(f"INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) VALUES {rows}")
+
+    def await_states(self, states):
+        eventually(lambda: set(self.query("SELECT status FROM outbox_deliveries")) == states, 0.1)
+
+    def make_rows_in_every_state(self, old):
+        self.run_program(old, "route", "pause", "paused")
+        self.receiver.status = Receiver.REJECT
+        self.write("order.early", -1, -2)
+        self.write("unknown", -3)
+        self.run_program(old, "relay")
+        self.receiver.status = Receiver.ACCEPT
+        self.run_program(old, "dead", "discard", "--route", "orders", "--limit", "1", "--yes")
+        states = {"pending", "completed", "failed", "discarded", "held"}
+        if self.has_jobs:
+            jobs = [self.run_program(old, "job", "enqueue", "ship", "--queue", "parcels") for _ in range(2)]
+            self.run_program(old, "job", "cancel", jobs[0].strip())
+            worker = self.start("worker", "--queue", "parcels", "--exec", "sh", "-c", UNTIL_RELEASED, program=old)
+            self.addCleanup(worker.stop)
+            self.addCleanup((self.folder / "released").touch)
+            states |= {"dispatched", "cancelled"}
+        self.await_states(states)
+
+    def early_rows(self):
+        return self.query("""
+            SELECT e.id, e.seq, e.type, e.payload, e.created_at, e.routed_at, d.id, d.route, d.status,
+              d.attempts, d.dispatch_id, d.failure_code, d.finished_at
+            FROM outbox_events e LEFT JOIN outbox_deliveries d ON d.event_seq = e.seq
+            WHERE e.type <> 'order.flowing' ORDER BY e.seq, d.id""")
+
+    @contextlib.contextmanager
+    def writing(self):
+        """An application that commits the numbers from 0 on."""
+        done = threading.Event()
+        self.written = 0
+
+        def keep_writing():
+            while not done.wait(0.02):
+                self.write("order.flowing", *range(self.written, self.written + AGGREGATES))
+                self.written += AGGREGATES
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            writer = pool.submit(keep_writing)
+            try:
+                yield
+            finally:
+                done.set()
+                writer.result()
+
+    def await_an_event_written_from_now_on(self):
+        number = self.written + AGGREGATES
+        eventually(lambda: str(number) in self.receiver.accepted)
+
+    def upgrade(self, old, new):
+        self.configure(ROUTES)
+        self.run_program(old, "migrate")
+        self.make_rows_in_every_state(old)
+        self.assertIn("postrider migrate", self.run_program(new, "relay", code=78))
+        before = self.early_rows()
+
+        old_relay = self.start("relay", "--loop", program=old)
+        with self.writing():
+            self.await_an_event_written_from_now_on()
+            self.assertIn("applied", self.run_program("sh", "-c", MIGRATE, new))
+            self.await_an_event_written_from_now_on()
+            new_relay = self.start("relay", "--loop", program=new)
+            eventually(lambda: new_relay.get("/readyz").status == 200)
+            self.assertEqual(old_relay.stop(), 0)
+            self.await_an_event_written_from_now_on()
+
+        eventually(lambda: len(set(self.receiver.accepted)) == self.written)
+        firsts = [int(each) for each in dict.fromkeys(self.receiver.accepted)]
+        for aggregate in range(AGGREGATES):
+            self.assertEqual([each for each in firsts if each % AGGREGATES == aggregate],
+                             list(range(aggregate, self.written, AGGREGATES)))
+        self.assertEqual(self.early_rows(), before)
+        self.assertIn("Install the newer", self.run_program(old, "relay", code=78))
+        new_relay.stop()
+        self.finish_what_was_open(new)
+
+    def finish_what_was_open(self, new):
+        self.configure(ROUTES + '[[routes]]\nname = "late"\nevents = ["unknown"]\nto = "file:late.jsonl"')
+        self.run_program(new, "route", "resume", "paused")
+        self.run_program(new, "dead", "retry", "--all", "--yes")
+        (self.folder / "released").touch()
+        self.run_program(new, "relay", "--drain")
+
+        self.assertEqual(self.receiver.accepted[-1], "-2")
+        for name, lines in (("paused", 2), ("late", 1)):
+            self.assertEqual((self.folder / f"{name}.jsonl").read_text().count("\n"), lines)
+        if self.has_jobs:
+            jobs = "SELECT status FROM outbox_deliveries WHERE kind = 'job' ORDER BY event_seq"
+            eventually(lambda: self.query(jobs) == ["cancelled", "completed"], 0.1)
+
+    def test_from_the_previous_version_nothing_is_lost(self):
+        self.upgrade(PREVIOUS, CURRENT)
+
+    def test_a_migration_that_alters_the_tables_of_the_relay_loses_nothing(self):
+        self.upgrade(CURRENT, NEXT)
+
+    def test_the_migrated_tables_yield_the_gauges_of_sagas_and_partitions(self):
+        self.configure(SAGA_ROUTE)
+        self.cli("migrate")
+        self.cli("emit", "--type", "order.placed", "--payload", '{"order":1}')
+        self.cli("relay")
+        self.cli("relay")  # routes what the saga has written
+        self.write("order.flowing", *range(9))
+        serve = self.start("serve")
+
+        serve.await_metric('sagas{saga="place_order",state="running"}', 1)
+        self.assertEqual(sum(each["backlog"] for each in serve.get("overview").json["status"]["partitions"]), 9)
+
+    def port_of(self, server):
+        address = BUILD / "tests/servers" / server / "address"
+        if not address.exists():
+            self.skipTest(f"the fixture {server}_up of CTest holds no server")
+        return address.read_text().split()[-1]
+
+    def create_database(self, drop_options=""):
+        name = f"upgrade_{os.getpid()}"
+        self.query(f"CREATE DATABASE {name}")
+        self.addCleanup(self.run_program, *self.shell, f"DROP DATABASE {name} {drop_options}")
+        return name
+
+
+class Sqlite(Upgrade, Deployment):
+    def setUp(self):
+        super().setUp()
+        self.environment["POSTRIDER_STORE"] = "sqlite:old.db"
+        self.shell = [need("sqlite3"), "-cmd", ".timeout 60000", "old.db"]
+
+
+class Postgres(Upgrade, Deployment):
+    def setUp(self):
+        super().setUp()
+        server = f"postgresql://postgres@127.0.0.1:{self.port_of('postgres')}"
+        self.shell = [need("psql"), server, "-XAtc"]
+        self.shell[1] = self.environment["POSTRIDER_STORE"] = f"{server}/{self.create_database('(FORCE)')}"
+
+
+class Mariadb(Upgrade, Deployment):
+    has_jobs = False
+
+    def setUp(self):
+        super().setUp()
+        port = self.port_of("mariadb")
+        self.shell = [need("mariadb"), "--no-defaults", "-utester", "-h127.0.0.1", f"-P{port}", "-BNe"]
+        name = self.create_database()
+        self.shell.insert(-1, name)
+        self.environment["POSTRIDER_STORE"] = f"mariadb://tester@127.0.0.1:{port}/{name}"
