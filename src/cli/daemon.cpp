@@ -1,6 +1,5 @@
 #include "cli/daemon.hpp"
 
-#include <csignal>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -64,7 +63,6 @@ Result<void> check_daemon_settings(const config::Settings& settings) {
 // The session is not the relay's: it never looks up the secrets of routes, so no answer can
 // hold one.
 std::optional<ExitCode> Daemon::start(Kind kind, Console& console) {
-  std::signal(SIGPIPE, SIG_IGN);  // a log collector that goes away must not stop delivery
   Session session(database_);
   if (const auto failed = session.open(Needs::store, console, overrides_)) return failed;
   const auto& settings = session.settings();

@@ -178,17 +178,6 @@ class Daemons(Deployment):
         self.assertEqual(relay.process.returncode, 75)
         self.assertEqual(self.sql("SELECT routed_at FROM outbox_events"), [(None,)])
 
-    def test_a_relay_goes_on_when_nobody_reads_its_log(self):
-        reader, writer = os.pipe()
-        os.close(reader)
-        relay = self.spawn(BUILD / "bin/postrider", "relay", "--loop", stderr=writer)
-        os.close(writer)
-        self.emit()
-
-        eventually(lambda: self.receiver.accepted)
-        relay.terminate()
-        self.assertEqual(relay.wait(PATIENCE), 0)
-
     def test_reloads_while_events_flow_lose_and_reorder_nothing(self):
         relay = self.start("relay", "--loop")
         payloads = [str(number) for number in range(60)]
