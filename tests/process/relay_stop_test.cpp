@@ -128,6 +128,8 @@ TEST(RelayStop, F9_a_stop_without_answers_ends_in_time_with_another_code_and_giv
 TEST(RelayStop, F30_no_session_of_a_relay_is_in_a_transaction_while_answers_are_awaited) {
   if (lacks_servers()) return;
   ProxiedLine held("idle-sessions", wide_batches());
+  // The sweep of finished sagas is a short transaction of several round trips; a look could hit it.
+  held.line().shop().variables["POSTRIDER_RETENTION_RECEIPTS"] = "off";
   const auto relay = held.start_and_hold_answers();
   ASSERT_TRUE(relay);
   const auto session = held.line().database().open_session();
