@@ -31,6 +31,7 @@ postrider_library(store_postgres
     postgres_store.cpp
     postgres_table_reader.cpp
     postgres_target_store.cpp
+    postgres_conninfo.hpp postgres_conninfo.cpp
     postgres_transaction.cpp
     postgres_values.cpp
   DEPENDS base values store_common

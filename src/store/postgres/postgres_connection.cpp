@@ -12,6 +12,7 @@
 
 #include "base/assert.hpp"
 #include "store/common/sql_names.hpp"
+#include "store/postgres/postgres_conninfo.hpp"
 #include "store/postgres/postgres_error_field.hpp"
 #include "store_postgres_sql.hpp"
 
@@ -46,6 +47,11 @@ Result<void> check_options(const PostgresOptions& options) {
                    fmt::format("{} partitions were asked for. Give 1 to {}.", options.partitions,
                                most_partitions));
   }
+  if (is_malformed(options.conninfo)) {
+    return failure(ErrorCode::config_invalid, Disposition::stop,
+                   "the connection string cannot be read. Check the names of its parameters, and "
+                   "in a URL write @, / and % of a password as %40, %2F and %25.");
+  }
   return validate(options.names, SchemaSupport::optional);
 }
 
@@ -53,12 +59,19 @@ Result<void> check_options(const PostgresOptions& options) {
 /// default: a dead peer is noticed within half a minute, also when the kernel holds unsent bytes.
 struct ConnectKeywords {
   explicit ConnectKeywords(const std::string& conninfo)
-      : values{"postrider", "10", "5", "3", "15000", conninfo.c_str(), "UTF8", nullptr} {}
+      : values{"postrider",      "10",   "5",    "3", "15000", default_ssl_mode(conninfo),
+               conninfo.c_str(), "UTF8", nullptr} {}
 
-  std::array<const char*, 8> names = {
-      "fallback_application_name", "keepalives_idle", "keepalives_interval", "keepalives_count",
-      "tcp_user_timeout",          "dbname",          "client_encoding",     nullptr};
-  std::array<const char*, 8> values;
+  std::array<const char*, 9> names = {"fallback_application_name",
+                                      "keepalives_idle",
+                                      "keepalives_interval",
+                                      "keepalives_count",
+                                      "tcp_user_timeout",
+                                      "sslmode",
+                                      "dbname",
+                                      "client_encoding",
+                                      nullptr};
+  std::array<const char*, 9> values;
 };
 
 /// False when the deadline passed first.

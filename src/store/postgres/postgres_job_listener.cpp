@@ -5,12 +5,17 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <thread>
 #include <utility>
 
 #include "base/assert.hpp"
 
 namespace postrider::store::postgres {
 namespace {
+
+// Every role may NOTIFY, and every wake-up costs a take: after a burst, 500 a second at most.
+constexpr milliseconds wake_interval{2};
+constexpr int wake_burst = 50;
 
 bool concerns(const std::vector<std::string>& said, const std::vector<std::string>& queues) {
   return std::any_of(said.begin(), said.end(), [&](const auto& queue) {
@@ -32,7 +37,7 @@ PostgresJobListener::~PostgresJobListener() {
 void PostgresJobListener::wake() noexcept {
   const std::uint64_t one = 1;
   // Full means that a wake waits already.
-  static_cast<void>(::write(wake_, &one, sizeof one));
+  [[maybe_unused]] const auto written = ::write(wake_, &one, sizeof one);
 }
 
 bool PostgresJobListener::take_wake() noexcept {
@@ -53,6 +58,12 @@ Result<void> PostgresJobListener::listen(Deadline deadline) {
   return {};
 }
 
+void PostgresJobListener::pace() {
+  const auto now = system_clock().steady();
+  next_wake_ = std::max(next_wake_ + wake_interval, now - wake_burst * wake_interval);
+  std::this_thread::sleep_for(next_wake_ - now);
+}
+
 Result<void> PostgresJobListener::await(const std::vector<std::string>& queues, Deadline deadline) {
   if (take_wake() || deadline.passed()) return {};
   if (!listening_) {
@@ -60,6 +71,7 @@ Result<void> PostgresJobListener::await(const std::vector<std::string>& queues, 
     if (!begun && begun.error().code != ErrorCode::timeout) return begun;
     return {};
   }
+  pace();
   for (;;) {
     const auto said = connection_.await_notification(wake_, deadline);
     if (!said) {

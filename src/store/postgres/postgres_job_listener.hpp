@@ -32,9 +32,11 @@ class PostgresJobListener {
   Result<void> listen(Deadline deadline);
   /// Whether somebody has called `wake` since the last time.
   [[nodiscard]] bool take_wake() noexcept;
+  void pace();
 
   PostgresConnection connection_;
   bool listening_ = false;
+  Instant next_wake_;
   int wake_;  // an eventfd
 };
 
