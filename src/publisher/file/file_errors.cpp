@@ -35,7 +35,7 @@ constexpr std::array rows{
         "a part of the path is not a folder. Correct the destination."},
     Row{EISDIR, ErrorCode::config_invalid, stop, "it is a folder. Name a file in it."},
     Row{ELOOP, ErrorCode::config_invalid, stop,
-        "its symbolic links run in a circle. Correct the destination."},
+        "it is a symbolic link, or lies behind a loop of them. Name the file itself."},
     Row{ENAMETOOLONG, ErrorCode::config_invalid, stop, "its name is too long. Shorten it."},
     Row{EPIPE, ErrorCode::unavailable, retry, "its reader is gone. Start the reader again."},
     Row{ENXIO, ErrorCode::unavailable, retry, "nobody reads it. Start the reader."},

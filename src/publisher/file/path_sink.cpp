@@ -91,16 +91,23 @@ class PathSink final : public LineSink {
   }
 
  private:
+  // Another user could plant a link, and have us write to a file of their choice. /dev/stdout and
+  // /dev/fd/N are links of the system.
+  [[nodiscard]] int flags() const {
+    const bool descriptor = path_.starts_with("/dev/std") || path_.starts_with("/dev/fd/");
+    return descriptor ? common_flags : common_flags | O_NOFOLLOW;
+  }
+
   Result<void> open_stream() {
     // Not blocking: a FIFO that nobody reads would stop the relay here.
-    file_.reset(::open(path_.c_str(), common_flags | O_WRONLY | O_NONBLOCK));
+    file_.reset(::open(path_.c_str(), flags() | O_WRONLY | O_NONBLOCK));
     if (!file_ || ::fstat(file_.get(), &identity_) != 0) return file_error(errno, path_);
     stream_ = make_stream_sink(file_.get(), path_, calls_);
     return {};
   }
 
   Result<void> open_regular() {
-    file_.reset(::open(path_.c_str(), common_flags | O_RDWR | O_CREAT, new_file_mode));
+    file_.reset(::open(path_.c_str(), flags() | O_RDWR | O_CREAT, new_file_mode));
     if (!file_ || ::fstat(file_.get(), &identity_) != 0) return file_error(errno, path_);
     return sync_folder();
   }
