@@ -42,3 +42,19 @@ function(postrider_compile_flags target)
             $<$<CXX_COMPILER_ID:Clang>:-Wthread-safety>
             "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
 endfunction()
+
+# postrider_harden(<target>)
+#
+# For what is shipped: makes a memory error end the process instead of serving an attacker.
+function(postrider_harden target)
+  target_compile_options(${target} PRIVATE -fstack-protector-strong -fstack-clash-protection)
+  if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    target_compile_options(${target} PRIVATE -fcf-protection)
+  endif()
+  # It needs the optimiser, hides calls from sanitizers, and a distribution may have chosen a level.
+  if(CMAKE_BUILD_TYPE MATCHES "Rel" AND NOT POSTRIDER_SANITIZE
+     AND NOT CMAKE_CXX_FLAGS MATCHES "_FORTIFY_SOURCE")
+    target_compile_options(${target} PRIVATE -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
+  endif()
+  target_link_options(${target} PRIVATE "LINKER:-z,relro,-z,now,-z,noexecstack")
+endfunction()
