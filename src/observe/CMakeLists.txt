@@ -2,15 +2,19 @@
 postrider_library(observe
   SOURCES
     census.hpp census.cpp
+    exporter.hpp exporter.cpp
     health.hpp health.cpp
-    log.hpp log.cpp log_line.cpp
+    log.hpp log.cpp log_limiter.hpp log_line.cpp
     lossy_sink.hpp lossy_sink.cpp
     metered.hpp metered.cpp
     metrics.hpp metrics.cpp
     sample_metrics.cpp
     sampler.hpp sampler.cpp
     systemd.hpp systemd.cpp
+    tracing.hpp tracing.cpp
   DEPENDS base values
-  PRIVATE_DEPENDS postrider_dep_json postrider_dep_prometheus postrider_dep_spdlog Threads::Threads)
+  PRIVATE_DEPENDS
+    postrider_dep_fmt postrider_dep_json postrider_dep_prometheus postrider_dep_spdlog
+    Threads::Threads)
 
 postrider_embed_sql(observe FILES sql/census.sql)

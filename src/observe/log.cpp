@@ -6,7 +6,9 @@
 #include <spdlog/sinks/basic_file_sink.h>
 #include <spdlog/spdlog.h>
 
+#include "base/mutex.hpp"
 #include "base/timestamp_text.hpp"
+#include "observe/log_limiter.hpp"
 #include "observe/lossy_sink.hpp"
 
 namespace postrider::observe {
@@ -45,6 +47,20 @@ void add(Fields& fields, std::string_view name, const std::string& text) {
   if (!text.empty()) fields.emplace_back(name, text);
 }
 
+std::string route_field(const Fields& fields) {
+  for (const auto& [name, value] : fields) {
+    const auto* text = std::get_if<std::string>(&value);
+    if (name == "route" && text != nullptr) return *text;
+  }
+  return {};
+}
+
+Fields storm_fields(const LogLimiter::Source& source) {
+  Fields fields{{"of", source.first}};
+  add(fields, "route", source.second);
+  return fields;
+}
+
 }  // namespace
 
 class Log::Engine {
@@ -55,19 +71,50 @@ class Log::Engine {
     logger_.set_level(level_of(options.level));
     logger_.flush_on(spdlog::level::trace);  // the last line before a crash is the one wanted
     logger_.set_error_handler([](const std::string&) {});
+    if (options.burst > 0) limiter_.emplace(options.burst);
   }
 
+  ~Engine() { end_storms(clock_->steady() + LogLimiter::window); }
+
   void write(Severity severity, std::string_view kind, const Fields& fields) {
-    const auto level = level_of(severity);
-    if (!logger_.should_log(level)) return;
-    logger_.log(
-        level, spdlog::string_view_t(format_line(format_, clock_->wall(), severity, kind, fields)));
+    if (!logger_.should_log(level_of(severity))) return;
+    end_storms(clock_->steady());
+    if (severity < Severity::warning) return put(severity, kind, fields);
+    const LogLimiter::Source source(kind, route_field(fields));
+    const auto excess = count(source);
+    if (excess == 0) put(severity, kind, fields);
+    if (excess == 1) put(severity, "log_storm", storm_fields(source));
   }
 
  private:
+  void put(Severity severity, std::string_view kind, const Fields& fields) {
+    const auto line = format_line(format_, clock_->wall(), severity, kind, fields);
+    logger_.log(level_of(severity), spdlog::string_view_t(line));
+  }
+
+  void end_storms(Instant now) {
+    for (const auto& [source, lines] : advance(now)) {
+      auto fields = storm_fields(source);
+      fields.emplace_back("lines", static_cast<std::int64_t>(lines));
+      put(Severity::warning, "log_suppressed", fields);
+    }
+  }
+
+  std::size_t count(const LogLimiter::Source& source) {
+    const MutexLock lock(mutex_);
+    return limiter_ ? limiter_->count(source) : 0;
+  }
+
+  LogLimiter::Counts advance(Instant now) {
+    const MutexLock lock(mutex_);
+    return limiter_ ? limiter_->advance(now) : LogLimiter::Counts();
+  }
+
   const LineFormat format_;
   const Clock* clock_;
   spdlog::logger logger_;
+  Mutex mutex_;
+  std::optional<LogLimiter> limiter_ POSTRIDER_GUARDED_BY(mutex_);
 };
 
 Log::Log(LogOptions options, const Clock& clock)

@@ -5,6 +5,7 @@
 /// A line is JSON or text. Both escape everything that could end the line or steer a terminal, so
 /// hostile bytes in a name cannot forge a record.
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -39,6 +40,8 @@ struct LogOptions {
   LineFormat format = LineFormat::json;
   Severity level = Severity::info;  ///< records below it are dropped
   std::string path;                 ///< of a file to append to; empty: standard error
+  /// Warnings and errors of one kind and route in 10 s; the rest is only counted. 0: no limit.
+  std::size_t burst = 0;
 };
 
 /// Where records go.

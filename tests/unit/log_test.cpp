@@ -11,6 +11,7 @@
 #include <postrider/testing/manual_clock.hpp>
 
 #include "golden/golden.hpp"
+#include "observe/log_limiter.hpp"
 
 namespace postrider::observe {
 namespace {
@@ -158,6 +159,19 @@ TEST(Log, drops_what_is_below_its_level) {
   EXPECT_EQ(lines_at(Severity::warning).size(), 2U);
   EXPECT_THAT(lines_at(Severity::error),
               ::testing::ElementsAre("2026-01-01T00:00:00.000000Z ERROR delivery_failed"));
+}
+
+TEST(LogLimiter, counts_each_route_by_itself_and_begins_anew_after_its_window) {
+  const LogLimiter::Source loud{"retry_scheduled", "loud"};
+  LogLimiter limiter(2);
+  limiter.advance(Instant());
+  for (const auto excess : {0U, 0U, 1U, 2U})
+    EXPECT_EQ(limiter.count(loud), excess);
+  EXPECT_EQ(limiter.count({"retry_scheduled", "quiet"}), 0U);
+
+  EXPECT_TRUE(limiter.advance(Instant() + LogLimiter::window / 2).empty());
+  EXPECT_EQ(limiter.advance(Instant() + LogLimiter::window), (LogLimiter::Counts{{loud, 2}}));
+  EXPECT_EQ(limiter.count(loud), 0U);
 }
 
 TEST(Log, R_236_R_237_R_238_a_notice_is_logged_at_the_severity_that_was_asked_for) {
