@@ -67,6 +67,7 @@ set(postrider_folders
     src/config
     src/observe
     src/admin
+    src/maintenance
     src/cli
     packaging)
 

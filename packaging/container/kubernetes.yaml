@@ -9,6 +9,7 @@ data:
 
     [metrics]
     listen = "0.0.0.0:7679"
+    anonymous = true  # every pod may scrape; to prevent that, set admin.tokens instead
 
     [[routes]]
     name = "all"

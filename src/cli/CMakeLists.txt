@@ -12,6 +12,7 @@ postrider_library(cli
     api_views.hpp api_views.cpp
     attempt.cpp
     audit.cpp
+    backlog_watch.hpp backlog_watch.cpp
     check.cpp
     command_line.hpp command_line.cpp
     command_parts.hpp command_parts.cpp
@@ -28,6 +29,7 @@ postrider_library(cli
     destinations.hpp
     doctor.cpp
     emit.cpp
+    erase.cpp
     event_record.hpp event_record.cpp
     event_view.hpp event_view.cpp
     events.cpp
@@ -36,6 +38,7 @@ postrider_library(cli
     finding_view.hpp finding_view.cpp
     given.hpp given.cpp
     given_event.hpp given_event.cpp
+    hardening.hpp hardening.cpp
     inbox.cpp
     inbox_commands.cpp
     init.cpp
@@ -47,7 +50,7 @@ postrider_library(cli
     migrate.cpp
     monitor.hpp monitor.cpp
     options.hpp
-    purge.cpp
+    purge.cpp purger.hpp
     queue.cpp
     relay.cpp
     relay_summary.hpp relay_summary.cpp
@@ -68,6 +71,7 @@ postrider_library(cli
     stop_signals.hpp stop_signals.cpp
     table.hpp table.cpp
     target.cpp
+    telemetry.hpp telemetry.cpp
     token.cpp
     top.cpp
     verify.cpp
@@ -79,7 +83,8 @@ postrider_library(cli
   DEPENDS admin config observe registry
   PRIVATE_DEPENDS
     checker simulation verify
-    base values engine saga postrider_dep_cli11 postrider_dep_fmt postrider_dep_json Threads::Threads)
+    base values engine maintenance saga
+    postrider_dep_cli11 postrider_dep_fmt postrider_dep_json Threads::Threads)
 target_compile_definitions(postrider_cli PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")
 
 postrider_executable(postrider SOURCES main.cpp DEPENDS cli)

@@ -44,8 +44,29 @@ void add_audit(CLI::App& app, Options& options) {
   audit->add_option("--limit", options.audit.limit, "Most of them, up to 10000 [100]")
       ->type_name("N")
       ->check(between(1, 10'000));
+  auto* seal = audit->add_flag("--seal", options.audit.seal,
+                               "Print a hash of all records, to be kept elsewhere");
+  audit->add_option("--verify", options.audit.verify, "Exit with 1 if sealed records have changed")
+      ->type_name("SEAL")
+      ->excludes(seal);
   add_format(*audit, options.audit.json);
   add_database(*audit, options.database);
+}
+
+void add_erase(CLI::App& app, Options& options) {
+  auto* erase = command(app, "erase", "Remove payloads and headers of finished events",
+                        "  postrider erase --aggregate customer/42\n"
+                        "  postrider erase --older-than 30d --discard-dead --yes\n\n"
+                        "Only counts without --yes. Exit code 75 when events are not finished.");
+  auto& chosen = options.erase;
+  erase->add_option("--aggregate", chosen.aggregate, "Only of this aggregate")
+      ->type_name("TYPE/ID");
+  erase->add_option("--older-than", chosen.older_than, "Only those written so long ago")
+      ->type_name("DURATION");
+  erase->add_flag("--discard-dead", chosen.discard_dead, "Discard their dead letters first");
+  erase->add_flag("--yes", chosen.yes, "Do it; it cannot be undone");
+  add_operator(*erase, chosen.reason, chosen.operator_name);
+  add_database(*erase, options.database);
 }
 
 void add_top(CLI::App& app, Options& options) {
@@ -61,6 +82,7 @@ void add_top(CLI::App& app, Options& options) {
 }  // namespace
 
 void add_admin_commands(CLI::App& app, Options& options) {
+  add_erase(app, options);
   add_audit(app, options);
   add_top(app, options);
   add_serve(app, options);

@@ -19,6 +19,7 @@ class AdminSite : public std::enable_shared_from_this<AdminSite> {
       : session_(std::move(session)), access_(std::move(access)), monitor_(monitor) {}
 
   [[nodiscard]] admin::Reply reply(const admin::Request& request);
+  [[nodiscard]] const Session& session() const { return session_; }
   [[nodiscard]] const config::Settings& settings() const { return session_.settings(); }
 
  private:

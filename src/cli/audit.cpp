@@ -1,8 +1,11 @@
+#include <charconv>
 #include <limits>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "base/digest.hpp"
 #include "cli/commands.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
@@ -42,12 +45,60 @@ std::string audit_text(const std::vector<AuditRecord>& records, const Console& c
   return table.text(console);
 }
 
+// Seals are kept for years: this encoding must not change.
+std::string chained_hash(const std::string& before, const AuditRecord& record) {
+  auto text = fmt::format("{} {}", record.id, record.at.time_since_epoch().count());
+  for (const auto& field : {record.who, record.action, record.object, record.reason, record.detail})
+    text += fmt::format(" {}:{}", field.size(), field);
+  return fmt::format("{:02x}", fmt::join(sha256({before, text}), ""));
+}
+
+/// BOUND:HASH, of the records whose ids are less than `below`, and so less than BOUND.
+Result<std::string> audit_seal(const Session& session, std::int64_t below) {
+  constexpr std::size_t page = 1000;
+  const auto operations = session.backend().operations();
+  std::int64_t bound = 0;
+  std::string hash(64, '0');
+  while (true) {
+    const auto records = operations->audit_records(below, page, session.deadline());
+    if (!records) return records.error();
+    if (records->empty()) return fmt::format("{}:{}", bound, hash);
+    if (bound == 0) bound = records->front().id + 1;
+    for (const auto& record : *records)
+      hash = chained_hash(hash, record);
+    below = records->back().id;
+  }
+}
+
+ExitCode print_seal(const Session& session, Console& console) {
+  const auto seal = audit_seal(session, std::numeric_limits<std::int64_t>::max());
+  if (!seal) return console.fail("audit", seal.error());
+  console.print(*seal + "\n");
+  return ExitCode::ok;
+}
+
+ExitCode verify_seal(const std::string& given, const Session& session, Console& console) {
+  std::int64_t bound = 0;
+  const auto [end, fault] = std::from_chars(given.data(), given.data() + given.size(), bound);
+  if (fault != std::errc() || *end != ':') {
+    console.complain("audit", "this is no seal. Give what `postrider audit --seal` printed.");
+    return ExitCode::usage;
+  }
+  const auto seal = audit_seal(session, bound);
+  if (!seal) return console.fail("audit", seal.error());
+  console.print(*seal == given ? "The sealed records are unchanged.\n"
+                               : "Sealed records were changed, added or removed.\n");
+  return *seal == given ? ExitCode::ok : ExitCode::exceeded;
+}
+
 }  // namespace
 
 ExitCode run_audit(const Options& options, Console& console) {
   const auto& chosen = options.audit;
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
+  if (chosen.seal) return print_seal(session, console);
+  if (chosen.verify) return verify_seal(*chosen.verify, session, console);
   const auto limit = static_cast<std::size_t>(chosen.limit);
   const auto records = session.backend().operations()->audit_records(
       chosen.after.value_or(std::numeric_limits<std::int64_t>::max()), limit, session.deadline());

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "cli/backlog_watch.hpp"
 #include "cli/commands.hpp"
 #include "cli/schedule_view.hpp"
 #include "cli/session.hpp"
@@ -27,6 +28,15 @@ Threshold age_finding(std::string name, std::optional<milliseconds> age, millise
 
 Threshold count_finding(std::string name, std::int64_t count, std::int64_t most) {
   return {std::move(name), std::to_string(count), std::to_string(most), count > most};
+}
+
+void add_backlog_limits(const config::AlertSettings& limits, const Status& status,
+                        std::vector<Threshold>& findings) {
+  for (const auto& [name, limit] : {std::pair("backlog_warning", limits.backlog_warning),
+                                    std::pair("backlog_critical", limits.backlog_critical)}) {
+    if (!limit) continue;
+    findings.push_back(count_finding(name, backlog_of(status), static_cast<std::int64_t>(*limit)));
+  }
 }
 
 std::string text_of(const std::vector<Threshold>& findings, const Console& console) {
@@ -75,6 +85,7 @@ ExitCode run_check(const Options& options, Console& console) {
       age_finding("due_age", total.oldest_due_age, *due_age),
       count_finding("failed", total.failed, options.check.max_failed),
       count_finding("overdue", total.overdue, options.check.max_overdue)};
+  add_backlog_limits(session.settings().alerts, *status, findings);
   if (!options.check.allow_paused) {
     findings.push_back(
         count_finding("paused_routes", static_cast<std::int64_t>(status->paused_routes.size()), 0));

@@ -63,6 +63,8 @@ void add_migrate(App& app, Options& options) {
   adopt->type_name("TABLE")->excludes(status)->excludes(down);
   migrate->add_flag("--with-rows", chosen.with_rows, "With --adopt: also the rows that it has")
       ->needs(adopt);
+  migrate->add_flag("--grants", chosen.grants, "Also create the roles, each with its least rights")
+      ->excludes(status, down, adopt);
   add_database(*migrate, options.database);
 }
 
@@ -263,6 +265,7 @@ void add_doctor(App& app, Options& options) {
       ->type_name("relay|worker|writer|reader")
       ->check(one_of({"relay", "worker", "writer", "reader"}));
   doctor->add_flag("--deep", chosen.deep, "Check whole tables, which may take minutes");
+  doctor->add_flag("--grants", chosen.grants, "Only compare the roles' rights with what they need");
   doctor->add_flag("--strict", chosen.strict, "A warning counts as an error, too");
   add_format(*doctor, chosen.json);
   add_database(*doctor, options.database);

@@ -61,6 +61,7 @@ ExitCode run_simulate(const Options& options, Console& console);
 ExitCode run_serve(const Options& options, Console& console);
 ExitCode run_token(const Options& options, Console& console);
 ExitCode run_audit(const Options& options, Console& console);
+ExitCode run_erase(const Options& options, Console& console);
 ExitCode run_top(const Options& options, Console& console);
 ExitCode run_version(const Options& options, Console& console);
 ExitCode run_completion(const Options& options, Console& console);

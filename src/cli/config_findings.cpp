@@ -9,24 +9,11 @@
 
 #include "cli/destinations.hpp"
 #include "cli/saga.hpp"
+#include "cli/telemetry.hpp"
 #include "registry/registry.hpp"
 
 namespace postrider::cli {
 namespace {
-
-constexpr std::string_view file_reference = "${file:";
-
-// The paths of `${file:PATH}`.
-std::vector<std::string> files_in(std::string_view text) {
-  std::vector<std::string> paths;
-  for (auto at = text.find(file_reference); at != std::string_view::npos;
-       at = text.find(file_reference, at + 1)) {
-    const auto from = at + file_reference.size();
-    const auto end = text.find('}', from);
-    if (end != std::string_view::npos) paths.emplace_back(text.substr(from, end - from));
-  }
-  return paths;
-}
 
 // Whether the value itself holds a secret, and not only where it stands.
 bool holds_secret(std::string_view text) {
@@ -54,7 +41,7 @@ std::vector<SecretFile> secret_files(const config::Loaded& loaded,
   std::vector<SecretFile> files;
   for (const auto& value : loaded.values) {
     if (!value.key->expands) continue;
-    for (auto& file : files_in(value.text))
+    for (auto& file : references_in(value.text, "${file:"))
       files.push_back({std::move(file), full_name(*value.key)});
     const bool in_file = path && value.origin.starts_with(*path + ":");
     const bool literal = value.key->secret
@@ -66,6 +53,7 @@ std::vector<SecretFile> secret_files(const config::Loaded& loaded,
     for (const auto& file : paths_of_keys(route))
       files.push_back({file, "key_file"});
   }
+  files.push_back({loaded.settings.admin.key_file, "admin.key_file"});
   return files;
 }
 
@@ -146,6 +134,24 @@ void diagnose_schedule(const Schedule& schedule, const config::Settings& setting
 
 }  // namespace
 
+std::vector<std::string> references_in(std::string_view text, std::string_view opening) {
+  std::vector<std::string> names;
+  for (auto at = text.find(opening); at != text.npos; at = text.find(opening, at + 1)) {
+    const auto from = at + opening.size();
+    const auto end = text.find('}', from);
+    if (end != text.npos) names.emplace_back(text.substr(from, end - from));
+  }
+  return names;
+}
+
+std::vector<Finding> diagnose_secret_files(const config::Loaded& loaded,
+                                           const std::optional<std::string>& path) {
+  std::vector<Finding> findings;
+  for (const auto& file : secret_files(loaded, path))
+    diagnose_file(file, findings);
+  return findings;
+}
+
 std::vector<Finding> diagnose_config(const config::Loaded& loaded,
                                      const std::optional<std::string>& path) {
   std::vector<Finding> findings;
@@ -160,8 +166,12 @@ std::vector<Finding> diagnose_config(const config::Loaded& loaded,
   diagnose_queues(settings, findings);
   for (const auto& each : settings.schedules)
     diagnose_schedule(each.schedule, settings, findings);
-  for (const auto& file : secret_files(loaded, path))
-    diagnose_file(file, findings);
+  if (const auto usable = check_telemetry(settings); !usable) {
+    findings.push_back({"destination_unusable", FindingSeverity::error, "configuration",
+                        usable.error().message, "A relay does not start with it.", "Correct it."});
+  }
+  for (auto& finding : diagnose_secret_files(loaded, path))
+    findings.push_back(std::move(finding));
   return findings;
 }
 

@@ -4,6 +4,7 @@
 /// destination.
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <postrider/diagnosis.hpp>
@@ -17,6 +18,14 @@ namespace postrider::cli {
 /// routes or only workers know, and files with secrets that others may read.
 [[nodiscard]] std::vector<Finding> diagnose_config(const config::Loaded& loaded,
                                                    const std::optional<std::string>& path);
+
+/// The last of these alone.
+[[nodiscard]] std::vector<Finding> diagnose_secret_files(const config::Loaded& loaded,
+                                                         const std::optional<std::string>& path);
+
+/// What stands between each `opening`, such as "${", and the next '}'.
+[[nodiscard]] std::vector<std::string> references_in(std::string_view text,
+                                                     std::string_view opening);
 
 /// Patterns of routes that fit none of these events, the latest there are.
 [[nodiscard]] std::vector<Finding> diagnose_patterns(const config::Settings& settings,

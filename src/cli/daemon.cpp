@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "cli/hardening.hpp"
+
 namespace postrider::cli {
 namespace {
 
@@ -12,21 +14,6 @@ constexpr std::string_view default_address = "127.0.0.1:7678";
 Result<admin::ListenAddress> address_of(const config::AdminSettings& settings) {
   return admin::parse_listen_address(settings.listen == "auto" ? default_address
                                                                : std::string_view(settings.listen));
-}
-
-Result<std::vector<admin::TokenEntry>> tokens_of(const config::AdminSettings& settings) {
-  std::vector<admin::TokenEntry> tokens;
-  for (const auto& text : settings.tokens) {
-    auto entry = admin::parse_token_entry(text);
-    if (!entry) {  // not quoted: it may be a token itself
-      return admin::config_error(
-          fmt::format("entry {} of admin.tokens is not NAME:ROLE:SHA256[:EXPIRY]. Make one with "
-                      "`postrider token`.",
-                      tokens.size() + 1));
-    }
-    tokens.push_back(*std::move(entry));
-  }
-  return tokens;
 }
 
 Result<void> check_exposure(const config::AdminSettings& settings) {
@@ -53,8 +40,7 @@ auto fixed_at_start(const config::Settings& settings) {
 
 Result<void> check_daemon_settings(const config::Settings& settings) {
   for (const auto& listen : {settings.metrics.listen, settings.metrics.worker_listen}) {
-    if (listen == "off") continue;
-    if (const auto address = admin::parse_listen_address(listen); !address) return address.error();
+    if (auto usable = check_metrics_address(listen, settings); !usable) return usable;
   }
   if (const auto tokens = tokens_of(settings.admin); !tokens) return tokens.error();
   return check_exposure(settings.admin);
@@ -73,7 +59,7 @@ std::optional<ExitCode> Daemon::start(Kind kind, Console& console) {
   if (const auto done = listen(kind, settings.admin); !done) {
     return console.fail("admin.listen", done.error());
   }
-  if (const auto done = monitor_->start(settings.metrics.listen); !done) {
+  if (const auto done = monitor_->start(settings.metrics.listen, settings); !done) {
     return console.fail("metrics.listen", done.error());
   }
   return std::nullopt;
@@ -95,8 +81,10 @@ std::optional<ExitCode> Daemon::reload(Console& console) {
 
 Result<void> Daemon::configure(const Session& session) {
   if (auto usable = check_daemon_settings(session.settings()); !usable) return usable;
+  if (auto hardened = harden_process(session); !hardened) return hardened;
   const auto& settings = session.settings().admin;
   admin::AccessControl access(settings.hosts, tokens_of(settings).value());
+  monitor_->control_access(access);
   const MutexLock lock(mutex_);
   site_ = std::make_shared<AdminSite>(session, std::move(access), *monitor_);
   return {};

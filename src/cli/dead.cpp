@@ -5,6 +5,7 @@
 
 #include "cli/commands.hpp"
 #include "cli/fair_turns.hpp"
+#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "observe/log.hpp"
@@ -84,10 +85,6 @@ Json json_of(const DeadLetter& letter) {
   json["ambiguous"] = delivery.ambiguous;
   json["finished_at"] = delivery.finished_at ? Json(finished(delivery)) : Json(nullptr);
   return json;
-}
-
-std::string dumped(const Json& json) {
-  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
 std::string details_of(const DeadLetter& letter, const Console& console) {
@@ -206,7 +203,7 @@ class ChangeRun {
   }
 
   void report(std::size_t changed, const std::string& text) {
-    console_.print(options_.json ? dumped({{"matched", found_}, {"changed", changed}}) : text);
+    console_.print(options_.json ? printed({{"matched", found_}, {"changed", changed}}) : text);
   }
 
   void show() {
@@ -304,7 +301,7 @@ ExitCode run_dead_list(const Options& options, Console& console) {
     auto json = Json::array();
     for (const auto& letter : *letters)
       json.push_back(json_of(letter));
-    console.print(dumped(json));
+    console.print(printed(json));
   } else if (letters->empty()) {
     console.print("No dead letters.\n");
   } else {
@@ -325,7 +322,7 @@ ExitCode run_dead_show(const Options& options, Console& console) {
                      "there is no such dead letter. `postrider dead list` shows them.");
     return ExitCode::data;
   }
-  console.print(options.dead.json ? dumped(json_of(letters->front()))
+  console.print(options.dead.json ? printed(json_of(letters->front()))
                                   : details_of(letters->front(), console));
   return ExitCode::ok;
 }

@@ -9,6 +9,7 @@
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "maintenance/grants.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -90,10 +91,29 @@ std::string json_of(const Diagnosis& diagnosis) {
   return printed(json);
 }
 
+ExitCode print_diagnosis(const Diagnosis& diagnosis, const DoctorOptions& chosen,
+                         Console& console) {
+  console.print(chosen.json ? json_of(diagnosis) : text_of(diagnosis, console));
+  const auto worst_found = worst(diagnosis.findings);
+  const auto allowed = chosen.strict ? FindingSeverity::note : FindingSeverity::warning;
+  return worst_found && *worst_found > allowed ? ExitCode::exceeded : ExitCode::ok;
+}
+
+ExitCode examine_grants(const Options& options, Console& console) {
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto& prefix = session.settings().security.role_prefix;
+  const auto plan = maintenance::plan_grants(*session.backend().saga_store(),
+                                             session.settings().names, prefix, session.deadline());
+  if (!plan) return console.fail("doctor", plan.error());
+  return print_diagnosis({{Fact{"role_prefix", prefix}}, plan->findings}, options.doctor, console);
+}
+
 }  // namespace
 
 ExitCode run_doctor(const Options& options, Console& console) {
   const auto& chosen = options.doctor;
+  if (chosen.grants) return examine_grants(options, console);
   Examination examination;
   examination.purpose = purpose_of(chosen.as);
   examination.deep = chosen.deep;
@@ -114,10 +134,7 @@ ExitCode run_doctor(const Options& options, Console& console) {
     if (examination.purpose != Purpose::worker) examine_work(session, diagnosis->findings);
     examine_jobs(session, diagnosis->findings);
   }
-  console.print(chosen.json ? json_of(*diagnosis) : text_of(*diagnosis, console));
-  const auto worst_found = worst(diagnosis->findings);
-  const auto allowed = chosen.strict ? FindingSeverity::note : FindingSeverity::warning;
-  return worst_found && *worst_found > allowed ? ExitCode::exceeded : ExitCode::ok;
+  return print_diagnosis(*diagnosis, chosen, console);
 }
 
 }  // namespace postrider::cli

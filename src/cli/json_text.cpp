@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cli/table.hpp"
 #include "observe/log.hpp"
 
 namespace postrider::cli {
@@ -9,7 +10,9 @@ namespace postrider::cli {
 using Json = nlohmann::ordered_json;
 
 std::string printed(const Json& document) {
-  return document.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+  auto text = document.dump(2, ' ', false, Json::error_handler_t::replace);
+  if (may_steer(text)) text = document.dump(2, ' ', true, Json::error_handler_t::replace);
+  return text + "\n";
 }
 
 Json json_if(const std::optional<Timestamp>& time) {

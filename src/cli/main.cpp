@@ -1,9 +1,12 @@
+#include <sys/stat.h>
+
 #include <array>
 #include <string_view>
 #include <variant>
 
 #include "cli/command_line.hpp"
 #include "cli/commands.hpp"
+#include "cli/hardening.hpp"
 #include "cli/saga.hpp"
 
 namespace postrider::cli {
@@ -68,6 +71,7 @@ constexpr std::array commands{
     Command{"serve", run_serve},
     Command{"token", run_token},
     Command{"audit", run_audit},
+    Command{"erase", run_erase},
     Command{"top", run_top},
     Command{"version", run_version},
     Command{"completion bash", run_completion},
@@ -75,9 +79,10 @@ constexpr std::array commands{
     Command{"completion fish", run_completion},
 };
 
-ExitCode run(int count, const char* const* arguments) {
+ExitCode run(int count, char** arguments) {
   Console console;
   const auto parsed = parse_command_line(count, arguments);
+  conceal_passwords({arguments, static_cast<std::size_t>(count)});
   if (const auto* help = std::get_if<HelpText>(&parsed)) {
     console.print(help->text);
     return ExitCode::ok;
@@ -87,6 +92,8 @@ ExitCode run(int count, const char* const* arguments) {
     return ExitCode::usage;
   }
   const auto& options = std::get<Options>(parsed);
+  // A database file that we create is not for all users of the host.
+  if (options.command == "migrate") ::umask(::umask(0) | S_IRWXO);
   if (options.command.starts_with("saga ")) return run_saga(options, console);
   if (options.command.starts_with("flow ")) return run_flow(options, console);
   for (const auto& command : commands) {

@@ -1,10 +1,12 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "cli/commands.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "maintenance/grants.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -58,6 +60,23 @@ ExitCode migrate_up(Migrator& migrator, const Steps& steps, Console& console) {
   return ExitCode::ok;
 }
 
+ExitCode grant_roles(const Session& session, bool print, Console& console) {
+  const auto& settings = session.settings();
+  auto database = session.backend().saga_store();
+  const auto plan = maintenance::plan_grants(*database, settings.names,
+                                             settings.security.role_prefix, session.deadline());
+  if (!plan) return console.fail("migrate", plan.error());
+  if (print) {
+    console.print(fmt::format("{};\n", fmt::join(plan->statements, ";\n")));
+    return ExitCode::ok;
+  }
+  const auto done = apply_grants(std::move(database), *plan, session.deadline());
+  if (!done) return console.fail("migrate", done.error());
+  console.print(fmt::format("The roles are ready. Grant them to your logins:\n  {}\n",
+                            fmt::join(plan->roles, "\n  ")));
+  return ExitCode::ok;
+}
+
 // The table is checked first, so that nothing is created for one that cannot be adopted.
 ExitCode adopt(const MigrateOptions& options, const registry::Backend& backend, Migrator& migrator,
                const Steps& steps, Console& console) {
@@ -96,6 +115,10 @@ ExitCode run_migrate(const Options& options, Console& console) {
 
   if (options.migrate.adopt) {
     return adopt(options.migrate, session.backend(), *migrator, *steps, console);
+  }
+  if (options.migrate.grants) {
+    const auto code = options.migrate.print ? ExitCode::ok : migrate_up(*migrator, *steps, console);
+    return code == ExitCode::ok ? grant_roles(session, options.migrate.print, console) : code;
   }
   if (options.migrate.print) {
     print_sql(*steps, console);

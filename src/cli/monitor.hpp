@@ -6,8 +6,11 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "admin/access.hpp"
 #include "admin/http_server.hpp"
+#include "base/mutex.hpp"
 #include "cli/session.hpp"
 #include "observe/health.hpp"
 #include "observe/log.hpp"
@@ -26,7 +29,10 @@ class Monitor {
   /// Adds the gauges of the database. Requires: before `start`.
   void sample(const Session& session, bool decides_readiness);
   /// Starts to notify systemd and, unless `listen` is "off", to serve metrics and health there.
-  [[nodiscard]] Result<void> start(const std::string& listen);
+  /// Beyond loopback that address has the tokens and the certificate of [admin].
+  [[nodiscard]] Result<void> start(const std::string& listen, const config::Settings& settings);
+  /// Replaces the tokens, as after a reload.
+  void control_access(const admin::AccessControl& access);
   void stopping();
   /// Whether the last reload was refused, so that the file is not what the process runs with.
   [[nodiscard]] bool reload_refused() const { return reload_refused_; }
@@ -44,6 +50,11 @@ class Monitor {
   [[nodiscard]] std::string url() const { return server_ ? server_->url() : "off"; }
 
  private:
+  Result<void> serve(const admin::ListenAddress& address, const config::Settings& settings);
+  admin::Reply reply(const admin::Request& request, bool needs_token);
+
+  Mutex mutex_;
+  std::optional<admin::AccessControl> access_ POSTRIDER_GUARDED_BY(mutex_);
   observe::Metrics metrics_;
   observe::Health health_;
   std::atomic<bool> reload_refused_ = false;
@@ -51,6 +62,12 @@ class Monitor {
   std::unique_ptr<observe::SystemdNotifier> systemd_;
   std::unique_ptr<admin::HttpServer> server_;
 };
+
+/// Errors of both: `config_invalid`.
+[[nodiscard]] Result<std::vector<admin::TokenEntry>> tokens_of(
+    const config::AdminSettings& settings);
+[[nodiscard]] Result<void> check_metrics_address(const std::string& listen,
+                                                 const config::Settings& settings);
 
 [[nodiscard]] observe::LogOptions log_options(const config::Settings& settings, Severity level,
                                               const Console& console);

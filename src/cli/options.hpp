@@ -32,6 +32,7 @@ struct InitOptions {
 };
 
 struct MigrateOptions {
+  bool grants = false;
   bool print = false;
   bool status = false;
   std::optional<int> down_to;
@@ -122,6 +123,7 @@ struct VerifyOptions {
 struct DoctorOptions {
   std::string as = "relay";
   bool deep = false;
+  bool grants = false;
   bool strict = false;
   bool json = false;
 };
@@ -274,7 +276,18 @@ struct TokenOptions {
   bool json = false;
 };
 
+struct EraseOptions {
+  std::optional<std::string> aggregate;
+  std::optional<std::string> older_than;
+  bool discard_dead = false;
+  bool yes = false;
+  std::string reason;
+  std::string operator_name;
+};
+
 struct AuditOptions {
+  bool seal = false;
+  std::optional<std::string> verify;  ///< a seal
   std::optional<std::int64_t> after;
   std::int64_t limit = 100;
   bool json = false;
@@ -312,6 +325,7 @@ struct Options {
   WorkerCommandOptions worker;
   AttemptOptions attempt;
   InboxOptions inbox;
+  EraseOptions erase;
   PurgeOptions purge;
   SimulateOptions simulate;
   VersionOptions version;

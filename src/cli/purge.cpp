@@ -1,10 +1,14 @@
+#include <filesystem>
+
 #include <fmt/format.h>
 
 #include "cli/commands.hpp"
 #include "cli/fair_turns.hpp"
+#include "cli/purger.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/duration.hpp"
+#include "maintenance/archive.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -30,10 +34,7 @@ std::string_view noun_of(Kept kept) {
 class PurgeRun {
  public:
   PurgeRun(const PurgeOptions& options, const Session& session, Console& console)
-      : options_(options),
-        session_(session),
-        console_(console),
-        purger_(session.backend().purger()) {
+      : options_(options), session_(session), console_(console), purger_(purger_of(session)) {
     if (!options.dry_run) who_ = Operator{operator_name(options.operator_name), options.reason};
   }
 
@@ -117,6 +118,16 @@ class PurgeRun {
 };
 
 }  // namespace
+
+std::unique_ptr<Purger> purger_of(const Session& session) {
+  const auto& backend = session.backend();
+  const std::filesystem::path path = session.settings().archive_file;
+  if (path.empty()) return backend.purger();
+  // Every normal path is a valid URL of a file.
+  const auto archive = registry::find_destination("file:" + path.lexically_normal().string(), {});
+  return maintenance::make_archiving_purger(backend.purger(), backend.saga_store(),
+                                            archive.value().publisher());
+}
 
 ExitCode run_purge(const Options& options, Console& console) {
   std::optional<milliseconds> age;

@@ -6,13 +6,17 @@
 #include <postrider/relay.hpp>
 #include <postrider/saga/retention.hpp>
 
+#include "cli/backlog_watch.hpp"
 #include "cli/commands.hpp"
 #include "cli/daemon.hpp"
 #include "cli/destinations.hpp"
+#include "cli/hardening.hpp"
+#include "cli/purger.hpp"
 #include "cli/relay_summary.hpp"
 #include "cli/saga.hpp"
 #include "cli/session.hpp"
 #include "cli/stop_signals.hpp"
+#include "cli/telemetry.hpp"
 #include "observe/log.hpp"
 #include "observe/metered.hpp"
 
@@ -42,13 +46,13 @@ Severity log_level(const RelayCommandOptions& options, const config::Settings& s
   return std::max(settings.log_level, Severity::warning);
 }
 
-/// Remembers which routes are paused, for the summary, and hands everything on to the log.
+/// Remembers which routes are paused, for the summary, and hands everything on.
 class PauseObserver final : public Observer {
  public:
-  explicit PauseObserver(observe::Log& log) : log_(log) {}
+  explicit PauseObserver(Observer& next) : next_(next) {}
 
   void notice(const Notice& notice) override {
-    log_.notice(notice);
+    next_.notice(notice);
     if (notice.kind == NoticeKind::route_paused) paused_[notice.route] = notice.code;
     if (notice.kind == NoticeKind::route_resumed) paused_.erase(notice.route);
     if (notice.kind == NoticeKind::route_stopped) paused_[notice.route] = "blocked";
@@ -56,7 +60,7 @@ class PauseObserver final : public Observer {
   [[nodiscard]] const PausedRoutes& paused() const { return paused_; }
 
  private:
-  observe::LogObserver log_;
+  Observer& next_;
   PausedRoutes paused_;
 };
 
@@ -77,6 +81,8 @@ std::optional<ExitCode> open_destinations(const Session& session, Console& conso
                      "job and queue.");
     return ExitCode::config;
   }
+  if (const auto usable = check_telemetry(session.settings()); !usable)
+    return console.fail("configuration", usable.error());
   bool failed = false;
   for (const auto& route_settings : settings.routes) {
     const auto& route = route_settings.route;
@@ -129,7 +135,8 @@ class RelayRun {
         signals_(signals),
         log_(log_options(session.settings(), log_level(options_, session.settings()), console),
              system_clock()),
-        observer_(log_),
+        telemetry_(session.settings(), log_),
+        observer_(telemetry_),
         random_(system_random()) {}
 
   /// One pass, or a drain.
@@ -160,6 +167,7 @@ class RelayRun {
         relay.request_stop();
       }
     });
+    const auto watch = watch_backlog(session_.settings(), monitor.sampler(), telemetry_);
     return close(relay, loop(relay, daemon));
   }
 
@@ -167,6 +175,8 @@ class RelayRun {
 
  private:
   Relay make_relay(std::unique_ptr<Store> store, Destinations destinations, Observer& observer) {
+    for (auto& [route, publisher] : destinations.bindings)
+      publisher = telemetry_.traced(std::move(publisher), route.name);
     shown_ = destinations.shown;
     summary_to_errors_ = destinations.standard_output;
     const auto& backend = session_.backend();
@@ -175,7 +185,7 @@ class RelayRun {
     return Relay(
         std::move(store), std::move(destinations.bindings), relay_options(), system_clock(),
         *random_, observer,
-        options_.loop ? with_saga_retention(backend.purger(), backend.saga_store) : nullptr,
+        options_.loop ? with_saga_retention(purger_of(session_), backend.saga_store) : nullptr,
         keeps_jobs ? backend.job_store() : nullptr, schedules());
   }
 
@@ -243,6 +253,7 @@ class RelayRun {
                 {"routes", static_cast<std::int64_t>(shown_.size())},
                 {"admin", daemon.url()},
                 {"metrics", daemon.metrics_url()}});
+    log_exposure(session_, log_);
     const auto report = relay.run();
     if (!report) return console_.fail("relay", report.error());
     log_.write(report->clean ? Severity::info : Severity::warning, "relay_stopped",
@@ -269,6 +280,7 @@ class RelayRun {
   Console& console_;
   StopSignals& signals_;
   observe::Log log_;
+  Telemetry telemetry_;
   PauseObserver observer_;
   std::unique_ptr<Random> random_;
   ShownRoutes shown_;
@@ -300,6 +312,8 @@ ExitCode run_relay(const Options& options, Console& console) {
           session.open(Needs::store_and_routes, console, overrides_of(options.relay))) {
     return *failed;
   }
+  if (const auto hardened = harden_process(session); !hardened)
+    return console.fail("configuration", hardened.error());
   auto store = session.backend().store();
   if (const auto usable = store->check_schema(session.deadline()); !usable) {
     return console.fail("relay", usable.error());

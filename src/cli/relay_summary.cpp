@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "cli/json_text.hpp"
 #include "cli/table.hpp"
 
 namespace postrider::cli {
@@ -132,7 +133,7 @@ std::string summary_json(const PassReport& report, const ShownRoutes& routes,
   json["errors_left_out"] = report.errors_left_out;
   json["paused_routes"] = paused;
   json["foreign_owners"] = foreign_owners(report);
-  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+  return printed(json);
 }
 
 bool destination_unavailable(const PassReport& report) {

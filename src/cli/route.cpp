@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/commands.hpp"
+#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/suggestion.hpp"
@@ -47,7 +48,7 @@ std::string list_json(const config::Settings& settings, const std::vector<std::s
                     {"to", shown_destination(each.route)},
                     {"paused", contains(paused, each.route.name)}});
   }
-  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+  return printed(json);
 }
 
 // A misspelt name would pause a route that nobody has. Without a configuration nothing is known.

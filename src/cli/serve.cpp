@@ -1,5 +1,6 @@
 #include "cli/commands.hpp"
 #include "cli/daemon.hpp"
+#include "cli/hardening.hpp"
 #include "cli/stop_signals.hpp"
 
 namespace postrider::cli {
@@ -21,6 +22,7 @@ ExitCode run_serve(const Options& options, Console& console) {
   observe::Log log(log_options(settings, settings.log_level, console), system_clock());
   log.write(Severity::info, "serve_started",
             {{"admin", daemon.url()}, {"metrics", daemon.metrics_url()}});
+  log_exposure(daemon.site()->session(), log);
   signals.on_reload(
       [&] { daemon.logged_reload(log, [&](Console& said) { return daemon.reload(said); }); });
   while (!signals.wait_for(std::chrono::hours(1))) {

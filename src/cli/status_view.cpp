@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/job_view.hpp"
+#include "cli/json_text.hpp"
 #include "cli/table.hpp"
 
 namespace postrider::cli {
@@ -216,7 +217,7 @@ std::string status_json(const Status& status, const JobStatus& jobs,
   for (const auto& [route, remaining] : status.throttles)
     json["throttles"].push_back({{"route", route}, {"remaining_ms", remaining.count()}});
   json["schedules"] = schedules_json(schedules);
-  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+  return printed(json);
 }
 
 }  // namespace postrider::cli

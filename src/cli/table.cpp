@@ -29,16 +29,17 @@ std::size_t columns_of(std::string_view text) {
   }));
 }
 
+bool may_steer(std::string_view json) {
+  constexpr std::array beginnings{"\x7f", "\xc2", "\xe2\x80", "\xe2\x81"};
+  return std::ranges::any_of(beginnings, [&](auto each) { return json.find(each) != json.npos; });
+}
+
 std::string harmless(std::string_view text) {
   // JSON's rules are at hand and known to be right: escape, and take the quotation marks off.
   const nlohmann::json json(text);
   using Handler = nlohmann::json::error_handler_t;
   auto shown = json.dump(-1, ' ', false, Handler::replace);
-  const bool steers = std::any_of(shown.begin(), shown.end(), [](char c) { return c == '\x7f'; }) ||
-                      shown.find("\xc2") != std::string::npos ||
-                      shown.find("\xe2\x80") != std::string::npos ||
-                      shown.find("\xe2\x81") != std::string::npos;
-  if (steers) shown = json.dump(-1, ' ', true, Handler::replace);
+  if (may_steer(shown)) shown = json.dump(-1, ' ', true, Handler::replace);
   return shown.substr(1, shown.size() - 2);
 }
 

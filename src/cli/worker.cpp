@@ -6,9 +6,11 @@
 #include <postrider/worker.hpp>
 
 #include "cli/commands.hpp"
+#include "cli/hardening.hpp"
 #include "cli/monitor.hpp"
 #include "cli/session.hpp"
 #include "cli/stop_signals.hpp"
+#include "cli/telemetry.hpp"
 #include "observe/log.hpp"
 #include "observe/metered.hpp"
 #include "registry/registry.hpp"
@@ -59,8 +61,8 @@ class WorkerRun {
         log_(log_options(session.settings(), session.settings().log_level, console),
              system_clock()),
         monitor_(session.settings().metrics),
-        log_observer_(log_),
-        observer_(log_observer_, monitor_.metrics(), monitor_.health()),
+        telemetry_(session.settings(), log_),
+        observer_(telemetry_, monitor_.metrics(), monitor_.health()),
         random_(system_random()) {}
 
   ExitCode run() {
@@ -93,6 +95,7 @@ class WorkerRun {
     registry::RunnerChoice choice;
     choice.exec = command_.exec;
     choice.exec_environment = handler_environment(session_);
+    choice.exec_withheld = secret_variables(session_.loaded());
     for (const auto output : {ExecOutput::discard, ExecOutput::tail, ExecOutput::inherit}) {
       if (to_string(output) == command_.exec_output) choice.exec_output = output;
     }
@@ -107,7 +110,8 @@ class WorkerRun {
         observe::metered(runner, monitor_.metrics()), options, system_clock(), *random_, observer_,
         source_.source);
     monitor_.health().expect_calls(options.heartbeat + options.store_timeout);
-    if (const auto started = monitor_.start(session_.settings().metrics.worker_listen); !started) {
+    const auto& settings = session_.settings();
+    if (const auto started = monitor_.start(settings.metrics.worker_listen, settings); !started) {
       return console_.fail("metrics.worker_listen", started.error());
     }
     const auto stop = [&] {
@@ -116,6 +120,7 @@ class WorkerRun {
     };
     signals_.on_stop(stop, stop);
     say_started(options);
+    log_exposure(session_, log_);
     const auto report = worker.run();
     signals_.forget();
     worker.close();
@@ -175,7 +180,7 @@ class WorkerRun {
   StopSignals& signals_;
   observe::Log log_;
   Monitor monitor_;
-  observe::LogObserver log_observer_;
+  Telemetry telemetry_;
   observe::MeteredObserver observer_;
   std::unique_ptr<Random> random_;
   std::string runner_;
@@ -190,6 +195,9 @@ ExitCode run_worker(const Options& options, Console& console) {
   if (const auto failed =
           session.open(Needs::store_and_worker, console, worker_overrides(options.worker))) {
     return *failed;
+  }
+  for (const auto& usable : {harden_process(session), check_telemetry(session.settings())}) {
+    if (!usable) return console.fail("configuration", usable.error());
   }
   return WorkerRun(options.worker, session, console, signals).run();
 }

@@ -11,10 +11,12 @@ postrider_library(config
     keys.hpp keys.cpp
     load.hpp load.cpp
     schedule_check.hpp schedule_check.cpp
+    security_keys.cpp
     settings.hpp
     stream_keys.cpp
     suggestion.hpp suggestion.cpp
     telegram_keys.cpp
+    telemetry_keys.cpp
     time_text.hpp time_text.cpp
   DEPENDS base values
   PRIVATE_DEPENDS schedule postrider_dep_fmt postrider_dep_toml)

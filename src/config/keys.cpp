@@ -121,6 +121,8 @@ std::vector<Key> retention_keys() {
            MEMBER(settings->redelivery_horizon)),
       kept("workers", "How long a worker that has stopped or died is listed.",
            MEMBER(settings->relay.retention.workers)),
+      key({"retention", "archive_file", "Events are appended here before they are deleted."},
+          K::text, 1, 4096, MEMBER(settings->archive_file)),
   };
 }
 
@@ -132,6 +134,8 @@ std::vector<Key> log_keys() {
       choice({"log", "level", "The least severity that is logged."},
              std::vector{Severity::debug, Severity::info, Severity::warning, Severity::error},
              parse_severity, MEMBER(settings->log_level)),
+      key({"log", "burst", "Warnings or errors of one kind and route in 10 s; 0: no limit."},
+          K::integer, 0, 1'000'000, MEMBER(settings->log_burst)),
   };
 }
 
@@ -151,11 +155,12 @@ std::vector<Key> daemon_keys() {
           MEMBER(settings->admin.certificate_file)),
       key({"admin", "key_file", "PEM private key of that certificate."}, K::text, 1, 4096,
           MEMBER(settings->admin.key_file)),
-      key({"metrics", "listen",
-           "A second address with metrics and health only, without TLS or tokens."},
-          K::text, 1, 64, MEMBER(settings->metrics.listen)),
+      key({"metrics", "listen", "A second address with metrics and health only."}, K::text, 1, 64,
+          MEMBER(settings->metrics.listen)),
       key({"metrics", "worker_listen", "The same for `postrider worker`."}, K::text, 1, 64,
           MEMBER(settings->metrics.worker_listen)),
+      key({"metrics", "anonymous", "Beyond loopback, serve metrics there without a token."},
+          K::boolean, 0, 0, MEMBER(settings->metrics.anonymous)),
       key({"metrics", "sample_interval", "Least time between two counts of the backlog."},
           K::duration, 100 * ms, minute, MEMBER(settings->metrics.sample_interval)),
       key({"metrics", "stall_after",
@@ -352,9 +357,10 @@ std::string masked(const std::string& text) {
 
 std::vector<Key> make_keys() {
   std::vector<Key> keys;
-  for (auto&& part : {top_keys(), relay_keys(), worker_keys(), retention_keys(), log_keys(),
-                      daemon_keys(), schedule_keys(), route_keys(), job_keys(), amqp_keys(),
-                      nats_keys(), redis_keys(), kafka_keys(), http_keys(), telegram_keys()}) {
+  for (auto&& part :
+       {top_keys(), relay_keys(), worker_keys(), retention_keys(), log_keys(), daemon_keys(),
+        telemetry_keys(), security_keys(), schedule_keys(), route_keys(), job_keys(), amqp_keys(),
+        nats_keys(), redis_keys(), kafka_keys(), http_keys(), telegram_keys()}) {
     keys.insert(keys.end(), part.begin(), part.end());
   }
   return keys;

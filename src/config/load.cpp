@@ -183,14 +183,19 @@ class Loader {
     if (!checked) return problem(origin, checked.error().message);
     remember({&key, element, value_text(key, *checked), origin});
     const auto target = target_of(key, element);
-    const bool is_used =
-        element >= 0 ? request_->destinations : key.section != "worker" || request_->worker;
-    if (!key.expands || !is_used) return key.set(target, *checked);
+    if (!key.expands || !is_used(key, element)) return key.set(target, *checked);
     auto expanded = expand_all(*checked);
     if (!expanded) {
       return problem(origin, fmt::format("{}: {}", full_name(key), expanded.error().message));
     }
     key.set(target, *expanded);
+  }
+
+  [[nodiscard]] bool is_used(const Key& key, int element) const {
+    if (element >= 0) return request_->destinations;
+    if (key.section == "alerts" || key.section == "tracing")
+      return request_->destinations || request_->worker;
+    return key.section != "worker" || request_->worker;
   }
 
   Result<Checked> expand_all(const Checked& value) const {

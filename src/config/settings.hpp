@@ -65,7 +65,34 @@ struct MetricsSettings {
   std::string worker_listen = "off";
   milliseconds sample_interval{5000};
   milliseconds stall_after{30'000};
+  bool anonymous = false;  ///< /metrics needs no token, even beyond loopback
   friend bool operator==(const MetricsSettings&, const MetricsSettings&) = default;
+};
+
+/// An HTTP endpoint that alerts or spans are sent to.
+struct CollectorSettings {
+  std::string url;  ///< may hold a secret; empty: there is none
+  std::vector<std::string> headers;
+  std::string ca_file;
+};
+
+struct AlertSettings {
+  CollectorSettings hook;
+  std::optional<std::size_t> backlog_warning;
+  std::optional<std::size_t> backlog_critical;
+};
+
+struct TracingSettings {
+  CollectorSettings collector;
+  std::string service_name = "postrider";
+  bool all_events = false;
+};
+
+struct SecuritySettings {
+  bool strict = false;
+  bool core_dumps = false;
+  std::vector<std::string> pass_env;
+  std::string role_prefix = "postrider_";
 };
 
 struct Settings {
@@ -81,6 +108,11 @@ struct Settings {
   std::vector<ScheduleSettings> schedules;
   LogFormat log_format = LogFormat::automatic;
   Severity log_level = Severity::info;
+  std::size_t log_burst = 200;
+  std::string archive_file;  ///< empty: events are purged without a copy
+  AlertSettings alerts;
+  TracingSettings tracing;
+  SecuritySettings security;
   AdminSettings admin;
   MetricsSettings metrics;
 };

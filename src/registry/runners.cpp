@@ -35,6 +35,7 @@ Result<JobRunnerFactory> exec_runner([[maybe_unused]] const RunnerChoice& choice
   options.command = choice.exec;
   options.slots = choice.slots;
   options.environment = choice.exec_environment;
+  options.withheld = choice.exec_withheld;
   options.output = choice.exec_output;
   if (const auto faults = validate(options); !faults.empty()) return cannot_run(faults);
   return JobRunnerFactory([options](AttemptDesk&) -> Result<std::unique_ptr<JobRunner>> {

@@ -22,6 +22,7 @@ struct RunnerChoice {
   std::map<std::string, std::string> exec_environment;  ///< added to that of the command
   std::string http;
   std::size_t slots = 10;
+  std::vector<std::string> exec_withheld = {};  ///< variables that the command does not inherit
 };
 
 /// "exec" or "http".

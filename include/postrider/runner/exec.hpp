@@ -40,6 +40,7 @@ struct ExecOptions {
   /// Added to the worker's own environment, of which no POSTRIDER_… is handed on: such variables
   /// may hold the database's password.
   std::map<std::string, std::string> environment;
+  std::vector<std::string> withheld;  ///< further variables of the worker that are not handed on
   ExecOutput output = ExecOutput::discard;
   std::size_t tail_bytes = 8U << 10U;  ///< with `ExecOutput::tail`; 1 to `most_tail_bytes`
 

@@ -1,6 +1,7 @@
 #include "runner/common/process.hpp"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -95,12 +96,22 @@ void reset_signals() noexcept {
 }
 
 // When memory runs out, a job is the better victim than the worker that has to record its end.
-void offer_to_oom_killer() noexcept {
-  const int file = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
+void offer_to_oom_killer(const char* score_file) noexcept {
+  const int file = open(score_file, O_WRONLY | O_CLOEXEC);
   if (file < 0) return;
   constexpr std::string_view score = "500";
   [[maybe_unused]] const auto written = write(file, score.data(), score.size());
   close(file);
+}
+
+// The fork of a process that is not dumpable cannot open its own score. That ends with its exec,
+// which closes `start_error`.
+void offer_after_exec(const Child& child) {
+  constexpr int patience_ms = 1000;
+  if (prctl(PR_GET_DUMPABLE) == 1 || geteuid() == 0) return;
+  pollfd started{child.start_error.get(), POLLIN, 0};
+  poll(&started, 1, patience_ms);
+  offer_to_oom_killer(fmt::format("/proc/{}/oom_score_adj", child.pid).c_str());
 }
 
 bool set_limits(const std::vector<ResourceLimit>& limits) noexcept {
@@ -129,7 +140,7 @@ bool place_descriptors(const Plan& plan) noexcept {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != plan.parent) _exit(not_started);  // It died before the line above.
   reset_signals();
-  offer_to_oom_killer();
+  offer_to_oom_killer("/proc/self/oom_score_adj");
   if (!place_descriptors(plan)) give_up(plan.start_error);
   // Libraries of the application open descriptors that survive exec: a socket of the database would
   // keep the worker's session alive.
@@ -199,6 +210,8 @@ Result<Child> spawn(const Command& command) {
   for (const auto* end : {&child.input, &child.output, &child.result, &child.start_error}) {
     if (*end) never_block(*end);
   }
+  start_error->write.reset();
+  offer_after_exec(child);
   return child;
 }
 

@@ -30,11 +30,13 @@ constexpr std::uint64_t least_open_files = 16;
 constexpr std::size_t written_at_once = 4096;
 
 /// Ours, without what is only for the worker, such as a database's password.
-std::vector<std::string> environment_to_hand_on(const std::map<std::string, std::string>& added) {
+std::vector<std::string> environment_to_hand_on(const ExecOptions& options) {
+  const auto& added = options.environment;
   std::vector<std::string> environment;
   for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
     const std::string_view text(*entry);
     const std::string name(text.substr(0, text.find('=')));
+    if (std::ranges::count(options.withheld, name) > 0) continue;
     if (!text.starts_with(own_prefix) && added.count(name) == 0) environment.emplace_back(text);
   }
   for (const auto& [name, value] : added)
@@ -119,7 +121,7 @@ class ExecRunner final : public JobRunner {
  public:
   explicit ExecRunner(ExecOptions options)
       : options_(std::move(options)),
-        environment_(environment_to_hand_on(options_.environment)),
+        environment_(environment_to_hand_on(options_)),
         limits_(limits_of(options_)),
         reports_(options_.slots),
         supervisor_(

@@ -117,14 +117,17 @@ CREATE OR REPLACE TRIGGER {prefix}outbox_events_before_update
 BEFORE UPDATE ON {prefix}outbox_events
 FOR EACH ROW
 BEGIN
-  IF OLD.routed_at IS NOT NULL OR NEW.routed_at IS NULL
+  DECLARE routed BOOLEAN DEFAULT OLD.routed_at IS NULL AND NEW.routed_at IS NOT NULL
+    AND NEW.headers <=> OLD.headers AND NEW.payload <=> OLD.payload
+    AND NEW.payload_bytes <=> OLD.payload_bytes;
+  DECLARE erased BOOLEAN DEFAULT OLD.routed_at IS NOT NULL AND NEW.routed_at <=> OLD.routed_at
+    AND NEW.headers IS NULL AND NEW.payload IS NULL AND NEW.payload_bytes IS NULL;
+  IF NOT (routed OR erased)
     OR NOT (NEW.seq <=> OLD.seq AND NEW.id <=> OLD.id AND NEW.aggregate_type <=> OLD.aggregate_type
       AND NEW.aggregate_id <=> OLD.aggregate_id AND NEW.type <=> OLD.type
       AND NEW.aggregate_version <=> OLD.aggregate_version
       AND NEW.content_type <=> OLD.content_type AND NEW.slot <=> OLD.slot
-      AND NEW.available_at <=> OLD.available_at AND NEW.created_at <=> OLD.created_at
-      AND NEW.headers <=> OLD.headers AND NEW.payload <=> OLD.payload
-      AND NEW.payload_bytes <=> OLD.payload_bytes)
+      AND NEW.available_at <=> OLD.available_at AND NEW.created_at <=> OLD.created_at)
   THEN
     SIGNAL SQLSTATE '45000' SET MYSQL_ERRNO = 1644,
       MESSAGE_TEXT = 'events are immutable and routed once: write a new event instead';

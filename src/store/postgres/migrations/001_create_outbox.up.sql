@@ -40,7 +40,7 @@ $$;
 -- Room in each page for the one later version of a row that `routed_at` makes: without it every
 -- mark would also write into all three indexes. What a row has to be is checked by its insert trigger
 -- and not by CHECKs: the server reads the text of each CHECK anew for every statement, and fourteen
--- of them took as long as everything else about an insert. No column but routed_at ever changes.
+-- of them took as long as everything else about an insert. An update sets routed_at, or erases.
 CREATE TABLE {schema}{prefix}outbox_events (
   seq bigint NOT NULL,
   xid xid8 NOT NULL,
@@ -186,11 +186,19 @@ $$;
 
 -- AFTER and not BEFORE: a BEFORE UPDATE trigger of a table makes every update lock its row first,
 -- with a record in the log, whether the trigger fires or not.
+-- The one exception is the erasure of a routed event: payload and headers become NULL.
 CREATE TRIGGER {prefix}outbox_events_are_immutable
   AFTER UPDATE OF seq, xid, id, aggregate_type, aggregate_id, aggregate_version, type, payload,
     payload_bytes, content_type, headers, slot, available_at, created_at
   ON {schema}{prefix}outbox_events
   FOR EACH ROW
+  WHEN (OLD.routed_at IS NULL
+    OR pg_catalog.num_nonnulls(NEW.payload, NEW.payload_bytes, NEW.headers) > 0
+    OR (NEW.seq, NEW.xid, NEW.id, NEW.aggregate_type, NEW.aggregate_id, NEW.aggregate_version,
+        NEW.type, NEW.content_type, NEW.slot, NEW.available_at, NEW.created_at)
+      IS DISTINCT FROM
+      (OLD.seq, OLD.xid, OLD.id, OLD.aggregate_type, OLD.aggregate_id, OLD.aggregate_version,
+        OLD.type, OLD.content_type, OLD.slot, OLD.available_at, OLD.created_at))
   EXECUTE FUNCTION {schema}{prefix}outbox_refuse_change(
     'events are immutable: write a new event instead');
 

@@ -47,7 +47,7 @@ WHERE s.setdatabase IN (0, (SELECT d.oid FROM pg_database AS d WHERE d.datname =
   AND 'synchronous_commit=off' = ANY (s.setconfig)
   AND (
     s.setrole = 0
-    OR has_table_privilege(s.setrole, '{schema}{prefix}outbox_events', 'INSERT'))
+    OR has_any_column_privilege(s.setrole, '{schema}{prefix}outbox_events', 'INSERT'))
 ORDER BY role;
 
 -- name: doctor_prepared
@@ -234,7 +234,13 @@ FROM (
       ('reader', 'postrider_schema', 'SELECT')) AS n (purpose, relation, "right")
 WHERE (n.purpose = $1::text OR (n.purpose = 'schedules' AND $2::boolean))
   AND to_regclass('{schema}{prefix}' || n.relation) IS NOT NULL
-  AND NOT has_table_privilege(to_regclass('{schema}{prefix}' || n.relation), n.right)
+  AND NOT CASE n.relation || ' ' || n.right
+    WHEN 'outbox_events INSERT'
+      THEN has_column_privilege(to_regclass('{schema}{prefix}' || n.relation), 'type', n.right)
+    WHEN 'outbox_events UPDATE'
+      THEN has_column_privilege(to_regclass('{schema}{prefix}' || n.relation), 'routed_at', n.right)
+    ELSE has_table_privilege(to_regclass('{schema}{prefix}' || n.relation), n.right)
+  END
 UNION ALL
 SELECT 'outbox_events_seq', n.right
 FROM (VALUES ('relay', 'SELECT'), ('schedules', 'USAGE'), ('writer', 'USAGE')) AS n (purpose, "right")

@@ -100,10 +100,17 @@ BEGIN
   SELECT RAISE(ABORT, 'seq has to ascend: leave it out and it is made');
 END;
 
+-- The one exception is the erasure of a routed event: payload and headers become NULL.
 CREATE TRIGGER {prefix}outbox_events_are_immutable
 BEFORE UPDATE OF seq, id, aggregate_type, aggregate_id, aggregate_version, type, payload,
   payload_bytes, content_type, headers, available_at, created_at
 ON {prefix}outbox_events
+WHEN OLD.routed_at IS NULL
+  OR coalesce(NEW.payload, NEW.payload_bytes, NEW.headers) IS NOT NULL
+  OR (NEW.id, NEW.aggregate_type, NEW.aggregate_id, NEW.aggregate_version, NEW.type,
+      NEW.content_type, NEW.available_at, NEW.created_at)
+    IS NOT (OLD.id, OLD.aggregate_type, OLD.aggregate_id, OLD.aggregate_version, OLD.type,
+      OLD.content_type, OLD.available_at, OLD.created_at)
 BEGIN
   SELECT RAISE(ABORT, 'events are immutable: write a new event instead');
 END;
@@ -111,7 +118,7 @@ END;
 -- The second condition catches an UPDATE that calls seq by its other names (rowid, oid).
 CREATE TRIGGER {prefix}outbox_events_are_routed_once
 BEFORE UPDATE ON {prefix}outbox_events
-WHEN OLD.routed_at IS NOT NULL OR NEW.seq IS NOT OLD.seq
+WHEN (OLD.routed_at IS NOT NULL AND NEW.routed_at IS NOT OLD.routed_at) OR NEW.seq IS NOT OLD.seq
 BEGIN
   SELECT RAISE(ABORT, 'events are immutable and routed once: write a new event instead');
 END;

@@ -1,0 +1,23 @@
+#pragma once
+/// \file
+/// Archive before delete.
+
+#include <memory>
+
+#include <postrider/publisher.hpp>
+#include <postrider/purger.hpp>
+#include <postrider/saga/store.hpp>
+
+namespace postrider::maintenance {
+
+/// A purger that deletes an event only after `archive` has confirmed it. What is no event, and dry
+/// runs, are left to `plain`.
+///
+/// No transaction is open while the archive is written, so a crash in between archives an event
+/// twice. An event that can never be archived, such as one with malformed headers, stays.
+/// Errors: also `unavailable` when the archive fails; nothing of that slice is deleted.
+[[nodiscard]] std::unique_ptr<Purger> make_archiving_purger(std::unique_ptr<Purger> plain,
+                                                            std::unique_ptr<SagaStore> database,
+                                                            std::unique_ptr<Publisher> archive);
+
+}  // namespace postrider::maintenance
