@@ -32,7 +32,8 @@ class HttpTargets : public ::testing::Test {
   HttpEndpoint endpoint_;
 };
 
-TEST_F(HttpTargets, WT_03_a_name_that_leads_inside_when_it_is_used_is_refused_before_a_connection) {
+TEST_F(HttpTargets,
+       S17_WT_03_a_name_that_leads_inside_when_it_is_used_is_refused_before_a_connection) {
   for (const auto* const addresses : {"127.0.0.1", "127.0.0.1 127.0.0.1", "::1", "::ffff:127.0.0.1",
                                       "0.0.0.0", "127.0.0.1 ::1"}) {
     resolve_to(addresses);
@@ -43,7 +44,7 @@ TEST_F(HttpTargets, WT_03_a_name_that_leads_inside_when_it_is_used_is_refused_be
   EXPECT_EQ(endpoint_.connections(), 0);
 }
 
-TEST_F(HttpTargets, F112_a_name_that_changes_between_two_requests_is_judged_again) {
+TEST_F(HttpTargets, S17_F112_a_name_that_changes_between_two_requests_is_judged_again) {
   auto rebound = options();
   rebound.allow = {"127.0.0.1"};
   HttpSender sender(rebound);
@@ -65,7 +66,7 @@ TEST_F(HttpTargets, F112_of_several_addresses_only_one_that_is_allowed_is_connec
   EXPECT_EQ(words_of(HttpSender(mixed).send(http_event(1))), "confirmed");
 }
 
-TEST_F(HttpTargets, F112_proxies_of_the_environment_are_not_used) {
+TEST_F(HttpTargets, S17_F112_proxies_of_the_environment_are_not_used) {
   HttpEndpoint proxy;
   for (const auto* const name : {"http_proxy", "https_proxy", "all_proxy", "ALL_PROXY"})
     ::setenv(name, proxy.url("").c_str(), 1);  // NOLINT: one thread yet

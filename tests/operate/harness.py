@@ -55,6 +55,13 @@ def need(program):
     raise kind(f"{program} is not installed; run scripts/install-deps test")
 
 
+def keep_log(test, log):
+    """For scripts/find-canaries, which searches what all programs of a run have logged."""
+    if folder := os.environ.get("POSTRIDER_TEST_LOGS"):
+        with open(f"{folder}/{os.getpid()}", "a", encoding="utf-8") as file:
+            file.write(f"\n==> {test.id()}\n{log}")
+
+
 class Response(collections.namedtuple("Response", "status headers text")):
     @property
     def json(self):
@@ -211,6 +218,7 @@ class Deployment(unittest.TestCase):
     def run_program(self, *words, code=0, stdin=""):
         done = subprocess.run(words, cwd=self.folder, env=self.environment, input=stdin, text=True,
                               capture_output=True, timeout=3 * PATIENCE, check=False)
+        keep_log(self, done.stderr)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stderr + done.stdout if code else done.stdout
 
@@ -230,6 +238,7 @@ class Deployment(unittest.TestCase):
     def start(self, command, *words, program=BUILD / "bin/postrider"):
         with tempfile.NamedTemporaryFile(dir=self.folder, delete=False) as log:
             process = self.spawn(program, command, *words, stderr=log)
+        self.addCleanup(lambda: keep_log(self, pathlib.Path(log.name).read_text(errors="replace")))
         token = self.tokens["admin"] if self.entries else None
         return Daemon(process, pathlib.Path(log.name), command, token)
 

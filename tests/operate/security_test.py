@@ -1,10 +1,11 @@
-"""The controls of the admin server, as docs/operate/admin.md numbers them."""
+"""The controls of the admin server, as docs/operate/security.md numbers them."""
 
 import concurrent.futures
 import contextlib
 import os
 import re
 import select
+import signal
 import ssl
 
 from harness import PATIENCE, ROLES, Client, Deployment, eventually, need
@@ -181,6 +182,7 @@ class Security(Deployment):
             self.assertEqual(status_of_raw(api, start + rest), status, rest[:60])
 
     def test_S19_slow_clients_neither_lock_others_out_nor_stay(self):
+        self.environment["POSTRIDER_SECURITY_CORE_DUMPS"] = "true"  # or only root sees its descriptors
         api = self.start("serve")
         for _ in range(900):  # within the usual limit of 1024 descriptors
             line = self.enterContext(api.connect())
@@ -236,6 +238,28 @@ class Security(Deployment):
         self.assertNotRegex(" ".join(scraper.metrics()), "canary|[0-9a-f]{8}-")
         for path in ("/", "status", "events"):
             self.assertEqual(scraper.get(path).status, 404)
+
+    def test_S35_metrics_beyond_loopback_need_a_token_and_health_does_not(self):
+        self.environment |= {f"POSTRIDER_METRICS_{key}": "0.0.0.0:0" for key in ("LISTEN", "WORKER_LISTEN")}
+        commands = (["worker", "--queue", "parcels", "--exec", "true"], ["serve"])
+        for command in commands:
+            daemon = self.start(*command)
+            url = daemon.started["metrics"]
+            for token, status in [(None, 401), ("wrong", 401), (self.tokens["viewer"], 200)]:
+                self.assertEqual(Client(url, token).get("/metrics").status, status)
+            self.assertEqual(Client(url).get("/healthz").status, 200)
+
+        del self.entries[0]
+        self.configure()
+        eventually(lambda: daemon.process.send_signal(signal.SIGHUP)
+                   or Client(url, self.tokens["viewer"]).get("/metrics").status == 401)
+
+        self.entries.clear()
+        self.configure()
+        for command in commands:
+            self.assertIn("needs a token", self.cli(*command, code=78))
+        self.environment["POSTRIDER_METRICS_ANONYMOUS"] = "true"
+        self.assertEqual(Client(self.start("serve").started["metrics"]).get("/metrics").status, 200)
 
     def test_S36_strangers_learn_neither_version_nor_database_errors(self):
         self.environment["POSTRIDER_STORE"] = "sqlite:missing.db"

@@ -1,0 +1,114 @@
+"""The roles of `migrate --grants`: enough for their work, and no more than the manual says."""
+
+import json
+import re
+
+import servers
+from harness import SOURCE, eventually
+
+
+def documented_rights():
+    """Letters by role and table."""
+    manual = (SOURCE / "docs/operate/security.md").read_text()
+    lines = re.search(r"^\| table \|.*?(?=\n\n)", manual, re.DOTALL | re.MULTILINE)[0].splitlines()
+    head, _, *rows = ([cell.strip(" `") for cell in line.split("|")[1:-1]] for line in lines)
+    return {role: {row[0]: row[index] for row in rows} for index, role in enumerate(head) if index}
+
+
+class Grants:
+    def setUp(self):
+        super().setUp()
+        self.cli("migrate", "--grants")
+
+    def statements_by_table(self):
+        """For each letter a statement that changes no row and needs that right alone."""
+        last_columns = dict(self.sql(f"""
+            SELECT table_name, column_name
+            FROM information_schema.columns NATURAL JOIN information_schema.tables
+            WHERE table_schema = {self.SCHEMA} AND table_type = 'BASE TABLE' AND is_generated = 'NEVER'
+            ORDER BY ordinal_position""")) | {"outbox_events": "seq"}
+        statements = {table: {"S": f"SELECT * FROM {table}",
+                              "I": f"INSERT INTO {table} ({column}) SELECT NULL WHERE false",
+                              "U": f"UPDATE {table} SET {column} = NULL WHERE false",
+                              "D": f"DELETE FROM {table} WHERE false",
+                              "never truncate": f"TRUNCATE {table}",
+                              "never alter": f"ALTER TABLE {table} ADD planted integer"}
+                      for table, column in last_columns.items()}
+        statements["outbox_events"] |= {
+            "s": "SELECT seq, routed_at FROM outbox_events",
+            "i": "INSERT INTO outbox_events (type, payload) SELECT 'a', 'b' WHERE false",
+            "u": "UPDATE outbox_events SET routed_at = NULL WHERE false"}
+        return statements
+
+    def test_S14_S28_S39_each_role_may_do_exactly_what_the_manual_says(self):
+        statements = self.statements_by_table()
+        for role, rights in documented_rights().items():
+            cursor = self.connect(self.login(role))
+            allowed = {(table, letter) for table in statements for letter, statement in statements[table].items()
+                       if self.may(cursor, statement)}
+
+            self.assertEqual(allowed, {(table, letter) for table in statements for letter in statements[table]
+                                       if {letter, letter.upper()} & set(rights.get(table, ""))}, role)
+            self.assertFalse(allowed & {("postrider_audit", "U"), ("postrider_audit", "D")})
+            self.assertEqual(("outbox_partitions", "U") in allowed, role in ("relay", "operator"))
+
+    def test_S14_an_event_is_written_retried_delivered_and_purged_by_least_roles(self):
+        self.connect(self.login("writer")).execute("""
+            INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload)
+            VALUES ('order', '1', 'order.placed', 'canary')""")
+        self.receiver.status = self.receiver.REJECT
+        self.act_as(self.login("relay"))
+        relay = self.start("relay", "--loop")
+        relay.await_record("delivery_failed")
+        relay.await_metric("sample_success", 1)
+
+        self.act_as(self.login("monitor"))
+        self.assertIn("orders", self.cli("status"))
+        self.assertIn("exceeded", self.cli("check", code=1))
+
+        self.receiver.status = self.receiver.ACCEPT
+        self.act_as(self.login("operator"))
+        for command in ("route pause orders", "dead retry --all --yes", "route resume orders"):
+            self.cli(*command.split())
+        eventually(lambda: self.sql("SELECT 1 FROM outbox_deliveries WHERE status = 'completed'"))
+        self.cli("erase", "--aggregate", "order/1", "--yes")
+        purge = "purge --events --keys --receipts --workers --older-than 1s".split()
+        eventually(lambda: "1 event deleted" in self.cli(*purge), interval=0.5)
+
+        self.assertEqual(relay.stop(), 0)
+        self.assertEqual(self.receiver.accepted, ["canary"])
+        self.assertNotIn("denied", relay.log.read_text())
+
+    def test_S4_every_get_works_under_a_role_that_can_only_read(self):
+        letter = self.make_dead_letters(1)[0]
+        owner = self.start("serve")
+        self.act_as(self.login("reader"))
+        reader = self.start("serve")
+        for method, path, _ in owner.endpoints():
+            if method == "GET" and not path.endswith("/doctor"):  # That one judges the role.
+                path = re.sub(r"{\w+}", letter["event_id" if "events" in path else "id"], path)
+                self.assertEqual(reader.get(path).status, owner.get(path).status, path)
+
+    def test_S14_the_doctor_finds_too_little_and_too_much_and_migrate_mends_both(self):
+        self.cli("doctor", "--grants", "--strict")
+        self.sql(f"REVOKE UPDATE ON outbox_partitions FROM {self.name}_relay")
+        self.sql(f"GRANT SELECT (payload) ON outbox_events TO {self.name}_monitor")
+        self.assertIn("REVOKE ALL", self.cli("migrate", "--grants", "--print"))
+
+        findings = json.loads(self.cli("doctor", "--grants", "--format", "json", code=1))["findings"]
+
+        self.assertCountEqual([each["what"].replace(f"{self.name}_", "") for each in findings], [
+            "role relay lacks UPDATE.", "role monitor has SELECT (payload)."])
+        self.cli("migrate", "--grants")
+        self.cli("doctor", "--grants", "--strict")
+
+        self.sql(f"GRANT {self.name}_reader TO {self.name}_writer")
+        self.assertIn(f"writer has the role {self.name}_reader", self.cli("doctor", "--grants", "--strict", code=1))
+
+
+class OnPostgres(Grants, servers.Postgres):
+    pass
+
+
+class OnMariadb(Grants, servers.Mariadb):
+    pass
