@@ -1,6 +1,7 @@
 // The program as people run it: words, exit codes, files.
 
 #include <gmock/gmock.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
@@ -348,7 +349,8 @@ TEST_F(CliTest, the_loop_logs_valid_json_where_there_is_no_terminal) {
   ASSERT_TRUE(shop_.will_hold("events.jsonl", "\n"));
   daemon->signal(SIGTERM);
   const auto result = daemon->finish();
-  EXPECT_EQ(std::count(result.err.begin(), result.err.end(), '\n'), 3);
+  EXPECT_EQ(std::count(result.err.begin(), result.err.end(), '\n'), ::geteuid() == 0 ? 4 : 3)
+      << "root is warned of";
   std::istringstream log(result.err);
   for (std::string line; std::getline(log, line);)
     EXPECT_TRUE(Json::accept(line)) << line;

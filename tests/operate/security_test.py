@@ -230,12 +230,12 @@ class Security(Deployment):
         self.environment["POSTRIDER_METRICS_LISTEN"] = "127.0.0.1:0"
         self.receiver.status = self.receiver.REJECT
         scraper = Client(self.start("relay", "--loop").started["metrics"])
-        for kind in ("order.canary", "canary"):
-            self.emit(type=kind, aggregate_type="canary", aggregate_id=kind, payload="canary")
+        for kind in ("order.marked", "marked"):
+            self.emit(type=kind, aggregate_type="marked", aggregate_id=kind, payload="canary")
         scraper.await_metric('dead_letters_total{route="orders"}', 1)
         scraper.await_metric("held_events", 1)
 
-        self.assertNotRegex(" ".join(scraper.metrics()), "canary|[0-9a-f]{8}-")
+        self.assertNotRegex(" ".join(scraper.metrics()), "canary|marked|[0-9a-f]{8}-")
         for path in ("/", "status", "events"):
             self.assertEqual(scraper.get(path).status, 404)
 
