@@ -77,6 +77,7 @@ function(postrider_library name)
   add_library(${target} STATIC ${arg_SOURCES})
   add_library(postrider::${name} ALIAS ${target})
   postrider_compile_flags(${target})
+  postrider_harden(${target})
   target_compile_features(${target} PUBLIC cxx_std_20)
 
   set(root "${PROJECT_BINARY_DIR}/include_roots/${name}")

@@ -138,7 +138,8 @@ class Host(Deployment):
 
     def test_S32_relay_and_worker_work_under_the_system_call_filter_of_the_units(self):
         unit = (SOURCE / "packaging/debian/postrider.service.in").read_text()
-        for setting in ("User=postrider", "NoNewPrivileges=yes", "PrivateTmp=yes", "LimitCORE=0"):
+        for setting in ("User=postrider", "NoNewPrivileges=yes", "PrivateTmp=yes", "LimitCORE=0",
+                        "MemoryMax=", "TasksMax="):
             self.assertIn(setting, unit)
         allowed = seccomp.SyscallFilter(seccomp.ERRNO(errno.EPERM))
         for call in self.system_calls(re.search(r"SystemCallFilter=(\S+)", unit)[1]):
