@@ -27,6 +27,10 @@ foreach(test IN LISTS tests)
     set_property(TEST ${test} PROPERTY FIXTURES_REQUIRED ${fixture})
     list(APPEND variables "POSTRIDER_TEST_${server}=${POSTRIDER_${server}_FOLDER}")
   endif()
+  # MariaDB rebuilds its graph of all roles at each change of one.
+  if(test MATCHES "^grants_test.OnMariadb")
+    set_property(TEST ${test} PROPERTY RESOURCE_LOCK mariadb_roles)
+  endif()
   set_property(TEST ${test} APPEND PROPERTY ENVIRONMENT ${variables})
 endforeach()
 

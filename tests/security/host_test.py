@@ -67,8 +67,9 @@ class Host(Deployment):
             self.run_program("chown", "-R", str(NOBODY), ".")
 
         self.spawn(*command, *WORKER, "sh", "-c", """exec >seen 2>&1; export LC_ALL=C
-            read -r event; env; cat /proc/$PPID/environ /proc/$PPID/mem /proc/$$/oom_score_adj; true""", stderr=None)
-        self.await_completed(1)
+            read -r event; env; cat /proc/$PPID/environ /proc/$PPID/mem /proc/$$/oom_score_adj
+            touch ended""", stderr=None)
+        eventually((self.folder / "ended").exists)  # By SQL, root would make files that the worker cannot open.
 
         seen = (self.folder / "seen").read_text()
         self.assertFalse("canary" in seen)
