@@ -3,6 +3,7 @@ postrider_library(simulation
   SOURCES
     checker.hpp checker.cpp
     choices.hpp choices.cpp
+    event_log.hpp event_log.cpp
     history.hpp
     inbox_database.hpp inbox_database.cpp
     inbox_world.cpp
@@ -21,7 +22,7 @@ postrider_library(simulation
     world.hpp
   PRIVATE_DEPENDS base values checker core engine store_memory postrider_dep_fmt)
 
-# The SQL world moves PostgreSQL's read mark with the store's own code, which needs no libpq.
+# The worlds move PostgreSQL's read mark with the store's own code, which needs no libpq.
 if(TARGET postrider_store_postgres)
   target_link_libraries(postrider_simulation PRIVATE postrider_store_postgres)
 else()

@@ -34,6 +34,8 @@ void Checker::on_commit(std::string_view relay) {
     see_row(row, relay);
   auto row = tables_.events().begin();
   for (auto& [seq, seen] : events_) {
+    for (; row != tables_.events().end() && row->first < seq; ++row)
+      see_written(row->second);  // a late commit
     if (row == tables_.events().end() || row->first != seq) {
       if (!seen.purged) see_purged(seen);
       continue;

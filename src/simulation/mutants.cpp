@@ -69,7 +69,10 @@ void ignore_tokens(SettleRequest& request, Tables& tables) {
 
 void mark_the_newest(SettleRequest& request, Tables& tables) {
   if (!request.mark || tables.events().empty()) return;
-  request.mark = ReadMark(std::to_string(tables.events().rbegin()->first.value()));
+  // Both kinds of mark begin with the position.
+  auto text = request.mark->text();
+  text.replace(0, text.find(';'), std::to_string(tables.events().rbegin()->first.value()));
+  request.mark = ReadMark(text);
 }
 
 void skip_comparison(SettleRequest& request, Tables& tables) {

@@ -73,6 +73,7 @@ std::span<const RelayWorld::Move> RelayWorld::moves() {
       {&RelayWorld::answer_message, 100, true},
       {&RelayWorld::pass_time, 40, true},
       {&RelayWorld::write_events, 12, true},
+      {&RelayWorld::end_writer, 12, true},
       {&RelayWorld::deliver_late_copy, 6, true},
       {&RelayWorld::execute_late_call, 6, true},
       {&RelayWorld::deploy_routes, 4, true},
@@ -128,7 +129,17 @@ void RelayWorld::write_events() {
       event.payload = poison;
     }
   }
-  (void)store_->add(events, no_wait_).value();
+  if (setup_.has_late_commits) {
+    log_.write(events, database_clock_.wall());
+  } else {
+    (void)store_->add(events, no_wait_).value();
+  }
+  checker_.on_commit();
+}
+
+void RelayWorld::end_writer() {
+  if (!log_.has_writers()) return;
+  log_.end_writer(choices_);
   checker_.on_commit();
 }
 
@@ -233,6 +244,8 @@ void RelayWorld::resume(const std::string& route) {
 // Relays are not restarted without need: that would hide one that is stuck.
 void RelayWorld::heal() {
   history_.note("faults end");
+  while (log_.has_writers())
+    end_writer();
   deaths_since_healing_ = 0;
   down_.assign(down_.size(), false);
   deploy_routes();

@@ -23,6 +23,7 @@
 
 #include "core/relay_core.hpp"
 #include "simulation/checker.hpp"
+#include "simulation/event_log.hpp"
 #include "simulation/mutants.hpp"
 #include "simulation/scheduler.hpp"
 #include "simulation/world.hpp"
@@ -78,6 +79,7 @@ class RelayWorld {
   void answer_message();
   void pass_time();
   void write_events();
+  void end_writer();
   void deliver_late_copy();
   void execute_late_call();
   void kill_relay();
@@ -130,6 +132,7 @@ class RelayWorld {
   std::unique_ptr<Store> store_;
   std::unique_ptr<Operations> operations_;
   std::unique_ptr<Purger> purger_;
+  EventLog log_{tables_, *store_, ids_, history_};  // with `Setup::has_late_commits`
   Checker checker_;
 
   std::vector<Process> relays_;

@@ -135,7 +135,9 @@ void RelayWorld::answer(Process& relay) {
   const auto message = choices_.take_from(relay.in_flight);
   auto outcome = transmit(message);
   checker_.on_outcome(relay.name, message.route, message.seq, outcome.kind);
-  step(relay, input::Outcomes{{{message.attempt, std::move(outcome)}}});
+  const std::size_t copies = choices_.chance(setup_.message_fault_percent / 4) ? 2 : 1;
+  step(relay,
+       input::Outcomes{std::vector(copies, MessageOutcome{message.attempt, std::move(outcome)})});
 }
 
 Outcome RelayWorld::transmit(const InFlight& message) {
@@ -210,7 +212,8 @@ core::Input RelayWorld::execute(const Call& call, LeaseRequest& request) {
 }
 
 core::Input RelayWorld::execute(const Call& call, ClaimRequest& request) {
-  auto batch = store_->claim(request, no_wait_).value();
+  auto batch =
+      setup_.has_late_commits ? log_.claim(request) : store_->claim(request, no_wait_).value();
   for (const auto& claimed : batch.events)
     history_.note("{} claims {}", call.relay, claimed.event->seq.value());
   return input::Claimed{std::move(batch)};

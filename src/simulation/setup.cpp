@@ -1,5 +1,6 @@
 #include "simulation/setup.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 #include <utility>
@@ -59,6 +60,9 @@ Setup draw_setup(Choices& choices) {
   setup.aggregates = choices.one_of({1U, 2U, 5U});
   setup.has_new_type = choices.chance(25);
   setup.has_poison = choices.chance(15);
+  // Global order is the order of reading, which the checker knows only where it is that of `seq`.
+  setup.has_late_commits =
+      choices.chance(70) && std::ranges::count(setup.routes, Order::global, &Route::order) == 0;
   setup.delayed_percent = choices.one_of({0U, 10U});
   setup.store_fault_percent = choices.one_of({0U, 5U, 25U});
   setup.message_fault_percent = choices.one_of({0U, 10U, 40U});

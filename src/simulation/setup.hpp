@@ -31,7 +31,8 @@ struct Setup {
   std::size_t aggregates = 1;
   bool has_new_type = false;  ///< the events of the first aggregate are of `new_type`
   bool has_poison = false;
-  unsigned delayed_percent = 0;  ///< of events
+  bool has_late_commits = false;  ///< as on PostgreSQL; else `seq` is commit order, as on SQLite
+  unsigned delayed_percent = 0;   ///< of events
 
   unsigned store_fault_percent = 0;    ///< of calls
   unsigned message_fault_percent = 0;  ///< of attempts

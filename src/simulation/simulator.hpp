@@ -35,6 +35,7 @@ enum class Situation : std::uint8_t {
   event_purged,
   clean_stop,
   forced_stop,
+  late_commit_claimed,
   // worker
   result_of_stale_dispatch,
   result_repeated,
@@ -87,6 +88,7 @@ inline constexpr auto situation_names =
                                      "event_purged",
                                      "clean_stop",
                                      "forced_stop",
+                                     "late_commit_claimed",
                                      "result_of_stale_dispatch",
                                      "result_repeated",
                                      "attempts_overlap",

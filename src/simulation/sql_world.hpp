@@ -105,7 +105,6 @@ class SqlWorld {
   /// False when the statement has to be repeated, or has cost the relay its lease.
   [[nodiscard]] bool goes_on(Reader& relay, SqlStatus status);
   [[nodiscard]] const PartitionRow& partition() const { return *partitions_.select(autocommit, 0); }
-  [[nodiscard]] store::postgres::Snapshot snapshot() const;
 
   Run& run_;
   Choices& choices_ = run_.choices;

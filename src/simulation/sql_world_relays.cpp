@@ -1,7 +1,7 @@
 // A relay's statements, one per turn: take over; then read, stamp, send, fence, mark, commit.
-#include <algorithm>
 #include <utility>
 
+#include "simulation/event_log.hpp"
 #include "simulation/sql_world.hpp"
 
 namespace postrider::simulation {
@@ -61,14 +61,9 @@ void SqlWorld::take_over(Reader& relay) {
 
 // ---- reading
 
-postgres::Snapshot SqlWorld::snapshot() const {
-  auto taken = database_.snapshot();
-  return {taken.xmin, taken.xmax, std::move(taken.in_progress)};
-}
-
 // events_claim: one statement, so one snapshot.
 void SqlWorld::read(Reader& relay) {
-  relay.look.snapshot = snapshot();
+  relay.look.snapshot = snapshot_of(database_);
   if (!run_.planted("two_statements")) read_late_rows(relay);
   if (!relay.look.late_up_to) read_new_rows(relay);
   for (const auto index : relay.batch) {
@@ -79,13 +74,8 @@ void SqlWorld::read(Reader& relay) {
 }
 
 void SqlWorld::read_late_rows(Reader& relay) {
-  const auto& position = relay.position;
   events_.scan(autocommit, [&](std::int64_t seq, const EventRow& row) {
-    const auto is_listed = [&](const postgres::XidRange& range) {
-      return range.first <= row.xid && row.xid <= range.last && seq > range.floor;
-    };
-    if (row.routed || seq > position.seq || seq <= position.floor) return;
-    if (std::ranges::none_of(position.in_flight, is_listed)) return;
+    if (row.routed || !is_late(relay.position, seq, row.xid)) return;
     history_.reach(Situation::late_commit_read);
     if (relay.batch.size() < batch_) return relay.batch.push_back(row.written);
     history_.reach(Situation::late_rows_cut);
@@ -121,7 +111,7 @@ void SqlWorld::stamp(Reader& relay) {
   if (!run_.planted("stamp_before_poll")) look.next_xid = database_.next_xid();
   if (look.next_xid > look.snapshot.xmax) history_.reach(Situation::writer_above_xmax);
   if (run_.planted("stamp_is_xmax")) look.next_xid = look.snapshot.xmax;
-  if (run_.planted("snapshot_after_rows")) look.snapshot = snapshot();
+  if (run_.planted("snapshot_after_rows")) look.snapshot = snapshot_of(database_);
   if (run_.planted("position_from_sequence")) look.last_seq = database_.last_value();
   relay.position = postgres::advance(relay.position, look, server_);
   distort_position(relay);

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include <gtest/gtest-spi.h>
 #include <gtest/gtest.h>
 #include <sqlite3.h>
 
@@ -318,6 +319,11 @@ TEST(SqlHonesty, The_model_answers_and_waits_as_MariaDB_does) {
 
 TEST(SqlHonesty, The_model_answers_and_waits_as_SQLite_does) {
   ScriptedSqlite().expect_as_modelled(Dialect::sqlite, cases_of_all);
+}
+
+TEST(SqlHonesty, The_model_of_another_database_is_told_apart) {
+  const std::vector<Texts> cases{Texts{"A select; B add 1; B commit; A select"}};
+  EXPECT_NONFATAL_FAILURE(ScriptedSqlite().expect_as_modelled(Dialect::postgres, cases), "1|11");
 }
 
 }  // namespace
