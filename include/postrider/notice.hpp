@@ -29,6 +29,13 @@ enum class NoticeKind : std::uint8_t {
   route_stopped,         ///< error: `on_failed = "stop"`, or its address is gone
   lease_gained,          ///< info
   lease_lost,            ///< warning
+  lease_handed_over,     ///< info: released so that another relay gets its share
+  wal_streaming,         ///< info: new events come by logical replication
+  wal_polling,           ///< warning: they come from the table until replication works again
+  slot_lost,             ///< error: the same until an operator creates a new slot
+  outbox_truncated,      ///< error: TRUNCATE has removed all events, delivered or not
+  wakeup_listening,      ///< info: writers' notifications wake the relay
+  wakeup_failed,         ///< warning: they do not; one line per change of state
   crashes_suspected,     ///< warning: relays die one after the other; one event at a time from here
   crashes_cleared,       ///< info: everything that was suspect is settled; full speed again
   store_failed,          ///< warning: one line per change of state

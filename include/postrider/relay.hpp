@@ -22,10 +22,12 @@
 #include <postrider/purger.hpp>
 #include <postrider/relay_values.hpp>
 #include <postrider/result.hpp>
+#include <postrider/roster.hpp>
 #include <postrider/route.hpp>
 #include <postrider/schedule.hpp>
 #include <postrider/schedule_store.hpp>
 #include <postrider/store.hpp>
+#include <postrider/waker.hpp>
 
 namespace postrider {
 
@@ -42,6 +44,12 @@ struct RouteBinding {
 struct RelaySchedules {
   std::unique_ptr<ScheduleStore> store = nullptr;
   std::vector<Schedule> schedules = {};
+};
+
+/// What a loop may use beside its store. Single passes use neither.
+struct RelayScaling {
+  std::shared_ptr<Waker> waker = nullptr;    ///< ends an idle pause early
+  std::unique_ptr<Roster> roster = nullptr;  ///< for `RelayOptions::share`
 };
 
 /// How a drain ended.
@@ -71,7 +79,7 @@ class Relay {
   Relay(std::unique_ptr<Store> store, std::vector<RouteBinding> routes, RelayOptions options,
         const Clock& clock, Random& random, Observer& observer,
         std::unique_ptr<Purger> purger = nullptr, std::unique_ptr<JobStore> jobs = nullptr,
-        RelaySchedules schedules = {});
+        RelaySchedules schedules = {}, RelayScaling scaling = {});
   ~Relay();
   Relay(const Relay&) = delete;
   Relay& operator=(const Relay&) = delete;

@@ -43,6 +43,18 @@ struct RelayOptions {
   milliseconds worker_dead_after{30'000};  ///< of jobs: as `WorkerOptions::dead_after`
   Unrouted unrouted = Unrouted::hold;
   Retention retention;  ///< of the loop of a relay that has a purger
+  /// A loop polls 5 ms after it found events and backs off to 100 ms, or to `sleep` if less.
+  bool adaptive_polling = false;
+  /// The loop of a relay that has a roster takes only its share of the partitions. Not with routes
+  /// of global order, which send only while one relay owns them all.
+  bool share = false;
+};
+
+/// A relay's place among those that share an outbox.
+struct Membership {
+  std::size_t rank = 0;        ///< below `members`, and different for each of them
+  std::size_t members = 1;     ///< including this one
+  std::size_t partitions = 1;  ///< of the outbox
 };
 
 /// Every fault of `options` at once, one sentence each; empty when they can be used.

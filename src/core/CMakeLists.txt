@@ -13,6 +13,7 @@ postrider_library(core
     job_verdict.hpp job_verdict.cpp
     keeper_steps.hpp
     outage.hpp
+    poll_pace.hpp
     purge_plan.hpp purge_plan.cpp
     reading.hpp reading.cpp
     receiver_core.hpp receiver_core.cpp
@@ -21,6 +22,7 @@ postrider_library(core
     relay_core_intake.cpp
     relay_core_outcomes.cpp
     relay_core_plan.cpp
+    relay_core_sharing.cpp
     relay_steps.hpp
     route_queue.hpp route_queue.cpp
     saga_decisions.hpp saga_decisions.cpp

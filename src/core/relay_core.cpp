@@ -65,6 +65,11 @@ void RelayCore::on(input::Begin& begin) {
 
 void RelayCore::on(input::Tick&) {}
 
+void RelayCore::on(input::Woken&) {
+  claim_at_ = now_;
+  if (call_ == StoreCall::claim) pace_.skip_next_pause();
+}
+
 void RelayCore::on(input::Stop&) {
   stopping_ = true;
   wants_ = {false, wants_.held, false, false};
@@ -77,11 +82,8 @@ void RelayCore::on(input::Leased& leased) {
   take_leases(leased.grant);
   report_.foreign = leased.grant.foreign;
   foreign_partitions_ = !leased.grant.foreign.empty();
-  // What others own may become free at any time.
-  const auto pause = foreign_partitions_ || holdings_.empty()
-                         ? std::min(options_.sleep, options_.lease_renewal)
-                         : options_.lease_renewal;
-  renew_at_ = leased.asked_at + pause;
+  renew_at_ = next_renewal(leased);
+  if (leased.membership) follow_group(*leased.membership);
   look_for_namesake(leased);
   if (holdings_.empty()) settle_in_question_ = false;  // others settle now
   const auto& paused = leased.grant.paused_routes;
@@ -195,6 +197,9 @@ bool RelayCore::is_namesake(const std::string& owner) const {
 void RelayCore::gain_partition(const GrantedLease& granted) {
   holdings_[granted.lease.partition] = {granted.lease.token, granted.generation};
   reading_.gain(granted.lease.partition, granted.mark);
+  reread_up_to_ = highest_read_;
+  claim_at_ = now_;
+  due_at_ = now_;
   routes_to_read_.clear();
   wants_.held = true;
   held_after_ = {};
@@ -214,6 +219,7 @@ void RelayCore::on(input::Claimed& claimed) {
 void RelayCore::take_arrived() {
   if (!arrived_) return;
   auto batch = *std::exchange(arrived_, std::nullopt);
+  drop_reread(batch.events);
   const auto number = reading_.on_claimed(std::move(batch.mark), batch.events.size());
   const OpenHeads open_heads(batch.open_heads.begin(), batch.open_heads.end());
   for (auto& event : batch.events)
@@ -221,7 +227,8 @@ void RelayCore::take_arrived() {
   report_.claimed += batch.events.size();
   report_.more = report_.more || batch.more;
   more_events_ = batch.more;
-  claim_at_ = batch.more ? now_ : now_ + options_.sleep;
+  const auto pause = pace_.pause_after(!batch.events.empty());
+  claim_at_ = batch.more ? now_ : now_ + pause;
 }
 
 void RelayCore::on(input::TookDue& took) {
@@ -243,9 +250,11 @@ void RelayCore::on(input::TookHeld& took) {
   POSTRIDER_ASSERT(call_ == StoreCall::held);
   call_ = StoreCall::none;
   const OpenHeads open_heads(took.batch.open_heads.begin(), took.batch.open_heads.end());
+  const auto known = unsettled_events();  // a gained partition starts the pages over
   for (auto& held : took.batch.events) {
     held_after_ = held.claimed.event->seq;
     if (!any_route_matches(held.claimed.event->type)) continue;  // goes on waiting
+    if (known.contains(held_after_)) continue;
     take_event(held.claimed, 0, held.delivery, open_heads);
   }
   wants_.held = took.batch.events.size() >= read_limit();
@@ -259,6 +268,7 @@ void RelayCore::on(input::Settled& settled) {
   auto draft = std::move(*settling_);
   settling_.reset();
   if (!settled.result.lost.empty()) {
+    draft.mark.reset();  // it may not hold for the partitions of the events that join this draft
     draft.append(std::exchange(draft_, {}));
     draft_ = std::move(draft);
     for (const auto partition : settled.result.lost)

@@ -27,6 +27,7 @@
 #include <set>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -38,6 +39,7 @@
 #include "core/circuit.hpp"
 #include "core/crash_watch.hpp"
 #include "core/job_route.hpp"
+#include "core/poll_pace.hpp"
 #include "core/purge_plan.hpp"
 #include "core/reading.hpp"
 #include "core/relay_steps.hpp"
@@ -82,6 +84,8 @@ class RelayCore {
   static constexpr milliseconds settle_delay{25};
   /// How often the position is stored while events flow.
   static constexpr milliseconds mark_interval{1000};
+  /// A foreign lease that is about to end is not asked for more often than this.
+  static constexpr milliseconds least_lease_wait{20};
 
   // One event that was claimed and is not settled.
   struct Entry {
@@ -168,6 +172,7 @@ class RelayCore {
   // --- relay_core.cpp: inputs
   void on(input::Begin& begin);
   void on(input::Tick&);
+  void on(input::Woken&);
   void on(input::Stop&);
   void on(input::Leased& leased);
   void on(input::Claimed& claimed);
@@ -310,7 +315,19 @@ class RelayCore {
   [[nodiscard]] bool due_is_wanted() const;
   [[nodiscard]] bool claim_is_wanted() const;
   [[nodiscard]] bool may_purge() const;
+
+  // --- relay_core_sharing.cpp: beside other relays
+  [[nodiscard]] bool is_sharing() const { return options_.share && continuous_; }
+  [[nodiscard]] std::size_t partitions_wanted() const;
+  [[nodiscard]] Instant next_renewal(const input::Leased& leased) const;
+  void follow_group(const Membership& group);
+  [[nodiscard]] bool is_leaving(Partition partition) const;
+  [[nodiscard]] bool hand_over_is_due() const;
+  [[nodiscard]] std::vector<Lease> hand_over();
   [[nodiscard]] std::vector<Partition> partitions() const;
+  [[nodiscard]] std::vector<Partition> partitions_to_read() const;
+  [[nodiscard]] std::unordered_set<Seq> unsettled_events() const;
+  void drop_reread(std::vector<ClaimedEvent>& events);
 
   const std::string owner_;
   const RelayOptions options_;
@@ -333,6 +350,9 @@ class RelayCore {
   Namesake namesake_;
   Instant lease_until_{};
   Instant renew_at_{};
+  std::size_t share_ = 0;           // of the partitions; none until the group is known
+  std::vector<Partition> leaving_;  // held, and being handed over
+  Instant leave_by_{};
 
   CrashWatch crash_watch_;
   bool told_of_suspicion_ = false;
@@ -341,6 +361,9 @@ class RelayCore {
   std::size_t round_open_ = 0;         // items of it that are not decided
 
   Reading reading_;
+  PollPace pace_{options_};
+  Seq highest_read_;
+  Seq reread_up_to_;                     // `highest_read_` when a partition was last gained
   SettleDraft draft_;                    // what the next settle will hold
   std::optional<SettleDraft> settling_;  // what the store was given
   std::optional<Instant> drafted_at_;    // when the draft began

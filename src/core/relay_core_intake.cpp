@@ -208,6 +208,7 @@ void RelayCore::drop_partition(Partition partition) {
   reading_.lose(partition);
   crash_watch_.lose(partition);
   holdings_.erase(partition);
+  std::erase(leaving_, partition);
 }
 
 void RelayCore::drop_from(SettleDraft& draft, Partition partition) {

@@ -238,15 +238,17 @@ void RelayCore::call_store() {
 
 bool RelayCore::ask_lease() {
   const bool renewal = !holdings_.empty() || continuous_;
-  if (!wants_.lease && !(renewal && now_ >= renew_at_ && !error_)) return false;
+  const bool handing_over = hand_over_is_due();
+  if (!wants_.lease && !handing_over && !(renewal && now_ >= renew_at_ && !error_)) return false;
   if (stopping_ && attempts_.empty() && draft_.empty() && !settling_) return false;
   wants_.lease = false;
   call_ = StoreCall::lease;
   LeaseRequest request;
   request.owner = owner_;
   request.lease_time = options_.lease_time;
-  request.at_most = stopping_ ? 0 : all_partitions;
-  actions_.emplace_back(action::Lease{std::move(request)});
+  request.at_most = partitions_wanted();
+  auto release = handing_over ? hand_over() : std::vector<Lease>();
+  actions_.emplace_back(action::Lease{std::move(request), std::move(release), is_sharing()});
   return true;
 }
 
@@ -285,7 +287,7 @@ bool RelayCore::ask_held() {
   if (!held_is_wanted()) return false;
   call_ = StoreCall::held;
   HeldRequest request;
-  request.partitions = partitions();
+  request.partitions = partitions_to_read();
   request.after = held_after_;
   request.limit = read_limit();
   actions_.emplace_back(action::TakeHeld{std::move(request)});
@@ -320,7 +322,7 @@ bool RelayCore::ask_due() {
   due_at_ = now_ + options_.sleep;  // what happens before the answer may bring it forward
   if (request.routes.empty()) return false;
   call_ = StoreCall::due;
-  request.partitions = partitions();
+  request.partitions = partitions_to_read();
   request.limit = read_limit();
   request.bytes = options_.batch_bytes;
   actions_.emplace_back(action::TakeDue{std::move(request)});
@@ -356,7 +358,7 @@ bool RelayCore::ask_claim() {
   call_ = StoreCall::claim;
   ClaimRequest request;
   request.after = reading_.after();
-  request.partitions = partitions();
+  request.partitions = partitions_to_read();
   request.limit = read_limit();
   request.bytes = options_.batch_bytes;
   actions_.emplace_back(action::Claim{std::move(request)});
@@ -446,14 +448,6 @@ void RelayCore::end_pass() {
   forget_unsettled();
   active_ = false;
   actions_.emplace_back(action::Done{std::exchange(report_, {}), std::exchange(error_, {})});
-}
-
-std::vector<Partition> RelayCore::partitions() const {
-  std::vector<Partition> partitions;
-  partitions.reserve(holdings_.size());
-  for (const auto& [partition, holding] : holdings_)
-    partitions.push_back(partition);
-  return partitions;
 }
 
 std::optional<Instant> RelayCore::wake_at() const {

@@ -29,12 +29,15 @@ struct Begin {
 };
 /// Time has passed, nothing else.
 struct Tick {};
+/// There may be new events.
+struct Woken {};
 /// Read nothing more; finish once what is in flight is settled.
 struct Stop {};
 /// Answer to `action::Lease`; `asked_at` is when it was sent, as the lease runs from there.
 struct Leased {
   LeaseGrant grant;
   Instant asked_at{};
+  std::optional<Membership> membership = std::nullopt;  ///< with `action::Lease::attend`
 };
 struct Claimed {
   ClaimedBatch batch;
@@ -76,12 +79,14 @@ struct PublisherFailed {
 using Input = std::variant<input::Begin, input::Tick, input::Stop, input::Leased, input::Claimed,
                            input::TookDue, input::TookHeld, input::Settled, input::StoreFailed,
                            input::Outcomes, input::Purged, input::PurgeFailed, input::Abandon,
-                           input::PublisherFailed>;
+                           input::PublisherFailed, input::Woken>;
 
 namespace action {
 
 struct Lease {
   LeaseRequest request;
+  std::vector<postrider::Lease> release = {};  ///< to be given back first
+  bool attend = false;                         ///< renew the membership in the group, too
 };
 struct Claim {
   ClaimRequest request;

@@ -31,11 +31,11 @@ class Relay::Impl {
  public:
   Impl(std::unique_ptr<Store> store, std::vector<RouteBinding> routes, const RelayOptions& options,
        const Clock& clock, Random& random, Observer& observer, std::unique_ptr<Purger> purger,
-       std::unique_ptr<JobStore> jobs, RelaySchedules schedules)
+       std::unique_ptr<JobStore> jobs, RelaySchedules schedules, RelayScaling scaling)
       : observer_(observer) {
     auto brokers = take_brokers(routes);
     engine_.emplace(std::move(store), std::move(routes), options, clock, random, observer_,
-                    std::move(purger));
+                    std::move(purger), std::move(scaling));
     // `random` is for one thread, so each other one has its own.
     if (jobs) {
       keeper_random_ = seeded_random(random.next());
@@ -128,10 +128,10 @@ class Relay::Impl {
 
 Relay::Relay(std::unique_ptr<Store> store, std::vector<RouteBinding> routes, RelayOptions options,
              const Clock& clock, Random& random, Observer& observer, std::unique_ptr<Purger> purger,
-             std::unique_ptr<JobStore> jobs, RelaySchedules schedules)
+             std::unique_ptr<JobStore> jobs, RelaySchedules schedules, RelayScaling scaling)
     : impl_(std::make_unique<Impl>(std::move(store), std::move(routes), options, clock, random,
                                    observer, std::move(purger), std::move(jobs),
-                                   std::move(schedules))) {}
+                                   std::move(schedules), std::move(scaling))) {}
 
 Relay::~Relay() = default;
 

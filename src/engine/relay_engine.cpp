@@ -38,20 +38,41 @@ std::size_t most_reports(const std::vector<RouteBinding>& bindings) {
   return std::max<std::size_t>(most, 1);
 }
 
-// Without a purger the core must not ask for one.
-RelayOptions without_retention(RelayOptions options) {
-  options.retention = {milliseconds(0), milliseconds(0), milliseconds(0), milliseconds(0)};
+// The core must not ask for a purger or a roster that is not there.
+RelayOptions limited_to(RelayOptions options, const Purger* purger, const Roster* roster) {
+  if (purger == nullptr) {
+    options.retention = {milliseconds(0), milliseconds(0), milliseconds(0), milliseconds(0)};
+  }
+  if (roster == nullptr) options.share = false;
   return options;
+}
+
+Result<core::input::Leased> renew_leases(Store& store, Roster* roster,
+                                         const core::action::Lease& asked, Deadline deadline) {
+  if (!asked.release.empty()) {
+    if (auto released = store.release(asked.release, deadline); !released) return released.error();
+  }
+  core::input::Leased leased;
+  if (asked.attend) {
+    const auto membership = roster->attend(asked.request.lease_time, deadline);
+    if (!membership) return membership.error();
+    leased.membership = *membership;
+  }
+  auto grant = store.lease(asked.request, deadline);
+  if (!grant) return std::move(grant).error();
+  leased.grant = std::move(grant).value();
+  return leased;
 }
 
 }  // namespace
 
 RelayEngine::RelayEngine(std::unique_ptr<Store> store, std::vector<RouteBinding> routes,
                          RelayOptions options, const Clock& clock, Random& random,
-                         Observer& observer, std::unique_ptr<Purger> purger)
+                         Observer& observer, std::unique_ptr<Purger> purger, RelayScaling scaling)
     : store_(std::move(store)),
       purger_(std::move(purger)),
-      options_(purger_ ? std::move(options) : without_retention(std::move(options))),
+      scaling_(std::move(scaling)),
+      options_(limited_to(std::move(options), purger_.get(), scaling_.roster.get())),
       clock_(clock),
       random_(random),
       observer_(observer),
@@ -100,6 +121,17 @@ Result<DrainReport> RelayEngine::drain(std::optional<std::size_t> max_passes) {
 }
 
 Result<LoopReport> RelayEngine::run() {
+  if (scaling_.waker) scaling_.waker->start([this] { wake(); }, observer_);
+  auto report = loop_until_stopped();
+  if (scaling_.waker) scaling_.waker->stop();
+  return report;
+}
+
+void RelayEngine::wake() {
+  if (!woken_.exchange(true)) reports_.interrupt();
+}
+
+Result<LoopReport> RelayEngine::loop_until_stopped() {
   LoopReport loop;
   while (!stop_requested_) {
     auto end = drive({true});
@@ -111,6 +143,7 @@ Result<LoopReport> RelayEngine::run() {
     }
     const auto wait = next_backoff();
     note_store_failed(*end.error, wait);
+    if (scaling_.waker) woken_ = true;  // so that no wake-up cuts the back-off short
     pause(wait);
   }
   return loop;
@@ -128,6 +161,8 @@ Result<void> RelayEngine::close() {
   }
   store_lane_.stop();
   if (purge_lane_) purge_lane_->stop();
+  if (scaling_.waker) scaling_.waker->stop();
+  if (scaling_.roster) scaling_.roster->leave();
   const auto leases = core_.leases();
   if (leases.empty()) return {};
   return store_->release(leases, Deadline::after(release_patience));
@@ -150,7 +185,9 @@ RelayEngine::End RelayEngine::drive(core::input::Begin begin) {
       inputs_.pop();
       take_step(std::move(input));
     } else if (!end_) {
-      await_reports(patience());
+      const bool woken = woken_.exchange(false);
+      if (woken) inputs_.emplace(core::input::Woken{});
+      await_reports(woken ? milliseconds::zero() : patience());
     }
   }
   return *std::exchange(end_, std::nullopt);
@@ -226,13 +263,17 @@ void RelayEngine::ask_store(Request request, Call call) {
 }
 
 void RelayEngine::execute(core::action::Lease& lease) {
-  const auto call = [asked_at = clock_.steady()](Store& store, const LeaseRequest& request,
-                                                 Deadline deadline) -> Result<core::input::Leased> {
-    auto grant = store.lease(request, deadline);
-    if (!grant) return std::move(grant).error();
-    return core::input::Leased{std::move(grant).value(), asked_at};
-  };
-  ask_store<core::input::Leased>(std::move(lease.request), call);
+  lease.request.now = clock_.database_override();
+  store_lane_.ask([&store = *store_, roster = scaling_.roster.get(), asked = std::move(lease),
+                   asked_at = clock_.steady(), deadline = store_deadline()]() -> core::Input {
+    auto leased = renew_leases(store, roster, asked, deadline);
+    if (!leased) {
+      if (asked.attend) roster->leave();  // or nobody would take this relay's share
+      return core::input::StoreFailed{std::move(leased).error()};
+    }
+    leased->asked_at = asked_at;
+    return std::move(leased).value();
+  });
 }
 
 void RelayEngine::execute(core::action::Claim& claim) {

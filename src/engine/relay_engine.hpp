@@ -25,7 +25,7 @@ class RelayEngine {
  public:
   RelayEngine(std::unique_ptr<Store> store, std::vector<RouteBinding> routes, RelayOptions options,
               const Clock& clock, Random& random, Observer& observer,
-              std::unique_ptr<Purger> purger);
+              std::unique_ptr<Purger> purger, RelayScaling scaling = {});
   ~RelayEngine();
   RelayEngine(const RelayEngine&) = delete;
   RelayEngine& operator=(const RelayEngine&) = delete;
@@ -45,6 +45,8 @@ class RelayEngine {
     std::size_t left_in_flight = 0;
   };
 
+  Result<LoopReport> loop_until_stopped();
+  void wake();
   End drive(core::input::Begin begin);
   void take_step(core::Input input);
   void execute(core::action::Lease& lease);
@@ -72,6 +74,7 @@ class RelayEngine {
 
   const std::unique_ptr<Store> store_;
   const std::unique_ptr<Purger> purger_;  // null: nothing is ever deleted
+  const RelayScaling scaling_;
   const RelayOptions options_;
   const Clock& clock_;
   Random& random_;
@@ -86,6 +89,7 @@ class RelayEngine {
   std::queue<core::Input> inputs_;
   std::optional<End> end_;
   std::atomic<bool> stop_requested_ = false;
+  std::atomic<bool> woken_ = false;  // and the core has not been told yet
   bool stop_told_ = false;
   Instant stop_at_most_{};
   bool continuous_ = false;

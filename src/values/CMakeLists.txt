@@ -6,6 +6,7 @@ postrider_library(values
     delivery.cpp
     diagnosis.cpp
     event.cpp
+    event_source.cpp
     event_line.hpp event_line.cpp
     event_template.hpp event_template.cpp
     field_deny_list.cpp

@@ -26,6 +26,20 @@ std::string_view to_string(NoticeKind kind) noexcept {
       return "lease_gained";
     case NoticeKind::lease_lost:
       return "lease_lost";
+    case NoticeKind::lease_handed_over:
+      return "lease_handed_over";
+    case NoticeKind::wal_streaming:
+      return "wal_streaming";
+    case NoticeKind::wal_polling:
+      return "wal_polling";
+    case NoticeKind::slot_lost:
+      return "slot_lost";
+    case NoticeKind::outbox_truncated:
+      return "outbox_truncated";
+    case NoticeKind::wakeup_listening:
+      return "wakeup_listening";
+    case NoticeKind::wakeup_failed:
+      return "wakeup_failed";
     case NoticeKind::crashes_suspected:
       return "crashes_suspected";
     case NoticeKind::crashes_cleared:
@@ -110,6 +124,9 @@ Severity severity_of(NoticeKind kind) noexcept {
     case NoticeKind::event_discarded:
     case NoticeKind::route_resumed:
     case NoticeKind::lease_gained:
+    case NoticeKind::lease_handed_over:
+    case NoticeKind::wal_streaming:
+    case NoticeKind::wakeup_listening:
     case NoticeKind::crashes_cleared:
     case NoticeKind::store_recovered:
     case NoticeKind::rows_purged:
@@ -126,6 +143,8 @@ Severity severity_of(NoticeKind kind) noexcept {
     case NoticeKind::result_stale:
     case NoticeKind::route_paused:
     case NoticeKind::lease_lost:
+    case NoticeKind::wal_polling:
+    case NoticeKind::wakeup_failed:
     case NoticeKind::crashes_suspected:
     case NoticeKind::store_failed:
     case NoticeKind::name_shared:
@@ -139,6 +158,8 @@ Severity severity_of(NoticeKind kind) noexcept {
     case NoticeKind::schedule_failed:
       return Severity::warning;
     case NoticeKind::delivery_failed:
+    case NoticeKind::slot_lost:
+    case NoticeKind::outbox_truncated:
     case NoticeKind::route_stopped:
     case NoticeKind::worker_died:
     case NoticeKind::result_conflict:

@@ -1,0 +1,38 @@
+#include <postrider/event_source.hpp>
+
+namespace postrider {
+
+std::string_view to_string(EventSource source) noexcept {
+  switch (source) {
+    case EventSource::poll:
+      return "poll";
+    case EventSource::adaptive:
+      return "adaptive";
+    case EventSource::notify:
+      return "notify";
+    case EventSource::wal:
+      return "wal";
+  }
+  return "poll";
+}
+
+std::optional<EventSource> parse_event_source(std::string_view text) noexcept {
+  using enum EventSource;
+  for (const auto source : {poll, adaptive, notify, wal}) {
+    if (to_string(source) == text) return source;
+  }
+  return std::nullopt;
+}
+
+std::string_view to_string(Mark mark) noexcept {
+  return mark == Mark::row ? "row" : "delete";
+}
+
+std::optional<Mark> parse_mark(std::string_view text) noexcept {
+  for (const auto mark : {Mark::row, Mark::delete_row}) {
+    if (to_string(mark) == text) return mark;
+  }
+  return std::nullopt;
+}
+
+}  // namespace postrider
