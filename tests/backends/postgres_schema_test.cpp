@@ -72,6 +72,7 @@ TEST(PostgresSchema, Every_statement_fits_the_schema) {
   POSTRIDER_NEEDS_POSTGRES();
   PostgresDatabase database;
   const auto session = database.open_session();
+  session->run(without_names(sql::store_postgres::wal_record_create));
   for (const auto& statement : sql::store_postgres::statements) {
     const auto text = without_names(statement.text);
     if (statement.name.starts_with("session_")) continue;

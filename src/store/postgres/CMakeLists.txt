@@ -1,6 +1,7 @@
 postrider_library(store_postgres
   SOURCES
     libpq_driver.cpp
+    pgoutput.hpp pgoutput.cpp
     postgres_adoption.hpp postgres_adoption.cpp
     postgres_claim.cpp
     postgres_connection.cpp
@@ -9,6 +10,7 @@ postrider_library(store_postgres
     postgres_due.cpp
     postgres_errors.cpp
     postgres_event_columns.cpp
+    postgres_event_listener.cpp
     postgres_inbox.cpp
     postgres_inbox_store.cpp
     postgres_job_listener.hpp postgres_job_listener.cpp
@@ -22,25 +24,34 @@ postrider_library(store_postgres
     postgres_outbox.cpp
     postgres_purger.cpp
     postgres_read_mark.cpp
+    postgres_roster.cpp
     postgres_rows.cpp
     postgres_sagas.cpp
     postgres_schedule_store.cpp
     postgres_schema.cpp
     postgres_settle.cpp
+    postgres_socket.hpp
+    postgres_source_setup.cpp
     postgres_sql_call.hpp postgres_sql_call.cpp
-    postgres_store.cpp
+    postgres_store.hpp postgres_store.cpp
     postgres_table_reader.cpp
     postgres_target_store.cpp
     postgres_conninfo.hpp postgres_conninfo.cpp
     postgres_transaction.cpp
     postgres_values.cpp
+    wal_claim.hpp wal_claim.cpp
+    wal_ledger.hpp
+    wal_slot.hpp wal_slot.cpp
+    wal_store.cpp
+    wal_stream.hpp wal_stream.cpp
   DEPENDS base values store_common
-  PRIVATE_DEPENDS postrider_dep_libpq postrider_dep_fmt)
+  PRIVATE_DEPENDS postrider_dep_libpq postrider_dep_fmt Threads::Threads)
 
 postrider_embed_sql(store_postgres
   FILES
     sql/adoption.sql
     sql/audit.sql
+    sql/delete_mark.sql
     sql/deliveries.sql
     sql/doctor.sql
     sql/events.sql
@@ -51,10 +62,13 @@ postrider_embed_sql(store_postgres
     sql/jobs.sql
     sql/keys.sql
     sql/partitions.sql
+    sql/roster.sql
     sql/routes.sql
     sql/schedules.sql
     sql/schema.sql
     sql/session.sql
     sql/targets.sql
-    sql/transactions.sql)
+    sql/transactions.sql
+    sql/wakeup.sql
+    sql/wal.sql)
 postrider_embed_migrations(store_postgres DIR migrations)

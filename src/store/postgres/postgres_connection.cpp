@@ -14,6 +14,7 @@
 #include "store/common/sql_names.hpp"
 #include "store/postgres/postgres_conninfo.hpp"
 #include "store/postgres/postgres_error_field.hpp"
+#include "store/postgres/postgres_socket.hpp"
 #include "store_postgres_sql.hpp"
 
 namespace postrider::store::postgres {
@@ -58,32 +59,30 @@ Result<void> check_options(const PostgresOptions& options) {
 /// Keywords in the order in which later ones win. What stands before the user's own string is a
 /// default: a dead peer is noticed within half a minute, also when the kernel holds unsent bytes.
 struct ConnectKeywords {
-  explicit ConnectKeywords(const std::string& conninfo)
-      : values{"postrider",      "10",   "5",    "3", "15000", default_ssl_mode(conninfo),
-               conninfo.c_str(), "UTF8", nullptr} {}
+  ConnectKeywords(const std::string& conninfo, Protocol protocol)
+      : values{"postrider",
+               "10",
+               "5",
+               "3",
+               "15000",
+               default_ssl_mode(conninfo),
+               conninfo.c_str(),
+               "UTF8",
+               protocol == Protocol::replication ? "database" : nullptr,
+               nullptr} {}
 
-  std::array<const char*, 9> names = {"fallback_application_name",
-                                      "keepalives_idle",
-                                      "keepalives_interval",
-                                      "keepalives_count",
-                                      "tcp_user_timeout",
-                                      "sslmode",
-                                      "dbname",
-                                      "client_encoding",
-                                      nullptr};
-  std::array<const char*, 9> values;
+  std::array<const char*, 10> names = {"fallback_application_name",
+                                       "keepalives_idle",
+                                       "keepalives_interval",
+                                       "keepalives_count",
+                                       "tcp_user_timeout",
+                                       "sslmode",
+                                       "dbname",
+                                       "client_encoding",
+                                       "replication",
+                                       nullptr};
+  std::array<const char*, 10> values;
 };
-
-/// False when the deadline passed first.
-bool wait_for_socket(pg_conn* connection, short events, Deadline deadline) {
-  pollfd waiting{PQsocket(connection), events, 0};
-  for (;;) {
-    const auto left = deadline.remaining().count();
-    const int ready = ::poll(&waiting, 1, static_cast<int>(std::min<std::int64_t>(left, 60'000)));
-    if (ready > 0) return true;
-    if (deadline.passed()) return false;
-  }
-}
 
 Parameters limits(Deadline deadline) {
   const auto share = [&](int percent) {
@@ -166,10 +165,22 @@ bool PostgresConnection::closed_by_server() {
   return PQstatus(connection_.get()) == CONNECTION_BAD;
 }
 
-Result<void> PostgresConnection::connect(Deadline deadline) {
-  const ConnectKeywords keywords(options_.conninfo);
-  connection_.reset(PQconnectStartParams(keywords.names.data(), keywords.values.data(), 1));
-  auto* const connection = connection_.get();
+bool wait_for_socket(pg_conn* connection, short events, Deadline deadline, int interrupt) {
+  std::array<pollfd, 2> waiting{{{PQsocket(connection), events, 0}, {interrupt, POLLIN, 0}}};
+  for (;;) {
+    const auto left = std::min<std::int64_t>(deadline.remaining().count(), 60'000);
+    const int ready = ::poll(waiting.data(), waiting.size(), static_cast<int>(left));
+    if (ready > 0) return waiting[0].revents != 0;
+    if (deadline.passed()) return false;
+  }
+}
+
+Result<ConnectionHandle> connect_to(const std::string& conninfo, Protocol protocol,
+                                    Deadline deadline, int interrupt) {
+  const ConnectKeywords keywords(conninfo, protocol);
+  ConnectionHandle handle(PQconnectStartParams(keywords.names.data(), keywords.values.data(), 1),
+                          &PQfinish);
+  auto* const connection = handle.get();
   if (connection == nullptr || PQstatus(connection) == CONNECTION_BAD) {
     return connect_error(connection);
   }
@@ -181,11 +192,19 @@ Result<void> PostgresConnection::connect(Deadline deadline) {
        state = PQconnectPoll(connection)) {
     if (state == PGRES_POLLING_FAILED) return connect_error(connection);
     const short events = state == PGRES_POLLING_READING ? POLLIN : POLLOUT;
-    if (!wait_for_socket(connection, events, deadline)) {
+    if (!wait_for_socket(connection, events, deadline, interrupt)) {
       return deadline_passed("connect", Stage::before_commit);
     }
   }
   PQsetErrorVerbosity(connection, PQERRORS_DEFAULT);
+  return handle;
+}
+
+Result<void> PostgresConnection::connect(Deadline deadline) {
+  auto made = connect_to(options_.conninfo, Protocol::sql, deadline);
+  if (!made) return made.error();
+  connection_ = std::move(made).value();
+  auto* const connection = connection_.get();
   if (PQserverVersion(connection) < least_server_version) {
     return failure(ErrorCode::unsupported, Disposition::stop,
                    fmt::format("the server is PostgreSQL {} and 13 is needed. Use a newer server.",

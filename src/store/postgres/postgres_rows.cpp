@@ -9,6 +9,12 @@
 namespace postrider::store::postgres {
 namespace {
 
+std::string string_at(const Rows& rows, int row, int column) {
+  return std::string(rows.text(row, column));
+}
+
+}  // namespace
+
 Headers read_headers(std::string_view text, std::string& malformed) {
   if (text.empty() || text == "{}") return {};
   auto headers = decode_headers(text);
@@ -16,12 +22,6 @@ Headers read_headers(std::string_view text, std::string& malformed) {
   malformed = headers.error().message;
   return {};
 }
-
-std::string string_at(const Rows& rows, int row, int column) {
-  return std::string(rows.text(row, column));
-}
-
-}  // namespace
 
 EventColumns read_event_columns(const Rows& rows, int row, int first_column) {
   EventColumns read;

@@ -27,6 +27,9 @@ struct EventColumns {
   std::string malformed;  ///< why this event can go nowhere; empty when it is sound
 };
 
+/// The column `headers`. Sets `malformed` when it cannot be read.
+[[nodiscard]] Headers read_headers(std::string_view text, std::string& malformed);
+
 /// Reads the event whose seq stands in `first_column`.
 [[nodiscard]] EventColumns read_event_columns(const Rows& rows, int row, int first_column);
 

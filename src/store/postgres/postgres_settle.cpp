@@ -71,8 +71,8 @@ void add_result_columns(Parameters& parameters, const Rows& rows) {
 
 class Settling {
  public:
-  Settling(PostgresConnection& connection, const SettleRequest& request)
-      : connection_(connection), request_(request) {}
+  Settling(PostgresConnection& connection, const SettleRequest& request, Mark mark)
+      : connection_(connection), request_(request), deletes_(mark == Mark::delete_row) {}
 
   Result<SettleResult> run(Deadline deadline) {
     if (auto made = make_calls(); !made) return made.error();
@@ -89,13 +89,14 @@ class Settling {
       (row.job ? jobs_ : deliveries_).push_back(&row);
     if (!deliveries_.empty()) add_deliveries();
     if (!jobs_.empty()) add_jobs();
-    if (!request_.routed.empty()) add_routed();
-    if (!request_.updates.empty()) add_updates();
     if (!request_.released.empty()) {
       add("deliveries_release");
       calls_.back().parameters.uuids(
           column(request_.released, [](const auto& id) { return id.value(); }));
     }
+    if (!request_.routed.empty()) add_routed();
+    if (!request_.updates.empty()) add_updates();
+    if (!request_.updates.empty() && deletes_) add_completed();
     if (!request_.stopped_routes.empty()) add_stopped_routes();
     if (!request_.throttles.empty()) add_throttles();
     if (!request_.suspicions.empty()) add_suspicions();
@@ -131,7 +132,7 @@ class Settling {
       if (!joins) last.push_back(seq);
       last.back() = seq;
     }
-    routed_at_ = add("events_set_routed");
+    routed_at_ = add(deletes_ ? "events_delete_routed" : "events_set_routed");
     calls_.back().parameters.integers(first).integers(last).time_if(request_.now);
   }
 
@@ -241,6 +242,12 @@ class Settling {
     add_result_columns(parameters, rows);
   }
 
+  void add_completed() {
+    add("events_delete_completed");
+    calls_.back().parameters.uuids(
+        column(request_.updates, [](const auto& row) { return row.id.value(); }));
+  }
+
   void add_stopped_routes() {
     add("routes_pause");
     auto& parameters = calls_.back().parameters;
@@ -331,6 +338,7 @@ class Settling {
 
   PostgresConnection& connection_;
   const SettleRequest& request_;
+  const bool deletes_;
   std::vector<Call> calls_;
   NewRows deliveries_;  ///< of publish routes, and held ones
   NewRows jobs_;
@@ -355,9 +363,9 @@ void assert_leases(const SettleRequest& request) {
 }  // namespace
 
 Result<SettleResult> apply_settle(PostgresConnection& connection, const SettleRequest& request,
-                                  Deadline deadline) {
+                                  Mark mark, Deadline deadline) {
   assert_leases(request);
-  return Settling(connection, request).run(deadline);
+  return Settling(connection, request, mark).run(deadline);
 }
 
 }  // namespace postrider::store::postgres

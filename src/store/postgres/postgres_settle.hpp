@@ -2,13 +2,14 @@
 /// \file
 /// `Store::settle`: one fenced transaction in one round trip.
 ///
-///   BEGIN · limits · fence · insert deliveries · look which are there · mark events routed ·
-///   update deliveries · release held ones · stop routes · store the mark · COMMIT
+///   BEGIN · limits · fence · insert deliveries · look which are there · release held ones ·
+///   mark events routed · update deliveries · stop routes · store the mark · COMMIT
 ///
 /// What a request does not need is left out, and everything is sent before the first answer is
 /// read. The fence ends the transaction inside the server when a lease is lost, so no answer has to
 /// be waited for. Only a failure costs a second round trip, for the rollback.
 
+#include <postrider/event_source.hpp>
 #include <postrider/store.hpp>
 
 #include "store/postgres/postgres_connection.hpp"
@@ -16,6 +17,7 @@
 namespace postrider::store::postgres {
 
 [[nodiscard]] Result<SettleResult> apply_settle(PostgresConnection& connection,
-                                                const SettleRequest& request, Deadline deadline);
+                                                const SettleRequest& request, Mark mark,
+                                                Deadline deadline);
 
 }  // namespace postrider::store::postgres

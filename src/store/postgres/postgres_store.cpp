@@ -1,9 +1,12 @@
+#include "store/postgres/postgres_store.hpp"
+
 #include <algorithm>
 #include <optional>
 #include <utility>
 
 #include <postrider/content_hash.hpp>
 #include <postrider/store/postgres.hpp>
+#include <postrider/store/postgres_scaling.hpp>
 
 #include "store/common/outbox_writing.hpp"
 #include "store/postgres/postgres_claim.hpp"
@@ -62,17 +65,17 @@ LeaseGrant read_grant(const Rows& rows, const std::string& owner) {
 
 class PostgresStore final : public Store {
  public:
-  explicit PostgresStore(PostgresOptions options)
-      : connection_(std::move(options), Use::relay), random_(system_random()) {
-    connection_.use_session_lock(static_cast<std::int32_t>(random_->next()));
+  PostgresStore(std::shared_ptr<PostgresConnection> connection, Mark mark)
+      : connection_(std::move(connection)), mark_(mark), random_(system_random()) {
+    connection_->use_session_lock(static_cast<std::int32_t>(random_->next()));
   }
 
   StoreTraits traits() const override {
-    return {"postgres", connection_.options().partitions, true, true, true};
+    return {"postgres", connection_->options().partitions, true, true, true};
   }
 
   Result<void> check_schema(Deadline deadline) override {
-    return compare_schema(connection_, deadline);
+    return compare_schema(*connection_, deadline);
   }
 
   Result<std::vector<EventId>> add(std::span<const NewEvent> events, Deadline deadline) override {
@@ -83,7 +86,7 @@ class PostgresStore final : public Store {
       if (auto added = columns.add(event, ids.back()); !added) return added.error();
     }
     if (ids.empty()) return ids;
-    const auto written = connection_.write(calls_of(columns), deadline);
+    const auto written = connection_->write(calls_of(columns), deadline);
     if (!written) return written.error();
     return ids;
   }
@@ -94,16 +97,16 @@ class PostgresStore final : public Store {
     const auto id = event.id ? *event.id : EventId(ids_.next());
     NewEventColumns columns;
     if (auto added = columns.add(event, id); !added) return added.error();
-    if (auto begun = connection_.begin(deadline); !begun) return begun.error();
+    if (auto begun = connection_->begin(deadline); !begun) return begun.error();
     const auto earlier = claim_key(event, id, key, deadline);
     if (!earlier || *earlier) {
-      connection_.rollback(deadline);
+      connection_->rollback(deadline);
       if (!earlier) return earlier.error();
       return **earlier;
     }
-    const auto written = connection_.run(calls_of(columns), deadline);
+    const auto written = connection_->run(calls_of(columns), deadline);
     if (!written) return written.error();
-    if (auto committed = connection_.commit(deadline); !committed) return committed.error();
+    if (auto committed = connection_->commit(deadline); !committed) return committed.error();
     return id;
   }
 
@@ -111,10 +114,10 @@ class PostgresStore final : public Store {
   /// promoted, a restored dump) a number may belong to another event, so nothing is said to it
   /// before all leases are gained anew there, under tokens that were never ours.
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
-    connection_.hold_to(std::nullopt);
+    connection_->hold_to(std::nullopt);
     auto grant = lease_anywhere(request, deadline);
-    if (grant.ok()) leased_on_ = connection_.identity();
-    connection_.hold_to(leased_on_);
+    if (grant.ok()) leased_on_ = connection_->identity();
+    connection_->hold_to(leased_on_);
     return grant;
   }
 
@@ -128,26 +131,26 @@ class PostgresStore final : public Store {
     }
     Call call{"partitions_release"};
     call.parameters.small_integers(partitions).integers(tokens);
-    const auto released = connection_.write(std::vector<Call>{std::move(call)}, deadline);
+    const auto released = connection_->write(std::vector<Call>{std::move(call)}, deadline);
     if (!released) return released.error();
     return {};
   }
 
   Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {
-    if (auto opened = connection_.open(deadline); !opened) return opened.error();
-    return ClaimReader(connection_, request, claim_weighed_).read(deadline);
+    if (auto opened = connection_->open(deadline); !opened) return opened.error();
+    return ClaimReader(*connection_, request, claim_weighed_).read(deadline);
   }
 
   Result<DueBatch> due(const DueRequest& request, Deadline deadline) override {
-    return read_due(connection_, request, deadline);
+    return read_due(*connection_, request, deadline);
   }
 
   Result<HeldBatch> held(const HeldRequest& request, Deadline deadline) override {
-    return read_held(connection_, request, deadline);
+    return read_held(*connection_, request, deadline);
   }
 
   Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
-    return apply_settle(connection_, request, deadline);
+    return apply_settle(*connection_, request, mark_, deadline);
   }
 
  private:
@@ -162,7 +165,7 @@ class PostgresStore final : public Store {
     Call get{"keys_get"};
     get.parameters.text(key.scope).text(key.key).bytes(bytes);
     const auto results =
-        connection_.run(std::vector<Call>{std::move(claim), std::move(get)}, deadline);
+        connection_->run(std::vector<Call>{std::move(claim), std::move(get)}, deadline);
     if (!results) return results.error();
     if (!results->at(0).empty()) return std::optional<EventId>();
     const auto& found = results->at(1);
@@ -174,12 +177,12 @@ class PostgresStore final : public Store {
   }
 
   Result<LeaseGrant> lease_anywhere(const LeaseRequest& request, Deadline deadline) {
-    const auto lock = connection_.session_lock(deadline);
+    const auto lock = connection_->session_lock(deadline);
     if (!lock) return lock.error();
-    connection_.hold_to(connection_.identity());
+    connection_->hold_to(connection_->identity());
     std::vector<Call> calls{lease_call(request, *lock), {"routes_list"}, {"throttles_list"}};
     calls.back().parameters.time_if(request.now);
-    const auto results = connection_.write(calls, deadline);
+    const auto results = connection_->write(calls, deadline);
     if (!results) return results.error();
     auto grant = read_grant(results->at(0), request.owner);
     for (const auto& granted : grant.leases)
@@ -194,8 +197,8 @@ class PostgresStore final : public Store {
 
   [[nodiscard]] Call lease_call(const LeaseRequest& request,
                                 std::optional<std::int32_t> session_lock) const {
-    const auto most = static_cast<std::size_t>(connection_.options().partitions);
-    const bool elsewhere = leased_on_ && *leased_on_ != connection_.identity();
+    const auto most = static_cast<std::size_t>(connection_->options().partitions);
+    const bool elsewhere = leased_on_ && *leased_on_ != connection_->identity();
     Call call{"partitions_lease"};
     call.parameters.time_if(request.now).text(request.owner);
     call.parameters.integer(request.lease_time.count());
@@ -209,7 +212,8 @@ class PostgresStore final : public Store {
     return call;
   }
 
-  PostgresConnection connection_;
+  const std::shared_ptr<PostgresConnection> connection_;
+  const Mark mark_;
   std::optional<ServerIdentity> leased_on_;  // by the last lease
   std::int64_t highest_token_ = 0;
   std::unique_ptr<Random> random_;
@@ -220,8 +224,17 @@ class PostgresStore final : public Store {
 }  // namespace
 }  // namespace store::postgres
 
+RelayStore make_postgres_relay_store(PostgresOptions options, const ReadOptions& read) {
+  using namespace store::postgres;
+  const auto connection = std::make_shared<PostgresConnection>(options, Use::relay);
+  auto table = std::make_unique<PostgresStore>(connection, read.mark);
+  if (read.source == EventSource::wal) return make_wal_store(connection, std::move(table), read);
+  if (read.source != EventSource::notify) return {std::move(table)};
+  return {std::move(table), make_event_listener(std::move(options))};
+}
+
 std::unique_ptr<Store> make_postgres_store(PostgresOptions options) {
-  return std::make_unique<store::postgres::PostgresStore>(std::move(options));
+  return make_postgres_relay_store(std::move(options), {}).store;
 }
 
 }  // namespace postrider

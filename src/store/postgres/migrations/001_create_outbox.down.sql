@@ -2,6 +2,18 @@
 --
 -- Locks: every table exclusively, for a moment; it waits for open transactions of writers.
 
+-- A slot that outlived its table would retain WAL for ever.
+DO $$
+BEGIN
+  IF to_regclass('{schema}{prefix}outbox_wal') IS NOT NULL THEN
+    RAISE EXCEPTION 'WAL mode is set up: run `postrider source drop wal` first'
+    USING ERRCODE = 'PR002';
+  END IF;
+END
+$$;
+
+DROP FUNCTION IF EXISTS {schema}{prefix}outbox_notify_relays() CASCADE;
+
 -- With the triggers of adopted tables, whose inserts would fail without outbox_events.
 DROP FUNCTION IF EXISTS {schema}{prefix}outbox_forward_text(),
   {schema}{prefix}outbox_forward_bytea() CASCADE;

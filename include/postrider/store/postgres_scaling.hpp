@@ -1,0 +1,28 @@
+#pragma once
+/// \file
+/// What PostgreSQL offers a relay beyond polling alone: wake-ups, logical replication, deleting at
+/// once, and a group of relays. Logical replication and the roster need version 14 or later.
+///
+/// Nothing is connected before the first call.
+
+#include <memory>
+
+#include <postrider/event_source.hpp>
+#include <postrider/roster.hpp>
+#include <postrider/store/postgres.hpp>
+
+namespace postrider {
+
+/// A store that reads and marks as `read` says. While its waker is not started it only polls.
+///
+/// `notify` and `wal` use one more connection and one thread. With `notify`, also set
+/// `RelayOptions::adaptive_polling`: busy writers send no notifications.
+[[nodiscard]] RelayStore make_postgres_relay_store(PostgresOptions options,
+                                                   const ReadOptions& read);
+
+[[nodiscard]] std::unique_ptr<SourceSetup> make_postgres_source_setup(PostgresOptions options);
+
+/// Membership is a session of its own: it ends with the process, and writes nothing.
+[[nodiscard]] std::unique_ptr<Roster> make_postgres_roster(PostgresOptions options);
+
+}  // namespace postrider

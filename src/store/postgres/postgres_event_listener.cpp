@@ -1,0 +1,144 @@
+// Wakes a relay when a writer commits, and keeps writers from notifying while they are busy: NOTIFY
+// makes commits take turns. The gate that does so is described in sql/wakeup.sql.
+#include <poll.h>
+
+#include <atomic>
+#include <functional>
+#include <optional>
+#include <thread>
+#include <utility>
+
+#include "base/bell.hpp"
+#include "store/postgres/postgres_store.hpp"
+
+namespace postrider::store::postgres {
+namespace {
+
+class EventListener final : public Waker {
+ public:
+  explicit EventListener(PostgresOptions options) : connection_(std::move(options), Use::relay) {}
+  ~EventListener() override { stop(); }
+  EventListener(const EventListener&) = delete;
+  EventListener& operator=(const EventListener&) = delete;
+
+  void start(std::function<void()> wake, Observer& observer) override {
+    wake_ = std::move(wake);
+    observer_ = &observer;
+    stopping_ = false;
+    bell_.silence();
+    thread_ = std::thread([this] { run(); });
+  }
+
+  void stop() override {
+    stopping_ = true;
+    bell_.ring();
+    if (thread_.joinable()) thread_.join();
+  }
+
+ private:
+  /// Writers are busy from 200 commits a second: then a poll every 5 ms is about as quick.
+  static constexpr milliseconds window{100};
+  static constexpr std::int64_t busy_per_window = 20;
+  static constexpr milliseconds retry_pause{1000};
+  /// Of one statement. It also bounds how long `stop` waits.
+  static constexpr milliseconds call_patience{3000};
+
+  void run() {
+    while (!stopping_) {
+      const auto served = serve();
+      if (served) continue;
+      connection_.close();
+      report(NoticeKind::wakeup_failed, served.error().message);
+      pause(retry_pause);
+    }
+    connection_.close();
+  }
+
+  // One quiet phase and the busy one after it.
+  Result<void> serve() {
+    if (auto listening = listen(); !listening) return listening;
+    report(NoticeKind::wakeup_listening, "");
+    wake_();
+    if (auto quiet = pass_on_until_busy(); !quiet || stopping_) return quiet;
+    const auto closed = connection_.write(std::vector<Call>{{"wakeup_close_gate"}}, deadline());
+    if (closed) return wait_until_quiet();
+    // Another relay has closed it, or a writer's transaction is long.
+    if (closed.error().code == ErrorCode::busy) return {};
+    return closed.error();
+  }
+
+  Result<void> listen() {
+    const auto until = deadline();
+    if (auto begun = connection_.begin(until); !begun) return begun;
+    const auto found =
+        connection_.run(std::vector<Call>{{"wakeup_inspect"}, {"wakeup_open_gate"}}, until);
+    if (!found) return found.error();
+    if (found->front().empty()) {
+      return Error{ErrorCode::not_found, Disposition::retry,
+                   "writers do not notify, so the relay only polls. Run `postrider source create "
+                   "notify`.",
+                   "postgres", ""};
+    }
+    const auto sql = "LISTEN " + std::string(found->front().text(0, 0));
+    if (auto told = connection_.run_script(sql, "LISTEN", until); !told) return told;
+    return connection_.commit(until);
+  }
+
+  Result<void> pass_on_until_busy() {
+    auto window_end = Deadline::after(window);
+    for (std::int64_t commits = 0; commits < busy_per_window && !stopping_;) {
+      const auto heard = connection_.await_notification(bell_.descriptor(), deadline());
+      if (!heard) return heard.error();
+      if (!heard->empty()) wake_();
+      if (window_end.passed()) {
+        window_end = Deadline::after(window);
+        commits = 0;
+      }
+      commits += std::ssize(*heard);
+    }
+    return {};
+  }
+
+  // Behind the closed gate the sequence tells how much is written. Half the rate opens it again.
+  Result<void> wait_until_quiet() {
+    for (std::optional<std::int64_t> before; !stopping_; pause(window)) {
+      const auto last = connection_.read(std::vector<Call>{{"events_last_seq"}}, deadline());
+      if (!last) return last.error();
+      const auto seq = last->front().integer(0, 0);
+      if (before && seq - *before < busy_per_window / 2) break;
+      before = seq;
+    }
+    return {};
+  }
+
+  [[nodiscard]] static Deadline deadline() { return Deadline::after(call_patience); }
+
+  void pause(milliseconds wait) {
+    pollfd bell{bell_.descriptor(), POLLIN, 0};
+    ::poll(&bell, 1, static_cast<int>(wait.count()));
+  }
+
+  void report(NoticeKind kind, const std::string& detail) {
+    if (std::exchange(told_, kind) == kind) return;
+    Notice notice;
+    notice.kind = kind;
+    notice.detail = detail;
+    observer_->notice(notice);
+  }
+
+  PostgresConnection connection_;
+  std::function<void()> wake_;
+  Observer* observer_ = nullptr;
+  std::optional<NoticeKind> told_;
+  Bell bell_;
+  std::atomic<bool> stopping_ = false;
+  std::thread thread_;
+};
+
+}  // namespace
+
+std::shared_ptr<Waker> make_event_listener(PostgresOptions options) {
+  return std::make_shared<EventListener>(std::move(options));
+}
+
+}  // namespace postrider::store::postgres

@@ -1,0 +1,28 @@
+#pragma once
+/// \file
+/// What ordinary and replication connections share: connecting and waiting within a deadline.
+///
+/// `interrupt` is a descriptor that ends a wait early when it can be read, or -1.
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include <postrider/clock.hpp>
+#include <postrider/result.hpp>
+
+struct pg_conn;
+
+namespace postrider::store::postgres {
+
+using ConnectionHandle = std::unique_ptr<pg_conn, void (*)(pg_conn*)>;
+
+enum class Protocol : std::uint8_t { sql, replication };
+
+[[nodiscard]] Result<ConnectionHandle> connect_to(const std::string& conninfo, Protocol protocol,
+                                                  Deadline deadline, int interrupt = -1);
+
+/// False when the deadline or the interrupt came first. `events` are those of poll(2).
+bool wait_for_socket(pg_conn* connection, short events, Deadline deadline, int interrupt = -1);
+
+}  // namespace postrider::store::postgres

@@ -1,0 +1,63 @@
+-- What a settle runs under mark = "delete". Only events that it names are deleted: a range with
+-- gaps could take a row that committed after it was read.
+
+-- name: events_delete_routed
+-- In place of events_set_routed, with the same parameters and result: deletes the events that have
+-- no delivery and marks the rest. Primary key; the unique index on (event_seq, route, generation).
+-- Only here: no other store deletes in a settle.
+WITH runs AS MATERIALIZED (
+  SELECT r.first_seq, r.last_seq
+  FROM unnest($1::bigint[], $2::bigint[]) AS r (first_seq, last_seq)),
+kept AS MATERIALIZED (
+  SELECT d.event_seq AS seq
+  FROM runs AS r
+    CROSS JOIN LATERAL (
+      SELECT d.event_seq
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.event_seq BETWEEN r.first_seq AND r.last_seq
+      OFFSET 0) AS d),
+marked AS (
+  UPDATE {schema}{prefix}outbox_events AS e
+  SET routed_at = coalesce($3::timestamptz, clock_timestamp())
+  WHERE e.seq = ANY (ARRAY(SELECT k.seq FROM kept AS k))
+    AND e.routed_at IS NULL
+  RETURNING e.seq),
+deleted AS (
+  DELETE FROM {schema}{prefix}outbox_events AS e
+  USING runs AS r
+  WHERE e.seq BETWEEN r.first_seq AND r.last_seq
+    AND e.routed_at IS NULL
+    AND e.seq <> ALL (ARRAY(SELECT k.seq FROM kept AS k))
+  RETURNING e.seq)
+SELECT m.seq
+FROM marked AS m
+UNION ALL
+SELECT d.seq
+FROM deleted AS d;
+
+-- name: events_delete_completed
+-- Of the events of the deliveries $1, deletes those with nothing open, no dead letter and no job,
+-- with their deliveries. Primary keys; the unique index on (event_seq, route, generation).
+-- Only here: no other store deletes in a settle.
+WITH done AS MATERIALIZED (
+  SELECT e.seq
+  FROM {schema}{prefix}outbox_events AS e
+  WHERE e.seq = ANY (ARRAY(
+      SELECT d.event_seq
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.id = ANY ($1::uuid[])))
+    AND e.routed_at IS NOT NULL
+    AND NOT EXISTS (
+      SELECT 1
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.event_seq = e.seq
+        AND (
+          d.status IN ('held', 'pending', 'dispatched')
+          OR (d.status = 'failed' AND d.current)
+          OR d.kind = 'job')
+      OFFSET 0)),
+deliveries AS (
+  DELETE FROM {schema}{prefix}outbox_deliveries AS d
+  WHERE d.event_seq = ANY (ARRAY(SELECT o.seq FROM done AS o)))
+DELETE FROM {schema}{prefix}outbox_events AS e
+WHERE e.seq = ANY (ARRAY(SELECT o.seq FROM done AS o));
