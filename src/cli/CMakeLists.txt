@@ -66,6 +66,8 @@ postrider_library(cli
     serve.cpp
     session.hpp session.cpp
     simulate.cpp
+    source.cpp
+    source_commands.cpp
     status.cpp
     status_view.hpp status_view.cpp
     stop_signals.hpp stop_signals.cpp

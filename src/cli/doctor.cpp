@@ -70,6 +70,16 @@ void examine_jobs(const Session& session, std::vector<Finding>& findings) {
   }
 }
 
+/// The slot or trigger of the configured source, and those that no relay uses.
+void examine_source(const Session& session, Diagnosis& diagnosis) {
+  if (!session.backend().source_setup) return;
+  const auto found =
+      session.backend().source_setup()->examine(session.settings().read.source, session.deadline());
+  if (!found) return diagnosis.findings.push_back(not_examined("source", found.error()));
+  diagnosis.facts.insert(diagnosis.facts.end(), found->facts.begin(), found->facts.end());
+  append(diagnosis.findings, found->findings);
+}
+
 bool has_tables(const Diagnosis& diagnosis) {
   return std::none_of(diagnosis.findings.begin(), diagnosis.findings.end(),
                       [](const auto& finding) { return finding.code.starts_with("schema_"); });
@@ -133,6 +143,7 @@ ExitCode run_doctor(const Options& options, Console& console) {
   if (has_tables(*diagnosis) && examination.purpose != Purpose::writer) {
     if (examination.purpose != Purpose::worker) examine_work(session, diagnosis->findings);
     examine_jobs(session, diagnosis->findings);
+    if (relays) examine_source(session, *diagnosis);
   }
   return print_diagnosis(*diagnosis, chosen, console);
 }

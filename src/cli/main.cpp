@@ -36,6 +36,8 @@ constexpr std::array commands{
     Command{"dead show", run_dead_show},
     Command{"dead retry", run_dead_retry},
     Command{"dead discard", run_dead_discard},
+    Command{"source create", run_source_create},
+    Command{"source drop", run_source_drop},
     Command{"target list", run_target_list},
     Command{"target revive", run_target_revive},
     Command{"route list", run_route_list},

@@ -285,6 +285,12 @@ struct EraseOptions {
   std::string operator_name;
 };
 
+struct SourceCommandOptions {
+  std::string name;
+  std::string reason;
+  std::string operator_name;
+};
+
 struct AuditOptions {
   bool seal = false;
   std::optional<std::string> verify;  ///< a seal
@@ -307,6 +313,7 @@ struct Options {
   InitOptions init;
   MigrateOptions migrate;
   TargetOptions target;
+  SourceCommandOptions source;
   RelayCommandOptions relay;
   EmitOptions emit;
   StatusOptions status;

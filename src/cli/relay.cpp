@@ -118,6 +118,12 @@ std::optional<ExitCode> open_routes(const Session& session, Console& console,
   return console.fail("relay", backend.job_store()->check_schema(session.deadline()).error());
 }
 
+RelayStore open_relay_store(const Session& session) {
+  const auto& backend = session.backend();
+  if (backend.relay_store) return backend.relay_store(session.settings().read);
+  return {backend.store()};
+}
+
 /// A configuration that has been checked and is ready to run.
 struct Setup {
   Session session;
@@ -140,14 +146,14 @@ class RelayRun {
         random_(system_random()) {}
 
   /// One pass, or a drain.
-  ExitCode run_once(std::unique_ptr<Store> store, Destinations destinations) {
+  ExitCode run_once(RelayStore store, Destinations destinations) {
     auto relay = make_relay(std::move(store), std::move(destinations), observer_);
     signals_.on_stop([&relay] { relay.request_stop(); });
     return close(relay, options_.drain ? drain(relay) : pass(relay));
   }
 
   /// Until a stop, or a reload; after a reload `successor` is set.
-  ExitCode run_loop(std::unique_ptr<Store> store, Destinations destinations, Daemon& daemon) {
+  ExitCode run_loop(RelayStore store, Destinations destinations, Daemon& daemon) {
     auto& monitor = daemon.monitor();
     const auto& options = session_.settings().relay;
     monitor.health().expect_calls(options.lease_renewal + options.store_timeout);
@@ -156,8 +162,8 @@ class RelayRun {
         publisher = observe::metered(std::move(publisher), route.name, monitor.metrics());
     }
     observe::MeteredObserver observer(observer_, monitor.metrics(), monitor.health());
-    auto relay = make_relay(observe::metered(std::move(store), monitor.metrics(), monitor.health()),
-                            std::move(destinations), observer);
+    store.store = observe::metered(std::move(store.store), monitor.metrics(), monitor.health());
+    auto relay = make_relay(std::move(store), std::move(destinations), observer);
     signals_.on_stop([&] {
       monitor.stopping();
       relay.request_stop();
@@ -174,7 +180,7 @@ class RelayRun {
   [[nodiscard]] std::optional<Setup>& successor() { return successor_; }
 
  private:
-  Relay make_relay(std::unique_ptr<Store> store, Destinations destinations, Observer& observer) {
+  Relay make_relay(RelayStore store, Destinations destinations, Observer& observer) {
     for (auto& [route, publisher] : destinations.bindings)
       publisher = telemetry_.traced(std::move(publisher), route.name);
     shown_ = destinations.shown;
@@ -182,11 +188,12 @@ class RelayRun {
     const auto& backend = session_.backend();
     // Jobs come from elsewhere, too, and every daemon ends those that are lost.
     const bool keeps_jobs = backend.keeps_jobs && (options_.loop || destinations.jobs);
+    RelayScaling scaling{std::move(store.waker), backend.roster ? backend.roster() : nullptr};
     return Relay(
-        std::move(store), std::move(destinations.bindings), relay_options(), system_clock(),
+        std::move(store.store), std::move(destinations.bindings), relay_options(), system_clock(),
         *random_, observer,
         options_.loop ? with_saga_retention(purger_of(session_), backend.saga_store) : nullptr,
-        keeps_jobs ? backend.job_store() : nullptr, schedules());
+        keeps_jobs ? backend.job_store() : nullptr, schedules(), std::move(scaling));
   }
 
   ExitCode close(Relay& relay, ExitCode code) {
@@ -210,6 +217,8 @@ class RelayRun {
   [[nodiscard]] RelayOptions relay_options() const {
     auto options = session_.settings().relay;
     options.worker_dead_after = session_.settings().worker.dead_after;
+    const auto source = session_.settings().read.source;
+    options.adaptive_polling = source == EventSource::adaptive || source == EventSource::notify;
     return options;
   }
 
@@ -289,8 +298,8 @@ class RelayRun {
 };
 
 // A reload replaces the relay; listeners, metrics and history stay.
-ExitCode run_daemon(const Options& options, Setup setup, std::unique_ptr<Store> store,
-                    Console& console, StopSignals& signals) {
+ExitCode run_daemon(const Options& options, Setup setup, RelayStore store, Console& console,
+                    StopSignals& signals) {
   Daemon daemon(options.database, overrides_of(options.relay));
   if (const auto failed = daemon.start(Daemon::Kind::relay, console)) return *failed;
   while (true) {
@@ -298,7 +307,7 @@ ExitCode run_daemon(const Options& options, Setup setup, std::unique_ptr<Store> 
     const auto code = run.run_loop(std::move(store), std::move(setup.destinations), daemon);
     if (!run.successor() || signals.wait_for(milliseconds(0))) return code;
     setup = std::move(*run.successor());
-    store = setup.session.backend().store();
+    store = open_relay_store(setup.session);
   }
 }
 
@@ -314,8 +323,8 @@ ExitCode run_relay(const Options& options, Console& console) {
   }
   if (const auto hardened = harden_process(session); !hardened)
     return console.fail("configuration", hardened.error());
-  auto store = session.backend().store();
-  if (const auto usable = store->check_schema(session.deadline()); !usable) {
+  auto store = open_relay_store(session);
+  if (const auto usable = store.store->check_schema(session.deadline()); !usable) {
     return console.fail("relay", usable.error());
   }
   if (const auto failed = open_routes(session, console, setup.destinations)) return *failed;

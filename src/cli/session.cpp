@@ -25,6 +25,14 @@ bool only_flags(const std::vector<config::Problem>& problems) {
                      [](const auto& problem) { return problem.origin.starts_with("--"); });
 }
 
+// The first setting that only PostgreSQL supports; empty when there is none.
+std::string_view scaling_key(const config::Settings& settings) {
+  const auto source = settings.read.source;
+  if (source == EventSource::wal || source == EventSource::notify) return "relay.source";
+  if (settings.read.mark != Mark::row) return "relay.mark";
+  return settings.relay.share ? "relay.share" : "";
+}
+
 void add_override(std::vector<config::Override>& overrides, const std::string& key,
                   const std::string& value) {
   if (!value.empty()) overrides.push_back({key, value, "--" + key});
@@ -70,6 +78,11 @@ std::optional<ExitCode> Session::open(Needs needs, Console& console,
   }
   auto backend = registry::open_backend(settings().store, settings().names);
   if (!backend) return console.fail("store", backend.error());
+  if (const auto key = scaling_key(settings()); !key.empty() && !backend->relay_store) {
+    console.complain("configuration",
+                     fmt::format("this value of {} needs PostgreSQL. Leave the key out.", key));
+    return ExitCode::config;
+  }
   backend_ = std::move(backend).value();
   return std::nullopt;
 }

@@ -358,9 +358,9 @@ std::string masked(const std::string& text) {
 std::vector<Key> make_keys() {
   std::vector<Key> keys;
   for (auto&& part :
-       {top_keys(), relay_keys(), worker_keys(), retention_keys(), log_keys(), daemon_keys(),
-        telemetry_keys(), security_keys(), schedule_keys(), route_keys(), job_keys(), amqp_keys(),
-        nats_keys(), redis_keys(), kafka_keys(), http_keys(), telegram_keys()}) {
+       {top_keys(), relay_keys(), scaling_keys(), worker_keys(), retention_keys(), log_keys(),
+        daemon_keys(), telemetry_keys(), security_keys(), schedule_keys(), route_keys(), job_keys(),
+        amqp_keys(), nats_keys(), redis_keys(), kafka_keys(), http_keys(), telegram_keys()}) {
     keys.insert(keys.end(), part.begin(), part.end());
   }
   return keys;

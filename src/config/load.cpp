@@ -305,6 +305,11 @@ class Loader {
     for (auto& fault : validate(loaded_.settings.relay)) {
       problem(request_->path.value_or("relay"), "relay: " + std::move(fault));
     }
+    if (loaded_.settings.read.mark == Mark::delete_row && !loaded_.settings.archive_file.empty()) {
+      problem(origin_of("relay", "mark"),
+              "relay.mark = \"delete\" would delete events before they reach "
+              "retention.archive_file. Choose one of them.");
+    }
   }
 
   void check_horizon() {
@@ -356,6 +361,20 @@ class Loader {
     }
   }
 
+  void check_against_relay(const Route& route, const std::string& origin) {
+    const auto& settings = loaded_.settings;
+    if (settings.relay.share && route.order == Order::global) {
+      problem(origin, fmt::format("route {}: global order needs one relay that owns all "
+                                  "partitions. Choose another order, or turn relay.share off.",
+                                  route.name));
+    }
+    if (settings.read.mark == Mark::delete_row && route.record == Record::all) {
+      problem(origin, fmt::format("route {}: relay.mark = \"delete\" would delete what record = "
+                                  "\"all\" keeps. Choose one of them.",
+                                  route.name));
+    }
+  }
+
   void check_routes() {
     std::set<std::string> names;
     for (std::size_t i = 0; i < loaded_.settings.routes.size(); ++i) {
@@ -364,6 +383,7 @@ class Loader {
       for (const auto& fault : validate(route)) {
         problem(at(route_lines_[i]), fmt::format("route {}: {}", route.name, fault));
       }
+      check_against_relay(route, at(route_lines_[i]));
       if (!names.insert(route.name).second) {
         problem(
             at(route_lines_[i]),

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <postrider/consumer/amqp.hpp>
+#include <postrider/event_source.hpp>
 #include <postrider/observer.hpp>
 #include <postrider/publisher/amqp.hpp>
 #include <postrider/publisher/http.hpp>
@@ -99,6 +100,7 @@ struct Settings {
   std::string store;  ///< URL; may hold a secret
   SchemaNames names;
   RelayOptions relay;
+  ReadOptions read;
   std::optional<std::size_t> max_passes;
   milliseconds redelivery_horizon{0};      ///< no younger receipt may be purged; zero: not stated
   WorkerOptions worker;                    ///< `queues` are those of `worker_queues`

@@ -12,6 +12,7 @@
 #include <postrider/store/inbox.hpp>
 #include <postrider/store/mariadb.hpp>
 #include <postrider/store/postgres.hpp>
+#include <postrider/store/postgres_scaling.hpp>
 #include <postrider/store/sagas.hpp>
 #include <postrider/store/sqlite.hpp>
 #include <postrider/store/table_readers.hpp>
@@ -119,7 +120,11 @@ Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
                  [options] { return make_postgres_saga_store(options); },
                  [options] { return make_postgres_job_store(options); },
                  [options] { return make_postgres_job_operations(options); },
-                 [options] { return make_postgres_schedule_store(options); }};
+                 [options] { return make_postgres_schedule_store(options); },
+                 /*keeps_jobs=*/true,
+                 std::bind_front(make_postgres_relay_store, options),
+                 [options] { return make_postgres_source_setup(options); },
+                 [options] { return make_postgres_roster(options); }};
 #else
   return Backend{};
 #endif

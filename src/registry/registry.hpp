@@ -15,6 +15,7 @@
 #include <postrider/adoption.hpp>
 #include <postrider/consumer/amqp.hpp>
 #include <postrider/diagnosis.hpp>
+#include <postrider/event_source.hpp>
 #include <postrider/inbox_operations.hpp>
 #include <postrider/job_operations.hpp>
 #include <postrider/job_store.hpp>
@@ -28,6 +29,7 @@
 #include <postrider/publisher/telegram.hpp>
 #include <postrider/purger.hpp>
 #include <postrider/result.hpp>
+#include <postrider/roster.hpp>
 #include <postrider/saga/store.hpp>
 #include <postrider/schedule_store.hpp>
 #include <postrider/schema.hpp>
@@ -56,6 +58,10 @@ struct Backend {
   std::function<std::unique_ptr<JobOperations>()> job_operations;
   std::function<std::unique_ptr<ScheduleStore>()> schedule_store;
   bool keeps_jobs = true;  ///< false: the three above have no jobs or schedules and take none
+  /// These three are empty where a relay can only poll, mark rows and stand by.
+  std::function<RelayStore(const ReadOptions&)> relay_store = {};
+  std::function<std::unique_ptr<SourceSetup>()> source_setup = {};
+  std::function<std::unique_ptr<Roster>()> roster = {};
 };
 
 /// The database that `url` names: sqlite:PATH (relative to the working directory), postgresql://…,

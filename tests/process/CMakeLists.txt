@@ -6,7 +6,7 @@ postrider_test_library(test_drain_run
 if(TARGET postrider AND TARGET postrider_store_sqlite)
   postrider_test(relay_kill_test
     LABEL process
-    SOURCES relay_kill_test.cpp
+    SOURCES file_lines.hpp relay_kill_test.cpp
     DEPENDS test_drain_run store_sqlite postrider_dep_json)
   add_dependencies(relay_kill_test postrider)
 endif()

@@ -1,14 +1,13 @@
 // kill -9 of the relay between SQLite and a file (F1 to F4).
 #include <filesystem>
-#include <sstream>
 #include <string>
 
 #include <gtest/gtest.h>
-#include <nlohmann/json.hpp>
 
 #include <postrider/store/sqlite.hpp>
 
 #include "process/drain_run.hpp"
+#include "process/file_lines.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -20,20 +19,6 @@ store = "sqlite:app.db"
 name = "all"
 to = "file:events.jsonl"
 )";
-
-// A line that the kill cut in two was never confirmed; its event has to stand in another one.
-std::vector<Arrived> lines_of(const Workshop& shop) {
-  std::vector<Arrived> all;
-  std::istringstream lines(shop.read("events.jsonl"));
-  for (std::string line; std::getline(lines, line);) {
-    const auto record = nlohmann::json::parse(line, nullptr, false);
-    if (record.is_discarded()) continue;
-    all.push_back({std::stoll(record.at("seq").get<std::string>()),
-                   record.at("aggregate_id").get<std::string>(), record.at("id").get<std::string>(),
-                   line});
-  }
-  return all;
-}
 
 TEST(RelayKill, F1_to_F4_at_50_random_moments_from_SQLite_to_a_file) {
   Workshop shop;

@@ -1,0 +1,22 @@
+# Sources, marks and groups of relays on PostgreSQL.
+if(NOT TARGET postrider OR NOT TARGET postrider_store_postgres)
+  return()
+endif()
+
+postrider_test(wal_parts_test
+  LABEL unit
+  SOURCES wal_parts_test.cpp
+  DEPENDS store_postgres)
+
+# On a server of its own, with wal_level = logical.
+postrider_test(scale_test
+  LABEL chaos
+  SOURCES
+    delete_mark_test.cpp
+    deployment.hpp deployment.cpp
+    many_relays_test.cpp
+    wakeup_test.cpp
+    wal_test.cpp
+  DEPENDS test_drain_run test_postgres_database postrider_dep_json
+  ONE_PROCESS ON)
+add_dependencies(scale_test postrider)
