@@ -81,6 +81,9 @@ class Partitions(Cluster):
             self.write(self.sql, range(20))
             self.await_delivery()
             eventually(lambda: not self.partitions_of(self.remote))
+            # The cut may fall into a transaction, whose locks last as long as its session.
+            eventually(lambda: not self.sql.count("pg_locks JOIN pg_stat_activity USING (pid) "
+                                                  "WHERE usename = 'relay_remote'"))
         standby.stop()
         self.nodes.remove(standby)
         self.write(self.sql, range(20))

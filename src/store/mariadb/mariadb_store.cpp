@@ -90,6 +90,9 @@ class MariadbStore final : public Store {
   /// the lease goes by its time alone.
   Result<void> hold_session() {
     if (held_session_ == connection_.session()) return {};
+    // A relay that falls silent inside a settle would keep standbys off its partitions for hours.
+    auto bounded = connection_.run_text("SET SESSION idle_transaction_timeout = 10", "lease");
+    if (!bounded) return bounded;
     auto lock = connection_.query(sql::store_mariadb::partitions_hold_session);
     lock.bind(":session_lock", std::int64_t{session_lock_});
     if (lock.next() && lock.integer(0) == 1) held_session_ = connection_.session();

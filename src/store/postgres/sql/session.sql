@@ -18,12 +18,19 @@ SELECT
 -- For a relay: plans that keep their form whatever the statistics of a young table say; leases and
 -- tokens that no crash takes back; no transaction of a relay that hangs stays open for long; and a
 -- server that notices when nobody waits for its answer any more. No table.
+-- A server that waits for the rest of a pipeline is neither idle nor running a statement, so no
+-- timeout applies. Without keepalives, the fence of a relay whose host has vanished would keep
+-- standbys off its partitions for the two hours of the system's default.
 -- Only here: SQLite sets this on the connection, not by SQL.
 SELECT
   set_config('plan_cache_mode', 'force_generic_plan', false),
   set_config('enable_seqscan', 'off', false),
   set_config('jit', 'off', false),
   set_config('idle_in_transaction_session_timeout', '30s', false),
+  set_config('tcp_keepalives_idle', '5', false),
+  set_config('tcp_keepalives_interval', '1', false),
+  set_config('tcp_keepalives_count', '5', false),
+  set_config('tcp_user_timeout', '10000', false),
   set_config(
     'synchronous_commit',
     CASE current_setting('synchronous_commit')
