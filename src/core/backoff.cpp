@@ -6,7 +6,7 @@
 namespace postrider::core {
 
 milliseconds Backoff::next() {
-  constexpr unsigned most_doublings = 20;
+  constexpr unsigned most_doublings = 22;  // from 1 ms to over an hour, the widest setting
   const auto doubled = least_ * (std::int64_t{1} << std::min(failures_, most_doublings));
   failures_ = std::min(failures_ + 1, most_doublings);
   const auto whole = std::min<milliseconds>(doubled, most_);
