@@ -50,6 +50,34 @@ TEST_F(PostgresInboxTest, R137_R147_one_effect_after_any_number_of_deliveries) {
   EXPECT_EQ(shop_->orders(), "2");
 }
 
+TEST_F(PostgresInboxTest, F139_each_of_two_consumers_processes_the_same_message_once) {
+  InboxMessage for_invoices = message();
+  for_invoices.consumer = "invoices";
+  for (const auto expected : {InboxResult::processed, InboxResult::duplicate}) {
+    EXPECT_EQ(value_of(deliver(message())), expected);
+    EXPECT_EQ(value_of(deliver(shop_->witness(), for_invoices)), expected);
+    EXPECT_EQ(shop_->orders(), "2");
+  }
+}
+
+TEST_F(PostgresInboxTest, F140_events_of_a_handler_are_written_once_however_often_it_is_delivered) {
+  PostgresOutbox outbox;
+  NewEvent packed;
+  packed.type = "order.packed";
+  const auto deliver_and = [&](const std::string& end) {
+    shop_->app().must("BEGIN");
+    const auto result = value_of(inbox_.process(
+        shop_->handle(), message(), [&](pg_conn* same) { value_of(outbox.add(same, packed)); }));
+    shop_->app().must(end);
+    return result;
+  };
+  EXPECT_EQ(deliver_and("ROLLBACK"), InboxResult::processed);
+  EXPECT_EQ(shop_->events(), "0");
+  EXPECT_EQ(deliver_and("COMMIT"), InboxResult::processed);
+  EXPECT_EQ(deliver_and("COMMIT"), InboxResult::duplicate);
+  EXPECT_EQ(shop_->events(), "1");
+}
+
 TEST_F(PostgresInboxTest, One_id_with_other_content_is_never_dropped) {
   value_of(deliver(message("m-1", "a")));
   expect_refused(deliver(message("m-1", "b")), ErrorCode::conflict);
