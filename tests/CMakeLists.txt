@@ -12,7 +12,7 @@ set_tests_properties(lint_tree_self_test lint_docs_self_test fault_table_self_te
 set_property(GLOBAL PROPERTY POSTRIDER_FIXTURE_FOLDERS "")
 
 # Helpers and suites stand before the tests that ask whether they are there.
-foreach(folder IN ITEMS run servers conformance unit core engine backends telegram brokers consumers kafka runners outbox compile_fail scenarios simulation models process scale cli operate security examples sagas package)
+foreach(folder IN ITEMS run servers conformance unit core engine backends telegram brokers consumers kafka runners outbox compile_fail scenarios simulation models process scale cli operate security chaos fuzz examples sagas package)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})
   endif()
