@@ -25,6 +25,25 @@ function(postrider_embed_sql name)
   postrider_generate_sql_header(${name} POSTRIDER_SQL_FILES ${arg_FILES})
 endfunction()
 
+# postrider_embed_sql_template(<target> <file> [<word> <text>]...)
+#
+# The same for a file that databases share: each @word@ in it is replaced by its text first.
+function(postrider_embed_sql_template name template)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${template}")
+  file(READ "${template}" sql)
+  math(EXPR last_word "${ARGC} - 2")
+  foreach(word RANGE 2 ${last_word} 2)
+    math(EXPR text "${word} + 1")
+    string(REPLACE "@${ARGV${word}}@" "${ARGV${text}}" sql "${sql}")
+  endforeach()
+  if(sql MATCHES "@[a-z_]+@")
+    message(FATAL_ERROR "postrider_embed_sql_template(${name}): no text for ${CMAKE_MATCH_0}")
+  endif()
+  cmake_path(GET template FILENAME filled)
+  file(CONFIGURE OUTPUT "${filled}" CONTENT "@sql@" @ONLY)
+  postrider_generate_sql_header(${name} POSTRIDER_SQL_FILES "${CMAKE_CURRENT_BINARY_DIR}/${filled}")
+endfunction()
+
 # postrider_embed_migrations(<target> DIR <folder>)
 #
 # Gives the folder's migrations, NNN_verb_object.up.sql and .down.sql, as the table `migrations` in

@@ -5,9 +5,11 @@ postrider_library(store_common
     event_row.cpp
     headers_codec.cpp
     hooks_codec.hpp hooks_codec.cpp
+    inbox_messages.sql
     inbox_sql.hpp inbox_sql.cpp
     listing_span.hpp listing_span.cpp
     outbox_writing.cpp
+    query_inbox.hpp
     query_session.hpp
     rows_at_risk.hpp
     sql_names.cpp

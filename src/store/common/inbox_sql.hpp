@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Runs the statements of a store's sql/inbox_messages.sql. They have the same parameters and
+/// Runs the statements of a store's inbox_messages.sql. They have the same parameters and
 /// columns in every database, so the code around them is written once.
 
 #include <algorithm>
@@ -66,26 +66,6 @@ template <class Table>
                                   [&](const auto& each) { return each.name == statement.name; });
   POSTRIDER_ASSERT(found != std::end(table));
   return found->text;
-}
-
-/// For the queries of SQLite and MariaDB, which bind by name.
-template <class Query, class BindBytes>
-Result<std::vector<Row>> run_query(Query&& query, BindBytes bind_bytes,
-                                   const Statement& statement) {
-  for (const auto& [name, value] : statement.parameters) {
-    if (const auto* number = std::get_if<std::int64_t>(&value)) query.bind(name, *number);
-    if (const auto* text = std::get_if<std::string_view>(&value)) query.bind(name, *text);
-    if (const auto* raw = std::get_if<Bytes>(&value))
-      std::invoke(bind_bytes, query, name, raw->bytes);
-  }
-  std::vector<Row> rows;
-  while (query.next()) {
-    auto& row = rows.emplace_back();
-    for (int column = 0; column < statement.columns; ++column)
-      row.push_back(query.text(column));
-  }
-  if (auto ran = query.result(); !ran) return ran.error();
-  return rows;
 }
 
 }  // namespace postrider::store::inbox

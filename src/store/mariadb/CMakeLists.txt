@@ -41,10 +41,19 @@ postrider_embed_sql(store_mariadb
     sql/events.sql
     sql/heads.sql
     sql/inbox.sql
-    sql/inbox_messages.sql
     sql/keys.sql
     sql/partitions.sql
     sql/routes.sql
     sql/schema.sql
     sql/targets.sql)
 postrider_embed_migrations(store_mariadb DIR migrations)
+
+postrider_embed_sql_template(store_mariadb ../common/inbox_messages.sql
+  now "utc_timestamp(6)"
+  after_delay "utc_timestamp(6) + INTERVAL :delay_ms * 1000 MICROSECOND"
+  on_duplicate "ON DUPLICATE KEY UPDATE"
+  greatest "greatest"
+  format_time "date_format"
+  time_format ", '%Y-%m-%dT%T.%fZ'"
+  for_update "FOR UPDATE"
+  skip_locked "FOR UPDATE SKIP LOCKED")

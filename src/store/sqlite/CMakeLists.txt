@@ -41,7 +41,6 @@ postrider_embed_sql(store_sqlite
     sql/events.sql
     sql/heads.sql
     sql/inbox.sql
-    sql/inbox_messages.sql
     sql/job_operations.sql
     sql/jobs.sql
     sql/keys.sql
@@ -51,3 +50,14 @@ postrider_embed_sql(store_sqlite
     sql/schema.sql
     sql/targets.sql)
 postrider_embed_migrations(store_sqlite DIR migrations)
+
+postrider_embed_sql_template(store_sqlite ../common/inbox_messages.sql
+  now "strftime('%Y-%m-%dT%H:%M:%f000Z', 'now')"
+  after_delay "strftime('%Y-%m-%dT%H:%M:%f000Z', 'now', (:delay_ms / 1000.0) || ' seconds')"
+  on_duplicate "ON CONFLICT DO UPDATE SET"
+  greatest "max"
+  # Times are texts already, and there is one writer at a time.
+  format_time ""
+  time_format ""
+  for_update ""
+  skip_locked "")

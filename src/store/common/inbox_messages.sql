@@ -1,8 +1,10 @@
 -- Messages that receivers have stored, and the versions of aggregates that they have processed.
+-- For SQLite and MariaDB, whose CMakeLists.txt fill in the words that differ. In MariaDB the names
+-- of indexes end in _idx.
 
 -- name: inbox_messages_line
 -- Whether this message is stored ('own'), and the first row of its line ('head'). Indexes:
--- inbox_messages_identity_idx, inbox_messages_line_idx.
+-- inbox_messages_identity, inbox_messages_line.
 SELECT 'own', m.id, m.version
 FROM {prefix}inbox_messages AS m
 WHERE m.consumer = :consumer
@@ -23,28 +25,28 @@ FROM (
   LIMIT 1) AS h;
 
 -- name: inbox_messages_insert
--- Stores a message, unless it is there. Index: inbox_messages_identity_idx.
+-- Stores a message, unless it is there. Index: inbox_messages_identity.
 INSERT INTO {prefix}inbox_messages (
   consumer, source, message_id, content_hash, ordering_key, version, type, partition_key, headers,
   body, status, attempts, failure_code, available_at, received_at)
 VALUES (
   :consumer, :source, :message_id, :content_hash, :ordering_key, :version, :type, :partition_key,
   :headers, :body, :status, :attempts, :failure_code,
-  utc_timestamp(6) + INTERVAL :delay_ms * 1000 MICROSECOND,
-  utc_timestamp(6))
-ON DUPLICATE KEY UPDATE id = id;
+  @after_delay@,
+  @now@)
+@on_duplicate@ attempts = attempts;
 
 -- name: inbox_messages_due
--- Due rows that are first in their line. Indexes: inbox_messages_due_idx, inbox_messages_line_idx.
+-- Due rows that are first in their line. Indexes: inbox_messages_due, inbox_messages_line.
 SELECT m.id, m.consumer, m.source, m.message_id, m.type, m.ordering_key,
   m.version, m.status, m.attempts, m.failure_code,
-  date_format(m.available_at, '%Y-%m-%dT%T.%fZ'),
-  date_format(m.received_at, '%Y-%m-%dT%T.%fZ')
+  @format_time@(m.available_at@time_format@),
+  @format_time@(m.received_at@time_format@)
 FROM {prefix}inbox_messages AS m
 WHERE m.consumer = :consumer
   AND m.source = :source
   AND m.status = 'pending'
-  AND m.available_at <= utc_timestamp(6)
+  AND m.available_at <= @now@
   AND (m.ordering_key = '' OR m.id = (
     SELECT h.id
     FROM {prefix}inbox_messages AS h
@@ -61,20 +63,20 @@ LIMIT :limit;
 -- A row, if it is due and no other receiver is processing it. Primary key.
 SELECT m.id, m.consumer, m.source, m.message_id, m.type, m.ordering_key,
   m.version, m.status, m.attempts, m.failure_code,
-  date_format(m.available_at, '%Y-%m-%dT%T.%fZ'),
-  date_format(m.received_at, '%Y-%m-%dT%T.%fZ'),
+  @format_time@(m.available_at@time_format@),
+  @format_time@(m.received_at@time_format@),
   CASE WHEN m.version_waived THEN '1' ELSE '0' END, m.partition_key, m.headers, m.body
 FROM {prefix}inbox_messages AS m
 WHERE m.id = :id
   AND m.status = 'pending'
-  AND m.available_at <= utc_timestamp(6)
-FOR UPDATE SKIP LOCKED;
+  AND m.available_at <= @now@
+@skip_locked@;
 
 -- name: inbox_messages_update
 -- Records an attempt, unless another receiver has begun a later one. Primary key.
 UPDATE {prefix}inbox_messages
 SET status = :status, attempts = :attempts, failure_code = :failure_code,
-  available_at = utc_timestamp(6) + INTERVAL :delay_ms * 1000 MICROSECOND
+  available_at = @after_delay@
 WHERE id = :id
   AND attempts = :expected_attempts;
 
@@ -92,7 +94,7 @@ WHERE id = :id;
 -- name: inbox_messages_wake
 -- Makes a row due that has waited for a missing version. Primary key.
 UPDATE {prefix}inbox_messages
-SET available_at = utc_timestamp(6), attempts = 0
+SET available_at = @now@, attempts = 0
 WHERE id = :id
   AND status = 'pending'
   AND failure_code = 'version_gap';
@@ -109,14 +111,14 @@ WHERE v.consumer = :consumer
 -- A version never goes back. Primary key.
 INSERT INTO {prefix}inbox_versions (consumer, source, ordering_key, version)
 VALUES (:consumer, :source, :ordering_key, :version)
-ON DUPLICATE KEY UPDATE version = greatest(version, :version);
+@on_duplicate@ version = @greatest@(version, :version);
 
 -- name: inbox_messages_count
 -- For `inbox status`. Reads the whole table.
 SELECT m.consumer, m.source,
   count(CASE m.status WHEN 'pending' THEN 1 END),
   count(CASE m.status WHEN 'failed' THEN 1 END),
-  date_format(min(m.received_at), '%Y-%m-%dT%T.%fZ')
+  @format_time@(min(m.received_at)@time_format@)
 FROM {prefix}inbox_messages AS m
 GROUP BY m.consumer, m.source
 ORDER BY m.consumer, m.source;
@@ -125,8 +127,8 @@ ORDER BY m.consumer, m.source;
 -- One page for people; an empty filter matches all. Primary key.
 SELECT m.id, m.consumer, m.source, m.message_id, m.type, m.ordering_key,
   m.version, m.status, m.attempts, m.failure_code,
-  date_format(m.available_at, '%Y-%m-%dT%T.%fZ'),
-  date_format(m.received_at, '%Y-%m-%dT%T.%fZ')
+  @format_time@(m.available_at@time_format@),
+  @format_time@(m.received_at@time_format@)
 FROM {prefix}inbox_messages AS m
 WHERE m.id > :after
   AND (:consumer = '' OR m.consumer = :consumer)
@@ -138,8 +140,8 @@ LIMIT :limit;
 -- Primary key.
 SELECT m.id, m.consumer, m.source, m.message_id, m.type, m.ordering_key,
   m.version, m.status, m.attempts, m.failure_code,
-  date_format(m.available_at, '%Y-%m-%dT%T.%fZ'),
-  date_format(m.received_at, '%Y-%m-%dT%T.%fZ'),
+  @format_time@(m.available_at@time_format@),
+  @format_time@(m.received_at@time_format@),
   CASE WHEN m.version_waived THEN '1' ELSE '0' END, m.partition_key, m.headers, m.body
 FROM {prefix}inbox_messages AS m
 WHERE m.id = :id;
@@ -148,27 +150,28 @@ WHERE m.id = :id;
 -- A row that a person is about to change. Primary key.
 SELECT m.id, m.consumer, m.source, m.message_id, m.type, m.ordering_key,
   m.version, m.status, m.attempts, m.failure_code,
-  date_format(m.available_at, '%Y-%m-%dT%T.%fZ'),
-  date_format(m.received_at, '%Y-%m-%dT%T.%fZ')
+  @format_time@(m.available_at@time_format@),
+  @format_time@(m.received_at@time_format@)
 FROM {prefix}inbox_messages AS m
 WHERE m.id = :id
-FOR UPDATE;
+@for_update@;
 
 -- name: inbox_messages_retry
 -- Whoever retries a message that failed the version check overrules that check. Primary key.
 UPDATE {prefix}inbox_messages
 SET version_waived = (version_waived OR failure_code IN ('version_gap', 'version_stale')),
-  status = 'pending', attempts = 0, available_at = utc_timestamp(6)
+  status = 'pending', attempts = 0, available_at = @now@
 WHERE id = :id;
 
 -- name: inbox_messages_write_receipt
 -- For a discarded message, so that a later copy of it is a duplicate. Primary keys.
-INSERT IGNORE INTO {prefix}inbox_receipts (consumer, source, message_id, content_hash)
+INSERT INTO {prefix}inbox_receipts (consumer, source, message_id, content_hash)
 SELECT m.consumer, m.source, m.message_id, m.content_hash
 FROM {prefix}inbox_messages AS m
-WHERE m.id = :id;
+WHERE m.id = :id
+@on_duplicate@ consumer = {prefix}inbox_receipts.consumer;
 
 -- name: inbox_messages_audit
 -- One line, in the transaction of the change. No index.
 INSERT INTO {prefix}postrider_audit (at, who, action, object, reason, detail)
-VALUES (utc_timestamp(6), :who, :action, :object, :reason, :detail);
+VALUES (@now@, :who, :action, :object, :reason, :detail);
