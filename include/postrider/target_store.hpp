@@ -71,6 +71,15 @@ class TargetStore {
   virtual Result<bool> revive(const std::string& destination, const std::string& target,
                               const Operator& who, std::optional<Timestamp> now,
                               Deadline deadline) = 0;
+
+  /// Books the next turn of a pace that processes share, and returns how long it is until that turn
+  /// begins: at the end of the last one booked, or now. Turns never overlap. Until the last one is
+  /// over, `target` counts as throttled, with the reason "paced".
+  ///
+  /// Requires: `length` is positive; `target` is never given to `put`. Cost: one row is written.
+  virtual Result<milliseconds> reserve(const std::string& destination, const std::string& target,
+                                       milliseconds length, std::optional<Timestamp> now,
+                                       Deadline deadline) = 0;
 };
 
 }  // namespace postrider

@@ -175,7 +175,8 @@ void RelayCore::complete_item(ItemId id) {
   const auto& route = routes_[item.route].route;
   if (!continuous_) record_sent(item);
   if (item.row) {
-    draft_.notices.push_back(notice_about(NoticeKind::delivery_completed, item));
+    auto& notice = draft_.notices.emplace_back(notice_about(NoticeKind::delivery_completed, item));
+    if (item.maybe_duplicate) notice.code = "maybe_duplicate";
     update_row(id, new_update(item, DeliveryStatus::completed), false);
     return;
   }

@@ -1,5 +1,8 @@
 // What destinations have said: throttles of routes, and targets that are dead, moved or throttled.
 
+#include <future>
+#include <set>
+
 #include "conformance/store_builders.hpp"
 
 namespace postrider::testing {
@@ -84,6 +87,41 @@ TEST_P(StoreConformance, Reviving_a_target_is_audited_once_and_leaves_other_dest
   if (const auto audit = harness_->audit()) {
     EXPECT_THAT(*audit, ElementsAre(Field(&AuditedChange::action, "target_revive")));
   }
+}
+
+TEST_P(StoreConformance, Turns_of_a_pace_follow_each_other_and_unused_time_is_not_saved_up) {
+  const auto targets = harness_->open_targets();
+  if (!targets) GTEST_SKIP() << "this store keeps no targets";
+  const auto reserve = [&](const std::string& destination) {
+    return value_of(targets->reserve(destination, "pace", 40ms, clock_.wall(), soon())).count();
+  };
+
+  EXPECT_EQ(reserve("bot"), 0);
+  EXPECT_EQ(reserve("other"), 0);
+  clock_.advance(10ms);
+  EXPECT_EQ(reserve("bot"), 30);
+  EXPECT_EQ(reserve("bot"), 70);
+  clock_.advance(1h);
+  EXPECT_EQ(reserve("bot"), 0);
+  EXPECT_EQ(reserve("bot"), 40);
+}
+
+TEST_P(StoreConformance, Turns_that_are_reserved_at_once_never_overlap) {
+  const auto one = harness_->open_targets();
+  if (!one) GTEST_SKIP() << "this store keeps no targets";
+  const auto other = harness_->open_targets();
+  const auto reserve_ten = [now = clock_.wall()](TargetStore* targets) {
+    std::set<milliseconds> waits;
+    for (int turn = 0; turn < 10; ++turn)
+      waits.insert(value_of(targets->reserve("bot", "pace", 1s, now, Deadline::after(60s))));
+    return waits;
+  };
+
+  auto of_other = std::async(std::launch::async, reserve_ten, other.get());
+  auto waits = reserve_ten(one.get());
+  waits.merge(of_other.get());
+
+  EXPECT_EQ(waits.size(), 20U);
 }
 
 }  // namespace

@@ -120,8 +120,10 @@ Reply BotApi::send(const Delivered& message) {
 // One a second per chat with a burst of three, twenty a minute per group, thirty a second in all.
 bool BotApi::exceeds_limits(const Delivered& message) const {
   const auto within = [&](std::chrono::seconds window, bool any_chat) {
-    return std::ranges::count_if(delivered_, [&](const Delivered& earlier) {
-      return message.at - earlier.at < window && (any_chat || earlier.chat == message.chat);
+    const auto first =
+        std::ranges::upper_bound(delivered_, message.at - window, {}, &Delivered::at);
+    return std::count_if(first, delivered_.end(), [&](const Delivered& earlier) {
+      return any_chat || earlier.chat == message.chat;
     });
   };
   return within(1s, true) >= 30 || within(1s, false) >= 3 || within(5s, false) >= 7 ||

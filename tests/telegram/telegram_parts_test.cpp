@@ -114,6 +114,28 @@ TEST(TelegramEvent, A_bad_message_fails_before_it_is_written) {
   EXPECT_FALSE(telegram_event({"ann", "hi"}));
 }
 
+TEST(TelegramEvent, Sound_markup_is_accepted) {
+  for (const auto* text : {"<B>a <i>b</i></b> &lt; c > d & e", "<a href='x?a>b'>it's</a>"})
+    EXPECT_TRUE(telegram_event({"1", text, "HTML"})) << text;
+  for (const auto* text : {R"(*a _b_* __c__ ||d|| 1\.5)", R"([a](http://x.y/\)_z) `a.b_`)",
+                           "```c++\nf(-1);\n```", ">quoted\n![a](tg://emoji?id=1)"})
+    EXPECT_TRUE(telegram_event({"1", text, "MarkdownV2"})) << text;
+  EXPECT_TRUE(telegram_event({"1", std::string(4095, 'x') + "&amp;", "HTML"}));
+}
+
+TEST(TelegramEvent, Broken_markup_fails_with_its_offset_before_it_is_written) {
+  const auto fault = [](const std::string& text, const char* mode) {
+    const auto event = telegram_event({"1", text, mode});
+    return event ? "accepted" : event.error().message;
+  };
+  for (const auto* text : {"ab < c", "ab <b>c", "<b></i>", "ab </b>", "ab <a href='x>c</a>"})
+    EXPECT_THAT(fault(text, "HTML"), HasSubstr("at byte 3")) << text;
+  for (const auto* text : {"100.5", "ann_lee", "ab `c", "[ab](x", "Hey!", "ab ```c`"})
+    EXPECT_THAT(fault(text, "MarkdownV2"), HasSubstr("at byte 3")) << text;
+  EXPECT_THAT(fault("<b> </b>", "HTML"), HasSubstr("blank"));
+  EXPECT_THAT(fault(std::string(4096, 'x') + "*x*", "MarkdownV2"), HasSubstr("4097"));
+}
+
 TEST(TelegramOptions, A_bad_token_is_refused_without_being_quoted) {
   TelegramOptions options;
   for (const auto* token : {"", "123", "123:", ":c4n4ry", "c4n4ry", "1:c4n4ry/../", "1:c4n4ry\n"}) {

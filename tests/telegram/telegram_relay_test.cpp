@@ -44,11 +44,15 @@ class TelegramRelay : public ::testing::Test, private Observer {
       add(telegram_event({chat, text}).value());
   }
 
-  std::unique_ptr<Relay> make_relay() {
+  std::unique_ptr<Relay> make_relay() { return make_relay(database_); }
+  std::unique_ptr<Relay> make_relay(const std::shared_ptr<MemoryDatabase>& outbox) {
     std::vector<RouteBinding> routes;
     routes.push_back({route_, make_telegram_publisher(options_, targets(), clock_).value()});
-    return std::make_unique<Relay>(make_memory_store(database_), std::move(routes), RelayOptions(),
+    return std::make_unique<Relay>(make_memory_store(outbox), std::move(routes), RelayOptions(),
                                    clock_, *random_, static_cast<Observer&>(*this));
+  }
+  std::shared_ptr<MemoryDatabase> make_outbox() {
+    return make_memory_database(1, clock_, *database_random_);
   }
   /// Moves the clock, then sends all that is due.
   void run(milliseconds later = 0s) {
@@ -302,8 +306,38 @@ TEST_F(TelegramRelay, TT_15_the_page_of_a_gateway_is_unknown_and_is_not_quoted) 
               Each(Field(&Notice::detail, Not(::testing::ContainsRegex("html|json|parse")))));
 }
 
-// The pace is the owner's: the other two relays stand by, as they do in production.
-TEST_F(TelegramRelay, TT_17_three_relays_never_exceed_a_limit_of_the_bot_a_chat_or_a_group) {
+// Each relay has an outbox of its own, which stands for its share of the partitions: all three send
+// all the time, and have nothing in common but the bot's records.
+TEST_F(TelegramRelay, TT_17_three_relays_send_10000_messages_to_500_chats_within_all_limits) {
+  options_.pace = {};
+  options_.pace.patience = 0s;  // nobody moves the clock within a pass
+  api_.enforce_limits();
+  const std::array outboxes{make_outbox(), make_outbox(), make_outbox()};
+  const std::array relays{make_relay(outboxes[0]), make_relay(outboxes[1]),
+                          make_relay(outboxes[2])};
+  constexpr std::size_t messages = 10'000;
+  constexpr std::size_t backlog = 60;
+  std::size_t written = 0;
+  std::size_t sent = 0;
+
+  // At 25 a second they take 400 s.
+  for (milliseconds time{0}; sent < messages && time < 800s; time += 40ms) {
+    for (; written < std::min(messages, sent + backlog); ++written) {
+      const auto chat = written / 4 % 500 + 1;  // four in a row are more than a burst
+      const auto id = std::string(chat % 50 == 0 ? "-" : "").append(std::to_string(chat));
+      const auto event = telegram_event({id, "hello"}).value();
+      value_of(make_memory_store(outboxes.at(chat % 3))->add({&event, 1}, soon()));
+    }
+    for (const auto& relay : relays)
+      sent += value_of(relay->run_once()).sent.size();
+    clock_.advance(40ms);
+  }
+
+  EXPECT_EQ(api_.delivered().size(), messages);
+  EXPECT_EQ(api_.requests(), messages) << "none was answered 429";
+}
+
+TEST_F(TelegramRelay, TT_17_a_busy_chat_and_a_busy_group_stay_within_their_own_limits) {
   options_.pace = {};
   options_.pace.patience = 0s;  // nobody moves the clock within a pass
   api_.enforce_limits();
@@ -311,13 +345,10 @@ TEST_F(TelegramRelay, TT_17_three_relays_never_exceed_a_limit_of_the_bot_a_chat_
     add(std::to_string(chat), {"hello"});
   add("1", std::vector<std::string>(25, "busy"));
   add("-1", std::vector<std::string>(25, "group"));
-  const std::array relays{make_relay(), make_relay(), make_relay()};
 
-  for (milliseconds time{0}, step{20}; time < 90s; time += step) {
+  for (milliseconds time{0}, step{20}; time < 300s; time += step) {
     if (time == 8s) step = 500ms;
-    for (const auto& relay : relays)
-      value_of(relay->run_once());
-    clock_.advance(step);
+    run(step);
   }
 
   EXPECT_EQ(api_.delivered().size(), 150U);
@@ -337,6 +368,7 @@ TEST_F(TelegramRelay, TT_18_a_chat_keeps_its_order_after_an_unknown_outcome) {
   add("1", {"a", "b"});
   run_through_all_retries();
   EXPECT_THAT(api_.texts("1"), ElementsAre("a", "b"));
+  EXPECT_THAT(notices_, Contains(Field(&Notice::code, "maybe_duplicate")).Times(1));
 }
 
 TEST_F(TelegramRelay, TT_19_new_fields_and_codes_are_tolerated_and_the_body_outranks_the_status) {

@@ -39,13 +39,13 @@ enum class PauseScope : std::uint8_t {
   return std::nullopt;
 }
 
-/// How fast one publisher sends. An interval of zero is no limit. The defaults keep within the
+/// How fast messages are sent. An interval of zero is no limit. The defaults keep within the
 /// guidance of Telegram's FAQ: 30 a second in all, 1 a second per chat, 20 a minute per group.
 struct TelegramPace {
   static constexpr milliseconds longest = std::chrono::minutes(10);  ///< of each duration
   static constexpr std::size_t most_burst = 100;
 
-  milliseconds interval{40};           ///< between any two messages
+  milliseconds interval{40};           ///< between any two of the bot, by all routes and relays
   milliseconds chat_interval{1'000};   ///< on average, between two to one private chat
   std::size_t chat_burst = 3;          ///< what an idle private chat gets at once; from 1
   milliseconds group_interval{3'000};  ///< between two to one group or channel
@@ -104,8 +104,8 @@ struct TelegramMessage {
 
 /// An event of the type "telegram.message". Its aggregate is the chat, which keeps its order.
 ///
-/// Errors: `invalid_argument` or `limit_exceeded` for what Telegram would surely refuse. Markup,
-///   and the length of a text that has some, are left to Telegram.
+/// Errors: `invalid_argument` or `limit_exceeded` for what Telegram would surely refuse, such as
+///   an open tag or an unescaped character. Names of tags, and links, are left to Telegram.
 [[nodiscard]] Result<NewEvent> telegram_event(const TelegramMessage& message);
 
 }  // namespace postrider

@@ -3,6 +3,7 @@ postrider_library(publisher_telegram
   SOURCES
     telegram_answer.hpp telegram_answer.cpp
     telegram_call.hpp telegram_call.cpp
+    telegram_markup.hpp telegram_markup.cpp
     telegram_options.hpp telegram_options.cpp
     telegram_pace.hpp telegram_pace.cpp
     telegram_publisher.cpp

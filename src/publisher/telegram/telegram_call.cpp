@@ -14,6 +14,7 @@
 #include "base/http_fields.hpp"
 #include "base/utf8.hpp"
 #include "publisher/common/message_limits.hpp"
+#include "publisher/telegram/telegram_markup.hpp"
 
 namespace postrider {
 namespace telegram {
@@ -99,6 +100,15 @@ Result<void> check_text(std::string_view text, std::string_view parse_mode) {
                  ErrorCode::limit_exceeded);
 }
 
+// Only when a message is built: one that is stored already gets Telegram's own verdict.
+Result<void> check_markup(std::string_view text, std::string_view parse_mode) {
+  const auto mode = lower_case(parse_mode);
+  if (mode != "html" && mode != "markdownv2") return {};
+  const auto plain = strip_markup(text, mode);
+  if (!plain) return plain.error();
+  return check_text(*plain, "");
+}
+
 Result<std::string> method_of(const Event& event) {
   const auto header = event.headers.find(telegram_method_header);
   if (header == event.headers.end()) return std::string("sendMessage");
@@ -141,7 +151,8 @@ Call redirected(const Call& call, const std::string& chat) {
 Result<NewEvent> telegram_event(const TelegramMessage& message) {
   const auto chat = telegram::chat_named(message.chat_id);
   if (!chat) return chat.error();
-  const auto sound = telegram::check_text(message.text, message.parse_mode);
+  auto sound = telegram::check_text(message.text, message.parse_mode);
+  if (sound) sound = telegram::check_markup(message.text, message.parse_mode);
   if (!sound) return sound.error();
   nlohmann::json parameters{{"chat_id", *chat}, {"text", message.text}};
   if (!message.parse_mode.empty()) parameters["parse_mode"] = message.parse_mode;

@@ -141,11 +141,18 @@ milliseconds TelegramPublisher::advance_queue() {
   const auto now = clock_.steady();
   auto next_turn = milliseconds::max();
   std::map<std::string, std::size_t> waiting;
+  Result<milliseconds> turn = milliseconds(0);
   for (auto& pending : std::exchange(queue_, {})) {
     auto& ahead = waiting[pending.call.chat];
-    const auto wait = pacer_.wait(pending.call.chat, ahead, now);
+    auto wait = pacer_.wait(pending.call.chat, ahead, now);
+    const bool ready =
+        wait == milliseconds(0) && ahead == 0 && !busy_chats_.contains(pending.call.chat);
+    if (ready && turn) turn = targets_.wait_for_turn();
+    if (ready && turn) wait = *turn;
     const auto left = std::chrono::ceil<milliseconds>(pending.begin_by - now);
-    if (wait == milliseconds(0) && ahead == 0 && !busy_chats_.contains(pending.call.chat)) {
+    if (!turn) {
+      report(pending, outcome_of(turn.error()));
+    } else if (ready && wait == milliseconds(0)) {
       begin(std::move(pending), now);
     } else if (wait >= left) {
       put_off(pending, ahead, now);
@@ -166,6 +173,7 @@ void TelegramPublisher::begin(Pending pending, Instant now) {
                  {"Content-Type: application/json", "Expect:"},
                  call.body,
                  pending.message.timeout});
+  targets_.use_turn();
   pacer_.on_sent(call.chat, now);
   busy_chats_.insert(call.chat);
   running_.emplace(attempt, std::move(pending));

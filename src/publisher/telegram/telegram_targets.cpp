@@ -12,6 +12,10 @@ constexpr std::chrono::seconds store_patience{5};
 // Signs that a 429 is about the bot and not about one chat.
 constexpr std::chrono::seconds longest_chat_pause{30};
 constexpr std::chrono::seconds flood_memory{10};
+constexpr const char* pace_target = "pace";  // no chat has this name
+// A turn that is used late moves close to those of others. This bound adds three messages at most
+// to a second of the default pace.
+constexpr milliseconds turn_lapses_after{100};
 
 // Whatever happened in the database, no message has left, and none is at fault.
 Error nothing_sent(Error error) {
@@ -25,6 +29,7 @@ Targets::Targets(const TelegramOptions& options, std::unique_ptr<TargetStore> st
                  const Clock& clock)
     : destination_(destination_name(options)),
       pause_scope_(options.pause_scope),
+      interval_(options.pace.interval),
       store_(std::move(store)),
       clock_(clock) {}
 
@@ -83,6 +88,17 @@ bool Targets::pauses_the_bot(const std::string& chat, milliseconds wait) {
   const auto before = std::exchange(last_flood_, Flood{chat, now});
   const bool spreads = before && before->chat != chat && now - before->at <= flood_memory;
   return pause_scope_ == PauseScope::bot || wait > longest_chat_pause || spreads;
+}
+
+Result<milliseconds> Targets::wait_for_turn() {
+  if (interval_ == milliseconds(0)) return interval_;
+  if (!turn_ || clock_.steady() > *turn_ + turn_lapses_after) {
+    const auto wait = store_->reserve(destination_, pace_target, interval_,
+                                      clock_.database_override(), Deadline::after(store_patience));
+    if (!wait) return nothing_sent(wait.error());
+    turn_ = clock_.steady() + *wait;
+  }
+  return std::max(std::chrono::ceil<milliseconds>(*turn_ - clock_.steady()), milliseconds(0));
 }
 
 Result<void> Targets::save() {

@@ -34,6 +34,11 @@ class Targets {
                                                   const Verdict& verdict);
   Result<void> save();
 
+  /// How long it is until this publisher's turn among all that send for the bot; zero: now. Books a
+  /// turn unless it holds one. Errors: as `look_up`.
+  [[nodiscard]] Result<milliseconds> wait_for_turn();
+  void use_turn() noexcept { turn_.reset(); }
+
  private:
   struct Flood {
     std::string chat;
@@ -44,11 +49,13 @@ class Targets {
 
   const std::string destination_;
   const PauseScope pause_scope_;
+  const milliseconds interval_;
   const std::unique_ptr<TargetStore> store_;
   const Clock& clock_;
   std::deque<TargetRecord> unsaved_;  ///< of one window: nothing new is sent while there are any
   std::optional<Flood> last_flood_;
-  Instant bot_paused_until_{};  ///< by answers since the last look-up that found no pause
+  std::optional<Instant> turn_;  ///< one at most, so that senders alternate
+  Instant bot_paused_until_{};   ///< by answers since the last look-up that found no pause
 };
 
 }  // namespace postrider::telegram

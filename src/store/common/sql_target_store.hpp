@@ -2,6 +2,7 @@
 /// \file
 /// The `TargetStore` of databases whose queries bind by name and are read row by row.
 
+#include <algorithm>
 #include <utility>
 
 #include <postrider/target_store.hpp>
@@ -28,14 +29,7 @@ class SqlTargetStore final : public TargetStore {
     return connection_.write(deadline, [&]() -> Result<void> {
       const auto at = connection_.now(now);
       if (!at) return at.error();
-      auto row = connection_.query(Dialect::put);
-      row.bind(":destination", record.destination).bind(":target", record.target);
-      row.bind(":state", to_string(record.state)).bind(":reason", record.reason);
-      row.bind(":event_id", record.event_id).bind(":moved_to", record.moved_to);
-      if (record.state == TargetState::throttled) {
-        row.bind(":throttled_until", Dialect::parameter(*at + record.remaining));
-      }
-      return row.bind(":since", Dialect::parameter(*at)).run();
+      return write_record(record, *at);
     });
   }
 
@@ -65,7 +59,39 @@ class SqlTargetStore final : public TargetStore {
     });
   }
 
+  Result<milliseconds> reserve(const std::string& destination, const std::string& target,
+                               milliseconds length, std::optional<Timestamp> now,
+                               Deadline deadline) override {
+    return connection_.write(deadline, [&]() -> Result<milliseconds> {
+      const auto at = connection_.now(now);
+      if (!at) return at.error();
+      auto row = connection_.query(Dialect::reserve);
+      row.bind(":destination", destination).bind(":target", target);
+      row.bind(":now", Dialect::parameter(*at));
+      auto free_at = *at;
+      while (row.next())
+        free_at = std::max(free_at, Dialect::time(row, 0).value_or(free_at));
+      if (auto locked = row.result(); !locked) return locked.error();
+      const auto wait = std::chrono::ceil<milliseconds>(free_at - *at);
+      const TargetRecord booked{destination, target, TargetState::throttled, "paced",
+                                "",          "",     wait + length};
+      if (auto written = write_record(booked, *at); !written) return written.error();
+      return wait;
+    });
+  }
+
  private:
+  Result<void> write_record(const TargetRecord& record, Timestamp now) {
+    auto row = connection_.query(Dialect::put);
+    row.bind(":destination", record.destination).bind(":target", record.target);
+    row.bind(":state", to_string(record.state)).bind(":reason", record.reason);
+    row.bind(":event_id", record.event_id).bind(":moved_to", record.moved_to);
+    if (record.state == TargetState::throttled) {
+      row.bind(":throttled_until", Dialect::parameter(now + record.remaining));
+    }
+    return row.bind(":since", Dialect::parameter(now)).run();
+  }
+
   /// `ask` makes queries and gives each to the function that it is called with.
   template <class Ask>
   Result<std::vector<TargetRecord>> select(std::optional<Timestamp> now, Deadline deadline,

@@ -17,6 +17,7 @@ struct Dialect {
 
   static constexpr auto list = statements::targets_list;
   static constexpr auto put = statements::targets_put;
+  static constexpr auto reserve = statements::targets_reserve;
   static constexpr auto erase = statements::targets_delete;
   static constexpr auto audit = statements::audit_insert;
 

@@ -65,6 +65,18 @@ class MemoryTargetStore final : public TargetStore {
     return true;
   }
 
+  Result<milliseconds> reserve(const std::string& destination, const std::string& target,
+                               milliseconds length, std::optional<Timestamp> now,
+                               Deadline /*deadline*/) override {
+    const MutexLock lock(database_->mutex);
+    const auto at = database_->time_of(now);
+    auto& row = database_->tables.targets()[{destination, target}];
+    const auto wait =
+        std::max(std::chrono::ceil<milliseconds>(row.since + row.remaining - at), milliseconds(0));
+    row = {destination, target, TargetState::throttled, "paced", "", "", wait + length, at};
+    return wait;
+  }
+
  private:
   std::shared_ptr<MemoryDatabase> database_;
 };

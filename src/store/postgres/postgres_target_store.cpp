@@ -78,6 +78,17 @@ class PostgresTargetStore final : public TargetStore {
     return found;
   }
 
+  Result<milliseconds> reserve(const std::string& destination, const std::string& target,
+                               milliseconds length, std::optional<Timestamp> now,
+                               Deadline deadline) override {
+    Call call{"targets_reserve"};
+    call.parameters.time_if(now).text(destination).text(target).integer(length.count());
+    const auto written = connection_.write({&call, 1}, deadline);
+    if (!written) return written.error();
+    const auto& row = written->front();
+    return until(row.time(0, 0) - length, row.time(0, 1));
+  }
+
  private:
   Result<std::vector<TargetRecord>> read(const Call& call, Deadline deadline) {
     const auto results = connection_.read({&call, 1}, deadline);

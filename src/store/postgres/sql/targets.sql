@@ -41,3 +41,16 @@ DELETE FROM {schema}{prefix}outbox_targets
 WHERE destination = $1::text
   AND target = $2::text
 RETURNING target;
+
+-- name: targets_reserve
+-- Adds a turn of $4 ms to a shared pace, and tells when it ends. Primary key.
+INSERT INTO {schema}{prefix}outbox_targets AS t
+  (destination, target, state, reason, event_id, moved_to, throttled_until, since)
+SELECT $2::text, $3::text, 'throttled', 'paced', '', '',
+  c.now + $4::bigint * interval '1 millisecond', c.now
+FROM (SELECT coalesce($1::timestamptz, clock_timestamp())) AS c (now)
+ON CONFLICT (destination, target) DO UPDATE
+SET throttled_until =
+    greatest(t.throttled_until, excluded.since) + $4::bigint * interval '1 millisecond',
+  since = excluded.since
+RETURNING t.throttled_until, t.since;

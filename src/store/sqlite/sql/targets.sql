@@ -36,3 +36,13 @@ SET state = excluded.state,
 DELETE FROM {prefix}outbox_targets
 WHERE destination = :destination
   AND target = :target;
+
+-- name: targets_reserve
+-- Locks the row of a shared pace, and tells when its last turn ends; targets_put then adds one.
+-- Primary key.
+INSERT INTO {prefix}outbox_targets
+  (destination, target, state, reason, event_id, moved_to, throttled_until, since)
+VALUES (:destination, :target, 'throttled', 'paced', '', '', :now, :now)
+ON CONFLICT (destination, target) DO UPDATE
+SET since = :now
+RETURNING throttled_until;
