@@ -8,6 +8,10 @@ namespace {
 
 constexpr const char* throttled_reason = "throttled";
 
+bool needs_a_person(const std::string& reason) {
+  return reason == "auth_failed" || reason == "permission_denied";
+}
+
 }  // namespace
 
 bool Circuit::throttled() const noexcept {
@@ -74,11 +78,12 @@ Circuit::Change Circuit::set_blocked(bool blocked) noexcept {
 }
 
 Circuit::Change Circuit::open(Instant at, std::string reason) {
-  const bool was_closed = state_ == State::closed;
+  // Revoked credentials first show as a lost connection; only a probe finds the real reason.
+  const bool news = state_ == State::closed || (reason != reason_ && needs_a_person(reason));
   state_ = State::open;
   probe_at_ = at;
   reason_ = std::move(reason);
-  return was_closed ? Change::paused : Change::none;
+  return news ? Change::paused : Change::none;
 }
 
 Circuit::Change Circuit::close() noexcept {

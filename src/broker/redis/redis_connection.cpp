@@ -1,6 +1,7 @@
 #include "broker/redis/redis_connection.hpp"
 
 #include <fcntl.h>
+#include <netdb.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -45,6 +46,30 @@ Reply copy_of(const redisReply& native) {
   return reply;
 }
 
+Error unreachable(const std::string& why) {
+  return outage(ErrorCode::unavailable,
+                "Redis cannot be reached (" + why + "); check host, port and network.");
+}
+
+// hiredis 0.14 gives up at the first address of a name that refuses the connection.
+Result<std::vector<std::string>> addresses_of(const std::string& host) {
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* first = nullptr;
+  const int failure = ::getaddrinfo(host.c_str(), nullptr, &hints, &first);
+  if (failure != 0) return unreachable(::gai_strerror(failure));
+  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(first, ::freeaddrinfo);
+  std::vector<std::string> addresses;
+  for (const auto* one = first; one != nullptr; one = one->ai_next) {
+    std::array<char, NI_MAXHOST> text{};
+    if (::getnameinfo(one->ai_addr, one->ai_addrlen, text.data(), NI_MAXHOST, nullptr, 0,
+                      NI_NUMERICHOST) == 0) {
+      addresses.emplace_back(text.data());
+    }
+  }
+  return addresses;
+}
+
 }  // namespace
 
 Error timeout_error() {
@@ -68,16 +93,23 @@ Connection::Connection(redisContext* context) : context_(context, redisFree) {
 }
 
 Result<Connection> Connection::open(const broker::ServerAddress& address, milliseconds patience) {
-  const timeval limit{patience.count() / 1000, patience.count() % 1000 * 1000};
-  Connection connection(redisConnectWithTimeout(address.host.c_str(), address.port, limit));
-  auto& context = *connection.context_;
-  if (context.err != 0 || redisEnableKeepAlive(&context) != REDIS_OK) {
-    return outage(ErrorCode::unavailable, "Redis cannot be reached (" +
-                                              std::string(context.errstr) +
-                                              "); check host, port and network.");
+  const auto hosts = addresses_of(address.host);
+  if (!hosts) return hosts.error();
+  const auto deadline = Deadline::after(patience);
+  std::string why = "its name has no address";
+  for (const auto& host : *hosts) {
+    // An address that never answers leaves time for the next.
+    const auto share_ms = 1 + deadline.remaining().count() / (&host == &hosts->back() ? 1 : 2);
+    const timeval limit{share_ms / 1000, share_ms % 1000 * 1000};
+    Connection connection(redisConnectWithTimeout(host.c_str(), address.port, limit));
+    auto& context = *connection.context_;
+    if (context.err == 0 && redisEnableKeepAlive(&context) == REDIS_OK) {
+      (void)::fcntl(context.fd, F_SETFD, FD_CLOEXEC);  // Cannot fail on an open descriptor.
+      return connection;
+    }
+    why = context.errstr;
   }
-  (void)::fcntl(context.fd, F_SETFD, FD_CLOEXEC);  // Cannot fail on an open descriptor.
-  return connection;
+  return unreachable(why);
 }
 
 void Connection::append(const Command& command) {
