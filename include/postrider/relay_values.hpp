@@ -22,7 +22,11 @@ namespace postrider {
 enum class Unrouted : std::uint8_t {
   hold,     ///< it becomes a held row and is routed once a route matches
   discard,  ///< it counts as routed
+  fail,     ///< it becomes a dead letter of the route `unrouted_route`, with the code `no_route`
 };
+
+/// It need not be configured. A route of this name sends those dead letters when they are retried.
+inline constexpr std::string_view unrouted_route = "unrouted";
 
 [[nodiscard]] std::string_view to_string(Unrouted unrouted) noexcept;
 [[nodiscard]] std::optional<Unrouted> parse_unrouted(std::string_view text) noexcept;

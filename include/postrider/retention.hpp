@@ -33,7 +33,7 @@ struct Retention {
   /// From an event's completion: the later of its mark and the end of its last delivery.
   milliseconds events = std::chrono::hours(24 * 7);
   /// From the first use of a key. A repeated request that comes later writes a second event.
-  milliseconds keys = std::chrono::hours(24 * 7);
+  milliseconds keys = std::chrono::hours(24 * 30);
   /// From the receipt. At least as long as a copy of the message may still come, from whatever
   /// source: the broker's own retention, redrives, replays, restored backups.
   milliseconds receipts = std::chrono::hours(24 * 30);

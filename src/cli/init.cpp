@@ -24,11 +24,11 @@ store = {store}   # sqlite:PATH, postgresql://… or mariadb://user@host/databas
 [relay]
 # batch = 1000          # events read at once
 # sleep = "1s"          # pause of an idle `relay --loop`
-# unrouted = "hold"     # or "discard": events that no route matches
+# unrouted = "hold"     # or "discard", "fail": events that no route matches
 
 [retention]
 # events = "7d"         # what `relay --loop` deletes; "off" keeps for ever
-# keys = "7d"
+# keys = "30d"
 # receipts = "30d"      # longer than a copy of a message may take to come
 # workers = "30d"       # after one has stopped or died
 

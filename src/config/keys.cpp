@@ -58,7 +58,7 @@ std::vector<Key> relay_keys() {
       key(relay("store_timeout", "Patience of one call of the database."), K::duration, 100 * ms,
           10 * minute, MEMBER(settings->relay.store_timeout)),
       choice(relay("unrouted", "What becomes of an event that matches no route."),
-             std::vector{Unrouted::hold, Unrouted::discard}, parse_unrouted,
+             std::vector{Unrouted::hold, Unrouted::discard, Unrouted::fail}, parse_unrouted,
              MEMBER(settings->relay.unrouted)),
       key(relay("max_passes", "Most passes of `relay --drain`; no limit when left out."),
           K::integer, 1, 1'000'000, MEMBER(settings->max_passes)),

@@ -15,6 +15,43 @@ bool contains(const std::set<OpenHead>& open_heads, const std::string& route,
   return key && !open_heads.empty() && open_heads.contains({route, *key});
 }
 
+NewDelivery held_row_of(const Event& event, Partition partition, DeliveryId id) {
+  NewDelivery row;
+  row.id = id;
+  row.event_seq = event.seq;
+  row.event_id = event.id;
+  row.partition = partition;
+  row.status = DeliveryStatus::held;
+  return row;
+}
+
+// With the default policy of a route, which counts once the dead letter is retried.
+NewDelivery unrouted_dead_letter(const Event& event, Partition partition, DeliveryId id) {
+  const Route defaults;
+  auto row = held_row_of(event, partition, id);
+  row.route = unrouted_route;
+  row.ordering_key = ordering_key(defaults.order, event);
+  row.retry_delays = defaults.retry_delays;
+  row.timeout = defaults.timeout;
+  row.on_failed = OnFailed::skip;
+  fail(row, "no_route",
+       "No route matches this type. To send it, add a route named \"unrouted\" and retry it.");
+  return row;
+}
+
+Notice failure_notice(Notice about_event, const NewDelivery& row) {
+  about_event.route = row.route;
+  about_event.delivery_id = row.id;
+  about_event.code = row.failure_code;
+  about_event.detail = row.failure_detail;
+  return about_event;
+}
+
+PassError pass_error_of(const NewDelivery& row) {
+  return {row.route,        row.event_seq,     row.event_id, OutcomeKind::rejected,
+          row.failure_code, row.failure_detail};
+}
+
 }  // namespace
 
 bool RelayCore::any_route_matches(std::string_view type) const {
@@ -72,14 +109,8 @@ void RelayCore::add_job(EntryId id, const RouteState& state, const ClaimedEvent&
   if (!claimed.malformed.empty()) fail(row, undecodable, claimed.malformed);
   if (row.status == DeliveryStatus::failed) {
     ++report_.failed;
-    auto notice = notice_about(NoticeKind::delivery_failed, entry);
-    notice.route = row.route;
-    notice.delivery_id = row.id;
-    notice.code = row.failure_code;
-    notice.detail = row.failure_detail;
-    draft_.notices.push_back(std::move(notice));
-    record_error({row.route, row.event_seq, row.event_id, OutcomeKind::rejected, row.failure_code,
-                  row.failure_detail});
+    draft_.notices.push_back(failure_notice(notice_about(NoticeKind::delivery_failed, entry), row));
+    record_error(pass_error_of(row));
   } else {
     ++report_.jobs;
   }
@@ -117,15 +148,15 @@ void RelayCore::take_unrouted(EntryId id) {
     ++report_.discarded;
     notice.kind = NoticeKind::event_discarded;
     notice.detail = "no route matches this type";
+  } else if (options_.unrouted == Unrouted::fail) {
+    ++report_.failed;
+    const auto& row = entry.rows.emplace_back(
+        unrouted_dead_letter(*entry.event, entry.partition, DeliveryId(ids_->next())));
+    notice = failure_notice(notice_about(NoticeKind::delivery_failed, entry), row);
+    record_error(pass_error_of(row));
   } else {
     ++report_.held;
-    NewDelivery row;
-    row.id = DeliveryId(ids_->next());
-    row.event_seq = entry.event->seq;
-    row.event_id = entry.event->id;
-    row.partition = entry.partition;
-    row.status = DeliveryStatus::held;
-    entry.rows.push_back(std::move(row));
+    entry.rows.push_back(held_row_of(*entry.event, entry.partition, DeliveryId(ids_->next())));
     entry.stays_unrouted = true;
     notice.detail = "no route matches this type; it is kept until one does";
   }

@@ -24,11 +24,12 @@ void check_retention(std::vector<std::string>& faults, Kept kept, milliseconds v
 }  // namespace
 
 std::string_view to_string(Unrouted unrouted) noexcept {
+  if (unrouted == Unrouted::fail) return "fail";
   return unrouted == Unrouted::hold ? "hold" : "discard";
 }
 
 std::optional<Unrouted> parse_unrouted(std::string_view text) noexcept {
-  return parse_word(text, std::array{Unrouted::hold, Unrouted::discard});
+  return parse_word(text, std::array{Unrouted::hold, Unrouted::discard, Unrouted::fail});
 }
 
 std::vector<std::string> validate(const RelayOptions& options) {

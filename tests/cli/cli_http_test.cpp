@@ -140,5 +140,63 @@ TEST_F(CliHttp, F120_what_has_no_route_or_has_lost_it_is_kept_and_named_until_th
   EXPECT_EQ(std::ranges::count(shop_.read("hook.jsonl"), '\n'), 2);
 }
 
+TEST_F(CliHttp, F120_by_policy_what_has_no_route_is_a_dead_letter_that_can_be_retried) {
+  const auto route_users_as = [&](const std::string& name) {
+    shop_.write("postrider.toml",
+                "store = 'sqlite:app.db'\n[relay]\nunrouted = 'fail'\n[[routes]]\nname = '" + name +
+                    "'\nto = 'file:out.jsonl'\nevents = ['user.*']\n");
+  };
+  configure_loopback();
+  emit();
+  route_users_as("users");
+
+  (void)shop_.run({"relay"});
+  EXPECT_THAT(shop_.run({"dead", "list"}).out, AllOf(HasSubstr("unrouted"), HasSubstr("no_route")));
+  EXPECT_EQ(shop_.read("out.jsonl"), "");
+
+  route_users_as("unrouted");
+  EXPECT_EQ(shop_.run({"dead", "retry", "--all", "--yes", "--reason", "routed now"}).code, 0);
+  EXPECT_EQ(shop_.run({"relay", "--drain"}).code, 0);
+  EXPECT_EQ(std::ranges::count(shop_.read("out.jsonl"), '\n'), 1);
+}
+
+TEST_F(CliHttp, WT_14_a_dead_endpoint_with_100000_pending_deliveries_holds_up_no_other) {
+  HttpEndpoint dead([](const SeenRequest&, std::size_t) { return Reply::holding(); });
+  HttpEndpoint good;
+  const auto route = [](const std::string& name, const HttpEndpoint& endpoint) {
+    return "[[routes]]\nname = '" + name + "'\nevents = ['" + name + "']\nto = '" + endpoint.url() +
+           "'\ntimeout = '1h'\n[routes.http]\nplain_http = true\nallow = ['127.0.0.1']\n";
+  };
+  const auto sql = [&](const std::string& text) {
+    const auto ran = shop_.run_program({"/usr/bin/sqlite3", "app.db", ".timeout 60000", text});
+    EXPECT_EQ(ran.code, 0) << ran.err;
+    return ran.out;
+  };
+  const auto add = [&](const std::string& type, const std::string& count) {
+    sql("INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) "
+        "SELECT 'order', value % 100, '" +
+        type + "', '{}' FROM generate_series(1, " + count + ")");
+  };
+  shop_.write("postrider.toml",
+              "store = 'sqlite:app.db'\n" + route("dead", dead) + route("good", good));
+  ASSERT_EQ(shop_.run({"migrate"}).code, 0);
+  add("dead", "100000");
+  sql(R"(INSERT INTO outbox_deliveries
+           (id, event_seq, event_id, route, ordering_key, status, timeout_ms, available_at)
+         SELECT id, seq, id, 'dead', 'order/' || aggregate_id, 'pending', 3600000, created_at
+         FROM outbox_events;
+         UPDATE outbox_events SET routed_at = created_at)");
+  const auto relay = shop_.start({"relay", "--loop"});
+  ASSERT_FALSE(dead.await_requests(1).empty()) << relay->err();
+
+  add("good", "500");
+
+  EXPECT_GE(good.await_requests(500).size(), 500U) << relay->err();
+  EXPECT_EQ(
+      sql("SELECT count(*) FROM outbox_deliveries WHERE route = 'dead' AND status = 'pending'"),
+      "100000\n");
+  dead.release();
+}
+
 }  // namespace
 }  // namespace postrider::testing

@@ -668,7 +668,7 @@ TEST_F(CliTest, purge_deletes_each_by_its_retention_or_what_is_named_by_an_age) 
   shop_.run({"relay"});
   EXPECT_EQ(shop_.run({"purge"}).out,
             "0 events deleted, older than 7d.\n"
-            "0 keys deleted, older than 7d.\n"
+            "0 keys deleted, older than 30d.\n"
             "0 receipts deleted, older than 30d.\n"
             "0 workers deleted, older than 30d.\n");
   EXPECT_EQ(shop_.run({"purge", "--events", "--older-than", "0s", "--dry-run"}).out,
@@ -685,7 +685,7 @@ TEST_F(CliTest, purge_follows_the_configuration_and_its_words_are_checked) {
   shop_.variables["POSTRIDER_RETENTION_RECEIPTS"] = "1h";
   EXPECT_EQ(shop_.run({"purge"}).out,
             "events are kept for ever.\n"
-            "0 keys deleted, older than 7d.\n"
+            "0 keys deleted, older than 30d.\n"
             "0 receipts deleted, older than 1h.\n"
             "0 workers deleted, older than 30d.\n");
   EXPECT_EQ(shop_.run({"purge", "--events", "--older-than", "9d"}).out,
