@@ -15,6 +15,8 @@ set_property(GLOBAL PROPERTY POSTRIDER_FIXTURE_FOLDERS "")
 foreach(folder IN ITEMS run servers conformance unit core engine backends telegram brokers consumers kafka runners outbox compile_fail scenarios simulation models process scale cli operate security chaos fuzz examples sagas package)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})
+    set_property(DIRECTORY ${folder} APPEND
+                 PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_SOURCE_DIR}/label_faults.cmake")
   endif()
 endforeach()
 

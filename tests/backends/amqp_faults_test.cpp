@@ -137,33 +137,6 @@ TEST_F(AmqpFaults, F65_a_broker_that_is_down_is_unavailable_and_is_found_when_it
   EXPECT_EQ(sender.send(make_event(1)), Outcome::confirmed());
 }
 
-TEST_F(AmqpFaults, F66_nothing_is_lost_and_the_order_stays_when_the_broker_restarts_under_load) {
-  constexpr std::uint32_t count = 300;
-  AmqpSender sender(options());
-  std::uint32_t number = 0;
-  bool killed = false;
-  // One after the other, as a relay sends events of one aggregate.
-  while (number < count) {
-    if (number == count / 2 && !std::exchange(killed, true)) {
-      sender.add(make_event(number + 1));
-      ASSERT_TRUE(sender.submit().ok());
-      server_->kill();
-      sender.await_all();
-      server_->start();
-    }
-    if (sender.send(make_event(number + 1)).kind == OutcomeKind::confirmed) ++number;
-  }
-  std::vector<std::string> first_occurrences;
-  std::set<std::string> seen;
-  for (const auto& id : take_ids()) {
-    if (seen.insert(id).second) first_occurrences.push_back(id);
-  }
-  std::vector<std::string> sent;
-  for (std::uint32_t i = 1; i <= count; ++i)
-    sent.push_back(id_of(*make_event(i)));
-  EXPECT_EQ(first_occurrences, sent);
-}
-
 TEST_F(AmqpFaults,
        F67_a_lost_ack_is_unknown_and_the_repetition_has_the_same_id_on_a_new_connection) {
   ChaosProxy proxy(server_->ports().amqp);

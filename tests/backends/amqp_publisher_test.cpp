@@ -17,6 +17,8 @@
 namespace postrider::testing {
 namespace {
 
+const QueueArguments stream_queue{{"x-queue-type", "stream"}};
+
 /// How one configuration differs from the others.
 struct Configuration {
   QueueArguments queue;
@@ -51,7 +53,11 @@ class AmqpHarness final : public PublisherHarness {
     return make_amqp_publisher(options);
   }
   std::vector<Received> received() override {
-    for (auto& message : session_.take_all(name_)) {
+    const bool keeps_all = configuration_.queue == stream_queue;
+    if (keeps_all) received_.clear();
+    const auto messages = keeps_all ? RabbitmqSession(server_.ports().amqp).read_stream(name_)
+                                    : session_.take_all(name_);
+    for (const auto& message : messages) {
       received_.push_back({message.message_id, message.type, message.body, message.content_type,
                            Headers(message.headers.begin(), message.headers.end())});
     }
@@ -102,6 +108,7 @@ INSTANTIATE_TEST_SUITE_P(Amqp, PublisherConformance,
                          ::testing::Values(amqp_case("classic_queue", {{}, false, ""}),
                                            amqp_case("quorum_queue",
                                                      {{{"x-queue-type", "quorum"}}, false, ""}),
+                                           amqp_case("stream", {stream_queue, false, ""}),
                                            amqp_case("tls", {{}, true, ""}),
                                            amqp_case("slow_network", {{}, false, "both delay 20"})),
                          case_name);

@@ -44,6 +44,15 @@ TEST_F(HttpTargets,
   EXPECT_EQ(endpoint_.connections(), 0);
 }
 
+TEST_F(HttpTargets, WT_04_an_inner_address_mapped_to_IPv6_is_refused_before_a_connection) {
+  for (const auto* const address : {"::ffff:127.0.0.1", "::ffff:0.0.0.0"}) {
+    resolve_to(address);
+    EXPECT_EQ(words_of(HttpSender(options()).send(http_event(1))), "unavailable address_refused")
+        << address;
+  }
+  EXPECT_EQ(endpoint_.connections(), 0);
+}
+
 TEST_F(HttpTargets, S17_F112_a_name_that_changes_between_two_requests_is_judged_again) {
   auto rebound = options();
   rebound.allow = {"127.0.0.1"};

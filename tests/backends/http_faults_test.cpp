@@ -41,7 +41,7 @@ TEST(HttpFaults, WT_10_and_F110_a_lost_answer_is_repeated_under_the_same_id_and_
   EXPECT_EQ(applied.size(), 1U);
 }
 
-TEST(HttpFaults, WT_11_and_F111_both_keys_of_a_rotation_sign_what_is_sent) {
+TEST(HttpFaults, WT_11_WT_18_F111_both_keys_of_a_rotation_sign_and_a_removed_one_does_not) {
   HttpEndpoint endpoint;
   auto options = loopback_options(endpoint.url());
   options.secrets = {new_secret, old_secret};
@@ -58,8 +58,24 @@ TEST(HttpFaults, WT_11_and_F111_both_keys_of_a_rotation_sign_what_is_sent) {
   };
   EXPECT_TRUE(verifies(requests[0], old_secret));
   EXPECT_TRUE(verifies(requests[0], new_secret));
-  EXPECT_FALSE(verifies(requests[1], old_secret)) << "WT-18";
+  EXPECT_FALSE(verifies(requests[1], old_secret));
   EXPECT_TRUE(verifies(requests[1], new_secret));
+}
+
+TEST(HttpFaults, WT_12_only_the_bytes_as_they_arrived_verify_and_not_the_same_JSON_written_anew) {
+  HttpEndpoint endpoint;
+  auto options = loopback_options(endpoint.url());
+  options.secrets = {new_secret};
+  const auto event = http_event(1);
+  event->payload = R"({"total": 1.50, "id": 7})";
+  EXPECT_EQ(words_of(HttpSender(options).send(event)), "confirmed");
+
+  const auto request = endpoint.requests().at(0);
+  const auto keys = WebhookKeys::parse(options.secrets).value();
+  const WebhookHeaders headers{request.header("webhook-id"), request.header("webhook-timestamp"),
+                               request.header("webhook-signature")};
+  EXPECT_TRUE(keys.verify(headers, request.body, system_clock().wall()).ok());
+  EXPECT_FALSE(keys.verify(headers, R"({"id":7,"total":1.5})", system_clock().wall()).ok());
 }
 
 TEST(HttpFaults, In_structured_mode_the_document_is_what_is_sent_and_signed) {

@@ -136,6 +136,26 @@ TEST_F(HttpRelay, WT_14_and_F109_a_dead_endpoint_with_a_backlog_does_not_hold_up
   thread.join();
 }
 
+TEST_F(HttpRelay, F109_one_black_hole_among_100_endpoints_holds_up_none_of_the_99) {
+  HttpEndpoint dead([](const SeenRequest&, std::size_t) { return Reply::holding(); });
+  HttpEndpoint good;
+  add({{"1", "a"}, {"1", "b"}, {"1", "c"}});
+  std::vector<RouteBinding> routes;
+  routes.push_back(binding("dead", dead));
+  routes.back().route.timeout = std::chrono::hours(1);
+  for (int i = 0; i < 99; ++i)
+    routes.push_back(binding("good-" + std::to_string(i), good));
+  auto running = relay(std::move(routes));
+  std::thread thread([&] { EXPECT_TRUE(running->run()); });
+
+  EXPECT_GE(good.await_requests(3 * 99).size(), 3U * 99);
+  EXPECT_THAT(bodies(dead.await_requests(1)), ElementsAre("a"));
+
+  running->request_stop();
+  dead.release();
+  thread.join();
+}
+
 TEST_F(HttpRelay, WT_16_a_pause_that_one_relay_was_asked_for_binds_the_other) {
   ManualClock clock;
   clock_ = &clock;

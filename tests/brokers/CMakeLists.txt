@@ -6,6 +6,25 @@ postrider_suite(broker_faults
   SOURCES broker_faults.hpp broker_faults.cpp broker_harness.hpp
   DEPENDS test_sender test_servers)
 
+if(TARGET postrider_store_postgres)
+  postrider_suite(relay_faults
+    SOURCES relay_faults.hpp relay_faults.cpp
+    DEPENDS test_drain_run test_postgres_database postrider_dep_fmt)
+  add_dependencies(postrider_relay_faults postrider_fake_resolver)
+  target_compile_definitions(postrider_relay_faults
+    PRIVATE "POSTRIDER_FAKE_RESOLVER=\"$<TARGET_FILE:postrider_fake_resolver>\"")
+endif()
+
+if(TARGET postrider_relay_faults AND TARGET postrider_publisher_amqp)
+  postrider_test(amqp_relay_test
+    LABEL chaos
+    SOURCES amqp_relay_test.cpp
+    DEPENDS relay_faults test_rabbitmq
+    ONE_PROCESS ON)
+  add_dependencies(amqp_relay_test postrider)
+  postrider_use_servers(amqp_relay_test postgres rabbitmq)
+endif()
+
 if(NOT POSTRIDER_HAS_NATS OR NOT POSTRIDER_HAS_REDIS)
   return()
 endif()
@@ -23,3 +42,12 @@ postrider_test(streams_faults_test
   LABEL chaos
   SOURCES nats_faults_test.cpp redis_faults_test.cpp
   DEPENDS broker_faults ${streams})
+
+if(TARGET postrider_relay_faults)
+  postrider_test(streams_relay_test
+    LABEL chaos
+    SOURCES streams_relay_test.cpp
+    DEPENDS relay_faults ${streams}
+    PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})
+  add_dependencies(streams_relay_test postrider)
+endif()

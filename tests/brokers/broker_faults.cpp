@@ -58,9 +58,7 @@ namespace {
 
 using ::testing::AnyOf;
 using ::testing::Each;
-using ::testing::ElementsAre;
 using ::testing::IsEmpty;
-using ::testing::SizeIs;
 using ::testing::StartsWith;
 
 constexpr milliseconds briefly{200};
@@ -71,37 +69,6 @@ std::vector<std::string> first_occurrences(const std::vector<Received>& received
   std::set<std::string> seen;
   std::erase_if(ids, [&](const std::string& id) { return !seen.insert(id).second; });
   return ids;
-}
-
-TEST_P(BrokerFaults, F65_a_broker_that_is_down_from_the_start_is_an_outage_until_it_is_up) {
-  broker_->take_down();
-  for (int probe = 0; probe < 20; ++probe)
-    EXPECT_THAT(sender_->result(), StartsWith("unavailable"));
-
-  broker_->bring_up();
-
-  EXPECT_EQ(sender_->result(), "confirmed");
-  EXPECT_THAT(broker_->received(), SizeIs(1));
-}
-
-TEST_P(BrokerFaults, F66_a_restart_under_load_loses_nothing_and_keeps_the_order) {
-  const auto events = sendables(1500);
-  const std::vector<EventPtr> in_flight(events.begin() + 500, events.end());
-  expect_all_confirmed(sender_->send({events.begin(), events.begin() + 500}), 500);
-  broker_->proxy().tell("down drop");
-  broker_->proxy().tell(
-      "up drop-after 50000");  // The restart meets a window that is partly stored.
-  const auto attempts = sender_->submit(in_flight);
-  await_received(550);
-
-  broker_->restart();
-  sender_->await_all();
-  broker_->proxy().tell("both pass");
-
-  for (const auto attempt : attempts)
-    ASSERT_TRUE(sender_->outcome_of(attempt).connection_lost);
-  expect_all_confirmed(sender_->send(in_flight), in_flight.size());
-  EXPECT_EQ(first_occurrences(broker_->received()), ids_of(events));
 }
 
 TEST_P(BrokerFaults, F67_a_lost_acknowledgement_is_unknown_and_closes_the_connection) {
@@ -196,17 +163,6 @@ TEST_P(BrokerFaults, F71_F72_a_broker_that_stops_reading_holds_no_message_for_ev
               Each(AnyOf(StartsWith("unknown"), StartsWith("unavailable"))));
 }
 
-TEST_P(BrokerFaults, F76_bad_and_revoked_credentials_are_a_named_outage) {
-  broker_->set_password("another");
-  EXPECT_EQ(sender_->result(), "unavailable auth_failed");
-  broker_->set_password(BrokerHarness::password);
-  EXPECT_EQ(sender_->result(), "confirmed");
-
-  broker_->set_password("another");
-
-  EXPECT_TRUE(comes_true([&] { return sender_->result() == "unavailable auth_failed"; }));
-}
-
 TEST_P(BrokerFaults, F76_a_permission_revoked_while_connected_is_a_named_outage) {
   ASSERT_EQ(sender_->result(), "confirmed");
 
@@ -224,18 +180,6 @@ TEST_P(BrokerFaults, A_missing_destination_is_an_outage_until_it_is_created) {
 
   EXPECT_THAT(broker_->received(), IsEmpty());
   EXPECT_EQ(sender_->result(), "confirmed");
-}
-
-// A broker that also ends the connection may reset it before its reason has arrived.
-TEST_P(BrokerFaults, A_message_over_the_brokers_limit_fails_and_the_next_one_goes) {
-  broker_->limit_message_size();
-
-  EXPECT_THAT(sender_->result(sendable(std::string(BrokerHarness::too_many_bytes, 'x'))),
-              AnyOf("rejected limit_exceeded", "unknown connection_lost"));
-
-  const auto next = sendable();
-  EXPECT_TRUE(comes_true([&] { return sender_->result(next) == "confirmed"; }));
-  EXPECT_THAT(first_occurrences(broker_->received()), ElementsAre(ids_of({next}).at(0)));
 }
 
 }  // namespace

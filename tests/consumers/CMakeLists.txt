@@ -8,6 +8,12 @@ postrider_test_library(test_receiver_program
     effect_log.hpp effect_log.cpp
     receiver_program.hpp receiver_program.cpp
   DEPENDS engine store_sqlite postrider_dep_sqlite3)
+if(TARGET postrider_store_postgres AND TARGET postrider_store_mariadb)
+  target_compile_definitions(postrider_test_receiver_program PRIVATE WITH_DATABASE_SERVERS)
+  target_link_libraries(postrider_test_receiver_program
+    PRIVATE postrider::store_postgres postrider::store_mariadb postrider_dep_libpq
+            postrider_dep_libmariadb)
+endif()
 
 postrider_suite(test_consumer_suite
   SOURCES consumer_suite.hpp consumer_suite.cpp
@@ -23,7 +29,15 @@ if(TARGET postrider_consumer_amqp)
     LABEL consumers
     SOURCES amqp_consumer_test.cpp
     DEPENDS consumer_amqp publisher_amqp test_consumer_suite test_rabbitmq
-    PROPERTIES ${POSTRIDER_RABBITMQ_TEST_PROPERTIES})
+    ONE_PROCESS ON)
+  set_property(TEST amqp_consumer_test APPEND PROPERTY LABELS chaos)
+  postrider_use_servers(amqp_consumer_test rabbitmq)
+  if(TARGET postrider_store_postgres AND TARGET postrider_store_mariadb)
+    target_compile_definitions(amqp_consumer_test PRIVATE WITH_DATABASE_SERVERS)
+    target_link_libraries(amqp_consumer_test
+      PRIVATE postrider::test_postgres_database postrider::test_mariadb_database)
+    postrider_use_servers(amqp_consumer_test postgres mariadb)
+  endif()
   add_dependencies(amqp_consumer_test amqp-receiver)
 endif()
 

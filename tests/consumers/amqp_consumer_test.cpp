@@ -7,6 +7,8 @@
 
 #include <postrider/publisher/amqp.hpp>
 
+#include "backends/mariadb_database.hpp"
+#include "backends/postgres_database.hpp"
 #include "consumers/consumer_suite.hpp"
 #include "consumers/effect_log.hpp"
 #include "consumers/running_receiver.hpp"
@@ -61,6 +63,28 @@ std::unique_ptr<ConsumerHarness> make_harness() {
 INSTANTIATE_TEST_SUITE_P(Amqp, ConsumerConformance,
                          ::testing::Values(ConsumerBackend{"classic", make_harness}),
                          ::testing::PrintToStringParamName());
+
+#ifdef WITH_DATABASE_SERVERS
+template <class Database>
+ConsumerBackend with_inbox_in(const std::string& kind, std::string (*why_missing)()) {
+  const auto make_database = [kind] {
+    const auto database = std::make_shared<Database>();
+    const auto column = [database](const std::string& sql) {
+      return database->open_session()->rows(sql);
+    };
+    column("CREATE TABLE effects (n SERIAL, aggregate TEXT, payload TEXT)");
+    return ServiceDatabase{
+        kind + " " + std::to_string(database->server().port()) + " " + database->name(), column};
+  };
+  return {kind, [=] { return why_missing().empty() ? make_harness() : nullptr; }, make_database};
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    AmqpWithInboxIn, ConsumerConformance,
+    ::testing::Values(with_inbox_in<PostgresDatabase>("postgres", why_no_postgres),
+                      with_inbox_in<MariadbDatabase>("mariadb", why_no_mariadb)),
+    ::testing::PrintToStringParamName());
+#endif
 
 class AmqpReceiver : public ::testing::Test {
  protected:

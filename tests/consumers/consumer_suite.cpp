@@ -89,12 +89,13 @@ class Member {
 /// Receivers as processes, on one database.
 class Service {
  public:
-  explicit Service(ConsumerHarness& harness) : program_(harness.program()) { log_.create(); }
+  explicit Service(ConsumerHarness& harness) : program_(harness.program()) {}
 
   std::unique_ptr<ChildProcess> start(const std::string& victim = "",
                                       const std::string& dies = "") {
-    const Environment environment{
-        {"RECEIVER_DATABASE", log_.path()}, {"RECEIVER_VICTIM", victim}, {"RECEIVER_DIES", dies}};
+    const Environment environment{{"RECEIVER_DATABASE", database_.address},
+                                  {"RECEIVER_VICTIM", victim},
+                                  {"RECEIVER_DIES", dies}};
     return std::make_unique<ChildProcess>(program_, environment, folder_.file("output"));
   }
   void run_to_death(const std::string& victim, const std::string& dies) {
@@ -105,18 +106,19 @@ class Service {
   [[nodiscard]] bool reaches(std::size_t effects) const {
     return comes_true([&] {
       std::this_thread::sleep_for(milliseconds(10));  // Each look opens the database.
-      return log_.payloads().size() >= effects;
+      return payloads().size() >= effects;
     });
   }
   [[nodiscard]] std::string output() const {
     std::ifstream file(folder_.file("output"));
     return {std::istreambuf_iterator<char>(file), {}};
   }
-  [[nodiscard]] const EffectLog& log() const { return log_; }
+  [[nodiscard]] Texts column(const std::string& sql) const { return database_.column(sql); }
+  [[nodiscard]] Texts payloads() const { return column("SELECT payload FROM effects ORDER BY n"); }
 
  private:
   TemporaryFolder folder_{"receiver"};
-  EffectLog log_{folder_.file("app.db")};
+  ServiceDatabase database_ = ConsumerConformance::GetParam().make_database();
   Texts program_;
 };
 
@@ -235,17 +237,16 @@ Texts kill_and_recover(ConsumerHarness& harness, const std::string& point) {
   Service service(harness);
   publish(harness, {"a", "b"});
   service.run_to_death("b", point);
-  auto left = service.log().payloads();
-  EXPECT_EQ(service.log().column("SELECT 1 FROM inbox_receipts").size(), left.size());
+  auto left = service.payloads();
+  EXPECT_EQ(service.column("SELECT 1 FROM inbox_receipts").size(), left.size());
 
   const auto successor = service.start();
   EXPECT_TRUE(service.reaches(2)) << service.output();
   publish(harness, {"c"});
   EXPECT_TRUE(service.reaches(3)) << service.output();
 
-  EXPECT_THAT(service.log().payloads(), ElementsAre("a", "b", "c"));
-  EXPECT_THAT(service.log().column("SELECT id FROM inbox_messages WHERE status = 'failed'"),
-              IsEmpty());
+  EXPECT_THAT(service.payloads(), ElementsAre("a", "b", "c"));
+  EXPECT_THAT(service.column("SELECT id FROM inbox_messages WHERE status = 'failed'"), IsEmpty());
   return left;
 }
 
@@ -266,7 +267,7 @@ TEST_P(ConsumerConformance, F165_a_message_that_kills_its_receiver_becomes_a_dea
   Service service(*harness_);
   publish(*harness_, {"killer"});
   const auto dead_letters = [&] {
-    return service.log().column("SELECT failure_code FROM inbox_messages WHERE status = 'failed'");
+    return service.column("SELECT failure_code FROM inbox_messages WHERE status = 'failed'");
   };
 
   // One crash before it is suspected, and one for each of its two attempts.
@@ -281,7 +282,7 @@ TEST_P(ConsumerConformance, F165_a_message_that_kills_its_receiver_becomes_a_dea
 
   EXPECT_GE(crashes, 2);
   EXPECT_THAT(dead_letters(), Contains("receiver_crashed"));
-  EXPECT_THAT(service.log().payloads(), IsEmpty());
+  EXPECT_THAT(service.payloads(), IsEmpty());
 }
 
 TEST_P(ConsumerConformance, Two_receivers_keep_the_order_of_each_aggregate_when_one_is_killed) {
@@ -302,14 +303,20 @@ TEST_P(ConsumerConformance, Two_receivers_keep_the_order_of_each_aggregate_when_
   ASSERT_TRUE(service.reaches(events.size())) << service.output();
   EXPECT_TRUE(comes_true([&] { return one->running() != other->running(); }));
   for (const auto& order : orders) {
-    auto effects = service.log().column(
+    const auto effects = service.column(
         "SELECT substr(payload, 2) FROM effects WHERE aggregate = '" + order + "' ORDER BY n");
-    if (!GetParam().ordered_group) std::sort(effects.begin(), effects.end());
     EXPECT_EQ(effects, steps) << "order " << order;
   }
 }
 
 }  // namespace
+
+ServiceDatabase sqlite_service_database() {
+  const auto folder = std::make_shared<TemporaryFolder>("service");
+  const EffectLog log(folder->file("app.db"));
+  log.create();
+  return {log.path(), [folder, log](const std::string& sql) { return log.column(sql); }};
+}
 
 Event event_of_order(const std::string& order, const std::string& payload) {
   static const auto random = system_random();
@@ -345,8 +352,8 @@ void ConsumerConformance::SetUp() {
   harness_ = GetParam().make();
   if (harness_) return;
   // NOLINTNEXTLINE(concurrency-mt-unsafe)
-  if (std::getenv("CI") != nullptr) FAIL() << "the broker is not installed";
-  GTEST_SKIP() << "the broker is not installed";
+  if (std::getenv("CI") != nullptr) FAIL() << "a server is not installed";
+  GTEST_SKIP() << "a server is not installed";
 }
 
 }  // namespace postrider::testing

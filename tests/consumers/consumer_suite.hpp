@@ -34,13 +34,20 @@ class ConsumerHarness {
   [[nodiscard]] virtual std::vector<std::string> program() = 0;
 };
 
+/// The receivers' migrated database, with a table `effects (n, aggregate, payload)`.
+struct ServiceDatabase {
+  std::string address;  ///< see receiver_program.cpp
+  /// The first column of each row. The database lasts as long as this function.
+  std::function<std::vector<std::string>(const std::string& sql)> column;
+};
+
+[[nodiscard]] ServiceDatabase sqlite_service_database();
+
 struct ConsumerBackend {
   std::string name;
-  /// Returns null when the broker is not installed.
+  /// Returns null when the broker or the database is not installed.
   std::function<std::unique_ptr<ConsumerHarness>()> make;
-  /// Whether an aggregate stays with one member of the group at a time, and its unacknowledged
-  /// messages reach the next member before their successors.
-  bool ordered_group = true;
+  std::function<ServiceDatabase()> make_database = sqlite_service_database;
 
   friend std::ostream& operator<<(std::ostream& out, const ConsumerBackend& backend) {
     return out << backend.name;

@@ -41,9 +41,13 @@ std::vector<std::string> EffectLog::column(const std::string& sql) const {
   return run(connect().get(), sql);
 }
 
+std::string EffectLog::insert_of(const ReceivedEvent& event) {
+  return "INSERT INTO effects (aggregate, payload) VALUES ('" +
+         event.aggregate.value_or(Aggregate()).id + "', '" + event.payload + "')";
+}
+
 Result<void> EffectLog::write(sqlite3* database, const ReceivedEvent& event) {
-  run(database, "INSERT INTO effects (aggregate, payload) VALUES ('" +
-                    event.aggregate.value_or(Aggregate()).id + "', '" + event.payload + "')");
+  run(database, insert_of(event));
   return {};
 }
 

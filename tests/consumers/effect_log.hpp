@@ -24,6 +24,7 @@ class EffectLog {
     return column("SELECT payload FROM effects ORDER BY n");
   }
 
+  [[nodiscard]] static std::string insert_of(const ReceivedEvent& event);
   static Result<void> write(sqlite3* database, const ReceivedEvent& event);
 
  private:

@@ -1,6 +1,6 @@
 #include <mariadb/mysql.h>
 
-#include <atomic>
+#include <stdexcept>
 
 #include <postrider/store/inbox.hpp>
 
@@ -12,7 +12,10 @@ namespace {
 
 class OnMariadb final : public ReceiverDatabase {
  public:
-  OnMariadb() { column("CREATE TABLE effects (n SERIAL, payload TEXT)"); }
+  explicit OnMariadb(Server server)
+      : own_server_(server == Server::own ? std::make_unique<MariadbServer>() : nullptr) {
+    column("CREATE TABLE effects (n SERIAL, payload TEXT)");
+  }
 
   InboxStoreFactory stores(Verdict verdict) override {
     return mariadb_inbox_store([this] { return connect(); },
@@ -29,26 +32,26 @@ class OnMariadb final : public ReceiverDatabase {
   std::vector<std::string> column(const std::string& sql) override {
     return database_.open_session()->rows(sql);
   }
-  void set_down(bool down) override {
-    down_ = down;
-    if (down) database_.end_sessions();
-  }
+  void set_down(bool down) override { down ? own_server_->kill() : own_server_->start(); }
 
  private:
   [[nodiscard]] std::shared_ptr<MYSQL> connect() const {
-    if (down_) return nullptr;
-    const std::shared_ptr<MariadbSession> session = database_.open_session();
-    return {session, static_cast<MYSQL*>(session->handle())};
+    try {
+      const std::shared_ptr<MariadbSession> session = database_.open_session();
+      return {session, static_cast<MYSQL*>(session->handle())};
+    } catch (const std::runtime_error&) {
+      return nullptr;
+    }
   }
 
-  MariadbDatabase database_;
-  std::atomic<bool> down_ = false;
+  std::unique_ptr<MariadbServer> own_server_;
+  MariadbDatabase database_{{}, own_server_.get()};
 };
 
 }  // namespace
 
-std::unique_ptr<ReceiverDatabase> make_receiver_database() {
-  return lacks_mariadb() ? nullptr : std::make_unique<OnMariadb>();
+std::unique_ptr<ReceiverDatabase> make_receiver_database(ReceiverDatabase::Server server) {
+  return lacks_mariadb() ? nullptr : std::make_unique<OnMariadb>(server);
 }
 
 }  // namespace postrider::testing

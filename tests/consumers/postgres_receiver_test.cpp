@@ -15,7 +15,10 @@ namespace {
 
 class OnPostgres final : public ReceiverDatabase {
  public:
-  OnPostgres() { column("CREATE TABLE effects (n serial, payload text)"); }
+  explicit OnPostgres(Server server)
+      : own_server_(server == Server::own ? std::make_unique<PostgresServer>() : nullptr) {
+    column("CREATE TABLE effects (n serial, payload text)");
+  }
 
   InboxStoreFactory stores(Verdict verdict) override {
     return postgres_inbox_store(
@@ -34,15 +37,11 @@ class OnPostgres final : public ReceiverDatabase {
   std::vector<std::string> column(const std::string& sql) override {
     return database_.open_session()->rows(sql);
   }
-  void set_down(bool down) override {
-    if (down) database_.end_sessions();
-    PostgresSession(database_.server().conninfo("postgres"))
-        .run("ALTER DATABASE " + database_.name() + " ALLOW_CONNECTIONS " +
-             (down ? "false" : "true"));
-  }
+  void set_down(bool down) override { down ? own_server_->stop_immediate() : own_server_->start(); }
 
  private:
-  PostgresDatabase database_;
+  std::unique_ptr<PostgresServer> own_server_;
+  PostgresDatabase database_{{}, own_server_.get()};
 };
 
 // [billing]
@@ -92,8 +91,8 @@ TEST(ConsumingPage, Its_receiver_writes_invoices_and_sets_aside_what_the_databas
 
 }  // namespace
 
-std::unique_ptr<ReceiverDatabase> make_receiver_database() {
-  return lacks_postgres() ? nullptr : std::make_unique<OnPostgres>();
+std::unique_ptr<ReceiverDatabase> make_receiver_database(ReceiverDatabase::Server server) {
+  return lacks_postgres() ? nullptr : std::make_unique<OnPostgres>(server);
 }
 
 }  // namespace postrider::testing

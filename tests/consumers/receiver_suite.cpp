@@ -27,7 +27,7 @@ Deadline soon() {
 class Receiving : public ::testing::Test {
  protected:
   void SetUp() override {
-    database_ = make_receiver_database();
+    database_ = make_receiver_database(ReceiverDatabase::Server::shared);
     if (database_) {
       operations_ = database_->operations();
     } else if (!IsSkipped()) {
@@ -205,6 +205,7 @@ TEST_F(Receiving, Unexpected_versions_are_rejected_until_a_person_overrules_that
 }
 
 TEST_F(Receiving, F164_while_the_database_is_down_nothing_is_taken_acknowledged_or_blamed) {
+  database_ = make_receiver_database(ReceiverDatabase::Server::own);
   options_.prefetch = 10'000;
   options_.retry_delays = {};
   options_.poll_interval = std::chrono::hours(1);  // so that a message meets the outage

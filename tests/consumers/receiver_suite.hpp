@@ -17,6 +17,8 @@ class ReceiverDatabase {
  public:
   using Verdict = std::function<Result<void>(const ReceivedEvent&)>;
 
+  enum class Server : bool { shared, own };
+
   virtual ~ReceiverDatabase() = default;
 
   /// Its handler inserts the payload into `effects`, and then returns what `verdict` says.
@@ -24,11 +26,12 @@ class ReceiverDatabase {
   [[nodiscard]] virtual std::unique_ptr<InboxOperations> operations() = 0;
   /// Runs a statement of at most one column.
   virtual std::vector<std::string> column(const std::string& sql) = 0;
-  /// Makes the database useless for receivers, or mends it.
+  /// Crashes the server, or starts it again. Requires: `Server::own`.
   virtual void set_down(bool down) = 0;
 };
 
 /// Defined by the test program. Null, and the test skipped or failed, when there is no server.
-[[nodiscard]] std::unique_ptr<ReceiverDatabase> make_receiver_database();
+[[nodiscard]] std::unique_ptr<ReceiverDatabase> make_receiver_database(
+    ReceiverDatabase::Server server);
 
 }  // namespace postrider::testing

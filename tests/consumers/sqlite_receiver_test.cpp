@@ -33,7 +33,7 @@ class OnSqlite final : public ReceiverDatabase {
 
 }  // namespace
 
-std::unique_ptr<ReceiverDatabase> make_receiver_database() {
+std::unique_ptr<ReceiverDatabase> make_receiver_database(ReceiverDatabase::Server /*server*/) {
   return std::make_unique<OnSqlite>();
 }
 

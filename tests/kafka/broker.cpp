@@ -25,11 +25,11 @@ controller.quorum.voters=1@127.0.0.1:{controller}
 controller.listener.names=CONTROLLER
 inter.broker.listener.name=DIRECT
 listeners=DIRECT://127.0.0.1:{direct},PROXIED://127.0.0.1:{proxied},\
-  SECURED://127.0.0.1:{secured},CONTROLLER://127.0.0.1:{controller}
+  SECURED://127.0.0.1:{secured},NAMED://127.0.0.1:{named},CONTROLLER://127.0.0.1:{controller}
 advertised.listeners=DIRECT://127.0.0.1:{direct},PROXIED://127.0.0.1:{proxy},\
-  SECURED://localhost:{secured}
+  SECURED://localhost:{secured},NAMED://broker.test:{named_proxy}
 listener.security.protocol.map=DIRECT:PLAINTEXT,PROXIED:PLAINTEXT,SECURED:SASL_SSL,\
-  CONTROLLER:PLAINTEXT
+  NAMED:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
 
 ssl.keystore.type=PEM
 ssl.keystore.location={keystore}
@@ -40,6 +40,9 @@ sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512
 listener.name.secured.plain.sasl.jaas.config=\
   org.apache.kafka.common.security.plain.PlainLoginModule required user_relay="sesame";
 listener.name.secured.scram-sha-512.sasl.jaas.config=\
+  org.apache.kafka.common.security.scram.ScramLoginModule required;
+listener.name.named.sasl.enabled.mechanisms=SCRAM-SHA-512
+listener.name.named.scram-sha-512.sasl.jaas.config=\
   org.apache.kafka.common.security.scram.ScramLoginModule required;
 
 auto.create.topics.enable=false
@@ -124,6 +127,7 @@ std::string KafkaBroker::settings() {
                      fmt::arg("direct", direct_port_), fmt::arg("proxied", proxied_port_),
                      fmt::arg("secured", secured_port_), fmt::arg("controller", controller_port_),
                      fmt::arg("proxy", proxy_.port()), fmt::arg("keystore", keystore),
+                     fmt::arg("named", named_port_), fmt::arg("named_proxy", named_proxy_.port()),
                      fmt::arg("ca", authority_.ca_file()));
 }
 
@@ -131,7 +135,8 @@ void KafkaBroker::format_storage() const {
   ChildProcess tool(
       java(folder_.path(), {"kafka.tools.StorageTool", "format", "--cluster-id",
                             "cG9zdHJpZGVyLXRlc3RzLg", "--config", folder_.file("server.properties"),
-                            "--add-scram", "SCRAM-SHA-512=[name=relay,password=sesame]"}),
+                            "--add-scram", "SCRAM-SHA-512=[name=relay,password=sesame]",
+                            "--add-scram", "SCRAM-SHA-512=[name=named,password=s3cret]"}),
       {}, folder_.file("log"));
   if (tool.wait(start_patience) != 0) throw std::runtime_error("cannot format Kafka: " + log());
 }
@@ -142,7 +147,7 @@ void KafkaBroker::start() {
                    Environment{}, folder_.file("log"));
   // A KRaft broker opens its ports last, when it has recovered its logs and is unfenced.
   const auto deadline = Deadline::after(start_patience);
-  for (const int port : {direct_port_, proxied_port_, secured_port_}) {
+  for (const int port : {direct_port_, proxied_port_, secured_port_, named_port_}) {
     while (close(connect_to_loopback(port)) != 0) {
       if (!process_->running() || deadline.passed()) {
         throw std::runtime_error("Kafka did not start: " + log());
@@ -201,6 +206,15 @@ void KafkaBroker::grow_topic(const std::string& topic, int partitions) {
     rd_kafka_NewPartitions_destroy(request);
   });
   end_offset(topic, partitions - 1);
+}
+
+void KafkaBroker::set_password(const std::string& user, const std::string& password) const {
+  ChildProcess tool(
+      java(folder_.path(), {"kafka.admin.ConfigCommand", "--bootstrap-server", servers(), "--alter",
+                            "--entity-type", "users", "--entity-name", user, "--add-config",
+                            "SCRAM-SHA-512=[password=" + password + "]"}),
+      {}, folder_.file("log"));
+  if (tool.wait(start_patience) != 0) throw std::runtime_error("cannot set a password: " + log());
 }
 
 void KafkaBroker::set_down(bool down) {

@@ -36,6 +36,10 @@ class KafkaBroker final : public TestCluster {
   /// The listener that requires TLS, a client certificate and a login, with all that it needs.
   [[nodiscard]] KafkaCluster secured() const;
   [[nodiscard]] ChaosProxy& proxy() { return proxy_; }
+  /// Before a listener that is advertised as "broker.test" and requires a login, without TLS: the
+  /// user "named", at first with the password "s3cret".
+  [[nodiscard]] ChaosProxy& named_proxy() { return named_proxy_; }
+  void set_password(const std::string& user, const std::string& password) const;
   /// SIGKILL; the log stays.
   void kill() { process_.reset(); }
   /// Does nothing when it is running.
@@ -55,6 +59,8 @@ class KafkaBroker final : public TestCluster {
   int controller_port_ = free_port();
   ChaosProxy proxy_{proxied_port_};
   std::optional<ChildProcess> process_;
+  int named_port_ = free_port();
+  ChaosProxy named_proxy_{named_port_};
 };
 
 /// The broker of this process, running and with every fault lifted. Where there can be none it is

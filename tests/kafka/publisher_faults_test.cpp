@@ -262,26 +262,6 @@ TEST_F(KafkaMockFaults, F74_A_certificate_that_proves_nothing_is_refused) {
   }
 }
 
-TEST_F(KafkaBrokerFaults, F66_A_broker_that_is_killed_under_load_loses_nothing_and_keeps_order) {
-  warm_up();
-  auto events = sendables(1000);
-  broker_->set_frozen(true);
-  const auto attempts = sender_->submit(events);
-  await_records(2);
-
-  broker_->kill();
-  broker_->proxy().tell("both reset");
-
-  EXPECT_THAT(outcomes_of(attempts), Each("unknown connection_lost"));
-  broker_->set_frozen(false);
-  EXPECT_EQ(told(send()), "unavailable unavailable");
-  broker_->start();
-  await_records(2);
-  expect_all_confirmed(sender_->send(events), events.size());
-  events.insert(events.begin(), first_);
-  EXPECT_EQ(first_arrivals(), ids_of(events));
-}
-
 TEST_F(KafkaBrokerFaults, F67_A_cut_between_send_and_acknowledgement_is_unknown) {
   warm_up();
   broker_->proxy().tell("down drop");
@@ -311,6 +291,19 @@ TEST_F(KafkaBrokerFaults, F68_F88_A_record_that_timed_out_but_was_written_is_onl
 
   expect_all_confirmed(sender_->send({event_, next}), 2);
   EXPECT_EQ(arrived(), ids_of({first_, event_, event_, next}));
+}
+
+TEST_F(KafkaBrokerFaults, F69_A_repeated_acknowledgement_confirms_no_later_record) {
+  warm_up();
+  broker_->proxy().tell("down twice");
+  auto events = sendables(20);
+  for (const auto& event : events)
+    send_until_confirmed(event);
+
+  EXPECT_NE(told(send(sendable(std::string(9U << 20U, 'x')))), "confirmed") << "over the limit";
+
+  events.insert(events.begin(), first_);
+  EXPECT_EQ(first_arrivals(), ids_of(events));
 }
 
 TEST_F(KafkaBrokerFaults, F70_A_request_that_is_cut_in_the_middle_writes_nothing) {

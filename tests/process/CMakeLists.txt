@@ -3,6 +3,10 @@ postrider_test_library(test_drain_run
   SOURCES drain_run.hpp drain_run.cpp patience.hpp
   DEPENDS base checker test_program)
 
+add_library(postrider_fake_resolver MODULE fake_resolver.cpp)
+postrider_compile_flags(postrider_fake_resolver)
+target_link_libraries(postrider_fake_resolver PRIVATE ${CMAKE_DL_LIBS})
+
 if(TARGET postrider AND TARGET postrider_store_sqlite)
   postrider_test(relay_kill_test
     LABEL process
@@ -33,10 +37,6 @@ if(TARGET postrider AND TARGET postrider_store_postgres AND TARGET postrider_pub
     SOURCES relay_line.hpp relay_line.cpp
     DEPENDS test_drain_run test_postgres_database test_rabbitmq)
 
-  add_library(postrider_fake_resolver MODULE fake_resolver.cpp)
-  postrider_compile_flags(postrider_fake_resolver)
-  target_link_libraries(postrider_fake_resolver PRIVATE ${CMAKE_DL_LIBS})
-
   # Tests of relays between both servers; one at a time, as they stop and restart them.
   foreach(source IN ITEMS
       database_trouble_test.cpp
@@ -60,6 +60,7 @@ if(TARGET postrider AND TARGET postrider_store_postgres AND TARGET postrider_pub
       RESOURCE_LOCK rabbitmq
       ENVIRONMENT "POSTRIDER_TEST_POSTGRES=${POSTRIDER_POSTGRES_FOLDER};POSTRIDER_TEST_RABBITMQ=${POSTRIDER_RABBITMQ_FOLDER}")
   endforeach()
+  set_property(TEST relay_destination_test APPEND PROPERTY LABELS chaos)
 endif()
 
 if(TARGET postrider_store_postgres AND TARGET postrider_engine

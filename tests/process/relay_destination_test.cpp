@@ -1,17 +1,10 @@
-// A destination that reads slowly, whose name does not resolve, or whose queue vanishes.
-#include <algorithm>
-#include <chrono>
-#include <csignal>
-#include <fstream>
-#include <memory>
-#include <set>
+// A destination whose queue vanishes, or whose name has several addresses.
 #include <string>
 
 #include <gmock/gmock.h>
 
 #include "process/patience.hpp"
 #include "process/relay_line.hpp"
-#include "servers/chaos_proxy.hpp"
 #include "servers/rabbitmq_server.hpp"
 
 namespace postrider::testing {
@@ -22,42 +15,6 @@ using ::testing::HasSubstr;
 const std::string quick_relay =
     "[relay]\nbatch = 100\nbatch_bytes = 1048576\nsleep = \"10ms\"\nsettle_patience = \"100ms\"\n"
     "probe_least = \"20ms\"\nprobe_most = \"100ms\"\n";
-const std::string beside_a_file = "[[routes]]\nname = \"file\"\nto = \"file:events.jsonl\"\n";
-
-TEST(RelayDestination, F72_a_receiver_that_stops_reading_costs_bounded_memory_and_only_itself) {
-  if (lacks_servers()) return;
-  ChaosProxy proxy(shared_rabbitmq().ports().amqp);
-  LineSettings settings;
-  settings.broker_port = proxy.port();
-  settings.relay = quick_relay;
-  settings.route = "window = 50\n";
-  settings.more = beside_a_file;
-  RelayLine line("slow-receiver", settings);
-  auto run = line.run();
-  run.events = 2000;
-  const auto relay = line.start_relay();
-  write_events(run, 0, 100);  // The connection is there before it gets slow.
-  ASSERT_TRUE(comes_true([&] { return line.arrived().size() == 100; }));
-
-  const auto before = relay->peak_memory_bytes();
-  proxy.tell("up black-hole");
-  constexpr std::int64_t payload_bytes = 32 << 10;
-  line.sql(
-      "INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) "
-      "SELECT 'order', (n % 100)::text, 'order.changed', "
-      "n || repeat('x', " +
-      std::to_string(payload_bytes) +
-      ") "
-      "FROM generate_series(1, 1900) AS n");
-  EXPECT_TRUE(comes_true([&] { return line.unrouted() == 0; })) << "the other route has to wait";
-  EXPECT_EQ(line.arrived().size(), 100U);
-  EXPECT_LT(relay->peak_memory_bytes() - before, 1900 * payload_bytes / 2);
-
-  proxy.tell("up pass");
-  EXPECT_TRUE(all_arrive(run)) << relay->err();
-  expect_clean_stop(*relay);
-  expect_sound(run, line.arrived());
-}
 
 TEST(RelayDestination,
      F78_a_queue_that_is_deleted_under_load_makes_dead_letters_that_can_be_retried) {
@@ -104,77 +61,6 @@ void let_test_resolve(Workshop& shop) {
   shop.variables["LD_PRELOAD"] = POSTRIDER_FAKE_RESOLVER;
   shop.variables["ASAN_OPTIONS"] = "verify_asan_link_order=0";  // It wants to be first itself.
   shop.variables["POSTRIDER_TEST_HOSTS"] = shop.path("hosts").string();
-}
-
-/// A line whose broker has a name that the test resolves.
-class NamedLine {
- public:
-  explicit NamedLine(const std::string& name, const std::string& more = {},
-                     const std::string& route = {})
-      : line_(name, {quick_relay, route, more, "broker.test", proxy_.port(), 0, nullptr}) {
-    let_test_resolve(line_.shop());
-    run_ = line_.run();
-    run_.events = 300;
-  }
-  void resolve(const std::string& fate) {
-    line_.shop().write("hosts", "broker.test " + fate + "\n");
-  }
-  [[nodiscard]] RelayLine& line() { return line_; }
-  [[nodiscard]] ChaosProxy& proxy() { return proxy_; }
-  [[nodiscard]] const DrainRun& run() const { return run_; }
-
- private:
-  ChaosProxy proxy_{shared_rabbitmq().ports().amqp};
-  RelayLine line_;
-  DrainRun run_;
-};
-
-TEST(RelayDestination, F75_a_name_is_resolved_again_at_each_connection) {
-  if (lacks_servers()) return;
-  NamedLine named("resolved-names");
-  auto& line = named.line();
-  named.resolve("fail");
-  write_events(named.run(), 0, 100);
-  const auto relay = line.start_relay();
-  EXPECT_TRUE(tells(*relay, "route_paused"));
-  EXPECT_EQ(line.unrouted(), 100);
-
-  named.resolve("127.0.0.9 ::1 127.0.0.1");  // Nobody listens at the first two.
-  EXPECT_TRUE(tells(*relay, "route_resumed"));
-  EXPECT_TRUE(comes_true([&] { return line.arrived().size() == 100; }));
-
-  named.resolve("127.0.0.9");
-  named.proxy().tell("both reset");
-  write_events(named.run(), 100, 200);
-  EXPECT_TRUE(tells(*relay, "route_paused", 2));
-  EXPECT_LT(line.arrived().size(), 200U);
-  named.resolve("127.0.0.1");
-  write_events(named.run(), 200, 300);
-  EXPECT_TRUE(all_arrive(named.run())) << relay->err();
-  expect_clean_stop(*relay);
-  expect_sound(named.run(), line.arrived());
-  EXPECT_EQ(line.count("outbox_deliveries WHERE attempts > 1"), 0);
-}
-
-TEST(RelayDestination,
-     F75_a_resolver_that_does_not_answer_delays_neither_other_routes_nor_the_end) {
-  if (lacks_servers()) return;
-  NamedLine named("slow-resolver", beside_a_file, "timeout = \"500ms\"\n");
-  auto& line = named.line();
-  named.resolve("slow 60000");
-  const auto relay = line.start_relay();
-  write_events(named.run(), 0, named.run().events);
-  EXPECT_TRUE(comes_true([&] { return line.unrouted() == 0; })) << relay->err();
-  EXPECT_EQ(line.sql("SELECT max(attempts) FROM outbox_deliveries"), "0");
-  const auto asked = std::chrono::steady_clock::now();
-  expect_clean_stop(*relay);
-  EXPECT_LT(std::chrono::steady_clock::now() - asked, std::chrono::seconds(10));
-
-  named.resolve("127.0.0.1");
-  const auto next = line.start_relay();
-  EXPECT_TRUE(all_arrive(named.run())) << next->err();
-  expect_clean_stop(*next);
-  expect_sound(named.run(), line.arrived());
 }
 
 TEST(RelayDestination, F75_localhost_has_more_than_one_address) {

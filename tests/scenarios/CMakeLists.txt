@@ -53,13 +53,7 @@ function(postrider_scenario_destination source publisher)
     SOURCES ${source}
     DEPENDS scenario_player ${publisher} ${column_DEPENDS}
     ONE_PROCESS ON)
-  set_property(TEST ${test} PROPERTY RESOURCE_LOCK ${column_FIXTURE})
-  foreach(fixture IN LISTS store_fixtures column_FIXTURE)
-    string(TOUPPER ${fixture} server)
-    set_property(TEST ${test} APPEND PROPERTY FIXTURES_REQUIRED ${fixture})
-    set_property(TEST ${test} APPEND
-                 PROPERTY ENVIRONMENT "POSTRIDER_TEST_${server}=${POSTRIDER_${server}_FOLDER}")
-  endforeach()
+  postrider_use_servers(${test} ${store_fixtures} ${column_FIXTURE})
 endfunction()
 
 postrider_scenario_destination(world_file.cpp publisher_file DEPENDS postrider_dep_json)

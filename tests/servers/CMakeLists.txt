@@ -1,5 +1,18 @@
 # Servers that tests start, and what they do to them.
 
+# Gives a ONE_PROCESS test the servers that CTest starts: postgres, mariadb, rabbitmq.
+function(postrider_use_servers test)
+  foreach(fixture IN LISTS ARGN)
+    string(TOUPPER ${fixture} server)
+    set_property(TEST ${test} APPEND PROPERTY FIXTURES_REQUIRED ${fixture})
+    set_property(TEST ${test} APPEND
+                 PROPERTY ENVIRONMENT "POSTRIDER_TEST_${server}=${POSTRIDER_${server}_FOLDER}")
+  endforeach()
+  if("rabbitmq" IN_LIST ARGN)
+    set_property(TEST ${test} APPEND PROPERTY RESOURCE_LOCK rabbitmq)
+  endif()
+endfunction()
+
 add_library(postrider_test_servers STATIC
   chaos_proxy.hpp chaos_proxy.cpp
   child_process.hpp child_process.cpp
@@ -73,6 +86,14 @@ if(POSTRIDER_HAS_REDIS)
     PUBLIC postrider::test_servers
     PRIVATE postrider_dep_hiredis)
 endif()
+
+foreach(broker IN ITEMS nats redis)
+  add_test(NAME ${broker}_script
+           COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/script_test.sh"
+                   "${PROJECT_SOURCE_DIR}/scripts/servers/${broker}" ${broker}-server)
+  set_tests_properties(${broker}_script PROPERTIES
+    LABELS process TIMEOUT 300 SKIP_RETURN_CODE 77 RESOURCE_LOCK server_scripts)
+endforeach()
 
 postrider_test(chaos_proxy_test
   LABEL process

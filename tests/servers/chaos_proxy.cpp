@@ -28,7 +28,16 @@ using std::chrono::milliseconds;
 // More than any socket buffer, so that a delayed stream is not also a throttled one.
 constexpr std::size_t most_waiting_bytes = 64U << 20U;
 
-enum class Mode : std::uint8_t { pass, delay, hold, black_hole, drop, drop_after, cut_after };
+enum class Mode : std::uint8_t {
+  pass,
+  delay,
+  hold,
+  black_hole,
+  drop,
+  drop_after,
+  cut_after,
+  twice
+};
 
 struct Behaviour {
   Mode mode = Mode::pass;
@@ -43,6 +52,7 @@ Behaviour parse_behaviour(const std::string& word, std::uint64_t number) {
   if (word == "drop") return {Mode::drop, 0};
   if (word == "drop-after") return {Mode::drop_after, number};
   if (word == "cut-after") return {Mode::cut_after, number};
+  if (word == "twice") return {Mode::twice, 0};
   throw std::runtime_error("no such command");
 }
 
@@ -121,6 +131,7 @@ class Direction {
   void take(std::string text) {
     const auto mode = behaviour_.mode;
     if (mode == Mode::drop) return;
+    if (mode == Mode::twice) text += text;
     if (mode == Mode::drop_after || mode == Mode::cut_after) {
       const auto allowed = std::min<std::uint64_t>(behaviour_.number, text.size());
       text.resize(allowed);

@@ -8,6 +8,7 @@
 ///
 ///   pass                 forward at once, which is how it begins
 ///   delay MS             forward each piece after MS milliseconds
+///   twice                forward each piece twice
 ///   hold                 keep everything until `release`
 ///   release              forward what was held, and pass from now on
 ///   black-hole           read nothing any more: the sender's buffers fill

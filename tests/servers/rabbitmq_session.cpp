@@ -53,14 +53,14 @@ std::vector<amqp_table_entry_t> table_of(const QueueArguments& arguments) {
   return entries;
 }
 
-StoredMessage stored(const amqp_basic_get_ok_t& got, const amqp_message_t& message) {
+StoredMessage stored(const amqp_bytes_t& routing_key, const amqp_message_t& message) {
   const auto& properties = message.properties;
   StoredMessage result;
   result.message_id = text_of(properties.message_id);
   result.type = text_of(properties.type);
   result.content_type = text_of(properties.content_type);
   result.app_id = text_of(properties.app_id);
-  result.routing_key = text_of(got.routing_key);
+  result.routing_key = text_of(routing_key);
   result.body = text_of(message.body);
   result.timestamp_s = properties.timestamp;
   result.delivery_mode = properties.delivery_mode;
@@ -170,9 +170,36 @@ std::vector<StoredMessage> RabbitmqSession::take_all(const std::string& queue) {
     if (amqp_read_message(state, channel, &message, 0).reply_type != AMQP_RESPONSE_NORMAL) {
       throw std::runtime_error("RabbitMQ broke off a message of " + queue);
     }
-    all.push_back(stored(*got, message));
+    all.push_back(stored(got->routing_key, message));
     amqp_destroy_message(&message);
     amqp_maybe_release_buffers(state);
+  }
+}
+
+// A stream tells its length only with a delay, so a marker is appended and read back.
+std::vector<StoredMessage> RabbitmqSession::read_stream(const std::string& queue) && {
+  static int markers = 0;
+  const std::string marker_type = "test.end-of-stream";
+  const auto marker = std::to_string(++markers);
+  send(queue, marker_type, marker);
+
+  const auto state = state_of(state_);
+  const QueueArguments from_the_start{{"x-stream-offset", "first"}};
+  auto arguments = table_of(from_the_start);
+  amqp_basic_qos(state, channel, 0, UINT16_MAX, 0);
+  amqp_basic_consume(state, channel, bytes_of(queue), amqp_empty_bytes, 0, 0, 0,
+                     {1, arguments.data()});
+  expect_success("let us read " + queue);
+  for (std::vector<StoredMessage> all;;) {
+    amqp_envelope_t envelope;
+    timeval patience{60, 0};
+    if (amqp_consume_message(state, &envelope, &patience, 0).reply_type != AMQP_RESPONSE_NORMAL) {
+      throw std::runtime_error("RabbitMQ broke off the stream " + queue);
+    }
+    const auto message = stored(envelope.routing_key, envelope.message);
+    amqp_destroy_envelope(&envelope);
+    if (message.type == marker_type && message.body == marker) return all;
+    if (message.type != marker_type) all.push_back(message);
   }
 }
 
