@@ -107,17 +107,6 @@ std::optional<ExitCode> open_destinations(const Session& session, Console& conso
   return std::nullopt;
 }
 
-// Opens the routes, and refuses jobs and schedules on a store that has none.
-std::optional<ExitCode> open_routes(const Session& session, Console& console,
-                                    Destinations& destinations) {
-  if (const auto failed = open_destinations(session, console, destinations)) return failed;
-  const auto& backend = session.backend();
-  if (backend.keeps_jobs || (!destinations.jobs && session.settings().schedules.empty())) {
-    return std::nullopt;
-  }
-  return console.fail("relay", backend.job_store()->check_schema(session.deadline()).error());
-}
-
 RelayStore open_relay_store(const Session& session) {
   const auto& backend = session.backend();
   if (backend.relay_store) return backend.relay_store(session.settings().read);
@@ -187,7 +176,7 @@ class RelayRun {
     summary_to_errors_ = destinations.standard_output;
     const auto& backend = session_.backend();
     // Jobs come from elsewhere, too, and every daemon ends those that are lost.
-    const bool keeps_jobs = backend.keeps_jobs && (options_.loop || destinations.jobs);
+    const bool keeps_jobs = options_.loop || destinations.jobs;
     RelayScaling scaling{std::move(store.waker), backend.roster ? backend.roster() : nullptr};
     return Relay(
         std::move(store.store), std::move(destinations.bindings), relay_options(), system_clock(),
@@ -208,7 +197,7 @@ class RelayRun {
   std::optional<ExitCode> reload(Daemon& daemon, Console& console) {
     Setup next{Session(database_), {}};
     auto failed = next.session.open(Needs::store_and_routes, console, overrides_of(options_));
-    if (!failed) failed = open_routes(next.session, console, next.destinations);
+    if (!failed) failed = open_destinations(next.session, console, next.destinations);
     if (!failed) failed = daemon.reload(console);
     if (!failed) successor_ = std::move(next);
     return failed;
@@ -327,7 +316,7 @@ ExitCode run_relay(const Options& options, Console& console) {
   if (const auto usable = store.store->check_schema(session.deadline()); !usable) {
     return console.fail("relay", usable.error());
   }
-  if (const auto failed = open_routes(session, console, setup.destinations)) return *failed;
+  if (const auto failed = open_destinations(session, console, setup.destinations)) return *failed;
   if (options.relay.loop)
     return run_daemon(options, std::move(setup), std::move(store), console, signals);
   return RelayRun(options, session, console, signals)

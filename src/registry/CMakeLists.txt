@@ -28,7 +28,6 @@ postrider_register_backend(runner_http POSTRIDER_REGISTRY_HTTP)
 postrider_library(registry
   SOURCES
     client_versions.cpp
-    jobless.hpp jobless.cpp
     redact.cpp
     registry.hpp registry.cpp
     runners.hpp runners.cpp

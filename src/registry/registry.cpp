@@ -17,8 +17,6 @@
 #include <postrider/store/sqlite.hpp>
 #include <postrider/store/table_readers.hpp>
 
-#include "registry/jobless.hpp"
-
 // Set by CMake for what this build holds.
 #ifndef POSTRIDER_REGISTRY_SQLITE
 #define POSTRIDER_REGISTRY_SQLITE 0
@@ -121,7 +119,6 @@ Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
                  [options] { return make_postgres_job_store(options); },
                  [options] { return make_postgres_job_operations(options); },
                  [options] { return make_postgres_schedule_store(options); },
-                 /*keeps_jobs=*/true,
                  std::bind_front(make_postgres_relay_store, options),
                  [options] { return make_postgres_source_setup(options); },
                  [options] { return make_postgres_roster(options); }};
@@ -151,10 +148,9 @@ Result<Backend> mariadb_backend([[maybe_unused]] const std::string& url, const S
                  [options] { return make_mariadb_doctor(options); },
                  [options] { return make_mariadb_table_reader(options); },
                  [options] { return make_mariadb_saga_store(options); },
-                 [] { return make_jobless_store("MariaDB"); },
-                 [] { return make_jobless_operations("MariaDB"); },
-                 [] { return make_jobless_schedules("MariaDB"); },
-                 false};
+                 [options] { return make_mariadb_job_store(options); },
+                 [options] { return make_mariadb_job_operations(options); },
+                 [options] { return make_mariadb_schedule_store(options); }};
 #else
   return Backend{};
 #endif

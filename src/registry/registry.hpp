@@ -57,7 +57,6 @@ struct Backend {
   std::function<std::unique_ptr<JobStore>()> job_store;
   std::function<std::unique_ptr<JobOperations>()> job_operations;
   std::function<std::unique_ptr<ScheduleStore>()> schedule_store;
-  bool keeps_jobs = true;  ///< false: the three above have no jobs or schedules and take none
   /// These three are empty where a relay can only poll, mark rows and stand by.
   std::function<RelayStore(const ReadOptions&)> relay_store = {};
   std::function<std::unique_ptr<SourceSetup>()> source_setup = {};

@@ -177,6 +177,13 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
       ../outbox/uninstantiated_suite.cpp
     DEPENDS test_mariadb_database store_conformance
     PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
+  postrider_test(mariadb_jobs_test
+    LABEL jobs
+    SOURCES mariadb_jobs_test.cpp
+    DEPENDS test_mariadb_database job_store_conformance job_operations_conformance
+            schedule_store_conformance
+    ONE_PROCESS ON)
+  postrider_use_servers(mariadb_jobs_test mariadb)
   postrider_test(mariadb_parts_test
     LABEL unit
     SOURCES mariadb_parts_test.cpp

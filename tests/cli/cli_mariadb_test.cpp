@@ -1,4 +1,6 @@
 // The program on MariaDB, from an empty database on.
+#include <csignal>
+
 #include <string>
 
 #include <gmock/gmock.h>
@@ -73,17 +75,27 @@ TEST(CliMariadb, The_doctor_finds_nothing_wrong_with_a_fresh_one_and_names_a_mis
   EXPECT_THAT(ill.out, HasSubstr("outbox_events_before_update"));
 }
 
-TEST(CliMariadb, Jobs_are_refused_and_not_lost_in_silence) {
+TEST(CliMariadb, The_event_of_a_schedule_becomes_a_job_that_a_worker_runs_and_a_hook_reports) {
   POSTRIDER_NEEDS_MARIADB();
   MariadbWorkshop work;
+  work.configure(R"(
+schedules = [{name = "yearly", cron = "@yearly", type = "ship"}]
+routes = [
+  {name = "ship", events = ["ship"], job = "Ship", queue = "shipping", completed_event = "shipped"},
+  {name = "log", events = ["shipped"], to = "file:out.jsonl"}]
+relay.sleep = "20ms"
+)");
   ASSERT_EQ(work.shop.run({"migrate"}).code, 0);
-  work.configure("[[routes]]\nname = \"ship\"\njob = \"Ship\"\nqueue = \"shipping\"\n");
+  const auto relay = work.shop.start({"relay", "--loop"});
+  const auto worker = work.shop.start({"worker", "--queue", "shipping", "--exec", "true"});
 
-  const auto relay = work.shop.run({"relay"});
+  const auto ran = work.shop.run({"schedule", "run", "yearly"});
 
-  EXPECT_NE(relay.code, 0);
-  EXPECT_THAT(relay.err, HasSubstr("MariaDB"));
-  EXPECT_THAT(relay.err, HasSubstr("PostgreSQL or SQLite"));
+  ASSERT_EQ(ran.code, 0) << ran.err;
+  EXPECT_TRUE(work.shop.will_hold("out.jsonl", "shipped")) << relay->err() << worker->err();
+  EXPECT_THAT(work.shop.run({"job", "list"}).out, HasSubstr("completed"));
+  worker->signal(SIGTERM);
+  EXPECT_EQ(worker->finish().code, 0);
 }
 
 TEST(CliMariadb, A_url_that_cannot_be_used_is_told_without_its_password) {

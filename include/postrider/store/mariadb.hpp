@@ -7,8 +7,11 @@
 #include <string>
 
 #include <postrider/diagnosis.hpp>
+#include <postrider/job_operations.hpp>
+#include <postrider/job_store.hpp>
 #include <postrider/operations.hpp>
 #include <postrider/purger.hpp>
+#include <postrider/schedule_store.hpp>
 #include <postrider/schema.hpp>
 #include <postrider/store.hpp>
 #include <postrider/target_store.hpp>
@@ -33,6 +36,9 @@ struct MariadbOptions {
 [[nodiscard]] std::unique_ptr<Migrator> make_mariadb_migrator(MariadbOptions options);
 [[nodiscard]] std::unique_ptr<Operations> make_mariadb_operations(MariadbOptions options);
 [[nodiscard]] std::unique_ptr<Purger> make_mariadb_purger(MariadbOptions options);
+[[nodiscard]] std::unique_ptr<JobStore> make_mariadb_job_store(MariadbOptions options);
+[[nodiscard]] std::unique_ptr<JobOperations> make_mariadb_job_operations(MariadbOptions options);
+[[nodiscard]] std::unique_ptr<ScheduleStore> make_mariadb_schedule_store(MariadbOptions options);
 /// Compares the server's clock with `clock`, which must outlive it.
 [[nodiscard]] std::unique_ptr<Doctor> make_mariadb_doctor(MariadbOptions options,
                                                           const Clock& clock = system_clock());

@@ -7,6 +7,17 @@ postrider_library(store_common
     hooks_codec.hpp hooks_codec.cpp
     inbox_messages.sql
     inbox_sql.hpp inbox_sql.cpp
+    jobs/due_jobs.hpp jobs/due_jobs.cpp
+    jobs/job_connection.hpp
+    jobs/job_operations.sql jobs/job_operations.cpp
+    jobs/job_query.hpp
+    jobs/job_recording.hpp jobs/job_recording.cpp
+    jobs/job_rows.hpp jobs/job_rows.cpp
+    jobs/job_store.cpp
+    jobs/job_taking.hpp jobs/job_taking.cpp
+    jobs/jobs.sql
+    jobs/schedule_store.cpp
+    jobs/schedules.sql
     listing_span.hpp listing_span.cpp
     outbox_writing.cpp
     query_inbox.hpp
@@ -16,6 +27,8 @@ postrider_library(store_common
     sql_inbox_operations.hpp sql_inbox_operations.cpp
     sql_inbox_store.hpp sql_inbox_store.cpp
     sql_target_store.hpp
+    statement_text.hpp
+    storable_text.hpp
     strings_codec.hpp strings_codec.cpp
     token_bucket.hpp
   DEPENDS base values

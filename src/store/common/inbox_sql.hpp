@@ -16,8 +16,6 @@
 #include <postrider/receiver_values.hpp>
 #include <postrider/result.hpp>
 
-#include "base/assert.hpp"
-
 namespace postrider::store::inbox {
 
 struct Bytes {
@@ -58,14 +56,5 @@ Result<void> advance_version(const Run& run, std::string_view consumer, std::str
 /// Names and values in turn, each as its length, a colon and its bytes. Not JSON, as the headers of
 /// a stranger's message may hold any bytes.
 [[nodiscard]] std::string pack_headers(const Headers& headers);
-
-/// `table` is the array `statements` of a store's embedded SQL.
-template <class Table>
-[[nodiscard]] std::string_view text_of(const Table& table, const Statement& statement) {
-  const auto found = std::find_if(std::begin(table), std::end(table),
-                                  [&](const auto& each) { return each.name == statement.name; });
-  POSTRIDER_ASSERT(found != std::end(table));
-  return found->text;
-}
 
 }  // namespace postrider::store::inbox

@@ -8,6 +8,7 @@
 
 #include "store/common/sql_inbox_operations.hpp"
 #include "store/common/sql_inbox_store.hpp"
+#include "store/common/statement_text.hpp"
 
 namespace postrider::store::inbox {
 
@@ -36,7 +37,7 @@ class QueryDriver : public Dialect {
  private:
   template <class Connection>
   static Result<std::vector<Row>> run_on(Connection& connection, const Statement& statement) {
-    auto query = connection.query(text_of(Dialect::statements, statement));
+    auto query = connection.query(statement_text(Dialect::statements, statement.name));
     for (const auto& [name, value] : statement.parameters) {
       if (const auto* number = std::get_if<std::int64_t>(&value)) query.bind(name, *number);
       if (const auto* text = std::get_if<std::string_view>(&value)) query.bind(name, *text);

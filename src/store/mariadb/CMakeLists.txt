@@ -9,6 +9,7 @@ postrider_library(store_mariadb
     mariadb_errors.hpp mariadb_errors.cpp
     mariadb_inbox.cpp
     mariadb_inbox_store.cpp
+    mariadb_jobs.cpp
     mariadb_keys.hpp
     mariadb_lease.hpp mariadb_lease.cpp
     mariadb_listing.hpp mariadb_listing.cpp
@@ -41,6 +42,7 @@ postrider_embed_sql(store_mariadb
     sql/events.sql
     sql/heads.sql
     sql/inbox.sql
+    sql/job_sessions.sql
     sql/keys.sql
     sql/partitions.sql
     sql/routes.sql
@@ -48,11 +50,18 @@ postrider_embed_sql(store_mariadb
     sql/targets.sql)
 postrider_embed_migrations(store_mariadb DIR migrations)
 
-postrider_embed_sql_template(store_mariadb ../common/inbox_messages.sql
+postrider_embed_shared_sql(store_mariadb
   now "utc_timestamp(6)"
   after_delay "utc_timestamp(6) + INTERVAL :delay_ms * 1000 MICROSECOND"
   on_duplicate "ON DUPLICATE KEY UPDATE"
   greatest "greatest"
+  # A comparison of rows would not be a range of the index.
+  behind_place "(:after_id = '' OR d.available_at > :after_time
+    OR (d.available_at = :after_time AND d.id > :after_id))"
+  row_order "id"
+  open_serial_key "open_serial_key"
+  by_take_index "FORCE INDEX ({prefix}outbox_jobs_take_idx)"
+  by_hand_out_index "FORCE INDEX ({prefix}outbox_jobs_hand_out_idx)"
   format_time "date_format"
   time_format ", '%Y-%m-%dT%T.%fZ'"
   for_update "FOR UPDATE"

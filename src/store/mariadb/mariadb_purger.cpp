@@ -26,6 +26,7 @@ struct ByAge {
 
 ByAge by_age(Kept kept) {
   if (kept == Kept::keys) return {statements::keys_purgeable, statements::keys_purge};
+  if (kept == Kept::workers) return {statements::workers_purgeable, statements::workers_purge};
   return {statements::inbox_purgeable, statements::inbox_purge};
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/assert.hpp"
 #include "store/common/durations_codec.hpp"
+#include "store/common/hooks_codec.hpp"
 #include "store/mariadb/mariadb_rows.hpp"
 #include "store/mariadb/mariadb_writing.hpp"
 #include "store_mariadb_sql.hpp"
@@ -220,7 +221,8 @@ class Settling {
         .bind(":priority", std::int64_t{policy.priority})
         .bind(":on_worker_death", to_string(policy.on_worker_death))
         .bind(":max_deaths", std::int64_t{policy.max_deaths})
-        .bind(":timeout_limit_ms", policy.timeout_limit.count());
+        .bind(":timeout_limit_ms", policy.timeout_limit.count())
+        .bind_if(":hooks", encode_hooks(policy.hooks));
     // An empty key is none.
     if (!policy.serial_key.empty()) {
       row.bind(":serial_key", policy.serial_key);

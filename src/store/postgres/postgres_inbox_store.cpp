@@ -7,6 +7,7 @@
 
 #include "store/common/sql_inbox_operations.hpp"
 #include "store/common/sql_inbox_store.hpp"
+#include "store/common/statement_text.hpp"
 #include "store/postgres/libpq_driver.hpp"
 #include "store/postgres/postgres_connection.hpp"
 #include "store_postgres_sql.hpp"
@@ -48,8 +49,8 @@ struct Driver {
     if (auto checked = postgres::LibpqDriver(handle).check_transaction(); !checked) {
       return checked.error();
     }
-    const auto text =
-        store::substitute_names(inbox::text_of(sql::store_postgres::statements, statement), names);
+    const auto text = store::substitute_names(
+        store::statement_text(sql::store_postgres::statements, statement.name), names);
     const auto parameters = parameters_of(statement);
     const auto raw = parameters.raw();
     postgres::ResultHandle result(PQexecParams(handle, text.c_str(), parameters.count(), nullptr,

@@ -6,6 +6,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "store/common/storable_text.hpp"
 #include "store/postgres/postgres_event_columns.hpp"
 #include "store/postgres/postgres_job_rows.hpp"
 

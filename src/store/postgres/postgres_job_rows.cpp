@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/utf8.hpp"
 #include "store/common/durations_codec.hpp"
 #include "store/common/hooks_codec.hpp"
 #include "store/postgres/postgres_rows.hpp"
@@ -81,18 +80,6 @@ bool holds_slots(const Rows& taken) {
   for (int row = 0; row < taken.size(); ++row)
     if (taken.boolean(row, serial_column)) return true;
   return false;
-}
-
-std::string storable_text(std::string_view text) {
-  std::string storable(text);
-  std::replace(storable.begin(), storable.end(), '\0', '?');
-  // A replaced byte cannot make a sound one before it unsound, so the search goes on behind it.
-  for (std::size_t from = 0;;) {
-    const auto at = first_invalid_utf8(std::string_view(storable).substr(from));
-    if (!at) return storable;
-    from += *at;
-    storable[from++] = '?';
-  }
 }
 
 }  // namespace postrider::store::postgres

@@ -35,8 +35,4 @@ void set_hooks(JobColumns& columns, const Event& event);
 /// Whether one of the rows of `jobs_take` got a serial slot.
 [[nodiscard]] bool holds_slots(const Rows& taken);
 
-/// What a column of text takes: each NUL, and each byte that is not UTF-8, becomes '?'. Texts of
-/// handlers come as they are, and one must not keep the ends of others from being recorded.
-[[nodiscard]] std::string storable_text(std::string_view text);
-
 }  // namespace postrider::store::postgres

@@ -8,6 +8,7 @@
 
 #include "store/common/attempt_check.hpp"
 #include "store/common/headers_codec.hpp"
+#include "store/common/storable_text.hpp"
 #include "store/postgres/postgres_connection.hpp"
 #include "store/postgres/postgres_job_listener.hpp"
 #include "store/postgres/postgres_job_record.hpp"

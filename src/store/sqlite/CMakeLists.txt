@@ -6,15 +6,10 @@ postrider_library(store_sqlite
     sqlite_dialect.hpp
     sqlite_doctor.hpp sqlite_doctor.cpp
     sqlite_due.cpp
-    sqlite_due_jobs.hpp sqlite_due_jobs.cpp
     sqlite_errors.cpp
     sqlite_inbox.cpp
     sqlite_inbox_store.cpp
-    sqlite_job_operations.cpp
-    sqlite_job_recording.hpp sqlite_job_recording.cpp
-    sqlite_job_rows.hpp sqlite_job_rows.cpp
-    sqlite_job_store.cpp
-    sqlite_job_taking.hpp sqlite_job_taking.cpp
+    sqlite_jobs.cpp
     sqlite_listing.hpp sqlite_listing.cpp
     sqlite_migrator.cpp
     sqlite_operations.cpp
@@ -22,7 +17,6 @@ postrider_library(store_sqlite
     sqlite_purger.cpp
     sqlite_rows.cpp
     sqlite_sagas.cpp
-    sqlite_schedule_store.cpp
     sqlite_schema.cpp
     sqlite_settle.cpp
     sqlite_store.cpp
@@ -41,21 +35,23 @@ postrider_embed_sql(store_sqlite
     sql/events.sql
     sql/heads.sql
     sql/inbox.sql
-    sql/job_operations.sql
-    sql/jobs.sql
     sql/keys.sql
     sql/partitions.sql
     sql/routes.sql
-    sql/schedules.sql
     sql/schema.sql
     sql/targets.sql)
 postrider_embed_migrations(store_sqlite DIR migrations)
 
-postrider_embed_sql_template(store_sqlite ../common/inbox_messages.sql
+postrider_embed_shared_sql(store_sqlite
   now "strftime('%Y-%m-%dT%H:%M:%f000Z', 'now')"
   after_delay "strftime('%Y-%m-%dT%H:%M:%f000Z', 'now', (:delay_ms / 1000.0) || ' seconds')"
   on_duplicate "ON CONFLICT DO UPDATE SET"
   greatest "max"
+  behind_place "(d.available_at, d.id) > (:after_time, :after_id)"
+  row_order "rowid"
+  open_serial_key "serial_key"
+  by_take_index ""
+  by_hand_out_index ""
   # Times are texts already, and there is one writer at a time.
   format_time ""
   time_format ""

@@ -3,6 +3,7 @@
 -- Locks: outbox_deliveries, while its rows are written anew.
 DROP TABLE IF EXISTS {prefix}outbox_queues;
 DROP TABLE IF EXISTS {prefix}outbox_workers;
+DROP TABLE IF EXISTS {prefix}outbox_job_failures;
 
 -- The column may be gone after a run that was killed midway.
 ALTER TABLE {prefix}outbox_deliveries
@@ -16,6 +17,7 @@ ALTER TABLE {prefix}outbox_deliveries
   DROP KEY IF EXISTS {prefix}outbox_jobs_event_key,
   DROP KEY IF EXISTS {prefix}outbox_jobs_unique_key,
   DROP KEY IF EXISTS {prefix}outbox_jobs_take_idx,
+  DROP KEY IF EXISTS {prefix}outbox_jobs_hand_out_idx,
   DROP KEY IF EXISTS {prefix}outbox_jobs_serial_idx,
   DROP KEY IF EXISTS {prefix}outbox_jobs_serial_slot_key,
   DROP KEY IF EXISTS {prefix}outbox_jobs_worker_idx,
@@ -27,6 +29,8 @@ ALTER TABLE {prefix}outbox_deliveries
   DROP CONSTRAINT IF EXISTS percent_is_up_to_100,
   DROP CONSTRAINT IF EXISTS checkpoint_has_at_most_64_kib,
   DROP COLUMN IF EXISTS open_unique_key,
+  DROP COLUMN IF EXISTS open_serial_key,
+  DROP COLUMN IF EXISTS hooks,
   DROP COLUMN IF EXISTS kind,
   DROP COLUMN IF EXISTS job,
   DROP COLUMN IF EXISTS queue,

@@ -1,11 +1,10 @@
--- Jobs: columns of deliveries, workers, and queues.
+-- Jobs: columns of deliveries, the history of their failures, workers, and queues.
 --
 -- Locks: outbox_deliveries, while its rows are checked once and indexes are built. Writers of events
 -- do not wait, relays do.
--- Workers need SELECT on outbox_events, SELECT and UPDATE on outbox_deliveries and outbox_queues, and
--- SELECT, INSERT and UPDATE on outbox_workers.
 --
 -- open_unique_key is unique_key as long as the job is open: what is unique among open jobs only.
+-- open_serial_key likewise keeps finished jobs out of the line of a serial key.
 ALTER TABLE {prefix}outbox_deliveries
   ADD COLUMN IF NOT EXISTS kind VARCHAR(10) CHARACTER SET ascii COLLATE ascii_bin NOT NULL
     DEFAULT 'publish',
@@ -15,6 +14,9 @@ ALTER TABLE {prefix}outbox_deliveries
   ADD COLUMN IF NOT EXISTS priority SMALLINT NULL,
   ADD COLUMN IF NOT EXISTS serial_key VARCHAR(255) CHARACTER SET utf8mb4
     COLLATE utf8mb4_nopad_bin NULL,
+  ADD COLUMN IF NOT EXISTS open_serial_key VARCHAR(255) CHARACTER SET utf8mb4
+    COLLATE utf8mb4_nopad_bin
+    AS (IF(status IN ('pending', 'dispatched'), serial_key, NULL)) VIRTUAL,
   ADD COLUMN IF NOT EXISTS serial_limit SMALLINT NULL,
   ADD COLUMN IF NOT EXISTS serial_slot SMALLINT NULL,
   ADD COLUMN IF NOT EXISTS unique_key VARCHAR(255) CHARACTER SET utf8mb4
@@ -34,6 +36,7 @@ ALTER TABLE {prefix}outbox_deliveries
   ADD COLUMN IF NOT EXISTS note TEXT CHARACTER SET utf8mb4 NULL,
   ADD COLUMN IF NOT EXISTS checkpoint MEDIUMBLOB NULL,
   ADD COLUMN IF NOT EXISTS result TEXT CHARACTER SET utf8mb4 NULL,
+  ADD COLUMN IF NOT EXISTS hooks TEXT CHARACTER SET utf8mb4 NULL,
   ADD CONSTRAINT IF NOT EXISTS kind_is_known CHECK (kind IN ('publish', 'job')),
   ADD CONSTRAINT IF NOT EXISTS jobs_are_whole CHECK (
     CASE kind
@@ -46,7 +49,7 @@ ALTER TABLE {prefix}outbox_deliveries
         AND timeout_limit_ms >= timeout_ms AND timeout_limit_ms IS NOT NULL
         AND ordering_key IS NULL
       ELSE coalesce(job, queue, transport, priority, serial_key, unique_key, on_worker_death,
-        max_deaths, timeout_limit_ms, worker, cancel_requested_at) IS NULL
+        max_deaths, timeout_limit_ms, worker, cancel_requested_at, hooks) IS NULL
     END),
   ADD CONSTRAINT IF NOT EXISTS serial_jobs_have_a_key_and_a_limit CHECK (
     (serial_key IS NULL) = (serial_limit IS NULL)
@@ -63,18 +66,36 @@ ALTER TABLE {prefix}outbox_deliveries
   ADD UNIQUE KEY IF NOT EXISTS {prefix}outbox_jobs_event_key (event_seq, job, queue, generation),
   ADD UNIQUE KEY IF NOT EXISTS {prefix}outbox_jobs_unique_key (job, open_unique_key),
   -- What workers take, in their order.
-  ADD KEY IF NOT EXISTS {prefix}outbox_jobs_take_idx (queue, status, priority, available_at, id),
+  ADD KEY IF NOT EXISTS {prefix}outbox_jobs_take_idx
+    (queue, transport, status, priority, available_at, id),
+  -- What relays hand to brokers.
+  ADD KEY IF NOT EXISTS {prefix}outbox_jobs_hand_out_idx (transport, route, status, available_at, id),
   -- Who stands before whom under a serial key, and that no two have one slot.
-  ADD KEY IF NOT EXISTS {prefix}outbox_jobs_serial_idx (queue, serial_key, status, event_seq),
+  ADD KEY IF NOT EXISTS {prefix}outbox_jobs_serial_idx (queue, open_serial_key, event_seq, id),
   ADD UNIQUE KEY IF NOT EXISTS {prefix}outbox_jobs_serial_slot_key (queue, serial_key, serial_slot),
   -- What a dead worker leaves behind.
-  ADD KEY IF NOT EXISTS {prefix}outbox_jobs_worker_idx (worker, status);
+  ADD KEY IF NOT EXISTS {prefix}outbox_jobs_worker_idx (status, worker);
+
+-- The latest failed attempts of each job; they go with its row.
+CREATE TABLE IF NOT EXISTS {prefix}outbox_job_failures (
+  delivery_id CHAR(36) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+  dispatch_id CHAR(36) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+  attempt INT NOT NULL,
+  failed_at DATETIME(6) NOT NULL,
+  code TEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin NOT NULL,
+  detail TEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin NOT NULL,
+  worker CHAR(36) CHARACTER SET ascii COLLATE ascii_bin NULL,
+  PRIMARY KEY (delivery_id, dispatch_id),
+  CONSTRAINT {prefix}outbox_job_failures_delivery_id_fkey FOREIGN KEY (delivery_id)
+    REFERENCES {prefix}outbox_deliveries (id) ON DELETE CASCADE,
+  CONSTRAINT attempts_count_from_1 CHECK (attempt > 0)
+) ENGINE = InnoDB;
 
 -- Starts of worker processes. A start is never reused: who comes back has a new id.
 CREATE TABLE IF NOT EXISTS {prefix}outbox_workers (
   id CHAR(36) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
   name TEXT CHARACTER SET utf8mb4 NOT NULL,
-  host TEXT CHARACTER SET utf8mb4 NOT NULL,
+  host TEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin NOT NULL,
   pid BIGINT NOT NULL,
   version TEXT CHARACTER SET utf8mb4 NOT NULL,
   queues TEXT CHARACTER SET utf8mb4 NOT NULL,

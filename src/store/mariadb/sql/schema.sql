@@ -79,6 +79,8 @@ WHERE table_schema = database()
     '{prefix}outbox_events', '{prefix}outbox_deliveries', '{prefix}outbox_partitions',
     '{prefix}outbox_throttles', '{prefix}outbox_targets',
     '{prefix}outbox_keys', '{prefix}outbox_routes', '{prefix}outbox_aggregates',
+    '{prefix}outbox_workers', '{prefix}outbox_queues', '{prefix}outbox_job_failures',
+    '{prefix}outbox_schedules', '{prefix}outbox_schedule_slots',
     '{prefix}inbox_receipts', '{prefix}inbox_messages', '{prefix}inbox_versions',
     '{prefix}saga_instances', '{prefix}saga_keys', '{prefix}saga_locks', '{prefix}saga_barrier')
 ORDER BY table_name;

@@ -1,22 +1,19 @@
-#include "store/sqlite/sqlite_job_rows.hpp"
+#include "store/common/jobs/job_rows.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/timestamp_text.hpp"
 #include "store/common/durations_codec.hpp"
 #include "store/common/hooks_codec.hpp"
-#include "store/sqlite/sqlite_rows.hpp"
-#include "store_sqlite_sql.hpp"
 #include "values/job_hooks.hpp"
 
-namespace postrider::store::sqlite {
+namespace postrider::store::jobs {
 namespace {
 
 /// Reads the columns of a job that are text with a meaning, and remembers the first fault.
 class JobReader {
  public:
-  explicit JobReader(const SqliteQuery& row) : row_(row) {}
+  explicit JobReader(const Query& row) : row_(row) {}
 
   template <class Id>
   Id id(int column) {
@@ -49,7 +46,7 @@ class JobReader {
   }
 
   Timestamp time(int column) {
-    const auto time = parse_timestamp(row_.text(column));
+    const auto time = row_.time(column);
     return time ? *time : fault<Timestamp>("its delivery_timeout_at cannot be read");
   }
 
@@ -63,13 +60,13 @@ class JobReader {
     return T{};
   }
 
-  const SqliteQuery& row_;
+  const Query& row_;
   std::string fault_;
 };
 
 }  // namespace
 
-DispatchedJob read_dispatched_job(const SqliteQuery& row) {
+DispatchedJob read_dispatched_job(const Query& row) {
   JobReader reader(row);
   DispatchedJob read;
   read.job.delivery_id = reader.id<DeliveryId>(0);
@@ -125,15 +122,14 @@ Result<void> TaskReader::set_hooks(DispatchedJob& dispatched) {
 Result<ReadEvent> TaskReader::event_of(Seq seq) {
   auto& known = events_[seq];
   if (known.event) return known;
-  auto row = connection_.query(sql::store_sqlite::events_get);
-  row.bind(":seq", seq.value());
-  if (row.next()) return known = read_event_columns(row);
-  if (auto read = row.result(); !read) return read.error();
+  auto read = connection_.get_event(seq);
+  if (!read) return read;
+  if (read->event) return known = std::move(read).value();
   // The foreign key keeps it there.
   return Error{ErrorCode::storage_failed, Disposition::stop,
-               "the event of a job is not there. Run PRAGMA foreign_key_check and integrity_check, "
-               "and restore the file if they complain.",
-               "sqlite", ""};
+               "the event of a job is not there. Check the database's integrity and foreign keys, "
+               "and restore it if they are damaged.",
+               std::string(connection_.traits().name), ""};
 }
 
-}  // namespace postrider::store::sqlite
+}  // namespace postrider::store::jobs

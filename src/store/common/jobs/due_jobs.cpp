@@ -1,32 +1,31 @@
-#include "store/sqlite/sqlite_due_jobs.hpp"
+#include "store/common/jobs/due_jobs.hpp"
 
 #include <algorithm>
 
 #include <postrider/job.hpp>
 
-#include "base/timestamp_text.hpp"
-#include "store_sqlite_sql.hpp"
-
-namespace postrider::store::sqlite {
+namespace postrider::store::jobs {
 namespace {
-
-namespace statements = sql::store_sqlite;
 
 /// Pages grow to this many rows when a take finds many that have to wait behind their serial keys.
 constexpr std::size_t most_page_rows = 1000;
 
-DueJob read_due_job(const SqliteQuery& row) {
-  return {row.text(0),          row.text(1),    row.text(2),
-          row.optional_text(3), row.integer(4), milliseconds(row.integer(5))};
+DueJob read_due_job(const Query& row) {
+  return {row.text(0),
+          row.text(1),
+          row.time(1),
+          row.text(2),
+          row.optional_text(3),
+          row.integer(4),
+          milliseconds(row.integer(5))};
 }
 
 }  // namespace
 
-DueRange::DueRange(SqliteConnection& connection, Place place, std::string now_text,
-                   std::size_t wanted)
+DueRange::DueRange(Connection& connection, Place place, Timestamp now, std::size_t wanted)
     : connection_(connection),
       place_(std::move(place)),
-      now_text_(std::move(now_text)),
+      now_(now),
       // One more tells whether there are more.
       page_size_(std::min(wanted, most_page_rows - 1) + 1) {}
 
@@ -52,17 +51,17 @@ Result<void> DueRange::read_page() {
   return rows.result();
 }
 
-Result<std::optional<std::string>> DueRange::next_due() {
+Result<std::optional<Timestamp>> DueRange::next_due() {
   auto row = connection_.query(place_.next_due);
   bind_place(row);
-  std::optional<std::string> at;
-  if (row.next()) at = row.optional_text(0);
+  std::optional<Timestamp> at;
+  if (row.next()) at = row.time(0);
   if (auto read = row.result(); !read) return read.error();
   return at;
 }
 
-void DueRange::bind_place(SqliteQuery& row) const {
-  row.bind(":now", now_text_);
+void DueRange::bind_place(Query& row) const {
+  row.bind(":now", now_);
   if (place_.route.empty()) {
     row.bind(":queue", place_.queue).bind(":priority", std::int64_t{place_.priority});
   } else {
@@ -70,13 +69,12 @@ void DueRange::bind_place(SqliteQuery& row) const {
   }
 }
 
-DueQueue::DueQueue(SqliteConnection& connection, std::string queue, milliseconds ageing,
-                   Timestamp now, std::size_t wanted)
+DueQueue::DueQueue(Connection& connection, std::string queue, milliseconds ageing, Timestamp now,
+                   std::size_t wanted)
     : connection_(connection),
       queue_(std::move(queue)),
       ageing_(ageing),
       now_(now),
-      now_text_(timestamp_text(now)),
       wanted_(wanted) {}
 
 Result<const DueJob*> DueQueue::front() {
@@ -120,14 +118,13 @@ Result<const DueJob*> DueQueue::front_by_urgency() {
 }
 
 DueQueue::Urgency DueQueue::urgency_of(const DueJob& job, int priority) const {
-  const auto since = parse_timestamp(job.available_at);
-  const auto waited = since ? now_ - *since : Timestamp::duration::zero();
+  const auto waited = now_ - job.due_since.value_or(now_);
   return {priority - waited / ageing_, job.available_at, job.id};
 }
 
 Result<bool> DueQueue::open_next_range() {
   if (all_open_) return false;
-  auto row = connection_.query(statements::jobs_next_priority);
+  auto row = connection_.query("jobs_next_priority");
   row.bind(":queue", queue_);
   row.bind(":after", std::int64_t{ranges_.empty() ? JobPolicy::least_priority - 1
                                                   : ranges_.back().priority()});
@@ -138,9 +135,8 @@ Result<bool> DueQueue::open_next_range() {
     all_open_ = true;
     return false;
   }
-  DueRange::Place place{statements::jobs_due, statements::jobs_next_due, queue_,
-                        static_cast<int>(*priority), ""};
-  ranges_.emplace_back(connection_, std::move(place), now_text_, wanted_);
+  DueRange::Place place{"jobs_due", "jobs_next_due", queue_, static_cast<int>(*priority), ""};
+  ranges_.emplace_back(connection_, std::move(place), now_, wanted_);
   return true;
 }
 
@@ -152,9 +148,9 @@ Result<void> DueQueue::open_all_ranges() {
   }
 }
 
-Result<std::optional<std::string>> DueQueue::next_due() {
+Result<std::optional<Timestamp>> DueQueue::next_due() {
   if (auto opened = open_all_ranges(); !opened) return opened.error();
-  std::optional<std::string> first;
+  std::optional<Timestamp> first;
   for (auto& range : ranges_) {
     const auto at = range.next_due();
     if (!at) return at;
@@ -186,18 +182,18 @@ void SerialKeys::occupy(const DueJob& job, std::int64_t slot) {
 
 /// Called again only for a row with a greater limit than those before it.
 Result<void> SerialKeys::read(const DueJob& job, Key& key) {
-  const auto bind_key = [&](SqliteQuery& rows) {
+  const auto bind_key = [&](Query& rows) {
     rows.bind(":queue", job.queue).bind(":serial_key", *job.serial_key);
   };
   key.first.clear();
-  auto first = connection_.query(statements::jobs_serial_first);
+  auto first = connection_.query("jobs_serial_first");
   bind_key(first);
   first.bind(":limit", job.serial_limit);
   while (first.next())
     key.first.push_back(first.text(0));
   if (auto read = first.result(); !read) return read;
 
-  auto slots = connection_.query(statements::jobs_serial_slots);
+  auto slots = connection_.query("jobs_serial_slots");
   bind_key(slots);
   while (slots.next())
     key.occupied.insert(slots.integer(0));
@@ -228,8 +224,8 @@ Result<void> QueueRules::store() {
   for (const auto& [queue, rule] : rules_) {
     // An empty look writes nothing, or it would wake all who wait for a commit, and so on.
     if (!rule.changed) continue;
-    auto row = connection_.query(statements::queues_store_tokens);
-    row.bind(":queue", queue).bind(":now", timestamp_text(now_));
+    auto row = connection_.query("queues_store_tokens");
+    row.bind(":queue", queue).bind(":now", now_);
     row.bind_real(":tokens", rule.bucket->tokens());
     if (auto done = row.run(); !done) return done;
   }
@@ -245,7 +241,7 @@ Result<QueueRules::Rule*> QueueRules::rule_of(const std::string& queue) {
 
 Result<QueueRules::Rule> QueueRules::read(const std::string& queue) {
   Rule rule;
-  auto row = connection_.query(statements::queues_get);
+  auto row = connection_.query("queues_get");
   row.bind(":queue", queue);
   if (!row.next()) {
     if (auto read = row.result(); !read) return read.error();
@@ -253,8 +249,7 @@ Result<QueueRules::Rule> QueueRules::read(const std::string& queue) {
   }
   rule.paused = !row.is_null(0);
   if (row.is_null(1)) return rule;
-  const auto refilled_at =
-      row.is_null(4) ? std::optional<Timestamp>() : parse_timestamp(row.text(4));
+  const auto refilled_at = row.time(4);
   // The clock went back: counting starts anew, or the queue would stand still until it has caught
   // up.
   rule.changed = refilled_at && *refilled_at > now_;
@@ -263,4 +258,4 @@ Result<QueueRules::Rule> QueueRules::read(const std::string& queue) {
   return rule;
 }
 
-}  // namespace postrider::store::sqlite
+}  // namespace postrider::store::jobs

@@ -1,25 +1,27 @@
 -- Schedules: registered by relays, run by whichever relay is first, paused by people.
+-- For SQLite and MariaDB, whose CMakeLists.txt fill in the words that differ.
 
 -- name: schedules_register
--- Makes a definition known. A new one, and one whose times are others than before, is decided until
--- now. With :only_new one that is known stays as it is. Primary key.
+-- Makes a new schedule known, decided until now; one that is known stays as it is. Primary key.
 INSERT INTO {prefix}outbox_schedules (
   name, cron, time_zone, type, missed, most_missed, definition_hash, decided_until, created_at)
 VALUES (
   :name, :cron, :time_zone, :type, :missed, :most_missed, :definition_hash, :now, :now)
-ON CONFLICT (name) DO UPDATE
-SET cron = excluded.cron,
-  time_zone = excluded.time_zone,
-  type = excluded.type,
-  missed = excluded.missed,
-  most_missed = excluded.most_missed,
-  definition_hash = excluded.definition_hash,
-  decided_until = CASE
-    WHEN cron = excluded.cron AND time_zone = excluded.time_zone THEN decided_until
-    ELSE excluded.decided_until
-  END
-WHERE definition_hash <> excluded.definition_hash
-  AND NOT :only_new;
+@on_duplicate@ reason = reason;
+
+-- name: schedules_redefine
+-- With other times than before it is decided until now; MariaDB assigns from left to right, so that
+-- comes first. Primary key.
+UPDATE {prefix}outbox_schedules
+SET decided_until = CASE WHEN cron = :cron AND time_zone = :time_zone THEN decided_until ELSE :now END,
+  cron = :cron,
+  time_zone = :time_zone,
+  type = :type,
+  missed = :missed,
+  most_missed = :most_missed,
+  definition_hash = :definition_hash
+WHERE name = :name
+  AND definition_hash <> :definition_hash;
 
 -- name: schedules_list
 -- All of them. Reads the table once.
@@ -40,10 +42,16 @@ WHERE name = :name
   AND paused_at IS NULL;
 
 -- name: schedules_insert_slot
--- Changes nothing for a slot that has run. Primary key.
+-- Changes nothing for a slot that has run; schedules_decide has locked the schedule. Primary key.
 INSERT INTO {prefix}outbox_schedule_slots (schedule, slot_at, event_id, fired_at)
-VALUES (:name, :slot_at, :event_id, :now)
-ON CONFLICT (schedule, slot_at) DO NOTHING;
+SELECT :name, :slot_at, :event_id, :now
+FROM {prefix}outbox_schedules AS s
+WHERE s.name = :name
+  AND NOT EXISTS (
+    SELECT 1
+    FROM {prefix}outbox_schedule_slots AS o
+    WHERE o.schedule = :name
+      AND o.slot_at = :slot_at);
 
 -- name: schedules_trim_slots
 -- Keeps the latest :kept slots. Primary key.

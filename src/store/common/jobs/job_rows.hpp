@@ -9,9 +9,9 @@
 #include <postrider/job_store_values.hpp>
 
 #include "store/common/event_row.hpp"
-#include "store/sqlite/sqlite_connection.hpp"
+#include "store/common/jobs/job_connection.hpp"
 
-namespace postrider::store::sqlite {
+namespace postrider::store::jobs {
 
 /// A job while an attempt of it runs.
 struct DispatchedJob {
@@ -25,12 +25,12 @@ struct DispatchedJob {
 };
 
 /// From a row of the statements in jobs.sql that say so.
-[[nodiscard]] DispatchedJob read_dispatched_job(const SqliteQuery& row);
+[[nodiscard]] DispatchedJob read_dispatched_job(const Query& row);
 
 /// Puts events to the jobs of one batch; several may be of one event.
 class TaskReader {
  public:
-  explicit TaskReader(SqliteConnection& connection, Timestamp now = {})
+  explicit TaskReader(Connection& connection, Timestamp now = {})
       : connection_(connection), now_(now) {}
 
   Result<Task> read(DispatchedJob dispatched);
@@ -40,9 +40,9 @@ class TaskReader {
  private:
   Result<ReadEvent> event_of(Seq seq);
 
-  SqliteConnection& connection_;
+  Connection& connection_;
   Timestamp now_;
   std::map<Seq, ReadEvent> events_;
 };
 
-}  // namespace postrider::store::sqlite
+}  // namespace postrider::store::jobs

@@ -3,7 +3,7 @@
 /// Due rows of jobs in the order in which they are taken, read page by page, and the rules that may
 /// hold one back: serial keys, paused queues, rate limits.
 ///
-/// The caller holds a writing transaction, so nothing changes under these objects but by itself.
+/// The caller holds the lock of takes, so nobody else dispatches a job or uses a token.
 
 #include <cstdint>
 #include <map>
@@ -17,15 +17,16 @@
 #include <postrider/clock.hpp>
 #include <postrider/result.hpp>
 
+#include "store/common/jobs/job_connection.hpp"
 #include "store/common/token_bucket.hpp"
-#include "store/sqlite/sqlite_connection.hpp"
 
-namespace postrider::store::sqlite {
+namespace postrider::store::jobs {
 
 /// A row that may be dispatched, before it is read whole.
 struct DueJob {
   std::string id;
-  std::string available_at;
+  std::string available_at;  ///< as the database writes it, to go on behind it
+  std::optional<Timestamp> due_since;
   std::string queue;
   std::optional<std::string> serial_key;
   std::int64_t serial_limit = 0;
@@ -43,22 +44,22 @@ class DueRange {
     std::string route;  ///< of the second
   };
   /// `wanted` rows are probably enough; more are read when they are not.
-  DueRange(SqliteConnection& connection, Place place, std::string now_text, std::size_t wanted);
+  DueRange(Connection& connection, Place place, Timestamp now, std::size_t wanted);
 
   /// The next row; null at the end. Valid until `pop`.
   Result<const DueJob*> front();
   void pop() { ++position_; }
   /// When the first of the rows that are not due yet will be; nothing when there is none.
-  Result<std::optional<std::string>> next_due();
+  Result<std::optional<Timestamp>> next_due();
   [[nodiscard]] int priority() const noexcept { return place_.priority; }
 
  private:
   Result<void> read_page();
-  void bind_place(SqliteQuery& row) const;
+  void bind_place(Query& row) const;
 
-  SqliteConnection& connection_;
+  Connection& connection_;
   Place place_;
-  std::string now_text_;
+  Timestamp now_;
   std::size_t page_size_;
   std::vector<DueJob> page_;
   std::size_t position_ = 0;
@@ -68,13 +69,13 @@ class DueRange {
 /// The ranges of one queue: by priority, or merged by how long each row has waited.
 class DueQueue {
  public:
-  DueQueue(SqliteConnection& connection, std::string queue, milliseconds ageing, Timestamp now,
+  DueQueue(Connection& connection, std::string queue, milliseconds ageing, Timestamp now,
            std::size_t wanted);
 
   Result<const DueJob*> front();
   void pop();
   /// Requires: `front` has come to the end, or to a row that has to wait.
-  Result<std::optional<std::string>> next_due();
+  Result<std::optional<Timestamp>> next_due();
 
  private:
   /// Less is more urgent.
@@ -91,11 +92,10 @@ class DueQueue {
   Result<const DueJob*> front_by_urgency();
   [[nodiscard]] Urgency urgency_of(const DueJob& job, int priority) const;
 
-  SqliteConnection& connection_;
+  Connection& connection_;
   std::string queue_;
   milliseconds ageing_;
   Timestamp now_;
-  std::string now_text_;
   std::size_t wanted_;
   std::vector<DueRange> ranges_;  ///< by priority
   std::size_t current_ = 0;       ///< that of the front
@@ -108,7 +108,7 @@ class DueQueue {
 /// for its retry in front.
 class SerialKeys {
  public:
-  explicit SerialKeys(SqliteConnection& connection) : connection_(connection) {}
+  explicit SerialKeys(Connection& connection) : connection_(connection) {}
 
   /// The slot for a job with a key; nothing when it has to wait.
   Result<std::optional<std::int64_t>> free_slot(const DueJob& job);
@@ -122,14 +122,14 @@ class SerialKeys {
   };
   Result<void> read(const DueJob& job, Key& key);
 
-  SqliteConnection& connection_;
+  Connection& connection_;
   std::map<std::pair<std::string, std::string>, Key> keys_;
 };
 
 /// What was said of queues: paused ones give nothing, others as fast as their limit.
 class QueueRules {
  public:
-  QueueRules(SqliteConnection& connection, Timestamp now) : connection_(connection), now_(now) {}
+  QueueRules(Connection& connection, Timestamp now) : connection_(connection), now_(now) {}
 
   Result<bool> is_paused(const std::string& queue);
   /// Takes a token. False: none is left.
@@ -148,9 +148,9 @@ class QueueRules {
   Result<Rule*> rule_of(const std::string& queue);
   Result<Rule> read(const std::string& queue);
 
-  SqliteConnection& connection_;
+  Connection& connection_;
   Timestamp now_;
   std::map<std::string, Rule> rules_;
 };
 
-}  // namespace postrider::store::sqlite
+}  // namespace postrider::store::jobs

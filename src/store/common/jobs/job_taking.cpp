@@ -1,35 +1,40 @@
-#include "store/sqlite/sqlite_job_taking.hpp"
+#include "store/common/jobs/job_taking.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/timestamp_text.hpp"
-#include "store/sqlite/sqlite_due_jobs.hpp"
-#include "store/sqlite/sqlite_job_rows.hpp"
-#include "store/sqlite/sqlite_rows.hpp"
-#include "store_sqlite_sql.hpp"
+#include "store/common/jobs/due_jobs.hpp"
+#include "store/common/jobs/job_rows.hpp"
 
-namespace postrider::store::sqlite {
+namespace postrider::store::jobs {
 namespace {
-
-namespace statements = sql::store_sqlite;
 
 /// Rows of a broker's route that are passed over because their queue is paused or has no tokens
 /// left. A route has one queue unless its configuration was changed, and then a walk over all rows
 /// of the other one would cost more than it finds.
 constexpr std::size_t most_passed_over = 1000;
 
+/// The job, locked, while this dispatch of it is current.
+Result<std::optional<DispatchedJob>> get_dispatched(Connection& connection, const std::string& id,
+                                                    const std::string& dispatch_id) {
+  auto row = connection.query("jobs_get_dispatched");
+  row.bind(":id", id).bind(":dispatch_id", dispatch_id);
+  std::optional<DispatchedJob> dispatched;
+  if (row.next()) dispatched = read_dispatched_job(row);
+  if (auto read = row.result(); !read) return read.error();
+  return dispatched;
+}
+
 class JobTaking {
  public:
   /// `worker` is empty for a broker.
-  JobTaking(SqliteConnection& connection, std::optional<WorkerId> worker, std::size_t limit,
+  JobTaking(Connection& connection, std::optional<WorkerId> worker, std::size_t limit,
             IdGenerator& ids, Timestamp now)
       : connection_(connection),
         worker_(worker),
         limit_(std::max<std::size_t>(limit, 1)),
         ids_(ids),
         now_(now),
-        now_text_(timestamp_text(now)),
         serial_keys_(connection),
         rules_(connection, now),
         tasks_(connection, now) {}
@@ -51,9 +56,8 @@ class JobTaking {
     for (const auto& route : request.routes) {
       if (is_full()) break;
       const auto wanted = limit_ - batch_.tasks.size();
-      DueRange::Place place{statements::jobs_due_by_route, statements::jobs_next_due_by_route, "",
-                            0, route};
-      DueRange jobs(connection_, std::move(place), now_text_, wanted);
+      DueRange::Place place{"jobs_due_by_route", "jobs_next_due_by_route", "", 0, route};
+      DueRange jobs(connection_, std::move(place), now_, wanted);
       if (auto taken = take_from(jobs, wanted, most_passed_over); !taken) return taken.error();
     }
     return finish();
@@ -65,9 +69,10 @@ class JobTaking {
 
   enum class Verdict : std::uint8_t {
     dispatched,
-    waits,    ///< behind others of its serial key
-    held,     ///< by its queue, as are all others of it
-    too_many  ///< is due, and does not fit
+    withdrawn,  ///< cancelled or moved by a person since it was read
+    waits,      ///< behind others of its serial key
+    held,       ///< by its queue, as are all others of it
+    too_many    ///< is due, and does not fit
   };
 
   template <class DueJobs>
@@ -108,41 +113,34 @@ class JobTaking {
       note_wait(rules_.next_token_in(job.queue));
       return Verdict::held;
     }
-    if (auto done = dispatch(job, slot); !done) return done.error();
-    return Verdict::dispatched;
+    return dispatch(job, slot);
   }
 
-  Result<void> dispatch(const DueJob& job, std::optional<std::int64_t> serial_slot) {
-    auto row = connection_.query(statements::jobs_dispatch);
-    row.bind(":id", job.id).bind(":dispatch_id", id_text(ids_.next())).bind(":now", now_text_);
-    row.bind(":delivery_timeout_at", timestamp_text(now_ + job.timeout));
-    if (worker_) row.bind(":worker", id_text(worker_->value()));
+  Result<Verdict> dispatch(const DueJob& job, std::optional<std::int64_t> serial_slot) {
+    const auto dispatch_id = ids_.next().to_string();
+    auto row = connection_.query("jobs_dispatch");
+    row.bind(":id", job.id).bind(":dispatch_id", dispatch_id).bind(":now", now_);
+    row.bind(":delivery_timeout_at", now_ + job.timeout);
+    if (worker_) row.bind(":worker", worker_->value().to_string());
     if (serial_slot) row.bind(":serial_slot", *serial_slot);
-    if (!row.next()) return missing(row);
-    auto dispatched = read_dispatched_job(row);
-    if (auto rest = row.run(); !rest) return rest;
+    if (auto done = row.run(); !done) return done.error();
+    auto found = get_dispatched(connection_, job.id, dispatch_id);
+    if (!found) return found.error();
+    if (!*found) return Verdict::withdrawn;
+    auto& dispatched = **found;
     if (serial_slot) serial_keys_.occupy(job, *serial_slot);
     batch_.holds_slots |= serial_slot.has_value();
     auto task = tasks_.read(std::move(dispatched));
     if (!task) return task.error();
     batch_.tasks.push_back(std::move(task).value());
-    return {};
-  }
-
-  static Error missing(const SqliteQuery& row) {
-    if (auto read = row.result(); !read) return read.error();
-    return {ErrorCode::storage_failed, Disposition::stop,
-            "a job that an index shows as pending is not. Run PRAGMA integrity_check and restore "
-            "the file if it complains.",
-            "sqlite", ""};
+    return Verdict::dispatched;
   }
 
   template <class DueJobs>
   Result<void> note_next_due(DueJobs& jobs) {
     const auto next_due = jobs.next_due();
     if (!next_due) return next_due.error();
-    if (!*next_due) return {};
-    if (const auto at = parse_timestamp(**next_due)) note_wait(until(*at, now_));
+    if (*next_due) note_wait(until(**next_due, now_));
     return {};
   }
 
@@ -157,12 +155,11 @@ class JobTaking {
     return std::move(batch_);
   }
 
-  SqliteConnection& connection_;
+  Connection& connection_;
   std::optional<WorkerId> worker_;
   std::size_t limit_;
   IdGenerator& ids_;
   Timestamp now_;
-  std::string now_text_;
   SerialKeys serial_keys_;
   QueueRules rules_;
   TaskReader tasks_;
@@ -171,39 +168,32 @@ class JobTaking {
 
 }  // namespace
 
-Result<TaskBatch> take_jobs(SqliteConnection& connection, const TakeRequest& request,
-                            IdGenerator& ids, Timestamp now) {
+Result<TaskBatch> take_jobs(Connection& connection, const TakeRequest& request, IdGenerator& ids,
+                            Timestamp now) {
   return JobTaking(connection, request.worker, request.limit, ids, now).take(request);
 }
 
-Result<TaskBatch> hand_out_jobs(SqliteConnection& connection, const HandOutRequest& request,
+Result<TaskBatch> hand_out_jobs(Connection& connection, const HandOutRequest& request,
                                 IdGenerator& ids, Timestamp now) {
   return JobTaking(connection, std::nullopt, request.limit, ids, now).hand_out(request);
 }
 
-Result<StartAnswer> start_job(SqliteConnection& connection, const StartRequest& request,
-                              Timestamp now) {
+Result<StartAnswer> start_job(Connection& connection, const StartRequest& request, Timestamp now) {
   using Kind = StartAnswer::Kind;
-  const auto bind_dispatch = [&](SqliteQuery& row) {
-    row.bind(":id", id_text(request.delivery_id.value()));
-    row.bind(":dispatch_id", id_text(request.dispatch_id.value()));
-  };
-  std::optional<DispatchedJob> dispatched;
-  {
-    auto row = connection.query(statements::jobs_get_dispatched);
-    bind_dispatch(row);
-    if (row.next()) dispatched = read_dispatched_job(row);
-    if (auto read = row.result(); !read) return read.error();
-  }
+  const auto id = request.delivery_id.value().to_string();
+  const auto dispatch_id = request.dispatch_id.value().to_string();
+  auto found = get_dispatched(connection, id, dispatch_id);
+  if (!found) return found.error();
+  auto& dispatched = *found;
   if (!dispatched) return StartAnswer{Kind::stale, std::nullopt};
   if (dispatched->job.job != request.job) return StartAnswer{Kind::wrong_job, std::nullopt};
   const bool is_ours = request.again && dispatched->worker == request.worker;
   if (dispatched->worker && !is_ours) return StartAnswer{Kind::taken, std::nullopt};
 
   if (!is_ours) {
-    auto row = connection.query(statements::jobs_start);
-    bind_dispatch(row);
-    row.bind(":worker", id_text(request.worker.value()));
+    auto row = connection.query("jobs_start");
+    row.bind(":id", id).bind(":dispatch_id", dispatch_id);
+    row.bind(":worker", request.worker.value().to_string());
     if (auto done = row.run(); !done) return done.error();
   }
   auto task = TaskReader(connection, now).read(std::move(*dispatched));
@@ -211,4 +201,4 @@ Result<StartAnswer> start_job(SqliteConnection& connection, const StartRequest& 
   return StartAnswer{Kind::started, std::move(task).value()};
 }
 
-}  // namespace postrider::store::sqlite
+}  // namespace postrider::store::jobs

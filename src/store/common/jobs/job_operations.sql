@@ -1,4 +1,5 @@
 -- Jobs as people see and change them.
+-- For SQLite and MariaDB, whose CMakeLists.txt fill in the words that differ.
 --
 -- Statements that return a job give its columns in the order of `read_job_detail`; the first of them are
 -- those of a delivery. Payloads and checkpoints are never read.
@@ -126,17 +127,17 @@ WHERE e.id = :event_id;
 
 -- name: jobs_cancel
 -- Ends a waiting job, or asks for the end of one that runs; nothing when that was asked for before.
--- Of this and an end that is recorded exactly one comes first. Primary key.
+-- Of this and an end that is recorded exactly one comes first. MariaDB assigns from left to
+-- right, so status is last. Primary key.
 UPDATE {prefix}outbox_deliveries
-SET status = CASE status WHEN 'pending' THEN 'cancelled' ELSE status END,
-  finished_at = CASE status WHEN 'pending' THEN :now END,
+SET finished_at = CASE status WHEN 'pending' THEN :now END,
   failure_code = CASE status WHEN 'pending' THEN 'cancelled' ELSE failure_code END,
   failure_detail = CASE status WHEN 'pending' THEN '' ELSE failure_detail END,
-  cancel_requested_at = :now
+  cancel_requested_at = :now,
+  status = CASE status WHEN 'pending' THEN 'cancelled' ELSE status END
 WHERE id = :id
   AND kind = 'job'
-  AND (status = 'pending' OR (status = 'dispatched' AND cancel_requested_at IS NULL))
-RETURNING status;
+  AND (status = 'pending' OR (status = 'dispatched' AND cancel_requested_at IS NULL));
 
 -- name: jobs_reschedule
 -- Moves the due time of a waiting job. Primary key.
@@ -144,18 +145,22 @@ UPDATE {prefix}outbox_deliveries
 SET available_at = :available_at
 WHERE id = :id
   AND kind = 'job'
-  AND status = 'pending'
-RETURNING status;
+  AND status = 'pending';
+
+-- name: queues_insert
+-- The row of a queue that is about to be changed; a new one says nothing yet. Primary key.
+INSERT INTO {prefix}outbox_queues (queue)
+VALUES (:queue)
+@on_duplicate@ reason = reason;
 
 -- name: queues_pause
 -- Lets a queue wait; one that waits already stays as it is. Primary key.
-INSERT INTO {prefix}outbox_queues AS q (queue, paused_at, paused_by, reason)
-VALUES (:queue, :now, :paused_by, :reason)
-ON CONFLICT (queue) DO UPDATE
-SET paused_at = excluded.paused_at,
-  paused_by = excluded.paused_by,
-  reason = excluded.reason
-WHERE q.paused_at IS NULL;
+UPDATE {prefix}outbox_queues
+SET paused_at = :now,
+  paused_by = :paused_by,
+  reason = :reason
+WHERE queue = :queue
+  AND paused_at IS NULL;
 
 -- name: queues_resume
 -- Lets a queue go on, whoever made it wait. Primary key.
@@ -169,18 +174,13 @@ WHERE queue = :queue
 -- name: queues_limit
 -- Sets the rate of a queue. A new one begins with a full bucket; a changed one keeps what was left,
 -- as far as it fits. Primary key.
-INSERT INTO {prefix}outbox_queues AS q (queue, rate_limit, rate_period_ms, tokens, refilled_at)
-VALUES (:queue, :rate_limit, :rate_period_ms, :rate_limit, :now)
-ON CONFLICT (queue) DO UPDATE
-SET rate_limit = excluded.rate_limit,
-  rate_period_ms = excluded.rate_period_ms,
-  tokens = CASE
-    WHEN q.rate_limit IS NULL THEN excluded.tokens
-    ELSE min(q.tokens, excluded.tokens)
-  END,
-  refilled_at = coalesce(q.refilled_at, excluded.refilled_at)
-WHERE q.rate_limit IS NOT excluded.rate_limit
-  OR q.rate_period_ms IS NOT excluded.rate_period_ms;
+UPDATE {prefix}outbox_queues
+SET tokens = CASE WHEN rate_limit IS NULL OR tokens > :rate_limit THEN :rate_limit ELSE tokens END,
+  refilled_at = coalesce(refilled_at, :now),
+  rate_limit = :rate_limit,
+  rate_period_ms = :rate_period_ms
+WHERE queue = :queue
+  AND (rate_limit IS NULL OR rate_limit <> :rate_limit OR rate_period_ms <> :rate_period_ms);
 
 -- name: queues_unlimit
 -- Takes the rate of a queue away. Primary key.
