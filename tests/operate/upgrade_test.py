@@ -29,8 +29,6 @@ UNTIL_RELEASED = "until [ -e released ]; do sleep 0.1; done"
 class Upgrade:
     """A database adds `shell`, the command line that runs the statement behind it."""
 
-    has_jobs = True
-
     def query(self, statement):
         return self.run_program(*self.shell, statement).splitlines()
 
@@ -49,15 +47,12 @@ class Upgrade:
         self.run_program(old, "relay")
         self.receiver.status = Receiver.ACCEPT
         self.run_program(old, "dead", "discard", "--route", "orders", "--limit", "1", "--yes")
-        states = {"pending", "completed", "failed", "discarded", "held"}
-        if self.has_jobs:
-            jobs = [self.run_program(old, "job", "enqueue", "ship", "--queue", "parcels") for _ in range(2)]
-            self.run_program(old, "job", "cancel", jobs[0].strip())
-            worker = self.start("worker", "--queue", "parcels", "--exec", "sh", "-c", UNTIL_RELEASED, program=old)
-            self.addCleanup(worker.stop)
-            self.addCleanup((self.folder / "released").touch)
-            states |= {"dispatched", "cancelled"}
-        self.await_states(states)
+        jobs = [self.run_program(old, "job", "enqueue", "ship", "--queue", "parcels") for _ in range(2)]
+        self.run_program(old, "job", "cancel", jobs[0].strip())
+        worker = self.start("worker", "--queue", "parcels", "--exec", "sh", "-c", UNTIL_RELEASED, program=old)
+        self.addCleanup(worker.stop)
+        self.addCleanup((self.folder / "released").touch)
+        self.await_states({"pending", "dispatched", "completed", "failed", "discarded", "cancelled", "held"})
 
     def early_rows(self):
         return self.query("""
@@ -125,9 +120,8 @@ class Upgrade:
         self.assertEqual(self.receiver.accepted[-1], "-2")
         for name, lines in (("paused", 2), ("late", 1)):
             self.assertEqual((self.folder / f"{name}.jsonl").read_text().count("\n"), lines)
-        if self.has_jobs:
-            jobs = "SELECT status FROM outbox_deliveries WHERE kind = 'job' ORDER BY event_seq"
-            eventually(lambda: self.query(jobs) == ["cancelled", "completed"], 0.1)
+        jobs = "SELECT status FROM outbox_deliveries WHERE kind = 'job' ORDER BY event_seq"
+        eventually(lambda: self.query(jobs) == ["cancelled", "completed"], 0.1)
 
     def test_from_the_previous_version_nothing_is_lost(self):
         self.upgrade(PREVIOUS, CURRENT)
@@ -176,8 +170,6 @@ class Postgres(Upgrade, Deployment):
 
 
 class Mariadb(Upgrade, Deployment):
-    has_jobs = False
-
     def setUp(self):
         super().setUp()
         port = self.port_of("mariadb")
