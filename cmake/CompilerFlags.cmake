@@ -37,7 +37,12 @@ endif()
 function(postrider_compile_flags target)
   target_compile_options(
     ${target}
-    PRIVATE -Wall -Wextra -Wpedantic -Wconversion -Wshadow
+    PRIVATE -Wall -Wextra -Wpedantic -Wconversion
+            # In a unity build a local name would shadow the constants of unrelated files, and g++
+            # takes each source for a header, in which an unnamed namespace would be a mistake.
+            $<$<NOT:$<BOOL:${CMAKE_UNITY_BUILD}>>:-Wshadow>
+            $<$<AND:$<BOOL:${CMAKE_UNITY_BUILD}>,$<CXX_COMPILER_ID:GNU>>:-Wshadow=local
+              -Wno-subobject-linkage>
             # The analysis of the annotated Mutex (base/mutex.hpp) exists in Clang only.
             $<$<CXX_COMPILER_ID:Clang>:-Wthread-safety>
             "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")

@@ -10,7 +10,7 @@
 namespace examples::demo {
 namespace {
 
-constexpr postrider::milliseconds answer_patience{10'000};
+constexpr postrider::milliseconds publish_patience{10'000};
 
 postrider::RouteBinding route_to_delivery(const RelayPass& pass) {
   postrider::RouteBinding binding;
@@ -18,7 +18,7 @@ postrider::RouteBinding route_to_delivery(const RelayPass& pass) {
   binding.route.events = {"order.*"};
   binding.route.destination = "http://127.0.0.1/events";
   binding.route.retry_delays = {pass.retry_delay, pass.retry_delay, pass.retry_delay};
-  binding.route.timeout = answer_patience;
+  binding.route.timeout = publish_patience;
   HttpPublisherOptions http;
   http.port = pass.delivery_port;
   binding.publisher =

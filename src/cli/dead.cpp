@@ -114,7 +114,7 @@ constexpr std::size_t most_changed = 1'000'000;
 constexpr std::size_t shown_rows = 20;
 
 /// What tells `dead retry` from `dead discard`.
-struct Change {
+struct DeadLetterChange {
   std::string command;  // "dead retry"
   std::string verb;     // "retry"
   std::string done;     // "given a new life"
@@ -141,7 +141,7 @@ std::string described(const DeadOptions& options) {
 /// meanwhile, a letter that fails again for instance, is left alone.
 class ChangeRun {
  public:
-  ChangeRun(const Change& change, const DeadOptions& options, DeadFilter filter,
+  ChangeRun(const DeadLetterChange& change, const DeadOptions& options, DeadFilter filter,
             const Session& session, Console& console)
       : change_(change),
         options_(options),
@@ -264,7 +264,7 @@ class ChangeRun {
     return counted(static_cast<std::int64_t>(count), "dead letter");
   }
 
-  const Change& change_;
+  const DeadLetterChange& change_;
   const DeadOptions& options_;
   DeadFilter filter_;
   const Session& session_;
@@ -275,7 +275,7 @@ class ChangeRun {
   std::size_t found_ = 0;
 };
 
-ExitCode run_change(const Change& change, const Options& options, Console& console) {
+ExitCode run_change(const DeadLetterChange& change, const Options& options, Console& console) {
   const auto& dead = options.dead;
   if (!selects(dead) && !dead.all) {
     console.complain(change.command, "nothing selects dead letters. Give ids, a filter, or --all.");

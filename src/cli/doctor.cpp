@@ -15,7 +15,7 @@ namespace postrider::cli {
 namespace {
 
 /// How long the doctor may look; a deep look reads whole tables.
-constexpr milliseconds patience = std::chrono::minutes(1);
+constexpr milliseconds doctor_patience = std::chrono::minutes(1);
 constexpr milliseconds deep_patience = std::chrono::hours(4);
 /// How many of the latest events and of the dead letters are looked at.
 constexpr std::size_t sample = 1000;
@@ -135,7 +135,7 @@ ExitCode run_doctor(const Options& options, Console& console) {
   examination.store_timeout = session.settings().relay.store_timeout;
 
   auto diagnosis = session.backend().doctor()->examine(
-      examination, Deadline::after(chosen.deep ? deep_patience : patience));
+      examination, Deadline::after(chosen.deep ? deep_patience : doctor_patience));
   if (!diagnosis) return console.fail("doctor", diagnosis.error());
   // The admin API has not looked up the secrets of routes, without which they cannot be judged.
   if (relays && options.database.inherited == nullptr)

@@ -17,14 +17,14 @@ constexpr std::size_t most_batch_bytes = 8U << 20U;  // payload bytes per transa
 // A payload of 1 MiB in which every byte is escaped as \u00xx, and the other members.
 constexpr std::size_t most_line_bytes = 8U << 20U;
 
-Error wrong(std::string message) {
+Error wrong_event(std::string message) {
   return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "emit", ""};
 }
 
 Result<IdempotencyKey> key_of(const std::string& given) {
   const auto slash = given.find('/');
   if (slash == std::string::npos) {
-    return wrong("--key has no slash. Write SCOPE/KEY, such as orders-api/request-17.");
+    return wrong_event("--key has no slash. Write SCOPE/KEY, such as orders-api/request-17.");
   }
   IdempotencyKey key{given.substr(0, slash), given.substr(slash + 1)};
   if (auto checked = check(key); !checked) return checked.error();
@@ -69,7 +69,7 @@ class LineEmitter {
     if (line.size() > most_line_bytes) {
       ++line_;
       return at_fault(
-          wrong(fmt::format("it is longer than {} bytes. Shorten it.", most_line_bytes)));
+          wrong_event(fmt::format("it is longer than {} bytes. Shorten it.", most_line_bytes)));
     }
     if (std::cin.bad()) {
       return at_fault({ErrorCode::storage_failed, Disposition::reject,

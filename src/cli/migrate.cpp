@@ -12,7 +12,7 @@ namespace postrider::cli {
 namespace {
 
 // A migration rewrites tables: it may take longer than any call of a relay.
-constexpr auto patience = std::chrono::minutes(10);
+constexpr auto migration_patience = std::chrono::minutes(10);
 
 using Steps = std::vector<MigrationStep>;
 
@@ -41,7 +41,7 @@ void print_status(const Steps& steps, Console& console) {
 ExitCode migrate_down(const MigrateOptions& options, Migrator& migrator, const Steps& steps,
                       Console& console) {
   const auto undone =
-      migrator.down(*options.down_to, options.even_with_rows, Deadline::after(patience));
+      migrator.down(*options.down_to, options.even_with_rows, Deadline::after(migration_patience));
   if (!undone) return console.fail("migrate", undone.error());
   for (const int number : *undone)
     console.print("took back " + named(steps, number) + "\n");
@@ -50,7 +50,7 @@ ExitCode migrate_down(const MigrateOptions& options, Migrator& migrator, const S
 }
 
 ExitCode migrate_up(Migrator& migrator, const Steps& steps, Console& console) {
-  const auto applied = migrator.up(std::nullopt, Deadline::after(patience));
+  const auto applied = migrator.up(std::nullopt, Deadline::after(migration_patience));
   if (!applied) return console.fail("migrate", applied.error());
   for (const int number : *applied)
     console.print("applied " + named(steps, number) + "\n");
@@ -86,7 +86,7 @@ ExitCode adopt(const MigrateOptions& options, const registry::Backend& backend, 
     return ExitCode::usage;
   }
   Adoption adoption{.table = *options.adopt, .with_rows = options.with_rows, .dry_run = true};
-  const auto plan = backend.adopt(adoption, Deadline::after(patience));
+  const auto plan = backend.adopt(adoption, Deadline::after(migration_patience));
   if (!plan) return console.fail("migrate", plan.error());
   if (options.print) {
     console.print(fmt::format("-- After the migrations.\nBEGIN;\n{}COMMIT;\n", plan->sql));
@@ -94,7 +94,7 @@ ExitCode adopt(const MigrateOptions& options, const registry::Backend& backend, 
   }
   if (const auto code = migrate_up(migrator, steps, console); code != ExitCode::ok) return code;
   adoption.dry_run = false;
-  const auto done = backend.adopt(adoption, Deadline::after(patience));
+  const auto done = backend.adopt(adoption, Deadline::after(migration_patience));
   if (!done) return console.fail("migrate", done.error());
   const auto* adopted = options.with_rows ? "is adopted, with the rows that it had."
                                           : "is adopted: new rows become events, old ones do not.";

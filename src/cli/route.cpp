@@ -77,7 +77,7 @@ bool makes_jobs(const config::Settings& settings, const std::string& name, Conso
   return false;
 }
 
-struct Change {
+struct RouteChange {
   std::string command;
   std::string done;
   std::string already;
@@ -86,7 +86,7 @@ struct Change {
                                     Deadline);
 };
 
-ExitCode run_change(const Change& change, const Options& options, Console& console) {
+ExitCode run_change(const RouteChange& change, const Options& options, Console& console) {
   const auto& route = options.route;
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;

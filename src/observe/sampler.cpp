@@ -10,7 +10,7 @@ namespace postrider::observe {
 namespace {
 
 constexpr std::chrono::minutes idle_after{15};  // longer than any sensible scrape interval
-constexpr std::chrono::seconds reader_patience{2};
+constexpr std::chrono::seconds scrape_patience{2};
 constexpr int rest_factor = 10;
 constexpr std::chrono::minutes longest_rest{1};  // and the greatest interval
 constexpr std::size_t most_history = 720;        // an hour at the default interval
@@ -97,7 +97,7 @@ void Sampler::invalidate() {
 
 void Sampler::request_count() {
   requested_ = true;
-  readers_wait_until_ = system_clock().steady() + reader_patience;
+  readers_wait_until_ = system_clock().steady() + scrape_patience;
   changed_.notify_all();
 }
 

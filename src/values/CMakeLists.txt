@@ -4,7 +4,7 @@ postrider_library(values
     attempt.cpp
     content_hash.cpp
     delivery.cpp
-    diagnosis.cpp
+    diagnosis.cpp seconds_text.hpp
     event.cpp
     event_source.cpp
     event_line.hpp event_line.cpp

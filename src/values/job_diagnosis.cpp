@@ -7,19 +7,15 @@
 
 #include <postrider/diagnosis.hpp>
 
+#include "values/seconds_text.hpp"
+
 namespace postrider {
 namespace {
-
-using Severity = FindingSeverity;
 
 /// Older than this, a due job waits for more than a busy worker or the next start of one.
 constexpr milliseconds unattended_job = std::chrono::minutes(1);
 /// Twelve heartbeats by default: more than a slow database explains.
 constexpr milliseconds silent_worker = std::chrono::minutes(1);
-
-std::string seconds_text(milliseconds duration) {
-  return fmt::format("{} s", duration.count() / 1000);
-}
 
 /// All jobs of one queue.
 struct QueueWork {
@@ -58,7 +54,7 @@ void add_waiting(const JobStatus& status, const std::vector<ListedWorker>& worke
                  const std::string& queue, const QueueWork& work, std::vector<Finding>& findings) {
   if (work.due == 0) return;
   if (const auto* const paused = paused_state(status, queue)) {
-    findings.push_back({"queue_paused", Severity::note, "queue " + queue,
+    findings.push_back({"queue_paused", FindingSeverity::note, "queue " + queue,
                         fmt::format("{} has paused the queue, and {} jobs of it are due.",
                                     paused->paused_by, work.due),
                         "Nothing is taken from it.",
@@ -70,7 +66,7 @@ void add_waiting(const JobStatus& status, const std::vector<ListedWorker>& worke
                                   [&](const auto& worker) { return serves(worker, queue); });
   if (served) return;
   findings.push_back(
-      {"queue_without_worker", Severity::warning, "queue " + queue,
+      {"queue_without_worker", FindingSeverity::warning, "queue " + queue,
        fmt::format("{} jobs are due, the oldest for {}, and no live worker serves the queue.",
                    work.due, seconds_text(work.oldest_due_age)),
        "They wait until one does.",
@@ -83,7 +79,7 @@ void add_waiting(const JobStatus& status, const std::vector<ListedWorker>& worke
 void add_overdue(const std::string& queue, const QueueWork& work, std::vector<Finding>& findings) {
   if (work.overdue == 0) return;
   findings.push_back(
-      {"jobs_overdue", Severity::warning, "queue " + queue,
+      {"jobs_overdue", FindingSeverity::warning, "queue " + queue,
        fmt::format("the deadline of {} running jobs has passed.", work.overdue),
        "They are tried again only when their worker, or a relay that loops, has ended them.",
        "If they stay: start `postrider relay --loop`, and see `postrider worker list`."});
@@ -94,7 +90,7 @@ void add_silent(const ListedWorker& worker, std::vector<Finding>& findings) {
   const bool lives = state != WorkerState::stopped && state != WorkerState::dead;
   if (!lives || worker.last_seen_age <= silent_worker) return;
   findings.push_back(
-      {"worker_silent", Severity::warning,
+      {"worker_silent", FindingSeverity::warning,
        fmt::format("worker {} ({}, process {})", worker.info.name, worker.info.host,
                    worker.info.pid),
        fmt::format("its last heartbeat is {} old, and it has {} running jobs.",

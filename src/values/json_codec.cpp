@@ -17,7 +17,7 @@
 namespace postrider {
 namespace {
 
-Error refused(ErrorCode code, std::string message) {
+Error codec_error(ErrorCode code, std::string message) {
   return {code, Disposition::reject, std::move(message), "json", ""};
 }
 
@@ -161,7 +161,7 @@ class Reader {
 
  private:
   bool refuse(ErrorCode code, std::string message) {
-    failure_ = refused(code, std::move(message));
+    failure_ = codec_error(code, std::move(message));
     return false;
   }
 

@@ -9,7 +9,7 @@
 namespace postrider {
 namespace {
 
-constexpr std::size_t most_name_bytes = 64;
+constexpr std::size_t most_saga_name_bytes = 64;
 /// Keeps a participant that always answers `unknown` from being called in a tight loop.
 constexpr milliseconds shortest_delay{100};
 
@@ -22,7 +22,7 @@ struct Rules {
     if (!holds) faults.push_back(subject + ": " + rule);
   }
   void name(std::string_view text) const {
-    require(!text.empty() && text.size() <= most_name_bytes &&
+    require(!text.empty() && text.size() <= most_saga_name_bytes &&
                 text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") ==
                     std::string_view::npos,
             "the name must be 1 to 64 of a-z, 0-9, '_' and '-'.");

@@ -26,7 +26,7 @@ Error bad_secret(std::size_t number) {
           "webhook", ""};
 }
 
-Error refused(std::string message) {
+Error unverified(std::string message) {
   return {ErrorCode::auth_failed, Disposition::reject, std::move(message), "webhook", ""};
 }
 
@@ -37,7 +37,7 @@ std::string signature_of(std::string_view key, std::string_view id, std::string_
   return std::string(scheme) + encode_base64(bytes);
 }
 
-std::optional<std::chrono::seconds> parse_timestamp(std::string_view text) {
+std::optional<std::chrono::seconds> parse_unix_seconds(std::string_view text) {
   std::int64_t seconds = 0;
   const auto* const end = text.data() + text.size();
   const auto [rest, fault] = std::from_chars(text.data(), end, seconds);
@@ -90,11 +90,11 @@ std::string WebhookKeys::sign(std::string_view id, std::chrono::seconds at,
 
 Result<void> WebhookKeys::verify(const WebhookHeaders& headers, std::string_view body,
                                  Timestamp now, std::chrono::seconds tolerance) const {
-  const auto at = parse_timestamp(headers.timestamp);
-  if (!at) return refused("webhook-timestamp is no number of seconds; refuse the request.");
+  const auto at = parse_unix_seconds(headers.timestamp);
+  if (!at) return unverified("webhook-timestamp is no number of seconds; refuse the request.");
   const auto here = std::chrono::floor<std::chrono::seconds>(now.time_since_epoch());
   if (*at < here - tolerance || *at > here + tolerance) {
-    return refused(
+    return unverified(
         "webhook-timestamp is too far from this clock; refuse the request, and compare the clocks "
         "if this repeats.");
   }
@@ -106,7 +106,7 @@ Result<void> WebhookKeys::verify(const WebhookHeaders& headers, std::string_view
       valid |= equal_in_constant_time(signature, expected);
   }
   if (!valid) {
-    return refused(
+    return unverified(
         "No signature fits; refuse the request. Check that the secret is the sender's, and that "
         "the body is verified as it came.");
   }

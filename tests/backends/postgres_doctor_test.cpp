@@ -80,7 +80,7 @@ class PostgresDoctor : public ::testing::Test {
 
 #define NEEDS_DATABASE() POSTRIDER_NEEDS_POSTGRES()
 
-constexpr auto insert =
+constexpr auto insert_an_event =
     "INSERT INTO outbox_events (aggregate_type, aggregate_id, type) VALUES ('order', '1', 't')";
 
 Examination deep() {
@@ -231,7 +231,7 @@ TEST_F(PostgresDoctor, F28_a_prepared_transaction_is_named_with_its_age_and_who_
   NEEDS_DATABASE();
   const auto writer = database_->open_session();
   writer->run("BEGIN");
-  writer->run(insert);
+  writer->run(insert_an_event);
   writer->run("PREPARE TRANSACTION 'doctor_lost'");
   EXPECT_THAT(examine(), IsEmpty()) << "a young one that blocks nobody is at work";
   Examination at_once;
@@ -241,7 +241,7 @@ TEST_F(PostgresDoctor, F28_a_prepared_transaction_is_named_with_its_age_and_who_
   EXPECT_EQ(findings[0].subject, "doctor_lost");
   EXPECT_THAT(findings[0].what, HasSubstr("locks of 1 aggregates, and 0 sessions"));
 
-  writer->send(insert);
+  writer->send(insert_an_event);
   while (session_->run("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted "
                        "AND database = (SELECT oid FROM pg_database WHERE datname = "
                        "current_database())") == "0") {
@@ -287,7 +287,7 @@ TEST_F(PostgresDoctor, A_clock_that_differs_is_told_with_its_difference) {
 
 TEST_F(PostgresDoctor, F37_marks_numbers_and_xids_of_another_server_are_told) {
   NEEDS_DATABASE();
-  session_->run(insert);
+  session_->run(insert_an_event);
   session_->run(
       "UPDATE outbox_partitions SET position = 1, in_flight = '0|', server_identity = '77/1' WHERE "
       "partition = 0");

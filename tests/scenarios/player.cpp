@@ -20,13 +20,13 @@ class SilentObserver final : public Observer {
   void notice(const Notice&) override {}
 };
 
-[[noreturn]] void refuse(const std::string& why) {
+[[noreturn]] void cannot_play(const std::string& why) {
   throw std::runtime_error(why);
 }
 
 template <class T>
 T must(Result<T> result) {
-  if (!result) refuse(describe(result.error()));
+  if (!result) cannot_play(describe(result.error()));
   return std::move(result).value();
 }
 
@@ -38,7 +38,7 @@ milliseconds duration(const std::string& text) {
   if (unit == "s") return std::chrono::seconds(number);
   if (unit == "m") return std::chrono::minutes(number);
   if (unit == "h") return std::chrono::hours(number);
-  refuse("'" + text + "' is no duration");
+  cannot_play("'" + text + "' is no duration");
 }
 
 Words split(const std::string& text, char separator) {
@@ -58,7 +58,7 @@ testing::Fault fault(const std::string& word) {
   if (word == "refuse") return testing::Fault::refuse;
   if (word == "reject") return testing::Fault::reject;
   if (word == "cut") return testing::Fault::cut;
-  refuse("'" + word + "' is no fault");
+  cannot_play("'" + word + "' is no fault");
 }
 
 std::string joined(const Words& words) {
@@ -143,7 +143,7 @@ void Player::run(const Command& command) {
   if (verb == "received") return expect_received(words);
   if (verb == "effects") return expect_effects(words);
   if (verb == "count") return expect_count(words);
-  refuse("'" + verb + "' is no command");
+  cannot_play("'" + verb + "' is no command");
 }
 
 // option batch 2
@@ -157,7 +157,7 @@ void Player::set_option(const Words& words) {
   } else if (name == "settle_patience") {
     options_.settle_patience = duration(value);
   } else {
-    refuse("'" + name + "' is no option");
+    cannot_play("'" + name + "' is no option");
   }
 }
 
@@ -194,7 +194,7 @@ void Player::set_route(const Words& words) {
       for (const auto& delay : split(value, ','))
         route.retry_delays.push_back(duration(delay));
     } else {
-      refuse("'" + key + "' is no setting of a route");
+      cannot_play("'" + key + "' is no setting of a route");
     }
   }
   if (route.job) route.destination.clear();
@@ -330,7 +330,7 @@ void Player::operate_dead(const Words& words) {
   } else if (verb == "discard") {
     (void)must(operations_->dead_discard(filter, who, clock_.wall(), Deadline::after(patience)));
   } else {
-    refuse("'" + verb + "' is no command for dead letters");
+    cannot_play("'" + verb + "' is no command for dead letters");
   }
 }
 
@@ -404,7 +404,7 @@ void Player::expect_count(const Words& words) {
     } else if (state == "events") {
       found = counts.held;
     } else {
-      refuse("'" + state + "' cannot be counted");
+      cannot_play("'" + state + "' cannot be counted");
     }
   }
   EXPECT_EQ(found, expected);

@@ -21,7 +21,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr std::chrono::seconds patience{90};
+constexpr std::chrono::seconds supervisor_patience{90};
 
 std::string control_socket(const std::string& folder) {
   return folder + "/control";
@@ -30,7 +30,7 @@ std::string control_socket(const std::string& folder) {
 /// Polls an external process.
 template <class Condition>
 bool comes_true(Condition condition) {
-  const auto give_up = std::chrono::steady_clock::now() + patience;
+  const auto give_up = std::chrono::steady_clock::now() + supervisor_patience;
   while (!condition()) {
     if (std::chrono::steady_clock::now() > give_up) return false;
     std::this_thread::sleep_for(milliseconds(20));

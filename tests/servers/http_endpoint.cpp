@@ -17,14 +17,6 @@ namespace {
 constexpr std::chrono::seconds request_patience{60};
 constexpr std::string_view head_end = "\r\n\r\n";
 
-void send_all(int descriptor, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const auto sent = send(descriptor, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (sent <= 0) return;
-    bytes.remove_prefix(static_cast<std::size_t>(sent));
-  }
-}
-
 SeenRequest parse_head(std::string_view head) {
   SeenRequest request;
   while (!head.empty()) {

@@ -8,6 +8,8 @@
 #include <cstring>
 #include <stdexcept>
 
+#include "servers/loopback.hpp"
+
 namespace postrider::testing {
 namespace {
 
@@ -21,14 +23,6 @@ sockaddr_un address_of(const std::string& path) {
 
 const sockaddr* as_sockaddr(const sockaddr_un& address) {
   return reinterpret_cast<const sockaddr*>(&address);  // NOLINT: how sockets are written in C
-}
-
-void send_all(int descriptor, std::string_view text) {
-  while (!text.empty()) {
-    const auto sent = send(descriptor, text.data(), text.size(), MSG_NOSIGNAL);
-    if (sent <= 0) return;  // Whoever asked has gone.
-    text.remove_prefix(static_cast<std::size_t>(sent));
-  }
 }
 
 /// Up to the end of the stream, or of the first line.

@@ -116,4 +116,12 @@ std::string TemporaryFolder::write(std::string_view name, std::string_view conte
   return path;
 }
 
+void send_all(int descriptor, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const auto sent = send(descriptor, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    if (sent <= 0) return;
+    bytes.remove_prefix(static_cast<std::size_t>(sent));
+  }
+}
+
 }  // namespace postrider::testing

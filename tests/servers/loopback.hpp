@@ -22,6 +22,9 @@ namespace postrider::testing {
 /// A connected descriptor, -1 when nobody listens.
 [[nodiscard]] int connect_to_loopback(int port);
 
+/// Gives up when the peer has gone.
+void send_all(int descriptor, std::string_view bytes);
+
 /// A folder that is removed with everything in it.
 class TemporaryFolder {
  public:

@@ -14,7 +14,7 @@ namespace {
 constexpr std::chrono::seconds start_patience{20};
 
 /// Debian has it where the PATH of an ordinary user does not lead.
-std::string program() {
+std::string pgbouncer_program() {
   for (const std::string path : {"/usr/sbin/pgbouncer", "/usr/bin/pgbouncer"}) {
     if (std::filesystem::exists(path)) return path;
   }
@@ -30,7 +30,7 @@ bool listens(int port) {
 }  // namespace
 
 std::string why_no_pgbouncer() {
-  return program().empty() ? "pgbouncer is not installed" : "";
+  return pgbouncer_program().empty() ? "pgbouncer is not installed" : "";
 }
 
 Pgbouncer::Pgbouncer(const Postgres& server, const std::string& mode) {
@@ -43,7 +43,7 @@ Pgbouncer::Pgbouncer(const Postgres& server, const std::string& mode) {
           "\nunix_socket_dir =\nauth_type = any\n" + user + "pool_mode = " + mode +
           "\nignore_startup_parameters = extra_float_digits\n");
   std::filesystem::permissions(folder_.path(), std::filesystem::perms::all);
-  process_.emplace(std::vector<std::string>{program(), settings},
+  process_.emplace(std::vector<std::string>{pgbouncer_program(), settings},
                    Environment{{"PATH", "/usr/bin:/bin"}}, folder_.file("log"));
   const auto until = std::chrono::steady_clock::now() + start_patience;
   while (!listens(port_)) {

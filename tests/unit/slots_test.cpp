@@ -23,7 +23,7 @@ namespace {
 using std::chrono::minutes;
 using std::chrono::seconds;
 
-Timestamp at(const std::string& text) {
+Timestamp utc(const std::string& text) {
   return parse_timestamp(text + ":00.000000Z").value();
 }
 
@@ -51,7 +51,7 @@ class ClockChange : public ::testing::TestWithParam<Night> {};
 
 TEST_P(ClockChange, JT_14_a_daily_slot_comes_once_and_an_hourly_one_by_real_time) {
   const auto& night = GetParam();
-  EXPECT_EQ(slots_between(night.cron, night.zone, at(night.after), at(night.until)), night.slots);
+  EXPECT_EQ(slots_between(night.cron, night.zone, utc(night.after), utc(night.until)), night.slots);
 }
 
 INSTANTIATE_TEST_SUITE_P(
@@ -148,13 +148,13 @@ INSTANTIATE_TEST_SUITE_P(
 TEST(Slots, a_slot_is_after_the_time_that_is_given_and_never_at_it) {
   const auto slots = Slots::make("30 2 * * *", "Europe/Berlin");
   ASSERT_TRUE(slots);
-  const auto slot = slots->next(at("2026-06-01T00:00"));
+  const auto slot = slots->next(utc("2026-06-01T00:00"));
   ASSERT_TRUE(slot);
-  EXPECT_EQ(*slot, at("2026-06-01T00:30"));
+  EXPECT_EQ(*slot, utc("2026-06-01T00:30"));
   EXPECT_EQ(slots->next(*slot - std::chrono::microseconds(1)), *slot);
-  EXPECT_EQ(slots->next(*slot), at("2026-06-02T00:30"));
+  EXPECT_EQ(slots->next(*slot), utc("2026-06-02T00:30"));
   // In the second pass of a repeated hour nothing comes again.
-  EXPECT_EQ(slots->next(at("2026-10-25T01:10")), at("2026-10-26T01:30"));
+  EXPECT_EQ(slots->next(utc("2026-10-25T01:10")), utc("2026-10-26T01:30"));
 }
 
 TEST(Slots, a_zone_that_nobody_knows_is_refused_with_what_to_do) {
@@ -276,7 +276,7 @@ TEST_P(ZoneProperty, slots_are_those_that_a_walk_over_every_minute_finds) {
   for (std::uint32_t seed = 1; seed <= 60; ++seed) {
     const Oracle oracle(seed);
     if (!Cron::parse(oracle.expression())) continue;  // the 30th of February
-    const auto after = at(starts[seed % starts.size()]);
+    const auto after = utc(starts[seed % starts.size()]);
     const auto until = after + std::chrono::hours(24 * 5);
     const auto seconds_of = [](Timestamp time) {
       return static_cast<std::time_t>(

@@ -7,7 +7,7 @@
 namespace postrider::publisher {
 namespace {
 
-Event order_placed() {
+Event versioned_order() {
   Event event;
   event.seq = Seq(42);
   event.aggregate = Aggregate{"order", "17"};
@@ -21,14 +21,14 @@ Headers transport_headers(const Event& event) {
 }
 
 TEST(TransportHeaders, AddSeqAndAggregateToTheEventsOwn) {
-  EXPECT_EQ(transport_headers(order_placed()), (Headers{{"tenant", "north"},
-                                                        {"postrider-seq", "42"},
-                                                        {"postrider-aggregate-type", "order"},
-                                                        {"postrider-aggregate-id", "17"}}));
+  EXPECT_EQ(transport_headers(versioned_order()), (Headers{{"tenant", "north"},
+                                                           {"postrider-seq", "42"},
+                                                           {"postrider-aggregate-type", "order"},
+                                                           {"postrider-aggregate-id", "17"}}));
 }
 
 TEST(TransportHeaders, AReservedNameIsOurs) {
-  Event event = order_placed();
+  Event event = versioned_order();
   event.headers = {{"postrider-seq", "1"}, {"postrider-aggregate-id", "forged"}};
   event.aggregate.reset();
   EXPECT_EQ(transport_headers(event), (Headers{{"postrider-seq", "42"}}));

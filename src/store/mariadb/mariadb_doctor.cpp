@@ -16,7 +16,6 @@ namespace store::mariadb {
 namespace {
 
 namespace statements = sql::store_mariadb;
-using Severity = FindingSeverity;
 using Findings = std::vector<Finding>;
 
 /// The default largest payload, every byte of it escaped, and as much for the rest.
@@ -43,13 +42,13 @@ ExaminedMariadb read_server(const MariadbQuery& row) {
 
 void check_log(const ExaminedMariadb& server, Findings& findings) {
   if (server.flush_log != 1) {
-    findings.push_back({"log_not_flushed", Severity::warning, "innodb_flush_log_at_trx_commit",
-                        fmt::format("innodb_flush_log_at_trx_commit is {}.", server.flush_log),
-                        "A crash can take back the last commits after their events were sent.",
-                        "Set it to 1."});
+    findings.push_back(
+        {"log_not_flushed", FindingSeverity::warning, "innodb_flush_log_at_trx_commit",
+         fmt::format("innodb_flush_log_at_trx_commit is {}.", server.flush_log),
+         "A crash can take back the last commits after their events were sent.", "Set it to 1."});
   }
   if (server.binary_log && server.sync_binlog != 1) {
-    findings.push_back({"binary_log_not_synced", Severity::note, "sync_binlog",
+    findings.push_back({"binary_log_not_synced", FindingSeverity::note, "sync_binlog",
                         fmt::format("sync_binlog is {}.", server.sync_binlog),
                         "After a power cut a replica may miss the last commits, or have too many.",
                         "Set it to 1 where a replica may become the primary."});
@@ -59,13 +58,13 @@ void check_log(const ExaminedMariadb& server, Findings& findings) {
 void check_server_use(const ExaminedMariadb& server, const Examination& examination,
                       Findings& findings) {
   if (server.read_only && examination.purpose != Purpose::reader) {
-    findings.push_back({"read_only", Severity::error, "read_only", "the server takes no writes.",
-                        "Neither an application nor a relay can work on it.",
-                        "Connect to the primary."});
+    findings.push_back(
+        {"read_only", FindingSeverity::error, "read_only", "the server takes no writes.",
+         "Neither an application nor a relay can work on it.", "Connect to the primary."});
   }
   if (server.most_packet_bytes < default_payload_packet) {
     findings.push_back(
-        {"packets_small", Severity::warning, "max_allowed_packet",
+        {"packets_small", FindingSeverity::warning, "max_allowed_packet",
          fmt::format("the server takes statements of {} bytes at most.", server.most_packet_bytes),
          "An event's payload takes up to two bytes of a statement for each of its "
          "own: large ones are refused when they are written.",
@@ -73,14 +72,14 @@ void check_server_use(const ExaminedMariadb& server, const Examination& examinat
   }
   if (server.connected * 100 >= server.connections * examination.most_connections_percent) {
     findings.push_back(
-        {"connections_scarce", Severity::warning, "max_connections",
+        {"connections_scarce", FindingSeverity::warning, "max_connections",
          fmt::format("{} of {} connections are taken.", server.connected, server.connections),
          "A relay that loses its connection may not get another.",
          "Raise max_connections, or run fewer programs."});
   }
   if (server.cluster_size > 1) {
     findings.push_back(
-        {"galera_cluster", Severity::warning, "wsrep_cluster_size",
+        {"galera_cluster", FindingSeverity::warning, "wsrep_cluster_size",
          fmt::format("the server is one of {} nodes of a Galera cluster.", server.cluster_size),
          "Row locks of one node are unknown to the others: leases, fences and the order of events "
          "hold only where everybody writes to one node.",
@@ -125,7 +124,7 @@ class MariadbDoctor final : public Doctor {
     const auto ahead = *server > after ? *server - after : before - *server;
     if (ahead <= examination.clock_difference) return {};
     findings.push_back(
-        {"clocks_differ", Severity::warning, "clock",
+        {"clocks_differ", FindingSeverity::warning, "clock",
          fmt::format("the server's clock is {} s {} this host's.",
                      std::chrono::duration_cast<std::chrono::seconds>(ahead).count(),
                      *server > after ? "ahead of" : "behind"),
@@ -139,16 +138,16 @@ class MariadbDoctor final : public Doctor {
     const auto compared = compare_schema(connection_);
     if (!compared && compared.error().code != ErrorCode::schema_mismatch) return compared;
     if (!compared) {
-      findings.push_back({"schema_mismatch", Severity::error, "schema", compared.error().message,
-                          "Neither an application nor a relay can work on it.",
-                          "Run `postrider migrate`."});
+      findings.push_back(
+          {"schema_mismatch", FindingSeverity::error, "schema", compared.error().message,
+           "Neither an application nor a relay can work on it.", "Run `postrider migrate`."});
       return {};
     }
     auto rows = connection_.query(statements::doctor_triggers);
     const auto missing = texts_of(rows);
     if (!missing) return missing.error();
     for (const auto& trigger : *missing) {
-      findings.push_back({"trigger_missing", Severity::error, trigger,
+      findings.push_back({"trigger_missing", FindingSeverity::error, trigger,
                           "a trigger of ours is not there, or may not be seen by this user.",
                           "Without it events have no number, or history can be changed.",
                           "Run `postrider migrate` down and up on an empty outbox, or create it "
@@ -164,7 +163,7 @@ class MariadbDoctor final : public Doctor {
     const auto contradictions = counts.integer(0) + counts.integer(1) + counts.integer(2);
     if (contradictions == 0) return {};
     findings.push_back(
-        {"rows_contradict", Severity::error, "outbox_deliveries",
+        {"rows_contradict", FindingSeverity::error, "outbox_deliveries",
          fmt::format("{} held rows of routed events, {} rows of events that are not routed and {} "
                      "without an event.",
                      counts.integer(0), counts.integer(1), counts.integer(2)),

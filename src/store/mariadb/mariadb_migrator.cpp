@@ -20,25 +20,26 @@ namespace {
 namespace statements = sql::store_mariadb;
 using statements::Migration;
 
-Error failed(ErrorCode code, Disposition disposition, std::string message) {
+Error migration_failed(ErrorCode code, Disposition disposition, std::string message) {
   return {code, disposition, std::move(message), "mariadb", ""};
 }
 
 Result<void> check_target(std::optional<int> target) {
   const int newest = std::rbegin(statements::migrations)->number;
   if (!target || (*target >= 0 && *target <= newest)) return {};
-  return failed(ErrorCode::invalid_argument, Disposition::reject,
-                fmt::format("there is no schema {}. Give 0 to {}.", *target, newest));
+  return migration_failed(ErrorCode::invalid_argument, Disposition::reject,
+                          fmt::format("there is no schema {}. Give 0 to {}.", *target, newest));
 }
 
 /// What a newer build has made is not for this one to change.
 Result<void> check_not_newer(const std::map<int, std::string>& applied) {
   const int newest = std::rbegin(statements::migrations)->number;
   if (applied.empty() || applied.rbegin()->first <= newest) return {};
-  return failed(ErrorCode::schema_mismatch, Disposition::stop,
-                fmt::format("the database is at schema {} and this build knows {}. Use the newer "
-                            "Postrider's `postrider migrate`.",
-                            applied.rbegin()->first, newest));
+  return migration_failed(
+      ErrorCode::schema_mismatch, Disposition::stop,
+      fmt::format("the database is at schema {} and this build knows {}. Use the newer "
+                  "Postrider's `postrider migrate`.",
+                  applied.rbegin()->first, newest));
 }
 
 /// MariaDB commits each statement of a migration by itself. So a lock of the session lets one run
@@ -104,8 +105,9 @@ class MariadbMigrator final : public Migrator {
       const bool locked = lock.next() && lock.integer(0) == 1;
       if (auto asked = lock.result(); !asked) return asked.error();
       if (!locked) {
-        return failed(ErrorCode::busy, Disposition::retry,
-                      "another migration of this database is running. Try again when it is done.");
+        return migration_failed(
+            ErrorCode::busy, Disposition::retry,
+            "another migration of this database is running. Try again when it is done.");
       }
     }
     auto result = body();
@@ -181,10 +183,11 @@ class MariadbMigrator final : public Migrator {
     const auto events = counts.integer(0);
     const auto deliveries = counts.integer(1);
     if (events == 0 && deliveries == 0) return {};
-    return failed(ErrorCode::conflict, Disposition::reject,
-                  fmt::format("{} events have not left and {} deliveries are open; they would be "
-                              "lost. Let the relay finish, or ask for it even with rows.",
-                              events, deliveries));
+    return migration_failed(
+        ErrorCode::conflict, Disposition::reject,
+        fmt::format("{} events have not left and {} deliveries are open; they would be "
+                    "lost. Let the relay finish, or ask for it even with rows.",
+                    events, deliveries));
   }
 
   MariadbConnection connection_;

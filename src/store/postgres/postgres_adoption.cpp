@@ -19,7 +19,7 @@ struct Inspected {
   bool has_our_name = false;
 };
 
-Error refused(std::string message, ErrorCode code = ErrorCode::invalid_argument) {
+Error not_adoptable(std::string message, ErrorCode code = ErrorCode::invalid_argument) {
   return {code, Disposition::reject, std::move(message), "postgres", ""};
 }
 
@@ -31,10 +31,11 @@ Result<Inspected> inspect(PostgresConnection& connection, const std::string& tab
   if (!results) return results.error();
   const auto& row = results->front();
   if (row.empty()) {
-    return refused(fmt::format("there is no table {}. Name it as SQL does, with its schema, and in "
-                               "double quotes if it has capitals.",
-                               table),
-                   ErrorCode::not_found);
+    return not_adoptable(
+        fmt::format("there is no table {}. Name it as SQL does, with its schema, and in "
+                    "double quotes if it has capitals.",
+                    table),
+        ErrorCode::not_found);
   }
   return Inspected{std::string(row.text(0, 0)), std::string(row.text(0, 1)), row.boolean(0, 2),
                    row.boolean(0, 3), row.boolean(0, 4)};
@@ -57,13 +58,13 @@ Result<AdoptionReport> plan_adoption(PostgresConnection& connection, const Adopt
   const auto table = inspect(connection, adoption.table, deadline);
   if (!table) return table.error();
   if (!table->unfit_columns.empty()) {
-    return refused(fmt::format(
+    return not_adoptable(fmt::format(
         "{} is not in Debezium's layout; missing or of another type: {}. Give a table with id (a "
         "UUID), aggregatetype, aggregateid, type and payload (JSON, text or bytea).",
         table->name, table->unfit_columns));
   }
   if (table->has_our_name) {
-    return refused(
+    return not_adoptable(
         fmt::format("{} has the name of a view that Postrider creates. Set `schema` or `prefix` in "
                     "postrider.toml.",
                     table->name));

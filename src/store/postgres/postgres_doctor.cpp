@@ -17,8 +17,6 @@ namespace postrider {
 namespace store::postgres {
 namespace {
 
-using Severity = FindingSeverity;
-
 /// How long the look for a pooler may take: a pool of one makes the second connection wait.
 constexpr milliseconds pooler_patience{2000};
 
@@ -30,7 +28,7 @@ bool speaks_of_pooler(const Error& error) {
 
 Finding transaction_pooler(std::string subject) {
   return {"pooler_in_transaction_mode",
-          Severity::error,
+          FindingSeverity::error,
           std::move(subject),
           "a pooler lends the server's session for one transaction at a time.",
           "Prepared statements and settings of the session go to whoever comes next: a relay fails "
@@ -104,7 +102,7 @@ class PostgresDoctor final : public Doctor {
     const auto exists = ask({"schema_exists"}, deadline);
     if (!exists) return exists.error();
     if (!exists->boolean(0, 0)) {
-      findings.push_back({"schema_missing", Severity::error, connection_.names().schema,
+      findings.push_back({"schema_missing", FindingSeverity::error, connection_.names().schema,
                           "our tables are not there.", "Nothing works without them.",
                           "Run `postrider migrate`, or correct schema and prefix."});
       return {};
@@ -128,7 +126,7 @@ class PostgresDoctor final : public Doctor {
     if (compared.error().code != ErrorCode::schema_mismatch) {
       return or_not_examined("schema", compared.error(), findings);
     }
-    findings.push_back({"schema_mismatch", Severity::error, connection_.names().schema,
+    findings.push_back({"schema_mismatch", FindingSeverity::error, connection_.names().schema,
                         compared.error().message, "This build does not work with these tables.",
                         "Do what the message says, before anything else."});
     return {};
@@ -193,7 +191,7 @@ class PostgresDoctor final : public Doctor {
     const bool one_look =
         error.code == ErrorCode::permission_denied || error.code == ErrorCode::schema_mismatch;
     if (!one_look) return error;
-    findings.push_back({"not_examined", Severity::note, std::move(subject), error.message,
+    findings.push_back({"not_examined", FindingSeverity::note, std::move(subject), error.message,
                         "What is wrong there, if anything, is not told.",
                         "Run the doctor with a role that may read our tables."});
     return {};
@@ -209,7 +207,7 @@ class PostgresDoctor final : public Doctor {
     const auto ahead = server > after ? server - after : before - server;
     if (ahead <= examination.clock_difference) return {};
     findings.push_back(
-        {"clocks_differ", Severity::warning, "clock",
+        {"clocks_differ", FindingSeverity::warning, "clock",
          fmt::format("the server's clock is {} s {} this host's.",
                      std::chrono::duration_cast<std::chrono::seconds>(ahead).count(),
                      server > after ? "ahead of" : "behind"),
@@ -236,7 +234,7 @@ class PostgresDoctor final : public Doctor {
     const bool lent = now ? now->small_integer(0, 0) != server.pid : speaks_of_pooler(now.error());
     findings.push_back(
         lent ? transaction_pooler("connection")
-             : Finding{"pooler", Severity::note, "connection",
+             : Finding{"pooler", FindingSeverity::note, "connection",
                        "a pooler stands between us and the server.",
                        "It has to keep the session; this one seems to.",
                        "Leave Postrider's pool in session mode, or connect directly."});

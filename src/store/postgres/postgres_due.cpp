@@ -15,11 +15,11 @@ constexpr int held_now_column = held_event_column + 10;
 constexpr int held_delivery_column = held_event_column + event_columns;
 
 /// No caller asks for more; a bound for the parameter.
-constexpr std::size_t most_rows = 1'000'000;
+constexpr std::size_t most_due_rows = 1'000'000;
 
 /// One more than fits tells whether there is more.
 int row_limit(std::size_t limit) {
-  return static_cast<int>(std::clamp<std::size_t>(limit, 1, most_rows)) + 1;
+  return static_cast<int>(std::clamp<std::size_t>(limit, 1, most_due_rows)) + 1;
 }
 
 std::size_t distinct(std::vector<Partition> partitions) {

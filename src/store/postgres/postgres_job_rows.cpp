@@ -11,7 +11,7 @@
 namespace postrider::store::postgres {
 namespace {
 
-constexpr int now_column = job_columns;
+constexpr int task_now_column = job_columns;
 constexpr int timeout_column = job_columns + 1;
 constexpr int checkpoint_column = job_columns + 2;
 constexpr int task_event_column = job_columns + 3;
@@ -71,7 +71,7 @@ Task read_task(const Rows& rows, int row) {
   task.dispatch_id = columns.dispatch_id;
   task.event = std::move(event.event);
   task.checkpoint = rows.text(row, checkpoint_column);
-  task.until_timeout = until(rows.time(row, timeout_column), rows.time(row, now_column));
+  task.until_timeout = until(rows.time(row, timeout_column), rows.time(row, task_now_column));
   task.malformed = columns.malformed.empty() ? std::move(event.malformed) : columns.malformed;
   return task;
 }

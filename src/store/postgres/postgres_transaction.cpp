@@ -21,7 +21,7 @@ using store::postgres::Stage;
 constexpr std::string_view ticket_word = "xid ";
 constexpr std::string_view server_word = " on ";
 
-Error refused(ErrorCode code, std::string_view message) {
+Error transaction_refused(ErrorCode code, std::string_view message) {
   return {code, Disposition::reject, std::string(message), "postgres", ""};
 }
 
@@ -85,8 +85,9 @@ Result<CommitTicket> commit_ticket(const Error& error) {
 Result<CommitState> resolve_commit(pg_conn* connection, const CommitTicket& ticket) {
   if (auto checked = check_idle_handle(connection); !checked) return checked.error();
   if (PQtransactionStatus(connection) != PQTRANS_IDLE) {
-    return refused(ErrorCode::invalid_argument,
-                   "a transaction is open on the connection. End it, or use another connection.");
+    return transaction_refused(
+        ErrorCode::invalid_argument,
+        "a transaction is open on the connection. End it, or use another connection.");
   }
   const PostgresCall call{"transactions_status",
                           std::string(statements::transactions_status),
@@ -104,8 +105,9 @@ Result<CommitState> resolve_commit(pg_conn* connection, const CommitTicket& tick
 Result<PostgresTransaction> PostgresTransaction::begin(pg_conn* connection) {
   if (auto checked = check_idle_handle(connection); !checked) return checked.error();
   if (PQtransactionStatus(connection) != PQTRANS_IDLE) {
-    return refused(ErrorCode::invalid_argument,
-                   "a transaction is open on this connection already. Add to that one, or end it.");
+    return transaction_refused(
+        ErrorCode::invalid_argument,
+        "a transaction is open on this connection already. Add to that one, or end it.");
   }
   // Two statements, one round trip; the last one's answer comes back.
   const auto sql = fmt::format("BEGIN; {}", statements::transactions_ticket);
@@ -132,10 +134,11 @@ Result<void> PostgresTransaction::commit() {
   const auto status = connection_ == nullptr ? PQTRANS_UNKNOWN : PQtransactionStatus(connection_);
   if (status == PQTRANS_INERROR || status == PQTRANS_IDLE || connection_ == nullptr) {
     roll_back();
-    return refused(ErrorCode::no_transaction,
-                   "the transaction cannot commit: one of its statements failed, or the work ended "
-                   "it. Return the error of each statement, and leave COMMIT and ROLLBACK to the "
-                   "transaction.");
+    return transaction_refused(
+        ErrorCode::no_transaction,
+        "the transaction cannot commit: one of its statements failed, or the work ended "
+        "it. Return the error of each statement, and leave COMMIT and ROLLBACK to the "
+        "transaction.");
   }
   if (status == PQTRANS_UNKNOWN) {
     // COMMIT was never sent, so the server rolls back.
@@ -150,9 +153,10 @@ Result<void> PostgresTransaction::commit() {
     connection_ = nullptr;
     return {};
   }
-  auto failure = done ? refused(ErrorCode::no_transaction,
-                                "the server rolled back instead of committing. Repeat the work.")
-                      : commit_failure(connection_, result.get(), ticket_);
+  auto failure =
+      done ? transaction_refused(ErrorCode::no_transaction,
+                                 "the server rolled back instead of committing. Repeat the work.")
+           : commit_failure(connection_, result.get(), ticket_);
   roll_back();
   return failure;
 }

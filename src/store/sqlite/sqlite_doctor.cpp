@@ -22,7 +22,6 @@ namespace store::sqlite {
 namespace {
 
 namespace statements = sql::store_sqlite;
-using Severity = FindingSeverity;
 using Findings = std::vector<Finding>;
 
 /// Most lines of an integrity check that are shown: one is enough to know, ten to understand.
@@ -62,7 +61,7 @@ void check_surroundings(const SqliteSurroundings& around, const std::string& pat
   const auto kind = file_system_kind(around.file_system);
   if (kind == FileSystemKind::network || kind == FileSystemKind::fuse) {
     findings.push_back(
-        {"file_system_shared", Severity::error, path,
+        {"file_system_shared", FindingSeverity::error, path,
          fmt::format("the file lies on a {} file system.",
                      kind == FileSystemKind::network ? "network" : "FUSE"),
          "The write-ahead log needs shared memory and exact locks, which such a file "
@@ -70,12 +69,12 @@ void check_surroundings(const SqliteSurroundings& around, const std::string& pat
          "Move the file to a local disk."});
   }
   if (kind == FileSystemKind::memory) {
-    findings.push_back({"file_system_volatile", Severity::note, path,
+    findings.push_back({"file_system_volatile", FindingSeverity::note, path,
                         "the file lies in memory (tmpfs).", "It is gone after a restart.",
                         "Move the file to a disk, unless this is a test."});
   }
   if (has_wal_reset_bug(around.library_version)) {
-    findings.push_back({"wal_reset_bug", Severity::note,
+    findings.push_back({"wal_reset_bug", FindingSeverity::note,
                         "SQLite " + version_text(around.library_version),
                         "this version of SQLite has the WAL-reset bug, unless its packager has "
                         "mended it.",
@@ -89,7 +88,7 @@ void check_sizes(const std::string& path, const Examination& examination, Findin
   struct stat wal {};
   if (::stat((path + "-wal").c_str(), &wal) == 0 && wal.st_size > examination.wal_bytes) {
     findings.push_back(
-        {"wal_large", Severity::warning, path + "-wal",
+        {"wal_large", FindingSeverity::warning, path + "-wal",
          fmt::format("the write-ahead log has {} MiB.", wal.st_size >> 20U),
          "A reader that does not end keeps it from being checkpointed: it grows, and "
          "reading slows down.",
@@ -100,7 +99,7 @@ void check_sizes(const std::string& path, const Examination& examination, Findin
   const auto free =
       static_cast<std::int64_t>(disk.f_bavail) * static_cast<std::int64_t>(disk.f_frsize);
   if (free < examination.free_bytes) {
-    findings.push_back({"disk_full", Severity::error, path,
+    findings.push_back({"disk_full", FindingSeverity::error, path,
                         fmt::format("{} MiB are free where the file lies.", free >> 20U),
                         "When it is full, neither an application nor a relay can commit.",
                         "Make room, or move the file."});
@@ -158,14 +157,14 @@ class SqliteDoctor final : public Doctor {
     auto& findings = diagnosis.findings;
     if (journal.second != "wal") {
       findings.push_back(
-          {"journal_not_wal", Severity::warning, path_,
+          {"journal_not_wal", FindingSeverity::warning, path_,
            fmt::format("the journal mode is {}.", journal.second),
            "Readers and writers wait for each other. A relay that starts switches to "
            "WAL, or fails where that cannot be.",
            "PRAGMA journal_mode = WAL, and find out who switched it off."});
     }
     if (vacuum.second == std::to_string(automatic_vacuum_full)) {
-      findings.push_back({"auto_vacuum_full", Severity::note, path_, "auto_vacuum is FULL.",
+      findings.push_back({"auto_vacuum_full", FindingSeverity::note, path_, "auto_vacuum is FULL.",
                           "Each commit that deletes moves pages about; a purge takes longer.",
                           "PRAGMA auto_vacuum = INCREMENTAL; VACUUM; if that is not wanted."});
     }
@@ -176,15 +175,15 @@ class SqliteDoctor final : public Doctor {
     const auto applied = applied_steps(connection_);
     if (!applied) return applied.error();
     if (applied->empty()) {
-      findings.push_back({"schema_missing", Severity::error, path_, "our tables are not there.",
-                          "Nothing works without them.",
+      findings.push_back({"schema_missing", FindingSeverity::error, path_,
+                          "our tables are not there.", "Nothing works without them.",
                           "Run `postrider migrate`, or correct path and prefix."});
       return {};
     }
     if (const auto compared = compare_schema(connection_); !compared) {
       if (compared.error().code != ErrorCode::schema_mismatch) return compared.error();
-      findings.push_back({"schema_mismatch", Severity::error, path_, compared.error().message,
-                          "This build does not work with these tables.",
+      findings.push_back({"schema_mismatch", FindingSeverity::error, path_,
+                          compared.error().message, "This build does not work with these tables.",
                           "Do what the message says, before anything else."});
       return {};
     }
@@ -197,7 +196,7 @@ class SqliteDoctor final : public Doctor {
   Result<void> find_missing_triggers(Findings& findings) {
     auto rows = connection_.query(statements::doctor_triggers);
     while (rows.next()) {
-      findings.push_back({"trigger_missing", Severity::error, rows.text(0),
+      findings.push_back({"trigger_missing", FindingSeverity::error, rows.text(0),
                           "the trigger is not there.",
                           "Rows can be changed in ways that a relay does not expect.",
                           "Make it again; `postrider migrate --print` shows it."});
@@ -216,7 +215,7 @@ class SqliteDoctor final : public Doctor {
     if (!read && read.error().code != ErrorCode::storage_failed) return read;
     if (!read) damages.push_back(read.error().message);
     for (auto& damage : damages) {
-      findings.push_back({"file_damaged", Severity::error, path_, std::move(damage),
+      findings.push_back({"file_damaged", FindingSeverity::error, path_, std::move(damage),
                           "Rows can be lost, or come twice.",
                           "Stop who writes, keep a copy, then restore a backup or use .recover."});
     }
@@ -231,7 +230,7 @@ class SqliteDoctor final : public Doctor {
     const auto orphans = rows.integer(2);
     if (held + open + orphans == 0) return {};
     findings.push_back(
-        {"rows_contradict", Severity::error, "outbox_deliveries",
+        {"rows_contradict", FindingSeverity::error, "outbox_deliveries",
          fmt::format("{} held deliveries belong to routed events, {} others to events that are not "
                      "routed, and {} to none.",
                      held, open, orphans),

@@ -21,10 +21,6 @@ constexpr int current_column = delivery_columns;
 constexpr int event_type_column = delivery_columns + 1;
 constexpr int aggregate_column = delivery_columns + 2;
 
-std::optional<Timestamp> time_at(const SqliteQuery& row, int column) {
-  return row.is_null(column) ? std::nullopt : parse_timestamp(row.text(column));
-}
-
 // A row by a careless hand may have half of it; what is there is shown.
 std::optional<Aggregate> aggregate_at(const SqliteQuery& row, int column) {
   if (row.is_null(column) && row.is_null(column + 1)) return std::nullopt;

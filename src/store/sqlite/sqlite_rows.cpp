@@ -11,10 +11,6 @@
 namespace postrider::store::sqlite {
 namespace {
 
-std::optional<Timestamp> time_at(const SqliteQuery& row, int column) {
-  return row.is_null(column) ? std::nullopt : parse_timestamp(row.text(column));
-}
-
 /// Reads the columns of a delivery that are text with a meaning, and remembers the first fault.
 class DeliveryReader {
  public:
@@ -180,6 +176,10 @@ Result<void> read_throttles(SqliteQuery rows, Timestamp now, std::vector<Throttl
   while (rows.next())
     throttles.push_back({rows.text(0), until(parse_timestamp(rows.text(1)).value_or(now), now)});
   return rows.result();
+}
+
+std::optional<Timestamp> time_at(const SqliteQuery& row, int column) {
+  return row.is_null(column) ? std::nullopt : parse_timestamp(row.text(column));
 }
 
 }  // namespace postrider::store::sqlite

@@ -53,4 +53,7 @@ Result<void> bind_event(SqliteQuery& row, const NewEvent& event, const EventId& 
 /// Runs throttles_list.
 Result<void> read_throttles(SqliteQuery rows, Timestamp now, std::vector<Throttle>& throttles);
 
+/// Nothing when the column is null or holds no time.
+[[nodiscard]] std::optional<Timestamp> time_at(const SqliteQuery& row, int column);
+
 }  // namespace postrider::store::sqlite
