@@ -13,7 +13,7 @@ MINUTES ?= 60
 sanitized_labels := unit,conformance,scenarios
 
 .DEFAULT_GOAL := build
-.PHONY: build demo deb test soak bench bench-check lint format asan tsan clean help
+.PHONY: build demo deb reference test soak bench bench-system bench-check analyze lint format asan tsan clean help
 
 build: ## Build the release: build/release/bin/postrider (the default)
 	cmake --preset $(PRESET)
@@ -45,22 +45,29 @@ deb: ## Build the Debian packages: build/release/packages
 	$(MAKE) build
 	cpack --config build/$(PRESET)/CPackConfig.cmake
 
-.PHONY: reference
 reference: ## Generate docs/reference and the tables of metrics from the source
 	cmake --preset $(PRESET)
 	cmake --build --preset $(PRESET) --target postrider postrider-manual
 	POSTRIDER_UPDATE_GOLDEN=1 ctest --test-dir build/$(PRESET)/tests/operate --output-on-failure \
 	  -R 'the_reference_is_current|lists_exactly_the_exported'
 
-bench: ## Measure against baselines on servers of its own; about 14 minutes, B="--pairs 3" for less
+bench: ## Measure against baselines on servers of its own; about 30 minutes, B="--pairs 3" for less
 	scripts/install-deps run build test bench
 	scripts/fetch-kafka
 	cmake --preset $(PRESET)
 	cmake --build --preset $(PRESET) --target bench
 	build/$(PRESET)/bench/bench --out build/$(PRESET)/bench/results.json $(B)
 
+bench-system: ## The same with ten million rows and ten minutes of trickle; rewrites bench/RESULTS.md
+	$(MAKE) bench B="--backlog 10000000 --steady-seconds 600 $(B)"
+	scripts/bench-report build/$(PRESET)/bench/results.json
+
 bench-check: ## Tell which goals the last `make bench` has missed
 	build/$(PRESET)/bench/bench --check build/$(PRESET)/bench/results.json
+
+analyze: ## Sanitizers and clang-tidy on core and engine, as in CI
+	scripts/install-deps run build test lint
+	scripts/analyze
 
 lint: ## Check format, structure, clang-tidy on changed files, shell scripts
 	scripts/install-deps build test lint
@@ -89,4 +96,4 @@ clean: ## Remove everything that was built
 	rm -rf build
 
 help: ## Show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)

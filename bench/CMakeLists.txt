@@ -19,14 +19,17 @@ endfunction()
 postrider_bench(bench-bare
   SOURCES
     bare_main.cpp bare.hpp bare_libpq.hpp arguments.hpp
-    bare_jobs.cpp bare_publish.cpp bare_read_and_mark.cpp
+    bare_jobs.cpp bare_publish.cpp bare_read_and_mark.cpp bare_replication.cpp
   DEPENDS postrider_dep_libpq postrider_dep_rabbitmq postrider_dep_json Threads::Threads)
 postrider_bench(bench-writer
   SOURCES writer_main.cpp arguments.hpp
   DEPENDS postrider_dep_libpq postrider_dep_json Threads::Threads)
 postrider_bench(bench-drain
-  SOURCES drain_main.cpp arguments.hpp
+  SOURCES drain_main.cpp arguments.hpp quantile.hpp trouble_log.hpp
   DEPENDS engine store_postgres publisher_memory publisher_amqp postrider_dep_json)
+postrider_bench(bench-trickle
+  SOURCES trickle_main.cpp
+  DEPENDS engine store_postgres publisher_memory postrider_dep_json postrider_dep_libpq)
 postrider_bench(bench-sagas
   SOURCES sagas_main.cpp sagas.hpp sagas_product.cpp bare_sagas.cpp
   DEPENDS saga store_postgres postrider_dep_libpq Threads::Threads)
@@ -42,16 +45,19 @@ postrider_bench(bench
     figures.hpp figures.cpp
     goals.hpp goals.cpp
     machine.hpp machine.cpp
+    daemon_block.cpp
     drain_block.cpp
     global_limit_block.cpp
     jobs_block.cpp job_rows.hpp
     publishers_block.cpp
     rounds.hpp rounds.cpp
     sagas_block.cpp
+    sources_block.cpp
     writer_block.cpp
   DEPENDS store_postgres test_postgres test_rabbitmq postrider_dep_cli11 postrider_dep_libpq
           postrider_dep_json store_sqlite postrider_dep_sqlite3)
-add_dependencies(bench bench-bare bench-writer bench-drain bench-jobs bench-sagas)
+add_dependencies(bench bench-bare bench-writer bench-drain bench-jobs bench-sagas bench-trickle
+                 postrider)
 
 if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
   postrider_bench(bench-publishers

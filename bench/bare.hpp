@@ -8,10 +8,15 @@
 
 namespace postrider::bench {
 
-/// Reads `events` rows in order, a thousand at a time, touches each field, and marks each batch in
+/// Reads `events` rows in order, a thousand at a time, touches each field, and marks or deletes each batch in
 /// a transaction of its own. Binary, prepared, one connection. Returns the seconds from connecting
 /// to the last commit; throws what the server refuses, and when there are fewer rows.
-[[nodiscard]] double read_and_mark(const std::string& conninfo, std::int64_t events);
+[[nodiscard]] double read_and_mark(const std::string& conninfo, std::int64_t events, bool deletes);
+
+/// Receives `events` inserts from the slot and publication `name`, binary, and neither parses nor
+/// confirms them. Returns the seconds from connecting to the last one.
+[[nodiscard]] double read_slot(const std::string& conninfo, const std::string& name,
+                               std::int64_t events);
 
 /// Does the row changes of `jobs` due jobs that complete, on so many connections at once: each
 /// takes a batch with its events in one statement (SKIP LOCKED), touches each field, and completes

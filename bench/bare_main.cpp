@@ -1,4 +1,5 @@
-// bench-bare read-and-mark --conninfo C --events N
+// bench-bare read-and-mark --conninfo C --events N [--mark delete]
+// bench-bare read-slot --conninfo C --events N --slot S
 // bench-bare jobs --conninfo C --jobs N --connections W --batch B
 // bench-bare publish --port P --queue Q --events N --window W
 //
@@ -21,12 +22,15 @@ double run(const std::string& what, const Arguments& arguments) {
                              arguments.number("connections", 1), arguments.number("batch", 100));
   }
   const auto events = arguments.number("events", 0);
-  if (what == "read-and-mark") return read_and_mark(arguments.text("conninfo"), events);
+  if (what == "read-and-mark")
+    return read_and_mark(arguments.text("conninfo"), events, arguments.text("mark") == "delete");
+  if (what == "read-slot")
+    return read_slot(arguments.text("conninfo"), arguments.text("slot"), events);
   if (what == "publish") {
     return publish(static_cast<int>(arguments.number("port", 0)), arguments.text("queue"), events,
                    arguments.number("window", 1000));
   }
-  throw std::invalid_argument("usage: bench-bare read-and-mark|jobs|publish …");
+  throw std::invalid_argument("usage: bench-bare read-and-mark|read-slot|jobs|publish …");
 }
 
 }  // namespace

@@ -9,22 +9,22 @@ namespace {
 
 constexpr std::uint64_t bigint_type = 20;
 
-void prepare_read_and_mark(const Connection& connection) {
+void prepare_read_and_mark(const Connection& connection, bool deletes) {
   prepare(connection, "read",
           "SELECT seq, id, aggregate_type, aggregate_id, type, payload, content_type, "
           "headers, created_at FROM outbox_events WHERE seq > $1::bigint "
           "ORDER BY seq LIMIT 1000");
-  prepare(connection, "mark",
-          "UPDATE outbox_events SET routed_at = clock_timestamp() "
-          "WHERE seq = ANY ($1::bigint[]) AND routed_at IS NULL");
+  const std::string change = deletes ? "DELETE FROM outbox_events"
+                                     : "UPDATE outbox_events SET routed_at = clock_timestamp()";
+  prepare(connection, "mark", change + " WHERE seq = ANY ($1::bigint[]) AND routed_at IS NULL");
 }
 
 }  // namespace
 
-double read_and_mark(const std::string& conninfo, std::int64_t events) {
+double read_and_mark(const std::string& conninfo, std::int64_t events, bool deletes) {
   const auto begun = std::chrono::steady_clock::now();
   const auto connection = open_session(conninfo);
-  prepare_read_and_mark(connection);
+  prepare_read_and_mark(connection, deletes);
   std::string position;
   put(position, 0, 8);
   std::uint64_t touched = 0;

@@ -48,11 +48,17 @@ void read_words(CLI::App& app, Wishes& wishes, int count, char** words) {
   app.add_option("--large", sizes.large, "Events of the large drains")
       ->check(CLI::Range(std::int64_t{1}, most_events))
       ->capture_default_str();
+  app.add_option("--backlog", sizes.backlog, "Events of the block backlog; 700 bytes of disk each")
+      ->check(CLI::Range(std::int64_t{1}, most_events))
+      ->capture_default_str();
+  app.add_option("--steady-seconds", sizes.steady_seconds, "Length of the block steady_state")
+      ->check(CLI::Range(1, 7200))
+      ->capture_default_str();
   app.add_option("--jobs", sizes.jobs, "Jobs that workers complete")
       ->check(CLI::Range(std::int64_t{1}, most_jobs))
       ->capture_default_str();
   app.add_flag_callback(
-      "--smoke", [&sizes] { sizes = {300, 600, 1, 1, 100, 300, 10, {}}; },
+      "--smoke", [&sizes] { sizes = {300, 600, 1, 1, 200, 300, 10, 600, 1, {}}; },
       "A few hundred events and jobs through every program");
   app.footer(
       "Examples:\n  bench --out results.json\n  bench --only writer --pairs 3\n"

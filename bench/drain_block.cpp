@@ -12,7 +12,6 @@ namespace postrider::bench {
 namespace {
 
 constexpr const char* queue = "bench";
-constexpr int idle_looks = 51;
 
 double rate(double events, double seconds) {
   return events / seconds;
@@ -65,30 +64,49 @@ void Run::drop(const std::string& database) {
   postgres_.drop_database(database);
 }
 
-double Run::bare_loop(const std::string& source, std::int64_t events) {
-  const auto copy = copy_of(source);
-  const auto result = run_program({"bench-bare", "read-and-mark", "--conninfo",
-                                   postgres_.conninfo(copy), "--events", std::to_string(events)});
-  drop(copy);
-  return rate(static_cast<double>(events), result.at("seconds"));
+Run::Drained Run::drain_in(const std::string& database, std::int64_t events,
+                           std::vector<std::string> program) {
+  const auto conninfo = postgres_.conninfo(database);
+  testing::PostgresSession session(conninfo);
+  const auto wal_position = [&] {
+    return std::stod(session.run("SELECT pg_current_wal_insert_lsn() - '0/0'"));
+  };
+  const auto wal_before = wal_position();
+  program.insert(program.end(), {"--conninfo", conninfo, "--events", std::to_string(events)});
+  const auto result = run_program(program);
+  const auto all = static_cast<double>(events);
+  Drained drained{rate(all, result.at("seconds")), (wal_position() - wal_before) / all};
+  if (program.front() == "bench-bare") return drained;
+  drained.tail_rate = rate(all / 10, result.at("tail_seconds"));
+  drained.idle_look_ms = result.at("idle_look_ms");
+  drained.cpu_us = result.at("cpu_seconds").get<double>() * 1e6 / all;
+  most_resident_mib_ =
+      std::max(most_resident_mib_, result.at("resident_kib").get<double>() / 1024.0);
+  return drained;
 }
 
 /// `holder` is what another session says before the drain begins; it stays open until its end.
-Run::Drained Run::drain(const std::string& source, std::int64_t events,
-                        const std::vector<std::string>& holder) {
-  const auto copy = copy_of(source);
+Run::Drained Run::drain(std::int64_t events, std::vector<std::string> program,
+                        const std::string& holder) {
+  const auto copy = copy_of(backlog_of(events));
   testing::PostgresSession session(postgres_.conninfo(copy));
-  for (const auto& sql : holder)
-    session.run(sql);
-  const auto result =
-      run_program({"bench-drain", "--conninfo", postgres_.conninfo(copy), "--events",
-                   std::to_string(events), "--idle-looks", std::to_string(idle_looks)});
+  if (!holder.empty()) session.run(holder);
+  const auto drained = drain_in(copy, events, std::move(program));
   drop(copy);
-  most_resident_mib_ =
-      std::max(most_resident_mib_, result.at("resident_kib").get<double>() / 1024.0);
-  const auto all = static_cast<double>(events);
-  return {rate(all, result.at("seconds")), rate(all / 10, result.at("tail_seconds")),
-          result.at("idle_look_ms")};
+  return drained;
+}
+
+void Run::measure_delete_mark() {
+  Figure speed{"memory_delete", "events/s", {}};
+  Figure wal{"wal_bytes_delete", "bytes/event", {}};
+  for (int pair = 0; pair < sizes_.pairs; ++pair) {
+    const auto bare = drain(sizes_.small, {"bench-bare", "read-and-mark", "--mark", "delete"});
+    const auto product = drain(sizes_.small, {"bench-drain", "--mark", "delete"});
+    speed.pairs.push_back({bare.rate, product.rate});
+    wal.pairs.push_back({bare.wal_bytes, product.wal_bytes});
+  }
+  report(speed);
+  report(wal);
 }
 
 void Run::measure_memory() {
@@ -98,33 +116,37 @@ void Run::measure_memory() {
   Figure held{"held_snapshot", "events/s", {}};
   Figure held_tail{"held_snapshot_tail", "events/s", {}};
   Figure idle{"held_snapshot_idle_ms", "ms", {}};
-  const std::vector<std::string> snapshot = {"BEGIN ISOLATION LEVEL REPEATABLE READ",
-                                             "SELECT count(*) FROM outbox_partitions"};
+  Figure idle_ratio{"held_snapshot_idle", "ms", {}};
+  Figure cpu{"relay_cpu", "µs/event", {}};
+  Figure wal{"wal_bytes_row", "bytes/event", {}};
   for (int pair = 0; pair < sizes_.pairs; ++pair) {
-    const double bare_small = bare_loop(backlog_of(sizes_.small), sizes_.small);
-    const auto product_small = drain(backlog_of(sizes_.small), sizes_.small);
-    const double bare_large = bare_loop(backlog_of(sizes_.large), sizes_.large);
-    const auto product_large = drain(backlog_of(sizes_.large), sizes_.large);
-    const auto product_held = drain(backlog_of(sizes_.large), sizes_.large, snapshot);
-    small.pairs.push_back({bare_small, product_small.rate});
-    large.pairs.push_back({bare_large, product_large.rate});
+    const auto bare_small = drain(sizes_.small, {"bench-bare", "read-and-mark"});
+    const auto product_small = drain(sizes_.small, {"bench-drain"});
+    const auto bare_large = drain(sizes_.large, {"bench-bare", "read-and-mark"});
+    const auto product_large = drain(sizes_.large, {"bench-drain"});
+    const auto product_held = drain(sizes_.large, {"bench-drain"}, holds_snapshot);
+    small.pairs.push_back({bare_small.rate, product_small.rate});
+    large.pairs.push_back({bare_large.rate, product_large.rate});
+    cpu.pairs.push_back({0, product_large.cpu_us});
+    wal.pairs.push_back({bare_small.wal_bytes, product_small.wal_bytes});
+    idle_ratio.pairs.push_back({product_large.idle_look_ms, product_held.idle_look_ms});
     growth.pairs.push_back({product_small.rate, product_large.tail_rate});
     held.pairs.push_back({product_large.rate, product_held.rate});
     held_tail.pairs.push_back({product_large.tail_rate, product_held.tail_rate});
     idle.pairs.push_back({0, product_held.idle_look_ms});
   }
-  for (const auto* figure : {&small, &large, &growth, &held, &held_tail, &idle})
+  for (const auto* figure :
+       {&small, &large, &growth, &held, &held_tail, &idle, &idle_ratio, &cpu, &wal})
     report(*figure);
 }
 
 /// A drain that has to wait for the writer would not end at all.
 void Run::measure_held_writer() {
   Figure held{"held_writer", "events/s", {}};
-  const std::vector<std::string> writer = {
-      "BEGIN", "INSERT INTO outbox_events (type, payload) VALUES ('late', '{}')"};
+  const auto* writer = "BEGIN; INSERT INTO outbox_events (type, payload) VALUES ('late', '{}')";
   for (int pair = 0; pair < sizes_.pairs; ++pair) {
-    const auto alone = drain(backlog_of(sizes_.small), sizes_.small);
-    const auto beside = drain(backlog_of(sizes_.small), sizes_.small, writer);
+    const auto alone = drain(sizes_.small, {"bench-drain"});
+    const auto beside = drain(sizes_.small, {"bench-drain"}, writer);
     held.pairs.push_back({alone.rate, beside.rate});
   }
   report(held);
@@ -140,27 +162,22 @@ double Run::bare_publish(std::int64_t events) {
   return rate(static_cast<double>(events), result.at("seconds"));
 }
 
-double Run::drain_to_queue(const std::string& source, std::int64_t events) {
-  const auto copy = copy_of(source);
-  testing::RabbitmqSession session(rabbitmq_->ports().amqp);
+double Run::drain_to_queue(std::int64_t events) {
+  const auto port = rabbitmq_->ports().amqp;
+  testing::RabbitmqSession session(port);
   session.declare_queue(queue, {{"x-queue-type", "quorum"}});
-  const auto result =
-      run_program({"bench-drain", "--conninfo", postgres_.conninfo(copy), "--events",
-                   std::to_string(events), "--amqp-port", std::to_string(rabbitmq_->ports().amqp),
-                   "--queue", queue, "--window", "1000"});
+  const auto drained =
+      drain(events, {"bench-drain", "--amqp-port", std::to_string(port), "--queue", queue});
   session.delete_queue(queue);
-  drop(copy);
-  most_resident_mib_ =
-      std::max(most_resident_mib_, result.at("resident_kib").get<double>() / 1024.0);
-  return rate(static_cast<double>(events), result.at("seconds"));
+  return drained.rate;
 }
 
-void Run::measure_rabbitmq(const std::string& figure, const std::string& source,
-                           std::int64_t events, int pairs) {
+void Run::measure_rabbitmq(const std::string& figure, std::int64_t events, int pairs) {
+  backlog_of(events);  // not between the two sides of a pair
   Figure measured{figure, "events/s", {}};
   for (int pair = 0; pair < pairs; ++pair) {
     const double alone = bare_publish(events);
-    measured.pairs.push_back({alone, drain_to_queue(source, events)});
+    measured.pairs.push_back({alone, drain_to_queue(events)});
   }
   report(measured);
 }

@@ -1,14 +1,14 @@
-// bench-drain --conninfo C --events N [--idle-looks L] [--amqp-port P --queue Q] [--window W]
+// bench-drain --conninfo C --events N [--source S] [--mark M] [--amqp-port P --queue Q]
 //
 // Carries N events from a PostgreSQL to a destination, the memory publisher where no port is given,
-// as `postrider relay --loop` does, and ends when all are settled and L looks have found nothing.
-// Prints {"seconds", "tail_seconds", "idle_look_ms", "resident_kib"}: until the last settle was
-// committed, for the last tenth, of one look that finds nothing (median), and the most memory that
+// as `postrider relay --loop` does, and ends when all are settled and some looks have found nothing.
+// Prints {"seconds", "tail_seconds", "idle_look_ms", "cpu_seconds", "resident_kib"}: until the last settle was
+// committed, for the last tenth, of one look that finds nothing (median), of this process, and the most memory that
 // was ever resident.
 #include <sys/resource.h>
 
-#include <algorithm>
 #include <chrono>
+#include <ctime>
 #include <exception>
 #include <functional>
 #include <iostream>
@@ -23,13 +23,17 @@
 
 #include <postrider/publisher/amqp.hpp>
 #include <postrider/relay.hpp>
-#include <postrider/store/postgres.hpp>
+#include <postrider/store/postgres_scaling.hpp>
 #include <postrider/testing/memory_publisher.hpp>
 
 #include "bench/arguments.hpp"
+#include "bench/quantile.hpp"
+#include "bench/trouble_log.hpp"
 
 namespace postrider::bench {
 namespace {
+
+constexpr std::size_t idle_looks = 51;
 
 double seconds_between(Instant from, Instant to) {
   return std::chrono::duration<double>(to - from).count();
@@ -39,8 +43,8 @@ double seconds_between(Instant from, Instant to) {
 /// found none.
 class TimedStore final : public Store {
  public:
-  TimedStore(std::unique_ptr<Store> inner, std::size_t events, std::size_t idle_looks)
-      : inner_(std::move(inner)), events_(events), idle_looks_(idle_looks) {}
+  TimedStore(std::unique_ptr<Store> inner, std::size_t events)
+      : inner_(std::move(inner)), events_(events) {}
 
   /// `on_settled` is called after each settle, `on_done` once.
   void call(std::function<void()> on_settled, std::function<void()> on_done) {
@@ -48,17 +52,11 @@ class TimedStore final : public Store {
     on_done_ = std::move(on_done);
   }
   [[nodiscard]] bool done() const {
-    return settled_ >= events_ && idle_look_times_.size() >= idle_looks_;
+    return settled_ >= events_ && idle_look_times_.size() >= idle_looks;
   }
   [[nodiscard]] double seconds() const { return seconds_between(begun_, ended_); }
   [[nodiscard]] double tail_seconds() const { return seconds_between(tail_began_, ended_); }
-  [[nodiscard]] double idle_look_ms() {
-    if (idle_look_times_.empty()) return 0;
-    const auto middle =
-        idle_look_times_.begin() + static_cast<std::ptrdiff_t>(idle_look_times_.size() / 2);
-    std::nth_element(idle_look_times_.begin(), middle, idle_look_times_.end());
-    return *middle * 1000;
-  }
+  [[nodiscard]] double idle_look_ms() const { return quantile(idle_look_times_, 0.5) * 1000; }
 
   StoreTraits traits() const override { return inner_->traits(); }
   Result<void> check_schema(Deadline deadline) override { return inner_->check_schema(deadline); }
@@ -106,7 +104,6 @@ class TimedStore final : public Store {
  private:
   const std::unique_ptr<Store> inner_;
   const std::size_t events_;
-  const std::size_t idle_looks_;
   const Instant begun_ = system_clock().steady();
   Instant tail_began_{};
   Instant ended_{};
@@ -116,20 +113,10 @@ class TimedStore final : public Store {
   std::function<void()> on_done_;
 };
 
-class Silence final : public Observer {
- public:
-  void notice(const Notice& notice) override {
-    if (notice.kind == NoticeKind::route_paused || notice.kind == NoticeKind::store_failed) {
-      std::cerr << to_string(notice.kind) << ": " << notice.code << " " << notice.detail << "\n";
-    }
-  }
-};
-
 RouteBinding route_to(const Arguments& arguments,
                       const std::shared_ptr<testing::Journal>& journal) {
   Route route;
   route.name = "all";
-  route.window = static_cast<std::size_t>(arguments.number("window", 1000));
   if (!arguments.has("amqp-port")) {
     route.destination = "memory:";
     return {route, testing::make_memory_publisher(journal, route.window)};
@@ -150,18 +137,21 @@ std::int64_t resident_kib() {
 
 nlohmann::json run(const Arguments& arguments) {
   const auto events = static_cast<std::size_t>(arguments.number("events", 0));
-  const auto idle_looks = static_cast<std::size_t>(arguments.number("idle-looks", 0));
-  auto owned = std::make_unique<TimedStore>(
-      make_postgres_store({arguments.text("conninfo"), {}, 64}), events, idle_looks);
+  auto [untimed, waker] =
+      make_postgres_relay_store({arguments.text("conninfo"), {}, 64},
+                                {parse_event_source(arguments.text("source", "poll")).value(),
+                                 parse_mark(arguments.text("mark", "row")).value()});
+  auto owned = std::make_unique<TimedStore>(std::move(untimed), events);
   auto& store = *owned;
   const auto journal = std::make_shared<testing::Journal>();
   std::vector<RouteBinding> routes;
   routes.push_back(route_to(arguments, journal));
   RelayOptions options;
-  if (idle_looks > 0) options.sleep = milliseconds(2);
+  options.sleep = milliseconds(2);
   const auto random = system_random();
-  Silence observer;
-  Relay relay(std::move(owned), std::move(routes), options, system_clock(), *random, observer);
+  TroubleLog observer;
+  Relay relay(std::move(owned), std::move(routes), options, system_clock(), *random, observer,
+              nullptr, nullptr, {}, {waker});
   // What arrived in memory is dropped, as it is the relay's memory that is measured.
   store.call([&journal] { journal->clear(); }, [&relay] { relay.request_stop(); });
   const auto ended = relay.run();
@@ -170,6 +160,7 @@ nlohmann::json run(const Arguments& arguments) {
   return {{"seconds", store.seconds()},
           {"tail_seconds", store.tail_seconds()},
           {"idle_look_ms", store.idle_look_ms()},
+          {"cpu_seconds", static_cast<double>(std::clock()) / CLOCKS_PER_SEC},
           {"resident_kib", resident_kib()}};
 }
 

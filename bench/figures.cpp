@@ -71,7 +71,9 @@ nlohmann::ordered_json to_json(const Figure& figure) {
     json["limit"] = median(limits_of(figure));
     json["ratio"] = median(ratios(figure));
     json["spread"] = spread(figure);
+    json["refused"] = spread(figure) > most_spread;
   }
+  if (const auto goal = find_goal(figure.name)) json["goal"] = judge(*goal, json);
   json["pairs"] = nlohmann::ordered_json::array();
   for (const auto& pair : figure.pairs)
     json["pairs"].push_back({pair.limit, pair.product});
@@ -89,7 +91,7 @@ std::string table_line(const nlohmann::ordered_json& figure) {
   std::string line = name + std::string(name.size() < 24 ? 24 - name.size() : 1, ' ');
   line += padded(has_ratio ? shown(figure["limit"]) : "-", 12);
   line += padded(shown(figure.at("product")), 13);
-  const bool refused = has_ratio && figure["spread"].get<double>() > most_spread;
+  const bool refused = figure.value("refused", false);
   line += padded(refused ? "refused" : has_ratio ? shown(figure["ratio"]) : "-", 9);
   line += padded(has_ratio ? shown(figure["spread"]) : "-", 9);
   line += padded(goal ? shown(goal->bound) : "-", 7);

@@ -34,8 +34,10 @@ std::string miss(const Goal& goal, const nlohmann::ordered_json& figure) {
            meaning;
   }
   const double ratio = figure.at("ratio");
-  if (ratio >= goal.bound) return {};
-  return head + format("%.3f is not at least %.3f", ratio, goal.bound) + meaning;
+  const bool at_least = goal.kind == Goal::Kind::ratio_at_least;
+  if (at_least ? ratio >= goal.bound : ratio <= goal.bound) return {};
+  return head + format("%.3f is not at %s %.3f", ratio, at_least ? "least" : "most", goal.bound) +
+         meaning;
 }
 
 }  // namespace
@@ -43,43 +45,80 @@ std::string miss(const Goal& goal, const nlohmann::ordered_json& figure) {
 const std::vector<Goal>& goals() {
   using Kind = Goal::Kind;
   static const std::vector<Goal> all = {
-      {"memory_small", Kind::ratio_at_least, 0.80,
-       "200,000 events into memory, against a bare loop that reads and marks"},
-      {"memory_large", Kind::ratio_at_least, 0.80,
-       "1,000,000 events into memory, against a bare loop that reads and marks"},
-      {"growth", Kind::ratio_at_least, 0.90,
-       "the last 100,000 of 1,000,000 events, against 200,000 alone"},
-      {"held_snapshot", Kind::ratio_at_least, 0.90,
-       "1,000,000 events while a session holds a snapshot, against the same without"},
-      {"held_snapshot_tail", Kind::ratio_at_least, 0.90,
-       "the last 100,000 of them, against the same without"},
-      {"held_snapshot_idle_ms", Kind::value_below, 0.2,
-       "a look that finds nothing after them, while the snapshot is held"},
-      {"held_writer", Kind::ratio_at_least, 0.90,
-       "200,000 events while a session holds an uncommitted event, against the same without"},
-      {"rabbitmq_small", Kind::ratio_at_least, 0.95,
+      {"P1", "rabbitmq_small", Kind::ratio_at_least, 0.95,
        "200,000 events into a quorum queue, against publishing alone"},
-      {"rabbitmq_large", Kind::ratio_at_least, 0.95,
+      {"P1", "rabbitmq_large", Kind::ratio_at_least, 0.95,
        "1,000,000 events into a quorum queue, against publishing alone"},
-      {"publisher_http", Kind::ratio_at_least, 0.90, "the publisher alone, against bare libcurl"},
-      {"publisher_kafka", Kind::ratio_at_least, 0.80, "the publisher alone, against librdkafka"},
-      {"publisher_nats", Kind::ratio_at_least, 0.80, "the publisher alone, against bare libnats"},
-      {"publisher_rabbitmq", Kind::ratio_at_least, 0.90,
+      {"P1", "publisher_http", Kind::ratio_at_least, 0.90,
+       "the publisher alone, against bare libcurl"},
+      {"P1", "publisher_kafka", Kind::ratio_at_least, 0.80,
+       "the publisher alone, against librdkafka"},
+      {"P1", "publisher_nats", Kind::ratio_at_least, 0.80,
+       "the publisher alone, against bare libnats"},
+      {"P1", "publisher_rabbitmq", Kind::ratio_at_least, 0.90,
        "the publisher alone, against bare rabbitmq-c"},
-      {"publisher_redis", Kind::ratio_at_least, 0.90, "the publisher alone, against bare hiredis"},
-      {"resident_mib", Kind::value_below, 24, "the most memory of any relay of this run, in MiB"},
-      {"writer", Kind::ratio_at_least, 0.90,
+      {"P1", "publisher_redis", Kind::ratio_at_least, 0.90,
+       "the publisher alone, against bare hiredis"},
+      {"P2", "memory_small", Kind::ratio_at_least, 0.80,
+       "200,000 events into memory, against a bare loop that reads and marks"},
+      {"P2", "memory_large", Kind::ratio_at_least, 0.80,
+       "1,000,000 events into memory, against a bare loop that reads and marks"},
+      {"P2", "memory_delete", Kind::ratio_at_least, 0.80,
+       "events into memory, against a bare loop that reads and deletes"},
+      {"P2", "wal", Kind::ratio_at_least, 0.80,
+       "a backlog in WAL mode, against a bare replication client"},
+      {"P3", "latency_notify", Kind::ratio_at_most, 1.5,
+       "median from commit to publisher, against LISTEN and SELECT"},
+      {"P3", "latency_notify_p99", Kind::ratio_at_most, 3, "its 99th percentile"},
+      {"P3", "latency_wal", Kind::ratio_at_most, 1.5, "that median in WAL mode"},
+      {"P3", "latency_wal_p99", Kind::ratio_at_most, 3, "its 99th percentile"},
+      {"P4", "latency_adaptive", Kind::value_below, 4, "that median with adaptive polling, in ms"},
+      {"P4", "idle_cpu", Kind::value_below, 0.5,
+       "an idle adaptive relay and its backends, in % of a core"},
+      {"P5", "resident_mib", Kind::value_below, 24,
+       "the most memory of any relay of this run, in MiB"},
+      {"P6", "relay_cpu", Kind::value_below, 1, "processor time of the relay per event, in µs"},
+      {"P7", "writer", Kind::ratio_at_least, 0.90,
        "business transactions with an event at 8 connections, against a bare insert"},
-      {"jobs_1", Kind::ratio_at_least, 0.70,
+      {"P7", "writer_unordered", Kind::ratio_at_least, 0.97, "the same with ordering off"},
+      {"P7", "writer_wakeup", Kind::ratio_at_least, 0.97,
+       "with the trigger for wake-ups, against without"},
+      {"P8", "held_snapshot", Kind::ratio_at_least, 0.95,
+       "1,000,000 events while a session holds a snapshot, against the same without"},
+      {"P8", "held_snapshot_tail", Kind::ratio_at_least, 0.90,
+       "the last 100,000 of them, against the same without"},
+      {"P8", "held_snapshot_idle_ms", Kind::value_below, 0.2,
+       "a look that finds nothing after them, while the snapshot is held"},
+      {"P8", "held_snapshot_idle", Kind::ratio_at_most, 1.5,
+       "that look, against the same without the snapshot"},
+      {"P9", "held_writer", Kind::ratio_at_least, 0.90,
+       "200,000 events while a session holds an uncommitted event, against the same without"},
+      {"P10", "growth", Kind::ratio_at_least, 0.90,
+       "the last 100,000 of 1,000,000 events, against 200,000 alone"},
+      {"P10", "backlog", Kind::ratio_at_least, 0.90, "the largest backlog, against the small one"},
+      {"P10", "backlog_idle_ms", Kind::ratio_at_most, 1.5,
+       "a look that finds nothing after each of them"},
+      {"P10", "start_backlog", Kind::value_below, 50,
+       "ms from start to first delivery, before that backlog"},
+      {"P10", "start_history", Kind::value_below, 50, "the same after it"},
+      {"P11", "wal_bytes_delete", Kind::ratio_at_most, 1.0, "log per event, against a bare DELETE"},
+      {"P12", "steady_cpu", Kind::ratio_at_most, 1.1,
+       "processor time at the end of a trickle, against its start"},
+      {"P12", "steady_p99", Kind::ratio_at_most, 1.1, "the same of the 99th percentile of latency"},
+      {"P13", "takeover_killed", Kind::value_below, 2000,
+       "ms from a SIGKILL to the standby's first delivery"},
+      {"P13", "takeover_silent", Kind::value_below, 5200,
+       "the same for a frozen relay with a lease of 5 s"},
+      {"jobs", "jobs_1", Kind::ratio_at_least, 0.70,
        "20,000 jobs with an empty handler, one worker, against the same row changes"},
-      {"jobs_4", Kind::ratio_at_least, 0.70,
+      {"jobs", "jobs_4", Kind::ratio_at_least, 0.70,
        "20,000 jobs with an empty handler, four workers, against the same row changes"},
-      {"global_limit_postgres", Kind::ratio_at_least, 0.90,
+      {"jobs", "global_limit_postgres", Kind::ratio_at_least, 0.90,
        "JT-21: jobs of 200 ms, four workers of 10 and a limit of 40, against no limit"},
-      {"global_limit_sqlite", Kind::ratio_at_least, 0.90, "JT-21: the same on SQLite"},
-      {"jobs_4_limited", Kind::ratio_at_least, 0.90,
+      {"jobs", "global_limit_sqlite", Kind::ratio_at_least, 0.90, "JT-21: the same on SQLite"},
+      {"jobs", "jobs_4_limited", Kind::ratio_at_least, 0.90,
        "empty jobs, four workers of 100 and a limit of 400, against no limit"},
-      {"jobs_4_rated", Kind::ratio_at_least, 0.90,
+      {"jobs", "jobs_4_rated", Kind::ratio_at_least, 0.90,
        "empty jobs and a rate that four workers do not reach, against no rate"},
   };
   return all;
@@ -90,6 +129,14 @@ std::optional<Goal> find_goal(std::string_view name) {
                                   [&](const Goal& goal) { return goal.name == name; });
   if (found == goals().end()) return std::nullopt;
   return *found;
+}
+
+nlohmann::ordered_json judge(const Goal& goal, const nlohmann::ordered_json& figure) {
+  const auto* relation = goal.kind == Goal::Kind::ratio_at_least ? "≥" : "≤";
+  return {{"group", goal.group},
+          {"relation", goal.kind == Goal::Kind::value_below ? "<" : relation},
+          {"bound", goal.bound},
+          {"met", miss(goal, figure).empty()}};
 }
 
 std::vector<std::string> missed_goals(const nlohmann::ordered_json& results) {

@@ -12,7 +12,8 @@
 namespace postrider::bench {
 
 struct Goal {
-  enum class Kind { ratio_at_least, value_below };
+  enum class Kind { ratio_at_least, ratio_at_most, value_below };
+  std::string_view group;  ///< as in RESULTS.md: "P1"
   std::string_view name;
   Kind kind;
   double bound;
@@ -21,6 +22,9 @@ struct Goal {
 
 [[nodiscard]] const std::vector<Goal>& goals();
 [[nodiscard]] std::optional<Goal> find_goal(std::string_view name);
+
+/// The goal and whether `figure` meets it, for the result file.
+[[nodiscard]] nlohmann::ordered_json judge(const Goal& goal, const nlohmann::ordered_json& figure);
 
 /// One line per goal that `results` does not show to be met: missed, refused, or not measured.
 [[nodiscard]] std::vector<std::string> missed_goals(const nlohmann::ordered_json& results);

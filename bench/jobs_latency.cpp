@@ -1,14 +1,13 @@
 #include <libpq-fe.h>
 
-#include <algorithm>
 #include <array>
 #include <chrono>
-#include <cmath>
 #include <stdexcept>
 #include <thread>
 
 #include "bench/job_rows.hpp"
 #include "bench/jobs.hpp"
+#include "bench/quantile.hpp"
 
 namespace postrider::bench {
 namespace {
@@ -73,19 +72,13 @@ void write_at_rate(const std::string& conninfo, std::int64_t rate, Moments& mome
   }
 }
 
-std::vector<double> sorted_latencies_ms(const Moments& moments) {
+std::vector<double> latencies_ms(const Moments& moments) {
   std::vector<double> latencies;
   for (auto i = warm_up; i < moments.handled.size(); ++i) {
     const auto latency = moments.handled[i] - moments.committed[i];
     latencies.push_back(std::chrono::duration<double, std::milli>(latency).count());
   }
-  std::sort(latencies.begin(), latencies.end());
   return latencies;
-}
-
-double quantile(const std::vector<double>& sorted, double share) {
-  const auto rank = std::ceil(share * static_cast<double>(sorted.size()));
-  return sorted.at(static_cast<std::size_t>(rank) - 1);
 }
 
 }  // namespace
@@ -104,7 +97,7 @@ nlohmann::json measure_latency(const std::string& conninfo, std::int64_t jobs, s
   write_at_rate(conninfo, rate, moments);
   group.join();
   if (!count.done()) throw std::runtime_error("the worker ended before all jobs were completed");
-  const auto latencies = sorted_latencies_ms(moments);
+  const auto latencies = latencies_ms(moments);
   return {{"median_ms", quantile(latencies, 0.5)}, {"p99_ms", quantile(latencies, 0.99)}};
 }
 

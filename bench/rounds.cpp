@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
 #include <stdexcept>
+#include <thread>
 #include <utility>
 
 #include "bench/machine.hpp"
@@ -40,6 +42,16 @@ nlohmann::json read_result(const std::string& file, const std::string& program) 
 
 }  // namespace
 
+double ms_until(const std::function<bool()>& holds) {
+  const auto begun = std::chrono::steady_clock::now();
+  for (const auto deadline = Deadline::after(std::chrono::minutes(1)); !holds();) {
+    if (deadline.passed()) throw std::runtime_error("waited for a minute in vain");
+    std::this_thread::sleep_for(milliseconds(1));
+  }
+  return std::chrono::duration<double, std::milli>(std::chrono::steady_clock::now() - begun)
+      .count();
+}
+
 Run::Run(Sizes sizes, std::string programs)
     : sizes_(std::move(sizes)),
       programs_(std::move(programs)),
@@ -61,7 +73,7 @@ nlohmann::json Run::run_program(const std::vector<std::string>& arguments) {
   const auto output = folder_.file("output");
   std::ofstream(output, std::ios::trunc).close();
   testing::ChildProcess program(all, {{"PATH", "/usr/bin:/bin"}}, output);
-  const int code = program.wait(patience);
+  const int code = program.wait(patience + std::chrono::seconds(sizes_.steady_seconds));
   if (code != 0) {
     std::ifstream file(output);
     const std::string said((std::istreambuf_iterator<char>(file)), {});
@@ -97,6 +109,8 @@ nlohmann::ordered_json Run::measure(const Keep& keep) {
   results_ = {{"cores", sysconf(_SC_NPROCESSORS_ONLN)},
               {"events_small", sizes_.small},
               {"events_large", sizes_.large},
+              {"events_backlog", sizes_.backlog},
+              {"steady_seconds", sizes_.steady_seconds},
               {"jobs", sizes_.jobs},
               {"pairs", sizes_.pairs},
               {"blocks", nlohmann::ordered_json::array()},
@@ -107,14 +121,24 @@ nlohmann::ordered_json Run::measure(const Keep& keep) {
   block("sagas", [this] { measure_sagas(); });
   block("publishers", [this] { measure_publishers(); });
   block("held_writer", [this] { measure_held_writer(); });
-  block("rabbitmq_small", [this] {
-    measure_rabbitmq("rabbitmq_small", backlog_of(sizes_.small), sizes_.small, sizes_.pairs);
-  });
+  block("rabbitmq_small",
+        [this] { measure_rabbitmq("rabbitmq_small", sizes_.small, sizes_.pairs); });
   block("memory", [this] { measure_memory(); });
-  block("rabbitmq_large", [this] {
-    measure_rabbitmq("rabbitmq_large", backlog_of(sizes_.large), sizes_.large,
-                     sizes_.large_broker_pairs);
+  block("rabbitmq_large",
+        [this] { measure_rabbitmq("rabbitmq_large", sizes_.large, sizes_.large_broker_pairs); });
+  block("delete_mark", [this] { measure_delete_mark(); });
+  block("sources", [this] {
+    with_logical_wal([this] {
+      measure_latency();
+      measure_wal();
+    });
   });
+  block("steady_state", [this] { measure_steady_state(); });
+  block("takeover", [this] {
+    measure_takeover("takeover_killed", SIGKILL);
+    measure_takeover("takeover_silent", SIGSTOP);
+  });
+  block("backlog", [this] { measure_backlog(); });
   if (most_resident_mib_ > 0) report({"resident_mib", "MiB", {{0, most_resident_mib_}}});
   keep_(results_);
   return std::move(results_);

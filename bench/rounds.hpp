@@ -11,6 +11,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <postrider/event_source.hpp>
+
 #include "bench/figures.hpp"
 #include "servers/postgres_server.hpp"
 #include "servers/rabbitmq_server.hpp"
@@ -26,14 +28,23 @@ struct Sizes {
   int writer_ms = 3000;
   std::int64_t jobs = 20'000;
   std::int64_t latency_jobs = 250;  ///< at 50 a second
-  std::vector<std::string> only;    ///< blocks; empty: all
+  std::int64_t backlog = 1'000'000;
+  std::int64_t steady_seconds = 30;
+  std::vector<std::string> only;  ///< blocks; empty: all
 };
 
 /// What `Sizes::only` may name, in the order in which they run.
 [[nodiscard]] inline std::vector<std::string> block_names() {
-  return {"writer",      "jobs",           "global_limit", "sagas",         "publishers",
-          "held_writer", "rabbitmq_small", "memory",       "rabbitmq_large"};
+  return {"writer",      "jobs",           "global_limit", "sagas",          "publishers",
+          "held_writer", "rabbitmq_small", "memory",       "rabbitmq_large", "delete_mark",
+          "sources",     "steady_state",   "takeover",     "backlog"};
 }
+
+inline constexpr const char* holds_snapshot =
+    "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM outbox_partitions";
+
+/// Polls until `holds`, and returns how long that took. Throws after a minute.
+[[nodiscard]] double ms_until(const std::function<bool()>& holds);
 
 class Run {
  public:
@@ -51,8 +62,17 @@ class Run {
  private:
   struct Drained {
     double rate = 0;
+    double wal_bytes = 0;  ///< per event
+    double cpu_us = 0;     ///< per event; from here on only of a relay
     double tail_rate = 0;
     double idle_look_ms = 0;
+  };
+  struct Trickle {
+    std::string source;
+    std::int64_t rate = 0;
+    std::int64_t writing_ms = 0;
+    std::int64_t idle_ms = 0;
+    std::string holder = {};  ///< SQL of a session that stays open meanwhile
   };
 
   void block(const std::string& name, const std::function<void()>& measure);
@@ -67,15 +87,29 @@ class Run {
   const std::string& backlog_of(std::int64_t events);
   [[nodiscard]] std::string copy_of(const std::string& database);
   void drop(const std::string& database);
-  double bare_loop(const std::string& source, std::int64_t events);
-  Drained drain(const std::string& source, std::int64_t events,
-                const std::vector<std::string>& holder = {});
+  Drained drain_in(const std::string& database, std::int64_t events,
+                   std::vector<std::string> program);
+  Drained drain(std::int64_t events, std::vector<std::string> program,
+                const std::string& holder = {});
   double bare_publish(std::int64_t events);
-  double drain_to_queue(const std::string& source, std::int64_t events);
+  double drain_to_queue(std::int64_t events);
   void measure_memory();
+  void measure_delete_mark();
   void measure_held_writer();
-  void measure_rabbitmq(const std::string& figure, const std::string& source, std::int64_t events,
-                        int pairs);
+  void measure_rabbitmq(const std::string& figure, std::int64_t events, int pairs);
+  // sources_block.cpp
+  void create_source(const std::string& database, EventSource source);
+  void with_logical_wal(const std::function<void()>& measure);
+  void await_free_slots();
+  nlohmann::json trickle(const Trickle& plan);
+  void measure_wal();
+  void measure_latency();
+  void measure_steady_state();
+  // daemon_block.cpp
+  [[nodiscard]] std::string url_of(const std::string& database) const;
+  void measure_takeover(const std::string& name, int signal);
+  void measure_start(const std::string& database, const std::string& state);
+  void measure_backlog();
   // publishers_block.cpp
   void measure_publishers();
   // writer_block.cpp
