@@ -141,9 +141,10 @@ class Operations {
   /// Requires: `limit` is 1 to `most_listed`.
   virtual Result<std::vector<AuditRecord>> audit_records(std::int64_t below, std::size_t limit,
                                                          Deadline deadline) = 0;
-  /// Records in the audit that `who` is about to read the payload of an event.
-  virtual Result<void> record_payload_view(const EventId& id, const Operator& who,
-                                           std::optional<Timestamp> now, Deadline deadline) = 0;
+  /// Records an action that writes no audit record by itself, such as the view of a payload.
+  virtual Result<void> record_in_audit(const std::string& action, const std::string& object,
+                                       const Operator& who, std::optional<Timestamp> now,
+                                       Deadline deadline) = 0;
 };
 
 }  // namespace postrider

@@ -153,16 +153,34 @@ Result<Options> options_for(const Endpoint& endpoint, const admin::Request& requ
   return line.parse();
 }
 
-// The record comes first: a payload is not shown unless the view can be audited.
-ExitCode audit_payload_view(const Options& options, const admin::Principal& principal,
-                            Console& console) {
-  const auto id = id_of(options.events.id, "an event");
-  if (!id) return console.fail("events show", id.error());
+ExitCode record_call(const std::string& action, const std::string& object, const Options& options,
+                     const admin::Principal& principal, Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto recorded = session.backend().operations()->record_payload_view(
-      EventId(*id), {principal.name, ""}, std::nullopt, session.deadline());
+  const auto recorded = session.backend().operations()->record_in_audit(
+      action, object, {principal.name, ""}, std::nullopt, session.deadline());
   return recorded ? ExitCode::ok : console.fail("audit", recorded.error());
+}
+
+// For commands that name no operator. The record comes first, so nothing is done unrecorded.
+ExitCode audit_before(const Endpoint& endpoint, const Options& options,
+                      const admin::Principal& principal, Console& console) {
+  if (endpoint.command == "emit")
+    return record_call("emit", options.emit.type, options, principal, console);
+  if (endpoint.command == "saga purge")
+    return record_call("saga_purge", options.saga.older_than, options, principal, console);
+  if (endpoint.kind != Endpoint::Kind::payload) return ExitCode::ok;
+  const auto id = id_of(options.events.id, "an event");
+  if (!id) return console.fail("events show", id.error());
+  return record_call("payload_view", id->to_string(), options, principal, console);
+}
+
+// Before a migration there may be no table for its record.
+ExitCode audit_after(const Endpoint& endpoint, const Options& options,
+                     const admin::Principal& principal, Console& console) {
+  if (endpoint.command != "migrate" || options.migrate.status || options.migrate.print)
+    return ExitCode::ok;
+  return record_call("migrate", "schema", options, principal, console);
 }
 
 admin::Response success(const Endpoint& endpoint, std::string output) {
@@ -183,7 +201,9 @@ admin::Response response_for(const Endpoint& endpoint, ExitCode code, Transcript
                                           : admin::problem(422, transcript.complaints);
     case ExitCode::unavailable:
     case ExitCode::temporary:
-      return admin::problem(503, transcript.complaints);
+      // A command that did only a part of its work says so in its output.
+      return admin::problem(
+          503, transcript.complaints.empty() ? transcript.output : transcript.complaints);
     default:
       return admin::problem(500, transcript.complaints);
   }
@@ -203,10 +223,9 @@ admin::Response call_command(const Endpoint& endpoint, const admin::Request& req
   options->database.inherited = &session;
   Transcript transcript;
   Console console(transcript);
-  auto code = ExitCode::ok;
-  if (endpoint.kind == Endpoint::Kind::payload)
-    code = audit_payload_view(*options, principal, console);
+  auto code = audit_before(endpoint, *options, principal, console);
   if (code == ExitCode::ok) code = endpoint.run(*options, console);
+  if (code == ExitCode::ok) code = audit_after(endpoint, *options, principal, console);
   return response_for(endpoint, code, std::move(transcript));
 }
 

@@ -105,6 +105,7 @@ const std::vector<Endpoint>& api_endpoints() {
       {"POST", "/api/v1/sagas/{id}/signal", operate, "saga signal", run_saga, step_change},
       {"POST", "/api/v1/sagas/{id}/answer", operate, "saga answer", run_saga,
        {"step", "outcome", "dry_run", "reason"}},
+      {"POST", "/api/v1/sagas/{id}/resume", operate, "saga resume", run_saga, saga_change},
       {"POST", "/api/v1/sagas/{id}/cancel", operate, "saga cancel", run_saga, saga_change},
       {"POST", "/api/v1/sagas/{id}/compensate", operate, "saga compensate", run_saga, saga_change},
       {"POST", "/api/v1/sagas/{id}/abandon", administer, "saga abandon", run_saga, saga_change},
@@ -114,6 +115,9 @@ const std::vector<Endpoint>& api_endpoints() {
        {"command_id", "answer", "code", "payload"}},
 
       {"GET", "/api/v1/doctor", administer, "doctor", run_doctor, {"as"}},
+      {"GET", "/api/v1/verify", administer, "verify", run_verify},
+      {"POST", "/api/v1/erase", administer, "erase", run_erase,
+       {"aggregate", "older_than", "discard_dead", "yes", "reason"}},
       {"POST", "/api/v1/migrate", administer, "migrate", run_migrate, {"status", "print"}},
       {"GET", "/api/v1/config", administer, "config show", run_config_show},
       {"POST", "/api/v1/purge", administer, "purge", run_purge,

@@ -519,8 +519,7 @@ TEST_P(StoreConformance, The_audit_lists_changes_and_payload_views_newest_first_
   const auto operations = harness_->open_operations();
   const std::string id = "01890a5d-ac96-774b-bcce-b302099a8057";
   ASSERT_TRUE(operations->route_pause("out", {"ann", "upgrade"}, {}, soon()).ok());
-  ASSERT_TRUE(
-      operations->record_payload_view(EventId(*Uuid::parse(id)), {"bob", ""}, {}, soon()).ok());
+  ASSERT_TRUE(operations->record_in_audit("payload_view", id, {"bob", ""}, {}, soon()).ok());
 
   const auto newest = value_of(operations->audit_records(INT64_MAX, 1, soon()));
   ASSERT_EQ(newest.size(), 1U);

@@ -7,8 +7,8 @@ import signal
 from harness import JOB_ROUTE, LONG_AGO, SAGA_ROUTE, SCHEDULE, SOURCE, Deployment, eventually
 
 SAGA_CHANGES = ["replies", "retry-step", "skip-step", "signal", "answer", "cancel", "compensate",
-                "abandon", "migrate"]
-NOT_IN_THE_AUDIT = ["events/emit", "migrate", "sagas/purge"] + [f"sagas/{{id}}/{each}" for each in SAGA_CHANGES]
+                "abandon", "migrate", "resume"]
+NOT_IN_THE_AUDIT = [f"sagas/{{id}}/{each}" for each in SAGA_CHANGES]
 
 
 def next_event(stream):
@@ -80,16 +80,23 @@ class Api(Deployment):
             ("schedules/{name}/pause", "leap", {}, "schedule_pause"),
             ("schedules/{name}/resume", "leap", {}, "schedule_resume"),
             ("schedules/{name}/forget", "old", {}, "schedule_forget"),
+            ("events/emit", "", {"type": "a"}, "emit"),
+            ("sagas/purge", "", {"older_than": "1d"}, "saga_purge"),
+            ("migrate", "", {}, "migrate"),
         ]
         for path, member, parameters, action in calls:
             self.assertTrue(api.post(path.format(id=member, name=member), **parameters).json)
             self.assertEqual(self.audit()[-1][:2], ("the-admin", action))
+        erased = api.post("erase", older_than="1ms", yes=True)
+        self.assertEqual(erased.status, 503)
+        self.assertRegex(erased.text, "events? erased.*not finished")
+        self.assertEqual(self.audit()[-1][:2], ("the-admin", "erase"))
         eventually(lambda: api.post("purge", events=True, older_than="1s").json
                    and self.audit()[-1][:2] == ("the-admin", "purge"), interval=0.3)
 
         self.assertEqual({path for method, path, _ in api.endpoints() if method == "POST"},
                          {f"/api/v1/{call[0]}" for call in calls}
-                         | {f"/api/v1/{path}" for path in ["purge", *NOT_IN_THE_AUDIT]})
+                         | {f"/api/v1/{path}" for path in ["erase", "purge", *NOT_IN_THE_AUDIT]})
 
     def test_repairs_of_a_saga_stand_in_its_history_under_the_name_of_the_token(self):
         self.configure(SAGA_ROUTE)
@@ -104,6 +111,7 @@ class Api(Deployment):
             self.assertIn("the-admin", [each["actor"] for each in history], change)
             self.cli("relay")
 
+        self.assertEqual(api.post(f"sagas/{sagas[0]}/resume").status, 422)
         self.assertIn("no such definition", api.post(f"sagas/{sagas[1]}/migrate", to=2).text)
         self.assertIn("1 saga deleted", api.post("sagas/purge", older_than="1ms").json["message"])
 

@@ -286,11 +286,11 @@ class MemoryOperations final : public Operations {
     return records;
   }
 
-  Result<void> record_payload_view(const EventId& id, const Operator& who,
-                                   std::optional<Timestamp> now, Deadline /*deadline*/) override {
+  Result<void> record_in_audit(const std::string& action, const std::string& object,
+                               const Operator& who, std::optional<Timestamp> now,
+                               Deadline /*deadline*/) override {
     const MutexLock lock(database_->mutex);
-    database_->tables.audit().push_back(
-        {database_->time_of(now), "payload_view", id.value().to_string(), who});
+    database_->tables.audit().push_back({database_->time_of(now), action, object, who});
     return {};
   }
 

@@ -200,10 +200,11 @@ class PostgresOperations final : public Operations {
     return records;
   }
 
-  Result<void> record_payload_view(const EventId& id, const Operator& who,
-                                   std::optional<Timestamp> now, Deadline deadline) override {
+  Result<void> record_in_audit(const std::string& action, const std::string& object,
+                               const Operator& who, std::optional<Timestamp> now,
+                               Deadline deadline) override {
     if (auto begun = connection_.begin(deadline); !begun) return begun;
-    auto written = audit({"payload_view", id.value().to_string()}, who, now, deadline);
+    auto written = audit({action, object}, who, now, deadline);
     if (!written) return written;
     return connection_.commit(deadline);
   }

@@ -165,12 +165,13 @@ class SqliteOperations final : public Operations {
     });
   }
 
-  Result<void> record_payload_view(const EventId& id, const Operator& who,
-                                   std::optional<Timestamp> now, Deadline deadline) override {
+  Result<void> record_in_audit(const std::string& action, const std::string& object,
+                               const Operator& who, std::optional<Timestamp> now,
+                               Deadline deadline) override {
     return writer_.write(deadline, [&]() -> Result<void> {
       const auto at = writer_.now(now);
       if (!at) return at.error();
-      return audit({who, "payload_view", id.value().to_string()}, *at);
+      return audit({who, action, object}, *at);
     });
   }
 
