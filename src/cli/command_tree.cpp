@@ -92,12 +92,12 @@ void add_target(App& app, Options& options) {
 void add_relay(App& app, Options& options) {
   auto* relay = command(app, "relay", "Carry events to their destinations: one pass, or a daemon",
                         "  postrider relay                        one pass\n"
-                        "  postrider relay --drain                until nothing is due\n"
+                        "  postrider relay --drain                until nothing is left to send\n"
                         "  postrider relay --loop                 until SIGTERM or SIGINT\n"
                         "  postrider relay --loop --sleep 5\n");
   auto& chosen = options.relay;
   auto* loop = relay->add_flag("--loop", chosen.loop, "Run until SIGTERM or SIGINT");
-  auto* drain = relay->add_flag("--drain", chosen.drain, "Repeat until nothing is due");
+  auto* drain = relay->add_flag("--drain", chosen.drain, "Repeat until nothing is left to send");
   relay->add_option("--max-passes", chosen.max_passes, "Most passes of --drain, from 1 on")
       ->type_name("N")
       ->check(between(1, 1'000'000))

@@ -24,7 +24,7 @@ struct Faults {
   }
 };
 
-std::optional<milliseconds> duration_of(const toml::node& node) {
+std::optional<milliseconds> duration_in(const toml::node& node) {
   if (const auto* seconds = node.as_integer())
     return parse_duration(std::to_string(seconds->get()));
   return parse_duration(node.value_or(std::string_view()));
@@ -34,7 +34,7 @@ std::optional<std::vector<milliseconds>> durations_of(const toml::node& node) {
   if (!node.is_array()) return std::nullopt;
   std::vector<milliseconds> durations;
   for (const auto& element : *node.as_array()) {
-    const auto duration = duration_of(element);
+    const auto duration = duration_in(element);
     if (!duration) return std::nullopt;
     durations.push_back(*duration);
   }
@@ -54,7 +54,7 @@ class TableReader {
     take(key, target, "a whole number", exact<std::int64_t>);
   }
   void read(const char* key, milliseconds& target) {
-    take(key, target, "a duration such as \"30s\"", duration_of);
+    take(key, target, "a duration such as \"30s\"", duration_in);
   }
   void read(const char* key, std::vector<milliseconds>& target) {
     take(key, target, R"(a list of durations such as ["5s", "2m"])", durations_of);

@@ -19,6 +19,7 @@ constexpr Metric last_success{"postrider_store_last_success_timestamp_seconds",
                               "When a database call last succeeded."};
 constexpr Metric partitions_owned{"postrider_partitions_owned",
                                   "Partitions that this relay was last granted."};
+constexpr Metric read_position{"postrider_position", "The highest seq that this relay has read."};
 constexpr Metric events_routed{"postrider_events_routed_total", "Events that this relay settled."};
 constexpr Metric publish_attempts{"postrider_publish_attempts_total",
                                   "Publish attempts by outcome."};
@@ -71,6 +72,7 @@ class MeteredStore final : public Store {
  public:
   MeteredStore(std::unique_ptr<Store> inner, Metrics& metrics, Health& health)
       : inner_(std::move(inner)),
+        metrics_(metrics),
         meter_(metrics, health),
         owned_(metrics.gauge(partitions_owned)),
         routed_(metrics.counter(events_routed)) {}
@@ -93,7 +95,13 @@ class MeteredStore final : public Store {
     return inner_->release(leases, deadline);
   }
   Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {
-    return meter_("claim", [&] { return inner_->claim(request, deadline); });
+    auto batch = meter_("claim", [&] { return inner_->claim(request, deadline); });
+    if (batch && !batch->events.empty()) {
+      auto& position = metrics_.gauge(read_position);
+      const auto last = static_cast<double>(batch->events.back().event->seq.value());
+      position.Set(std::max(position.Value(), last));  // a late commit has a lower seq
+    }
+    return batch;
   }
   Result<DueBatch> due(const DueRequest& request, Deadline deadline) override {
     return meter_("due", [&] { return inner_->due(request, deadline); });
@@ -111,6 +119,7 @@ class MeteredStore final : public Store {
 
  private:
   const std::unique_ptr<Store> inner_;
+  Metrics& metrics_;
   CallMeter meter_;
   prometheus::Gauge& owned_;
   prometheus::Counter& routed_;

@@ -78,8 +78,6 @@ class PostgresDoctor : public ::testing::Test {
   std::vector<std::string> roles_;
 };
 
-#define NEEDS_DATABASE() POSTRIDER_NEEDS_POSTGRES()
-
 constexpr auto insert_an_event =
     "INSERT INTO outbox_events (aggregate_type, aggregate_id, type) VALUES ('order', '1', 't')";
 
@@ -90,7 +88,7 @@ Examination deep() {
 }
 
 TEST_F(PostgresDoctor, A_healthy_database_gives_no_finding_deep_or_not) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   EXPECT_THAT(examine(), IsEmpty());
   const ManualClock clock;
   const auto store = database_->open_store();
@@ -104,7 +102,7 @@ TEST_F(PostgresDoctor, A_healthy_database_gives_no_finding_deep_or_not) {
 }
 
 TEST_F(PostgresDoctor, What_the_catalog_shows_is_told) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   struct Row {
     std::string plant;
     std::string code;
@@ -144,13 +142,13 @@ TEST_F(PostgresDoctor, What_the_catalog_shows_is_told) {
 }
 
 TEST_F(PostgresDoctor, A_trigger_that_fires_always_is_no_finding) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   session_->run("ALTER TABLE outbox_events ENABLE ALWAYS TRIGGER outbox_events_before_insert");
   EXPECT_THAT(examine(), IsEmpty());
 }
 
 TEST_F(PostgresDoctor, What_a_database_or_role_is_set_to_is_told) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   struct Row {
     std::string setting;
     std::string code;
@@ -170,7 +168,7 @@ TEST_F(PostgresDoctor, What_a_database_or_role_is_set_to_is_told) {
 }
 
 TEST_F(PostgresDoctor, F35_a_writers_role_with_asynchronous_commits_is_named) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   make_role("doctor_writer");
   make_role("doctor_stranger");
   for (const auto* role : {"doctor_writer", "doctor_stranger"}) {
@@ -185,7 +183,7 @@ TEST_F(PostgresDoctor, F35_a_writers_role_with_asynchronous_commits_is_named) {
 }
 
 TEST_F(PostgresDoctor, A_timeout_longer_than_a_call_is_no_finding) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   session_->run("ALTER DATABASE " + database_->name() + " SET statement_timeout = '5s'");
   Examination examination;
   examination.store_timeout = std::chrono::seconds(5);
@@ -193,7 +191,7 @@ TEST_F(PostgresDoctor, A_timeout_longer_than_a_call_is_no_finding) {
 }
 
 TEST_F(PostgresDoctor, What_the_servers_settings_endanger_is_told) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   PostgresServer server({"fsync=off", "full_page_writes=off", "autovacuum=off",
                          "synchronous_commit=off", "max_connections=7",
                          "superuser_reserved_connections=3", "max_wal_senders=0"});
@@ -213,7 +211,7 @@ TEST_F(PostgresDoctor, What_the_servers_settings_endanger_is_told) {
 }
 
 TEST_F(PostgresDoctor, A_standby_is_told) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   PostgresServer server;
   session_.reset();
   open(&server);
@@ -228,7 +226,7 @@ TEST_F(PostgresDoctor, A_standby_is_told) {
 }
 
 TEST_F(PostgresDoctor, F28_a_prepared_transaction_is_named_with_its_age_and_who_waits) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   const auto writer = database_->open_session();
   writer->run("BEGIN");
   writer->run(insert_an_event);
@@ -256,7 +254,7 @@ TEST_F(PostgresDoctor, F28_a_prepared_transaction_is_named_with_its_age_and_who_
 }
 
 TEST_F(PostgresDoctor, F29_the_oldest_open_transaction_is_named) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   session_->run("BEGIN");
   session_->run("SELECT count(*) FROM outbox_events");
   EXPECT_THAT(examine(), IsEmpty());
@@ -272,7 +270,7 @@ TEST_F(PostgresDoctor, F29_the_oldest_open_transaction_is_named) {
 }
 
 TEST_F(PostgresDoctor, A_clock_that_differs_is_told_with_its_difference) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   ManualClock clock;
   clock.advance(std::chrono::duration_cast<milliseconds>(system_clock().wall() - clock.wall()) +
                 std::chrono::hours(1));
@@ -286,7 +284,7 @@ TEST_F(PostgresDoctor, A_clock_that_differs_is_told_with_its_difference) {
 }
 
 TEST_F(PostgresDoctor, F37_marks_numbers_and_xids_of_another_server_are_told) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   session_->run(insert_an_event);
   session_->run(
       "UPDATE outbox_partitions SET position = 1, in_flight = '0|', server_identity = '77/1' WHERE "
@@ -304,7 +302,7 @@ TEST_F(PostgresDoctor, F37_marks_numbers_and_xids_of_another_server_are_told) {
 }
 
 TEST_F(PostgresDoctor, Marks_of_this_server_are_no_finding_on_any_timeline) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   session_->run(
       "UPDATE outbox_partitions SET position = 0, in_flight = '0|', server_identity = (SELECT "
       "system_identifier FROM pg_control_system()) || '/9'");
@@ -312,7 +310,7 @@ TEST_F(PostgresDoctor, Marks_of_this_server_are_no_finding_on_any_timeline) {
 }
 
 TEST_F(PostgresDoctor, Rows_that_contradict_each_other_are_told_when_it_looks_deep) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   const ManualClock clock;
   const auto store = database_->open_store();
   Claimant relay(*store, clock);
@@ -326,7 +324,7 @@ TEST_F(PostgresDoctor, Rows_that_contradict_each_other_are_told_when_it_looks_de
 }
 
 TEST_F(PostgresDoctor, A_role_with_the_rights_that_are_named_can_work_as_a_worker) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   make_role("doctor_worker");
   Examination worker;
   worker.purpose = Purpose::worker;
@@ -354,7 +352,7 @@ TEST_F(PostgresDoctor, A_role_with_the_rights_that_are_named_can_work_as_a_worke
 }
 
 TEST_F(PostgresDoctor, Rights_that_a_role_lacks_are_named_for_what_it_is_used_for) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   make_role("doctor_app");
   session_->run(
       "GRANT INSERT ON outbox_events TO doctor_app; GRANT USAGE ON SEQUENCE outbox_events_seq TO "
@@ -385,7 +383,7 @@ TEST_F(PostgresDoctor, Rights_that_a_role_lacks_are_named_for_what_it_is_used_fo
 }
 
 TEST_F(PostgresDoctor, A_relay_with_schedules_needs_more_rights_and_the_advice_is_what_helps) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   make_role("doctor_scheduler");
   session_->run("GRANT SELECT ON ALL TABLES IN SCHEMA public TO doctor_scheduler");
   for (const auto& missing : examine_by(by_role("doctor_scheduler")))
@@ -419,7 +417,7 @@ TEST_F(PostgresDoctor, A_relay_with_schedules_needs_more_rights_and_the_advice_i
 }
 
 TEST_F(PostgresDoctor, R_224_a_role_that_may_only_select_sees_status_events_and_deliveries) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   make_role("doctor_reader");
   session_->run("GRANT SELECT ON ALL TABLES IN SCHEMA public TO doctor_reader");
   auto options = database_->options();
@@ -436,7 +434,7 @@ TEST_F(PostgresDoctor, R_224_a_role_that_may_only_select_sees_status_events_and_
 }
 
 TEST_F(PostgresDoctor, F38_a_pooler_is_told_and_its_mode_is_found_out) {
-  NEEDS_DATABASE();
+  POSTRIDER_NEEDS_POSTGRES();
   if (lacks(why_no_pgbouncer())) return;
   for (const auto& [mode, expected] :
        {std::pair("session", finding("pooler", Severity::note)),

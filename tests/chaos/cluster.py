@@ -8,7 +8,7 @@ import subprocess
 import uuid
 
 from servers import (BUILD, PATIENCE, PROGRAM, Postgres, ProgramTest, Redis, database_server,
-                     eventually, free_port)
+                     eventually, free_port, keep_log)
 
 # One route for each of the two ways in which a delivery is settled.
 STREAMS = {"orders": "open", "ledger": "all"}
@@ -125,13 +125,14 @@ class Cluster(ProgramTest):
             self.database.url(name, database_port), broker or f"127.0.0.1:{self.broker.port}"))
         node = Node(self.folder, name, launcher)
         self.nodes.append(node)
+        self.addCleanup(lambda: keep_log(self, node.log.read_text()))
         self.addCleanup(node.kill)
         node.start()
         return node
 
     def write(self, session, orders, before_end=None, commit=True):
         """One transaction with three events for each order, of which one makes a job."""
-        events = [(uuid.uuid4(), order, kind, json.dumps(f"{uuid.uuid4()} é\\", ensure_ascii=False))
+        events = [(uuid.uuid4(), order, kind, json.dumps(f"c4n4ry {uuid.uuid4()} é\\", ensure_ascii=False))
                   for order in sorted(orders) for kind in ["placed", "paid", "sent"]]
         rows = ", ".join("('{}', 'order', '{}', 'order.{}', '{}')".format(*one) for one in events)
         seqs = session.run("BEGIN; INSERT INTO outbox_events (id, aggregate_type, aggregate_id, "

@@ -17,7 +17,7 @@ import pymysql
 import redis
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "operate"))
-from harness import BUILD, PATIENCE, SOURCE, eventually, need  # noqa: E402
+from harness import BUILD, PATIENCE, SOURCE, eventually, keep_log, need  # noqa: E402
 
 PROGRAM = BUILD / "bin/postrider"
 
@@ -194,6 +194,7 @@ class ProgramTest(unittest.TestCase):
         """Standard output; with an exit code of sysexits, standard error."""
         done = subprocess.run([PROGRAM, *words], cwd=self.folder, capture_output=True, text=True,
                               check=False)
+        keep_log(self, done.stderr)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stderr if code >= os.EX_USAGE else done.stdout
 

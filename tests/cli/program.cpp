@@ -49,16 +49,6 @@ void redirect(const std::filesystem::path& path, int flags, int target) {
   if (file < 0 || ::dup2(file, target) < 0) ::_exit(126);
 }
 
-// For scripts/find-canaries, which searches what all programs of a run have logged.
-void keep_log(const std::string& log) {
-  const char* const folder = std::getenv("POSTRIDER_TEST_LOGS");
-  if (folder == nullptr || log.empty()) return;
-  const char* const test = std::getenv(test_variable);
-  std::ofstream(std::filesystem::path(folder) / std::to_string(::getpid()), std::ios::app)
-      << "\n==> " << (test == nullptr ? "" : test) << "\n"
-      << log;
-}
-
 }  // namespace
 
 Running::Running(const std::filesystem::path& folder, const std::vector<std::string>& words,

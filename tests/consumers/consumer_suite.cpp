@@ -14,6 +14,7 @@
 
 #include "consumers/effect_log.hpp"
 #include "process/patience.hpp"
+#include "run/run_marks.hpp"
 #include "servers/child_process.hpp"
 #include "servers/loopback.hpp"
 
@@ -90,6 +91,7 @@ class Member {
 class Service {
  public:
   explicit Service(ConsumerHarness& harness) : program_(harness.program()) {}
+  ~Service() { keep_log(output()); }
 
   std::unique_ptr<ChildProcess> start(const std::string& victim = "",
                                       const std::string& dies = "") {

@@ -11,6 +11,7 @@
 
 #include <gtest/gtest.h>
 
+#include "run/run_marks.hpp"
 #include "servers/child_process.hpp"
 #include "servers/loopback.hpp"
 
@@ -38,6 +39,7 @@ class ExampleService {
   /// Starts it, and waits until it says `ready`.
   ExampleService(const TemporaryFolder& folder, const std::string& name,
                  const std::vector<std::string>& arguments, const std::string& ready);
+  ~ExampleService() { keep_log(output()); }
 
   [[nodiscard]] int port() const { return port_; }
   [[nodiscard]] ChildProcess& process() { return *process_; }

@@ -24,6 +24,7 @@ endfunction()
 
 postrider_python_tests(daemon_test Daemons process)
 postrider_python_tests(log_faults_test LogFaults process)
+postrider_python_tests(signal_faults_test SignalFaults process)
 postrider_python_tests(saga_participant_test SagaParticipant sagas)
 postrider_python_tests(metrics_test Metrics process)
 postrider_python_tests(telemetry_test Telemetry process)

@@ -1,4 +1,4 @@
-# Two other versions of the program for the upgrade tests; see ADR 0040. They differ from this one
+# Two other versions of the program for the upgrade tests; see ADR 0039. They differ from this one
 # in the migrations that they know:
 #
 #   postrider-previous   lacks the last one

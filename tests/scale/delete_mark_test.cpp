@@ -72,6 +72,8 @@ TEST(DeleteMark, Dead_letters_jobs_and_held_events_stay_and_a_held_one_goes_once
 
   site.set_routes("[[routes]]\nname = 'all'\nto = 'file:a'\nrecord = 'all'\n");
   EXPECT_THAT(site.shop().run({"relay"}).err, ::testing::HasSubstr("would delete"));
+  site.set_routes("[retention]\narchive_file = 'b'\n[[routes]]\nname = 'all'\nto = 'file:a'\n");
+  EXPECT_THAT(site.shop().run({"relay"}).err, ::testing::HasSubstr("before they reach"));
 }
 
 }  // namespace

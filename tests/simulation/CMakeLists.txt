@@ -1,11 +1,16 @@
-# Sweeps go through the program: it is optimised throughout, and it is what users run.
+# Long sweeps go through the program: it is optimised throughout, and it is what users run.
 if(NOT TARGET postrider)
   return()
 endif()
 
+postrider_test(simulator_test
+  LABEL simulation
+  SOURCES choices_test.cpp sweep_test.cpp
+  DEPENDS simulation)
+
 postrider_test(simulation_test
   LABEL simulation
-  SOURCES choices_test.cpp simulation_test.cpp
+  SOURCES simulation_test.cpp
   DEPENDS simulation test_program postrider_dep_json)
 add_dependencies(simulation_test postrider)
 

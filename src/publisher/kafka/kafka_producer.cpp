@@ -14,8 +14,8 @@ constexpr std::size_t most_topics = 10'000;
 /// Just below a broker's default `socket.request.max.bytes`, beyond which it drops the connection.
 /// Up to here the topic's own limit decides.
 constexpr std::size_t most_record_bytes = 100'000'000;
-/// Below a topic's default limit: a larger record travels alone, so a broker that refuses it for its
-/// size refuses no other. With 64 KiB a window needs several round trips and the rate halves.
+/// Below a topic's default limit: a larger record travels alone, so a broker that refuses it for
+/// its size refuses no other. With 64 KiB a window needs several round trips and the rate halves.
 constexpr std::size_t batch_bytes = 512U << 10U;
 /// librdkafka's timer has a resolution of a second. Ours decides; its own frees the record.
 constexpr milliseconds timeout_margin{1000};
