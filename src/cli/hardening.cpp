@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -38,6 +39,7 @@ void conceal_passwords(std::span<char*> arguments) {
 }
 
 Result<void> harden_process(const Session& session) {
+  std::signal(SIGPIPE, [](int) {});  // Programs that we start would inherit SIG_IGN.
   const auto& settings = session.settings().security;
   if (!settings.core_dumps) {
     struct rlimit cores {};

@@ -15,7 +15,7 @@ namespace postrider::cli {
 void conceal_passwords(std::span<char*> arguments);
 
 /// For relay, worker and serve: no core dumps, and no access to memory or environment for other
-/// processes of the same user, unless `security.core_dumps` is set.
+/// processes of the same user, unless `security.core_dumps` is set. SIGPIPE is ignored.
 ///
 /// Errors: `config_invalid` under `security.strict`, for what `log_exposure` warns of.
 [[nodiscard]] Result<void> harden_process(const Session& session);

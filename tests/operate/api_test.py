@@ -111,7 +111,7 @@ class Api(Deployment):
             self.assertIn("the-admin", [each["actor"] for each in history], change)
             self.cli("relay")
 
-        self.assertEqual(api.post(f"sagas/{sagas[0]}/resume").status, 422)
+        self.assertEqual(api.post(f"sagas/{sagas[0]}/resume").json["state"], "abandoned")  # nothing is held
         self.assertIn("no such definition", api.post(f"sagas/{sagas[1]}/migrate", to=2).text)
         self.assertIn("1 saga deleted", api.post("sagas/purge", older_than="1ms").json["message"])
 

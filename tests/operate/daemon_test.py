@@ -1,16 +1,29 @@
 """Health checks, sd_notify, reloads and ports."""
 
 import contextlib
-import fcntl
-import json
+import ctypes
 import os
 import signal
 import socket
 import threading
+import unittest
 
 from harness import BUILD, PATIENCE, Client, Deployment, Receiver, eventually
 
 FILE_ROUTE = '[[routes]]\nname = "carts"\nevents = ["cart.*"]\nto = "file:carts.jsonl"\n'
+
+
+@contextlib.contextmanager
+def main_thread_frozen(process):
+    """SIGSTOP would freeze every thread; a debugger can hold one."""
+    seize, interrupt, detach = 0x4206, 0x4207, 17
+    ptrace = ctypes.CDLL(None).ptrace
+    if ptrace(seize, process.pid, None, None) != 0:
+        raise unittest.SkipTest("ptrace is not allowed here")
+    ptrace(interrupt, process.pid, None, None)
+    os.waitpid(process.pid, 0)
+    yield
+    ptrace(detach, process.pid, None, None)
 
 
 class Daemons(Deployment):
@@ -76,27 +89,19 @@ class Daemons(Deployment):
             self.assertEqual(daemon.stop(), 0)
             eventually(lambda: "STOPPING=1" in messages)
 
-    def test_the_watchdog_is_not_fed_while_the_relay_is_stuck_on_a_full_log_pipe(self):
+    def test_the_watchdog_is_not_fed_while_the_relay_is_stuck_and_its_other_threads_run(self):
         messages = self.play_systemd()
         self.environment |= {"POSTRIDER_RELAY_STORE_TIMEOUT": "2s",
                              "POSTRIDER_RELAY_LEASE_RENEWAL": "100ms",
-                             "POSTRIDER_METRICS_STALL_AFTER": "1s"}
-        output, pipe = os.pipe()
-        fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, 4096)
-        self.spawn(BUILD / "bin/postrider", "relay", "--loop", stderr=pipe)
-        os.close(pipe)
-        log = self.enterContext(open(output, "rb", buffering=0))
-        relay = Client(json.loads(log.readline())["admin"])
+                             "POSTRIDER_METRICS_STALL_AFTER": "1s",
+                             "POSTRIDER_SECURITY_CORE_DUMPS": "true"}  # or only root may trace it
+        relay = self.start("relay", "--loop")
         eventually(lambda: "READY=1" in messages)
 
-        # Each held event is a line, and nobody reads them.
-        self.sql("""WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500)
-                    INSERT INTO outbox_events (type) SELECT 'unknown.' || i FROM n""")
+        with main_thread_frozen(relay.process):
+            eventually(lambda: messages[-1] == "STATUS=stalled" and relay.get("/healthz").status == 503)
 
-        eventually(lambda: messages[-1] == "STATUS=stalled" and relay.get("/healthz").status == 503)
-        os.set_blocking(output, False)
-        eventually(lambda: log.read() is None and messages[-1] == "WATCHDOG=1"
-                   and relay.get("/healthz").status == 200)
+        eventually(lambda: messages[-1] == "WATCHDOG=1" and relay.get("/healthz").status == 200)
 
     def test_a_taken_default_port_does_not_stop_a_relay(self):
         def relay_without_the_port():

@@ -27,7 +27,7 @@ class SignalFaults(Deployment):
         # `true` never reads its event, so the pipe to it breaks.
         worker = self.start("worker", "--queue", "parcels", "--concurrency", "16", "--exec", "true")
         self.sql("""WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 1000)
-                    INSERT INTO outbox_events (type, payload) SELECT 'order.placed', n FROM numbers""")
+                    INSERT INTO outbox_events (type, payload) SELECT 'order.placed', '' || n FROM numbers""")
 
         def done_in_a_storm():
             for daemon in (relay, worker):
