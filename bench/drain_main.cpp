@@ -1,10 +1,10 @@
 // bench-drain --conninfo C --events N [--source S] [--mark M] [--amqp-port P --queue Q]
 //
 // Carries N events from a PostgreSQL to a destination, the memory publisher where no port is given,
-// as `postrider relay --loop` does, and ends when all are settled and some looks have found nothing.
-// Prints {"seconds", "tail_seconds", "idle_look_ms", "cpu_seconds", "resident_kib"}: until the last settle was
-// committed, for the last tenth, of one look that finds nothing (median), of this process, and the most memory that
-// was ever resident.
+// as `postrider relay --loop` does, and ends when all are settled and some looks have found
+// nothing. Prints {"seconds", "tail_seconds", "idle_look_ms", "cpu_seconds", "resident_kib"}: until
+// the last settle was committed, for the last tenth, of one look that finds nothing (median), of
+// this process, and the most memory that was ever resident.
 #include <sys/resource.h>
 
 #include <chrono>

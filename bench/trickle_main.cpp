@@ -1,8 +1,8 @@
 // bench-trickle --conninfo C --source bare|adaptive|notify|wal --events N --rate R --idle-ms M
 //
 // Commits N events one by one, R a second, while a relay, or a bare LISTEN and SELECT, reads them;
-// then writes nothing for M ms. Prints "all", "first" and "last" (tenth), each with the latency from
-// a commit's answer to the publisher and the processor time of reader and backends; and
+// then writes nothing for M ms. Prints "all", "first" and "last" (tenth), each with the latency
+// from a commit's answer to the publisher and the processor time of reader and backends; and
 // "idle_percent" of one core.
 #include <poll.h>
 

@@ -76,7 +76,7 @@ class Relay {
   ///
   /// Requires: `jobs`, when a job route has a publisher; `validate` finds nothing in `options` nor
   /// in any route or schedule; no two routes `conflict`, and no two schedules have one name.
-  Relay(std::unique_ptr<Store> store, std::vector<RouteBinding> routes, RelayOptions options,
+  Relay(std::unique_ptr<Store> store, std::vector<RouteBinding> routes, const RelayOptions& options,
         const Clock& clock, Random& random, Observer& observer,
         std::unique_ptr<Purger> purger = nullptr, std::unique_ptr<JobStore> jobs = nullptr,
         RelaySchedules schedules = {}, RelayScaling scaling = {});

@@ -28,7 +28,7 @@ using asio::ip::tcp;
 using boost::system::error_code;
 
 constexpr std::uint32_t most_header_bytes = 16 * 1024;
-constexpr std::size_t most_body_bytes = 64 * 1024;  // about 1,500 ids
+constexpr std::size_t most_body_bytes = 64U << 10U;  // about 1,500 ids
 // Far below the usual limit of 1024 descriptors, which the relay shares.
 constexpr std::size_t most_connections = 128;
 constexpr std::size_t most_deferred = 32;                // per pool

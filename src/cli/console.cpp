@@ -13,8 +13,8 @@ namespace postrider::cli {
 namespace {
 
 bool colour_is_wanted() {
-  const char* no_color = std::getenv("NO_COLOR");
-  const char* term = std::getenv("TERM");
+  const char* no_color = std::getenv("NO_COLOR");  // NOLINT(concurrency-mt-unsafe)
+  const char* term = std::getenv("TERM");          // NOLINT(concurrency-mt-unsafe)
   const bool refused = no_color != nullptr && *no_color != '\0';
   return !refused && (term == nullptr || std::string_view(term) != "dumb");
 }

@@ -2,7 +2,7 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
+#include <system_error>
 
 #include <fmt/format.h>
 
@@ -111,7 +111,7 @@ ExitCode run_init(const Options& options, Console& console) {
       console.complain("init", path + " is there already. Give --force to replace it.");
     } else {
       console.complain("init", fmt::format("{} cannot be written: {}. Check the folder.", path,
-                                           std::strerror(errno)));
+                                           std::generic_category().message(errno)));
     }
     return ExitCode::io;
   }

@@ -41,7 +41,7 @@ void add_override(std::vector<config::Override>& overrides, const std::string& k
 }  // namespace
 
 std::optional<std::string> environment(std::string_view name) {
-  const char* value = std::getenv(std::string(name).c_str());
+  const char* value = std::getenv(std::string(name).c_str());  // NOLINT(concurrency-mt-unsafe)
   if (value == nullptr) return std::nullopt;
   return value;
 }

@@ -205,6 +205,7 @@ void JobKeeper::take_answer(End& end, RecordAnswer answer) {
   if (answer == RecordAnswer::cancel_requested) {
     end.update = cancelled_instead(std::move(end.update));
     ends_.push_back(std::move(end));
+    return;
   }
   if (answer != RecordAnswer::recorded) return;
   auto notice = notice_of_end(std::move(end.about), end.update);

@@ -187,7 +187,7 @@ void KeeperEngine::ask_store(Request request, Call call) {
 }
 
 void KeeperEngine::execute(core::keeper_action::FindLost& find) {
-  ask_store<core::keeper_input::Found>(std::move(find.request), std::mem_fn(&JobStore::lost));
+  ask_store<core::keeper_input::Found>(find.request, std::mem_fn(&JobStore::lost));
 }
 
 void KeeperEngine::execute(core::keeper_action::HandOut& hand_out) {

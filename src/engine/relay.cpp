@@ -126,9 +126,10 @@ class Relay::Impl {
   std::optional<engine::ScheduleEngine> schedules_;
 };
 
-Relay::Relay(std::unique_ptr<Store> store, std::vector<RouteBinding> routes, RelayOptions options,
-             const Clock& clock, Random& random, Observer& observer, std::unique_ptr<Purger> purger,
-             std::unique_ptr<JobStore> jobs, RelaySchedules schedules, RelayScaling scaling)
+Relay::Relay(std::unique_ptr<Store> store, std::vector<RouteBinding> routes,
+             const RelayOptions& options, const Clock& clock, Random& random, Observer& observer,
+             std::unique_ptr<Purger> purger, std::unique_ptr<JobStore> jobs,
+             RelaySchedules schedules, RelayScaling scaling)
     : impl_(std::make_unique<Impl>(std::move(store), std::move(routes), options, clock, random,
                                    observer, std::move(purger), std::move(jobs),
                                    std::move(schedules), std::move(scaling))) {}

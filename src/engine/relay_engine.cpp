@@ -294,12 +294,12 @@ void RelayEngine::execute(core::action::Settle& settle) {
 
 void RelayEngine::execute(core::action::Purge& purge) {
   purge.request.now = clock_.database_override();
-  purge_lane_->ask([&purger = *purger_, request = std::move(purge.request),
-                    deadline = store_deadline()]() -> core::Input {
-    auto slice = purger.purge(request, std::nullopt, deadline);
-    if (!slice) return core::input::PurgeFailed{std::move(slice).error()};
-    return core::input::Purged{std::move(slice).value()};
-  });
+  purge_lane_->ask(
+      [&purger = *purger_, request = purge.request, deadline = store_deadline()]() -> core::Input {
+        auto slice = purger.purge(request, std::nullopt, deadline);
+        if (!slice) return core::input::PurgeFailed{std::move(slice).error()};
+        return core::input::Purged{std::move(slice).value()};
+      });
 }
 
 void RelayEngine::execute(core::action::Submit& submit) {

@@ -117,7 +117,7 @@ class Log::Engine {
   std::optional<LogLimiter> limiter_ POSTRIDER_GUARDED_BY(mutex_);
 };
 
-Log::Log(LogOptions options, const Clock& clock)
+Log::Log(const LogOptions& options, const Clock& clock)
     : engine_(std::make_unique<Engine>(options, clock)) {}
 Log::~Log() = default;
 

@@ -50,7 +50,7 @@ struct LogOptions {
 /// A line that cannot be written is lost; logging never fails its caller.
 class Log {
  public:
-  Log(LogOptions options, const Clock& clock);
+  Log(const LogOptions& options, const Clock& clock);
   ~Log();
   Log(const Log&) = delete;
   Log& operator=(const Log&) = delete;

@@ -19,7 +19,7 @@ constexpr milliseconds starting_tick{50};
 constexpr milliseconds running_tick{1000};
 
 std::string variable(const char* name) {
-  const char* value = std::getenv(name);
+  const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe)
   return value == nullptr ? "" : value;
 }
 

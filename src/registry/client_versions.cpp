@@ -6,6 +6,7 @@
 
 #include "registry/registry.hpp"
 
+// NOLINTBEGIN(readability-identifier-naming): not our names
 extern "C" {
 const char* sqlite3_libversion(void);
 int PQlibVersion(void);
@@ -15,6 +16,7 @@ const char* amqp_version(void);
 const char* nats_GetVersion(void);
 char* curl_version(void);
 }
+// NOLINTEND(readability-identifier-naming)
 
 namespace postrider::registry {
 

@@ -156,6 +156,7 @@ Picture picture_of_process(const SagaGraph& graph, const std::string& current_st
 }
 
 Picture picture_of(const SagaGraph& graph, const SagaProgress& progress) {
+  // NOLINTNEXTLINE(cppcoreguidelines-slicing): the rest was needed only to draw it
   if (!graph.process) return Drawing(graph, progress.steps);
   return picture_of_process(graph, progress.process ? progress.process->state : "");
 }

@@ -103,7 +103,7 @@ class FieldReader {
   Result<std::uint64_t> read(std::string_view text) const {
     std::uint64_t values = 0;
     for (const auto part : split(text, ",")) {
-      const auto read = read_part(part);
+      auto read = read_part(part);
       if (!read) return read;
       values |= *read;
     }

@@ -24,7 +24,8 @@ std::size_t Scheduler::choose_index(std::size_t actors, std::bitset<most_actors>
   std::array<unsigned, most_actors> weights{};
   if (policy_ == Policy::pct && ready.any()) {
     if (std::ranges::count(change_points_, turns_) > 0) {
-      std::ranges::stable_partition(by_priority_, [&](auto actor) { return actor != last_; });
+      std::stable_partition(by_priority_.begin(), by_priority_.end(),
+                            [&](auto actor) { return actor != last_; });
     }
     weights[*std::ranges::find_if(by_priority_, [&](auto actor) { return ready.test(actor); })] = 1;
   } else {

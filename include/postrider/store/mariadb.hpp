@@ -34,8 +34,8 @@ struct MariadbOptions {
 [[nodiscard]] std::unique_ptr<Store> make_mariadb_store(MariadbOptions options);
 [[nodiscard]] std::unique_ptr<TargetStore> make_mariadb_target_store(MariadbOptions options);
 [[nodiscard]] std::unique_ptr<Migrator> make_mariadb_migrator(MariadbOptions options);
-[[nodiscard]] std::unique_ptr<Operations> make_mariadb_operations(MariadbOptions options);
-[[nodiscard]] std::unique_ptr<Purger> make_mariadb_purger(MariadbOptions options);
+[[nodiscard]] std::unique_ptr<Operations> make_mariadb_operations(const MariadbOptions& options);
+[[nodiscard]] std::unique_ptr<Purger> make_mariadb_purger(const MariadbOptions& options);
 [[nodiscard]] std::unique_ptr<JobStore> make_mariadb_job_store(MariadbOptions options);
 [[nodiscard]] std::unique_ptr<JobOperations> make_mariadb_job_operations(MariadbOptions options);
 [[nodiscard]] std::unique_ptr<ScheduleStore> make_mariadb_schedule_store(MariadbOptions options);

@@ -36,7 +36,7 @@ struct PostgresOptions {
 [[nodiscard]] std::unique_ptr<Store> make_postgres_store(PostgresOptions options);
 /// With a second connection while it waits for work, which it is told of by NOTIFY: not behind a
 /// pooler in transaction mode.
-[[nodiscard]] std::unique_ptr<JobStore> make_postgres_job_store(PostgresOptions options);
+[[nodiscard]] std::unique_ptr<JobStore> make_postgres_job_store(const PostgresOptions& options);
 [[nodiscard]] std::unique_ptr<TargetStore> make_postgres_target_store(PostgresOptions options);
 [[nodiscard]] std::unique_ptr<Migrator> make_postgres_migrator(PostgresOptions options);
 [[nodiscard]] std::unique_ptr<Operations> make_postgres_operations(PostgresOptions options);

@@ -32,10 +32,10 @@ struct SqliteOptions {
 [[nodiscard]] std::unique_ptr<JobStore> make_sqlite_job_store(SqliteOptions options);
 [[nodiscard]] std::unique_ptr<TargetStore> make_sqlite_target_store(SqliteOptions options);
 [[nodiscard]] std::unique_ptr<Migrator> make_sqlite_migrator(SqliteOptions options);
-[[nodiscard]] std::unique_ptr<Operations> make_sqlite_operations(SqliteOptions options);
+[[nodiscard]] std::unique_ptr<Operations> make_sqlite_operations(const SqliteOptions& options);
 [[nodiscard]] std::unique_ptr<JobOperations> make_sqlite_job_operations(SqliteOptions options);
 [[nodiscard]] std::unique_ptr<ScheduleStore> make_sqlite_schedule_store(SqliteOptions options);
-[[nodiscard]] std::unique_ptr<Purger> make_sqlite_purger(SqliteOptions options);
+[[nodiscard]] std::unique_ptr<Purger> make_sqlite_purger(const SqliteOptions& options);
 [[nodiscard]] std::unique_ptr<Doctor> make_sqlite_doctor(SqliteOptions options);
 
 }  // namespace postrider

@@ -303,7 +303,7 @@ void ProcessRunner::write(std::uint32_t number) {
 void ProcessRunner::take(std::uint32_t slot, const std::string& body) {
   auto frame = decode_from_child(body);
   if (!frame) return distrust(slot);
-  std::visit([&](auto& content) { take(slot, content); }, *frame);
+  std::visit([&](auto& content) POSTRIDER_REQUIRES(mutex_) { take(slot, content); }, *frame);
 }
 
 void ProcessRunner::take(std::uint32_t number, OutcomeFrame& ended) {

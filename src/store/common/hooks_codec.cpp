@@ -23,8 +23,9 @@ Result<JobHooks> decode_hooks(std::string_view json) {
   if (!members) return members.error();
   JobHooks hooks;
   for (const auto& [name, type] : *members) {
-    const auto hook = std::find_if(hook_members.begin(), hook_members.end(),
-                                   [&](const auto& known) { return known.name == name; });
+    const auto hook =
+        std::find_if(hook_members.begin(), hook_members.end(),
+                     [&name = name](const auto& known) { return known.name == name; });
     if (hook == hook_members.end()) {
       return Error{ErrorCode::invalid_argument, Disposition::reject,
                    "a hook of the job has an unknown name. Repair the row.", "", ""};

@@ -43,7 +43,7 @@ std::string replace_all(std::string_view text, std::string_view placeholder,
   std::string result;
   result.reserve(text.size());
   std::size_t from = 0;
-  for (std::size_t at; (at = text.find(placeholder, from)) != std::string_view::npos;
+  for (std::size_t at = 0; (at = text.find(placeholder, from)) != std::string_view::npos;
        from = at + placeholder.size()) {
     result.append(text, from, at - from).append(value);
   }

@@ -135,7 +135,7 @@ class MariadbDoctor final : public Doctor {
   }
 
   Result<void> examine_schema(const Examination&, Findings& findings) {
-    const auto compared = compare_schema(connection_);
+    auto compared = compare_schema(connection_);
     if (!compared && compared.error().code != ErrorCode::schema_mismatch) return compared;
     if (!compared) {
       findings.push_back(

@@ -343,7 +343,7 @@ Result<bool> MariadbOperations::change_route(std::optional<Timestamp> now, Deadl
   return writer_.write(deadline, [&]() -> Result<bool> {
     const auto at = writer_.now(now);
     if (!at) return at.error();
-    const auto changed = change(*at);
+    auto changed = change(*at);
     if (!changed || !*changed) return changed;
     if (auto done = audit(line, *at); !done) return done.error();
     return true;
@@ -368,7 +368,7 @@ Result<void> MariadbOperations::bump(const std::vector<DeliveryId>& changed) {
 }  // namespace
 }  // namespace store::mariadb
 
-std::unique_ptr<Operations> make_mariadb_operations(MariadbOptions options) {
+std::unique_ptr<Operations> make_mariadb_operations(const MariadbOptions& options) {
   return std::make_unique<store::mariadb::MariadbOperations>(options);
 }
 

@@ -142,7 +142,7 @@ class MariadbPurger final : public Purger {
 }  // namespace
 }  // namespace store::mariadb
 
-std::unique_ptr<Purger> make_mariadb_purger(MariadbOptions options) {
+std::unique_ptr<Purger> make_mariadb_purger(const MariadbOptions& options) {
   return std::make_unique<store::mariadb::MariadbPurger>(options);
 }
 

@@ -153,7 +153,7 @@ class MemoryJobOperations final : public JobOperations {
   Result<JobPage> jobs(const JobFilter& filter, Deadline /*deadline*/) override {
     if (auto checked = postrider::check(filter); !checked) return checked.error();
     const MutexLock lock(database_->mutex);
-    const auto& tables = database_->tables;
+    auto& tables = database_->tables;
     JobPage page;
     std::size_t examined = 0;
     std::optional<DeliveryId> last;

@@ -186,7 +186,7 @@ class MemoryOperations final : public Operations {
 
   Result<Status> status(std::optional<Timestamp> now, Deadline /*deadline*/) override {
     const MutexLock lock(database_->mutex);
-    const auto& tables = database_->tables;
+    auto& tables = database_->tables;
     const auto at = database_->time_of(now);
     Status status;
     status.events = count_events(tables, at);
@@ -221,7 +221,7 @@ class MemoryOperations final : public Operations {
                                                Deadline /*deadline*/) override {
     if (auto checked = check(filter); !checked) return checked.error();
     const MutexLock lock(database_->mutex);
-    const auto& tables = database_->tables;
+    auto& tables = database_->tables;
     std::vector<DeadLetter> letters;
     for (auto& delivery : find_dead(tables, filter)) {
       const auto event = tables.event_of(delivery).event;

@@ -420,7 +420,7 @@ Result<ClaimedBatch> MemoryStore::claim(const ClaimRequest& request, Deadline /*
   }
 
   const MutexLock lock(database_->mutex);
-  const auto& tables = database_->tables;
+  auto& tables = database_->tables;
   const auto now = database_->time_of(request.now);
   Budget budget(request.limit, request.bytes);
   ClaimedBatch batch;
@@ -448,7 +448,7 @@ Result<ClaimedBatch> MemoryStore::claim(const ClaimRequest& request, Deadline /*
 
 Result<HeldBatch> MemoryStore::held(const HeldRequest& request, Deadline /*deadline*/) {
   const MutexLock lock(database_->mutex);
-  const auto& tables = database_->tables;
+  auto& tables = database_->tables;
   const auto now = database_->time_of(request.now);
   HeldBatch batch;
   std::set<std::string> keys;

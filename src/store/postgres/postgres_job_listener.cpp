@@ -67,7 +67,7 @@ void PostgresJobListener::pace() {
 Result<void> PostgresJobListener::await(const std::vector<std::string>& queues, Deadline deadline) {
   if (take_wake() || deadline.passed()) return {};
   if (!listening_) {
-    const auto begun = listen(deadline);
+    auto begun = listen(deadline);
     if (!begun && begun.error().code != ErrorCode::timeout) return begun;
     return {};
   }

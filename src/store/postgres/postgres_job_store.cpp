@@ -363,7 +363,7 @@ class PostgresJobStore final : public JobStore {
 }  // namespace
 }  // namespace store::postgres
 
-std::unique_ptr<JobStore> make_postgres_job_store(PostgresOptions options) {
+std::unique_ptr<JobStore> make_postgres_job_store(const PostgresOptions& options) {
   return std::make_unique<store::postgres::PostgresJobStore>(options);
 }
 

@@ -211,7 +211,7 @@ class SqliteDoctor final : public Doctor {
     while (rows.next() && static_cast<int>(damages.size()) < most_damages) {
       if (auto line = rows.text(0); line != "ok") damages.push_back(std::move(line));
     }
-    const auto read = rows.result();
+    auto read = rows.result();
     if (!read && read.error().code != ErrorCode::storage_failed) return read;
     if (!read) damages.push_back(read.error().message);
     for (auto& damage : damages) {

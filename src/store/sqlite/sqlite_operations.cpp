@@ -365,7 +365,7 @@ Result<void> SqliteOperations::bump() {
 }  // namespace
 }  // namespace store::sqlite
 
-std::unique_ptr<Operations> make_sqlite_operations(SqliteOptions options) {
+std::unique_ptr<Operations> make_sqlite_operations(const SqliteOptions& options) {
   return std::make_unique<store::sqlite::SqliteOperations>(options);
 }
 

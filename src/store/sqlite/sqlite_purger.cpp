@@ -132,7 +132,7 @@ class SqlitePurger final : public Purger {
 }  // namespace
 }  // namespace store::sqlite
 
-std::unique_ptr<Purger> make_sqlite_purger(SqliteOptions options) {
+std::unique_ptr<Purger> make_sqlite_purger(const SqliteOptions& options) {
   return std::make_unique<store::sqlite::SqlitePurger>(options);
 }
 

@@ -105,7 +105,7 @@ Result<const DueJob*> DueQueue::front_by_urgency() {
   const DueJob* best = nullptr;
   Urgency best_urgency;
   for (std::size_t i = 0; i < ranges_.size(); ++i) {
-    const auto job = ranges_[i].front();
+    auto job = ranges_[i].front();
     if (!job) return job;
     if (*job == nullptr) continue;
     auto urgency = urgency_of(**job, ranges_[i].priority());
@@ -152,7 +152,7 @@ Result<std::optional<Timestamp>> DueQueue::next_due() {
   if (auto opened = open_all_ranges(); !opened) return opened.error();
   std::optional<Timestamp> first;
   for (auto& range : ranges_) {
-    const auto at = range.next_due();
+    auto at = range.next_due();
     if (!at) return at;
     if (*at && (!first || **at < *first)) first = *at;
   }
