@@ -135,7 +135,7 @@ TEST(PollPace, Adaptive_polling_doubles_from_5_to_100_ms_and_starts_over_at_an_e
   EXPECT_EQ(PollPace(options).pause_after(true), options.sleep);
   options.adaptive_polling = true;
   PollPace pace(options);
-  for (const auto pause : {10ms, 20ms, 40ms, 80ms, 100ms, 100ms})
+  for (const auto pause : {5ms, 5ms, 5ms, 10ms, 20ms, 40ms, 80ms, 100ms, 100ms})
     EXPECT_EQ(pace.pause_after(false), pause);
   EXPECT_EQ(pace.pause_after(true), 5ms);
 }
