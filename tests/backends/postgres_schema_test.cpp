@@ -447,6 +447,54 @@ TEST(PostgresSchema, Taking_jobs_away_again_removes_their_rows_and_keeps_the_oth
   EXPECT_EQ(schema_text(*session), before);
 }
 
+/// Rows that this transaction has visited in the indexes of `table`, dead ones included.
+int index_entries_read(PostgresSession& session, const std::string& table) {
+  return std::stoi(
+      session.run("SELECT sum(pg_stat_get_xact_tuples_returned(indexrelid)) FROM pg_index "
+                  "WHERE indrelid = '" +
+                  table + "'::regclass"));
+}
+
+TEST(PostgresSchema, The_count_of_a_large_table_reads_no_history_and_finds_held_and_late_events) {
+  POSTRIDER_NEEDS_POSTGRES();
+  PostgresDatabase database;
+  database.open_session()->run(R"(
+      ALTER TABLE outbox_events SET (autovacuum_enabled = off);
+      SET postrider.import = on;
+      INSERT INTO outbox_events (seq, type, routed_at)
+        SELECT n, 'history', now() FROM generate_series(2, 1000) AS n;
+      INSERT INTO outbox_events (seq, type) VALUES (1, 'held'), (1999000, 'late'), (2000001, 'new');
+      INSERT INTO outbox_deliveries (id, event_seq, event_id, slot, route, status, retry_delays,
+                                     timeout_ms, on_failed, available_at)
+        SELECT id, seq, id, slot, '', 'held', '[]', 0, 'halt', now()
+        FROM outbox_events WHERE type = 'held';
+      UPDATE outbox_partitions SET position = 2000000, in_flight = '0|', server_identity = '1/1';
+      UPDATE pg_class SET reltuples = 2000000 WHERE relname = 'outbox_events')");
+  const auto session = database.open_session();
+  session->run("BEGIN; SET enable_seqscan = off");
+  session->run("PREPARE counted AS " + without_names(sql::store_postgres::events_count));
+
+  session->run("CREATE TEMPORARY TABLE counts AS EXECUTE counted (NULL)");
+
+  EXPECT_EQ(session->run("SELECT unrouted || ' of ' || total FROM counts"), "3 of 2000000");
+  EXPECT_EQ(index_entries_read(*session, "outbox_events"), 3);
+}
+
+TEST(PostgresSchema, A_fence_does_not_visit_the_row_versions_that_an_old_snapshot_keeps) {
+  POSTRIDER_NEEDS_POSTGRES();
+  PostgresDatabase database;
+  const auto holder = database.open_session();
+  holder->run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+  const auto owner = database.open_session();
+  for (int renewal = 0; renewal < 200; ++renewal)
+    owner->run("UPDATE outbox_partitions SET owner = 'a', token = 1, leased_until = now()");
+  const auto session = database.open_session();
+
+  session->run("BEGIN; SET enable_seqscan = off; SELECT outbox_fence('{7, 3}', '{1, 1}', false)");
+
+  EXPECT_LE(index_entries_read(*session, "outbox_partitions"), 4);
+}
+
 TEST(PostgresSchema, Taking_schedules_away_again_keeps_their_events) {
   POSTRIDER_NEEDS_POSTGRES();
   PostgresDatabase database;

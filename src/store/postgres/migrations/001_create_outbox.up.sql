@@ -302,6 +302,7 @@ CREATE TRIGGER {prefix}outbox_deliveries_final_stays_final
     'a final delivery does not change: use postrider dead retry or discard');
 
 -- The only lease state there is. A token is never lowered, also not when a lease is given back.
+-- Pages are left nearly empty: versions of a row that share a page share one index entry.
 CREATE TABLE {schema}{prefix}outbox_partitions (
   partition integer NOT NULL,
   owner text,
@@ -314,7 +315,7 @@ CREATE TABLE {schema}{prefix}outbox_partitions (
   crashes integer NOT NULL DEFAULT 0,
   probe_seq bigint,
   session_lock integer,
-  CONSTRAINT {prefix}outbox_partitions_pkey PRIMARY KEY (partition),
+  CONSTRAINT {prefix}outbox_partitions_pkey PRIMARY KEY (partition) WITH (deduplicate_items = off),
   CONSTRAINT partition_is_not_negative CHECK (partition >= 0),
   CONSTRAINT owner_and_end_of_lease_come_together CHECK (
     (owner IS NULL) = (leased_until IS NULL)),
@@ -323,7 +324,7 @@ CREATE TABLE {schema}{prefix}outbox_partitions (
   CONSTRAINT a_mark_is_whole CHECK (
     (position IS NULL) = (in_flight IS NULL)
     AND (position IS NULL) = (server_identity IS NULL))
-) WITH (fillfactor = 50, autovacuum_vacuum_threshold = 500);
+) WITH (fillfactor = 10, autovacuum_vacuum_threshold = 500);
 
 INSERT INTO {schema}{prefix}outbox_partitions (partition)
 SELECT number
@@ -340,6 +341,10 @@ CREATE TRIGGER {prefix}outbox_partitions_token_ascends
 -- them is not the caller's any more. The lock is what fences: a comparison alone would be true for
 -- a moment only. `exclusive` when the transaction will also write to these rows: two that share a
 -- lock and then both want to write would wait for each other.
+--
+-- While any session holds an old snapshot, each renewal leaves a version of each row. BETWEEN and
+-- DESC walk the index backwards and so meet the newest first; `=`, or an index that merges equal
+-- keys, would begin with the oldest.
 CREATE FUNCTION {schema}{prefix}outbox_fence(
   partitions integer[],
   tokens bigint[],
@@ -352,29 +357,35 @@ DECLARE
 BEGIN
   -- A row that had to be waited for is compared as it is after the wait.
   IF exclusive THEN
-    WITH held AS MATERIALIZED (
-      SELECT p.partition, p.token, p.owner
-      FROM {schema}{prefix}outbox_partitions AS p
-      WHERE p.partition = ANY (partitions)
-      ORDER BY p.partition
-      FOR NO KEY UPDATE OF p)
     SELECT pg_catalog.string_agg(l.partition::text, ',' ORDER BY l.partition)
     INTO lost
-    FROM unnest(partitions, tokens) AS l (partition, token)
-      LEFT JOIN held AS h ON h.partition = l.partition
+    FROM (
+      SELECT l.partition, l.token
+      FROM unnest(partitions, tokens) AS l (partition, token)
+      ORDER BY l.partition) AS l
+      LEFT JOIN LATERAL (
+        SELECT p.token, p.owner
+        FROM {schema}{prefix}outbox_partitions AS p
+        WHERE p.partition BETWEEN l.partition AND l.partition
+        ORDER BY p.partition DESC
+        LIMIT 1
+        FOR NO KEY UPDATE OF p) AS h ON true
     WHERE h.token IS DISTINCT FROM l.token
       OR h.owner IS NULL;
   ELSE
-    WITH held AS MATERIALIZED (
-      SELECT p.partition, p.token, p.owner
-      FROM {schema}{prefix}outbox_partitions AS p
-      WHERE p.partition = ANY (partitions)
-      ORDER BY p.partition
-      FOR SHARE OF p)
     SELECT pg_catalog.string_agg(l.partition::text, ',' ORDER BY l.partition)
     INTO lost
-    FROM unnest(partitions, tokens) AS l (partition, token)
-      LEFT JOIN held AS h ON h.partition = l.partition
+    FROM (
+      SELECT l.partition, l.token
+      FROM unnest(partitions, tokens) AS l (partition, token)
+      ORDER BY l.partition) AS l
+      LEFT JOIN LATERAL (
+        SELECT p.token, p.owner
+        FROM {schema}{prefix}outbox_partitions AS p
+        WHERE p.partition BETWEEN l.partition AND l.partition
+        ORDER BY p.partition DESC
+        LIMIT 1
+        FOR SHARE OF p) AS h ON true
     WHERE h.token IS DISTINCT FROM l.token
       OR h.owner IS NULL;
   END IF;

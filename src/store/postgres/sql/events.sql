@@ -322,13 +322,34 @@ WHERE e.seq BETWEEN r.first_seq AND r.last_seq
 RETURNING e.seq;
 
 -- name: events_count
--- For `status`. Reads the table once.
+-- For `status`. Exact up to a million rows. Of a larger table the total is the server's estimate,
+-- and settled history is not read: only held events, what is above the stored positions, and 100,000
+-- numbers below them, for late commits. Primary key.
+WITH large AS MATERIALIZED (
+  SELECT c.reltuples::bigint AS total,
+    (
+      SELECT min(coalesce(p.position, 0)) - 100000
+      FROM {schema}{prefix}outbox_partitions AS p) AS floor
+  FROM pg_class AS c
+  WHERE c.oid = '{schema}{prefix}outbox_events'::regclass
+    AND c.reltuples > 1000000)
 SELECT
   coalesce($1::timestamptz, clock_timestamp()) AS now,
-  count(*) AS total,
+  greatest(count(*), (SELECT l.total FROM large AS l)) AS total,
   count(*) FILTER (WHERE e.routed_at IS NULL) AS unrouted,
   min(e.created_at) FILTER (WHERE e.routed_at IS NULL) AS oldest_unrouted
-FROM {schema}{prefix}outbox_events AS e;
+FROM (
+  SELECT e.created_at, e.routed_at
+  FROM {schema}{prefix}outbox_events AS e
+  WHERE e.seq > coalesce((SELECT l.floor FROM large AS l), 0)
+  UNION ALL
+  SELECT e.created_at, e.routed_at
+  FROM {schema}{prefix}outbox_events AS e
+  WHERE e.seq = ANY (ARRAY(
+    SELECT d.event_seq
+    FROM {schema}{prefix}outbox_deliveries AS d
+    WHERE d.status = 'held'
+      AND d.event_seq <= (SELECT l.floor FROM large AS l)))) AS e;
 
 -- name: events_purgeable
 -- How many events of a slice events_purge would delete. The same parameters, conditions, indexes
