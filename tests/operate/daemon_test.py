@@ -168,7 +168,7 @@ class Daemons(Deployment):
         relay.process.send_signal(signal.SIGHUP)
         eventually(lambda: not relay.get("overview").json["reload_refused"])
 
-    def test_a_second_signal_ends_a_draining_relay_as_forced_and_loses_nothing(self):
+    def test_F10_a_second_signal_ends_a_draining_relay_as_forced_and_loses_nothing(self):
         silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         file = self.folder / "postrider.toml"
         file.write_text(file.read_text().replace(

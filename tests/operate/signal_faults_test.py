@@ -39,7 +39,7 @@ class SignalFaults(Deployment):
 
         self.assertEqual(self.sql("SELECT DISTINCT status FROM outbox_deliveries WHERE kind = 'job'"), [("completed",)])
         self.assertEqual(sorted(map(int, self.receiver.accepted)), list(range(1, 1001)))
-        eventually(lambda: not children_of(worker.process))
+        eventually(lambda: len(children_of(worker.process)) == 1)  # the guard against orphans
         self.assertEqual((relay.stop(), worker.stop()), (0, 0))
 
     def test_F8_a_relay_keeps_no_local_state_so_a_second_one_in_its_folder_stands_by(self):

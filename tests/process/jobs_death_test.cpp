@@ -81,6 +81,17 @@ TEST_P(JobsDeath, F123_R_209_of_three_jobs_of_one_event_the_killed_one_fails_at_
   stop_cleanly(*relay);
 }
 
+TEST_P(JobsDeath, JT_04_a_job_with_one_attempt_that_kills_its_process_runs_once) {
+  prepare("", route("mail", "retry_delays = []\non_worker_death = \"retry\"\n"));
+  const auto relay = start_relay();
+  const auto worker = start_worker("kill -9 $$\n");
+  write_event_of("1");
+  EXPECT_TRUE(come_to(1, "status = 'failed' AND failure_code = 'worker_died'")) << worker->err();
+  stop_cleanly(*worker);
+  stop_cleanly(*relay);
+  EXPECT_EQ(runs().size(), 1U);
+}
+
 TEST_P(JobsDeath, JT_05_a_killed_job_runs_again_by_its_policy_until_the_cap_of_deaths) {
   prepare("", route("mail",
                     "retry_delays = [\"1ms\", \"1ms\", \"1ms\", \"1ms\", \"1ms\"]\n"

@@ -86,6 +86,53 @@ TEST_P(Schedules, JT_13_three_relays_of_one_name_on_one_host_run_a_slot_once) {
   EXPECT_EQ(told_in_all, events) << "each is told by the one that ran it";
 }
 
+struct ChangeOfClocks {
+  std::string name;
+  std::string zone;
+  std::chrono::sys_days day;
+  int odd_hour;  ///< left out, or there twice
+  int hours;
+
+  [[nodiscard]] std::string schedule(const std::string& kind, const std::string& hour) const {
+    const std::chrono::year_month_day date(day);
+    return "[[schedules]]\nmissed = 'all'\nmost_missed = 100\nname = '" + kind + name +
+           "'\ntype = '" + kind + name + "'\ntime_zone = '" + zone + "'\ncron = '30 " + hour + " " +
+           std::to_string(unsigned(date.day())) + " " + std::to_string(unsigned(date.month())) +
+           " *'\n";
+  }
+};
+
+std::vector<ChangeOfClocks> changes_of_clocks(std::chrono::year when) {
+  using namespace std::chrono;
+  return {{"berlin_spring", "Europe/Berlin", when / March / Sunday[last], 2, 23},
+          {"berlin_autumn", "Europe/Berlin", when / October / Sunday[last], 2, 25},
+          {"new_york_spring", "America/New_York", when / March / Sunday[2], 2, 23},
+          {"new_york_autumn", "America/New_York", when / November / Sunday[1], 1, 25},
+          {"sydney_spring", "Australia/Sydney", when / October / Sunday[1], 2, 23},
+          {"sydney_autumn", "Australia/Sydney", when / April / Sunday[1], 2, 25}};
+}
+
+TEST_P(Schedules, JT_14_when_clocks_change_a_daily_slot_runs_once_and_hourly_ones_by_real_time) {
+  const int last_year = this_year() - 1;
+  const auto changes = changes_of_clocks(std::chrono::year(last_year));
+  auto tables = route("report");
+  for (const auto& change : changes)
+    tables += change.schedule("daily.", std::to_string(change.odd_hour)) +
+              change.schedule("hourly.", "*");
+  prepare("", tables);
+  ASSERT_EQ(shop_.run({"relay"}).code, 0);
+
+  make_due(2);
+  ASSERT_EQ(shop_.run({"relay"}).code, 0);
+
+  const auto of_type =
+      "outbox_events WHERE headers LIKE '%\"" + std::to_string(last_year) + "-%' AND type = ";
+  for (const auto& change : changes) {
+    EXPECT_EQ(number(of_type + "'daily." + change.name + "'"), 1) << change.name;
+    EXPECT_EQ(number(of_type + "'hourly." + change.name + "'"), change.hours) << change.name;
+  }
+}
+
 TEST_P(Schedules, A_slot_becomes_a_job_and_a_worker_does_it) {
   prepare_yearly();
   const auto relay = start_relay();
