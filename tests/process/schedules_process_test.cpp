@@ -113,7 +113,8 @@ std::vector<ChangeOfClocks> changes_of_clocks(std::chrono::year when) {
 }
 
 TEST_P(Schedules, JT_14_when_clocks_change_a_daily_slot_runs_once_and_hourly_ones_by_real_time) {
-  const int last_year = this_year() - 1;
+  const auto today = std::chrono::floor<std::chrono::days>(std::chrono::system_clock::now());
+  const int last_year = int(std::chrono::year_month_day(today).year()) - 1;
   const auto changes = changes_of_clocks(std::chrono::year(last_year));
   auto tables = route("report");
   for (const auto& change : changes)
