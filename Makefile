@@ -65,7 +65,7 @@ bench-system: ## The same with ten million rows and ten minutes of trickle; rewr
 bench-check: ## Tell which goals the last `make bench` has missed
 	build/$(PRESET)/bench/bench --check build/$(PRESET)/bench/results.json
 
-analyze: ## Sanitizers and clang-tidy on core and engine
+analyze: ## Sanitizers and clang-tidy on core and engine, as in CI
 	scripts/install-deps run build test lint
 	scripts/analyze
 
