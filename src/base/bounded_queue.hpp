@@ -1,7 +1,8 @@
 #pragma once
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
-#include <deque>
+#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -13,7 +14,7 @@ namespace postrider {
 /// A queue between threads whose producers know its bound: they never hold more than `capacity`
 /// items open, so a push never waits, and a push over the bound is a defect.
 ///
-/// Thread safety: any number of producers and consumers.
+/// Thread safety: any number of producers and consumers; it must outlive their calls.
 template <class T>
 class BoundedQueue {
  public:
@@ -21,29 +22,31 @@ class BoundedQueue {
 
   void push(std::vector<T> items) {
     if (items.empty()) return;
-    const MutexLock lock(mutex_);
-    POSTRIDER_ASSERT(items_.size() + items.size() <= capacity_);
-    for (auto& item : items)
-      items_.push_back(std::move(item));
-    ready_.notify_one();
+    {
+      const MutexLock lock(mutex_);
+      POSTRIDER_ASSERT(items_.size() + items.size() <= capacity_);
+      if (items_.empty()) items_.swap(items);
+      std::ranges::move(items, std::back_inserter(items_));
+    }
+    ready_.notify_one();  // Under the lock the consumer would wake only to wait for it.
   }
 
   /// Everything that is there; waits up to `patience` while there is nothing and `interrupt` was
   /// not called since the last pop.
   std::vector<T> pop_all(std::chrono::milliseconds patience) {
     const MutexLock lock(mutex_);
-    if (items_.empty() && !interrupted_) ready_.wait_for(mutex_, patience);
+    // A timed wait of zero still sleeps for the kernel's timer slack, 50 µs by default.
+    if (items_.empty() && !interrupted_ && patience.count() > 0) ready_.wait_for(mutex_, patience);
     interrupted_ = false;
-    std::vector<T> popped(std::make_move_iterator(items_.begin()),
-                          std::make_move_iterator(items_.end()));
-    items_.clear();
-    return popped;
+    return std::exchange(items_, {});
   }
 
   /// Ends a running wait, or the next one before it begins.
   void interrupt() {
-    const MutexLock lock(mutex_);
-    interrupted_ = true;
+    {
+      const MutexLock lock(mutex_);
+      interrupted_ = true;
+    }
     ready_.notify_all();
   }
 
@@ -51,7 +54,7 @@ class BoundedQueue {
   const std::size_t capacity_;
   Mutex mutex_;
   Condition ready_;
-  std::deque<T> items_ POSTRIDER_GUARDED_BY(mutex_);
+  std::vector<T> items_ POSTRIDER_GUARDED_BY(mutex_);
   bool interrupted_ POSTRIDER_GUARDED_BY(mutex_) = false;
 };
 
