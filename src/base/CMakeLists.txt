@@ -1,6 +1,7 @@
 # No product words here: errors, identities, time, chance, text.
 postrider_library(base
   SOURCES
+    allocator.hpp
     assert.hpp assert.cpp
     base64.hpp base64.cpp
     bell.hpp bell.cpp

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <variant>
 
+#include "base/allocator.hpp"
 #include "cli/command_line.hpp"
 #include "cli/commands.hpp"
 #include "cli/hardening.hpp"
@@ -109,5 +110,6 @@ ExitCode run(int count, char** arguments) {
 }  // namespace postrider::cli
 
 int main(int count, char** arguments) {
+  postrider::keep_freed_memory();
   return static_cast<int>(postrider::cli::run(count, arguments));
 }
