@@ -1,5 +1,8 @@
 # Programs to read and to copy from. They use the public headers only, as an application does.
 
+# Their time is spent in the library; optimising their own code would only make `make demo` wait.
+add_compile_options(-O0)
+
 # postrider_example(<name> SOURCES <file>... [DEPENDS <target>...])
 #
 # A program of one folder below examples/, built as examples/<name> in the build folder. Includes
