@@ -1,26 +1,28 @@
 #include "core/crash_watch.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace postrider::core {
 
 void CrashWatch::gain(Partition partition, const Suspicion& stored) {
   partitions_[partition] = {stored, stored.probe_seq};
+  recount();
 }
 
 void CrashWatch::refresh(Partition partition, const Suspicion& stored) {
-  partitions_[partition].stored = stored;
+  if (std::exchange(partitions_[partition].stored, stored) != stored) recount();
 }
 
 void CrashWatch::lose(Partition partition) {
   partitions_.erase(partition);
+  recount();
 }
 
-int CrashWatch::crashes() const {
-  int most = 0;
+void CrashWatch::recount() {
+  crashes_ = 0;
   for (const auto& [partition, state] : partitions_)
-    most = std::max(most, state.stored.crashes);
-  return most;
+    crashes_ = std::max(crashes_, state.stored.crashes);
 }
 
 bool CrashWatch::suspects(Partition partition, Seq seq) const {
@@ -29,7 +31,8 @@ bool CrashWatch::suspects(Partition partition, Seq seq) const {
 }
 
 bool CrashWatch::blames(Partition partition, Seq seq) const {
-  return suspects(partition, seq) && partitions_.at(partition).stored.crashes >= blamed_from;
+  return !calm() && suspects(partition, seq) &&
+         partitions_.at(partition).stored.crashes >= blamed_from;
 }
 
 std::vector<PartitionSuspicion> CrashWatch::to_probe(const std::optional<Probe>& probe) const {
@@ -59,6 +62,7 @@ void CrashWatch::on_stored(const std::vector<PartitionSuspicion>& stored) {
     const auto found = partitions_.find(partition);
     if (found != partitions_.end()) found->second = {suspicion, std::nullopt};
   }
+  recount();
 }
 
 }  // namespace postrider::core

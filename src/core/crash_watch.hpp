@@ -48,7 +48,7 @@ class CrashWatch {
   void lose(Partition partition);
 
   /// The greatest count of all partitions held.
-  [[nodiscard]] int crashes() const;
+  [[nodiscard]] int crashes() const { return crashes_; }
   [[nodiscard]] bool calm() const { return crashes() == 0; }
   [[nodiscard]] bool alone() const { return crashes() >= alone_from; }
 
@@ -70,7 +70,10 @@ class CrashWatch {
     std::optional<Seq> left;  // the probe of a dead owner, until something else is stored
   };
 
+  void recount();
+
   std::map<Partition, State> partitions_;  // all that are held
+  int crashes_ = 0;                        // kept, as it is asked for each event
 };
 
 }  // namespace postrider::core

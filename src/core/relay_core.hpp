@@ -77,6 +77,8 @@ class RelayCore {
   using OpenHeads = std::set<OpenHead>;
 
   static constexpr std::size_t all_partitions = 1U << 20U;
+  /// Events of the first claim of a loop.
+  static constexpr std::size_t first_batch = 50;
   /// A settle whose answer was lost or refused is given again so often, then the pass fails.
   static constexpr unsigned most_settle_failures = 3;
   /// How long a result waits for company before it is settled: so long that a broker which confirms
@@ -114,8 +116,8 @@ class RelayCore {
     Partition partition;
     std::size_t route = 0;
     std::optional<std::string> key;
-    std::optional<EntryId> entry;  // of a delivery that has no row yet
-    std::optional<Delivery> row;   // of one that has
+    std::optional<EntryId> entry;         // of a delivery that has no row yet
+    std::shared_ptr<const Delivery> row;  // of one that has; large, and most have none
     std::optional<RowInstead> row_instead;
     bool queued = false;  // it stands in its route's queue
     int attempts = 0;
@@ -202,7 +204,7 @@ class RelayCore {
   // unsettled
   void take_event(ClaimedEvent& claimed, Reading::BatchNumber batch,
                   std::optional<DeliveryId> held_row, const OpenHeads& open_heads);
-  [[nodiscard]] ItemId add_item(EntryId id, std::size_t route);
+  [[nodiscard]] ItemId add_item(EntryId id, const Entry& entry, std::size_t route);
   void tell_of_dropped_hooks(const Entry& entry, const NewDelivery& row);
   void add_job(EntryId id, const RouteState& state, const ClaimedEvent& claimed);
   void take_unrouted(EntryId id);
@@ -311,6 +313,7 @@ class RelayCore {
   [[nodiscard]] bool nothing_moves() const;
   [[nodiscard]] bool has_room() const;
   [[nodiscard]] std::size_t read_limit() const { return settle_in_question_ ? 1 : options_.batch; }
+  [[nodiscard]] std::size_t claim_limit() const;
   [[nodiscard]] bool held_is_wanted() const;
   [[nodiscard]] bool due_is_wanted() const;
   [[nodiscard]] bool claim_is_wanted() const;
@@ -334,8 +337,8 @@ class RelayCore {
   IdGenerator* ids_;
 
   std::vector<RouteState> routes_;
-  std::unordered_map<ItemId, Item> items_;  // never iterated in its own order
-  std::map<EntryId, Entry> entries_;
+  std::unordered_map<ItemId, Item> items_;              // never iterated in its own order
+  std::unordered_map<EntryId, Entry> entries_;          // nothing depends on its order
   std::unordered_map<AttemptId, ItemId> attempts_;      // in flight
   std::unordered_map<AttemptId, std::size_t> orphans_;  // in flight, their items forgotten: routes
   std::unordered_map<DeliveryId, ItemId> rows_in_memory_;

@@ -69,34 +69,31 @@ std::optional<std::size_t> RelayCore::route_by_name(const std::string& name) con
 void RelayCore::take_event(ClaimedEvent& claimed, Reading::BatchNumber batch,
                            std::optional<DeliveryId> held_row, const OpenHeads& open_heads) {
   const EntryId id = ++last_entry_;
-  Entry entry;
+  auto& entry = entries_[id];
   entry.event = claimed.event;
   entry.partition = claimed.partition;
   entry.batch = batch;
   entry.held_row = held_row;
-  entries_.emplace(id, std::move(entry));
 
   // All items first: an item that is decided at once must not complete the entry before the others
   // are known.
-  std::vector<ItemId> items;
+  const ItemId first_item = last_item_ + 1;
   for (std::size_t route = 0; route < routes_.size(); ++route) {
     if (!matches(routes_[route].route, claimed.event->type)) continue;
     if (routes_[route].job) {
       add_job(id, routes_[route], claimed);
     } else {
-      items.push_back(add_item(id, route));
+      entry.undecided.push_back(add_item(id, entry, route));
     }
   }
-  auto& taken = entries_.at(id);
-  taken.undecided = items;
-  if (items.empty() && !taken.has_jobs) {
+  if (entry.undecided.empty() && !entry.has_jobs) {
     take_unrouted(id);
-  } else if (items.empty()) {
+  } else if (entry.undecided.empty()) {
     complete_.push_back(id);
-  } else if (taken.has_jobs) {
+  } else if (entry.has_jobs) {
     partly_decided_.emplace_back(now_ + options_.settle_patience, id);
   }
-  for (const auto item : items)
+  for (auto item = first_item; item <= last_item_; ++item)
     enter_queue(item, claimed, open_heads);
 }
 
@@ -128,17 +125,14 @@ void RelayCore::tell_of_dropped_hooks(const Entry& entry, const NewDelivery& row
   draft_.notices.push_back(std::move(notice));
 }
 
-ItemId RelayCore::add_item(EntryId id, std::size_t route) {
-  const auto& entry = entries_.at(id);
-  Item item;
+ItemId RelayCore::add_item(EntryId id, const Entry& entry, std::size_t route) {
+  auto& item = items_[++last_item_];
   item.event = entry.event;
   item.partition = entry.partition;
   item.route = route;
   item.key = ordering_key(routes_[route].route.order, *entry.event);
   item.entry = id;
-  const ItemId number = ++last_item_;
-  items_.emplace(number, std::move(item));
-  return number;
+  return last_item_;
 }
 
 void RelayCore::take_unrouted(EntryId id) {
@@ -196,7 +190,7 @@ void RelayCore::take_delivery(DueDelivery& due) {
   item.attempts = due.delivery.attempts;
   item.ambiguous = due.delivery.ambiguous;
   item.maybe_duplicate = item.ambiguous;
-  item.row = std::move(due.delivery);
+  item.row = std::make_shared<const Delivery>(std::move(due.delivery));
   rows_in_memory_.emplace(item.row->id, id);
   ++state.rows;
   if (!due.malformed.empty()) {

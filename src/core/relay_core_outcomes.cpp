@@ -371,7 +371,7 @@ void RelayCore::complete_entry(Entry entry) {
     const auto key = *item.key;
     routes_[route].queue.on_row_drafted(key);
     draft_.lane_rows.push_back({entry.partition, route, key});
-    const bool late = item.row.has_value();  // in flight, its row says dispatched
+    const bool late = item.row != nullptr;  // in flight, its row says dispatched
     item.queued = false;
     advance_blocked_lane(route, key, head);
     if (!late) erase_item(head);

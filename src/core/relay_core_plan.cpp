@@ -112,7 +112,7 @@ void RelayCore::store_in_flight(ItemId id) {
   stored.dispatch_id = row.dispatch_id;
   rows_in_memory_.emplace(row.id, id);
   ++routes_[item.route].rows;
-  item.row = std::move(stored);
+  item.row = std::make_shared<const Delivery>(std::move(stored));
   auto& entry = entries_.at(entry_id);
   entry.rows.push_back(std::move(row));
   if (item.key) {
@@ -142,6 +142,7 @@ void RelayCore::submit_on(std::size_t route) {
   auto allowance = state.circuit.allowance(now_, state.in_flight, state.route.window);
   if (allowance > 0) turn_to_another_probe(state);
   std::vector<Message> messages;
+  messages.reserve(std::min(allowance, state.queue.ready().size()));
   while (state.queue.has_ready()) {
     const bool instead = items_.at(state.queue.next_ready()).row_instead.has_value();
     if (!instead && allowance == 0) break;
@@ -359,10 +360,17 @@ bool RelayCore::ask_claim() {
   ClaimRequest request;
   request.after = reading_.after();
   request.partitions = partitions_to_read();
-  request.limit = read_limit();
+  request.limit = claim_limit();
   request.bytes = options_.batch_bytes;
   actions_.emplace_back(action::Claim{std::move(request)});
   return true;
+}
+
+// The first event of a loop leaves without waiting for a whole batch to be read and encoded. Not
+// after a crash: then the first look has to meet all that the dead owner was sending.
+std::size_t RelayCore::claim_limit() const {
+  const bool starting = continuous_ && highest_read_ == Seq() && crash_watch_.calm();
+  return starting ? std::min(read_limit(), first_batch) : read_limit();
 }
 
 // Reading and settling take turns while both have work: what was read leaves while the batch before

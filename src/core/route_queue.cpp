@@ -55,16 +55,18 @@ void RouteQueue::give_back(const std::vector<ItemId>& heads) {
 
 std::optional<ItemId> RouteQueue::finish(ItemId head, const Key& key) {
   if (!key) return std::nullopt;
-  auto& items = lanes_.at(*key).items;
+  const auto lane = lanes_.find(*key);
+  POSTRIDER_ASSERT(lane != lanes_.end());
+  auto& items = lane->second.items;
   POSTRIDER_ASSERT(!items.empty() && items.front() == head);
   items.erase(items.begin());
-  return move_up(*key);
+  return move_up(lane);
 }
 
-std::optional<ItemId> RouteQueue::move_up(const std::string& key) {
-  const auto& lane = lanes_.at(key);
+std::optional<ItemId> RouteQueue::move_up(Lanes::iterator found) {
+  const auto& lane = found->second;
   if (lane.items.empty()) {
-    erase_if_idle(key);
+    erase_if_idle(found);
     return std::nullopt;
   }
   if (lane.blocked) return lane.items.front();
@@ -79,7 +81,7 @@ std::optional<ItemId> RouteQueue::block(ItemId head, const Key& key) {
   lane.items.erase(lane.items.begin());
   lane.blocked = true;
   if (!lane.items.empty()) return lane.items.front();
-  erase_if_idle(*key);
+  erase_if_idle(lanes_.find(*key));
   return std::nullopt;
 }
 
@@ -97,7 +99,7 @@ void RouteQueue::on_row_committed(const std::string& key) {
   const auto lane = lanes_.find(key);
   if (lane == lanes_.end()) return;  // cleared meanwhile
   if (lane->second.uncommitted_rows > 0) --lane->second.uncommitted_rows;
-  erase_if_idle(key);
+  erase_if_idle(lane);
 }
 
 std::optional<ItemId> RouteQueue::remove(ItemId item, const Key& key) {
@@ -108,8 +110,8 @@ std::optional<ItemId> RouteQueue::remove(ItemId item, const Key& key) {
   auto& items = found->second.items;
   const bool was_head = !items.empty() && items.front() == item;
   items.erase(std::remove(items.begin(), items.end(), item), items.end());
-  if (was_head) return move_up(*key);
-  erase_if_idle(*key);
+  if (was_head) return move_up(found);
+  erase_if_idle(found);
   return std::nullopt;
 }
 
@@ -118,8 +120,7 @@ void RouteQueue::clear() {
   lanes_.clear();
 }
 
-void RouteQueue::erase_if_idle(const std::string& key) {
-  const auto lane = lanes_.find(key);
+void RouteQueue::erase_if_idle(Lanes::iterator lane) {
   if (lane->second.items.empty() && lane->second.uncommitted_rows == 0) lanes_.erase(lane);
 }
 

@@ -77,12 +77,13 @@ class RouteQueue {
     bool blocked = false;
     std::size_t uncommitted_rows = 0;
   };
+  using Lanes = std::unordered_map<std::string, Lane>;
 
-  [[nodiscard]] std::optional<ItemId> move_up(const std::string& key);
-  void erase_if_idle(const std::string& key);
+  [[nodiscard]] std::optional<ItemId> move_up(Lanes::iterator found);
+  void erase_if_idle(Lanes::iterator lane);
 
   std::deque<ItemId> ready_;
-  std::unordered_map<std::string, Lane> lanes_;  // never iterated: the order would be chance
+  Lanes lanes_;  // never iterated: the order would be chance
 };
 
 }  // namespace postrider::core

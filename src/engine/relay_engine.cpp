@@ -225,6 +225,7 @@ void RelayEngine::await_reports(milliseconds patience) {
     if (report.failure) {
       inputs_.emplace(core::input::PublisherFailed{report.route, *std::move(report.failure)});
     }
+    if (outcomes.outcomes.empty()) outcomes.outcomes.swap(report.outcomes);
     std::move(report.outcomes.begin(), report.outcomes.end(),
               std::back_inserter(outcomes.outcomes));
   }

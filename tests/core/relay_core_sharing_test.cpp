@@ -61,6 +61,21 @@ class SharingScript : public Script {
   }
 };
 
+TEST(RelayCoreStart, Only_the_first_batch_of_a_loop_is_small_and_not_after_a_crash) {
+  const auto batch = RelayOptions().batch;
+  SharingScript relay;
+  EXPECT_LT(relay.run_to_claim(2, 1).limit, batch);
+  relay.give(relay.claimed({1}));
+  (void)relay.take<action::Submit>();
+  relay.wait(1s);
+  EXPECT_EQ(relay.run_to_claim(2, 1).limit, batch);
+
+  SharingScript successor;
+  (void)successor.take<action::Lease>();
+  successor.give(successor.leased(2, {.crashes = 1}));
+  EXPECT_EQ(successor.run_to_claim(1, 1).limit, batch);
+}
+
 TEST(RelayCoreSharing, The_shares_of_a_group_add_up_and_differ_by_one_at_most) {
   for (std::size_t members = 1; members <= 9; ++members) {
     std::size_t sum = 0;
