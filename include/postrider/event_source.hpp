@@ -29,6 +29,7 @@ enum class EventSource : std::uint8_t {
 enum class Mark : std::uint8_t {
   row,         ///< sets `routed_at`; retention deletes it later
   delete_row,  ///< deletes it as soon as it is delivered; "delete" as text
+  cursor,      ///< leaves it unchanged, and records the ranges of `seq` that are routed
 };
 
 [[nodiscard]] std::string_view to_string(EventSource source) noexcept;

@@ -34,6 +34,18 @@ struct pg_conn;
 
 namespace postrider {
 
+/// A driver that prepares each statement on `connection` when it first runs it, which spares the
+/// server parsing and planning. Keep one beside each connection and pass it in its place:
+///
+///     const auto driver = postrider::make_preparing_driver(connection);
+///     outbox.add(*driver, event);
+///
+/// Requires: the session keeps its prepared statements, so no pooler in transaction mode. After
+///   `DISCARD ALL` or `PQreset` one call fails, and the next transaction prepares anew.
+/// Ownership: borrows the connection; what was prepared stays until the session ends.
+/// Thread safety: that of the connection.
+[[nodiscard]] std::unique_ptr<PostgresDriver> make_preparing_driver(pg_conn* connection);
+
 /// Writes events. The contract stands at `Outbox`.
 ///
 /// Errors: besides, `conflict` (deadlock, serialization failure) and `busy` (lock timeout): roll

@@ -110,7 +110,8 @@ std::optional<ExitCode> open_destinations(const Session& session, Console& conso
 RelayStore open_relay_store(const Session& session) {
   const auto& backend = session.backend();
   if (backend.relay_store) return backend.relay_store(session.settings().read);
-  return {backend.store()};
+  const bool woken = session.settings().read.source == EventSource::notify;
+  return {backend.store(), woken ? backend.waker() : nullptr};
 }
 
 /// A configuration that has been checked and is ready to run.

@@ -25,10 +25,13 @@ bool only_flags(const std::vector<config::Problem>& problems) {
                      [](const auto& problem) { return problem.origin.starts_with("--"); });
 }
 
-// The first setting that only PostgreSQL supports; empty when there is none.
-std::string_view scaling_key(const config::Settings& settings) {
+// The first setting that `backend` does not support; empty when there is none.
+std::string_view unsupported_key(const config::Settings& settings,
+                                 const registry::Backend& backend) {
+  if (backend.relay_store) return "";
   const auto source = settings.read.source;
-  if (source == EventSource::wal || source == EventSource::notify) return "relay.source";
+  const bool lacks_waker = source == EventSource::notify && !backend.waker;
+  if (source == EventSource::wal || lacks_waker) return "relay.source";
   if (settings.read.mark != Mark::row) return "relay.mark";
   return settings.relay.share ? "relay.share" : "";
 }
@@ -78,7 +81,7 @@ std::optional<ExitCode> Session::open(Needs needs, Console& console,
   }
   auto backend = registry::open_backend(settings().store, settings().names);
   if (!backend) return console.fail("store", backend.error());
-  if (const auto key = scaling_key(settings()); !key.empty() && !backend->relay_store) {
+  if (const auto key = unsupported_key(settings(), *backend); !key.empty()) {
     console.complain("configuration",
                      fmt::format("this value of {} needs PostgreSQL. Leave the key out.", key));
     return ExitCode::config;

@@ -21,7 +21,8 @@ ExitCode change_source(const Options& options, Console& console, const SourceCha
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   if (!session.backend().source_setup) {
     console.complain(options.command,
-                     "only PostgreSQL has this source. Use source = \"adaptive\" instead.");
+                     "only PostgreSQL has objects for a source. Just set source = \"notify\" on "
+                     "SQLite, or \"adaptive\" on MariaDB.");
     return ExitCode::config;
   }
   const auto source = parse_event_source(chosen.name).value();

@@ -20,6 +20,8 @@ constexpr TableRights rights_by_table[] = {
     //                         writer  relay   worker  inbox   saga    monitor reader  operator
     {"outbox_events",         {"i",    "SiuD", "Si",   "",     "i",    "s",    "S",    "SiUD"}},
     {"outbox",                {"i",    "",     "",     "",     "",     "",     "",     ""}},
+    {"outbox_unrouted",       {"",     "S",    "",     "",     "",     "s",    "S",    "S"}},
+    {"outbox_routed_ranges",  {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
     {"outbox_events_seq",     {"N",    "SN",   "N",    "",     "N",    "S",    "S",    "SN"}},
     {"outbox_aggregates",     {"SIU",  "",     "",     "",     "",     "",     "",     "SIU"}},
     {"outbox_keys",           {"SI",   "SUD",  "",     "",     "",     "",     "S",    "SIUD"}},

@@ -4,6 +4,7 @@
 
 #include "base/assert.hpp"
 #include "maintenance_sql.hpp"
+#include "store/common/dialect_texts.hpp"
 
 namespace postrider::maintenance {
 namespace {
@@ -22,7 +23,9 @@ Result<SqlAnswer> run(SqlSession& session, std::string_view name,
   const auto found = std::ranges::find_if(
       all, [&](const auto& each) { return each.name == name || each.name == own_name; });
   POSTRIDER_ASSERT(found != std::end(all));
-  return session.run({found->name, found->text, std::move(parameters), std::move(columns)});
+  static const store::DialectTexts texts(all, {&store::routed_at_placeholder, 1});
+  return session.run({found->name, texts.at(found->name, session.dialect()), std::move(parameters),
+                      std::move(columns)});
 }
 
 Result<Timestamp> database_time(SqlSession& session) {

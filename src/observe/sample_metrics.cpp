@@ -25,8 +25,9 @@ constexpr Metric due_age{"postrider_oldest_due_age_seconds",
                          "How long the oldest due delivery has waited."};
 constexpr Metric route_paused{"postrider_route_paused", "1 for a route that waits to be resumed."};
 constexpr Metric unowned_partitions{"postrider_unowned_partitions", "Partitions without a lease."};
-constexpr Metric partition_backlog{"postrider_partition_backlog_events",
-                                   "Events that wait for the owner of a partition."};
+constexpr Metric partition_backlog{
+    "postrider_partition_backlog_events",
+    "Events that wait for the owner of a partition; on PostgreSQL, of the oldest 100,000."};
 constexpr Metric relay_crashes{"postrider_relay_crashes", "Relay crashes in a row."};
 constexpr Metric stored_jobs{"postrider_jobs", "Open and failed jobs by state."};
 constexpr Metric due_job_age{"postrider_oldest_due_job_age_seconds",

@@ -15,6 +15,7 @@
 #include <postrider/store/postgres_scaling.hpp>
 #include <postrider/store/sagas.hpp>
 #include <postrider/store/sqlite.hpp>
+#include <postrider/store/sqlite_scaling.hpp>
 #include <postrider/store/table_readers.hpp>
 
 // Set by CMake for what this build holds.
@@ -93,7 +94,8 @@ Result<Backend> sqlite_backend(const std::string& url, const SchemaNames& names)
                  [options] { return make_sqlite_saga_store(options); },
                  [options] { return make_sqlite_job_store(options); },
                  [options] { return make_sqlite_job_operations(options); },
-                 [options] { return make_sqlite_schedule_store(options); }};
+                 [options] { return make_sqlite_schedule_store(options); },
+                 [options] { return make_sqlite_waker(options); }};
 #else
   return Backend{};
 #endif
@@ -119,6 +121,7 @@ Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
                  [options] { return make_postgres_job_store(options); },
                  [options] { return make_postgres_job_operations(options); },
                  [options] { return make_postgres_schedule_store(options); },
+                 /*waker=*/nullptr,
                  std::bind_front(make_postgres_relay_store, options),
                  [options] { return make_postgres_source_setup(options); },
                  [options] { return make_postgres_roster(options); }};

@@ -57,7 +57,9 @@ struct Backend {
   std::function<std::unique_ptr<JobStore>()> job_store;
   std::function<std::unique_ptr<JobOperations>()> job_operations;
   std::function<std::unique_ptr<ScheduleStore>()> schedule_store;
-  /// These three are empty where a relay can only poll, mark rows and stand by.
+  /// For `EventSource::notify` where there is no `relay_store`; may be empty.
+  std::function<std::shared_ptr<Waker>()> waker = {};
+  /// These three are empty where a relay can only read the table, mark rows and stand by.
   std::function<RelayStore(const ReadOptions&)> relay_store = {};
   std::function<std::unique_ptr<SourceSetup>()> source_setup = {};
   std::function<std::unique_ptr<Roster>()> roster = {};

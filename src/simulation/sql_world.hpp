@@ -1,9 +1,8 @@
 #pragma once
-/// \file
-/// What the relay world takes as one atomic call of the store, statement by statement on the model
-/// of PostgreSQL: the insert trigger, reading by position and in-flight list, the takeover and the
-/// fenced settle (ADR 0001 to 0003). The read mark is moved by the store's own code; the statements
-/// are a model of those in src/store/postgres/sql.
+/// \file What the relay world takes as one atomic call of the store, statement by statement on the
+/// model of PostgreSQL: the insert trigger, reading by position and in-flight list, the takeover
+/// and the fenced settle with row and cursor mark (ADR 0001 to 0003, 0042). The read mark is moved
+/// by the store's own code; the statements are a model of those in src/store/postgres/sql.
 
 #include <array>
 #include <cstddef>
@@ -31,6 +30,9 @@ class SqlWorld {
     std::size_t written = 0;  // index into `written_`, as a seq may be given out twice
     std::uint64_t xid = 0;
     bool routed = false;
+  };
+  struct RangeRow {  // by its last seq
+    std::int64_t first_seq = 0;
   };
   struct PartitionRow {
     std::int64_t token = 0;
@@ -62,6 +64,7 @@ class SqlWorld {
     std::vector<std::size_t> batch = {};
     std::size_t empty_looks = 0;
     std::uint64_t last_xmin = 0;
+    bool cursor_mark = false;
   };
   using Session = std::variant<Writer, Reader>;
 
@@ -101,6 +104,9 @@ class SqlWorld {
   void send(Reader& relay);
   void fence(Reader& relay);
   void mark(Reader& relay);
+  [[nodiscard]] bool mark_rows(Reader& relay);
+  [[nodiscard]] bool insert_ranges(Reader& relay);
+  [[nodiscard]] bool is_routed(TransactionId reader, std::int64_t seq, const EventRow& row) const;
   void commit(Reader& relay);
   /// False when the statement has to be repeated, or has cost the relay its lease.
   [[nodiscard]] bool goes_on(Reader& relay, SqlStatus status);
@@ -116,6 +122,7 @@ class SqlWorld {
   SqlDatabase database_{Dialect::postgres};
   store::postgres::ServerIdentity server_{"1", 1};
   SqlTable<EventRow> events_{database_};
+  SqlTable<RangeRow> ranges_{database_};
   SqlTable<PartitionRow> partitions_{database_};
   std::array<SqlLock, most_aggregates> aggregate_locks_;
 

@@ -1,4 +1,5 @@
 // A relay's statements, one per turn: take over; then read, stamp, send, fence, mark, commit.
+#include <algorithm>
 #include <utility>
 
 #include "simulation/event_log.hpp"
@@ -45,6 +46,7 @@ void SqlWorld::take_over(Reader& relay) {
   if (!goes_on(relay, status)) return;
   database_.commit(relay.transaction);
   relay.token = partition().token;
+  relay.cursor_mark = choices_.chance(50);
   relay.next = nullptr;
   auto& position = relay.position;
   if (!run_.planted("position_kept_over_failover")) {
@@ -61,6 +63,16 @@ void SqlWorld::take_over(Reader& relay) {
 
 // ---- reading
 
+// outbox_unrouted: only the first range that ends at or above `seq` is looked at.
+bool SqlWorld::is_routed(TransactionId reader, std::int64_t seq, const EventRow& row) const {
+  if (row.routed) return true;
+  std::optional<std::int64_t> first_seq;
+  ranges_.scan(reader, [&](std::int64_t last_seq, const RangeRow& range) {
+    if (!first_seq && last_seq >= seq) first_seq = range.first_seq;
+  });
+  return first_seq && (*first_seq <= seq || run_.planted("range_as_watermark"));
+}
+
 // events_claim: one statement, so one snapshot.
 void SqlWorld::read(Reader& relay) {
   relay.look.snapshot = snapshot_of(database_);
@@ -75,7 +87,7 @@ void SqlWorld::read(Reader& relay) {
 
 void SqlWorld::read_late_rows(Reader& relay) {
   events_.scan(autocommit, [&](std::int64_t seq, const EventRow& row) {
-    if (row.routed || !is_late(relay.position, seq, row.xid)) return;
+    if (!is_late(relay.position, seq, row.xid) || is_routed(autocommit, seq, row)) return;
     history_.reach(Situation::late_commit_read);
     if (relay.batch.size() < batch_) return relay.batch.push_back(row.written);
     history_.reach(Situation::late_rows_cut);
@@ -87,11 +99,12 @@ void SqlWorld::read_new_rows(Reader& relay) {
   bool cut = false;
   events_.scan(autocommit, [&](std::int64_t seq, const EventRow& row) {
     if (cut || seq <= relay.position.seq) return;
-    cut = (!row.routed && relay.batch.size() == batch_) ||
+    const bool wanted = !is_routed(autocommit, seq, row);
+    cut = (wanted && relay.batch.size() == batch_) ||
           (run_.planted("xid_watermark") && bystander_ && row.xid >= relay.look.snapshot.xmin);
     if (cut) return;
     relay.look.last_seq = seq;
-    if (!row.routed) relay.batch.push_back(row.written);
+    if (wanted) relay.batch.push_back(row.written);
   });
 }
 
@@ -147,19 +160,43 @@ void SqlWorld::send(Reader& relay) {
 void SqlWorld::fence(Reader& relay) {
   auto status = SqlStatus::ok;
   if (!run_.planted("token_in_subquery")) {
-    status = partitions_.lock(relay.transaction, 0, LockMode::share);
+    status = partitions_.lock(relay.transaction, 0,
+                              relay.cursor_mark ? LockMode::exclusive : LockMode::share);
   }
   if (status == SqlStatus::ok && relay.token != partition().token) status = SqlStatus::no_row;
   if (goes_on(relay, status)) relay.next = &SqlWorld::mark;
 }
 
-void SqlWorld::mark(Reader& relay) {
+bool SqlWorld::mark_rows(Reader& relay) {
   for (const auto index : relay.batch) {
     const auto status = events_.update(relay.transaction, written_[index].seq, [](EventRow& row) {
       return !std::exchange(row.routed, true);
     });
-    if (status != SqlStatus::no_row && !goes_on(relay, status)) return;
+    if (status != SqlStatus::no_row && !goes_on(relay, status)) return false;
   }
+  return true;
+}
+
+// events_insert_ranges
+bool SqlWorld::insert_ranges(Reader& relay) {
+  std::vector<std::pair<std::int64_t, std::int64_t>> runs;
+  for (const auto index : relay.batch) {
+    const auto seq = written_[index].seq;
+    const auto* const row = events_.select(relay.transaction, seq);
+    if (row == nullptr || is_routed(relay.transaction, seq, *row)) continue;
+    const bool joins =
+        !runs.empty() && (runs.back().second + 1 == seq || run_.planted("range_over_gaps"));
+    if (!joins) runs.emplace_back(seq, seq);
+    runs.back().second = seq;
+  }
+  return std::ranges::all_of(runs, [&](const auto& run) {
+    history_.note("relay-{} records the range {} to {}", relay.number, run.first, run.second);
+    return goes_on(relay, ranges_.insert(relay.transaction, run.second, {run.first}));
+  });
+}
+
+void SqlWorld::mark(Reader& relay) {
+  if (!(relay.cursor_mark ? insert_ranges(relay) : mark_rows(relay))) return;
   const auto store_position = [&](PartitionRow& row) {
     row.mark = postgres::encode_mark(relay.position);
     return row.token == relay.token;

@@ -25,11 +25,19 @@ std::optional<EventSource> parse_event_source(std::string_view text) noexcept {
 }
 
 std::string_view to_string(Mark mark) noexcept {
-  return mark == Mark::row ? "row" : "delete";
+  switch (mark) {
+    case Mark::row:
+      return "row";
+    case Mark::delete_row:
+      return "delete";
+    case Mark::cursor:
+      return "cursor";
+  }
+  return "row";
 }
 
 std::optional<Mark> parse_mark(std::string_view text) noexcept {
-  for (const auto mark : {Mark::row, Mark::delete_row}) {
+  for (const auto mark : {Mark::row, Mark::delete_row, Mark::cursor}) {
     if (to_string(mark) == text) return mark;
   }
   return std::nullopt;

@@ -1,6 +1,7 @@
 # Reads the tables of any SQL database as records for the checker.
 postrider_library(verify
   SOURCES table_scan.hpp table_scan.cpp
-  DEPENDS base checker)
+  DEPENDS base checker
+  PRIVATE_DEPENDS store_common)
 
 postrider_embed_sql(verify FILES sql/verify.sql)

@@ -2,9 +2,9 @@
 
 #include <array>
 #include <limits>
-#include <map>
 #include <utility>
 
+#include "store/common/dialect_texts.hpp"
 #include "verify_sql.hpp"
 
 namespace postrider::verify {
@@ -16,8 +16,8 @@ using SqlType::text;
 /// Events per statement, and the most orphans that one statement reports.
 constexpr std::int64_t page_rows = 2000;
 
-/// A placeholder of verify.sql, then its text in the order of `SqlDialect`.
-constexpr auto placeholders = std::to_array<std::array<std::string_view, 4>>({
+constexpr auto placeholders = std::to_array<store::Placeholder>({
+    store::routed_at_placeholder,
     {"{integer}", "INTEGER", "bigint", "SIGNED"},
     {"{now}", "strftime('%Y-%m-%dT%H:%M:%f', 'now') || '000Z'", "clock_timestamp()",
      "utc_timestamp(6)"},
@@ -30,26 +30,6 @@ constexpr auto placeholders = std::to_array<std::array<std::string_view, 4>>({
     {"{retries}", "json_array_length(d.retry_delays)",
      "json_array_length(CAST(d.retry_delays AS json))", "json_length(d.retry_delays)"},
 });
-
-std::string in_dialect(std::string statement, SqlDialect dialect) {
-  for (const auto& row : placeholders) {
-    for (auto at = statement.find(row[0]); at != std::string::npos; at = statement.find(row[0], at))
-      statement.replace(at, row[0].size(), row[1 + static_cast<std::size_t>(dialect)]);
-  }
-  return statement;
-}
-
-std::string_view statement_text(std::string_view name, SqlDialect dialect) {
-  static const auto texts = [] {
-    std::map<std::pair<std::string_view, SqlDialect>, std::string> all;
-    for (const auto& statement : sql::verify::statements) {
-      for (const auto each : {SqlDialect::sqlite, SqlDialect::postgres, SqlDialect::mariadb})
-        all[{statement.name, each}] = in_dialect(std::string(statement.text), each);
-    }
-    return all;
-  }();
-  return texts.at({name, dialect});
-}
 
 template <class T>
 std::optional<T> nullable(const SqlValue& value) {
@@ -94,7 +74,8 @@ class TableScan {
 
   Rows select(std::string_view name, std::vector<SqlParameter> parameters,
               std::vector<SqlType> columns) {
-    const auto sql = statement_text(name, reader_.dialect());
+    static const store::DialectTexts texts(sql::verify::statements, placeholders);
+    const auto sql = texts.at(name, reader_.dialect());
     auto answer = reader_.select({name, sql, std::move(parameters), std::move(columns)},
                                  Deadline::after(timeout_));
     if (answer) return std::move(answer->rows);

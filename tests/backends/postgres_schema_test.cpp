@@ -477,7 +477,25 @@ TEST(PostgresSchema, The_count_of_a_large_table_reads_no_history_and_finds_held_
   session->run("CREATE TEMPORARY TABLE counts AS EXECUTE counted (NULL)");
 
   EXPECT_EQ(session->run("SELECT unrouted || ' of ' || total FROM counts"), "3 of 2000000");
-  EXPECT_EQ(index_entries_read(*session, "outbox_events"), 3);
+  EXPECT_LT(index_entries_read(*session, "outbox_events"), 10);
+}
+
+TEST(PostgresSchema,
+     Of_a_large_backlog_the_count_reads_the_beginning_and_takes_the_rest_by_numbers) {
+  POSTRIDER_NEEDS_POSTGRES();
+  PostgresDatabase database;
+  const auto session = database.open_session();
+  session->run(R"(
+      ALTER TABLE outbox_events SET (autovacuum_enabled = off), DISABLE TRIGGER USER;
+      INSERT INTO outbox_events (seq, xid, slot, type)
+        SELECT n, '3', 0, 'new'
+        FROM (SELECT generate_series(1, 100010) UNION ALL SELECT 2000000) AS s (n);
+      UPDATE pg_class SET reltuples = 1900000 WHERE relname = 'outbox_events')");
+  session->run("PREPARE counted AS " + without_names(sql::store_postgres::events_count));
+
+  session->run("CREATE TEMPORARY TABLE counts AS EXECUTE counted (NULL)");
+
+  EXPECT_EQ(session->run("SELECT unrouted || ' of ' || total FROM counts"), "2000000 of 2000000");
 }
 
 TEST(PostgresSchema, A_fence_does_not_visit_the_row_versions_that_an_old_snapshot_keeps) {

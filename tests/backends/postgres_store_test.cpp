@@ -1,5 +1,6 @@
 // PostgreSQL as a store, against the suite that defines one.
 
+#include <postrider/store/postgres_scaling.hpp>
 #include <postrider/testing/store_conformance.hpp>
 
 #include "backends/postgres_database.hpp"
@@ -9,9 +10,12 @@ namespace {
 
 class PostgresStoreHarness final : public StoreHarness {
  public:
-  explicit PostgresStoreHarness(PostgresOptions options) : database_(std::move(options)) {}
+  PostgresStoreHarness(PostgresOptions options, Mark mark)
+      : database_(std::move(options)), mark_(mark) {}
 
-  std::unique_ptr<Store> open_store() override { return database_.open_store(); }
+  std::unique_ptr<Store> open_store() override {
+    return make_postgres_relay_store(database_.options(), {.mark = mark_}).store;
+  }
   std::unique_ptr<Operations> open_operations() override {
     return make_postgres_operations(database_.options());
   }
@@ -73,12 +77,13 @@ class PostgresStoreHarness final : public StoreHarness {
   }
 
   PostgresDatabase database_;
+  Mark mark_;
 };
 
-StoreCase with_options(const char* name, const PostgresOptions& options) {
-  return {name, [options]() -> std::unique_ptr<StoreHarness> {
+StoreCase with_options(const char* name, const PostgresOptions& options, Mark mark = Mark::row) {
+  return {name, [options, mark]() -> std::unique_ptr<StoreHarness> {
             if (lacks_postgres()) return nullptr;
-            return std::make_unique<PostgresStoreHarness>(options);
+            return std::make_unique<PostgresStoreHarness>(options, mark);
           }};
 }
 
@@ -91,7 +96,8 @@ PostgresOptions named() {
 
 INSTANTIATE_TEST_SUITE_P(Postgres, StoreConformance,
                          ::testing::Values(with_options("defaults", {}),
-                                           with_options("schema_and_prefix", named())),
+                                           with_options("schema_prefix_and_cursor_mark", named(),
+                                                        Mark::cursor)),
                          case_name);
 
 }  // namespace

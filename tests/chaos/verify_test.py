@@ -160,9 +160,9 @@ class OnAnyServer(OnAnyStore):
         self.sql.run(f"UPDATE outbox_partitions SET {self.FORGET_LATE_COMMITS}")
         self.assertIn("event 6 is not routed", self.cli("verify", code=1))
 
-    def test_select_on_three_tables_is_enough_and_the_rest_is_named(self):
+    def test_select_on_a_few_tables_is_enough_and_the_rest_is_named(self):
         self.sql.run(f"CREATE USER {self.AUDITOR}")
-        for table in ["events", "deliveries", "partitions"]:
+        for table in self.AUDITED:
             self.sql.run(f"GRANT SELECT ON outbox_{table} TO {self.AUDITOR}")
         self.assert_golden("verify_few_rights.txt",
                            self.cli("verify", "--store", self.database.url("auditor")))
@@ -189,6 +189,7 @@ class OnPostgres(OnAnyServer, ProgramTest):
     MARK_AHEAD, BAD_MARK = f"position = 9000, {FORGET_LATE_COMMITS}", "in_flight = 'garbage'"
     CLEAR_MARKS = ("UPDATE outbox_partitions "
                    "SET position = NULL, in_flight = NULL, server_identity = NULL;")
+    AUDITED = ["events", "deliveries", "partitions", "routed_ranges"]
     AUDITOR, DROP_AUDITOR = "auditor", "DROP OWNED BY auditor; DROP USER auditor"
     REMOVE_GUARDS = ["SET session_replication_role = replica",
                      "ALTER TABLE outbox_deliveries DROP CONSTRAINT attempts_fit_the_delays"]
@@ -198,6 +199,7 @@ class OnMariadb(OnAnyServer, ProgramTest):
     DATABASE = Mariadb
     NOT_CURRENT = "NULL"
     FORGET_LATE_COMMITS = "mark = substring_index(mark, ';', 1)"
+    AUDITED = ["events", "deliveries", "partitions"]
     AUDITOR, DROP_AUDITOR = "auditor@'127.0.0.1'", "DROP USER auditor@'127.0.0.1'"
     REMOVE_GUARDS = ["SET foreign_key_checks = 0, check_constraint_checks = 0",
                      "DROP TRIGGER outbox_events_before_update",

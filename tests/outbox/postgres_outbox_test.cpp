@@ -38,6 +38,35 @@ TEST_F(PostgresOutboxTest, R018_add_writes_one_unrouted_row_and_returns_its_id) 
             id.value().to_string());
 }
 
+TEST_F(PostgresOutboxTest, A_preparing_driver_prepares_once_and_others_leave_nothing_prepared) {
+  const auto* const prepared = "SELECT count(*) FROM pg_prepared_statements";
+  const auto driver = make_preparing_driver(handle());
+  expect_refused(outbox_.add(*driver, order_placed()), ErrorCode::no_transaction);
+  for (const auto* end : {"ROLLBACK", "COMMIT", "COMMIT"}) {
+    app().must("BEGIN");
+    value_of(outbox_.add(*driver, order_placed()));
+    value_of(outbox_.add(handle(), order_placed()));
+    app().must(end);
+  }
+  EXPECT_EQ(shop_->events(), "4");
+  EXPECT_EQ(app().value(prepared), "1");
+}
+
+TEST_F(PostgresOutboxTest, A_preparing_driver_recovers_from_a_failed_and_from_a_discarded_prepare) {
+  const auto driver = make_preparing_driver(handle());
+  const auto adds_after = [&](const std::string& statement) {
+    app().must("BEGIN; " + statement);
+    const bool added = outbox_.add(*driver, order_placed()).ok();
+    app().must("COMMIT");
+    return added;
+  };
+  EXPECT_FALSE(adds_after("SET LOCAL search_path = nowhere"));
+  EXPECT_TRUE(adds_after(""));
+  EXPECT_FALSE(adds_after("DEALLOCATE ALL"));
+  EXPECT_TRUE(adds_after(""));
+  EXPECT_EQ(shop_->events(), "2");
+}
+
 TEST_F(PostgresOutboxTest, R016_event_and_data_commit_or_roll_back_together) {
   for (const auto& [end, count] : {std::pair("ROLLBACK", "0"), std::pair("COMMIT", "1")}) {
     app().must("BEGIN");

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <functional>
 #include <iostream>
 #include <map>
@@ -21,6 +22,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <postrider/store/postgres_scaling.hpp>
 #include <postrider/testing/memory_publisher.hpp>
 
 #include "backends/postgres_database.hpp"
@@ -41,8 +43,9 @@ using ::testing::Pair;
 /// Runs until it is stopped.
 class RunningRelay {
  public:
-  RunningRelay(const PostgresDatabase& database, std::shared_ptr<Journal> journal)
-      : relay_(database.open_store(), make_memory_publisher(std::move(journal)), options()),
+  RunningRelay(const PostgresDatabase& database, std::shared_ptr<Journal> journal, Mark mark)
+      : relay_(make_postgres_relay_store(database.options(), {.mark = mark}).store,
+               make_memory_publisher(std::move(journal)), options()),
         thread_([this] { loop_ = relay_->run(); }) {}
   ~RunningRelay() { stop(); }
   RunningRelay(const RunningRelay&) = delete;
@@ -128,15 +131,17 @@ void PrintTo(const Soak& soak, std::ostream* out) {
 /// Two kinds: a transaction that is held for long also holds xmin back, and so hides some faults.
 class ReadingSoak : public ::testing::TestWithParam<Soak> {
  protected:
-  static constexpr seconds part{7};  // of three
+  /// For the long form of CONTRIBUTING.md: hundreds of writers, and transactions of minutes.
+  const bool long_form = std::getenv("POSTRIDER_LONG_SOAK") != nullptr;
+  const seconds part{long_form ? 60 : 5};  // of four
 };
 
 TEST_P(ReadingSoak, F18_F32_what_was_committed_is_delivered_in_order_and_nothing_else) {
   POSTRIDER_NEEDS_POSTGRES();
-  PostgresServer server;
+  PostgresServer server({"max_connections=400", "max_prepared_transactions=400"});
   PostgresDatabase database({}, &server);
   const auto journal = std::make_shared<Journal>();
-  std::optional<RunningRelay> relay(std::in_place, database, journal);
+  std::optional<RunningRelay> relay(std::in_place, database, journal, Mark::cursor);
   const auto delivered = [&](const std::string& payload) {
     const auto all = journal->accepted();
     return std::any_of(all.begin(), all.end(),
@@ -152,24 +157,27 @@ TEST_P(ReadingSoak, F18_F32_what_was_committed_is_delivered_in_order_and_nothing
   ASSERT_TRUE(comes_true([&] { return delivered("passed it"); }));
 
   WriterLoad::Options options;
-  options.longest_hold = GetParam().longest_hold;
+  options.longest_hold = GetParam().longest_hold * (long_form ? 12 : 1);
+  if (long_form) options.writers = 300;
   WriterLoad load(database.conninfo(), options);
-  std::this_thread::sleep_for(part);
-  server.stop_immediate();
-  server.start();
-  std::this_thread::sleep_for(part);
+  const auto crash_halfway = [&] {
+    std::this_thread::sleep_for(part);
+    server.stop_immediate();
+    server.start();
+    std::this_thread::sleep_for(part);
+  };
+  crash_halfway();
   // The successor begins at the stored mark, the first one went on from its own.
   relay.reset();
-  relay.emplace(database, journal);
-  std::this_thread::sleep_for(part);
+  relay.emplace(database, journal, Mark::row);
+  crash_halfway();
   load.stop();
   session = database.open_session();
   EXPECT_FALSE(delivered("prepared"));
   session->run("COMMIT PREPARED 'over-the-crash'");
 
-  EXPECT_TRUE(comes_true([&] {
-    return session->run("SELECT count(*) FROM outbox_events WHERE routed_at IS NULL") == "0";
-  }));
+  EXPECT_TRUE(
+      comes_true([&] { return session->run("SELECT count(*) FROM outbox_unrouted") == "0"; }));
   relay->stop();
   const auto committed = committed_rows(*session);
   expect_exactly(committed, arrivals(*journal));

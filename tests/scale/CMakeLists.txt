@@ -1,5 +1,5 @@
 # Sources, marks and groups of relays on PostgreSQL.
-if(NOT TARGET postrider OR NOT TARGET postrider_store_postgres)
+if(NOT TARGET postrider OR NOT TARGET postrider_store_postgres OR NOT TARGET postrider_store_sqlite)
   return()
 endif()
 
@@ -12,11 +12,12 @@ postrider_test(wal_parts_test
 postrider_test(scale_test
   LABEL chaos
   SOURCES
+    cursor_mark_test.cpp
     delete_mark_test.cpp
     deployment.hpp deployment.cpp
     many_relays_test.cpp
     wakeup_test.cpp
     wal_test.cpp
-  DEPENDS test_drain_run test_postgres_database postrider_dep_json
+  DEPENDS store_sqlite test_drain_run test_postgres_database postrider_dep_json
   ONE_PROCESS ON)
 add_dependencies(scale_test postrider)

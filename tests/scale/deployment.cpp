@@ -92,7 +92,7 @@ std::vector<Arrived> Deployment::arrived() const {
 
 bool Deployment::all_settle() {
   return will_be(
-      "NOT EXISTS (SELECT FROM outbox_events WHERE routed_at IS NULL) AND "
+      "NOT EXISTS (SELECT FROM outbox_unrouted) AND "
       "NOT EXISTS (SELECT FROM outbox_deliveries WHERE finished_at IS NULL)");
 }
 

@@ -1,9 +1,10 @@
-// Wake-ups by NOTIFY, and adaptive polling.
+// Wake-ups by NOTIFY and by SQLite's log, and adaptive polling.
 #include <atomic>
 
 #include <gmock/gmock.h>
 
 #include <postrider/store/postgres_scaling.hpp>
+#include <postrider/store/sqlite_scaling.hpp>
 
 #include "process/patience.hpp"
 #include "scale/deployment.hpp"
@@ -73,6 +74,46 @@ TEST(Wakeup, A_commit_wakes_and_the_gate_is_closed_only_while_writers_are_busy) 
     return site.sql("SELECT " + closed) == "t";
   }));
   EXPECT_TRUE(site.will_be("NOT " + closed));
+}
+
+TEST(Wakeup, On_SQLite_a_commit_wakes_once_it_can_be_read_and_a_missing_file_is_waited_for) {
+  struct : Observer {
+    void notice(const Notice& told) override { last = told.kind; }
+    std::atomic<NoticeKind> last = NoticeKind::store_failed;
+  } observer;
+  Workshop shop;
+  const SqliteOptions options{shop.path("app.db"), {}};
+  const auto deadline = Deadline::after(std::chrono::minutes(5));
+  const auto reader = make_sqlite_store(options);
+  std::atomic<std::size_t> readable = 0;
+  const auto count = [&] {
+    const auto batch = reader->claim({{ReadMark()}, {Partition(0)}, 100, 1000, {}}, deadline);
+    if (batch) readable = batch->events.size();
+  };
+  const auto waker = make_sqlite_waker(options);
+  waker->start(count, observer);
+  ASSERT_TRUE(comes_true([&] { return observer.last == NoticeKind::wakeup_failed; }));
+  ASSERT_EQ(shop.run({"migrate", "--store", "sqlite:app.db"}).code, 0);
+  ASSERT_TRUE(comes_true([&] { return observer.last == NoticeKind::wakeup_listening; }));
+
+  NewEvent event;
+  event.type = "order.placed";
+  const auto writer = make_sqlite_store(options);
+  for (std::size_t written = 1; written <= 20; ++written) {
+    ASSERT_TRUE(writer->add({&event, 1}, deadline).ok());
+    ASSERT_TRUE(comes_true([&] { return readable == written; }));
+  }
+}
+
+TEST(Wakeup, The_program_listens_on_SQLite_without_any_setup) {
+  Workshop shop;
+  shop.write("postrider.toml",
+             "store = 'sqlite:app.db'\nadmin.listen = 'off'\nrelay.source = 'notify'\n"
+             "[[routes]]\nname = 'all'\nto = 'file:events.jsonl'\n");
+  ASSERT_EQ(shop.run({"migrate"}).code, 0);
+  const auto relay = shop.start({"relay", "--loop"});
+  EXPECT_TRUE(relay->says("wakeup_listening"));
+  stop_relay(*relay);
 }
 
 }  // namespace

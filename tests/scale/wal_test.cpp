@@ -170,7 +170,8 @@ TEST(WalMode, Kill_9_at_50_points_loses_nothing) {
     return std::filesystem::file_size(wal.shop().path("events.jsonl"));
   };
   for (std::size_t point = 0; point < 50 && !HasFailure(); ++point) {
-    const auto aim = file_size() + 200 * point;  // a line has more bytes than that
+    wal.set("MARK", point % 4 < 2 ? "cursor" : "row");  // of the successor
+    const auto aim = file_size() + 200 * point;         // a line has more bytes than that
     wal.write(100, 20);
     ASSERT_TRUE(comes_true([&] { return file_size() >= aim; }));
     kill_relay(*relay);

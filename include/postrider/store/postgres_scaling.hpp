@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// What PostgreSQL offers a relay beyond polling alone: wake-ups, logical replication, deleting at
-/// once, and a group of relays. Logical replication and the roster need version 14 or later.
+/// What PostgreSQL offers a relay beyond polling alone: wake-ups, logical replication, other
+/// marks, and a group of relays. Logical replication and the roster need version 14 or later.
 ///
 /// Nothing is connected before the first call.
 

@@ -35,7 +35,7 @@ FROM (
 -- name: erasure_candidates
 -- The selected events of a slice that still have content, each with what keeps it from being
 -- finished. Primary key; per event the index on (event_seq, route, generation).
-SELECT e.seq, e.routed_at, d.status, CAST(d.id AS CHAR(36))
+SELECT e.seq, {routed_at}, d.status, CAST(d.id AS CHAR(36))
 FROM {schema}{prefix}outbox_events AS e
   LEFT JOIN {schema}{prefix}outbox_deliveries AS d
     ON d.event_seq = e.seq
@@ -65,7 +65,7 @@ WHERE event_seq = :seq
 -- The next events, each with the number of deliveries that keep it. Primary key; per event the
 -- index on (event_seq, route, generation).
 SELECT
-  e.seq, e.created_at, e.routed_at,
+  e.seq, e.created_at, {routed_at},
   (
     SELECT count(*)
     FROM {schema}{prefix}outbox_deliveries AS d

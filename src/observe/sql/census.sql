@@ -27,13 +27,14 @@ GROUP BY part
 ORDER BY part;
 
 -- name: census_backlog_postgres
--- The same above the stored positions, because routed_at has no index there. Primary key.
-SELECT CAST(p.partition AS bigint), count(*)
-FROM {schema}{prefix}outbox_events AS e
-  INNER JOIN {schema}{prefix}outbox_partitions AS p
-    ON p.partition = e.slot % CAST(:partitions AS bigint)
-WHERE e.seq > (SELECT min(coalesce(position, 0)) FROM {schema}{prefix}outbox_partitions)
-  AND e.seq > coalesce(p.position, 0)
-  AND e.routed_at IS NULL
-GROUP BY p.partition
-ORDER BY p.partition;
+-- The same for the first 100,000 above the stored positions, because routed_at has no index there.
+-- Primary key.
+SELECT e.slot % CAST(:partitions AS bigint) AS part, count(*)
+FROM (
+  SELECT e.slot
+  FROM {schema}{prefix}outbox_unrouted AS e
+  WHERE e.seq > (SELECT min(coalesce(position, 0)) FROM {schema}{prefix}outbox_partitions)
+  ORDER BY e.seq
+  LIMIT 100000) AS e
+GROUP BY part
+ORDER BY part;

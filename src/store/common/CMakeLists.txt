@@ -1,5 +1,6 @@
 postrider_library(store_common
   SOURCES
+    dialect_texts.hpp
     attempt_check.hpp
     durations_codec.cpp
     event_row.cpp

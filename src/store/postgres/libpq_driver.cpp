@@ -3,11 +3,15 @@
 #include <libpq-fe.h>
 
 #include <charconv>
+#include <map>
 #include <string>
-#include <vector>
+#include <utility>
+
+#include <postrider/libpq.hpp>
 
 #include "store/postgres/postgres_error_field.hpp"
 #include "store/postgres/postgres_errors.hpp"
+#include "store/postgres/postgres_values.hpp"
 
 namespace postrider {
 namespace store::postgres {
@@ -24,7 +28,11 @@ std::int64_t affected_rows(pg_result* result) {
   return rows;
 }
 
-PostgresAnswer read_answer(pg_result* result) {
+Result<PostgresAnswer> read_answer(pg_conn* connection, pg_result* result, std::string_view doing) {
+  const auto status = PQresultStatus(result);
+  if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK) {
+    return error_of(connection, result, doing);
+  }
   PostgresAnswer answer;
   answer.affected = affected_rows(result);
   if (PQntuples(result) == 0) return answer;
@@ -37,6 +45,50 @@ PostgresAnswer read_answer(pg_result* result) {
   }
   return answer;
 }
+
+Parameters::Raw raw_parameters(const PostgresCall& call) {
+  Parameters::Raw raw;
+  for (const auto& parameter : call.parameters) {
+    raw.values.push_back(parameter.data());
+    raw.lengths.push_back(static_cast<int>(parameter.size()));
+  }
+  raw.formats.assign(raw.values.size(), 1);
+  return raw;
+}
+
+class PreparingDriver final : public PostgresDriver {
+ public:
+  explicit PreparingDriver(pg_conn* connection) : connection_(connection) {}
+
+  Result<void> check_transaction() override { return LibpqDriver(connection_).check_transaction(); }
+
+  Result<PostgresAnswer> run(const PostgresCall& call) override {
+    const auto name = prepare(call);
+    if (!name) return name.error();
+    const auto raw = raw_parameters(call);
+    const ResultHandle result(PQexecPrepared(connection_, *name,
+                                             static_cast<int>(raw.values.size()), raw.values.data(),
+                                             raw.lengths.data(), raw.formats.data(), 0));
+    if (error_field(result.get(), PG_DIAG_SQLSTATE) == unknown_statement) names_.clear();
+    return read_answer(connection_, result.get(), call.name);
+  }
+
+ private:
+  static constexpr std::string_view unknown_statement = "26000";
+
+  // Names are random: a session may have had other drivers, even those of other processes.
+  Result<const char*> prepare(const PostgresCall& call) {
+    if (const auto known = names_.find(call.sql); known != names_.end())
+      return known->second.c_str();
+    auto name = "postrider_" + std::to_string(system_random()->next());
+    const ResultHandle result(PQprepare(connection_, name.c_str(), call.sql.c_str(), 0, nullptr));
+    if (auto done = read_answer(connection_, result.get(), call.name); !done) return done.error();
+    return names_.emplace(call.sql, std::move(name)).first->second.c_str();
+  }
+
+  pg_conn* connection_;
+  std::map<std::string, std::string> names_;  // by text: one per statement and schema
+};
 
 }  // namespace
 
@@ -88,24 +140,18 @@ Result<void> LibpqDriver::check_transaction() {
 }
 
 Result<PostgresAnswer> LibpqDriver::run(const PostgresCall& call) {
-  std::vector<const char*> values;
-  std::vector<int> lengths;
-  for (const auto& parameter : call.parameters) {
-    values.push_back(parameter.data());
-    lengths.push_back(static_cast<int>(parameter.size()));
-  }
-  const std::vector<int> formats(values.size(), 1);
-  const ResultHandle result(PQexecParams(connection_, call.sql.c_str(),
-                                         static_cast<int>(values.size()), nullptr, values.data(),
-                                         lengths.data(), formats.data(), 0));
-  const auto status = PQresultStatus(result.get());
-  if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK) {
-    return error_of(connection_, result.get(), call.name);
-  }
-  return read_answer(result.get());
+  const auto raw = raw_parameters(call);
+  const ResultHandle result(
+      PQexecParams(connection_, call.sql.c_str(), static_cast<int>(raw.values.size()), nullptr,
+                   raw.values.data(), raw.lengths.data(), raw.formats.data(), 0));
+  return read_answer(connection_, result.get(), call.name);
 }
 
 }  // namespace store::postgres
+
+std::unique_ptr<PostgresDriver> make_preparing_driver(pg_conn* connection) {
+  return std::make_unique<store::postgres::PreparingDriver>(connection);
+}
 
 Error postgres_error(std::string_view sqlstate, std::string_view server_message,
                      std::string_view constraint, std::string_view doing) {

@@ -147,6 +147,7 @@ Result<ClaimReader::Look> ClaimReader::take_rows(const Rows& rows, std::int32_t 
   step.last_seq = position_.seq;
 
   const int most = row_limit();
+  batch_.events.reserve(static_cast<std::size_t>(rows.size() - 1));
   ++looks_;
   const bool was_weighed = weighed_;
   std::int64_t late_up_to = 0;

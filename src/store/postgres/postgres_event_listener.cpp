@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/bell.hpp"
+#include "store/common/wakeup_reporter.hpp"
 #include "store/postgres/postgres_store.hpp"
 
 namespace postrider::store::postgres {
@@ -23,7 +24,7 @@ class EventListener final : public Waker {
 
   void start(std::function<void()> wake, Observer& observer) override {
     wake_ = std::move(wake);
-    observer_ = &observer;
+    reporter_.emplace(observer);
     stopping_ = false;
     bell_.silence();
     thread_ = std::thread([this] { run(); });
@@ -48,7 +49,7 @@ class EventListener final : public Waker {
       const auto served = serve();
       if (served) continue;
       connection_.close();
-      report(NoticeKind::wakeup_failed, served.error().message);
+      reporter_->failed(served.error());
       pause(retry_pause);
     }
     connection_.close();
@@ -57,7 +58,7 @@ class EventListener final : public Waker {
   // One quiet phase and the busy one after it.
   Result<void> serve() {
     if (auto listening = listen(); !listening) return listening;
-    report(NoticeKind::wakeup_listening, "");
+    reporter_->listening();
     wake_();
     if (auto quiet = pass_on_until_busy(); !quiet || stopping_) return quiet;
     const auto closed = connection_.write(std::vector<Call>{{"wakeup_close_gate"}}, deadline());
@@ -118,18 +119,9 @@ class EventListener final : public Waker {
     ::poll(&bell, 1, static_cast<int>(wait.count()));
   }
 
-  void report(NoticeKind kind, const std::string& detail) {
-    if (std::exchange(told_, kind) == kind) return;
-    Notice notice;
-    notice.kind = kind;
-    notice.detail = detail;
-    observer_->notice(notice);
-  }
-
   PostgresConnection connection_;
   std::function<void()> wake_;
-  Observer* observer_ = nullptr;
-  std::optional<NoticeKind> told_;
+  std::optional<WakeupReporter> reporter_;
   Bell bell_;
   std::atomic<bool> stopping_ = false;
   std::thread thread_;

@@ -96,8 +96,10 @@ class PostgresOutbox::Impl {
           "events_lock_aggregates", statements::events_lock_aggregates, columns.lock_parameters()));
       if (!locked) return locked.error();
     }
-    const auto written =
-        driver.run(call("events_insert", statements::events_insert, columns.insert_parameters()));
+    const auto one = columns.insert_one_parameters();
+    const auto written = driver.run(
+        one ? call("events_insert_one", statements::events_insert_one, *one)
+            : call("events_insert", statements::events_insert, columns.insert_parameters()));
     if (!written) return written.error();
     if (written->affected == static_cast<std::int64_t>(events.size())) return {};
     return store::nothing_written("postgres");

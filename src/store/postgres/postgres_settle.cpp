@@ -69,10 +69,15 @@ void add_result_columns(Parameters& parameters, const Rows& rows) {
   parameters.booleans(column(rows, [](const auto& row) { return row.ambiguous; }));
 }
 
+std::string_view statement_of(Mark mark) {
+  if (mark == Mark::cursor) return "events_insert_ranges";
+  return mark == Mark::delete_row ? "events_delete_routed" : "events_set_routed";
+}
+
 class Settling {
  public:
   Settling(PostgresConnection& connection, const SettleRequest& request, Mark mark)
-      : connection_(connection), request_(request), deletes_(mark == Mark::delete_row) {}
+      : connection_(connection), request_(request), mark_(mark) {}
 
   Result<SettleResult> run(Deadline deadline) {
     if (auto made = make_calls(); !made) return made.error();
@@ -96,7 +101,7 @@ class Settling {
     }
     if (!request_.routed.empty()) add_routed();
     if (!request_.updates.empty()) add_updates();
-    if (!request_.updates.empty() && deletes_) add_completed();
+    if (!request_.updates.empty() && mark_ == Mark::delete_row) add_completed();
     if (!request_.stopped_routes.empty()) add_stopped_routes();
     if (!request_.throttles.empty()) add_throttles();
     if (!request_.suspicions.empty()) add_suspicions();
@@ -118,7 +123,8 @@ class Settling {
     parameters.small_integers(partitions());
     parameters.integers(
         column(request_.leases, [](const auto& lease) { return lease.token.value(); }));
-    parameters.boolean(request_.mark.has_value() || !request_.suspicions.empty());
+    parameters.boolean(request_.mark.has_value() || !request_.suspicions.empty() ||
+                       mark_ == Mark::cursor);
   }
 
   void add_routed() {
@@ -132,7 +138,7 @@ class Settling {
       if (!joins) last.push_back(seq);
       last.back() = seq;
     }
-    routed_at_ = add(deletes_ ? "events_delete_routed" : "events_set_routed");
+    routed_at_ = add(statement_of(mark_));
     calls_.back().parameters.integers(first).integers(last).time_if(request_.now);
   }
 
@@ -285,25 +291,31 @@ class Settling {
     return {};
   }
 
+  /// `rows` are what was marked now: single events, or the first and last of ranges.
+  [[nodiscard]] std::vector<Seq> stale_events(const Rows& rows) const {
+    const int last_column = mark_ == Mark::cursor ? 1 : 0;
+    std::vector<Seq> marked;
+    for (int row = 0; row < rows.size(); ++row) {
+      const auto last = rows.integer(row, last_column);
+      for (auto seq = rows.integer(row, 0); seq <= last; ++seq)
+        marked.emplace_back(seq);
+    }
+    if (marked.size() == request_.routed.size()) return {};
+    std::ranges::sort(marked);
+    auto stale = column(request_.routed, [](const auto& row) { return row.seq; });
+    std::erase_if(stale, [&](Seq seq) { return std::ranges::binary_search(marked, seq); });
+    return stale;
+  }
+
   [[nodiscard]] SettleResult read_results(const std::vector<Rows>& results) const {
     SettleResult settled;
-    std::unordered_set<std::int64_t> stale;
-    if (routed_at_ && results.at(*routed_at_).size() < std::ssize(request_.routed)) {
-      std::unordered_set<std::int64_t> marked;
-      const auto& rows = results.at(*routed_at_);
-      for (int row = 0; row < rows.size(); ++row)
-        marked.insert(rows.integer(row, 0));
-      for (const auto& routed : request_.routed) {
-        if (marked.contains(routed.seq.value())) continue;
-        settled.stale_events.push_back(routed.seq);
-        stale.insert(routed.seq.value());
-      }
-    }
+    if (routed_at_) settled.stale_events = stale_events(results.at(*routed_at_));
+    const std::unordered_set<Seq> stale(settled.stale_events.begin(), settled.stale_events.end());
     if (stored_at_) {
       // What is missing gave way to a row of somebody else, unless its event says why.
       const auto there = ids_in(results.at(*stored_at_));
       for (const auto* row : deliveries_) {
-        if (there.contains(row->id.value()) || stale.contains(row->event_seq.value())) continue;
+        if (there.contains(row->id.value()) || stale.contains(row->event_seq)) continue;
         settled.stale_deliveries.push_back(row->id);
       }
     }
@@ -338,7 +350,7 @@ class Settling {
 
   PostgresConnection& connection_;
   const SettleRequest& request_;
-  const bool deletes_;
+  const Mark mark_;
   std::vector<Call> calls_;
   NewRows deliveries_;  ///< of publish routes, and held ones
   NewRows jobs_;

@@ -23,8 +23,9 @@ postrider_library(store_sqlite
     sqlite_table_reader.cpp
     sqlite_target_store.cpp
     sqlite_transaction.cpp
+    sqlite_waker.cpp
   DEPENDS base values store_common
-  PRIVATE_DEPENDS postrider_dep_sqlite3 postrider_dep_fmt)
+  PRIVATE_DEPENDS postrider_dep_sqlite3 postrider_dep_fmt Threads::Threads)
 
 postrider_embed_sql(store_sqlite
   FILES

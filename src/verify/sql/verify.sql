@@ -31,7 +31,7 @@ FROM (
 -- key, and the unique index on (event_seq, route, generation).
 SELECT
   e.seq, CAST(e.id AS CHAR(36)), e.aggregate_type, e.aggregate_id, {slot}, e.created_at,
-  e.routed_at, {xid},
+  {routed_at}, {xid},
   d.route, CAST(d.event_id AS CHAR(36)), d.status,
   CAST(d.generation AS {integer}),
   CAST(CASE WHEN d.current THEN 1 ELSE 0 END AS {integer}),

@@ -34,7 +34,15 @@ DROP TABLE {schema}{prefix}outbox_partitions;
 
 DROP TABLE {schema}{prefix}outbox_deliveries;
 
+DROP VIEW {schema}{prefix}outbox_unrouted;
+
 DROP TABLE {schema}{prefix}outbox_events;
+
+DROP FUNCTION {schema}{prefix}outbox_cut_ranges(),
+  {schema}{prefix}outbox_routed_at(bigint),
+  {schema}{prefix}outbox_routed_range(bigint, bigint);
+
+DROP TABLE {schema}{prefix}outbox_routed_ranges;
 
 DROP FUNCTION {schema}{prefix}outbox_refuse_change();
 

@@ -174,6 +174,98 @@ CREATE TRIGGER {prefix}outbox_events_before_insert
   FOR EACH ROW
   EXECUTE FUNCTION {schema}{prefix}outbox_events_before_insert();
 
+-- What mark = "cursor" writes in place of routed_at (ADR 0042). Ranges do not overlap, and each of
+-- their numbers is an event that exists: none covers a gap that a late commit could fill.
+CREATE TABLE {schema}{prefix}outbox_routed_ranges (
+  first_seq bigint NOT NULL,
+  last_seq bigint NOT NULL,
+  routed_at timestamptz NOT NULL,
+  CONSTRAINT {prefix}outbox_routed_ranges_pkey PRIMARY KEY (last_seq),
+  CONSTRAINT range_is_not_empty CHECK (first_seq <= last_seq)
+);
+
+-- The first range that holds a number from `low` to `high`, if any: one step in the primary key. It
+-- returns a set, because only then does the planner inline it.
+CREATE FUNCTION {schema}{prefix}outbox_routed_range(low bigint, high bigint)
+RETURNS SETOF {schema}{prefix}outbox_routed_ranges
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT r.*
+  FROM (
+    SELECT r.*
+    FROM {schema}{prefix}outbox_routed_ranges AS r
+    WHERE r.last_seq >= low
+    ORDER BY r.last_seq
+    LIMIT 1) AS r
+  WHERE r.first_seq <= high
+$$;
+
+-- When an event whose routed_at is null was routed; null if it was not.
+CREATE FUNCTION {schema}{prefix}outbox_routed_at(seq bigint)
+RETURNS timestamptz
+LANGUAGE sql
+STABLE
+AS $$
+  SELECT r.routed_at FROM {schema}{prefix}outbox_routed_range(seq, seq) AS r
+$$;
+
+-- Events that are not routed under any mark; held ones are among them.
+CREATE VIEW {schema}{prefix}outbox_unrouted AS
+SELECT e.*
+FROM {schema}{prefix}outbox_events AS e
+WHERE e.routed_at IS NULL
+  AND (
+    e.seq > (SELECT coalesce(max(r.last_seq), 0) FROM {schema}{prefix}outbox_routed_ranges AS r)
+    OR NOT EXISTS (SELECT FROM {schema}{prefix}outbox_routed_range(e.seq, e.seq)));
+
+-- Cuts deleted events out of their ranges, whoever deletes them. Without the lock, the second of two
+-- that cut the same range would not see the pieces of the first.
+CREATE FUNCTION {schema}{prefix}outbox_cut_ranges()
+RETURNS trigger
+LANGUAGE plpgsql
+AS $$
+BEGIN
+  IF TG_OP = 'TRUNCATE' THEN
+    DELETE FROM {schema}{prefix}outbox_routed_ranges;
+  ELSIF EXISTS (
+    SELECT
+    FROM (SELECT min(d.seq) AS low, max(d.seq) AS high FROM deleted AS d) AS b,
+      {schema}{prefix}outbox_routed_range(b.low, b.high)) THEN
+    PERFORM pg_catalog.pg_advisory_xact_lock(1349743997, TG_RELID::integer);
+    WITH holes AS MATERIALIZED (
+      SELECT d.seq, r.*
+      FROM deleted AS d, {schema}{prefix}outbox_routed_range(d.seq, d.seq) AS r),
+    removed AS (
+      DELETE FROM {schema}{prefix}outbox_routed_ranges AS r
+      WHERE r.last_seq = ANY (ARRAY(SELECT h.last_seq FROM holes AS h))
+      RETURNING r.last_seq + 1 AS seq, r.*),
+    pieces AS (
+      SELECT
+        lag(c.seq + 1, 1, c.first_seq) OVER (PARTITION BY c.last_seq ORDER BY c.seq) AS first_seq,
+        c.seq - 1 AS last_seq,
+        c.routed_at
+      FROM (TABLE holes UNION ALL TABLE removed) AS c)
+    INSERT INTO {schema}{prefix}outbox_routed_ranges (first_seq, last_seq, routed_at)
+    SELECT p.first_seq, p.last_seq, p.routed_at
+    FROM pieces AS p
+    WHERE p.first_seq <= p.last_seq;
+  END IF;
+  RETURN NULL;
+END
+$$;
+
+CREATE TRIGGER {prefix}outbox_events_cut_ranges
+  AFTER DELETE ON {schema}{prefix}outbox_events
+  REFERENCING OLD TABLE AS deleted
+  FOR EACH STATEMENT
+  EXECUTE FUNCTION {schema}{prefix}outbox_cut_ranges();
+
+CREATE TRIGGER {prefix}outbox_events_clear_ranges
+  AFTER TRUNCATE ON {schema}{prefix}outbox_events
+  FOR EACH STATEMENT
+  EXECUTE FUNCTION {schema}{prefix}outbox_cut_ranges();
+
 -- Refuses a change that would rewrite history.
 CREATE FUNCTION {schema}{prefix}outbox_refuse_change()
 RETURNS trigger
@@ -192,7 +284,7 @@ CREATE TRIGGER {prefix}outbox_events_are_immutable
     payload_bytes, content_type, headers, slot, available_at, created_at
   ON {schema}{prefix}outbox_events
   FOR EACH ROW
-  WHEN (OLD.routed_at IS NULL
+  WHEN (coalesce(OLD.routed_at, {schema}{prefix}outbox_routed_at(OLD.seq)) IS NULL
     OR pg_catalog.num_nonnulls(NEW.payload, NEW.payload_bytes, NEW.headers) > 0
     OR (NEW.seq, NEW.xid, NEW.id, NEW.aggregate_type, NEW.aggregate_id, NEW.aggregate_version,
         NEW.type, NEW.content_type, NEW.slot, NEW.available_at, NEW.created_at)
@@ -451,5 +543,5 @@ CREATE TRIGGER {prefix}postrider_audit_is_not_changed
 -- The compact shape: one row per event with the time at which it left. As a view of one table it
 -- takes INSERT (event_type, payload) as well. Bytes stand in outbox_events.payload_bytes.
 CREATE VIEW {schema}{prefix}outbox (id, event_type, payload, created_at, sent_at) AS
-SELECT seq, type, payload, created_at, routed_at
+SELECT seq, type, payload, created_at, coalesce(routed_at, {schema}{prefix}outbox_routed_at(seq))
 FROM {schema}{prefix}outbox_events;

@@ -46,7 +46,7 @@ WITH done AS MATERIALIZED (
       SELECT d.event_seq
       FROM {schema}{prefix}outbox_deliveries AS d
       WHERE d.id = ANY ($1::uuid[])))
-    AND e.routed_at IS NOT NULL
+    AND coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq)) IS NOT NULL
     AND NOT EXISTS (
       SELECT 1
       FROM {schema}{prefix}outbox_deliveries AS d

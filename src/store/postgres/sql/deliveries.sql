@@ -28,8 +28,10 @@ FROM unnest(
     only_unrouted)
   INNER JOIN {schema}{prefix}outbox_events AS e ON e.seq = n.event_seq
   CROSS JOIN (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now) AS c
-WHERE e.routed_at IS NULL
-  OR NOT n.only_unrouted
+WHERE NOT n.only_unrouted
+  OR (
+    e.routed_at IS NULL
+    AND NOT EXISTS (SELECT FROM {schema}{prefix}outbox_routed_range(e.seq, e.seq)))
 ON CONFLICT DO NOTHING;
 
 -- name: deliveries_insert_jobs
@@ -60,6 +62,7 @@ FROM unnest(
   INNER JOIN {schema}{prefix}outbox_events AS e ON e.seq = n.event_seq
   CROSS JOIN (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now) AS c
 WHERE e.routed_at IS NULL
+  AND NOT EXISTS (SELECT FROM {schema}{prefix}outbox_routed_range(e.seq, e.seq))
 ORDER BY n.job, n.unique_key, n.event_seq
 ON CONFLICT DO NOTHING;
 

@@ -117,7 +117,7 @@ SELECT
   coalesce(c.relrowsecurity, false) AS row_security,
   coalesce('autovacuum_enabled=false' = ANY (c.reloptions), false) AS without_autovacuum
 FROM unnest(ARRAY['outbox_events', 'outbox_deliveries', 'outbox_partitions', 'outbox_routes',
-    'outbox_throttles', 'outbox_targets',
+    'outbox_throttles', 'outbox_targets', 'outbox_routed_ranges',
     'outbox_keys', 'outbox_job_failures', 'outbox_workers', 'outbox_queues', 'outbox_schedules',
     'outbox_schedule_slots', 'inbox_receipts', 'postrider_audit', 'postrider_schema']) AS n (name)
   LEFT JOIN pg_class AS c ON c.oid = to_regclass('{schema}{prefix}' || n.name)
@@ -132,6 +132,8 @@ FROM (
       ('outbox_events', 'outbox_events_before_insert'),
       ('outbox_events', 'outbox_events_are_immutable'),
       ('outbox_events', 'outbox_events_are_routed_once'),
+      ('outbox_events', 'outbox_events_cut_ranges'),
+      ('outbox_events', 'outbox_events_clear_ranges'),
       ('outbox_deliveries', 'outbox_deliveries_final_stays_final'),
       ('outbox_partitions', 'outbox_partitions_token_ascends'),
       ('outbox_workers', 'outbox_workers_end_once'),
@@ -178,6 +180,10 @@ FROM (
       ('relay', 'outbox_partitions', 'UPDATE'),
       ('relay', 'outbox_routes', 'SELECT'),
       ('relay', 'outbox_routes', 'INSERT'),
+      ('relay', 'outbox_routed_ranges', 'SELECT'),
+      ('relay', 'outbox_routed_ranges', 'INSERT'),
+      ('relay', 'outbox_routed_ranges', 'DELETE'),
+      ('relay', 'outbox_unrouted', 'SELECT'),
       ('relay', 'outbox_throttles', 'SELECT'),
       ('relay', 'outbox_throttles', 'INSERT'),
       ('relay', 'outbox_throttles', 'UPDATE'),
@@ -225,6 +231,8 @@ FROM (
       ('reader', 'outbox_deliveries', 'SELECT'),
       ('reader', 'outbox_partitions', 'SELECT'),
       ('reader', 'outbox_routes', 'SELECT'),
+      ('reader', 'outbox_routed_ranges', 'SELECT'),
+      ('reader', 'outbox_unrouted', 'SELECT'),
       ('reader', 'outbox_throttles', 'SELECT'),
       ('reader', 'outbox_targets', 'SELECT'),
       ('reader', 'outbox_job_failures', 'SELECT'),
@@ -276,7 +284,9 @@ SELECT
 -- Rows that contradict each other: held ones of events that are routed, and others of events that
 -- are not. Reads the table of deliveries once.
 SELECT
-  count(*) FILTER (WHERE d.status = 'held' AND e.routed_at IS NOT NULL) AS held_and_routed,
-  count(*) FILTER (WHERE d.status <> 'held' AND e.routed_at IS NULL) AS open_and_unrouted
+  count(*) FILTER (WHERE d.status = 'held' AND e.routed) AS held_and_routed,
+  count(*) FILTER (WHERE d.status <> 'held' AND NOT e.routed) AS open_and_unrouted
 FROM {schema}{prefix}outbox_deliveries AS d
-  INNER JOIN {schema}{prefix}outbox_events AS e ON e.seq = d.event_seq;
+  INNER JOIN (
+    SELECT e.seq, coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq)) IS NOT NULL AS routed
+    FROM {schema}{prefix}outbox_events AS e) AS e ON e.seq = d.event_seq;

@@ -19,6 +19,18 @@ FROM unnest(
     content_type, headers, available_at, position)
 ORDER BY n.position;
 
+-- name: events_insert_one
+-- One event that is not delayed; an empty text stands for null. Planning events_insert for each call
+-- would cost an application more than the insert does.
+-- Only here: SQLite always goes row by row.
+INSERT INTO {schema}{prefix}outbox_events (
+  id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type,
+  headers)
+VALUES (
+  $1::uuid, nullif($2::text, ''), nullif($3::text, ''), nullif($4::text, '')::bigint, $5::text,
+  CASE WHEN $7::bytea = '' THEN $6::text END, nullif($7::bytea, ''), $8::text,
+  nullif($9::text, ''));
+
 -- name: events_lock_aggregates
 -- Takes the locks of several aggregates in one order, as two writers that take them in the order of
 -- their events would wait for each other. What the trigger asks for later is then held already.
@@ -81,11 +93,10 @@ UNION ALL
         e.seq, e.id, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type, e.payload,
         e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot,
         coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0) AS length
-      FROM {schema}{prefix}outbox_events AS e
+      FROM {schema}{prefix}outbox_unrouted AS e
       WHERE e.xid BETWEEN f.first_xid AND f.last_xid
         AND e.seq + 0 <= $1::bigint
         AND e.seq + 0 > greatest(f.floor, $2::bigint)
-        AND e.routed_at IS NULL
         AND get_bit($7::bytea, (e.slot % $8::integer)::bigint) = 1
         AND NOT (
           (
@@ -123,6 +134,9 @@ UNION ALL
       coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0) AS length,
       e.routed_at IS NULL
       AND get_bit($7::bytea, (e.slot % $8::integer)::bigint) = 1
+      AND (
+        e.seq > (SELECT coalesce(max(r.last_seq), 0) FROM {schema}{prefix}outbox_routed_ranges AS r)
+        OR NOT EXISTS (SELECT FROM {schema}{prefix}outbox_routed_range(e.seq, e.seq)))
       AND NOT (
         (
           SELECT EXISTS (
@@ -202,11 +216,10 @@ UNION ALL
             e.seq, e.id, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type, e.payload,
             e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot,
             coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0) AS length
-          FROM {schema}{prefix}outbox_events AS e
+          FROM {schema}{prefix}outbox_unrouted AS e
           WHERE e.xid BETWEEN f.first_xid AND f.last_xid
             AND e.seq + 0 <= $1::bigint
             AND e.seq + 0 > greatest(f.floor, $2::bigint)
-            AND e.routed_at IS NULL
             AND get_bit($7::bytea, (e.slot % $8::integer)::bigint) = 1
             AND NOT (
               (
@@ -252,6 +265,9 @@ UNION ALL
         coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0) AS length,
         e.routed_at IS NULL
         AND get_bit($7::bytea, (e.slot % $8::integer)::bigint) = 1
+        AND (
+          e.seq > (SELECT coalesce(max(r.last_seq), 0) FROM {schema}{prefix}outbox_routed_ranges AS r)
+          OR NOT EXISTS (SELECT FROM {schema}{prefix}outbox_routed_range(e.seq, e.seq)))
         AND NOT (
           (
             SELECT EXISTS (
@@ -322,34 +338,61 @@ WHERE e.seq BETWEEN r.first_seq AND r.last_seq
 RETURNING e.seq;
 
 -- name: events_count
--- For `status`. Exact up to a million rows. Of a larger table the total is the server's estimate,
--- and settled history is not read: only held events, what is above the stored positions, and 100,000
--- numbers below them, for late commits. Primary key.
-WITH large AS MATERIALIZED (
-  SELECT c.reltuples::bigint AS total,
+-- For `status`. Exact up to 200,000 rows. Of a larger table a bounded part is read: held events,
+-- and from 100,000 numbers below the stored positions, for late commits, to 100,000 rows above them.
+-- Each number beyond counts as an unrouted event, and the total is the server's estimate. History
+-- that would have to be looked up in ranges is left out of a small table too. Primary key.
+WITH known AS MATERIALIZED (
+  SELECT
     (
-      SELECT min(coalesce(p.position, 0)) - 100000
-      FROM {schema}{prefix}outbox_partitions AS p) AS floor
-  FROM pg_class AS c
-  WHERE c.oid = '{schema}{prefix}outbox_events'::regclass
-    AND c.reltuples > 1000000)
+      SELECT c.reltuples::bigint
+      FROM pg_class AS c
+      WHERE c.oid = '{schema}{prefix}outbox_events'::regclass
+        AND c.reltuples > 200000) AS estimate,
+    (SELECT max(r.last_seq) FROM {schema}{prefix}outbox_routed_ranges AS r) AS last_in_range,
+    (SELECT max(e.seq) FROM {schema}{prefix}outbox_events AS e) AS last_seq,
+    min(coalesce(p.position, 0)) AS least_position,
+    max(coalesce(p.position, 0)) AS greatest_position
+  FROM {schema}{prefix}outbox_partitions AS p),
+bounds AS MATERIALIZED (
+  SELECT k.estimate, k.last_seq,
+    CASE
+      WHEN k.estimate IS NULL AND k.last_in_range IS NULL THEN 0
+      ELSE k.least_position - 100000
+    END AS floor,
+    coalesce(
+      (
+        SELECT e.seq
+        FROM {schema}{prefix}outbox_events AS e
+        WHERE k.estimate IS NOT NULL
+          AND e.seq > greatest(k.greatest_position, k.last_in_range)
+        ORDER BY e.seq
+        OFFSET 100000
+        LIMIT 1),
+      k.last_seq) AS ceiling
+  FROM known AS k)
 SELECT
   coalesce($1::timestamptz, clock_timestamp()) AS now,
-  greatest(count(*), (SELECT l.total FROM large AS l)) AS total,
-  count(*) FILTER (WHERE e.routed_at IS NULL) AS unrouted,
-  min(e.created_at) FILTER (WHERE e.routed_at IS NULL) AS oldest_unrouted
-FROM (
-  SELECT e.created_at, e.routed_at
-  FROM {schema}{prefix}outbox_events AS e
-  WHERE e.seq > coalesce((SELECT l.floor FROM large AS l), 0)
-  UNION ALL
-  SELECT e.created_at, e.routed_at
-  FROM {schema}{prefix}outbox_events AS e
-  WHERE e.seq = ANY (ARRAY(
-    SELECT d.event_seq
-    FROM {schema}{prefix}outbox_deliveries AS d
-    WHERE d.status = 'held'
-      AND d.event_seq <= (SELECT l.floor FROM large AS l)))) AS e;
+  greatest(
+    coalesce(b.estimate, (SELECT count(*) FROM {schema}{prefix}outbox_events)), u.number) AS total,
+  u.number AS unrouted,
+  u.oldest AS oldest_unrouted
+FROM bounds AS b
+  CROSS JOIN LATERAL (
+    SELECT count(*) + coalesce(b.last_seq - b.ceiling, 0) AS number, min(e.created_at) AS oldest
+    FROM (
+      SELECT e.created_at
+      FROM {schema}{prefix}outbox_unrouted AS e
+      WHERE e.seq > b.floor
+        AND e.seq <= b.ceiling
+      UNION ALL
+      SELECT e.created_at
+      FROM {schema}{prefix}outbox_events AS e
+      WHERE e.seq = ANY (ARRAY(
+        SELECT d.event_seq
+        FROM {schema}{prefix}outbox_deliveries AS d
+        WHERE d.status = 'held'
+          AND d.event_seq <= b.floor))) AS e) AS u;
 
 -- name: events_purgeable
 -- How many events of a slice events_purge would delete. The same parameters, conditions, indexes
@@ -358,7 +401,8 @@ WITH clock AS MATERIALIZED (
   SELECT c.now, c.now - $2::bigint * interval '1 ms' AS before
   FROM (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now) AS c),
 slice AS MATERIALIZED (
-  SELECT e.seq, least(e.created_at, e.routed_at) AS oldest
+  SELECT e.seq,
+    least(e.created_at, coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq))) AS oldest
   FROM {schema}{prefix}outbox_events AS e
   WHERE e.seq > $3::bigint
   ORDER BY e.seq
@@ -368,7 +412,8 @@ old AS (
   FROM {schema}{prefix}outbox_events AS e
   WHERE e.seq > $3::bigint
     AND e.seq <= (SELECT max(s.seq) FROM slice AS s)
-    AND e.routed_at <= (SELECT c.before FROM clock AS c)
+    AND coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq))
+      <= (SELECT c.before FROM clock AS c)
     AND NOT EXISTS (
       SELECT 1
       FROM {schema}{prefix}outbox_deliveries AS d
@@ -399,7 +444,8 @@ WITH clock AS MATERIALIZED (
   SELECT c.now, c.now - $2::bigint * interval '1 ms' AS before
   FROM (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now) AS c),
 slice AS MATERIALIZED (
-  SELECT e.seq, least(e.created_at, e.routed_at) AS oldest
+  SELECT e.seq,
+    least(e.created_at, coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq))) AS oldest
   FROM {schema}{prefix}outbox_events AS e
   WHERE e.seq > $3::bigint
   ORDER BY e.seq
@@ -409,7 +455,8 @@ old AS MATERIALIZED (
   FROM {schema}{prefix}outbox_events AS e
   WHERE e.seq > $3::bigint
     AND e.seq <= (SELECT max(s.seq) FROM slice AS s)
-    AND e.routed_at <= (SELECT c.before FROM clock AS c)
+    AND coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq))
+      <= (SELECT c.before FROM clock AS c)
     AND NOT EXISTS (
       SELECT 1
       FROM {schema}{prefix}outbox_deliveries AS d
@@ -465,7 +512,8 @@ LIMIT 1;
 SELECT
   e.seq, e.id, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type, e.content_type,
   coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)::bigint AS payload_bytes,
-  e.created_at, e.available_at, e.routed_at,
+  e.created_at, e.available_at,
+  coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq)) AS routed_at,
   h.held
 FROM {schema}{prefix}outbox_events AS e
   CROSS JOIN LATERAL (
@@ -487,7 +535,11 @@ WHERE e.seq < $1::bigint
     $7::bigint IS NULL
     OR e.created_at
       <= coalesce($8::timestamptz, clock_timestamp()) - $7::bigint * interval '1 ms')
-  AND ($10::boolean IS NULL OR ((e.routed_at IS NOT NULL) = $10::boolean AND NOT h.held))
+  AND (
+    $10::boolean IS NULL
+    OR (
+      (coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq)) IS NOT NULL) = $10::boolean
+      AND NOT h.held))
 ORDER BY e.seq DESC
 LIMIT $9::bigint;
 
@@ -496,7 +548,8 @@ LIMIT $9::bigint;
 SELECT
   e.seq, e.id, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type, e.content_type,
   coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)::bigint AS payload_bytes,
-  e.created_at, e.available_at, e.routed_at,
+  e.created_at, e.available_at,
+  coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq)) AS routed_at,
   true AS held
 FROM {schema}{prefix}outbox_deliveries AS d
   CROSS JOIN LATERAL (
@@ -525,7 +578,8 @@ LIMIT $9::bigint;
 SELECT
   e.seq, e.id, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type, e.content_type,
   coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)::bigint AS payload_bytes,
-  e.created_at, e.available_at, e.routed_at,
+  e.created_at, e.available_at,
+  coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq)) AS routed_at,
   EXISTS (
     SELECT 1
     FROM {schema}{prefix}outbox_deliveries AS d

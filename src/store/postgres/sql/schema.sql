@@ -64,8 +64,7 @@ WHERE finished_at IS NULL;
 SELECT
   (
     SELECT count(*)
-    FROM {schema}{prefix}outbox_events AS e
-    WHERE e.routed_at IS NULL),
+    FROM {schema}{prefix}outbox_unrouted AS e),
   (
     SELECT count(*)
     FROM {schema}{prefix}outbox_deliveries AS d

@@ -38,11 +38,10 @@ SELECT
       ELSE current_setting('synchronous_commit')
     END,
     false),
-  (
-    SELECT set_config(s.name, '2s', false)
-    FROM pg_settings AS s
-    WHERE s.name = 'client_connection_check_interval'
-  );
+  CASE
+    WHEN current_setting('client_connection_check_interval', true) IS NOT NULL
+      THEN set_config('client_connection_check_interval', '2s', false)
+  END;
 
 -- name: session_lock
 -- Takes the advisory lock $2 for the rest of the session, if it is free and if the session is our

@@ -66,9 +66,8 @@ SELECT pg_current_snapshot()::text, coalesce($1::timestamptz, clock_timestamp())
 -- have given the same numbers to other events. Primary key, outbox_deliveries_held_idx.
 -- Only here: no other store reads its log.
 SELECT e.id
-FROM {schema}{prefix}outbox_events AS e
+FROM {schema}{prefix}outbox_unrouted AS e
 WHERE e.seq = ANY ($1::bigint[])
-  AND e.routed_at IS NULL
   AND NOT EXISTS (
     SELECT 1
     FROM {schema}{prefix}outbox_deliveries AS h

@@ -1,0 +1,32 @@
+-- What a settle runs under mark = "cursor" (ADR 0042).
+
+-- name: events_insert_ranges
+-- In place of events_set_routed, with the same parameters; returns the ranges that it has stored. A
+-- run of which some events are routed already, as in a repeated settle, is taken event by event.
+-- Requires the exclusive fence: no row lock keeps two tries of a settle apart. Primary keys.
+-- Only here: no other store has ranges.
+WITH runs AS MATERIALIZED (
+  SELECT r.first_seq, r.last_seq,
+    NOT EXISTS (SELECT FROM {schema}{prefix}outbox_routed_range(r.first_seq, r.last_seq))
+    AND r.last_seq - r.first_seq + 1 = (
+      SELECT count(*)
+      FROM {schema}{prefix}outbox_events AS e
+      WHERE e.seq BETWEEN r.first_seq AND r.last_seq
+        AND e.routed_at IS NULL) AS whole
+  FROM unnest($1::bigint[], $2::bigint[]) AS r (first_seq, last_seq))
+INSERT INTO {schema}{prefix}outbox_routed_ranges (first_seq, last_seq, routed_at)
+SELECT n.first_seq, n.last_seq, coalesce($3::timestamptz, clock_timestamp())
+FROM (
+  SELECT r.first_seq, r.last_seq
+  FROM runs AS r
+  WHERE r.whole
+  UNION ALL
+  SELECT e.seq, e.seq
+  FROM runs AS r
+    CROSS JOIN LATERAL (
+      SELECT e.seq
+      FROM {schema}{prefix}outbox_unrouted AS e
+      WHERE e.seq BETWEEN r.first_seq AND r.last_seq
+      OFFSET 0) AS e
+  WHERE NOT r.whole) AS n
+RETURNING first_seq, last_seq;
