@@ -51,7 +51,7 @@ reference: ## Generate docs/reference and the tables of metrics from the source
 	POSTRIDER_UPDATE_GOLDEN=1 ctest --test-dir build/$(PRESET)/tests/operate --output-on-failure \
 	  -R 'the_reference_is_current|lists_exactly_the_exported'
 
-bench: ## Measure against baselines on servers of its own; about 30 minutes, B="--pairs 3" for less
+bench: ## Measure against baselines on servers of its own; about 45 minutes, B="--pairs 3" for less
 	scripts/install-deps run build test bench
 	scripts/fetch-kafka
 	cmake --preset $(PRESET)

@@ -1,5 +1,5 @@
 # What `make bench` measures, and the smoke test that keeps it from rotting. Baselines share no code
-# with the product: bench-bare and bench-writer link client libraries only.
+# with the product: bench-bare links client libraries only, and has the same allocator settings.
 if(NOT POSTRIDER_HAS_TESTS OR NOT TARGET postrider_store_postgres
    OR NOT TARGET postrider_store_sqlite OR NOT TARGET postrider_publisher_amqp)
   return()
@@ -12,7 +12,7 @@ function(postrider_bench name)
   postrider_resolve_targets(targets ${arg_DEPENDS})
   target_link_libraries(${name} PRIVATE ${targets})
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}/tests"
-                                             "${PROJECT_SOURCE_DIR}/include")
+                                             "${PROJECT_SOURCE_DIR}/include" "${PROJECT_SOURCE_DIR}/src")
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bench")
 endfunction()
 
@@ -23,9 +23,9 @@ postrider_bench(bench-bare
   DEPENDS postrider_dep_libpq postrider_dep_rabbitmq postrider_dep_json Threads::Threads)
 postrider_bench(bench-writer
   SOURCES writer_main.cpp arguments.hpp
-  DEPENDS postrider_dep_libpq postrider_dep_json Threads::Threads)
+  DEPENDS store_postgres postrider_dep_libpq postrider_dep_json Threads::Threads)
 postrider_bench(bench-drain
-  SOURCES drain_main.cpp arguments.hpp quantile.hpp trouble_log.hpp
+  SOURCES drain_main.cpp timed_drain.hpp timed_drain.cpp arguments.hpp quantile.hpp trouble_log.hpp
   DEPENDS engine store_postgres publisher_memory publisher_amqp postrider_dep_json)
 postrider_bench(bench-trickle
   SOURCES trickle_main.cpp
@@ -58,11 +58,14 @@ postrider_bench(bench
           postrider_dep_json store_sqlite postrider_dep_sqlite3)
 add_dependencies(bench bench-bare bench-writer bench-drain bench-jobs bench-sagas bench-trickle
                  postrider)
+target_compile_options(bench PRIVATE -O0)  # It only starts the others.
 
-if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)
+if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS
+   AND POSTRIDER_HAS_MARIADB)
   postrider_bench(bench-publishers
     SOURCES
       publishers/race.hpp publishers/race_main.cpp
+      publishers/databases.hpp publishers/databases.cpp timed_drain.cpp
       publishers/race_http.cpp
       publishers/race_kafka.cpp
       publishers/race_nats.cpp
@@ -71,9 +74,10 @@ if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRID
     DEPENDS
       # Of a template the linker keeps the first copy, and those of the tests are not optimised: all
       # that is measured stands before them.
+      engine core store_postgres store_mariadb store_sqlite store_common
       publisher_amqp publisher_http publisher_kafka publisher_nats publisher_redis publisher_common
       broker_amqp broker_kafka broker_nats broker_redis broker_common values base
-      test_kafka test_nats test_rabbitmq test_redis
+      test_kafka test_mariadb test_nats test_postgres test_rabbitmq test_redis
       postrider_dep_curl postrider_dep_hiredis postrider_dep_json postrider_dep_libnats
       postrider_dep_rabbitmq)
   add_dependencies(bench bench-publishers)
@@ -86,6 +90,16 @@ if(TARGET benchmark::benchmark)
     SOURCES parts_main.cpp
     DEPENDS core engine store_postgres benchmark::benchmark)
   add_dependencies(bench bench-parts)
+endif()
+
+if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
+  postrider_bench(bench-instructions SOURCES instructions_main.cpp carrier.hpp DEPENDS core engine)
+  string(REGEX MATCH "^[0-9]+" compiler_major "${CMAKE_CXX_COMPILER_VERSION}")
+  add_test(NAME instructions_of_the_core_follow_their_trend
+           COMMAND "${PROJECT_SOURCE_DIR}/scripts/count-instructions" $<TARGET_FILE:bench-instructions>
+                   "${CMAKE_CXX_COMPILER_ID}-${compiler_major}-${CMAKE_SYSTEM_PROCESSOR}")
+  set_tests_properties(instructions_of_the_core_follow_their_trend
+                       PROPERTIES LABELS process TIMEOUT 120 SKIP_RETURN_CODE 77)
 endif()
 
 # A few hundred events and jobs through every program: no speed is asserted.

@@ -11,8 +11,9 @@ namespace postrider::bench {
 /// Reads `events` rows in order, a thousand at a time, touches each field, and marks or deletes
 /// each batch in a transaction of its own. Binary, prepared, one connection. Returns the seconds
 /// from connecting to the last commit; throws what the server refuses, and when there are fewer
-/// rows.
-[[nodiscard]] double read_and_mark(const std::string& conninfo, std::int64_t events, bool deletes);
+/// rows. `mark` is "row", "delete" or "none".
+[[nodiscard]] double read_and_mark(const std::string& conninfo, std::int64_t events,
+                                   const std::string& mark);
 
 /// Receives `events` inserts from the slot and publication `name`, binary, and neither parses nor
 /// confirms them. Returns the seconds from connecting to the last one.

@@ -1,4 +1,4 @@
-// bench-bare read-and-mark --conninfo C --events N [--mark delete]
+// bench-bare read-and-mark --conninfo C --events N [--mark delete|none]
 // bench-bare read-slot --conninfo C --events N --slot S
 // bench-bare jobs --conninfo C --jobs N --connections W --batch B
 // bench-bare publish --port P --queue Q --events N --window W
@@ -10,6 +10,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/allocator.hpp"
 #include "bench/arguments.hpp"
 #include "bench/bare.hpp"
 
@@ -23,7 +24,7 @@ double run(const std::string& what, const Arguments& arguments) {
   }
   const auto events = arguments.number("events", 0);
   if (what == "read-and-mark")
-    return read_and_mark(arguments.text("conninfo"), events, arguments.text("mark") == "delete");
+    return read_and_mark(arguments.text("conninfo"), events, arguments.text("mark", "row"));
   if (what == "read-slot")
     return read_slot(arguments.text("conninfo"), arguments.text("slot"), events);
   if (what == "publish") {
@@ -37,6 +38,7 @@ double run(const std::string& what, const Arguments& arguments) {
 }  // namespace postrider::bench
 
 int main(int count, char** words) {
+  postrider::keep_freed_memory();
   using namespace postrider::bench;
   try {
     const auto seconds = run(count > 1 ? words[1] : "", Arguments(count, words, 2));

@@ -21,10 +21,10 @@ void prepare_read_and_mark(const Connection& connection, bool deletes) {
 
 }  // namespace
 
-double read_and_mark(const std::string& conninfo, std::int64_t events, bool deletes) {
+double read_and_mark(const std::string& conninfo, std::int64_t events, const std::string& mark) {
   const auto begun = std::chrono::steady_clock::now();
   const auto connection = open_session(conninfo);
-  prepare_read_and_mark(connection, deletes);
+  prepare_read_and_mark(connection, mark == "delete");
   std::string position;
   put(position, 0, 8);
   std::uint64_t touched = 0;
@@ -34,7 +34,8 @@ double read_and_mark(const std::string& conninfo, std::int64_t events, bool dele
     const int count = PQntuples(rows.get());
     if (count == 0) throw std::runtime_error("fewer events than expected");
     touched += touch(rows);
-    execute(connection, "mark", {array_of_first_column(rows, bigint_type)}, PGRES_COMMAND_OK);
+    if (mark != "none")
+      execute(connection, "mark", {array_of_first_column(rows, bigint_type)}, PGRES_COMMAND_OK);
     position.assign(PQgetvalue(rows.get(), count - 1, 0), 8);
     done += count;
   }

@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "bench/quantile.hpp"
 #include "bench/rounds.hpp"
 #include "servers/child_process.hpp"
 
@@ -16,10 +17,12 @@ constexpr const char* write_one_event =
 
 class Program {
  public:
-  Program(const std::string& programs, const std::string& store, std::vector<std::string> words) {
-    const auto configuration = folder_.write(
-        "postrider.toml", "store = '" + store + "'\nadmin.listen = 'off'\n" +
-                              "[[routes]]\nname = 'all'\nto = 'file:" + events_ + "'\n");
+  Program(const std::string& programs, const std::string& store, std::vector<std::string> words,
+          const std::string& more_routes = "") {
+    const auto configuration =
+        folder_.write("postrider.toml", "store = '" + store + "'\nadmin.listen = 'off'\n" +
+                                            "[[routes]]\nname = 'all'\nto = 'file:" + events_ +
+                                            "'\n" + more_routes);
     words.insert(words.begin(), programs + "/../bin/postrider");
     words.insert(words.end(), {"--config", configuration});
     process_.emplace(words, testing::Environment{}, folder_.file("log"));
@@ -40,6 +43,20 @@ class Program {
   const std::string events_ = folder_.write("events.jsonl", "");
   std::optional<testing::ChildProcess> process_;
 };
+
+/// A writer of about 100 commits a second, while `goes_on`. Returns how long each took, in ms.
+std::vector<double> commit_times(testing::PostgresSession& session,
+                                 const std::function<bool()>& goes_on) {
+  constexpr int commits_between_looks = 20;
+  std::vector<double> times;
+  do {
+    for (int commit = 0; commit < commits_between_looks; ++commit) {
+      times.push_back(ms_until([&] { return session.rows(write_one_event).empty(); }));
+      std::this_thread::sleep_for(milliseconds(10));
+    }
+  } while (goes_on());
+  return times;
+}
 
 }  // namespace
 
@@ -83,6 +100,35 @@ void Run::measure_start(const std::string& database, const std::string& state) {
   report(start);
   Program status(programs_, url_of(database), {"status"});
   report({"status_" + state, "ms", {{0, status.ms_until_success()}}});
+}
+
+/// One route of two has been away, so that all its events are rows, and comes back.
+void Run::measure_outage() {
+  const auto database = copy_of(backlog_of(sizes_.small));
+  const auto route = "[[routes]]\nname = 'away'\nto = 'file:" + folder_.file("away.jsonl") + "'\n";
+  const auto last = std::to_string(sizes_.small);
+  testing::PostgresSession session(postgres_.conninfo(database));
+  const auto deadline = Deadline::after(std::chrono::minutes(15));
+  const auto while_any = [&](const std::string& rows) {
+    return commit_times(session, [&] {
+      if (deadline.passed()) throw std::runtime_error("the outage is not drained");
+      return !session.rows("SELECT 1 FROM " + rows + " LIMIT 1").empty();
+    });
+  };
+  Program(programs_, url_of(database), {"route", "pause", "away"}, route).ms_until_success();
+  const Program relay(programs_, url_of(database), {"relay", "--loop"}, route);
+  while_any("outbox_unrouted WHERE seq = " + last);
+  session.run("ANALYZE");  // as autovacuum would have, in a day
+  const auto calm_until = Deadline::after(milliseconds(sizes_.writer_ms));
+  const auto calm = commit_times(session, [&] { return !calm_until.passed(); });
+  Program(programs_, url_of(database), {"route", "resume", "away"}, route).ms_until_success();
+  const auto begun = std::chrono::steady_clock::now();
+  const auto busy = while_any("outbox_deliveries WHERE status = 'pending' AND event_seq = " + last);
+  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begun;
+  report({"outage", "events/s", {{0, static_cast<double>(sizes_.small) / took.count()}}});
+  report({"outage_commit", "ms", {{quantile(calm, 0.5), quantile(busy, 0.5)}}});
+  report({"outage_commit_p99", "ms", {{quantile(calm, 0.99), quantile(busy, 0.99)}}});
+  drop(database);
 }
 
 /// Once, and without a copy: ten million events take 7 GB.

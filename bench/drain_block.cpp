@@ -109,6 +109,22 @@ void Run::measure_delete_mark() {
   report(wal);
 }
 
+void Run::measure_cursor_mark() {
+  const std::vector<std::string> relay{"bench-drain", "--mark", "cursor"};
+  Figure speed{"memory_cursor", "events/s", {}};
+  Figure held{"held_snapshot_cursor", "events/s", {}};
+  Figure wal{"wal_bytes_cursor", "bytes/event", {}};
+  for (int pair = 0; pair < sizes_.pairs; ++pair) {
+    const auto bare = drain(sizes_.large, {"bench-bare", "read-and-mark", "--mark", "none"});
+    const auto product = drain(sizes_.large, relay);
+    speed.pairs.push_back({bare.rate, product.rate});
+    held.pairs.push_back({product.rate, drain(sizes_.large, relay, holds_snapshot).rate});
+    wal.pairs.push_back({0, product.wal_bytes});
+  }
+  for (const auto* figure : {&speed, &held, &wal})
+    report(*figure);
+}
+
 void Run::measure_memory() {
   Figure small{"memory_small", "events/s", {}};
   Figure large{"memory_large", "events/s", {}};

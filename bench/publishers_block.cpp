@@ -1,4 +1,4 @@
-// Each publisher beside its bare client library; the rows are those of publishers/race_main.cpp.
+// Each destination beside its bare client library; the rows are those of publishers/race_main.cpp.
 #include <filesystem>
 
 #include "bench/rounds.hpp"
@@ -9,15 +9,13 @@ void Run::measure_publishers() {
   if (!std::filesystem::exists(programs_ + "/bench-publishers")) {
     return say("left out: this build lacks a client library");
   }
-  const auto result = run_program({"bench-publishers", "--events", std::to_string(sizes_.small),
-                                   "--pairs", std::to_string(sizes_.pairs), "--rabbitmq-port",
-                                   std::to_string(rabbitmq_->ports().amqp)});
-  for (const auto& [name, pairs] : result.items()) {
-    Figure figure{"publisher_" + name, "messages/s", {}};
-    for (const auto& pair : pairs)
-      figure.pairs.push_back({pair.at(0), pair.at(1)});
-    report(figure);
-  }
+  const auto database = postgres_.create_database();
+  report_pairs(
+      "messages/s",
+      run_program({"bench-publishers", "--events", std::to_string(sizes_.small), "--pairs",
+                   std::to_string(sizes_.pairs), "--conninfo", postgres_.conninfo(database),
+                   "--rabbitmq-port", std::to_string(rabbitmq_->ports().amqp)}));
+  drop(database);
 }
 
 }  // namespace postrider::bench

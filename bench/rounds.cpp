@@ -88,6 +88,15 @@ void Run::report(const Figure& figure) {
   results_["figures"].push_back(std::move(json));
 }
 
+void Run::report_pairs(const std::string& unit, const nlohmann::json& pairs_by_name) {
+  for (const auto& [name, pairs] : pairs_by_name.items()) {
+    Figure figure{name, unit, {}};
+    for (const auto& pair : pairs)
+      figure.pairs.push_back({pair.at(0), pair.at(1)});
+    report(figure);
+  }
+}
+
 void Run::block(const std::string& name, const std::function<void()>& measure) {
   const auto& only = sizes_.only;
   if (!only.empty() && std::find(only.begin(), only.end(), name) == only.end()) return;
@@ -127,10 +136,12 @@ nlohmann::ordered_json Run::measure(const Keep& keep) {
   block("rabbitmq_large",
         [this] { measure_rabbitmq("rabbitmq_large", sizes_.large, sizes_.large_broker_pairs); });
   block("delete_mark", [this] { measure_delete_mark(); });
+  block("cursor_mark", [this] { measure_cursor_mark(); });
   block("sources", [this] {
     with_logical_wal([this] {
       measure_latency();
-      measure_wal();
+      measure_wal("wal", "row");
+      measure_wal("wal_cursor", "cursor");
     });
   });
   block("steady_state", [this] { measure_steady_state(); });
@@ -138,6 +149,7 @@ nlohmann::ordered_json Run::measure(const Keep& keep) {
     measure_takeover("takeover_killed", SIGKILL);
     measure_takeover("takeover_silent", SIGSTOP);
   });
+  block("outage", [this] { measure_outage(); });
   block("backlog", [this] { measure_backlog(); });
   if (most_resident_mib_ > 0) report({"resident_mib", "MiB", {{0, most_resident_mib_}}});
   keep_(results_);

@@ -35,9 +35,10 @@ struct Sizes {
 
 /// What `Sizes::only` may name, in the order in which they run.
 [[nodiscard]] inline std::vector<std::string> block_names() {
-  return {"writer",      "jobs",           "global_limit", "sagas",          "publishers",
-          "held_writer", "rabbitmq_small", "memory",       "rabbitmq_large", "delete_mark",
-          "sources",     "steady_state",   "takeover",     "backlog"};
+  return {"writer",         "jobs",        "global_limit",   "sagas",
+          "publishers",     "held_writer", "rabbitmq_small", "memory",
+          "rabbitmq_large", "delete_mark", "cursor_mark",    "sources",
+          "steady_state",   "takeover",    "outage",         "backlog"};
 }
 
 inline constexpr const char* holds_snapshot =
@@ -79,6 +80,7 @@ class Run {
   /// Starts a program and reads the JSON line that it prints. Throws when it fails.
   nlohmann::json run_program(const std::vector<std::string>& arguments);
   void report(const Figure& figure);
+  void report_pairs(const std::string& unit, const nlohmann::json& pairs_by_name);
   void say(const std::string& line) const;
 
   // drain_block.cpp
@@ -95,6 +97,7 @@ class Run {
   double drain_to_queue(std::int64_t events);
   void measure_memory();
   void measure_delete_mark();
+  void measure_cursor_mark();
   void measure_held_writer();
   void measure_rabbitmq(const std::string& figure, std::int64_t events, int pairs);
   // sources_block.cpp
@@ -102,13 +105,14 @@ class Run {
   void with_logical_wal(const std::function<void()>& measure);
   void await_free_slots();
   nlohmann::json trickle(const Trickle& plan);
-  void measure_wal();
+  void measure_wal(const std::string& name, const std::string& mark);
   void measure_latency();
   void measure_steady_state();
   // daemon_block.cpp
   [[nodiscard]] std::string url_of(const std::string& database) const;
   void measure_takeover(const std::string& name, int signal);
   void measure_start(const std::string& database, const std::string& state);
+  void measure_outage();
   void measure_backlog();
   // publishers_block.cpp
   void measure_publishers();

@@ -33,8 +33,8 @@ void Run::await_free_slots() {
       [&] { return session.rows("SELECT 1 FROM pg_replication_slots WHERE active").empty(); });
 }
 
-void Run::measure_wal() {
-  Figure wal{"wal", "events/s", {}};
+void Run::measure_wal(const std::string& name, const std::string& mark) {
+  Figure wal{name, "events/s", {}};
   for (int pair = 0; pair < sizes_.pairs; ++pair) {
     const auto database = postgres_.create_database();
     const auto conninfo = postgres_.conninfo(database);
@@ -45,7 +45,8 @@ void Run::measure_wal() {
     // It confirms nothing, so the relay finds the slot as it was.
     const auto bare = drain_in(database, sizes_.small, {"bench-bare", "read-slot", "--slot", slot});
     await_free_slots();
-    const auto product = drain_in(database, sizes_.small, {"bench-drain", "--source", "wal"});
+    const auto product =
+        drain_in(database, sizes_.small, {"bench-drain", "--source", "wal", "--mark", mark});
     wal.pairs.push_back({bare.rate, product.rate});
     await_free_slots();
     drop(database);

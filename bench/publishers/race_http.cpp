@@ -1,5 +1,6 @@
 #include <map>
 #include <memory>
+#include <optional>
 
 #include <curl/curl.h>
 
@@ -69,25 +70,22 @@ class BareClient {
   std::map<CURL*, curl_slist*> headers_;
 };
 
-double post_bare(std::size_t messages) {
-  const testing::HttpEndpoint endpoint;
-  return seconds_of([&] { BareClient(endpoint.url(), messages).run(); });
-}
-
-double post_by_publisher(std::size_t messages) {
-  const testing::HttpEndpoint endpoint;
-  HttpOptions options;
-  options.url = endpoint.url();
-  options.plain_http = true;
-  options.allow = {"127.0.0.1"};
-  options.connections = connections;
-  return seconds_of(messages, *make_http_publisher(options));
-}
-
 }  // namespace
 
-Rates race_http(const Arguments& arguments) {
-  return alternate(arguments, post_bare, post_by_publisher);
+void race_http(const Arguments& /*arguments*/, const Race& race) {
+  std::optional<testing::HttpEndpoint> endpoint(std::in_place);
+  const auto publisher = [&] {
+    HttpOptions options;
+    options.url = endpoint->url();
+    options.plain_http = true;
+    options.allow = {"127.0.0.1"};
+    options.connections = connections;
+    return make_http_publisher(options);
+  };
+  race({.bare = [&](std::size_t messages) { BareClient(endpoint->url(), messages).run(); },
+        .publisher = publisher,
+        .clear = [&](std::size_t) { endpoint.emplace(); },
+        .divisor = 5});
 }
 
 }  // namespace postrider::bench

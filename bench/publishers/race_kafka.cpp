@@ -56,7 +56,7 @@ void send_to_kafka(const std::string& servers, const std::string& name, std::siz
 
 }  // namespace
 
-Rates race_kafka(const Arguments& arguments) {
+void race_kafka(const Arguments& /*arguments*/, const Race& race) {
   if (const auto why = testing::why_no_kafka(); !why.empty()) throw std::runtime_error(why);
   testing::KafkaBroker broker;
   for (const auto* const topic : {"bare", "product"})
@@ -65,12 +65,8 @@ Rates race_kafka(const Arguments& arguments) {
   options.cluster.url = "kafka://" + broker.servers();
   options.cluster.connect_timeout = milliseconds(testing::kafka_patience_ms);
   options.topic = "product";
-  const auto bare = [&](std::size_t messages) {
-    return seconds_of([&] { send_to_kafka(broker.servers(), "bare", messages); });
-  };
-  return alternate(arguments, bare, [&](std::size_t messages) {
-    return seconds_of(messages, *make_kafka_publisher(options));
-  });
+  race({.bare = [&](std::size_t messages) { send_to_kafka(broker.servers(), "bare", messages); },
+        .publisher = [&] { return make_kafka_publisher(options); }});
 }
 
 }  // namespace postrider::bench

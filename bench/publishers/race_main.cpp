@@ -1,6 +1,6 @@
-// bench-publishers --events N --pairs K --rabbitmq-port P [--only DESTINATION]
+// bench-publishers --events N --pairs K --conninfo C --rabbitmq-port P [--only DESTINATION]
 //
-// Prints {"nats": [[bare, product], …], …}.
+// Prints messages per second: {"publisher_nats": [[bare, product], …], "cursor_nats": …}.
 #include <algorithm>
 #include <iostream>
 #include <map>
@@ -9,16 +9,16 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/allocator.hpp"
+#include "bench/publishers/databases.hpp"
 #include "bench/publishers/race.hpp"
 
 namespace postrider::bench {
 namespace {
 
-constexpr std::size_t aggregates = 50'000;
-constexpr std::size_t heat_messages = 25'000;
 constexpr milliseconds patience{60'000};
 
-const std::map<std::string, Rates (*)(const Arguments&)> races{
+const std::map<std::string, void (*)(const Arguments&, const Race&)> races{
     {"http", race_http},         {"kafka", race_kafka}, {"nats", race_nats},
     {"rabbitmq", race_rabbitmq}, {"redis", race_redis},
 };
@@ -56,6 +56,68 @@ void send_all(std::span<const Message> left, Publisher& publisher) {
   }
 }
 
+double seconds_of(const std::function<void()>& send) {
+  const auto begun = std::chrono::steady_clock::now();
+  send();
+  return std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
+}
+
+double feed_from_memory(std::size_t messages, std::unique_ptr<Publisher> publisher) {
+  std::vector<Message> all;
+  for (std::size_t number = 1; number <= messages; ++number)
+    all.push_back(message_of(number));
+  return seconds_of([&] { send_all(all, *publisher); });
+}
+
+class Races {
+ public:
+  explicit Races(const Arguments& arguments)
+      : events_(static_cast<std::size_t>(arguments.number("events", 1))),
+        pairs_(arguments.number("pairs", 1)),
+        databases_(arguments.text("conninfo")) {}
+
+  void measure(const std::string& destination, const Track& track) {
+    const auto messages = std::max<std::size_t>(events_ / 2 / track.divisor, 1);
+    (void)heat(track, cursor_, messages);  // warms the server up
+    for (std::int64_t pair = 0; pair < pairs_; ++pair)
+      compare(destination, track, messages);
+    const auto few = std::max<std::size_t>(events_ / 10, 1);
+    for (const auto& [name, feed] : others_)
+      rates_[name + "_" + destination].push_back(
+          {0, static_cast<double>(few) / heat(track, feed, few)});
+  }
+
+  [[nodiscard]] const nlohmann::json& rates() const { return rates_; }
+
+ private:
+  /// Seconds; without a feed, those of the bare client.
+  static double heat(const Track& track, const Feed& feed, std::size_t messages) {
+    const auto seconds =
+        feed ? feed(messages, track.publisher()) : seconds_of([&] { track.bare(messages); });
+    track.clear(messages);
+    return seconds;
+  }
+
+  /// In heats A B C C B A, so that a drift of the machine falls on all sides.
+  void compare(const std::string& destination, const Track& track, std::size_t messages) {
+    const std::map<std::string, Feed> sides{
+        {"publisher", feed_from_memory}, {"bare", {}}, {"cursor", cursor_}};
+    std::map<std::string, double> seconds;
+    for (const auto* side : {"publisher", "bare", "cursor", "cursor", "bare", "publisher"})
+      seconds[side] += heat(track, sides.at(side), messages);
+    const auto sent = static_cast<double>(2 * messages);
+    for (const std::string side : {"publisher", "cursor"})
+      rates_[side + "_" + destination].push_back({sent / seconds["bare"], sent / seconds[side]});
+  }
+
+  const std::size_t events_;
+  const std::int64_t pairs_;
+  Databases databases_;
+  const Feed cursor_ = databases_.cursor_feed();
+  const std::map<std::string, Feed> others_ = databases_.other_feeds();
+  nlohmann::json rates_;
+};
+
 }  // namespace
 
 std::array<std::pair<const char*, std::string>, 6> bare_headers(std::size_t number) {
@@ -67,53 +129,19 @@ std::array<std::pair<const char*, std::string>, 6> bare_headers(std::size_t numb
            {"content-type", "application/json"}}};
 }
 
-Rates alternate(const Arguments& arguments, const Side& bare, const Side& product) {
-  const auto events = static_cast<std::size_t>(arguments.number("events", 1));
-  const auto heats = std::max<std::size_t>(1, events / heat_messages);
-  const auto messages = events / heats;
-  const auto run_pair = [&] {
-    double bare_seconds = 0;
-    double product_seconds = 0;
-    for (std::size_t heat = 0; heat < heats; ++heat) {
-      if (heat % 2 == 0) bare_seconds += bare(messages);
-      product_seconds += product(messages);
-      if (heat % 2 == 1) bare_seconds += bare(messages);
-    }
-    const auto sent = static_cast<double>(heats * messages);
-    return std::pair(sent / bare_seconds, sent / product_seconds);
-  };
-  bare(2 * messages);
-  product(2 * messages);
-  Rates rates(static_cast<std::size_t>(arguments.number("pairs", 1)));
-  std::ranges::generate(rates, run_pair);
-  return rates;
-}
-
-double seconds_of(const std::function<void()>& send) {
-  const auto begun = std::chrono::steady_clock::now();
-  send();
-  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begun;
-  return took.count();
-}
-
-double seconds_of(std::size_t messages, Publisher& publisher) {
-  std::vector<Message> all;
-  for (std::size_t number = 1; number <= messages; ++number)
-    all.push_back(message_of(number));
-  return seconds_of([&] { send_all(all, publisher); });
-}
-
 }  // namespace postrider::bench
 
 int main(int count, char** words) {
+  postrider::keep_freed_memory();
   using namespace postrider::bench;
   try {
     const Arguments arguments(count, words);
-    nlohmann::json result;
+    Races all(arguments);
     for (const auto& [name, race] : races) {
-      if (arguments.text("only", name) == name) result[name] = race(arguments);
+      if (arguments.text("only", name) != name) continue;
+      race(arguments, std::bind_front(&Races::measure, &all, name));
     }
-    std::cout << result << "\n";
+    std::cout << all.rates() << "\n";
     return 0;
   } catch (const std::exception& failure) {
     std::cout << failure.what() << "\n";

@@ -48,29 +48,23 @@ void send_to_nats(const std::string& url, std::size_t messages) {
 
 }  // namespace
 
-Rates race_nats(const Arguments& arguments) {
+void race_nats(const Arguments& /*arguments*/, const Race& race) {
   const testing::NatsServer server;
-  const auto into_fresh_stream = [&](const Side& side) {
-    return [&server, side](std::size_t messages) {
-      server.add_stream("account");
-      const auto seconds = side(messages);
-      const auto state = server.api("STREAM.INFO.account");
-      if (state.find("\"messages\":" + std::to_string(messages)) == std::string::npos) {
-        throw std::runtime_error("the stream lacks messages: " + state);
-      }
-      server.api("STREAM.DELETE.account");
-      return seconds;
-    };
+  server.add_stream("account");
+  const auto clear = [&](std::size_t messages) {
+    const auto state = server.api("STREAM.INFO.account");
+    if (state.find("\"messages\":" + std::to_string(messages)) == std::string::npos) {
+      throw std::runtime_error("the stream lacks messages: " + state);
+    }
+    server.api("STREAM.DELETE.account");
+    server.add_stream("account");
   };
   NatsOptions options;
   options.url = server.url();
-  const auto bare = [&](std::size_t messages) {
-    return seconds_of([&] { send_to_nats(server.url(), messages); });
-  };
-  const auto product = [&](std::size_t messages) {
-    return seconds_of(messages, *make_nats_publisher(options));
-  };
-  return alternate(arguments, into_fresh_stream(bare), into_fresh_stream(product));
+  race({.bare = [&](std::size_t messages) { send_to_nats(server.url(), messages); },
+        .publisher = [&] { return make_nats_publisher(options); },
+        .clear = clear,
+        .divisor = 2});
 }
 
 }  // namespace postrider::bench

@@ -6,27 +6,24 @@
 
 namespace postrider::bench {
 
-Rates race_rabbitmq(const Arguments& arguments) {
+void race_rabbitmq(const Arguments& arguments, const Race& race) {
   const auto port = static_cast<int>(arguments.number("rabbitmq-port", 0));
   AmqpOptions options;
   options.url = "amqp://127.0.0.1:" + std::to_string(port);
   options.routing_key = "race";
-  const auto into_fresh_queue = [port](const Side& side) {
-    return [port, side](std::size_t messages) {
-      testing::RabbitmqSession(port).declare_queue("race", {{"x-queue-type", "quorum"}});
-      const auto seconds = side(messages);
-      testing::RabbitmqSession(port).delete_queue("race");
-      return seconds;
-    };
+  const auto clear = [port](std::size_t /*messages*/) {
+    testing::RabbitmqSession session(port);
+    session.delete_queue("race");
+    session.declare_queue("race", {{"x-queue-type", "quorum"}});
   };
-  const auto bare = [&](std::size_t messages) {
-    return seconds_of(
-        [&] { (void)publish(port, "race", static_cast<std::int64_t>(messages), window); });
+  const auto bare = [port](std::size_t messages) {
+    (void)publish(port, "race", static_cast<std::int64_t>(messages), window);
   };
-  const auto product = [&](std::size_t messages) {
-    return seconds_of(messages, *make_amqp_publisher(options));
-  };
-  return alternate(arguments, into_fresh_queue(bare), into_fresh_queue(product));
+  clear(0);
+  race({.bare = bare,
+        .publisher = [&] { return make_amqp_publisher(options); },
+        .clear = clear,
+        .divisor = 4});
 }
 
 }  // namespace postrider::bench

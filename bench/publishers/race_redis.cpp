@@ -40,20 +40,18 @@ void send_to_redis(int port, std::size_t messages) {
 
 }  // namespace
 
-Rates race_redis(const Arguments& arguments) {
+void race_redis(const Arguments& /*arguments*/, const Race& race) {
   // A rewrite of the log would fall into one side only.
   const testing::RedisServer server("auto-aof-rewrite-percentage 0");
   RedisOptions options;
   options.url = server.url();
   options.create_stream = true;
-  const auto bare = [&](std::size_t messages) {
-    server.call({"DEL", "events"});
-    return seconds_of([&] { send_to_redis(server.port(), messages); });
-  };
-  return alternate(arguments, bare, [&](std::size_t messages) {
-    server.call({"DEL", "events"});
-    return seconds_of(messages, *make_redis_publisher(options));
-  });
+  race({.bare = [&](std::size_t messages) { send_to_redis(server.port(), messages); },
+        .publisher = [&] { return make_redis_publisher(options); },
+        .clear =
+            [&](std::size_t) {
+              server.call({"DEL", "events"});
+            }});
 }
 
 }  // namespace postrider::bench

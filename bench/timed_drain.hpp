@@ -1,0 +1,25 @@
+#pragma once
+/// \file
+/// A relay with default options that loops until a backlog is settled, and a watch beside it.
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+
+#include <postrider/event_source.hpp>
+#include <postrider/publisher.hpp>
+
+namespace postrider::bench {
+
+struct DrainTimes {
+  double seconds = 0;       ///< from before the first connection to the commit of the last settle
+  double tail_seconds = 0;  ///< of the last tenth
+  double idle_look_ms = 0;  ///< the median of claims that find nothing afterwards
+};
+
+/// Calls `on_settled` after each settle. Throws unless all `events` are delivered at once.
+[[nodiscard]] DrainTimes timed_drain(
+    RelayStore source, std::unique_ptr<Publisher> publisher, std::size_t events,
+    std::function<void()> on_settled = [] {});
+
+}  // namespace postrider::bench
