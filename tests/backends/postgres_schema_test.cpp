@@ -346,6 +346,25 @@ TEST(PostgresSchema, A_look_for_due_deliveries_passes_no_job) {
 
 // A plan that does not know how small a slice is joins whole tables: measured, 400,000 events were
 // read for each slice.
+TEST(PostgresSchema, After_an_outage_relays_read_indexes_that_completed_deliveries_leave) {
+  POSTRIDER_NEEDS_POSTGRES();
+  PostgresDatabase database;
+  const auto session = database.open_session();
+  session->run(R"(
+      INSERT INTO outbox_events (type, routed_at) SELECT 't', now() FROM generate_series(1, 20000);
+      INSERT INTO outbox_deliveries (id, event_seq, event_id, slot, route, ordering_key, status,
+                                     retry_delays, timeout_ms, on_failed, available_at)
+        SELECT id, seq, id, slot, 'out', seq % 5000, 'pending', '[]', 0, 'halt', now()
+        FROM outbox_events;
+      ANALYZE; SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off)");
+  session->run("PREPARE due AS " + without_names(sql::store_postgres::deliveries_due));
+
+  EXPECT_THAT(session->rows("EXPLAIN EXECUTE due (NULL, '\\xff', 8, '{out}', 100, 1000, true)"),
+              ::testing::Contains(HasSubstr("using outbox_deliveries_open_idx")));
+  EXPECT_THAT(session->rows("EXPLAIN " + without_names(sql::store_postgres::heads_exist)),
+              ::testing::Contains(HasSubstr("using outbox_deliveries_waiting_heads_idx")));
+}
+
 TEST(PostgresSchema, A_slice_of_a_purge_reads_its_own_rows_only) {
   POSTRIDER_NEEDS_POSTGRES();
   PostgresDatabase database;

@@ -57,7 +57,7 @@ ALTER TABLE {schema}{prefix}outbox_deliveries
 DROP INDEX {schema}{prefix}outbox_deliveries_open_idx;
 
 CREATE INDEX {prefix}outbox_deliveries_open_idx
-  ON {schema}{prefix}outbox_deliveries (event_seq)
+  ON {schema}{prefix}outbox_deliveries (event_seq, slot, route)
   WHERE current AND status IN ('pending', 'dispatched') AND kind = 'publish';
 
 DROP INDEX {schema}{prefix}outbox_deliveries_due_idx;

@@ -124,6 +124,9 @@ WHERE id = ANY ($1::uuid[])
 -- over rows that are due. Only for rows of a global order whose reader does not own all partitions
 -- is the whole queue looked at.
 --
+-- `slot` changes no order, but only the index of open rows has it. After an outage, when statistics
+-- say that all rows are open, the planner would take a unique index and walk over completed ones.
+--
 -- The first row is the time. $1 time, $2 partitions as bits, $3 their number, $4 routes, $5 rows,
 -- $6 bytes, $7 whether all partitions are asked for.
 -- Only here: works on sets; SQLite goes row by row.
@@ -174,7 +177,7 @@ due AS (
               AND h.route = d.route
               AND h.event_seq < d.event_seq
               AND get_bit($2::bytea, (h.slot % $3::integer)::bigint) = 0))))
-  ORDER BY d.event_seq, d.route
+  ORDER BY d.event_seq, d.slot, d.route
   LIMIT $5::integer),
 weighed AS (
   SELECT

@@ -3,20 +3,23 @@
 
 -- name: heads_exist
 -- Whether any delivery with a key blocks: mostly none does, and nothing more is asked then.
+-- Not by EXISTS: after an outage the planner would expect a hit at once in any index.
 -- Only here: one query answers for a whole batch; SQLite looks key by key.
 SELECT
-  EXISTS (
-    SELECT 1
-    FROM {schema}{prefix}outbox_deliveries AS d
-    WHERE d.current
-      AND d.status = 'pending'
-      AND d.ordering_key IS NOT NULL)
-  OR EXISTS (
-    SELECT 1
-    FROM {schema}{prefix}outbox_deliveries AS d
-    WHERE d.current
-      AND d.ordering_key IS NOT NULL
-      AND (d.status = 'dispatched' OR (d.status = 'failed' AND d.on_failed = 'halt')));
+  coalesce(
+    (
+      SELECT min(d.ordering_key)
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.current
+        AND d.status = 'pending'
+        AND d.ordering_key IS NOT NULL),
+    (
+      SELECT min(d.ordering_key)
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.current
+        AND d.ordering_key IS NOT NULL
+        AND (d.status = 'dispatched' OR (d.status = 'failed' AND d.on_failed = 'halt'))))
+  IS NOT NULL;
 
 -- name: heads_list
 -- Of these keys, the (route, key) pairs with a blocking delivery. Both indexes, once per key; a key
