@@ -1,5 +1,6 @@
 #pragma once
-/// \file What the relay world takes as one atomic call of the store, statement by statement on the
+/// \file
+/// What the relay world takes as one atomic call of the store, statement by statement on the
 /// model of PostgreSQL: the insert trigger, reading by position and in-flight list, the takeover
 /// and the fenced settle with row and cursor mark (ADR 0001 to 0003, 0042). The read mark is moved
 /// by the store's own code; the statements are a model of those in src/store/postgres/sql.
