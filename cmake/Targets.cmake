@@ -92,11 +92,10 @@ function(postrider_library name)
 
   postrider_resolve_targets(public_targets ${arg_DEPENDS})
   postrider_resolve_targets(private_targets ${arg_PRIVATE_DEPENDS})
-  postrider_split_header_only(private_targets header_only ${private_targets})
-  target_link_libraries(${target} PUBLIC ${public_targets} PRIVATE ${private_targets})
-  if(header_only)
-    target_link_libraries(${target} PRIVATE "$<BUILD_INTERFACE:${header_only}>")
-  endif()
+  postrider_split_header_only(public_targets public_headers ${public_targets})
+  postrider_split_header_only(private_targets private_headers ${private_targets})
+  target_link_libraries(${target} PUBLIC ${public_targets} "$<BUILD_INTERFACE:${public_headers}>"
+                                  PRIVATE ${private_targets} "$<BUILD_INTERFACE:${private_headers}>")
   # For Package.cmake, which tells applications what to link.
   set_property(TARGET ${target} PROPERTY POSTRIDER_LINKS ${public_targets} ${private_targets})
 endfunction()

@@ -122,7 +122,9 @@ struct OpenHead {
 struct ClaimedBatch {
   std::vector<ClaimedEvent> events;  ///< by seq
   ReadMark mark;                     ///< after these events
-  bool more = false;                 ///< a limit cut the batch: another claim finds something
+  /// A limit cut the batch: claim again at once. It may be empty then, when all that a store looks
+  /// at in one call was routed or of other partitions; the mark has moved over that.
+  bool more = false;
   /// Of the events' aggregate keys and the global key: those with a blocking delivery, in the same
   /// snapshot or a later one. Blocking are held-back rows in the sense of `Store`, see there.
   std::vector<OpenHead> open_heads;

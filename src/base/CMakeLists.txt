@@ -12,6 +12,7 @@ postrider_library(base
     digest.hpp digest.cpp
     http_fields.hpp http_fields.cpp
     http_url.hpp http_url.cpp
+    id_table.hpp
     ids.cpp
     mutex.hpp
     random.cpp

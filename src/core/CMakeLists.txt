@@ -40,4 +40,4 @@ postrider_library(core
     worker_core_plan.cpp
     worker_core_tickets.cpp
     worker_steps.hpp
-  DEPENDS base values schedule)
+  DEPENDS base values schedule postrider_dep_boost)

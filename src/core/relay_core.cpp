@@ -59,6 +59,7 @@ void RelayCore::on(input::Begin& begin) {
   wants_ = {true, wants_.held, true, true};
   claim_at_ = now_;
   due_at_ = now_;
+  mark_overdue_at_ = now_ + most_mark_interval;
   more_events_ = true;
   more_due_ = true;
 }
@@ -297,6 +298,7 @@ void RelayCore::on_committed(const SettleDraft& draft, const SettleResult& resul
   if (draft.mark) {
     reading_.on_stored(*draft.mark);
     mark_stored_at_ = now_;
+    mark_overdue_at_ = now_ + most_mark_interval;
   }
   crash_watch_.on_stored(draft.suspicions);
   tell_of_suspicion();
@@ -346,9 +348,9 @@ void RelayCore::on(input::Abandon&) {
 
 // A defect, no outage: the pass ends with it, and what was in flight stays in the table.
 void RelayCore::on(input::PublisherFailed& failed) {
-  std::erase_if(attempts_, [&](const auto& attempt) {
-    return items_.at(attempt.second).route == failed.route;
-  });
+  for (const auto attempt : attempts_.ids()) {
+    if (items_.at(attempts_.at(attempt)).route == failed.route) attempts_.erase(attempt);
+  }
   std::erase_if(orphans_, [&](const auto& orphan) { return orphan.second == failed.route; });
   routes_[failed.route].in_flight = 0;
   error_ = std::move(failed.error);

@@ -16,7 +16,7 @@
 /// route there is no item: the row is part of the entry from the start, and a worker takes it up.
 ///
 /// Memory is bounded: at most `batch` events and `batch` due deliveries are read ahead of the last
-/// settle in a pass, twice that in continuous mode.
+/// settle in a pass, three times that in continuous mode.
 
 #include <cstddef>
 #include <cstdint>
@@ -36,6 +36,7 @@
 #include <postrider/relay_values.hpp>
 #include <postrider/route.hpp>
 
+#include "base/id_table.hpp"
 #include "core/circuit.hpp"
 #include "core/crash_watch.hpp"
 #include "core/job_route.hpp"
@@ -86,6 +87,8 @@ class RelayCore {
   static constexpr milliseconds settle_delay{25};
   /// How often the position is stored while events flow.
   static constexpr milliseconds mark_interval{1000};
+  /// After this time it does not wait for claims and settles any more.
+  static constexpr milliseconds most_mark_interval{2000};
   /// A foreign lease that is about to end is not asked for more often than this.
   static constexpr milliseconds least_lease_wait{20};
 
@@ -96,7 +99,7 @@ class RelayCore {
     Reading::BatchNumber batch = 0;
     std::optional<DeliveryId> held_row;  // it was held; then it is in no batch
     bool stays_unrouted = false;         // it becomes held
-    std::vector<ItemId> undecided;
+    FewItems undecided;
     std::vector<NewDelivery> rows;  // to be stored when all is decided
     bool has_jobs = false;          // among the rows: workers wait for them
     std::vector<ItemId>
@@ -116,10 +119,10 @@ class RelayCore {
     Partition partition;
     std::size_t route = 0;
     std::optional<std::string> key;
-    std::optional<EntryId> entry;         // of a delivery that has no row yet
-    std::shared_ptr<const Delivery> row;  // of one that has; large, and most have none
-    std::optional<RowInstead> row_instead;
-    bool queued = false;  // it stands in its route's queue
+    std::optional<EntryId> entry;                   // of a delivery that has no row yet
+    std::shared_ptr<const Delivery> row;            // of one that has; large, and most have none
+    std::shared_ptr<const RowInstead> row_instead;  // the same
+    bool queued = false;                            // it stands in its route's queue
     int attempts = 0;
     bool ambiguous = false;
     bool maybe_duplicate = false;      // it was ambiguous already when its last attempt left
@@ -208,6 +211,7 @@ class RelayCore {
   void tell_of_dropped_hooks(const Entry& entry, const NewDelivery& row);
   void add_job(EntryId id, const RouteState& state, const ClaimedEvent& claimed);
   void take_unrouted(EntryId id);
+  [[nodiscard]] static std::shared_ptr<const RowInstead> instead(RowInstead reason);
   void enter_queue(ItemId id, const ClaimedEvent& claimed, const OpenHeads& open_heads);
   void take_delivery(DueDelivery& due);
   [[nodiscard]] bool any_route_matches(std::string_view type) const;
@@ -217,7 +221,6 @@ class RelayCore {
   std::optional<ItemId> drop_item(ItemId id);
   void forget_rows_not_in_flight();
   void forget_unsettled();
-  [[nodiscard]] std::vector<ItemId> items_of(Partition partition) const;
   [[nodiscard]] bool is_in_doubt(ItemId id) const;
 
   // --- relay_core_outcomes.cpp: from an outcome to what is written
@@ -243,7 +246,7 @@ class RelayCore {
   [[nodiscard]] bool is_undecided(const Item& item, ItemId id) const;
   void leave_entry(EntryId id, ItemId item);
   void complete_entries();
-  void complete_entry(Entry entry);
+  void complete_entry(Entry& entry);
   void erase_item(ItemId id);
   void record_sent(const Item& item);
   void record_error(const Item& item, const Outcome& outcome);
@@ -300,6 +303,7 @@ class RelayCore {
   bool ask_claim();
   bool ask_claim_in_turn();
   bool ask_mark();
+  bool ask_overdue_mark();
   void give_settle();
   void ask_purge();
   void finish_if_done();
@@ -337,9 +341,9 @@ class RelayCore {
   IdGenerator* ids_;
 
   std::vector<RouteState> routes_;
-  std::unordered_map<ItemId, Item> items_;              // never iterated in its own order
-  std::unordered_map<EntryId, Entry> entries_;          // nothing depends on its order
-  std::unordered_map<AttemptId, ItemId> attempts_;      // in flight
+  IdTable<ItemId, Item> items_;
+  IdTable<EntryId, Entry> entries_;
+  IdTable<AttemptId, ItemId> attempts_;                 // in flight
   std::unordered_map<AttemptId, std::size_t> orphans_;  // in flight, their items forgotten: routes
   std::unordered_map<DeliveryId, ItemId> rows_in_memory_;
   std::deque<EntryId> complete_;                            // everything of them is decided
@@ -375,6 +379,7 @@ class RelayCore {
   // event at a time is, and not a batch for each try.
   bool settle_in_question_ = false;
   std::optional<Instant> mark_stored_at_;
+  Instant mark_overdue_at_{};
 
   PurgePlan purge_;
   // Whether the last look at each was cut by a limit; what has not been looked at yet may be long.

@@ -92,9 +92,9 @@ std::optional<ItemId> RelayCore::ready_suspect() const {
 }
 
 bool RelayCore::may_go_alone(ItemId id) const {
-  const auto item = items_.find(id);
-  if (item == items_.end()) return false;
-  const auto& state = routes_[item->second.route];
+  const auto* const item = items_.find(id);
+  if (item == nullptr) return false;
+  const auto& state = routes_[item->route];
   return state.queue.is_ready(id) && may_send(state);
 }
 
@@ -126,7 +126,10 @@ void RelayCore::follow_round() {
   if (crash_watch_.calm() || stopping_ || error_) return;
   if (!round_until_) {
     // At full speed reading never ends while there is a backlog; one look is the round then.
-    const bool looking = crash_watch_.alone() ? is_looking() : is_reading() || held_is_wanted();
+    // A look that has only passed over history is none.
+    const bool found_none = more_events_ && entries_.empty() && draft_.empty();
+    const bool looking =
+        crash_watch_.alone() || found_none ? is_looking() : is_reading() || held_is_wanted();
     if (wants_.due || wants_.claim || looking) return;
     round_until_ = last_item_;
     round_open_ = items_.size();

@@ -69,7 +69,7 @@ std::optional<std::size_t> RelayCore::route_by_name(const std::string& name) con
 void RelayCore::take_event(ClaimedEvent& claimed, Reading::BatchNumber batch,
                            std::optional<DeliveryId> held_row, const OpenHeads& open_heads) {
   const EntryId id = ++last_entry_;
-  auto& entry = entries_[id];
+  auto& entry = entries_.add(id);
   entry.event = claimed.event;
   entry.partition = claimed.partition;
   entry.batch = batch;
@@ -126,7 +126,7 @@ void RelayCore::tell_of_dropped_hooks(const Entry& entry, const NewDelivery& row
 }
 
 ItemId RelayCore::add_item(EntryId id, const Entry& entry, std::size_t route) {
-  auto& item = items_[++last_item_];
+  auto& item = items_.add(++last_item_);
   item.event = entry.event;
   item.partition = entry.partition;
   item.route = route;
@@ -158,15 +158,19 @@ void RelayCore::take_unrouted(EntryId id) {
   complete_.push_back(id);
 }
 
+std::shared_ptr<const RelayCore::RowInstead> RelayCore::instead(RowInstead reason) {
+  return std::make_shared<const RowInstead>(std::move(reason));
+}
+
 void RelayCore::enter_queue(ItemId id, const ClaimedEvent& claimed, const OpenHeads& open_heads) {
   auto& item = items_.at(id);
   auto& state = routes_[item.route];
   if (!claimed.malformed.empty()) {
-    item.row_instead = RowInstead{Outcome::rejected(undecodable, claimed.malformed), {}};
+    item.row_instead = instead({Outcome::rejected(undecodable, claimed.malformed), {}});
   } else if (crash_watch_.blames(item.partition, item.event->seq)) {
-    item.row_instead = RowInstead{std::nullopt, {}, true};
+    item.row_instead = instead({std::nullopt, {}, true});
   } else if (claimed.delay) {
-    item.row_instead = RowInstead{std::nullopt, *claimed.delay};
+    item.row_instead = instead({std::nullopt, *claimed.delay});
   }
   if (contains(open_heads, state.route.name, item.key)) state.queue.block(*item.key);
   item.queued = true;
@@ -194,39 +198,29 @@ void RelayCore::take_delivery(DueDelivery& due) {
   rows_in_memory_.emplace(item.row->id, id);
   ++state.rows;
   if (!due.malformed.empty()) {
-    item.row_instead = RowInstead{Outcome::rejected(undecodable, due.malformed), {}};
+    item.row_instead = instead({Outcome::rejected(undecodable, due.malformed), {}});
   } else if (crash_watch_.blames(item.partition, item.event->seq)) {
-    item.row_instead = RowInstead{std::nullopt, {}, true};
+    item.row_instead = instead({std::nullopt, {}, true});
   } else if (due.overdue) {
     item.row_instead =
-        RowInstead{Outcome::unknown("timed_out", "no result before the deadline"), {}};
+        instead({Outcome::unknown("timed_out", "no result before the deadline"), {}});
   }
   item.queued = true;
   state.queue.push(id, item.key);
-  items_.emplace(id, std::move(item));
-}
-
-std::vector<ItemId> RelayCore::items_of(Partition partition) const {
-  std::vector<ItemId> found;
-  for (const auto& [id, item] : items_) {
-    if (item.partition == partition) found.push_back(id);
-  }
-  std::sort(found.begin(), found.end());  // the map's own order is chance
-  return found;
+  items_.add(id, std::move(item));
 }
 
 // Whatever is in flight there may still arrive; its outcome is that of an orphan.
 void RelayCore::drop_partition(Partition partition) {
-  for (const auto id : items_of(partition))
-    drop_item(id);
-  for (auto entry = entries_.begin(); entry != entries_.end();) {
-    if (entry->second.partition != partition) {
-      ++entry;
-      continue;
-    }
-    if (!entry->second.held_row) reading_.on_settled(entry->second.batch);
-    std::erase(complete_, entry->first);
-    entry = entries_.erase(entry);
+  for (const auto id : items_.ids()) {
+    if (items_.at(id).partition == partition) drop_item(id);
+  }
+  for (const auto id : entries_.ids()) {
+    const auto& entry = entries_.at(id);
+    if (entry.partition != partition) continue;
+    if (!entry.held_row) reading_.on_settled(entry.batch);
+    std::erase(complete_, id);
+    entries_.erase(id);
   }
   drop_from(draft_, partition);
   if (settling_) drop_from(*settling_, partition);
@@ -282,9 +276,8 @@ bool RelayCore::is_in_doubt(ItemId id) const {
 }
 
 void RelayCore::forget_unsettled() {
-  const bool held_in_memory = std::any_of(entries_.begin(), entries_.end(), [](const auto& entry) {
-    return entry.second.held_row.has_value();
-  });
+  const bool held_in_memory = std::ranges::any_of(
+      entries_.ids(), [&](EntryId id) { return entries_.at(id).held_row.has_value(); });
   // An error may have cut the reading of held events short, or cost the settle that released them.
   if (held_in_memory || error_ || !draft_.released.empty()) {
     wants_.held = true;
@@ -297,8 +290,8 @@ void RelayCore::forget_unsettled() {
     state.rows = 0;
     state.lost_connection = false;
   }
-  for (const auto& [attempt, item] : attempts_)
-    orphans_.emplace(attempt, items_.at(item).route);
+  for (const auto attempt : attempts_.ids())
+    orphans_.emplace(attempt, items_.at(attempts_.at(attempt)).route);
   attempts_.clear();
   items_.clear();
   entries_.clear();

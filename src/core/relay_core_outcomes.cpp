@@ -16,13 +16,10 @@ bool blocks(DeliveryStatus status, OnFailed on_failed) {
 }  // namespace
 
 void RelayCore::on_outcome(MessageOutcome& arrived) {
-  const auto attempt = attempts_.find(arrived.attempt);
-  if (attempt == attempts_.end()) {
-    on_orphan(arrived);
-    return;
-  }
-  const ItemId id = attempt->second;
-  attempts_.erase(attempt);
+  const auto* const attempted = attempts_.find(arrived.attempt);
+  if (attempted == nullptr) return on_orphan(arrived);
+  const ItemId id = *attempted;
+  attempts_.erase(arrived.attempt);
   auto& item = items_.at(id);
   item.attempt.reset();
   --routes_[item.route].in_flight;
@@ -337,7 +334,7 @@ bool RelayCore::is_undecided(const Item& item, ItemId id) const {
 
 void RelayCore::leave_entry(EntryId id, ItemId item) {
   auto& entry = entries_.at(id);
-  std::erase(entry.undecided, item);
+  erase(entry.undecided, item);
   if (entry.undecided.empty()) {
     complete_.push_back(id);
   } else if (crash_watch_.alone()) {
@@ -353,13 +350,14 @@ void RelayCore::leave_entry(EntryId id, ItemId item) {
 // here.
 void RelayCore::complete_entries() {
   while (!complete_.empty()) {
-    auto entry = entries_.extract(complete_.front());
+    const EntryId id = complete_.front();
     complete_.pop_front();
-    complete_entry(std::move(entry.mapped()));
+    complete_entry(entries_.at(id));
+    entries_.erase(id);
   }
 }
 
-void RelayCore::complete_entry(Entry entry) {
+void RelayCore::complete_entry(Entry& entry) {
   if (!entry.stays_unrouted) draft_.routed.push_back({entry.event->seq, entry.partition});
   if (!entry.held_row) draft_.events.push_back({entry.partition, entry.batch});
   if (entry.held_row) draft_.released.push_back({entry.partition, *entry.held_row});
@@ -379,14 +377,13 @@ void RelayCore::complete_entry(Entry entry) {
 }
 
 void RelayCore::erase_item(ItemId id) {
-  const auto found = items_.find(id);
   if (round_until_ && id <= *round_until_) --round_open_;
-  if (const auto& item = found->second; item.row) {
+  if (const auto& item = items_.at(id); item.row) {
     rows_in_memory_.erase(item.row->id);
     auto& state = routes_[item.route];
     if (--state.rows == 0 && state.passed_over) due_at_ = now_;
   }
-  items_.erase(found);
+  items_.erase(id);
 }
 
 void RelayCore::record_sent(const Item& item) {

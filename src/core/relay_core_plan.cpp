@@ -32,10 +32,9 @@ void RelayCore::store_the_late() {
   while (!partly_decided_.empty() && partly_decided_.front().first <= now_) {
     const EntryId id = partly_decided_.front().second;
     partly_decided_.pop_front();
-    const auto entry = entries_.find(id);
-    if (entry == entries_.end() || entry->second.undecided.empty()) continue;
-    const bool stored =
-        entry->second.has_jobs ? store_late_with_heads(id) : store_late_alone(id, false);
+    const auto* const entry = entries_.find(id);
+    if (entry == nullptr || entry->undecided.empty()) continue;
+    const bool stored = entry->has_jobs ? store_late_with_heads(id) : store_late_alone(id, false);
     if (!stored) partly_decided_.emplace_back(now_ + options_.settle_patience, id);
   }
 }
@@ -54,9 +53,9 @@ bool RelayCore::store_late_with_heads(EntryId id) {
   if (store_late_alone(id, true)) return true;
   const auto undecided = entries_.at(id).undecided;
   for (const auto item_id : undecided) {
-    const auto found = items_.find(item_id);
-    if (found == items_.end() || found->second.attempt || !found->second.key) continue;
-    const auto head = routes_[found->second.route].queue.head(*found->second.key);
+    const auto* const item = items_.find(item_id);
+    if (item == nullptr || item->attempt || !item->key) continue;
+    const auto head = routes_[item->route].queue.head(*item->key);
     if (head && *head != item_id) store_head(*head);
   }
   return false;
@@ -132,6 +131,8 @@ bool RelayCore::may_submit() const {
 void RelayCore::submit_ready() {
   if (!may_submit()) return;
   if (crash_watch_.alone()) return submit_alone();
+  // What was sent and is not settled is what a crash repeats.
+  if (draft_.size() + (settling_ ? settling_->size() : 0) >= 2 * options_.batch) return;
   for (std::size_t route = 0; route < routes_.size(); ++route)
     submit_on(route);
 }
@@ -144,10 +145,10 @@ void RelayCore::submit_on(std::size_t route) {
   std::vector<Message> messages;
   messages.reserve(std::min(allowance, state.queue.ready().size()));
   while (state.queue.has_ready()) {
-    const bool instead = items_.at(state.queue.next_ready()).row_instead.has_value();
-    if (!instead && allowance == 0) break;
+    const bool stays = items_.at(state.queue.next_ready()).row_instead != nullptr;
+    if (!stays && allowance == 0) break;
     const ItemId id = state.queue.take_ready();
-    if (instead) {
+    if (stays) {
       store_instead(id);
     } else {
       --allowance;
@@ -173,14 +174,14 @@ void RelayCore::send(std::size_t route, std::vector<Message> messages) {
 }
 
 void RelayCore::store_instead(ItemId id) {
-  const auto instead = *items_.at(id).row_instead;
-  if (instead.kills_relays) return quarantine(id);
-  if (instead.outcome) {
-    items_.at(id).ambiguous |= instead.outcome->kind == OutcomeKind::unknown;
-    record_error(items_.at(id), *instead.outcome);
-    decide(id, *instead.outcome, false);
+  const auto reason = *items_.at(id).row_instead;
+  if (reason.kills_relays) return quarantine(id);
+  if (reason.outcome) {
+    items_.at(id).ambiguous |= reason.outcome->kind == OutcomeKind::unknown;
+    record_error(items_.at(id), *reason.outcome);
+    decide(id, *reason.outcome, false);
   } else {
-    note_next_due(instead.delay);
+    note_next_due(reason.delay);
     park(id);
   }
 }
@@ -191,7 +192,7 @@ Message RelayCore::new_message(ItemId id) {
   item.attempt = attempt;
   item.maybe_duplicate = item.ambiguous;
   item.dispatch_id = DispatchId(ids_->next());
-  attempts_.emplace(attempt, id);
+  attempts_.add(attempt, id);
   const auto timeout = item.row ? item.row->timeout : routes_[item.route].route.timeout;
   return {attempt, item.event, *item.dispatch_id, timeout, item.row ? item.row->generation : 1};
 }
@@ -233,8 +234,8 @@ bool RelayCore::another_route_wants_work(const RouteState& state) const {
 
 void RelayCore::call_store() {
   if (call_ != StoreCall::none) return;
-  (void)(ask_lease() || ask_claim_in_turn() || ask_settle() || ask_held() || ask_due() ||
-         ask_claim() || ask_mark());
+  (void)(ask_lease() || ask_overdue_mark() || ask_claim_in_turn() || ask_settle() || ask_held() ||
+         ask_due() || ask_claim() || ask_mark());
 }
 
 bool RelayCore::ask_lease() {
@@ -387,8 +388,15 @@ bool RelayCore::claim_is_wanted() const {
   return wants_.claim || (continuous_ && now_ >= claim_at_);
 }
 
+// Behind a full window a loop keeps one more batch waiting: a claim and the settle before it take
+// as long as a fast broker needs for a window.
 bool RelayCore::has_room() const {
-  return settle_in_question_ ? entries_.empty() : entries_.size() <= options_.batch;
+  if (settle_in_question_) return entries_.empty();
+  const auto is_full = [](const RouteState& state) {
+    return state.in_flight >= state.route.window;
+  };
+  const bool reads_ahead = continuous_ && std::ranges::any_of(routes_, is_full);
+  return entries_.size() <= (reads_ahead ? 2 : 1) * options_.batch;
 }
 
 bool RelayCore::ask_mark() {
@@ -401,6 +409,12 @@ bool RelayCore::ask_mark() {
   settling_->mark = std::move(mark);
   give_settle();
   return true;
+}
+
+// The mark waits for a moment in which the store has nothing else to do, and a drain that the store
+// limits has none: a successor would have to pass all of it again.
+bool RelayCore::ask_overdue_mark() {
+  return continuous_ && !settling_ && now_ >= mark_overdue_at_ && ask_mark();
 }
 
 // ---- deleting what is old: only where nothing waits for the database, and by one relay only

@@ -54,9 +54,11 @@ bool RelayCore::hand_over_is_due() const {
   if (leaving_.empty() || error_ || stopping_ || settling_) return false;
   if (now_ >= leave_by_) return true;
   const auto leaves = [this](Partition partition) { return is_leaving(partition); };
-  const auto partition_of = [](const auto& numbered) { return numbered.second.partition; };
-  return std::ranges::none_of(entries_, leaves, partition_of) &&
-         std::ranges::none_of(items_, leaves, partition_of) &&
+  const auto none_leaves = [&](const auto& table) {
+    return std::ranges::none_of(table.ids(), leaves,
+                                [&](auto id) { return table.at(id).partition; });
+  };
+  return none_leaves(entries_) && none_leaves(items_) &&
          std::ranges::none_of(draft_.partitions(), leaves);
 }
 
@@ -93,8 +95,8 @@ std::unordered_set<Seq> RelayCore::unsettled_events() const {
     for (const auto& row : draft.deliveries)
       seqs.insert(row.event_seq);
   };
-  for (const auto& [id, entry] : entries_)
-    seqs.insert(entry.event->seq);
+  for (const auto id : entries_.ids())
+    seqs.insert(entries_.at(id).event->seq);
   add_draft(draft_);
   if (settling_) add_draft(*settling_);
   return seqs;

@@ -6,6 +6,10 @@
 
 namespace postrider::core {
 
+void erase(FewItems& items, ItemId item) {
+  items.erase(std::remove(items.begin(), items.end(), item), items.end());
+}
+
 RouteQueue::Place RouteQueue::push(ItemId item, const Key& key) {
   if (!key) {
     ready_.push_back(item);
@@ -109,7 +113,7 @@ std::optional<ItemId> RouteQueue::remove(ItemId item, const Key& key) {
   if (found == lanes_.end()) return std::nullopt;
   auto& items = found->second.items;
   const bool was_head = !items.empty() && items.front() == item;
-  items.erase(std::remove(items.begin(), items.end(), item), items.end());
+  erase(items, item);
   if (was_head) return move_up(found);
   erase_if_idle(found);
   return std::nullopt;

@@ -15,13 +15,19 @@
 #include <deque>
 #include <optional>
 #include <string>
-#include <unordered_map>
 #include <vector>
+
+#include <boost/container/small_vector.hpp>
+#include <boost/unordered/unordered_flat_map.hpp>
 
 namespace postrider::core {
 
 /// Number of a delivery within one relay process.
 using ItemId = std::uint64_t;
+
+/// Mostly there is one, and then nothing is allocated.
+using FewItems = boost::container::small_vector<ItemId, 1>;
+void erase(FewItems& items, ItemId item);
 
 class RouteQueue {
  public:
@@ -73,11 +79,12 @@ class RouteQueue {
 
  private:
   struct Lane {
-    std::vector<ItemId> items;  // the head first; mostly there is only that one
+    FewItems items;  // the head first
     bool blocked = false;
     std::size_t uncommitted_rows = 0;
   };
-  using Lanes = std::unordered_map<std::string, Lane>;
+  // Flat, as most lanes live for one event: nodes were the dearest thing in a drain.
+  using Lanes = boost::unordered_flat_map<std::string, Lane, std::hash<std::string>>;
 
   [[nodiscard]] std::optional<ItemId> move_up(Lanes::iterator found);
   void erase_if_idle(Lanes::iterator lane);

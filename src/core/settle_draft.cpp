@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <set>
 
 namespace postrider::core {
 namespace {
@@ -70,19 +69,27 @@ SettleDraft::Removed SettleDraft::remove(Partition partition) {
 }
 
 std::vector<Partition> SettleDraft::partitions() const {
-  std::set<Partition> found;
-  for (const auto& event : routed)
-    found.insert(event.partition);
-  for (const auto& delivery : deliveries)
-    found.insert(delivery.partition);
-  for (const auto& update : updates)
-    found.insert(update.partition);
-  for (const auto& row : released)
-    found.insert(row.partition);
-  for (const auto& change : suspicions)
-    found.insert(change.partition);
-  if (mark) found.insert(mark->partitions.begin(), mark->partitions.end());
-  return {found.begin(), found.end()};
+  std::vector<bool> named;  // by number: a set would cost more than the rest of a settle's making
+  const auto name = [&](Partition partition) {
+    const auto number = static_cast<std::size_t>(partition.value());
+    if (number >= named.size()) named.resize(number + 1);
+    named[number] = true;
+  };
+  const auto name_all = [&](const auto& things) {
+    for (const auto& thing : things)
+      name(thing.partition);
+  };
+  name_all(routed);
+  name_all(deliveries);
+  name_all(updates);
+  name_all(released);
+  name_all(suspicions);
+  if (mark) std::ranges::for_each(mark->partitions, name);
+  std::vector<Partition> found;
+  for (std::size_t number = 0; number < named.size(); ++number) {
+    if (named[number]) found.emplace_back(static_cast<std::int32_t>(number));
+  }
+  return found;
 }
 
 SettleRequest SettleDraft::request() const {

@@ -405,6 +405,91 @@ TEST(RelayCore, An_operators_change_makes_it_forget_rows_that_are_not_in_flight)
   EXPECT_FALSE(script.wants<action::Submit>()) << "the second row is read again first";
 }
 
+input::Claimed claimed_with_more(std::vector<std::int64_t> seqs) {
+  auto claimed = Script::claimed(std::move(seqs));
+  claimed.batch.more = true;
+  return claimed;
+}
+
+/// A loop whose first claim is asked for.
+void begin_loop(Script& script, Suspicion suspicion = {}) {
+  script.begin(true, suspicion);
+  (void)script.take<action::TakeDue>();
+  script.give(input::TookDue{});
+}
+
+/// A loop with batches of two, which has read all that it wants while nothing is answered.
+struct FullLoop : Script {
+  explicit FullLoop(std::size_t window) : Script({route_with(window)}, small_batches()) {
+    begin_loop(*this);
+    for (; wants<action::Claim>() && events_read < 100; events_read += 2) {
+      (void)take<action::Claim>();
+      give(claimed_with_more({events_read + 1, events_read + 2}));
+    }
+  }
+  static Route route_with(std::size_t window) {
+    auto route = route_named("all");
+    route.window = window;
+    return route;
+  }
+  static RelayOptions small_batches() {
+    RelayOptions options;
+    options.batch = 2;
+    return options;
+  }
+
+  std::int64_t events_read = 0;
+};
+
+TEST(RelayCore, A_loop_holds_two_batches_and_a_third_only_behind_a_full_window) {
+  EXPECT_EQ(FullLoop(100).events_read, 4);
+  EXPECT_EQ(FullLoop(2).events_read, 6);
+}
+
+TEST(RelayCore, Nothing_more_is_sent_while_two_batches_wait_for_their_settle) {
+  FullLoop loop(2);
+  loop.give(Script::confirmed(loop.take<action::Submit>()));
+  (void)loop.take<action::Settle>();
+  loop.give(Script::confirmed(loop.take<action::Submit>()));
+  loop.give(input::Tick{});
+  EXPECT_FALSE(loop.wants<action::Submit>());
+
+  loop.give(input::Settled{});
+
+  EXPECT_TRUE(loop.wants<action::Submit>());
+}
+
+TEST(RelayCore, The_position_is_stored_although_there_is_always_more_to_read) {
+  RelayOptions options;
+  options.sleep = options.lease_renewal = std::chrono::minutes(1);
+  options.lease_time = 3 * options.lease_renewal;
+  Script script({route_named("all")}, options);
+  begin_loop(script);
+
+  int claims = 0;
+  for (; script.wants<action::Claim>() && claims < 100; ++claims) {
+    (void)script.take<action::Claim>();
+    script.clock_.advance(milliseconds(500));
+    script.give(claimed_with_more({}));
+  }
+
+  EXPECT_EQ(claims, 4);
+  EXPECT_TRUE(script.take<action::Settle>().request.mark.has_value());
+}
+
+TEST(RelayCore, A_claim_that_has_only_passed_over_history_clears_no_suspicion) {
+  Script script;
+  begin_loop(script, {1});
+  (void)script.take<action::Claim>();
+
+  script.give(claimed_with_more({}));
+
+  EXPECT_FALSE(script.wants<action::Settle>());
+  (void)script.take<action::Claim>();
+  script.give(Script::claimed({}));
+  EXPECT_EQ(script.take<action::Settle>().request.suspicions.size(), 1U);
+}
+
 TEST(RelayCore, Old_rows_are_purged_when_nothing_more_waits_to_be_read) {
   Script script;
   script.begin(true);
