@@ -18,7 +18,7 @@
 
 namespace postrider::simulation {
 
-/// Whether `events_claim` returns this row although it is not above the position.
+/// Whether `events_claim_late` returns this row although it is not above the position.
 [[nodiscard]] bool is_late(const store::postgres::ReadPosition& position, std::int64_t seq,
                            std::uint64_t xid);
 [[nodiscard]] store::postgres::Snapshot snapshot_of(const SqlDatabase& database);

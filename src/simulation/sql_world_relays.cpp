@@ -73,7 +73,7 @@ bool SqlWorld::is_routed(TransactionId reader, std::int64_t seq, const EventRow&
   return first_seq && (*first_seq <= seq || run_.planted("range_as_watermark"));
 }
 
-// events_claim: one statement, so one snapshot.
+// events_claim and events_claim_late, in one snapshot.
 void SqlWorld::read(Reader& relay) {
   relay.look.snapshot = snapshot_of(database_);
   if (!run_.planted("two_statements")) read_late_rows(relay);

@@ -39,9 +39,11 @@ class PostgresReading : public ::testing::Test {
     b_ = database_->open_session();
   }
 
-  std::vector<std::string> read() {
+  std::vector<std::string> read(std::optional<std::size_t> bytes = std::nullopt) {
     std::vector<std::string> payloads;
-    const auto batch = relay_->claim(relay_->claim_request({mark_}));
+    auto request = relay_->claim_request({mark_});
+    request.bytes = bytes.value_or(request.bytes);
+    const auto batch = relay_->claim(request);
     mark_ = batch.mark;
     for (const auto& claimed : batch.events)
       payloads.push_back(claimed.event->payload);
@@ -217,6 +219,74 @@ TEST_F(PostgresReading, A_position_moves_over_rows_of_other_partitions) {
   }
   EXPECT_EQ(std::to_string(ids.size()),
             b_->run("SELECT count(*) FROM outbox_events WHERE slot % 64 = 5"));
+}
+
+std::string import_at(std::int64_t seq, const std::string& routed_at) {
+  return "SET postrider.import = on; INSERT INTO outbox_events (seq, type, payload, routed_at) "
+         "VALUES (" +
+         std::to_string(seq) + ", 'x', '" + std::to_string(seq) + "', " + routed_at + ")";
+}
+
+TEST_F(PostgresReading, Events_at_the_edges_of_a_look_and_behind_any_gap_are_read) {
+  NEEDS_DATABASE();
+  for (const std::int64_t seq : {99'999L, 100'000L, 100'001L, 1'000'000'000'000L, INT64_MAX - 1})
+    b_->run(import_at(seq, "NULL"));
+
+  EXPECT_THAT(read(),
+              ElementsAre("99999", "100000", "100001", "1000000000000", "9223372036854775806"));
+  EXPECT_THAT(read(), IsEmpty());
+}
+
+TEST_F(PostgresReading, A_long_history_is_passed_in_several_claims_that_each_keep_their_progress) {
+  NEEDS_DATABASE();
+  for (std::int64_t million = 0; million < 15; ++million)
+    b_->run(import_at(1 + million * 1'000'000, "now()"));
+  b_->run(import_at(15'000'000, "NULL"));
+
+  const auto first = relay_->claim(relay_->claim_request({mark_}));
+  mark_ = first.mark;
+
+  EXPECT_THAT(first.events, IsEmpty());
+  EXPECT_TRUE(first.more);
+  EXPECT_THAT(read(), ElementsAre("15000000"));
+}
+
+TEST_F(PostgresReading, A_number_in_a_gap_that_was_jumped_is_read_when_it_commits) {
+  NEEDS_DATABASE();
+  a_->run("BEGIN; " + import_at(500'000, "NULL"));
+  b_->run(import_at(900'000, "NULL"));
+  EXPECT_THAT(read(), ElementsAre("900000"));
+
+  a_->run("COMMIT");
+
+  EXPECT_THAT(read(), ElementsAre("500000"));
+}
+
+TEST_F(PostgresReading, Large_late_payloads_come_one_by_one_and_before_newer_events) {
+  NEEDS_DATABASE();
+  const std::string large(2000, 'a');
+  a_->run("BEGIN; " + insert(large + "1") + "; " + insert(large + "2"));
+  b_->run(insert("passes"));
+  EXPECT_THAT(read(), ElementsAre("passes"));
+  a_->run("COMMIT");
+  b_->run(insert("newer"));
+
+  EXPECT_THAT(read(3000), ElementsAre(large + "1"));
+  EXPECT_THAT(read(3000), ElementsAre(large + "2", "newer"));
+}
+
+TEST_F(PostgresReading, A_claim_that_fails_leaves_no_snapshot_behind_and_the_next_one_works) {
+  NEEDS_DATABASE();
+  b_->run(insert("waits") + "; ALTER VIEW outbox_unrouted RENAME TO gone");
+
+  const auto request = relay_->claim_request({mark_});
+  EXPECT_FALSE(store_->claim(request, Deadline::after(std::chrono::minutes(1))).ok());
+
+  EXPECT_EQ(b_->run("SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() "
+                    "AND state LIKE 'idle in transaction%'"),
+            "0");
+  b_->run("ALTER VIEW gone RENAME TO outbox_unrouted");
+  EXPECT_THAT(read(), ElementsAre("waits"));
 }
 
 TEST_F(PostgresReading, Large_payloads_are_read_within_the_bytes_asked_for) {

@@ -344,8 +344,25 @@ TEST(PostgresSchema, A_look_for_due_deliveries_passes_no_job) {
   EXPECT_THAT(next, HasSubstr("outbox_deliveries_timeout_idx")) << next;
 }
 
-// A plan that does not know how small a slice is joins whole tables: measured, 400,000 events were
-// read for each slice.
+// A plan outlives the statistics that it was made with. One that sorts would read a look's whole
+// span for each batch.
+TEST(PostgresSchema, A_claim_walks_the_primary_key_although_it_was_planned_on_an_empty_table) {
+  POSTRIDER_NEEDS_POSTGRES();
+  PostgresDatabase database;
+  const auto session = database.open_session();
+  session->run("ANALYZE; SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off");
+  session->run("PREPARE look AS " + without_names(sql::store_postgres::events_look));
+  session->run("PREPARE claim AS " + without_names(sql::store_postgres::events_claim));
+  session->run("PREPARE weigh AS " + without_names(sql::store_postgres::events_claim_weighed));
+
+  for (const std::string call :
+       {"look (0, 9, NULL)", "claim ('\\xff', 8, 9, 9, 0, 9)", "weigh ('\\xff', 8, 9, 9, 0, 9)"}) {
+    const auto plan = session->rows("EXPLAIN EXECUTE " + call);
+    EXPECT_THAT(plan, ::testing::Contains(HasSubstr("using outbox_events_pkey"))) << call;
+    EXPECT_THAT(plan, ::testing::Each(::testing::Not(HasSubstr("Sort")))) << call;
+  }
+}
+
 TEST(PostgresSchema, After_an_outage_relays_read_indexes_that_completed_deliveries_leave) {
   POSTRIDER_NEEDS_POSTGRES();
   PostgresDatabase database;
@@ -365,6 +382,8 @@ TEST(PostgresSchema, After_an_outage_relays_read_indexes_that_completed_deliveri
               ::testing::Contains(HasSubstr("using outbox_deliveries_waiting_heads_idx")));
 }
 
+// A plan that does not know how small a slice is joins whole tables: measured, 400,000 events were
+// read for each slice.
 TEST(PostgresSchema, A_slice_of_a_purge_reads_its_own_rows_only) {
   POSTRIDER_NEEDS_POSTGRES();
   PostgresDatabase database;

@@ -51,6 +51,7 @@ postrider_embed_sql(store_postgres
   FILES
     sql/adoption.sql
     sql/audit.sql
+    sql/claim.sql
     sql/cursor_mark.sql
     sql/delete_mark.sql
     sql/deliveries.sql

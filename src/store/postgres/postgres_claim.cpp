@@ -1,6 +1,9 @@
 #include "store/postgres/postgres_claim.hpp"
 
 #include <algorithm>
+#include <array>
+#include <cstdint>
+#include <span>
 #include <utility>
 
 #include "store/postgres/postgres_rows.hpp"
@@ -8,20 +11,19 @@
 namespace postrider::store::postgres {
 namespace {
 
-// Columns of events_claim before those of the event.
-constexpr int part_column = 0;
-constexpr int wanted_column = 1;
-constexpr int length_column = 2;
-constexpr int event_column = 3;
-// In the row of the snapshot these stand in columns of an event.
-constexpr int snapshot_column = event_column + 6;
-constexpr int now_column = event_column + 10;
+constexpr int seq_column = 0;
+constexpr int left_out_column = 13;
 
-constexpr int late_part = 1;
-
-constexpr int least_rows = 256;
+/// Numbers that one look passes, some 50 ms of rows that are routed or belong to others.
+constexpr std::int64_t look_span = 100'000;
+/// Then the call returns how far it has come, so that leases are renewed while history is passed.
+constexpr int most_looks = 10;
 /// No caller asks for more; a bound for the parameter.
 constexpr std::size_t most_events = 1'000'000;
+
+std::int64_t last_seq_of(const Rows& rows, int taken, std::int64_t without_any) {
+  return taken == 0 ? without_any : rows.integer(taken - 1, seq_column);
+}
 
 }  // namespace
 
@@ -54,14 +56,12 @@ ClaimReader::ClaimReader(PostgresConnection& connection, const ClaimRequest& req
 
 Result<ClaimedBatch> ClaimReader::read(Deadline deadline) {
   if (auto taken = take_marks(deadline); !taken) return taken.error();
-  for (auto last = Look::again; last == Look::again;) {
+  for (int looks = 0; looks < most_looks; ++looks) {
     const auto look = this->look(deadline);
     if (!look) return look.error();
-    last = *look;
-    batch_.more = last != Look::exhausted;
+    batch_.more = *look != Look::exhausted;
     // What was read so far is good; whether there is more, the next call finds out.
-    const bool full = batch_.events.size() == limit_ && looks_ > 1;
-    if (full || (!batch_.events.empty() && deadline.passed())) break;
+    if (*look != Look::again || (!batch_.events.empty() && deadline.passed())) break;
   }
   weighed_ = met_large_;
   // Rows of an aggregate come in order in each look, and its late ones before its new ones.
@@ -103,14 +103,19 @@ Result<void> ClaimReader::take_marks(Deadline deadline) {
   return {};
 }
 
-/// One more than fits tells whether there is more. Once rows of others have filled a look, the next
-/// one is not smaller than is worth a round trip.
-int ClaimReader::row_limit() const {
-  const auto fits = static_cast<int>(limit_ - batch_.events.size()) + 1;
-  return looks_ == 0 ? fits : std::max(fits, least_rows);
+std::size_t ClaimReader::bytes_left() const {
+  return request_.bytes - std::min(request_.bytes, bytes_);
 }
 
-Call ClaimReader::claim_call() const {
+Call ClaimReader::events_call(std::string_view statement, std::size_t bytes) const {
+  Call call{statement};
+  call.parameters.bytes(partition_bits_).small_integer(connection_.options().partitions);
+  call.parameters.small_integer(static_cast<std::int32_t>(row_limit()));
+  call.parameters.integer(static_cast<std::int64_t>(bytes)).integer(position_.seq);
+  return call;
+}
+
+Call ClaimReader::late_call() const {
   std::vector<std::uint64_t> first;
   std::vector<std::uint64_t> last;
   std::vector<std::int64_t> floors;
@@ -119,81 +124,77 @@ Call ClaimReader::claim_call() const {
     last.push_back(range.last);
     floors.push_back(range.floor);
   }
-  const auto left = request_.bytes - std::min(request_.bytes, bytes_);
-  const auto share = left / static_cast<std::size_t>(row_limit());
-  Call call{weighed_ ? "events_claim_weighed" : "events_claim"};
-  call.parameters.integer(position_.seq).integer(position_.floor);
-  call.parameters.xids(first).xids(last).integers(floors).small_integer(row_limit());
-  call.parameters.bytes(partition_bits_).small_integer(connection_.options().partitions);
-  call.parameters.time_if(request_.now).integer(static_cast<std::int64_t>(weighed_ ? left : share));
+  auto call = events_call("events_claim_late", bytes_left());
+  call.parameters.integer(position_.floor).xids(first).xids(last).integers(floors);
+  return call;
+}
+
+Call ClaimReader::fresh_call(std::int64_t ceiling) const {
+  auto call = weighed_ ? events_call("events_claim_weighed", bytes_left())
+                       : events_call("events_claim", bytes_left() / row_limit());
+  call.parameters.integer(ceiling);
   return call;
 }
 
 Result<ClaimReader::Look> ClaimReader::look(Deadline deadline) {
-  const std::vector<Call> calls = {claim_call(), {"session_next_xid"}, {"heads_exist"}};
-  const auto results = connection_.read(calls, deadline);
+  const auto ceiling = std::min(position_.seq, INT64_MAX - look_span) + look_span;
+  const bool may_be_late = !position_.in_flight.empty();
+  std::vector<Call> calls{{"events_look"}, fresh_call(ceiling)};
+  calls[0].parameters.integer(position_.seq).integer(ceiling).time_if(request_.now);
+  if (may_be_late) calls.push_back(late_call());
+  const std::array<Call, 2> afterwards{{{"session_next_xid"}, {"heads_exist"}}};
+  const auto results = connection_.read_snapshot(std::move(calls), afterwards, deadline);
   if (!results) return results.error();
-  heads_exist_ = heads_exist_ || results->at(2).boolean(0, 0);
-  return take_rows(results->at(0), results->at(1).small_integer(0, 0));
-}
-
-Result<ClaimReader::Look> ClaimReader::take_rows(const Rows& rows, std::int32_t age_of_3) {
-  auto snapshot = parse_snapshot(rows.text(0, snapshot_column));
+  const auto& seen = results->front();
+  const auto later = std::span(*results).last(afterwards.size());
+  auto snapshot = parse_snapshot(seen.text(0, 0));
   if (!snapshot) return snapshot.error();
-  now_ = rows.time(0, now_column);
-  ReadStep step;
-  step.next_xid = next_xid(*snapshot, age_of_3);
-  step.snapshot = std::move(snapshot).value();
-  step.last_seq = position_.seq;
+  now_ = seen.time(0, 1);
+  heads_exist_ = heads_exist_ || later[1].boolean(0, 0);
 
-  const int most = row_limit();
-  batch_.events.reserve(static_cast<std::size_t>(rows.size() - 1));
-  ++looks_;
-  const bool was_weighed = weighed_;
-  std::int64_t late_up_to = 0;
-  int fresh = 0;
-  bool full = false;
-  bool cut_late = false;
-  for (int row = 1; row < rows.size() && !full; ++row) {
-    const bool is_late = rows.small_integer(row, part_column) == late_part;
-    const auto seq = rows.integer(row, event_column);
-    full = rows.boolean(row, wanted_column) && !take(rows, row);
-    if (full) {
-      cut_late = is_late;
-      break;
-    }
-    if (!is_late) ++fresh;
-    (is_late ? late_up_to : step.last_seq) = seq;
+  const auto next = next_xid(*snapshot, later[0].small_integer(0, 0));
+  ReadStep step{std::move(snapshot).value(), next, position_.seq, std::nullopt};
+  if (may_be_late) {
+    const auto& late = results->at(2);
+    if (const int taken = take(late); taken < late.size())
+      step.late_up_to = last_seq_of(late, taken, 0);
   }
   // No row after a late one that was left may be taken: it could be of the same aggregate.
-  if (cut_late) step.late_up_to = late_up_to;
-  const bool exhausted = !full && fresh < most;
-  if (exhausted) step.last_seq = std::max(step.last_seq, furthest_);
+  const auto look = step.late_up_to ? Look::filled
+                                    : take_fresh(results->at(1), seen.integer(0, 2), ceiling, step);
   position_ = advance(position_, step, connection_.identity());
-  if (exhausted) return Look::exhausted;
-  // A payload over its share: the same rows once more, by weight.
-  const bool turned = full && weighed_ && !was_weighed;
-  return full && !turned ? Look::filled : Look::again;
+  return look;
 }
 
-bool ClaimReader::take(const Rows& rows, int row) {
-  const auto length = static_cast<std::size_t>(rows.small_integer(row, length_column));
-  const std::size_t left = request_.bytes - std::min(request_.bytes, bytes_);
-  const bool large = length > left / (limit_ + 1);
-  met_large_ = met_large_ || large;
-  if (batch_.events.size() == limit_ || (!batch_.events.empty() && length > left)) return false;
-  constexpr int payload_column = event_column + 6;
-  const bool left_out =
-      length > 0 && rows.is_null(row, payload_column) && rows.is_null(row, payload_column + 1);
-  if (left_out) {
-    weighed_ = true;
-    return false;
+ClaimReader::Look ClaimReader::take_fresh(const Rows& rows, std::int64_t reach,
+                                          std::int64_t ceiling, ReadStep& step) {
+  const int taken = take(rows);
+  if (taken == rows.size()) {
+    step.last_seq = reach < ceiling ? std::max(reach, furthest_) : reach;
+    return reach < ceiling ? Look::exhausted : Look::again;
   }
-  auto columns = read_event_columns(rows, row, event_column);
-  bytes_ += length;
-  batch_.events.push_back(
-      claimed_event(std::move(columns), now_, connection_.options().partitions));
-  return true;
+  step.last_seq = last_seq_of(rows, taken, position_.seq);
+  // A payload over its share: the same rows once more, by weight.
+  const bool turns = !weighed_ && !rows.is_null(taken, left_out_column) && row_limit() > 1;
+  weighed_ = weighed_ || turns;
+  return turns ? Look::again : Look::filled;
+}
+
+int ClaimReader::take(const Rows& rows) {
+  batch_.events.reserve(batch_.events.size() + static_cast<std::size_t>(rows.size()));
+  for (int row = 0; row < rows.size(); ++row) {
+    const bool left_out = !rows.is_null(row, left_out_column);
+    met_large_ = met_large_ || left_out;
+    if (left_out || batch_.events.size() == limit_) return row;
+    auto columns = read_event_columns(rows, row, 0);
+    const auto length = columns.event->payload.size();
+    met_large_ = met_large_ || length > bytes_left() / (limit_ + 1);
+    if (!batch_.events.empty() && length > bytes_left()) return row;
+    bytes_ += length;
+    batch_.events.push_back(
+        claimed_event(std::move(columns), now_, connection_.options().partitions));
+  }
+  return rows.size();
 }
 
 }  // namespace postrider::store::postgres

@@ -2,15 +2,17 @@
 /// \file
 /// Reading of events that are new or were late: `Store::claim`.
 ///
-/// One look is one round trip: events_claim and, in a transaction of its own behind it, the next
-/// xid; see postgres_read_mark.hpp for why the second comes second. Looks are repeated within a
-/// call only while rows of others fill them.
+/// One look is one round trip. In one snapshot it reads the late rows, if any transaction was in
+/// flight, and those above the position; behind that snapshot, the next xid. See
+/// postgres_read_mark.hpp for why that comes second. A look passes a bounded span of numbers, and
+/// is repeated within a call only while rows that nobody wants fill that span.
 ///
-/// Memory: all payloads of a look together are bounded by the bytes asked for, as a payload over
-/// its share makes the reader turn to events_claim_weighed.
+/// Memory: the payloads of each statement together are bounded by the bytes asked for, as a payload
+/// over its share makes the reader turn to events_claim_weighed.
 
 #include <set>
 #include <string>
+#include <string_view>
 
 #include <postrider/store.hpp>
 
@@ -48,11 +50,15 @@ class ClaimReader {
 
   Result<void> take_marks(Deadline deadline);
   Result<Look> look(Deadline deadline);
-  [[nodiscard]] Call claim_call() const;
-  Result<Look> take_rows(const Rows& rows, std::int32_t age_of_3);
-  /// False when the batch is full without this row.
-  bool take(const Rows& rows, int row);
-  [[nodiscard]] int row_limit() const;
+  [[nodiscard]] Call late_call() const;
+  [[nodiscard]] Call fresh_call(std::int64_t ceiling) const;
+  [[nodiscard]] Call events_call(std::string_view statement, std::size_t bytes) const;
+  Look take_fresh(const Rows& rows, std::int64_t reach, std::int64_t ceiling, ReadStep& step);
+  /// Takes rows until the batch is full or one is left out; returns how many.
+  int take(const Rows& rows);
+  /// One more than fits tells whether there is more.
+  [[nodiscard]] std::size_t row_limit() const { return limit_ - batch_.events.size() + 1; }
+  [[nodiscard]] std::size_t bytes_left() const;
 
   PostgresConnection& connection_;
   const ClaimRequest& request_;
@@ -62,7 +68,6 @@ class ClaimReader {
   ReadPosition position_;
   std::int64_t furthest_ = 0;  // of all marks of this system
   bool heads_exist_ = false;
-  int looks_ = 0;
   std::size_t bytes_ = 0;
   bool met_large_ = false;
   Timestamp now_;

@@ -282,6 +282,24 @@ Result<std::vector<Rows>> PostgresConnection::read(std::span<const Call> calls, 
   return exchange(calls, Syncs::after_each, deadline);
 }
 
+Result<std::vector<Rows>> PostgresConnection::read_snapshot(std::vector<Call> calls,
+                                                            std::span<const Call> afterwards,
+                                                            Deadline deadline) {
+  if (auto opened = open(deadline); !opened) return opened.error();
+  const auto in_snapshot = std::ssize(calls);
+  calls.insert(calls.begin(), {"session_begin_snapshot"});
+  calls.push_back({"session_end_snapshot"});
+  calls.insert(calls.end(), afterwards.begin(), afterwards.end());
+  auto rows = exchange(calls, Syncs::at_end, deadline);
+  if (!rows) {
+    rollback(deadline);
+    return rows;
+  }
+  rows->erase(rows->begin());
+  rows->erase(rows->begin() + in_snapshot);
+  return rows;
+}
+
 Result<std::vector<Rows>> PostgresConnection::write(std::span<const Call> calls,
                                                     Deadline deadline) {
   if (auto opened = open(deadline); !opened) return opened.error();

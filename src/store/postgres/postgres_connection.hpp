@@ -77,6 +77,10 @@ class PostgresConnection {
   /// Runs each call in a transaction of its own, all in one round trip; between `begin` and
   /// `commit` in that one. For reading.
   Result<std::vector<Rows>> read(std::span<const Call> calls, Deadline deadline);
+  /// Runs `calls` in one snapshot, and `afterwards` in a later transaction, all in one round trip.
+  /// Returns the rows of both. For reading.
+  Result<std::vector<Rows>> read_snapshot(std::vector<Call> calls, std::span<const Call> afterwards,
+                                          Deadline deadline);
   /// Runs all calls in one transaction, in one round trip, with the server's timeouts set from
   /// `deadline`. A failure costs a second one for the rollback.
   Result<std::vector<Rows>> write(std::span<const Call> calls, Deadline deadline);

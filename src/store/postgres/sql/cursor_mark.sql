@@ -3,6 +3,8 @@
 -- name: events_insert_ranges
 -- In place of events_set_routed, with the same parameters; returns the ranges that it has stored. A
 -- run of which some events are routed already, as in a repeated settle, is taken event by event.
+-- routed_at is not asked, so that the index can answer alone: only a relay with another mark could
+-- have set it since the claim, and then the token would be another one.
 -- Requires the exclusive fence: no row lock keeps two tries of a settle apart. Primary keys.
 -- Only here: no other store has ranges.
 WITH runs AS MATERIALIZED (
@@ -11,8 +13,7 @@ WITH runs AS MATERIALIZED (
     AND r.last_seq - r.first_seq + 1 = (
       SELECT count(*)
       FROM {schema}{prefix}outbox_events AS e
-      WHERE e.seq BETWEEN r.first_seq AND r.last_seq
-        AND e.routed_at IS NULL) AS whole
+      WHERE e.seq BETWEEN r.first_seq AND r.last_seq) AS whole
   FROM unnest($1::bigint[], $2::bigint[]) AS r (first_seq, last_seq))
 INSERT INTO {schema}{prefix}outbox_routed_ranges (first_seq, last_seq, routed_at)
 SELECT n.first_seq, n.last_seq, coalesce($3::timestamptz, clock_timestamp())

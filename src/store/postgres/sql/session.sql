@@ -63,7 +63,7 @@ SELECT
 
 -- name: session_next_xid
 -- The next xid that will be given out, as its distance from xid 3. A transaction of its own, after
--- the snapshot that it belongs to: see events_claim. No table.
+-- the snapshot that it belongs to: see postgres_read_mark.hpp. No table.
 -- Only here: SQLite sets this on the connection, not by SQL.
 SELECT age('3'::xid);
 
@@ -71,6 +71,16 @@ SELECT age('3'::xid);
 -- One snapshot per statement, whatever the role's default is.
 -- Only here: SQLite sets this on the connection, not by SQL.
 BEGIN ISOLATION LEVEL READ COMMITTED;
+
+-- name: session_begin_snapshot
+-- One snapshot for several statements that only read.
+-- Only here: SQLite sets this on the connection, not by SQL.
+BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY;
+
+-- name: session_end_snapshot
+-- Not session_commit: nothing is in doubt when its answer is lost.
+-- Only here: SQLite sets this on the connection, not by SQL.
+END;
 
 -- name: session_commit
 -- The end of a transaction.
