@@ -1,5 +1,6 @@
 #include "engine/publisher_lane.hpp"
 
+#include <chrono>
 #include <exception>
 #include <utility>
 
@@ -10,6 +11,11 @@ namespace {
 constexpr milliseconds idle_turn{500};
 constexpr milliseconds busy_turn{500};
 constexpr milliseconds close_patience{1000};
+// A broker answers a wide window in many small pieces, and waking for each costs it and us more
+// than the messages in it. With more in flight than any publisher drives by its polls alone (the
+// connections of HTTP), the lane lets answers gather.
+constexpr std::size_t wide_window = 256;
+constexpr std::chrono::microseconds gathering_time{500};
 
 // The one place where something thrown by foreign code becomes an error. Its text may hold
 // anything, so only a standard exception's type of failure is told, not what it says.
@@ -72,7 +78,11 @@ void PublisherLane::run() {
 
 void PublisherLane::turn() {
   const auto messages = inbox_.pop_all(in_flight_ == 0 ? idle_turn : milliseconds(0));
-  if (!messages.empty()) submit(messages);
+  if (!messages.empty()) {
+    submit(messages);
+  } else if (in_flight_ > wide_window) {
+    std::this_thread::sleep_for(gathering_time);
+  }
   const auto patience = in_flight_ == 0 ? milliseconds(0) : busy_turn;
   auto outcomes = publisher_->poll(Deadline::after(patience));
   in_flight_ -= outcomes.size();

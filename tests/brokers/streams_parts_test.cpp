@@ -10,7 +10,9 @@
 #include <postrider/publisher/redis.hpp>
 
 #include "broker/common/server_url.hpp"
+#include "broker/nats/jetstream_reply.hpp"
 #include "broker/nats/nats_errors.hpp"
+#include "broker/redis/redis_connection.hpp"
 #include "broker/redis/redis_errors.hpp"
 #include "publisher/common/pipeline.hpp"
 
@@ -39,6 +41,41 @@ TEST(ServerUrl, A_bad_one_is_refused_without_being_quoted) {
     const auto parsed = broker::parse_server_url(url, 9);
     ASSERT_FALSE(parsed.ok()) << url;
     EXPECT_THAT(parsed.error().message, Not(HasSubstr("secret")));
+  }
+}
+
+TEST(RedisCommand, Is_an_array_of_bulk_strings_whatever_bytes_they_hold) {
+  redis::Command command{"forgotten"};
+  command.clear();
+  command.add({"XADD", ""});
+  command.add({std::string_view("a\r\n\0bcdefgh", 11)});
+  std::string output = "before";
+
+  command.write_to(output);
+
+  using namespace std::string_literals;
+  EXPECT_EQ(output, "before*3\r\n$4\r\nXADD\r\n$0\r\n\r\n$11\r\na\r\n\0bcdefgh\r\n"s);
+}
+
+TEST(JetStreamAck, Confirms_only_what_the_expected_stream_has_stored_however_it_is_written) {
+  ASSERT_EQ(nats_Open(-1), NATS_OK);
+  const std::vector<std::pair<std::string, bool>> cases{
+      {R"({"stream":"orders", "seq":17})", true},
+      {R"({"stream":"orders","seq":17})", true},
+      {R"({"seq":17,"stream":"orders"})", true},
+      {R"({"stream":"orders", "seq":17,"duplicate": true})", true},
+      {R"({"stream":"orders", "seq":0})", false},
+      {R"({"stream":"orders", "seq":})", false},
+      {R"({"stream":"orders", "seq":17)", false},
+      {R"({"stream":"orders", "seq":17,"error":{"err_code":10077}})", false},
+      {R"({"stream":"others", "seq":17})", false},
+      {R"({"stream":"", "seq":17})", false},
+      {R"({"stream":"orders)", false},
+      {"", false}};
+
+  for (const auto& [body, confirms] : cases) {
+    const auto outcome = nats::outcome_of_ack(nats::Packet("inbox", "", body), "orders");
+    EXPECT_EQ(outcome.kind == OutcomeKind::confirmed, confirms) << body;
   }
 }
 

@@ -38,14 +38,34 @@ const broker::ErrorRow& failure_of(const Packet& reply, const Json& document) {
   return find_jetstream_error(integer(member(document, "error"), "err_code"));
 }
 
+/// The stream of an acknowledgement that is, to the letter, {"stream":"NAME","seq":N} with N > 0;
+/// else nothing. Parsing these as JSON would take as long as sending the message.
+std::string_view stream_of_plain_ack(std::string_view body) {
+  const auto skip = [&](std::string_view start) {
+    const bool there = body.starts_with(start);
+    if (there) body.remove_prefix(start.size());
+    return there;
+  };
+  if (!skip(R"({"stream":")")) return {};
+  const auto name = body.substr(0, body.find('"'));
+  skip(name);
+  if (!skip(R"(", "seq":)") && !skip(R"(","seq":)")) return {};  // before and since server 2.10
+  const auto number = body.substr(0, body.find_first_not_of("0123456789"));
+  skip(number);
+  return body == "}" && !number.empty() && number.front() != '0' ? name : std::string_view();
+}
+
 }  // namespace
 
 Outcome outcome_of_ack(const Packet& reply, std::string_view stream) {
+  const auto is_expected = [&](std::string_view name) {
+    return !name.empty() && (stream.empty() || name == stream);
+  };
+  if (is_expected(stream_of_plain_ack(reply.body()))) return Outcome::confirmed();
   const auto ack = parse(reply);
-  const auto stored_in = text(ack, "stream");
   // A cluster answers a duplicate with sequence 0 while the original is not yet stored.
-  const bool stored = !ack.contains("error") && !stored_in.empty() && integer(ack, "seq") > 0;
-  if (stored && (stream.empty() || stored_in == stream)) return Outcome::confirmed();
+  const bool stored = !ack.contains("error") && integer(ack, "seq") > 0;
+  if (stored && is_expected(text(ack, "stream"))) return Outcome::confirmed();
   return failure_of(reply, ack).outcome();
 }
 

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cerrno>
+#include <charconv>
 #include <new>
 #include <utility>
 
@@ -70,7 +71,36 @@ Result<std::vector<std::string>> addresses_of(const std::string& host) {
   return addresses;
 }
 
+/// The line before an array or a bulk string, such as "$300\r\n".
+void append_size(char kind, std::size_t size, std::string& output) {
+  std::array<char, 24> line{kind};
+  char* end = std::to_chars(line.data() + 1, line.data() + line.size() - 2, size).ptr;
+  *end++ = '\r';
+  *end++ = '\n';
+  output.append(line.data(), static_cast<std::size_t>(end - line.data()));
+}
+
 }  // namespace
+
+void Command::add(std::initializer_list<std::string_view> words) {
+  for (const auto word : words) {
+    append_size('$', word.size(), encoded_);
+    encoded_.append(word);
+    encoded_.push_back('\r');
+    encoded_.push_back('\n');
+  }
+  words_ += words.size();
+}
+
+void Command::clear() noexcept {
+  encoded_.clear();
+  words_ = 0;
+}
+
+void Command::write_to(std::string& output) const {
+  append_size('*', words_, output);
+  output += encoded_;
+}
 
 Error timeout_error() {
   return outage(ErrorCode::timeout, "Redis did not answer in time; check it and the network.");
@@ -113,18 +143,7 @@ Result<Connection> Connection::open(const broker::ServerAddress& address, millis
 }
 
 void Connection::append(const Command& command) {
-  std::vector<const char*> starts(command.size());
-  std::vector<std::size_t> sizes(command.size());
-  for (std::size_t i = 0; i < command.size(); ++i) {
-    starts[i] = command[i].data();
-    sizes[i] = command[i].size();
-  }
-  char* encoded = nullptr;
-  const auto size = redisFormatCommandArgv(&encoded, static_cast<int>(command.size()),
-                                           starts.data(), sizes.data());
-  if (size < 0) throw std::bad_alloc();
-  const std::unique_ptr<char, void (*)(char*)> owner(encoded, redisFreeCommand);
-  output_.append(encoded, static_cast<std::size_t>(size));
+  command.write_to(output_);
   ++unanswered_;
   if (output_.size() - written_ >= read_bytes) write();  // Redis works while we encode.
 }

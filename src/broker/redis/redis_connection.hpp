@@ -1,10 +1,12 @@
 #pragma once
 /// \file
-/// One pipelined connection. hiredis connects, encodes and parses; reading and writing are done
-/// here, because its own write raises SIGPIPE and its read cannot be woken.
+/// One pipelined connection. hiredis connects and parses; reading and writing are done here,
+/// because its own write raises SIGPIPE, its read cannot be woken, and its encoder spends a sprintf
+/// on each word, a sixth of a draining relay's time.
 
 #include <cstddef>
 #include <cstdint>
+#include <initializer_list>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -20,7 +22,21 @@ struct redisContext;
 
 namespace postrider::redis {
 
-using Command = std::vector<std::string_view>;
+/// The words of one command, encoded as they are added. Source: RESP, bulk strings.
+class Command {
+ public:
+  Command(std::initializer_list<std::string_view> words = {}) { add(words); }
+
+  void add(std::initializer_list<std::string_view> words);
+  /// Keeps its memory for the next command.
+  void clear() noexcept;
+  /// As an array, behind what `output` holds.
+  void write_to(std::string& output) const;
+
+ private:
+  std::string encoded_;
+  std::size_t words_ = 0;
+};
 
 struct Reply {
   enum class Kind : std::uint8_t { nil, text, integer, array, error };

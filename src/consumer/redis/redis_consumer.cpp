@@ -68,7 +68,8 @@ class GroupMember final : public pull::Subscription {
 
   Result<void> acknowledge(const std::vector<pull::Handle>& handles, Deadline deadline) override {
     Command command{"XACK", options_.stream, options_.group};
-    command.insert(command.end(), handles.begin(), handles.end());
+    for (const auto& handle : handles)
+      command.add({handle});
     if (auto reply = connection_.call(command, deadline); !reply) return reply.error();
     return {};
   }

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <atomic>
-#include <map>
 #include <utility>
 
 #include "base/detached_call.hpp"
+#include "base/id_table.hpp"
 #include "publisher/common/message_limits.hpp"
 
 namespace postrider::publisher {
@@ -47,9 +47,9 @@ class PipelinedPublisher final : public Publisher {
   std::size_t turn_ = 0;
   std::unique_ptr<Pipeline> pipeline_;
 
-  std::map<AttemptId, Instant> in_flight_;  // with the time at which each expires
-  Instant next_expiry_ = Instant::max();    // a lower bound, so that answers stay cheap
-  std::size_t expired_ = 0;                 // on this connection
+  IdTable<AttemptId, Instant> in_flight_;  // with the time at which each expires
+  Instant next_expiry_ = Instant::max();   // a lower bound, so that answers stay cheap
+  std::size_t expired_ = 0;                // on this connection
   std::vector<MessageOutcome> outcomes_;
 
   Bell bell_;
@@ -98,7 +98,7 @@ void PipelinedPublisher::send(const Message& message, Instant now) {
     outcomes_.push_back({message.attempt, outcome_of(sent.error())});
     return;
   }
-  in_flight_.emplace_hint(in_flight_.end(), message.attempt, now + message.timeout);
+  in_flight_.add(message.attempt, now + message.timeout);
   next_expiry_ = std::min(next_expiry_, now + message.timeout);
 }
 
@@ -117,7 +117,7 @@ void PipelinedPublisher::exchange(milliseconds patience) {
   const auto alive = pipeline_->exchange(answers, bell_, patience);
   for (auto& answer : answers) {
     // Any other answer is late or repeated.
-    if (in_flight_.erase(answer.attempt) > 0) outcomes_.push_back(std::move(answer));
+    if (in_flight_.erase(answer.attempt)) outcomes_.push_back(std::move(answer));
   }
   if (alive) return;
   const bool surely_dropped =
@@ -129,16 +129,15 @@ void PipelinedPublisher::exchange(milliseconds patience) {
 void PipelinedPublisher::expire(Instant now) {
   if (now < next_expiry_) return;
   next_expiry_ = Instant::max();
-  for (auto it = in_flight_.begin(); it != in_flight_.end();) {
-    if (it->second > now) {
-      next_expiry_ = std::min(next_expiry_, it->second);
-      ++it;
+  for (const auto attempt : in_flight_.ids()) {
+    if (const auto expiry = in_flight_.at(attempt); expiry > now) {
+      next_expiry_ = std::min(next_expiry_, expiry);
       continue;
     }
     outcomes_.push_back(
-        {it->first, Outcome::unknown("timeout", "The broker did not answer in time.")});
+        {attempt, Outcome::unknown("timeout", "The broker did not answer in time.")});
     ++expired_;
-    it = in_flight_.erase(it);
+    in_flight_.erase(attempt);
   }
   // The connection may be dead. It is kept only for others in flight, and only while what may still
   // sit in its buffers is less than a window.
@@ -148,8 +147,9 @@ void PipelinedPublisher::expire(Instant now) {
 }
 
 void PipelinedPublisher::disconnect(const Outcome& of_unanswered) {
-  for (const auto& [attempt, expiry] : std::exchange(in_flight_, {}))
+  for (const auto attempt : in_flight_.ids())
     outcomes_.push_back({attempt, of_unanswered});
+  in_flight_.clear();
   expired_ = 0;
   pipeline_.reset();
 }

@@ -148,11 +148,12 @@ std::vector<MessageOutcome> HttpPublisher::poll(Deadline deadline) {
   while (client_) {
     expire_queue();
     begin_what_may();
+    // Before the look at every transfer, which is dear. It returns at once when one has work to do.
+    if (outcomes_.empty()) client_->wait(time_to_wait(deadline));
     for (const auto& response : client_->collect())
       end(response);
     begin_what_may();
-    if (!outcomes_.empty() || client_->take_wake() || deadline.passed()) break;
-    client_->wait(time_to_wait(deadline));
+    if (client_->take_wake() || !outcomes_.empty() || deadline.passed()) break;
   }
   return std::exchange(outcomes_, {});
 }

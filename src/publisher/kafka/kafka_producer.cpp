@@ -74,7 +74,7 @@ void Producer::send(const Message& message, const std::string& topic, Outcomes& 
     return;
   }
   const auto expires_at = system_clock().steady() + message.timeout;
-  flights_.emplace_hint(flights_.end(), last_tag_, Flight{message.attempt, expires_at, reports_});
+  flights_.add(last_tag_, {message.attempt, expires_at, reports_});
   next_expiry_ = std::min(next_expiry_, expires_at);
 }
 
@@ -120,38 +120,38 @@ void Producer::collect(Outcomes& outcomes) {
 void Producer::take_reports(rd_kafka_event_t* batch, Outcomes& outcomes) {
   const bool alone = rd_kafka_event_message_count(batch) == 1;
   while (const auto* const record = rd_kafka_event_message_next(batch)) {
-    const auto flight = flights_.find(std::bit_cast<std::uintptr_t>(record->_private));
-    if (flight == flights_.end()) continue;
+    const auto tag = std::bit_cast<std::uintptr_t>(record->_private);
+    const auto* const flight = flights_.find(tag);
+    if (flight == nullptr) continue;
     // What fails with its producer is not at fault itself, and is left to `abandon`.
     if (record->err != RD_KAFKA_RESP_ERR_NO_ERROR && client_.failure()) continue;
     const DeliveryReport report{
         record->err, rd_kafka_topic_name(record->rkt), record->len,
         rd_kafka_message_status(record) != RD_KAFKA_MSG_STATUS_NOT_PERSISTED, alone};
-    outcomes.push_back({flight->second.attempt, judge(report, options_.fail_unknown_topic)});
-    flights_.erase(flight);
+    outcomes.push_back({flight->attempt, judge(report, options_.fail_unknown_topic)});
+    flights_.erase(tag);
     ++reports_;
   }
 }
 
 void Producer::expire(Instant now, Outcomes& outcomes) {
   next_expiry_ = Instant::max();
-  for (auto at = flights_.begin(); at != flights_.end();) {
-    const auto& flight = at->second;
+  for (const auto tag : flights_.ids()) {
+    const auto& flight = flights_.at(tag);
     if (flight.expires_at > now) {
       next_expiry_ = std::min(next_expiry_, flight.expires_at);
-      ++at;
       continue;
     }
     // While others are answered one partition is in trouble; else the connections may be dead.
     if (flight.reports_before == reports_) silent_ = true;
     outcomes.push_back({flight.attempt, outcome_of(error_of(RD_KAFKA_RESP_ERR__MSG_TIMED_OUT))});
-    at = flights_.erase(at);
+    flights_.erase(tag);
   }
 }
 
 void Producer::abandon(const Outcome& outcome, Outcomes& outcomes) {
-  for (const auto& [tag, flight] : flights_)
-    outcomes.push_back({flight.attempt, outcome});
+  for (const auto tag : flights_.ids())
+    outcomes.push_back({flights_.at(tag).attempt, outcome});
   flights_.clear();
 }
 

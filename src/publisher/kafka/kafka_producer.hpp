@@ -14,6 +14,7 @@
 
 #include <postrider/publisher/kafka.hpp>
 
+#include "base/id_table.hpp"
 #include "broker/kafka/kafka_client.hpp"
 
 namespace postrider::kafka {
@@ -62,7 +63,7 @@ class Producer {
   Client client_;
   std::map<std::string, Owned<rd_kafka_topic_t>> topics_;
   /// By a tag that is never reused, so that a late report finds nothing.
-  std::map<std::uintptr_t, Flight> flights_;
+  IdTable<std::uintptr_t, Flight> flights_;
   std::uintptr_t last_tag_ = 0;
   std::uint64_t reports_ = 0;
   Instant next_expiry_ = Instant::max();

@@ -20,8 +20,6 @@ namespace postrider {
 namespace redis {
 namespace {
 
-constexpr std::size_t usual_arguments = 32;
-
 Result<EventTemplate> parse_stream(const RedisOptions& options) {
   const bool debezium = options.format.kind == MessageFormat::debezium;
   const auto fallback = debezium ? publisher::debezium_topic : "events";
@@ -32,20 +30,16 @@ Result<void> add_fields(const Event& event, const publisher::Envelope& envelope,
                         MessageFormat format, Command& command) {
   const bool debezium = format == MessageFormat::debezium;
   const std::string_view body_field = debezium ? "value" : "payload";
-  if (envelope.headers.contains(body_field) || (debezium && envelope.headers.contains("key"))) {
+  if (event.headers.contains(body_field) || (debezium && event.headers.contains("key"))) {
     return Error{ErrorCode::invalid_argument, Disposition::reject,
                  "A header is named like a field of the entry (payload; key and value in "
                  "Debezium's format); rename it.",
                  "redis", ""};
   }
-  const auto add = [&](std::string_view name, std::string_view value) {
-    command.push_back(name);
-    command.push_back(value);
-  };
+  const auto add = [&](auto name, auto value) { command.add({name, value}); };
   if (debezium) add("key", event.aggregate ? event.aggregate->id : std::string_view("default"));
   add(body_field, envelope.body(event));
-  for (const auto& [name, value] : envelope.headers)
-    add(name, value);
+  for_each_header(event, envelope, format, publisher::redis_binding, add);
   for (const auto& [name, value] : envelope.attributes)
     add(name, value);
   return {};
@@ -72,6 +66,7 @@ class RedisPipeline final : public publisher::Pipeline {
   const EventTemplate stream_;
   const std::string max_length_ = std::to_string(options_.max_length);
   Connection connection_;
+  Command command_;                                  // a member for its memory only
   std::deque<std::optional<AttemptId>> unanswered_;  // an empty one stands for a WAIT
   std::vector<AttemptId> unreplicated_;
   std::optional<Error> wrong_server_;
@@ -81,16 +76,16 @@ Result<void> RedisPipeline::send(const Message& message) {
   if (wrong_server_) return *wrong_server_;
   const auto key = stream_.render(*message.event);
   if (!key) return key.error();
-  Command command{"XADD", *key};
-  command.reserve(usual_arguments);
-  if (!options_.create_stream) command.emplace_back("NOMKSTREAM");
-  if (options_.max_length > 0) command.insert(command.end(), {"MAXLEN", "~", max_length_});
-  command.emplace_back("*");
-  const auto envelope = wrap(*message.event, options_.format, publisher::redis_binding);
-  if (auto added = add_fields(*message.event, envelope, options_.format.kind, command); !added) {
+  command_.clear();
+  command_.add({"XADD", *key});
+  if (!options_.create_stream) command_.add({"NOMKSTREAM"});
+  if (options_.max_length > 0) command_.add({"MAXLEN", "~", max_length_});
+  command_.add({"*"});
+  const auto envelope = wrap_body(*message.event, options_.format, publisher::redis_binding);
+  if (auto added = add_fields(*message.event, envelope, options_.format.kind, command_); !added) {
     return added;
   }
-  connection_.append(command);
+  connection_.append(command_);
   unanswered_.emplace_back(message.attempt);
   return {};
 }
