@@ -65,7 +65,7 @@ if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRID
   postrider_bench(bench-publishers
     SOURCES
       publishers/race.hpp publishers/race_main.cpp
-      publishers/databases.hpp publishers/databases.cpp timed_drain.cpp
+      publishers/databases.hpp publishers/databases.cpp timed_drain.cpp bare_read_and_mark.cpp
       publishers/race_http.cpp
       publishers/race_kafka.cpp
       publishers/race_nats.cpp
@@ -79,7 +79,7 @@ if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRID
       broker_amqp broker_kafka broker_nats broker_redis broker_common values base
       test_kafka test_mariadb test_nats test_postgres test_rabbitmq test_redis
       postrider_dep_curl postrider_dep_hiredis postrider_dep_json postrider_dep_libnats
-      postrider_dep_rabbitmq)
+      postrider_dep_libpq postrider_dep_rabbitmq)
   add_dependencies(bench bench-publishers)
 endif()
 

@@ -51,6 +51,7 @@ const std::vector<Goal>& goals() {
        "1,000,000 events into a quorum queue, against publishing alone"},
       {"P1", "cursor_http", Kind::ratio_at_least, 0.90,
        "a drain to HTTP with the cursor mark, against publishing alone"},
+      {"P1", "cursor_http_64", Kind::ratio_at_least, 0.90, "the same over 64 connections"},
       {"P1", "cursor_kafka", Kind::ratio_at_least, 0.90,
        "a drain to Kafka with the cursor mark, against publishing alone"},
       {"P1", "cursor_nats", Kind::ratio_at_least, 0.90,

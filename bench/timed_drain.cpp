@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <stdexcept>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -66,6 +67,8 @@ class TimedStore final : public Store {
     if (settled_ >= events_ && batch && batch->events.empty()) {
       idle_look_times_.push_back(seconds_between(asked, system_clock().steady()));
       if (done()) on_done_();
+      std::this_thread::sleep_for(milliseconds(1));
+      batch->more = true;  // the next look comes without the relay's own pause
     }
     return batch;
   }
@@ -108,7 +111,7 @@ DrainTimes timed_drain(RelayStore source, std::unique_ptr<Publisher> publisher, 
   std::vector<RouteBinding> routes;
   routes.push_back({route, std::move(publisher)});
   RelayOptions options;
-  options.sleep = milliseconds(1);
+  options.sleep = milliseconds(100);
   const auto random = system_random();
   TroubleLog observer;
   Relay relay(std::move(owned), std::move(routes), options, system_clock(), *random, observer,

@@ -35,6 +35,26 @@ constexpr const char* triggerless_table =
     "ALTER xid SET DEFAULT pg_current_xact_id(), ALTER slot SET DEFAULT 0, "
     "ALTER id SET DEFAULT gen_random_uuid()";
 
+/// That table with a trigger which does nothing: no trigger of ours could cost less without order.
+constexpr const char* empty_trigger_table =
+    "CREATE TABLE empty_trigger_events (LIKE triggerless_events INCLUDING ALL); "
+    "CREATE FUNCTION bench_empty() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'; "
+    "CREATE TRIGGER bench BEFORE INSERT ON empty_trigger_events "
+    "FOR EACH ROW EXECUTE FUNCTION bench_empty()";
+
+/// With one that locks and then numbers, and no more: none could cost less with order.
+constexpr const char* least_trigger_table = R"(
+    CREATE TABLE least_trigger_events (LIKE triggerless_events INCLUDING ALL EXCLUDING IDENTITY);
+    CREATE SEQUENCE bench_seq;
+    CREATE FUNCTION bench_least() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+      NEW.seq := CASE
+        WHEN pg_advisory_xact_lock(1, hashtext(NEW.aggregate_type || NEW.aggregate_id)) IS NOT NULL
+        THEN nextval('bench_seq') END;
+      RETURN NEW;
+    END $$;
+    CREATE TRIGGER bench BEFORE INSERT ON least_trigger_events
+      FOR EACH ROW EXECUTE FUNCTION bench_least())";
+
 }  // namespace
 
 void Run::measure_writer() {
@@ -44,6 +64,8 @@ void Run::measure_writer() {
   testing::PostgresSession session(conninfo);
   session.run(bare_table);
   session.run(triggerless_table);
+  session.run(empty_trigger_table);
+  session.run(least_trigger_table);
   session.run("CREATE TABLE bench_accounts (id bigint PRIMARY KEY, balance bigint NOT NULL)");
   session.run("INSERT INTO bench_accounts SELECT n, 0 FROM generate_series(1, 100000) AS n");
   session.run(

@@ -44,7 +44,8 @@ Feed fresh_events_of(const std::function<RelayStore()>& open) {
 
 std::function<RelayStore()> Databases::postgres(Mark mark) const {
   PostgresOptions options{conninfo_, {}, 64};
-  options.names.prefix = std::string(to_string(mark)) + "_";
+  // The cursor mark has the plain names, which the bare reading knows.
+  if (mark != Mark::cursor) options.names.prefix = std::string(to_string(mark)) + "_";
   create_tables(*make_postgres_migrator(options));
   return [options, mark] { return make_postgres_relay_store(options, {.mark = mark}); };
 }
@@ -52,13 +53,13 @@ std::function<RelayStore()> Databases::postgres(Mark mark) const {
 Feed Databases::cursor_feed() {
   return [this, open = postgres(Mark::cursor)](std::size_t messages, auto publisher) {
     testing::PostgresSession session(conninfo_);
-    if (session.run("SELECT count(*) FROM cursor_outbox_events") != std::to_string(messages)) {
-      session.run("SET client_min_messages = error; TRUNCATE cursor_outbox_events CASCADE");
+    if (session.run("SELECT count(*) FROM outbox_events") != std::to_string(messages)) {
+      session.run("SET client_min_messages = error; TRUNCATE outbox_events CASCADE");
       write_backlog(*open().store, messages);
-      session.run("VACUUM ANALYZE cursor_outbox_events");
+      session.run("VACUUM ANALYZE outbox_events");
     }
     session.run(
-        "TRUNCATE cursor_outbox_routed_ranges; UPDATE cursor_outbox_partitions "
+        "TRUNCATE outbox_routed_ranges; UPDATE outbox_partitions "
         "SET position = NULL, in_flight = NULL, server_identity = NULL");
     return timed_drain(open(), std::move(publisher), messages).seconds;
   };

@@ -31,6 +31,7 @@ struct Track {
   std::function<void(std::size_t messages)> clear = [](std::size_t) {};
   /// A slow destination gets this part of the messages, so that each heat takes about a second.
   std::size_t divisor = 1;
+  bool from_every_store = true;  ///< else only from PostgreSQL with the cursor mark
 };
 
 /// Measures on a track.
@@ -40,6 +41,7 @@ using Race = std::function<void(const Track&)>;
 [[nodiscard]] std::array<std::pair<const char*, std::string>, 6> bare_headers(std::size_t number);
 
 void race_http(const Arguments& arguments, const Race& race);
+void race_http_64(const Arguments& arguments, const Race& race);
 void race_kafka(const Arguments& arguments, const Race& race);
 void race_nats(const Arguments& arguments, const Race& race);
 void race_rabbitmq(const Arguments& arguments, const Race& race);

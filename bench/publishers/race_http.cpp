@@ -12,11 +12,10 @@
 namespace postrider::bench {
 namespace {
 
-constexpr std::size_t connections = 8;
-
 class BareClient {
  public:
-  BareClient(const std::string& url, std::size_t messages) : messages_(messages) {
+  BareClient(const std::string& url, std::size_t connections, std::size_t messages)
+      : messages_(messages) {
     for (std::size_t i = 0; i < connections; ++i) {
       CURL* const easy = curl_easy_init();
       curl_easy_setopt(easy, CURLOPT_URL, url.c_str());
@@ -70,9 +69,7 @@ class BareClient {
   std::map<CURL*, curl_slist*> headers_;
 };
 
-}  // namespace
-
-void race_http(const Arguments& /*arguments*/, const Race& race) {
+void race_over(std::size_t connections, const Race& race) {
   std::optional<testing::HttpEndpoint> endpoint(std::in_place);
   const auto publisher = [&] {
     HttpOptions options;
@@ -82,10 +79,22 @@ void race_http(const Arguments& /*arguments*/, const Race& race) {
     options.connections = connections;
     return make_http_publisher(options);
   };
-  race({.bare = [&](std::size_t messages) { BareClient(endpoint->url(), messages).run(); },
+  race({.bare =
+            [&](std::size_t messages) { BareClient(endpoint->url(), connections, messages).run(); },
         .publisher = publisher,
         .clear = [&](std::size_t) { endpoint.emplace(); },
-        .divisor = 5});
+        .divisor = 8,
+        .from_every_store = connections == HttpOptions().connections});
+}
+
+}  // namespace
+
+void race_http(const Arguments& /*arguments*/, const Race& race) {
+  race_over(HttpOptions().connections, race);
+}
+
+void race_http_64(const Arguments& /*arguments*/, const Race& race) {
+  race_over(64, race);
 }
 
 }  // namespace postrider::bench

@@ -1,7 +1,9 @@
 // bench-publishers --events N --pairs K --conninfo C --rabbitmq-port P [--only DESTINATION]
 //
 // Prints messages per second: {"publisher_nats": [[bare, product], …], "cursor_nats": …}.
+// `ceiling_…` has nothing of ours in it: the bare client, while a bare loop reads as many rows.
 #include <algorithm>
+#include <future>
 #include <iostream>
 #include <map>
 #include <stdexcept>
@@ -10,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/allocator.hpp"
+#include "bench/bare.hpp"
 #include "bench/publishers/databases.hpp"
 #include "bench/publishers/race.hpp"
 
@@ -19,8 +22,8 @@ namespace {
 constexpr milliseconds patience{60'000};
 
 const std::map<std::string, void (*)(const Arguments&, const Race&)> races{
-    {"http", race_http},         {"kafka", race_kafka}, {"nats", race_nats},
-    {"rabbitmq", race_rabbitmq}, {"redis", race_redis},
+    {"http", race_http}, {"http_64", race_http_64},   {"kafka", race_kafka},
+    {"nats", race_nats}, {"rabbitmq", race_rabbitmq}, {"redis", race_redis},
 };
 
 std::string id_of(std::size_t number) {
@@ -74,13 +77,14 @@ class Races {
   explicit Races(const Arguments& arguments)
       : events_(static_cast<std::size_t>(arguments.number("events", 1))),
         pairs_(arguments.number("pairs", 1)),
-        databases_(arguments.text("conninfo")) {}
+        conninfo_(arguments.text("conninfo")) {}
 
   void measure(const std::string& destination, const Track& track) {
-    const auto messages = std::max<std::size_t>(events_ / 2 / track.divisor, 1);
+    const auto messages = std::max<std::size_t>(events_ / track.divisor, 1);
     (void)heat(track, cursor_, messages);  // warms the server up
     for (std::int64_t pair = 0; pair < pairs_; ++pair)
       compare(destination, track, messages);
+    if (!track.from_every_store) return;
     const auto few = std::max<std::size_t>(events_ / 10, 1);
     for (const auto& [name, feed] : others_)
       rates_[name + "_" + destination].push_back(
@@ -90,29 +94,47 @@ class Races {
   [[nodiscard]] const nlohmann::json& rates() const { return rates_; }
 
  private:
-  /// Seconds; without a feed, those of the bare client.
   static double heat(const Track& track, const Feed& feed, std::size_t messages) {
-    const auto seconds =
-        feed ? feed(messages, track.publisher()) : seconds_of([&] { track.bare(messages); });
+    const auto seconds = feed(messages, track.publisher());
     track.clear(messages);
     return seconds;
   }
 
-  /// In heats A B C C B A, so that a drift of the machine falls on all sides.
+  static Feed bare(const Track& track) {
+    return [&](std::size_t messages, auto) { return seconds_of([&] { track.bare(messages); }); };
+  }
+
+  /// Neither waits for the other, and nothing is marked or ordered: a relay has more to do.
+  [[nodiscard]] Feed bare_beside_reading(const Track& track) const {
+    return [&](std::size_t messages, auto) {
+      return seconds_of([&] {
+        auto reading = std::async(std::launch::async, read_and_mark, conninfo_,
+                                  static_cast<std::int64_t>(messages), "none");
+        track.bare(messages);
+        reading.get();
+      });
+    };
+  }
+
+  /// In heats A B C D D C B A, so that a drift of the machine falls on all sides.
   void compare(const std::string& destination, const Track& track, std::size_t messages) {
-    const std::map<std::string, Feed> sides{
-        {"publisher", feed_from_memory}, {"bare", {}}, {"cursor", cursor_}};
+    const std::map<std::string, Feed> sides{{"publisher", feed_from_memory},
+                                            {"bare", bare(track)},
+                                            {"cursor", cursor_},
+                                            {"ceiling", bare_beside_reading(track)}};
     std::map<std::string, double> seconds;
-    for (const auto* side : {"publisher", "bare", "cursor", "cursor", "bare", "publisher"})
+    for (const auto* side :
+         {"publisher", "cursor", "bare", "ceiling", "ceiling", "bare", "cursor", "publisher"})
       seconds[side] += heat(track, sides.at(side), messages);
     const auto sent = static_cast<double>(2 * messages);
-    for (const std::string side : {"publisher", "cursor"})
+    for (const std::string side : {"publisher", "cursor", "ceiling"})
       rates_[side + "_" + destination].push_back({sent / seconds["bare"], sent / seconds[side]});
   }
 
   const std::size_t events_;
   const std::int64_t pairs_;
-  Databases databases_;
+  const std::string conninfo_;
+  Databases databases_{conninfo_};
   const Feed cursor_ = databases_.cursor_feed();
   const std::map<std::string, Feed> others_ = databases_.other_feeds();
   nlohmann::json rates_;
