@@ -36,6 +36,9 @@ struct PublisherTraits {
   /// For a limited time the destination confirms a repeated message of the same event and
   /// generation without storing it again.
   bool deduplicates = false;
+  /// So many messages beyond `window` are taken, and wait inside for their turn. A relay makes use
+  /// of it only as far as the destination has just confirmed that many within 10 ms.
+  std::size_t send_ahead = 0;
 };
 
 /// A destination.
@@ -50,7 +53,8 @@ class Publisher {
   /// Order: they leave in the order given; where a destination takes several at once, those of one
   /// aggregate do, and others may overtake.
   /// Blocking: may connect, within `deadline`; does not wait for confirms.
-  /// Requires: with these, no more than `traits().window` messages are in flight.
+  /// Requires: with these, no more messages are in flight than `window` and `send_ahead` of the
+  ///   traits allow.
   /// Errors: a message's own failure is its outcome. The returned error means that none of them
   ///   left and none will have an outcome.
   virtual Result<void> submit(std::span<const Message> messages, Deadline deadline) = 0;

@@ -86,6 +86,9 @@ struct Route {
   /// What `gone` means: all messages go to this one address, so the route stops and its deliveries
   /// wait for a person. Off: the end of one delivery. A relay takes it from its publisher's traits.
   bool one_address = false;
+  /// Messages that may be in flight beyond `window` while the destination answers quickly. A relay
+  /// takes it from its publisher's traits, out of the part of `window` that the publisher leaves.
+  std::size_t send_ahead = 0;
 
   /// Makes this a job route: `order` is then none and `on_failed` skip, `timeout` covers waiting
   /// for a worker, the run and a margin, up to 7 days, and `window` and `record` say nothing.

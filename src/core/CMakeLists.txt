@@ -23,6 +23,7 @@ postrider_library(core
     relay_core_outcomes.cpp
     relay_core_plan.cpp
     relay_core_sharing.cpp
+    relay_core_store.cpp
     relay_steps.hpp
     route_queue.hpp route_queue.cpp
     saga_decisions.hpp saga_decisions.cpp
@@ -31,6 +32,7 @@ postrider_library(core
     saga_machine_operators.cpp
     saga_process.hpp saga_process.cpp
     schedule_plan.hpp schedule_plan.cpp
+    send_ahead.hpp
     settle_draft.hpp settle_draft.cpp
     take_plan.hpp take_plan.cpp
     ticket_desk.hpp ticket_desk.cpp

@@ -235,6 +235,7 @@ void RelayCore::take_arrived() {
 void RelayCore::on(input::TookDue& took) {
   POSTRIDER_ASSERT(call_ == StoreCall::due);
   call_ = StoreCall::none;
+  took_due_at_ = now_;
   auto& batch = took.batch;
   const auto rows_before = rows_in_memory_.size();
   for (auto& due : batch.deliveries)

@@ -45,6 +45,7 @@
 #include "core/reading.hpp"
 #include "core/relay_steps.hpp"
 #include "core/route_queue.hpp"
+#include "core/send_ahead.hpp"
 #include "core/settle_draft.hpp"
 #include "core/verdict.hpp"
 
@@ -89,6 +90,8 @@ class RelayCore {
   static constexpr milliseconds mark_interval{1000};
   /// After this time it does not wait for claims and settles any more.
   static constexpr milliseconds most_mark_interval{2000};
+  /// Nor does a look for due rows that is so late.
+  static constexpr milliseconds most_due_delay{100};
   /// A foreign lease that is about to end is not asked for more often than this.
   static constexpr milliseconds least_lease_wait{20};
 
@@ -150,6 +153,7 @@ class RelayCore {
     bool throttle_stored = false;            // by our last settle, or as the last grant had it
     std::size_t rows = 0;                    // its share of `rows_in_memory_`
     bool passed_over = false;                // by the last look for due rows, because of those
+    SendAhead send_ahead{};
   };
 
   struct Holding {
@@ -292,6 +296,16 @@ class RelayCore {
   [[nodiscard]] Message new_message(ItemId id);
   void park_paused_routes();
   void park(ItemId id);
+  void finish_if_done();
+  void end_pass();
+  [[nodiscard]] bool may_submit() const;
+  /// Of a job route: makes jobs.
+  [[nodiscard]] bool may_send(const RouteState& state) const;
+  [[nodiscard]] bool any_route_may_send() const;
+  [[nodiscard]] bool another_route_wants_work(const RouteState& state) const;
+  [[nodiscard]] bool nothing_moves() const;
+
+  // --- relay_core_store.cpp: which call the store gets next
   void call_store();
   bool ask_lease();
   bool ask_settle();
@@ -300,24 +314,20 @@ class RelayCore {
   void choose_routes_to_read();
   [[nodiscard]] std::vector<std::string> next_routes_to_read();
   bool ask_due();
+  bool ask_overdue_rows();
+  bool look_for_rows();
   bool ask_claim();
   bool ask_claim_in_turn();
   bool ask_mark();
   bool ask_overdue_mark();
+  [[nodiscard]] SettleDraft take_overtakers();
   void give_settle();
   void ask_purge();
-  void finish_if_done();
-  void end_pass();
   [[nodiscard]] bool settle_is_due() const;
-  [[nodiscard]] bool may_submit() const;
-  /// Of a job route: makes jobs.
-  [[nodiscard]] bool may_send(const RouteState& state) const;
-  [[nodiscard]] bool any_route_may_send() const;
-  [[nodiscard]] bool another_route_wants_work(const RouteState& state) const;
-  [[nodiscard]] bool nothing_moves() const;
   [[nodiscard]] bool has_room() const;
   [[nodiscard]] std::size_t read_limit() const { return settle_in_question_ ? 1 : options_.batch; }
   [[nodiscard]] std::size_t claim_limit() const;
+  [[nodiscard]] bool may_read() const { return !holdings_.empty() && !error_ && !stopping_; }
   [[nodiscard]] bool held_is_wanted() const;
   [[nodiscard]] bool due_is_wanted() const;
   [[nodiscard]] bool claim_is_wanted() const;
@@ -398,6 +408,7 @@ class RelayCore {
   Seq held_after_;
   Instant claim_at_{};  // continuous mode: when to look again
   Instant due_at_{};
+  Instant took_due_at_{};
   std::optional<Error> error_;
   PassReport report_;
   std::vector<Action> actions_;

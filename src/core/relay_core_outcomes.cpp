@@ -65,6 +65,7 @@ void RelayCore::tell_circuit(RouteState& state, const Outcome& outcome) {
   }
   switch (outcome.kind) {
     case OutcomeKind::confirmed:
+      state.send_ahead.on_confirmed(now_);
       note_circuit(state, state.circuit.on_confirmed());
       break;
     case OutcomeKind::refused:

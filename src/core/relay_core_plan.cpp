@@ -140,7 +140,9 @@ void RelayCore::submit_ready() {
 void RelayCore::submit_on(std::size_t route) {
   auto& state = routes_[route];
   if (!state.doubtful.empty()) return;
-  auto allowance = state.circuit.allowance(now_, state.in_flight, state.route.window);
+  const auto window = state.route.window;
+  const auto ahead = std::min(state.send_ahead.allowance(now_, window), state.route.send_ahead);
+  auto allowance = state.circuit.allowance(now_, state.in_flight, window + ahead);
   if (allowance > 0) turn_to_another_probe(state);
   std::vector<Message> messages;
   messages.reserve(std::min(allowance, state.queue.ready().size()));
@@ -230,207 +232,6 @@ bool RelayCore::another_route_wants_work(const RouteState& state) const {
   });
 }
 
-// ---- the store
-
-void RelayCore::call_store() {
-  if (call_ != StoreCall::none) return;
-  (void)(ask_lease() || ask_overdue_mark() || ask_claim_in_turn() || ask_settle() || ask_held() ||
-         ask_due() || ask_claim() || ask_mark());
-}
-
-bool RelayCore::ask_lease() {
-  const bool renewal = !holdings_.empty() || continuous_;
-  const bool handing_over = hand_over_is_due();
-  if (!wants_.lease && !handing_over && !(renewal && now_ >= renew_at_ && !error_)) return false;
-  if (stopping_ && attempts_.empty() && draft_.empty() && !settling_) return false;
-  wants_.lease = false;
-  call_ = StoreCall::lease;
-  LeaseRequest request;
-  request.owner = owner_;
-  request.lease_time = options_.lease_time;
-  request.at_most = partitions_wanted();
-  auto release = handing_over ? hand_over() : std::vector<Lease>();
-  actions_.emplace_back(action::Lease{std::move(request), std::move(release), is_sharing()});
-  return true;
-}
-
-bool RelayCore::ask_settle() {
-  if (settling_) {  // its answer was lost or it was refused: the same again
-    give_settle();
-    return true;
-  }
-  if (!settle_is_due()) return false;
-  settling_ = std::exchange(draft_, {});
-  drafted_at_.reset();
-  give_settle();
-  return true;
-}
-
-void RelayCore::give_settle() {
-  call_ = StoreCall::settle;
-  auto request = settling_->request();
-  for (const auto partition : settling_->partitions()) {
-    request.leases.push_back({partition, holdings_.at(partition).token});
-  }
-  actions_.emplace_back(action::Settle{std::move(request)});
-}
-
-bool RelayCore::settle_is_due() const {
-  if (draft_.empty()) return false;
-  if (!draft_.suspicions.empty()) return true;
-  return draft_.size() >= options_.batch || nothing_moves() || now_ >= *drafted_at_ + settle_delay;
-}
-
-bool RelayCore::held_is_wanted() const {
-  return wants_.held && !holdings_.empty() && !error_ && !stopping_ && has_room();
-}
-
-bool RelayCore::ask_held() {
-  if (!held_is_wanted()) return false;
-  call_ = StoreCall::held;
-  HeldRequest request;
-  request.partitions = partitions_to_read();
-  request.after = held_after_;
-  request.limit = read_limit();
-  actions_.emplace_back(action::TakeHeld{std::move(request)});
-  return true;
-}
-
-void RelayCore::choose_routes_to_read() {
-  for (auto& state : routes_) {
-    state.passed_over = state.rows > 0;
-    if (state.job || state.passed_over || !may_send(state)) continue;
-    routes_to_read_.push_back(state.route.name);
-    if (state.circuit.paused()) state.probed_for_rows = state.circuit.probe_at();
-  }
-}
-
-// After a crash each route is read by itself. In a common batch the backlog of a route that is down
-// would hide the row that kills relays on another one, from every successor again.
-std::vector<std::string> RelayCore::next_routes_to_read() {
-  if (routes_to_read_.empty()) choose_routes_to_read();
-  if (crash_watch_.calm() || routes_to_read_.empty()) return std::exchange(routes_to_read_, {});
-  std::vector first{routes_to_read_.front()};
-  routes_to_read_.erase(routes_to_read_.begin());
-  return first;
-}
-
-bool RelayCore::ask_due() {
-  if (!due_is_wanted()) return false;
-  DueRequest request;
-  request.routes = next_routes_to_read();
-  wants_.due = !routes_to_read_.empty();
-  more_due_ = more_due_ && !request.routes.empty();
-  due_at_ = now_ + options_.sleep;  // what happens before the answer may bring it forward
-  if (request.routes.empty()) return false;
-  call_ = StoreCall::due;
-  request.partitions = partitions_to_read();
-  request.limit = read_limit();
-  request.bytes = options_.batch_bytes;
-  actions_.emplace_back(action::TakeDue{std::move(request)});
-  return true;
-}
-
-// Stored deliveries are taken up a batch at a time: the next look only after the last one's rows
-// are settled or forgotten, so that what it returns is new. A loop keeps to this route by route,
-// or a destination that hangs would hold up the rows of all others until its timeout.
-bool RelayCore::has_room_for_rows() const {
-  if (rows_in_memory_.empty()) return true;
-  if (!continuous_ || !crash_watch_.calm()) return false;
-  return std::any_of(routes_.begin(), routes_.end(),
-                     [](const RouteState& state) { return !state.job && state.rows == 0; });
-}
-
-bool RelayCore::due_is_wanted() const {
-  if (holdings_.empty() || error_ || stopping_) return false;
-  if (!routes_to_read_.empty()) return true;
-  if (!has_room_for_rows()) return false;
-  if (wants_.due) return draft_.empty() && !settling_;
-  if (!continuous_) return false;
-  const bool probe = std::any_of(routes_.begin(), routes_.end(), [&](const RouteState& state) {
-    return state.circuit.paused() && may_send(state) && state.in_flight == 0 && state.rows == 0 &&
-           state.probed_for_rows != state.circuit.probe_at();
-  });
-  return (probe || now_ >= due_at_) && draft_.empty();
-}
-
-bool RelayCore::ask_claim() {
-  if (!claim_is_wanted()) return false;
-  wants_.claim = false;
-  call_ = StoreCall::claim;
-  ClaimRequest request;
-  request.after = reading_.after();
-  request.partitions = partitions_to_read();
-  request.limit = claim_limit();
-  request.bytes = options_.batch_bytes;
-  actions_.emplace_back(action::Claim{std::move(request)});
-  return true;
-}
-
-// The first event of a loop leaves without waiting for a whole batch to be read and encoded. Not
-// after a crash: then the first look has to meet all that the dead owner was sending.
-std::size_t RelayCore::claim_limit() const {
-  const bool starting = continuous_ && highest_read_ == Seq() && crash_watch_.calm();
-  return starting ? std::min(read_limit(), first_batch) : read_limit();
-}
-
-// Reading and settling take turns while both have work: what was read leaves while the batch before
-// it is settled. Held events are older than any that a claim returns, so they come first.
-bool RelayCore::ask_claim_in_turn() {
-  return claim_before_settle_ && !settling_ && !wants_.held && routes_to_read_.empty() &&
-         ask_claim();
-}
-
-// When no route may send, nothing is read: the events are safe where they are.
-bool RelayCore::claim_is_wanted() const {
-  if (holdings_.empty() || error_ || stopping_ || arrived_) return false;
-  if (!has_room() || !any_route_may_send()) return false;
-  return wants_.claim || (continuous_ && now_ >= claim_at_);
-}
-
-// Behind a full window a loop keeps one more batch waiting: a claim and the settle before it take
-// as long as a fast broker needs for a window.
-bool RelayCore::has_room() const {
-  if (settle_in_question_) return entries_.empty();
-  const auto is_full = [](const RouteState& state) {
-    return state.in_flight >= state.route.window;
-  };
-  const bool reads_ahead = continuous_ && std::ranges::any_of(routes_, is_full);
-  return entries_.size() <= (reads_ahead ? 2 : 1) * options_.batch;
-}
-
-bool RelayCore::ask_mark() {
-  const bool in_time = mark_stored_at_ && now_ < *mark_stored_at_ + mark_interval;
-  const bool ending = (!continuous_ || stopping_) && nothing_moves() && !arrived_;
-  if (error_ || (!ending && in_time)) return false;
-  auto mark = reading_.storable();
-  if (!mark) return false;
-  settling_.emplace();
-  settling_->mark = std::move(mark);
-  give_settle();
-  return true;
-}
-
-// The mark waits for a moment in which the store has nothing else to do, and a drain that the store
-// limits has none: a successor would have to pass all of it again.
-bool RelayCore::ask_overdue_mark() {
-  return continuous_ && !settling_ && now_ >= mark_overdue_at_ && ask_mark();
-}
-
-// ---- deleting what is old: only where nothing waits for the database, and by one relay only
-
-void RelayCore::ask_purge() {
-  const auto due_at = purge_.due_at();
-  if (!due_at || now_ < *due_at || !may_purge()) return;
-  actions_.emplace_back(action::Purge{purge_.ask()});
-}
-
-// Partition 0 stands for all: whoever owns it deletes for everybody.
-bool RelayCore::may_purge() const {
-  if (!continuous_ || stopping_ || error_ || now_ >= lease_until_) return false;
-  return holdings_.contains(Partition(0)) && !more_events_ && !more_due_;
-}
-
 // ---- the end
 
 bool RelayCore::may_send(const RouteState& state) const {
@@ -480,7 +281,7 @@ std::optional<Instant> RelayCore::wake_at() const {
   if (!error_ && (continuous_ || !holdings_.empty())) consider(renew_at_);
   if (drafted_at_) consider(*drafted_at_ + settle_delay);
   if (!partly_decided_.empty()) consider(partly_decided_.front().first);
-  if (!continuous_ || stopping_ || error_ || holdings_.empty()) return wake;
+  if (!continuous_ || !may_read()) return wake;
   if (has_room() && any_route_may_send()) consider(claim_at_);
   if (has_room_for_rows() && draft_.empty()) consider(due_at_);
   if (const auto due_at = purge_.due_at(); due_at && may_purge()) consider(*due_at);

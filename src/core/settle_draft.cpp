@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/assert.hpp"
+
 namespace postrider::core {
 namespace {
 
@@ -26,6 +28,18 @@ std::vector<T> take_of(std::vector<T>& things, Partition partition) {
 }
 
 }  // namespace
+
+SettleDraft SettleDraft::take_marks_after(Seq seq) {
+  POSTRIDER_ASSERT(only_marks() && routed.size() == events.size());
+  const auto all = std::exchange(*this, {});
+  SettleDraft later;
+  for (std::size_t i = 0; i < all.routed.size(); ++i) {
+    auto& part = all.routed[i].seq > seq ? later : *this;
+    part.routed.push_back(all.routed[i]);
+    part.events.push_back(all.events[i]);
+  }
+  return later;
+}
 
 void SettleDraft::put(const std::vector<PartitionSuspicion>& changes) {
   for (const auto& change : changes)

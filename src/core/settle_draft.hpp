@@ -51,6 +51,14 @@ struct SettleDraft {
     return routed.size() + deliveries.size() + updates.size();
   }
 
+  /// Events of batches are marked as routed, and nothing else happens.
+  [[nodiscard]] bool only_marks() const noexcept {
+    return deliveries.empty() && updates.empty() && released.empty() && stopped_routes.empty() &&
+           throttles.empty() && notices.empty() && suspicions.empty() && !mark;
+  }
+
+  /// Takes out the events after `seq`. Requires: `only_marks()`.
+  [[nodiscard]] SettleDraft take_marks_after(Seq seq);
   /// In place of what this draft would store on the same partitions.
   void put(const std::vector<PartitionSuspicion>& changes);
   /// Of two throttles of one route the longer stays.

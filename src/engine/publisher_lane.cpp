@@ -1,7 +1,9 @@
 #include "engine/publisher_lane.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <exception>
+#include <iterator>
 #include <utility>
 
 namespace postrider::engine {
@@ -12,10 +14,12 @@ constexpr milliseconds idle_turn{500};
 constexpr milliseconds busy_turn{500};
 constexpr milliseconds close_patience{1000};
 // A broker answers a wide window in many small pieces, and waking for each costs it and us more
-// than the messages in it. With more in flight than any publisher drives by its polls alone (the
+// than the messages in it. With more under way than any publisher drives by its polls alone (the
 // connections of HTTP), the lane lets answers gather.
 constexpr std::size_t wide_window = 256;
 constexpr std::chrono::microseconds gathering_time{500};
+// While what was sent ahead keeps a publisher busy, the coordinator is woken only so often.
+constexpr milliseconds report_interval{2};
 
 // The one place where something thrown by foreign code becomes an error. Its text may hold
 // anything, so only a standard exception's type of failure is told, not what it says.
@@ -41,6 +45,7 @@ PublisherLane::PublisherLane(std::size_t route, std::unique_ptr<Publisher> publi
                              std::size_t window, milliseconds patience, LaneReports& reports)
     : route_(route),
       publisher_(std::move(publisher)),
+      publisher_window_(publisher_->traits().window),
       patience_(patience),
       reports_(reports),
       inbox_(window),
@@ -80,13 +85,20 @@ void PublisherLane::turn() {
   const auto messages = inbox_.pop_all(in_flight_ == 0 ? idle_turn : milliseconds(0));
   if (!messages.empty()) {
     submit(messages);
-  } else if (in_flight_ > wide_window) {
+  } else if (std::min(in_flight_, publisher_window_) > wide_window) {
     std::this_thread::sleep_for(gathering_time);
   }
-  const auto patience = in_flight_ == 0 ? milliseconds(0) : busy_turn;
-  auto outcomes = publisher_->poll(Deadline::after(patience));
-  in_flight_ -= outcomes.size();
+  auto outcomes = poll(Deadline::after(in_flight_ == 0 ? milliseconds(0) : busy_turn));
+  const auto report_by = Deadline::after(report_interval);
+  while (!outcomes.empty() && in_flight_ > 2 * publisher_window_ && !report_by.passed())
+    std::ranges::move(poll(report_by), std::back_inserter(outcomes));
   report(std::move(outcomes));
+}
+
+std::vector<MessageOutcome> PublisherLane::poll(Deadline deadline) {
+  auto outcomes = publisher_->poll(deadline);
+  in_flight_ -= outcomes.size();
+  return outcomes;
 }
 
 void PublisherLane::submit(const std::vector<Message>& messages) {

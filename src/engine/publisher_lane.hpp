@@ -45,11 +45,13 @@ class PublisherLane {
   void run();
   void turn();
   void submit(const std::vector<Message>& messages);
+  [[nodiscard]] std::vector<MessageOutcome> poll(Deadline deadline);
   void report(std::vector<MessageOutcome> outcomes);
   void fail(Error error);
 
   const std::size_t route_;
   const std::unique_ptr<Publisher> publisher_;
+  const std::size_t publisher_window_;
   const milliseconds patience_;
   LaneReports& reports_;
   BoundedQueue<Message> inbox_;

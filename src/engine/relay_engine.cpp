@@ -23,6 +23,7 @@ std::vector<Route> routes_of(const std::vector<RouteBinding>& bindings) {
     if (!route.job) {
       const auto traits = binding.publisher->traits();
       route.window = std::min(route.window, traits.window);
+      route.send_ahead = std::min(binding.route.window - route.window, traits.send_ahead);
       route.one_address = traits.one_address;
     }
     routes.push_back(std::move(route));

@@ -116,7 +116,8 @@ bool RelayWorld::submit(Process& relay, const action::Submit& submit) {
   const auto in_flight =
       std::count_if(relay.in_flight.begin(), relay.in_flight.end(),
                     [&](const InFlight& message) { return message.route == submit.route; });
-  if (std::cmp_greater(in_flight, setup_.routes[submit.route].window)) {
+  const auto& bounds = setup_.routes[submit.route];
+  if (std::cmp_greater(in_flight, bounds.window + bounds.send_ahead)) {
     history_.violate("G25", "{} has more messages in flight than its window", relay.name);
   }
   return true;

@@ -31,6 +31,7 @@ Route draw_route(std::string name, Choices& choices) {
       choices.one_of({OnFailed::halt, OnFailed::halt, OnFailed::skip, OnFailed::stop});
   route.record = choices.chance(20) ? Record::all : Record::open;
   route.window = choices.one_of({100U, 4U, 1U});
+  if (route.window == 4) route.send_ahead = 4;
   route.retry_delays.assign(choices.one_of({3U, 1U, 0U}), 300ms);
   return route;
 }

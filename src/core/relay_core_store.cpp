@@ -1,0 +1,236 @@
+// Which call the store gets next: it takes one at a time.
+#include <algorithm>
+#include <utility>
+
+#include "core/relay_core.hpp"
+
+namespace postrider::core {
+
+void RelayCore::call_store() {
+  if (call_ != StoreCall::none) return;
+  (void)(ask_lease() || ask_overdue_mark() || ask_overdue_rows() || ask_claim_in_turn() ||
+         ask_settle() || ask_held() || ask_due() || ask_claim() || ask_mark());
+}
+
+bool RelayCore::ask_lease() {
+  const bool renewal = !holdings_.empty() || continuous_;
+  const bool handing_over = hand_over_is_due();
+  if (!wants_.lease && !handing_over && !(renewal && now_ >= renew_at_ && !error_)) return false;
+  if (stopping_ && attempts_.empty() && draft_.empty() && !settling_) return false;
+  wants_.lease = false;
+  call_ = StoreCall::lease;
+  LeaseRequest request;
+  request.owner = owner_;
+  request.lease_time = options_.lease_time;
+  request.at_most = partitions_wanted();
+  auto release = handing_over ? hand_over() : std::vector<Lease>();
+  actions_.emplace_back(action::Lease{std::move(request), std::move(release), is_sharing()});
+  return true;
+}
+
+bool RelayCore::ask_settle() {
+  if (settling_) {  // its answer was lost or it was refused: the same again
+    give_settle();
+    return true;
+  }
+  if (!settle_is_due()) return false;
+  auto later = take_overtakers();
+  settling_ = std::exchange(draft_, std::move(later));
+  drafted_at_ = draft_.empty() ? std::nullopt : std::optional(now_);
+  give_settle();
+  return true;
+}
+
+// Stores mark runs of consecutive events, and the cursor mark keeps a row for each. A destination
+// that answers out of order, as Kafka does by partition, would break a full settle into hundreds.
+// So what has overtaken the oldest open event waits for it, unless that is nearly all.
+SettleDraft RelayCore::take_overtakers() {
+  if (draft_.size() < options_.batch || entries_.empty() || !draft_.only_marks()) return {};
+  const auto oldest = entries_.at(entries_.ids().front()).event->seq;
+  const auto is_older = [&](const RoutedEvent& event) { return event.seq < oldest; };
+  const auto older = static_cast<std::size_t>(std::ranges::count_if(draft_.routed, is_older));
+  return older > options_.batch / 4 ? draft_.take_marks_after(oldest) : SettleDraft();
+}
+
+void RelayCore::give_settle() {
+  call_ = StoreCall::settle;
+  auto request = settling_->request();
+  for (const auto partition : settling_->partitions()) {
+    request.leases.push_back({partition, holdings_.at(partition).token});
+  }
+  actions_.emplace_back(action::Settle{std::move(request)});
+}
+
+bool RelayCore::settle_is_due() const {
+  if (draft_.empty()) return false;
+  if (!draft_.suspicions.empty()) return true;
+  return draft_.size() >= options_.batch || nothing_moves() || now_ >= *drafted_at_ + settle_delay;
+}
+
+bool RelayCore::held_is_wanted() const {
+  return wants_.held && may_read() && has_room();
+}
+
+bool RelayCore::ask_held() {
+  if (!held_is_wanted()) return false;
+  call_ = StoreCall::held;
+  HeldRequest request;
+  request.partitions = partitions_to_read();
+  request.after = held_after_;
+  request.limit = read_limit();
+  actions_.emplace_back(action::TakeHeld{std::move(request)});
+  return true;
+}
+
+void RelayCore::choose_routes_to_read() {
+  for (auto& state : routes_) {
+    state.passed_over = state.rows > 0;
+    if (state.job || state.passed_over || !may_send(state)) continue;
+    routes_to_read_.push_back(state.route.name);
+    if (state.circuit.paused()) state.probed_for_rows = state.circuit.probe_at();
+  }
+}
+
+// After a crash each route is read by itself. In a common batch the backlog of a route that is down
+// would hide the row that kills relays on another one, from every successor again.
+std::vector<std::string> RelayCore::next_routes_to_read() {
+  if (routes_to_read_.empty()) choose_routes_to_read();
+  if (crash_watch_.calm() || routes_to_read_.empty()) return std::exchange(routes_to_read_, {});
+  std::vector first{routes_to_read_.front()};
+  routes_to_read_.erase(routes_to_read_.begin());
+  return first;
+}
+
+bool RelayCore::ask_due() {
+  return due_is_wanted() && look_for_rows();
+}
+
+// The look waits for a moment in which nothing is drafted, and a drain has none: retries would wait
+// for its end. Only a drafted update is really in its way, as that row would be read as it was.
+bool RelayCore::ask_overdue_rows() {
+  // However long a look takes, the others have their turn after it.
+  const auto overdue_at = std::max(due_at_, took_due_at_) + most_due_delay;
+  if (!continuous_ || now_ < overdue_at || !crash_watch_.calm()) return false;
+  return may_read() && has_room_for_rows() && draft_.updates.empty() && !settling_ &&
+         look_for_rows();
+}
+
+bool RelayCore::look_for_rows() {
+  DueRequest request;
+  request.routes = next_routes_to_read();
+  wants_.due = !routes_to_read_.empty();
+  more_due_ = more_due_ && !request.routes.empty();
+  due_at_ = now_ + options_.sleep;  // what happens before the answer may bring it forward
+  for (const auto& unseen : draft_.deliveries) {
+    if (unseen.available_in.count() > 0) due_at_ = std::min(due_at_, now_ + unseen.available_in);
+  }
+  if (request.routes.empty()) return false;
+  call_ = StoreCall::due;
+  request.partitions = partitions_to_read();
+  request.limit = read_limit();
+  request.bytes = options_.batch_bytes;
+  actions_.emplace_back(action::TakeDue{std::move(request)});
+  return true;
+}
+
+// Stored deliveries are taken up a batch at a time: the next look only after the last one's rows
+// are settled or forgotten, so that what it returns is new. A loop keeps to this route by route,
+// or a destination that hangs would hold up the rows of all others until its timeout.
+bool RelayCore::has_room_for_rows() const {
+  if (rows_in_memory_.empty()) return true;
+  if (!continuous_ || !crash_watch_.calm()) return false;
+  return std::any_of(routes_.begin(), routes_.end(),
+                     [](const RouteState& state) { return !state.job && state.rows == 0; });
+}
+
+bool RelayCore::due_is_wanted() const {
+  if (!may_read()) return false;
+  if (!routes_to_read_.empty()) return true;
+  if (!has_room_for_rows()) return false;
+  if (wants_.due) return draft_.empty() && !settling_;
+  if (!continuous_) return false;
+  const bool probe = std::any_of(routes_.begin(), routes_.end(), [&](const RouteState& state) {
+    return state.circuit.paused() && may_send(state) && state.in_flight == 0 && state.rows == 0 &&
+           state.probed_for_rows != state.circuit.probe_at();
+  });
+  return (probe || now_ >= due_at_) && draft_.empty();
+}
+
+bool RelayCore::ask_claim() {
+  if (!claim_is_wanted()) return false;
+  wants_.claim = false;
+  call_ = StoreCall::claim;
+  ClaimRequest request;
+  request.after = reading_.after();
+  request.partitions = partitions_to_read();
+  request.limit = claim_limit();
+  request.bytes = options_.batch_bytes;
+  actions_.emplace_back(action::Claim{std::move(request)});
+  return true;
+}
+
+// The first event of a loop leaves without waiting for a whole batch to be read and encoded. Not
+// after a crash: then the first look has to meet all that the dead owner was sending.
+std::size_t RelayCore::claim_limit() const {
+  const bool starting = continuous_ && highest_read_ == Seq() && crash_watch_.calm();
+  return starting ? std::min(read_limit(), first_batch) : read_limit();
+}
+
+// Reading and settling take turns while both have work: what was read leaves while the batch before
+// it is settled. Held events are older than any that a claim returns, so they come first.
+bool RelayCore::ask_claim_in_turn() {
+  return claim_before_settle_ && !settling_ && !wants_.held && routes_to_read_.empty() &&
+         ask_claim();
+}
+
+// When no route may send, nothing is read: the events are safe where they are.
+bool RelayCore::claim_is_wanted() const {
+  if (!may_read() || arrived_) return false;
+  if (!has_room() || !any_route_may_send()) return false;
+  return wants_.claim || (continuous_ && now_ >= claim_at_);
+}
+
+// Behind a full window a loop keeps one more batch waiting: a claim and the settle before it take
+// as long as a fast broker needs for a window.
+bool RelayCore::has_room() const {
+  if (settle_in_question_) return entries_.empty();
+  const auto is_full = [](const RouteState& state) {
+    return state.in_flight >= state.route.window;
+  };
+  const bool reads_ahead = continuous_ && std::ranges::any_of(routes_, is_full);
+  return entries_.size() <= (reads_ahead ? 2 : 1) * options_.batch;
+}
+
+bool RelayCore::ask_mark() {
+  const bool in_time = mark_stored_at_ && now_ < *mark_stored_at_ + mark_interval;
+  const bool ending = (!continuous_ || stopping_) && nothing_moves() && !arrived_;
+  if (error_ || (!ending && in_time)) return false;
+  auto mark = reading_.storable();
+  if (!mark) return false;
+  settling_.emplace();
+  settling_->mark = std::move(mark);
+  give_settle();
+  return true;
+}
+
+// The mark waits for a moment in which the store has nothing else to do, and a drain that the store
+// limits has none: a successor would have to pass all of it again.
+bool RelayCore::ask_overdue_mark() {
+  return continuous_ && !settling_ && now_ >= mark_overdue_at_ && ask_mark();
+}
+
+// ---- deleting what is old: only where nothing waits for the database, and by one relay only
+
+void RelayCore::ask_purge() {
+  const auto due_at = purge_.due_at();
+  if (!due_at || now_ < *due_at || !may_purge()) return;
+  actions_.emplace_back(action::Purge{purge_.ask()});
+}
+
+// Partition 0 stands for all: whoever owns it deletes for everybody.
+bool RelayCore::may_purge() const {
+  if (!continuous_ || stopping_ || error_ || now_ >= lease_until_) return false;
+  return holdings_.contains(Partition(0)) && !more_events_ && !more_due_;
+}
+
+}  // namespace postrider::core
