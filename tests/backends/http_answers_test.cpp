@@ -197,6 +197,37 @@ TEST(HttpAnswers, A_large_body_is_sent_without_asking_first) {
   EXPECT_EQ(endpoint.requests().at(0).body.size(), event->payload.size());
 }
 
+TEST(HttpAnswers, What_finds_no_free_connection_in_time_is_given_back_unsent) {
+  HttpEndpoint endpoint({Reply::holding()});
+  auto options = loopback_options(endpoint.url());
+  options.connections = 1;
+  HttpSender sender(options);
+  const auto running = sender.submit(http_event(1, "a"));
+  const auto patient = sender.submit(http_event(2, "b"));
+  const auto hasty = sender.submit(http_event(3, "c"), milliseconds(100));
+
+  while (!sender.has(hasty))
+    sender.poll(http_patience);
+  endpoint.release();
+  sender.await_all();
+
+  EXPECT_EQ(words_of(sender.of(hasty)), "unavailable stalled");
+  EXPECT_EQ(words_of(sender.of(running)), "confirmed");
+  EXPECT_EQ(words_of(sender.of(patient)), "confirmed");
+  EXPECT_EQ(endpoint.requests().size(), 2U);
+}
+
+TEST(HttpAnswers, Every_request_goes_to_path_and_query_as_they_were_given) {
+  const std::string target = "/a/../b/%2f?key=%2F&x=a+b";
+  HttpEndpoint endpoint;
+  HttpSender sender(loopback_options(endpoint.url(target)));
+
+  for (const std::uint8_t number : {std::uint8_t{1}, std::uint8_t{2}}) {
+    EXPECT_EQ(words_of(sender.send(http_event(number))), "confirmed");
+    EXPECT_EQ(endpoint.requests().back().line, "POST " + target + " HTTP/1.1");
+  }
+}
+
 TEST(HttpAnswers, Details_name_host_and_port_and_neither_path_nor_query) {
   HttpEndpoint endpoint({Reply::of(500), Reply::cutting()});
   HttpSender sender(loopback_options(endpoint.url("/c4n4ry?token=c4n4ry")));

@@ -136,6 +136,36 @@ TEST_F(HttpRelay, WT_14_and_F109_a_dead_endpoint_with_a_backlog_does_not_hold_up
   thread.join();
 }
 
+TEST_F(HttpRelay, A_quick_endpoint_that_falls_silent_costs_no_attempt_of_what_was_sent_ahead) {
+  constexpr std::size_t events = 3000;
+  const auto connections = HttpOptions().connections;
+  HttpEndpoint endpoint([&](const SeenRequest&, std::size_t before) {
+    return before >= 2000 && before < 2000 + connections ? Reply::holding() : Reply::of(204);
+  });
+  std::vector<std::pair<std::string, std::string>> backlog;
+  for (std::size_t i = 0; i < events; ++i)
+    backlog.emplace_back(std::to_string(i % 500), std::to_string(i));
+  add(backlog);
+  options_.batch = 1000;
+  std::vector<RouteBinding> routes;
+  routes.push_back(binding("hook", endpoint));
+  routes.back().route.timeout = seconds(2);
+
+  const auto drained = relay(std::move(routes))->drain(std::nullopt);
+
+  ASSERT_TRUE(drained);
+  EXPECT_THAT(dead_letters(), IsEmpty());
+  EXPECT_LE(drained->total.retried, connections);
+  std::vector<std::size_t> next_of_aggregate(500);
+  for (const auto& body : bodies(endpoint.requests())) {
+    const auto number = std::stoul(body);
+    auto& next = next_of_aggregate[number % 500];
+    EXPECT_LE(number / 500, next) << number << " has passed its predecessor";
+    next = std::max(next, number / 500 + 1);
+  }
+  EXPECT_THAT(next_of_aggregate, ::testing::Each(events / 500));
+}
+
 TEST_F(HttpRelay, F109_one_black_hole_among_100_endpoints_holds_up_none_of_the_99) {
   HttpEndpoint dead([](const SeenRequest&, std::size_t) { return Reply::holding(); });
   HttpEndpoint good;

@@ -261,7 +261,7 @@ Event event() {
 }
 
 Result<HeaderLines> lines_of(const Event& sent, const HeaderSettings& settings) {
-  const auto envelope = publisher::wrap(sent, settings.format, publisher::http_binding);
+  const auto envelope = publisher::wrap_body(sent, settings.format, publisher::http_binding);
   return header_lines(sent, envelope, settings);
 }
 
@@ -272,12 +272,12 @@ TEST(HttpMessage, An_event_is_told_by_headers) {
 
   const auto lines = lines_of(told, {{"Authorization: Bearer x"}, true}).value();
 
-  EXPECT_THAT(lines,
-              ElementsAre("Authorization: Bearer x", "Expect:", "Content-Type: application/json",
-                          "postrider-type: order.placed",
-                          "Idempotency-Key: 01890a5d-ac96-774b-bcce-b302099a8057", "empty;",
-                          "postrider-aggregate-id: %D0%81/1", "postrider-aggregate-type: order",
-                          "postrider-seq: 7", "traceparent: 00-ab-cd-01"));
+  EXPECT_THAT(
+      lines, ElementsAre("Authorization: Bearer x", "Expect:", "Content-Type: application/json",
+                         "postrider-type: order.placed",
+                         "Idempotency-Key: 01890a5d-ac96-774b-bcce-b302099a8057",
+                         "postrider-seq: 7", "postrider-aggregate-type: order",
+                         "postrider-aggregate-id: %D0%81/1", "empty;", "traceparent: 00-ab-cd-01"));
 }
 
 TEST(HttpMessage, An_event_can_be_one_of_CloudEvents_in_binary_mode) {
@@ -406,6 +406,7 @@ TEST(HttpTraits, The_page_for_users_tells_them_as_they_are) {
   const std::vector<std::pair<std::string, std::string>> rows = {
       {"name", "`" + std::string(traits.name) + "`"},
       {"window", std::to_string(traits.window)},
+      {"send_ahead", std::to_string(traits.send_ahead)},
       {"most_payload_bytes", std::to_string(traits.most_payload_bytes)},
       {"confirms", yes_or_no(traits.confirms)},
       {"durable", yes_or_no(traits.durable)},

@@ -5,14 +5,17 @@
 ///
 /// Thread safety: one thread at a time, except `wake`.
 
+#include <poll.h>
+
 #include <atomic>
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include <curl/curl.h>
 
-#include "base/mutex.hpp"
+#include "base/bell.hpp"
 #include "publisher/http/http_transfer.hpp"
 
 namespace postrider::http {
@@ -25,11 +28,10 @@ class Client {
   [[nodiscard]] const RequestSettings& settings() const noexcept { return settings_; }
 
   /// The caller bounds how many requests run at once.
-  void begin(const Request& request);
-  /// Moves all requests as far as they go without waiting, and returns those that have ended.
-  [[nodiscard]] std::vector<Response> collect();
-  /// Until `collect` has something to do, `wake` is called, or `most` has passed.
-  void wait(milliseconds most);
+  void begin(Request request);
+  /// Moves requests as far as they go, and returns some that have ended; perhaps none.
+  /// Blocking: until one can move, `wake` is called, or `most` has passed.
+  [[nodiscard]] std::vector<Response> collect(milliseconds most);
   void wake() noexcept;
   /// Whether `wake` was called since this was last asked.
   [[nodiscard]] bool take_wake() noexcept { return woken_.exchange(false); }
@@ -42,15 +44,25 @@ class Client {
   };
   using Multi = std::unique_ptr<CURLM, FreeMulti>;
 
-  [[nodiscard]] Multi make_multi() const;
+  // Called by C, which no exception may cross.
+  static int on_socket(CURL* handle, curl_socket_t socket, int what, void* self,
+                       void* attached) noexcept;
+  static int on_timer(CURLM* multi, long in_ms, void* self) noexcept;
+
+  [[nodiscard]] Multi make_multi();
+  void serve_timer();
+  [[nodiscard]] std::vector<pollfd> await_sockets(milliseconds most);
+  void take_ended(std::vector<Response>& responses);
   void drop_transfers() noexcept;
 
   const RequestSettings settings_;
   std::vector<std::unique_ptr<Transfer>> idle_;
   std::map<CURL*, std::unique_ptr<Transfer>> running_;
+  std::vector<pollfd> sockets_;   ///< what libcurl waits for
+  std::optional<Instant> timer_;  ///< when it has something to do without them
   std::atomic<bool> woken_{false};
-  Mutex multi_mutex_;  ///< `wake` comes from other threads, and `disconnect` makes a new one
-  Multi multi_;
+  Bell bell_;
+  Multi multi_;  ///< last: it tells of sockets while it ends
 };
 
 }  // namespace postrider::http

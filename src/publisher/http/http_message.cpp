@@ -52,7 +52,10 @@ bool contains(const Names& names, std::string_view name) {
 }
 
 std::string line(std::string_view name, std::string_view value) {
-  return value.empty() ? std::string(name) + ";" : fmt::format("{}: {}", name, value);
+  std::string line;
+  line.reserve(name.size() + 2 + value.size());
+  line.append(name).append(value.empty() ? ";" : ": ").append(value);
+  return line;
 }
 
 std::size_t bytes_of(const HeaderLines& lines) {
@@ -92,7 +95,10 @@ std::string encoded_name(std::string_view name) {
 
 Result<HeaderLines> header_lines(const Event& event, const publisher::Envelope& envelope,
                                  const HeaderSettings& settings) {
-  HeaderLines lines = settings.fixed;
+  constexpr std::size_t usual_lines = 12;
+  HeaderLines lines;
+  lines.reserve(settings.fixed.size() + usual_lines);
+  lines.assign(settings.fixed.begin(), settings.fixed.end());
   // No `Expect`: it costs a round trip, and many servers ignore it.
   lines.emplace_back("Expect:");
   lines.push_back(envelope.content_type.empty()
@@ -105,11 +111,14 @@ Result<HeaderLines> header_lines(const Event& event, const publisher::Envelope& 
   const bool cloudevents = !envelope.attributes.empty();
   for (const auto& [name, value] : envelope.attributes)
     lines.push_back(line(name, value));
-  for (const auto& [name, value] : envelope.headers) {
-    auto sent_name = publisher::is_transport_header(name) ? name : encoded_name(name);
+  const auto add = [&](std::string_view name, std::string_view value) {
+    if (publisher::is_transport_header(name))
+      return lines.push_back(line(name, encoded_value(value)));
+    auto sent_name = encoded_name(name);
     if (cloudevents && is_of_cloudevents(name)) sent_name.insert(0, reserved_prefix);
     lines.push_back(line(sent_name, encoded_value(value)));
-  }
+  };
+  for_each_header(event, envelope, settings.format.kind, publisher::http_binding, add);
   if (auto fits = publisher::check_bytes("The request's header", bytes_of(lines),
                                          most_request_header_bytes);
       !fits) {

@@ -21,6 +21,9 @@ namespace postrider {
 namespace http {
 namespace {
 
+/// Each waits with its header lines. Enough for 10 ms of the fastest endpoint that was measured.
+constexpr std::size_t most_sent_ahead = 256;
+
 Instant now() {
   return system_clock().steady();
 }
@@ -69,6 +72,7 @@ class HttpPublisher final : public Publisher {
   const Clock& clock_;
   std::optional<Client> client_;  ///< there when the options are valid
   std::deque<Waiting> queue_;
+  Instant next_expiry_ = Instant::max();  ///< nothing in the queue expires before this
   std::map<AttemptId, std::optional<std::string>> running_;  ///< with their keys
   std::set<std::string> busy_keys_;
   Pace pace_;
@@ -82,6 +86,7 @@ PublisherTraits HttpPublisher::traits() const {
   traits.name = "http";
   traits.window = window_;
   traits.one_address = true;
+  traits.send_ahead = most_sent_ahead;
   return traits;
 }
 
@@ -101,7 +106,7 @@ void HttpPublisher::enqueue(const Message& message) {
     return report(message.attempt, postrider::outcome_of(fits.error()));
   }
   const auto& headers = client_->settings().headers;
-  const auto envelope = publisher::wrap(event, headers.format, publisher::http_binding);
+  const auto envelope = publisher::wrap_body(event, headers.format, publisher::http_binding);
   auto lines = header_lines(event, envelope, headers);
   if (!lines) return report(message.attempt, postrider::outcome_of(lines.error()));
   auto key = event.aggregate ? std::optional(aggregate_key(*event.aggregate)) : std::nullopt;
@@ -109,6 +114,7 @@ void HttpPublisher::enqueue(const Message& message) {
   sent.event = publisher::as_sent(message.event, envelope);
   queue_.push_back(
       {std::move(sent), std::move(lines).value(), std::move(key), now() + message.timeout});
+  next_expiry_ = std::min(next_expiry_, queue_.back().expires_at);
 }
 
 /// In the order given, except that a message whose aggregate is busy is passed by others.
@@ -148,9 +154,8 @@ std::vector<MessageOutcome> HttpPublisher::poll(Deadline deadline) {
   while (client_) {
     expire_queue();
     begin_what_may();
-    // Before the look at every transfer, which is dear. It returns at once when one has work to do.
-    if (outcomes_.empty()) client_->wait(time_to_wait(deadline));
-    for (const auto& response : client_->collect())
+    const auto patience = outcomes_.empty() ? time_to_wait(deadline) : milliseconds(0);
+    for (const auto& response : client_->collect(patience))
       end(response);
     begin_what_may();
     if (client_->take_wake() || !outcomes_.empty() || deadline.passed()) break;
@@ -203,8 +208,13 @@ void HttpPublisher::give_back_queue(const Outcome& outcome) {
 
 void HttpPublisher::expire_queue() {
   const auto at = now();
+  if (at < next_expiry_) return;
+  next_expiry_ = Instant::max();
   std::erase_if(queue_, [&](const Waiting& waiting) {
-    if (waiting.expires_at > at) return false;
+    if (waiting.expires_at > at) {
+      next_expiry_ = std::min(next_expiry_, waiting.expires_at);
+      return false;
+    }
     report(waiting.message.attempt,
            Outcome::unavailable("stalled", client_->settings().authority +
                                                " took earlier requests too slowly to send this "
@@ -218,10 +228,7 @@ milliseconds HttpPublisher::time_to_wait(Deadline deadline) const {
   const auto at = now();
   const bool free = running_.size() < window_ && !queue_.empty();
   if (free && pace_.wait(at) > milliseconds(0)) wait = std::min(wait, pace_.wait(at));
-  for (const auto& waiting : queue_) {
-    wait = std::min(wait, std::chrono::ceil<milliseconds>(waiting.expires_at - at));
-  }
-  return wait;
+  return std::min(wait, std::chrono::ceil<milliseconds>(next_expiry_ - at));
 }
 
 void HttpPublisher::wake() noexcept {

@@ -87,21 +87,34 @@ void Transfer::set_up_tls() {
   }
 }
 
-void Transfer::add(const std::string& line) {
-  auto* const longer = curl_slist_append(lines_.get(), line.c_str());
-  if (longer == nullptr) throw std::bad_alloc();
-  (void)lines_.release();  // it is the head of the longer one
-  lines_.reset(longer);
+// Parsed once: libcurl would do it for each request, which is an eighth of its work. What it cannot
+// parse is left to it as text, and fails as a request.
+void Transfer::set_url(std::string url) {
+  if (url == url_) return;
+  url_ = std::move(url);
+  parsed_url_.reset(curl_url());
+  if (!parsed_url_) throw std::bad_alloc();
+  const auto parsed =
+      curl_url_set(parsed_url_.get(), CURLUPART_URL, url_.c_str(), CURLU_PATH_AS_IS);
+  set(CURLOPT_URL, url_.c_str());
+  set(CURLOPT_CURLU, parsed == CURLUE_OK ? parsed_url_.get() : nullptr);
 }
 
-void Transfer::begin(const Request& request) {
+void Transfer::set_lines(HeaderLines lines) {
+  lines_ = std::move(lines);
+  links_.resize(lines_.size());
+  curl_slist* next = nullptr;
+  for (auto i = lines_.size(); i-- > 0;)
+    next = &(links_[i] = {lines_[i].data(), next});
+  set(CURLOPT_HTTPHEADER, next);
+}
+
+void Transfer::begin(Request request) {
   attempt_ = request.attempt;
-  body_ = request.body;
+  body_ = std::move(request.body);
   sent_ = refused_address_ = opened_socket_ = false;
-  for (const auto& line : request.lines)
-    add(line);
-  set(CURLOPT_URL, request.url.c_str());
-  set(CURLOPT_HTTPHEADER, lines_.get());
+  set_url(std::move(request.url));
+  set_lines(std::move(request.lines));
   set(CURLOPT_POSTFIELDS, body_->data());
   set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body_->size()));
   set(CURLOPT_TIMEOUT_MS, milliseconds_of(std::max(request.timeout, milliseconds(1))));  // 0: none
@@ -111,9 +124,8 @@ Response Transfer::end(CURLcode code) {
   Response response{attempt_, std::nullopt, sent_ ? status() : 0, std::exchange(answer_, {})};
   // Whatever becomes of the rest of the answer: with its status it has been given.
   if (response.status < first_final_status) response.fault = fault_of(code);
-  set(CURLOPT_HTTPHEADER, static_cast<curl_slist*>(nullptr));
+  set_lines({});
   set(CURLOPT_POSTFIELDS, static_cast<const char*>(nullptr));
-  lines_.reset();
   body_.reset();
   return response;
 }

@@ -12,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <curl/curl.h>
 
@@ -61,7 +62,7 @@ class Transfer {
   ~Transfer() = default;
 
   /// Makes the handle ready for `request`.
-  void begin(const Request& request);
+  void begin(Request request);
   /// What became of it, with what libcurl said. Idle from here on.
   [[nodiscard]] Response end(CURLcode code);
 
@@ -71,8 +72,8 @@ class Transfer {
   struct FreeHandle {
     void operator()(CURL* handle) const noexcept { curl_easy_cleanup(handle); }
   };
-  struct FreeLines {
-    void operator()(curl_slist* lines) const noexcept { curl_slist_free_all(lines); }
+  struct FreeUrl {
+    void operator()(CURLU* url) const noexcept { curl_url_cleanup(url); }
   };
 
   // Called by C, which no exception may cross.
@@ -88,13 +89,17 @@ class Transfer {
   void set(CURLoption option, Value value);
   void set_up();
   void set_up_tls();
-  void add(const std::string& line);
+  void set_url(std::string url);
+  void set_lines(HeaderLines lines);
   [[nodiscard]] int status() const;
   [[nodiscard]] Outcome fault_of(CURLcode code) const;
 
   const RequestSettings& settings_;
+  std::string url_;
+  std::unique_ptr<CURLU, FreeUrl> parsed_url_;
+  HeaderLines lines_;
+  std::vector<curl_slist> links_;  ///< `lines_` as libcurl reads them
   std::unique_ptr<CURL, FreeHandle> handle_;
-  std::unique_ptr<curl_slist, FreeLines> lines_;
   AttemptId attempt_;
   std::shared_ptr<const std::string> body_;
   Answer answer_;

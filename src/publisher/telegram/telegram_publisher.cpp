@@ -125,13 +125,13 @@ void TelegramPublisher::obey(const TargetRecord& record) {
 std::vector<MessageOutcome> TelegramPublisher::poll(Deadline deadline) {
   for (;;) {
     const auto next_turn = advance_queue();
-    const auto responses = client_.collect();
+    const auto responses = client_.collect(
+        outcomes_.empty() ? std::min(next_turn, deadline.remaining()) : milliseconds(0));
     for (const auto& response : responses)
       end(response);
     // Outcomes must not be lost to the database's trouble; the next submit repeats and reports it.
     if (!responses.empty()) (void)targets_.save();
-    if (!outcomes_.empty() || client_.take_wake() || deadline.passed()) break;
-    if (responses.empty()) client_.wait(std::min(next_turn, deadline.remaining()));
+    if (client_.take_wake() || !outcomes_.empty() || deadline.passed()) break;
   }
   return std::exchange(outcomes_, {});
 }
