@@ -16,6 +16,9 @@ namespace {
 
 // A denied subject only sets the connection's last error, which is therefore polled.
 constexpr milliseconds error_check_interval{100};
+// Of packets that wait to be destroyed together.
+constexpr std::size_t most_spent = 256;
+constexpr std::size_t most_spent_bytes = 256U << 10U;
 
 }  // namespace
 
@@ -116,12 +119,23 @@ std::optional<std::uint64_t> Connection::request_of(const Packet& packet) const 
   return read.ec == std::errc() ? std::optional(number) : std::nullopt;
 }
 
-Result<void> Connection::publish(const Packet& packet) {
+Result<void> Connection::publish(Packet packet) {
   if (failure_ != NATS_OK) return error_of(failure_);
   const auto status = natsConnection_PublishMsg(client_.get(), packet.native());
+  discard(std::move(packet));
   if (status == NATS_MAX_PAYLOAD || status == NATS_NO_SERVER_SUPPORT) return error_of(status);
   failure_ = status;
   return {};
+}
+
+// libnats frees messages on a thread of its own. One by one, each would wake it, which costs a
+// third as much as all else that the publisher does.
+void Connection::discard(Packet packet) {
+  spent_bytes_ += packet.body().size();
+  spent_.push_back(std::move(packet));
+  if (spent_.size() < most_spent && spent_bytes_ < most_spent_bytes) return;
+  spent_.clear();
+  spent_bytes_ = 0;
 }
 
 Result<void> Connection::flush(Deadline deadline) {

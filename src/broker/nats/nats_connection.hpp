@@ -29,7 +29,7 @@ class Connection {
 
   /// Blocking: while the server does not read, up to `connect_timeout`.
   /// Errors: nothing of `packet` left. A write that fails is reported by `receive`.
-  [[nodiscard]] Result<void> publish(const Packet& packet);
+  [[nodiscard]] Result<void> publish(Packet packet);
 
   /// Waits until the server has read all that was published. Errors: the connection is finished.
   [[nodiscard]] Result<void> flush(Deadline deadline);
@@ -45,6 +45,7 @@ class Connection {
   class Inbox;
   explicit Connection(Client client);
   [[nodiscard]] natsStatus subscribe();
+  void discard(Packet packet);
   [[nodiscard]] natsStatus last_error() const;
 
   std::shared_ptr<Inbox> inbox_;
@@ -53,6 +54,8 @@ class Connection {
   std::unique_ptr<natsSubscription, void (*)(natsSubscription*)> subscription_;
   Client client_;
   natsStatus failure_ = NATS_OK;
+  std::vector<Packet> spent_;  // published, and not yet destroyed
+  std::size_t spent_bytes_ = 0;
 };
 
 }  // namespace postrider::nats

@@ -55,7 +55,7 @@ class NatsPipeline final : public publisher::Pipeline {
     if (auto added = add_headers(*message.event, envelope, packet); !added) return added;
     if (options_.deduplicate) packet.add_header("Nats-Msg-Id", message_id(message, *subject));
     if (!options_.stream.empty()) packet.add_header("Nats-Expected-Stream", options_.stream);
-    return connection_.publish(packet);
+    return connection_.publish(std::move(packet));
   }
 
   Result<void> exchange(std::vector<MessageOutcome>& answers, const Bell& bell,
