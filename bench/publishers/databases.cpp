@@ -55,6 +55,7 @@ Feed Databases::cursor_feed() {
     testing::PostgresSession session(conninfo_);
     if (session.run("SELECT count(*) FROM outbox_events") != std::to_string(messages)) {
       session.run("SET client_min_messages = error; TRUNCATE outbox_events CASCADE");
+      session.run("ALTER TABLE outbox_events SET (fillfactor = 100)");  // docs/operate/scale.md
       write_backlog(*open().store, messages);
       session.run("VACUUM ANALYZE outbox_events");
     }

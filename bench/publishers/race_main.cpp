@@ -116,19 +116,25 @@ class Races {
     };
   }
 
-  /// In heats A B C D D C B A, so that a drift of the machine falls on all sides.
+  /// There and back, so that a drift of the machine falls on all sides. The two that a goal
+  /// compares come twice as often.
   void compare(const std::string& destination, const Track& track, std::size_t messages) {
     const std::map<std::string, Feed> sides{{"publisher", feed_from_memory},
                                             {"bare", bare(track)},
                                             {"cursor", cursor_},
                                             {"ceiling", bare_beside_reading(track)}};
+    std::vector<std::string> order{"publisher", "cursor", "bare", "ceiling", "bare", "cursor"};
     std::map<std::string, double> seconds;
-    for (const auto* side :
-         {"publisher", "cursor", "bare", "ceiling", "ceiling", "bare", "cursor", "publisher"})
-      seconds[side] += heat(track, sides.at(side), messages);
-    const auto sent = static_cast<double>(2 * messages);
+    std::map<std::string, double> sent;
+    for (int way = 0; way < 2; ++way, std::ranges::reverse(order)) {
+      for (const auto& side : order) {
+        seconds[side] += heat(track, sides.at(side), messages);
+        sent[side] += static_cast<double>(messages);
+      }
+    }
+    const auto rate = [&](const std::string& side) { return sent[side] / seconds[side]; };
     for (const std::string side : {"publisher", "cursor", "ceiling"})
-      rates_[side + "_" + destination].push_back({sent / seconds["bare"], sent / seconds[side]});
+      rates_[side + "_" + destination].push_back({rate("bare"), rate(side)});
   }
 
   const std::size_t events_;
