@@ -1,5 +1,9 @@
 #include "publisher/amqp/amqp_connection.hpp"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
 #include <chrono>
 #include <utility>
 #include <vector>
@@ -72,6 +76,12 @@ Result<void> Connection::publish(const OutgoingMessage& message) {
       /*mandatory=*/1, /*immediate=*/0, &properties, bytes_of(message.event->payload));
   if (status != AMQP_STATUS_OK) return link_->broken(status);
   return {};
+}
+
+void Connection::cork(bool corked) const noexcept {
+  const int value = corked ? 1 : 0;
+  // It fails on a broken socket only, which the next read finds.
+  (void)::setsockopt(descriptor(), IPPROTO_TCP, TCP_CORK, &value, sizeof value);
 }
 
 Result<BrokerWord> Connection::read() {

@@ -58,6 +58,10 @@ class Connection {
   /// Writes one message. Errors: the connection is broken, and the message may have left.
   [[nodiscard]] Result<void> publish(const OutgoingMessage& message);
 
+  /// While corked, the kernel sends full segments only: a segment for each message would cost the
+  /// broker a read for each. Blocking: never.
+  void cork(bool corked) const noexcept;
+
   /// The next thing the broker said. Sends heartbeats when they are due. Blocking: never.
   /// Errors: the connection is broken.
   [[nodiscard]] Result<BrokerWord> read();

@@ -43,7 +43,11 @@ void Driver::run() {
     const auto orders = mailbox_.begin_turn(number_);
     if (orders.end) break;
     if (orders.open_link) open_link();
-    if (connection_ && read_all() && channel_open_) write_all();
+    if (connection_ && read_all() && channel_open_) {
+      connection_->cork(true);
+      write_all();
+      if (connection_) connection_->cork(false);
+    }
     if (connection_) connection_->release_buffers();
     // rabbitmq-c sends heartbeats only inside its calls, and does so at half the interval.
     mailbox_.rest(connection_ ? connection_->descriptor() : -1, settings_.link.heartbeat / 4);
