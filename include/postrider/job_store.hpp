@@ -85,6 +85,8 @@ class JobStore {
 
   /// Waits until something may have become due in one of these queues, `wake` was called, or the
   /// deadline has passed. May end early without reason. Polls nothing.
+  /// A job that was written while nobody waited, also before the first wait, ends the next one:
+  /// takes and waits run on different threads, and neither knows where the other is.
   virtual Result<void> await_work(const std::vector<std::string>& queues, Deadline deadline) = 0;
   /// Ends a running `await_work`, or the next one. Thread safety: any thread.
   virtual void wake() noexcept = 0;

@@ -276,6 +276,20 @@ TEST_P(JobStoreConformance, A_new_job_wakes_who_waits_for_it) {
   EXPECT_LT(std::chrono::steady_clock::now() - begun, seconds(5));
 }
 
+TEST_P(JobStoreConformance, A_job_that_is_written_while_nobody_waits_ends_the_next_wait) {
+  const auto waiter = harness_->open_job_store();
+  for (const auto* const when : {"before the first wait", "between two waits"}) {
+    plant();
+    const auto deadline = soon();
+
+    expect_ok(waiter->await_work({"mail"}, deadline));
+
+    EXPECT_FALSE(deadline.passed()) << when;
+    // Uses up whatever else would end a wait.
+    expect_ok(waiter->await_work({"mail"}, Deadline::after(milliseconds(20))));
+  }
+}
+
 TEST_P(JobStoreConformance, A_wake_ends_a_wait_that_runs_or_the_next_one) {
   jobs_->wake();
   expect_ok(jobs_->await_work({"mail"}, soon()));

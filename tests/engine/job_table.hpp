@@ -251,7 +251,9 @@ class TableJobStore final : public JobStore {
   Result<void> await_work(const std::vector<std::string>&, Deadline deadline) override {
     std::unique_lock lock(table_.mutex_);
     if (table_.failure_) return *table_.failure_;
-    if (!std::exchange(woken_, false)) table_.changed_.wait_for(lock, deadline.remaining());
+    table_.changed_.wait_for(lock, deadline.remaining(),
+                             [&] { return woken_ || seen_rows_ != table_.rows_.size(); });
+    seen_rows_ = table_.rows_.size();
     woken_ = false;
     return {};
   }
@@ -284,6 +286,7 @@ class TableJobStore final : public JobStore {
 
   JobTable& table_;
   bool woken_ = false;
+  std::size_t seen_rows_ = 0;  // rows are only added, and one that came between two waits counts
 };
 
 }  // namespace postrider::testing
