@@ -134,11 +134,12 @@ std::unique_ptr<Running> JobProcesses::start_worker(const std::string& script,
 std::unique_ptr<Running> JobProcesses::start_worker_of(const std::vector<std::string>& from,
                                                        const std::string& script,
                                                        const std::vector<std::string>& more) {
-  shop_.write("handle.sh", std::string(record_of_run) + script);
+  const auto file = "handle-" + std::to_string(++workers_) + ".sh";
+  shop_.write(file, std::string(record_of_run) + script);
   std::vector<std::string> words = {"worker", "--log-format", "json"};
   words.insert(words.end(), from.begin(), from.end());
   words.insert(words.end(), more.begin(), more.end());
-  words.insert(words.end(), {"--exec", "sh", "handle.sh"});
+  words.insert(words.end(), {"--exec", "sh", file});
   auto worker = shop_.start(words);
   EXPECT_TRUE(worker->says("worker_started")) << worker->err();
   return worker;

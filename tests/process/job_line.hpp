@@ -68,7 +68,8 @@ class JobProcesses : public ::testing::TestWithParam<JobDatabaseCase> {
   void write_event_of(const std::string& aggregate);
 
   [[nodiscard]] std::unique_ptr<Running> start_relay();
-  /// A worker of the queue "work". The script's text follows a line that records the run.
+  /// A worker of the queue "work", with a script of its own. Its text follows a line that records
+  /// the run: of a run that `runs` shows, the script itself may not have begun.
   [[nodiscard]] std::unique_ptr<Running> start_worker(const std::string& script,
                                                       const std::vector<std::string>& more = {});
   /// The same, told by `from` where its jobs come from.
@@ -92,6 +93,9 @@ class JobProcesses : public ::testing::TestWithParam<JobDatabaseCase> {
   std::string relay_settings_;  ///< more lines of [relay], set before `prepare`
   Workshop shop_;
   JobDatabase database_;
+
+ private:
+  int workers_ = 0;
 };
 
 /// How many lines of a log tell of `kind`.

@@ -154,14 +154,13 @@ TEST_P(JobsByBroker, JT_09_a_task_that_was_acknowledged_and_never_run_still_lead
 TEST_P(JobsByBroker, JT_15_a_job_that_a_stop_gives_back_runs_elsewhere_under_a_new_dispatch) {
   prepare("grace = \"10ms\"\nhard_grace = \"10ms\"\n", broker_route("print"));
   const auto relay = start_relay();
-  const auto first = start_broker_worker("[ -e calm ] || exec sleep 600\n");
+  const auto first = start_broker_worker("exec sleep 600\n");
   write_event_of("1");
   ASSERT_EQ(runs_come_to(1).size(), 1U) << first->err();
-  shop_.write("calm", "");
   first->signal(SIGTERM);
   EXPECT_EQ(first->finish().code, 75) << "something was given back";
 
-  const auto second = start_broker_worker("[ -e calm ] || exec sleep 600\n");
+  const auto second = start_broker_worker("exit 0\n");
   EXPECT_TRUE(come_to(1, "status = 'completed'")) << second->err();
   EXPECT_EQ(job("print", "attempts, deaths, interruptions"), "0|0|1");
   stop_cleanly(*second);

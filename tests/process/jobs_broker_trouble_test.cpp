@@ -42,11 +42,10 @@ TEST_P(JobsInTrouble, JT_09_of_a_worker_killed_before_the_acknowledgement_the_jo
   prepare(quick_heartbeats,
           broker_route("print", "on_worker_death = \"retry\"\nretry_delays = [\"1ms\"]\n"));
   const auto relay = start_relay();
-  const auto killed = start_broker_worker("[ -e calm ] || exec sleep 600\n");
+  const auto killed = start_broker_worker("exec sleep 600\n");
   write_events(0, 3);
   ASSERT_EQ(runs_come_to(3).size(), 3U) << killed->err();
-  shop_.write("calm", "");
-  const auto other = start_broker_worker("[ -e calm ] || exec sleep 600\n");
+  const auto other = start_broker_worker("exit 0\n");
   await_consumers(2);
 
   kill_9(*killed);

@@ -45,11 +45,9 @@ class JobsCommands : public JobProcesses {
     return shop_.start({"worker", "--queue", "work", "--log-format", "json", "--exec", "python3",
                         "ship_order.py", "shop.db"});
   }
-  /// Until the command is to end, each of its runs is put off.
+  /// Each run of its command is put off.
   [[nodiscard]] std::unique_ptr<Running> start_snoozing_worker() {
-    return start_worker(
-        "[ -e calm ] || echo '{\"outcome\":\"snooze\",\"delay\":\"1ms\"}' "
-        ">&$POSTRIDER_RESULT_FD\n");
+    return start_worker(R"(echo '{"outcome":"snooze","delay":"1ms"}' >&$POSTRIDER_RESULT_FD)");
   }
 };
 

@@ -37,17 +37,15 @@ TEST_P(JobsDeadline, F131_R_188_JT_10_a_late_success_changes_nothing_and_is_a_wa
   prepare("heartbeat = \"5m\"\ndead_after = \"1h\"\n",
           route("print", "timeout = \"3s\"\nretry_delays = [\"1ms\"]\n"));
   const auto relay = start_relay();
-  const auto frozen = start_worker(
-      "mkdir first 2>/dev/null || exit 0\n"
-      "while ! [ -e go ]; do sleep 0.02; done\n",
-      {"--concurrency", "1"});
+  const auto frozen =
+      start_worker("while ! [ -e go ]; do sleep 0.02; done\n", {"--concurrency", "1"});
   write_event_of("1");
   const auto first = runs_come_to(1);
   ASSERT_EQ(first.size(), 1U) << frozen->err();
   frozen->signal(SIGSTOP);  // It cannot see the deadline pass, nor its command succeed.
   shop_.write("go", "");
   EXPECT_TRUE(comes_true([&] { return !is_alive(first[0].pid); }));
-  const auto other = start_worker("mkdir first 2>/dev/null || exit 0\n");
+  const auto other = start_worker("exit 0\n");
   EXPECT_TRUE(come_to(1, "status = 'completed'")) << relay->err() << other->err();
   const auto all = runs();
   ASSERT_EQ(all.size(), 2U);

@@ -149,11 +149,10 @@ TEST_P(JobsDeath, JT_01_F129_jobs_that_may_be_retried_run_again_at_another_worke
   prepare(quick_heartbeats,
           route("print", "on_worker_death = \"retry\"\nretry_delays = [\"1ms\"]\n"));
   const auto relay = start_relay();
-  const auto killed = start_worker("[ -e calm ] || exec sleep 600\n");
+  const auto killed = start_worker("exec sleep 600\n");
   write_events(0, 5);
   ASSERT_EQ(runs_come_to(5).size(), 5U) << killed->err();
-  shop_.write("calm", "");
-  const auto other = start_other_worker("[ -e calm ] || exec sleep 600\n");
+  const auto other = start_other_worker("exit 0\n");
 
   kill_9(*killed);
   EXPECT_TRUE(come_to(5, "status = 'completed'")) << other->err();
@@ -196,15 +195,13 @@ TEST_P(JobsDeath, JT_12_F130_a_restart_on_the_same_host_recovers_the_jobs_of_the
                                           "on_worker_death = \"retry\"\n"
                                           "retry_delays = [\"1ms\"]\n"));
   const auto relay = start_relay();
-  const std::string script = "[ -e calm ] || exec sleep 600\n";
-  const auto killed = start_worker(script);
+  const auto killed = start_worker("exec sleep 600\n");
   write_events(0, 3);
   ASSERT_EQ(runs_come_to(3).size(), 3U) << killed->err();
   kill_9(*killed);
   EXPECT_EQ(jobs("status = 'dispatched'"), 3) << "nobody knows yet";
-  shop_.write("calm", "");
 
-  const auto next = start_worker(script);
+  const auto next = start_worker("exit 0\n");
   EXPECT_LT(time_until(3, "status = 'completed'"), recovered_within)
       << "and not after half an hour";
   EXPECT_EQ(runs().size(), 6U);
@@ -215,8 +212,7 @@ TEST_P(JobsDeath, JT_12_F130_a_restart_on_the_same_host_recovers_the_jobs_of_the
 TEST_P(JobsDeath, JT_20_the_next_job_of_a_serial_key_starts_once_the_killed_one_is_recovered) {
   prepare(quick_heartbeats, route("print", "serial_key = \"{aggregate_id}\"\n"));
   const auto relay = start_relay();
-  const std::string script = "[ -e calm ] || exec sleep 600\n";
-  const auto killed = start_worker(script);
+  const auto killed = start_worker("exec sleep 600\n");
   write_event_of("7");
   const auto first = runs_come_to(1);
   ASSERT_EQ(first.size(), 1U) << killed->err();
@@ -224,8 +220,7 @@ TEST_P(JobsDeath, JT_20_the_next_job_of_a_serial_key_starts_once_the_killed_one_
   write_event_of("8");
   EXPECT_EQ(runs_come_to(2).size(), 2U) << "another key does not wait";
   EXPECT_TRUE(come_to(1, "status = 'pending'"));
-  shop_.write("calm", "");
-  const auto other = start_other_worker(script);
+  const auto other = start_other_worker("exit 0\n");
 
   kill_9(*killed);
   EXPECT_TRUE(come_to(1, "status = 'completed'")) << other->err();
