@@ -8,6 +8,8 @@
 #include <postrider/webhook.hpp>
 
 #include "backends/http_sender.hpp"
+#include "publisher/http/http_client.hpp"
+#include "publisher/http/http_options.hpp"
 #include "servers/chaos_proxy.hpp"
 #include "servers/http_endpoint.hpp"
 
@@ -162,6 +164,23 @@ TEST(HttpFaults, A_cut_between_request_and_answer_is_unknown_and_a_closed_port_i
   EXPECT_EQ(words_of(sender.send(http_event(2))), "unavailable unavailable");
   proxy.tell("return");
   EXPECT_EQ(words_of(sender.send(http_event(2))), "confirmed");
+}
+
+TEST(HttpFaults, A_URL_that_cannot_be_parsed_fails_and_is_not_sent_to_the_URL_before_it) {
+  HttpEndpoint endpoint;
+  http::Client client(http::settings_of(loopback_options(endpoint.url())).value());
+  const auto post = [&](const std::string& url) {
+    client.begin({AttemptId(1), url, {}, std::make_shared<const std::string>(), http_patience});
+    std::vector<http::Response> ended;
+    while (ended.empty())  // bounded by the request's timeout
+      ended = client.collect(seconds(1));
+    return words_of(ended.front().fault.value_or(Outcome::confirmed()));
+  };
+
+  EXPECT_EQ(post(endpoint.url()), "confirmed");
+  EXPECT_EQ(post("http://[no address"), "unavailable url_invalid");
+  EXPECT_EQ(post(endpoint.url()), "confirmed");
+  EXPECT_EQ(endpoint.requests().size(), 2U);
 }
 
 TEST(HttpFaults, A_black_hole_costs_the_timeout_and_no_other_connection) {

@@ -1,6 +1,6 @@
 postrider_test(engine_unit_test
   LABEL unit
-  SOURCES relay_test.cpp
+  SOURCES publisher_lane_test.cpp relay_test.cpp
   DEPENDS engine store_memory publisher_memory)
 
 postrider_test(keeper_test
