@@ -82,7 +82,7 @@ Running::~Running() {
 }
 
 void Running::signal(int number) const {
-  ::kill(pid_, number);
+  if (pid_ > 0) ::kill(pid_, number);  // After its end it is -1, which means every process.
 }
 
 std::int64_t Running::peak_memory_bytes() const {

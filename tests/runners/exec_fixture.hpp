@@ -68,7 +68,7 @@ class ExecFixture : public ::testing::Test {
   /// The number that a script writes into a file, with a newline when it is whole.
   pid_t pid_in(const std::string& name) const {
     EXPECT_TRUE(comes_true([&] { return content(name).ends_with('\n'); })) << name;
-    return std::atoi(content(name).c_str());
+    return std::stoi(content(name));  // Throws rather than give 0, which `kill` takes for us all.
   }
 
   TemporaryFolder folder_{"exec"};
