@@ -10,6 +10,17 @@
 #include "process/patience.hpp"
 
 namespace postrider::testing {
+namespace {
+
+/// Waits for the progress of all events as long as there is any: the speed is the machine's.
+[[nodiscard]] bool makes_all_progress(const DrainRun& run) {
+  const auto all = static_cast<std::size_t>(run.events) * run.progress_per_event;
+  for (auto made = run.progress(); made < all; made = run.progress())
+    if (!comes_true([&] { return run.progress() > made; })) return false;
+  return true;
+}
+
+}  // namespace
 
 const std::string_view relay_settings = R"(
 [relay]
@@ -56,10 +67,9 @@ void drain_disturbed(const DrainRun& run, const Disturbance& disturbance) {
 }
 
 bool all_arrive(const DrainRun& run) {
-  const auto all = static_cast<std::size_t>(run.events) * run.progress_per_event;
+  if (!makes_all_progress(run)) return false;
   std::set<std::string> ids;
   return comes_true([&] {
-    if (run.progress() < all) return false;
     for (const auto& one : run.arrived())
       ids.insert(one.id);
     return ids.size() == static_cast<std::size_t>(run.events);
@@ -100,7 +110,9 @@ void expect_survival(Workshop& shop, const DrainRun& run) {
                           relay->signal(SIGKILL);
                           EXPECT_EQ(relay->finish().code, 128 + SIGKILL);
                         }});
-  const auto drain = shop.run({"relay", "--drain"});
+  relay = shop.start({"relay", "--drain"});
+  EXPECT_TRUE(makes_all_progress(run)) << relay->err();
+  const auto drain = relay->finish();
   EXPECT_EQ(drain.code, 0) << drain.err;
   const auto dead = shop.run({"dead", "list", "--format", "json"});
   EXPECT_EQ(dead.out.find("event_id"), std::string::npos) << dead.out;
