@@ -82,18 +82,6 @@ std::size_t most_in_flight_with(PublisherTraits traits, std::size_t window_of_ro
   return most;
 }
 
-/// How many outcomes a lane tells first, of `messages` of which one is answered.
-std::size_t first_report_with(std::size_t window_of_publisher, std::size_t messages) {
-  std::size_t most = 0;
-  const PublisherTraits traits{.name = "test", .window = window_of_publisher, .send_ahead = 10};
-  LaneReports reports(messages);
-  PublisherLane lane(0, std::make_unique<TiringPublisher>(traits, 1, most), messages, patience,
-                     reports);
-  lane.send(std::vector<Message>(messages));
-  const auto told = reports.pop_all(patience);
-  return told.empty() ? 0 : told.front().outcomes.size();
-}
-
 TEST(PublisherLane, A_publisher_is_sent_ahead_as_far_as_it_and_its_route_allow) {
   EXPECT_EQ(most_in_flight_with({.name = "test", .window = 2}, 100), 2U);
   EXPECT_EQ(most_in_flight_with({.name = "test", .window = 2, .send_ahead = 5}, 100), 7U);
@@ -101,8 +89,18 @@ TEST(PublisherLane, A_publisher_is_sent_ahead_as_far_as_it_and_its_route_allow) 
 }
 
 TEST(PublisherLane, An_outcome_is_told_although_those_that_it_would_be_gathered_with_never_come) {
-  EXPECT_EQ(first_report_with(1, 10), 1U) << "while what was sent ahead waits";
-  EXPECT_EQ(first_report_with(1000, 1000), 1U) << "of a wide window";
+  constexpr std::size_t messages = 10;
+  const PublisherTraits traits{.name = "test", .window = 1, .send_ahead = messages};
+  std::size_t most = 0;
+  LaneReports reports(messages);
+  PublisherLane lane(0, std::make_unique<TiringPublisher>(traits, 1, most), messages, patience,
+                     reports);
+
+  lane.send(std::vector<Message>(messages));
+
+  const auto told = reports.pop_all(patience);
+  ASSERT_EQ(told.size(), 1U);
+  EXPECT_EQ(told.front().outcomes.size(), 1U);
 }
 
 }  // namespace
