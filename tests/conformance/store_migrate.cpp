@@ -105,13 +105,15 @@ TEST_P(StoreConformance, A_schema_that_is_behind_is_named_with_both_versions) {
   POSTRIDER_REQUIRE_MIGRATOR();
   const auto all = numbers(steps(*harness_));
   if (all.size() < 2) GTEST_SKIP() << "there is one step only";
-  value_of(down(*harness_, all[all.size() - 2]));
+  // From step 7 on, later steps are optional.
+  const auto behind = std::min(all[all.size() - 2], 6);
+  value_of(down(*harness_, behind));
 
   const auto checked = harness_->open_store()->check_schema(soon());
 
   ASSERT_FALSE(checked.ok());
   EXPECT_EQ(checked.error().code, ErrorCode::schema_mismatch);
-  EXPECT_THAT(checked.error().message, HasSubstr(std::to_string(all[all.size() - 2])));
+  EXPECT_THAT(checked.error().message, HasSubstr(std::to_string(behind)));
   EXPECT_THAT(checked.error().message, HasSubstr(std::to_string(all.back())));
   EXPECT_THAT(checked.error().message, HasSubstr("postrider migrate"));
 }

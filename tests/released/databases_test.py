@@ -124,6 +124,16 @@ class StoredData:
         self.cli("verify")
         self.compare_the_archive_format()
 
+    def test_the_database_of_schema_7_works_before_it_is_migrated(self):
+        self.restore(release.HERE / "schema7")
+        self.compare_the_json_output()
+        self.finish_the_deliveries()
+        self.finish_the_jobs()
+        self.finish_a_saga_and_retry_a_message()
+        self.cli("verify")
+        self.compare_the_archive_format()
+        self.assertEqual(self.query("SELECT max(number) FROM postrider_schema"), ["7"])
+
 
 class Sqlite(StoredData, empty_databases.Sqlite):
     COLUMNS = "SELECT name FROM pragma_table_info('{}')"

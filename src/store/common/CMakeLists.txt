@@ -22,6 +22,7 @@ postrider_library(store_common
     jobs/schedule_store.cpp
     jobs/schedules.sql
     listing_span.hpp listing_span.cpp
+    usable_schema.hpp
     outbox_writing.cpp
     query_inbox.hpp
     query_session.hpp

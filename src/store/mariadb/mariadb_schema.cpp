@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "store/common/usable_schema.hpp"
 #include "store_mariadb_sql.hpp"
 
 namespace postrider::store::mariadb {
@@ -69,6 +70,7 @@ Result<void> compare_schema(MariadbConnection& connection) {
         has, newest));
   }
   for (const auto& step : statements::migrations) {
+    if (is_optional_step(step.number, has)) break;
     const auto found = applied->find(step.number);
     if (found != applied->end() && found->second == step.name) continue;
     if (found != applied->end()) {

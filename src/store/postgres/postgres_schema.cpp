@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "store/common/usable_schema.hpp"
 #include "store_postgres_sql.hpp"
 
 namespace postrider::store::postgres {
@@ -26,6 +27,7 @@ Result<void> compare_steps(const std::map<int, std::string>& applied) {
         has, newest));
   }
   for (const auto& step : statements::migrations) {
+    if (is_optional_step(step.number, has)) break;
     const auto found = applied.find(step.number);
     if (found == applied.end()) {
       return mismatch(
