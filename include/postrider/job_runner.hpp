@@ -6,6 +6,7 @@
 /// Thread safety: any thread; `poll` from one at a time.
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -30,6 +31,9 @@ struct RunnerReport {
   DispatchId dispatch_id;
   AttemptEnd end;  ///< what is recorded if the job is held responsible
   EndCause cause = EndCause::job;
+  /// A part of the handler's output or response, if the attempt failed. These are arbitrary bytes
+  /// that can quote the payload or a secret, so they must never be logged.
+  std::string excerpt = {};
 };
 
 class JobRunner {

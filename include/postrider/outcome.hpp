@@ -2,6 +2,7 @@
 /// \file
 /// What one attempt came to. The relay's whole behaviour follows from these seven words.
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -23,6 +24,9 @@ enum class OutcomeKind : std::uint8_t {
 
 [[nodiscard]] std::string_view to_string(OutcomeKind kind) noexcept;
 
+/// The maximum length of `Outcome::excerpt` and `RunnerReport::excerpt`.
+inline constexpr std::size_t max_excerpt_bytes = 4096;
+
 /// The outcome of one attempt of one delivery.
 struct Outcome {
   static constexpr std::size_t detail_bytes = 200;  ///< longer details are cut
@@ -43,6 +47,9 @@ struct Outcome {
   /// Only with `connection_lost`: the destination closed the connection because of one of the
   /// messages in flight, and did not say which. The relay resends them one at a time.
   bool caused_by_a_message = false;
+  /// The beginning of the destination's response to a failed attempt, if it gave one. These are
+  /// arbitrary bytes that can quote the payload or a secret, so they must never be logged.
+  std::string excerpt = {};
 
   [[nodiscard]] static Outcome confirmed();
   [[nodiscard]] static Outcome refused(std::string_view code, std::string_view detail);

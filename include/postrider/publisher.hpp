@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -73,6 +74,17 @@ class Publisher {
   /// Ends the connection; what is still in flight comes out as `unknown` from the returned list.
   /// Idempotent. A later `submit` connects again.
   virtual std::vector<MessageOutcome> close(Deadline deadline) = 0;
+
+  /// Connects, logs in and checks that the exchange, topic, stream or queue exists, without sending
+  /// or creating anything. Returns a sentence that says what was verified and what was not.
+  ///
+  /// `event` may be null. It selects the address where that is a template.
+  /// Requires: nothing has been submitted.
+  /// Errors: what prevents delivery, or `unsupported` if this publisher cannot be checked.
+  virtual Result<std::string> check_destination(const Event* /*event*/, Deadline /*deadline*/) {
+    return Error{ErrorCode::unsupported, Disposition::stop,
+                 "This destination can be tested only by sending to it.", "publisher", ""};
+  }
 };
 
 }  // namespace postrider

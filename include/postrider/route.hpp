@@ -94,6 +94,12 @@ struct Route {
   /// for a worker, the run and a margin, up to 7 days, and `window` and `record` say nothing.
   std::optional<JobPolicy> job;
 
+  /// If this is not empty, the route takes only events whose aggregate has one of these types.
+  std::vector<std::string> aggregate_types = {};
+  /// Conditions on the event's headers, as "NAME=VALUE", or "NAME=*" for any value. An event must
+  /// meet one condition for each name in the list. Names and values are case-sensitive.
+  std::vector<std::string> match_headers = {};
+
   friend bool operator==(const Route&, const Route&) = default;
 };
 
@@ -108,8 +114,11 @@ struct Route {
 /// same job in the same queue of one event, of which the database takes one only.
 [[nodiscard]] bool conflict(const Route& one, const Route& other) noexcept;
 
-/// Tells whether events of `type` go by `route`.
+/// Tells whether `type` is among the event types of `route`. It ignores the other conditions.
 [[nodiscard]] bool matches(const Route& route, std::string_view type) noexcept;
+
+/// Tells whether `event` meets all conditions of `route`: type, aggregate type and headers.
+[[nodiscard]] bool matches(const Route& route, const Event& event) noexcept;
 
 /// The key that every delivery of a route with `Order::global` shares.
 inline constexpr std::string_view global_ordering_key = "*";

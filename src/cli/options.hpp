@@ -168,6 +168,11 @@ struct RouteOptions {
   bool json = false;
   std::string reason;
   std::string operator_name;
+  // These belong to `route test`.
+  bool send = false;
+  std::string timeout = "10s";
+  EventOptions event;    ///< an event that is described by flags
+  std::string event_id;  ///< or one that is stored
 };
 
 /// All that begin with `inbox`.

@@ -33,6 +33,7 @@ class Session {
   [[nodiscard]] const config::Settings& settings() const { return loaded_.settings; }
   /// The settings with where each comes from.
   [[nodiscard]] const config::Loaded& loaded() const { return loaded_; }
+  [[nodiscard]] const DatabaseOptions& options() const { return *options_; }
   /// Of the configuration file; nothing when there is none.
   [[nodiscard]] const std::optional<std::string>& path() const { return path_; }
   [[nodiscard]] const registry::Backend& backend() const { return *backend_; }

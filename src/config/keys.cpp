@@ -254,6 +254,13 @@ std::vector<Key> route_keys() {
                  "The event types of this route: an exact type, a prefix such as order.*, or * for "
                  "all."),
           K::texts, 1, 1000, MEMBER(route->route.events)),
+      key(routes("aggregate_types",
+                 "If given, the route takes only events with one of these aggregate types."),
+          K::texts, 0, 1000, MEMBER(route->route.aggregate_types)),
+      key(routes("match_headers",
+                 "Conditions on event headers, as NAME=VALUE or NAME=*. An event must meet one "
+                 "condition for each name."),
+          K::texts, 0, 1000, MEMBER(route->route.match_headers)),
       expanding(key(
           routes("to", "The URL of the destination. It is required unless the route has a job."),
           K::text, 1, 4096, MEMBER(route->route.destination))),

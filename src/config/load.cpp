@@ -416,6 +416,8 @@ class Loader {
     if (names.count("timeout_limit") == 0) job.timeout_limit = std::max(job.timeout_limit, timeout);
     auto made = job_route(route.name, route.events, job);
     made.destination = route.destination;
+    made.aggregate_types = route.aggregate_types;
+    made.match_headers = route.match_headers;
     made.retry_delays = route.retry_delays;
     made.outage_counts = route.outage_counts;
     made.timeout = timeout;

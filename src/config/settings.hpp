@@ -12,6 +12,7 @@
 #include <postrider/event_source.hpp>
 #include <postrider/observer.hpp>
 #include <postrider/publisher/amqp.hpp>
+#include <postrider/publisher/aws.hpp>
 #include <postrider/publisher/http.hpp>
 #include <postrider/publisher/kafka.hpp>
 #include <postrider/publisher/mail.hpp>
@@ -48,6 +49,8 @@ struct RouteSettings {
   /// The destination without what references have put into its path. It may hold a password.
   std::string masked_destination = {};
   MailOptions mail = {};  ///< for smtp:// and smtps://; without `url` and `window`
+  AwsOptions aws = {};    ///< for sqs:// and sns://; without `url` and `window`
+  bool keep_excerpts = false;
 };
 
 struct ScheduleSettings {
@@ -119,6 +122,7 @@ struct Settings {
   std::vector<std::string> worker_queues;  ///< "mail", or "mail:3" with a weight
   AmqpSourceOptions worker_source;         ///< its `url` may hold a secret; empty: there is none
   WorkerHttpSettings worker_http;
+  bool worker_keep_excerpts = false;
   std::vector<RouteSettings> routes;
   std::vector<ScheduleSettings> schedules;
   LogFormat log_format = LogFormat::automatic;

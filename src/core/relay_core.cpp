@@ -268,7 +268,7 @@ void RelayCore::on(input::TookHeld& took) {
   const auto known = unsettled_events();  // a gained partition starts the pages over
   for (auto& held : took.batch.events) {
     held_after_ = held.claimed.event->seq;
-    if (!any_route_matches(held.claimed.event->type)) continue;  // goes on waiting
+    if (!any_route_matches(held.claimed)) continue;  // goes on waiting
     if (known.contains(held_after_)) continue;
     take_event(held.claimed, 0, held.delivery, open_heads);
   }

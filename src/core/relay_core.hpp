@@ -235,7 +235,7 @@ class RelayCore {
   void enter_queue(ItemId id, const ClaimedEvent& claimed, const OpenHeads& open_heads);
   void take_delivery(DueDelivery& due, bool more);
   void erase_entry(EntryId id);
-  [[nodiscard]] bool any_route_matches(std::string_view type) const;
+  [[nodiscard]] bool any_route_matches(const ClaimedEvent& claimed) const;
   [[nodiscard]] std::optional<std::size_t> route_by_name(const std::string& name) const;
   void drop_partition(Partition partition);
   void drop_from(SettleDraft& draft, Partition partition);

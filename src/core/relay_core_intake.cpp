@@ -15,6 +15,13 @@ bool contains(const std::set<OpenHead>& open_heads, const std::string& route,
   return key && !open_heads.empty() && open_heads.contains({route, *key});
 }
 
+// Headers that cannot be read might have matched, so such an event becomes a dead letter on every
+// route of its type. It must not pass one of them unnoticed.
+bool route_takes(const Route& route, const ClaimedEvent& claimed) {
+  return claimed.malformed.empty() ? matches(route, *claimed.event)
+                                   : matches(route, claimed.event->type);
+}
+
 NewDelivery held_row_of(const Event& event, Partition partition, DeliveryId id) {
   NewDelivery row;
   row.id = id;
@@ -54,9 +61,9 @@ PassError pass_error_of(const NewDelivery& row) {
 
 }  // namespace
 
-bool RelayCore::any_route_matches(std::string_view type) const {
+bool RelayCore::any_route_matches(const ClaimedEvent& claimed) const {
   return std::any_of(routes_.begin(), routes_.end(),
-                     [&](const RouteState& state) { return matches(state.route, type); });
+                     [&](const RouteState& state) { return route_takes(state.route, claimed); });
 }
 
 std::optional<std::size_t> RelayCore::route_by_name(const std::string& name) const {
@@ -81,7 +88,7 @@ void RelayCore::take_event(ClaimedEvent& claimed, Reading::BatchNumber batch,
   // are known.
   const ItemId first_item = last_item_ + 1;
   for (std::size_t route = 0; route < routes_.size(); ++route) {
-    if (!matches(routes_[route].route, claimed.event->type)) continue;
+    if (!route_takes(routes_[route].route, claimed)) continue;
     if (routes_[route].job) {
       add_job(id, routes_[route], claimed);
     } else {

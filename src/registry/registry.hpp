@@ -22,6 +22,7 @@
 #include <postrider/operations.hpp>
 #include <postrider/publisher.hpp>
 #include <postrider/publisher/amqp.hpp>
+#include <postrider/publisher/aws.hpp>
 #include <postrider/publisher/http.hpp>
 #include <postrider/publisher/kafka.hpp>
 #include <postrider/publisher/mail.hpp>
@@ -89,6 +90,7 @@ struct DestinationOptions {
   /// The URL with the secrets in its path masked, to be shown in its place. It may be empty.
   std::string masked_url = {};
   MailOptions mail = {};  ///< `url` and `window` are overwritten
+  AwsOptions aws = {};    ///< the same
 };
 
 struct Destination {

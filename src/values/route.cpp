@@ -58,6 +58,71 @@ void check_events(std::vector<std::string>& faults, const std::vector<std::strin
     check_pattern(faults, pattern);
 }
 
+struct HeaderCondition {
+  std::string_view name;
+  std::string_view value;  ///< "*" stands for any value
+};
+
+HeaderCondition header_condition(std::string_view text) noexcept {
+  const auto equals = text.find('=');
+  if (equals == std::string_view::npos) return {};
+  return {text.substr(0, equals), text.substr(equals + 1)};
+}
+
+/// Whether `route` takes an event that has this header.
+bool accepts_header(const Route& route, HeaderCondition header) noexcept {
+  return std::ranges::any_of(route.match_headers, [&](std::string_view text) {
+    const auto [name, value] = header_condition(text);
+    return name == header.name && (value == "*" || value == header.value);
+  });
+}
+
+bool accepts_aggregate_type(const Route& route, std::string_view type) noexcept {
+  return std::ranges::find(route.aggregate_types, type) != route.aggregate_types.end();
+}
+
+/// Whether an event can meet the conditions of both routes on aggregate type and headers.
+bool contents_overlap(const Route& one, const Route& other) noexcept {
+  if (!one.aggregate_types.empty() && !other.aggregate_types.empty() &&
+      std::ranges::none_of(one.aggregate_types, [&](std::string_view type) {
+        return accepts_aggregate_type(other, type);
+      })) {
+    return false;
+  }
+  const auto restricts = [](const Route& route, std::string_view name) {
+    return std::ranges::any_of(route.match_headers, [&](std::string_view text) {
+      return header_condition(text).name == name;
+    });
+  };
+  const auto accepts_a_value_of = [](const Route& route, const Route& from, std::string_view name) {
+    return std::ranges::any_of(from.match_headers, [&](std::string_view text) {
+      const auto header = header_condition(text);
+      return header.name == name && accepts_header(route, header);
+    });
+  };
+  return std::ranges::all_of(one.match_headers, [&](std::string_view text) {
+    const auto name = header_condition(text).name;
+    return !restricts(other, name) || accepts_a_value_of(one, other, name) ||
+           accepts_a_value_of(other, one, name);
+  });
+}
+
+void check_content_conditions(std::vector<std::string>& faults, const Route& route) {
+  for (const auto& type : route.aggregate_types) {
+    if (!type.empty() && type.find('*') == std::string::npos) continue;
+    faults.push_back(
+        fmt::format("aggregate_types has '{}'. Give exact types, such as order.", type));
+  }
+  for (const auto& text : route.match_headers) {
+    const auto [name, value] = header_condition(text);
+    const bool padded = name.ends_with(' ') || value.starts_with(' ');
+    if (!name.empty() && !padded && (value == "*" || !value.ends_with('*'))) continue;
+    faults.push_back(fmt::format(
+        "match_headers has '{}'. Write NAME=VALUE with an exact value, or NAME=* for any value.",
+        text));
+  }
+}
+
 void check_retry_delays(std::vector<std::string>& faults, const std::vector<milliseconds>& delays) {
   if (delays.size() > Route::most_retry_delays) {
     faults.push_back(fmt::format("retry_delays has {} entries. Give at most {}.", delays.size(),
@@ -149,6 +214,7 @@ std::vector<std::string> validate(const Route& route) {
   std::vector<std::string> faults;
   check_route_name(faults, route.name);
   check_events(faults, route.events);
+  check_content_conditions(faults, route);
   check_retry_delays(faults, route.retry_delays);
   if (route.job) {
     check_job_route(faults, route);
@@ -173,6 +239,7 @@ bool conflict(const Route& one, const Route& other) noexcept {
   if (one.name == other.name) return true;
   if (!one.job || !other.job) return false;
   if (one.job->job != other.job->job || one.job->queue != other.job->queue) return false;
+  if (!contents_overlap(one, other)) return false;
   return std::any_of(one.events.begin(), one.events.end(), [&](std::string_view pattern) {
     return std::any_of(other.events.begin(), other.events.end(),
                        [&](std::string_view against) { return overlap(pattern, against); });
@@ -182,6 +249,19 @@ bool conflict(const Route& one, const Route& other) noexcept {
 bool matches(const Route& route, std::string_view type) noexcept {
   return std::any_of(route.events.begin(), route.events.end(),
                      [&](std::string_view pattern) { return covers(pattern, type); });
+}
+
+bool matches(const Route& route, const Event& event) noexcept {
+  if (!matches(route, event.type)) return false;
+  if (!route.aggregate_types.empty() &&
+      !(event.aggregate && accepts_aggregate_type(route, event.aggregate->type))) {
+    return false;
+  }
+  return std::ranges::all_of(route.match_headers, [&](std::string_view text) {
+    const auto name = header_condition(text).name;
+    const auto header = event.headers.find(name);
+    return header != event.headers.end() && accepts_header(route, {name, header->second});
+  });
 }
 
 std::optional<std::string> ordering_key(Order order, const Event& event) {

@@ -51,6 +51,9 @@ struct ExecOptions {
 
   /// Control group whose out-of-memory kills count; empty: the one of this process.
   std::string cgroup_folder;
+  /// Report the end of a failed command's output as `RunnerReport::excerpt`. There is none with
+  /// `ExecOutput::inherit`.
+  bool excerpts = false;
 };
 
 /// Every fault of `options` at once, one sentence each; empty when they can be used.
