@@ -31,6 +31,7 @@ constexpr TableRights rights_by_table[] = {
     {"outbox_throttles",      {"",     "SIU",  "",     "",     "",     "S",    "S",    "SD"}},
     {"outbox_targets",        {"",     "SIU",  "",     "",     "",     "",     "S",    "SD"}},
     {"outbox_job_failures",   {"",     "SID",  "SID",  "",     "",     "S",    "S",    "SID"}},
+    {"outbox_excerpts",       {"",     "SID",  "SID",  "",     "",     "",     "S",    "SID"}},
     {"outbox_workers",        {"",     "SUD",  "SIU",  "",     "",     "S",    "S",    "SUD"}},
     {"outbox_queues",         {"",     "SU",   "SU",   "",     "",     "S",    "S",    "SIU"}},
     {"outbox_schedules",      {"",     "SIU",  "",     "",     "",     "S",    "S",    "SIUD"}},

@@ -1,0 +1,4 @@
+-- Deletes all excerpts of failed attempts.
+--
+-- Locks: this table only.
+DROP TABLE {schema}{prefix}outbox_excerpts;
