@@ -28,6 +28,8 @@ constexpr TableRights rights_by_table[] = {
     {"outbox_deliveries",     {"",     "SIUD", "SU",   "",     "",     "S",    "S",    "SIUD"}},
     {"outbox_partitions",     {"",     "SU",   "S",    "",     "",     "S",    "S",    "SU"}},
     {"outbox_routes",         {"",     "SI",   "",     "",     "",     "S",    "S",    "SID"}},
+    {"outbox_route_health",   {"",     "SIUD", "",     "",     "",     "S",    "S",    "S"}},
+    {"outbox_route_history",  {"",     "SID",  "",     "",     "",     "",     "S",    "S"}},
     {"outbox_throttles",      {"",     "SIU",  "",     "",     "",     "S",    "S",    "SD"}},
     {"outbox_targets",        {"",     "SIU",  "",     "",     "",     "",     "S",    "SD"}},
     {"outbox_job_failures",   {"",     "SID",  "SID",  "",     "",     "S",    "S",    "SID"}},
@@ -41,7 +43,7 @@ constexpr TableRights rights_by_table[] = {
     {"inbox_messages",        {"",     "S",    "",     "SIUD", "",     "",     "S",    "SUD"}},
     {"inbox_versions",        {"",     "",     "",     "SIU",  "",     "",     "S",    "SIU"}},
     {"saga_definitions",      {"",     "S",    "",     "",     "SI",   "",     "S",    "SI"}},
-    {"saga_instances",        {"",     "SUD",  "",     "",     "SIUD", "",     "S",    "SIUD"}},
+    {"saga_instances",        {"",     "SUD",  "",     "",     "SIUD", "s",    "S",    "SIUD"}},
     {"saga_keys",             {"",     "SD",   "",     "",     "SIUD", "",     "S",    "SIUD"}},
     {"saga_history",          {"",     "SD",   "",     "",     "SID",  "",     "S",    "SID"}},
     {"saga_locks",            {"",     "",     "",     "",     "SID",  "",     "S",    "SID"}},
@@ -69,6 +71,7 @@ const char* privilege_of(char letter) {
 std::vector<std::string> columns_of(char letter, std::string_view table) {
   switch (letter) {
     case 's':
+      if (table == "saga_instances") return {"saga", "state", "stuck_reason", "next_timer_at"};
       return {"seq", "id", "slot", "created_at", "available_at", "routed_at"};
     case 'i':  // Neither seq nor routed_at: a writer can neither reorder events nor hide them.
       if (table == "outbox") return {"event_type", "payload"};
