@@ -7,11 +7,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include <postrider/clock.hpp>
+#include <postrider/inbox_store.hpp>
 #include <postrider/operations.hpp>
 #include <postrider/receiver_values.hpp>
 #include <postrider/result.hpp>
@@ -52,6 +54,25 @@ class InboxOperations {
   /// Deletes a dead letter and counts it as processed: its line goes on, the next version is
   /// expected, and a later copy is a duplicate. Errors: `invalid_argument` when it is pending.
   virtual Result<void> discard(std::int64_t id, const Operator& who, Deadline deadline) = 0;
+
+  // The next two serve a receiver whose handler runs in another process. They write no audit.
+
+  /// Returns whether the message has a receipt. Errors: `other_content` if its hash differs.
+  virtual Result<bool> has_receipt(const InboxMessage& /*identity*/, Deadline /*deadline*/) {
+    return cannot_receive();
+  }
+  using Work = std::function<Result<void>(InboxStore&)>;
+  /// Runs `work` in one transaction, which its error rolls back. After a deadlock it may run again.
+  /// The store that it gets has no handler, and leaves the transaction to this function.
+  virtual Result<void> transact(Deadline /*deadline*/, const Work& /*work*/) {
+    return cannot_receive();
+  }
+
+ private:
+  static Error cannot_receive() {
+    return {ErrorCode::unsupported, Disposition::stop,
+            "this store cannot receive messages. Use PostgreSQL, MariaDB or SQLite.", "inbox", ""};
+  }
 };
 
 }  // namespace postrider

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include <postrider/inbox.hpp>
+#include <postrider/job.hpp>
 #include <postrider/receiver_values.hpp>
 #include <postrider/result.hpp>
 
@@ -36,6 +37,11 @@ class InboxStore {
   virtual Result<InboxResult> claim(const InboxMessage& identity) = 0;
   /// Calls the application's handler, which may throw.
   virtual Result<void> handle(const ReceivedEvent& event) = 0;
+  /// The receiver calls this. A store overrides it if its handler has failure codes of its own.
+  virtual Result<JobOutcome> run_handler(const ReceivedEvent& event) {
+    if (auto handled = handle(event); !handled) return handled.error();
+    return JobOutcome::done();
+  }
 
   /// Dead letters count as part of the line only when they `halt` it.
   virtual Result<InboxLine> line(const InboxMessage& identity, const InboxPlace& place,

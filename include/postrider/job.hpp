@@ -148,6 +148,14 @@ struct Job {
   }
 };
 
+/// Identifies a received message by the columns of its row in `inbox_receipts`.
+struct TaskReceipt {
+  std::string consumer;
+  std::string source;
+  std::string message_id;
+  std::string content_hash;  ///< in hexadecimal
+};
+
 /// One attempt of a job, in the hands of a worker.
 struct Task {
   Job job;
@@ -156,6 +164,8 @@ struct Task {
   std::string checkpoint;         ///< of the attempt before; empty when there is none
   milliseconds until_timeout{0};  ///< by the database's clock, when it was asked for
   std::string malformed;          ///< why the event cannot be read; empty when it can
+  /// Set if the task is a received message and not a job.
+  std::shared_ptr<const TaskReceipt> receipt = {};
 };
 
 /// What a handler says of its attempt.

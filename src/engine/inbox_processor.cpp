@@ -205,9 +205,9 @@ Result<core::Obstacle> InboxProcessor::find_obstacle(Subject& subject) {
 InboxOutcome InboxProcessor::handle(const ReceivedEvent& event) {
   return guarded(
       [&] {
-        const auto handled = store_->handle(event);
+        const auto handled = store_->run_handler(event);
         if (!handled && is_contention(handled.error())) return InboxOutcome{Kind::contention};
-        return outcome_of(job_outcome_of(handled));
+        return outcome_of(handled ? *handled : job_outcome_of(Result<void>(handled.error())));
       },
       [] { return outcome_of(job_outcome_of(std::current_exception())); });
 }

@@ -45,6 +45,17 @@ Parameters key_of(const SagaInstance& instance) {
   return {{":saga", instance.saga}, {":key", instance.key}, {":id", instance.id}};
 }
 
+/// Puts commands and announcements into the trace of the event that started the saga.
+void add_trace_context(core::SagaChange& change) {
+  const auto& progress = change.instance.progress;
+  if (!progress.traceparent) return;
+  for (auto& event : change.events) {
+    if (event.headers.contains(saga_header::generation)) continue;  // a timer
+    const bool added = event.headers.emplace("traceparent", *progress.traceparent).second;
+    if (added && progress.tracestate) event.headers.emplace("tracestate", *progress.tracestate);
+  }
+}
+
 }  // namespace
 
 Result<Timestamp> SagaTables::now() {
@@ -144,6 +155,7 @@ Result<void> SagaTables::save(core::SagaChange& change) {
     if (!written) return written;
   }
   if (change.events.empty()) return {};
+  add_trace_context(change);
   return session_.add(change.events);
 }
 

@@ -16,6 +16,7 @@
 #include "core/saga_decisions.hpp"
 #include "saga/local_step.hpp"
 #include "saga/saga_tables.hpp"
+#include "values/name_check.hpp"
 
 namespace postrider {
 namespace {
@@ -66,15 +67,26 @@ Result<SagaResult> without_instance(const SagaGraph& graph, const Event& signal)
                "saga", ""};
 }
 
+/// Returns nothing for a value that W3C Trace Context does not require anybody to pass on.
+std::optional<std::string> trace_header(const Headers& headers, std::string_view name) {
+  constexpr std::size_t max_bytes = 512;
+  auto value = saga_header_of(headers, name);
+  if (value.empty() || value.size() > max_bytes || !check_text(name, value)) return std::nullopt;
+  return value;
+}
+
 /// `duplicate` when the key is taken.
 Result<SagaResult> create(SagaTables& tables, const Registered& registered,
-                          const core::SagaStart& start) {
+                          const core::SagaStart& start, const Headers& cause = {}) {
   const auto& graph = registered.definition.graph;
   const auto now = tables.now();
   if (!now) return now.error();
   auto change = core::start_saga(registered.definition, start, *now);
   if (!change) return change.error();
   change->instance.fingerprint = registered.fingerprint;
+  auto& progress = change->instance.progress;
+  progress.traceparent = trace_header(cause, "traceparent");
+  if (progress.traceparent) progress.tracestate = trace_header(cause, "tracestate");
   const auto claimed = tables.claim_key(change->instance, graph.reuse_key);
   if (!claimed) return claimed.error();
   if (!*claimed) return SagaResult::duplicate;
@@ -99,7 +111,7 @@ Result<SagaResult> start_child(SagaTables& tables, const Registered& child, cons
   const auto first = tables.claim_receipt(child.definition.graph.name, id, {});
   if (!first) return first.error();
   if (!*first) return SagaResult::duplicate;
-  auto created = create(tables, child, {id, *saga_data, *parent});
+  auto created = create(tables, child, {id, *saga_data, *parent}, command.headers);
   if (!created || *created == SagaResult::applied) return created;
   return answer_parent(tables, *parent, {AnswerKind::refused, "key_taken"});
 }
@@ -254,7 +266,7 @@ class Sagas::Impl {
     const auto first = claim(tables, registered.definition.graph, message);
     if (!first) return first.error();
     if (!*first) return SagaResult::duplicate;
-    return create(tables, registered, {next_id(), *saga_data});
+    return create(tables, registered, {next_id(), *saga_data}, message.headers);
   }
 
   Result<SagaResult> on_signal(SagaTables& tables, const SagaGraph& graph, const SagaKeyOf& key_of,

@@ -52,7 +52,8 @@ POSTRIDER_STRUCT(StepProgress, state, attempts, round, send_due, signalled, code
 POSTRIDER_STRUCT(SagaInput, kind, subject, content)
 POSTRIDER_STRUCT(ProcessProgress, state, since, deferred)
 POSTRIDER_STRUCT(SagaProgress, steps, timers, last_generation, history_size, turned_back, cancelled,
-                 overdue, parked, held, locks, parent, parent_undoes, failing_since, process)
+                 overdue, parked, held, locks, parent, parent_undoes, failing_since, process,
+                 traceparent, tracestate)
 
 namespace {
 

@@ -111,6 +111,8 @@ struct SagaProgress {
   bool parent_undoes = false;                   ///< that command is the undo
   std::optional<Timestamp> failing_since = {};  ///< when a function of the definition began to fail
   std::optional<ProcessProgress> process = {};
+  std::optional<std::string> traceparent = {};  ///< of the start event; commands carry it
+  std::optional<std::string> tracestate = {};
 };
 
 struct SagaInstance {

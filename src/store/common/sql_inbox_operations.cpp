@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "store/common/sql_inbox_store.hpp"
+
 namespace postrider::store::inbox {
 namespace {
 
@@ -36,6 +38,48 @@ Result<void> write_off(const Run& run, const InboxEntry& entry) {
   }
   return done ? execute(run, {"inbox_messages_delete", {{":id", entry.id}}}) : done;
 }
+
+Statement receipt_statement(std::string_view name, const InboxMessage& identity, int columns) {
+  const auto& hash = identity.content_hash.bytes;
+  return {name,
+          {{":consumer", identity.consumer},
+           {":source", identity.source},
+           {":message_id", identity.message_id},
+           {":content_hash", Bytes{{reinterpret_cast<const char*>(hash.data()), hash.size()}}}},
+          columns};
+}
+
+Result<bool> find_receipt(const Run& run, const InboxMessage& identity) {
+  const auto rows = run(receipt_statement("inbox_get", identity, 1));
+  if (!rows) return rows.error();
+  if (rows->empty()) return false;
+  if (rows->front()[0] != "same") return other_content("inbox");
+  return true;
+}
+
+/// The inbox tables inside a transaction of `InboxOperations::transact`.
+class TransactionInbox final : public SqlInboxStore {
+ public:
+  explicit TransactionInbox(const Run& run) : SqlInboxStore(run), statements_(run) {}
+
+  Result<void> begin() override { return {}; }
+  Result<void> commit() override { return {}; }
+  void roll_back() noexcept override {}
+  Result<void> handle(const ReceivedEvent& /*event*/) override { return {}; }
+
+  Result<InboxResult> claim(const InboxMessage& identity) override {
+    const auto known = find_receipt(statements_, identity);
+    if (!known) return known.error();
+    if (*known) return InboxResult::duplicate;
+    const auto written = execute(statements_, receipt_statement("inbox_claim", identity, 0));
+    if (written) return InboxResult::processed;
+    if (written.error().code == ErrorCode::already_exists) return InboxResult::duplicate;
+    return written.error();
+  }
+
+ private:
+  const Run& statements_;
+};
 
 class SqlInboxOperations final : public InboxOperations {
  public:
@@ -79,10 +123,21 @@ class SqlInboxOperations final : public InboxOperations {
     return change("inbox_discard", write_off, id, who, deadline);
   }
 
+  Result<bool> has_receipt(const InboxMessage& identity, Deadline deadline) override {
+    return read<bool>(deadline, [&](const Run& run) { return find_receipt(run, identity); });
+  }
+
+  Result<void> transact(Deadline deadline, const Work& work) override {
+    return transact_(deadline, [&](const Run& run) {
+      TransactionInbox tables(run);
+      return work(tables);
+    });
+  }
+
  private:
   template <class T, class Query>
   Result<T> read(Deadline deadline, Query query) {
-    T value;
+    T value{};
     const auto done = transact_(deadline, [&](const Run& run) -> Result<void> {
       auto answer = query(run);
       if (!answer) return answer.error();
