@@ -18,7 +18,7 @@ struct TableRights {
 // clang-format off
 constexpr TableRights rights_by_table[] = {
     //                         writer  relay   worker  inbox   saga    monitor reader  operator
-    {"outbox_events",         {"i",    "SiuD", "Si",   "",     "i",    "s",    "S",    "SiUD"}},
+    {"outbox_events",         {"si",   "SiuD", "Si",   "",     "i",    "s",    "S",    "SiUD"}},
     {"outbox",                {"i",    "",     "",     "",     "",     "",     "",     ""}},
     {"outbox_unrouted",       {"",     "S",    "",     "",     "",     "s",    "S",    "S"}},
     {"outbox_routed_ranges",  {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
@@ -38,6 +38,8 @@ constexpr TableRights rights_by_table[] = {
     {"outbox_queues",         {"",     "SU",   "SU",   "",     "",     "S",    "S",    "SIU"}},
     {"outbox_schedules",      {"",     "SIU",  "",     "",     "",     "S",    "S",    "SIUD"}},
     {"outbox_schedule_slots", {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
+    {"outbox_adoptions",      {"",     "SU",   "",     "",     "",     "S",    "S",    "SU"}},
+    {"outbox_adoption_skips", {"",     "SID",  "",     "",     "",     "",     "S",    "SID"}},
     {"outbox_wal",            {"",     "SIU",  "",     "",     "",     "S",    "S",    "S"}},
     {"inbox_receipts",        {"",     "SUD",  "",     "SI",   "SI",   "",     "S",    "SIUD"}},
     {"inbox_messages",        {"",     "S",    "",     "SIUD", "",     "",     "S",    "SUD"}},
@@ -72,11 +74,12 @@ std::vector<std::string> columns_of(char letter, std::string_view table) {
   switch (letter) {
     case 's':
       if (table == "saga_instances") return {"saga", "state", "stuck_reason", "next_timer_at"};
-      return {"seq", "id", "slot", "created_at", "available_at", "routed_at"};
+      return {"seq", "id", "slot", "content_type", "created_at", "available_at", "routed_at"};
     case 'i':  // Neither seq nor routed_at: a writer can neither reorder events nor hide them.
       if (table == "outbox") return {"event_type", "payload"};
-      return {"id",      "aggregate_type", "aggregate_id", "aggregate_version", "type",
-              "payload", "payload_bytes",  "content_type", "headers",           "available_at"};
+      return {"id",      "aggregate_type", "aggregate_id",  "aggregate_version",
+              "type",    "payload",        "payload_bytes", "content_type",
+              "headers", "available_at",   "created_at"};
     case 'u':
       return {"routed_at"};
     default:
