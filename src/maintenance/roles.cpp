@@ -40,6 +40,7 @@ constexpr TableRights rights_by_table[] = {
     {"outbox_schedule_slots", {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
     {"outbox_adoptions",      {"",     "SU",   "",     "",     "",     "S",    "S",    "SU"}},
     {"outbox_adoption_skips", {"",     "SID",  "",     "",     "",     "",     "S",    "SID"}},
+    {"outbox_replays",        {"",     "SU",   "",     "",     "",     "",     "S",    "SIUD"}},
     {"outbox_wal",            {"",     "SIU",  "",     "",     "",     "S",    "S",    "S"}},
     {"inbox_receipts",        {"",     "SUD",  "",     "SI",   "SI",   "",     "S",    "SIUD"}},
     {"inbox_messages",        {"",     "S",    "",     "SIUD", "",     "",     "S",    "SUD"}},
