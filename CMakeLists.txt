@@ -79,6 +79,7 @@ if(POSTRIDER_BUILD_PROGRAM)
        src/observe
        src/admin
        src/maintenance
+       src/replay
        src/cli)
 endif()
 list(APPEND postrider_folders packaging)

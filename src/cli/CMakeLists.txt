@@ -53,6 +53,10 @@ postrider_library(cli
     relay.cpp
     relay_backlog.hpp relay_backlog.cpp
     relay_summary.hpp relay_summary.cpp
+    replay.hpp replay.cpp
+    replay_commands.cpp
+    replay_options.hpp
+    replay_view.hpp replay_view.cpp
     route.cpp
     saga.hpp saga.cpp
     saga_commands.cpp
@@ -84,7 +88,7 @@ postrider_library(cli
   DEPENDS admin config observe registry
   PRIVATE_DEPENDS
     checker simulation verify
-    base values engine maintenance saga
+    base values engine maintenance replay saga
     postrider_dep_cli11 postrider_dep_fmt postrider_dep_json Threads::Threads)
 target_compile_definitions(postrider_cli PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")
 

@@ -4,6 +4,7 @@
 
 #include "admin/http.hpp"
 #include "cli/commands.hpp"
+#include "cli/replay.hpp"
 #include "cli/saga.hpp"
 
 namespace postrider::cli {
@@ -52,6 +53,16 @@ const std::vector<Endpoint>& api_endpoints() {
       {"POST", "/api/v1/routes/{name}/pause", operate, "route pause", run_route_pause, {"reason"}},
       {"POST", "/api/v1/routes/{name}/resume", operate, "route resume", run_route_resume,
        {"reason"}},
+
+      {"GET", "/api/v1/replays", view, "replay list", run_replay_list, {"route", "limit"}},
+      {"POST", "/api/v1/replays/start", operate, "replay", run_replay,
+       {"route", "since", "until", "type", "aggregate", "archive", "include_discarded",
+        "include_empty", "skip_failed", "rate", "dry_run", "yes", "reason"}},
+      {"GET", "/api/v1/replays/{id}", view, "replay show", run_replay_show},
+      {"POST", "/api/v1/replays/{id}/cancel", operate, "replay cancel", run_replay_cancel,
+       {"reason"}},
+      {"POST", "/api/v1/replays/{id}/resume", operate, "replay resume", run_replay_resume,
+       {"skip_failed", "reason"}},
 
       {"GET", "/api/v1/targets", view, "target list", run_target_list, {"limit"}},
       {"POST", "/api/v1/targets/revive", operate, "target revive", run_target_revive,

@@ -25,6 +25,8 @@ void add_operator(CLI::App& app, std::string& reason, std::string& name);
 
 /// `serve`, `token`, `audit` and `top`.
 void add_admin_commands(CLI::App& app, Options& options);
+/// `replay`.
+void add_replay_commands(CLI::App& app, Options& options);
 /// `source`.
 void add_source_commands(CLI::App& app, Options& options);
 /// `inbox`.

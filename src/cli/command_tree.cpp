@@ -492,6 +492,7 @@ std::unique_ptr<App> make_app(Options& options) {
   add_config(*app, options);
   add_dead(*app, options);
   add_route(*app, options);
+  add_replay_commands(*app, options);
   add_target(*app, options);
   add_source_commands(*app, options);
   add_inbox_commands(*app, options);

@@ -8,6 +8,7 @@
 #include "cli/command_line.hpp"
 #include "cli/commands.hpp"
 #include "cli/hardening.hpp"
+#include "cli/replay.hpp"
 #include "cli/saga.hpp"
 
 namespace postrider::cli {
@@ -44,6 +45,11 @@ constexpr std::array commands{
     Command{"route list", run_route_list},
     Command{"route pause", run_route_pause},
     Command{"route resume", run_route_resume},
+    Command{"replay", run_replay},
+    Command{"replay list", run_replay_list},
+    Command{"replay show", run_replay_show},
+    Command{"replay cancel", run_replay_cancel},
+    Command{"replay resume", run_replay_resume},
     Command{"inbox status", run_inbox_status},
     Command{"inbox list", run_inbox_list},
     Command{"inbox show", run_inbox_show},

@@ -9,6 +9,7 @@
 
 #include <postrider/job.hpp>
 
+#include "cli/replay_options.hpp"
 #include "cli/saga_options.hpp"
 
 namespace postrider::cli {
@@ -340,6 +341,7 @@ struct Options {
   ConfigOptions config;
   DeadOptions dead;
   RouteOptions route;
+  ReplayOptions replay;
   JobOptions job;
   QueueOptions queue;
   ScheduleOptions schedule;

@@ -14,6 +14,7 @@
 #include "cli/purger.hpp"
 #include "cli/relay_backlog.hpp"
 #include "cli/relay_summary.hpp"
+#include "cli/replay.hpp"
 #include "cli/saga.hpp"
 #include "cli/session.hpp"
 #include "cli/stop_signals.hpp"
@@ -168,6 +169,7 @@ class RelayRun {
       }
     });
     const auto watch = watch_backlog(session_.settings(), monitor.sampler(), telemetry_);
+    const auto replays = send_replays(session_, log_);
     return close(relay, loop(relay, daemon));
   }
 

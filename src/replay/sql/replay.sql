@@ -1,0 +1,129 @@
+-- Replays, and the events that they read. statements.cpp defines the placeholders.
+
+-- name: replays_installed
+-- 1 if the database has the table. Asking this way leaves no error in the server's log.
+SELECT count(*)
+FROM {schema}{prefix}postrider_schema
+WHERE name = 'create_replays';
+
+-- name: replays_read
+-- Each replay with whether its route is paused and which replay of the route has its turn. The
+-- table has about a thousand rows at most.
+SELECT
+  r.id, r.route, r.state, r.since_at, r.until_at, r.type, r.aggregate_type, r.aggregate_id,
+  r.with_archive, r.with_discarded, r.with_empty, r.skip_failed, r.rate, r.done_seq, r.last_seq,
+  r.total, r.sent, r.failed, r.detail, r.relay, r.token, r.leased_until, r.created_by, r.reason,
+  r.created_at, r.updated_at, {now},
+  (SELECT count(*) FROM {schema}{prefix}outbox_routes AS p WHERE p.route = r.route),
+  (
+    SELECT min(o.id)
+    FROM {schema}{prefix}outbox_replays AS o
+    WHERE o.route = r.route
+      AND o.state = 'running')
+FROM {schema}{prefix}outbox_replays AS r
+WHERE r.id >= :first_id
+  AND r.id <= :last_id
+  AND (:route = '' OR r.route = :route)
+  AND (:state = '' OR r.state = :state)
+ORDER BY r.id DESC
+LIMIT :limit;
+
+-- name: replays_last_id
+-- Primary key.
+SELECT max(id)
+FROM {schema}{prefix}outbox_replays;
+
+-- name: replays_insert
+-- Primary key.
+INSERT INTO {schema}{prefix}outbox_replays (
+  id, route, state, since_at, until_at, type, aggregate_type, aggregate_id, with_archive,
+  with_discarded, with_empty, skip_failed, rate, done_seq, last_seq, total, sent, failed, detail,
+  relay, token, leased_until, created_by, reason, created_at, updated_at)
+VALUES (
+  :id, :route, 'running', :since_at, :until_at, :type, :aggregate_type, :aggregate_id,
+  :with_archive, :with_discarded, :with_empty, :skip_failed, :rate, :done_seq, :last_seq, :total,
+  0, 0, '', '', 0, {now}, :created_by, :reason, {now}, {now});
+
+-- name: replays_forget
+-- Primary key.
+DELETE FROM {schema}{prefix}outbox_replays
+WHERE id <= :id
+  AND state <> 'running';
+
+-- name: replays_change_state
+-- Primary key.
+UPDATE {schema}{prefix}outbox_replays
+SET state = :state, skip_failed = :skip_failed, detail = :detail, updated_at = {now}
+WHERE id = :id
+  AND state = :old_state;
+
+-- name: replays_take_lease
+-- Primary key.
+UPDATE {schema}{prefix}outbox_replays
+SET token = token + 1, relay = :relay, leased_until = :leased_until
+WHERE id = :id
+  AND token = :token
+  AND state = 'running'
+  AND leased_until <= {now};
+
+-- name: replays_save_progress
+-- Primary key.
+UPDATE {schema}{prefix}outbox_replays
+SET done_seq = :done_seq, sent = :sent, failed = :failed, detail = :detail,
+  leased_until = :leased_until, updated_at = {now}
+WHERE id = :id
+  AND token = :token;
+
+-- name: replay_events_scan
+-- The last seq and the number of the next rows. Primary key.
+SELECT max(s.seq), count(*)
+FROM (
+    SELECT seq
+    FROM {schema}{prefix}outbox_events
+    WHERE seq > :after
+      AND seq <= :last
+    ORDER BY seq
+    LIMIT :limit) AS s;
+
+-- name: replay_events_measure
+-- The sizes of the selected events, so that a batch is bounded in bytes. Primary key.
+SELECT e.seq, {event_bytes}
+FROM {schema}{prefix}outbox_events AS e
+WHERE {selected}
+ORDER BY e.seq
+LIMIT :limit;
+
+-- name: replay_events_read
+-- The selected events, each with the status of a delivery to the route that did not complete.
+-- Primary key; per event the index on (event_seq, route, generation).
+SELECT
+  e.seq, CAST(e.id AS CHAR(36)), e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type,
+  CASE WHEN :payloads = 'yes' THEN e.payload END,
+  CASE WHEN :payloads = 'yes' THEN e.payload_bytes END,
+  e.content_type, e.headers, e.created_at, e.available_at, {routed_at},
+  CASE WHEN e.payload IS NULL AND e.payload_bytes IS NULL AND e.headers IS NULL THEN e.seq END,
+  (
+    SELECT max(d.status)
+    FROM {schema}{prefix}outbox_deliveries AS d
+    WHERE d.event_seq = e.seq
+      AND d.current
+      AND d.status <> 'completed'
+      AND (d.route = :route OR d.status = 'held'))
+FROM {schema}{prefix}outbox_events AS e
+WHERE {selected}
+ORDER BY e.seq;
+
+-- name: replay_events_probe
+-- The newest seq, and 1 if the event with the given seq still waits for a relay. Primary key.
+SELECT
+  (SELECT max(seq) FROM {schema}{prefix}outbox_events),
+  (
+    SELECT count(*)
+    FROM {schema}{prefix}outbox_events AS e
+    WHERE e.seq = :seq
+      AND {routed_at} IS NULL
+      AND e.available_at IS NULL
+      AND NOT EXISTS (
+        SELECT 1
+        FROM {schema}{prefix}outbox_deliveries AS d
+        WHERE d.event_seq = e.seq));
