@@ -61,6 +61,7 @@ test: ## Install what is needed, build, and run the tests; T=unit,cli for some l
 	scripts/install-deps run build test $(call if_testing,package browser,dist) \
 	  $(call if_testing,compile,lint)
 	$(call if_testing,conformance scenarios chaos consumers,scripts/fetch-kafka)
+	$(call if_testing,conformance process chaos jobs consumers sagas cli security,scripts/fetch-mysql)
 	$(call if_testing,sagas,scripts/fetch-mermaid)
 	$(call if_testing,package,scripts/fetch-kafka 4)
 	$(call if_testing,package browser,scripts/fetch-librdkafka)
@@ -69,10 +70,12 @@ test: ## Install what is needed, build, and run the tests; T=unit,cli for some l
 	$(build_targets) $(if $(labels),$(addprefix tests_,$(labels)),all)
 	scripts/run-tests --build-dir build/$(PRESET) $(T)
 
-test-full: ## All tests with the wide matrices, then again on PostgreSQL 18, RabbitMQ 4, Kafka 4, Valkey
+test-full: ## All tests with the wide matrices, then again on PostgreSQL 18, MySQL 9, RabbitMQ 4, Kafka 4, Valkey
 	$(MAKE) test FULL=ON
 	scripts/fetch-current-servers
+	scripts/fetch-mysql 9
 	PATH="$(CURDIR)/build/servers/bin:$$PATH" POSTRIDER_TEST_KAFKA_MAJOR=4 \
+	  POSTRIDER_TEST_MYSQL_MAJOR=9 \
 	  LD_LIBRARY_PATH="$$(scripts/fetch-librdkafka --where)" \
 	  scripts/run-tests --build-dir build/$(PRESET) $(server_labels)
 
@@ -92,6 +95,7 @@ reference: ## Generate docs/reference and the tables of metrics from the source
 bench: ## Measure against baselines on servers of its own; about 45 minutes, B="--pairs 3" for less
 	scripts/install-deps run build test bench
 	scripts/fetch-kafka
+	scripts/fetch-mysql
 	$(configure_tests)
 	$(build_targets) bench
 	build/$(PRESET)/bench/bench --out build/$(PRESET)/bench/results.json $(B)
