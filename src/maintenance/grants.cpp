@@ -46,6 +46,9 @@ class GrantPlanner {
 
   Result<GrantPlan> plan(const std::string& role_prefix) {
     if (auto read = read_tables(); !read) return read.error();
+    const auto mysql = run(session_, "grants_without_triggers", {}, {SqlType::integer});
+    if (!mysql) return mysql.error();
+    mysql_ = !mysql->rows.empty();
     for (const auto name : role_names) {
       auto planned = plan_role(role_prefix + std::string(name), needed_by(name));
       if (!planned) return planned.error();
@@ -79,7 +82,9 @@ class GrantPlanner {
 
   [[nodiscard]] Rights needed_by(std::string_view name) const {
     Rights needed;
-    for (auto right : rights_needed(name, session_.dialect())) {
+    auto rights = rights_needed(name, session_.dialect());
+    if (mysql_) rights.merge(rights_needed_on_mysql(name));
+    for (auto right : rights) {
       right.table.insert(0, table_prefix_);
       if (tables_.contains(right.table)) needed.insert(std::move(right));
     }
@@ -152,6 +157,7 @@ class GrantPlanner {
   const std::string table_prefix_;
   std::string schema_;            // quoted by the server; empty on MariaDB
   std::set<std::string> tables_;  // ours that exist
+  bool mysql_ = false;
   GrantPlan plan_;
 };
 

@@ -105,4 +105,17 @@ Rights rights_needed(std::string_view role, SqlDialect dialect) {
   return rights;
 }
 
+Rights rights_needed_on_mysql(std::string_view role) {
+  Rights rights;
+  // No trigger locks aggregates for them.
+  if (role == "relay" || role == "saga") {
+    for (const char letter : {'S', 'I', 'U'})
+      rights.insert({"outbox_aggregates", privilege_of(letter), ""});
+  }
+  // Jobs are fetched under the lock of a row of this table, and FOR UPDATE needs the privilege.
+  if (role == "relay" || role == "worker")
+    rights.insert({"postrider_schema", "UPDATE", "applied_at"});
+  return rights;
+}
+
 }  // namespace postrider::maintenance

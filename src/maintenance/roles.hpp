@@ -28,4 +28,7 @@ using Rights = std::set<Right>;
 /// Requires: `role` is one of `role_names`.
 [[nodiscard]] Rights rights_needed(std::string_view role, SqlDialect dialect);
 
+/// Returns what `role` needs on MySQL in addition to `rights_needed`.
+[[nodiscard]] Rights rights_needed_on_mysql(std::string_view role);
+
 }  // namespace postrider::maintenance

@@ -140,8 +140,8 @@ Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
 Result<Backend> mariadb_backend([[maybe_unused]] const std::string& url, const SchemaNames& names) {
   if (!names.schema.empty()) {
     return unusable(
-        "MariaDB calls a schema a database: name it in the URL. Leave 'schema' out, or set "
-        "'prefix' instead.");
+        "MariaDB calls a schema a database, and so does MySQL: name it in the URL. Leave 'schema' "
+        "out, or set 'prefix' instead.");
   }
 #if POSTRIDER_REGISTRY_MARIADB
   MariadbOptions options;
@@ -161,6 +161,7 @@ Result<Backend> mariadb_backend([[maybe_unused]] const std::string& url, const S
                   [options] { return make_mariadb_job_store(options); },
                   [options] { return make_mariadb_job_operations(options); },
                   [options] { return make_mariadb_schedule_store(options); }};
+  backend.roster = [options] { return make_mariadb_roster(options); };
   backend.migration_scripts = std::bind_front(mariadb_migration_scripts, options);
   return backend;
 #else

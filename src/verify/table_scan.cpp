@@ -24,7 +24,9 @@ constexpr auto placeholders = std::to_array<store::Placeholder>({
     {"{mark}", "p.mark", "concat_ws(';', p.position, p.in_flight, p.server_identity)", "p.mark"},
     {"{last_seq}", "SELECT seq FROM sqlite_sequence WHERE name = '{prefix}outbox_events'",
      "pg_sequence_last_value('{schema}{prefix}outbox_events_seq')",
-     "SELECT next_not_cached_value - 1 FROM {prefix}outbox_events_seq"},
+     "/*M! SELECT next_not_cached_value - 1 FROM {prefix}outbox_events_seq */"
+     " /*!80400 SELECT auto_increment - 1 FROM information_schema.tables"
+     " WHERE table_schema = database() AND table_name = '{prefix}outbox_events' */"},
     {"{slot}", "NULL", "CAST(e.slot AS bigint)", "e.slot"},
     {"{xid}", "0", "CAST(CAST(e.xid AS text) AS bigint)", "0"},
     {"{retries}", "json_array_length(d.retry_delays)",
@@ -95,13 +97,14 @@ class TableScan {
   Result<void> read_partitions() {
     const auto rows = select("verify_partitions", {}, {integer, text, SqlType::time});
     if (!rows) return rows.error();
-    const auto bounds = select("verify_bounds", {}, {SqlType::time, integer});
+    const auto bounds = select("verify_bounds", {}, {SqlType::time, integer, integer});
     if (!bounds) return bounds.error();
     const auto drawn =
         unless_forbidden("outbox_events_seq", select("verify_sequence", {}, {integer}));
     if (!drawn) return drawn.error();
 
     end_ = value_of<std::int64_t>(bounds->at(0)[1]);
+    slot_is_generated_ = value_of<std::int64_t>(bounds->at(0)[2]) != 0;
     checker::StoredPartitions table;
     table.now = value_of<Timestamp>(bounds->at(0)[0]);
     if (!drawn->empty()) table.last_seq = value_of<std::int64_t>(drawn->at(0)[0]);
@@ -158,6 +161,7 @@ class TableScan {
     event.created_at = value_of<Timestamp>(row[5]);
     event.routed_at = nullable<Timestamp>(row[6]);
     event.passed = is_passed(event, static_cast<std::uint64_t>(value_of<std::int64_t>(row[7])));
+    if (slot_is_generated_) event.slot.reset();  // It has another hash, and cannot be wrong.
     return event;
   }
 
@@ -191,6 +195,7 @@ class TableScan {
   milliseconds timeout_;
   const RecordSink& sink_;
   std::vector<std::optional<ReadProgress>> progress_;  // by partition
+  bool slot_is_generated_ = false;
   std::int64_t end_ = 0;
   std::vector<std::string> skipped_;
 };

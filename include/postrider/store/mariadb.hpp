@@ -1,7 +1,8 @@
 #pragma once
 /// \file
-/// MariaDB (10.11 or later) as store, over libmariadb: one connection per object, which opens when
-/// it is needed and never blocks beyond a deadline.
+/// MariaDB (10.11 or later) or MySQL (8.4 or later) as store, over libmariadb. Each object has one
+/// connection, which opens when it is needed, asks which server it is, and never blocks beyond a
+/// deadline.
 
 #include <memory>
 #include <string>
@@ -11,6 +12,7 @@
 #include <postrider/job_store.hpp>
 #include <postrider/operations.hpp>
 #include <postrider/purger.hpp>
+#include <postrider/roster.hpp>
 #include <postrider/schedule_store.hpp>
 #include <postrider/schema.hpp>
 #include <postrider/store.hpp>
@@ -39,6 +41,8 @@ struct MariadbOptions {
 [[nodiscard]] std::unique_ptr<JobStore> make_mariadb_job_store(MariadbOptions options);
 [[nodiscard]] std::unique_ptr<JobOperations> make_mariadb_job_operations(MariadbOptions options);
 [[nodiscard]] std::unique_ptr<ScheduleStore> make_mariadb_schedule_store(MariadbOptions options);
+/// For relays that share partitions. Up to 256 of them count each other by named locks.
+[[nodiscard]] std::unique_ptr<Roster> make_mariadb_roster(MariadbOptions options);
 /// Compares the server's clock with `clock`, which must outlive it.
 [[nodiscard]] std::unique_ptr<Doctor> make_mariadb_doctor(MariadbOptions options,
                                                           const Clock& clock = system_clock());

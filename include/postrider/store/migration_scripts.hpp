@@ -40,7 +40,7 @@ struct MigrationScripts {
 [[nodiscard]] Result<MigrationScripts> postgres_migration_scripts(const PostgresOptions& options,
                                                                   bool with_view,
                                                                   Deadline deadline);
-/// This one never connects: its script itself keeps an existing object named `outbox`.
+/// The scripts are for MySQL if the server says that it is one, and otherwise for MariaDB.
 [[nodiscard]] Result<MigrationScripts> mariadb_migration_scripts(const MariadbOptions& options,
                                                                  bool with_view, Deadline deadline);
 

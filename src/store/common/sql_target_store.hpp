@@ -68,10 +68,14 @@ class SqlTargetStore final : public TargetStore {
       auto row = connection_.query(Dialect::reserve);
       row.bind(":destination", destination).bind(":target", target);
       row.bind(":now", Dialect::parameter(*at));
+      if (auto locked = row.run(); !locked) return locked.error();
       auto free_at = *at;
-      while (row.next())
-        free_at = std::max(free_at, Dialect::time(row, 0).value_or(free_at));
-      if (auto locked = row.result(); !locked) return locked.error();
+      const auto found = Dialect::find(connection_, destination, {&target, 1}, [&](auto& rows) {
+        for (rows.bind(":now", Dialect::parameter(*at)); rows.next();)
+          free_at = std::max(free_at, Dialect::time(rows, 6).value_or(free_at));
+        return rows.result();
+      });
+      if (!found) return found.error();
       const auto wait = std::chrono::ceil<milliseconds>(free_at - *at);
       const TargetRecord booked{destination, target, TargetState::throttled, "paced",
                                 "",          "",     wait + length};

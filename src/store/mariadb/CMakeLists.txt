@@ -20,6 +20,7 @@ postrider_library(store_mariadb
     mariadb_purger.cpp
     mariadb_query.hpp mariadb_query.cpp
     mariadb_read_mark.hpp mariadb_read_mark.cpp
+    mariadb_roster.cpp
     mariadb_rows.hpp mariadb_rows.cpp
     mariadb_sagas.cpp
     mariadb_schema.hpp mariadb_schema.cpp
@@ -32,6 +33,7 @@ postrider_library(store_mariadb
     mariadb_transaction.cpp
     mariadb_url.hpp mariadb_url.cpp
     mariadb_writing.hpp
+    mysql_script.hpp mysql_script.cpp
   DEPENDS base values store_common
   PRIVATE_DEPENDS postrider_dep_libmariadb postrider_dep_fmt)
 
@@ -47,6 +49,7 @@ postrider_embed_sql(store_mariadb
     sql/job_sessions.sql
     sql/keys.sql
     sql/partitions.sql
+    sql/roster.sql
     sql/routes.sql
     sql/schema.sql
     sql/sweep.sql

@@ -45,6 +45,8 @@ class BorrowedMariadb final : private Executor {
   MariadbQuery query(std::string_view statement);
   /// Rows that the last INSERT wrote.
   [[nodiscard]] std::int64_t changes() const { return changes_; }
+  /// Whether writing an event begins with a statement that locks its aggregate.
+  [[nodiscard]] bool locks_aggregates_itself() const { return is_mysql(connection_); }
 
   /// Runs `body`, which returns a Result, so that its error takes back all that it wrote.
   template <class Body>

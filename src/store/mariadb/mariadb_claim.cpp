@@ -122,12 +122,14 @@ Result<ClaimReader::Look> ClaimReader::look() {
   ++looks_;
   std::int64_t late = 0;
   std::int64_t fresh = 0;
+  std::int64_t step = 1;
   bool full = false;
   while (!full && rows.next()) {
     const auto part = rows.integer(part_column);
     const auto seq = rows.integer(event_column);
     if (part == server_part) {
       now_ = rows.time(event_column + event_created_column).value_or(Timestamp());
+      step = rows.integer(length_column);
       continue;
     }
     // No row behind one that was left may be taken: it could be of the same aggregate.
@@ -135,9 +137,9 @@ Result<ClaimReader::Look> ClaimReader::look() {
     if (full) break;
     ++(part == late_part ? late : fresh);
     if (part == late_part) {
-      take_found(position_, seq);
+      take_found(position_, seq, step);
     } else {
-      go_on_to(position_, seq, now_ms());
+      go_on_to(position_, seq, now_ms(), step);
     }
   }
   if (auto read = rows.result(); !read) return read.error();

@@ -22,7 +22,8 @@ namespace {
 constexpr milliseconds rollback_patience{1000};
 /// The server's own limit of a statement doubles from here until it covers the call's time.
 constexpr std::int64_t least_statement_limit_ms = 125;
-constexpr unsigned long least_version = 101'100;
+constexpr unsigned long minimum_mariadb_version = 101'100;
+constexpr unsigned long minimum_mysql_version = 80'400;
 
 /// READ COMMITTED: a poll must not lock the gaps that writers insert into. An IN list stays a list:
 /// as a derived table it would be joined in an order of the optimizer's, and lock other rows.
@@ -30,10 +31,16 @@ constexpr unsigned long least_version = 101'100;
 /// statements, or leave a transaction open after COMMIT.
 constexpr const char* session_settings =
     "SET SESSION sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION,ERROR_FOR_DIVISION_BY_ZERO',"
-    " tx_isolation = 'READ-COMMITTED', time_zone = '+00:00', autocommit = 1,"
-    " in_predicate_conversion_threshold = 0, sql_select_limit = 18446744073709551615,"
+    " time_zone = '+00:00', autocommit = 1, sql_select_limit = 18446744073709551615,"
     " completion_type = 'NO_CHAIN', sql_safe_updates = 0, max_join_size = 18446744073709551615,"
     " sql_big_selects = 1, sql_auto_is_null = 0, foreign_key_checks = 1, unique_checks = 1";
+constexpr const char* mariadb_settings =
+    "tx_isolation = 'READ-COMMITTED', in_predicate_conversion_threshold = 0";
+/// Beyond its memory limit, the range optimizer would scan and lock the whole table. Cached
+/// statistics would show an old AUTO_INCREMENT.
+constexpr const char* mysql_settings =
+    "transaction_isolation = 'READ-COMMITTED', range_optimizer_max_mem_size = 0,"
+    " information_schema_stats_expiry = 0";
 
 MYSQL* new_handle() {
   // The first call initializes the library, which is not safe from two threads.
@@ -188,7 +195,12 @@ Result<void> MariadbConnection::connect() {
   statement_limit_ms_ = 0;
   ++session_;
   if (auto checked = check_server(); !checked) return checked;
-  if (auto set = run_text(session_settings, "session settings"); !set) return set;
+  auto settings =
+      fmt::format("{}, {}", session_settings, mysql_ ? mysql_settings : mariadb_settings);
+  if (!mysql_ && !orders_events_) settings += ", @postrider_ordering = 'off'";
+  if (!mysql_ && silence_limit_s_ > 0)
+    settings += fmt::format(", idle_transaction_timeout = {}", silence_limit_s_);
+  if (auto set = run_text(settings, "session settings"); !set) return set;
   return ask_packet_limit();
 }
 
@@ -202,16 +214,12 @@ Result<void> MariadbConnection::ask_packet_limit() {
 }
 
 Result<void> MariadbConnection::check_server() {
-  const std::string_view version = mysql_get_server_info(handle_.get());
-  if (version.find("MariaDB") == std::string_view::npos) {
-    return refused(ErrorCode::unsupported,
-                   "the server is no MariaDB. Use MariaDB 10.11 or later: MySQL has no sequences.");
-  }
-  if (mysql_get_server_version(handle_.get()) < least_version) {
-    return refused(ErrorCode::unsupported,
-                   "the server is older than MariaDB 10.11. Use 10.11 or later.");
-  }
-  return {};
+  mysql_ = is_mysql(handle_.get());
+  const auto minimum = mysql_ ? minimum_mysql_version : minimum_mariadb_version;
+  if (mysql_get_server_version(handle_.get()) >= minimum) return {};
+  return refused(ErrorCode::unsupported,
+                 mysql_ ? "the server is older than MySQL 8.4. Use 8.4 or later."
+                        : "the server is older than MariaDB 10.11. Use 10.11 or later.");
 }
 
 /// So that a statement whose caller has gone does not keep its locks.
@@ -221,16 +229,39 @@ Result<void> MariadbConnection::limit_statements() {
   while (limit < needed)
     limit *= 2;
   if (limit == statement_limit_ms_) return {};
+  // MySQL limits only SELECT by its time, and other statements by how long they wait for locks.
   const auto set =
-      fmt::format("SET SESSION max_statement_time = {}.{:03}", limit / 1000, limit % 1000);
+      mysql_ ? fmt::format(
+                   "SET SESSION max_execution_time = {0}, lock_wait_timeout = {1},"
+                   " innodb_lock_wait_timeout = least({1}, @@global.innodb_lock_wait_timeout)",
+                   std::min<std::int64_t>(limit, 1'000'000'000),
+                   std::min<std::int64_t>((limit + 999) / 1000, 1'000'000))
+             : fmt::format("SET SESSION max_statement_time = {}.{:03}", limit / 1000, limit % 1000);
   if (auto done = run_text(set, "session settings"); !done) return done;
   statement_limit_ms_ = limit;
   return {};
 }
 
+/// MySQL has no idle_transaction_timeout, so wait_timeout is lowered for each transaction.
+Result<void> MariadbConnection::open_transaction(const char* begin) {
+  if (mysql_ && silence_limit_s_ > 0) {
+    auto set = run_text(fmt::format("SET SESSION wait_timeout = {}", silence_limit_s_), "begin");
+    if (!set) return set;
+  }
+  return run_text(begin, "begin");
+}
+
+void MariadbConnection::lift_silence_limit() noexcept {
+  if (!mysql_ || silence_limit_s_ == 0) return;
+  if (!execute("SET SESSION wait_timeout = DEFAULT", "commit", Phase::ordinary)) abandon();
+}
+
 Result<void> MariadbConnection::commit(Phase phase) {
   auto done = execute("COMMIT", "commit", phase);
-  if (done) return {};
+  if (done) {
+    lift_silence_limit();
+    return {};
+  }
   // Some answers leave the transaction open.
   roll_back();
   return done.error();
@@ -240,6 +271,7 @@ void MariadbConnection::roll_back() noexcept {
   if (handle_ == nullptr) return;
   if (deadline_.remaining() < rollback_patience) deadline_ = Deadline::after(rollback_patience);
   if (!execute("ROLLBACK", "rollback", Phase::ordinary)) abandon();
+  lift_silence_limit();
 }
 
 /// Between two calls the server has nothing to say but that it leaves; under TLS there may be

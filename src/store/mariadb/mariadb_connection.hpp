@@ -1,10 +1,10 @@
 #pragma once
 /// \file
-/// One connection to MariaDB: opened when needed, never blocking beyond a deadline.
+/// One connection to MariaDB or MySQL: opened when needed, never blocking beyond a deadline.
 ///
 /// Waiting is ours: the client library is used in its non-blocking form and the socket is polled.
 /// A call that is cut by its deadline closes the connection, and the server ends the statement by
-/// itself a little later (max_statement_time), so that no lock outlives it for long.
+/// itself a little later, so that no lock outlives it for long.
 ///
 /// Session: utf8mb4, READ COMMITTED (no locks on gaps), strict mode, UTC.
 ///
@@ -79,6 +79,22 @@ class MariadbConnection final : private Executor {
 
   [[nodiscard]] const MariadbOptions& options() const noexcept { return options_; }
 
+  /// Whether the server is MySQL. Requires: the connection is ready.
+  [[nodiscard]] bool mysql() const noexcept { return mysql_; }
+  /// Whether writing an event begins with a statement that locks its aggregate.
+  [[nodiscard]] bool locks_aggregates_itself() const noexcept { return mysql_ && orders_events_; }
+
+  // The next two are called before the first connection, and apply to every session.
+
+  /// Writes events without the locks of their aggregates.
+  void write_without_order() noexcept { orders_events_ = false; }
+  /// Makes the server end a session that falls silent inside a transaction, so that a frozen
+  /// process does not keep its locks.
+  void limit_silence_in_transactions(int seconds) noexcept { silence_limit_s_ = seconds; }
+
+  /// Closes without a word to the server, which would have to be waited for.
+  void abandon() noexcept;
+
  private:
   struct CloseHandle {
     void operator()(st_mysql* handle) const noexcept;
@@ -91,7 +107,7 @@ class MariadbConnection final : private Executor {
   std::invoke_result_t<Body> transaction(const char* begin, Phase end, Deadline deadline,
                                          Body body) {
     if (auto opened = ready(deadline); !opened) return std::move(opened).error();
-    if (auto begun = run_text(begin, "begin"); !begun) return std::move(begun).error();
+    if (auto begun = open_transaction(begin); !begun) return std::move(begun).error();
     auto result = body();
     if (!result) {
       roll_back();
@@ -109,19 +125,22 @@ class MariadbConnection final : private Executor {
   Result<void> check_server();
   Result<void> ask_packet_limit();
   Result<void> limit_statements();
+  Result<void> open_transaction(const char* begin);
+  void lift_silence_limit() noexcept;
   Result<void> commit(Phase phase);
   void roll_back() noexcept;
   [[nodiscard]] bool closed_by_server() const;
   /// Waits for what the client library waits for; what of it has come, or nothing at the deadline.
   [[nodiscard]] std::optional<int> await(int wanted) const;
   Error failed(std::string_view doing, Phase phase);
-  /// Closes without a word to the server, which would have to be waited for.
-  void abandon() noexcept;
 
   MariadbOptions options_;
   std::unique_ptr<st_mysql, CloseHandle> handle_;
   std::unordered_map<const char*, std::string> rendered_;
   Deadline deadline_;
+  bool mysql_ = false;
+  bool orders_events_ = true;
+  int silence_limit_s_ = 0;  ///< 0: none
   std::int64_t changes_ = 0;
   std::int64_t session_ = 0;
   std::int64_t statement_limit_ms_ = 0;

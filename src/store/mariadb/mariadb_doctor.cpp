@@ -1,4 +1,4 @@
-// What can be wrong with a MariaDB that holds an outbox.
+// What can be wrong with a MariaDB or MySQL that holds an outbox.
 
 #include <fmt/format.h>
 
@@ -22,7 +22,7 @@ using Findings = std::vector<Finding>;
 /// The default largest payload, every byte of it escaped, and as much for the rest.
 constexpr std::int64_t default_payload_packet = std::int64_t{4} << 20U;
 
-/// Columns of doctor_server.
+/// Columns of doctor_server, and rows of doctor_status.
 struct ExaminedMariadb {
   std::string version;
   std::int64_t flush_log = 1;
@@ -31,14 +31,14 @@ struct ExaminedMariadb {
   bool read_only = false;
   std::int64_t most_packet_bytes = 0;
   std::int64_t connections = 0;
-  std::int64_t wait_timeout_s = 0;
+  bool logs_statements = false;
   std::int64_t connected = 0;
   std::int64_t cluster_size = 0;
 };
 
 ExaminedMariadb read_server(const MariadbQuery& row) {
-  return {row.text(0),    row.integer(1), row.integer(2) != 0, row.integer(3), row.integer(4) != 0,
-          row.integer(5), row.integer(6), row.integer(7),      row.integer(8), row.integer(9)};
+  return {row.text(0),         row.integer(1), row.integer(2) != 0, row.integer(3),
+          row.integer(4) != 0, row.integer(5), row.integer(6),      row.integer(7) != 0};
 }
 
 void check_log(const ExaminedMariadb& server, Findings& findings) {
@@ -47,6 +47,11 @@ void check_log(const ExaminedMariadb& server, Findings& findings) {
         {"log_not_flushed", FindingSeverity::warning, "innodb_flush_log_at_trx_commit",
          fmt::format("innodb_flush_log_at_trx_commit is {}.", server.flush_log),
          "A crash can take back the last commits after their events were sent.", "Set it to 1."});
+  }
+  if (server.binary_log && server.logs_statements) {
+    findings.push_back({"binary_log_of_statements", FindingSeverity::error, "binlog_format",
+                        "binlog_format is STATEMENT.",
+                        "The server refuses every write of a relay or worker.", "Set it to ROW."});
   }
   if (server.binary_log && server.sync_binlog != 1) {
     findings.push_back({"binary_log_not_synced", FindingSeverity::note, "sync_binlog",
@@ -108,9 +113,15 @@ class MariadbDoctor final : public Doctor {
   Result<void> examine_server(const Examination& examination, Diagnosis& diagnosis) {
     auto row = connection_.query(statements::doctor_server);
     if (!row.next()) return row.result();
-    const auto server = read_server(row);
+    auto server = read_server(row);
+    auto status = connection_.query(statements::doctor_status);
+    while (status.next()) {
+      const bool is_cluster_size = status.text(0) == "wsrep_cluster_size";
+      (is_cluster_size ? server.cluster_size : server.connected) = status.integer(1);
+    }
+    if (auto read = status.result(); !read) return read;
     diagnosis.facts = {
-        {"server", "MariaDB " + server.version},
+        {"server", (connection_.mysql() ? "MySQL " : "MariaDB ") + server.version},
         {"connections", fmt::format("{} of {}", server.connected, server.connections)}};
     check_log(server, diagnosis.findings);
     check_server_use(server, examination, diagnosis.findings);
@@ -144,6 +155,7 @@ class MariadbDoctor final : public Doctor {
            "Neither an application nor a relay can work on it.", "Run `postrider migrate`."});
       return {};
     }
+    if (connection_.mysql()) return {};
     auto rows = connection_.query(statements::doctor_triggers);
     const auto missing = texts_of(rows);
     if (!missing) return missing.error();

@@ -76,6 +76,8 @@ constexpr std::array error_table = {
              "Check that the event still exists."},
     ErrorRow{1644, "a trigger refuses the change", invalid_argument, reject,
              "Events, final deliveries and the audit do not change: write a new event instead."},
+    ErrorRow{1665, "the binary log records statements", config_invalid, stop,
+             "Set binlog_format = ROW on the server."},
     ErrorRow{1698, "user or password were refused", auth_failed, stop, check_login},
     ErrorRow{1792, "the transaction is read-only", primary_not_writable, retry,
              "Connect to the primary."},
@@ -93,7 +95,19 @@ constexpr std::array error_table = {
     ErrorRow{2026, "TLS could not be agreed on", unavailable, stop,
              "Check the server's certificate and tls_ca of the URL."},
     ErrorRow{2055, "the connection was lost", unavailable, retry, reach_server},
+    ErrorRow{2059, "the client library lacks the server's authentication plug-in", auth_failed,
+             stop,
+             "Install the plug-ins of libmariadb, or name their folder in MARIADB_PLUGIN_DIR."},
+    // The numbers from 3000 to 3999, and 4031, are MySQL's.
+    ErrorRow{3024, "the statement took too long", timeout, retry, "Try again with more time."},
+    ErrorRow{3101, "the replication group rolled the transaction back", conflict, retry,
+             repeat_transaction, true},
+    ErrorRow{3157, "a JSON document is nested too deeply", invalid_argument, reject, keep_rule},
+    ErrorRow{3159, "the server requires TLS", unavailable, stop, "Add tls=verify to the URL."},
+    ErrorRow{3572, "a lock is held by somebody else", busy, retry, wait_and_repeat},
+    ErrorRow{3819, "a rule of the table is broken", invalid_argument, reject, keep_rule},
     ErrorRow{4025, "a rule of the table is broken", invalid_argument, reject, keep_rule},
+    ErrorRow{4031, "the server closed an idle connection", unavailable, retry, repeat_transaction},
     ErrorRow{4084, "a sequence has run out", storage_failed, stop,
              "Raise the sequence's maximum with ALTER SEQUENCE."},
 };
@@ -111,14 +125,18 @@ bool is_name(std::string_view text) {
 
 /// The constraint or key that the server names, which is one of our own words; else nothing.
 std::string_view broken_rule(unsigned native, std::string_view message) {
-  const std::string_view before = native == 4025 ? "CONSTRAINT `" : "' for key '";
-  const char end = native == 4025 ? '`' : '\'';
-  if (native != 4025 && native != 1062) return {};
+  if (native != 1062 && native != 3819 && native != 4025) return {};
+  const std::string_view before = native == 1062   ? "' for key '"
+                                  : native == 3819 ? "constraint '"
+                                                   : "CONSTRAINT `";
   // The last one: a value may hold the same words.
-  const auto at = native == 4025 ? message.find(before) : message.rfind(before);
+  const auto at = native == 1062 ? message.rfind(before) : message.find(before);
   if (at == std::string_view::npos) return {};
-  const auto name = message.substr(at + before.size());
-  const auto rule = name.substr(0, name.find(end));
+  auto rule = message.substr(at + before.size());
+  rule = rule.substr(0, rule.find(before.back()));
+  // MySQL puts the table before a key, and `for_mysql` puts a suffix behind a check.
+  if (const auto dot = rule.find('.'); dot != std::string_view::npos) rule.remove_prefix(dot + 1);
+  if (native == 3819) rule = rule.substr(0, rule.rfind('_'));
   return is_name(rule) ? rule : std::string_view();
 }
 
@@ -140,6 +158,7 @@ bool ends_connection(unsigned native) noexcept {
   switch (native) {
     case 1053:
     case 1927:
+    case 4031:
       return true;
     default:
       return native >= 2000 && native < 3000 && native != 2020;
@@ -169,7 +188,7 @@ Error mariadb_error(unsigned native, std::string_view message, std::string_view 
 Error deadline_passed(std::string_view doing, Phase phase) {
   if (phase == Phase::commit) return commit_in_doubt(doing, "");
   return {timeout, retry,
-          fmt::format("{}: MariaDB did not answer in time. Try again; if it stays, look at the "
+          fmt::format("{}: the server did not answer in time. Try again; if it stays, look at the "
                       "server's load and at long transactions.",
                       doing),
           "mariadb", ""};

@@ -50,8 +50,11 @@ enum class Ordering : bool { off, on };
 
 class JobConnection final : public jobs::Connection {
  public:
-  JobConnection(MariadbOptions options, Ordering ordering)
-      : native_(std::move(options)), ordering_(ordering) {}
+  JobConnection(MariadbOptions options, Ordering ordering) : native_(std::move(options)) {
+    // A frozen worker must not keep the lock under which jobs are fetched.
+    native_.limit_silence_in_transactions(5);
+    if (ordering == Ordering::off) native_.write_without_order();
+  }
 
   JobStoreTraits traits() const override { return {"mariadb", true, true}; }
 
@@ -94,26 +97,13 @@ class JobConnection final : public jobs::Connection {
 
  private:
   Result<void> run_writing(Deadline deadline, const Work& work) override {
-    return native_.write(deadline, [&] {
-      const auto prepared = prepare_session();
-      return prepared ? work() : prepared;
-    });
+    return native_.write(deadline, work);
   }
   Result<void> run_reading(Deadline deadline, const Work& work) override {
     return native_.read(deadline, work);
   }
 
-  Result<void> prepare_session() {
-    if (prepared_session_ == native_.session()) return {};
-    auto settings = native_.query(sql::store_mariadb::jobs_prepare_session);
-    auto set = settings.bind(":ordering", ordering_ == Ordering::on ? "on" : "off").run();
-    if (set) prepared_session_ = native_.session();
-    return set;
-  }
-
   MariadbConnection native_;
-  Ordering ordering_;
-  std::int64_t prepared_session_ = 0;
   Bell bell_;
 };
 

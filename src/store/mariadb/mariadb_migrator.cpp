@@ -13,6 +13,7 @@
 #include "store/mariadb/mariadb_connection.hpp"
 #include "store/mariadb/mariadb_schema.hpp"
 #include "store/mariadb/mariadb_script.hpp"
+#include "store/mariadb/mysql_script.hpp"
 #include "store_mariadb_sql.hpp"
 
 namespace postrider {
@@ -61,8 +62,8 @@ std::string with_galera_branch(const std::string& create_sequence) {
 
 /// Rewrites a script for other tools. A trigger's body becomes a string, so that no DELIMITER is
 /// needed. Nothing checks the names beforehand, so a table that exists is an error, and a view that
-/// exists is kept.
-std::string for_other_tools(std::string_view sql) {
+/// exists is kept. On MySQL that view is an error too.
+std::string for_other_tools(std::string_view sql, bool mysql) {
   constexpr std::string_view lenient_table = "CREATE TABLE IF NOT EXISTS ";
   constexpr std::string_view replacing_view = "CREATE OR REPLACE VIEW {prefix}outbox ";
   std::string script;
@@ -72,7 +73,9 @@ std::string for_other_tools(std::string_view sql) {
     if (statement.starts_with(lenient_table)) {
       statement.replace(0, lenient_table.size(), "CREATE TABLE ");
     } else if (statement.starts_with(replacing_view)) {
-      statement.replace(0, replacing_view.size(), "CREATE VIEW IF NOT EXISTS {prefix}outbox ");
+      statement.replace(
+          0, replacing_view.size(),
+          mysql ? "CREATE VIEW {prefix}outbox " : "CREATE VIEW IF NOT EXISTS {prefix}outbox ");
     } else if (statement.find(";\n") != std::string::npos) {
       std::string literal;
       for (const char c : statement)
@@ -134,14 +137,16 @@ class MariadbMigrator final : public Migrator {
  private:
   Result<void> open(Deadline deadline) {
     if (auto opened = connection_.ready(deadline); !opened) return opened;
+    if (connection_.mysql()) return {};
     auto row = connection_.query(statements::schema_galera);
     galera_ = row.next();
     return row.result();
   }
 
   [[nodiscard]] std::string text_of(std::string_view sql) const {
-    const auto text = with_partitions(substitute_names(sql, connection_.options().names),
-                                      connection_.options().partitions);
+    const auto& options = connection_.options();
+    const auto own = connection_.mysql() ? for_mysql(sql, options.names.prefix) : std::string(sql);
+    const auto text = with_partitions(substitute_names(own, options.names), options.partitions);
     return galera_ ? without_sequence_cache(text) : text;
   }
 
@@ -169,7 +174,9 @@ class MariadbMigrator final : public Migrator {
 
   Result<void> run_script(std::string_view sql, const std::string& doing) {
     for (const auto& statement : statements_of(text_of(sql))) {
-      if (auto done = connection_.run_text(statement, doing); !done) return done;
+      auto done = connection_.run_text(statement, doing);
+      if (!done && !(connection_.mysql() && was_executed_before(statement, done.error())))
+        return done;
     }
     return {};
   }
@@ -255,14 +262,27 @@ class MariadbMigrator final : public Migrator {
 }  // namespace store::mariadb
 
 Result<MigrationScripts> mariadb_migration_scripts(const MariadbOptions& options, bool with_view,
-                                                   Deadline /*deadline*/) {
+                                                   Deadline deadline) {
   using namespace store::mariadb;
   if (auto valid = validate(options.names, store::SchemaSupport::none); !valid)
     return valid.error();
   MigrationScripts scripts;
+  MariadbConnection connection(options);
+  const bool reached = connection.ready(deadline).ok();
+  const bool mysql = reached && connection.mysql();
+  if (!reached) {
+    scripts.assumption =
+        "the server could not be asked whether it is MySQL, so the SQL is for MariaDB.";
+  }
+  if (mysql) {
+    const auto objects = find_objects(connection);
+    if (!objects) return objects.error();
+    with_view = with_view && !objects->view_name_is_taken();
+  }
   for (const auto& step : statements::migrations) {
-    const auto up = with_view ? std::string(step.up) : store::without_outbox_view(step.up);
-    const auto script = store::with_bookkeeping(step.number, step.name, for_other_tools(up),
+    auto up = with_view ? std::string(step.up) : store::without_outbox_view(step.up);
+    if (mysql) up = for_mysql(up, options.names.prefix);
+    const auto script = store::with_bookkeeping(step.number, step.name, for_other_tools(up, mysql),
                                                 statements::schema_create);
     scripts.steps.push_back(
         {step.number, std::string(step.name),

@@ -64,6 +64,11 @@ std::string_view statement_name(std::string_view text) {
   return found == std::end(all) ? text : found->name;
 }
 
+bool is_mysql(st_mysql* connection) {
+  const char* const version = mysql_get_server_info(connection);
+  return version != nullptr && std::string_view(version).find("MariaDB") == std::string_view::npos;
+}
+
 std::string text_literal(std::string_view text, Quoting quoting) {
   return quoting == Quoting::hexadecimal ? "_utf8mb4 " + hexadecimal(text) : with_backslashes(text);
 }

@@ -8,6 +8,9 @@
 /// (utf8mb4) and sql_mode make unambiguous; on an application's connection, whose settings are its
 /// own, it is hexadecimal.
 ///
+/// Statements run on MariaDB and MySQL. The few words that differ are in executable comments, which
+/// only one of the servers reads. A parameter must never be inside one: its value could end it.
+///
 /// The first error of a query stays with it and turns every later step into nothing, so that a
 /// caller binds and reads in a row and asks once at the end.
 ///
@@ -26,12 +29,16 @@
 #include <postrider/ids.hpp>
 #include <postrider/result.hpp>
 
+struct st_mysql;
 struct st_mysql_res;
 
 namespace postrider::store::mariadb {
 
 /// The name under which messages know a statement: that of its file.
 [[nodiscard]] std::string_view statement_name(std::string_view text);
+
+/// Whether the server of an open connection is MySQL rather than MariaDB.
+[[nodiscard]] bool is_mysql(st_mysql* connection);
 
 enum class Quoting : std::uint8_t { backslashes, hexadecimal };
 

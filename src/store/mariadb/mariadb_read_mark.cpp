@@ -66,6 +66,10 @@ std::vector<Missing> without_overlap(std::vector<Missing> all) {
   return merged;
 }
 
+bool can_hold_a_row(const Missing& gap, std::int64_t step) {
+  return gap.first <= gap.last && gap.last - gap.first != step - 2;
+}
+
 }  // namespace
 
 Result<ReadPosition> decode_mark(const ReadMark& mark) {
@@ -126,12 +130,13 @@ Result<ReadPosition> decode_earliest(std::span<const ReadMark> marks) {
   return std::move(earliest).value_or(ReadPosition());
 }
 
-void go_on_to(ReadPosition& position, std::int64_t seq, std::int64_t now_ms) {
-  if (seq > position.seq + 1) position.missing.push_back({position.seq + 1, seq - 1, now_ms});
+void go_on_to(ReadPosition& position, std::int64_t seq, std::int64_t now_ms, std::int64_t step) {
+  const Missing gap{position.seq + 1, seq - 1, now_ms};
+  if (can_hold_a_row(gap, step)) position.missing.push_back(gap);
   position.seq = std::max(position.seq, seq);
 }
 
-void take_found(ReadPosition& position, std::int64_t seq) {
+void take_found(ReadPosition& position, std::int64_t seq, std::int64_t step) {
   auto& missing = position.missing;
   const auto range = std::find_if(missing.begin(), missing.end(), [&](const Missing& each) {
     return each.first <= seq && seq <= each.last;
@@ -140,8 +145,8 @@ void take_found(ReadPosition& position, std::int64_t seq) {
   const Missing before{range->first, seq - 1, range->since_ms};
   const Missing after{seq + 1, range->last, range->since_ms};
   auto next = missing.erase(range);
-  if (after.first <= after.last) next = missing.insert(next, after);
-  if (before.first <= before.last) missing.insert(next, before);
+  if (can_hold_a_row(after, step)) next = missing.insert(next, after);
+  if (can_hold_a_row(before, step)) missing.insert(next, before);
 }
 
 milliseconds patience_for(const ReadPosition& position) {

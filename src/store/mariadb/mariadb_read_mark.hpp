@@ -64,10 +64,11 @@ struct ReadPosition {
 [[nodiscard]] Result<ReadPosition> decode_earliest(std::span<const ReadMark> marks);
 
 /// Moves the position to the next row above it; what lies between is missing from `now_ms` on.
-void go_on_to(ReadPosition& position, std::int64_t seq, std::int64_t now_ms);
+/// Nothing is missing between two numbers that are one `step` apart, the server's increment.
+void go_on_to(ReadPosition& position, std::int64_t seq, std::int64_t now_ms, std::int64_t step = 1);
 
 /// A number that was missing has its row.
-void take_found(ReadPosition& position, std::int64_t seq);
+void take_found(ReadPosition& position, std::int64_t seq, std::int64_t step = 1);
 
 /// How long a range has to be missed before it may be given up.
 [[nodiscard]] milliseconds patience_for(const ReadPosition& position);

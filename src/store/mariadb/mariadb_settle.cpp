@@ -267,6 +267,7 @@ class Settling {
         .bind(":event_seq", delivery.event_seq.value())
         .bind(":event_id", id_text(delivery.event_id.value()))
         .bind(":route", delivery.route)
+        .bind(":slot", std::int64_t{delivery.partition.value()})
         .bind(":retry_delays", encode_durations(delivery.retry_delays))
         .bind(":timeout_ms", delivery.timeout.count())
         .bind(":on_failed", to_string(delivery.on_failed))

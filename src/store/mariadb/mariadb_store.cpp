@@ -21,7 +21,10 @@ class MariadbStore final : public Store {
   explicit MariadbStore(MariadbOptions options)
       : connection_(std::move(options)),
         random_(system_random()),
-        session_lock_(static_cast<std::int32_t>(random_->next() & 0x7fffffffU)) {}
+        session_lock_(static_cast<std::int32_t>(random_->next() & 0x7fffffffU)) {
+    // A relay that falls silent inside a settle would keep standbys off its partitions for hours.
+    connection_.limit_silence_in_transactions(10);
+  }
 
   StoreTraits traits() const override {
     return {"mariadb", connection_.options().partitions, true, true, true};
@@ -94,9 +97,6 @@ class MariadbStore final : public Store {
   /// the lease goes by its time alone.
   Result<void> hold_session() {
     if (held_session_ == connection_.session()) return {};
-    // A relay that falls silent inside a settle would keep standbys off its partitions for hours.
-    auto bounded = connection_.run_text("SET SESSION idle_transaction_timeout = 10", "lease");
-    if (!bounded) return bounded;
     auto lock = connection_.query(sql::store_mariadb::partitions_hold_session);
     lock.bind(":session_lock", std::int64_t{session_lock_});
     if (lock.next() && lock.integer(0) == 1) held_session_ = connection_.session();

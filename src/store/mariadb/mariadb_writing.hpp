@@ -21,15 +21,17 @@ namespace postrider::store::mariadb {
 inline constexpr std::size_t most_tuples_bytes = std::size_t{512} << 10U;
 
 /// Locks the aggregates of several events in one order, so that two writers never wait for each
-/// other.
+/// other. A single aggregate is left to the insert trigger where there is one.
 template <class Connection>
 Result<void> lock_aggregates(Connection& connection, std::span<const NewEvent> events) {
   std::set<std::string> names;
   for (const auto& event : events) {
     if (event.aggregate) names.insert(event.aggregate->type + "/" + event.aggregate->id);
   }
-  if (names.size() < 2) return {};
-  auto rows = connection.query(sql::store_mariadb::events_lock_aggregates);
+  const bool direct = connection.locks_aggregates_itself();
+  if (names.size() < (direct ? 1U : 2U)) return {};
+  auto rows = connection.query(direct ? sql::store_mariadb::events_lock_aggregates_direct
+                                      : sql::store_mariadb::events_lock_aggregates);
   for (const auto& name : names)
     rows.bind_bytes(":name", name).end_tuple();
   return rows.run();

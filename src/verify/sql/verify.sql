@@ -8,8 +8,9 @@ FROM {schema}{prefix}outbox_partitions AS p
 ORDER BY p.partition;
 
 -- name: verify_bounds
--- The time, and the end of the scan, which would otherwise chase the writers. Primary key.
-SELECT {now}, coalesce(max(e.seq), 0)
+-- The time, and the end of the scan, which would otherwise chase the writers. The last column is 1
+-- on MySQL, which alone executes the comment. Primary key.
+SELECT {now}, coalesce(max(e.seq), 0), CAST(0 /*!80400 + 1 */ AS {integer})
 FROM {schema}{prefix}outbox_events AS e;
 
 -- name: verify_sequence

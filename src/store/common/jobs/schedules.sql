@@ -58,11 +58,13 @@ WHERE s.name = :name
 DELETE FROM {prefix}outbox_schedule_slots
 WHERE schedule = :name
   AND slot_at <= (
-    SELECT o.slot_at
-    FROM {prefix}outbox_schedule_slots AS o
-    WHERE o.schedule = :name
-    ORDER BY o.slot_at DESC
-    LIMIT 1 OFFSET :kept);
+    SELECT newest_to_go.slot_at
+    FROM (
+      SELECT o.slot_at
+      FROM {prefix}outbox_schedule_slots AS o
+      WHERE o.schedule = :name
+      ORDER BY o.slot_at DESC
+      LIMIT 1 OFFSET :kept) AS newest_to_go);
 
 -- name: schedules_ran
 -- Remembers the last run. Primary key.

@@ -20,15 +20,16 @@ WHERE id IN :ids;
 
 -- name: deliveries_insert
 -- Stores open deliveries, a tuple each. Repeatable: a row with this id, or one for the same event,
--- route and generation, is left alone. Unique indexes.
+-- route and generation, is left alone. Only slot MOD the number of partitions is ever read, so the
+-- partition serves as the slot where no trigger copies the event's. Unique indexes.
 INSERT INTO {prefix}outbox_deliveries (
   id, event_seq, event_id, route, ordering_key, status, attempts, retry_delays, timeout_ms,
   on_failed, dispatch_id, available_at, dispatched_at, delivery_timeout_at, finished_at,
-  failure_code, failure_detail, ambiguous)
+  failure_code, failure_detail, ambiguous, slot)
 VALUES (
   :id, :event_seq, :event_id, :route, :ordering_key, :status, :attempts, :retry_delays,
   :timeout_ms, :on_failed, :dispatch_id, :available_at, :dispatched_at, :delivery_timeout_at,
-  :finished_at, :failure_code, :failure_detail, :ambiguous)
+  :finished_at, :failure_code, :failure_detail, :ambiguous, :slot)
 ON DUPLICATE KEY UPDATE id = {prefix}outbox_deliveries.id;
 
 -- name: deliveries_insert_jobs
@@ -37,11 +38,12 @@ ON DUPLICATE KEY UPDATE id = {prefix}outbox_deliveries.id;
 INSERT INTO {prefix}outbox_deliveries (
   id, event_seq, event_id, kind, route, status, retry_delays, timeout_ms, on_failed, available_at,
   finished_at, failure_code, failure_detail, job, queue, transport, priority, serial_key,
-  serial_limit, unique_key, on_worker_death, max_deaths, timeout_limit_ms, hooks)
+  serial_limit, unique_key, on_worker_death, max_deaths, timeout_limit_ms, hooks, slot)
 VALUES (
   :id, :event_seq, :event_id, 'job', :route, :status, :retry_delays, :timeout_ms, :on_failed,
   :available_at, :finished_at, :failure_code, :failure_detail, :job, :queue, :transport, :priority,
-  :serial_key, :serial_limit, :unique_key, :on_worker_death, :max_deaths, :timeout_limit_ms, :hooks)
+  :serial_key, :serial_limit, :unique_key, :on_worker_death, :max_deaths, :timeout_limit_ms, :hooks,
+  :slot)
 ON DUPLICATE KEY UPDATE id = {prefix}outbox_deliveries.id;
 
 -- name: deliveries_get
@@ -198,15 +200,12 @@ LIMIT :limit;
 -- one has stays. Primary key, outbox_jobs_unique_key.
 -- Only here: row by row; PostgreSQL works on sets.
 UPDATE {prefix}outbox_deliveries AS d
+  LEFT JOIN {prefix}outbox_deliveries AS o ON o.job = d.job AND o.open_unique_key = d.unique_key
 SET d.current = NULL
 WHERE d.id = :id
   AND d.status = 'failed'
   AND d.current = 1
-  AND NOT EXISTS (
-    SELECT 1
-    FROM {prefix}outbox_deliveries AS o
-    WHERE o.job = d.job
-      AND o.open_unique_key = d.unique_key);
+  AND o.id IS NULL;
 
 -- name: deliveries_insert_generation
 -- The next generation of a superseded row: the same event, route, key and policy, due at once; a job
@@ -215,13 +214,13 @@ WHERE d.id = :id
 INSERT INTO {prefix}outbox_deliveries (
   id, event_seq, event_id, kind, route, ordering_key, status, retry_delays, timeout_ms, on_failed,
   available_at, generation, job, queue, transport, priority, serial_key, serial_limit, unique_key,
-  on_worker_death, max_deaths, timeout_limit_ms, checkpoint, hooks)
+  on_worker_death, max_deaths, timeout_limit_ms, checkpoint, hooks, slot)
 SELECT :new_id, d.event_seq, d.event_id, d.kind, d.route, d.ordering_key, 'pending',
   coalesce(:retry_delays, d.retry_delays), coalesce(:timeout_ms, d.timeout_ms), d.on_failed, :now,
   d.generation + 1, d.job, d.queue, d.transport,
   d.priority, d.serial_key, d.serial_limit, d.unique_key, d.on_worker_death, d.max_deaths,
   CASE d.kind WHEN 'job' THEN coalesce(:timeout_limit_ms, d.timeout_limit_ms) END, d.checkpoint,
-  d.hooks
+  d.hooks, d.slot
 FROM {prefix}outbox_deliveries AS d
 WHERE d.id = :id;
 

@@ -12,15 +12,12 @@ SELECT
   @@read_only,
   @@max_allowed_packet,
   @@max_connections,
-  @@wait_timeout,
-  coalesce((
-    SELECT g.variable_value
-    FROM information_schema.global_status AS g
-    WHERE g.variable_name = 'THREADS_CONNECTED'), 0),
-  coalesce((
-    SELECT g.variable_value
-    FROM information_schema.global_status AS g
-    WHERE g.variable_name = 'WSREP_CLUSTER_SIZE'), 0);
+  @@global.binlog_format = 'STATEMENT';
+
+-- name: doctor_status
+-- Counters of the server, a name and a value in each row. No table.
+-- Only here: a file has no server.
+SHOW GLOBAL STATUS WHERE variable_name IN ('Threads_connected', 'wsrep_cluster_size');
 
 -- name: doctor_triggers
 -- Our triggers that are not there. The server's own table of triggers.

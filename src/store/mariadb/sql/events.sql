@@ -4,7 +4,7 @@
 -- to slot in the order of `read_event_columns`.
 
 -- name: events_insert
--- Writes events in the order given, a tuple each; the trigger gives each its seq. Unique: id,
+-- Writes events in the order given, a tuple each; the database gives each its seq. Unique: id,
 -- aggregate's version.
 INSERT INTO {prefix}outbox_events (
   id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type,
@@ -25,12 +25,20 @@ VALUES (unhex(left(
   32)))
 ON DUPLICATE KEY UPDATE aggregate_hash = VALUES(aggregate_hash);
 
+-- name: events_lock_aggregates_direct
+-- The same on MySQL, where no trigger takes the lock. It must be a statement of its own, because an
+-- INSERT reserves its numbers before it waits. Primary key.
+-- Only here: SQLite lets one transaction write at a time.
+INSERT INTO {prefix}outbox_aggregates (aggregate_hash)
+VALUES (unhex(left(sha2(:name, 256), 32)))
+ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash;
+
 -- name: events_claim
 -- The next events, with payload and headers of at most :share bytes: of a larger row the length
 -- alone comes, and the caller fetches what fits by events_get.
 --
 -- One statement, so one snapshot, in three parts told apart by the first column:
---   0  one row, always there: the time;
+--   0  one row, always there: the time, and as its length the step between two numbers;
 --   1  rows whose numbers were missing when the position went over them;
 --   2  rows above the position, whether wanted or not, so that the position moves over those of
 --      others and missing numbers are seen.
@@ -38,7 +46,7 @@ ON DUPLICATE KEY UPDATE aggregate_hash = VALUES(aggregate_hash);
 SELECT
   0 AS part,
   0 AS wanted,
-  0 AS length,
+  /*M! 1 */ /*!80400 @@global.auto_increment_increment */ AS length,
   0 AS seq,
   NULL AS id,
   NULL AS aggregate_type,
@@ -117,7 +125,7 @@ FROM {prefix}outbox_events AS e FORCE INDEX (PRIMARY)
 WHERE e.seq BETWEEN :first AND :last
 ORDER BY e.seq
 LIMIT 1
-LOCK IN SHARE MODE NOWAIT;
+/*M! LOCK IN SHARE MODE */ /*!80400 FOR SHARE */ NOWAIT;
 
 -- name: events_get
 -- Events by their numbers, with all of their payloads. Primary key.

@@ -1,10 +1,5 @@
 -- What jobs need beside the statements of store/common/jobs, as many write at once here.
 
--- name: jobs_prepare_session
--- The server ends a session that falls silent inside a transaction, so that a frozen worker does
--- not keep the lock of takes. No table.
-SET SESSION idle_transaction_timeout = 5, @postrider_ordering = :ordering;
-
 -- name: jobs_lock_takes
 -- The lock is the row of the migration that made jobs: it is always there, and unlike a named lock
 -- it ends with the transaction. Primary key.

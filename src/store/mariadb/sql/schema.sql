@@ -4,11 +4,13 @@
 -- Lets one migration run at a time: MariaDB commits each statement of one by itself. A lock of the
 -- session, by the name of the database.
 -- Only here: the others migrate in a transaction.
-SELECT get_lock(concat('postrider_', left(md5(concat(database(), '{prefix}')), 32)), :seconds);
+SELECT get_lock(concat('postrider_', left(
+  /*M! md5( */ /*!80400 sha2( */ concat(database(), '{prefix}') /*!80400 , 256 */), 32)), :seconds);
 
 -- name: schema_unlock
 -- Only here: the others migrate in a transaction.
-SELECT release_lock(concat('postrider_', left(md5(concat(database(), '{prefix}')), 32)));
+SELECT release_lock(concat('postrider_', left(
+  /*M! md5( */ /*!80400 sha2( */ concat(database(), '{prefix}') /*!80400 , 256 */), 32)));
 
 -- name: schema_create
 -- Made before the first migration.

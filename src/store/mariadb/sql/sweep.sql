@@ -1,11 +1,15 @@
 -- The sweep, which looks for unrouted events behind a read position. See store/common/sweep.hpp.
 
 -- name: events_numbering
--- Returns the last number that the sequence has reserved and the highest seq. Primary key.
+-- Returns the last number that has been reserved, and the highest seq. Primary key.
 SELECT
-  s.next_not_cached_value - 1,
-  (SELECT coalesce(max(e.seq), 0) FROM {prefix}outbox_events AS e)
-FROM {prefix}outbox_events_seq AS s;
+  /*M! (SELECT next_not_cached_value FROM {prefix}outbox_events_seq) */
+  /*!80400 (
+    SELECT coalesce(auto_increment, 1)
+    FROM information_schema.tables
+    WHERE table_schema = database()
+      AND table_name = '{prefix}outbox_events') */ - 1,
+  (SELECT coalesce(max(e.seq), 0) FROM {prefix}outbox_events AS e);
 
 -- name: events_sweep
 -- Examines the newest unrouted rows of a slice, and returns the columns of `SweptRows`. Numbers that

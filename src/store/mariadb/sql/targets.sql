@@ -37,10 +37,8 @@ WHERE destination = :destination
   AND target = :target;
 
 -- name: targets_reserve
--- Locks the row of a shared pace, and tells when its last turn ends; targets_put then adds one.
--- Primary key.
+-- Locks the row of a shared pace, which targets_find then reads. Primary key.
 INSERT INTO {prefix}outbox_targets
   (destination, target, state, reason, event_id, moved_to, throttled_until, since)
 VALUES (:destination, :target, 'throttled', 'paced', '', '', :now, :now)
-ON DUPLICATE KEY UPDATE since = :now
-RETURNING throttled_until;
+ON DUPLICATE KEY UPDATE since = :now;
