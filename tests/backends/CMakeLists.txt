@@ -187,6 +187,9 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
             schedule_store_conformance
     ONE_PROCESS ON)
   postrider_use_servers(mariadb_jobs_test mariadb)
+  postrider_test_on_mysql(mariadb_store_test conformance "*/prefixed")
+  postrider_test_on_mysql(mariadb_process_test process "-MariadbTriggers.*")
+  postrider_test_on_mysql(mariadb_jobs_test jobs "*")
   postrider_test(mariadb_parts_test
     LABEL unit
     SOURCES mariadb_parts_test.cpp

@@ -56,6 +56,7 @@ void MariadbDatabase::end_sessions() const {
 
 std::vector<std::string> MariadbDatabase::rows_as_inserts() const {
   const auto session = open_session();
+  session->run("SET group_concat_max_len = 1000000");
   std::vector<std::string> inserts;
   for (const auto& table : filled_tables(*session)) {
     const auto values = session->run(
@@ -72,12 +73,19 @@ std::vector<std::string> MariadbDatabase::rows_as_inserts() const {
 void MariadbDatabase::replace_rows(const std::vector<std::string>& inserts) const {
   const auto session = open_session();
   session->run("SET foreign_key_checks = 0");
-  for (const auto& table : filled_tables(*session))
-    session->run("DELETE FROM " + table);
+  for (const auto& filled : filled_tables(*session))
+    session->run("DELETE FROM " + filled);
   for (const auto& sequence : tables_of_type(*session, "SEQUENCE"))
     session->run("ALTER SEQUENCE " + sequence + " RESTART");
+  if (runs_on_mysql())
+    session->run("ALTER TABLE " + table("outbox_events") + " AUTO_INCREMENT = 1");
   for (const auto& insert : inserts)
     session->run(insert);
+}
+
+std::string undecodable_headers() {
+  // MySQL itself refuses the number.
+  return runs_on_mysql() ? R"(concat('{"a": "', repeat('x', 4200000), '"}'))" : R"('{"a": 1e999}')";
 }
 
 bool lacks_mariadb() {

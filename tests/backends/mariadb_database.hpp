@@ -51,6 +51,9 @@ class MariadbDatabase {
   MariadbOptions options_;
 };
 
+/// An SQL expression for headers that pass the constraints, and that a relay cannot decode.
+[[nodiscard]] std::string undecodable_headers();
+
 /// What is missing is a failure in CI and a skip elsewhere. True: leave the test.
 [[nodiscard]] bool lacks_mariadb();
 

@@ -176,7 +176,7 @@ TEST_F(MariadbFaults, F44_a_settle_decides_by_the_locked_row_and_not_by_its_snap
   EXPECT_TRUE(comes_true([&] {
     return count(
                "information_schema.processlist WHERE db = database() AND id <> connection_id() AND "
-               "info LIKE '%outbox_events%' AND time_ms > 50") == "1";
+               "info LIKE '%outbox_events%' AND /*M! time_ms > 50 */ /*!80400 time > 1 */") == "1";
   }));
   other->run("COMMIT");
   settling.join();
@@ -252,6 +252,28 @@ TEST_F(MariadbFaults, An_owner_that_was_overtaken_can_settle_nothing) {
 
   EXPECT_THAT(settled.lost, SizeIs(static_cast<std::size_t>(store_->traits().partitions)));
   EXPECT_EQ(count("outbox_events WHERE routed_at IS NOT NULL"), "0");
+}
+
+TEST_F(MariadbFaults, Relays_count_each_other_and_notice_one_that_leaves_or_falls_silent) {
+  NEEDS_FAULTY_MARIADB();
+  const auto first = make_mariadb_roster(database_->options());
+  const auto second = make_mariadb_roster(database_->options());
+  auto prefixed = database_->options();
+  prefixed.names.prefix = "other_";
+  const auto of_another_outbox = make_mariadb_roster(prefixed);
+  const auto place = [](Roster& roster, milliseconds valid_for = minutes(10)) {
+    const auto group = value_of(roster.attend(valid_for, soon()));
+    return std::to_string(group.rank) + " of " + std::to_string(group.members);
+  };
+  EXPECT_EQ(place(*first), "0 of 1");
+  EXPECT_EQ(place(*of_another_outbox), "0 of 1");
+  EXPECT_EQ(place(*second), "1 of 2");
+  EXPECT_EQ(place(*first), "0 of 2");
+
+  first->leave();
+  EXPECT_TRUE(comes_true([&] { return place(*second) == "0 of 1"; }));
+  EXPECT_EQ(place(*first, seconds(1)), "0 of 2");
+  EXPECT_TRUE(comes_true([&] { return place(*second) == "0 of 1"; }));
 }
 
 TEST_F(MariadbFaults, A_wrong_password_or_database_stops_and_is_not_tried_again) {

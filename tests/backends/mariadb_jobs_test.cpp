@@ -121,9 +121,10 @@ class MariadbJobs final : public JobStoreHarness {
   }
 
   std::optional<EventId> plant_malformed_event() override {
-    const auto id = database_.open_session()->run(
-        "INSERT INTO app_outbox_events (type, headers) "
-        R"(VALUES ('x', '{"a": 1e999}') RETURNING id)");
+    const auto session = database_.open_session();
+    session->run("INSERT INTO app_outbox_events (type, headers) VALUES ('x', " +
+                 undecodable_headers() + ")");
+    const auto id = session->run("SELECT id FROM app_outbox_events ORDER BY seq DESC LIMIT 1");
     return EventId(value_of(Uuid::parse(id)));
   }
   std::shared_ptr<void> lock_database() override {

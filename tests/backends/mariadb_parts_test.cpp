@@ -91,7 +91,25 @@ TEST(MariadbReadMark, The_list_of_missing_numbers_has_a_bound_and_keeps_the_late
   EXPECT_EQ(position.missing.front().first, 21);
 }
 
+TEST(MariadbReadMark, Nothing_is_missing_between_numbers_that_are_one_increment_apart) {
+  ReadPosition position{3, {}};
+  go_on_to(position, 10, 1, 7);
+  EXPECT_TRUE(position.missing.empty());
+  go_on_to(position, 31, 1, 7);
+  take_found(position, 17, 7);
+  EXPECT_EQ(encode_mark(position).text(), "31;18-30@1");
+  take_found(position, 24, 7);
+  EXPECT_TRUE(position.missing.empty());
+}
+
 // Errors.
+
+TEST(MariadbErrors, MySQL_names_checks_and_keys_as_MariaDB_does) {
+  EXPECT_THAT(mariadb_error(3819, "Check constraint 'a_rule_0a1b2c3d' is violated.", "x").message,
+              ::testing::HasSubstr("(a_rule)"));
+  EXPECT_THAT(mariadb_error(1062, "Duplicate entry 'a.b' for key 'events.id_key'", "x").message,
+              ::testing::HasSubstr("(id_key)"));
+}
 
 TEST(MariadbErrors, Each_number_has_one_row_in_ascending_order) {
   const auto rows = error_rows();
@@ -145,7 +163,16 @@ TEST(MariadbErrors, Each_error_of_MariaDB_gets_the_code_and_disposition_that_fit
        reject,
        {ER_BAD_NULL_ERROR, ER_WARN_DATA_OUT_OF_RANGE, ER_TRUNCATED_WRONG_VALUE,
         ER_TRUNCATED_WRONG_VALUE_FOR_FIELD, ER_SIGNAL_EXCEPTION, ER_CONSTRAINT_FAILED}},
-      {internal, stop, {ER_PARSE_ERROR}}};
+      {internal, stop, {ER_PARSE_ERROR}},
+      {config_invalid, stop, {ER_BINLOG_STMT_MODE_AND_ROW_ENGINE}},
+      {auth_failed, stop, {CR_AUTH_PLUGIN_CANNOT_LOAD}},
+      // MySQL's own numbers, which these headers do not have.
+      {timeout, retry, {3024}},
+      {conflict, retry, {3101}},
+      {invalid_argument, reject, {3157, 3819}},
+      {unavailable, stop, {3159}},
+      {busy, retry, {3572}},
+      {unavailable, retry, {4031}}};
 
   std::set<unsigned> expected;
   for (const auto& [code, disposition, numbers] : meanings) {

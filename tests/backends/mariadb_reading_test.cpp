@@ -205,11 +205,40 @@ TEST_F(MariadbReading, F43_a_poll_keeps_no_writer_waiting) {
   b_->run("COMMIT");
 }
 
+TEST_F(MariadbReading, An_increment_above_1_loses_no_late_commit_and_leaves_no_gaps_in_the_mark) {
+  NEEDS_MARIADB_DATABASE();
+  if (!runs_on_mysql()) return;  // MariaDB's sequence does not follow this setting.
+  MariadbServer server({"auto-increment-increment=7", "auto-increment-offset=3"});
+  const MariadbDatabase database({}, &server);
+  const auto store = database.open_store();
+  Claimant relay(*store, clock_);
+  relay.lease();
+  const auto late = database.open_session();
+  add(*store, {order_event("1")});
+  late->run("START TRANSACTION");
+  late->run(insert_one("late"));
+  add(*store, order_events("1", 500));
+  const auto early = relay.claim_all();
+  EXPECT_EQ(early.events.size(), 501U);
+  EXPECT_THAT(early.mark.text(), ::testing::MatchesRegex("3510;1-2@[0-9]+,4-16@[0-9]+"));
+
+  late->run("COMMIT");
+
+  const auto batch = relay.claim(relay.claim_request({early.mark}));
+  ASSERT_EQ(batch.events.size(), 1U);
+  EXPECT_EQ(batch.events[0].event->payload, "late");
+  EXPECT_THAT(batch.mark.text(), ::testing::MatchesRegex("3510;1-2@[0-9]+"));
+}
+
 /// Writers of many transactions, some of which are rolled back, beside a reader.
 TEST_F(MariadbReading, Every_committed_row_is_read_once_and_each_aggregate_in_order) {
   NEEDS_MARIADB_DATABASE();
-  constexpr int writers = 4;
-  constexpr int transactions = 60;
+  constexpr int writers = 32;
+  constexpr int transactions = 30;
+  // The first writers of an aggregate can deadlock on MySQL when one of them rolls back.
+  constexpr int aggregates = 12;
+  for (int i = 0; i < aggregates; ++i)
+    a_->lock_aggregate("order", std::to_string(i));
   std::atomic<int> running{writers};
   std::atomic<int> committed{0};
   std::vector<std::thread> threads;
@@ -219,13 +248,18 @@ TEST_F(MariadbReading, Every_committed_row_is_read_once_and_each_aggregate_in_or
       for (int i = 0; i < transactions; ++i) {
         session.run("START TRANSACTION");
         // One aggregate a transaction: two would be a deadlock of the writers' own making.
-        const auto aggregate = std::to_string((writer + i) % 3);
+        const auto aggregate = std::to_string((writer + i) % aggregates);
+        session.lock_aggregate("order", aggregate);
         const int rows = 1 + i % 3;
         for (int row = 0; row < rows; ++row)
           session.run(insert_one(std::to_string(writer * 1000 + i * 10 + row), aggregate));
+        // With AUTO_INCREMENT, this reserves three numbers and uses two.
+        session.run(
+            "INSERT INTO outbox_events (aggregate_type, aggregate_id, type) SELECT 'order', '" +
+            aggregate + "', 'x' FROM (SELECT 1 UNION ALL SELECT 2) AS two");
         const bool rolls_back = i % 5 == 4;
         session.run(rolls_back ? "ROLLBACK" : "COMMIT");
-        if (!rolls_back) committed += rows;
+        if (!rolls_back) committed += rows + 2;
       }
       --running;
     });

@@ -89,14 +89,15 @@ TEST(MariadbRights, A_relay_works_with_the_rights_that_its_page_names) {
 TEST(MariadbServerCheck, F51_a_table_without_transactions_is_refused_at_the_start) {
   POSTRIDER_NEEDS_MARIADB();
   MariadbDatabase database;
-  database.open_session()->run("ALTER TABLE outbox_keys ENGINE = Aria");
+  database.open_session()->run(
+      "ALTER TABLE outbox_aggregates ENGINE = /*M! Aria */ /*!80400 MyISAM */");
 
   const auto checked = database.open_store()->check_schema(soon());
 
   ASSERT_FALSE(checked.ok());
   EXPECT_EQ(checked.error().disposition, Disposition::stop);
   EXPECT_THAT(checked.error().message, HasSubstr("engine_not_transactional"));
-  EXPECT_THAT(checked.error().message, HasSubstr("outbox_keys"));
+  EXPECT_THAT(checked.error().message, HasSubstr("outbox_aggregates"));
 }
 
 TEST(MariadbServerCheck, Another_number_of_partitions_is_refused_with_both_numbers) {

@@ -16,6 +16,10 @@ using ::testing::IsEmpty;
 using ::testing::MatchesRegex;
 using ::testing::SizeIs;
 
+unsigned check_violated() {
+  return runs_on_mysql() ? 3819 : 4025;
+}
+
 std::vector<ClaimedEvent> claim_everything(const MariadbDatabase& database) {
   ClaimRequest request;
   for (int partition = 0; partition < database.options().partitions; ++partition)
@@ -40,6 +44,8 @@ std::string schema_text(MariadbSession& session) {
       "WHERE table_schema = database() ORDER BY table_name, ordinal_position");
   add("rules",
       "SELECT table_name, constraint_name, check_clause FROM information_schema.check_constraints "
+      "/*!80400 JOIN information_schema.table_constraints USING (constraint_schema, "
+      "constraint_name) */ "
       "WHERE constraint_schema = database() ORDER BY table_name, constraint_name");
   add("keys",
       "SELECT table_name, index_name, IF(non_unique, '', 'unique'), "
@@ -55,7 +61,8 @@ std::string schema_text(MariadbSession& session) {
 TEST(MariadbSchema, The_migrations_make_exactly_this) {
   POSTRIDER_NEEDS_MARIADB();
   MariadbDatabase database;
-  expect_golden("mariadb_schema.txt", schema_text(*database.open_session()));
+  expect_golden(runs_on_mysql() ? "mysql_schema.txt" : "mariadb_schema.txt",
+                schema_text(*database.open_session()));
 }
 
 TEST(MariadbSchema, Taken_back_they_leave_nothing) {
@@ -150,6 +157,7 @@ TEST(MariadbSchema, F53_aggregates_and_types_are_told_apart_byte_by_byte) {
   MariadbDatabase database;
   const auto session = database.open_session();
   for (const auto* id : {"abc", "ABC", "abc ", "äbc"}) {
+    session->lock_aggregate("order", id);
     session->run(
         "INSERT INTO outbox_events (aggregate_type, aggregate_id, aggregate_version, type) VALUES "
         "('order', '" +
@@ -169,11 +177,12 @@ TEST(MariadbSchema, F50_a_session_that_is_not_strict_cannot_cut_an_event) {
   session->run("SET sql_mode = ''");
   session->run("INSERT INTO outbox_events (type, payload) VALUES ('t', repeat('a', 70000))");
   EXPECT_EQ(session->run("SELECT octet_length(payload) FROM outbox_events"), "70000");
-  EXPECT_EQ(session->refusal("INSERT INTO outbox_events (type) VALUES (repeat('a', 300))"), 4025U);
+  EXPECT_EQ(session->refusal("INSERT INTO outbox_events (type) VALUES (repeat('a', 300))"),
+            check_violated());
   EXPECT_EQ(
       session->refusal("INSERT INTO outbox_events (type, aggregate_type, aggregate_id) VALUES "
                        "('t', 'order', repeat('a', 300))"),
-      4025U);
+      check_violated());
   EXPECT_NE(session->refusal("INSERT INTO outbox_events (type) VALUES ('a\tb')"), 0U);
   EXPECT_NE(session->refusal("INSERT INTO outbox_events (aggregate_type, type) VALUES ('o', 't')"),
             0U);
@@ -194,7 +203,8 @@ TEST(MariadbSchema, Sessions_of_any_character_sets_may_write_one_after_the_other
         EXPECT_EQ(session->refusal("INSERT INTO outbox_events (type, headers) VALUES ('t', '{}')"),
                   0U)
             << first << ", then " << second;
-        EXPECT_EQ(session->refusal("INSERT INTO outbox_events (type) VALUES ('a\tb')"), 4025U);
+        EXPECT_EQ(session->refusal("INSERT INTO outbox_events (type) VALUES ('a\tb')"),
+                  check_violated());
       }
     }
   }
@@ -214,7 +224,7 @@ TEST(MariadbSchema, F55_times_are_utc_whatever_the_session_says) {
   EXPECT_FALSE(events[0].delay);
 }
 
-TEST(MariadbSchema, Events_and_the_audit_do_not_change) {
+TEST(MariadbTriggers, Events_and_the_audit_do_not_change) {
   POSTRIDER_NEEDS_MARIADB();
   MariadbDatabase database;
   const auto session = database.open_session();
@@ -229,7 +239,7 @@ TEST(MariadbSchema, Events_and_the_audit_do_not_change) {
   EXPECT_EQ(session->refusal("UPDATE postrider_audit SET who = 'eve'"), 1644U);
 }
 
-TEST(MariadbSchema, A_number_is_the_triggers_to_give) {
+TEST(MariadbTriggers, A_number_is_the_triggers_to_give) {
   POSTRIDER_NEEDS_MARIADB();
   MariadbDatabase database;
   const auto session = database.open_session();
@@ -242,7 +252,7 @@ TEST(MariadbSchema, A_number_is_the_triggers_to_give) {
       << "it would be drawn later";
 }
 
-TEST(MariadbSchema, Writers_of_one_aggregate_wait_for_each_other_and_others_do_not) {
+TEST(MariadbTriggers, Writers_of_one_aggregate_wait_for_each_other_and_others_do_not) {
   POSTRIDER_NEEDS_MARIADB();
   MariadbDatabase database;
   const auto first = database.open_session();
@@ -264,7 +274,7 @@ TEST(MariadbSchema, Writers_of_one_aggregate_wait_for_each_other_and_others_do_n
   first->run("COMMIT");
 }
 
-TEST(MariadbSchema, F45_a_writer_with_an_old_snapshot_is_not_refused_by_the_aggregates_row) {
+TEST(MariadbTriggers, F45_a_writer_with_an_old_snapshot_is_not_refused_by_the_aggregates_row) {
   POSTRIDER_NEEDS_MARIADB();
   MariadbDatabase database;
   const auto first = database.open_session();
@@ -292,11 +302,27 @@ TEST(MariadbMigration, One_that_was_killed_midway_is_simply_run_again) {
   session->run("DELETE FROM postrider_schema WHERE number >= 4");
   EXPECT_THAT(value_of(migrator->up(std::nullopt, soon())), ::testing::Contains(4));
   session->run("DROP TABLE outbox_queues");
-  session->run("ALTER TABLE outbox_deliveries DROP COLUMN note");
+  // MySQL adds all columns of a statement or none.
+  if (!runs_on_mysql()) session->run("ALTER TABLE outbox_deliveries DROP COLUMN note");
   session->run("DELETE FROM postrider_schema WHERE number >= 4");
   EXPECT_THAT(value_of(migrator->up(std::nullopt, soon())), ::testing::Contains(4));
   EXPECT_EQ(session->run("SELECT count(*) FROM outbox_queues"), "0");
   EXPECT_EQ(session->run("SELECT count(note) FROM outbox_deliveries"), "0");
+}
+
+TEST(MariadbMigration, A_way_down_that_was_killed_midway_is_run_again_too) {
+  POSTRIDER_NEEDS_MARIADB();
+  MariadbDatabase database;
+  const auto session = database.open_session();
+  const auto before = schema_text(*session);
+  const auto migrator = make_mariadb_migrator(database.options());
+  value_of(migrator->down(3, true, soon()));
+  session->run("INSERT INTO postrider_schema (number, name) VALUES (4, 'create_jobs')");
+
+  EXPECT_THAT(value_of(migrator->down(3, true, soon())), ElementsAre(4));
+
+  database.migrate();
+  EXPECT_EQ(schema_text(*session), before);
 }
 
 TEST(MariadbMigration, Two_at_once_take_turns) {

@@ -28,9 +28,9 @@ class MariadbStoreHarness final : public StoreHarness {
   }
 
   bool plant_malformed_event() override {
-    database_.open_session()->run(
-        "INSERT INTO " + database_.table("outbox_events") +
-        R"( (type, payload, headers) VALUES ('x', '{}', '{"a": 1e999}'))");
+    database_.open_session()->run("INSERT INTO " + database_.table("outbox_events") +
+                                  " (type, payload, headers) VALUES ('x', '{}', " +
+                                  undecodable_headers() + ")");
     return true;
   }
 

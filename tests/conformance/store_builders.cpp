@@ -56,6 +56,16 @@ std::vector<NewEvent> order_events(std::string id, std::size_t count) {
   return events;
 }
 
+std::int32_t crc32_slot(std::string_view name) {
+  std::uint32_t crc = ~0U;
+  for (const char c : name) {
+    crc ^= static_cast<unsigned char>(c);
+    for (int bit = 0; bit < 8; ++bit)
+      crc = (crc >> 1U) ^ ((crc & 1U) * 0xedb88320U);
+  }
+  return static_cast<std::int32_t>(~crc & 16383U);
+}
+
 std::vector<std::string> one_order_per_partition(std::int32_t partitions, std::size_t count) {
   std::vector<std::string> orders(count);
   std::size_t found = 0;
@@ -63,6 +73,8 @@ std::vector<std::string> one_order_per_partition(std::int32_t partitions, std::s
     const auto text = std::to_string(id);
     const auto partition = static_cast<std::size_t>(slot_of({"order", text}) % partitions);
     if (partition >= count || !orders[partition].empty()) continue;
+    // Only orders on which both hashes agree, so that they serve every store.
+    if (static_cast<std::size_t>(crc32_slot("order/" + text) % partitions) != partition) continue;
     orders[partition] = text;
     ++found;
   }

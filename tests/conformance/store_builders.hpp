@@ -91,6 +91,9 @@ NewDelivery store_held(Store& store, Claimant& relay, NewEvent event);
 /// Adds `event`, claims it and settles it as routed, with nothing left open.
 ClaimedEvent store_routed(Store& store, Claimant& relay, NewEvent event);
 
+/// The hash slot that MySQL gives to "TYPE/ID" or to an event's id, in place of `slot_of`.
+[[nodiscard]] std::int32_t crc32_slot(std::string_view name);
+
 /// Changes for `delivery_of`.
 [[nodiscard]] Change with_status(DeliveryStatus status);
 [[nodiscard]] Change dead(OnFailed on_failed = OnFailed::halt);

@@ -77,4 +77,5 @@ if(TARGET postrider_store_mariadb)
     SOURCES mariadb_receiver_test.cpp
     DEPENDS test_mariadb_database test_receiver_suite postrider_dep_libmariadb
     PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
+  postrider_test_on_mysql(mariadb_receiver_test consumers "*")
 endif()

@@ -69,4 +69,5 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
       uninstantiated_suite.cpp
     DEPENDS test_mariadb_database store_conformance
     PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
+  postrider_test_on_mysql(outbox_mariadb_test process "*")
 endif()

@@ -143,6 +143,7 @@ TEST_F(MariadbShopTest, F46_after_a_lock_wait_timeout_the_whole_transaction_can_
   app_->run("SET innodb_lock_wait_timeout = 1");
   const auto other = database_->open_session();
   other->run("START TRANSACTION");
+  other->lock_aggregate("order", "1");
   other->run(
       "INSERT INTO outbox_events (aggregate_type, aggregate_id, type) VALUES ('order', '1', "
       "'t')");
@@ -167,6 +168,7 @@ TEST_F(MariadbShopTest, F47_a_deadlock_is_told_and_leaves_nothing) {
   NEEDS_SHOP();
   app_->run("INSERT INTO orders (id, total) VALUES (1, 0)");
   app_->run("START TRANSACTION");
+  app_->lock_aggregate("order", "1");
   app_->run(
       "INSERT INTO outbox_events (aggregate_type, aggregate_id, type) VALUES ('order', '1', "
       "'t')");

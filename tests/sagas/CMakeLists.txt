@@ -44,6 +44,7 @@ if(TARGET postrider_test_mariadb_database)
     SOURCES sagas_mariadb_test.cpp
     DEPENDS saga_suite test_mariadb_database)
   set_tests_properties(sagas_mariadb_test PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
+  postrider_test_on_mysql(sagas_mariadb_test sagas "*")
 endif()
 
 foreach(database IN ITEMS sqlite postgres mariadb)

@@ -13,6 +13,21 @@ function(postrider_use_servers test)
   endif()
 endfunction()
 
+# Runs the tests of a MariaDB test program that match `filter` again, on MySQL, as mysql/<program>.
+function(postrider_test_on_mysql program label filter)
+  add_test(NAME mysql/${program} COMMAND ${program} "--gtest_filter=${filter}")
+  set_tests_properties(mysql/${program} PROPERTIES LABELS ${label} TIMEOUT 900)
+  postrider_use_mysql(mysql/${program})
+  postrider_label_needs(${label} ${program})
+endfunction()
+
+# Gives a test the MySQL that CTest starts, in the place of MariaDB.
+function(postrider_use_mysql test)
+  set_property(TEST ${test} APPEND PROPERTY FIXTURES_REQUIRED mysql)
+  set_property(TEST ${test} APPEND PROPERTY ENVIRONMENT POSTRIDER_TEST_ON_MYSQL=1
+               "POSTRIDER_TEST_MARIADB=${PROJECT_BINARY_DIR}/tests/servers/mysql")
+endfunction()
+
 add_library(postrider_test_servers STATIC
   chaos_proxy.hpp chaos_proxy.cpp
   child_process.hpp child_process.cpp
@@ -142,6 +157,9 @@ if(POSTRIDER_HAS_MARIADB)
     PUBLIC postrider::test_servers
     PRIVATE postrider_dep_libmariadb)
 
+  target_compile_definitions(postrider_test_mariadb
+    PRIVATE POSTRIDER_FETCH_MYSQL="${PROJECT_SOURCE_DIR}/scripts/fetch-mysql")
+
   add_executable(mariadb-supervisor mariadb_supervisor.cpp)
   postrider_compile_flags(mariadb-supervisor)
   target_link_libraries(mariadb-supervisor PRIVATE postrider::test_mariadb)
@@ -167,6 +185,15 @@ if(POSTRIDER_HAS_MARIADB)
     SOURCES mariadb_server_test.cpp
     DEPENDS test_mariadb
     PROPERTIES FIXTURES_REQUIRED mariadb ENVIRONMENT "POSTRIDER_TEST_MARIADB=${folder}")
+
+  set(folder "${CMAKE_CURRENT_BINARY_DIR}/mysql")
+  set_property(GLOBAL APPEND PROPERTY POSTRIDER_FIXTURE_FOLDERS "${folder}")
+  add_test(NAME mysql_up COMMAND mariadb-supervisor start "${folder}")
+  add_test(NAME mysql_down COMMAND mariadb-supervisor stop "${folder}")
+  set_tests_properties(mysql_up PROPERTIES FIXTURES_SETUP mysql TIMEOUT 150)
+  set_tests_properties(mysql_down PROPERTIES FIXTURES_CLEANUP mysql TIMEOUT 60)
+  set_tests_properties(mysql_up mysql_down
+    PROPERTIES LABELS process ENVIRONMENT POSTRIDER_TEST_ON_MYSQL=1)
 endif()
 
 if(TARGET postrider_test_postgres AND TARGET postrider_test_rabbitmq)

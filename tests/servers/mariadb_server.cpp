@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -61,9 +62,49 @@ std::vector<std::string> as_mariadb_user(std::vector<std::string> arguments) {
   return all;
 }
 
+/// The folder that scripts/fetch-mysql names; empty when MySQL is not installed.
+std::string find_mysql() {
+  const TemporaryFolder scratch("find-mysql");
+  Environment environment;
+  for (const char* name : {"PATH", "HOME", "XDG_CACHE_HOME", "POSTRIDER_TEST_MYSQL_MAJOR"}) {
+    // NOLINTNEXTLINE(concurrency-mt-unsafe)
+    if (const char* value = std::getenv(name)) environment[name] = value;
+  }
+  ChildProcess script({POSTRIDER_FETCH_MYSQL, "--where"}, environment, scratch.file("out"));
+  if (script.wait(mariadb_patience) != 0) return {};
+  const auto output = file_content(scratch.file("out"));
+  return output.substr(0, output.find('\n'));
+}
+
+const std::string& mysql_folder() {
+  static const auto folder = find_mysql();
+  return folder;
+}
+
+/// The binary log stays on, as on a managed server. The rest makes it start and commit quickly.
+std::vector<std::string> mysql_command() {
+  return {mysql_folder() + "/bin/mysqld",
+          "--no-defaults",
+          std::string("--user=") + ::getpwuid(::geteuid())->pw_name,
+          "--mysqlx=OFF",
+          "--performance-schema=OFF",
+          "--innodb-doublewrite=OFF",
+          "--innodb-log-writer-threads=OFF",
+          "--innodb-redo-log-capacity=64M",
+          "--innodb-file-per-table=OFF",
+          "--max-allowed-packet=16M"};
+}
+
 }  // namespace
 
+bool runs_on_mysql() {
+  return std::getenv("POSTRIDER_TEST_ON_MYSQL") != nullptr;  // NOLINT(concurrency-mt-unsafe)
+}
+
 std::string why_no_mariadb() {
+  if (runs_on_mysql() && mysql_folder().empty()) {
+    return "MySQL is not installed; scripts/fetch-mysql installs it with micromamba";
+  }
   if (mariadb_program("mariadbd").empty()) return "MariaDB's server is not installed";
   if (mariadb_program("mariadb-install-db").empty()) return "mariadb-install-db is not installed";
   if (find_program("mariadb").empty()) return "the mariadb shell is not installed";
@@ -77,7 +118,8 @@ std::string why_no_mariadb() {
 Mariadb::Mariadb(std::string folder, int port) : folder_(std::move(folder)), port_(port) {}
 
 std::string Mariadb::url(std::string_view database, int port) const {
-  return std::string("mariadb://") + admin +
+  return (runs_on_mysql() ? std::string("mysql://") + application
+                          : std::string("mariadb://") + admin) +
          "@127.0.0.1:" + std::to_string(port == 0 ? port_ : port) + "/" + std::string(database);
 }
 
@@ -106,7 +148,8 @@ std::vector<std::string> Mariadb::leftovers() const {
       " WHERE schema_name NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')"
       " UNION ALL"
       " SELECT concat('user ', user) FROM mysql.user"
-      " WHERE user NOT IN ('', 'root', 'mysql', 'nobody', 'mariadb.sys', 'tester')"
+      " WHERE user NOT IN ('', 'root', 'mysql', 'nobody', 'mariadb.sys', 'tester', 'app')"
+      " AND user NOT LIKE 'mysql.%'"
       " AND user <> substring_index(user(), '@', 1)"
       " ORDER BY 1");
 }
@@ -136,7 +179,7 @@ MariadbServer::MariadbServer(std::vector<std::string> settings)
 MariadbServer::~MariadbServer() = default;
 
 void MariadbServer::give_folder_to_server_user() const {
-  if (!runs_as_root()) return;
+  if (!runs_as_root() || runs_on_mysql()) return;
   const auto* const user = ::getpwnam(mariadb_user);
   if (::chown(folder().c_str(), user->pw_uid, user->pw_gid) != 0) {
     throw std::runtime_error("the folder cannot be given to the user nobody");
@@ -144,6 +187,11 @@ void MariadbServer::give_folder_to_server_user() const {
 }
 
 void MariadbServer::init_data() const {
+  if (runs_on_mysql()) {
+    std::filesystem::copy(mysql_folder() + "/empty-data", file("data"),
+                          std::filesystem::copy_options::recursive);
+    return;
+  }
   const auto log = file("install.log");
   ChildProcess install(as_mariadb_user({mariadb_program("mariadb-install-db"), "--no-defaults",
                                         "--datadir=" + file("data"), "--tmpdir=" + folder(),
@@ -156,23 +204,24 @@ void MariadbServer::init_data() const {
 }
 
 void MariadbServer::start() {
-  std::vector<std::string> arguments = {mariadb_program("mariadbd"),
-                                        "--no-defaults",
-                                        "--datadir=" + file("data"),
-                                        "--tmpdir=" + folder(),
-                                        "--socket=" + socket(),
-                                        "--pid-file=" + file("pid"),
-                                        "--port=" + std::to_string(port()),
-                                        "--bind-address=127.0.0.1",
-                                        "--skip-name-resolve",
-                                        "--max-connections=200",
-                                        "--innodb-flush-method=fsync",
-                                        "--innodb-buffer-pool-size=32M"};
+  auto arguments = runs_on_mysql()
+                       ? mysql_command()
+                       : as_mariadb_user({mariadb_program("mariadbd"), "--no-defaults"});
+  const std::vector<std::string> common = {"--datadir=" + file("data"),
+                                           "--tmpdir=" + folder(),
+                                           "--socket=" + socket(),
+                                           "--pid-file=" + file("pid"),
+                                           "--port=" + std::to_string(port()),
+                                           "--bind-address=127.0.0.1",
+                                           "--skip-name-resolve",
+                                           "--max-connections=200",
+                                           "--innodb-flush-method=fsync",
+                                           "--innodb-buffer-pool-size=32M"};
+  arguments.insert(arguments.end(), common.begin(), common.end());
   for (const auto& setting : settings_)
     arguments.push_back("--" + setting);
   std::filesystem::remove(socket());
-  process_.emplace(as_mariadb_user(std::move(arguments)), mariadb_environment(),
-                   file("server.log"));
+  process_.emplace(std::move(arguments), mariadb_environment(), file("server.log"));
   const auto give_up = std::chrono::steady_clock::now() + mariadb_patience;
   // The socket's file is there before the server listens on it, so only a session proves it.
   const auto answers = [this] {
@@ -198,6 +247,9 @@ void MariadbServer::create_admin() const {
     root.run("CREATE USER IF NOT EXISTS " + account);
     root.run("GRANT ALL PRIVILEGES ON *.* TO " + account + " WITH GRANT OPTION");
   }
+  if (!runs_on_mysql()) return;
+  root.run(std::string("CREATE USER ") + application);
+  root.run(std::string("GRANT ALL PRIVILEGES ON `test%`.* TO ") + application);
 }
 
 void MariadbServer::stop() {
@@ -283,6 +335,12 @@ unsigned MariadbSession::refusal(const std::string& sql) {
   if (mysql_real_query(handle, sql.data(), sql.size()) != 0) return mysql_errno(handle);
   if (MYSQL_RES* const result = mysql_store_result(handle)) mysql_free_result(result);
   return 0;
+}
+
+void MariadbSession::lock_aggregate(const std::string& type, const std::string& id) {
+  if (!runs_on_mysql()) return;
+  run("INSERT INTO outbox_aggregates (aggregate_hash) VALUES (unhex(left(sha2('" + type + "/" + id +
+      "', 256), 32))) ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash");
 }
 
 unsigned long MariadbSession::id() const {

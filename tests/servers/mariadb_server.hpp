@@ -6,6 +6,9 @@
 /// them. A test program that is started by hand has its own.
 ///
 /// The server refuses to run as root; a test that runs as root starts it as the user `nobody`.
+///
+/// With POSTRIDER_TEST_ON_MYSQL in the environment, every server here is the MySQL that
+/// scripts/fetch-mysql installs, so that the same test programs run on both.
 
 #include <memory>
 #include <optional>
@@ -18,6 +21,8 @@
 
 namespace postrider::testing {
 
+[[nodiscard]] bool runs_on_mysql();
+
 /// Empty when a MariaDB can be started here, else why not.
 [[nodiscard]] std::string why_no_mariadb();
 
@@ -28,6 +33,8 @@ class Mariadb {
  public:
   /// Who may do everything, without a password, from this machine.
   static constexpr const char* admin = "tester";
+  /// The user of `url` on MySQL, who has all privileges on the tests' databases and no others.
+  static constexpr const char* application = "app";
 
   Mariadb(std::string folder, int port);
   virtual ~Mariadb() = default;
@@ -111,6 +118,8 @@ class MariadbSession {
   std::vector<std::string> rows(const std::string& sql);
   /// The error number with which the server refuses; 0 when it does not.
   unsigned refusal(const std::string& sql);
+  /// Takes the lock of an aggregate as an application does on MySQL. On MariaDB it does nothing.
+  void lock_aggregate(const std::string& type, const std::string& id);
   [[nodiscard]] unsigned long id() const;
   /// The handle itself, a `MYSQL*`, for code that takes an application's connection.
   [[nodiscard]] void* handle() const;
