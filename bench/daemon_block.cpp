@@ -2,6 +2,7 @@
 // delivers after its own start, and after the end of another relay.
 #include <csignal>
 #include <filesystem>
+#include <fstream>
 #include <stdexcept>
 #include <thread>
 
@@ -36,6 +37,7 @@ class Program {
     if (process_->wait({}) != 0) throw std::runtime_error("postrider has failed");
     return took;
   }
+  [[nodiscard]] const std::string& events_file() const { return events_; }
   void signal(int number) { process_->signal(number); }
 
  private:
@@ -56,6 +58,34 @@ std::vector<double> commit_times(testing::PostgresSession& session,
     }
   } while (goes_on());
   return times;
+}
+
+/// Commits events one at a time for `duration`, and returns the median time from before the commit
+/// until the event is in `file`, in ms.
+double median_live_latency(testing::PostgresSession& session, const std::string& file,
+                           milliseconds duration) {
+  std::ifstream lines(file, std::ios::ate);
+  std::vector<double> times;
+  const auto end = Deadline::after(duration);
+  do {
+    const auto begun = std::chrono::steady_clock::now();
+    session.run("INSERT INTO outbox_events (type, payload) VALUES ('live.event', '{}')");
+    const auto deadline = Deadline::after(std::chrono::minutes(1));
+    for (std::string line; line.find("live.event") == std::string::npos;) {
+      if (deadline.passed()) throw std::runtime_error("a live event has not arrived");
+      if (line.ends_with('\n')) line.clear();
+      std::string part;
+      std::getline(lines, part);
+      line += lines.eof() ? part : part + '\n';
+      if (lines.eof() && part.empty()) std::this_thread::sleep_for(std::chrono::microseconds(100));
+      lines.clear();
+    }
+    const std::chrono::duration<double, std::milli> took = std::chrono::steady_clock::now() - begun;
+    times.push_back(took.count());
+    // The gaps vary, so that the commits do not fall into step with the batches of a replay.
+    std::this_thread::sleep_for(milliseconds(5 + times.size() * 7 % 13));
+  } while (!end.passed());
+  return quantile(times, 0.5);
 }
 
 }  // namespace
@@ -128,6 +158,45 @@ void Run::measure_outage() {
   report({"outage", "events/s", {{0, static_cast<double>(sizes_.small) / took.count()}}});
   report({"outage_commit", "ms", {{quantile(calm, 0.5), quantile(busy, 0.5)}}});
   report({"outage_commit_p99", "ms", {{quantile(calm, 0.99), quantile(busy, 0.99)}}});
+  drop(database);
+}
+
+/// The latency of live events without a replay (the limit) and during one to the same route, at the
+/// default rate and at ten times that.
+void Run::measure_replay() {
+  const auto database = copy_of(backlog_of(sizes_.small));
+  testing::PostgresSession session(postgres_.conninfo(database));
+  const auto await_none = [&](const std::string& rows) {
+    (void)ms_until([&] {
+      std::this_thread::sleep_for(milliseconds(50));
+      return session.rows("SELECT 1 FROM " + rows + " LIMIT 1").empty();
+    });
+  };
+  const Program relay(programs_, url_of(database), {"relay", "--loop"});
+  await_none("outbox_unrouted WHERE seq = " + std::to_string(sizes_.small));
+  session.run("VACUUM ANALYZE");
+  const auto latency = [&] {
+    return median_live_latency(session, relay.events_file(), milliseconds(sizes_.writer_ms));
+  };
+  const auto latency_during_replay = [&](const std::string& rate) {
+    Program(programs_, url_of(database),
+            {"replay", "--route", "all", "--type", "account.changed", "--rate", rate, "--yes"})
+        .ms_until_success();
+    await_none("outbox_replays WHERE state = 'running' AND sent = 0");
+    const auto during = latency();
+    session.run("UPDATE outbox_replays SET state = 'cancelled' WHERE state = 'running'");
+    await_none("outbox_replays WHERE leased_until > clock_timestamp()");
+    return during;
+  };
+  Figure normal{"replay_latency", "ms", {}};
+  Figure fast{"replay_latency_10000", "ms", {}};
+  for (int round = 0; round < sizes_.pairs; ++round) {
+    const auto calm = latency();
+    normal.pairs.push_back({calm, latency_during_replay("1000")});
+    fast.pairs.push_back({calm, latency_during_replay("10000")});
+  }
+  report(normal);
+  report(fast);
   drop(database);
 }
 

@@ -150,6 +150,7 @@ nlohmann::ordered_json Run::measure(const Keep& keep) {
     measure_takeover("takeover_silent", SIGSTOP);
   });
   block("outage", [this] { measure_outage(); });
+  block("replay", [this] { measure_replay(); });
   block("backlog", [this] { measure_backlog(); });
   if (most_resident_mib_ > 0) report({"resident_mib", "MiB", {{0, most_resident_mib_}}});
   keep_(results_);

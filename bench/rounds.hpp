@@ -35,10 +35,10 @@ struct Sizes {
 
 /// What `Sizes::only` may name, in the order in which they run.
 [[nodiscard]] inline std::vector<std::string> block_names() {
-  return {"writer",         "jobs",        "global_limit",   "sagas",
-          "publishers",     "held_writer", "rabbitmq_small", "memory",
-          "rabbitmq_large", "delete_mark", "cursor_mark",    "sources",
-          "steady_state",   "takeover",    "outage",         "backlog"};
+  return {"writer",      "jobs",           "global_limit", "sagas",          "publishers",
+          "held_writer", "rabbitmq_small", "memory",       "rabbitmq_large", "delete_mark",
+          "cursor_mark", "sources",        "steady_state", "takeover",       "outage",
+          "replay",      "backlog"};
 }
 
 inline constexpr const char* holds_snapshot =
@@ -113,6 +113,7 @@ class Run {
   void measure_takeover(const std::string& name, int signal);
   void measure_start(const std::string& database, const std::string& state);
   void measure_outage();
+  void measure_replay();
   void measure_backlog();
   // publishers_block.cpp
   void measure_publishers();

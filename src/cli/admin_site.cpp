@@ -50,6 +50,11 @@ admin::Reply AdminSite::dispatch(const Endpoint& endpoint, const admin::Request&
     case Endpoint::Kind::overview:
       return admin::Deferred{admin::Pool::monitoring, [=] { return self->overview(principal); },
                              request.header("accept") == admin::event_stream_type};
+    case Endpoint::Kind::history:
+      return admin::Deferred{
+          admin::Pool::monitoring, [self] {
+            return admin::Response{200, "application/json", route_history_json(self->monitor_)};
+          }};
     case Endpoint::Kind::command:
     case Endpoint::Kind::payload:
       break;

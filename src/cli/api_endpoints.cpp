@@ -25,6 +25,8 @@ const std::vector<Endpoint>& api_endpoints() {
       {"GET", "/api/v1/openapi.json", view, "", nullptr, {}, Kind::openapi, "This document"},
       {"GET", "/api/v1/overview", view, "", nullptr, {}, Kind::overview,
        "The last sampled status with its history and open circuits, once or as a stream"},
+      {"GET", "/api/v1/history", view, "", nullptr, {}, Kind::history,
+       "The sampled history of each route"},
       {"GET", "/api/v1/status", view, "status", run_status},
       {"GET", "/api/v1/check", view, "check", run_check,
        {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue", "allow_paused"}},

@@ -17,6 +17,7 @@ struct Endpoint {
     command,  ///< runs `command`
     payload,  ///< the same with --payload, once the view is in the audit
     overview,
+    history,
     metrics,
     openapi,
   };

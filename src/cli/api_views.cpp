@@ -1,5 +1,7 @@
 #include "cli/api_views.hpp"
 
+#include <set>
+
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -147,6 +149,30 @@ std::string overview_json(Monitor& monitor, const config::Settings& settings,
                                {"routed_per_second", trend.routed_per_second}});
   }
   return printed(json);
+}
+
+std::string route_history_json(Monitor& monitor) {
+  const auto history = monitor.sampler().snapshot().history;
+  std::set<std::string> routes;
+  Json json{{"at", Json::array()}, {"routes", Json::object()}};
+  for (const auto& trend : history) {
+    json["at"].push_back(json_if(trend.at));
+    for (const auto& [route, values] : trend.routes)
+      routes.insert(route);
+  }
+  for (const auto& route : routes) {
+    auto& columns = json["routes"][route];
+    for (const auto& trend : history) {
+      const auto found = trend.routes.find(route);
+      const auto values = found == trend.routes.end() ? observe::RouteTrend() : found->second;
+      const auto& rate = values.delivered_per_second;
+      columns["lag_ms"].push_back(values.lag.count());
+      columns["waiting"].push_back(values.waiting);
+      columns["dead"].push_back(values.dead);
+      columns["delivered_per_second"].push_back(rate ? Json(*rate) : Json(nullptr));
+    }
+  }
+  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
 }  // namespace postrider::cli

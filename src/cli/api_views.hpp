@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// The two documents of the admin API that no command prints.
+/// The documents of the admin API that no command prints.
 
 #include <string>
 
@@ -16,5 +16,8 @@ namespace postrider::cli {
 /// What the dashboard follows. Blocking: as `Sampler::snapshot`.
 [[nodiscard]] std::string overview_json(Monitor& monitor, const config::Settings& settings,
                                         const admin::Principal& principal);
+
+/// Columns for the charts of each route. Blocking: as `Sampler::snapshot`.
+[[nodiscard]] std::string route_history_json(Monitor& monitor);
 
 }  // namespace postrider::cli

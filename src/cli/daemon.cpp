@@ -98,6 +98,7 @@ Result<void> Daemon::listen(Kind kind, const config::AdminSettings& settings) {
   if (server) {
     server_ = std::move(*server);
     url_ = server_->url();
+    monitor_->sampler().keep_history();
     return {};
   }
   // Several relays share a host, and a port that nobody asked for must not stop one.

@@ -17,7 +17,7 @@ void Monitor::sample(const Session& session, bool decides_readiness) {
   const auto& settings = session.settings();
   const observe::SamplerOptions options{
       settings.metrics.sample_interval, settings.relay.store_timeout,
-      decides_readiness ? &health_ : nullptr, session.backend().table_reader()};
+      decides_readiness ? &health_ : nullptr, session.backend().table_reader(), &metrics_};
   sampler_ = std::make_unique<observe::Sampler>(session.backend().operations(),
                                                 session.backend().job_operations(), options);
 }

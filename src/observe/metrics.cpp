@@ -30,6 +30,20 @@ prometheus::Histogram& Metrics::histogram(Metric metric, const Labels& labels) {
   return family.Add(labels, seconds);
 }
 
+std::map<std::string, double> Metrics::confirmed_by_route() const {
+  std::map<std::string, double> confirmed;
+  for (const auto& family : registry_->Collect()) {
+    if (family.name != "postrider_publish_attempts_total") continue;
+    for (const auto& series : family.metric) {
+      Labels labels;
+      for (const auto& label : series.label)
+        labels[label.name] = label.value;
+      if (labels["outcome"] == "confirmed") confirmed[labels["route"]] = series.counter.value;
+    }
+  }
+  return confirmed;
+}
+
 std::string Metrics::text() const {
   return prometheus::TextSerializer().Serialize(registry_->Collect());
 }

@@ -37,6 +37,9 @@ class Metrics {
   /// Of durations, with buckets from 1 ms to 1 h.
   prometheus::Histogram& histogram(Metric metric, const Labels& labels = {});
 
+  /// The number of messages that each route's destination has confirmed to this process.
+  [[nodiscard]] std::map<std::string, double> confirmed_by_route() const;
+
   /// In the Prometheus text exposition format.
   [[nodiscard]] std::string text() const;
 

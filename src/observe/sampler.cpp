@@ -13,7 +13,9 @@ constexpr std::chrono::minutes idle_after{15};  // longer than any sensible scra
 constexpr std::chrono::seconds scrape_patience{2};
 constexpr int rest_factor = 10;
 constexpr std::chrono::minutes longest_rest{1};  // and the greatest interval
-constexpr std::size_t most_history = 720;        // an hour at the default interval
+constexpr int unwatched_rest_factor = 100;
+constexpr std::chrono::minutes longest_unwatched_rest{15};
+constexpr std::size_t most_history = 720;  // an hour at the default interval
 
 milliseconds time_until(Instant instant) {
   return std::chrono::ceil<milliseconds>(instant - system_clock().steady());
@@ -54,8 +56,19 @@ Trend trend_between(const Sample& earlier, const Sample& later) {
   // The bound holds where `seq` jumps, as after a purge that left the table empty.
   const auto written = std::min(later.newest_seq - earlier.newest_seq, later.status.events.total);
   const auto growth = later.status.events.unrouted - earlier.status.events.unrouted;
-  return {later.at, lag_of(later.status).value_or(milliseconds(0)), rate(written),
-          rate(written - growth)};
+  Trend trend{later.at, lag_of(later.status).value_or(milliseconds(0)), rate(written),
+              rate(written - growth)};
+  for (const auto& counts : later.status.routes) {
+    if (counts.route.empty()) continue;
+    trend.routes[counts.route] = {counts.oldest_due_age.value_or(milliseconds(0)),
+                                  counts.due + counts.delayed + counts.dispatched, counts.failed};
+  }
+  for (const auto& [route, count] : later.confirmed) {
+    const auto before = earlier.confirmed.find(route);
+    const auto added = count - (before == earlier.confirmed.end() ? 0 : before->second);
+    trend.routes[route].delivered_per_second = rate(static_cast<std::int64_t>(added));
+  }
+  return trend;
 }
 
 Sampler::Sampler(std::unique_ptr<Operations> operations, std::unique_ptr<JobOperations> jobs,
@@ -80,8 +93,12 @@ Sampler::~Sampler() {
 Sampler::Snapshot Sampler::snapshot() {
   const MutexLock lock(mutex_);
   if (has_passed(wanted_until_)) {  // what is left from before the pause is stale
-    snapshot_ = {};
-    trend_base_.reset();
+    snapshot_.sample.reset();
+    snapshot_.error.clear();
+    if (!keeps_history_) {
+      snapshot_.history.clear();
+      trend_base_.reset();
+    }
     request_count();
   }
   wanted_until_ = std::max(wanted_until_, system_clock().steady() + idle_after);
@@ -95,6 +112,12 @@ void Sampler::invalidate() {
   if (!has_passed(wanted_until_)) request_count();
 }
 
+void Sampler::keep_history() {
+  const MutexLock lock(mutex_);
+  keeps_history_ = true;
+  changed_.notify_all();
+}
+
 void Sampler::request_count() {
   requested_ = true;
   readers_wait_until_ = system_clock().steady() + scrape_patience;
@@ -102,37 +125,49 @@ void Sampler::request_count() {
 }
 
 void Sampler::run() {
-  for (Instant due; await_turn(due);) {
+  // The first count that nobody has asked for does not compete with the start of the process.
+  Due due{{}, system_clock().steady() + options_.interval};
+  for (auto turn = await_turn(due); turn != Turn::stop; turn = await_turn(due)) {
     const auto begun = system_clock().steady();
     const auto deadline = Deadline::after(options_.store_timeout);
     auto sample = take_sample(*operations_, *jobs_, deadline);
-    if (sample && options_.tables) add_census(*options_.tables, *sample, deadline);
+    if (sample && options_.metrics != nullptr)
+      sample->confirmed = options_.metrics->confirmed_by_route();
+    if (sample && options_.tables && turn == Turn::full_count)
+      add_census(*options_.tables, *sample, deadline);
     const auto ended = system_clock().steady();
-    due = ended + std::clamp<Instant::duration>((ended - begun) * rest_factor, options_.interval,
-                                                longest_rest);
+    const auto rest = [&](int factor, std::chrono::minutes longest) {
+      return std::clamp<Instant::duration>((ended - begun) * factor, options_.interval, longest);
+    };
+    due = {ended + rest(rest_factor, longest_rest),
+           ended + rest(unwatched_rest_factor, longest_unwatched_rest)};
     if (options_.health != nullptr) options_.health->call_finished(sample.ok());
-    publish(std::move(sample));
+    publish(std::move(sample), turn);
   }
 }
 
-bool Sampler::await_turn(Instant due) {
+Sampler::Turn Sampler::await_turn(Due due) {
   const MutexLock lock(mutex_);
   while (!stopped_ && !std::exchange(requested_, false)) {
-    if (has_passed(wanted_until_)) {
+    const bool watched = !has_passed(wanted_until_);
+    const auto next = watched ? due.watched : due.unwatched;
+    if (!watched && !keeps_history_) {
       changed_.wait(mutex_);
-    } else if (has_passed(due)) {
-      break;
+    } else if (has_passed(next)) {
+      return watched ? Turn::full_count : Turn::history_only;
     } else {
-      changed_.wait_for(mutex_, time_until(due));
+      changed_.wait_for(mutex_, time_until(next));
     }
   }
-  return !stopped_;
+  return stopped_ ? Turn::stop : Turn::full_count;
 }
 
-void Sampler::publish(Result<Sample> sample) {
+void Sampler::publish(Result<Sample> sample, Turn turn) {
   const MutexLock lock(mutex_);
-  snapshot_.error = sample ? "" : sample.error().message;
-  snapshot_.sample = sample ? std::optional(*sample) : std::nullopt;
+  if (turn == Turn::full_count) {
+    snapshot_.error = sample ? "" : sample.error().message;
+    snapshot_.sample = sample ? std::optional(*sample) : std::nullopt;
+  }
   // A count out of turn is too close to the one before it to give a rate.
   if (sample &&
       (!trend_base_ || std::chrono::abs(sample->at - trend_base_->at) >= options_.interval)) {

@@ -2,8 +2,8 @@
 /// \file
 /// The state of the database for metrics and the dashboard, counted once for all who ask.
 ///
-/// Counting reads whole tables. So the sampler connects only when somebody asks, stops when nobody
-/// has asked for a while, and rests ten times as long as a count took.
+/// Counting reads whole tables, so the sampler rests ten times as long as a count took. When nobody
+/// has asked for a while, it stops, or it rests a hundred times as long to keep the history.
 
 #include <cstdint>
 #include <deque>
@@ -24,6 +24,8 @@
 
 namespace postrider::observe {
 
+class Metrics;
+
 struct SagaCount {
   std::string saga;
   std::string state;
@@ -39,6 +41,7 @@ struct Sample {
   std::vector<InboxBacklog> inbox = {};
   std::vector<SagaCount> sagas = {};
   std::map<std::int64_t, std::int64_t> partition_backlog = {};  ///< of those that have one
+  std::map<std::string, double> confirmed = {};  ///< Messages per route, in this process.
 };
 
 [[nodiscard]] Result<Sample> take_sample(Operations& operations, JobOperations& jobs,
@@ -50,6 +53,13 @@ struct Sample {
 /// The gauges of a sample in the Prometheus text format; without one, only that there is none.
 [[nodiscard]] std::string metrics_text(const std::optional<Sample>& sample);
 
+struct RouteTrend {
+  milliseconds lag{0};
+  std::int64_t waiting = 0;
+  std::int64_t dead = 0;
+  std::optional<double> delivered_per_second = {};  ///< By this process, if it is a relay.
+};
+
 /// What happened between two samples, over all relays. Rates follow `seq`, which purging does not
 /// disturb; numbers drawn by transactions that rolled back are counted too.
 struct Trend {
@@ -57,6 +67,7 @@ struct Trend {
   milliseconds lag{0};
   double written_per_second = 0;
   double routed_per_second = 0;
+  std::map<std::string, RouteTrend> routes = {};
 };
 
 [[nodiscard]] Trend trend_between(const Sample& earlier, const Sample& later);
@@ -68,6 +79,8 @@ struct SamplerOptions {
   Health* health = nullptr;
   /// For inbox, sagas and partitions; without it they are not counted.
   std::shared_ptr<TableReader> tables = {};
+  /// For the throughput of each route. It is borrowed.
+  const Metrics* metrics = nullptr;
 };
 
 /// Thread safety: any thread. The destructor waits for a running count, at most `store_timeout`.
@@ -87,11 +100,20 @@ class Sampler {
   [[nodiscard]] Snapshot snapshot();
   /// Somebody has changed the database and expects to see it: count again now.
   void invalidate();
+  /// From now on, samples are also taken while nobody asks, so that a first viewer sees the past.
+  void keep_history();
 
  private:
   void run();
-  [[nodiscard]] bool await_turn(Instant due);
-  void publish(Result<Sample> sample);
+  /// The time of the next count while somebody asks, and while nobody does.
+  struct Due {
+    Instant watched;
+    Instant unwatched;
+  };
+  enum class Turn { stop, full_count, history_only };
+
+  [[nodiscard]] Turn await_turn(Due due);
+  void publish(Result<Sample> sample, Turn turn);
   void request_count() POSTRIDER_REQUIRES(mutex_);
 
   const std::unique_ptr<Operations> operations_;
@@ -103,6 +125,7 @@ class Sampler {
   std::optional<Sample> trend_base_ POSTRIDER_GUARDED_BY(mutex_);
   Instant wanted_until_ POSTRIDER_GUARDED_BY(mutex_);
   Instant readers_wait_until_ POSTRIDER_GUARDED_BY(mutex_);
+  bool keeps_history_ POSTRIDER_GUARDED_BY(mutex_) = false;
   bool requested_ POSTRIDER_GUARDED_BY(mutex_) = false;
   bool stopped_ POSTRIDER_GUARDED_BY(mutex_) = false;
   std::thread thread_;

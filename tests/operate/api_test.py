@@ -37,7 +37,10 @@ class Api(Deployment):
         self.sql("""INSERT INTO outbox_targets (destination, target, state, reason, event_id, moved_to, since)
                     VALUES ('telegram:1', '-42', 'dead', 'blocked', '', '', ?)""", LONG_AGO)
         job = self.cli_json("job", "enqueue", "ship", "--queue", "parcels", "--delay", "1h")
-        return {"events": letter["event_id"], "deliveries": letter["id"], "dead": letter["id"],
+        self.emit()
+        self.sql("UPDATE outbox_events SET routed_at = created_at WHERE seq = (SELECT max(seq) FROM outbox_events)")
+        self.cli("replay", "--route", "orders", "--yes")
+        return {"replays": "1", "events": letter["event_id"], "deliveries": letter["id"], "dead": letter["id"],
                 "jobs": job["id"], "sagas": saga, "inbox": "1"}
 
     def test_every_documented_get_answers_as_its_command_does(self):
@@ -67,6 +70,9 @@ class Api(Deployment):
             ("dead/discard", "", {"route": "orders", "yes": True}, "dead_discard"),
             ("routes/{name}/pause", "orders", {}, "route_pause"),
             ("routes/{name}/resume", "orders", {}, "route_resume"),
+            ("replays/start", "", {"route": "orders", "since": "1h", "rate": 5, "yes": True}, "replay"),
+            ("replays/{id}/cancel", "1", {}, "replay_cancel"),
+            ("replays/{id}/resume", "1", {"skip_failed": True}, "replay_resume"),
             ("jobs/{id}/reschedule", ids["jobs"], {"delay": "2h"}, "job_reschedule"),
             ("jobs/{id}/cancel", ids["jobs"], {}, "job_cancel"),
             ("jobs/enqueue", "", {"name": "ship", "queue": "parcels", "priority": -1}, "job_enqueue"),
