@@ -35,7 +35,7 @@ std::string_view unsupported_key(const config::Settings& settings,
   const bool lacks_waker = source == EventSource::notify && !backend.waker;
   if (source == EventSource::wal || lacks_waker) return "relay.source";
   if (settings.read.mark != Mark::row) return "relay.mark";
-  return settings.relay.share ? "relay.share" : "";
+  return settings.relay.share && !backend.roster ? "relay.share" : "";
 }
 
 void add_override(std::vector<config::Override>& overrides, const std::string& key,

@@ -6,7 +6,7 @@ std::vector<Key> scaling_keys() {
   using enum EventSource;
   return {
       key({"relay", "share",
-           "Relays share the partitions instead of standing by. It needs PostgreSQL."},
+           "Relays share the partitions instead of standing by. SQLite cannot do this."},
           K::boolean, 0, 1, MEMBER(settings->relay.share)),
       choice({"relay", "source",
               "How the relay finds new events. notify needs PostgreSQL or SQLite, and wal needs "
