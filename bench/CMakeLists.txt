@@ -55,6 +55,7 @@ postrider_bench(bench
     drain_block.cpp
     global_limit_block.cpp
     jobs_block.cpp job_rows.hpp
+    mysql_block.cpp
     publishers_block.cpp
     rounds.hpp rounds.cpp
     sagas_block.cpp
@@ -87,6 +88,14 @@ if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRID
       postrider_dep_curl postrider_dep_hiredis postrider_dep_json postrider_dep_libnats
       postrider_dep_libpq postrider_dep_rabbitmq)
   add_dependencies(bench bench-publishers)
+endif()
+
+if(POSTRIDER_HAS_MARIADB)
+  postrider_bench(bench-mysql
+    SOURCES mysql_main.cpp timed_drain.cpp
+    DEPENDS engine core store_mariadb store_common publisher_memory values base test_mariadb
+            postrider_dep_json postrider_dep_libmariadb)
+  add_dependencies(bench bench-mysql)
 endif()
 
 # Parts, one function at a time.

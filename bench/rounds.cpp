@@ -152,6 +152,7 @@ nlohmann::ordered_json Run::measure(const Keep& keep) {
   block("outage", [this] { measure_outage(); });
   block("replay", [this] { measure_replay(); });
   block("backlog", [this] { measure_backlog(); });
+  block("mysql", [this] { measure_mysql(); });
   if (most_resident_mib_ > 0) report({"resident_mib", "MiB", {{0, most_resident_mib_}}});
   keep_(results_);
   return std::move(results_);

@@ -38,7 +38,7 @@ struct Sizes {
   return {"writer",      "jobs",           "global_limit", "sagas",          "publishers",
           "held_writer", "rabbitmq_small", "memory",       "rabbitmq_large", "delete_mark",
           "cursor_mark", "sources",        "steady_state", "takeover",       "outage",
-          "replay",      "backlog"};
+          "replay",      "backlog",        "mysql"};
 }
 
 inline constexpr const char* holds_snapshot =
@@ -115,6 +115,8 @@ class Run {
   void measure_outage();
   void measure_replay();
   void measure_backlog();
+  // mysql_block.cpp
+  void measure_mysql();
   // publishers_block.cpp
   void measure_publishers();
   // writer_block.cpp
