@@ -15,6 +15,7 @@ import uuid
 from servers import (
     PROGRAM,
     Mariadb,
+    Mysql,
     Postgres,
     ProgramTest,
     Sqlite,
@@ -451,7 +452,8 @@ class OnMariadb(OnServer, ProgramTest):
                 self.sql.run(f"KILL {session}")
 
     def test_a_data_only_dump_keeps_its_numbers(self):
-        self.sql.run("SELECT setval(outbox_events_seq, 2500)")
+        self.sql.run("/*M! SELECT setval(outbox_events_seq, 2500) */"
+                     "/*!80400 ALTER TABLE outbox_events AUTO_INCREMENT = 2501 */")
         payload = self.leave_a_retry()
         self.back_up()
         self.restore()
@@ -497,3 +499,39 @@ class OnMariadb(OnServer, ProgramTest):
         self.use(self.database.url().replace("127.0.0.1", "localhost"))
         with unittest.mock.patch.dict(os.environ, MYSQL_UNIX_PORT=str(self.folder / "no-socket")):
             self.cli("status")
+
+
+class OnMysql(OnMariadb):
+    DATABASE = Mysql
+    test_writers_that_wait_for_a_first_writer_commit_when_it_rolls_back = None  # of the trigger
+
+    def setUp(self):
+        super().setUp()
+        self.sql.run("SET sql_mode = ''")
+
+    def reset_numbering(self, keep_deliveries=False):
+        self.run_unchecked(*(f"DELETE FROM {t}" for t in self.TABLES[1 + keep_deliveries :]))
+        self.sql.run("ALTER TABLE outbox_events AUTO_INCREMENT = 1")
+
+    def columns_of(self, table):
+        found = self.sql.run(f"""SELECT column_name FROM information_schema.columns
+                                 WHERE table_schema = database() AND table_name = '{table}'
+                                   AND generation_expression = '' ORDER BY ordinal_position""")
+        return ", ".join(f"`{name}`" for (name,) in found)
+
+    def back_up(self):
+        self.run_unchecked(
+            *(f"DROP TEMPORARY TABLE IF EXISTS old_{t}" for t in self.TABLES),
+            *(f"CREATE TEMPORARY TABLE old_{t} SELECT {self.columns_of(t)} FROM {t}" for t in self.TABLES),
+        )
+
+    def restore(self):
+        self.run_unchecked(
+            *(f"DELETE FROM {table}" for table in self.TABLES),
+            *(f"INSERT INTO {t} ({self.columns_of(t)}) SELECT * FROM old_{t}" for t in self.TABLES),
+        )
+        self.sql.run("ALTER TABLE outbox_events AUTO_INCREMENT = 1")
+        self.end_other_sessions()
+
+    def set_read_only(self, value):
+        self.sql.run(f"SET GLOBAL transaction_read_only = {value}")

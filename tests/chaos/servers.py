@@ -33,12 +33,18 @@ def running(*words, **options):
 
 @contextlib.contextmanager
 def database_server(kind):
-    """Yields the port of a new "postgres" or "mariadb"."""
+    """Yields the port of a new "postgres", "mariadb" or "mysql"."""
+    environment = dict(os.environ)
+    if kind == "mysql":
+        found = subprocess.run([SOURCE / "scripts/fetch-mysql", "--where"], stdout=subprocess.PIPE, text=True,
+                               check=False)
+        need(f"{found.stdout.strip()}/bin/mysqld" if found.returncode == 0 else "mysqld of scripts/fetch-mysql")
+        kind, environment["POSTRIDER_TEST_ON_MYSQL"] = "mariadb", "1"
     need({"postgres": "pg_ctlcluster", "mariadb": "/usr/sbin/mariadbd"}[kind])
     supervisor = BUILD / f"tests/{kind}-supervisor"
     with tempfile.TemporaryDirectory() as parent:
         folder = pathlib.Path(parent) / kind
-        subprocess.run([supervisor, "start", folder], check=True)
+        subprocess.run([supervisor, "start", folder], env=environment, check=True)
         try:
             yield int((folder / "address").read_text().split()[-1])
         finally:
@@ -114,6 +120,12 @@ class Mariadb(ServerDatabase):
     def connect(self, name):
         return pymysql.connect(host="127.0.0.1", port=self.port, user="tester", database=name,
                                autocommit=True)
+
+
+class Mysql(Mariadb):
+    def url(self, user="app"):
+        """By default, of a user who has no privileges beyond the tests' databases."""
+        return f"mysql://{user}@127.0.0.1:{self.port}/{self.name}"
 
 
 @contextlib.contextmanager

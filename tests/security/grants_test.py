@@ -16,6 +16,8 @@ def documented_rights():
 
 
 class Grants:
+    ALSO_ALLOWED = {}  # by role, as pairs of a table and a letter
+
     def setUp(self):
         super().setUp()
         self.cli("migrate", "--grants")
@@ -25,7 +27,7 @@ class Grants:
         last_columns = dict(self.sql(f"""
             SELECT table_name, column_name
             FROM information_schema.columns NATURAL JOIN information_schema.tables
-            WHERE table_schema = {self.SCHEMA} AND table_type = 'BASE TABLE' AND is_generated = 'NEVER'
+            WHERE table_schema = {self.SCHEMA} AND table_type = 'BASE TABLE' AND coalesce(generation_expression, '') = ''
             ORDER BY ordinal_position""")) | {"outbox_events": "seq"}
         statements = {table: {"S": f"SELECT * FROM {table}",
                               "I": f"INSERT INTO {table} ({column}) SELECT NULL WHERE false",
@@ -48,7 +50,8 @@ class Grants:
                        if self.may(cursor, statement)}
 
             self.assertEqual(allowed, {(table, letter) for table in statements for letter in statements[table]
-                                       if {letter, letter.upper()} & set(rights.get(table, ""))}, role)
+                                       if {letter, letter.upper()} & set(rights.get(table, ""))}
+                             | self.ALSO_ALLOWED.get(role, set()), role)
             self.assertFalse(allowed & {("postrider_audit", "U"), ("postrider_audit", "D")})
             self.assertEqual(("outbox_partitions", "U") in allowed, role in ("relay", "operator"))
 
@@ -112,3 +115,9 @@ class OnPostgres(Grants, servers.Postgres):
 
 class OnMariadb(Grants, servers.Mariadb):
     pass
+
+
+class OnMysql(Grants, servers.Mysql):
+    AGGREGATE_LOCK = {("outbox_aggregates", letter) for letter in "SIU"}
+    FETCH_LOCK = {("postrider_schema", "U")}
+    ALSO_ALLOWED = {"relay": AGGREGATE_LOCK | FETCH_LOCK, "saga": AGGREGATE_LOCK, "worker": FETCH_LOCK}

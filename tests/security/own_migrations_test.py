@@ -117,3 +117,13 @@ class OnMariadb(OwnMigrations, servers.Mariadb):
     def shell(self):
         return [need("mariadb"), "--no-defaults", "-h127.0.0.1", f"-P{self.port}", f"-u{self.OWNER}",
                 self.name]
+
+
+class OnMysql(OnMariadb, servers.Mysql):
+    def test_files_are_written_without_a_database_and_never_replaced(self):
+        """Only the server can tell that it is MySQL."""
+        self.cli("migrate", "--prefix", "shop_", "--write", "sql")
+        for file in sorted(self.folder.glob("sql/*")):
+            self.run_script(file.read_text())
+        self.assertEqual(self.cli("migrate", "--prefix", "shop_"), "The tables are up to date.\n")
+        self.assertIn("CREATE SEQUENCE", self.cli("migrate", "--store", self.ABSENT, "--print"))

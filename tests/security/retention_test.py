@@ -120,3 +120,7 @@ class OnPostgres(Retention, servers.Postgres):
 
 class OnMariadb(Retention, servers.Mariadb):
     pass
+
+
+class OnMysql(Retention, servers.Mysql):
+    pass

@@ -95,3 +95,14 @@ class Mariadb(ServerDeployment):
         for backup in pathlib.Path(self.server.fetchone()[0], self.name).glob("*-"):
             backup.unlink()
         self.server.execute(f"DROP DATABASE {self.name}")
+
+
+class Mysql(Mariadb):
+    """CTest names the folder of its MySQL in the variable of MariaDB."""
+
+    SCHEME = "mysql"
+
+    def login(self, role):
+        account = f"{self.name}_as_{role}@'127.0.0.1'"
+        self.sql(f"CREATE USER {account} DEFAULT ROLE {self.name}_{role}")
+        return f"{self.name}_as_{role}"

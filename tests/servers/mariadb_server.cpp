@@ -5,6 +5,7 @@
 #include <signal.h>  // NOLINT(modernize-deprecated-headers): kill is POSIX
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <cstdlib>
 #include <filesystem>
@@ -221,7 +222,10 @@ void MariadbServer::start() {
   for (const auto& setting : settings_)
     arguments.push_back("--" + setting);
   std::filesystem::remove(socket());
-  process_.emplace(std::move(arguments), mariadb_environment(), file("server.log"));
+  auto environment = mariadb_environment();
+  if (std::ranges::count(settings_, "innodb-flush-log-at-trx-commit=1") > 0)
+    environment.erase("LD_PRELOAD");
+  process_.emplace(std::move(arguments), environment, file("server.log"));
   const auto give_up = std::chrono::steady_clock::now() + mariadb_patience;
   // The socket's file is there before the server listens on it, so only a session proves it.
   const auto answers = [this] {

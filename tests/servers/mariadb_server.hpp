@@ -70,7 +70,7 @@ class Mariadb {
 class MariadbServer final : private TemporaryFolder, public Mariadb {
  public:
   /// Makes a data folder and starts the server on it, with `settings` ("name=value") beside our
-  /// own. It writes to disk as in production.
+  /// own. Its flushes reach the disk only with the setting "innodb-flush-log-at-trx-commit=1".
   explicit MariadbServer(std::vector<std::string> settings = {});
   ~MariadbServer() override;
   MariadbServer(const MariadbServer&) = delete;
