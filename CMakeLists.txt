@@ -68,6 +68,7 @@ set(postrider_folders
     src/runner/thread
     src/runner/process
     src/runner/exec
+    src/runner/stdio
     src/runner/http)
 if(POSTRIDER_BUILD_PROGRAM)
   list(APPEND postrider_folders
@@ -78,6 +79,7 @@ if(POSTRIDER_BUILD_PROGRAM)
        src/config
        src/observe
        src/admin
+       src/receive
        src/maintenance
        src/replay
        src/cli)

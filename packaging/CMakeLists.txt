@@ -48,7 +48,7 @@ if(TARGET postrider_runner_http)
 endif()
 postrider_component(runners
   DESCRIPTION "Jobs in threads, child processes, commands of any language, and as HTTP requests"
-  LIBRARIES runner_exec runner_process runner_thread runner_common ${http_jobs})
+  LIBRARIES runner_exec runner_stdio runner_process runner_thread runner_common ${http_jobs})
 
 postrider_component(memory
   DESCRIPTION "Postrider's store and destination in memory, for tests of applications"

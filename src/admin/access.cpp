@@ -50,7 +50,7 @@ std::variant<Principal, Response> AccessControl::authorize(const Request& reques
                                                            Timestamp now) {
   if (is_cross_origin(request)) return problem(403, "Requests from other origins are refused.");
   const auto principal = authenticate(request, now);
-  if (principal && principal->role >= needed) return *principal;
+  if (principal && allows(principal->role, needed)) return *principal;
   if (principal) {
     return problem(403,
                    fmt::format("This needs a token with the role {}. `postrider token` makes one.",

@@ -28,13 +28,12 @@ using asio::ip::tcp;
 using boost::system::error_code;
 
 constexpr std::uint32_t most_header_bytes = 16 * 1024;
-constexpr std::size_t most_body_bytes = 64U << 10U;  // about 1,500 ids
+constexpr std::size_t read_buffer_bytes = 80U << 10U;
 // Far below the usual limit of 1024 descriptors, which the relay shares.
 constexpr std::size_t most_connections = 128;
 constexpr std::size_t most_deferred = 32;                // per pool
 constexpr std::size_t most_streams = most_deferred / 2;  // so that they cannot fill a pool
 constexpr std::chrono::seconds stream_interval{1};
-constexpr std::size_t command_threads = 4;
 constexpr std::chrono::seconds transfer_timeout{10};  // of a whole request, or a whole response
 constexpr std::chrono::milliseconds accept_pause{100};
 
@@ -87,9 +86,10 @@ std::string server_sent_event(std::string_view body) {
   return event + "\n";
 }
 
-Response refusal_of(error_code error) {
+Response refusal_of(error_code error, std::size_t max_body_bytes) {
   if (error == http::error::header_limit) return problem(431, "The headers exceed 16 KiB.");
-  if (error == http::error::body_limit) return problem(413, "The body exceeds 64 KiB.");
+  if (error == http::error::body_limit)
+    return problem(413, fmt::format("The body exceeds {} KiB.", max_body_bytes >> 10U));
   return problem(400, "The request is not valid HTTP/1.1.");
 }
 
@@ -111,12 +111,17 @@ struct WorkPool {
 
 /// What the connections of a server share. The pools end before the loop that they post to.
 struct Shared {
+  explicit Shared(const ServerOptions& options)
+      : max_body_bytes(options.max_body_bytes),
+        commands{asio::thread_pool(options.command_threads)} {}
+
+  const std::size_t max_body_bytes;
   Handler handler;
   std::size_t streams = 0;
   std::optional<asio::ssl::context> tls;
   asio::io_context loop;
   WorkPool monitoring{asio::thread_pool(1)};
-  WorkPool commands{asio::thread_pool(command_threads)};
+  WorkPool commands;
 };
 
 /// handshake → read → handle → write → drain; a stream goes from write back to handle. Kept alive
@@ -126,7 +131,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Connection(tcp::socket socket, Shared& shared)
       : shared_(shared), socket_(std::move(socket)), timer_(shared.loop) {
     parser_.header_limit(most_header_bytes);
-    parser_.body_limit(most_body_bytes);
+    parser_.body_limit(shared.max_body_bytes);
   }
 
   ~Connection() {
@@ -160,7 +165,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   void read() {
     auto done = [self = shared_from_this()](error_code error, std::size_t) {
-      if (error) return self->write(refusal_of(error));
+      if (error) return self->write(refusal_of(error, self->shared_.max_body_bytes));
       self->handle();
     };
     if (tls_) return http::async_read(*tls_, input_, parser_, std::move(done));
@@ -262,7 +267,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   tcp::socket socket_;
   std::optional<asio::ssl::stream<tcp::socket&>> tls_;
   asio::steady_timer timer_;
-  boost::beast::flat_buffer input_{most_header_bytes + most_body_bytes};
+  boost::beast::flat_buffer input_{read_buffer_bytes};
   http::request_parser<http::string_body> parser_;
   std::string output_;
   std::array<char, 4096> discarded_{};
@@ -275,7 +280,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
 class BeastServer final : public HttpServer {
  public:
-  explicit BeastServer(Handler handler) { shared_.handler = std::move(handler); }
+  BeastServer(const ServerOptions& options, Handler handler) : shared_(options) {
+    shared_.handler = std::move(handler);
+  }
 
   ~BeastServer() override {
     shared_.loop.stop();
@@ -360,7 +367,7 @@ class BeastServer final : public HttpServer {
 }  // namespace
 
 Result<std::unique_ptr<HttpServer>> serve(const ServerOptions& options, Handler handler) {
-  auto server = std::make_unique<BeastServer>(std::move(handler));
+  auto server = std::make_unique<BeastServer>(options, std::move(handler));
   if (!options.certificate_file.empty()) {
     if (auto usable = server->use_tls(options); !usable) return usable.error();
   }

@@ -3,6 +3,7 @@
 /// A small HTTP/1.1 server for hostile clients: one event loop, one request per connection, and a
 /// bound on headers, body, time, connections and waiting work.
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -37,6 +38,8 @@ struct ServerOptions {
   ListenAddress address;
   std::string certificate_file = {};  ///< empty: no TLS
   std::string key_file = {};
+  std::size_t max_body_bytes = 64U << 10U;  ///< enough for about 1,500 ids
+  std::size_t command_threads = 4;
 };
 
 /// Serves until it is destroyed. That drops all connections, and waits for deferred work that

@@ -16,7 +16,7 @@
 namespace postrider::admin {
 namespace {
 
-constexpr std::array<std::string_view, 3> role_names{"viewer", "operator", "admin"};
+constexpr std::array<std::string_view, 4> role_names{"viewer", "participant", "operator", "admin"};
 constexpr std::size_t most_name_bytes = 64;
 constexpr std::size_t hash_digits = 64;
 

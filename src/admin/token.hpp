@@ -13,8 +13,13 @@
 
 namespace postrider::admin {
 
-/// Each includes the ones before it. In text they are viewer, operator and admin.
-enum class Role : std::uint8_t { view, operate, administer };
+/// In text they are viewer, participant, operator and admin. A participant may only reply to sagas.
+enum class Role : std::uint8_t { view, participate, operate, administer };
+
+/// Each role includes the ones before it, except that a participant cannot view anything.
+[[nodiscard]] constexpr bool allows(Role held, Role needed) noexcept {
+  return held == Role::participate ? needed == held : held >= needed;
+}
 
 [[nodiscard]] std::string_view to_string(Role role) noexcept;
 [[nodiscard]] std::optional<Role> parse_role(std::string_view text) noexcept;

@@ -36,6 +36,7 @@ postrider_library(cli
     finding_view.hpp finding_view.cpp
     given.hpp given.cpp
     given_event.hpp given_event.cpp
+    handler_choice.hpp handler_choice.cpp
     hardening.hpp hardening.cpp
     inbox.cpp
     inbox_commands.cpp
@@ -50,6 +51,7 @@ postrider_library(cli
     options.hpp
     purge.cpp purger.hpp
     queue.cpp
+    receive.cpp
     relay.cpp
     relay_backlog.hpp relay_backlog.cpp
     relay_summary.hpp relay_summary.cpp
@@ -88,7 +90,7 @@ postrider_library(cli
   DEPENDS admin config observe registry
   PRIVATE_DEPENDS
     checker simulation verify
-    base values engine maintenance replay saga
+    base values engine receive maintenance replay saga
     postrider_dep_cli11 postrider_dep_fmt postrider_dep_json Threads::Threads)
 target_compile_definitions(postrider_cli PRIVATE "POSTRIDER_VERSION=\"${PROJECT_VERSION}\"")
 

@@ -28,8 +28,8 @@ void add_token(CLI::App& app, TokenOptions& chosen) {
       ->type_name("NAME")
       ->required();
   token->add_option("--role", chosen.role, "What it allows [viewer]")
-      ->type_name("viewer|operator|admin")
-      ->check(one_of({"viewer", "operator", "admin"}));
+      ->type_name("viewer|operator|admin|participant")
+      ->check(one_of({"viewer", "operator", "admin", "participant"}));
   token->add_option("--expires-in", chosen.expires_in, "How long it is valid [for ever]")
       ->type_name("DURATION");
   add_format(*token, chosen.json);

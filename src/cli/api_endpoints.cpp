@@ -127,7 +127,7 @@ const std::vector<Endpoint>& api_endpoints() {
       {"POST", "/api/v1/sagas/{id}/abandon", administer, "saga abandon", run_saga, saga_change},
       {"POST", "/api/v1/sagas/{id}/migrate", administer, "saga migrate", run_saga,
        {"to", "dry_run", "reason"}},
-      {"POST", "/api/v1/sagas/{id}/replies", operate, "saga reply", run_saga,
+      {"POST", "/api/v1/sagas/{id}/replies", participate, "saga reply", run_saga,
        {"command_id", "answer", "code", "payload"}},
 
       {"GET", "/api/v1/doctor", administer, "doctor", run_doctor, {"as"}},

@@ -53,9 +53,17 @@ std::string contradiction(const Options& options) {
   if (options.command == "emit" && !options.emit.jsonl && options.emit.type.empty()) {
     return "emit needs --type or --jsonl";
   }
-  if (options.command == "worker" && options.worker.exec.empty() == options.worker.http.empty()) {
-    return "worker needs --exec CMD or --http URL, and not both: how else would it run jobs";
+  const auto& handler = options.worker;
+  const int handlers = int{!handler.exec.empty()} + int{!handler.http.empty()} +
+                       int{!handler.stdio.empty()} + int{!options.receive.sagas.empty()};
+  if (options.command == "worker" && handlers != 1) {
+    return "worker needs --exec CMD or --http URL or --stdio CMD, and only one of them";
   }
+  if (options.command == "receive" && handlers != 1) {
+    return "receive needs --exec CMD, --http URL, --stdio CMD or --sagas FILE, and only one of "
+           "them";
+  }
+  if (handler.exec_retry_all && handler.exec.empty()) return "--exec-retry-all requires --exec";
   const auto& purge = options.purge;
   if (options.command == "purge" && purge.older_than && !purge.events && !purge.keys &&
       !purge.receipts && !purge.workers) {
@@ -65,13 +73,14 @@ std::string contradiction(const Options& options) {
   return {};
 }
 
-// Everything behind --exec is the command of the worker, whatever it looks like. Alone it stays
-// where it is, and is found to lack its command.
+// Everything after --exec or --stdio is the handler's command, whatever it looks like. The parser
+// keeps such a flag if it lacks its command, and `--stdio -`.
 std::size_t end_of_own_words(const std::vector<std::string>& words) {
-  if (words.size() < 2 || words[1] != "worker") return words.size();
-  const auto exec = std::find(words.begin(), words.end(), "--exec");
-  if (exec == words.end() || exec + 1 == words.end()) return words.size();
-  return static_cast<std::size_t>(exec - words.begin());
+  if (words.size() < 2 || (words[1] != "worker" && words[1] != "receive")) return words.size();
+  for (std::size_t at = 2; at + 1 < words.size(); ++at) {
+    if (words[at] == "--exec" || (words[at] == "--stdio" && words[at + 1] != "-")) return at;
+  }
+  return words.size();
 }
 
 // CLI11 would read 010 as the octal number 8, and call 1,000 out of range.
@@ -143,7 +152,8 @@ std::variant<Options, HelpText, UsageError> parse_command_line(int count,
   }
   options.command = innermost(*app).second;
   if (own < words.size()) {
-    options.worker.exec.assign(words.begin() + static_cast<std::ptrdiff_t>(own) + 1, words.end());
+    auto& handler = words[own] == "--exec" ? options.worker.exec : options.worker.stdio;
+    handler.assign(words.begin() + static_cast<std::ptrdiff_t>(own) + 1, words.end());
   }
   if (const auto fault = contradiction(options); !fault.empty()) {
     return usage_error(fault, options.command);

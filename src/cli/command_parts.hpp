@@ -22,6 +22,8 @@ CLI::App* command(CLI::App& parent, const std::string& name, const std::string& 
 void add_database(CLI::App& app, DatabaseOptions& options);
 void add_format(CLI::App& app, bool& json);
 void add_operator(CLI::App& app, std::string& reason, std::string& name);
+/// `--exec`, `--http`, `--stdio` with their options, and those of the log.
+void add_handler_options(CLI::App& app, WorkerCommandOptions& chosen);
 
 /// `serve`, `token`, `audit` and `top`.
 void add_admin_commands(CLI::App& app, Options& options);
@@ -29,7 +31,7 @@ void add_admin_commands(CLI::App& app, Options& options);
 void add_replay_commands(CLI::App& app, Options& options);
 /// `source`.
 void add_source_commands(CLI::App& app, Options& options);
-/// `inbox`.
+/// `receive` and `inbox`.
 void add_inbox_commands(CLI::App& app, Options& options);
 /// `job`, `queue`, `worker` and `attempt`.
 void add_job_commands(CLI::App& app, Options& options);

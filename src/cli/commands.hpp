@@ -33,6 +33,7 @@ ExitCode run_target_revive(const Options& options, Console& console);
 ExitCode run_route_list(const Options& options, Console& console);
 ExitCode run_route_pause(const Options& options, Console& console);
 ExitCode run_route_resume(const Options& options, Console& console);
+ExitCode run_receive(const Options& options, Console& console);
 ExitCode run_inbox_status(const Options& options, Console& console);
 ExitCode run_inbox_list(const Options& options, Console& console);
 ExitCode run_inbox_show(const Options& options, Console& console);

@@ -20,9 +20,45 @@ void add_filter(CLI::App& list, InboxOptions& chosen) {
       ->check(between(1, InboxFilter::most_limit));
 }
 
+void add_receive(CLI::App& app, Options& options) {
+  auto* receive = command(
+      app, "receive", "Pass messages from a broker or webhooks to a handler, without duplicates",
+      "  postrider receive --from amqp://rabbit --from-queue orders --consumer billing \\\n"
+      "    --stdio node billing.js\n"
+      "  postrider receive --from kafka://kafka:9092 --from-queue orders --consumer search \\\n"
+      "    --http http://127.0.0.1:8080/events\n"
+      "  postrider receive --listen 127.0.0.1:8090 --consumer crm --exec ./handle\n"
+      "  postrider receive --from nats://nats --from-queue replies --consumer orders \\\n"
+      "    --sagas sagas.toml\n\n"
+      "A message is acknowledged once it is handled or stored for a retry. Messages of one\n"
+      "aggregate are handled in order. `postrider inbox` shows retries and dead letters.\n"
+      "--exec and --stdio take the rest of the command line. Secrets belong in [receive], or in\n"
+      "POSTRIDER_RECEIVE_FROM and POSTRIDER_RECEIVE_WEBHOOK_SECRETS.");
+  auto& chosen = options.receive;
+  const auto add = [&](const char* name, std::string& value, const char* type,
+                       const char* purpose) {
+    receive->add_option(name, value, purpose)->type_name(type);
+  };
+  add("--from", chosen.from, "URL", "The broker");
+  add("--from-queue", chosen.from_queue, "NAME", "Its queue, topic or stream");
+  add("--group", chosen.group, "NAME", "The Kafka or Redis group, or NATS consumer [--consumer]");
+  add("--listen", chosen.listen, "ADDRESS:PORT", "Receive signed webhooks instead");
+  add("--consumer", chosen.consumer, "NAME", "The name under which receipts are stored");
+  add("--source", chosen.source, "NAME", "The sender, within which ids are unique [default]");
+  receive->add_option("--concurrency", chosen.concurrency, "Messages at once, 1 to 64 [8]")
+      ->type_name("N")
+      ->check(between(1, 64));
+  add("--timeout", chosen.timeout, "DURATION", "Timeout of one attempt [10m]");
+  add("--retry-delays", chosen.retry_delays, "LIST", "Delays before retries [1s,5s,30s,2m,10m]");
+  add("--sagas", chosen.sagas, "FILE", "Feed the messages to the sagas that this file declares");
+  add_handler_options(*receive, options.worker);
+  add_database(*receive, options.database);
+}
+
 }  // namespace
 
 void add_inbox_commands(CLI::App& app, Options& options) {
+  add_receive(app, options);
   auto* inbox = command(app, "inbox", "See, retry and discard what receivers have stored",
                         "  postrider inbox status\n"
                         "  postrider inbox list --status failed\n"

@@ -182,7 +182,8 @@ void add_queue(App& app, Options& options) {
 
 void add_worker(App& app, Options& options) {
   auto* worker = command(
-      app, "worker", "Run jobs by a command or an HTTP endpoint, until SIGTERM or SIGINT",
+      app, "worker", "Run jobs in a handler of any language, until SIGTERM or SIGINT",
+      "  postrider worker --queue mail --stdio node handlers.js\n"
       "  postrider worker --queue shipping --exec python3 ship_order.py\n"
       "  postrider worker --queue mail:3 --queue reports --concurrency 20 --exec ./handle\n"
       "  postrider worker --queue mail --http http://127.0.0.1:8080/jobs\n"
@@ -190,6 +191,8 @@ void add_worker(App& app, Options& options) {
       "  postrider worker list\n\n"
       "--exec stands last: all behind it is the command, which gets the event as one line of\n"
       "JSON on standard input. Its exit code 0 is done, 75 retry, any other one fail.\n"
+      "--stdio stands last, too. Its command keeps running and handles many jobs at once, by\n"
+      "default as many as it asks for, or 100.\n"
       "--from is for routes with `job` and `to`: their relay hands tasks to RabbitMQ, and\n"
       "--from-queue, which must exist, is where they arrive. --queue is for all other jobs.\n"
       "A password belongs into the configuration: worker.from, or POSTRIDER_WORKER_FROM.\n"
@@ -209,41 +212,7 @@ void add_worker(App& app, Options& options) {
       ->type_name("N")
       ->check(between(1, 1000));
   worker->add_option("--name", chosen.name, "A label for people [worker]")->type_name("TEXT");
-  auto* http =
-      worker->add_option("--http", chosen.http, "The endpoint that runs jobs")->type_name("URL");
-  worker
-      ->add_option("--http-header", chosen.http_headers,
-                   "A request header; may be repeated, and may use ${VARIABLE}")
-      ->type_name("'NAME: VALUE'")
-      ->allow_extra_args(false)
-      ->needs(http);
-  worker
-      ->add_option("--http-ca-file", chosen.http_ca_file,
-                   "CA certificates for https [the system's]")
-      ->type_name("FILE")
-      ->needs(http);
-  worker
-      ->add_option("--http-timeout", chosen.http_timeout,
-                   "Timeout for the response [the job's timeout]")
-      ->type_name("DURATION")
-      ->needs(http);
-  worker
-      ->add_option("--http-connect-timeout", chosen.http_connect_timeout,
-                   "Timeout for connecting [10s]")
-      ->type_name("DURATION")
-      ->needs(http);
-  worker->add_option("--exec", chosen.exec, "The command that runs jobs")
-      ->type_name("CMD...")
-      ->excludes(http);
-  worker
-      ->add_option("--exec-output", chosen.exec_output,
-                   "Its output: discarded, the tail shown when it fails, or all shown [discard]")
-      ->type_name("discard|tail|inherit")
-      ->check(one_of({"discard", "tail", "inherit"}));
-  worker->add_option("--log-level", chosen.log_level, "Least severity that is logged [info]")
-      ->type_name("debug|info|warning|error");
-  worker->add_option("--log-format", chosen.log_format, "How log lines look [auto]")
-      ->type_name("auto|json|text");
+  add_handler_options(*worker, chosen);
   add_database(*worker, options.database);
 
   auto* list = command(*worker, "list", "List workers and what they run",
@@ -306,6 +275,44 @@ void add_attempt(App& app, Options& options) {
 }
 
 }  // namespace
+
+void add_handler_options(App& app, WorkerCommandOptions& chosen) {
+  auto* http = app.add_option("--http", chosen.http, "An endpoint that gets one POST per attempt")
+                   ->type_name("URL");
+  app.add_option("--http-header", chosen.http_headers,
+                 "A request header; may be repeated, and may use ${VARIABLE}")
+      ->type_name("'NAME: VALUE'")
+      ->allow_extra_args(false)
+      ->needs(http);
+  app.add_option("--http-ca-file", chosen.http_ca_file, "CA certificates for https [the system's]")
+      ->type_name("FILE")
+      ->needs(http);
+  app.add_option("--http-timeout", chosen.http_timeout,
+                 "Timeout for the response [the attempt's timeout]")
+      ->type_name("DURATION")
+      ->needs(http);
+  app.add_option("--http-connect-timeout", chosen.http_connect_timeout,
+                 "Timeout for connecting [10s]")
+      ->type_name("DURATION")
+      ->needs(http);
+  app.add_option("--exec", chosen.exec, "A command that is started for each attempt")
+      ->type_name("CMD...")
+      ->excludes(http);
+  app.add_option("--exec-output", chosen.exec_output,
+                 "Its output: discarded, the tail shown when it fails, or all shown [discard]")
+      ->type_name("discard|tail|inherit")
+      ->check(one_of({"discard", "tail", "inherit"}));
+  app.add_flag("--exec-retry-all", chosen.exec_retry_all,
+               "Retry after every exit code other than 0, not only after 75");
+  app.add_option("--stdio", chosen.stdio,
+                 "A long-lived handler process, or - for the parent process")
+      ->type_name("CMD...")
+      ->excludes(http);
+  app.add_option("--log-level", chosen.log_level, "Least severity that is logged [info]")
+      ->type_name("debug|info|warning|error");
+  app.add_option("--log-format", chosen.log_format, "How log lines look [auto]")
+      ->type_name("auto|json|text");
+}
 
 void add_job_commands(App& app, Options& options) {
   add_job(app, options);

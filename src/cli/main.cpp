@@ -50,6 +50,7 @@ constexpr std::array commands{
     Command{"replay show", run_replay_show},
     Command{"replay cancel", run_replay_cancel},
     Command{"replay resume", run_replay_resume},
+    Command{"receive", run_receive},
     Command{"inbox status", run_inbox_status},
     Command{"inbox list", run_inbox_list},
     Command{"inbox show", run_inbox_show},

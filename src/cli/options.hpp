@@ -239,6 +239,8 @@ struct WorkerCommandOptions {
   std::string name;
   std::vector<std::string> exec;  ///< the command and its arguments
   std::string exec_output;
+  bool exec_retry_all = false;
+  std::vector<std::string> stdio;  ///< the command and its arguments, or "-" for the parent
   std::string http;
   std::vector<std::string> http_headers;  ///< "Name: value"; may hold secrets
   std::string http_ca_file;
@@ -248,6 +250,20 @@ struct WorkerCommandOptions {
   std::string log_level;
   bool ended = false;
   bool json = false;
+};
+
+/// The flags of `receive` for its handler and its log are in `WorkerCommandOptions`.
+struct ReceiveCommandOptions {
+  std::string from;
+  std::string from_queue;
+  std::string group;
+  std::string listen;
+  std::string consumer;
+  std::string source;
+  std::string timeout;
+  std::string retry_delays;
+  std::string sagas;  ///< a file of declared sagas
+  std::optional<std::int64_t> concurrency;
 };
 
 /// What a handler in any language says of its attempt.
@@ -347,6 +363,7 @@ struct Options {
   ScheduleOptions schedule;
   SagaOptions saga;
   WorkerCommandOptions worker;
+  ReceiveCommandOptions receive;
   AttemptOptions attempt;
   InboxOptions inbox;
   EraseOptions erase;

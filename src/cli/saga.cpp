@@ -191,20 +191,26 @@ ExitCode run_saga(const Options& options, Console& console) {
   return report(committed(*store, session.deadline(), command));
 }
 
-Result<registry::Destination> find_route_destination(const std::string& url,
-                                                     const registry::DestinationOptions& options,
-                                                     const registry::Backend& backend) {
-  const auto file = config::sagas_file(url);
-  if (!file) return registry::find_destination(url, options);
-  auto definitions = config::load_sagas(*file);
+Result<std::shared_ptr<const Sagas>> load_orchestrator(const std::string& file) {
+  auto definitions = config::load_sagas(file);
   if (!definitions) return definitions.error();
   const auto sagas = std::make_shared<Sagas>();
   for (auto& definition : *definitions) {
     if (const auto added = sagas->add(std::move(definition)); !added) return added.error();
   }
+  return std::shared_ptr<const Sagas>(sagas);
+}
+
+Result<registry::Destination> find_route_destination(const std::string& url,
+                                                     const registry::DestinationOptions& options,
+                                                     const registry::Backend& backend) {
+  const auto file = config::sagas_file(url);
+  if (!file) return registry::find_destination(url, options);
+  const auto loaded = load_orchestrator(*file);
+  if (!loaded) return loaded.error();
   registry::Destination destination;
   destination.shown_url = url;
-  destination.publisher = [sagas, connect = backend.saga_store] {
+  destination.publisher = [sagas = *loaded, connect = backend.saga_store] {
     const std::shared_ptr<SagaStore> store = connect();
     return make_local_publisher([sagas, store](const Event& event, Deadline deadline) {
       return store->transact(deadline, [&](const SagaTransaction& transaction) -> Result<void> {

@@ -2,7 +2,10 @@
 /// \file
 /// `postrider saga` and `flow`, and the destination that runs declared sagas inside a relay.
 
+#include <memory>
 #include <string>
+
+#include <postrider/saga.hpp>
 
 #include "cli/console.hpp"
 #include "cli/options.hpp"
@@ -12,6 +15,9 @@ namespace postrider::cli {
 
 ExitCode run_saga(const Options& options, Console& console);
 ExitCode run_flow(const Options& options, Console& console);
+
+/// The orchestrator of the sagas that `file` declares.
+[[nodiscard]] Result<std::shared_ptr<const Sagas>> load_orchestrator(const std::string& file);
 
 /// `registry::find_destination`, and also `sagas:FILE`, which runs the sagas of that file on
 /// `backend`, one transaction per event. The backend is used only once a publisher is made.

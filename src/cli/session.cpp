@@ -74,7 +74,8 @@ std::optional<ExitCode> Session::load(Needs needs, Console& console,
   path_ = config_path(options_->config);
   loaded_ =
       config::load({path_, environment, std::move(overrides), needs == Needs::store_and_routes,
-                    needs == Needs::store_and_worker, variable_names()});
+                    needs == Needs::store_and_worker || needs == Needs::store_and_receiver,
+                    variable_names(), needs == Needs::store_and_receiver});
   if (needs == Needs::store) print_warnings(console);
   for (const auto& problem : loaded_.problems)
     console.complain(problem.origin, problem.message);

@@ -15,7 +15,7 @@ namespace postrider::cli {
 ///
 /// With `store`, loading prints the configuration's warnings. The other commands report them in
 /// their log or among their findings.
-enum class Needs { store, store_in_daemon, store_and_routes, store_and_worker };
+enum class Needs { store, store_in_daemon, store_and_routes, store_and_worker, store_and_receiver };
 
 /// Settings and database of one command.
 class Session {

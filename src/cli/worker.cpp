@@ -1,6 +1,4 @@
-#include <algorithm>
 #include <csignal>
-#include <filesystem>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,6 +7,7 @@
 
 #include "cli/attempt_socket.hpp"
 #include "cli/commands.hpp"
+#include "cli/handler_choice.hpp"
 #include "cli/hardening.hpp"
 #include "cli/monitor.hpp"
 #include "cli/session.hpp"
@@ -23,7 +22,7 @@ namespace postrider::cli {
 namespace {
 
 std::vector<config::Override> worker_overrides(const WorkerCommandOptions& options) {
-  std::vector<config::Override> overrides;
+  auto overrides = handler_overrides(options);
   const auto add = [&](const char* key, const std::string& value, const char* option) {
     if (!value.empty()) overrides.push_back({key, value, option});
   };
@@ -31,60 +30,10 @@ std::vector<config::Override> worker_overrides(const WorkerCommandOptions& optio
   add("worker.from", options.from, "--from");
   add("worker.from_queue", options.from_queue, "--from-queue");
   add("worker.name", options.name, "--name");
-  add("worker.http_ca_file", options.http_ca_file, "--http-ca-file");
-  add("worker.http_timeout", options.http_timeout, "--http-timeout");
-  add("worker.http_connect_timeout", options.http_connect_timeout, "--http-connect-timeout");
-  add("log.level", options.log_level, "--log-level");
-  add("log.format", options.log_format, "--log-format");
   if (options.concurrency) {
     add("worker.concurrency", std::to_string(*options.concurrency), "--concurrency");
   }
   return overrides;
-}
-
-/// `postrider attempt` in a handler asks its worker. Where it cannot, it opens the database by the
-/// same configuration file and by the variables that `security.pass_env` names.
-std::map<std::string, std::string> handler_environment(const Session& session,
-                                                       const AttemptServer& attempts) {
-  std::map<std::string, std::string> variables;
-  for (const auto& name : session.settings().security.pass_env) {
-    if (auto value = environment(name)) variables[name] = *std::move(value);
-  }
-  if (session.path()) {
-    variables["POSTRIDER_CONFIG"] = std::filesystem::absolute(*session.path()).string();
-  }
-  if (!attempts.address().empty()) variables[attempt_socket_variable] = attempts.address();
-  return variables;
-}
-
-/// Adds a line "Name: value". No error repeats the line, because it may hold a secret.
-Result<void> add_http_header(std::string_view line, std::map<std::string, std::string>& headers) {
-  const auto colon = line.find(':');
-  if (colon == std::string_view::npos) {
-    return Error{ErrorCode::config_invalid, Disposition::stop,
-                 "a header of --http-header or worker.http_headers has no colon. Write it as "
-                 "\"Name: value\".",
-                 "cli", ""};
-  }
-  const auto begin = std::min(line.find_first_not_of(" \t", colon + 1), line.size());
-  headers[std::string(line.substr(0, colon))] = line.substr(begin);
-  return {};
-}
-
-/// Flags add to the configured headers. They bypass the loader, which would split them at commas.
-Result<std::map<std::string, std::string>> http_headers(const WorkerCommandOptions& command,
-                                                        const config::Settings& settings) {
-  auto lines = settings.worker_http.headers;
-  for (const auto& given : command.http_headers) {
-    auto line = config::expand(given, environment);
-    if (!line) return line.error();
-    lines.push_back(std::move(line->text));
-  }
-  std::map<std::string, std::string> headers;
-  for (const auto& line : lines) {
-    if (auto added = add_http_header(line, headers); !added) return added.error();
-  }
-  return headers;
 }
 
 std::vector<std::string> queue_names(const WorkerOptions& options) {
@@ -129,8 +78,15 @@ class WorkerRun {
         !usable) {
       return console_.fail("worker", usable.error());
     }
-    const auto choice = runner_choice();
+    auto choice = choose_handler(command_, session_, attempts_, log_, signals_);
     if (!choice) return console_.fail("worker", choice.error());
+    choice->slots = options.concurrency;
+    if (config::find_value(session_.loaded(), *config::find_key("worker", "concurrency"), -1) !=
+        nullptr) {
+      choice->stdio_options.slots = options.concurrency;
+    } else if (choice->stdio) {
+      options.concurrency = StdioOptions::max_slots;  // The handler's hello decides.
+    }
     const auto runner = registry::find_runner(*choice);
     if (!runner) return console_.fail("worker", runner.error());
     runner_ = registry::runner_name(*choice);
@@ -138,36 +94,20 @@ class WorkerRun {
   }
 
  private:
-  [[nodiscard]] Result<registry::RunnerChoice> runner_choice() const {
-    registry::RunnerChoice choice;
-    choice.exec = command_.exec;
-    choice.exec_environment = handler_environment(session_, attempts_);
-    choice.exec_withheld = secret_variables(session_.loaded());
-    for (const auto output : {ExecOutput::discard, ExecOutput::tail, ExecOutput::inherit}) {
-      if (to_string(output) == command_.exec_output) choice.exec_output = output;
-    }
-    choice.http = command_.http;
-    auto headers = http_headers(command_, session_.settings());
-    if (!headers) return headers.error();
-    const auto& http = session_.settings().worker_http;
-    choice.http_options.headers = std::move(headers).value();
-    choice.http_options.ca_file = http.ca_file;
-    choice.http_options.connect_timeout = http.connect_timeout;
-    choice.http_options.answer_timeout = http.timeout;
-    choice.slots = session_.settings().worker.concurrency;
-    return choice;
-  }
-
   ExitCode work(const JobRunnerFactory& runner, const WorkerOptions& options) {
     AttemptDesk* desk = nullptr;
+    Result<std::size_t> slots = options.concurrency;
     const JobRunnerFactory noting_desk = [&](AttemptDesk& given) {
       desk = &given;
-      return runner(given);
+      auto made = runner(given);
+      slots = made ? Result<std::size_t>((*made)->traits().slots) : made.error();
+      return made;
     };
     Worker worker(
         observe::metered(session_.backend().job_store, monitor_.metrics(), monitor_.health()),
         observe::metered(noting_desk, monitor_.metrics()), options, system_clock(), *random_,
         observer_, source_.source);
+    if (!slots) return console_.fail("worker", slots.error());
     monitor_.health().expect_calls(options.heartbeat + options.store_timeout);
     const auto& settings = session_.settings();
     if (const auto started = monitor_.start(settings.metrics.worker_listen, settings); !started) {
@@ -182,7 +122,7 @@ class WorkerRun {
       log_.write(Severity::info, "reload_ignored",
                  {{"detail", "a worker does not reload; restart it to apply a new configuration"}});
     });
-    say_started(options);
+    say_started(options, *slots);
     log_exposure(session_, log_);
     if (!command_.exec.empty()) attempts_.start(*desk);
     const auto report = worker.run();
@@ -194,11 +134,11 @@ class WorkerRun {
     return report->clean() ? ExitCode::ok : ExitCode::temporary;
   }
 
-  void say_started(const WorkerOptions& options) {
+  void say_started(const WorkerOptions& options, std::size_t slots) {
     observe::Fields fields = {{"name", options.name},
                               {"store", session_.backend().shown_url},
                               {"queues", fmt::format("{}", fmt::join(queue_names(options), ","))},
-                              {"concurrency", static_cast<std::int64_t>(options.concurrency)},
+                              {"concurrency", static_cast<std::int64_t>(slots)},
                               {"runner", runner_}};
     if (!source_.shown_url.empty()) fields.emplace_back("from", source_.shown_url);
     fields.emplace_back("metrics", monitor_.url());

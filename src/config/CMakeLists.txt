@@ -15,6 +15,7 @@ postrider_library(config
     scaling_keys.cpp
     schedule_check.hpp schedule_check.cpp
     security_keys.cpp
+    receive_keys.cpp
     settings.hpp
     store_url.hpp store_url.cpp
     stream_keys.cpp

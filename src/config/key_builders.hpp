@@ -152,6 +152,7 @@ std::vector<Key> add_format_keys(std::vector<Key> keys, Member member) {
 [[nodiscard]] std::vector<Key> kafka_keys();
 [[nodiscard]] std::vector<Key> mail_keys();
 [[nodiscard]] std::vector<Key> nats_keys();
+[[nodiscard]] std::vector<Key> receive_keys();
 [[nodiscard]] std::vector<Key> redis_keys();
 [[nodiscard]] std::vector<Key> scaling_keys();
 [[nodiscard]] std::vector<Key> security_keys();

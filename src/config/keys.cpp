@@ -454,10 +454,11 @@ std::string variable_for(const std::string& dotted_name) {
 
 std::vector<Key> make_keys() {
   std::vector<Key> keys;
-  for (auto&& part : {top_keys(), relay_keys(), scaling_keys(), worker_keys(), retention_keys(),
-                      log_keys(), daemon_keys(), telemetry_keys(), security_keys(), schedule_keys(),
-                      route_keys(), job_keys(), amqp_keys(), nats_keys(), redis_keys(),
-                      kafka_keys(), http_keys(), telegram_keys(), mail_keys()}) {
+  for (auto&& part :
+       {top_keys(),       relay_keys(), scaling_keys(), worker_keys(),    receive_keys(),
+        retention_keys(), log_keys(),   daemon_keys(),  telemetry_keys(), security_keys(),
+        schedule_keys(),  route_keys(), job_keys(),     amqp_keys(),      nats_keys(),
+        redis_keys(),     kafka_keys(), http_keys(),    telegram_keys(),  mail_keys()}) {
     keys.insert(keys.end(), part.begin(), part.end());
   }
   return keys;

@@ -219,6 +219,7 @@ class Loader {
       reader = WrittenFor::application;
     }
     auto& settings = loaded_.settings;
+    settings.receive.from = tidy_url(settings.receive.from);
     settings.worker_source.url = tidy_url(settings.worker_source.url);
     if (settings.store.empty()) return;
     const auto origin = origin_of("", "store");
@@ -334,6 +335,7 @@ class Loader {
     if (element >= 0) return request_->destinations;
     if (key.section == "alerts" || key.section == "tracing")
       return request_->destinations || request_->worker;
+    if (key.section == "receive") return request_->receiver;
     return key.section != "worker" || request_->worker;
   }
 

@@ -31,6 +31,7 @@ struct LoadRequest {
   bool worker = false;  ///< the same for the broker of a worker
   /// The names of all environment variables, among which misspelt ones are looked for.
   std::vector<std::string> variable_names = {};
+  bool receiver = false;  ///< whether the secrets of [receive] are going to be used
 };
 
 /// Something that cannot be used.

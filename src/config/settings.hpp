@@ -19,6 +19,7 @@
 #include <postrider/publisher/nats.hpp>
 #include <postrider/publisher/redis.hpp>
 #include <postrider/publisher/telegram.hpp>
+#include <postrider/receiver_values.hpp>
 #include <postrider/relay_values.hpp>
 #include <postrider/route.hpp>
 #include <postrider/schedule.hpp>
@@ -104,6 +105,27 @@ struct WorkerHttpSettings {
   milliseconds timeout{0};  ///< zero: the job's own timeout
 };
 
+/// Options of `postrider receive`.
+struct ReceiveSettings {
+  std::string consumer;
+  std::string source = "default";
+  std::string from;  ///< URL; may hold a secret
+  std::string queue;
+  std::string group;               ///< empty: `consumer`
+  milliseconds takeover_after{0};  ///< zero: the consumer's default
+  std::string ca_file;
+  std::string certificate_file;
+  std::string key_file;
+  std::string nats_credentials_file;
+  KafkaCluster kafka;  ///< without the URL and the files
+  std::string listen;
+  std::vector<std::string> webhook_secrets;
+  std::optional<std::size_t> concurrency;
+  milliseconds timeout{600'000};
+  std::vector<milliseconds> retry_delays = ReceiverOptions().retry_delays;
+  bool halt_on_failure = true;
+};
+
 struct SecuritySettings {
   bool strict = false;
   bool core_dumps = false;
@@ -122,6 +144,7 @@ struct Settings {
   std::vector<std::string> worker_queues;  ///< "mail", or "mail:3" with a weight
   AmqpSourceOptions worker_source;         ///< its `url` may hold a secret; empty: there is none
   WorkerHttpSettings worker_http;
+  ReceiveSettings receive;
   bool worker_keep_excerpts = false;
   std::vector<RouteSettings> routes;
   std::vector<ScheduleSettings> schedules;

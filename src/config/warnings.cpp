@@ -129,7 +129,9 @@ std::vector<Finding> check_variable_names(const std::vector<std::string>& names,
                                           const Environment& environment) {
   std::vector<Finding> findings;
   // In a job's handler, the worker has chosen all of these variables.
-  if (environment("POSTRIDER_DELIVERY_ID") || environment("POSTRIDER_DISPATCH_ID")) return findings;
+  if (environment("POSTRIDER_DELIVERY_ID") || environment("POSTRIDER_DISPATCH_ID") ||
+      environment("POSTRIDER_STDIO"))
+    return findings;
   for (const auto& name : names) {
     if (!name.starts_with(variable_prefix) || name.starts_with("POSTRIDER_TEST_") ||
         std::ranges::count(known, name) > 0 || is_service_link(name, environment)) {

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <postrider/consumer/kafka.hpp>
 #include <postrider/consumer/nats.hpp>
 #include <postrider/consumer/redis.hpp>
 #include <postrider/consumer/tasks.hpp>
@@ -346,6 +347,80 @@ Result<Destination> mail_destination([[maybe_unused]] const std::string& url,
 #endif
 }
 
+template <class Connection>
+void set_connection(Connection& connection, const std::string& url,
+                    const ConsumerOptions& options) {
+  connection.url = url;
+  connection.ca_file = options.ca_file;
+  connection.certificate_file = options.certificate_file;
+  connection.key_file = options.key_file;
+}
+
+template <class Options>
+Result<ConsumerSource> validated_consumer(const std::string& url, const ConsumerOptions& given,
+                                          const Options& options,
+                                          std::unique_ptr<Consumer> (*make)(Options)) {
+  if (const auto faults = validate(options); !faults.empty()) {
+    return unusable(
+        fmt::format("{}: {}{}", redacted(url), fmt::join(faults, " "),
+                    given.queue.empty() ? " --from-queue names the queue, topic or stream." : ""));
+  }
+  return ConsumerSource{fmt::format("{} {}", redacted(url), given.queue),
+                        [options, make] { return make(options); }};
+}
+
+Result<ConsumerSource> amqp_consumer([[maybe_unused]] const std::string& url,
+                                     [[maybe_unused]] const ConsumerOptions& options) {
+#if POSTRIDER_REGISTRY_AMQP_SOURCE
+  AmqpSourceOptions amqp;
+  set_connection(amqp, url, options);
+  amqp.queue = options.queue;
+  return validated_consumer(url, options, amqp, make_amqp_consumer);
+#else
+  return ConsumerSource{};
+#endif
+}
+
+Result<ConsumerSource> kafka_consumer([[maybe_unused]] const std::string& url,
+                                      [[maybe_unused]] const ConsumerOptions& options) {
+#if POSTRIDER_REGISTRY_KAFKA
+  KafkaConsumerOptions kafka{options.kafka, options.queue, options.group};
+  set_connection(kafka.cluster, url, options);
+  if (options.takeover_after > milliseconds(0)) kafka.session_timeout = options.takeover_after;
+  return validated_consumer(url, options, kafka, make_kafka_consumer);
+#else
+  return ConsumerSource{};
+#endif
+}
+
+Result<ConsumerSource> nats_consumer([[maybe_unused]] const std::string& url,
+                                     [[maybe_unused]] const ConsumerOptions& options) {
+#if POSTRIDER_REGISTRY_NATS
+  NatsConsumerOptions nats;
+  set_connection(nats, url, options);
+  nats.credentials_file = options.nats_credentials_file;
+  nats.stream = options.queue;
+  nats.consumer = options.group;
+  return validated_consumer(url, options, nats, make_nats_consumer);
+#else
+  return ConsumerSource{};
+#endif
+}
+
+Result<ConsumerSource> redis_consumer([[maybe_unused]] const std::string& url,
+                                      [[maybe_unused]] const ConsumerOptions& options) {
+#if POSTRIDER_REGISTRY_REDIS
+  RedisConsumerOptions redis;
+  set_connection(redis, url, options);
+  redis.stream = options.queue;
+  redis.group = options.group;
+  if (options.takeover_after > milliseconds(0)) redis.claim_after = options.takeover_after;
+  return validated_consumer(url, options, redis, make_redis_consumer);
+#else
+  return ConsumerSource{};
+#endif
+}
+
 template <class Made, class Options>
 struct Scheme {
   std::string_view name;
@@ -421,6 +496,30 @@ constexpr std::array sources{
                                   POSTRIDER_REGISTRY_REDIS, redis_source},
 };
 
+using ConsumerScheme = Scheme<ConsumerSource, ConsumerOptions>;
+constexpr std::array consumers{
+    ConsumerScheme{"amqp", "amqp://…", "POSTRIDER_WITH_RABBITMQ", POSTRIDER_REGISTRY_AMQP_SOURCE,
+                   amqp_consumer},
+    ConsumerScheme{"amqps", "amqps://…", "POSTRIDER_WITH_RABBITMQ", POSTRIDER_REGISTRY_AMQP_SOURCE,
+                   amqp_consumer},
+    ConsumerScheme{"kafka", "kafka://…", "POSTRIDER_WITH_KAFKA", POSTRIDER_REGISTRY_KAFKA,
+                   kafka_consumer},
+    ConsumerScheme{"kafkas", "kafkas://…", "POSTRIDER_WITH_KAFKA", POSTRIDER_REGISTRY_KAFKA,
+                   kafka_consumer},
+    ConsumerScheme{"nats", "nats://…", "POSTRIDER_WITH_NATS", POSTRIDER_REGISTRY_NATS,
+                   nats_consumer},
+    ConsumerScheme{"nats+tls", "nats+tls://…", "POSTRIDER_WITH_NATS", POSTRIDER_REGISTRY_NATS,
+                   nats_consumer},
+    ConsumerScheme{"redis", "redis://…", "POSTRIDER_WITH_REDIS", POSTRIDER_REGISTRY_REDIS,
+                   redis_consumer},
+    ConsumerScheme{"rediss", "rediss://…", "POSTRIDER_WITH_REDIS", POSTRIDER_REGISTRY_REDIS,
+                   redis_consumer},
+    ConsumerScheme{"redis+sentinel", "redis+sentinel://…", "POSTRIDER_WITH_REDIS",
+                   POSTRIDER_REGISTRY_REDIS, redis_consumer},
+    ConsumerScheme{"rediss+sentinel", "", "POSTRIDER_WITH_REDIS", POSTRIDER_REGISTRY_REDIS,
+                   redis_consumer},
+};
+
 template <class Table>
 Error unknown_scheme(std::string_view kind, std::string_view scheme, const Table& table) {
   std::vector<std::string_view> forms;
@@ -461,6 +560,10 @@ Result<Backend> open_backend(const std::string& url, const SchemaNames& names) {
 
 Result<Destination> find_destination(const std::string& url, const DestinationOptions& options) {
   return make("destination", destinations, url, options);
+}
+
+Result<ConsumerSource> find_consumer(const std::string& url, const ConsumerOptions& options) {
+  return make("broker", consumers, url, options);
 }
 
 Result<Source> find_source(const std::string& url, const SourceOptions& options) {

@@ -121,6 +121,27 @@ struct Source {
 /// Errors: as for `open_backend`.
 [[nodiscard]] Result<Source> find_source(const std::string& url, const SourceOptions& options);
 
+/// What a receiver says about its broker beyond the URL. Each broker reads the fields that it has.
+struct ConsumerOptions {
+  std::string queue;               ///< the queue, topic or stream
+  std::string group;               ///< the consumer group, or the durable consumer of NATS
+  milliseconds takeover_after{0};  ///< how long a crashed member keeps messages; zero: the default
+  std::string ca_file;
+  std::string certificate_file;
+  std::string key_file;
+  std::string nats_credentials_file;
+  KafkaCluster kafka;  ///< the URL and the files are overwritten
+};
+
+struct ConsumerSource {
+  std::string shown_url;  ///< without secrets, with the queue: for messages
+  std::function<std::unique_ptr<Consumer>()> consumer;
+};
+
+/// The broker that `url` names, for a receiver. Errors: as for `open_backend`.
+[[nodiscard]] Result<ConsumerSource> find_consumer(const std::string& url,
+                                                   const ConsumerOptions& options);
+
 /// `url` with passwords replaced by ***: what stands between the user's name and the last @, and
 /// query parameters whose names speak of a secret, and a bot's token.
 [[nodiscard]] std::string redacted(std::string_view url);

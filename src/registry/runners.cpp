@@ -35,6 +35,7 @@ Result<JobRunnerFactory> exec_runner([[maybe_unused]] const RunnerChoice& choice
   options.environment = choice.exec_environment;
   options.withheld = choice.exec_withheld;
   options.output = choice.exec_output;
+  options.retry_all = choice.exec_retry_all;
   if (const auto faults = validate(options); !faults.empty()) return cannot_run(faults);
   if (auto found = check_program(options); !found) return found.error();
   return JobRunnerFactory([options](AttemptDesk&) -> Result<std::unique_ptr<JobRunner>> {
@@ -42,6 +43,16 @@ Result<JobRunnerFactory> exec_runner([[maybe_unused]] const RunnerChoice& choice
   });
 #else
   return not_built("--exec", "--http URL");
+#endif
+}
+
+Result<JobRunnerFactory> stdio_runner([[maybe_unused]] const RunnerChoice& choice) {
+#if POSTRIDER_REGISTRY_EXEC
+  return JobRunnerFactory([options = choice.stdio_options](AttemptDesk& desk) {
+    return make_stdio_runner(options, desk);
+  });
+#else
+  return not_built("--stdio", "--http URL");
 #endif
 }
 
@@ -62,10 +73,12 @@ Result<JobRunnerFactory> http_runner([[maybe_unused]] const RunnerChoice& choice
 }  // namespace
 
 std::string_view runner_name(const RunnerChoice& choice) noexcept {
+  if (choice.stdio) return "stdio";
   return choice.http.empty() ? "exec" : "http";
 }
 
 Result<JobRunnerFactory> find_runner(const RunnerChoice& choice) {
+  if (choice.stdio) return stdio_runner(choice);
   return choice.http.empty() ? exec_runner(choice) : http_runner(choice);
 }
 

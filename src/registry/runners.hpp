@@ -12,11 +12,12 @@
 #include <postrider/result.hpp>
 #include <postrider/runner/exec.hpp>
 #include <postrider/runner/http.hpp>
+#include <postrider/runner/stdio.hpp>
 #include <postrider/worker.hpp>
 
 namespace postrider::registry {
 
-/// Either a command or a URL.
+/// One of a command per attempt, a URL and a long-lived handler.
 struct RunnerChoice {
   std::vector<std::string> exec;
   ExecOutput exec_output = ExecOutput::discard;
@@ -25,9 +26,12 @@ struct RunnerChoice {
   std::size_t slots = 10;
   std::vector<std::string> exec_withheld = {};  ///< variables that the command does not inherit
   HttpRunnerOptions http_options = {};          ///< without `url` and `slots`
+  bool exec_retry_all = false;
+  bool stdio = false;
+  StdioOptions stdio_options = {};
 };
 
-/// "exec" or "http".
+/// "exec", "http" or "stdio".
 [[nodiscard]] std::string_view runner_name(const RunnerChoice& choice) noexcept;
 
 /// Errors: `config_invalid` for what cannot be run, `unsupported` when this build lacks it.

@@ -41,9 +41,8 @@ void add_payload(Json& line, const std::string& payload) {
   }
 }
 
-}  // namespace
-
-Result<std::string> event_line(const Event& event) {
+/// A received message has no creation time, and may have no `seq`.
+Result<std::string> line_with_id(const Event& event, std::string id, bool received) {
   if (const auto member = member_without_utf8(event); !member.empty()) {
     return Error{ErrorCode::invalid_argument, Disposition::reject,
                  std::string(member) +
@@ -51,16 +50,32 @@ Result<std::string> event_line(const Event& event) {
                  "file", ""};
   }
   Json line;
-  line["id"] = event.id.value().to_string();
-  line["seq"] = std::to_string(event.seq.value());
+  line["id"] = std::move(id);
+  line["seq"] =
+      received && event.seq == Seq() ? Json(nullptr) : Json(std::to_string(event.seq.value()));
   line["aggregate_type"] = event.aggregate ? Json(event.aggregate->type) : Json(nullptr);
   line["aggregate_id"] = event.aggregate ? Json(event.aggregate->id) : Json(nullptr);
   line["type"] = event.type;
   line["content_type"] = event.content_type;
   line["headers"] = headers_json(event.headers);
-  line["created_at"] = timestamp_text(event.created_at);
+  line["created_at"] = received ? Json(nullptr) : Json(timestamp_text(event.created_at));
   add_payload(line, event.payload);
   return line.dump() + '\n';
+}
+
+}  // namespace
+
+Result<std::string> event_line(const Event& event) {
+  return line_with_id(event, event.id.value().to_string(), false);
+}
+
+Result<std::string> task_line(const Task& task) {
+  if (!task.receipt) return event_line(*task.event);
+  return line_with_id(*task.event, task.receipt->message_id, true);
+}
+
+std::string event_id_text(const Task& task) {
+  return task.receipt ? task.receipt->message_id : task.job.event_id.value().to_string();
 }
 
 }  // namespace postrider

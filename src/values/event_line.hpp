@@ -2,6 +2,7 @@
 #include <string>
 
 #include <postrider/event.hpp>
+#include <postrider/job.hpp>
 #include <postrider/result.hpp>
 
 namespace postrider {
@@ -11,5 +12,10 @@ namespace postrider {
 /// Errors: `invalid_argument` when a text other than the payload is not valid UTF-8: a JSON string
 /// cannot hold it unchanged, and changing it silently would be worse.
 [[nodiscard]] Result<std::string> event_line(const Event& event);
+
+/// The same for the event of a task, which may be a received message. Requires: it has an event.
+[[nodiscard]] Result<std::string> task_line(const Task& task);
+/// The id of a task's event. That of a received message need not be a UUID.
+[[nodiscard]] std::string event_id_text(const Task& task);
 
 }  // namespace postrider

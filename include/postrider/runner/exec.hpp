@@ -54,6 +54,8 @@ struct ExecOptions {
   /// Report the end of a failed command's output as `RunnerReport::excerpt`. There is none with
   /// `ExecOutput::inherit`.
   bool excerpts = false;
+  /// Every exit code other than 0 means retry, as 75 does.
+  bool retry_all = false;
 };
 
 /// Every fault of `options` at once, one sentence each; empty when they can be used.

@@ -1,6 +1,7 @@
 # Child processes: started, supervised, and gone with all that they have started.
 postrider_library(runner_common
   SOURCES
+    handler_process.hpp handler_process.cpp
     marked_processes.hpp marked_processes.cpp
     oom_watch.hpp oom_watch.cpp
     orphan_guard.hpp orphan_guard.cpp

@@ -82,6 +82,7 @@ struct Plan {
   int output;
   int result;
   int start_error;
+  bool inherit_errors;
 };
 
 // Ignored signals and blocked ones survive exec, and a child that ignores SIGTERM because we do
@@ -126,7 +127,8 @@ bool set_limits(const std::vector<ResourceLimit>& limits) noexcept {
 bool place_descriptors(const Plan& plan) noexcept {
   const int output = plan.output >= 0 ? plan.output : STDERR_FILENO;
   return dup2(plan.input, STDIN_FILENO) >= 0 && dup2(output, STDOUT_FILENO) >= 0 &&
-         dup2(output, STDERR_FILENO) >= 0 && dup2(plan.result, result_descriptor) >= 0 &&
+         (plan.inherit_errors || dup2(output, STDERR_FILENO) >= 0) &&
+         dup2(plan.result, result_descriptor) >= 0 &&
          dup3(plan.start_error, start_error_descriptor, O_CLOEXEC) >= 0;
 }
 
@@ -187,7 +189,8 @@ Result<Child> spawn(const Command& command) {
                   input->read.get(),
                   output->write.get(),
                   result->write.get(),
-                  start_error->write.get()};
+                  start_error->write.get(),
+                  command.inherit_errors};
   Child child;
   child.pid = fork_with(plan);
   if (child.pid < 0) return no_process("no process", errno);

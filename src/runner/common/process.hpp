@@ -28,6 +28,8 @@ struct Command {
   std::vector<ResourceLimit> limits;
   /// Standard output and standard error are our standard error; else both are `Child::output`.
   bool inherit_output = false;
+  /// Only standard error is ours; standard output is `Child::output`.
+  bool inherit_errors = false;
 };
 
 /// What a child finds its end of `Child::result` under.

@@ -1,4 +1,3 @@
-#include <poll.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -14,35 +13,16 @@
 #include "base/assert.hpp"
 #include "base/bounded_queue.hpp"
 #include "base/utf8.hpp"
+#include "runner/common/handler_process.hpp"
 #include "runner/common/process_supervisor.hpp"
 #include "runner/exec/exec_verdict.hpp"
 #include "runner/exec/result_line.hpp"
 #include "values/event_line.hpp"
 
-extern char** environ;  // NOLINT(readability-redundant-declaration): POSIX has no header for it.
-
 namespace postrider {
 namespace {
 
-constexpr std::string_view own_prefix = "POSTRIDER_";
 constexpr std::uint64_t least_open_files = 16;
-// A write of so much either fits into a pipe or would have to wait.
-constexpr std::size_t written_at_once = 4096;
-
-/// Ours, without what is only for the worker, such as a database's password.
-std::vector<std::string> environment_to_hand_on(const ExecOptions& options) {
-  const auto& added = options.environment;
-  std::vector<std::string> environment;
-  for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
-    const std::string_view text(*entry);
-    const std::string name(text.substr(0, text.find('=')));
-    if (std::ranges::count(options.withheld, name) > 0) continue;
-    if (!text.starts_with(own_prefix) && added.count(name) == 0) environment.emplace_back(text);
-  }
-  for (const auto& [name, value] : added)
-    environment.push_back(fmt::format("{}={}", name, value));
-  return environment;
-}
 
 std::vector<runner::ResourceLimit> limits_of(const ExecOptions& options) {
   std::vector<runner::ResourceLimit> limits;
@@ -65,12 +45,17 @@ std::vector<std::string> environment_of(const Task& task) {
   std::vector<std::string> environment{
       mark_of(task),
       "POSTRIDER_DELIVERY_ID=" + job.delivery_id.value().to_string(),
-      "POSTRIDER_EVENT_ID=" + job.event_id.value().to_string(),
+      "POSTRIDER_EVENT_ID=" + event_id_text(task),
       "POSTRIDER_JOB=" + job.job,
       "POSTRIDER_QUEUE=" + job.queue,
       std::string("POSTRIDER_LAST_ATTEMPT=") + (job.last_attempt() ? "true" : "false"),
       fmt::format("POSTRIDER_RESULT_FD={}", runner::result_descriptor)};
   if (!task.checkpoint.empty()) environment.push_back("POSTRIDER_CHECKPOINT=" + task.checkpoint);
+  if (const auto& receipt = task.receipt) {
+    environment.insert(environment.end(), {"POSTRIDER_CONSUMER=" + receipt->consumer,
+                                           "POSTRIDER_SOURCE=" + receipt->source,
+                                           "POSTRIDER_CONTENT_HASH=" + receipt->content_hash});
+  }
   return environment;
 }
 
@@ -101,17 +86,6 @@ std::string shown_output(const runner::ProcessEnd& end) {
   return text;
 }
 
-/// Never waits: whoever reads our standard error slowly must not hold up the jobs.
-void write_to_standard_error(std::string_view text) {
-  while (!text.empty()) {
-    pollfd error{STDERR_FILENO, POLLOUT, 0};
-    if (::poll(&error, 1, 0) != 1) return;
-    const auto size = write(STDERR_FILENO, text.data(), std::min(text.size(), written_at_once));
-    if (size <= 0) return;
-    text.remove_prefix(static_cast<std::size_t>(size));
-  }
-}
-
 bool is_done(const AttemptEnd& end) {
   const auto* const outcome = std::get_if<JobOutcome>(&end);
   return outcome != nullptr && outcome->kind == JobOutcome::Kind::done;
@@ -121,7 +95,7 @@ class ExecRunner final : public JobRunner {
  public:
   explicit ExecRunner(ExecOptions options)
       : options_(std::move(options)),
-        environment_(environment_to_hand_on(options_)),
+        environment_(runner::handler_environment(options_.environment, options_.withheld)),
         limits_(limits_of(options_)),
         reports_(options_.slots),
         supervisor_(
@@ -142,7 +116,7 @@ class ExecRunner final : public JobRunner {
     if (!task.event || !task.malformed.empty()) {
       return report(task.dispatch_id, JobOutcome::fail(job_code::undecodable, task.malformed));
     }
-    auto line = event_line(*task.event);
+    auto line = task_line(task);
     if (!line) {
       return report(task.dispatch_id,
                     JobOutcome::fail(job_code::undecodable, line.error().message));
@@ -192,9 +166,9 @@ class ExecRunner final : public JobRunner {
 
   /// By the supervising thread.
   void on_end(const DispatchId& dispatch, const runner::ProcessEnd& end) {
-    auto verdict = runner::judge_exec(end);
+    auto verdict = runner::judge_exec(end, options_.retry_all);
     if (options_.output == ExecOutput::tail && end.output_bytes > 0 && !is_done(verdict)) {
-      write_to_standard_error(shown_output(end));
+      runner::write_to_standard_error(shown_output(end));
     }
     report(dispatch, std::move(verdict), runner::cause_of_exec(end));
   }

@@ -30,35 +30,36 @@ bool ended_by_us(const ProcessEnd& end) {
   return end.stop_requested && tells_of_stop(end.status.exit_code);
 }
 
-AttemptEnd judge_exit_code(const ProcessEnd& end) {
+AttemptEnd judge_exit_code(const ProcessEnd& end, bool retry_all) {
   const int code = end.status.exit_code;
   if (code == exit_done) return JobOutcome::done();
   const auto word = fmt::format("exit_{}", code);
   const auto detail =
       fmt::format("The command ended with {} and wrote {} bytes of output", code, end.output_bytes);
-  return code == exit_retry ? JobOutcome::retry(word, detail) : JobOutcome::fail(word, detail);
+  return code == exit_retry || retry_all ? JobOutcome::retry(word, detail)
+                                         : JobOutcome::fail(word, detail);
 }
 
-AttemptEnd judge_result_line(const ProcessEnd& end) {
+AttemptEnd judge_result_line(const ProcessEnd& end, bool retry_all) {
   if (end.result_cut) return JobOutcome::fail(bad_result_code, "It is too long; 16 KiB are read.");
   auto outcome = parse_result_line(end.result);
   if (!outcome) return JobOutcome::fail(bad_result_code, outcome.error().message);
   const bool contradicted =
       outcome->kind == JobOutcome::Kind::done && end.status.exit_code != exit_done;
-  if (contradicted) return judge_exit_code(end);
+  if (contradicted) return judge_exit_code(end, retry_all);
   return std::move(outcome).value();
 }
 
 }  // namespace
 
-AttemptEnd judge_exec(const ProcessEnd& end) {
+AttemptEnd judge_exec(const ProcessEnd& end, bool retry_all) {
   if (!end.start_error.empty()) return JobOutcome::retry(cannot_start_code, end.start_error);
   if (ended_by_us(end)) return Interrupted{};
   if (end.status.signal != 0) {
     return WorkerDeath{end.status.signal, std::nullopt, end.out_of_memory};
   }
   if (end.status.exit_code < 0) return WorkerDeath{};
-  return end.result.empty() ? judge_exit_code(end) : judge_result_line(end);
+  return end.result.empty() ? judge_exit_code(end, retry_all) : judge_result_line(end, retry_all);
 }
 
 EndCause cause_of_exec(const ProcessEnd& end) {

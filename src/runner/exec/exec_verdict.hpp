@@ -19,8 +19,8 @@ inline constexpr std::string_view bad_result_code = "bad_result";
 /// - it could not be started: retry, cannot_start.
 /// - a signal: the worker's death, except one that we sent: interrupted.
 /// - a result line decides, except that done needs exit code 0.
-/// - else 0 is done, 75 retry, others fail with the code exit_N.
-[[nodiscard]] AttemptEnd judge_exec(const ProcessEnd& end);
+/// - else 0 is done, 75 retry, others fail with the code exit_N, or retry with `retry_all`.
+[[nodiscard]] AttemptEnd judge_exec(const ProcessEnd& end, bool retry_all = false);
 
 /// Tells whether something other than the job may be responsible for the end of a command.
 [[nodiscard]] EndCause cause_of_exec(const ProcessEnd& end);

@@ -57,7 +57,7 @@ class HttpRunner final : public JobRunner {
     if (!task.event || !task.malformed.empty()) {
       return report(task.dispatch_id, JobOutcome::fail(job_code::undecodable, task.malformed));
     }
-    auto line = event_line(*task.event);
+    auto line = task_line(task);
     if (!line) {
       return report(task.dispatch_id,
                     JobOutcome::fail(job_code::undecodable, line.error().message));
@@ -86,9 +86,14 @@ class HttpRunner final : public JobRunner {
     headers["Postrider-Job"] = field_value(task.job.job);
     headers["Postrider-Queue"] = field_value(task.job.queue);
     headers["Postrider-Delivery-Id"] = delivery;
-    headers["Postrider-Event-Id"] = task.job.event_id.value().to_string();
+    headers["Postrider-Event-Id"] = field_value(event_id_text(task));
     headers["Postrider-Dispatch-Id"] = task.dispatch_id.value().to_string();
     headers["Postrider-Last-Attempt"] = task.job.last_attempt() ? "true" : "false";
+    if (const auto& receipt = task.receipt) {
+      headers["Postrider-Consumer"] = field_value(receipt->consumer);
+      headers["Postrider-Source"] = field_value(receipt->source);
+      headers["Postrider-Content-Hash"] = receipt->content_hash;
+    }
     return headers;
   }
 

@@ -1,0 +1,56 @@
+#pragma once
+/// \file
+/// Runs jobs in a long-lived handler process, which exchanges JSON frames with the worker over a
+/// pair of pipes. The contract is docs/reference/handler-protocol.md.
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <postrider/attempt.hpp>
+#include <postrider/job_runner.hpp>
+#include <postrider/notice.hpp>
+
+namespace postrider {
+
+struct StdioOptions {
+  static constexpr std::size_t max_slots = 1000;
+  using LogFields = std::vector<std::pair<std::string_view, std::string>>;
+
+  /// The program and its arguments. If it is empty, the handler is the parent of this process, and
+  /// is connected to this process's standard input and output.
+  std::vector<std::string> command;
+  std::map<std::string, std::string> environment;  ///< as in `ExecOptions`
+  std::vector<std::string> withheld;               ///< as in `ExecOptions`
+
+  /// The number of concurrent attempts, 1 to `max_slots`. It overrides the handler's wish.
+  std::optional<std::size_t> slots;
+  std::size_t default_slots = 100;              ///< applies if the handler states no wish either
+  std::size_t max_requested_slots = max_slots;  ///< limits the handler's wish
+  milliseconds hello_timeout{60'000};
+
+  // These functions are optional, are called from any thread, and must not block.
+
+  /// Receives exceptions of the handler, protocol errors and exits.
+  std::function<void(Severity, std::string_view kind, const LogFields&)> log;
+  /// Called when the handler asks for a shutdown, or when it was the parent and is gone.
+  std::function<void()> request_shutdown;
+  /// Returns whether the worker is shutting down.
+  std::function<bool()> shutting_down;
+};
+
+/// Starts or connects to the handler, and waits for its `hello` or for a shutdown.
+///
+/// Ownership: borrows `desk`, which must outlive the runner.
+/// Requires: SIGCHLD is not ignored.
+/// Errors: `config_invalid` if the handler cannot be started or does not speak the protocol.
+[[nodiscard]] Result<std::unique_ptr<JobRunner>> make_stdio_runner(StdioOptions options,
+                                                                   AttemptDesk& desk);
+
+}  // namespace postrider

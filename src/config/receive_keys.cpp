@@ -1,0 +1,65 @@
+#include "config/key_builders.hpp"
+
+namespace postrider::config::builders {
+
+std::vector<Key> receive_keys() {
+  const auto receive = [](std::string name, std::string purpose) {
+    return Head{"receive", std::move(name), std::move(purpose)};
+  };
+  return {
+      key(receive("consumer", "The name under which receipts and dead letters are stored."),
+          K::text, 1, 255, MEMBER(settings->receive.consumer)),
+      key(receive("source", "The name of the sender. Message ids must be unique within it."),
+          K::text, 1, 255, MEMBER(settings->receive.source)),
+      expanding(key(receive("from", "The URL of the broker."), K::text, 1, 4096,
+                    MEMBER(settings->receive.from))),
+      key(receive("from_queue", "The RabbitMQ queue, Kafka topic, or NATS or Redis stream."),
+          K::text, 1, 255, MEMBER(settings->receive.queue)),
+      key(receive("group",
+                  "The Kafka or Redis group, or NATS consumer. The default is `consumer`."),
+          K::text, 1, 255, MEMBER(settings->receive.group)),
+      key(receive("takeover_after",
+                  "Kafka and Redis: how long the messages of a crashed receiver wait; 0s: 15s "
+                  "and 30s."),
+          K::duration, 0, 5 * minute, MEMBER(settings->receive.takeover_after)),
+      key(receive("ca_file", "CA certificates for TLS to the broker."), K::text, 1, 4096,
+          MEMBER(settings->receive.ca_file)),
+      key(receive(
+              "certificate_file",
+              "The client certificate for the broker, or the server certificate with `listen`."),
+          K::text, 1, 4096, MEMBER(settings->receive.certificate_file)),
+      key(receive("key_file", "The private key of that certificate."), K::text, 1, 4096,
+          MEMBER(settings->receive.key_file)),
+      key(receive("nats_credentials_file", "A NATS credentials file."), K::text, 1, 4096,
+          MEMBER(settings->receive.nats_credentials_file)),
+      expanding(key(receive("kafka_username", "The SASL user, or the client id with OAUTHBEARER."),
+                    K::text, 1, 1024, MEMBER(settings->receive.kafka.username))),
+      secret(key(receive("kafka_password", "The SASL password, or the client secret."), K::text, 1,
+                 4096, MEMBER(settings->receive.kafka.password))),
+      key(receive("kafka_sasl_mechanism", "SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER."),
+          K::text, 1, 64, MEMBER(settings->receive.kafka.sasl_mechanism)),
+      expanding(key(receive("kafka_oauth_token_url", "The OIDC token endpoint for OAUTHBEARER."),
+                    K::text, 1, 4096, MEMBER(settings->receive.kafka.oauth_token_url))),
+      key(receive("kafka_oauth_scope", "The scope to request with OAUTHBEARER."), K::text, 1, 1024,
+          MEMBER(settings->receive.kafka.oauth_scope)),
+      secret(key(receive("kafka_properties", "Further librdkafka properties, as \"name: value\"."),
+                 K::texts, 1, 100, MEMBER(settings->receive.kafka.properties))),
+      key(receive("listen", "An ADDRESS:PORT on which webhooks are received instead of `from`."),
+          K::text, 1, 64, MEMBER(settings->receive.listen)),
+      secret(
+          key(receive("webhook_secrets", "The secrets (whsec_…) that may have signed a webhook."),
+              K::texts, 1, 8, MEMBER(settings->receive.webhook_secrets))),
+      key(receive("concurrency",
+                  "The number of concurrent messages. Each needs a database connection. The "
+                  "default is 8, or a lower number that a --stdio handler asks for."),
+          K::integer, 1, 64, MEMBER(settings->receive.concurrency)),
+      key(receive("timeout", "The timeout of one attempt."), K::duration, 10 * ms, day,
+          MEMBER(settings->receive.timeout)),
+      key(receive("retry_delays", "The delay before each retry. [] means no retries."),
+          K::durations, 0, 100, MEMBER(settings->receive.retry_delays)),
+      key(receive("halt_on_failure", "Whether a dead letter blocks its aggregate."), K::boolean, 0,
+          0, MEMBER(settings->receive.halt_on_failure)),
+  };
+}
+
+}  // namespace postrider::config::builders

@@ -1,0 +1,215 @@
+#include "receive/message_dispatcher.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <chrono>
+#include <utility>
+#include <variant>
+
+#include "base/digest.hpp"
+#include "base/utf8.hpp"
+
+namespace postrider::receive {
+namespace {
+
+constexpr milliseconds keep_alive_interval{1'000};
+constexpr milliseconds min_pause{100};
+
+/// The record of the event has fields for these.
+constexpr std::array<std::string_view, 6> envelope_headers{
+    "postrider-id",           "postrider-type", "postrider-seq", "postrider-aggregate-type",
+    "postrider-aggregate-id", "content-type"};
+
+std::shared_ptr<const Event> event_of(const ReceivedEvent& received) {
+  auto event = std::make_shared<Event>();
+  event->aggregate = received.aggregate;
+  event->type = received.type;
+  event->content_type = received.content_type;
+  event->payload = received.payload;
+  for (const auto& [name, value] : received.headers) {
+    if (std::int64_t seq = 0; name == "postrider-seq") {
+      std::from_chars(value.data(), value.data() + value.size(), seq);
+      event->seq = Seq(seq);
+    }
+    // JSON cannot hold a binary header, and such a header is no reason to refuse the message.
+    const bool is_text = !first_invalid_utf8(name) && !first_invalid_utf8(value);
+    if (is_text && std::ranges::count(envelope_headers, name) == 0)
+      event->headers.emplace(name, value);
+  }
+  return event;
+}
+
+/// The same for every copy of a message, so that an endpoint can use it as an idempotency key.
+DeliveryId delivery_id_of(const InboxMessage& identity) {
+  const auto digest = sha256({identity.consumer, "\n", identity.source, "\n", identity.message_id});
+  std::array<std::uint8_t, 16> bytes{};
+  std::copy_n(digest.begin(), bytes.size(), bytes.begin());
+  bytes[6] = static_cast<std::uint8_t>((bytes[6] & 0x0FU) | 0x80U);  // UUID version 8
+  bytes[8] = static_cast<std::uint8_t>((bytes[8] & 0x3FU) | 0x80U);
+  return DeliveryId(Uuid(bytes));
+}
+
+Task task_of(const Delivery& delivery, const DispatchOptions& options) {
+  const auto& identity = delivery.identity;
+  Task task;
+  task.job.delivery_id = delivery_id_of(identity);
+  task.job.job = delivery.event.type;
+  task.job.queue = identity.consumer;
+  task.job.attempts = delivery.failed_attempts;
+  task.job.retry_delays = options.retry_delays;
+  task.event = event_of(delivery.event);
+  task.until_timeout = options.timeout;
+  task.receipt = std::make_shared<TaskReceipt>(TaskReceipt{
+      identity.consumer, identity.source, identity.message_id, to_string(identity.content_hash)});
+  return task;
+}
+
+Result<JobOutcome> message_outcome(const RunnerReport& report, bool last_attempt, bool stopping) {
+  if (std::holds_alternative<TimedOut>(report.end)) return JobOutcome::retry(job_code::timed_out);
+  if (std::holds_alternative<Interrupted>(report.end)) return try_again();
+  if (stopping && report.cause != EndCause::job) return try_again();
+  const auto* const outcome = std::get_if<JobOutcome>(&report.end);
+  // After `unfinished` a message runs alone, so one that crashes the handler cannot use up the
+  // attempts of others.
+  if (outcome == nullptr)
+    return JobOutcome::retry(last_attempt ? job_code::worker_died : inbox_code::unfinished);
+  if (outcome->kind == JobOutcome::Kind::cancelled) return JobOutcome::retry(job_code::cancelled);
+  if (outcome->kind == JobOutcome::Kind::snooze)
+    return JobOutcome::retry_in(outcome->delay.value_or(min_pause), "snoozed");
+  auto result = *outcome;
+  if (report.cause != EndCause::job) result.kind = JobOutcome::Kind::retry;
+  return result;
+}
+
+bool has_stopped_early(const RunnerReport& report) {
+  const auto* const outcome = std::get_if<JobOutcome>(&report.end);
+  return outcome == nullptr || outcome->kind == JobOutcome::Kind::cancelled;
+}
+
+}  // namespace
+
+MessageDispatcher::~MessageDispatcher() {
+  if (!runner_) return;
+  closing_ = true;
+  runner_->wake();
+  collector_.join();
+  runner_->close();
+}
+
+Result<std::size_t> MessageDispatcher::open(const JobRunnerFactory& make_runner) {
+  auto runner = make_runner(*this);
+  if (!runner) return runner.error();
+  runner_ = std::move(runner).value();
+  collector_ = std::thread([this] { collect_reports(); });
+  return runner_->traits().slots;
+}
+
+Result<JobOutcome> MessageDispatcher::handle(const Delivery& delivery) {
+  const auto task = task_of(delivery, options_);
+  for (auto wait = milliseconds(0); pause(wait);
+       wait = std::clamp(wait * 2, min_pause, keep_alive_interval)) {
+    const auto report = run_attempt(task, delivery);
+    note_availability(report, delivery);
+    if (report.cause != EndCause::handler_unavailable)
+      return message_outcome(report, task.job.last_attempt(), !pause(milliseconds(0)));
+    delivery.keep_alive();
+  }
+  return try_again();
+}
+
+void MessageDispatcher::shut_down() {
+  const MutexLock lock(mutex_);
+  stop_at_ = system_clock().steady() + (stop_at_ ? milliseconds(0) : options_.grace);
+  changed_.notify_all();
+}
+
+Result<AttemptState> MessageDispatcher::touch(AttemptUpdate update) {
+  const auto now = system_clock().steady();
+  const MutexLock lock(mutex_);
+  const auto found = running_.find(update.dispatch_id);
+  if (found == running_.end() || found->second.timed_out) return AttemptState{};
+  auto& attempt = found->second;
+  if (update.extend) attempt.deadline = now + std::min(*update.extend, JobPolicy::most_timeout);
+  return AttemptState{true, attempt.kill_at.has_value(),
+                      std::chrono::ceil<milliseconds>(attempt.deadline - now)};
+}
+
+void MessageDispatcher::collect_reports() {
+  while (!closing_) {
+    auto reports = runner_->poll(Deadline::after(std::chrono::minutes(1)));
+    const MutexLock lock(mutex_);
+    for (auto& report : reports) {
+      auto& attempt = running_.at(report.dispatch_id);
+      attempt.report = std::move(report);
+    }
+    changed_.notify_all();
+  }
+}
+
+RunnerReport MessageDispatcher::run_attempt(Task task, const Delivery& delivery) {
+  DispatchId id;
+  {
+    const MutexLock lock(mutex_);
+    id = task.dispatch_id = DispatchId(ids_.next());
+    running_.emplace(id, Running{system_clock().steady() + options_.timeout});
+  }
+  runner_->start(std::move(task));
+  while (true) {
+    if (auto report = await_report(id)) return *std::move(report);
+    delivery.keep_alive();
+  }
+}
+
+std::optional<RunnerReport> MessageDispatcher::await_report(const DispatchId& id) {
+  const auto until = system_clock().steady() + keep_alive_interval;
+  const MutexLock lock(mutex_);
+  auto& attempt = running_.at(id);
+  while (!attempt.report) {
+    const auto now = system_clock().steady();
+    if (now >= until) return std::nullopt;
+    const auto due =
+        attempt.kill_at.value_or(std::min(attempt.deadline, stop_at_.value_or(Instant::max())));
+    if (now < due) {
+      changed_.wait_for(mutex_, std::chrono::ceil<milliseconds>(std::min(due, until) - now));
+    } else if (attempt.kill_at) {
+      attempt.kill_at = Instant::max();
+      runner_->kill(id);
+    } else {
+      attempt.timed_out = now >= attempt.deadline;
+      attempt.kill_at = now + options_.kill_grace;
+      runner_->request_stop(id);
+    }
+  }
+  auto report = *std::move(attempt.report);
+  if (attempt.kill_at && has_stopped_early(report)) {
+    report.end = attempt.timed_out ? AttemptEnd(TimedOut{}) : AttemptEnd(Interrupted{});
+    report.cause = EndCause::job;
+  }
+  running_.erase(id);
+  return report;
+}
+
+bool MessageDispatcher::pause(milliseconds duration) {
+  const auto until = Deadline::after(duration);
+  const MutexLock lock(mutex_);
+  while (!stop_at_ && !until.passed())
+    changed_.wait_for(mutex_, until.remaining());
+  return !stop_at_;
+}
+
+void MessageDispatcher::note_availability(const RunnerReport& report, const Delivery& delivery) {
+  const bool unavailable = report.cause == EndCause::handler_unavailable;
+  if (unavailable_.exchange(unavailable) == unavailable) return;
+  Notice notice;
+  notice.kind = unavailable ? NoticeKind::handler_unavailable : NoticeKind::handler_recovered;
+  notice.route = delivery.identity.consumer;
+  if (const auto* const outcome = std::get_if<JobOutcome>(&report.end);
+      unavailable && outcome != nullptr) {
+    notice.code = outcome->code;
+    notice.detail = outcome->detail;
+  }
+  observer_.notice(notice);
+}
+
+}  // namespace postrider::receive

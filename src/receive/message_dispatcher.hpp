@@ -1,0 +1,81 @@
+#pragma once
+/// \file
+/// Runs received messages on a `JobRunner`, so that every kind of job handler can receive them.
+
+#include <atomic>
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <optional>
+#include <thread>
+
+#include <postrider/attempt.hpp>
+#include <postrider/job_runner.hpp>
+#include <postrider/observer.hpp>
+#include <postrider/worker.hpp>
+
+#include "base/mutex.hpp"
+#include "receive/detached_inbox.hpp"
+
+namespace postrider::receive {
+
+struct DispatchOptions {
+  std::vector<milliseconds> retry_delays;  ///< the receiver's
+  milliseconds timeout{0};
+  milliseconds kill_grace{0};  ///< from asking an attempt to stop until it is killed
+  milliseconds grace{0};       ///< from a shutdown until running attempts are asked to stop
+};
+
+/// Thread safety: after `open`, any thread.
+class MessageDispatcher final : public AttemptDesk {
+ public:
+  /// Ownership: borrows `observer`, which is called from several threads.
+  MessageDispatcher(DispatchOptions options, Observer& observer)
+      : options_(std::move(options)), observer_(observer) {}
+  ~MessageDispatcher() override;
+  MessageDispatcher(const MessageDispatcher&) = delete;
+  MessageDispatcher& operator=(const MessageDispatcher&) = delete;
+
+  /// Makes the runner. Returns how many threads may call `handle` at once.
+  [[nodiscard]] Result<std::size_t> open(const JobRunnerFactory& make_runner);
+
+  /// Runs one attempt. While the handler is unavailable it waits, and uses no attempt.
+  [[nodiscard]] Result<JobOutcome> handle(const Delivery& delivery);
+
+  /// The first call starts the grace period, and the second ends it.
+  void shut_down();
+
+  /// Only an extension has an effect, because a message has no progress or checkpoint.
+  Result<AttemptState> touch(AttemptUpdate update) override;
+
+ private:
+  struct Running {
+    Instant deadline;
+    std::optional<Instant> kill_at = {};  ///< set once it was asked to stop
+    bool timed_out = false;
+    std::optional<RunnerReport> report = {};
+  };
+
+  void collect_reports();
+  [[nodiscard]] RunnerReport run_attempt(Task task, const Delivery& delivery);
+  /// Waits for about a second at most, and stops or kills the attempt when that is due.
+  [[nodiscard]] std::optional<RunnerReport> await_report(const DispatchId& id);
+  /// Returns false if the receiver is shutting down.
+  [[nodiscard]] bool pause(milliseconds duration);
+  void note_availability(const RunnerReport& report, const Delivery& delivery);
+
+  const DispatchOptions options_;
+  Observer& observer_;
+  const std::unique_ptr<Random> random_ = system_random();
+  Mutex mutex_;
+  Condition changed_;
+  IdGenerator ids_ POSTRIDER_GUARDED_BY(mutex_){system_clock(), *random_};
+  std::map<DispatchId, Running> running_ POSTRIDER_GUARDED_BY(mutex_);
+  std::optional<Instant> stop_at_ POSTRIDER_GUARDED_BY(mutex_);
+  std::atomic<bool> unavailable_ = false;
+  std::atomic<bool> closing_ = false;
+  std::unique_ptr<JobRunner> runner_;
+  std::thread collector_;
+};
+
+}  // namespace postrider::receive

@@ -1,0 +1,229 @@
+#include "runner/stdio/handler_frames.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <iterator>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "base/utf8.hpp"
+#include "values/event_line.hpp"
+#include "values/name_check.hpp"
+
+namespace postrider::runner::stdio {
+namespace {
+
+using nlohmann::json;
+
+constexpr std::size_t max_traceback_bytes = 16U << 10U;
+constexpr std::int64_t max_concurrency = 1000;
+
+std::string json_string(std::string_view text) {
+  const bool plain = std::ranges::all_of(
+      text, [](char c) { return c >= ' ' && c < '\x7f' && c != '"' && c != '\\'; });
+  if (plain) return fmt::format("\"{}\"", text);
+  return json(text).dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+/// A traceback or a detail that was cut can hold invalid UTF-8 or half a surrogate pair. The result
+/// beside it must not be lost for that.
+std::string without_broken_characters(std::string_view frame) {
+  auto text = clean_text(frame, frame.size());
+  for (auto at = text.find('\\'); at != std::string::npos; at = text.find('\\', at + 2)) {
+    const bool surrogate = at + 6 <= text.size() && text[at + 1] == 'u' &&
+                           (text[at + 2] == 'd' || text[at + 2] == 'D') && text[at + 3] >= '8';
+    if (surrogate) text.replace(at + 2, 4, "fffd");
+  }
+  return text;
+}
+
+/// The fields of one object. The first field of a wrong type is remembered as the fault.
+class FrameFields {
+ public:
+  explicit FrameFields(const json& object) : object_(object) {}
+
+  [[nodiscard]] const json* find(const char* name) const {
+    const auto found = object_.find(name);
+    return found == object_.end() || found->is_null() ? nullptr : &*found;
+  }
+
+  std::optional<std::string> text(const char* name) {
+    const auto* const value = find(name);
+    if (value == nullptr) return std::nullopt;
+    if (value->is_string()) return value->get<std::string>();
+    refuse(fmt::format("{} must be a string.", name));
+    return std::nullopt;
+  }
+
+  /// Accepts 1000.0 too, and clamps what JavaScript could not represent.
+  std::optional<std::int64_t> integer(const char* name) {
+    constexpr double limit = 9e15;
+    const auto* const value = find(name);
+    if (value == nullptr) return std::nullopt;
+    if (value->is_number()) {
+      const auto number = std::clamp(value->get<double>(), -limit, limit);
+      const auto whole = static_cast<std::int64_t>(number);
+      if (static_cast<double>(whole) == number) return whole;
+    }
+    refuse(fmt::format("{} must be an integer.", name));
+    return std::nullopt;
+  }
+
+  void refuse(std::string reason) {
+    if (fault_.empty()) fault_ = std::move(reason);
+  }
+  [[nodiscard]] const std::string& fault() const { return fault_; }
+
+ private:
+  const json& object_;
+  std::string fault_;
+};
+
+HandlerFrame hello_of(FrameFields& fields) {
+  Hello hello;
+  hello.protocol = fields.integer("protocol").value_or(0);
+  if (const auto wish = fields.integer("concurrency"))
+    hello.concurrency =
+        static_cast<std::size_t>(std::clamp<std::int64_t>(*wish, 1, max_concurrency));
+  if (!fields.fault().empty()) return Malformed{fields.fault()};
+  return hello;
+}
+
+JobOutcome failure_of(FrameFields& fields, bool retry) {
+  const auto code = fields.text("code").value_or(std::string(job_code::handler_error));
+  if (code.empty() || code.size() > JobOutcome::code_bytes ||
+      code.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != std::string::npos) {
+    fields.refuse("code must have 1 to 64 characters of a-z, 0-9 and '_'.");
+  }
+  const auto detail = fields.text("detail").value_or("");
+  if (!retry) return JobOutcome::fail(code, detail);
+  const auto delay = fields.integer("delay_ms");
+  return delay ? JobOutcome::retry_in(milliseconds(*delay), code, detail)
+               : JobOutcome::retry(code, detail);
+}
+
+Result<JobOutcome> outcome_of(FrameFields& fields) {
+  const auto word = fields.text("outcome").value_or("");
+  auto outcome = JobOutcome::done();
+  if (word == "retry" || word == "fail") {
+    outcome = failure_of(fields, word == "retry");
+  } else if (word == "snooze") {
+    const auto delay = fields.integer("delay_ms");
+    if (!delay) fields.refuse("snooze needs delay_ms.");
+    outcome = JobOutcome::snooze(milliseconds(delay.value_or(1)));
+  } else if (word == "cancelled") {
+    outcome = JobOutcome::cancelled();
+  } else if (word != "done") {
+    fields.refuse("outcome must be done, retry, fail, snooze or cancelled.");
+  }
+  if (!fields.fault().empty()) return invalid_value(fields.fault());
+  return outcome;
+}
+
+std::optional<HandlerException> exception_of(const FrameFields& fields) {
+  const auto* const object = fields.find("exception");
+  if (object == nullptr || !object->is_object()) return std::nullopt;
+  FrameFields thrown(*object);
+  auto traceback = thrown.text("traceback").value_or("");
+  if (traceback.size() > max_traceback_bytes)
+    traceback.erase(0, traceback.size() - max_traceback_bytes);
+  return HandlerException{clean_text(thrown.text("type").value_or(""), JobOutcome::detail_bytes),
+                          std::move(traceback)};
+}
+
+Result<AttemptUpdate> update_of(FrameFields& fields) {
+  AttemptUpdate update;
+  if (const auto percent = fields.integer("percent")) {
+    if (*percent < 0 || *percent > 100) fields.refuse("percent must be an integer from 0 to 100.");
+    update.percent = static_cast<int>(*percent);
+  }
+  if (const auto note = fields.text("note"))
+    update.note = clean_text(*note, AttemptUpdate::most_note_bytes);
+  update.checkpoint = fields.text("checkpoint");
+  if (update.checkpoint && update.checkpoint->size() > AttemptUpdate::most_checkpoint_bytes)
+    fields.refuse("checkpoint exceeds 64 KiB. Keep large state in a table of your own.");
+  if (const auto extension = fields.integer("extend_ms")) {
+    if (*extension < 1) fields.refuse("extend_ms must be at least 1.");
+    update.extend = std::min(milliseconds(*extension), JobPolicy::most_timeout);
+  }
+  if (!fields.fault().empty()) return invalid_value(fields.fault());
+  return update;
+}
+
+void append_identity(std::string& out, const Task& task) {
+  if (const auto& receipt = task.receipt) {
+    fmt::format_to(std::back_inserter(out),
+                   R"("receipt":{{"consumer":{},"source":{},"message_id":{},"content_hash":"{}"}})",
+                   json_string(receipt->consumer), json_string(receipt->source),
+                   json_string(receipt->message_id), receipt->content_hash);
+    return;
+  }
+  out.append(R"("job":)").append(json_string(task.job.job));
+  out.append(R"(,"queue":)").append(json_string(task.job.queue));
+  out.append(R"(,"delivery_id":")").append(task.job.delivery_id.value().to_string());
+  out.append(R"(","dispatch_id":")").append(task.dispatch_id.value().to_string()).append("\"");
+}
+
+}  // namespace
+
+HandlerFrame parse_frame(std::string_view text) {
+  auto object = json::parse(text, nullptr, false);
+  if (object.is_discarded()) object = json::parse(without_broken_characters(text), nullptr, false);
+  if (!object.is_object())
+    return Malformed{"The frame is not a JSON object. Write one object on one line."};
+  FrameFields fields(object);
+  const auto type = fields.text("type").value_or("");
+  if (type == "hello") return hello_of(fields);
+  if (type == "stop") return Stop{};
+  if (type != "result" && type != "update")
+    return Malformed{"The frame's type must be hello, result, update or stop."};
+  const auto id = fields.integer("id");
+  if (!id) return Malformed{fmt::format("The {} lacks the integer id of its run frame.", type)};
+  if (type == "update") return Update{*id, update_of(fields)};
+  return AttemptResult{*id, outcome_of(fields), exception_of(fields)};
+}
+
+Result<void> append_run(std::string& out, AttemptId id, const Task& task) {
+  if (!task.event || !task.malformed.empty()) return invalid_value(task.malformed);
+  if (first_invalid_utf8(task.checkpoint))
+    return invalid_value("The checkpoint is not valid UTF-8, which JSON requires.");
+  const auto record = task_line(task);
+  if (!record) return record.error();
+  out.append(R"({"type":"run","id":)").append(std::to_string(id)).append(",");
+  append_identity(out, task);
+  out.append(R"(,"attempt":)").append(std::to_string(task.job.attempts + 1));
+  out.append(R"(,"last_attempt":)").append(task.job.last_attempt() ? "true" : "false");
+  out.append(R"(,"timeout_ms":)").append(std::to_string(task.until_timeout.count()));
+  if (!task.checkpoint.empty())
+    out.append(R"(,"checkpoint":)").append(json_string(task.checkpoint));
+  out.append(R"(,"event":)").append(*record);
+  out.back() = '}';  // replaces the record's newline
+  out.push_back('\n');
+  return {};
+}
+
+std::string ready_frame(std::size_t concurrency) {
+  return fmt::format("{{\"type\":\"ready\",\"protocol\":{},\"concurrency\":{}}}\n",
+                     protocol_version, concurrency);
+}
+
+std::string cancel_frame(AttemptId id) {
+  return fmt::format("{{\"type\":\"cancel\",\"id\":{}}}\n", id);
+}
+
+std::string state_frame(AttemptId id, const Result<AttemptState>& state) {
+  const auto fields =
+      state ? fmt::format(R"("current":{},"cancel_requested":{},"timeout_ms":{})", state->current,
+                          state->cancel_requested, state->until_timeout.count())
+            : fmt::format(R"("error":{})", json_string(state.error().message));
+  return fmt::format("{{\"type\":\"state\",\"id\":{},{}}}\n", id, fields);
+}
+
+std::string error_frame(std::string_view code, std::string_view message) {
+  return fmt::format("{{\"type\":\"error\",\"code\":\"{}\",\"message\":{}}}\n", code,
+                     json_string(message));
+}
+
+}  // namespace postrider::runner::stdio

@@ -1,0 +1,54 @@
+#pragma once
+/// \file
+/// Reads and writes the frames of docs/reference/handler-protocol.md. No error quotes a frame,
+/// because it can hold a payload.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include <postrider/job.hpp>
+#include <postrider/job_store_values.hpp>
+#include <postrider/result.hpp>
+
+namespace postrider::runner::stdio {
+
+inline constexpr std::int64_t protocol_version = 1;
+using AttemptId = std::int64_t;
+
+struct Hello {
+  std::int64_t protocol = 0;
+  std::optional<std::size_t> concurrency;
+};
+struct HandlerException {
+  std::string type;
+  std::string traceback;
+};
+struct AttemptResult {
+  AttemptId id = 0;
+  Result<JobOutcome> outcome;
+  std::optional<HandlerException> exception;
+};
+struct Update {
+  AttemptId id = 0;
+  Result<AttemptUpdate> change;  ///< without the ids of the job and the dispatch
+};
+struct Stop {};
+struct Malformed {
+  std::string reason;
+};
+using HandlerFrame = std::variant<Malformed, Hello, AttemptResult, Update, Stop>;
+
+[[nodiscard]] HandlerFrame parse_frame(std::string_view text);
+
+/// Errors: `invalid_argument` if JSON cannot hold the task. `out` is then unchanged.
+Result<void> append_run(std::string& out, AttemptId id, const Task& task);
+[[nodiscard]] std::string ready_frame(std::size_t concurrency);
+[[nodiscard]] std::string cancel_frame(AttemptId id);
+[[nodiscard]] std::string state_frame(AttemptId id, const Result<AttemptState>& state);
+[[nodiscard]] std::string error_frame(std::string_view code, std::string_view message);
+
+}  // namespace postrider::runner::stdio
