@@ -17,6 +17,7 @@ endfunction()
 function(postrider_python_tests module class label)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${module}.py)
   file(STRINGS ${module}.py definitions REGEX "^    def test_")
+  list(REMOVE_DUPLICATES definitions)  # A subclass may override a test.
   foreach(definition IN LISTS definitions)
     string(REGEX MATCH "test_[A-Za-z0-9_]+" method "${definition}")
     postrider_python_test(${module}.${class}.${method} ${label})
