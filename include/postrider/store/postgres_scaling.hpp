@@ -25,4 +25,8 @@ namespace postrider {
 /// Membership is a session of its own: it ends with the process, and writes nothing.
 [[nodiscard]] std::unique_ptr<Roster> make_postgres_roster(PostgresOptions options);
 
+/// Whether the connection leads through a pooler in transaction mode. Everything works there, but
+/// nothing is woken by NOTIFY, and a roster does not share partitions.
+[[nodiscard]] Result<bool> is_behind_transaction_pooler(PostgresOptions options, Deadline deadline);
+
 }  // namespace postrider

@@ -30,8 +30,9 @@ postrider_library(store_postgres
     postgres_sagas.cpp
     postgres_schedule_store.cpp
     postgres_schema.cpp
+    postgres_session_setup.hpp postgres_session_setup.cpp
     postgres_settle.cpp
-    postgres_socket.hpp
+    postgres_socket.hpp postgres_socket.cpp
     postgres_source_setup.cpp
     postgres_sql_call.hpp postgres_sql_call.cpp
     postgres_store.hpp postgres_store.cpp

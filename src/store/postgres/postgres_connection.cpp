@@ -14,6 +14,7 @@
 #include "store/common/sql_names.hpp"
 #include "store/postgres/postgres_conninfo.hpp"
 #include "store/postgres/postgres_error_field.hpp"
+#include "store/postgres/postgres_session_setup.hpp"
 #include "store/postgres/postgres_socket.hpp"
 #include "store_postgres_sql.hpp"
 
@@ -29,7 +30,11 @@ constexpr int most_partitions = 1024;
 constexpr std::string_view begin_statement = "session_begin";
 constexpr std::string_view commit_statement = "session_commit";
 constexpr std::string_view rollback_statement = "session_rollback";
+constexpr std::string_view snapshot_statement = "session_begin_snapshot";
+constexpr std::string_view tune_statement = "session_tune_transaction";
 constexpr std::string_view limits_statement = "session_limits";
+
+constexpr std::string_view division_by_zero = "22012";
 
 /// So that the server answers before the caller gives up, a lock is waited for less long than a
 /// statement, and a statement less long than the call.
@@ -56,41 +61,6 @@ Result<void> check_options(const PostgresOptions& options) {
   return validate(options.names, SchemaSupport::optional);
 }
 
-/// Keywords in the order in which later ones win. What stands before the user's own string is a
-/// default: a dead peer is noticed within half a minute, also when the kernel holds unsent bytes.
-/// libpq ignores empty values, so an empty `host` leaves the string's own hosts in place.
-struct ConnectKeywords {
-  ConnectKeywords(const std::string& conninfo, Protocol protocol, const Host& host)
-      : values{"postrider",
-               "10",
-               "5",
-               "3",
-               "15000",
-               default_ssl_mode(conninfo),
-               conninfo.c_str(),
-               host.name.c_str(),
-               host.address.c_str(),
-               host.port.c_str(),
-               "UTF8",
-               protocol == Protocol::replication ? "database" : nullptr,
-               nullptr} {}
-
-  std::array<const char*, 13> names = {"fallback_application_name",
-                                       "keepalives_idle",
-                                       "keepalives_interval",
-                                       "keepalives_count",
-                                       "tcp_user_timeout",
-                                       "sslmode",
-                                       "dbname",
-                                       "host",
-                                       "hostaddr",
-                                       "port",
-                                       "client_encoding",
-                                       "replication",
-                                       nullptr};
-  std::array<const char*, 13> values;
-};
-
 Parameters limits(Deadline deadline) {
   const auto share = [&](int percent) {
     return std::to_string(std::max<std::int64_t>(deadline.remaining().count() * percent / 100, 1));
@@ -100,61 +70,13 @@ Parameters limits(Deadline deadline) {
   return parameters;
 }
 
-/// What a failed connect says is taken apart for its SQLSTATE, as libpq has no function for it.
-Error connect_error(pg_conn* connection) {
-  const std::string message = PQerrorMessage(connection);
-  std::string said = message;
-  const auto state = state_in(message);
-  if (!state.empty()) {
-    const auto code = static_cast<std::size_t>(state.data() - message.data());
-    said = message.substr(0, code) + message.substr(code + state.size() + 2);
-    return server_error(state, said, "", "connect", Stage::before_commit);
-  }
-  if (PQconnectionNeedsPassword(connection) != 0) {
-    return server_error("28P01", "no password was given", "", "connect", Stage::before_commit);
-  }
-  return connection_lost(said, "connect", Stage::before_commit);
-}
-
-Result<ConnectionHandle> connect_to_host(const ConnectKeywords& keywords, Deadline deadline,
-                                         int interrupt) {
-  ConnectionHandle handle(PQconnectStartParams(keywords.names.data(), keywords.values.data(), 1),
-                          &PQfinish);
-  auto* const connection = handle.get();
-  if (connection == nullptr || PQstatus(connection) == CONNECTION_BAD) {
-    return connect_error(connection);
-  }
-  // Notices are for people at a terminal; a server that stops sends one into the greeting.
-  PQsetNoticeReceiver(
-      connection, [](void*, const PGresult*) {}, nullptr);
-  PQsetErrorVerbosity(connection, PQERRORS_VERBOSE);
-  for (auto state = PGRES_POLLING_WRITING; state != PGRES_POLLING_OK;
-       state = PQconnectPoll(connection)) {
-    if (state == PGRES_POLLING_FAILED) return connect_error(connection);
-    const short events = state == PGRES_POLLING_READING ? POLLIN : POLLOUT;
-    if (!wait_for_socket(connection, events, deadline, interrupt)) {
-      return deadline_passed("connect", Stage::before_commit);
-    }
-  }
-  PQsetErrorVerbosity(connection, PQERRORS_DEFAULT);
-  return handle;
-}
-
-/// Servers report both settings from version 14 on.
-bool is_read_only(const pg_conn* connection) {
-  const auto is_on = [&](const char* name) {
-    const char* const value = PQparameterStatus(connection, name);
-    return value != nullptr && std::string_view(value) == "on";
-  };
-  return is_on("in_hot_standby") || is_on("default_transaction_read_only");
-}
-
 }  // namespace
 
 /// A result that is awaited; without a statement the end of a transaction.
 struct PostgresConnection::Answer {
   std::string_view statement;
   bool preparing = false;
+  bool discarded = false;  ///< The caller did not ask for its rows.
 };
 
 PostgresConnection::PostgresConnection(PostgresOptions options, Use use)
@@ -166,6 +88,8 @@ void PostgresConnection::close() noexcept {
   connection_.reset();
   prepared_.clear();
   locked_ = false;
+  mode_ = Mode::opening;
+  keeps_session_.reset();
 }
 
 Result<void> PostgresConnection::open(Deadline deadline) {
@@ -190,10 +114,6 @@ Result<void> PostgresConnection::check_server() const {
                  "to be done: they are taken anew.");
 }
 
-int PostgresConnection::announced_pid() const noexcept {
-  return PQbackendPID(connection_.get());
-}
-
 /// Looks before anything is sent: a request that goes into a dead connection would be in doubt.
 bool PostgresConnection::closed_by_server() {
   pollfd waiting{PQsocket(connection_.get()), POLLIN, 0};
@@ -203,37 +123,6 @@ bool PostgresConnection::closed_by_server() {
     if (PQstatus(connection_.get()) == CONNECTION_BAD) return true;
   }
   return PQstatus(connection_.get()) == CONNECTION_BAD;
-}
-
-bool wait_for_socket(pg_conn* connection, short events, Deadline deadline, int interrupt) {
-  std::array<pollfd, 2> waiting{{{PQsocket(connection), events, 0}, {interrupt, POLLIN, 0}}};
-  for (;;) {
-    const auto left = std::min<std::int64_t>(deadline.remaining().count(), 60'000);
-    const int ready = ::poll(waiting.data(), waiting.size(), static_cast<int>(left));
-    if (ready > 0) return waiting[0].revents != 0;
-    if (deadline.passed()) return false;
-  }
-}
-
-// With PQconnectPoll libpq waits for a silent host for ever, so the hosts are tried here.
-Result<ConnectionHandle> connect_to(const std::string& conninfo, Protocol protocol,
-                                    Deadline deadline, int interrupt) {
-  const auto list = host_list(conninfo);
-  std::optional<ConnectionHandle> read_only;
-  for (auto host = list.hosts.begin();; ++host) {
-    const auto hosts_left = list.hosts.end() - host;
-    const bool last = hosts_left == 1;
-    auto share = deadline.remaining() / hosts_left;
-    if (list.connect_timeout && (!last || read_only))
-      share = std::min(share, *list.connect_timeout);
-    auto made = connect_to_host({conninfo, protocol, *host}, Deadline::after(share), interrupt);
-    if (made && !(list.prefer_writable && is_read_only(made->get()))) return made;
-    const bool refused = !made && made.error().disposition == Disposition::stop;
-    if (made && !read_only) read_only.emplace(std::move(made).value());
-    if (!last && !refused) continue;
-    if (read_only) return std::move(*read_only);
-    return made;
-  }
 }
 
 Result<void> PostgresConnection::connect(Deadline deadline) {
@@ -254,18 +143,34 @@ Result<void> PostgresConnection::connect(Deadline deadline) {
 }
 
 Result<void> PostgresConnection::prepare_session(Deadline deadline) {
-  std::vector<Call> calls = {{"session_open"}};
-  if (use_ == Use::relay) calls.push_back({"session_tune"});
-  auto rows = exchange(calls, Syncs::after_each, deadline);
-  if (!rows) return rows.error();
-  if (auto adopted = adopt_session(rows->front()); !adopted) return adopted;
+  const auto run_calls = [&](std::span<const Call> calls) -> Result<std::vector<Rows>> {
+    if (!connection_) return lost("connect", Stage::before_commit);
+    return exchange(calls, Syncs::at_end, deadline);
+  };
+  auto session = set_up_session(run_calls, PQbackendPID(connection_.get()), options_.names, use_);
+  if (!session) return session.error();
+  identity_ = std::move(session->identity);
+  names_ = std::move(session->names);
+  server_start_ = session->server_start;
+  mode_ = session->pooled ? Mode::pooled : Mode::direct;
   return lock_session(deadline);
 }
 
+Result<bool> PostgresConnection::keeps_session(Deadline deadline) {
+  if (auto opened = open(deadline); !opened) return opened.error();
+  if (!pooled()) return true;
+  if (!keeps_session_) {
+    const auto kept = pooler_keeps_session(*this, deadline);
+    if (!kept) return kept.error();
+    keeps_session_ = *kept;
+  }
+  return *keeps_session_;
+}
+
 Result<void> PostgresConnection::lock_session(Deadline deadline) {
-  if (!lock_key_ || locked_) return {};
+  if (!lock_key_ || locked_ || pooled()) return {};
   Call call{"session_lock"};
-  call.parameters.small_integer(PQbackendPID(connection_.get())).small_integer(*lock_key_);
+  call.parameters.small_integer(*lock_key_);
   auto rows = exchange(std::vector<Call>{std::move(call)}, Syncs::after_each, deadline);
   if (!rows) return rows.error();
   locked_ = rows->front().boolean(0, 0);
@@ -278,36 +183,11 @@ Result<std::optional<std::int32_t>> PostgresConnection::session_lock(Deadline de
   return locked_ ? lock_key_ : std::nullopt;
 }
 
-Result<void> PostgresConnection::adopt_session(const Rows& session) {
-  identity_ = {std::to_string(session.integer(0, 0)), session.small_integer(0, 1)};
-  const bool in_recovery = session.boolean(0, 2);
-  const auto encoding = session.text(0, 3);
-  names_ = options_.names;
-  if (names_.schema.empty()) names_.schema = session.text(0, 4);
-
-  if (in_recovery && use_ != Use::people) {
-    return failure(ErrorCode::primary_not_writable, Disposition::retry,
-                   "the server is a standby. Point Postrider at the primary.");
-  }
-  if (encoding != "UTF8") {
-    return failure(ErrorCode::unsupported, Disposition::stop,
-                   fmt::format("the database's encoding is {}, which does not keep every payload "
-                               "as it is. Use a database with ENCODING 'UTF8'.",
-                               encoding));
-  }
-  // It goes into SQL text, and quoting it in every form that this text has is not worth its price.
-  if (names_.schema.empty() || names_.schema.find_first_of("\"'\\{$") != std::string::npos) {
-    return failure(ErrorCode::config_invalid, Disposition::stop,
-                   "the connection has no current schema that can be used. Name one in the "
-                   "configuration.");
-  }
-  return {};
-}
-
-std::string PostgresConnection::render(std::string_view statement) const {
+std::string PostgresConnection::render(const Call& call) const {
+  if (!call.text.empty()) return substitute_names(call.text, names_);
   const auto found =
       std::find_if(std::begin(statements::statements), std::end(statements::statements),
-                   [&](const auto& row) { return row.name == statement; });
+                   [&](const auto& row) { return row.name == call.statement; });
   POSTRIDER_ASSERT(found != std::end(statements::statements));
   return substitute_names(found->text, names_);
 }
@@ -316,7 +196,15 @@ Result<std::vector<Rows>> PostgresConnection::read(std::span<const Call> calls, 
   if (!in_transaction()) {
     if (auto opened = open(deadline); !opened) return opened.error();
   }
-  return exchange(calls, Syncs::after_each, deadline);
+  if (!pooled()) return exchange(calls, Syncs::after_each, deadline);
+  // A pooler may take the session away when a transaction ends, even if the next is half sent.
+  std::vector<Rows> all;
+  for (const auto& call : calls) {
+    auto rows = exchange({&call, 1}, Syncs::at_end, deadline);
+    if (!rows) return rows;
+    all.push_back(std::move(rows->front()));
+  }
+  return all;
 }
 
 Result<std::vector<Rows>> PostgresConnection::read_snapshot(std::vector<Call> calls,
@@ -324,7 +212,7 @@ Result<std::vector<Rows>> PostgresConnection::read_snapshot(std::vector<Call> ca
                                                             Deadline deadline) {
   if (auto opened = open(deadline); !opened) return opened.error();
   const auto in_snapshot = std::ssize(calls);
-  calls.insert(calls.begin(), {"session_begin_snapshot"});
+  calls.insert(calls.begin(), {snapshot_statement});
   calls.push_back({"session_end_snapshot"});
   calls.insert(calls.end(), afterwards.begin(), afterwards.end());
   auto rows = exchange(calls, Syncs::at_end, deadline);
@@ -450,7 +338,9 @@ Result<std::vector<Rows>> PostgresConnection::exchange(std::span<const Call> cal
   const bool commits = calls.back().statement == commit_statement;
   const Stage when_lost = commits ? Stage::commit : Stage::before_commit;
   std::vector<Answer> awaited;
-  if (!send(calls, syncs, awaited)) return lost(calls.front().statement, when_lost);
+  const bool sent =
+      mode_ == Mode::direct ? send(calls, syncs, awaited) : send_unprepared(calls, awaited);
+  if (!sent) return lost(calls.front().statement, when_lost);
   return receive(awaited, when_lost, deadline);
 }
 
@@ -461,8 +351,7 @@ bool PostgresConnection::send(std::span<const Call> calls, Syncs syncs,
   for (const auto& call : calls) {
     const std::string name(call.statement);
     if (!prepared_.contains(name) && preparing.insert(call.statement).second) {
-      const auto text =
-          call.text.empty() ? render(call.statement) : substitute_names(call.text, names_);
+      const auto text = render(call);
       if (PQsendPrepare(connection, name.c_str(), text.c_str(), 0, nullptr) == 0) return false;
       awaited.push_back({call.statement, true});
     }
@@ -478,6 +367,33 @@ bool PostgresConnection::send(std::span<const Call> calls, Syncs syncs,
     awaited.push_back({});
   }
   return true;
+}
+
+bool PostgresConnection::send_unprepared(std::span<const Call> calls,
+                                         std::vector<Answer>& awaited) {
+  auto* const connection = connection_.get();
+  const auto send_one = [&](const Call& call, bool discarded) {
+    const auto raw = call.parameters.raw();
+    awaited.push_back({call.statement, false, discarded});
+    return PQsendQueryParams(connection, render(call).c_str(), call.parameters.count(), nullptr,
+                             raw.values.data(), raw.lengths.data(), raw.formats.data(), 1) != 0;
+  };
+  // Each transaction may run in another session, so it brings the relay's settings along.
+  if (pooled() && use_ == Use::relay && PQtransactionStatus(connection) == PQTRANS_IDLE) {
+    const auto first = calls.front().statement;
+    if (first == begin_statement || first == snapshot_statement) {
+      if (!send_one(calls.front(), false)) return false;
+      calls = calls.subspan(1);
+    }
+    Call tune{tune_statement};
+    tune.parameters.time(server_start_);
+    if (!send_one(tune, true)) return false;
+  }
+  for (const auto& call : calls) {
+    if (!send_one(call, false)) return false;
+  }
+  awaited.push_back({});
+  return PQpipelineSync(connection) != 0;
 }
 
 Result<std::vector<Rows>> PostgresConnection::receive(const std::vector<Answer>& awaited,
@@ -498,7 +414,7 @@ Result<std::vector<Rows>> PostgresConnection::receive(const std::vector<Answer>&
     if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK) {
       if (answer.preparing) {
         prepared_.emplace(answer.statement);
-      } else {
+      } else if (!answer.discarded) {
         rows.emplace_back(result.release());
       }
     } else if (status != PGRES_PIPELINE_ABORTED && !first_error) {
@@ -542,10 +458,16 @@ Error PostgresConnection::take_error(pg_result* result, std::string_view doing, 
   const std::string state(error_field(result, PG_DIAG_SQLSTATE));
   error_detail_ = error_field(result, PG_DIAG_MESSAGE_DETAIL);
   if (state.empty()) return lost(doing, when_lost);
+  if (doing == tune_statement && state == division_by_zero) {
+    close();
+    return connection_lost("the pooler now leads to another server, or the server has restarted",
+                           "the start of a transaction", Stage::before_commit);
+  }
   auto error = server_error(state, error_field(result, PG_DIAG_MESSAGE_PRIMARY),
                             error_field(result, PG_DIAG_CONSTRAINT_NAME), doing, stage);
   // After these, what was prepared is gone or wrong: a fresh session prepares it again.
-  const bool forget = state.starts_with("26") || state == "0A000" || state.starts_with("57P");
+  const bool stale = mode_ == Mode::direct && (state.starts_with("26") || state == "0A000");
+  const bool forget = stale || state.starts_with("57P");
   // A session stays read-only after the database's default is lifted or its address has moved on.
   const bool read_only = error.code == ErrorCode::primary_not_writable;
   if (forget || read_only || PQstatus(connection_.get()) == CONNECTION_BAD) close();

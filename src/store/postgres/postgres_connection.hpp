@@ -6,6 +6,9 @@
 /// Every exchange is one round trip: everything is sent before the first answer is read. It is kept
 /// in libpq's pipeline mode from the start.
 ///
+/// Behind a pooler it leaves nothing in the server's session, which may belong to the application a
+/// moment later: statements are not prepared, and settings last for one transaction.
+///
 /// Ownership: the object owns the connection and closes it.
 /// Thread safety: one thread at a time.
 
@@ -67,6 +70,15 @@ class PostgresConnection {
   /// longer than ours, and while an earlier session of ours is not gone yet.
   Result<std::optional<std::int32_t>> session_lock(Deadline deadline);
 
+  /// Whether all transactions run in the same server session, which LISTEN and session locks need.
+  /// It is false behind a pooler in transaction mode. Opens the connection if necessary.
+  ///
+  /// It costs nothing on a direct connection. Behind a pooler, the first call in a session opens
+  /// a few more connections for a moment. Requires: no transaction is open.
+  Result<bool> keeps_session(Deadline deadline);
+  /// Whether a pooler, in any mode, is between us and the server. Requires: `open` has succeeded.
+  [[nodiscard]] bool pooled() const noexcept { return mode_ == Mode::pooled; }
+
   /// Connects when there is no connection, or when the one there is was closed by the other side.
   /// Errors: also when it leads to another server than `hold_to` allows.
   Result<void> open(Deadline deadline);
@@ -102,9 +114,6 @@ class PostgresConnection {
   [[nodiscard]] const ServerIdentity& identity() const noexcept { return identity_; }
   /// With the schema that an empty one stands for. Requires: `open` has succeeded.
   [[nodiscard]] const SchemaNames& names() const noexcept { return names_; }
-  /// The server's process as the other side announced it, which a pooler makes up. Requires: `open`
-  /// has succeeded.
-  [[nodiscard]] int announced_pid() const noexcept;
   /// Another number for each session, from 1 on.
   [[nodiscard]] std::int64_t session() const noexcept { return session_; }
   /// DETAIL of the last error that the server answered; our own functions put ids there.
@@ -112,11 +121,11 @@ class PostgresConnection {
 
  private:
   enum class Syncs : std::uint8_t { after_each, at_end };
+  enum class Mode : std::uint8_t { opening, direct, pooled };
   struct Answer;
 
   Result<void> connect(Deadline deadline);
   Result<void> prepare_session(Deadline deadline);
-  Result<void> adopt_session(const Rows& session);
   Result<void> lock_session(Deadline deadline);
   [[nodiscard]] bool closed_by_server();
   [[nodiscard]] std::vector<std::string> notifications();
@@ -125,6 +134,7 @@ class PostgresConnection {
 
   Result<std::vector<Rows>> exchange(std::span<const Call> calls, Syncs syncs, Deadline deadline);
   [[nodiscard]] bool send(std::span<const Call> calls, Syncs syncs, std::vector<Answer>& awaited);
+  [[nodiscard]] bool send_unprepared(std::span<const Call> calls, std::vector<Answer>& awaited);
   Result<std::vector<Rows>> receive(const std::vector<Answer>& awaited, Stage when_lost,
                                     Deadline deadline);
   /// Waits until the next result is there. Errors: a lost connection or a passed deadline, after
@@ -132,12 +142,15 @@ class PostgresConnection {
   Result<void> await_result(std::string_view doing, Stage when_lost, Deadline deadline);
   Error take_error(pg_result* result, std::string_view doing, Stage stage, Stage when_lost);
   Error lost(std::string_view doing, Stage stage);
-  [[nodiscard]] std::string render(std::string_view statement) const;
+  [[nodiscard]] std::string render(const Call& call) const;
 
   PostgresOptions options_;
   Use use_;
   std::unique_ptr<pg_conn, void (*)(pg_conn*)> connection_;
   std::set<std::string, std::less<>> prepared_;
+  Mode mode_ = Mode::opening;
+  std::optional<bool> keeps_session_;
+  Timestamp server_start_;
   ServerIdentity identity_;
   std::optional<ServerIdentity> held_to_;
   SchemaNames names_;

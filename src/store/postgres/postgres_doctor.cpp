@@ -18,25 +18,6 @@ namespace postrider {
 namespace store::postgres {
 namespace {
 
-/// How long the look for a pooler may take: a pool of one makes the second connection wait.
-constexpr milliseconds pooler_patience{2000};
-
-/// A prepared statement that vanished or that somebody else has prepared: what a pooler that lends
-/// the server's session for one transaction does to us.
-bool speaks_of_pooler(const Error& error) {
-  return error.native_code.starts_with("26") || error.native_code == "42P05";
-}
-
-Finding transaction_pooler(std::string subject) {
-  return {"pooler_in_transaction_mode",
-          FindingSeverity::error,
-          std::move(subject),
-          "a pooler lends the server's session for one transaction at a time.",
-          "Prepared statements and settings of the session go to whoever comes next: a relay fails "
-          "or, worse, works with another's settings.",
-          "Connect Postrider directly, or by a pool in session mode."};
-}
-
 /// A statement and who reads its rows.
 struct TransactionCheck {
   std::string_view statement;
@@ -61,10 +42,7 @@ class PostgresDoctor final : public Doctor {
 
   Result<Diagnosis> examine(const Examination& examination, Deadline deadline) override {
     Diagnosis diagnosis;
-    auto done = examine_all(examination, deadline, diagnosis);
-    if (done) return diagnosis;
-    if (!speaks_of_pooler(done.error())) return done.error();
-    diagnosis.findings.push_back(transaction_pooler("connection"));
+    if (auto done = examine_all(examination, deadline, diagnosis); !done) return done.error();
     return diagnosis;
   }
 
@@ -87,7 +65,7 @@ class PostgresDoctor final : public Doctor {
     check_role_settings(server, examination, findings);
     check_connections(server, examination, findings);
     if (auto done = compare_clocks(examination, deadline, findings); !done) return done;
-    find_pooler(server, deadline, findings);
+    if (auto done = find_pooler(deadline, findings); !done) return done;
     for (const auto& [statement, check] : transaction_checks) {
       const auto found = ask({statement}, deadline);
       if (!found) return found.error();
@@ -155,7 +133,7 @@ class PostgresDoctor final : public Doctor {
     call.parameters.boolean(purpose == Purpose::relay && examination.schedules);
     const auto rows = ask(std::move(call), deadline);
     if (!rows) return rows.error();
-    check_rights(server, *rows, findings);
+    check_rights(server, connection_.names(), *rows, findings);
     return {};
   }
 
@@ -237,27 +215,22 @@ class PostgresDoctor final : public Doctor {
     return {};
   }
 
-  /// A pooler answers with a key of its own in place of the server's process. In transaction mode
-  /// the session that we had is lent to the next who asks: so somebody asks, and we look whether we
-  /// still have it.
-  void find_pooler(const ExaminedServer& server, Deadline deadline, Findings& findings) {
-    if (connection_.announced_pid() == server.pid) return;
-    const auto left = std::min(deadline.remaining(), pooler_patience);
-    PostgresConnection other(connection_.options(), Use::people);
-    const auto begun = other.begin(Deadline::after(left));
-    if (!begun) {
-      if (speaks_of_pooler(begun.error())) findings.push_back(transaction_pooler("connection"));
-      return;
+  Result<void> find_pooler(Deadline deadline, Findings& findings) {
+    const auto kept = connection_.keeps_session(deadline);
+    if (!kept) return kept.error();
+    if (!*kept) {
+      findings.push_back({"pooler_in_transaction_mode", FindingSeverity::note, "connection",
+                          "the connection goes through a pooler in transaction mode.",
+                          "Relays and workers poll instead of using LISTEN, and relays do not "
+                          "share partitions.",
+                          "Nothing has to be done. For the lowest latency, connect directly."});
+    } else if (connection_.pooled()) {
+      findings.push_back({"pooler", FindingSeverity::note, "connection",
+                          "the connection goes through a pooler in session mode.",
+                          "Statements are not prepared, which costs the server some CPU time.",
+                          "Nothing has to be done. For the highest throughput, connect directly."});
     }
-    const auto now = ask({"doctor_pid"}, Deadline::after(left));
-    other.rollback(Deadline::after(left));
-    const bool lent = now ? now->small_integer(0, 0) != server.pid : speaks_of_pooler(now.error());
-    findings.push_back(
-        lent ? transaction_pooler("connection")
-             : Finding{"pooler", FindingSeverity::note, "connection",
-                       "a pooler stands between us and the server.",
-                       "It has to keep the session; this one seems to.",
-                       "Leave Postrider's pool in session mode, or connect directly."});
+    return {};
   }
 
   Result<Rows> ask(Call call, Deadline deadline) {

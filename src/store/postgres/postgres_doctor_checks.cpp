@@ -201,7 +201,8 @@ void check_indexes(const Rows& rows, Findings& findings) {
   }
 }
 
-void check_rights(const ExaminedServer& server, const Rows& rows, Findings& findings) {
+void check_rights(const ExaminedServer& server, const SchemaNames& names, const Rows& rows,
+                  Findings& findings) {
   for (int row = 0; row < rows.size(); ++row) {
     const std::string relation(rows.text(row, 0));
     const std::string right(rows.text(row, 1));
@@ -209,7 +210,8 @@ void check_rights(const ExaminedServer& server, const Rows& rows, Findings& find
     findings.push_back({"right_missing", FindingSeverity::error, relation,
                         fmt::format("role {} lacks {}.", server.role, right),
                         "What it is used for fails at the first such call.",
-                        fmt::format("GRANT {} ON {}{} TO {}", right, kind, relation, server.role)});
+                        fmt::format("GRANT {} ON {}\"{}\".{}{} TO \"{}\"", right, kind,
+                                    names.schema, names.prefix, relation, server.role)});
   }
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <postrider/diagnosis.hpp>
+#include <postrider/schema.hpp>
 
 #include "store/postgres/postgres_connection.hpp"
 #include "store/postgres/postgres_schema.hpp"
@@ -32,8 +33,7 @@ struct ExaminedServer {
         connected(rows.integer(0, 10)),
         in_recovery(rows.boolean(0, 11)),
         role(rows.text(0, 12)),
-        sees_everybody(rows.boolean(0, 13)),
-        pid(rows.small_integer(0, 14)) {}
+        sees_everybody(rows.boolean(0, 13)) {}
 
   std::string version;
   std::string fsync;
@@ -49,7 +49,6 @@ struct ExaminedServer {
   bool in_recovery;
   std::string role;
   bool sees_everybody;
-  std::int32_t pid;
 };
 
 void check_durability(const ExaminedServer& server, Findings& findings);
@@ -64,7 +63,8 @@ void check_sequence(const Rows& rows, Findings& findings);
 void check_tables(const Rows& rows, Findings& findings);
 void check_triggers(const Rows& rows, Findings& findings);
 void check_indexes(const Rows& rows, Findings& findings);
-void check_rights(const ExaminedServer& server, const Rows& rows, Findings& findings);
+void check_rights(const ExaminedServer& server, const SchemaNames& names, const Rows& rows,
+                  Findings& findings);
 void check_marks(const ServerIdentity& identity, const Rows& rows, Findings& findings);
 void check_rows(const Rows& rows, Findings& findings);
 

@@ -50,6 +50,7 @@ class EventListener final : public Waker {
       if (served) continue;
       connection_.close();
       reporter_->failed(served.error());
+      if (served.error().code == ErrorCode::unsupported) return;
       pause(retry_pause);
     }
     connection_.close();
@@ -70,6 +71,14 @@ class EventListener final : public Waker {
 
   Result<void> listen() {
     const auto until = deadline();
+    const auto kept = connection_.keeps_session(until);
+    if (!kept) return kept.error();
+    if (!*kept) {
+      return Error{ErrorCode::unsupported, Disposition::retry,
+                   "LISTEN does not work through a pooler in transaction mode, so the relay only "
+                   "polls. Connect directly for lower latency.",
+                   "postgres", ""};
+    }
     if (auto begun = connection_.begin(until); !begun) return begun;
     const auto found =
         connection_.run(std::vector<Call>{{"wakeup_inspect"}, {"wakeup_open_gate"}}, until);

@@ -1,5 +1,6 @@
 #include "store/postgres/postgres_job_listener.hpp"
 
+#include <poll.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
@@ -16,6 +17,8 @@ namespace {
 // Every role may NOTIFY, and every wake-up costs a take: after a burst, 500 a second at most.
 constexpr milliseconds wake_interval{2};
 constexpr int wake_burst = 50;
+// The longest wait behind a pooler in transaction mode, where no notification can arrive.
+constexpr milliseconds pooled_poll_interval{250};
 
 bool concerns(const std::vector<std::string>& said, const std::vector<std::string>& queues) {
   return std::any_of(said.begin(), said.end(), [&](const auto& queue) {
@@ -46,6 +49,13 @@ bool PostgresJobListener::take_wake() noexcept {
 }
 
 Result<void> PostgresJobListener::listen(Deadline deadline) {
+  const auto kept = connection_.keeps_session(deadline);
+  if (!kept) return kept.error();
+  if (!*kept) {
+    only_polls_ = true;
+    connection_.close();
+    return {};
+  }
   if (auto begun = connection_.begin(deadline); !begun) return begun;
   const auto channel = connection_.run(std::vector<Call>{{"jobs_channel"}}, deadline);
   if (!channel) return channel.error();
@@ -66,6 +76,13 @@ void PostgresJobListener::pace() {
 
 Result<void> PostgresJobListener::await(const std::vector<std::string>& queues, Deadline deadline) {
   if (take_wake() || deadline.passed()) return {};
+  if (only_polls_) {
+    pollfd waiting{wake_, POLLIN, 0};
+    ::poll(&waiting, 1,
+           static_cast<int>(std::min(deadline.remaining(), pooled_poll_interval).count()));
+    static_cast<void>(take_wake());
+    return {};
+  }
   if (!listening_) {
     auto begun = listen(deadline);
     if (!begun && begun.error().code != ErrorCode::timeout) return begun;

@@ -36,6 +36,7 @@ class PostgresJobListener {
 
   PostgresConnection connection_;
   bool listening_ = false;
+  bool only_polls_ = false;  // behind a pooler in transaction mode
   Instant next_wake_;
   int wake_;  // an eventfd
 };

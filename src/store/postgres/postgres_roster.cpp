@@ -14,6 +14,11 @@ class PostgresRoster final : public Roster {
   explicit PostgresRoster(PostgresOptions options) : connection_(std::move(options), Use::relay) {}
 
   Result<Membership> attend(milliseconds valid_for, Deadline deadline) override {
+    const auto partitions = static_cast<std::size_t>(connection_.options().partitions);
+    const auto kept = connection_.keeps_session(deadline);
+    if (!kept) return kept.error();
+    // Without a session, each relay asks for all partitions, and those that come late stand by.
+    if (!*kept) return Membership{0, 1, partitions};
     std::vector<Call> calls = {{"roster_attend"}, {"roster_count"}};
     calls.front().parameters.text(std::to_string(valid_for.count()));
     const auto results = connection_.read(calls, deadline);
@@ -25,8 +30,7 @@ class PostgresRoster final : public Roster {
     }
     const auto& counts = results->back();
     return Membership{static_cast<std::size_t>(counts.integer(0, 0)),
-                      static_cast<std::size_t>(counts.integer(0, 1)) + 1,
-                      static_cast<std::size_t>(connection_.options().partitions)};
+                      static_cast<std::size_t>(counts.integer(0, 1)) + 1, partitions};
   }
 
   void leave() noexcept override { connection_.close(); }

@@ -32,7 +32,6 @@ WalState read_wal_state(const Rows& rows) {
     state.slot = {rows.boolean(0, 8), std::string(rows.text(0, 9)),
                   rows.integer_if(0, 10).value_or(0), rows.integer_if(0, 11).value_or(0)};
   }
-  state.current = rows.integer_if(0, 12).value_or(0);
   return state;
 }
 
@@ -60,6 +59,11 @@ Result<WalState> inspect_wal(PostgresConnection& connection, Deadline deadline) 
   if (!catalog) return catalog.error();
   auto state = read_wal_state(catalog->front());
   state.server = connection.identity();
+  if (state.slot) {
+    const auto current = connection.read(std::vector<Call>{{"wal_current"}}, deadline);
+    if (!current) return current.error();
+    state.current = current->front().integer_if(0, 0).value_or(0);
+  }
   if (!state.has_record_table) return state;
   const auto record = connection.read(std::vector<Call>{{"wal_record_get"}}, deadline);
   if (!record) return record.error();

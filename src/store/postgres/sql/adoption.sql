@@ -33,7 +33,7 @@ WHERE c.oid = to_regclass($1::text)
 -- name: adoption_forward
 -- SECURITY DEFINER: the application's role needs no new grant, so its inserts do not begin to fail
 -- when this commits. AFTER: a row that ON CONFLICT or another trigger drops makes no event. The
--- first lock only proves that our table is there.
+-- first lock only proves that our table is there. ALWAYS: also in replica sessions.
 -- Only here: no other store adopts tables.
 LOCK TABLE {schema}{prefix}outbox_events IN ACCESS SHARE MODE;
 CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_forward_{cast}()
@@ -55,6 +55,7 @@ CREATE TRIGGER {prefix}postrider_forward
   AFTER INSERT ON {table}
   FOR EACH ROW
   EXECUTE FUNCTION {schema}{prefix}outbox_forward_{cast}();
+ALTER TABLE {table} ENABLE ALWAYS TRIGGER {prefix}postrider_forward;
 
 -- name: adoption_copy
 -- Under the lock, every row is either copied or forwarded. The layout has no column of order; the

@@ -23,18 +23,12 @@ SELECT
   (SELECT sum(d.numbackends)::bigint FROM pg_stat_database AS d) AS connected,
   pg_is_in_recovery() AS in_recovery,
   current_user::text AS role,
-  pg_has_role(current_user, 'pg_read_all_stats', 'USAGE') AS sees_everybody,
-  pg_backend_pid() AS pid;
+  pg_has_role(current_user, 'pg_read_all_stats', 'USAGE') AS sees_everybody;
 
 -- name: doctor_clock
 -- The server's time and nothing else, so that it is asked for as fast as may be. No table.
 -- Only here: SQLite reads the clock of our own process.
 SELECT clock_timestamp();
-
--- name: doctor_pid
--- Which server process answers. No table.
--- Only here: a file has no server.
-SELECT pg_backend_pid();
 
 -- name: doctor_commits
 -- Settings of roles and of this database that switch synchronous_commit off for somebody who may

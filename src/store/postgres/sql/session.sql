@@ -1,23 +1,37 @@
 -- The session and its transactions.
 
 -- name: session_open
--- Which server this is and where our tables are looked for. The name of the log file holds the
--- timeline that is written now; the control file holds it only after the next checkpoint. No table.
+-- The server's process and state, and where our tables are looked for. No table.
 -- Only here: SQLite sets this on the connection, not by SQL.
 SELECT
-  (SELECT system_identifier FROM pg_control_system()) AS system_identifier,
-  CASE
-    WHEN pg_is_in_recovery() THEN 0
-    ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::integer
-  END AS timeline,
+  pg_backend_pid() AS pid,
+  pg_postmaster_start_time() AS started_at,
   pg_is_in_recovery() AS in_recovery,
   current_setting('server_encoding') AS encoding,
   current_schema()::text AS schema;
 
+-- name: session_system
+-- Which cluster this is. A managed server may refuse it. No table.
+-- Only here: SQLite sets this on the connection, not by SQL.
+SELECT system_identifier FROM pg_control_system();
+
+-- name: session_timeline
+-- The name of the log file holds the timeline that is written now; the control file holds it only
+-- after the next checkpoint. Aurora has no log files, and another managed server may refuse it. No
+-- table.
+-- Only here: SQLite sets this on the connection, not by SQL.
+SELECT
+  CASE
+    WHEN pg_is_in_recovery() THEN 0
+    WHEN to_regproc('aurora_version') IS NULL
+      THEN ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::integer
+  END AS timeline;
+
 -- name: session_tune
 -- For a relay: plans that keep their form whatever the statistics of a young table say; leases and
--- tokens that no crash takes back; no transaction of a relay that hangs stays open for long; and a
--- server that notices when nobody waits for its answer any more. No table.
+-- tokens that no crash takes back; and no transaction of a relay that hangs stays open for long.
+-- It does nothing behind a pooler, where $1, the process that the client was told of, is not the
+-- one that runs this. No table.
 -- A server that waits for the rest of a pipeline is neither idle nor running a statement, so no
 -- timeout applies. Without keepalives, the fence of a relay whose host has vanished would keep
 -- standbys off its partitions for the two hours of the system's default.
@@ -37,22 +51,44 @@ SELECT
       WHEN 'off' THEN 'local'
       ELSE current_setting('synchronous_commit')
     END,
-    false),
-  CASE
-    WHEN current_setting('client_connection_check_interval', true) IS NOT NULL
-      THEN set_config('client_connection_check_interval', '2s', false)
-  END;
+    false)
+WHERE pg_backend_pid() = $1::integer;
+
+-- name: session_watch_client
+-- Makes the server notice when nobody waits for its answer any more. A server on Windows refuses
+-- the setting. $1 is as in session_tune. No table.
+-- Only here: SQLite sets this on the connection, not by SQL.
+SELECT set_config('client_connection_check_interval', '2s', false)
+WHERE pg_backend_pid() = $1::integer
+  AND current_setting('client_connection_check_interval', true) IS NOT NULL;
+
+-- name: session_tune_transaction
+-- Does for one transaction behind a pooler what session_tune does for a session. A pooler hides a
+-- failover, so this also fails, with a division by zero, unless the server started at $1. No table.
+-- Only here: SQLite sets this on the connection, not by SQL.
+SELECT
+  1 / (pg_postmaster_start_time() = $1::timestamptz)::integer,
+  set_config('plan_cache_mode', 'force_generic_plan', true),
+  set_config('enable_seqscan', 'off', true),
+  set_config('jit', 'off', true),
+  set_config('idle_in_transaction_session_timeout', '30s', true),
+  set_config(
+    'synchronous_commit',
+    CASE current_setting('synchronous_commit')
+      WHEN 'off' THEN 'local'
+      ELSE current_setting('synchronous_commit')
+    END,
+    true);
+
+-- name: session_pid
+-- The server's process. No table.
+-- Only here: SQLite has no sessions on a server.
+SELECT pg_backend_pid();
 
 -- name: session_lock
--- Takes the advisory lock $2 for the rest of the session, if it is free and if the session is our
--- own: a pooler stands between us and the server when $1, the process that the client was told of,
--- is not the one that runs this. No table.
+-- Takes the advisory lock $1 for the rest of the session, if it is free. No table.
 -- Only here: SQLite has no sessions on a server.
-SELECT
-  CASE
-    WHEN pg_backend_pid() = $1::integer THEN pg_try_advisory_lock(1349743990, $2::integer)
-    ELSE false
-  END AS locked;
+SELECT pg_try_advisory_lock(1349743990, $1::integer) AS locked;
 
 -- name: session_limits
 -- How long this transaction waits for a lock and for a statement, in milliseconds. No table.

@@ -26,11 +26,16 @@ SELECT
   s.active,
   s.wal_status,
   (s.confirmed_flush_lsn - '0/0')::bigint AS confirmed_lsn,
-  (s.restart_lsn - '0/0')::bigint AS restart_lsn,
-  CASE WHEN NOT pg_is_in_recovery() THEN (pg_current_wal_lsn() - '0/0')::bigint END AS current_lsn
+  (s.restart_lsn - '0/0')::bigint AS restart_lsn
 FROM (
   SELECT 'postrider_' || left(md5(current_database() || '.{schema}{prefix}'), 16) AS name) AS n
   LEFT JOIN pg_replication_slots AS s ON s.slot_name = n.name;
+
+-- name: wal_current
+-- The end of the log. It is asked only where there is a slot, because a managed server without
+-- logical replication may refuse the function. No table.
+-- Only here: no other store reads its log.
+SELECT CASE WHEN NOT pg_is_in_recovery() THEN (pg_current_wal_lsn() - '0/0')::bigint END;
 
 -- name: wal_record_get
 -- What is known of the slot. Read after the slot itself, so that it is never the older of the two.
