@@ -3,6 +3,9 @@ postrider_library(cli
   OPTIMIZE -Og
   SOURCES
     admin_commands.cpp
+    adopt.hpp adopt.cpp
+    adopted_rows.hpp adopted_rows.cpp
+    pooler_warning.hpp pooler_warning.cpp
     admin_site.hpp admin_site.cpp
     api_call.hpp api_call.cpp
     api_endpoints.hpp api_endpoints.cpp

@@ -47,7 +47,7 @@ void add_migrate(App& app, Options& options) {
                           "  postrider migrate --status\n"
                           "  postrider migrate --print > postrider.sql\n"
                           "  postrider migrate --write db/migration --from-step 5\n"
-                          "  postrider migrate --adopt outboxevent\n"
+                          "  postrider migrate --adopt outbox --with-rows --map type=kind\n"
                           "  postrider migrate --down-to 0\n");
   auto& chosen = options.migrate;
   auto* print = migrate->add_flag("--print", chosen.print, "Print the SQL and change nothing");
@@ -60,9 +60,15 @@ void add_migrate(App& app, Options& options) {
   print->excludes(status)->excludes(down);
   status->excludes(down);
   auto* adopt =
-      migrate->add_option("--adopt", chosen.adopt, "Also relay this table in Debezium's layout");
+      migrate->add_option("--adopt", chosen.adopt, "Also relay an outbox table that you have");
   adopt->type_name("TABLE")->excludes(status)->excludes(down);
-  migrate->add_flag("--with-rows", chosen.with_rows, "With --adopt: also the rows that it has")
+  migrate->add_flag("--with-rows", chosen.with_rows, "With --adopt: also send its unsent rows")
+      ->needs(adopt);
+  migrate
+      ->add_option("--map", chosen.map, "With --adopt: name columns, such as type=kind,sent=done")
+      ->type_name("FIELD=COLUMN")
+      ->needs(adopt);
+  migrate->add_flag("--delete-rows", chosen.delete_rows, "With --adopt: the relay deletes each row")
       ->needs(adopt);
   migrate->add_flag("--grants", chosen.grants, "Also create the roles, each with its least rights")
       ->excludes(status, down, adopt);
@@ -76,6 +82,9 @@ void add_migrate(App& app, Options& options) {
     option->type_name("N")->check(between(1, 999))->excludes(adopt, "--grants");
   migrate->add_flag("--without-view", chosen.without_view, "Print or write without the view outbox")
       ->excludes(adopt, "--grants");
+  migrate->add_option("--release", chosen.release, "Stop relaying an adopted table")
+      ->type_name("TABLE")
+      ->excludes(status, down, adopt, "--grants", "--write");
   add_database(*migrate, options.database);
 }
 

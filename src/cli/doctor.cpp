@@ -9,6 +9,7 @@
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "maintenance/adoption.hpp"
 #include "maintenance/grants.hpp"
 
 namespace postrider::cli {
@@ -80,6 +81,14 @@ void examine_source(const Session& session, Diagnosis& diagnosis) {
   append(diagnosis.findings, found->findings);
 }
 
+void examine_adopted_tables(const Session& session, Diagnosis& diagnosis) {
+  const auto found =
+      maintenance::examine_adoptions(*session.backend().saga_store(), session.deadline());
+  if (!found) return diagnosis.findings.push_back(not_examined("adopted tables", found.error()));
+  diagnosis.facts.insert(diagnosis.facts.end(), found->facts.begin(), found->facts.end());
+  append(diagnosis.findings, found->findings);
+}
+
 bool has_tables(const Diagnosis& diagnosis) {
   return std::none_of(diagnosis.findings.begin(), diagnosis.findings.end(),
                       [](const auto& finding) { return finding.code.starts_with("schema_"); });
@@ -144,6 +153,7 @@ ExitCode run_doctor(const Options& options, Console& console) {
     if (examination.purpose != Purpose::worker) examine_work(session, diagnosis->findings);
     examine_jobs(session, diagnosis->findings);
     if (relays) examine_source(session, *diagnosis);
+    if (relays) examine_adopted_tables(session, *diagnosis);
   }
   return print_diagnosis(*diagnosis, chosen, console);
 }

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "cli/adopt.hpp"
 #include "cli/commands.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
@@ -139,31 +140,10 @@ ExitCode grant_roles(const Session& session, bool print, Console& console) {
   return ExitCode::ok;
 }
 
-// The table is checked first, so that nothing is created for one that cannot be adopted.
-ExitCode adopt(const MigrateOptions& options, const registry::Backend& backend, Migrator& migrator,
-               const Steps& steps, Console& console) {
-  if (!backend.adopt) {
-    console.complain("migrate",
-                     "--adopt needs PostgreSQL. On this store, insert into outbox_events.");
-    return ExitCode::usage;
-  }
-  Adoption adoption{.table = *options.adopt, .with_rows = options.with_rows, .dry_run = true};
-  const auto plan = backend.adopt(adoption, Deadline::after(migration_patience));
-  if (!plan) return console.fail("migrate", plan.error());
-  if (options.print) {
-    console.print(fmt::format("-- After the migrations.\nBEGIN;\n{}COMMIT;\n", plan->sql));
-    return ExitCode::ok;
-  }
-  if (const auto code = migrate_up(migrator, steps, console); code != ExitCode::ok) return code;
-  adoption.dry_run = false;
-  const auto done = backend.adopt(adoption, Deadline::after(migration_patience));
-  if (!done) return console.fail("migrate", done.error());
-  const auto* adopted = options.with_rows ? "is adopted, with the rows that it had."
-                                          : "is adopted: new rows become events, old ones do not.";
-  console.print(
-      fmt::format("{} {}\n", harmless(done->table),
-                  done->was_adopted ? "was adopted already; no row was copied." : adopted));
-  return ExitCode::ok;
+bool rolls_back_adoptions(const Steps& steps, int target) {
+  return std::ranges::any_of(steps, [&](const auto& step) {
+    return step.name == "create_adoptions" && step.applied && step.number > target;
+  });
 }
 
 }  // namespace
@@ -172,7 +152,7 @@ ExitCode run_migrate(const Options& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto& chosen = options.migrate;
-  if (chosen.write || (chosen.print && !chosen.adopt && !chosen.grants)) {
+  if (chosen.write || (chosen.print && !chosen.adopt && !chosen.release && !chosen.grants)) {
     return export_sql(chosen, session, console);
   }
   if (chosen.from_step || chosen.to_step || chosen.without_view) {
@@ -185,8 +165,10 @@ ExitCode run_migrate(const Options& options, Console& console) {
   if (!steps) return console.fail("migrate", steps.error());
 
   if (options.migrate.adopt) {
-    return adopt(options.migrate, session.backend(), *migrator, *steps, console);
+    return adopt_table(
+        chosen, session, [&] { return migrate_up(*migrator, *steps, console); }, console);
   }
+  if (chosen.release) return release_table(chosen, session, console);
   if (options.migrate.grants) {
     const auto code = options.migrate.print ? ExitCode::ok : migrate_up(*migrator, *steps, console);
     return code == ExitCode::ok ? grant_roles(session, options.migrate.print, console) : code;
@@ -194,6 +176,9 @@ ExitCode run_migrate(const Options& options, Console& console) {
   if (options.migrate.status) {
     print_status(*steps, console);
     return ExitCode::ok;
+  }
+  if (chosen.down_to && rolls_back_adoptions(*steps, *chosen.down_to)) {
+    if (const auto refused = check_nothing_adopted(session, console)) return *refused;
   }
   if (options.migrate.down_to) return migrate_down(options.migrate, *migrator, *steps, console);
   return migrate_up(*migrator, *steps, console);

@@ -45,6 +45,9 @@ struct MigrateOptions {
   std::optional<int> from_step;
   std::optional<int> to_step;
   bool without_view = false;
+  std::vector<std::string> map;  ///< FIELD=COLUMN pairs for `adopt`
+  bool delete_rows = false;
+  std::optional<std::string> release;
 };
 
 /// `target list` and `target revive`.

@@ -6,11 +6,13 @@
 #include <postrider/relay.hpp>
 #include <postrider/saga/retention.hpp>
 
+#include "cli/adopted_rows.hpp"
 #include "cli/backlog_watch.hpp"
 #include "cli/commands.hpp"
 #include "cli/daemon.hpp"
 #include "cli/destinations.hpp"
 #include "cli/hardening.hpp"
+#include "cli/pooler_warning.hpp"
 #include "cli/purger.hpp"
 #include "cli/relay_backlog.hpp"
 #include "cli/relay_summary.hpp"
@@ -144,7 +146,9 @@ class RelayRun {
     signals_.on_stop([&relay] { relay.request_stop(); });
     constexpr milliseconds count_timeout{1000};  // A short run must not wait for a large table.
     const auto warning = warn_of_removed_routes(session_, log_, count_timeout);
-    return close(relay, options_.drain ? drain(relay) : pass(relay));
+    const auto moved = move_adopted_rows(session_, signals_, log_);
+    const auto code = close(relay, options_.drain ? drain(relay) : pass(relay));
+    return moved || code != ExitCode::ok ? code : console_.fail("relay", moved.error());
   }
 
   /// Until a stop, or a reload; after a reload `successor` is set.
@@ -170,6 +174,7 @@ class RelayRun {
     });
     const auto watch = watch_backlog(session_.settings(), monitor.sampler(), telemetry_);
     const auto replays = send_replays(session_, log_);
+    const auto mover = keep_moving_adopted_rows(session_, log_);
     return close(relay, loop(relay, daemon));
   }
 
@@ -272,6 +277,7 @@ class RelayRun {
                 {"admin", daemon.url()},
                 {"metrics", daemon.metrics_url()}});
     log_exposure(session_, log_);
+    const auto pooler_warning = warn_of_transaction_pooler(session_, log_);
     const auto warning =
         warn_of_removed_routes(session_, log_, session_.settings().relay.store_timeout);
     const auto report = relay.run();

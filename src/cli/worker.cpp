@@ -10,6 +10,7 @@
 #include "cli/handler_choice.hpp"
 #include "cli/hardening.hpp"
 #include "cli/monitor.hpp"
+#include "cli/pooler_warning.hpp"
 #include "cli/session.hpp"
 #include "cli/stop_signals.hpp"
 #include "cli/telemetry.hpp"
@@ -124,6 +125,7 @@ class WorkerRun {
     });
     say_started(options, *slots);
     log_exposure(session_, log_);
+    const auto pooler_warning = warn_of_transaction_pooler(session_, log_);
     if (!command_.exec.empty()) attempts_.start(*desk);
     const auto report = worker.run();
     attempts_.stop();

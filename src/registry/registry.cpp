@@ -132,6 +132,7 @@ Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
                   [options] { return make_postgres_source_setup(options); },
                   [options] { return make_postgres_roster(options); }};
   backend.migration_scripts = std::bind_front(postgres_migration_scripts, options);
+  backend.behind_transaction_pooler = std::bind_front(is_behind_transaction_pooler, options);
   return backend;
 #else
   return Backend{};

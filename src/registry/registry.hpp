@@ -48,7 +48,7 @@ struct Backend {
   std::string shown_url;  ///< without secrets: for messages
   std::function<std::unique_ptr<Store>()> store;
   std::function<std::unique_ptr<TargetStore>()> target_store;
-  /// Empty where the store cannot adopt a table.
+  /// Adopts a table in Debezium's layout. Empty except on PostgreSQL.
   std::function<Result<AdoptionReport>(const Adoption&, Deadline)> adopt;
   std::function<std::unique_ptr<Migrator>()> migrator;
   std::function<std::unique_ptr<Operations>()> operations;
@@ -67,6 +67,8 @@ struct Backend {
   std::function<std::unique_ptr<SourceSetup>()> source_setup = {};
   std::function<std::unique_ptr<Roster>()> roster = {};
   std::function<Result<MigrationScripts>(bool with_view, Deadline)> migration_scripts = {};
+  /// Empty where a pooler makes no difference.
+  std::function<Result<bool>(Deadline)> behind_transaction_pooler = {};
 };
 
 /// The database that `url` names: sqlite:PATH (relative to the working directory), postgresql://…,

@@ -1,0 +1,183 @@
+-- The bookkeeping of adopted tables, and what the catalogs say about them. The statements on the
+-- adopted tables themselves depend on their columns, and are built in C++.
+
+-- name: adoption_ready_postgres
+-- One row if the migration for adoptions has run. The catalog.
+SELECT CAST(1 AS bigint) WHERE to_regclass('{schema}{prefix}outbox_adoptions') IS NOT NULL;
+
+-- name: adoption_ready_mariadb
+-- The same.
+SELECT 1
+FROM information_schema.tables
+WHERE table_schema = database()
+  AND table_name = '{prefix}outbox_adoptions';
+
+-- name: adoption_ready_sqlite
+-- The same.
+SELECT 1 FROM sqlite_master WHERE name = '{prefix}outbox_adoptions';
+
+-- name: adoption_list
+-- Primary key.
+SELECT table_name, method, mapping FROM {schema}{prefix}outbox_adoptions ORDER BY table_name;
+
+-- name: adoption_current_schema
+-- For printed SQL on PostgreSQL. No table.
+SELECT CAST(current_schema() AS text);
+
+-- name: adoption_columns_postgres
+-- One row per column of a table, as read_table expects it. The catalog.
+SELECT
+  format('%I.%I', n.nspname, c.relname) AS table_name,
+  CAST(a.attname AS text) AS column_name,
+  CASE
+    WHEN t.typcategory = 'B' THEN 'boolean'
+    WHEN t.typcategory = 'D' THEN 'timestamp'
+    WHEN t.typname IN ('int2', 'int4', 'int8', 'bytea') THEN format_type(t.oid, NULL)
+    ELSE 'text'
+  END AS plain_type,
+  format_type(a.atttypid, a.atttypmod) AS exact_type,
+  CASE WHEN a.attnotnull THEN 'required' END AS required,
+  (
+    SELECT min(CASE WHEN i.indisprimary THEN 'primary' ELSE 'unique' END)
+    FROM pg_index AS i
+    WHERE i.indrelid = c.oid
+      AND i.indisunique
+      AND i.indpred IS NULL
+      AND i.indnkeyatts = 1
+      AND i.indkey[0] = a.attnum) AS uniqueness,
+  (
+    SELECT min(CAST(i.indexrelid AS text))
+    FROM pg_index AS i
+    WHERE i.indrelid = c.oid
+      AND (i.indkey[0] = a.attnum
+        OR strpos(pg_get_expr(i.indpred, c.oid), CAST(a.attname AS text)) > 0)) AS index_name,
+  'ctid' AS storage
+FROM pg_class AS c
+  INNER JOIN pg_namespace AS n ON n.oid = c.relnamespace
+  INNER JOIN pg_attribute AS a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
+  INNER JOIN pg_type AS t ON t.oid = a.atttypid
+WHERE c.oid = to_regclass(CAST(:table AS text))
+  AND c.relkind IN ('r', 'p')
+ORDER BY a.attnum;
+
+-- name: adoption_columns_mariadb
+-- The same. The last column is the storage engine.
+SELECT
+  c.table_name,
+  c.column_name,
+  lower(c.data_type),
+  c.column_type,
+  CASE WHEN c.is_nullable = 'NO' THEN 'required' END,
+  CASE c.column_key WHEN 'PRI' THEN 'primary' WHEN 'UNI' THEN 'unique' END,
+  (
+    SELECT s.index_name
+    FROM information_schema.statistics AS s
+    WHERE s.table_schema = database()
+      AND s.table_name = :table
+      AND s.column_name = c.column_name
+      AND s.seq_in_index = 1
+    ORDER BY s.non_unique
+    LIMIT 1),
+  t.engine
+FROM information_schema.columns AS c
+  CROSS JOIN information_schema.tables AS t
+WHERE c.table_schema = database()
+  AND c.table_name = :table
+  AND t.table_schema = database()
+  AND t.table_name = :table
+  AND t.table_type <> 'VIEW'
+ORDER BY c.ordinal_position;
+
+-- name: adoption_columns_sqlite
+-- The same.
+SELECT
+  t.name,
+  c.name,
+  lower(c.type),
+  c.type,
+  CASE WHEN c."notnull" THEN 'required' END,
+  CASE
+    WHEN c.pk > 0 THEN 'primary'
+    WHEN EXISTS (
+      SELECT 1
+      FROM pragma_index_list(t.name) AS i
+      WHERE i."unique"
+        AND NOT i.partial
+        AND (SELECT group_concat(k.name) FROM pragma_index_info(i.name) AS k) = c.name)
+      THEN 'unique'
+  END,
+  (
+    SELECT min(i.name)
+    FROM sqlite_master AS i
+    WHERE i.type = 'index'
+      AND i.tbl_name = t.name
+      AND instr(substr(i.sql, instr(i.sql, '(')), c.name) > 0),
+  CASE WHEN NOT t.wr THEN 'rowid' END
+FROM pragma_table_list AS t
+  CROSS JOIN pragma_table_info(t.name) AS c
+WHERE t.schema = 'main'
+  AND t.type = 'table'
+  AND t.name = :table COLLATE NOCASE
+ORDER BY c.cid;
+
+-- name: adoption_triggers_postgres
+-- The tables that have a forwarding trigger of this outbox, and whether it fires: A is always, O is
+-- except in replica sessions. The catalog.
+SELECT format('%I.%I', n.nspname, c.relname), CAST(t.tgenabled AS text), CAST(t.tgname AS text)
+FROM pg_trigger AS t
+  INNER JOIN pg_class AS c ON c.oid = t.tgrelid
+  INNER JOIN pg_namespace AS n ON n.oid = c.relnamespace
+  INNER JOIN pg_proc AS p ON p.oid = t.tgfoid
+  INNER JOIN pg_class AS events ON events.relnamespace = p.pronamespace
+WHERE t.tgname = '{prefix}postrider_forward'
+  AND events.oid = to_regclass('{schema}{prefix}outbox_events')
+ORDER BY 1;
+
+-- name: adoption_triggers_mariadb
+-- The same. A trigger cannot be disabled here.
+SELECT event_object_table, 'A', trigger_name
+FROM information_schema.triggers
+WHERE trigger_schema = database()
+  AND locate('{prefix}postrider_forward_', trigger_name) = 1;
+
+-- name: adoption_triggers_sqlite
+-- The same.
+SELECT tbl_name, 'A', name
+FROM sqlite_master
+WHERE type = 'trigger'
+  AND instr(name, '{prefix}postrider_forward_') = 1;
+
+-- name: adoption_lock_postgres
+-- Makes this relay the only one that moves rows of the table, which keeps their order. So the locks
+-- of aggregates, for which a writer could wait, are not needed. There is no row if another relay is
+-- at work, or if the adoption has changed. Primary key.
+SELECT
+  set_config('postrider.ordering', 'off', true),
+  set_config('idle_in_transaction_session_timeout', '30s', true),
+  set_config('enable_seqscan', 'off', true),
+  set_config('jit', 'off', true)
+FROM {schema}{prefix}outbox_adoptions
+WHERE table_name = :table AND method = :method AND mapping = :mapping
+FOR UPDATE SKIP LOCKED;
+
+-- name: adoption_lock_mariadb
+-- The same, together with adoption_skip_ordering.
+SELECT 1
+FROM {prefix}outbox_adoptions
+WHERE table_name = :table AND method = :method AND mapping = :mapping
+FOR UPDATE SKIP LOCKED;
+
+-- name: adoption_lock_sqlite
+-- The same. The transaction has the write lock already.
+SELECT 1
+FROM {prefix}outbox_adoptions
+WHERE table_name = :table AND method = :method AND mapping = :mapping;
+
+-- name: adoption_skip_ordering
+-- For MariaDB. No table.
+SET @postrider_ordering = 'off';
+
+-- name: adoption_skip_row
+-- Records a row that is not a valid event. Primary key.
+INSERT INTO {schema}{prefix}outbox_adoption_skips (table_name, row_key, problem)
+VALUES (:table, :key, :problem);
