@@ -77,10 +77,11 @@ if(POSTRIDER_BUILD_PROGRAM)
        src/simulation
        src/registry
        src/config
-       src/observe
        src/admin
        src/receive
        src/maintenance
+       src/inspect
+       src/observe
        src/replay
        src/cli)
 endif()

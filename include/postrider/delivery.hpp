@@ -7,7 +7,7 @@
 ///   held ───▶ pending ───▶ dispatched ──────────┤
 ///                  │            │               │
 ///                  │            └──▶ completed  └──▶ failed ───▶ discarded (a person)
-///                  └──▶ cancelled (a person)
+///                  └──▶ cancelled (a person), or discarded (`deliveries discard`)
 ///
 /// Final are completed, discarded, cancelled, and for the machine also failed: `dead retry` makes a
 /// new row with the next generation and leaves the old one as history.

@@ -68,6 +68,7 @@ enum class NoticeKind : std::uint8_t {
   handler_recovered,     ///< info
   jobs_rerouted,         ///< info: open jobs were moved to the transport that their route has now
   position_corrected,    ///< warning: the database contradicts the read position, which moves back
+  probe_scheduled,       ///< debug: a route is still paused; `wait` is the time to its next probe
 };
 
 [[nodiscard]] std::string_view to_string(NoticeKind kind) noexcept;

@@ -31,6 +31,7 @@ postrider_library(cli
     doctor.cpp
     emit.cpp
     erase.cpp
+    event_commands.cpp
     event_record.hpp event_record.cpp
     event_view.hpp event_view.cpp
     events.cpp
@@ -43,7 +44,9 @@ postrider_library(cli
     hardening.hpp hardening.cpp
     inbox.cpp
     inbox_commands.cpp
+    incident_view.hpp incident_view.cpp
     init.cpp
+    inspection.hpp inspection.cpp
     job.cpp
     job_commands.cpp
     job_detail_view.cpp
@@ -82,6 +85,7 @@ postrider_library(cli
     table.hpp table.cpp
     target.cpp
     telemetry.hpp telemetry.cpp
+    time_window.hpp time_window.cpp
     token.cpp
     top.cpp
     verify.cpp
@@ -90,7 +94,7 @@ postrider_library(cli
     version.cpp
     worker.cpp
     worker_list.cpp
-  DEPENDS admin config observe registry
+  DEPENDS admin config inspect observe registry
   PRIVATE_DEPENDS
     checker simulation verify
     base values engine receive maintenance replay saga

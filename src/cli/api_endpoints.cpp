@@ -12,11 +12,12 @@ namespace postrider::cli {
 const std::vector<Endpoint>& api_endpoints() {
   using enum admin::Role;
   using Kind = Endpoint::Kind;
-  static const std::vector<std::string> dead_change{
-      "ids", "route", "type", "code", "ambiguous", "limit", "all", "dry_run", "yes", "reason"};
+  static const std::vector<std::string> dead_change{"ids",       "route",  "type",  "code",
+                                                    "ambiguous", "limit",  "all",   "dry_run",
+                                                    "yes",       "reason", "since", "until"};
   static const std::vector<std::string> dead_retry{
-      "ids", "route",   "type", "code",   "ambiguous",     "limit",
-      "all", "dry_run", "yes",  "reason", "current_policy"};
+      "ids",     "route", "type",   "code",           "ambiguous", "limit", "all",
+      "dry_run", "yes",   "reason", "current_policy", "since",     "until"};
   static const std::vector<std::string> saga_change{"dry_run", "reason"};
   static const std::vector<std::string> step_change{"step", "dry_run", "reason"};
   // clang-format off
@@ -29,12 +30,15 @@ const std::vector<Endpoint>& api_endpoints() {
        "The sampled history of each route"},
       {"GET", "/api/v1/status", view, "status", run_status},
       {"GET", "/api/v1/check", view, "check", run_check,
-       {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue", "allow_paused"}},
+       {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue", "allow_paused",
+        "max_down_age", "max_stuck_sagas"}},
       {"GET", "/api/v1/version", view, "version", run_version},
       {"GET", "/api/v1/audit", view, "audit", run_audit, {"after", "limit"}},
 
       {"GET", "/api/v1/events", view, "events", run_events,
-       {"id", "type", "aggregate", "state", "since", "until", "after", "limit"}},
+       {"id", "type", "aggregate", "state", "since", "until", "after", "limit", "search", "seq",
+        "header", "above", "scan_timeout"}},
+      {"GET", "/api/v1/events/index", view, "events index", run_events_index},
       {"POST", "/api/v1/events/emit", administer, "emit", run_emit,
        {"type", "aggregate", "aggregate_version", "payload", "content_type", "header", "id", "key",
         "available_at", "delay"}},
@@ -42,11 +46,16 @@ const std::vector<Endpoint>& api_endpoints() {
       {"POST", "/api/v1/events/{id}/payload", operate, "events show", run_events_show, {},
        Kind::payload, "Show one event with its payload; each call is audited"},
       {"GET", "/api/v1/deliveries", view, "deliveries", run_deliveries,
-       {"route", "status", "event", "aggregate", "due", "history", "after", "limit"}},
+       {"route", "status", "event", "aggregate", "due", "history", "after", "limit", "since",
+        "until"}},
       {"GET", "/api/v1/deliveries/{id}", view, "deliveries show", run_deliveries_show},
+      {"POST", "/api/v1/deliveries/{id}/discard", operate, "deliveries discard",
+       run_deliveries_discard, {"reason"}},
+      {"POST", "/api/v1/deliveries/{id}/retry", operate, "deliveries retry", run_deliveries_retry,
+       {"reason"}},
 
       {"GET", "/api/v1/dead", view, "dead list", run_dead_list,
-       {"route", "type", "code", "ambiguous", "limit"}},
+       {"route", "type", "code", "ambiguous", "limit", "since", "until", "after", "page"}},
       {"POST", "/api/v1/dead/retry", operate, "dead retry", run_dead_retry, dead_retry},
       {"POST", "/api/v1/dead/discard", operate, "dead discard", run_dead_discard, dead_change},
       {"GET", "/api/v1/dead/{id}", view, "dead show", run_dead_show},
@@ -79,7 +88,7 @@ const std::vector<Endpoint>& api_endpoints() {
       {"GET", "/api/v1/inbox/{id}", view, "inbox show", run_inbox_show},
 
       {"GET", "/api/v1/jobs", view, "job list", run_job_list,
-       {"queue", "job", "status", "after", "limit"}},
+       {"queue", "job", "status", "after", "limit", "since", "until"}},
       {"POST", "/api/v1/jobs/enqueue", administer, "job enqueue", run_job_enqueue,
        {"name", "queue", "type", "payload", "content_type", "header", "aggregate", "id",
         "available_at", "delay", "retry_delays", "timeout", "timeout_limit", "priority",

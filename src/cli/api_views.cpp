@@ -7,6 +7,7 @@
 
 #include "admin/http_server.hpp"
 #include "cli/api_endpoints.hpp"
+#include "cli/incident_view.hpp"
 #include "cli/json_text.hpp"
 #include "cli/status_view.hpp"
 
@@ -115,6 +116,7 @@ Json sampled_status(const observe::Sample& sample, const config::Settings& setti
   for (const auto& count : sample.sagas)
     stuck_sagas += count.stuck_reason.empty() ? 0 : count.instances;
   json["stuck_sagas"] = stuck_sagas;
+  json["route_health"] = route_health_json(sample.route_health);
   return json;
 }
 
@@ -135,7 +137,12 @@ std::string overview_json(Monitor& monitor, const config::Settings& settings,
   json["principal"] = {{"name", principal.name}, {"role", to_string(principal.role)}};
   json["status"] = snapshot.sample ? sampled_status(*snapshot.sample, settings) : Json(nullptr);
   json["error"] = snapshot.error.empty() ? Json(nullptr) : Json(snapshot.error);
-  json["open_circuits"] = monitor.health().open_circuits();
+  auto open_circuits = monitor.health().open_circuits();
+  if (snapshot.sample) {
+    for (const auto& health : snapshot.sample->route_health)
+      open_circuits.emplace(health.route, health.code);
+  }
+  json["open_circuits"] = open_circuits;
   json["reload_refused"] = monitor.reload_refused();
   json["publish_routes"] = Json::array();
   for (const auto& each : settings.routes) {

@@ -1,8 +1,13 @@
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "cli/backlog_watch.hpp"
 #include "cli/commands.hpp"
+#include "cli/given.hpp"
+#include "cli/incident_view.hpp"
+#include "cli/inspection.hpp"
 #include "cli/schedule_view.hpp"
 #include "cli/session.hpp"
 #include "cli/status_view.hpp"
@@ -37,6 +42,17 @@ void add_backlog_limits(const config::AlertSettings& limits, const Status& statu
     if (!limit) continue;
     findings.push_back(count_finding(name, backlog_of(status), static_cast<std::int64_t>(*limit)));
   }
+}
+
+// A destination that asks to wait is working, so only the age of its deliveries counts.
+void add_health_limits(const inspect::HealthReport& health, milliseconds max_down_age,
+                       std::int64_t max_stuck_sagas, std::vector<Threshold>& findings) {
+  const auto down = std::ranges::count_if(health.routes, [&](const inspect::RouteHealth& route) {
+    return route.state != inspect::route_state::throttled && route.age >= max_down_age;
+  });
+  findings.push_back(count_finding("down_routes", down, 0));
+  if (!health.sagas) return;
+  findings.push_back(count_finding("stuck_sagas", count_stuck(*health.sagas), max_stuck_sagas));
 }
 
 std::string text_of(const std::vector<Threshold>& findings, const Console& console) {
@@ -74,6 +90,11 @@ ExitCode run_check(const Options& options, Console& console) {
                                           unrouted_age ? "--max-due-age" : "--max-unrouted-age"));
     return ExitCode::usage;
   }
+  const auto down_age = duration_of(options.check.max_down_age, "--max-down-age");
+  if (!down_age) {
+    console.complain("check", down_age.error().message);
+    return ExitCode::usage;
+  }
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto status = session.backend().operations()->status(std::nullopt, session.deadline());
@@ -102,10 +123,16 @@ ExitCode run_check(const Options& options, Console& console) {
           count_finding("paused_schedules", count_of(schedules, ScheduleStanding::paused), 0));
     }
   }
+  auto tables = tables_of(session);
+  const auto health = inspect::read_health(tables);
+  if (!health) return console.fail("check", health.error());
+  add_health_limits(*health, *down_age, options.check.max_stuck_sagas, findings);
   bool exceeded = false;
   for (const auto& finding : findings)
     exceeded |= finding.exceeded;
-  console.print(options.check.json ? json_of(findings, exceeded) : text_of(findings, console));
+  console.print(options.check.json
+                    ? json_of(findings, exceeded)
+                    : text_of(findings, console) + health_report_text(*health, console));
   return exceeded ? ExitCode::exceeded : ExitCode::ok;
 }
 

@@ -50,4 +50,9 @@ void add_operator(App& app, std::string& reason, std::string& name) {
   app.add_option("--operator", name, "Who, for the audit [the user's name]")->type_name("NAME");
 }
 
+void add_time_window(App& app, std::string& since, std::string& until, const std::string& what) {
+  app.add_option("--since", since, what + " since this time or duration ago")->type_name("WHEN");
+  app.add_option("--until", until, what + " until this time or duration ago")->type_name("WHEN");
+}
+
 }  // namespace postrider::cli

@@ -22,6 +22,9 @@ CLI::App* command(CLI::App& parent, const std::string& name, const std::string& 
 void add_database(CLI::App& app, DatabaseOptions& options);
 void add_format(CLI::App& app, bool& json);
 void add_operator(CLI::App& app, std::string& reason, std::string& name);
+/// Adds --since and --until. `what` names the time that they apply to, such as "Written".
+void add_time_window(CLI::App& app, std::string& since, std::string& until,
+                     const std::string& what);
 /// `--exec`, `--http`, `--stdio` with their options, and those of the log.
 void add_handler_options(CLI::App& app, WorkerCommandOptions& chosen);
 
@@ -29,6 +32,8 @@ void add_handler_options(CLI::App& app, WorkerCommandOptions& chosen);
 void add_admin_commands(CLI::App& app, Options& options);
 /// `replay`.
 void add_replay_commands(CLI::App& app, Options& options);
+/// `events` and `deliveries`.
+void add_event_commands(CLI::App& app, Options& options);
 /// `source`.
 void add_source_commands(CLI::App& app, Options& options);
 /// `receive` and `inbox`.

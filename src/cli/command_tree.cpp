@@ -5,8 +5,6 @@
 
 #include <CLI/CLI.hpp>
 
-#include <postrider/listing.hpp>
-
 #include "cli/command_parts.hpp"
 #include "simulation/simulator.hpp"
 
@@ -16,7 +14,6 @@ namespace {
 using CLI::App;
 
 constexpr std::int64_t most_count = 1'000'000'000'000;
-constexpr auto most_page = static_cast<std::int64_t>(most_listed);
 
 // The help says in words, or a usage error does, what an option needs and excludes; CLI11 would put
 // all of it before the description.
@@ -208,80 +205,6 @@ void add_status(App& app, Options& options) {
   add_database(*status, options.database);
 }
 
-void add_events(App& app, Options& options) {
-  auto* events = command(app, "events", "List events, newest first; never their payloads",
-                         "  postrider events --state unrouted\n"
-                         "  postrider events --aggregate order/1 --since 1d\n"
-                         "  postrider events --type order.placed --limit 1000 --format json\n"
-                         "  postrider events show 01890a5d-ac96-774b-bcce-b302099a8057\n");
-  events->require_subcommand(0, 1);
-  auto& chosen = options.events;
-  events->add_option("--id", chosen.id, "Only this one")->type_name("UUID");
-  events->add_option("--type", chosen.type, "Only of this type")->type_name("TYPE");
-  events->add_option("--aggregate", chosen.aggregate, "Only of this aggregate")
-      ->type_name("TYPE/ID");
-  events->add_option("--state", chosen.state, "Only those that stand there")
-      ->type_name("unrouted|routed|held")
-      ->check(one_of({"unrouted", "routed", "held"}));
-  events->add_option("--since", chosen.since, "Written at or after this time, or this long ago")
-      ->type_name("WHEN");
-  events->add_option("--until", chosen.until, "Written at or before this time, or this long ago")
-      ->type_name("WHEN");
-  events->add_option("--after", chosen.after, "The next page: only below this seq")
-      ->type_name("SEQ")
-      ->check(between(0, most_count));
-  events->add_option("--limit", chosen.limit, "Most of them, up to 10000 [100]")
-      ->type_name("N")
-      ->check(between(1, most_page));
-  add_format(*events, chosen.json);
-  add_database(*events, options.database);
-
-  auto* show = command(*events, "show", "Show one event and its deliveries, with their history",
-                       "  postrider events show 01890a5d-ac96-774b-bcce-b302099a8057\n"
-                       "  postrider events show 01890a5d-ac96-774b-bcce-b302099a8057 --payload\n");
-  show->add_option("id", chosen.id, "The event")->type_name("ID")->required();
-  show->add_flag("--payload", chosen.payload,
-                 "With the payload, which may be anybody's secret; as base64 when it is no text");
-  add_format(*show, chosen.json);
-  add_database(*show, options.database);
-}
-
-void add_deliveries(App& app, Options& options) {
-  auto* deliveries =
-      command(app, "deliveries", "List stored deliveries: open, failed or recorded ones",
-              "  postrider deliveries --route orders --status pending\n"
-              "  postrider deliveries --due --limit 1000 --format json\n"
-              "  postrider deliveries --event 01890a5d-ac96-774b-bcce-b302099a8057 --history\n"
-              "  postrider deliveries show 0190a1b2-c3d4-7e5f-8a9b-0c1d2e3f4a5b\n");
-  deliveries->require_subcommand(0, 1);
-  auto& chosen = options.deliveries;
-  deliveries->add_option("--route", chosen.route, "Only of this route")->type_name("NAME");
-  deliveries
-      ->add_option("--status", chosen.status,
-                   "held, pending, dispatched, completed, failed, discarded or cancelled")
-      ->type_name("STATUS")
-      ->check(one_of(
-          {"held", "pending", "dispatched", "completed", "failed", "discarded", "cancelled"}));
-  deliveries->add_option("--event", chosen.event, "Only of this event")->type_name("UUID");
-  deliveries->add_option("--aggregate", chosen.aggregate, "Only of this aggregate")
-      ->type_name("TYPE/ID");
-  deliveries->add_flag("--due", chosen.due, "Only pending ones whose time has come");
-  deliveries->add_flag("--history", chosen.history, "Earlier generations, too");
-  deliveries->add_option("--after", chosen.after, "The next page: only behind this delivery")
-      ->type_name("ID");
-  deliveries->add_option("--limit", chosen.limit, "Most of them, up to 10000 [100]")
-      ->type_name("N")
-      ->check(between(1, most_page));
-  add_format(*deliveries, chosen.json);
-  add_database(*deliveries, options.database);
-
-  auto* show = command(*deliveries, "show", "Show one delivery",
-                       "  postrider deliveries show 0190a1b2-c3d4-7e5f-8a9b-0c1d2e3f4a5b\n");
-  show->add_option("id", chosen.id, "The delivery")->type_name("ID")->required();
-  add_format(*show, chosen.json);
-  add_database(*show, options.database);
-}
-
 void add_doctor(App& app, Options& options) {
   auto* doctor = command(app, "doctor", "Say what is wrong with database and configuration",
                          "  postrider doctor\n"
@@ -332,6 +255,11 @@ void add_check(App& app, Options& options) {
   check->add_option("--max-overdue", chosen.max_overdue, "Deliveries without their result [0]")
       ->type_name("N")
       ->check(between(0, most_count));
+  check->add_option("--max-down-age", chosen.max_down_age, "Longest outage of a route [0s]")
+      ->type_name("DURATION");
+  check->add_option("--max-stuck-sagas", chosen.max_stuck_sagas, "Sagas that need an operator [0]")
+      ->type_name("N")
+      ->check(between(0, most_count));
   check->add_flag("--allow-paused", chosen.allow_paused,
                   "A paused route or schedule is no finding");
   add_format(*check, chosen.json);
@@ -347,6 +275,7 @@ void add_dead_filter(App& app, DeadOptions& chosen, std::int64_t most, const cha
          "Only those that may (not) have arrived")
       ->type_name("yes|no")
       ->check(one_of({"yes", "no"}));
+  add_time_window(app, chosen.since, chosen.until, "Failed");
   app.add_option("--limit", chosen.limit, limit)->type_name("N")->check(between(1, most));
 }
 
@@ -376,6 +305,9 @@ void add_dead(App& app, Options& options) {
   auto* list = command(*dead, "list", "List dead letters",
                        "  postrider dead list --route orders --format json\n");
   add_dead_filter(*list, options.dead, 100'000, "Most of them [1000]");
+  list->add_option("--after", options.dead.after, "The next page, as the last one names it")
+      ->type_name("CURSOR");
+  list->add_flag("--page", options.dead.page, "With --format json: an object with the next cursor");
   add_format(*list, options.dead.json);
   add_database(*list, options.database);
 
@@ -405,7 +337,7 @@ void add_route(App& app, Options& options) {
                         "  postrider route resume orders\n");
   route->require_subcommand(1);
   auto& chosen = options.route;
-  auto* list = command(*route, "list", "List routes, and which are paused",
+  auto* list = command(*route, "list", "List routes with their state and health",
                        "  postrider route list --format json\n");
   add_format(*list, chosen.json);
   add_database(*list, options.database);
@@ -493,8 +425,7 @@ std::unique_ptr<App> make_app(Options& options) {
   add_emit(*app, options);
   add_relay(*app, options);
   add_status(*app, options);
-  add_events(*app, options);
-  add_deliveries(*app, options);
+  add_event_commands(*app, options);
   add_check(*app, options);
   add_doctor(*app, options);
   add_verify_command(*app, options);

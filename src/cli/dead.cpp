@@ -6,9 +6,12 @@
 
 #include "cli/commands.hpp"
 #include "cli/fair_turns.hpp"
+#include "cli/given.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "cli/time_window.hpp"
+#include "config/typed_text.hpp"
 #include "observe/log.hpp"
 
 namespace postrider::cli {
@@ -33,12 +36,40 @@ Result<DeadFilter> filter_of(const DeadOptions& options) {
   filter.failure_code = options.code;
   filter.ambiguous = options.ambiguous;
   if (options.limit) filter.limit = static_cast<std::size_t>(*options.limit);
+  if (options.after.empty()) return filter;
+  const auto colon = options.after.find(':');
+  const auto seq = config::parse_integer(options.after.substr(0, colon));
+  if (!seq || colon == std::string::npos) {
+    return Error{ErrorCode::invalid_argument, Disposition::reject,
+                 "--after needs the cursor that the last page named, such as 1042:orders.", "cli",
+                 ""};
+  }
+  filter.after = DeadPlace{Seq(*seq), options.after.substr(colon + 1)};
   return filter;
+}
+
+/// Returns up to `filter.limit` dead letters that failed in `window`. Fewer mean that none is left.
+Result<std::vector<DeadLetter>> letters_in_window(Operations& operations, DeadFilter filter,
+                                                  const inspect::TimeWindow& window,
+                                                  const Session& session) {
+  const auto wanted = std::exchange(filter.limit, std::size_t{1000});
+  if (window.is_open()) filter.limit = std::min(filter.limit, wanted);
+  std::vector<DeadLetter> found;
+  while (true) {
+    const auto letters = operations.dead_letters(filter, session.deadline());
+    if (!letters) return letters.error();
+    for (const auto& letter : *letters) {
+      if (window.contains(listed_time(letter.delivery))) found.push_back(letter);
+      if (found.size() == wanted) return found;
+    }
+    if (letters->size() < filter.limit) return found;
+    filter.after = DeadPlace{letters->back().delivery.event_seq, letters->back().delivery.route};
+  }
 }
 
 bool selects(const DeadOptions& options) {
   return !options.ids.empty() || options.route || options.type || options.code ||
-         options.ambiguous.has_value();
+         options.ambiguous.has_value() || !options.since.empty() || !options.until.empty();
 }
 
 std::string finished(const Delivery& delivery) {
@@ -132,6 +163,8 @@ std::string described(const DeadOptions& options) {
   add("route", options.route);
   add("type", options.type);
   add("code", options.code);
+  add("since", if_given(options.since));
+  add("until", if_given(options.until));
   if (options.ambiguous) add("ambiguous", *options.ambiguous ? "yes" : "no");
   if (text.empty() && options.ids.empty()) text = "all";
   if (!text.empty() && options.limit) add("limit", std::to_string(*options.limit));
@@ -175,11 +208,14 @@ class ChangeRun {
   };
 
   std::optional<ExitCode> find() {
+    auto tables = tables_of(session_);
+    const auto window = time_window_of(options_.since, options_.until, tables);
+    if (!window) return console_.fail(change_.command, window.error());
     const auto wanted = std::min(
         most_changed, options_.limit ? static_cast<std::size_t>(*options_.limit) : most_changed);
     for (bool more = true; more && found_ < wanted;) {
       filter_.limit = std::min(change_rows, wanted - found_);
-      const auto letters = operations_->dead_letters(filter_, session_.deadline());
+      const auto letters = letters_in_window(*operations_, filter_, *window, session_);
       if (!letters) {
         console_.end_progress();
         return console_.fail(change_.command, letters.error());
@@ -356,17 +392,34 @@ ExitCode run_dead_list(const Options& options, Console& console) {
   if (!filter) return console.fail("dead list", filter.error());
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto letters = session.backend().operations()->dead_letters(*filter, session.deadline());
+  auto tables = tables_of(session);
+  const auto window = time_window_of(options.dead.since, options.dead.until, tables);
+  if (!window) return console.fail("dead list", window.error());
+  auto one_more = *filter;
+  ++one_more.limit;
+  auto letters = letters_in_window(*session.backend().operations(), one_more, *window, session);
   if (!letters) return console.fail("dead list", letters.error());
+  std::string next;
+  if (letters->size() > filter->limit) {
+    letters->pop_back();
+    const auto& last = letters->back().delivery;
+    next = fmt::format("{}:{}", last.event_seq.value(), last.route);
+  }
   if (options.dead.json) {
-    auto json = Json::array();
+    Json page;
+    page["dead_letters"] = Json::array();
     for (const auto& letter : *letters)
-      json.push_back(json_of(letter));
-    console.print(printed(json));
+      page["dead_letters"].push_back(json_of(letter));
+    page["next"] = next.empty() ? Json(nullptr) : Json(next);
+    console.print(printed(options.dead.page ? page : page["dead_letters"]));
   } else if (letters->empty()) {
     console.print("No dead letters.\n");
   } else {
     console.print(table_of(*letters, console));
+  }
+  if (!next.empty() && !(options.dead.json && options.dead.page)) {
+    console.note(
+        fmt::format("There are more dead letters. Go on with --after {}.\n", harmless(next)));
   }
   return ExitCode::ok;
 }

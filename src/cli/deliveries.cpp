@@ -4,8 +4,11 @@
 #include "cli/commands.hpp"
 #include "cli/delivery_view.hpp"
 #include "cli/given.hpp"
+#include "cli/incident_view.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
+#include "cli/time_window.hpp"
+#include "inspect/pending_delivery.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -43,6 +46,21 @@ std::string page_json(const DeliveryPage& page) {
   return printed(json);
 }
 
+ExitCode run_pending_change(inspect::PendingChange change, fmt::format_string<std::string> done,
+                            const Options& options, Console& console) {
+  const auto& chosen = options.deliveries;
+  const auto id = id_of(chosen.id, "a delivery");
+  if (!id) return console.fail(options.command, id.error());
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const Operator who{operator_name(chosen.operator_name), chosen.reason};
+  const auto changed = inspect::change_pending(*session.backend().saga_store(), DeliveryId(*id),
+                                               change, who, session.deadline());
+  if (!changed) return console.fail(options.command, changed.error());
+  console.print(fmt::format(done, id->to_string()));
+  return ExitCode::ok;
+}
+
 }  // namespace
 
 ExitCode run_deliveries(const Options& options, Console& console) {
@@ -50,8 +68,14 @@ ExitCode run_deliveries(const Options& options, Console& console) {
   if (!filter) return console.fail("deliveries", filter.error());
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
+  auto tables = tables_of(session);
+  const auto window = time_window_of(options.deliveries.since, options.deliveries.until, tables);
+  if (!window) return console.fail("deliveries", window.error());
+  const auto operations = session.backend().operations();
   const auto page =
-      session.backend().operations()->deliveries(*filter, std::nullopt, session.deadline());
+      page_in_window(*window, &DeliveryPage::deliveries, *filter, [&](const DeliveryFilter& next) {
+        return operations->deliveries(next, std::nullopt, session.deadline());
+      });
   if (!page) return console.fail("deliveries", page.error());
   if (options.deliveries.json) {
     console.print(page_json(*page));
@@ -61,7 +85,7 @@ ExitCode run_deliveries(const Options& options, Console& console) {
   if (page->deliveries.empty() && !page->next) console.print("No delivery fits.\n");
   if (page->next) {
     console.note(fmt::format("{}Go on with --after {}.\n",
-                             page->deliveries.size() == filter->limit
+                             page->deliveries.size() == filter->limit || !window->is_open()
                                  ? ""
                                  : fmt::format("{} deliveries were looked at. ", most_examined),
                              page->next->value().to_string()));
@@ -86,9 +110,26 @@ ExitCode run_deliveries_show(const Options& options, Console& console) {
     return ExitCode::data;
   }
   const auto& delivery = page->deliveries.front();
-  console.print(options.deliveries.json ? printed(delivery_json(delivery))
-                                        : delivery_text(delivery, console));
+  const auto reasons = Inspection(session).reasons_of(delivery);
+  if (!reasons) return console.fail("deliveries show", reasons.error());
+  auto json = delivery_json(delivery);
+  json["reasons"] = reasons_json(*reasons);
+  console.print(options.deliveries.json
+                    ? printed(json)
+                    : delivery_text(delivery, console) + reasons_text(*reasons));
   return ExitCode::ok;
+}
+
+ExitCode run_deliveries_discard(const Options& options, Console& console) {
+  return run_pending_change(
+      inspect::PendingChange::discard,
+      "Discarded delivery {}. A relay that is sending it now may still deliver it.\n", options,
+      console);
+}
+
+ExitCode run_deliveries_retry(const Options& options, Console& console) {
+  return run_pending_change(inspect::PendingChange::make_due, "Delivery {} is due now.\n", options,
+                            console);
 }
 
 }  // namespace postrider::cli

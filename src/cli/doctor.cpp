@@ -6,6 +6,8 @@
 #include "cli/commands.hpp"
 #include "cli/config_findings.hpp"
 #include "cli/finding_view.hpp"
+#include "cli/incident_view.hpp"
+#include "cli/inspection.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
@@ -53,6 +55,8 @@ void examine_work(const Session& session, std::vector<Finding>& findings) {
   } else {
     findings.push_back(not_examined("outbox", status ? letters.error() : status.error()));
   }
+  auto tables = tables_of(session);
+  if (const auto health = inspect::read_health(tables)) append(findings, health_findings(*health));
   EventFilter latest;
   latest.limit = sample;
   const auto page = operations->events(latest, std::nullopt, session.deadline());

@@ -9,18 +9,26 @@
 #include <postrider/listing.hpp>
 
 #include "cli/console.hpp"
+#include "inspect/event_search.hpp"
+#include "inspect/timeline.hpp"
 
 namespace postrider::cli {
 
-[[nodiscard]] std::string events_text(const std::vector<EventSummary>& events,
+[[nodiscard]] std::string events_text(const std::vector<inspect::FoundEvent>& events,
                                       const Console& console);
-[[nodiscard]] std::string events_json(const EventPage& page);
+[[nodiscard]] std::string events_json(const inspect::SearchResult& result);
+/// Returns one line of `events --follow`.
+[[nodiscard]] std::string followed_event_line(const inspect::FoundEvent& event, bool json);
 
 /// One event with its deliveries, their history included.
-[[nodiscard]] std::string event_text(const EventDetail& event,
-                                     const std::vector<ListedDelivery>& deliveries,
-                                     const Console& console);
-[[nodiscard]] std::string event_json(const EventDetail& event,
-                                     const std::vector<ListedDelivery>& deliveries);
+struct ShownEvent {
+  EventDetail event;
+  inspect::DeliverySummary delivery = inspect::DeliverySummary::unrouted;
+  std::vector<ListedDelivery> deliveries;
+  inspect::Timeline timeline;
+};
+
+[[nodiscard]] std::string event_text(const ShownEvent& shown, const Console& console);
+[[nodiscard]] std::string event_json(const ShownEvent& shown);
 
 }  // namespace postrider::cli

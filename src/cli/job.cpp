@@ -6,10 +6,12 @@
 #include "cli/commands.hpp"
 #include "cli/given.hpp"
 #include "cli/given_event.hpp"
+#include "cli/incident_view.hpp"
 #include "cli/job_view.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "cli/time_window.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -104,8 +106,16 @@ Result<JobFilter> job_filter_of(const JobOptions& options) {
 }
 
 /// The next page that holds anything.
-Result<JobPage> find_jobs(JobFilter filter, const Session& session) {
+Result<JobPage> find_jobs(JobFilter filter, const JobOptions& options, const Session& session) {
   const auto operations = session.backend().job_operations();
+  auto tables = tables_of(session);
+  const auto window = time_window_of(options.since, options.until, tables);
+  if (!window) return window.error();
+  if (!window->is_open()) {
+    return page_in_window(*window, &JobPage::jobs, filter, [&](const JobFilter& next) {
+      return operations->jobs(next, session.deadline());
+    });
+  }
   auto page = operations->jobs(filter, session.deadline());
   for (int i = 1; i < most_empty_pages && page && page->jobs.empty() && page->next; ++i) {
     filter.after = page->next;
@@ -200,7 +210,7 @@ ExitCode run_job_list(const Options& options, Console& console) {
   if (!filter) return console.fail("job list", filter.error());
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto page = find_jobs(*filter, session);
+  const auto page = find_jobs(*filter, options.job, session);
   if (!page) return console.fail("job list", page.error());
   if (options.job.json) {
     console.print(job_page_json(*page));
@@ -226,7 +236,20 @@ ExitCode run_job_show(const Options& options, Console& console) {
                      "there is no such job. Give the id that `postrider job list` shows.");
     return ExitCode::data;
   }
-  console.print(options.job.json ? printed(shown_job_json(**job)) : job_text(**job, console));
+  ListedDelivery listed;
+  listed.delivery = (*job)->delivery;
+  DeliveryFilter row;
+  row.id = listed.delivery.id;
+  const auto page =
+      session.backend().operations()->deliveries(row, std::nullopt, session.deadline());
+  if (!page) return console.fail("job show", page.error());
+  listed.current = page->deliveries.empty() || page->deliveries.front().current;
+  const auto reasons = Inspection(session).reasons_of(listed);
+  if (!reasons) return console.fail("job show", reasons.error());
+  auto json = shown_job_json(**job);
+  json["reasons"] = reasons_json(*reasons);
+  console.print(options.job.json ? printed(json)
+                                 : job_text(**job, console) + reasons_text(*reasons));
   return ExitCode::ok;
 }
 

@@ -108,6 +108,7 @@ void add_job_list(App& job, Options& options) {
                    "pending, dispatched, completed, failed, discarded or cancelled")
       ->type_name("STATUS")
       ->check(one_of({"pending", "dispatched", "completed", "failed", "discarded", "cancelled"}));
+  add_time_window(*list, chosen.since, chosen.until, "Finished, started or due");
   list->add_option("--after", chosen.after, "The next page: only behind this job")->type_name("ID");
   list->add_option("--limit", chosen.limit, "Most of them, up to 10000 [100]")
       ->type_name("N")

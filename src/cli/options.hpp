@@ -102,13 +102,19 @@ struct EventsOptions {
   std::string state;
   std::string since;
   std::string until;
+  std::string search;
+  std::string header;  ///< "NAME=VALUE"
+  std::string scan_timeout;
+  std::optional<std::int64_t> seq;
+  std::optional<std::int64_t> above;
   std::optional<std::int64_t> after;
   std::int64_t limit = 100;
+  bool follow = false;
   bool payload = false;
   bool json = false;
 };
 
-/// `deliveries` and `deliveries show`.
+/// All that begin with `deliveries`.
 struct DeliveriesOptions {
   std::string id;
   std::string route;
@@ -117,6 +123,10 @@ struct DeliveriesOptions {
   std::string aggregate;
   bool due = false;
   bool history = false;
+  std::string since;
+  std::string until;
+  std::string reason;
+  std::string operator_name;
   std::string after;
   std::int64_t limit = 100;
   bool json = false;
@@ -146,6 +156,8 @@ struct CheckOptions {
   std::string max_due_age = "15m";
   std::int64_t max_failed = 0;
   std::int64_t max_overdue = 0;
+  std::string max_down_age = "0s";
+  std::int64_t max_stuck_sagas = 0;
   bool allow_paused = false;
   bool json = false;
 };
@@ -158,6 +170,10 @@ struct DeadOptions {
   std::optional<std::string> code;
   std::optional<bool> ambiguous;
   std::optional<std::int64_t> limit;
+  std::string since;
+  std::string until;
+  std::string after;
+  bool page = false;
   bool current_policy = false;
   bool all = false;
   bool dry_run = false;
@@ -210,6 +226,8 @@ struct JobOptions {
   std::optional<int> max_deaths;
   JobHooks hooks;
   std::string status;
+  std::string since;
+  std::string until;
   std::string after;
   std::int64_t limit = 100;
   bool json = false;

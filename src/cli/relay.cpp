@@ -12,6 +12,7 @@
 #include "cli/daemon.hpp"
 #include "cli/destinations.hpp"
 #include "cli/hardening.hpp"
+#include "cli/inspection.hpp"
 #include "cli/pooler_warning.hpp"
 #include "cli/purger.hpp"
 #include "cli/relay_backlog.hpp"
@@ -21,6 +22,7 @@
 #include "cli/session.hpp"
 #include "cli/stop_signals.hpp"
 #include "cli/telemetry.hpp"
+#include "inspect/route_recorder.hpp"
 #include "observe/log.hpp"
 #include "observe/metered.hpp"
 
@@ -72,6 +74,7 @@ class PauseObserver final : public Observer {
 struct Destinations {
   std::vector<RouteBinding> bindings;
   ShownRoutes shown;
+  inspect::RecordedRoutes recorded;
   bool standard_output = false;  ///< belongs to the events, so the summary goes elsewhere
   bool jobs = false;             ///< a route makes jobs
 };
@@ -93,6 +96,7 @@ std::optional<ExitCode> open_destinations(const Session& session, Console& conso
     destinations.jobs |= route.job.has_value();
     if (route.job && route.destination.empty()) {  // workers take it from the database
       destinations.bindings.push_back({route, nullptr});
+      destinations.recorded.push_back({route, shown_destination(route)});
       continue;
     }
     auto options = options_of(route_settings);
@@ -105,6 +109,7 @@ std::optional<ExitCode> open_destinations(const Session& session, Console& conso
     }
     destinations.standard_output |= found->standard_output;
     if (!route.job) destinations.shown.emplace_back(route.name, found->shown_url);
+    destinations.recorded.push_back({route, found->shown_url});
     destinations.bindings.push_back({route, found->publisher()});
   }
   if (failed) return ExitCode::config;
@@ -142,7 +147,8 @@ class RelayRun {
   /// One pass, or a drain.
   ExitCode run_once(RelayStore store, Destinations destinations) {
     log_configuration_warnings(session_, log_);
-    auto relay = make_relay(std::move(store), std::move(destinations), observer_);
+    inspect::RouteRecorder recorder(recorder_options(destinations), observer_);
+    auto relay = make_relay(std::move(store), std::move(destinations), recorder);
     signals_.on_stop([&relay] { relay.request_stop(); });
     constexpr milliseconds count_timeout{1000};  // A short run must not wait for a large table.
     const auto warning = warn_of_removed_routes(session_, log_, count_timeout);
@@ -162,7 +168,8 @@ class RelayRun {
     }
     observe::MeteredObserver observer(observer_, monitor.metrics(), monitor.health());
     store.store = observe::metered(std::move(store.store), monitor.metrics(), monitor.health());
-    auto relay = make_relay(std::move(store), std::move(destinations), observer);
+    inspect::RouteRecorder recorder(recorder_options(destinations), observer);
+    auto relay = make_relay(std::move(store), std::move(destinations), recorder);
     signals_.on_stop([&] {
       monitor.stopping();
       relay.request_stop();
@@ -181,6 +188,16 @@ class RelayRun {
   [[nodiscard]] std::optional<Setup>& successor() { return successor_; }
 
  private:
+  inspect::RouteRecorderOptions recorder_options(const Destinations& destinations) {
+    // A database that has not been migrated yet is supported, so that case is no warning.
+    const auto log_unavailable = [this](const Error& error) {
+      log_.write(error.code == ErrorCode::schema_mismatch ? Severity::info : Severity::warning,
+                 "route_health_not_stored", {{"detail", error.message}});
+    };
+    return {session_.settings().relay.name, destinations.recorded, session_.backend().saga_store,
+            log_unavailable};
+  }
+
   Relay make_relay(RelayStore store, Destinations destinations, Observer& observer) {
     for (auto& [route, publisher] : destinations.bindings)
       publisher = telemetry_.traced(std::move(publisher), route.name);

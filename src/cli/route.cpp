@@ -1,9 +1,12 @@
 #include <algorithm>
+#include <iterator>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "cli/commands.hpp"
+#include "cli/incident_view.hpp"
+#include "cli/inspection.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
@@ -18,37 +21,48 @@ bool contains(const std::vector<std::string>& names, const std::string& name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
-// What may be shown of a destination even when its secrets were not looked up.
-std::string shown_destination(const Route& route) {
-  if (route.job && route.destination.empty()) return "queue " + route.job->queue;
-  return registry::displayed(route.destination);
+std::string route_state_of(const std::string& name, const inspect::Explainer& explainer) {
+  if (explainer.is_paused(name)) return "paused";
+  const auto reasons = explainer.of_route(name);
+  if (reasons.empty()) return "active";
+  return reasons.front().code.substr(std::string_view("route_").size());
 }
 
-std::string list_text(const config::Settings& settings, const std::vector<std::string>& paused,
-                      const Console& console) {
+std::string list_text(const inspect::Explainer& explainer, const Console& console) {
   Table table({{"route"}, {"to"}, {"state"}});
-  for (const auto& each : settings.routes) {
-    const bool stopped = contains(paused, each.route.name);
-    table.add({{each.route.name},
-               {shown_destination(each.route)},
-               {stopped ? "paused" : "active", stopped ? Style::yellow : Style::green}});
+  inspect::Reasons reasons;
+  const auto add = [&](const std::string& name, const std::string& address) {
+    const auto state = route_state_of(name, explainer);
+    const auto alarm = state == "paused" || state == "throttled" ? Style::yellow : Style::red;
+    table.add({{name}, {address}, {state, state == "active" ? Style::green : alarm}});
+    std::ranges::copy(explainer.of_route(name), std::back_inserter(reasons));
+  };
+  std::vector<std::string> shown;
+  for (const auto& [route, address] : explainer.listed_routes()) {
+    add(route.name, address);
+    shown.push_back(route.name);
   }
-  for (const auto& name : paused) {
-    const bool configured = std::any_of(settings.routes.begin(), settings.routes.end(),
-                                        [&](const auto& each) { return each.route.name == name; });
-    if (!configured) table.add({{name}, {"(not configured)"}, {"paused", Style::yellow}});
+  for (const auto& name : explainer.paused_routes()) {
+    if (!contains(shown, name)) add(name, "(not configured)");
   }
-  return table.text(console);
+  return table.text(console) + reasons_text(reasons);
 }
 
-std::string list_json(const config::Settings& settings, const std::vector<std::string>& paused) {
-  auto json = Json::array();
-  for (const auto& each : settings.routes) {
-    json.push_back({{"route", each.route.name},
-                    {"to", shown_destination(each.route)},
-                    {"paused", contains(paused, each.route.name)}});
+std::string list_json(const inspect::Explainer& explainer) {
+  auto list = Json::array();
+  for (const auto& [route, address] : explainer.listed_routes()) {
+    const auto* health = explainer.health_of(route.name);
+    Json json;
+    json["route"] = route.name;
+    json["to"] = address;
+    json["paused"] = explainer.is_paused(route.name);
+    json["kind"] = route.job ? "job" : "publish";
+    json["state"] = route_state_of(route.name, explainer);
+    json["health"] = health == nullptr ? Json(nullptr) : route_health_json(*health);
+    json["reasons"] = reasons_json(explainer.of_route(route.name));
+    list.push_back(std::move(json));
   }
-  return printed(json);
+  return printed(list);
 }
 
 // A misspelt name would pause a route that nobody has. Without a configuration nothing is known.
@@ -109,10 +123,10 @@ ExitCode run_change(const RouteChange& change, const Options& options, Console& 
 ExitCode run_route_list(const Options& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto status = session.backend().operations()->status(std::nullopt, session.deadline());
-  if (!status) return console.fail("route list", status.error());
-  console.print(options.route.json ? list_json(session.settings(), status->paused_routes)
-                                   : list_text(session.settings(), status->paused_routes, console));
+  Inspection inspection(session);
+  const auto explainer = inspection.explainer();
+  if (!explainer) return console.fail("route list", explainer.error());
+  console.print(options.route.json ? list_json(*explainer) : list_text(*explainer, console));
   return ExitCode::ok;
 }
 

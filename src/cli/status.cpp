@@ -1,4 +1,9 @@
+#include <nlohmann/json.hpp>
+
 #include "cli/commands.hpp"
+#include "cli/incident_view.hpp"
+#include "cli/inspection.hpp"
+#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/status_view.hpp"
 
@@ -15,8 +20,19 @@ ExitCode run_status(const Options& options, Console& console) {
   if (!states) return console.fail("status", states.error());
   const auto schedules = shown_schedules(session.settings().schedules, *states);
   const auto routes = route_names(session.settings());
-  console.print(options.status.json ? status_json(*status, *jobs, routes, schedules)
-                                    : status_text(*status, *jobs, routes, schedules, console));
+  auto tables = tables_of(session);
+  const auto health = inspect::read_health(tables);
+  if (!health) return console.fail("status", health.error());
+  if (!options.status.json) {
+    console.print(status_text(*status, *jobs, routes, schedules, console) +
+                  health_report_text(*health, console));
+    return ExitCode::ok;
+  }
+  auto json = nlohmann::ordered_json::parse(status_json(*status, *jobs, routes, schedules));
+  json["route_health"] = route_health_json(health->routes);
+  json["stuck_sagas"] = nullptr;
+  if (health->sagas) json["stuck_sagas"] = count_stuck(*health->sagas);
+  console.print(printed(json));
   return ExitCode::ok;
 }
 

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "cli/commands.hpp"
+#include "cli/incident_view.hpp"
 #include "cli/session.hpp"
 #include "cli/status_view.hpp"
 #include "cli/stop_signals.hpp"
@@ -12,6 +13,14 @@ namespace postrider::cli {
 namespace {
 
 constexpr std::string_view clear_screen = "\x1b[H\x1b[2J";
+
+inspect::HealthReport sampled_health(const observe::Sample& sample) {
+  std::vector<inspect::StuckSagas> stuck;
+  for (const auto& [saga, state, reason, instances] : sample.sagas) {
+    if (!reason.empty()) stuck.push_back({saga, state, reason, instances});
+  }
+  return {sample.route_health, std::move(stuck)};
+}
 
 std::string screen_of(const observe::Sampler::Snapshot& snapshot, const config::Settings& settings,
                       const Console& console) {
@@ -26,7 +35,8 @@ std::string screen_of(const observe::Sampler::Snapshot& snapshot, const config::
                             trend.routed_per_second);
   }
   return console.styled(Style::bold, headline) + "\n\n" +
-         status_text(sample.status, sample.jobs, route_names(settings), {}, console);
+         status_text(sample.status, sample.jobs, route_names(settings), {}, console) +
+         health_report_text(sampled_health(sample), console);
 }
 
 }  // namespace
@@ -37,8 +47,9 @@ ExitCode run_top(const Options& options, Console& console) {
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto& settings = session.settings();
   const auto interval = settings.metrics.sample_interval;
-  observe::Sampler sampler(session.backend().operations(), session.backend().job_operations(),
-                           {interval, settings.relay.store_timeout});
+  observe::Sampler sampler(
+      session.backend().operations(), session.backend().job_operations(),
+      {interval, settings.relay.store_timeout, nullptr, session.backend().table_reader()});
   for (std::int64_t shown = 1;; ++shown) {
     const auto snapshot = sampler.snapshot();
     console.print(fmt::format("{}{}\n", console.width() ? clear_screen : "",

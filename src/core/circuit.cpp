@@ -80,6 +80,7 @@ Circuit::Change Circuit::set_blocked(bool blocked) noexcept {
 Circuit::Change Circuit::open(Instant at, std::string reason) {
   // A new cause is reported too: revoked credentials first show as a lost connection.
   const bool news = state_ == State::closed || reason != reason_;
+  postponed_ = !news;
   state_ = State::open;
   probe_at_ = at;
   reason_ = std::move(reason);
@@ -114,6 +115,15 @@ milliseconds Circuit::next_wait() {
   const auto chance = static_cast<std::int64_t>(
       random_->next() % static_cast<std::uint64_t>((whole - half).count() + 1));
   return half + milliseconds(chance);
+}
+
+Notice probe_notice(const Route& route, const Circuit& circuit, Instant now) {
+  Notice notice;
+  notice.kind = NoticeKind::probe_scheduled;
+  notice.route = route.name;
+  notice.code = circuit.reason();
+  notice.wait = std::chrono::ceil<milliseconds>(circuit.probe_at() - now);
+  return notice;
 }
 
 }  // namespace postrider::core

@@ -16,8 +16,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <utility>
 
 #include <postrider/clock.hpp>
+#include <postrider/notice.hpp>
+#include <postrider/route.hpp>
 
 namespace postrider::core {
 
@@ -60,6 +63,9 @@ class Circuit {
   /// Ends that wait. Requires: `backs_off(now)`.
   void probe_now(Instant now) noexcept { probe_at_ = now; }
 
+  /// Tells, once, that the next probe has been put off for the reason that was already reported.
+  [[nodiscard]] bool take_postponement() noexcept { return std::exchange(postponed_, false); }
+
   /// What a call did to the state, for the log.
   enum class Change : std::uint8_t { none, paused, resumed };
 
@@ -93,11 +99,15 @@ class Circuit {
   State state_ = State::closed;
   bool blocked_ = false;
   bool suspect_ = false;
+  bool postponed_ = false;
   std::string reason_;
   Instant probe_at_{};
   unsigned openings_ = 0;  // without a success between them
   std::bitset<remembered_answers> failures_;
   std::size_t answers_ = 0;
 };
+
+/// Returns the notice that `route` is still paused, with the time to its next probe.
+[[nodiscard]] Notice probe_notice(const Route& route, const Circuit& circuit, Instant now);
 
 }  // namespace postrider::core

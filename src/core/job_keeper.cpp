@@ -329,7 +329,8 @@ void JobKeeper::finish_if_over() {
   actions_.emplace_back(keeper_action::Done{});
 }
 
-void JobKeeper::note_circuit(const BrokerRoute& route, Circuit::Change change) {
+void JobKeeper::note_circuit(BrokerRoute& route, Circuit::Change change) {
+  if (route.circuit.take_postponement()) notify(probe_notice(route.route, route.circuit, now_));
   if (change == Circuit::Change::none) return;
   Notice notice;
   notice.kind =

@@ -117,7 +117,7 @@ class JobKeeper {
   [[nodiscard]] std::size_t allowance(const BrokerRoute& route) const;
   [[nodiscard]] std::optional<std::size_t> next_route() const;
   [[nodiscard]] Instant next_look(const BrokerRoute& route) const;
-  void note_circuit(const BrokerRoute& route, Circuit::Change change);
+  void note_circuit(BrokerRoute& route, Circuit::Change change);
   void notify(Notice notice) { actions_.emplace_back(keeper_action::Notify{std::move(notice)}); }
 
   const KeeperOptions options_;

@@ -432,6 +432,7 @@ void RelayCore::record_error(PassError error) {
 }
 
 void RelayCore::note_circuit(RouteState& state, Circuit::Change change, std::string_view detail) {
+  if (state.circuit.take_postponement()) notify(probe_notice(state.route, state.circuit, now_));
   if (change == Circuit::Change::none) return;
   Notice notice;
   notice.kind =

@@ -12,7 +12,7 @@ postrider_library(observe
     sampler.hpp sampler.cpp
     systemd.hpp systemd.cpp
     tracing.hpp tracing.cpp
-  DEPENDS base values
+  DEPENDS base inspect values
   PRIVATE_DEPENDS
     postrider_dep_fmt postrider_dep_json postrider_dep_prometheus postrider_dep_spdlog
     Threads::Threads)

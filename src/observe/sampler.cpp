@@ -133,8 +133,11 @@ void Sampler::run() {
     auto sample = take_sample(*operations_, *jobs_, deadline);
     if (sample && options_.metrics != nullptr)
       sample->confirmed = options_.metrics->confirmed_by_route();
-    if (sample && options_.tables && turn == Turn::full_count)
+    if (sample && options_.tables && turn == Turn::full_count) {
       add_census(*options_.tables, *sample, deadline);
+      inspect::Tables tables(options_.tables, deadline.remaining());
+      if (auto routes = inspect::read_route_health(tables)) sample->route_health = *routes;
+    }
     const auto ended = system_clock().steady();
     const auto rest = [&](int factor, std::chrono::minutes longest) {
       return std::clamp<Instant::duration>((ended - begun) * factor, options_.interval, longest);

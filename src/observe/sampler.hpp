@@ -20,6 +20,7 @@
 #include <postrider/table_reader.hpp>
 
 #include "base/mutex.hpp"
+#include "inspect/health_report.hpp"
 #include "observe/health.hpp"
 
 namespace postrider::observe {
@@ -41,6 +42,7 @@ struct Sample {
   std::vector<InboxBacklog> inbox = {};
   std::vector<SagaCount> sagas = {};
   std::map<std::int64_t, std::int64_t> partition_backlog = {};  ///< of those that have one
+  std::vector<inspect::RouteHealth> route_health = {};
   std::map<std::string, double> confirmed = {};  ///< Messages per route, in this process.
 };
 

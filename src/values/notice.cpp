@@ -28,6 +28,8 @@ std::string_view to_string(NoticeKind kind) noexcept {
       return "lease_lost";
     case NoticeKind::lease_handed_over:
       return "lease_handed_over";
+    case NoticeKind::probe_scheduled:
+      return "probe_scheduled";
     case NoticeKind::position_corrected:
       return "position_corrected";
     case NoticeKind::wal_streaming:
@@ -127,6 +129,7 @@ Severity severity_of(NoticeKind kind) noexcept {
     case NoticeKind::delivery_completed:
     case NoticeKind::job_completed:
     case NoticeKind::job_snoozed:
+    case NoticeKind::probe_scheduled:
     case NoticeKind::task_repeated:
       return Severity::debug;
     case NoticeKind::event_discarded:

@@ -340,6 +340,7 @@ TEST(Words, Every_notice_has_the_word_of_its_enumerator_and_its_severity) {
       {N::worker_isolated, "worker_isolated", Severity::error},
       {N::worker_declared_dead, "worker_declared_dead", Severity::error},
       {N::worker_quiet, "worker_quiet", Severity::info},
+      {N::probe_scheduled, "probe_scheduled", Severity::debug},
       {N::position_corrected, "position_corrected", Severity::warning},
       {N::worker_stopping, "worker_stopping", Severity::info},
       {N::task_stale, "task_stale", Severity::warning},
