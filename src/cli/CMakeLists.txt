@@ -35,6 +35,8 @@ postrider_library(cli
     event_record.hpp event_record.cpp
     event_view.hpp event_view.cpp
     events.cpp
+    events_excerpts.cpp
+    excerpt_recorder.hpp excerpt_recorder.cpp
     exit_code.hpp exit_code.cpp
     fair_turns.hpp
     finding_view.hpp finding_view.cpp
@@ -66,6 +68,9 @@ postrider_library(cli
     replay_options.hpp
     replay_view.hpp replay_view.cpp
     route.cpp
+    route_probe.hpp route_probe.cpp
+    route_testing.cpp
+    route_testing_commands.cpp
     saga.hpp saga.cpp
     saga_commands.cpp
     saga_flow.cpp

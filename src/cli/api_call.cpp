@@ -170,10 +170,12 @@ ExitCode audit_before(const Endpoint& endpoint, const Options& options,
     return record_call("emit", options.emit.type, options, principal, console);
   if (endpoint.command == "saga purge")
     return record_call("saga_purge", options.saga.older_than, options, principal, console);
-  if (endpoint.kind != Endpoint::Kind::payload) return ExitCode::ok;
+  const bool shows_excerpts = endpoint.command == "events excerpts";
+  if (endpoint.kind != Endpoint::Kind::payload && !shows_excerpts) return ExitCode::ok;
   const auto id = id_of(options.events.id, "an event");
   if (!id) return console.fail("events show", id.error());
-  return record_call("payload_view", id->to_string(), options, principal, console);
+  return record_call(shows_excerpts ? "excerpt_view" : "payload_view", id->to_string(), options,
+                     principal, console);
 }
 
 // Before a migration there may be no table for its record.

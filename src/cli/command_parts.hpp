@@ -34,6 +34,9 @@ void add_admin_commands(CLI::App& app, Options& options);
 void add_replay_commands(CLI::App& app, Options& options);
 /// `events` and `deliveries`.
 void add_event_commands(CLI::App& app, Options& options);
+/// `test` below `route`, and `excerpts` below `events`.
+void add_route_test_command(CLI::App& route, Options& options);
+void add_excerpts_command(CLI::App& events, Options& options);
 /// `source`.
 void add_source_commands(CLI::App& app, Options& options);
 /// `receive` and `inbox`.

@@ -215,7 +215,8 @@ void add_doctor(App& app, Options& options) {
   doctor->add_option("--as", chosen.as, "Whose rights the role needs [relay]")
       ->type_name("relay|worker|writer|reader")
       ->check(one_of({"relay", "worker", "writer", "reader"}));
-  doctor->add_flag("--deep", chosen.deep, "Check whole tables, which may take minutes");
+  doctor->add_flag("--deep", chosen.deep,
+                   "Check whole tables, which may take minutes, and test every route");
   doctor->add_flag("--grants", chosen.grants, "Only compare the roles' rights with what they need");
   doctor->add_flag("--strict", chosen.strict, "A warning counts as an error, too");
   add_format(*doctor, chosen.json);
@@ -331,7 +332,7 @@ void add_dead(App& app, Options& options) {
 }
 
 void add_route(App& app, Options& options) {
-  auto* route = command(app, "route", "Pause and resume routes",
+  auto* route = command(app, "route", "List, test, pause and resume routes",
                         "  postrider route list\n"
                         "  postrider route pause orders --reason 'broker upgrade'\n"
                         "  postrider route resume orders\n");
@@ -432,6 +433,8 @@ std::unique_ptr<App> make_app(Options& options) {
   add_config(*app, options);
   add_dead(*app, options);
   add_route(*app, options);
+  add_route_test_command(*app->get_subcommand("route"), options);
+  add_excerpts_command(*app->get_subcommand("events"), options);
   add_replay_commands(*app, options);
   add_target(*app, options);
   add_source_commands(*app, options);

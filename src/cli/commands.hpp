@@ -37,6 +37,11 @@ ExitCode run_route_list(const Options& options, Console& console);
 ExitCode run_route_pause(const Options& options, Console& console);
 ExitCode run_route_resume(const Options& options, Console& console);
 ExitCode run_receive(const Options& options, Console& console);
+ExitCode run_route_test(const Options& options, Console& console);
+/// For the admin API, which gives `route test --send` and the mere matching endpoints of their own.
+ExitCode run_route_send_test(const Options& options, Console& console);
+ExitCode run_route_match(const Options& options, Console& console);
+ExitCode run_events_excerpts(const Options& options, Console& console);
 ExitCode run_inbox_status(const Options& options, Console& console);
 ExitCode run_inbox_list(const Options& options, Console& console);
 ExitCode run_inbox_show(const Options& options, Console& console);

@@ -44,11 +44,16 @@ std::string name_in_route(const config::Key& key, const std::string& route) {
   return "routes." + route + full_name(key).substr(std::string_view("routes").size());
 }
 
-// A destination's section is named after its scheme: routes.amqp is for amqp:// and amqps://.
-bool is_section_of(std::string_view section, const Route& route) {
+// A destination's section is shown if it is named after the scheme, as routes.amqp is for amqps://,
+// or if the route sets one of its keys.
+bool is_section_of(std::string_view section, const config::Loaded& loaded, std::size_t route) {
   constexpr std::string_view prefix = "routes.";
-  return section == "routes" || (section.starts_with(prefix) &&
-                                 route.destination.starts_with(section.substr(prefix.size())));
+  if (!section.starts_with(prefix)) return section == "routes";
+  const auto& destination = loaded.settings.routes[route].route.destination;
+  return destination.starts_with(section.substr(prefix.size())) ||
+         std::ranges::any_of(loaded.values, [&](const config::SetValue& value) {
+           return value.key->section == section && value.element == static_cast<int>(route);
+         });
 }
 
 std::vector<ShownValue> shown_values(const config::Loaded& loaded) {
@@ -60,7 +65,7 @@ std::vector<ShownValue> shown_values(const config::Loaded& loaded) {
   for (std::size_t i = 0; i < loaded.settings.routes.size(); ++i) {
     const auto& route = loaded.settings.routes[i].route;
     for (const auto& key : config::all_keys()) {
-      if (!is_section_of(key.section, route) || !applies(key, route)) continue;
+      if (!is_section_of(key.section, loaded, i) || !applies(key, route)) continue;
       values.push_back(shown(loaded, key, static_cast<int>(i), name_in_route(key, route.name)));
     }
   }

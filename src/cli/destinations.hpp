@@ -13,6 +13,7 @@ namespace postrider::cli {
   options.window = settings.route.window;
   options.masked_url = settings.masked_destination;
   options.amqp = settings.amqp;
+  options.aws = settings.aws;
   options.http = settings.http;
   options.kafka = settings.kafka;
   options.mail = settings.mail;
@@ -24,8 +25,9 @@ namespace postrider::cli {
     options.amqp.routing_key = options.kafka.topic = settings.route.job->queue;
     options.amqp.format = options.kafka.format = {};
     options.nats.subject = options.redis.stream = settings.route.job->queue;
-    options.nats.format = options.redis.format = {};
-    options.nats.deduplicate = false;  // The next dispatch of a job is not a duplicate.
+    options.nats.format = options.redis.format = options.aws.format = {};
+    // The next dispatch of a job is not a duplicate.
+    options.nats.deduplicate = options.aws.deduplicate = false;
   }
   return options;
 }

@@ -9,6 +9,7 @@
 #include "cli/incident_view.hpp"
 #include "cli/inspection.hpp"
 #include "cli/json_text.hpp"
+#include "cli/route_probe.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "maintenance/adoption.hpp"
@@ -159,6 +160,7 @@ ExitCode run_doctor(const Options& options, Console& console) {
     if (relays) examine_source(session, *diagnosis);
     if (relays) examine_adopted_tables(session, *diagnosis);
   }
+  if (relays && chosen.deep) examine_routes(session, *diagnosis);
   return print_diagnosis(*diagnosis, chosen, console);
 }
 

@@ -54,6 +54,8 @@ constexpr std::array commands{
     Command{"replay cancel", run_replay_cancel},
     Command{"replay resume", run_replay_resume},
     Command{"receive", run_receive},
+    Command{"route test", run_route_test},
+    Command{"events excerpts", run_events_excerpts},
     Command{"inbox status", run_inbox_status},
     Command{"inbox list", run_inbox_list},
     Command{"inbox show", run_inbox_show},

@@ -10,6 +10,7 @@
 #include "cli/table.hpp"
 #include "config/duration.hpp"
 #include "maintenance/archive.hpp"
+#include "maintenance/excerpts.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -123,11 +124,14 @@ class PurgeRun {
 std::unique_ptr<Purger> purger_of(const Session& session) {
   const auto& backend = session.backend();
   const std::filesystem::path path = session.settings().archive_file;
-  if (path.empty()) return backend.purger();
+  if (path.empty())
+    return maintenance::with_excerpt_retention(backend.purger(), backend.saga_store);
   // Every normal path is a valid URL of a file.
   const auto archive = registry::find_destination("file:" + path.lexically_normal().string(), {});
-  return maintenance::make_archiving_purger(backend.purger(), backend.saga_store(),
-                                            archive.value().publisher());
+  return maintenance::with_excerpt_retention(
+      maintenance::make_archiving_purger(backend.purger(), backend.saga_store(),
+                                         archive.value().publisher()),
+      backend.saga_store);
 }
 
 ExitCode run_purge(const Options& options, Console& console) {

@@ -11,6 +11,7 @@
 #include "cli/commands.hpp"
 #include "cli/daemon.hpp"
 #include "cli/destinations.hpp"
+#include "cli/excerpt_recorder.hpp"
 #include "cli/hardening.hpp"
 #include "cli/inspection.hpp"
 #include "cli/pooler_warning.hpp"
@@ -90,6 +91,10 @@ std::optional<ExitCode> open_destinations(const Session& session, Console& conso
   }
   if (const auto usable = check_telemetry(session.settings()); !usable)
     return console.fail("configuration", usable.error());
+  if (std::ranges::any_of(settings.routes, &config::RouteSettings::keep_excerpts)) {
+    if (const auto usable = check_excerpt_table(session); !usable)
+      return console.fail("routes.keep_excerpts", usable.error());
+  }
   bool failed = false;
   for (const auto& route_settings : settings.routes) {
     const auto& route = route_settings.route;
@@ -199,6 +204,7 @@ class RelayRun {
   }
 
   Relay make_relay(RelayStore store, Destinations destinations, Observer& observer) {
+    keep_excerpts(destinations.bindings);
     for (auto& [route, publisher] : destinations.bindings)
       publisher = telemetry_.traced(std::move(publisher), route.name);
     shown_ = destinations.shown;
@@ -212,6 +218,17 @@ class RelayRun {
         *random_, observer,
         options_.loop ? with_saga_retention(purger_of(session_), backend.saga_store) : nullptr,
         keeps_jobs ? backend.job_store() : nullptr, schedules(), std::move(scaling));
+  }
+
+  /// Requires: there is one binding for each configured route, in their order.
+  void keep_excerpts(std::vector<RouteBinding>& bindings) {
+    std::shared_ptr<ExcerptRecorder> recorder;
+    for (std::size_t i = 0; i < bindings.size(); ++i) {
+      if (!session_.settings().routes.at(i).keep_excerpts) continue;
+      if (!recorder) recorder = make_excerpt_recorder(session_, log_);
+      auto& [route, publisher] = bindings[i];
+      publisher = keeping_excerpts(std::move(publisher), route.name, recorder);
+    }
   }
 
   ExitCode close(Relay& relay, ExitCode code) {

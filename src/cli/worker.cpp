@@ -7,6 +7,7 @@
 
 #include "cli/attempt_socket.hpp"
 #include "cli/commands.hpp"
+#include "cli/excerpt_recorder.hpp"
 #include "cli/handler_choice.hpp"
 #include "cli/hardening.hpp"
 #include "cli/monitor.hpp"
@@ -88,8 +89,16 @@ class WorkerRun {
     } else if (choice->stdio) {
       options.concurrency = StdioOptions::max_slots;  // The handler's hello decides.
     }
-    const auto runner = registry::find_runner(*choice);
+    const bool keeps_excerpts = session_.settings().worker_keep_excerpts;
+    choice->exec_excerpts = keeps_excerpts;
+    auto runner = registry::find_runner(*choice);
     if (!runner) return console_.fail("worker", runner.error());
+    if (keeps_excerpts) {
+      if (const auto usable = check_excerpt_table(session_); !usable) {
+        return console_.fail("worker.keep_excerpts", usable.error());
+      }
+      *runner = keeping_excerpts(*runner, make_excerpt_recorder(session_, log_));
+    }
     runner_ = registry::runner_name(*choice);
     return work(*runner, options);
   }

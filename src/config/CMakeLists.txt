@@ -2,6 +2,7 @@
 postrider_library(config
   OPTIMIZE -Og
   SOURCES
+    aws_keys.cpp
     check.hpp check.cpp
     declared_sagas.hpp declared_sagas.cpp
     document.hpp document.cpp

@@ -149,6 +149,7 @@ std::vector<Key> add_format_keys(std::vector<Key> keys, Member member) {
 }
 
 // Sections that have a file of their own.
+[[nodiscard]] std::vector<Key> aws_keys();
 [[nodiscard]] std::vector<Key> kafka_keys();
 [[nodiscard]] std::vector<Key> mail_keys();
 [[nodiscard]] std::vector<Key> nats_keys();

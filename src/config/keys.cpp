@@ -108,6 +108,10 @@ std::vector<Key> worker_keys() {
           K::duration, 1, 5 * minute, MEMBER(settings->worker_http.connect_timeout)),
       key(worker("http_timeout", "With --http: timeout for the response; 0s: the job's timeout."),
           K::duration, 0, 7 * day, MEMBER(settings->worker_http.timeout)),
+      key(worker("keep_excerpts",
+                 "Whether 4 KiB of a failed attempt's output (--exec) or response (--http) are "
+                 "stored for `events excerpts`."),
+          K::boolean, 0, 0, MEMBER(settings->worker_keep_excerpts)),
       key(worker("concurrency", "The maximum number of jobs that run at the same time."),
           K::integer, 1, 1000, MEMBER(settings->worker.concurrency)),
       key(worker("heartbeat", "How often a worker records a heartbeat."), K::duration, 50 * ms,
@@ -291,6 +295,10 @@ std::vector<Key> route_keys() {
           std::vector{Record::open, Record::all}, parse_record, MEMBER(route->route.record))),
       publish_only(key(routes("window", "The maximum number of messages in flight."), K::integer, 1,
                        static_cast<std::int64_t>(Route::most_window), MEMBER(route->route.window))),
+      publish_only(key(routes("keep_excerpts",
+                              "Whether the first 4 KiB of the response to a failed attempt are "
+                              "stored for `events excerpts`."),
+                       K::boolean, 0, 0, MEMBER(route->keep_excerpts))),
       key(routes("outage_counts",
                  "Whether attempts during an outage of the destination count as retries."),
           K::boolean, 0, 0, MEMBER(route->route.outage_counts)),
@@ -458,7 +466,8 @@ std::vector<Key> make_keys() {
        {top_keys(),       relay_keys(), scaling_keys(), worker_keys(),    receive_keys(),
         retention_keys(), log_keys(),   daemon_keys(),  telemetry_keys(), security_keys(),
         schedule_keys(),  route_keys(), job_keys(),     amqp_keys(),      nats_keys(),
-        redis_keys(),     kafka_keys(), http_keys(),    telegram_keys(),  mail_keys()}) {
+        redis_keys(),     kafka_keys(), http_keys(),    telegram_keys(),  mail_keys(),
+        aws_keys()}) {
     keys.insert(keys.end(), part.begin(), part.end());
   }
   return keys;

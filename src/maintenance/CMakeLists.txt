@@ -8,6 +8,7 @@ postrider_library(maintenance
     archive.hpp archive.cpp
     built_statements.hpp built_statements.cpp
     erasure.hpp erasure.cpp
+    excerpts.hpp excerpts.cpp
     grants.hpp grants.cpp
     roles.hpp roles.cpp
     row_mover.hpp row_mover.cpp
@@ -15,4 +16,4 @@ postrider_library(maintenance
   DEPENDS base values
   PRIVATE_DEPENDS store_common postrider_dep_fmt)
 
-postrider_embed_sql(maintenance FILES sql/adoption.sql sql/grants.sql sql/retention.sql)
+postrider_embed_sql(maintenance FILES sql/adoption.sql sql/excerpts.sql sql/grants.sql sql/retention.sql)

@@ -160,6 +160,11 @@ class ArchivingPurger final : public Purger {
 
 }  // namespace
 
+Result<std::shared_ptr<Event>> read_stored_event(SagaStore& database, Seq seq, Deadline deadline) {
+  return in_transaction<std::shared_ptr<Event>>(
+      database, deadline, [&](SqlSession& session) { return read_event(session, seq); });
+}
+
 std::unique_ptr<Purger> make_archiving_purger(std::unique_ptr<Purger> plain,
                                               std::unique_ptr<SagaStore> database,
                                               std::unique_ptr<Publisher> archive) {

@@ -10,6 +10,9 @@
 
 namespace postrider::maintenance {
 
+/// The event with this number. It is null if the row is gone or is no valid event.
+Result<std::shared_ptr<Event>> read_stored_event(SagaStore& database, Seq seq, Deadline deadline);
+
 /// A purger that deletes an event only after `archive` has confirmed it. What is no event, and dry
 /// runs, are left to `plain`.
 ///

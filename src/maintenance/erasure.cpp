@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "maintenance/excerpts.hpp"
 #include "maintenance/statements.hpp"
 
 namespace postrider::maintenance {
@@ -21,15 +22,9 @@ struct Candidates {
 
 Result<Candidates> find_candidates(SqlSession& session, const ErasureFilter& filter, Seq after,
                                    Seq last) {
-  const auto now = database_time(session);
-  if (!now) return now.error();
-  const auto aggregate = filter.aggregate.value_or(Aggregate{});
-  const auto found = run(session, "erasure_candidates",
-                         {{":after", after.value()},
-                          {":last", last.value()},
-                          {":before", *now - filter.older_than.value_or(any_age)},
-                          {":aggregate_type", aggregate.type},
-                          {":aggregate_id", aggregate.id}},
+  auto selection = erasure_selection(session, filter, after, last);
+  if (!selection) return selection.error();
+  const auto found = run(session, "erasure_candidates", std::move(selection).value(),
                          {SqlType::integer, SqlType::time, SqlType::text, SqlType::text});
   if (!found) return found.error();
   Candidates candidates;
@@ -61,6 +56,19 @@ Result<void> clear_content(SqlSession& session, const std::set<std::int64_t>& se
 
 }  // namespace
 
+Result<std::vector<SqlParameter>> erasure_selection(SqlSession& session,
+                                                    const ErasureFilter& filter, Seq after,
+                                                    Seq last) {
+  const auto now = database_time(session);
+  if (!now) return now.error();
+  const auto aggregate = filter.aggregate.value_or(Aggregate{});
+  return std::vector<SqlParameter>{{":after", after.value()},
+                                   {":last", last.value()},
+                                   {":before", *now - filter.older_than.value_or(any_age)},
+                                   {":aggregate_type", aggregate.type},
+                                   {":aggregate_id", aggregate.id}};
+}
+
 Result<ErasureSlice> erase_slice(SagaStore& database, const ErasureFilter& filter, Seq after,
                                  const std::optional<Operator>& who, Deadline deadline) {
   // To the statement an empty id means all aggregates, and an unset shell variable makes one.
@@ -84,7 +92,13 @@ Result<ErasureSlice> erase_slice(SagaStore& database, const ErasureFilter& filte
     return ErasureSlice{std::ssize(found->finished), std::ssize(found->unfinished),
                         found->dead_letters, Seq(*last)};
   };
-  return in_transaction<ErasureSlice>(database, deadline, work);
+  auto slice = in_transaction<ErasureSlice>(database, deadline, work);
+  if (!slice || !who) return slice;
+  // Nobody can tell whose event an orphaned excerpt quotes, so all of them go at the end.
+  const auto erased = slice->last ? erase_excerpts(database, filter, after, *slice->last, deadline)
+                                  : delete_orphaned_excerpts(database, deadline);
+  if (!erased) return erased.error();
+  return slice;
 }
 
 }  // namespace postrider::maintenance

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// Removes payload, headers and job checkpoints of finished events. Ids, order and the state of
-/// deliveries stay.
+/// Removes payload, headers and job checkpoints of finished events, and the excerpts of their
+/// failures. Ids, order and the state of deliveries stay.
 
 #include <cstdint>
 #include <optional>
@@ -24,6 +24,11 @@ struct ErasureSlice {
   std::vector<DeliveryId> dead_letters;  ///< of the unfinished ones
   std::optional<Seq> last;               ///< `after` of the next slice; nothing: there is none
 };
+
+/// The parameters by which a statement selects the events in (`after`, `last`] that fit `filter`.
+Result<std::vector<SqlParameter>> erasure_selection(SqlSession& session,
+                                                    const ErasureFilter& filter, Seq after,
+                                                    Seq last);
 
 /// Works on the next 1000 events behind `after` in one transaction, with a record in the audit.
 /// Without `who` it only counts.

@@ -35,6 +35,7 @@ Result<JobRunnerFactory> exec_runner([[maybe_unused]] const RunnerChoice& choice
   options.environment = choice.exec_environment;
   options.withheld = choice.exec_withheld;
   options.output = choice.exec_output;
+  options.excerpts = choice.exec_excerpts;
   options.retry_all = choice.exec_retry_all;
   if (const auto faults = validate(options); !faults.empty()) return cannot_run(faults);
   if (auto found = check_program(options); !found) return found.error();

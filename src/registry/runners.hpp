@@ -29,6 +29,7 @@ struct RunnerChoice {
   bool exec_retry_all = false;
   bool stdio = false;
   StdioOptions stdio_options = {};
+  bool exec_excerpts = false;
 };
 
 /// "exec", "http" or "stdio".

@@ -90,6 +90,10 @@ Result<std::string> EventTemplate::render(const Event& event) const {
   return key;
 }
 
+bool EventTemplate::is_constant() const noexcept {
+  return std::ranges::all_of(pieces_, [](const Piece& piece) { return piece.kind == Kind::text; });
+}
+
 bool EventTemplate::has_parts(const Event& event) const noexcept {
   return std::all_of(pieces_.begin(), pieces_.end(),
                      [&](const Piece& piece) { return find(piece, event) != nullptr; });

@@ -30,6 +30,9 @@ class EventTemplate {
   ///   would send a message, silently, where nobody expects it.
   [[nodiscard]] Result<std::string> render(const Event& event) const;
 
+  /// Whether it has no placeholder.
+  [[nodiscard]] bool is_constant() const noexcept;
+
   /// Whether `event` has every part.
   [[nodiscard]] bool has_parts(const Event& event) const noexcept;
 

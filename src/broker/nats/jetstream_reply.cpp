@@ -70,6 +70,21 @@ Outcome outcome_of_ack(const Packet& reply, std::string_view stream) {
   return outcome_of_failure(failure_of(reply, ack));
 }
 
+std::string stream_names_request(const std::string& subject) {
+  return Json{{"subject", subject}}.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+Result<std::string> first_stream_name(const Packet& reply) {
+  const auto document = parse(reply);
+  if (!document.is_object() || document.contains("error")) {
+    return failure_of(reply, document).error("nats");
+  }
+  for (const auto& name : member(document, "streams")) {
+    if (name.is_string()) return name.get<std::string>();
+  }
+  return std::string();
+}
+
 Result<ConsumerState> consumer_state_of(const Packet& reply) {
   const auto document = parse(reply);
   const auto& config = member(document, "config");

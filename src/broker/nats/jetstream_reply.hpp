@@ -18,6 +18,11 @@ namespace postrider::nats {
 /// `stream`, unless that is empty.
 [[nodiscard]] Outcome outcome_of_ack(const Packet& reply, std::string_view stream);
 
+/// The body of STREAM.NAMES that asks for the stream of `subject`.
+[[nodiscard]] std::string stream_names_request(const std::string& subject);
+/// The first name in the reply to it. It is empty if there is none.
+[[nodiscard]] Result<std::string> first_stream_name(const Packet& reply);
+
 struct ConsumerState {
   bool explicit_pull = false;  ///< a pull consumer that wants each message acknowledged
   milliseconds ack_wait{0};

@@ -78,6 +78,7 @@ class AmqpPublisher final : public Publisher {
     end_driver(deadline);
     return mailbox_->clear();
   }
+  Result<std::string> check_destination(const Event* event, Deadline deadline) override;
 
  private:
   void begin_driver();
@@ -142,6 +143,19 @@ Result<void> AmqpPublisher::submit(std::span<const Message> messages, Deadline d
     mailbox_->report(std::move(unsendable));
     return {};
   }
+}
+
+// Opening the channel includes a passive declaration of the exchange.
+Result<std::string> AmqpPublisher::check_destination(const Event* event, Deadline deadline) {
+  if (!faults_.empty()) return options_error(faults_);
+  if (event != nullptr) {
+    if (const auto key = routing_key_.render(*event); !key) return key.error();
+  }
+  begin_driver();
+  if (auto link = mailbox_->await_link(deadline); !link) return link.error();
+  return fmt::format(
+      "Connected. The exchange {} exists. Only sending shows whether a queue is bound to it.",
+      options_.exchange.empty() ? std::string("(default)") : options_.exchange);
 }
 
 void check_names(const AmqpOptions& options, std::vector<std::string>& faults) {

@@ -1,6 +1,7 @@
 # What the publishers of all brokers share.
 postrider_library(publisher_common
   SOURCES
+    address_check.hpp address_check.cpp
     cloudevents.hpp cloudevents.cpp
     envelope.hpp envelope.cpp
     message_limits.hpp message_limits.cpp

@@ -32,6 +32,10 @@ class PipelinedPublisher final : public Publisher {
     disconnect(Outcome::unknown("closed", "The destination was closed before it answered."));
     return std::exchange(outcomes_, {});
   }
+  Result<std::string> check_destination(const Event* event, Deadline deadline) override {
+    if (auto connected = ensure_connected(deadline); !connected) return connected.error();
+    return std::exchange(pipeline_, nullptr)->check(event, deadline);
+  }
 
  private:
   Result<void> ensure_connected(Deadline deadline);

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include <postrider/publisher.hpp>
@@ -31,6 +32,9 @@ class Pipeline {
   ///   message and did not say which.
   virtual Result<void> exchange(std::vector<MessageOutcome>& answers, const Bell& bell,
                                 milliseconds patience) = 0;
+
+  /// As `Publisher::check_destination`, on this connection, which is not used again.
+  virtual Result<std::string> check(const Event* event, Deadline deadline) = 0;
 };
 
 /// Connects; `turn` counts the calls from 0, for rotating through servers. It is called on a thread

@@ -5,10 +5,13 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <climits>
 #include <deque>
+#include <filesystem>
 
 #include "base/descriptor.hpp"
+#include "publisher/file/file_errors.hpp"
 #include "values/event_line.hpp"
 
 namespace postrider::file {
@@ -25,8 +28,9 @@ class FilePublisher final : public Publisher {
  public:
   FilePublisher(FileOptions options, FileCalls calls)
       : window_(std::clamp<std::size_t>(options.window, 1, 10'000)),
-        regular_(!options.path.empty()),
-        sink_(regular_ ? make_path_sink(std::move(options.path), calls)
+        path_(std::move(options.path)),
+        regular_(!path_.empty()),
+        sink_(regular_ ? make_path_sink(path_, calls)
                        : make_stream_sink(STDOUT_FILENO, "standard output", calls)),
         wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
 
@@ -64,6 +68,16 @@ class FilePublisher final : public Publisher {
     give_up(Outcome::unknown("closed", "The destination was closed before the line was written."));
     sink_->close();
     return std::exchange(ready_, {});
+  }
+
+  Result<std::string> check_destination(const Event* /*event*/, Deadline /*deadline*/) override {
+    if (!regular_) return std::string("Events go to the relay's standard output.");
+    if (::access(path_.c_str(), W_OK) == 0) return std::string("The file is writable.");
+    const auto folder = std::filesystem::path(path_).parent_path() / ".";
+    if (errno != ENOENT || ::access(folder.c_str(), W_OK | X_OK) != 0) {
+      return file_error(errno, path_);
+    }
+    return std::string("The file does not exist yet, and its folder is writable.");
   }
 
  private:
@@ -168,6 +182,7 @@ class FilePublisher final : public Publisher {
   }
 
   const std::size_t window_;
+  const std::string path_;
   const bool regular_;
   const std::unique_ptr<LineSink> sink_;
   const Descriptor wake_;

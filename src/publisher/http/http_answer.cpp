@@ -68,7 +68,7 @@ bool Answer::take_header(std::string_view line) {
 }
 
 bool Answer::take_body(std::string_view bytes) {
-  truncated_ = truncated_ || body_.size() + bytes.size() > most_body_bytes;
+  truncated_ = truncated_ || body_.size() + bytes.size() > max_body_bytes_;
   if (truncated_) return false;
   body_ += bytes;
   return true;

@@ -21,6 +21,10 @@ class Answer {
   static constexpr std::size_t most_header_bytes = 64U << 10U;
   static constexpr std::size_t most_body_bytes = 64U << 10U;
 
+  Answer() = default;
+  /// For responses whose body may be longer than `most_body_bytes`.
+  explicit Answer(std::size_t max_body_bytes) : max_body_bytes_(max_body_bytes) {}
+
   /// False when the answer has become too large: the connection is closed then.
   bool take_header(std::string_view line);
   bool take_body(std::string_view bytes);
@@ -31,7 +35,9 @@ class Answer {
   [[nodiscard]] const std::string& retry_after() const noexcept { return retry_after_.value; }
   [[nodiscard]] const std::string& date() const noexcept { return date_.value; }
   [[nodiscard]] const std::string& body() const noexcept { return body_; }
-  /// Whether the body was longer than `most_body_bytes`. Then `body` is only its beginning.
+  /// The beginning of the body, for `Outcome::excerpt`.
+  [[nodiscard]] std::string excerpt() const { return body_.substr(0, max_excerpt_bytes); }
+  /// Whether the body was longer than the limit. Then `body` is only its beginning.
   [[nodiscard]] bool truncated() const noexcept { return truncated_; }
 
  private:
@@ -41,6 +47,7 @@ class Answer {
     void take(std::string_view text);
   };
 
+  std::size_t max_body_bytes_ = most_body_bytes;
   std::size_t header_bytes_ = 0;
   bool has_all_headers_ = false;
   bool truncated_ = false;

@@ -70,19 +70,28 @@ void Client::begin(Request request) {
   running_.emplace(handle, std::move(transfer));
 }
 
-std::vector<Response> Client::collect(milliseconds most) {
+std::vector<Response> Client::collect(milliseconds most, const Bell* bell) {
   std::vector<Response> responses;
   serve_timer();
   take_ended(responses);
   if (const auto next = take_overdue(responses)) {
     most = std::min(most, std::chrono::ceil<milliseconds>(*next - system_clock().steady()));
   }
-  for (const auto& ready : await_sockets(responses.empty() ? most : milliseconds(0))) {
+  for (const auto& ready : await_sockets(responses.empty() ? most : milliseconds(0), bell)) {
     int left = 0;
     curl_multi_socket_action(multi_.get(), ready.fd, curl_events_of(ready.revents), &left);
     take_ended(responses);
   }
   return responses;
+}
+
+Response Client::perform(Request request) {
+  POSTRIDER_ASSERT(running_.empty() && request.timeout.has_value());
+  begin(std::move(request));
+  std::vector<Response> responses;
+  while (responses.empty())
+    responses = collect(std::chrono::seconds(1));
+  return std::move(responses.front());
 }
 
 void Client::serve_timer() {
@@ -92,16 +101,17 @@ void Client::serve_timer() {
   curl_multi_socket_action(multi_.get(), CURL_SOCKET_TIMEOUT, 0, &left);
 }
 
-std::vector<pollfd> Client::await_sockets(milliseconds most) {
+std::vector<pollfd> Client::await_sockets(milliseconds most, const Bell* bell) {
   if (timer_) {
     most = std::min(most, std::chrono::ceil<milliseconds>(*timer_ - system_clock().steady()));
   }
   const auto bounded = std::clamp<std::int64_t>(most.count(), 0, std::numeric_limits<int>::max());
   auto ready = sockets_;
+  if (bell != nullptr) ready.push_back({bell->descriptor(), POLLIN, 0});
   ready.push_back({bell_.descriptor(), POLLIN, 0});
   (void)::poll(ready.data(), ready.size(), static_cast<int>(bounded));  // The caller loops.
   if (ready.back().revents != 0) bell_.silence();
-  ready.pop_back();
+  ready.resize(sockets_.size());
   std::erase_if(ready, [](const pollfd& socket) { return socket.revents == 0; });
   return ready;
 }

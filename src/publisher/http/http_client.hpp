@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// Concurrent requests to one host over libcurl's multi interface, for webhooks, Telegram and
-/// HTTP jobs. It has no thread: requests move only within `collect`.
+/// Concurrent requests to one host over libcurl's multi interface, for webhooks, Telegram, AWS
+/// and HTTP jobs. It has no thread: requests move only within `collect`.
 ///
 /// Thread safety: one thread at a time, except `wake`.
 
@@ -30,8 +30,11 @@ class Client {
   /// The caller bounds how many requests run at once.
   void begin(Request request);
   /// Moves requests as far as they go, and returns some that have ended; perhaps none.
-  /// Blocking: until one can move, `wake` is called, or `most` has passed.
-  [[nodiscard]] std::vector<Response> collect(milliseconds most);
+  /// Blocking: until one can move, `wake` is called, `bell` (may be null) rings, or `most` has
+  ///   passed.
+  [[nodiscard]] std::vector<Response> collect(milliseconds most, const Bell* bell = nullptr);
+  /// Runs one request to its end. Requires: it has a timeout, and no other request is running.
+  [[nodiscard]] Response perform(Request request);
   /// Ends a running request at once and closes its connection. Returns nothing if it is not
   /// running. The response has the status only if that had already arrived.
   [[nodiscard]] std::optional<Response> cancel(AttemptId attempt);
@@ -54,7 +57,7 @@ class Client {
 
   [[nodiscard]] Multi make_multi();
   void serve_timer();
-  [[nodiscard]] std::vector<pollfd> await_sockets(milliseconds most);
+  [[nodiscard]] std::vector<pollfd> await_sockets(milliseconds most, const Bell* bell);
   void take_ended(std::vector<Response>& responses);
   [[nodiscard]] std::optional<Instant> take_overdue(std::vector<Response>& responses);
   [[nodiscard]] Response end_transfer(CURL* handle, CURLcode code);

@@ -124,6 +124,16 @@ Result<RequestSettings> settings_of(HttpOptions options) {
   return settings;
 }
 
+RequestSettings trusted_endpoint_settings(HttpOptions options, std::string authority) {
+  const std::vector<std::string> every_address{"::/0"};
+  return {std::move(options),
+          std::move(authority),
+          AddressGuard::make(every_address).value(),
+          StatusTable::make({}).value(),
+          {},
+          WebhookKeys::parse({}).value()};
+}
+
 }  // namespace http
 
 std::vector<std::string> validate(const HttpOptions& options) {

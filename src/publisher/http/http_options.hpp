@@ -12,4 +12,8 @@ namespace postrider::http {
 /// What `submit` returns for as long as the options are wrong.
 [[nodiscard]] Error options_error(const std::vector<std::string>& faults);
 
+/// For an endpoint that only the operator chooses, and that may therefore have any address. Of
+/// `options`, only those of connections and TLS apply.
+[[nodiscard]] RequestSettings trusted_endpoint_settings(HttpOptions options, std::string authority);
+
 }  // namespace postrider::http

@@ -52,6 +52,7 @@ class HttpPublisher final : public Publisher {
   std::vector<MessageOutcome> poll(Deadline deadline) override;
   void wake() noexcept override;
   std::vector<MessageOutcome> close(Deadline deadline) override;
+  Result<std::string> check_destination(const Event* event, Deadline deadline) override;
 
  private:
   void enqueue(const Message& message);
@@ -175,6 +176,9 @@ void HttpPublisher::end(const Response& response) {
   running_.erase(response.attempt);
   const auto outcome = patient_with_gone(judge(response));
   report(response.attempt, outcome);
+  if (outcome.kind != OutcomeKind::confirmed) {
+    outcomes_.back().outcome.excerpt = response.answer.excerpt();
+  }
   const auto kind = outcome.kind;
   if (kind == OutcomeKind::unavailable || kind == OutcomeKind::throttled ||
       kind == OutcomeKind::gone || (outcome.answered && outcome.connection_lost)) {
@@ -230,6 +234,25 @@ milliseconds HttpPublisher::time_to_wait(Deadline deadline) const {
   const bool free = running_.size() < window_ && !queue_.empty();
   if (free && pace_.wait(at) > milliseconds(0)) wait = std::min(wait, pace_.wait(at));
   return std::min(wait, std::chrono::ceil<milliseconds>(next_expiry_ - at));
+}
+
+// Any request could have an effect at the endpoint, so none is made.
+Result<std::string> HttpPublisher::check_destination(const Event* /*event*/, Deadline deadline) {
+  if (!faults_.empty()) return options_error(faults_);
+  const auto& settings = client_->settings();
+  const auto response = client_->perform({AttemptId(),
+                                          settings.options.url,
+                                          {},
+                                          nullptr,
+                                          deadline.remaining(),
+                                          std::nullopt,
+                                          /*connect_only=*/true});
+  if (!response.connected) {
+    return Error{ErrorCode::unavailable, Disposition::retry, response.fault.value().detail, "http",
+                 ""};
+  }
+  return "Connected to " + settings.authority +
+         ". Only sending shows whether it accepts the path and the credentials.";
 }
 
 void HttpPublisher::wake() noexcept {

@@ -69,7 +69,6 @@ void Transfer::set_up() {
   set(CURLOPT_NOPROXY, "");
   set(CURLOPT_HTTPPROXYTUNNEL, 1L);
   set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
-  set(CURLOPT_POST, 1L);
   set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
   set(CURLOPT_USERAGENT, "postrider/" POSTRIDER_VERSION);
   set(CURLOPT_CONNECTTIMEOUT_MS, milliseconds_of(options.connect_timeout));
@@ -130,19 +129,31 @@ void Transfer::set_lines(HeaderLines lines) {
   set(CURLOPT_HTTPHEADER, next);
 }
 
+void Transfer::set_body(std::shared_ptr<const std::string> body) {
+  body_ = std::move(body);
+  if (!body_) return set(CURLOPT_HTTPGET, 1L);
+  set(CURLOPT_POSTFIELDS, body_->data());
+  set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body_->size()));
+}
+
 void Transfer::set_deadline(std::optional<milliseconds> timeout) noexcept {
   deadline_ = timeout ? std::optional(system_clock().steady() + *timeout) : std::nullopt;
 }
 
 void Transfer::begin(Request request) {
   attempt_ = request.attempt;
-  body_ = std::move(request.body);
-  sent_ = refused_address_ = opened_socket_ = false;
+  answer_ = Answer(settings_.max_body_bytes);
+  connect_only_ = request.connect_only;
+  sent_ = connected_ = refused_address_ = opened_socket_ = false;
   error_message_.front() = '\0';
   set_url(std::move(request.url));
   set_lines(std::move(request.lines));
-  set(CURLOPT_POSTFIELDS, body_->data());
-  set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body_->size()));
+  set_body(std::move(request.body));
+  if (const auto& key = request.signing_key) {
+    set(CURLOPT_AWS_SIGV4, key->scope.c_str());
+    set(CURLOPT_USERNAME, key->access_key_id.c_str());
+    set(CURLOPT_PASSWORD, key->secret_access_key.c_str());
+  }
   // To libcurl, 0 means no timeout.
   set(CURLOPT_TIMEOUT_MS,
       request.timeout ? milliseconds_of(std::max(*request.timeout, milliseconds(1))) : 0L);
@@ -153,8 +164,8 @@ Response Transfer::end(CURLcode code) {
     code = real_cause(code);
     if (code == CURLE_SSL_CLIENTCERT || (code == CURLE_SEND_ERROR && !has_written())) sent_ = false;
   }
-  Response response{attempt_, std::nullopt, sent_ ? status() : 0, std::exchange(answer_, {}),
-                    code,     sent_};
+  Response response{attempt_, std::nullopt, sent_ ? status() : 0, std::exchange(answer_, {}), code,
+                    sent_,    connected_};
   deadline_.reset();
   // Whatever becomes of the rest of the answer: with its status it has been given.
   if (response.status < first_final_status) response.fault = fault_of(code);
@@ -223,7 +234,10 @@ curl_socket_t Transfer::open_socket(void* self, curlsocktype /*purpose*/,
 int Transfer::on_connected(void* self, char* /*their_address*/, char* /*our_address*/,
                            int /*their_port*/, int /*our_port*/) noexcept {
   auto& transfer = *static_cast<Transfer*>(self);
-  if (transfer.sent_ && transfer.has_written()) return CURL_PREREQFUNC_ABORT;
+  transfer.connected_ = transfer.connect_only_;
+  if (transfer.connect_only_ || (transfer.sent_ && transfer.has_written())) {
+    return CURL_PREREQFUNC_ABORT;
+  }
   transfer.sent_ = true;
   transfer.set_deadline(transfer.settings_.header_timeout);
   return CURL_PREREQFUNC_OK;

@@ -40,15 +40,28 @@ struct RequestSettings {
   std::optional<milliseconds> body_timeout = std::nullopt;
   /// A connection that was idle for longer is not reused, because it may have died silently.
   std::chrono::seconds max_idle{30};
+  std::size_t max_body_bytes = Answer::most_body_bytes;  ///< of a response
 };
 
-/// One POST.
+/// What libcurl needs to sign a request with AWS Signature Version 4.
+struct AwsSigningKey {
+  std::string scope;  ///< "aws:amz:REGION:SERVICE"
+  std::string access_key_id;
+  std::string secret_access_key;
+};
+
+/// One POST, or a GET if it has no body.
 struct Request {
   AttemptId attempt;
   std::string url;
   HeaderLines lines;
   std::shared_ptr<const std::string> body;
   std::optional<milliseconds> timeout;  ///< for the whole request
+  /// Either all requests of a client have one, or none.
+  std::optional<AwsSigningKey> signing_key = std::nullopt;
+  /// Ends the request before its first byte, so that a response with `connected` shows only that
+  /// the endpoint is reachable.
+  bool connect_only = false;
 };
 
 /// What became of a request: a fault, or a status with its answer.
@@ -58,7 +71,8 @@ struct Response {
   int status = 0;
   Answer answer;  ///< may be cut short
   CURLcode native_code = CURLE_OK;
-  bool sent = false;  ///< whether any part of the request may have reached the endpoint
+  bool sent = false;       ///< whether any part of the request may have reached the endpoint
+  bool connected = false;  ///< only with `Request::connect_only`
 };
 
 /// Not movable: libcurl holds its address.
@@ -104,6 +118,7 @@ class Transfer {
   void set_up_tls();
   void set_url(std::string url);
   void set_lines(HeaderLines lines);
+  void set_body(std::shared_ptr<const std::string> body);
   void set_deadline(std::optional<milliseconds> timeout) noexcept;
   [[nodiscard]] int status() const;
   [[nodiscard]] long number(CURLINFO info) const;
@@ -123,6 +138,8 @@ class Transfer {
   Answer answer_;
   std::optional<Instant> deadline_;
   bool sent_ = false;
+  bool connect_only_ = false;
+  bool connected_ = false;
   bool refused_address_ = false;  ///< at least one of the name's addresses
   bool opened_socket_ = false;    ///< and of at least one it was not
 };

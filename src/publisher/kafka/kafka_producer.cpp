@@ -156,6 +156,33 @@ void Producer::abandon(const Outcome& outcome, Outcomes& outcomes) {
   flights_.clear();
 }
 
+// A request for all topics is the only one that cannot make the broker create one.
+Result<std::string> Producer::describe_topic(const std::string& topic, Deadline deadline) const {
+  const struct rd_kafka_metadata* received = nullptr;
+  const auto error = rd_kafka_metadata(client_.handle(), /*all_topics=*/1, nullptr, &received,
+                                       timeout_ms(deadline.remaining()));
+  if (error != RD_KAFKA_RESP_ERR_NO_ERROR) return error_of(error);
+  const std::unique_ptr<const rd_kafka_metadata_t, void (*)(const rd_kafka_metadata_t*)> metadata(
+      received, rd_kafka_metadata_destroy);
+  for (int i = 0; i < metadata->topic_cnt; ++i) {
+    const auto& known = metadata->topics[i];
+    if (topic != known.topic) continue;
+    if (known.err != RD_KAFKA_RESP_ERR_NO_ERROR) return error_of(known.err);
+    const auto count = std::to_string(known.partition_cnt);
+    if (known.partition_cnt >= options_.pin_partitions) {
+      return "The topic " + topic + " exists. Its number of partitions is " + count + ".";
+    }
+    return Error{ErrorCode::config_invalid, Disposition::stop,
+                 "The topic has fewer partitions than pin_partitions, namely " + count +
+                     ". Correct one of the two.",
+                 "kafka", ""};
+  }
+  return Error{ErrorCode::not_found, Disposition::stop,
+               "The topic " + topic +
+                   " does not exist, or this user may not see it. Create it, or check the ACLs.",
+               "kafka", ""};
+}
+
 std::optional<Error> Producer::failure() const {
   if (client_.failure() || !silent_) return client_.failure();
   return error_of(RD_KAFKA_RESP_ERR__TIMED_OUT);

@@ -40,6 +40,11 @@ class Producer {
   /// Gives `outcome` to everything in flight.
   void abandon(const Outcome& outcome, Outcomes& outcomes);
 
+  /// A sentence about `topic`. This is the one call that waits, until `deadline`.
+  /// Errors: `not_found`, or those of the request.
+  [[nodiscard]] Result<std::string> describe_topic(const std::string& topic,
+                                                   Deadline deadline) const;
+
   /// Why it has to be replaced now.
   [[nodiscard]] std::optional<Error> failure() const;
   [[nodiscard]] bool idle() const noexcept { return flights_.empty(); }

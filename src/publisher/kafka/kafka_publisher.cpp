@@ -6,6 +6,7 @@
 #include <postrider/route.hpp>
 
 #include "broker/kafka/kafka_errors.hpp"
+#include "publisher/common/address_check.hpp"
 #include "publisher/common/envelope.hpp"
 #include "publisher/common/message_limits.hpp"
 #include "publisher/kafka/kafka_outcome.hpp"
@@ -67,6 +68,14 @@ class KafkaPublisher final : public Publisher {
     collect();
     if (producer_) retire("The producer was closed before Kafka had answered.");
     return std::exchange(outcomes_, {});
+  }
+
+  Result<std::string> check_destination(const Event* event, Deadline deadline) override {
+    if (auto up = connect(Route().timeout, deadline); !up) return up.error();
+    const auto producer = std::exchange(producer_, nullptr);
+    return publisher::check_address("topic", *topic_, event, [&](const std::string& topic) {
+      return producer->describe_topic(topic, deadline);
+    });
   }
 
  private:

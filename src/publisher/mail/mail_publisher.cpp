@@ -65,6 +65,7 @@ class MailPublisher final : public Publisher {
   std::vector<MessageOutcome> poll(Deadline deadline) override;
   void wake() noexcept override;
   std::vector<MessageOutcome> close(Deadline deadline) override;
+  Result<std::string> check_destination(const Event* event, Deadline deadline) override;
 
  private:
   [[nodiscard]] Result<Job> job_of(const Message& message) const;
@@ -121,6 +122,18 @@ Result<void> MailPublisher::submit(std::span<const Message> messages, Deadline /
     has_work_.notify_one();
   }
   return {};
+}
+
+Result<std::string> MailPublisher::check_destination(const Event* /*event*/, Deadline deadline) {
+  if (!settings_) return settings_.error();
+  const SigpipeGuard guard;
+  const auto outcome = SmtpSession(*settings_).check(deadline.remaining());
+  if (outcome.kind == OutcomeKind::confirmed) {
+    return settings_->authority + (settings_->user.empty() ? " accepted the sender."
+                                                           : " accepted the login and the sender.");
+  }
+  return Error{outcome.code == "auth_failed" ? ErrorCode::auth_failed : ErrorCode::unavailable,
+               Disposition::retry, outcome.detail, "mail", ""};
 }
 
 void MailPublisher::run(Sender& sender) {

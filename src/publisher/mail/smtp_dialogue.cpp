@@ -41,6 +41,7 @@ void Dialogue::on_command(std::string_view line) {
   has_quit_ = has_quit_ || line == "QUIT\r\n";
   if (has_quit_) return;
   reply_ = 0;
+  refusal_.clear();
   if (line.starts_with("MAIL FROM:")) stage_ = Stage::sender;
   if (line.starts_with("RCPT TO:")) {
     stage_ = Stage::recipient;
@@ -54,6 +55,7 @@ void Dialogue::on_reply(std::string_view line) {
   constexpr std::size_t max_status_bytes = 9;
   if (has_quit_ || line.size() <= code_bytes) return;
   std::from_chars(line.data(), line.data() + code_bytes, reply_);
+  if (was_refused()) refusal_ += line.substr(0, max_excerpt_bytes - refusal_.size());
   auto status = line.substr(code_bytes + 1, max_status_bytes);
   status = status.substr(0, status.find_first_not_of("0123456789."));
   const bool is_status =

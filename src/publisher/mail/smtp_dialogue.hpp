@@ -2,7 +2,7 @@
 /// \file
 /// What an SMTP exchange means for its mail. libcurl has one error code for very different replies,
 /// so the command that failed and the reply's code decide. A reply's text can quote an address and
-/// is never passed on.
+/// is passed on only as an excerpt.
 
 #include <cstddef>
 #include <cstdint>
@@ -39,6 +39,8 @@ class Dialogue {
   [[nodiscard]] bool is_at_start() const noexcept { return stage_ <= Stage::sender; }
   /// Whether the last command was answered with 4xx or 5xx.
   [[nodiscard]] bool was_refused() const noexcept { return reply_ >= 400; }
+  /// The beginning of that reply.
+  [[nodiscard]] const std::string& refusal() const noexcept { return refusal_; }
 
   /// `authority` is the server's host and port.
   [[nodiscard]] Outcome outcome(Ending ending, std::string_view authority) const;
@@ -52,6 +54,7 @@ class Dialogue {
   std::size_t recipient_ = 0;  ///< counts from 1
   int reply_ = 0;              ///< to the last command; 0 while there is none
   std::string status_;         ///< its enhanced status code, such as 5.1.1
+  std::string refusal_;
   bool has_quit_ = false;
 };
 

@@ -14,6 +14,7 @@
 
 #include "base/assert.hpp"
 #include "base/mutex.hpp"
+#include "publisher/common/percent_encoding.hpp"
 #include "publisher/mail/smtp_dialogue.hpp"
 
 namespace postrider::mail {
@@ -75,8 +76,24 @@ class SmtpSession::Impl {
       ending = perform(letter, deadline);
     }
     auto outcome = dialogue_.outcome(ending, settings_.authority);
+    if (dialogue_.was_refused()) outcome.excerpt = dialogue_.refusal();
     // libcurl may keep the connection, and would take a late reply for that of the next mail.
     if (ending != Ending::success && !dialogue_.was_refused()) drop_connection();
+    return outcome;
+  }
+
+  Outcome check(milliseconds timeout) {
+    // libcurl decodes %XX in a custom command.
+    const auto command = publisher::percent_encoded("MAIL FROM:<" + settings_.from.address + ">",
+                                                    [](char c, std::size_t) { return c != '%'; });
+    make_handle();
+    set(CURLOPT_UPLOAD, 0L);
+    set(CURLOPT_NOBODY, 1L);
+    set(CURLOPT_CUSTOMREQUEST, command.c_str());
+    const auto ending = perform({}, Deadline::after(timeout));
+    auto outcome = dialogue_.outcome(ending, settings_.authority);
+    if (ending != Ending::success) shut_down_sockets();
+    disconnect();
     return outcome;
   }
 
@@ -243,6 +260,10 @@ SmtpSession::~SmtpSession() = default;
 
 Outcome SmtpSession::send(const Letter& letter, milliseconds timeout) {
   return impl_->send(letter, timeout);
+}
+
+Outcome SmtpSession::check(milliseconds timeout) {
+  return impl_->check(timeout);
 }
 
 void SmtpSession::disconnect() {

@@ -27,6 +27,8 @@ class SmtpSession {
 
   /// Connects if necessary. Blocking: for about `timeout`, or until `cut`.
   [[nodiscard]] Outcome send(const Letter& letter, milliseconds timeout);
+  /// Logs in and names the sender, but no recipient. `confirmed` means that both were accepted.
+  [[nodiscard]] Outcome check(milliseconds timeout);
   /// Says QUIT. Blocking: until the server answers, or until `cut`.
   void disconnect();
   /// Makes the running call and all later ones end promptly.

@@ -10,6 +10,8 @@
 #include "broker/common/option_checks.hpp"
 #include "broker/nats/jetstream_reply.hpp"
 #include "broker/nats/nats_connection.hpp"
+#include "broker/nats/nats_errors.hpp"
+#include "publisher/common/address_check.hpp"
 #include "publisher/common/envelope.hpp"
 #include "publisher/common/pipeline.hpp"
 #include "values/event_template.hpp"
@@ -70,7 +72,32 @@ class NatsPipeline final : public publisher::Pipeline {
     return alive;
   }
 
+  Result<std::string> check(const Event* event, Deadline deadline) override {
+    return publisher::check_address("subject", subject_, event, [&](const std::string& subject) {
+      return find_stream(subject, deadline);
+    });
+  }
+
  private:
+  Result<std::string> find_stream(const std::string& subject, Deadline deadline) {
+    if (auto valid = check_subject(subject); !valid) return valid.error();
+    auto alive = connection_.publish(Packet("$JS.API.STREAM.NAMES", connection_.reply_subject(0),
+                                            stream_names_request(subject)));
+    std::vector<Packet> replies;
+    while (alive && replies.empty() && !deadline.passed())
+      alive = connection_.receive(replies, nullptr, deadline.remaining());
+    if (replies.empty()) return alive ? error_of(NATS_TIMEOUT) : alive.error();
+    const auto stream = first_stream_name(replies.front());
+    if (!stream) return stream.error();
+    if (!stream->empty() && (options_.stream.empty() || *stream == options_.stream)) {
+      return "The stream " + *stream + " takes the subject " + subject + ".";
+    }
+    return Error{ErrorCode::not_found, Disposition::stop,
+                 (stream->empty() ? "No stream" : "Another stream than " + options_.stream) +
+                     " takes the subject " + subject + ". Check the subjects of the stream.",
+                 "nats", ""};
+  }
+
   Result<void> add_headers(const Event& event, const publisher::Envelope& envelope,
                            Packet& packet) const {
     Result<void> valid;

@@ -12,6 +12,7 @@
 #include "broker/common/option_checks.hpp"
 #include "broker/redis/redis_errors.hpp"
 #include "broker/redis/redis_login.hpp"
+#include "publisher/common/address_check.hpp"
 #include "publisher/common/envelope.hpp"
 #include "publisher/common/pipeline.hpp"
 #include "values/event_template.hpp"
@@ -60,6 +61,7 @@ class RedisPipeline final : public publisher::Pipeline {
   Result<void> send(const Message& message) override;
   Result<void> exchange(std::vector<MessageOutcome>& answers, const Bell& bell,
                         milliseconds patience) override;
+  Result<std::string> check(const Event* event, Deadline deadline) override;
 
  private:
   void ask_for_replicas();
@@ -105,6 +107,22 @@ Result<void> RedisPipeline::exchange(std::vector<MessageOutcome>& answers, const
   // Only after the last reply: leaving earlier would turn clear refusals into doubts.
   if (wrong_server_ && unanswered_.empty()) return *wrong_server_;
   return alive;
+}
+
+Result<std::string> RedisPipeline::check(const Event* event, Deadline deadline) {
+  const auto look_up = [&](const std::string& key) -> Result<std::string> {
+    const auto type = connection_.call({"TYPE", key}, deadline);
+    if (!type) return type.error();
+    if (type->text == "stream") return "The stream " + key + " exists.";
+    if (type->text != "none") return find_error("WRONGTYPE ").error("redis");
+    if (options_.create_stream) return "The first event will create the stream " + key + ".";
+    return Error{ErrorCode::not_found, Disposition::stop,
+                 "The stream " + key +
+                     " does not exist. Create it with XGROUP CREATE and MKSTREAM, or set "
+                     "create_stream.",
+                 "redis", ""};
+  };
+  return publisher::check_address("stream", stream_, event, look_up);
 }
 
 void RedisPipeline::ask_for_replicas() {

@@ -63,10 +63,12 @@ class TelegramPublisher final : public Publisher {
   std::vector<MessageOutcome> poll(Deadline deadline) override;
   void wake() noexcept override { client_.wake(); }
   std::vector<MessageOutcome> close(Deadline deadline) override;
+  Result<std::string> check_destination(const Event* event, Deadline deadline) override;
 
  private:
   void obey(const TargetRecord& record);
   [[nodiscard]] milliseconds advance_queue();
+  [[nodiscard]] http::Request get_me(milliseconds timeout) const;
   void begin_health_check();
   void end_health_check(const http::Response& response);
   void begin(Pending pending, Instant now);
@@ -180,13 +182,29 @@ milliseconds TelegramPublisher::advance_queue() {
   return next_turn;
 }
 
+http::Request TelegramPublisher::get_me(milliseconds timeout) const {
+  return {health_check,
+          methods_url(options_) + "getMe",
+          {"Content-Type: application/json", "Expect:"},
+          std::make_shared<const std::string>("{}"),
+          timeout};
+}
+
+Result<std::string> TelegramPublisher::check_destination(const Event* /*event*/,
+                                                         Deadline deadline) {
+  const auto response = client_.perform(get_me(deadline.remaining()));
+  if (!response.fault && response.status == 200) {
+    return std::string(
+        "Telegram accepted the bot's token. Only sending shows whether a chat does.");
+  }
+  const bool bad_token = response.status == 401 || response.status == 404;
+  return Error{bad_token ? ErrorCode::auth_failed : ErrorCode::unavailable, Disposition::retry,
+               judge(response).outcome.detail, "telegram", ""};
+}
+
 void TelegramPublisher::begin_health_check() {
   health_ = Health::being_checked;
-  client_.begin({health_check,
-                 methods_url(options_) + "getMe",
-                 {"Content-Type: application/json", "Expect:"},
-                 std::make_shared<const std::string>("{}"),
-                 std::min(health_check_timeout, queue_.front().message.timeout)});
+  client_.begin(get_me(std::min(health_check_timeout, queue_.front().message.timeout)));
 }
 
 /// Only clear signs of an outage hold the queue back. A reused connection that was closed is none.
@@ -251,6 +269,9 @@ void TelegramPublisher::end(const http::Response& response) {
     return obey(*record);
   }
   report(pending, verdict.outcome);
+  if (verdict.outcome.kind != OutcomeKind::confirmed) {
+    outcomes_.back().outcome.excerpt = response.answer.excerpt();
+  }
   if (verdict.outcome.kind == OutcomeKind::unavailable) give_back_queue(verdict.outcome);
 }
 

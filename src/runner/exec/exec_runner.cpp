@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include <postrider/outcome.hpp>
 #include <postrider/runner/exec.hpp>
 
 #include "base/assert.hpp"
@@ -91,6 +92,21 @@ bool is_done(const AttemptEnd& end) {
   return outcome != nullptr && outcome->kind == JobOutcome::Kind::done;
 }
 
+std::size_t kept_output_bytes(const ExecOptions& options) {
+  if (options.output == ExecOutput::tail) return options.tail_bytes;
+  return options.excerpts ? max_excerpt_bytes : 0;
+}
+
+/// The end of the output, because that is where a stack trace is.
+std::string excerpt_of(const runner::ProcessEnd& end, const AttemptEnd& verdict) {
+  const auto* const outcome = std::get_if<JobOutcome>(&verdict);
+  if (outcome != nullptr && outcome->kind != JobOutcome::Kind::retry &&
+      outcome->kind != JobOutcome::Kind::fail)
+    return {};
+  const auto& output = end.last_output;
+  return output.substr(output.size() - std::min(output.size(), max_excerpt_bytes));
+}
+
 class ExecRunner final : public JobRunner {
  public:
   explicit ExecRunner(ExecOptions options)
@@ -98,12 +114,11 @@ class ExecRunner final : public JobRunner {
         environment_(runner::handler_environment(options_.environment, options_.withheld)),
         limits_(limits_of(options_)),
         reports_(options_.slots),
-        supervisor_(
-            {options_.slots, runner::most_result_line_bytes,
-             options_.output == ExecOutput::tail ? options_.tail_bytes : 0, options_.cgroup_folder},
-            [this](const DispatchId& dispatch, const runner::ProcessEnd& end) {
-              on_end(dispatch, end);
-            }) {}
+        supervisor_({options_.slots, runner::most_result_line_bytes, kept_output_bytes(options_),
+                     options_.cgroup_folder},
+                    [this](const DispatchId& dispatch, const runner::ProcessEnd& end) {
+                      on_end(dispatch, end);
+                    }) {}
 
   JobRunnerTraits traits() const override { return {"exec", options_.slots, false, true}; }
 
@@ -170,12 +185,14 @@ class ExecRunner final : public JobRunner {
     if (options_.output == ExecOutput::tail && end.output_bytes > 0 && !is_done(verdict)) {
       runner::write_to_standard_error(shown_output(end));
     }
-    report(dispatch, std::move(verdict), runner::cause_of_exec(end));
+    auto excerpt = options_.excerpts ? excerpt_of(end, verdict) : std::string();
+    report(dispatch, std::move(verdict), runner::cause_of_exec(end), std::move(excerpt));
   }
 
-  void report(const DispatchId& dispatch, AttemptEnd end, EndCause cause = EndCause::job) {
+  void report(const DispatchId& dispatch, AttemptEnd end, EndCause cause = EndCause::job,
+              std::string excerpt = {}) {
     std::vector<RunnerReport> reports;
-    reports.push_back({dispatch, std::move(end), cause});
+    reports.push_back({dispatch, std::move(end), cause, std::move(excerpt)});
     reports_.push(std::move(reports));
   }
 

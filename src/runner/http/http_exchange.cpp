@@ -15,6 +15,7 @@
 #include "base/mutex.hpp"
 #include "publisher/http/http_client.hpp"
 #include "publisher/http/http_errors.hpp"
+#include "publisher/http/http_options.hpp"
 #include "runner/http/http_verdict.hpp"
 
 namespace postrider::runner {
@@ -33,13 +34,7 @@ http::RequestSettings request_settings(const HttpSettings& settings) {
   options.connect_timeout = settings.connect_timeout;
   options.ca_file = settings.ca_file;
   // A job endpoint is the operator's own service, which usually has a private address.
-  const std::vector<std::string> every_address{"::/0"};
-  http::RequestSettings made{std::move(options),
-                             settings.url.authority(),
-                             http::AddressGuard::make(every_address).value(),
-                             http::StatusTable::make({}).value(),
-                             {},
-                             WebhookKeys::parse({}).value()};
+  auto made = http::trusted_endpoint_settings(std::move(options), settings.url.authority());
   if (settings.answer_timeout > milliseconds::zero()) made.header_timeout = settings.answer_timeout;
   made.body_timeout = body_timeout;
   made.max_idle = max_idle;
@@ -104,7 +99,7 @@ class HttpExchanges::Impl {
 
   void start(HttpRequest request) {
     const auto id = request.id;
-    if (!post(std::move(request))) on_end_(id, Interrupted{}, EndCause::job);
+    if (!post(std::move(request))) on_end_(id, Interrupted{}, EndCause::job, {});
   }
 
   void stop(const DispatchId& id) { (void)post(id); }
@@ -138,8 +133,8 @@ class HttpExchanges::Impl {
     pthread_sigmask(SIG_SETMASK, &every, nullptr);
     while (run_commands()) {
       for (const auto& response : client_.collect(std::chrono::minutes(1)))
-        finish(response.attempt, end_of(response, client_.settings().authority),
-               cause_of(response));
+        finish(response.attempt, end_of(response, client_.settings().authority), cause_of(response),
+               response.status >= 300 ? response.answer.excerpt() : "");
     }
     while (!running_.empty())
       cancel(running_.begin()->first);
@@ -183,8 +178,9 @@ class HttpExchanges::Impl {
                         : AttemptEnd(Interrupted{}));
   }
 
-  void finish(AttemptId attempt, AttemptEnd end, EndCause cause = EndCause::job) {
-    on_end_(running_.extract(attempt).mapped(), std::move(end), cause);
+  void finish(AttemptId attempt, AttemptEnd end, EndCause cause = EndCause::job,
+              std::string excerpt = {}) {
+    on_end_(running_.extract(attempt).mapped(), std::move(end), cause, std::move(excerpt));
   }
 
   const std::string url_;

@@ -32,7 +32,7 @@ struct HttpSettings {
 class HttpExchanges {
  public:
   /// Called once for each request, by that thread; after `close` by the caller's.
-  using OnEnd = std::function<void(const DispatchId&, AttemptEnd, EndCause)>;
+  using OnEnd = std::function<void(const DispatchId&, AttemptEnd, EndCause, std::string excerpt)>;
 
   HttpExchanges(const HttpSettings& settings, OnEnd on_end);
   ~HttpExchanges();

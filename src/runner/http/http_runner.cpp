@@ -41,10 +41,10 @@ class HttpRunner final : public JobRunner {
   explicit HttpRunner(HttpRunnerOptions options)
       : options_(std::move(options)),
         reports_(options_.slots),
-        exchanges_(settings_of(options_),
-                   [this](const DispatchId& dispatch, AttemptEnd end, EndCause cause) {
-                     report(dispatch, std::move(end), cause);
-                   }) {}
+        exchanges_(settings_of(options_), [this](const DispatchId& dispatch, AttemptEnd end,
+                                                 EndCause cause, std::string excerpt) {
+          report(dispatch, std::move(end), cause, std::move(excerpt));
+        }) {}
 
   JobRunnerTraits traits() const override { return {"http", options_.slots, false, false}; }
 
@@ -97,9 +97,10 @@ class HttpRunner final : public JobRunner {
     return headers;
   }
 
-  void report(const DispatchId& dispatch, AttemptEnd end, EndCause cause = EndCause::job) {
+  void report(const DispatchId& dispatch, AttemptEnd end, EndCause cause = EndCause::job,
+              std::string excerpt = {}) {
     std::vector<RunnerReport> reports;
-    reports.push_back({dispatch, std::move(end), cause});
+    reports.push_back({dispatch, std::move(end), cause, std::move(excerpt)});
     reports_.push(std::move(reports));
   }
 

@@ -1,0 +1,40 @@
+-- Excerpts of failed attempts: the latest one for each event and route.
+
+-- name: excerpts_forget
+-- Primary key.
+DELETE FROM {schema}{prefix}outbox_excerpts
+WHERE event_seq = :seq
+  AND route = :route;
+
+-- name: excerpts_add
+-- After excerpts_forget, in the same transaction.
+INSERT INTO {schema}{prefix}outbox_excerpts (event_seq, route, event_id, failed_at, code, excerpt)
+VALUES (:seq, :route, :id, :now, :code, :excerpt);
+
+-- name: excerpts_of_event
+-- The id guards against a number that was used again. Primary key.
+SELECT route, failed_at, code, excerpt
+FROM {schema}{prefix}outbox_excerpts
+WHERE event_seq = :seq
+  AND event_id = :id
+ORDER BY route;
+
+-- name: excerpts_erase
+-- Those of the selected events in a slice of an erasure. Both primary keys.
+DELETE FROM {schema}{prefix}outbox_excerpts
+WHERE event_seq > :after
+  AND event_seq <= :last
+  AND EXISTS (
+    SELECT 1
+    FROM {schema}{prefix}outbox_events AS e
+    WHERE e.seq = event_seq
+      AND e.created_at <= :before
+      AND (:aggregate_id = '' OR (e.aggregate_type = :aggregate_type AND e.aggregate_id = :aggregate_id)));
+
+-- name: excerpts_delete_orphans
+-- Scans the excerpts, and looks up each event by its primary key.
+DELETE FROM {schema}{prefix}outbox_excerpts
+WHERE NOT EXISTS (
+  SELECT 1
+  FROM {schema}{prefix}outbox_events AS e
+  WHERE e.seq = event_seq);
