@@ -70,6 +70,13 @@ set(postrider_folders
     src/runner/exec
     src/runner/stdio
     src/runner/http)
+# Other destinations are found by their folders, and leave themselves out if they lack a library.
+foreach(layer IN ITEMS broker publisher consumer)
+  file(GLOB found RELATIVE "${PROJECT_SOURCE_DIR}" CONFIGURE_DEPENDS "src/${layer}/*/CMakeLists.txt")
+  list(TRANSFORM found REPLACE "/CMakeLists.txt$" "")
+  list(APPEND postrider_folders ${found})
+endforeach()
+list(REMOVE_DUPLICATES postrider_folders)
 if(POSTRIDER_BUILD_PROGRAM)
   list(APPEND postrider_folders
        src/checker

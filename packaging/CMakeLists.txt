@@ -40,6 +40,10 @@ postrider_component(http
 postrider_component(mail
   DESCRIPTION "Postrider's destination of mail over SMTP"
   LIBRARIES publisher_mail)
+postrider_component(aws
+  DESCRIPTION "Postrider on Amazon SQS and SNS: destination and consumer"
+  LIBRARIES publisher_aws consumer_aws broker_aws
+  REQUIRES http)
 
 # HTTP jobs use the client of webhooks, and so are left out where libcurl is missing.
 set(http_jobs "")

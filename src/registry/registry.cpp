@@ -8,6 +8,7 @@
 #include <postrider/consumer/kafka.hpp>
 #include <postrider/consumer/nats.hpp>
 #include <postrider/consumer/redis.hpp>
+#include <postrider/consumer/sqs.hpp>
 #include <postrider/consumer/tasks.hpp>
 #include <postrider/publisher/file.hpp>
 #include <postrider/store/inbox.hpp>
@@ -28,6 +29,9 @@
 #endif
 #ifndef POSTRIDER_REGISTRY_TELEGRAM
 #define POSTRIDER_REGISTRY_TELEGRAM 0
+#endif
+#ifndef POSTRIDER_REGISTRY_AWS
+#define POSTRIDER_REGISTRY_AWS 0
 #endif
 #ifndef POSTRIDER_REGISTRY_MAIL
 #define POSTRIDER_REGISTRY_MAIL 0
@@ -422,6 +426,44 @@ Result<ConsumerSource> redis_consumer([[maybe_unused]] const std::string& url,
 #endif
 }
 
+Result<Destination> aws_destination([[maybe_unused]] const std::string& url,
+                                    [[maybe_unused]] const DestinationOptions& options) {
+#if POSTRIDER_REGISTRY_AWS
+  auto aws = options.aws;
+  aws.url = url;
+  aws.window = options.window;
+  return validated(url, aws, make_aws_publisher);
+#else
+  return Destination{};
+#endif
+}
+
+Result<ConsumerSource> sqs_consumer([[maybe_unused]] const std::string& url,
+                                    [[maybe_unused]] const ConsumerOptions& options) {
+#if POSTRIDER_REGISTRY_AWS
+  SqsConsumerOptions sqs;
+  sqs.url = url;
+  sqs.ca_file = options.ca_file;
+  if (options.takeover_after > milliseconds(0)) {
+    sqs.visibility_timeout = std::chrono::ceil<std::chrono::seconds>(options.takeover_after);
+  }
+  if (const auto faults = validate(sqs); !faults.empty()) {
+    return unusable(fmt::format("{}: {}", redacted(url), fmt::join(faults, " ")));
+  }
+  return ConsumerSource{redacted(url), [sqs] { return make_sqs_consumer(sqs); }};
+#else
+  return ConsumerSource{};
+#endif
+}
+
+Result<Source> sqs_source(const std::string& url, const SourceOptions& options) {
+  ConsumerOptions consumer;
+  consumer.ca_file = options.amqp.ca_file;
+  const auto found = sqs_consumer(url, consumer);
+  if (!found) return found.error();
+  return Source{found->shown_url, [make = found->consumer] { return make_task_source(make()); }};
+}
+
 template <class Made, class Options>
 struct Scheme {
   std::string_view name;
@@ -476,6 +518,12 @@ constexpr std::array destinations{
                                             POSTRIDER_REGISTRY_MAIL, mail_destination},
     Scheme<Destination, DestinationOptions>{"smtps", "smtps://…", "POSTRIDER_WITH_HTTP",
                                             POSTRIDER_REGISTRY_MAIL, mail_destination},
+    Scheme<Destination, DestinationOptions>{"sqs", "sqs://…", "POSTRIDER_WITH_HTTP",
+                                            POSTRIDER_REGISTRY_AWS, aws_destination},
+    Scheme<Destination, DestinationOptions>{"sns", "sns://…", "POSTRIDER_WITH_HTTP",
+                                            POSTRIDER_REGISTRY_AWS, aws_destination},
+    Scheme<Destination, DestinationOptions>{"arn", "", "POSTRIDER_WITH_HTTP",
+                                            POSTRIDER_REGISTRY_AWS, aws_destination},
 };
 
 constexpr std::array sources{
@@ -495,6 +543,10 @@ constexpr std::array sources{
                                   POSTRIDER_REGISTRY_REDIS, redis_source},
     Scheme<Source, SourceOptions>{"rediss+sentinel", "", "POSTRIDER_WITH_REDIS",
                                   POSTRIDER_REGISTRY_REDIS, redis_source},
+    Scheme<Source, SourceOptions>{"sqs", "sqs://…", "POSTRIDER_WITH_HTTP", POSTRIDER_REGISTRY_AWS,
+                                  sqs_source},
+    Scheme<Source, SourceOptions>{"arn", "", "POSTRIDER_WITH_HTTP", POSTRIDER_REGISTRY_AWS,
+                                  sqs_source},
 };
 
 using ConsumerScheme = Scheme<ConsumerSource, ConsumerOptions>;
@@ -519,6 +571,8 @@ constexpr std::array consumers{
                    POSTRIDER_REGISTRY_REDIS, redis_consumer},
     ConsumerScheme{"rediss+sentinel", "", "POSTRIDER_WITH_REDIS", POSTRIDER_REGISTRY_REDIS,
                    redis_consumer},
+    ConsumerScheme{"sqs", "sqs://…", "POSTRIDER_WITH_HTTP", POSTRIDER_REGISTRY_AWS, sqs_consumer},
+    ConsumerScheme{"arn", "", "POSTRIDER_WITH_HTTP", POSTRIDER_REGISTRY_AWS, sqs_consumer},
 };
 
 template <class Table>

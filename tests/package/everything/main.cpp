@@ -7,6 +7,7 @@
 #include <postrider/clock.hpp>
 #include <postrider/event.hpp>
 #include <postrider/publisher/amqp.hpp>
+#include <postrider/publisher/aws.hpp>
 #include <postrider/publisher/file.hpp>
 #include <postrider/publisher/http.hpp>
 #include <postrider/publisher/kafka.hpp>
@@ -106,6 +107,9 @@ int main() {
 #endif
 #ifdef WITH_mail
   made += postrider::make_mail_publisher({}) != nullptr ? 1 : 0;
+#endif
+#ifdef WITH_aws
+  made += postrider::make_aws_publisher({}) != nullptr ? 1 : 0;
 #endif
 #ifdef WITH_runners
   made += stops_of_a_worker();

@@ -1,0 +1,17 @@
+# What the publisher and the consumer of Amazon SQS and SNS share.
+if(NOT TARGET postrider_publisher_http)
+  return()
+endif()
+
+postrider_library(broker_aws
+  SOURCES
+    aws_address.hpp aws_address.cpp
+    aws_client.hpp aws_client.cpp
+    aws_credential_cache.hpp aws_credential_cache.cpp
+    aws_credentials.hpp aws_credentials.cpp
+    aws_errors.hpp aws_errors.cpp
+    aws_message.hpp aws_message.cpp
+    aws_profile.hpp aws_profile.cpp
+    aws_wire.hpp aws_wire.cpp
+  DEPENDS base values broker_common publisher_http postrider_dep_json
+  PRIVATE_DEPENDS postrider_dep_fmt Threads::Threads)
