@@ -17,7 +17,7 @@ const credentials = (token) => (token ? { Authorization: `Bearer ${token}` } : {
 async function request(path, options, token) {
   const headers = { 'Content-Type': 'application/json', ...credentials(token) };
   const response = await fetch(`api/v1/${path}`, { ...options, headers }).catch(() => {
-    throw new Error('Postrider does not answer.');
+    throw new Error('Postrider is not responding.');
   });
   if (response.ok) return response.json();
   const { detail } = await response.json().catch(() => ({ detail: `HTTP ${response.status}` }));
@@ -30,6 +30,17 @@ const withoutBlanks = (parameters) =>
 export function get(path, parameters = {}, token = session.token) {
   const query = new URLSearchParams(withoutBlanks(parameters));
   return request(`${path}?${query}`, { signal: AbortSignal.timeout(READ_TIMEOUT_MS) }, token);
+}
+
+const REUSE_MS = 20000;
+const recent = new Map();
+
+/** For a request that counts whole tables. Its result is reused for a while, or until a change. */
+export async function getSeldom(path) {
+  if (!(recent.get(path)?.until > performance.now())) {
+    recent.set(path, { result: await get(path), until: performance.now() + REUSE_MS });
+  }
+  return recent.get(path).result;
 }
 
 export function post(path, parameters = {}) {
@@ -62,4 +73,7 @@ export async function subscribe(path, receive, controller) {
 }
 
 /** Asks the page to load its data again now. */
-export const refreshNow = () => window.dispatchEvent(new Event('refresh'));
+export function refreshNow() {
+  recent.clear();
+  window.dispatchEvent(new Event('refresh'));
+}

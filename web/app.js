@@ -1,20 +1,27 @@
 // Navigation and updates: the overview is pushed by a stream, or polled while there is none; lists
 // are polled. A view is a function of the address's query that returns
-// {elements, load?(), update(overview, loaded), destroy?()}.
+// {elements, load?(), update(overview, loaded), unfinished?(), destroy?()}. An address such as
+// #events/ID shows the `detail` view, which gets the id instead and has its own heading.
 
 import { get, session, subscribe } from './api.js';
+import { deadView, deliveriesView } from './deliveries.js';
 import { signIn } from './dialogs.js';
 import { h, patch } from './dom.js';
-import { auditView, deadView, eventsView, inboxView, jobsView, queuesView } from './lists.js';
+import { eventView, eventsView } from './events.js';
+import { jobView, jobsView } from './jobs.js';
+import { auditView, inboxView, queuesView } from './lists.js';
 import { overviewView } from './overview.js';
+import { routeView, routesView } from './routes.js';
 import { sagasView } from './sagas.js';
 
 const REFRESH_MS = 2500;
 const VIEWS = [
   { name: 'overview', title: 'Overview', make: overviewView },
+  { name: 'events', title: 'Events', make: eventsView, detail: eventView },
+  { name: 'routes', title: 'Routes', make: routesView, detail: routeView },
+  { name: 'deliveries', title: 'Deliveries', make: deliveriesView, under: 'routes' },
   { name: 'dead', title: 'Dead letters', make: deadView },
-  { name: 'events', title: 'Events', make: eventsView },
-  { name: 'jobs', title: 'Jobs', make: jobsView },
+  { name: 'jobs', title: 'Jobs', make: jobsView, detail: jobView },
   { name: 'queues', title: 'Queues', make: queuesView },
   { name: 'inbox', title: 'Inbox', make: inboxView },
   { name: 'sagas', title: 'Sagas', make: sagasView },
@@ -85,11 +92,12 @@ async function refresh() {
     requireSignIn();
     return;
   }
-  timer = setTimeout(refresh, document.hidden ? 10 * REFRESH_MS : REFRESH_MS);
+  const pause = document.hidden ? 10 * REFRESH_MS : REFRESH_MS;
+  timer = setTimeout(refresh, !error && view.unfinished?.() ? 0 : pause);
   main.hidden = false;
   if (overview.value) showPrincipal(overview.value.principal);
   if (error) {
-    showTrouble(error.message);
+    showTrouble(error.status === 404 ? 'Nothing has this id. It may have been purged.' : error.message);
   } else {
     redraw = (latest) => {
       showTrouble(latest.error);
@@ -104,19 +112,30 @@ async function refresh() {
 
 function navigate(event) {
   performance.mark('navigate');
-  const [name, query] = location.hash.slice(1).split('?');
+  const [, name, id, query] = location.hash.match(/^#?([^/?]*)\/?([^?]*)\??(.*)/);
   const chosen = VIEWS.find((each) => each.name === name) ?? VIEWS[0];
-  patch(document.querySelector('nav'), VIEWS.map((each) =>
-    h('a', { href: `#${each.name}`, 'aria-current': each === chosen && 'page' }, each.title)));
-  document.title = `${chosen.title} – Postrider`;
+  const subject = chosen.detail && new URLSearchParams(`id=${id}`).get('id');
+  patch(document.querySelector('nav'), VIEWS.filter((each) => !each.under).map((each) =>
+    h('a', { href: `#${each.name}`, 'aria-current': each.name === (chosen.under ?? chosen.name) && 'page' }, each.title)));
+  document.title = [subject, chosen.title, 'Postrider'].filter(Boolean).join(' – ');
   redraw = null;
   view?.destroy?.();
-  view = chosen.make(new URLSearchParams(query));
-  const heading = h('h1', { tabindex: '-1' }, chosen.title);
+  view = subject ? chosen.detail(subject) : chosen.make(new URLSearchParams(query));
+  const first = subject
+    ? h('a', { class: 'back muted', href: `#${chosen.name}` }, `← ${chosen.title}`)
+    : h('h1', {}, chosen.title);
   main.ariaBusy = 'true';
-  main.replaceChildren(heading, ...view.elements);
-  if (event) heading.focus();
+  main.replaceChildren(first, ...view.elements);
+  if (event) main.focus({ preventScroll: true });
+  if (event) window.scrollTo(0, 0);
   refresh();
+}
+
+function search(event) {
+  event.preventDefault();
+  const { find } = event.target.elements;
+  location.hash = `#events?${new URLSearchParams({ search: find.value.trim() })}`;
+  find.value = '';
 }
 
 function signOut() {
@@ -125,6 +144,7 @@ function signOut() {
 }
 
 document.getElementById('account').addEventListener('click', () => (session.token ? signOut() : signIn()));
+document.getElementById('search').addEventListener('submit', search);
 document.addEventListener('visibilitychange', restart);
 window.addEventListener('refresh', restart);
 window.addEventListener('hashchange', navigate);

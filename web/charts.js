@@ -4,7 +4,18 @@ import { card, h } from './dom.js';
 
 const colour = (name) => getComputedStyle(document.body).getPropertyValue(`--${name}`).trim();
 
-function optionsFor({ format, least }) {
+const TICK_SECONDS = [1, 5, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 3 * 3600, 12 * 3600, 48 * 3600];
+const clock = (ms, length = 8) => new Date(ms).toISOString().slice(11, 11 + length);
+
+/** Samples are not evenly spaced, so the axis is linear in time. `span` is in milliseconds. */
+function timeTicks(span) {
+  const seconds = TICK_SECONDS.find((each) => span <= 4000 * each) ?? TICK_SECONDS.at(-1);
+  const callback = (ms) => (seconds < 12 * 3600
+    ? clock(ms, seconds < 60 ? 8 : 5) : new Date(ms).toISOString().slice(5, 16).replace('T', ' '));
+  return { stepSize: seconds * 1000, callback, includeBounds: false, maxTicksLimit: 8 };
+}
+
+function optionsFor({ format, least }, span) {
   const ticks = { color: colour('muted'), maxTicksLimit: 5, maxRotation: 0 };
   const label = (point) => `${point.dataset.label}: ${format(point.parsed.y)}`;
   return {
@@ -14,10 +25,10 @@ function optionsFor({ format, least }) {
     elements: { point: { radius: 0 }, line: { borderWidth: 2, borderJoinStyle: 'round' } },
     plugins: {
       legend: { align: 'end', labels: { color: colour('muted'), boxWidth: 16, boxHeight: 0 } },
-      tooltip: { callbacks: { label } },
+      tooltip: { callbacks: { label, title: ([point]) => `${clock(point.parsed.x)} UTC` } },
     },
     scales: {
-      x: { ticks: { ...ticks, align: 'inner' }, grid: { display: false } },
+      x: { type: 'linear', bounds: 'data', ticks: { ...ticks, ...timeTicks(span) }, grid: { display: false } },
       y: {
         min: 0,
         suggestedMax: least,
@@ -36,14 +47,15 @@ export function timeChart(title, series, axis) {
   const frame = h('div', { class: 'chart' }, waiting);
   let chart;
   const update = (history) => {
-    if (!window.Chart || (!chart && history.length < 2)) return;
+    if (!window.Chart || history.length < 2) return;
     waiting.replaceWith(canvas);
-    chart ??= new window.Chart(canvas, { type: 'line', options: optionsFor(axis) });
-    chart.options = optionsFor(axis); // the colour scheme may have changed
-    chart.data.labels = history.map((point) => point.at.slice(11, 19));
+    const times = history.map((point) => Date.parse(point.at));
+    const options = () => optionsFor(axis, times.at(-1) - times[0]);
+    chart ??= new window.Chart(canvas, { type: 'line', options: options() });
+    chart.options = options(); // the colour scheme may have changed
     chart.data.datasets = series.map(({ label, key, tone, dashed }, index) => ({
       label,
-      data: history.map((point) => point[key]),
+      data: history.map((point, position) => ({ x: times[position], y: point[key] ?? null })),
       hidden: index < chart.data.datasets.length && !chart.isDatasetVisible(index),
       borderColor: colour(tone),
       borderDash: dashed ? [4, 3] : [],

@@ -1,7 +1,7 @@
-// Everything that asks or tells: confirmations, details, signing in.
+// Everything that asks or tells: confirmations, payloads, signing in.
 
 import { get, post, refreshNow, session } from './api.js';
-import { h } from './dom.js';
+import { h, prose, utc } from './dom.js';
 
 const TOAST_MS = 6000;
 let toastTimer;
@@ -20,10 +20,10 @@ export function button(label, subject, act, attributes = {}) {
   return h('button', { type: 'button', 'aria-label': name, click, ...attributes }, label);
 }
 
-export const operatorButton = (label, subject, act) => button(label, subject, act,
-  session.mayOperate ? {} : { disabled: true, title: 'Sign in with an operator token' });
+export const operatorButton = (label, subject, act, disabled = false) => button(label, subject, act,
+  session.mayOperate ? { disabled } : { disabled: true, title: 'Sign in with an operator token' });
 
-function openDialog(title, content, { dismiss = 'Close', actions = [], submit } = {}) {
+export function openDialog(title, content, { dismiss = 'Close', actions = [], submit } = {}) {
   const dialog = h('dialog', { class: 'card', 'aria-label': title, close: () => dialog.remove() },
     h('form', { class: 'stack', submit }, h('h2', {}, title), content,
       h('div', { class: 'toolbar' }, button(dismiss, '', () => dialog.close()), actions)));
@@ -33,7 +33,7 @@ function openDialog(title, content, { dismiss = 'Close', actions = [], submit } 
 }
 
 /** A dialog with one field. It stays open, with the error, until `act` succeeds. */
-function ask({ title, text, field, type = 'text', verb, danger, act }) {
+function ask({ title, text, details, field, type = 'text', verb, danger, act }) {
   const input = h('input', { type, autocomplete: 'off', maxlength: '200' });
   const fault = h('p', { class: 'banner bad', role: 'alert', hidden: true });
   const accept = h('button', { class: danger ? 'primary danger' : 'primary' }, verb);
@@ -49,11 +49,11 @@ function ask({ title, text, field, type = 'text', verb, danger, act }) {
       accept.disabled = false;
     }
   };
-  const content = [h('p', {}, text), h('label', {}, field, input), fault];
+  const content = [details, h('p', {}, text), h('label', {}, field, input), fault];
   const dialog = openDialog(title, content, { dismiss: 'Back', actions: [accept], submit });
 }
 
-export const confirmChange = (options) => ask({ field: 'Reason, for the audit', ...options });
+export const confirmChange = (options) => ask({ field: 'Reason, for the audit log', ...options });
 
 /** Confirms and posts `<noun>s/<name>/<verb>`. */
 export function changeButton(verb, noun, name, text) {
@@ -64,12 +64,12 @@ export function changeButton(verb, noun, name, text) {
 }
 
 export const pauseButton = (noun, name, paused, consequence) => (paused
-  ? changeButton('Resume', noun, name, 'It goes on at once.')
+  ? changeButton('Resume', noun, name, 'It continues immediately.')
   : changeButton('Pause', noun, name, consequence));
 
 export const signIn = () => ask({
   title: 'Sign in',
-  text: ['Make a token with ', h('code', {}, 'postrider token NAME --role operator'), '.'],
+  text: ['Create a token with ', h('code', {}, 'postrider token NAME --role operator'), '.'],
   field: 'Token',
   type: 'password',
   verb: 'Sign in',
@@ -80,25 +80,25 @@ export const signIn = () => ask({
   },
 });
 
-function describe(value) {
-  if (typeof value !== 'object') return String(value);
-  if (Array.isArray(value)) return typeof value[0] === 'object' ? value.map(describe) : value.join(', ');
-  const present = Object.entries(value).filter(([, each]) => each != null && each.length !== 0);
-  return h('dl', {}, present.flatMap(([name, each]) =>
-    [h('dt', {}, name.replaceAll('_', ' ')), h('dd', {}, describe(each))]));
-}
-
 async function showPayload(eventId) {
   const event = await post(`events/${eventId}/payload`);
   openDialog(event.payload_base64 ? 'Payload, in base64' : 'Payload', [
-    h('p', { class: 'muted' }, 'This view has been recorded in the audit.'),
+    h('p', { class: 'muted' }, 'This view has been recorded in the audit log.'),
     h('pre', { tabindex: '0' }, event.payload ?? event.payload_base64),
   ]);
 }
 
-/** Shows all fields of `<collection>/<id>`. */
-export const inspectButton = (title, collection, id) => button('Inspect', id, async () => {
-  const record = await get(`${collection}/${id}`);
-  const payload = operatorButton('View payload', '', () => showPayload(record.event_id ?? id));
-  openDialog(title, describe(record), { actions: [payload] });
-});
+export const payloadButton = (eventId) => operatorButton('View payload', `of ${eventId}`, () => showPayload(eventId));
+
+async function showExcerpts(eventId, route) {
+  const { excerpts } = await post(`events/${eventId}/excerpts`);
+  const own = excerpts.filter((each) => each.route === route);
+  openDialog('Response of the failed attempt', [
+    own.map(({ code, failed_at: at, text }) => [h('p', {}, `${code}, at ${utc(at)}`), h('pre', { tabindex: '0' }, text)]),
+    own.length === 0 && h('p', {}, prose('No response was kept. Set `keep_excerpts = true` on the route or worker.')),
+    h('p', { class: 'muted' }, 'This view has been recorded in the audit log.'),
+  ]);
+}
+
+export const excerptButton = (eventId, route) =>
+  operatorButton('View response', `of ${route} to ${eventId}`, () => showExcerpts(eventId, route));

@@ -8,7 +8,7 @@ export function h(tag, attributes = {}, ...children) {
     if (typeof value === 'function') element.addEventListener(name, value);
     else if (value) element.setAttribute(name, value === true ? '' : value);
   }
-  element.append(...children.flat().filter((child) => child != null && child !== false));
+  element.append(...children.flat(Infinity).filter((child) => child != null && child !== false && child !== ''));
   return element;
 }
 
@@ -18,7 +18,7 @@ export function h(tag, attributes = {}, ...children) {
  * old listener, so its `aria-label` has to name what it acts on.
  */
 export function patch(parent, ...children) {
-  const wanted = children.flat().filter(Boolean);
+  const wanted = children.flat(Infinity).filter(Boolean);
   wanted.forEach((node, index) => {
     const old = parent.childNodes[index];
     if (!old) parent.append(node);
@@ -33,6 +33,7 @@ export function patch(parent, ...children) {
 export const number = (value) => value.toLocaleString('en', { maximumFractionDigits: 1 });
 export const counted = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
 export const time = (text) => text && `${text.slice(0, 10)} ${text.slice(11, 19)}`;
+export const utc = (text) => text && `${time(text)} UTC`;
 
 export function duration(ms) {
   if (ms == null) return null;
@@ -42,10 +43,10 @@ export function duration(ms) {
 }
 
 const TONES = {
-  good: ['active', 'routed', 'completed', 'running', 'ok'],
-  busy: ['sent', 'asking', 'waiting'],
-  warn: ['paused', 'held', 'late', 'compensating', 'undoing', 'unknown', 'refused'],
-  bad: ['failed', 'dead', 'circuit open', 'undo_failed', 'undecided', 'needs_decision', 'needs_version'],
+  good: ['active', 'done', 'delivered', 'completed', 'ok'],
+  busy: ['running', 'dispatched', 'sent', 'asking'],
+  warn: ['waiting', 'unrouted', 'paused', 'throttled', 'held', 'late', 'compensating', 'undoing', 'unknown', 'refused'],
+  bad: ['failed', 'dead', 'down', 'failing', 'undo_failed', 'undecided', 'needs_decision', 'needs_version'],
 };
 
 export const toneOf = (state) => Object.keys(TONES).find((name) => TONES[name].includes(state)) ?? 'muted';
@@ -55,6 +56,8 @@ export const badge = (state, tone = toneOf(state)) =>
 /** A column of counts; `tone` marks those that are not zero. */
 export const countColumn = (title, key, tone) =>
   [title, (row) => h('span', { class: row[key] ? tone : 'muted' }, number(row[key])), 'end'];
+
+export const timeColumn = (title, key) => [`${title} (UTC)`, (row) => time(row[key]), 'muted'];
 
 /** A column is [title, key or function of the row, class]. */
 export function table(name, columns, rows, empty) {
@@ -72,3 +75,24 @@ export function table(name, columns, rows, empty) {
 
 export const card = (title, ...content) =>
   h('section', { class: 'card' }, h('h2', {}, title), content);
+
+export const link = (href, text) => h('a', { href }, text);
+export const routeLink = (name) => link(`#routes/${encodeURIComponent(name)}`, name);
+export const eventLink = (id, text) => link(`#events/${encodeURIComponent(id)}`, text);
+export const jobLink = (id, text) => link(`#jobs/${encodeURIComponent(id)}`, text);
+
+/** Shows a message of the server, in which commands are between backticks. */
+export const prose = (text) => text.split('`').map((part, index) => (index % 2 ? h('code', {}, part) : part));
+
+/** A row is [name, value]. Rows without a value are left out. */
+export const facts = (rows) => h('dl', {},
+  rows.filter(([, value]) => value).map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]));
+
+/** The title of a page about one thing, with its state and its actions. */
+export const heading = (title, state, ...actions) => h('div', { class: 'toolbar middle heading' },
+  h('h1', {}, title), state, h('div', { class: 'toolbar' }, actions));
+
+/** An entry is {state, title, at?, content?}. */
+export const timeline = (entries) => h('ol', { class: 'timeline' }, entries.map(({ state, title, at, content }) =>
+  h('li', { class: toneOf(state) }, h('div', { class: 'entry' },
+    h('div', { class: 'toolbar spread' }, h('strong', {}, title), h('span', { class: 'muted' }, utc(at))), content))));

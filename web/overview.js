@@ -1,22 +1,22 @@
 // The first view: whether anything is wrong, and where.
 
 import { timeChart } from './charts.js';
-import { pauseButton } from './dialogs.js';
-import { badge, card, countColumn, counted, duration, h, number, patch, table } from './dom.js';
+import { badge, card, countColumn, counted, duration, h, number, patch, routeLink, table } from './dom.js';
+import { healthInWords, healthOf, routesCard } from './routes.js';
 
 const LAG_LIMIT_MS = 5 * 60e3; // as the alert rule and `postrider check`
 
 const isLeased = (partition) => partition.owner != null && partition.remaining_ms != null;
 
-function findings({ status, open_circuits: circuits, reload_refused: refused }) {
+function findings(overview) {
+  const { status, reload_refused: refused } = overview;
   const { held, failed } = status.total;
   const found = [];
   const add = (tone, ...text) => found.push({ tone, text });
   if (!status.partitions.some(isLeased)) add('bad', 'No relay is running.');
   if (status.lag_ms > LAG_LIMIT_MS) add('bad', `Delivery is ${duration(status.lag_ms)} behind.`);
-  for (const [route, code] of Object.entries(circuits)) {
-    add('bad', 'The destination of the route ', h('strong', {}, route),
-      ` is not taking events (${code}). They wait in the database.`);
+  for (const health of status.routes.map(({ route }) => healthOf(overview, route)).filter(Boolean)) {
+    add('bad', healthInWords(health));
   }
   if (refused) add('warn', 'The last reload was refused; the log says why. The old configuration is in use.');
   if (failed) add('warn', h('a', { href: '#dead' }, counted(failed, 'dead letter')), ' to retry or discard.');
@@ -27,7 +27,7 @@ function findings({ status, open_circuits: circuits, reload_refused: refused }) 
   if (status.stuck_sagas) {
     add('warn', h('a', { href: '#sagas?stuck=true' }, counted(status.stuck_sagas, 'stuck saga')), ' to repair.');
   }
-  for (const route of status.paused_routes) add('warn', `The route ${route} is paused.`);
+  for (const route of status.paused_routes) add('warn', 'The route ', routeLink(route), ' is paused.');
   for (const { queue } of status.queues.filter((each) => each.paused)) {
     add('warn', `The queue ${queue} is paused.`);
   }
@@ -48,26 +48,6 @@ function tiles({ status, history }) {
     tile('Dead letters', number(total.failed), `of ${counted(events.total, 'event')}`, total.failed > 0));
 }
 
-function routes({ status, open_circuits: circuits, publish_routes: pausable }) {
-  const paused = (route) => status.paused_routes.includes(route);
-  const state = ({ route }) => {
-    if (paused(route)) return badge('paused');
-    return badge(Object.hasOwn(circuits, route) ? 'circuit open' : 'active');
-  };
-  const action = ({ route }) => (paused(route) || pausable.includes(route))
-    && pauseButton('route', route, paused(route), 'Its events wait in the database until it is resumed.');
-  return card('Routes', table('Routes', [
-    ['Route', 'route'],
-    ['State', state],
-    countColumn('Due', 'due'),
-    countColumn('Delayed', 'delayed'),
-    countColumn('Dispatched', 'dispatched'),
-    countColumn('Dead', 'failed', 'bad'),
-    ['Oldest due', (row) => duration(row.oldest_due_age_ms), 'end'],
-    ['Action', action, 'end'],
-  ], status.routes.filter((row) => row.route), 'No routes are configured.'));
-}
-
 function fullest(partitions) {
   const waiting = partitions.filter((each) => each.backlog).sort((a, b) => b.backlog - a.backlog);
   return waiting.slice(0, 3).map((each) => `#${each.partition}: ${number(each.backlog)}`).join(' · ') || null;
@@ -81,10 +61,10 @@ function relays({ status: { partitions } }) {
     return { owner, owned, backlog, crashes: Math.max(...owned.map((each) => each.crashes)) };
   });
   return card('Relays', table('Relays', [
-    ['Owner', (row) => row.owner ?? badge('no owner', 'bad')],
+    ['Relay', (row) => row.owner ?? badge('no relay', 'bad')],
     ['Partitions', (row) => `${row.owned.length} of ${partitions.length}`, 'end'],
     countColumn('Backlog', 'backlog'),
-    ['Fullest partitions', (row) => fullest(row.owned), 'end'],
+    ['Largest backlogs', (row) => fullest(row.owned), 'end'],
     countColumn('Crashes in a row', 'crashes', 'bad'),
   ], rows, 'No relay holds a lease.'));
 }
@@ -101,12 +81,12 @@ export function overviewView() {
   const summary = h('div', { class: 'stack' }, h('p', { class: 'empty' }, 'Waiting for the database…'));
   const tables = h('div', { class: 'stack' });
   return {
-    elements: [summary, h('div', { class: 'pair' }, charts.map((chart) => chart.element)), tables],
+    elements: [summary, h('div', { class: 'charts' }, charts.map((chart) => chart.element)), tables],
     update(overview) {
       charts.forEach((chart) => chart.update(overview.history));
       if (!overview.status) return;
       patch(summary, findings(overview), tiles(overview));
-      patch(tables, routes(overview), relays(overview));
+      patch(tables, routesCard(overview), relays(overview));
     },
     destroy: () => charts.forEach((chart) => chart.destroy()),
   };

@@ -2,12 +2,13 @@
 
 import { get, post } from './api.js';
 import { changeButton, confirmChange, operatorButton } from './dialogs.js';
-import { badge, card, h, patch, table, time, toneOf } from './dom.js';
-import { PAGE_ROWS, filterForm, filterOf, timeColumn } from './lists.js';
+import { badge, card, h, patch, table, time, timeColumn, toneOf } from './dom.js';
+import { PAGE_ROWS, filterForm, filterOf } from './fields.js';
 
 const STATES = ['running', 'waiting', 'compensating', 'completed', 'compensated', 'undo_failed',
   'needs_decision', 'needs_version', 'cancelled', 'abandoned'];
-const FIELDS = [['Saga', 'saga'], ['Key', 'key'], ['State', 'state', STATES], ['Stuck', 'stuck', ['true']]];
+const FIELDS = [{ label: 'Saga', name: 'saga' }, { label: 'Key', name: 'key' },
+  { label: 'State', name: 'state', choices: STATES }, { label: 'Stuck', name: 'stuck', choices: ['true'] }];
 
 const link = (id, text) => h('a', { href: `#sagas?${new URLSearchParams({ id })}` }, text);
 const stateOf = ({ state, stuck_reason: reason }) =>
@@ -26,8 +27,8 @@ const HISTORY_COLUMNS = [timeColumn('Time', 'at'), ['What', 'what'], ['Step', 's
 
 const UNANSWERED = ['sent', 'asking', 'undecided', 'undoing', 'undo_failed'];
 const REPAIRS = [
-  { verb: 'Retry', path: 'retry-step', states: UNANSWERED, text: 'Its command, or its undo, is sent again.' },
-  { verb: 'Signal', path: 'signal', states: ['waiting'], text: 'The saga goes on as if the signal had come.' },
+  { verb: 'Retry', path: 'retry-step', states: UNANSWERED, text: 'Its command or compensation is sent again.' },
+  { verb: 'Signal', path: 'signal', states: ['waiting'], text: 'The saga continues as if the signal had arrived.' },
   { verb: 'Succeeded', path: 'answer', outcome: 'ok', states: UNANSWERED,
     text: 'Record this only if you know that the participant has done what it was last asked to do.' },
   { verb: 'Refused', path: 'answer', outcome: 'refused', states: ['sent', 'asking', 'undecided'],
@@ -47,7 +48,7 @@ function stepBox(saga, step, definition) {
   return h('div', { class: `step ${toneOf(step.state)}` },
     h('div', { class: 'toolbar spread' }, h('strong', {}, step.step), badge(step.state)),
     note('Command:', definition.command), note('Signal:', definition.signal), note('Undo:', definition.undo),
-    note('Pivot:', step.kind === 'pivot' && 'no way back after it'),
+    note('Pivot:', step.kind === 'pivot' && 'the saga cannot be undone after it'),
     note('Attempt', step.attempts > 1 && step.attempts), note('Code:', step.code),
     step.waits_for && h('div', {}, `Waits for ${step.waits_for}`),
     h('div', { class: 'toolbar' }, repairs.map((repair) => repairButton(saga, step, repair))));
@@ -72,7 +73,7 @@ function facts(saga) {
     ['Parent', saga.parent_id && link(saga.parent_id, saga.parent_id)],
     ['Id', saga.id],
   ].filter(([, value]) => value);
-  return h('div', { class: 'toolbar spread facts' },
+  return h('div', { class: 'toolbar spread summary' },
     h('dl', {}, rows.flatMap(([name, value]) => [h('dt', {}, name), h('dd', {}, value)])),
     !saga.finished_at && changeButton('Cancel', 'saga', saga.id, 'Its steps are undone, unless it is past its pivot.'));
 }
@@ -98,13 +99,14 @@ export function sagasView(query) {
   if (query.has('id')) return instanceView(query.get('id'));
   const filter = filterOf(FIELDS, query);
   const list = h('section', { class: 'card' });
-  const more = h('div', { class: 'muted', hidden: true }, `Showing the newest ${PAGE_ROWS}. Filter to find others.`);
+  const more = h('div', { class: 'muted', hidden: true },
+    `This list is cut after the newest ${PAGE_ROWS} sagas. Use the filter to find others.`);
   return {
     elements: [filterForm(FIELDS, filter), list, more],
-    load: () => get('sagas', { ...filter, limit: PAGE_ROWS }),
+    load: () => get('sagas', { ...filter, limit: PAGE_ROWS + 1 }),
     update(overview, sagas) {
-      patch(list, table('Sagas', COLUMNS, sagas, 'No sagas found.'));
-      more.hidden = sagas.length < PAGE_ROWS;
+      patch(list, table('Sagas', COLUMNS, sagas.slice(0, PAGE_ROWS), 'No sagas found.'));
+      more.hidden = sagas.length <= PAGE_ROWS;
     },
   };
 }

@@ -180,7 +180,7 @@ class OnSqlite(Replays):
         self.assertEqual(self.count(), 20)
         self.assertEqual(self.count("--archive"), 100)
         self.assertEqual(self.count("--archive", "--type", "order.placed"), 80)
-        self.assertEqual(self.count("--type", "order.v*"), 20)
+        self.assertEqual(self.count("--type", "order.*"), 20)
         self.assertEqual(self.count("--archive", "--aggregate", "order/12"), 3)
         self.assertEqual(self.count("--archive", "--until", "1h"), 0)
         newer = next(each for each in self.records("billing") if each["type"] == "order.viewed")
@@ -396,7 +396,7 @@ class OnJetStream(Replays):
         return {}
 
     def test_the_deduplication_window_does_not_swallow_replayed_events(self) -> None:
-        port = free_port()
+        port = self.enterContext(free_port())
         server = [need("nats-server"), "-js", "-a", "127.0.0.1", "-p", str(port), "-sd", self.folder]
         self.enterContext(running(*server, stderr=subprocess.DEVNULL))
         stream = {"name": "orders", "subjects": ["order.>"]}

@@ -68,12 +68,20 @@ class Browser(Deployment):
                 return False
         eventually(attempt, interval=0.1)
 
+    clicks = 0
+
     def click(self, name):
+        self.clicks += 1
         self.use(f'//*[self::a or self::button or self::input][not(@disabled)]'
                  f'[.="{name}" or @aria-label="{name}"]', lambda element: element.click())
 
     def enter(self, label, text):
         self.use(f'//label[starts-with(., "{label}")]/input', lambda field: field.send_keys(text, Keys.ENTER))
+
+    def search(self, text):
+        """Counts as a click, because the operator has to select the field."""
+        self.clicks += 1
+        self.use('//form[@id="search"]/input', lambda field: field.send_keys(text, Keys.ENTER))
 
     def escape(self):
         self.browser.switch_to.active_element.send_keys(Keys.ESCAPE)
@@ -85,7 +93,10 @@ class Browser(Deployment):
         def shown():
             page = self.evaluate("document.body?.innerText ?? ''")
             return all(text in page for text in texts)
-        eventually(shown, interval=0.1)
+        try:
+            eventually(shown, interval=0.1)
+        except AssertionError:
+            self.fail(f"{texts} is not on the page: {self.evaluate('document.body?.innerText')}")
 
     def go(self, view):
         self.click(view)

@@ -5,7 +5,7 @@ import json
 from browser import Browser, Keys
 from harness import JOB_ROUTE, SAGA_ROUTE, SCHEDULE, Receiver, eventually
 
-VIEWS = ["Dead letters", "Events", "Jobs", "Queues", "Inbox", "Sagas", "Audit", "Overview"]
+VIEWS = ["Dead letters", "Events", "Routes", "Jobs", "Queues", "Inbox", "Sagas", "Audit", "Overview"]
 SCREENS = [("small", (390, 844, "dark")), ("large", (1280, 900, "light"))]
 ATTACKS = [escape + vector
            for escape in ("", '">', "'>", "</td></pre></script>")
@@ -22,7 +22,7 @@ class Dashboard(Browser):
         self.emit()
         relay = self.start("relay", "--loop")
         self.open(relay)
-        self.see("circuit open", "3 dead letters")
+        self.see("The destination of orders is down", "3 dead letters")
         self.receiver.status = Receiver.ACCEPT
 
         self.go("Dead letters")
@@ -35,9 +35,13 @@ class Dashboard(Browser):
         self.assertIn(("the-operator", "dead_retry", letter["id"], "receiver is mended"), self.audit())
 
         self.use("//body[not(dialog)]")
-        self.enter("Event type", "order.viewed")
+        self.use('//input[@name="type"]', lambda field: field.send_keys("order.viewed"))
+        self.use('//button[.="Discard all matching"][@disabled]')
+        self.click("Filter")
         self.use("//tbody[count(tr) = 1]")
         self.click("Discard all matching")
+        self.use('//dialog[.//dd[.="all routes"]][.//dd[.="order.viewed"]][.//h2[.="Discard 1 dead letter?"]]')
+        self.screenshot("confirm-filter")
         self.click("Discard")
         self.see("No dead letters.")
         self.assertEqual([each["event_type"] for each in self.cli_json("dead", "list")], ["order.placed"])
@@ -50,7 +54,7 @@ class Dashboard(Browser):
         self.see("active")
         self.use("//canvas")
         relay.stop()
-        self.see("Postrider does not answer.")
+        self.see("Postrider is not responding.")
 
     def test_a_saga_shows_its_diagram_and_what_it_waits_for_and_is_repaired(self):
         self.configure(SAGA_ROUTE)
@@ -132,13 +136,11 @@ class Dashboard(Browser):
         for view, texts in [("Queues", ATTACKS[1:2]), ("Audit", ATTACKS), ("Events", ATTACKS)]:
             self.go(view)
             see_as_text(*texts)
-        self.click(f"Inspect {event}")
-        see_as_text("content type")
-        self.escape()
+        self.use(f'//a[@href="#events/{event}"]', lambda link: link.click())
+        see_as_text("Content type", ATTACKS[-1])
         self.go("Dead letters")
-        self.click(f"Inspect {letter['id']}")
-        see_as_text(ATTACKS[1], ATTACKS[2])
-        self.screenshot("inspect")
+        self.use(f'//a[@href="#events/{letter["event_id"]}"]', lambda link: link.click())
+        see_as_text("Timeline", ATTACKS[1], ATTACKS[2])
         self.click("View payload")
         see_as_text(every)
 
@@ -179,6 +181,11 @@ class Dashboard(Browser):
                 self.assertLessEqual(self.evaluate("document.documentElement.scrollWidth"), screen[0])
                 self.screenshot(f"{size}-{view.split()[0].lower()}")
 
+        self.search("order/17")
+        self.use('//progress[@aria-label="Search progress"] | //td[.="order/17"]')
+        self.use('//td[.="order/17"]')
+        self.go("Dead letters")
+        self.see("This list is cut after 50 rows.")
         self.go("Events")
         self.click("Older")
         self.see("order/999950")

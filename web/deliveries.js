@@ -1,0 +1,143 @@
+// Deliveries and dead letters: their lists, the reasons why they wait, and the actions on them.
+
+import { get, post } from './api.js';
+import { confirmChange, operatorButton, pauseButton, toast } from './dialogs.js';
+import {
+  badge, countColumn, counted, eventLink, facts, h, jobLink, patch, prose, routeLink, table, timeColumn,
+} from './dom.js';
+import { PAGE_ROWS, filterForm, filterInWords, filterOf, timeFields } from './fields.js';
+import { pagedView, pager } from './paging.js';
+
+export const STATUSES = ['pending', 'dispatched', 'completed', 'failed', 'discarded', 'cancelled'];
+
+const DEAD_CHANGES = [
+  { verb: 'Retry', done: 'Retried', text: 'A retried event is sent again now, with the same id.' },
+  { verb: 'Discard', done: 'Discarded', danger: true,
+    text: 'A discarded event is not delivered, and later events of its aggregate continue. This cannot be undone.' },
+];
+
+/** Counts first, and then changes no more rows than the operator has agreed to. */
+async function changeDead(change, selection, details) {
+  const path = `dead/${change.verb.toLowerCase()}`;
+  const { matched } = await post(path, { ...selection, dry_run: true });
+  if (matched === 0) return toast('No dead letter matches.');
+  const act = async (reason) => {
+    const { changed } = await post(path, { ...selection, limit: matched, yes: true, reason });
+    return `${change.done} ${counted(changed, 'dead letter')}.`;
+  };
+  return confirmChange({ ...change, title: `${change.verb} ${counted(matched, 'dead letter')}?`, details, act });
+}
+
+async function changeOneDead(change, id) {
+  const letter = await get(`dead/${id}`);
+  const rows = [['Route', letter.route], ['Event', letter.event_type], ['Aggregate', letter.aggregate]];
+  return changeDead(change, { ids: [id] }, facts(rows));
+}
+
+export const deadButtons = (id, noun = '') => DEAD_CHANGES.map((change) =>
+  operatorButton(`${change.verb} ${noun}`.trim(), id, () => changeOneDead(change, id)));
+
+function pendingButton(id, label, path, text, danger) {
+  const act = async (reason) => (await post(`deliveries/${id}/${path}`, { reason })).message;
+  return operatorButton(label, id, () => confirmChange({ title: `${label}?`, text, verb: label, danger, act }));
+}
+
+export const pendingButtons = (id, reasons) => [
+  reasons.some(({ code }) => code === 'retry_scheduled')
+    && pendingButton(id, 'Retry now', 'retry', 'The next attempt is made without further delay.'),
+  pendingButton(id, 'Discard this delivery', 'discard',
+    'This route will not receive the event. This cannot be undone.', true),
+];
+
+function remedies({ code, delivery_id: blocker, event_id: event }, { route, queue }) {
+  if (code === 'behind_dead_letter' && blocker) {
+    return [deadButtons(blocker, 'the dead letter'), event && eventLink(event, 'Show the dead letter')];
+  }
+  if (code === 'behind_delivery' && event) return [eventLink(event, 'Show the earlier event')];
+  if (code === 'serial_key_held' && blocker) return [jobLink(blocker, 'Show that job')];
+  if (code === 'route_paused' || code === 'route_stopped') return [pauseButton('route', route, true)];
+  if (code === 'queue_paused' && queue) return [pauseButton('queue', queue, true)];
+  return [];
+}
+
+/** Says why something waits, with the buttons and the commands that free it. */
+export const reasonList = (reasons, subject) => reasons.map((reason) => h('div', { class: 'reason' },
+  h('p', {}, prose(reason.text)),
+  h('div', { class: 'toolbar middle' }, remedies(reason, subject)),
+  reason.commands.map((command) => h('code', { class: 'command' }, command))));
+
+const EVENT_COLUMNS = [
+  ['Event', (row) => eventLink(row.event_id, row.event_type || row.event_id)],
+  ['Aggregate', 'aggregate'],
+];
+const ROUTE_COLUMN = ['Route', (row) => (row.route ? routeLink(row.route) : null)];
+const FAILURE_COLUMN = ['Failure', (row) => (row.failure_code
+  ? [h('span', { title: row.failure_detail }, row.failure_code), ' ', row.ambiguous && badge('may have arrived')]
+  : null)];
+
+export const WAITING_COLUMNS = [
+  ...EVENT_COLUMNS, FAILURE_COLUMN, countColumn('Attempts', 'attempts'), timeColumn('Due', 'available_at'),
+];
+export const DEAD_COLUMNS = [
+  ...EVENT_COLUMNS, FAILURE_COLUMN, countColumn('Attempts', 'attempts'), timeColumn('Failed', 'finished_at'),
+];
+
+export const deliveriesView = pagedView({
+  path: 'deliveries',
+  links: ['First page', 'Next page'],
+  fields: [{ label: 'Route', name: 'route' }, { label: 'Status', name: 'status', choices: STATUSES },
+    { label: 'Aggregate', name: 'aggregate', hint: 'order/4711' }, ...timeFields('Changed')],
+  columns: [...WAITING_COLUMNS, ROUTE_COLUMN, ['Status', (row) => badge(row.status)]],
+});
+
+const DEAD_FIELDS = [
+  { label: 'Route', name: 'route', all: 'all routes' },
+  { label: 'Event type', name: 'type', all: 'all types' },
+  { label: 'Failure code', name: 'code', all: 'all codes' },
+  ...timeFields('Failed'),
+];
+
+export function deadView(query) {
+  const filter = filterOf(DEAD_FIELDS, query);
+  const after = query.get('after');
+  const selected = new Set();
+  const actions = h('div', { class: 'toolbar middle' });
+  const list = h('section', { class: 'card' });
+  const pages = h('div', { class: 'pager' });
+  let edited = false;
+
+  const changeSelection = (change) => (selected.size
+    ? changeDead(change, { ids: [...selected] }, h('p', {}, 'Only the rows that you selected are changed.'))
+    : changeDead(change, { ...filter, all: true }, facts(filterInWords(DEAD_FIELDS, filter))));
+  const showActions = () => {
+    const scope = selected.size ? `${selected.size} selected` : 'all matching';
+    const blocked = edited && !selected.size;
+    patch(actions,
+      DEAD_CHANGES.map((change) =>
+        operatorButton(`${change.verb} ${scope}`, '', () => changeSelection(change), blocked)),
+      blocked && h('span', { class: 'muted' }, 'Apply the filter first.'));
+  };
+  const form = filterForm(DEAD_FIELDS, filter, (differs) => {
+    edited = differs;
+    showActions();
+  });
+  const toggle = ({ target }) => {
+    if (!selected.delete(target.value)) selected.add(target.value);
+    showActions();
+  };
+  const checkbox = ({ id }) => Object.assign(
+    h('input', { type: 'checkbox', value: id, 'aria-label': `Select ${id}`, change: toggle }),
+    { checked: selected.has(id) });
+  return {
+    elements: [form, actions, list, pages],
+    load: () => get('dead', { ...filter, after, page: true, limit: PAGE_ROWS }),
+    update(overview, { dead_letters: letters, next }) {
+      for (const id of selected) if (!letters.some((each) => each.id === id)) selected.delete(id);
+      const empty = next ? 'No match so far.' : 'No dead letters.';
+      patch(list, table('Dead letters', [['Select', checkbox], ROUTE_COLUMN, ...DEAD_COLUMNS], letters, empty));
+      patch(pages, pager(filter, after, letters.length, next, ['Oldest', 'Newer']));
+      actions.hidden = letters.length === 0;
+      showActions();
+    },
+  };
+}

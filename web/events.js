@@ -1,0 +1,122 @@
+// The search for events, and the page of one event with its timeline.
+
+import { get } from './api.js';
+import { deadButtons, pendingButtons, reasonList } from './deliveries.js';
+import { excerptButton, payloadButton } from './dialogs.js';
+import {
+  badge, card, counted, eventLink, facts, h, heading, jobLink, link, patch, routeLink, table, timeColumn,
+  timeline, utc,
+} from './dom.js';
+import { PAGE_ROWS, filterForm, filterOf, timeFields } from './fields.js';
+import { pager } from './paging.js';
+import { replayButton } from './replays.js';
+
+const FIELDS = [
+  { label: 'Any field', name: 'search', hint: 'id, seq or header value' },
+  { label: 'Aggregate', name: 'aggregate', hint: 'order/4711' },
+  { label: 'Type', name: 'type' },
+  { label: 'State', name: 'state', choices: ['unrouted', 'held', 'routed'] },
+  ...timeFields('Written'),
+];
+const CHEAP_SEARCH_MS = 500;
+
+const aggregateOf = (event) => event.aggregate_type && `${event.aggregate_type}/${event.aggregate_id}`;
+
+const COLUMNS = [
+  ['Event', (row) => eventLink(row.id, row.type)],
+  ['Aggregate', aggregateOf],
+  ['Delivery', (row) => badge(row.delivery)],
+  timeColumn('Written', 'created_at'),
+  ['Seq', 'seq', 'end muted'],
+];
+
+/** A long search runs in steps of one second, shows its progress, and is not repeated. */
+export function eventsView(query) {
+  const filter = { id: query.get('id'), ...filterOf(FIELDS, query) };
+  const after = query.get('after');
+  const progress = h('div', { class: 'toolbar middle', role: 'status' });
+  const list = h('section', { class: 'card' });
+  const pages = h('div', { class: 'pager' });
+  let found;
+  let cheap = true;
+  const searching = () => found?.search?.cut === 'timeout';
+
+  async function load() {
+    if (!cheap && !searching()) return found;
+    const earlier = searching() ? found : { events: [], next: after };
+    const began = performance.now();
+    const page = await get('events',
+      { ...filter, after: earlier.next, limit: PAGE_ROWS - earlier.events.length, scan_timeout: '1s' });
+    found = { ...page, events: [...earlier.events, ...page.events] };
+    cheap &&= !searching() && (!Object.values(filter).some(Boolean) || performance.now() - began < CHEAP_SEARCH_MS);
+    return found;
+  }
+
+  function update(overview, { events, next, search }) {
+    const running = search?.cut === 'timeout';
+    patch(progress, running && [
+      h('progress', { max: '100', value: String(search.percent ?? 0), 'aria-label': 'Search progress' }),
+      h('span', { class: 'muted' }, `Searching… ${search.percent ?? 0}% done, ${counted(events.length, 'event')} found.`),
+    ], !running && !cheap && h('span', { class: 'muted' }, 'This result does not refresh itself. Filter again to update it.'));
+    patch(list, table('Events', COLUMNS, events, running ? 'No match so far.' : 'No events found.'));
+    patch(pages, running ? [] : pager(filter, after, events.length, next));
+  }
+
+  return { elements: [filterForm(FIELDS, filter), progress, list, pages], load, update, unfinished: searching };
+}
+
+function routeActions(event, entry, replayable) {
+  const { route, kind, state, delivery_id: id, reasons } = entry;
+  const failed = state === 'failed' && id && deadButtons(id);
+  if (kind === 'job') return [failed, id && jobLink(id, 'Show the job')];
+  if (state === 'waiting' && id && route) return pendingButtons(id, reasons);
+  if (!replayable.includes(route) || !['delivered', 'discarded'].includes(state)) return [failed];
+  const only = { since: event.created_at, until: event.created_at, type: event.type, aggregate: aggregateOf(event) };
+  return [replayButton(route, { ...only, include_discarded: true }, event.id)];
+}
+
+const routeEntry = (event, replayable) => (entry) => ({
+  state: entry.state,
+  at: entry.at,
+  title: [entry.route ? routeLink(entry.route) : 'No route', ' ', badge(entry.state)],
+  content: [
+    entry.to && h('p', { class: 'muted' }, entry.to),
+    entry.failure_code && h('p', {}, `${counted(entry.attempts, 'failed attempt')}: `,
+      h('strong', {}, entry.failure_code), entry.failure_detail && ` (${entry.failure_detail})`),
+    reasonList(entry.reasons, entry),
+    h('div', { class: 'toolbar middle' }, routeActions(event, entry, replayable),
+      entry.attempts > 0 && excerptButton(event.id, entry.route)),
+  ],
+});
+
+function eventPage(event, replayable) {
+  const aggregate = aggregateOf(event);
+  const details = facts([
+    ['Id', event.id],
+    ['Seq', event.seq],
+    ['Aggregate', aggregate && link(`#events?${new URLSearchParams({ aggregate })}`, aggregate)],
+    ['Version', event.aggregate_version],
+    ['Delayed until', utc(event.available_at)],
+    ['Content type', event.content_type],
+    ['Payload', counted(event.payload_bytes, 'byte')],
+    ['Headers', event.header_names.join(', ')],
+    ['Malformed', event.malformed],
+  ]);
+  const entries = [{ state: 'done', at: event.created_at, title: 'Written' },
+    ...event.timeline.map(routeEntry(event, replayable))];
+  const assumed = !event.routes_recorded && event.routed_at && h('p', { class: 'note muted' },
+    'No relay recorded the routes of that time, so this timeline assumes the current configuration.');
+  return [
+    heading([event.type, aggregate && ` · ${aggregate}`], badge(event.delivery), payloadButton(event.id)),
+    h('div', { class: 'columns' }, card('Timeline', timeline(entries), assumed), card('Details', details)),
+  ];
+}
+
+export function eventView(id) {
+  const stack = h('div', { class: 'stack' });
+  return {
+    elements: [stack],
+    load: () => get(`events/${encodeURIComponent(id)}`),
+    update: (overview, event) => patch(stack, eventPage(event, overview.publish_routes)),
+  };
+}

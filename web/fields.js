@@ -1,0 +1,64 @@
+// Filter forms. A list's filter and page are part of its address, so a link shows the same list.
+// A field is {label, name, choices?, time?, hint?}.
+
+import { h } from './dom.js';
+
+export const PAGE_ROWS = 50;
+export const timeFields = (what) => [
+  { label: `${what} since`, name: 'since', time: true },
+  { label: `${what} until`, name: 'until', time: true },
+];
+
+export function addressWith(parameters) {
+  const given = Object.entries(parameters).filter(([, value]) => value);
+  return `${location.hash.split('?')[0]}?${new URLSearchParams(given)}`;
+}
+
+/** Takes only the view's own fields, so that a link cannot add parameters to a change. */
+export const filterOf = (fields, query) =>
+  Object.fromEntries(fields.map(({ name }) => [name, query.get(name) ?? '']));
+
+/** The dashboard shows times in UTC, so a time without a zone is in UTC too. */
+function withZone(text) {
+  if (/^\d{4}-\d\d-\d\d$/.test(text)) return `${text} 00:00Z`;
+  return /^\d{4}-\d\d-\d\d[ T][\d:.]+$/.test(text) ? `${text}Z` : text;
+}
+
+export const valuesOf = (fields, form) => Object.fromEntries(fields.map(({ name, time }) => {
+  const text = form.elements[name].value.trim();
+  return [name, time ? withZone(text) : text];
+}));
+
+export function control({ label, name, choices, time, hint }, value) {
+  if (choices) {
+    const options = ['', ...choices].map((each) => new Option(each || 'any', each, false, each === value));
+    return h('label', {}, label, h('select', { name }, options));
+  }
+  const placeholder = time ? '1h, or a time in UTC' : hint;
+  return h('label', {}, label, h('input', { name, value, placeholder, list: time && 'ages', autocomplete: 'off' }));
+}
+
+/** `onEdit` is told whether the form differs from the filter that is applied. */
+export function filterForm(fields, filter, onEdit) {
+  const submit = (event) => {
+    event.preventDefault();
+    const address = addressWith(valuesOf(fields, form));
+    if (address === location.hash) window.dispatchEvent(new Event('hashchange'));
+    else location.hash = address;
+  };
+  const input = () => {
+    const typed = valuesOf(fields, form);
+    onEdit?.(fields.some(({ name }) => typed[name] !== filter[name]));
+  };
+  const form = h('form', { class: 'toolbar', role: 'search', submit, input },
+    fields.map((field) => control(field, filter[field.name])), h('button', {}, 'Filter'),
+    Object.values(filter).some(Boolean) && h('a', { class: 'clear', href: addressWith({}) }, 'Clear'));
+  return form;
+}
+
+/** Returns the filter as rows for `facts`. It names what is not restricted, too. */
+export const filterInWords = (fields, filter) => fields.map(({ label, name, time, all }) => {
+  const value = filter[name];
+  if (!value) return [label, all ?? (time ? 'any time' : 'any')];
+  return [label, h('strong', {}, time && !/^\d{4}-/.test(value) ? `${value} ago` : value)];
+});

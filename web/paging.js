@@ -1,0 +1,30 @@
+// Lists that load one page at a time, and say when there is more.
+
+import { get } from './api.js';
+import { h, patch, table } from './dom.js';
+import { PAGE_ROWS, addressWith, filterForm, filterOf } from './fields.js';
+
+/** `links` are the labels of the links to the first and the next page. */
+export function pager(filter, after, shown, next, links = ['Newest', 'Older']) {
+  const note = shown ? `This list is cut after ${shown} rows.` : 'Not all rows have been searched.';
+  return [
+    next && h('span', { class: 'muted' }, note),
+    after && h('a', { href: addressWith(filter) }, links[0]),
+    next && h('a', { href: addressWith({ ...filter, after: next }) }, links[1]),
+  ];
+}
+
+export const pagedView = ({ path, member = path, fields = [], columns, links }) => (query) => {
+  const filter = filterOf(fields, query);
+  const after = query.get('after');
+  const list = h('section', { class: 'card' });
+  const pages = h('div', { class: 'pager' });
+  return {
+    elements: [...(fields.length ? [filterForm(fields, filter)] : []), list, pages],
+    load: () => get(path, { ...filter, after, limit: PAGE_ROWS }),
+    update(overview, page) {
+      patch(list, table(member, columns, page[member], page.next ? 'No match so far.' : `No ${member} found.`));
+      patch(pages, pager(filter, after, page[member].length, page.next, links));
+    },
+  };
+};

@@ -1,0 +1,128 @@
+// The list of routes, and the page of one route with its health, charts, backlog and replays.
+
+import { get, getSeldom, post } from './api.js';
+import { timeChart } from './charts.js';
+import { DEAD_COLUMNS, WAITING_COLUMNS, reasonList } from './deliveries.js';
+import { openDialog, operatorButton, pauseButton } from './dialogs.js';
+import {
+  badge, card, countColumn, duration, h, heading, link, number, patch, prose, routeLink, table, utc,
+} from './dom.js';
+import { loadReplays, replayButton, replaysCard } from './replays.js';
+
+const SHOWN_ROWS = 5;
+const HEALTH_REASONS = ['route_down', 'route_failing', 'route_throttled'];
+const TEST_VERDICTS = { ok: ['good', 'The test passed.'], failed: ['bad', 'The test failed.'] };
+const HEALTH_WORDS = { down: 'is down', failing: 'refuses most messages', throttled: 'is throttled' };
+
+/** This relay knows of an outage a moment before the database does. */
+export function healthOf({ status, open_circuits: circuits }, route) {
+  const stored = status?.route_health?.find((each) => each.route === route);
+  return stored ?? (Object.hasOwn(circuits, route) ? { route, state: 'down', code: circuits[route] } : null);
+}
+
+export const healthInWords = ({ route, state, code, detail, since }) => [
+  'The destination of ', h('strong', {}, routeLink(route)), ` ${HEALTH_WORDS[state]}`,
+  since && ` (since ${utc(since)})`, `: ${(detail || code).replace(/\.$/, '')}. Its events wait in the database.`,
+];
+
+const isPaused = ({ status }, route) => Boolean(status?.paused_routes.includes(route));
+const stateBadge = (overview, route) =>
+  badge(isPaused(overview, route) ? 'paused' : healthOf(overview, route)?.state ?? 'active');
+const routePauseButton = (overview, route) => (isPaused(overview, route) || overview.publish_routes.includes(route))
+  && pauseButton('route', route, isPaused(overview, route), 'Its events wait in the database until you resume it.');
+
+export const routesCard = (overview, extraColumns = []) => card('Routes', table('Routes', [
+  ['Route', (row) => routeLink(row.route)],
+  ...extraColumns,
+  ['State', (row) => stateBadge(overview, row.route)],
+  countColumn('Due', 'due'),
+  countColumn('Delayed', 'delayed'),
+  countColumn('In flight', 'dispatched'),
+  countColumn('Dead', 'failed', 'bad'),
+  ['Longest wait', (row) => duration(row.oldest_due_age_ms), 'end'],
+  ['Action', (row) => routePauseButton(overview, row.route), 'end'],
+], overview.status?.routes.filter((row) => row.route) ?? [], 'No routes are configured.'));
+
+export function routesView() {
+  const stack = h('div', { class: 'stack' });
+  return {
+    elements: [stack],
+    load: () => Promise.all([getSeldom('routes'), loadReplays()]),
+    update(overview, [routes, replays]) {
+      const destination = ['Destination', (row) => routes.find((each) => each.route === row.route)?.to];
+      patch(stack, routesCard(overview, [destination]), replaysCard(replays));
+    },
+  };
+}
+
+async function testRoute(name) {
+  const result = h('div', { class: 'stack', role: 'status' }, h('p', { class: 'banner muted' }, 'Connecting…'));
+  openDialog(`Test of route ${name}`, [h('p', {}, 'The test connects to the destination and sends no event.'), result]);
+  const { status, detail } = await post(`routes/${encodeURIComponent(name)}/test`)
+    .then(({ tests }) => tests[0], (error) => ({ status: 'failed', detail: error.message }));
+  const [tone, verdict] = TEST_VERDICTS[status] ?? ['warn', 'This destination cannot be tested.'];
+  patch(result, h('div', { class: `banner ${tone}` }, h('strong', {}, verdict), h('p', {}, prose(detail))));
+}
+
+function summary(overview, name, route) {
+  const health = healthOf(overview, name);
+  const sends = overview.publish_routes.includes(name);
+  const reasons = route?.reasons.filter(({ code }) => !HEALTH_REASONS.includes(code)) ?? [];
+  return [
+    heading(name, stateBadge(overview, name),
+      sends && [operatorButton('Test', `route ${name}`, () => testRoute(name)), replayButton(name)],
+      routePauseButton(overview, name)),
+    h('p', { class: 'muted' }, route ? `Destination: ${route.to}` : 'This route is not in the configuration.'),
+    health && h('p', { class: 'banner bad' }, healthInWords(health),
+      health.next_probe_at && !health.stale && ` The next probe is at ${utc(health.next_probe_at)}.`,
+      health.stale && ' The relay that reported this has stopped.'),
+    reasons.length > 0 && h('div', { class: 'banner warn' }, reasonList(reasons, { route: name })),
+  ];
+}
+
+const backlogCard = (title, columns, rows, next, address) => card(title,
+  table(title, columns, rows, 'There are none.'),
+  (rows.length > 0 || next) && h('p', { class: 'note' },
+    next && h('span', { class: 'muted' }, `This list is cut after ${rows.length} rows. `),
+    link(address, `Show all ${title.toLowerCase()}`)));
+
+function pointsOf({ at, routes }, name) {
+  const columns = Object.hasOwn(routes, name) ? routes[name] : { waiting: [], dead: [], lag_ms: [] };
+  const value = (key, index) => (key === 'delivered_per_second' ? columns[key]?.[index] : columns[key][index] ?? 0);
+  return at.map((time, index) =>
+    ({ at: time, ...Object.fromEntries(Object.keys(columns).map((key) => [key, value(key, index)])) }));
+}
+
+export function routeView(name) {
+  const charts = [
+    timeChart('Throughput', [{ label: 'Delivered by this relay', key: 'delivered_per_second', tone: 'accent' }],
+      { format: (value) => `${number(value)}/s`, least: 4 }),
+    timeChart('Backlog', [
+      { label: 'Waiting', key: 'waiting', tone: 'accent' },
+      { label: 'Dead', key: 'dead', tone: 'bad', dashed: true },
+    ], { format: number, least: 4 }),
+    timeChart('Lag', [{ label: 'Longest wait', key: 'lag_ms', tone: 'warn' }], { format: duration, least: 1000 }),
+  ];
+  const top = h('div', { class: 'stack' });
+  const lists = h('div', { class: 'stack' });
+  const own = { route: name, limit: SHOWN_ROWS };
+  return {
+    elements: [top, h('div', { class: 'charts' }, charts.map((chart) => chart.element)), lists],
+    load: () => Promise.all([getSeldom('routes'), get('history'), loadReplays(name),
+      get('deliveries', { ...own, status: 'pending' }), get('dead', { ...own, page: true })]),
+    update(overview, [routes, history, replays, waiting, dead]) {
+      const points = pointsOf(history, name);
+      // Only the process that delivers knows a route's throughput.
+      charts[0].element.hidden = points.every((point) => point.delivered_per_second == null);
+      charts.forEach((chart) => chart.update(points));
+      const query = new URLSearchParams({ route: name });
+      patch(top, summary(overview, name, routes.find((each) => each.route === name)));
+      patch(lists,
+        overview.publish_routes.includes(name) && replaysCard(replays),
+        backlogCard('Dead letters', DEAD_COLUMNS, dead.dead_letters, dead.next, `#dead?${query}`),
+        backlogCard('Waiting deliveries', WAITING_COLUMNS, waiting.deliveries, waiting.next,
+          `#deliveries?${query}&status=pending`));
+    },
+    destroy: () => charts.forEach((chart) => chart.destroy()),
+  };
+}
