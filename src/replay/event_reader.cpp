@@ -56,12 +56,12 @@ Result<Batch> EventReader::next(std::int64_t after, std::int64_t last, std::size
     if (!*ready) return Batch{{}, after};
     last = std::min(last, archive_->batch_end(after, max_events, max_batch_bytes));
   }
-  const auto end = table_batch_end(after, last, max_events, deadline);
-  if (!end) return end.error();
-  auto found = read_rows(after, *end, deadline);
+  const auto extent = table_batch_end(after, last, max_events, deadline);
+  if (!extent) return extent.error();
+  auto found = read_rows(after, extent->last_row, deadline);
   if (!found) return found.error();
 
-  Batch batch{{}, *end};
+  Batch batch{{}, extent->end};
   if (archive_) {
     // A purge writes the archive before it deletes. Whatever it has just taken out of the table is
     // therefore in the file by now.
@@ -91,8 +91,9 @@ std::vector<SqlParameter> EventReader::range(std::int64_t after, std::int64_t la
           {":aggregate_id", selection_.aggregate.id}};
 }
 
-Result<std::int64_t> EventReader::table_batch_end(std::int64_t after, std::int64_t last,
-                                                  std::size_t max_events, Deadline deadline) {
+Result<EventReader::Extent> EventReader::table_batch_end(std::int64_t after, std::int64_t last,
+                                                         std::size_t max_events,
+                                                         Deadline deadline) {
   const std::vector two_numbers(2, SqlType::integer);
   const auto limit = static_cast<std::int64_t>(max_events);
   const auto max_scanned = std::max(limit * scanned_rows_per_event, min_scanned_rows);
@@ -101,9 +102,9 @@ Result<std::int64_t> EventReader::table_batch_end(std::int64_t after, std::int64
                 {{":after", after}, {":last", last}, {":limit", max_scanned}}, two_numbers),
       deadline);
   if (!scanned) return scanned.error();
-  const auto& extent = scanned->rows.at(0);
-  // Only rows that were seen are read, so that new ones cannot exceed the limits of a batch.
-  const auto scanned_end = nullable<std::int64_t>(extent[0]).value_or(last);
+  const auto scanned_end = nullable<std::int64_t>(scanned->rows.at(0)[0]).value_or(after);
+  // The reader stops at the end of the table, or it would chase busy writers for ever.
+  const bool at_end = std::get<std::int64_t>(scanned->rows.at(0)[1]) < max_scanned;
 
   auto parameters = range(after, scanned_end);
   parameters.push_back({":limit", limit});
@@ -115,9 +116,10 @@ Result<std::int64_t> EventReader::table_batch_end(std::int64_t after, std::int64
   std::size_t bytes = 0;
   for (const auto& row : sizes->rows) {
     bytes += static_cast<std::size_t>(std::get<std::int64_t>(row[1]));
-    if (++events >= max_events || bytes >= max_batch_bytes) return std::get<std::int64_t>(row[0]);
+    const auto seq = std::get<std::int64_t>(row[0]);
+    if (++events >= max_events || bytes >= max_batch_bytes) return Extent{seq, seq};
   }
-  return scanned_end;
+  return Extent{scanned_end, at_end ? last : scanned_end};
 }
 
 Result<SqlAnswer> EventReader::read_rows(std::int64_t after, std::int64_t last, Deadline deadline) {

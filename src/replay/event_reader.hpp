@@ -48,9 +48,14 @@ class EventReader {
   [[nodiscard]] const LeftOut& left_out() const { return left_out_; }
 
  private:
+  struct Extent {
+    std::int64_t last_row = 0;  // Rows that were inserted after the scan are not read.
+    std::int64_t end = 0;
+  };
+
   [[nodiscard]] std::vector<SqlParameter> range(std::int64_t after, std::int64_t last) const;
-  Result<std::int64_t> table_batch_end(std::int64_t after, std::int64_t last,
-                                       std::size_t max_events, Deadline deadline);
+  Result<Extent> table_batch_end(std::int64_t after, std::int64_t last, std::size_t max_events,
+                                 Deadline deadline);
   Result<SqlAnswer> read_rows(std::int64_t after, std::int64_t last, Deadline deadline);
   void add_row(SqlRow& row, Batch& batch);
   Result<void> add_archived(std::int64_t after, Batch& batch);
