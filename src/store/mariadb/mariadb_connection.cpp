@@ -233,7 +233,8 @@ Result<void> MariadbConnection::limit_statements() {
   const auto set =
       mysql_ ? fmt::format(
                    "SET SESSION max_execution_time = {0}, lock_wait_timeout = {1},"
-                   " innodb_lock_wait_timeout = least({1}, @@global.innodb_lock_wait_timeout)",
+                   " innodb_lock_wait_timeout ="
+                   " least(cast({1} AS UNSIGNED), @@global.innodb_lock_wait_timeout)",
                    std::min<std::int64_t>(limit, 1'000'000'000),
                    std::min<std::int64_t>((limit + 999) / 1000, 1'000'000))
              : fmt::format("SET SESSION max_statement_time = {}.{:03}", limit / 1000, limit % 1000);
