@@ -3,11 +3,13 @@
 import { get, post } from './api.js';
 import { changeButton, confirmChange, operatorButton, pauseButton } from './dialogs.js';
 import { badge, card, countColumn, duration, h, link, patch, table, timeColumn } from './dom.js';
+import { timeFields } from './fields.js';
 import { pagedView } from './paging.js';
 
 export const auditView = pagedView({
   path: 'audit',
   member: 'records',
+  fields: timeFields('Recorded'),
   columns: [timeColumn('Time', 'at'), ['Who', 'who'], ['Action', 'action'], ['Object', 'object'],
     ['Reason', 'reason'], ['Detail', 'detail', 'wrap']],
 });
@@ -24,7 +26,8 @@ export const inboxView = pagedView({
   path: 'inbox',
   member: 'messages',
   links: ['Oldest', 'Newer'],
-  fields: [{ label: 'Consumer', name: 'consumer' }, { label: 'Status', name: 'status', choices: ['pending', 'failed'] }],
+  fields: [{ label: 'Consumer', name: 'consumer' }, { label: 'Status', name: 'status', choices: ['pending', 'failed'] },
+    ...timeFields('Received')],
   columns: [
     ['Consumer', 'consumer'],
     ['Type', 'type'],

@@ -3,12 +3,13 @@
 import { get, post } from './api.js';
 import { changeButton, confirmChange, operatorButton } from './dialogs.js';
 import { badge, card, h, patch, table, time, timeColumn, toneOf } from './dom.js';
-import { PAGE_ROWS, filterForm, filterOf } from './fields.js';
+import { PAGE_ROWS, filterForm, filterOf, timeFields } from './fields.js';
 
 const STATES = ['running', 'waiting', 'compensating', 'completed', 'compensated', 'undo_failed',
   'needs_decision', 'needs_version', 'cancelled', 'abandoned'];
 const FIELDS = [{ label: 'Saga', name: 'saga' }, { label: 'Key', name: 'key' },
-  { label: 'State', name: 'state', choices: STATES }, { label: 'Stuck', name: 'stuck', choices: ['true'] }];
+  { label: 'State', name: 'state', choices: STATES }, { label: 'Stuck', name: 'stuck', choices: ['true'] },
+  ...timeFields('Started')];
 
 const link = (id, text) => h('a', { href: `#sagas?${new URLSearchParams({ id })}` }, text);
 const stateOf = ({ state, stuck_reason: reason }) =>

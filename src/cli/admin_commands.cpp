@@ -38,6 +38,7 @@ void add_token(CLI::App& app, TokenOptions& chosen) {
 void add_audit(CLI::App& app, Options& options) {
   auto* audit = command(app, "audit", "List who changed what and why, newest first",
                         "  postrider audit --limit 20\n");
+  add_time_window(*audit, options.audit.since, options.audit.until, "Recorded");
   audit->add_option("--after", options.audit.after, "The next page: only older than this record")
       ->type_name("ID")
       ->check(between(1, unbounded));

@@ -33,7 +33,7 @@ const std::vector<Endpoint>& api_endpoints() {
        {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue", "allow_paused",
         "max_down_age", "max_stuck_sagas"}},
       {"GET", "/api/v1/version", view, "version", run_version},
-      {"GET", "/api/v1/audit", view, "audit", run_audit, {"after", "limit"}},
+      {"GET", "/api/v1/audit", view, "audit", run_audit, {"since", "until", "after", "limit"}},
 
       {"GET", "/api/v1/events", view, "events", run_events,
        {"id", "type", "aggregate", "state", "since", "until", "after", "limit", "search", "seq",
@@ -90,7 +90,7 @@ const std::vector<Endpoint>& api_endpoints() {
        {"destination", "target", "reason"}},
 
       {"GET", "/api/v1/inbox", view, "inbox list", run_inbox_list,
-       {"consumer", "status", "after", "limit"}},
+       {"consumer", "status", "since", "until", "after", "limit"}},
       {"GET", "/api/v1/inbox/status", view, "inbox status", run_inbox_status},
       {"POST", "/api/v1/inbox/retry", operate, "inbox retry", run_inbox_retry, {"ids", "reason"}},
       {"POST", "/api/v1/inbox/discard", operate, "inbox discard", run_inbox_discard,
@@ -128,7 +128,7 @@ const std::vector<Endpoint>& api_endpoints() {
        run_schedule_forget, {"reason"}},
 
       {"GET", "/api/v1/sagas", view, "saga list", run_saga,
-       {"saga", "key", "state", "stuck", "limit"}},
+       {"saga", "key", "state", "stuck", "since", "until", "limit"}},
       {"GET", "/api/v1/sagas/versions", view, "saga versions", run_saga},
       {"GET", "/api/v1/sagas/graph", view, "saga graph", run_saga, {"name", "version"}},
       {"GET", "/api/v1/sagas/locks", view, "saga locks", run_saga, {"limit"}},

@@ -10,11 +10,12 @@
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "cli/time_window.hpp"
 
 namespace postrider::cli {
 namespace {
 
-std::string audit_json(const std::vector<AuditRecord>& records, bool more) {
+std::string audit_json(const std::vector<AuditRecord>& records, std::optional<std::int64_t> next) {
   using Json = nlohmann::ordered_json;
   Json json{{"records", Json::array()}, {"next", nullptr}};
   for (const auto& record : records) {
@@ -26,7 +27,7 @@ std::string audit_json(const std::vector<AuditRecord>& records, bool more) {
                                {"reason", record.reason},
                                {"detail", record.detail}});
   }
-  if (more) json["next"] = std::to_string(records.back().id);
+  if (next) json["next"] = std::to_string(*next);
   return printed(json);
 }
 
@@ -99,14 +100,19 @@ ExitCode run_audit(const Options& options, Console& console) {
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   if (chosen.seal) return print_seal(session, console);
   if (chosen.verify) return verify_seal(*chosen.verify, session, console);
-  const auto limit = static_cast<std::size_t>(chosen.limit);
-  const auto records = session.backend().operations()->audit_records(
-      chosen.after.value_or(std::numeric_limits<std::int64_t>::max()), limit, session.deadline());
-  if (!records) return console.fail("audit", records.error());
-  const bool more = records->size() == limit;
-  console.print(chosen.json ? audit_json(*records, more) : audit_text(*records, console));
-  if (more && !chosen.json)
-    console.note(fmt::format("Go on with --after {}.\n", records->back().id));
+  auto tables = tables_of(session);
+  const auto window = time_window_of(chosen.since, chosen.until, tables);
+  if (!window) return console.fail("audit", window.error());
+  const auto operations = session.backend().operations();
+  const auto page = numbered_page_in_window(
+      *window, &AuditRecord::at, chosen.after.value_or(std::numeric_limits<std::int64_t>::max()),
+      static_cast<std::size_t>(chosen.limit), [&](std::int64_t below, std::size_t limit) {
+        return operations->audit_records(below, limit, session.deadline());
+      });
+  if (!page) return console.fail("audit", page.error());
+  console.print(chosen.json ? audit_json(page->rows, page->next) : audit_text(page->rows, console));
+  if (page->next && !chosen.json)
+    console.note(fmt::format("Go on with --after {}.\n", *page->next));
   return ExitCode::ok;
 }
 

@@ -9,6 +9,7 @@
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "cli/time_window.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -128,19 +129,29 @@ ExitCode run_inbox_list(const Options& options, Console& console) {
   if (!chosen.status.empty()) {
     filter.status = chosen.status == "failed" ? InboxStatus::failed : InboxStatus::pending;
   }
-  const auto entries = session.backend().inbox_operations()->list(filter, session.deadline());
-  if (!entries) return console.fail("inbox list", entries.error());
-  const auto rows = array_of(*entries);
-  const bool full = entries->size() == filter.limit;
+  auto tables = tables_of(session);
+  const auto window = time_window_of(chosen.since, chosen.until, tables);
+  if (!window) return console.fail("inbox list", window.error());
+  const auto operations = session.backend().inbox_operations();
+  const auto fetch = [&](std::int64_t after, std::size_t limit) {
+    filter.after = after;
+    filter.limit = limit;
+    return operations->list(filter, session.deadline());
+  };
+  const auto page =
+      numbered_page_in_window(*window, &InboxEntry::received_at, chosen.after, chosen.limit, fetch);
+  if (!page) return console.fail("inbox list", page.error());
+  const auto rows = array_of(page->rows);
   if (chosen.json) {
-    console.print(printed({{"messages", rows}, {"next", full ? rows.back().at("id") : Json()}}));
+    console.print(printed(
+        {{"messages", rows}, {"next", page->next ? Json(std::to_string(*page->next)) : Json()}}));
     return ExitCode::ok;
   }
   const std::vector<Table::Column> columns{{"id", true},     {"consumer"}, {"type"},
                                            {"ordering_key"}, {"status"},   {"attempts", true},
                                            {"failure_code"}};
   console.print(table_of(rows, columns, console));
-  if (full) console.note(fmt::format("There may be more: --after {}\n", entries->back().id));
+  if (page->next) console.note(fmt::format("There may be more: --after {}\n", *page->next));
   return ExitCode::ok;
 }
 

@@ -14,6 +14,7 @@ void add_filter(CLI::App& list, InboxOptions& chosen) {
   list.add_option("--status", chosen.status, "Only pending ones, or only failed ones")
       ->type_name("STATUS")
       ->check(one_of({"pending", "failed"}));
+  add_time_window(list, chosen.since, chosen.until, "Received");
   list.add_option("--after", chosen.after, "Only those after this id")->type_name("ID");
   list.add_option("--limit", chosen.limit, "At most so many: 1 to 10000, by default 50")
       ->type_name("N")

@@ -197,6 +197,8 @@ struct RouteOptions {
 
 /// All that begin with `inbox`.
 struct InboxOptions {
+  std::string since;
+  std::string until;
   std::string consumer;
   std::string status;
   std::int64_t after = 0;
@@ -345,6 +347,8 @@ struct SourceCommandOptions {
 };
 
 struct AuditOptions {
+  std::string since;
+  std::string until;
   bool seal = false;
   std::optional<std::string> verify;  ///< a seal
   std::optional<std::int64_t> after;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <limits>
-#include <tuple>
 
 #include <fmt/format.h>
 
@@ -11,10 +10,8 @@
 #include "cli/given.hpp"
 #include "cli/replay_view.hpp"
 #include "cli/table.hpp"
-#include "config/duration.hpp"
+#include "cli/time_window.hpp"
 #include "config/suggestion.hpp"
-#include "config/time_text.hpp"
-#include "maintenance/statements.hpp"
 #include "observe/log.hpp"
 #include "replay/replay_service.hpp"
 #include "replay/replay_table.hpp"
@@ -56,29 +53,18 @@ Result<const Route*> find_replay_route(const config::Settings& settings, const s
                   near ? "Did you mean " + *near + "?" : "`postrider route list` shows them."));
 }
 
-Result<Timestamp> replay_bound(const std::string& given, std::string_view option, Timestamp now) {
-  if (const auto age = config::parse_duration(given)) {
-    const auto since_epoch = std::chrono::floor<milliseconds>(now.time_since_epoch());
-    return *age >= since_epoch ? Timestamp() : Timestamp(now - *age);
-  }
-  if (const auto time = config::parse_time(given)) return std::max(*time, Timestamp());
-  return replay_refused(
-      fmt::format("{} is neither a duration nor a time. Write a duration such as 2h, or {}.",
-                  option, config::time_advice));
-}
-
-Result<replay::Selection> replay_selection_of(const ReplayOptions& options, Timestamp now) {
-  replay::Selection selection{
-      Timestamp(),          now, options.type, {}, options.archive, options.include_discarded,
-      options.include_empty};
-  for (const auto& [given, option, bound] :
-       {std::tuple(&options.since, "--since", &selection.since),
-        std::tuple(&options.until, "--until", &selection.until)}) {
-    if (given->empty()) continue;
-    const auto time = replay_bound(*given, option, now);
-    if (!time) return time.error();
-    *bound = *time;
-  }
+Result<replay::Selection> replay_selection_of(const ReplayOptions& options,
+                                              inspect::Tables tables) {
+  const auto window =
+      time_window_of(options.since, options.until.empty() ? "0s" : options.until, tables);
+  if (!window) return window.error();
+  replay::Selection selection{std::max(window->since.value_or(Timestamp()), Timestamp()),
+                              *window->until,
+                              options.type,
+                              {},
+                              options.archive,
+                              options.include_discarded,
+                              options.include_empty};
   if (selection.since > selection.until)
     return replay_refused("--since is later than --until, or in the future. Check both times.");
   if (!options.aggregate.empty()) {
@@ -165,10 +151,7 @@ class ReplayCommand {
   Result<replay::Replay> plan() {
     const auto route = find_replay_route(session_.settings(), options_.route);
     if (!route) return route.error();
-    const auto now = maintenance::in_transaction<Timestamp>(*database_, session_.deadline(),
-                                                            maintenance::database_time);
-    if (!now) return now.error();
-    const auto selection = replay_selection_of(options_, *now);
+    const auto selection = replay_selection_of(options_, tables_of(session_));
     if (!selection) return selection.error();
 
     replay::Replay request;

@@ -9,6 +9,7 @@
 #include "cli/saga_view.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
+#include "cli/time_window.hpp"
 #include "config/declared_sagas.hpp"
 #include "config/duration.hpp"
 
@@ -53,8 +54,12 @@ Result<SagaGraph> pick_graph(const Result<std::vector<Candidate>>& candidates,
 /// One command that is a single transaction.
 class SagaCommand {
  public:
-  SagaCommand(const Options& options, const Console& console)
-      : name_(options.command), options_(options.saga), view_{options.saga, console} {}
+  SagaCommand(const Options& options, const Console& console,
+              const inspect::TimeWindow& window = {})
+      : name_(options.command),
+        options_(options.saga),
+        view_{options.saga, console},
+        window_(window) {}
 
   Result<std::string> operator()(const SagaTransaction& transaction) const {
     if (name_ == "saga list")
@@ -85,8 +90,9 @@ class SagaCommand {
   }
 
   [[nodiscard]] SagaFilter filter() const {
-    return {options_.saga, options_.key, parse_saga_state(options_.state), options_.stuck,
-            options_.limit};
+    return {options_.saga,  options_.key,   parse_saga_state(options_.state),
+            options_.stuck, options_.limit, window_.since,
+            window_.until};
   }
 
   Result<SagaGraph> graph_in_file(const std::string& name) const {
@@ -143,6 +149,7 @@ class SagaCommand {
   const std::string& name_;
   const SagaOptions& options_;
   SagaView view_;
+  const inspect::TimeWindow window_;
   SagaOperations operations_;
 };
 
@@ -176,9 +183,8 @@ ExitCode run_saga(const Options& options, Console& console) {
     console.print(*output);
     return ExitCode::ok;
   };
-  const SagaCommand command(options, console);
   if (options.command == "saga graph" && !options.saga.file.empty())
-    return report(command.draw_file());
+    return report(SagaCommand(options, console).draw_file());
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   if (const auto usable = session.backend().store()->check_schema(session.deadline()); !usable)
@@ -188,7 +194,10 @@ ExitCode run_saga(const Options& options, Console& console) {
     if (!confirm_age(options.saga.older_than, /*ask=*/true, console)) return ExitCode::ok;
     return report(purge(*store, session, options.saga.older_than));
   }
-  return report(committed(*store, session.deadline(), command));
+  auto tables = tables_of(session);
+  const auto window = time_window_of(options.saga.since, options.saga.until, tables);
+  if (!window) return report(window.error());
+  return report(committed(*store, session.deadline(), SagaCommand(options, console, *window)));
 }
 
 Result<std::shared_ptr<const Sagas>> load_orchestrator(const std::string& file) {

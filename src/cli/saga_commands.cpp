@@ -33,6 +33,7 @@ class SagaCommands {
         ->check(
             one_of({"running", "waiting", "compensating", "completed", "compensated", "undo_failed",
                     "needs_decision", "needs_version", "cancelled", "abandoned"}));
+    add_time_window(*list, chosen_.since, chosen_.until, "Started");
     list->add_flag("--stuck", chosen_.stuck, "Only those that need attention");
     add("versions", "Count the instances of each version", "", {"table", "json"});
     for (auto* limited :

@@ -16,6 +16,8 @@ struct SagaOptions {
   std::string saga;
   std::string key;
   std::string state;
+  std::string since;
+  std::string until;
   bool stuck = false;
   std::int64_t limit = 100;
   std::int64_t version = 0;  ///< 0: the highest

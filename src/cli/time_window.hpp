@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -48,6 +50,33 @@ Result<Page> page_in_window(const inspect::TimeWindow& window, std::vector<Row> 
     }
     found.next = filter.after = page->next;
   } while (found.next && kept.size() < wanted && !deadline.passed());
+  return found;
+}
+
+template <class Row>
+struct NumberedPage {
+  std::vector<Row> rows;
+  std::optional<std::int64_t> next;  ///< The id after which to continue, if there may be more.
+};
+
+/// Does the same for a list that is paged by the rows' numeric `id`, with `fetch(after, limit)`.
+template <class Row, class Fetch>
+Result<NumberedPage<Row>> numbered_page_in_window(const inspect::TimeWindow& window,
+                                                  Timestamp Row::*time, std::int64_t after,
+                                                  std::size_t limit, Fetch fetch) {
+  const auto deadline = Deadline::after(std::chrono::seconds(10));
+  const auto step = window.is_open() ? limit : std::max<std::size_t>(limit, 1000);
+  NumberedPage<Row> found{{}, after};
+  while (found.next && !deadline.passed()) {
+    auto rows = fetch(*found.next, step);
+    if (!rows) return rows.error();
+    for (auto& row : *rows) {
+      found.next = row.id;
+      if (window.contains(row.*time)) found.rows.push_back(std::move(row));
+      if (found.rows.size() == limit) return found;
+    }
+    if (rows->size() < step) found.next.reset();
+  }
   return found;
 }
 

@@ -53,6 +53,8 @@ Result<std::vector<SagaInstance>> SagaOperations::list(const SagaTransaction& tr
                     {":key", filter.key},
                     {":state", std::string(filter.state ? to_string(*filter.state) : "")},
                     {":overdue", filter.stuck ? SqlValue(*now - saga_timer_grace) : SqlValue()},
+                    {":since", filter.since ? SqlValue(*filter.since) : SqlValue()},
+                    {":until", filter.until ? SqlValue(*filter.until) : SqlValue()},
                     {":limit", filter.limit}});
   if (!found) return found;
   for (auto& instance : *found)

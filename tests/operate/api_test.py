@@ -104,6 +104,22 @@ class Api(Deployment):
                          {f"/api/v1/{call[0]}" for call in calls}
                          | {f"/api/v1/{path}" for path in ["erase", "purge", *NOT_IN_THE_AUDIT]})
 
+    def test_the_audit_the_inbox_and_sagas_are_filtered_by_time(self):
+        self.configure(SAGA_ROUTE)
+        self.start_saga(1)
+        self.store_failed_message("m1")
+        self.sql("""WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1503)
+                    INSERT INTO postrider_audit (at, who, action, object, reason)
+                    SELECT iif(i <= 3, ?, '2021-01-01T00:00:00.000000Z'), 'ann', 'purge', i, '' FROM n""", LONG_AGO)
+        api = self.start("serve")
+        first = api.get("audit?until=2020-06-01T00:00:00Z&limit=2").json
+        rest = api.get(f"audit?until=2020-06-01T00:00:00Z&limit=2&after={first['next']}").json
+        self.assertEqual([each["object"] for each in first["records"] + rest["records"]], ["3", "2", "1"])
+        self.assertIsNone(rest["next"])
+        self.assertEqual(api.get("audit?since=1h").json, {"records": [], "next": None})
+        self.assertEqual([len(api.get(f"inbox?{bound}=1h").json["messages"]) for bound in ("since", "until")], [0, 1])
+        self.assertEqual([len(api.get(f"sagas?{bound}=1h").json) for bound in ("since", "until")], [1, 0])
+
     def test_repairs_of_a_saga_stand_in_its_history_under_the_name_of_the_token(self):
         self.configure(SAGA_ROUTE)
         sagas = [self.start_saga(key) for key in range(3)]

@@ -24,6 +24,9 @@ struct SagaFilter {
   std::optional<SagaState> state = {};
   bool stuck = false;
   std::int64_t limit = 100;
+  /// Inclusive bounds on the time at which an instance started.
+  std::optional<Timestamp> since = {};
+  std::optional<Timestamp> until = {};
 };
 
 struct SagaDetail {

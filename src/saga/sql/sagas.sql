@@ -107,6 +107,8 @@ WHERE (saga = :saga OR length(:saga) = 0)
   AND (saga_key = :key OR length(:key) = 0)
   AND (state = :state OR length(:state) = 0)
   AND (next_timer_at < :overdue OR stuck_reason <> '' OR :overdue IS NULL)
+  AND (started_at >= :since OR :since IS NULL)
+  AND (started_at <= :until OR :until IS NULL)
 ORDER BY started_at DESC, id DESC
 LIMIT :limit;
 
