@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <vector>
 
 #include <postrider/clock.hpp>
 #include <postrider/event.hpp>
@@ -23,6 +24,9 @@ struct Message {
   milliseconds timeout{0};  ///< unanswered for so long it is `unknown`
   /// Of the delivery: the same over all retries, one more each time an operator replays it.
   int generation = 1;
+  /// Later events of the same aggregate, in order, for a publisher that `takes_runs`. With them the
+  /// message is a *run*, which has one outcome.
+  std::vector<std::shared_ptr<const Event>> followers = {};
 };
 
 /// What became of one message.

@@ -50,6 +50,9 @@ struct Outcome {
   /// The beginning of the destination's response to a failed attempt, if it gave one. These are
   /// arbitrary bytes that can quote the payload or a secret, so they must never be logged.
   std::string excerpt = {};
+  /// Only with `confirmed`: how many of the message's followers are confirmed too, counted from the
+  /// first. The others may have arrived or not, and are sent again.
+  std::size_t followers = 0;
 
   [[nodiscard]] static Outcome confirmed();
   [[nodiscard]] static Outcome refused(std::string_view code, std::string_view detail);

@@ -40,6 +40,9 @@ struct PublisherTraits {
   /// So many messages beyond `window` are taken, and wait inside for their turn. A relay makes use
   /// of it only as far as the destination has just confirmed that many within 10 ms.
   std::size_t send_ahead = 0;
+  /// It sends `Message::followers` without waiting for answers, and guarantees that none of them
+  /// arrives unless everything before it in the run has arrived. It may end a run anywhere.
+  bool takes_runs = false;
 };
 
 /// A destination.

@@ -99,6 +99,9 @@ struct Route {
   /// Conditions on the event's headers, as "NAME=VALUE", or "NAME=*" for any value. An event must
   /// meet one condition for each name in the list. Names and values are case-sensitive.
   std::vector<std::string> match_headers = {};
+  /// Sends the waiting events of a busy aggregate together, if the publisher `takes_runs`. A
+  /// publisher that wraps another one has to treat `Message::followers` like the message itself.
+  bool pipeline = false;
 
   friend bool operator==(const Route&, const Route&) = default;
 };

@@ -299,6 +299,10 @@ std::vector<Key> route_keys() {
                               "Whether the first 4 KiB of the response to a failed attempt are "
                               "stored for `events excerpts`."),
                        K::boolean, 0, 0, MEMBER(route->keep_excerpts))),
+      publish_only(key(routes("pipeline",
+                              "Whether a busy aggregate's events are sent without waiting for each "
+                              "answer, where the destination keeps their order even so."),
+                       K::boolean, 0, 0, MEMBER(route->route.pipeline))),
       key(routes("outage_counts",
                  "Whether attempts during an outage of the destination count as retries."),
           K::boolean, 0, 0, MEMBER(route->route.outage_counts)),

@@ -18,7 +18,7 @@ postrider_library(core
     keeper_steps.hpp
     message_blame.hpp message_blame.cpp
     outage.hpp
-    poll_pace.hpp
+    poll_pace.hpp poll_pace.cpp
     purge_plan.hpp purge_plan.cpp
     reading.hpp reading.cpp
     receiver_core.hpp receiver_core.cpp
@@ -29,6 +29,7 @@ postrider_library(core
     relay_core_outcomes.cpp
     relay_core_plan.cpp
     relay_core_probes.cpp
+    relay_core_runs.cpp
     relay_core_sharing.cpp
     relay_core_store.cpp
     relay_steps.hpp

@@ -1,9 +1,12 @@
 #pragma once
 /// \file
-/// How long a loop waits after a claim that left nothing unread.
+/// When a loop claims next, after a claim that left nothing unread.
+///
+/// Light traffic is read at once. Heavy traffic is gathered for up to `longest_gathering`, because
+/// a batch costs the database and the broker hardly more than a single event does.
 
-#include <algorithm>
-#include <utility>
+#include <cstddef>
+#include <optional>
 
 #include <postrider/relay_values.hpp>
 
@@ -13,29 +16,37 @@ class PollPace {
  public:
   static constexpr milliseconds adaptive_least{5};
   static constexpr milliseconds adaptive_most{100};
-  /// Empty polls before it backs off: events every 20 ms still flow.
-  static constexpr int patient_polls = 4;
+  /// Without wake-ups, the pause is this fraction of the time since the last event.
+  static constexpr int idle_time_per_pause = 32;
+  /// From this many events a second on, traffic is heavy.
+  static constexpr std::size_t heavy_rate = 400;
+  static constexpr milliseconds longest_gathering{30};
 
-  explicit PollPace(const RelayOptions& options)
-      : least_(options.adaptive_polling ? std::min(adaptive_least, options.sleep) : options.sleep),
-        most_(options.adaptive_polling ? std::min(adaptive_most, options.sleep) : options.sleep),
-        pause_(least_) {}
+  explicit PollPace(const RelayOptions& options);
 
-  /// A wake-up came while a claim was running, whose snapshot may be older than the new events.
-  void skip_next_pause() { skip_ = true; }
+  /// Returns when the wake-up should lead to a claim. If one is running, its snapshot may be older
+  /// than the new events, so another one follows it.
+  [[nodiscard]] Instant on_woken(Instant now, bool claiming);
 
-  [[nodiscard]] milliseconds pause_after(bool found_events) {
-    empty_polls_ = found_events ? 0 : std::min(empty_polls_ + 1, patient_polls);
-    pause_ = empty_polls_ < patient_polls ? least_ : std::min(2 * pause_, most_);
-    return std::exchange(skip_, false) ? milliseconds::zero() : pause_;
-  }
+  [[nodiscard]] milliseconds pause_after(std::size_t found, Instant now);
+
+  /// Tells whether new events are found within milliseconds, and not once per `sleep`.
+  [[nodiscard]] bool is_prompt() const noexcept { return least_ < most_ || was_ever_woken_; }
 
  private:
+  void measure_rate(std::size_t found, Instant now);
+
   milliseconds least_;
   milliseconds most_;
-  milliseconds pause_;
-  int empty_polls_ = 0;
-  bool skip_ = false;
+  milliseconds gathering_{0};
+  Instant claimed_at_{};
+  std::optional<Instant> found_at_;
+  std::optional<Instant> counting_since_;
+  std::size_t counted_ = 0;
+  bool was_ever_woken_ = false;
+  bool woken_ = false;  // since the last claim ended
+  bool claim_again_ = false;
+  bool trusts_wakeups_ = false;  // the last events were announced, so there is no need to poll fast
 };
 
 }  // namespace postrider::core

@@ -69,8 +69,7 @@ void RelayCore::on(input::Begin& begin) {
 void RelayCore::on(input::Tick&) {}
 
 void RelayCore::on(input::Woken&) {
-  claim_at_ = now_;
-  if (call_ == StoreCall::claim) pace_.skip_next_pause();
+  claim_at_ = std::min(claim_at_, pace_.on_woken(now_, call_ == StoreCall::claim));
 }
 
 void RelayCore::on(input::Stop&) {
@@ -235,7 +234,7 @@ void RelayCore::take_arrived() {
   report_.claimed += batch.events.size();
   report_.more = report_.more || batch.more;
   more_events_ = batch.more;
-  const auto pause = pace_.pause_after(!batch.events.empty());
+  const auto pause = pace_.pause_after(batch.events.size(), now_);
   claim_at_ = batch.more ? now_ : now_ + pause;
 }
 
@@ -365,7 +364,9 @@ void RelayCore::on(input::PublisherFailed& failed) {
     if (items_.at(attempts_.at(attempt)).route == failed.route) attempts_.erase(attempt);
   }
   std::erase_if(orphans_, [&](const auto& orphan) { return orphan.second.route == failed.route; });
+  std::erase_if(runs_, [&](const auto& run) { return run.second.route == failed.route; });
   bytes_.clear_in_flight(failed.route);
+  routes_[failed.route].followers = 0;
   routes_[failed.route].in_flight = 0;
   error_ = std::move(failed.error);
   wants_ = {};

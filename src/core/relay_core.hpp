@@ -151,6 +151,13 @@ class RelayCore {
     std::size_t bytes = 0;
   };
 
+  // The followers of a message in flight. They stay in their lane until its outcome confirms them.
+  struct Run {
+    std::size_t route = 0;
+    std::vector<ItemId> items;
+    std::size_t bytes = 0;
+  };
+
   struct RouteState {
     Route route;
     std::optional<JobRoute> job;  // then nothing of it is ever queued or sent
@@ -170,6 +177,7 @@ class RelayCore {
     SendAhead send_ahead{};
     MessageBlame blame{};
     CulpritSearch culprit_search{};
+    std::size_t followers = 0;  // in flight, and not counted in `in_flight`
   };
 
   struct Holding {
@@ -335,6 +343,12 @@ class RelayCore {
   void note_lost_window(RouteState& state, const std::vector<Doubtful>& lost);
   [[nodiscard]] bool goes_alone(const Item& item) const;
 
+  // --- relay_core_runs.cpp: a busy aggregate need not wait for each answer
+  void add_followers(Message& message, std::size_t limit);
+  [[nodiscard]] bool may_send_runs(const RouteState& state) const;
+  [[nodiscard]] std::vector<ItemId> end_run(AttemptId attempt);
+  void complete_followers(const std::vector<ItemId>& run, std::size_t confirmed);
+
   // --- relay_core_fairness.cpp: a busy aggregate must not starve the others
   void watch_for_starvation();
   void store_busy_lanes(RouteState& state);
@@ -364,6 +378,7 @@ class RelayCore {
   void give_settle();
   void ask_purge();
   [[nodiscard]] bool settle_is_due() const;
+  [[nodiscard]] bool gathers_marks() const;
   [[nodiscard]] bool has_room() const;
   [[nodiscard]] std::size_t read_limit() const;
   [[nodiscard]] std::size_t claim_limit() const;
@@ -397,6 +412,7 @@ class RelayCore {
   IdTable<EntryId, Entry> entries_;
   IdTable<AttemptId, ItemId> attempts_;  // in flight
   std::unordered_map<AttemptId, Orphan> orphans_;
+  std::unordered_map<AttemptId, Run> runs_;  // by the attempt of their first message
   std::unordered_map<DeliveryId, ItemId> rows_in_memory_;
   std::deque<EntryId> complete_;                            // everything of them is decided
   std::deque<std::pair<Instant, EntryId>> partly_decided_;  // when to lose patience with the rest

@@ -16,6 +16,7 @@ bool blocks(DeliveryStatus status, OnFailed on_failed) {
 }  // namespace
 
 void RelayCore::on_outcome(MessageOutcome& arrived) {
+  const auto run = end_run(arrived.attempt);
   const auto* const attempted = attempts_.find(arrived.attempt);
   if (attempted == nullptr) return on_orphan(arrived);
   const ItemId id = *attempted;
@@ -33,6 +34,9 @@ void RelayCore::on_outcome(MessageOutcome& arrived) {
     arrived.outcome = Outcome::unavailable(arrived.outcome.code, arrived.outcome.detail);
   }
   on_answer(id, arrived.attempt, arrived.outcome);
+  if (arrived.outcome.kind == OutcomeKind::confirmed) {
+    complete_followers(run, arrived.outcome.followers);
+  }
 }
 
 // Its delivery is not ours any more, or is read again: only what it tells of the destination

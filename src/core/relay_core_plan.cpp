@@ -146,7 +146,7 @@ void RelayCore::submit_on(std::size_t route) {
   if (!state.doubtful.empty() || probe_awaits_claim(state)) return;
   const auto window = state.route.window;
   const auto ahead = std::min(state.send_ahead.allowance(now_, window), state.route.send_ahead);
-  auto allowance = state.circuit.allowance(now_, state.in_flight, window + ahead);
+  auto allowance = state.circuit.allowance(now_, state.in_flight + state.followers, window + ahead);
   if (allowance > 0) turn_to_another_probe(state);
   std::vector<Message> messages;
   messages.reserve(std::min(allowance, state.queue.ready().size()));
@@ -162,7 +162,13 @@ void RelayCore::submit_on(std::size_t route) {
       messages.push_back(new_message(id));
     }
   }
-  if (!messages.empty()) send(route, std::move(messages));
+  if (messages.empty()) return;
+  // What is left of the window is shared among the lanes that are leaving now.
+  if (const auto share = allowance / messages.size(); share > 0 && may_send_runs(state)) {
+    for (auto& message : messages)
+      add_followers(message, share);
+  }
+  send(route, std::move(messages));
 }
 
 bool RelayCore::may_join(const Item& item, std::size_t in_flight) const {

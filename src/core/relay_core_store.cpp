@@ -65,7 +65,15 @@ void RelayCore::give_settle() {
 bool RelayCore::settle_is_due() const {
   if (draft_.empty()) return false;
   if (!draft_.suspicions.empty()) return true;
-  return draft_.size() >= options_.batch || nothing_moves() || now_ >= *drafted_at_ + settle_delay;
+  if (draft_.size() >= options_.batch || (nothing_moves() && !gathers_marks())) return true;
+  return now_ >= drafted_at_.value_or(now_) + settle_delay;
+}
+
+// A relay that finds each event at once would also commit once for each, and the next event would
+// wait for that commit. Nobody waits for a mere mark.
+bool RelayCore::gathers_marks() const {
+  return continuous_ && pace_.is_prompt() && may_read() && !more_events_ && has_room() &&
+         crash_watch_.calm() && leaving_.empty() && draft_.only_marks();
 }
 
 bool RelayCore::held_is_wanted() const {

@@ -41,6 +41,12 @@ bool RouteQueue::take(ItemId item) {
   return true;
 }
 
+bool RouteQueue::take_newest(ItemId item) {
+  if (ready_.empty() || ready_.back() != item) return false;
+  ready_.pop_back();
+  return true;
+}
+
 std::optional<ItemId> RouteQueue::head(const std::string& key) const {
   const auto lane = lanes_.find(key);
   if (lane == lanes_.end() || lane->second.items.empty()) return std::nullopt;

@@ -3,7 +3,7 @@
 /// The deliveries of one route in memory: which may leave now, and which wait behind a head.
 ///
 /// Deliveries with the same ordering key form a *lane*; only the head of a lane may leave, so that
-/// one is in flight at a time. A delivery without a key waits for nobody.
+/// one attempt is in flight at a time. A delivery without a key waits for nobody.
 ///
 /// When a head has turned into a row that is still open, its lane is *blocked*: what follows has to
 /// become rows too, strictly one after the other, because a row must never be committed before the
@@ -55,8 +55,12 @@ class RouteQueue {
   [[nodiscard]] bool is_ready(ItemId item) const;
   /// Takes this one, if it may leave; false when it waits behind a head or was taken before.
   [[nodiscard]] bool take(ItemId item);
+  /// The same for a delivery that has just become the head of its lane, without a search.
+  [[nodiscard]] bool take_newest(ItemId item);
   /// Who stands first in the lane of `key`.
   [[nodiscard]] std::optional<ItemId> head(const std::string& key) const;
+  /// Returns the lane of `key`, its head first. Requires: the lane exists.
+  [[nodiscard]] const FewItems& lane(const std::string& key) const { return lanes_.at(key).items; }
   /// Moves so many of those that may leave to the end.
   void rotate(std::size_t heads);
   /// Makes a delivery that may leave the next one to do so.

@@ -25,6 +25,7 @@ std::vector<Route> routes_of(const std::vector<RouteBinding>& bindings) {
       route.window = std::min(route.window, traits.window);
       route.send_ahead = std::min(binding.route.window - route.window, traits.send_ahead);
       route.one_address = traits.one_address;
+      route.pipeline = route.pipeline && traits.takes_runs;
     }
     routes.push_back(std::move(route));
   }

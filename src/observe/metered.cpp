@@ -217,9 +217,10 @@ class MeteredPublisher final : public Publisher {
       return result;
     }
     for (const auto& message : messages) {
-      const auto& event = *message.event;
-      const auto due = std::max(event.created_at, event.available_at.value_or(Timestamp()));
-      flights_[message.attempt.value()] = {begun, due};
+      auto& flight = flights_[message.attempt.value()];
+      flight = {begun, due_at(*message.event), {}};
+      for (const auto& follower : message.followers)
+        flight.followers_due.push_back(due_at(*follower));
     }
     in_flight_.Set(static_cast<double>(flights_.size()));
     return result;
@@ -237,7 +238,12 @@ class MeteredPublisher final : public Publisher {
   struct Flight {
     Instant sent;
     Timestamp due;
+    std::vector<Timestamp> followers_due;
   };
+
+  static Timestamp due_at(const Event& event) {
+    return std::max(event.created_at, event.available_at.value_or(Timestamp()));
+  }
 
   std::vector<MessageOutcome> counted(std::vector<MessageOutcome> outcomes) {
     const auto answered = now();
@@ -246,9 +252,16 @@ class MeteredPublisher final : public Publisher {
       attempts_.at(outcome.kind)->Increment();
       const auto flight = flights_.extract(attempt.value());
       if (!flight || outcome.kind != OutcomeKind::confirmed) continue;
-      duration_.Observe(in_seconds(answered - flight.mapped().sent));
-      // `due` is by the database's clock, which may be ahead of ours.
-      latency_.Observe(std::max(0.0, in_seconds(wall - flight.mapped().due)));
+      const auto observe_confirmed = [&](Timestamp due) {
+        duration_.Observe(in_seconds(answered - flight.mapped().sent));
+        // `due` is by the database's clock, which may be ahead of ours.
+        latency_.Observe(std::max(0.0, in_seconds(wall - due)));
+      };
+      observe_confirmed(flight.mapped().due);
+      for (std::size_t place = 0; place < outcome.followers; ++place) {
+        attempts_.at(outcome.kind)->Increment();
+        observe_confirmed(flight.mapped().followers_due.at(place));
+      }
     }
     in_flight_.Set(static_cast<double>(flights_.size()));
     return outcomes;

@@ -79,8 +79,11 @@ class TracedPublisher final : public Publisher {
   void wake() noexcept override { inner_->wake(); }
 
   Result<void> submit(std::span<const Message> messages, Deadline deadline) override {
-    for (const auto& message : messages)
-      begin_span(message);
+    for (const auto& message : messages) {
+      begin_span({message.attempt, 0}, *message.event);
+      for (std::size_t place = 1; place <= message.followers.size(); ++place)
+        begin_span({message.attempt, place}, *message.followers[place - 1]);
+    }
     auto result = inner_->submit(messages, deadline);
     if (result) return result;
     for (const auto& message : messages)
@@ -96,11 +99,13 @@ class TracedPublisher final : public Publisher {
   }
 
  private:
-  void begin_span(const Message& message) {
-    const auto& event = *message.event;
+  /// An attempt, and a place in its run.
+  using SpanKey = std::pair<AttemptId, std::size_t>;
+
+  void begin_span(const SpanKey& key, const Event& event) {
     const auto context = parse_traceparent(header_value(event, "traceparent"));
     if (!all_events_ && !(context && context->sampled)) return;
-    auto& span = open_[message.attempt];
+    auto& span = open_[key];
     span = {{"traceId", random_hex() + random_hex()},
             {"spanId", random_hex()},
             {"name", "send " + route_},
@@ -122,9 +127,14 @@ class TracedPublisher final : public Publisher {
   }
 
   void end_span(AttemptId attempt, const Outcome& outcome) {
-    const auto node = open_.extract(attempt);
-    if (!node) return;
-    auto& span = node.mapped();
+    // A follower that is not confirmed was no attempt. It gets its span when it is sent again.
+    auto open = open_.lower_bound({attempt, 0});
+    for (; open != open_.end() && open->first.first == attempt; open = open_.erase(open)) {
+      if (open->first.second <= outcome.followers) export_span(open->second, outcome);
+    }
+  }
+
+  void export_span(nlohmann::json& span, const Outcome& outcome) {
     span["endTimeUnixNano"] = otlp_now();
     span["attributes"].push_back(otlp_attribute("postrider.outcome", to_string(outcome.kind)));
     if (outcome.kind != OutcomeKind::confirmed) {
@@ -147,7 +157,7 @@ class TracedPublisher final : public Publisher {
   const bool all_events_;
   Exporter& spans_;
   const std::unique_ptr<Random> random_ = system_random();
-  std::map<AttemptId, nlohmann::json> open_;  // bounded by the window
+  std::map<SpanKey, nlohmann::json> open_;  // bounded by the window
 };
 
 }  // namespace

@@ -56,7 +56,11 @@ void Checker::on_sent(std::string_view relay, std::size_t route, Seq seq) {
   if (!first_send) first_send = confirmations_[route];
   see_lease_and_time(seen);
   checks_.see(checker::Sent{seq.value(), setup_.routes[route].name, std::string(relay)});
-  if (!clock_jumped_ && seen.event->payload == poison) ++poison_sent_;
+  if (seen.event->payload == poison) on_poison_sent();
+}
+
+void Checker::on_poison_sent() {
+  if (!clock_jumped_) ++poison_sent_;
 }
 
 void Checker::on_arrived(std::size_t route, Seq seq) {

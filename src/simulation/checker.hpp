@@ -29,6 +29,7 @@ class Checker {
   /// operators and purges, which need no lease.
   void on_commit(std::string_view relay = {});
   void on_sent(std::string_view relay, std::size_t route, Seq seq);
+  void on_poison_sent();
   void on_arrived(std::size_t route, Seq seq);
   void on_outcome(std::string_view relay, std::size_t route, Seq seq, OutcomeKind outcome);
   /// From now on a relay cannot know when its lease ends, or what is due.

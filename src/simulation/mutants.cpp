@@ -22,6 +22,13 @@ void take_unknown_for_confirmed(core::Input& given) {
   }
 }
 
+void confirm_whole_run(core::Input& given) {
+  auto* const arrived = std::get_if<input::Outcomes>(&given);
+  if (arrived == nullptr) return;
+  for (auto& answer : arrived->outcomes)
+    answer.outcome.followers = Route::most_window;
+}
+
 void forget_open_heads(core::Input& given) {
   if (auto* claimed = std::get_if<input::Claimed>(&given)) claimed->batch.open_heads.clear();
 }
@@ -135,6 +142,7 @@ constexpr auto mutants = std::to_array<Mutant>({
     {.name = "bytes_not_counted", .options = count_events_only},
     {.name = "same_probe_for_ever", .input = keep_the_same_probe},
     {.name = "mark_without_confirm", .input = take_unknown_for_confirmed},
+    {.name = "whole_run_confirmed", .input = confirm_whole_run},
     {.name = "followers_not_held", .input = forget_open_heads},
     {.name = "delay_ignored", .input = forget_delays},
     {.name = "held_forgotten", .input = forget_held},

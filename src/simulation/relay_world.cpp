@@ -182,6 +182,8 @@ void RelayWorld::deliver_late_copy() {
   if (late_copies_.empty()) return;
   const auto copy = choices_.take_from(late_copies_);
   checker_.on_arrived(copy.route, copy.seq);
+  for (const auto& follower : copy.followers)
+    checker_.on_arrived(follower.route, follower.seq);
 }
 
 void RelayWorld::execute_late_call() {

@@ -46,6 +46,7 @@ class RelayWorld {
     Seq seq;
     AttemptId attempt;
     bool is_unwelcome = false;
+    std::vector<InFlight> followers = {};
   };
   struct Call {
     std::string relay;
@@ -118,6 +119,7 @@ class RelayWorld {
   void die_of_poison(Process& relay);
   void answer(Process& relay);
   [[nodiscard]] Outcome transmit(const InFlight& message);
+  [[nodiscard]] std::size_t transmit_followers(const Process& relay, const InFlight& run);
   [[nodiscard]] core::Input execute(Call call);
   [[nodiscard]] core::Input fail(Call call);
   [[nodiscard]] core::Input execute(const Call& call, LeaseRequest& request);

@@ -139,23 +139,29 @@ bool RelayWorld::submit(Process& relay, const action::Submit& submit) {
   if (relay.stopping) history_.violate("G27", "{} sends while it stops", relay.name);
   for (const auto& message : submit.messages) {
     checker_.on_sent(relay.name, submit.route, message.event->seq);
-    if (message.event->payload == poison) {
+    const auto is_poison = [](const auto& event) { return event->payload == poison; };
+    if (is_poison(message.event) || std::ranges::any_of(message.followers, is_poison)) {
+      if (!is_poison(message.event)) checker_.on_poison_sent();
       die_of_poison(relay);
       return false;
     }
-    const InFlight sent{submit.route, message.event->seq, message.attempt,
-                        message.event->payload == unwelcome};
+    InFlight sent{submit.route, message.event->seq, message.attempt,
+                  message.event->payload == unwelcome};
+    for (const auto& event : message.followers) {
+      history_.note("  and {} with it", event->seq.value());
+      sent.followers.push_back({submit.route, event->seq, {}, event->payload == unwelcome});
+    }
     if (slow_aggregate_ && message.event->aggregate == slow_aggregate_) {
       relay.slow.emplace_back(host_clock_.steady() + std::chrono::seconds(1), sent);
     } else {
       relay.in_flight.push_back(sent);
     }
   }
-  const auto in_flight =
-      std::count_if(relay.in_flight.begin(), relay.in_flight.end(),
-                    [&](const InFlight& message) { return message.route == submit.route; });
+  std::size_t in_flight = 0;
+  for (const auto& message : relay.in_flight)
+    in_flight += message.route == submit.route ? 1 + message.followers.size() : 0;
   const auto& bounds = setup_.routes[submit.route];
-  if (std::cmp_greater(in_flight, bounds.window + bounds.send_ahead)) {
+  if (in_flight > bounds.window + bounds.send_ahead) {
     history_.violate("G25", "{} has more messages in flight than its window", relay.name);
   }
   return true;
@@ -173,10 +179,27 @@ void RelayWorld::die_of_poison(Process& relay) {
 void RelayWorld::answer(Process& relay) {
   const auto message = choices_.take_from(relay.in_flight);
   auto outcome = transmit(message);
+  if (outcome.kind == OutcomeKind::confirmed)
+    outcome.followers = transmit_followers(relay, message);
   checker_.on_outcome(relay.name, message.route, message.seq, outcome.kind);
   const std::size_t copies = choices_.chance(setup_.message_fault_percent / 4) ? 2 : 1;
   step(relay,
        input::Outcomes{std::vector(copies, MessageOutcome{message.attempt, std::move(outcome)})});
+}
+
+// A run ends at its first failure. What was not answered may have arrived, or may still do so.
+std::size_t RelayWorld::transmit_followers(const Process& relay, const InFlight& run) {
+  std::size_t confirmed = 0;
+  for (const auto& follower : run.followers) {
+    const auto outcome = transmit(follower);
+    if (outcome.kind != OutcomeKind::confirmed) {
+      if (confirmed + 1 < run.followers.size()) history_.reach(Situation::failure_within_run);
+      break;
+    }
+    checker_.on_outcome(relay.name, follower.route, follower.seq, outcome.kind);
+    ++confirmed;
+  }
+  return confirmed;
 }
 
 Outcome RelayWorld::transmit(const InFlight& message) {

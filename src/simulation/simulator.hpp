@@ -37,6 +37,7 @@ enum class Situation : std::uint8_t {
   forced_stop,
   late_commit_claimed,
   message_blamed,
+  failure_within_run,
   // worker
   result_of_stale_dispatch,
   result_repeated,
@@ -93,6 +94,7 @@ inline constexpr auto situation_names =
                                      "forced_stop",
                                      "late_commit_claimed",
                                      "message_blamed",
+                                     "failure_within_run",
                                      "result_of_stale_dispatch",
                                      "result_repeated",
                                      "attempts_overlap",

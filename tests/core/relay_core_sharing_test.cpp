@@ -145,14 +145,42 @@ TEST(RelayCoreWakeup, One_that_comes_during_a_claim_is_followed_by_another_claim
   EXPECT_FALSE(script.wants<action::Claim>());
 }
 
-TEST(PollPace, Adaptive_polling_doubles_from_5_to_100_ms_and_starts_over_at_an_event) {
+RelayOptions adaptive_options() {
   RelayOptions options;
-  EXPECT_EQ(PollPace(options).pause_after(true), options.sleep);
   options.adaptive_polling = true;
+  return options;
+}
+
+TEST(PollPace, Plain_polling_pauses_for_sleep_whatever_it_finds) {
+  const RelayOptions options;
   PollPace pace(options);
-  for (const auto pause : {5ms, 5ms, 5ms, 10ms, 20ms, 40ms, 80ms, 100ms, 100ms})
-    EXPECT_EQ(pace.pause_after(false), pause);
-  EXPECT_EQ(pace.pause_after(true), 5ms);
+  EXPECT_EQ(pace.pause_after(1, Instant(1s)), options.sleep);
+  EXPECT_EQ(pace.pause_after(900, Instant(2s)), options.sleep);
+  EXPECT_EQ(pace.pause_after(0, Instant(3s)), options.sleep);
+}
+
+TEST(PollPace, Adaptive_polling_slows_from_5_to_100_ms_and_starts_over_at_an_event) {
+  PollPace pace(adaptive_options());
+  EXPECT_EQ(pace.pause_after(1, Instant(1s)), 5ms);
+  EXPECT_EQ(pace.pause_after(0, Instant(1s + 640ms)), 20ms);
+  EXPECT_EQ(pace.pause_after(0, Instant(10s)), 100ms);
+  EXPECT_EQ(pace.pause_after(1, Instant(11s)), 5ms);
+}
+
+TEST(PollPace, It_polls_slowly_only_while_events_are_announced) {
+  PollPace pace(adaptive_options());
+  EXPECT_EQ(pace.on_woken(Instant(1s), false), Instant(1s));
+  EXPECT_EQ(pace.pause_after(1, Instant(1s)), 100ms);
+  EXPECT_EQ(pace.pause_after(1, Instant(2s)), 5ms);
+}
+
+TEST(PollPace, Heavy_traffic_is_gathered_in_spite_of_wakeups_until_it_ends) {
+  PollPace pace(adaptive_options());
+  EXPECT_EQ(pace.pause_after(1, Instant(1s)), 5ms);
+  EXPECT_EQ(pace.pause_after(300, Instant(1100ms)), 30ms);
+  EXPECT_EQ(pace.on_woken(Instant(1101ms), false), Instant(1130ms));
+  (void)pace.pause_after(1, Instant(1200ms));
+  EXPECT_EQ(pace.on_woken(Instant(1201ms), false), Instant(1201ms));
 }
 
 }  // namespace

@@ -7,6 +7,7 @@ postrider_library(publisher_common
     message_limits.hpp message_limits.cpp
     percent_encoding.hpp
     pipeline.hpp pipeline.cpp
+    run_tally.hpp run_tally.cpp
     transport_headers.hpp
   DEPENDS base values
   PRIVATE_DEPENDS postrider_dep_fmt Threads::Threads postrider_dep_json)

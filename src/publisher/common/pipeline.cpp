@@ -9,6 +9,7 @@
 #include "base/detached_call.hpp"
 #include "base/id_table.hpp"
 #include "publisher/common/message_limits.hpp"
+#include "publisher/common/run_tally.hpp"
 
 namespace postrider::publisher {
 namespace {
@@ -30,7 +31,7 @@ class PipelinedPublisher final : public Publisher {
   std::vector<MessageOutcome> close(Deadline /*deadline*/) override {
     connecting_.abandon();
     disconnect(Outcome::unknown("closed", "The destination was closed before it answered."));
-    return std::exchange(outcomes_, {});
+    return runs_.fold(std::exchange(outcomes_, {}));
   }
   Result<std::string> check_destination(const Event* event, Deadline deadline) override {
     if (auto connected = ensure_connected(deadline); !connected) return connected.error();
@@ -39,7 +40,7 @@ class PipelinedPublisher final : public Publisher {
 
  private:
   Result<void> ensure_connected(Deadline deadline);
-  void send(const Message& message, Instant now);
+  bool send(const Message& message, Instant now);
   void wait(milliseconds patience);
   void exchange(milliseconds patience);
   void expire(Instant now);
@@ -55,6 +56,7 @@ class PipelinedPublisher final : public Publisher {
   Instant next_expiry_ = Instant::max();   // a lower bound, so that answers stay cheap
   std::size_t expired_ = 0;                // on this connection
   std::vector<MessageOutcome> outcomes_;
+  RunTally runs_;
 
   Bell bell_;
   std::atomic<bool> woken_ = false;
@@ -63,8 +65,14 @@ class PipelinedPublisher final : public Publisher {
 Result<void> PipelinedPublisher::submit(std::span<const Message> messages, Deadline deadline) {
   if (auto connected = ensure_connected(deadline); !connected) return connected;
   const auto now = system_clock().steady();
-  for (const auto& message : messages)
-    send(message, now);
+  for (const auto& message : messages) {
+    if (message.followers.empty() || !pipeline_->begin_run()) {
+      send(message, now);
+      continue;
+    }
+    runs_.send(message, [&](const Message& one) { return send(one, now); });
+    pipeline_->end_run();
+  }
   exchange(milliseconds(0));
   return {};
 }
@@ -76,7 +84,7 @@ std::vector<MessageOutcome> PipelinedPublisher::poll(Deadline deadline) {
     wait(outcomes_.empty() && !woken_ ? std::max(patience, milliseconds(0)) : milliseconds(0));
     expire(system_clock().steady());
   } while (!woken_.exchange(false) && outcomes_.empty() && !deadline.passed());
-  return std::exchange(outcomes_, {});
+  return runs_.fold(std::exchange(outcomes_, {}));
 }
 
 Result<void> PipelinedPublisher::ensure_connected(Deadline deadline) {
@@ -95,15 +103,16 @@ Result<void> PipelinedPublisher::ensure_connected(Deadline deadline) {
   return {};
 }
 
-void PipelinedPublisher::send(const Message& message, Instant now) {
+bool PipelinedPublisher::send(const Message& message, Instant now) {
   const auto fits =
       check_bytes("The payload", message.event->payload.size(), traits_.most_payload_bytes);
   if (const auto sent = fits ? pipeline_->send(message) : fits; !sent) {
     outcomes_.push_back({message.attempt, outcome_of(sent.error())});
-    return;
+    return false;
   }
   in_flight_.add(message.attempt, now + message.timeout);
   next_expiry_ = std::min(next_expiry_, now + message.timeout);
+  return true;
 }
 
 void PipelinedPublisher::wait(milliseconds patience) {

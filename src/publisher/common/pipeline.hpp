@@ -25,6 +25,11 @@ class Pipeline {
   /// Errors: this message did not leave. A broken connection is for `exchange` to report.
   virtual Result<void> send(const Message& message) = 0;
 
+  /// What is sent until `end_run` arrives as a whole or not at all. False if it cannot promise
+  /// that.
+  [[nodiscard]] virtual bool begin_run() { return false; }
+  virtual void end_run() {}
+
   /// Writes what is buffered and appends the broker's answers, also when it then fails.
   ///
   /// Blocking: at most until there is an answer, `bell` rings or `patience` is over.

@@ -5,4 +5,4 @@ postrider_library(publisher_file
     file_publisher.hpp file_publisher.cpp
     line_sink.hpp path_sink.cpp stream_sink.cpp
   DEPENDS base values
-  PRIVATE_DEPENDS postrider_dep_fmt)
+  PRIVATE_DEPENDS publisher_common postrider_dep_fmt)

@@ -11,6 +11,7 @@
 #include <filesystem>
 
 #include "base/descriptor.hpp"
+#include "publisher/common/run_tally.hpp"
 #include "publisher/file/file_errors.hpp"
 #include "values/event_line.hpp"
 
@@ -39,13 +40,15 @@ class FilePublisher final : public Publisher {
     traits.name = regular_ ? "file" : "stdout";
     traits.window = window_;
     traits.durable = regular_;
+    traits.takes_runs = true;  // A failure ends every line behind it.
     return traits;
   }
 
   Result<void> submit(std::span<const Message> messages, Deadline) override {
     if (auto opened = sink_->open(); !opened) return opened;
+    const publisher::RunTally::Send send = [this](const Message& one) { return accept(one); };
     for (const auto& message : messages)
-      accept(message);
+      runs_.send(message, send);
     return {};
   }
 
@@ -59,7 +62,7 @@ class FilePublisher final : public Publisher {
       expire();
     } while (ready_.empty() && !deadline.passed() && !woken());
     drain_wake();
-    return std::exchange(ready_, {});
+    return runs_.fold(std::exchange(ready_, {}));
   }
 
   void wake() noexcept override { [[maybe_unused]] const int rc = ::eventfd_write(wake_.get(), 1); }
@@ -67,7 +70,7 @@ class FilePublisher final : public Publisher {
   std::vector<MessageOutcome> close(Deadline) override {
     give_up(Outcome::unknown("closed", "The destination was closed before the line was written."));
     sink_->close();
-    return std::exchange(ready_, {});
+    return runs_.fold(std::exchange(ready_, {}));
   }
 
   Result<std::string> check_destination(const Event* /*event*/, Deadline /*deadline*/) override {
@@ -85,21 +88,22 @@ class FilePublisher final : public Publisher {
     return a.remaining() < b.remaining();
   }
 
-  void accept(const Message& message) {
+  bool accept(const Message& message) {
     if (message.event->payload.size() > EventLimits::most_payload_bytes) {
       ready_.push_back({message.attempt, Outcome::rejected("too_large",
                                                            "The payload is larger "
                                                            "than 64 MiB.")});
-      return;
+      return false;
     }
     auto line = event_line(*message.event);
     if (!line) {
       ready_.push_back({message.attempt, Outcome::rejected("not_utf8", line.error().message)});
-      return;
+      return false;
     }
     text_ += *line;
     const auto due = std::chrono::steady_clock::now() + message.timeout;
     in_flight_.push_back({message.attempt, text_.size(), due});
+    return true;
   }
 
   void append(Deadline deadline) {
@@ -181,6 +185,7 @@ class FilePublisher final : public Publisher {
     [[maybe_unused]] const int rc = ::eventfd_read(wake_.get(), &count);
   }
 
+  publisher::RunTally runs_;
   const std::size_t window_;
   const std::string path_;
   const bool regular_;

@@ -4,5 +4,6 @@ postrider_library(publisher_kafka
     kafka_outcome.hpp kafka_outcome.cpp
     kafka_producer.hpp kafka_producer.cpp
     kafka_publisher.cpp
+    kafka_run_producer.hpp kafka_run_producer.cpp
   DEPENDS base values broker_kafka publisher_common
   PRIVATE_DEPENDS postrider_dep_fmt)

@@ -47,7 +47,7 @@ Properties producer_properties(milliseconds timeout) {
       {"message.timeout.ms", std::to_string((timeout + timeout_margin).count())},
       // The Java client's hash, so that other producers put equal keys into the same partition.
       {"partitioner", "murmur2_random"},
-      // An aggregate's next event waits for this one's report, so lingering limits its rate.
+      // Each event waits this long, and an aggregate's next one may wait for its report.
       {"linger.ms", "1"},
       {"batch.size", std::to_string(batch_bytes)},
       {"message.max.bytes", std::to_string(most_record_bytes)},
@@ -65,17 +65,18 @@ Producer::~Producer() {
   }
 }
 
-void Producer::send(const Message& message, const std::string& topic, Outcomes& outcomes) {
+bool Producer::send(const Message& message, const std::string& topic, Outcomes& outcomes) {
   const auto error = produce(*message.event, topic, ++last_tag_);
   // After a fatal error the message shares the outcome of those in flight.
   if (error != RD_KAFKA_RESP_ERR_NO_ERROR && error != RD_KAFKA_RESP_ERR__FATAL) {
     const DeliveryReport report{error, topic, message.event->payload.size()};
     outcomes.push_back({message.attempt, judge(report, options_.fail_unknown_topic)});
-    return;
+    return false;
   }
   const auto expires_at = system_clock().steady() + message.timeout;
   flights_.add(last_tag_, {message.attempt, expires_at, reports_});
   next_expiry_ = std::min(next_expiry_, expires_at);
+  return error == RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
 rd_kafka_resp_err_t Producer::produce(const Event& event, const std::string& topic,

@@ -33,8 +33,8 @@ class Producer {
   Producer(const Producer&) = delete;
   Producer& operator=(const Producer&) = delete;
 
-  /// Queues the message; if that fails, appends its outcome.
-  void send(const Message& message, const std::string& topic, Outcomes& outcomes);
+  /// Queues the message; if that fails, appends its outcome and returns false.
+  bool send(const Message& message, const std::string& topic, Outcomes& outcomes);
   /// Appends the outcomes of messages that were answered or have timed out.
   void collect(Outcomes& outcomes);
   /// Gives `outcome` to everything in flight.

@@ -11,6 +11,7 @@
 #include "publisher/common/message_limits.hpp"
 #include "publisher/kafka/kafka_outcome.hpp"
 #include "publisher/kafka/kafka_producer.hpp"
+#include "publisher/kafka/kafka_run_producer.hpp"
 #include "values/event_template.hpp"
 #include "values/range_check.hpp"
 
@@ -34,7 +35,8 @@ class KafkaPublisher final : public Publisher {
       : options_(std::move(options)), topic_(topic_template(options_)) {}
 
   [[nodiscard]] PublisherTraits traits() const override {
-    return {.name = "kafka", .window = options_.window, .detects_unroutable = true};
+    return {
+        .name = "kafka", .window = options_.window, .detects_unroutable = true, .takes_runs = true};
   }
 
   Result<void> submit(std::span<const Message> messages, Deadline deadline) override {
@@ -44,6 +46,7 @@ class KafkaPublisher final : public Publisher {
       if (auto up = connect(messages.front().timeout, deadline); !up) return up;
     }
     for (const auto& message : messages) {
+      if (!message.followers.empty() && batching_ && runs_.send(message, deadline)) continue;
       if (const auto topic = admit(*message.event)) {
         producer_->send(message, *topic, outcomes_);
       } else {
@@ -67,6 +70,7 @@ class KafkaPublisher final : public Publisher {
   std::vector<MessageOutcome> close(Deadline /*deadline*/) override {
     collect();
     if (producer_) retire("The producer was closed before Kafka had answered.");
+    runs_.close(outcomes_);
     return std::exchange(outcomes_, {});
   }
 
@@ -104,6 +108,7 @@ class KafkaPublisher final : public Publisher {
   }
 
   void collect() {
+    runs_.collect(outcomes_);
     if (!producer_) return;
     producer_->collect(outcomes_);
     const auto of_refused_batch = [](const auto& one) { return one.outcome.code == batch_refused; };
@@ -127,8 +132,9 @@ class KafkaPublisher final : public Publisher {
   [[nodiscard]] bool may_batch() const { return system_clock().steady() >= unbatched_until_; }
 
   [[nodiscard]] milliseconds patience(Deadline deadline) const {
-    if (!producer_) return deadline.remaining();
-    const auto to_expiry = producer_->next_expiry() - system_clock().steady();
+    const auto expiry =
+        std::min(runs_.next_expiry(), producer_ ? producer_->next_expiry() : Instant::max());
+    const auto to_expiry = expiry - system_clock().steady();
     return std::min(deadline.remaining(), std::chrono::ceil<milliseconds>(to_expiry));
   }
 
@@ -136,6 +142,7 @@ class KafkaPublisher final : public Publisher {
   const Result<EventTemplate> topic_;
   Wakeup wakeup_;
   std::unique_ptr<Producer> producer_;
+  RunProducer runs_{options_, wakeup_, [this](const Event& event) { return admit(event); }};
   bool batching_ = true;  ///< how `producer_` was made
   Instant unbatched_until_;
   Outcomes outcomes_;  ///< not yet polled; at most a window

@@ -1,5 +1,6 @@
 // Redis answers in the order of commands, so a queue matches replies to attempts. With `replicas`,
-// a WAIT follows the entries that were sent together, and its reply decides about all of them.
+// a WAIT follows the entries that were sent together, and its reply decides about all of them. A
+// run is a transaction on one stream, so Redis adds either all of its entries or none.
 
 #include <postrider/publisher/redis.hpp>
 
@@ -53,28 +54,42 @@ Result<void> add_fields(const Event& event, const publisher::Envelope& envelope,
 
 class RedisPipeline final : public publisher::Pipeline {
  public:
-  RedisPipeline(const RedisOptions& options, Connection connection)
+  RedisPipeline(const RedisOptions& options, Connection connection, bool has_transactions)
       : options_(options),
+        has_transactions_(has_transactions),
         stream_(parse_stream(options).value()),
         connection_(std::move(connection)) {}
 
   Result<void> send(const Message& message) override;
+  bool begin_run() override;
+  void end_run() override;
   Result<void> exchange(std::vector<MessageOutcome>& answers, const Bell& bell,
                         milliseconds patience) override;
   Result<std::string> check(const Event* event, Deadline deadline) override;
 
  private:
+  enum class Sent : std::uint8_t { add, wait, multi, queued_add, exec };
+  struct Unanswered {
+    Sent command = Sent::add;
+    AttemptId attempt = {};
+  };
+
   void ask_for_replicas();
   Outcome outcome_of_add(const Reply& reply);
   Outcome outcome_of_wait(const Reply& reply) const;
   void take(const Reply& reply, std::vector<MessageOutcome>& answers);
+  void take_add(AttemptId attempt, const Reply& reply, std::vector<MessageOutcome>& answers);
 
   const RedisOptions options_;
+  const bool has_transactions_;
   const EventTemplate stream_;
   const std::string max_length_ = std::to_string(options_.max_length);
   Connection connection_;
-  Command command_;                                  // a member for its memory only
-  std::deque<std::optional<AttemptId>> unanswered_;  // an empty one stands for a WAIT
+  Command command_;  // a member for its memory only
+  std::deque<Unanswered> unanswered_;
+  bool in_run_ = false;
+  std::optional<std::string> stream_of_run_;
+  std::vector<AttemptId> queued_;  // answered by the next EXEC
   std::vector<AttemptId> unreplicated_;
   std::optional<Error> wrong_server_;
 };
@@ -83,6 +98,11 @@ Result<void> RedisPipeline::send(const Message& message) {
   if (wrong_server_) return *wrong_server_;
   const auto key = stream_.render(*message.event);
   if (!key) return key.error();
+  if (in_run_ && !stream_of_run_) stream_of_run_ = *key;
+  if (in_run_ && *stream_of_run_ != *key) {
+    return Error{ErrorCode::busy, Disposition::retry, "It goes to another stream than its run.",
+                 "redis", ""};
+  }
   command_.clear();
   command_.add({"XADD", *key});
   if (!options_.create_stream) command_.add({"NOMKSTREAM"});
@@ -93,8 +113,23 @@ Result<void> RedisPipeline::send(const Message& message) {
     return added;
   }
   connection_.append(command_);
-  unanswered_.emplace_back(message.attempt);
+  unanswered_.push_back({in_run_ ? Sent::queued_add : Sent::add, message.attempt});
   return {};
+}
+
+bool RedisPipeline::begin_run() {
+  if (!has_transactions_) return false;
+  connection_.append({"MULTI"});
+  unanswered_.push_back({Sent::multi});
+  in_run_ = true;
+  return true;
+}
+
+void RedisPipeline::end_run() {
+  connection_.append({"EXEC"});
+  unanswered_.push_back({Sent::exec});
+  in_run_ = false;
+  stream_of_run_.reset();
 }
 
 Result<void> RedisPipeline::exchange(std::vector<MessageOutcome>& answers, const Bell& bell,
@@ -126,10 +161,11 @@ Result<std::string> RedisPipeline::check(const Event* event, Deadline deadline) 
 }
 
 void RedisPipeline::ask_for_replicas() {
-  if (options_.replicas == 0 || unanswered_.empty() || !unanswered_.back()) return;
+  if (options_.replicas == 0 || unanswered_.empty()) return;
+  if (unanswered_.back().command == Sent::wait) return;
   connection_.append({"WAIT", std::to_string(options_.replicas),
                       std::to_string(options_.replica_timeout.count())});
-  unanswered_.emplace_back();
+  unanswered_.push_back({Sent::wait});
 }
 
 Outcome RedisPipeline::outcome_of_add(const Reply& reply) {
@@ -153,19 +189,46 @@ Outcome RedisPipeline::outcome_of_wait(const Reply& reply) const {
 }
 
 void RedisPipeline::take(const Reply& reply, std::vector<MessageOutcome>& answers) {
-  const auto attempt = unanswered_.front();
+  const auto [command, attempt] = unanswered_.front();
   unanswered_.pop_front();
-  if (!attempt) {
+  if (command == Sent::wait) {
     for (const auto waiting : std::exchange(unreplicated_, {}))
       answers.push_back({waiting, outcome_of_wait(reply)});
-    return;
+  } else if (command == Sent::exec) {
+    for (std::size_t place = 0; place < queued_.size(); ++place) {
+      if (reply.kind == Reply::Kind::array) {
+        take_add(queued_[place], reply[place], answers);
+      } else {  // Redis has run none of it, and the reason may be another entry.
+        answers.push_back({queued_[place], Outcome::unavailable("transaction_aborted",
+                                                                find_error(reply.text).sentence)});
+      }
+    }
+    queued_.clear();
+  } else if (command == Sent::queued_add && reply.text == "QUEUED") {
+    queued_.push_back(attempt);
+  } else if (command != Sent::multi) {
+    take_add(attempt, reply, answers);
   }
+}
+
+void RedisPipeline::take_add(AttemptId attempt, const Reply& reply,
+                             std::vector<MessageOutcome>& answers) {
   auto outcome = outcome_of_add(reply);
   if (outcome.kind == OutcomeKind::confirmed && options_.replicas > 0) {
-    unreplicated_.push_back(*attempt);
+    unreplicated_.push_back(attempt);
   } else {
-    answers.push_back({*attempt, std::move(outcome)});
+    answers.push_back({attempt, std::move(outcome)});
   }
+}
+
+/// A user's ACL, or a proxy, may withhold them.
+Result<bool> has_transactions(Connection& connection, milliseconds patience) {
+  for (const std::string_view command : {"MULTI", "EXEC"}) {
+    const auto reply = connection.call({command}, Deadline::after(patience));
+    if (!reply && reply.error().disposition == Disposition::retry) return reply.error();
+    if (!reply) return false;
+  }
+  return true;
 }
 
 /// A cache evicts a whole stream without telling anybody. Where INFO is withheld, nobody can know.
@@ -185,7 +248,9 @@ Result<std::unique_ptr<publisher::Pipeline>> open_pipeline(const RedisOptions& o
   auto connection = connect_to_primary(options, turn);
   if (!connection) return connection.error();
   if (auto safe = refuse_eviction(*connection, options.connect_timeout); !safe) return safe.error();
-  return {std::make_unique<RedisPipeline>(options, std::move(connection).value())};
+  const auto transactions = has_transactions(*connection, options.connect_timeout);
+  if (!transactions) return transactions.error();
+  return {std::make_unique<RedisPipeline>(options, std::move(connection).value(), *transactions)};
 }
 
 }  // namespace
@@ -205,7 +270,8 @@ std::unique_ptr<Publisher> make_redis_publisher(RedisOptions options) {
   const PublisherTraits traits{.name = "redis",
                                .window = options.window,
                                .durable = false,
-                               .detects_unroutable = !options.create_stream};
+                               .detects_unroutable = !options.create_stream,
+                               .takes_runs = true};
   return publisher::make_pipelined_publisher(
       traits, std::bind_front(redis::open_pipeline, std::move(options)));
 }
