@@ -23,6 +23,8 @@ enum class EventSource : std::uint8_t {
   adaptive,  ///< see `RelayOptions::adaptive_polling`
   notify,    ///< as `adaptive`, and is woken by writers while they write little
   wal,       ///< receives events by logical replication
+  /// As `notify` where that needs no setup, and else as `adaptive`; "auto" as text.
+  automatic,
 };
 
 /// What settling does to the row of an event.

@@ -49,6 +49,7 @@ postrider_library(cli
     incident_view.hpp incident_view.cpp
     init.cpp
     inspection.hpp inspection.cpp
+    insert_mode.cpp
     job.cpp
     job_commands.cpp
     job_detail_view.cpp

@@ -29,6 +29,7 @@ ExitCode run_dead_list(const Options& options, Console& console);
 ExitCode run_dead_show(const Options& options, Console& console);
 ExitCode run_dead_retry(const Options& options, Console& console);
 ExitCode run_dead_discard(const Options& options, Console& console);
+ExitCode run_insert_mode(const Options& options, Console& console);
 ExitCode run_source_create(const Options& options, Console& console);
 ExitCode run_source_drop(const Options& options, Console& console);
 ExitCode run_target_list(const Options& options, Console& console);

@@ -23,8 +23,7 @@ store = {store}   # sqlite:PATH, postgresql://… or mariadb://user@host/databas
 # prefix = "shop_"   # put before every table's name; fixed with the first migration
 
 [relay]
-# batch = 1000          # events read at once
-# sleep = "1s"          # pause of an idle `relay --loop`
+{mark}# batch = 1000          # events read at once
 # unrouted = "hold"     # or "discard", "fail": events that no route matches
 
 [retention]
@@ -75,6 +74,13 @@ bool has_reference(const std::string& url) {
   return url.find("${") != std::string::npos;
 }
 
+std::string_view mark_line(const std::string& store) {
+  const bool is_postgres = store.starts_with("postgres") || store.starts_with("jdbc:postgres");
+  return is_postgres ? "mark = \"cursor\"         # the fastest; use \"row\" if your queries read "
+                       "routed_at\n"
+                     : "";
+}
+
 std::string fault_of(const InitOptions& init) {
   if (!has_reference(init.store)) {
     const auto store = config::translate_store_url(init.store, config::WrittenFor::postrider);
@@ -107,8 +113,9 @@ ExitCode run_init(const Options& options, Console& console) {
     console.complain("init", fault);
     return ExitCode::usage;
   }
-  const auto content = fmt::format(file_text, fmt::arg("store", in_quotes(init.store)),
-                                   fmt::arg("to", in_quotes(init.to)));
+  const auto content =
+      fmt::format(file_text, fmt::arg("store", in_quotes(init.store)),
+                  fmt::arg("to", in_quotes(init.to)), fmt::arg("mark", mark_line(init.store)));
   if (!write_file(path, content, init.force)) {
     if (errno == EEXIST) {
       console.complain("init", path + " is there already. Give --force to replace it.");

@@ -41,6 +41,7 @@ constexpr std::array commands{
     Command{"dead show", run_dead_show},
     Command{"dead retry", run_dead_retry},
     Command{"dead discard", run_dead_discard},
+    Command{"insert-mode", run_insert_mode},
     Command{"source create", run_source_create},
     Command{"source drop", run_source_drop},
     Command{"target list", run_target_list},

@@ -124,8 +124,9 @@ std::optional<ExitCode> open_destinations(const Session& session, Console& conso
 RelayStore open_relay_store(const Session& session) {
   const auto& backend = session.backend();
   if (backend.relay_store) return backend.relay_store(session.settings().read);
-  const bool woken = session.settings().read.source == EventSource::notify;
-  return {backend.store(), woken ? backend.waker() : nullptr};
+  const auto source = session.settings().read.source;
+  const bool woken = source == EventSource::notify || source == EventSource::automatic;
+  return {backend.store(), woken && backend.waker ? backend.waker() : nullptr};
 }
 
 /// A configuration that has been checked and is ready to run.
@@ -253,7 +254,7 @@ class RelayRun {
     auto options = session_.settings().relay;
     options.worker_dead_after = session_.settings().worker.dead_after;
     const auto source = session_.settings().read.source;
-    options.adaptive_polling = source == EventSource::adaptive || source == EventSource::notify;
+    options.adaptive_polling = source != EventSource::poll && source != EventSource::wal;
     return options;
   }
 

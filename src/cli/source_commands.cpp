@@ -1,4 +1,4 @@
-// The command `source`, with its options.
+// The commands `source` and `insert-mode`, with their options.
 
 #include <CLI/CLI.hpp>
 
@@ -23,6 +23,15 @@ void add_source_commands(CLI::App& app, Options& options) {
     add_operator(*verb, options.source.reason, options.source.operator_name);
     add_database(*verb, options.database);
   }
+
+  auto* mode = command(app, "insert-mode", "Show or switch how PostgreSQL numbers new events",
+                       "  postrider insert-mode           show the mode\n"
+                       "  postrider insert-mode direct    no trigger; order rests on your locks\n");
+  mode->add_option("mode", options.source.name, "The new mode")
+      ->type_name("trigger|direct")
+      ->check(one_of({"trigger", "direct"}));
+  add_operator(*mode, options.source.reason, options.source.operator_name);
+  add_database(*mode, options.database);
 }
 
 }  // namespace postrider::cli

@@ -429,6 +429,10 @@ class Loader {
   // What no single key can tell. Not asked while one key is wrong: it would say the same again.
   void check_relay() {
     if (!loaded_.problems.empty()) return;
+    const auto is_given = [&](const char* name) {
+      return find_value(loaded_, *find_key("relay", name), -1) != nullptr;
+    };
+    if (is_given("sleep") && !is_given("source")) loaded_.settings.read.source = EventSource::poll;
     for (auto& fault : validate(loaded_.settings.relay)) {
       problem(request_->path.value_or("relay"), "relay: " + with_given_names(std::move(fault)));
     }

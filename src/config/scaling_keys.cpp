@@ -10,8 +10,8 @@ std::vector<Key> scaling_keys() {
           K::boolean, 0, 1, MEMBER(settings->relay.share)),
       choice({"relay", "source",
               "How the relay finds new events. notify needs PostgreSQL or SQLite, and wal needs "
-              "PostgreSQL."},
-             std::vector{poll, adaptive, notify, wal}, parse_event_source,
+              "PostgreSQL. If you set sleep, the default is poll."},
+             std::vector{automatic, poll, adaptive, notify, wal}, parse_event_source,
              MEMBER(settings->read.source)),
       choice({"relay", "mark",
               "How the relay records that an event is routed. delete and cursor need PostgreSQL."},

@@ -38,11 +38,19 @@ enum class LogFormat : std::uint8_t {
 [[nodiscard]] std::optional<LogFormat> parse_log_format(std::string_view text) noexcept;
 [[nodiscard]] std::optional<Severity> parse_severity(std::string_view text) noexcept;
 
+/// The program's publishers all handle runs, so it pipelines by default. The library does not.
+[[nodiscard]] inline Route default_route() {
+  Route route;
+  route.pipeline = true;
+  return route;
+}
+
 struct RouteSettings {
-  Route route;       ///< `destination` may hold a secret; show it through `registry::redacted` only
-  JobPolicy job;     ///< becomes the route's own when it names a job
-  AmqpOptions amqp;  ///< for amqp:// and amqps://; without `url` and `window`
-  HttpOptions http;  ///< for http:// and https://; without `url` and `window`
+  /// `destination` may hold a secret; show it through `registry::redacted` only.
+  Route route = default_route();
+  JobPolicy job;                  ///< becomes the route's own when it names a job
+  AmqpOptions amqp;               ///< for amqp:// and amqps://; without `url` and `window`
+  HttpOptions http;               ///< for http:// and https://; without `url` and `window`
   KafkaOptions kafka = {};        ///< for kafka:// and kafkas://; without `url` and `window`
   NatsOptions nats = {};          ///< for nats://; without `url` and `window`
   RedisOptions redis = {};        ///< for redis://; without `url` and `window`
@@ -137,7 +145,7 @@ struct Settings {
   std::string store;  ///< URL; may hold a secret
   SchemaNames names;
   RelayOptions relay;
-  ReadOptions read;
+  ReadOptions read = {EventSource::automatic};
   std::optional<std::size_t> max_passes;
   milliseconds redelivery_horizon{0};      ///< no younger receipt may be purged; zero: not stated
   WorkerOptions worker;                    ///< `queues` are those of `worker_queues`

@@ -10,6 +10,8 @@ std::string_view to_string(EventSource source) noexcept {
       return "adaptive";
     case EventSource::notify:
       return "notify";
+    case EventSource::automatic:
+      return "auto";
     case EventSource::wal:
       return "wal";
   }
@@ -18,7 +20,7 @@ std::string_view to_string(EventSource source) noexcept {
 
 std::optional<EventSource> parse_event_source(std::string_view text) noexcept {
   using enum EventSource;
-  for (const auto source : {poll, adaptive, notify, wal}) {
+  for (const auto source : {poll, adaptive, notify, wal, automatic}) {
     if (to_string(source) == text) return source;
   }
   return std::nullopt;

@@ -103,14 +103,14 @@ std::vector<std::pair<std::string, Row>> arrivals(const Journal& journal) {
   return arrivals;
 }
 
-void expect_exactly(const Rows& committed,
-                    const std::vector<std::pair<std::string, Row>>& arrivals) {
+void expect_exactly(const Rows& committed, const std::vector<std::pair<std::string, Row>>& arrivals,
+                    bool ordered) {
   Rows lost = committed;
   std::map<std::string, std::int64_t> last;
   for (const auto& [id, row] : arrivals) {
     EXPECT_EQ(committed.count(id), 1U) << "never committed: " << row.seq;
     lost.erase(id);
-    if (row.aggregate.empty()) continue;
+    if (row.aggregate.empty() || !ordered) continue;
     auto& before = last[row.aggregate];
     EXPECT_LT(before, row.seq) << "out of order: aggregate " << row.aggregate;
     before = row.seq;
@@ -122,6 +122,7 @@ void expect_exactly(const Rows& committed,
 struct Soak {
   std::string name;
   milliseconds longest_hold;
+  bool direct = false;  ///< The insert mode. These writers take no lock, so it keeps no order.
 };
 
 void PrintTo(const Soak& soak, std::ostream* out) {
@@ -140,6 +141,7 @@ TEST_P(ReadingSoak, F18_F32_what_was_committed_is_delivered_in_order_and_nothing
   POSTRIDER_NEEDS_POSTGRES();
   PostgresServer server({"max_connections=400", "max_prepared_transactions=400"});
   PostgresDatabase database({}, &server);
+  if (GetParam().direct) database.open_session()->run("SELECT outbox_set_insert_mode('direct')");
   const auto journal = std::make_shared<Journal>();
   std::optional<RunningRelay> relay(std::in_place, database, journal, Mark::cursor);
   const auto delivered = [&](const std::string& payload) {
@@ -180,7 +182,7 @@ TEST_P(ReadingSoak, F18_F32_what_was_committed_is_delivered_in_order_and_nothing
       comes_true([&] { return session->run("SELECT count(*) FROM outbox_unrouted") == "0"; }));
   relay->stop();
   const auto committed = committed_rows(*session);
-  expect_exactly(committed, arrivals(*journal));
+  expect_exactly(committed, arrivals(*journal), !GetParam().direct);
   EXPECT_TRUE(delivered("prepared"));
   EXPECT_THAT(load.successes(), Each(Pair(::testing::_, Gt(0)))) << "no load without each kind";
   EXPECT_GT(committed.size(), 2000U);
@@ -190,7 +192,8 @@ TEST_P(ReadingSoak, F18_F32_what_was_committed_is_delivered_in_order_and_nothing
 
 INSTANTIATE_TEST_SUITE_P(Transactions, ReadingSoak,
                          ::testing::Values(Soak{"short", milliseconds(0)},
-                                           Soak{"long", milliseconds(10'000)}),
+                                           Soak{"long", milliseconds(10'000)},
+                                           Soak{"direct", milliseconds(200), true}),
                          [](const auto& soak) { return soak.param.name; });
 
 /// Readers beside one load and one schedule. The server is their own: nobody else takes xids.
@@ -407,6 +410,40 @@ TEST_F(ReaderMutants, A_number_that_is_drawn_before_the_xid_is_lost) {
   open_database();
   draw_numbers_first(*session_);
   expect_loss(*readers_.front(), waits_for_its_aggregate);
+}
+
+TEST_F(ReaderMutants, In_direct_mode_a_default_that_draws_the_number_before_the_xid_loses_rows) {
+  NEEDS_DATABASE();
+  // The default of xid comes right after that of seq. Here an insert can be held up between them.
+  const auto open_in_direct_mode = [this] {
+    open_database();
+    session_->run("SELECT outbox_set_insert_mode('direct')");
+    session_->run(
+        "ALTER TABLE outbox_events ALTER xid SET DEFAULT CASE WHEN pg_advisory_xact_lock_shared("
+        "coalesce(current_setting('test.lock', true), '0')::integer) IS NOT NULL "
+        "THEN pg_current_xact_id() END");
+  };
+  const auto waits_after_its_number = [this] {
+    const auto late = writer();
+    session_->run("SELECT pg_advisory_lock(7)");
+    late->run("SET test.lock = 7");
+    late->send(insert_one);
+    ASSERT_TRUE(comes_true(
+        [&] { return session_->run("SELECT count(*) FROM pg_locks WHERE NOT granted") == "1"; }));
+    writer()->run(insert_one);
+    look();
+    session_->run("SELECT pg_advisory_unlock(7)");
+    late->finish();
+    look();
+  };
+  open_in_direct_mode();
+  waits_after_its_number();
+  EXPECT_THAT(lost_by(*readers_.front()), IsEmpty());
+
+  open_in_direct_mode();
+  session_->run("ALTER TABLE outbox_events ALTER seq SET DEFAULT nextval('outbox_events_seq')");
+  waits_after_its_number();
+  EXPECT_EQ(lost_by(*readers_.front()).size(), 1U);
 }
 
 }  // namespace

@@ -15,6 +15,7 @@ postrider_test(scale_test
     cursor_mark_test.cpp
     delete_mark_test.cpp
     deployment.hpp deployment.cpp
+    insert_mode_test.cpp
     many_relays_test.cpp
     wakeup_test.cpp
     wal_test.cpp

@@ -70,10 +70,52 @@ TEST(Wakeup, A_commit_wakes_and_the_gate_is_closed_only_while_writers_are_busy) 
   const std::string closed =
       "EXISTS (SELECT FROM pg_locks WHERE classid = 1349743995 AND mode = 'ExclusiveLock')";
   EXPECT_TRUE(comes_true([&] {
-    site.sql("DO $$ BEGIN FOR i IN 1..50 LOOP " + insert_events(1) + "; COMMIT; END LOOP; END $$");
+    site.sql("DO $$ BEGIN FOR i IN 1..200 LOOP " + insert_events(1) + "; COMMIT; END LOOP; END $$");
     return site.sql("SELECT " + closed) == "t";
   }));
   EXPECT_TRUE(site.will_be("NOT " + closed));
+}
+
+TEST(Wakeup, By_default_writers_notify_only_while_a_relay_asks_and_they_are_not_busy) {
+  POSTRIDER_NEEDS_POSTGRES();
+  struct : Observer {
+    void notice(const Notice& /*told*/) override {}
+  } observer;
+  std::atomic<int> wakeups = 0;
+  const auto server = start_logical_server("max_prepared_transactions=0");
+  Deployment site(*server);
+  const auto source =
+      make_postgres_relay_store(site.database().options(), {EventSource::automatic});
+  source.waker->start([&] { ++wakeups; }, observer);
+  ASSERT_TRUE(comes_true([&] { return wakeups == 1; }));
+  site.write(1);
+  EXPECT_TRUE(comes_true([&] { return wakeups == 2; }));
+  site.run({"insert-mode", "direct"});
+  site.write(1);
+  EXPECT_TRUE(comes_true([&] { return wakeups == 3; }));
+
+  const std::string asks =
+      "EXISTS (SELECT FROM pg_locks WHERE classid = 1349743998 AND mode = 'ExclusiveLock')";
+  EXPECT_TRUE(comes_true([&] {
+    site.sql("DO $$ BEGIN FOR i IN 1..200 LOOP " + insert_events(1) + "; COMMIT; END LOOP; END $$");
+    return site.sql("SELECT " + asks) == "f";
+  }));
+  EXPECT_TRUE(site.will_be(asks));
+}
+
+TEST(Wakeup, By_default_a_transaction_can_be_prepared_where_the_server_allows_it) {
+  POSTRIDER_NEEDS_POSTGRES();
+  Deployment site;
+  site.set("SOURCE", "auto");
+  site.set("SLEEP", "1h");
+  const auto relay = site.start_relay("lease_gained");
+  site.write(1);
+  site.expect_delivered();
+
+  site.sql("BEGIN; " + insert_events(1) + "; PREPARE TRANSACTION 'auto'");
+  site.sql("COMMIT PREPARED 'auto'");
+
+  site.expect_delivered();
 }
 
 TEST(Wakeup, On_SQLite_a_commit_wakes_once_it_can_be_read_and_a_missing_file_is_waited_for) {

@@ -32,7 +32,7 @@ constexpr std::array<EventField, event_columns> event_fields{{
     {"headers", 25, 0, false},
     {"created_at", 1184, 8, true},
     {"available_at", 1184, 8, false},
-    {"slot", 21, 2, true},
+    {"slot", 21, 2, false},
 }};
 
 using FieldValues = std::array<std::optional<std::string_view>, event_columns>;
@@ -65,9 +65,9 @@ EventColumns event_from(const FieldValues& values) {
   auto event = std::make_shared<Event>();
   event->seq = Seq(from_wire<std::int64_t>(*seq));
   event->id = EventId(Uuid(id_bytes));
-  if (aggregate_type) {
+  if (aggregate_type || aggregate_id) {
     event->aggregate =
-        Aggregate{std::string(*aggregate_type), std::string(aggregate_id.value_or(""))};
+        Aggregate{std::string(aggregate_type.value_or("")), std::string(aggregate_id.value_or(""))};
   }
   if (version) event->aggregate_version = from_wire<std::int64_t>(*version);
   event->type = *type;
@@ -76,8 +76,12 @@ EventColumns event_from(const FieldValues& values) {
   event->headers = read_headers(headers.value_or(""), read.malformed);
   event->created_at = time_from_wire(*created_at);
   if (available_at) event->available_at = time_from_wire(*available_at);
-  read.slot = from_wire<std::int32_t>(*slot);
   read.event = std::move(event);
+  RawColumns raw;
+  if (slot) raw.slot = from_wire<std::int32_t>(*slot);
+  raw.has_aggregate = aggregate_type && aggregate_id;
+  raw.has_both_payloads = payload && payload_bytes;
+  check_event_columns(read, raw);
   return read;
 }
 

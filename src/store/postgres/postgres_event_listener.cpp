@@ -17,7 +17,8 @@ namespace {
 
 class EventListener final : public Waker {
  public:
-  explicit EventListener(PostgresOptions options) : connection_(std::move(options), Use::relay) {}
+  EventListener(PostgresOptions options, EventSource source)
+      : connection_(std::move(options), Use::relay), automatic_(source == EventSource::automatic) {}
   ~EventListener() override { stop(); }
   EventListener(const EventListener&) = delete;
   EventListener& operator=(const EventListener&) = delete;
@@ -37,16 +38,18 @@ class EventListener final : public Waker {
   }
 
  private:
-  /// Writers are busy from 200 commits a second: then a poll every 5 ms is about as quick.
+  /// Writers are busy from 400 commits a second: then the relay gathers events anyway.
   static constexpr milliseconds window{100};
-  static constexpr std::int64_t busy_per_window = 20;
+  static constexpr std::int64_t busy_per_window = 40;
   static constexpr milliseconds retry_pause{1000};
+  /// How often `auto` checks whether notifications have become possible.
+  static constexpr milliseconds unavailable_pause{60'000};
   /// Of one statement. It also bounds how long `stop` waits.
   static constexpr milliseconds call_patience{3000};
 
   void run() {
     while (!stopping_) {
-      const auto served = serve();
+      const auto served = automatic_ ? serve_automatically() : serve();
       if (served) continue;
       connection_.close();
       reporter_->failed(served.error());
@@ -69,6 +72,45 @@ class EventListener final : public Waker {
     return closed.error();
   }
 
+  // The same for `auto`. Where it cannot listen, the relay's adaptive polling is all that is
+  // needed.
+  Result<void> serve_automatically() {
+    if (auto opened = connection_.open(deadline()); !opened) return opened;
+    Call inspect{"wakeup_inspect_auto"};
+    inspect.parameters.small_integer(connection_.announced_pid());
+    const auto found = connection_.read(std::vector<Call>{std::move(inspect)}, deadline());
+    if (!found) return found.error();
+    if (found->front().empty()) {
+      connection_.close();
+      pause(unavailable_pause);
+      return {};
+    }
+    if (auto begun = connection_.begin(deadline()); !begun) return begun;
+    if (auto listening = listen_on(found->front().text(0, 0), deadline()); !listening) {
+      return listening;
+    }
+    if (auto asked = ask_for_notifications(); !asked) return asked;
+    reporter_->listening();
+    wake_();
+    if (auto quiet = pass_on_until_busy(); !quiet || stopping_) return quiet;
+    const auto released = connection_.read(std::vector<Call>{{"wakeup_open_gate"}}, deadline());
+    if (!released) return released.error();
+    return wait_until_quiet();
+  }
+
+  // Repeated, because the lock may become free, and as a sign of life.
+  Result<void> ask_for_notifications() {
+    const auto session = connection_.session();
+    const auto asked = connection_.read(std::vector<Call>{{"wakeup_ask"}}, deadline());
+    if (!asked) return asked.error();
+    if (session != connection_.session()) {
+      return Error{ErrorCode::unavailable, Disposition::retry,
+                   "the listening session has ended, and is opened again.", "postgres", ""};
+    }
+    ask_again_ = Deadline::after(asked->front().boolean(0, 0) ? call_patience : retry_pause);
+    return {};
+  }
+
   Result<void> listen() {
     const auto until = deadline();
     const auto kept = connection_.keeps_session(until);
@@ -89,7 +131,12 @@ class EventListener final : public Waker {
                    "notify`.",
                    "postgres", ""};
     }
-    const auto sql = "LISTEN " + std::string(found->front().text(0, 0));
+    return listen_on(found->front().text(0, 0), until);
+  }
+
+  // Ends the open transaction.
+  Result<void> listen_on(std::string_view channel, Deadline until) {
+    const auto sql = "LISTEN " + std::string(channel);
     if (auto told = connection_.run_script(sql, "LISTEN", until); !told) return told;
     return connection_.commit(until);
   }
@@ -97,7 +144,11 @@ class EventListener final : public Waker {
   Result<void> pass_on_until_busy() {
     auto window_end = Deadline::after(window);
     for (std::int64_t commits = 0; commits < busy_per_window && !stopping_;) {
-      const auto heard = connection_.await_notification(bell_.descriptor(), deadline());
+      if (automatic_ && ask_again_.passed()) {
+        if (auto asked = ask_for_notifications(); !asked) return asked;
+      }
+      const auto heard =
+          connection_.await_notification(bell_.descriptor(), automatic_ ? ask_again_ : deadline());
       if (!heard) return heard.error();
       if (!heard->empty()) wake_();
       if (window_end.passed()) {
@@ -129,6 +180,8 @@ class EventListener final : public Waker {
   }
 
   PostgresConnection connection_;
+  const bool automatic_;
+  Deadline ask_again_ = Deadline::after(milliseconds::zero());
   std::function<void()> wake_;
   std::optional<WakeupReporter> reporter_;
   Bell bell_;
@@ -138,8 +191,8 @@ class EventListener final : public Waker {
 
 }  // namespace
 
-std::shared_ptr<Waker> make_event_listener(PostgresOptions options) {
-  return std::make_shared<EventListener>(std::move(options));
+std::shared_ptr<Waker> make_event_listener(PostgresOptions options, EventSource source) {
+  return std::make_shared<EventListener>(std::move(options), source);
 }
 
 }  // namespace postrider::store::postgres

@@ -13,7 +13,38 @@ std::string string_at(const Rows& rows, int row, int column) {
   return std::string(rows.text(row, column));
 }
 
+bool is_storable_name(std::string_view name) {
+  const auto is_control = [](unsigned char byte) { return byte < 0x20U || byte == 0x7FU; };
+  return !name.empty() && name.size() <= EventLimits{}.name_bytes &&
+         std::ranges::none_of(name, is_control);
+}
+
+std::string_view broken_rule(const Event& event, const RawColumns& raw) {
+  const auto& aggregate = event.aggregate;
+  if (!is_storable_name(event.type) || !is_storable_name(event.content_type) ||
+      (aggregate && (!is_storable_name(aggregate->type) || !is_storable_name(aggregate->id)))) {
+    return "its type, its content type, and the type and id of its aggregate must each have 1 to "
+           "255 bytes, without control characters.";
+  }
+  if (event.aggregate_version && !aggregate) return "it has an aggregate version but no aggregate.";
+  if (raw.has_both_payloads) return "it has both payload and payload_bytes.";
+  return event.payload.size() > EventLimits::most_payload_bytes ? "its payload is over 64 MiB."
+                                                                : "";
+}
+
 }  // namespace
+
+void check_event_columns(EventColumns& read, const RawColumns& raw) {
+  const auto& event = *read.event;
+  if (raw.slot) {
+    read.slot = *raw.slot;
+  } else {
+    read.slot = raw.has_aggregate ? slot_of(*event.aggregate) : slot_of(event.id);
+  }
+  if (const auto rule = broken_rule(event, raw); !rule.empty()) {
+    read.malformed = "The event is invalid: " + std::string(rule);
+  }
+}
 
 Headers read_headers(std::string_view text, std::string& malformed) {
   if (text.empty() || text == "{}") return {};
@@ -29,21 +60,25 @@ EventColumns read_event_columns(const Rows& rows, int row, int first_column) {
   int column = first_column;
   event->seq = Seq(rows.integer(row, column++));
   event->id = EventId(rows.uuid(row, column++));
-  if (!rows.is_null(row, column)) {
+  RawColumns raw;
+  raw.has_aggregate = !rows.is_null(row, column) && !rows.is_null(row, column + 1);
+  if (!rows.is_null(row, column) || !rows.is_null(row, column + 1)) {
     event->aggregate = Aggregate{string_at(rows, row, column), string_at(rows, row, column + 1)};
   }
   column += 2;
   event->aggregate_version = rows.integer_if(row, column++);
   event->type = rows.text(row, column++);
-  // At most one of the two is set; neither is an empty payload.
+  raw.has_both_payloads = !rows.is_null(row, column) && !rows.is_null(row, column + 1);
+  // Neither of the two is an empty payload.
   event->payload = rows.text(row, rows.is_null(row, column) ? column + 1 : column);
   column += 2;
   event->content_type = rows.text(row, column++);
   event->headers = read_headers(rows.text(row, column++), read.malformed);
   event->created_at = rows.time(row, column++);
   event->available_at = rows.time_if(row, column++);
-  read.slot = rows.smallest_integer(row, column);
+  if (!rows.is_null(row, column)) raw.slot = rows.smallest_integer(row, column);
   read.event = std::move(event);
+  check_event_columns(read, raw);
   return read;
 }
 

@@ -27,6 +27,17 @@ struct EventColumns {
   std::string malformed;  ///< why this event can go nowhere; empty when it is sound
 };
 
+/// What the stored row has in the columns that an `Event` does not keep apart.
+struct RawColumns {
+  std::optional<std::int32_t> slot;
+  bool has_aggregate = false;  ///< both its type and its id
+  bool has_both_payloads = false;
+};
+
+/// Does for a row of the insert mode `direct` what the trigger does for others: it computes a
+/// missing slot, and applies the trigger's rules.
+void check_event_columns(EventColumns& read, const RawColumns& raw);
+
 /// The column `headers`. Sets `malformed` when it cannot be read.
 [[nodiscard]] Headers read_headers(std::string_view text, std::string& malformed);
 

@@ -234,8 +234,9 @@ RelayStore make_postgres_relay_store(PostgresOptions options, const ReadOptions&
   const auto connection = std::make_shared<PostgresConnection>(options, Use::relay);
   auto table = std::make_unique<PostgresStore>(connection, read.mark);
   if (read.source == EventSource::wal) return make_wal_store(connection, std::move(table), read);
-  if (read.source != EventSource::notify) return {std::move(table)};
-  return {std::move(table), make_event_listener(std::move(options))};
+  const bool listens = read.source == EventSource::notify || read.source == EventSource::automatic;
+  if (!listens) return {std::move(table)};
+  return {std::move(table), make_event_listener(std::move(options), read.source)};
 }
 
 std::unique_ptr<Store> make_postgres_store(PostgresOptions options) {

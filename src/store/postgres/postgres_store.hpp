@@ -15,6 +15,8 @@ namespace postrider::store::postgres {
 [[nodiscard]] RelayStore make_wal_store(std::shared_ptr<PostgresConnection> connection,
                                         std::unique_ptr<Store> table, const ReadOptions& read);
 
-[[nodiscard]] std::shared_ptr<Waker> make_event_listener(PostgresOptions options);
+/// Requires: `source` is `notify` or `automatic`.
+[[nodiscard]] std::shared_ptr<Waker> make_event_listener(PostgresOptions options,
+                                                         EventSource source);
 
 }  // namespace postrider::store::postgres

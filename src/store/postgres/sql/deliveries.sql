@@ -30,7 +30,11 @@ INSERT INTO {schema}{prefix}outbox_deliveries (
   on_failed, dispatch_id, available_at, dispatched_at, delivery_timeout_at, finished_at,
   failure_code, failure_detail, ambiguous)
 SELECT
-  n.id, n.event_seq, n.event_id, e.slot, n.route, n.ordering_key, n.status, n.attempts,
+  n.id, n.event_seq, n.event_id,
+  coalesce(
+    e.slot,
+    ('x' || md5(coalesce(e.aggregate_type || '/' || e.aggregate_id, e.id::text)))::bit(14)::integer),
+  n.route, n.ordering_key, n.status, n.attempts,
   n.retry_delays, n.timeout_ms, n.on_failed, n.dispatch_id,
   c.now + CASE WHEN n.status = 'pending' THEN n.available_in_ms ELSE 0 END * interval '1 ms',
   CASE WHEN n.status = 'dispatched' THEN c.now END,
@@ -62,7 +66,11 @@ INSERT INTO {schema}{prefix}outbox_deliveries (
   available_at, finished_at, failure_code, failure_detail, job, queue, transport, priority,
   serial_key, serial_limit, unique_key, on_worker_death, max_deaths, timeout_limit_ms, hooks)
 SELECT
-  n.id, n.event_seq, n.event_id, e.slot, 'job', n.route, n.status, n.retry_delays, n.timeout_ms,
+  n.id, n.event_seq, n.event_id,
+  coalesce(
+    e.slot,
+    ('x' || md5(coalesce(e.aggregate_type || '/' || e.aggregate_id, e.id::text)))::bit(14)::integer),
+  'job', n.route, n.status, n.retry_delays, n.timeout_ms,
   n.on_failed,
   c.now + CASE WHEN n.status = 'pending' THEN n.available_in_ms ELSE 0 END * interval '1 ms',
   CASE WHEN n.status <> 'pending' THEN c.now END,

@@ -139,8 +139,15 @@ FROM (
       ('inbox_receipts', 'inbox_receipts_before_insert')) AS n (owner, trigger)
   LEFT JOIN pg_trigger AS t ON t.tgrelid = to_regclass('{schema}{prefix}' || n.owner)
     AND t.tgname = '{prefix}' || n.trigger
-WHERE t.tgenabled IS NULL
-  OR t.tgenabled NOT IN ('O', 'A')
+WHERE (t.tgenabled IS NULL OR t.tgenabled NOT IN ('O', 'A'))
+  -- In the insert mode `direct`, seq has a default in place of the trigger.
+  AND NOT EXISTS (
+    SELECT
+    FROM pg_attribute AS a
+    WHERE n.trigger = 'outbox_events_before_insert'
+      AND a.attrelid = t.tgrelid
+      AND a.attname = 'seq'
+      AND a.atthasdef)
 ORDER BY n.trigger;
 
 -- name: doctor_indexes

@@ -4,8 +4,8 @@
 -- to slot in the order of `read_event_columns`.
 
 -- name: events_insert
--- Writes events in the order given; the trigger gives each its seq. What the writer leaves open is
--- made by the column's default. Unique: id, aggregate's version.
+-- Writes events in the order given. It locks their aggregates first, as the insert mode `direct` has
+-- no trigger that would. Unique: id, aggregate's version.
 INSERT INTO {schema}{prefix}outbox_events (
   id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type,
   headers, available_at)
@@ -17,6 +17,9 @@ FROM unnest(
   WITH ORDINALITY AS n (
     id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes,
     content_type, headers, available_at, position)
+WHERE n.aggregate_type IS NULL
+  OR {schema}{prefix}outbox_lock_aggregate(hashtext(n.aggregate_type || '/' || n.aggregate_id))
+    IS NOT NULL
 ORDER BY n.position;
 
 -- name: events_insert_one
@@ -26,10 +29,12 @@ ORDER BY n.position;
 INSERT INTO {schema}{prefix}outbox_events (
   id, aggregate_type, aggregate_id, aggregate_version, type, payload, payload_bytes, content_type,
   headers)
-VALUES (
+SELECT
   $1::uuid, nullif($2::text, ''), nullif($3::text, ''), nullif($4::text, '')::bigint, $5::text,
   CASE WHEN $7::bytea = '' THEN $6::text END, nullif($7::bytea, ''), $8::text,
-  nullif($9::text, ''));
+  nullif($9::text, '')
+WHERE $2::text = ''
+  OR {schema}{prefix}outbox_lock_aggregate(hashtext($2::text || '/' || $3::text)) IS NOT NULL;
 
 -- name: events_lock_aggregates
 -- Takes the locks of several aggregates in one order, as two writers that take them in the order of

@@ -128,7 +128,11 @@ INSERT INTO {schema}{prefix}outbox_deliveries (
   kind, job, queue, transport, priority, serial_key, serial_limit, unique_key, on_worker_death,
   max_deaths, timeout_limit_ms, hooks)
 SELECT
-  $2::uuid, e.seq, e.id, e.slot, '@enqueue', 'pending', $6::text, $7::bigint, 'skip',
+  $2::uuid, e.seq, e.id,
+  coalesce(
+    e.slot,
+    ('x' || md5(coalesce(e.aggregate_type || '/' || e.aggregate_id, e.id::text)))::bit(14)::integer),
+  '@enqueue', 'pending', $6::text, $7::bigint, 'skip',
   coalesce(
     $4::timestamptz,
     coalesce($1::timestamptz, clock_timestamp()) + $5::bigint * interval '1 ms'),

@@ -32,7 +32,12 @@ FROM (
   SELECT
     e.seq,
     e.routed_at IS NULL
-      AND get_bit($4::bytea, (e.slot % $5::integer)::bigint) = 1
+      AND get_bit(
+        $4::bytea,
+        (
+          coalesce(
+            e.slot, (SELECT u.slot FROM {schema}{prefix}outbox_unrouted AS u WHERE u.seq = e.seq), 0)
+          % $5::integer)::bigint) = 1
       AND NOT EXISTS (SELECT FROM {schema}{prefix}outbox_routed_range(e.seq, e.seq))
       AND NOT EXISTS (
         SELECT 1

@@ -1,5 +1,8 @@
 -- Wake-ups by NOTIFY. The gate is the advisory lock (1349743995, oid of outbox_events): writers
--- notify only while they can share it.
+-- notify only while they can share it. That is the source `notify`, with a trigger of its own.
+--
+-- The source `auto` needs no setup, and works the other way round: an insert notifies only while a
+-- relay holds the advisory lock (1349743998, oid of outbox_events).
 
 -- name: wakeup_inspect
 -- The channel; no row without the trigger. Catalogs only.
@@ -8,6 +11,27 @@ SELECT 'postrider_events_' || t.tgrelid AS channel
 FROM pg_trigger AS t
 WHERE t.tgrelid = to_regclass('{schema}{prefix}outbox_events')
   AND t.tgname = '{prefix}outbox_events_notify';
+
+-- name: wakeup_inspect_auto
+-- The channel; no row if the relay must not ask for notifications: inserts do not send them before
+-- step 013, a transaction that has notified cannot be prepared, and behind a pooler, where $1 is
+-- not our process, the session is not ours. Catalogs only.
+-- Only here: no other store wakes relays.
+SELECT 'postrider_events_' || to_regclass('{schema}{prefix}outbox_events')::oid AS channel
+WHERE to_regproc('{schema}{prefix}outbox_set_insert_mode') IS NOT NULL
+  AND current_setting('max_prepared_transactions') = '0'
+  AND pg_backend_pid() = $1::integer;
+
+-- name: wakeup_ask
+-- Takes the lock that makes inserts notify, unless another relay has it or a writer shares it. The
+-- timeout ends the session of a frozen relay, for which writers would notify for ever. No table.
+-- Only here: no other store wakes relays.
+SELECT
+  pg_try_advisory_lock(1349743998, '{schema}{prefix}outbox_events'::regclass::integer),
+  CASE
+    WHEN current_setting('idle_session_timeout', true) IS NOT NULL
+      THEN set_config('idle_session_timeout', '30s', false)
+  END;
 
 -- name: wakeup_close_gate
 -- Waits for writers that have notified. Those that come meanwhile already find it closed. No table.
