@@ -76,11 +76,9 @@ class EventListener final : public Waker {
   // needed.
   Result<void> serve_automatically() {
     if (auto opened = connection_.open(deadline()); !opened) return opened;
-    Call inspect{"wakeup_inspect_auto"};
-    inspect.parameters.small_integer(connection_.announced_pid());
-    const auto found = connection_.read(std::vector<Call>{std::move(inspect)}, deadline());
+    const auto found = connection_.read(std::vector<Call>{{"wakeup_inspect_auto"}}, deadline());
     if (!found) return found.error();
-    if (found->front().empty()) {
+    if (found->front().empty() || connection_.pooled()) {
       connection_.close();
       pause(unavailable_pause);
       return {};

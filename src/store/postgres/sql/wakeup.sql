@@ -14,13 +14,11 @@ WHERE t.tgrelid = to_regclass('{schema}{prefix}outbox_events')
 
 -- name: wakeup_inspect_auto
 -- The channel; no row if the relay must not ask for notifications: inserts do not send them before
--- step 013, a transaction that has notified cannot be prepared, and behind a pooler, where $1 is
--- not our process, the session is not ours. Catalogs only.
+-- step 013, and a transaction that has notified cannot be prepared. Catalogs only.
 -- Only here: no other store wakes relays.
 SELECT 'postrider_events_' || to_regclass('{schema}{prefix}outbox_events')::oid AS channel
 WHERE to_regproc('{schema}{prefix}outbox_set_insert_mode') IS NOT NULL
-  AND current_setting('max_prepared_transactions') = '0'
-  AND pg_backend_pid() = $1::integer;
+  AND current_setting('max_prepared_transactions') = '0';
 
 -- name: wakeup_ask
 -- Takes the lock that makes inserts notify, unless another relay has it or a writer shares it. The
