@@ -39,6 +39,7 @@ set(postrider_folders
     src/engine
     src/saga
     src/store/common
+    src/store/sql
     src/store/memory
     src/store/sqlite
     src/store/postgres

@@ -81,7 +81,7 @@ if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRID
     DEPENDS
       # Of a template the linker keeps the first copy, and those of the tests are not optimised: all
       # that is measured stands before them.
-      engine core store_postgres store_mariadb store_sqlite store_common
+      engine core store_postgres store_mariadb store_sqlite store_sql store_common
       publisher_amqp publisher_http publisher_kafka publisher_nats publisher_redis publisher_common
       broker_amqp broker_kafka broker_nats broker_redis broker_common values base
       test_kafka test_mariadb test_nats test_postgres test_rabbitmq test_redis

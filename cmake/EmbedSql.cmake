@@ -25,28 +25,6 @@ function(postrider_embed_sql name)
   postrider_generate_sql_header(${name} POSTRIDER_SQL_FILES ${arg_FILES})
 endfunction()
 
-# postrider_embed_shared_sql(<target> [<word> <text>]...)
-#
-# The same for the statements that SQLite and MariaDB share: each @word@ in them is replaced by its
-# text first.
-function(postrider_embed_shared_sql name)
-  math(EXPR last_word "${ARGC} - 2")
-  foreach(file IN ITEMS inbox_messages.sql jobs/job_operations.sql jobs/jobs.sql jobs/schedules.sql)
-    set(template "${PROJECT_SOURCE_DIR}/src/store/common/${file}")
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${template}")
-    file(READ "${template}" sql)
-    foreach(word RANGE 1 ${last_word} 2)
-      math(EXPR text "${word} + 1")
-      string(REPLACE "@${ARGV${word}}@" "${ARGV${text}}" sql "${sql}")
-    endforeach()
-    if(sql MATCHES "@[a-z_]+@")
-      message(FATAL_ERROR "postrider_embed_shared_sql(${name}): no text for ${CMAKE_MATCH_0}")
-    endif()
-    file(CONFIGURE OUTPUT "${file}" CONTENT "@sql@" @ONLY)
-    postrider_generate_sql_header(${name} POSTRIDER_SQL_FILES "${CMAKE_CURRENT_BINARY_DIR}/${file}")
-  endforeach()
-endfunction()
-
 # postrider_embed_migrations(<target> DIR <folder>)
 #
 # Gives the folder's migrations, NNN_verb_object.up.sql and .down.sql, as the table `migrations` in
@@ -65,10 +43,9 @@ function(postrider_embed_migrations name)
     message(FATAL_ERROR "postrider_embed_migrations(${name}): no .sql file in ${arg_DIR}")
   endif()
   postrider_generate_sql_header(${name} POSTRIDER_MIGRATION_FILES ${files})
-  # The upgrade tests replace the objects of the two files that read the migrations.
+  # The upgrade tests replace the object of the file that reads the migrations.
   string(REPLACE "store_" "" store ${name})
-  set_source_files_properties(${store}_schema.cpp ${store}_migrator.cpp
-                              PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  set_source_files_properties(${store}_schema.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()
 
 # Adds files to the target's generated header. Both functions above feed the same header, in either

@@ -4,7 +4,8 @@
 postrider_component(outbox
   DESCRIPTION "Events and receipts as values, typed events, and the seams of stores and publishers"
   # Also what several backends share, as a library belongs to one component.
-  LIBRARIES store_common publisher_common consumer_common consumer_pull broker_common values base)
+  LIBRARIES store_sql store_common publisher_common consumer_common consumer_pull broker_common
+            values base)
 postrider_component(relay
   DESCRIPTION "Relay, worker, receiver and sagas as objects inside an application"
   LIBRARIES saga engine core schedule)

@@ -110,7 +110,7 @@ target_compile_definitions(postrider_cli PRIVATE "POSTRIDER_VERSION=\"${PROJECT_
 postrider_executable(postrider SOURCES main.cpp)
 # The linker keeps the first copy of each template, so the fully optimised copies come first.
 foreach(library IN ITEMS core engine values base store_common store_postgres store_mariadb
-                         store_sqlite publisher_common)
+                         store_sqlite store_sql publisher_common)
   if(TARGET postrider_${library})
     target_link_libraries(postrider PRIVATE $<TARGET_OBJECTS:postrider_${library}>)
   endif()

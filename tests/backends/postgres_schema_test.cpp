@@ -75,7 +75,8 @@ TEST(PostgresSchema, Every_statement_fits_the_schema) {
   session->run(without_names(sql::store_postgres::wal_record_create));
   for (const auto& statement : sql::store_postgres::statements) {
     const auto text = without_names(statement.text);
-    if (statement.name.starts_with("session_")) continue;
+    // The variants for src/store/sql have named parameters, and the suites run them.
+    if (statement.name.starts_with("session_") || statement.name.ends_with("_postgres")) continue;
     const bool preparable = text.starts_with("SELECT") || text.starts_with("INSERT") ||
                             text.starts_with("UPDATE") || text.starts_with("DELETE") ||
                             text.starts_with("WITH");
@@ -511,9 +512,9 @@ TEST(PostgresSchema, The_count_of_a_large_table_reads_no_history_and_finds_held_
       UPDATE pg_class SET reltuples = 2000000 WHERE relname = 'outbox_events')");
   const auto session = database.open_session();
   session->run("BEGIN; SET enable_seqscan = off");
-  session->run("PREPARE counted AS " + without_names(sql::store_postgres::events_count));
+  session->run("PREPARE counted AS " + without_names(sql::store_postgres::events_count_postgres));
 
-  session->run("CREATE TEMPORARY TABLE counts AS EXECUTE counted (NULL)");
+  session->run("CREATE TEMPORARY TABLE counts AS EXECUTE counted");
 
   EXPECT_EQ(session->run("SELECT unrouted || ' of ' || total FROM counts"), "3 of 2000000");
   EXPECT_LT(index_entries_read(*session, "outbox_events"), 10);
@@ -530,9 +531,9 @@ TEST(PostgresSchema,
         SELECT n, '3', 0, 'new'
         FROM (SELECT generate_series(1, 100010) UNION ALL SELECT 2000000) AS s (n);
       UPDATE pg_class SET reltuples = 1900000 WHERE relname = 'outbox_events')");
-  session->run("PREPARE counted AS " + without_names(sql::store_postgres::events_count));
+  session->run("PREPARE counted AS " + without_names(sql::store_postgres::events_count_postgres));
 
-  session->run("CREATE TEMPORARY TABLE counts AS EXECUTE counted (NULL)");
+  session->run("CREATE TEMPORARY TABLE counts AS EXECUTE counted");
 
   EXPECT_EQ(session->run("SELECT unrouted || ' of ' || total FROM counts"), "2000000 of 2000000");
 }

@@ -14,7 +14,8 @@
 #include "backends/sqlite_job_database.hpp"
 #include "base/timestamp_text.hpp"
 #include "conformance/job_store_builders.hpp"
-#include "store_sqlite_sql.hpp"
+#include "store/common/sql_names.hpp"
+#include "store/sqlite/sqlite_connection.hpp"
 
 namespace postrider::testing {
 
@@ -30,7 +31,9 @@ INSTANTIATE_TEST_SUITE_P(
 
 namespace {
 
-namespace statements = sql::store_sqlite;
+std::string_view sql_of(std::string_view name) {
+  return store::sqlite::all_statements().at(name, store::Dialect::sqlite);
+}
 
 using std::chrono::hours;
 using std::chrono::seconds;
@@ -140,21 +143,13 @@ class Lines {
   int ends_[2] = {-1, -1};
 };
 
-std::string without_prefixes(std::string_view statement) {
-  constexpr std::string_view placeholder = "{prefix}";
-  std::string sql(statement);
-  for (std::size_t at = 0; (at = sql.find(placeholder, at)) != std::string::npos;)
-    sql.erase(at, placeholder.size());
-  return sql;
-}
-
 std::string plan_of(RawConnection& raw, std::string_view statement) {
   std::string plan;
   const auto add = [](void* to, int, char** values, char**) {
     static_cast<std::string*>(to)->append(values[3]).append("\n");
     return 0;
   };
-  const auto explain = "EXPLAIN QUERY PLAN " + without_prefixes(statement);
+  const auto explain = "EXPLAIN QUERY PLAN " + store::substitute_names(statement, {});
   EXPECT_EQ(sqlite3_exec(raw.handle(), explain.c_str(), add, &plan, nullptr), SQLITE_OK)
       << raw.last_message();
   return plan;
@@ -164,30 +159,30 @@ TEST(SqliteJobs, Statements_use_the_indexes_that_they_name) {
   const SqliteDatabase database;
   RawConnection raw(database.path());
   const std::map<std::string_view, std::string> expected = {
-      {statements::jobs_next_priority, "outbox_jobs_take (queue=? AND priority>?)"},
-      {statements::jobs_due,
+      {"jobs_next_priority", "outbox_jobs_take (queue=? AND priority>?)"},
+      {"jobs_due",
        "outbox_jobs_take (queue=? AND priority=? AND (available_at,id)>(?,?) AND available_at<?)"},
-      {statements::jobs_next_due, "outbox_jobs_take (queue=? AND priority=? AND available_at>?)"},
-      {statements::jobs_due_by_route,
+      {"jobs_next_due", "outbox_jobs_take (queue=? AND priority=? AND available_at>?)"},
+      {"jobs_due_by_route",
        "outbox_jobs_hand_out (route=? AND (available_at,id)>(?,?) AND available_at<?)"},
-      {statements::jobs_next_due_by_route, "outbox_jobs_hand_out (route=? AND available_at>?)"},
-      {statements::jobs_serial_first, "outbox_jobs_serial (queue=? AND serial_key=?)"},
-      {statements::jobs_serial_slots, "COVERING INDEX outbox_jobs_serial_slot"},
-      {statements::jobs_dispatch, "(id=?)"},
-      {statements::jobs_get_dispatched, "(id=?)"},
-      {statements::jobs_start, "(id=?)"},
-      {statements::jobs_record, "(id=?)"},
-      {statements::jobs_recorded, "(id=?)"},
-      {statements::jobs_attempt, "(id=?)"},
-      {statements::jobs_touch, "(id=?)"},
-      {statements::jobs_running, "outbox_jobs_worker (worker=?)"},
-      {statements::jobs_next_worker, "outbox_jobs_worker (worker>?)"},
-      {statements::jobs_of_worker, "outbox_jobs_worker (worker=?)"},
-      {statements::jobs_overdue, "outbox_jobs_timeout (delivery_timeout_at<?)"},
-      {statements::workers_expire, "outbox_workers_alive (last_seen_at<?)"},
-      {statements::workers_on_host, "outbox_workers_alive"}};
+      {"jobs_next_due_by_route", "outbox_jobs_hand_out (route=? AND available_at>?)"},
+      {"jobs_serial_first", "outbox_jobs_serial (queue=? AND serial_key=?)"},
+      {"jobs_serial_slots", "COVERING INDEX outbox_jobs_serial_slot"},
+      {"jobs_dispatch", "(id=?)"},
+      {"jobs_get_dispatched", "(id=?)"},
+      {"jobs_start", "(id=?)"},
+      {"jobs_record", "(id=?)"},
+      {"jobs_recorded", "(id=?)"},
+      {"jobs_attempt", "(id=?)"},
+      {"jobs_touch", "(id=?)"},
+      {"jobs_running", "outbox_jobs_worker (worker=?)"},
+      {"jobs_next_worker", "outbox_jobs_worker (worker>?)"},
+      {"jobs_of_worker", "outbox_jobs_worker (worker=?)"},
+      {"jobs_overdue", "outbox_jobs_timeout (delivery_timeout_at<?)"},
+      {"workers_expire", "outbox_workers_alive (last_seen_at<?)"},
+      {"workers_on_host", "outbox_workers_alive"}};
   for (const auto& [statement, part] : expected) {
-    const auto plan = plan_of(raw, statement);
+    const auto plan = plan_of(raw, sql_of(statement));
     EXPECT_THAT(plan, HasSubstr(part)) << statement;
     EXPECT_THAT(plan, Not(HasSubstr("TEMP B-TREE"))) << statement;
   }

@@ -10,6 +10,7 @@
 #include "backends/sqlite_database.hpp"
 #include "conformance/store_builders.hpp"
 #include "store/common/sql_names.hpp"
+#include "store/sqlite/sqlite_connection.hpp"
 #include "store_sqlite_sql.hpp"
 
 namespace postrider::testing {
@@ -21,6 +22,10 @@ using ::testing::IsEmpty;
 using ::testing::Not;
 
 namespace statements = sql::store_sqlite;
+
+std::string_view sql_of(std::string_view name) {
+  return store::sqlite::all_statements().at(name, store::Dialect::sqlite);
+}
 
 std::string fill_names(std::string_view sql) {
   return store::substitute_names(sql, {});
@@ -196,39 +201,36 @@ TEST(SqliteDeliveries, A_final_row_is_never_open_again) {
   expect_refused(raw, {to("pending"), to("failed"), to("completed"), to("cancelled")});
 }
 
-/// Runs one of a purge's deletes for event 1.
-int delete_first_event(RawConnection& raw, std::string_view statement, const char* before) {
+bool first_event_is_purgeable(RawConnection& raw, const char* before) {
   sqlite3_stmt* prepared = nullptr;
-  const auto sql = fill_names(statement);
+  const auto sql = fill_names(sql_of("events_purgeable"));
   EXPECT_EQ(sqlite3_prepare_v2(raw.handle(), sql.c_str(), -1, &prepared, nullptr), SQLITE_OK);
   sqlite3_bind_int64(prepared, sqlite3_bind_parameter_index(prepared, ":after"), 0);
   sqlite3_bind_int64(prepared, sqlite3_bind_parameter_index(prepared, ":last"), 1);
   sqlite3_bind_text(prepared, sqlite3_bind_parameter_index(prepared, ":before"), before, -1,
                     SQLITE_STATIC);
-  EXPECT_EQ(sqlite3_step(prepared), SQLITE_DONE);
-  sqlite3_finalize(prepared);
-  return sqlite3_changes(raw.handle());
+  const bool found = sqlite3_step(prepared) == SQLITE_ROW;
+  EXPECT_EQ(sqlite3_finalize(prepared), SQLITE_OK);
+  return found;
 }
 
-TEST(SqliteDeliveries, The_deletes_of_a_purge_look_again_at_what_they_delete) {
+TEST(SqliteDeliveries, A_purge_selects_only_events_that_are_routed_finished_and_old) {
   SqliteDatabase database;
   RawConnection raw(database.path());
   const auto* early = "2026-01-01T00:00:00.000000Z";
   const auto* late = "2026-01-03T00:00:00.000000Z";
   raw.must(one_event);
-  EXPECT_EQ(delete_first_event(raw, statements::events_delete, late), 0) << "not routed";
+  EXPECT_FALSE(first_event_is_purgeable(raw, late)) << "not routed";
   raw.must("UPDATE outbox_events SET routed_at = '2026-01-02T00:00:00.000000Z'");
-  EXPECT_EQ(delete_first_event(raw, statements::events_delete, early), 0) << "too young";
+  EXPECT_FALSE(first_event_is_purgeable(raw, early)) << "too young";
   raw.must(one_dead_letter);
-  EXPECT_EQ(delete_first_event(raw, statements::deliveries_delete, late), 0) << "dead";
-  EXPECT_EQ(delete_first_event(raw, statements::events_delete, late), 0) << "has a delivery";
+  EXPECT_FALSE(first_event_is_purgeable(raw, late)) << "dead";
   raw.must(
       "UPDATE outbox_deliveries SET status = 'discarded', finished_at = "
       "'2026-01-02T00:00:00.000000Z'");
-  EXPECT_EQ(delete_first_event(raw, statements::deliveries_delete, early), 0) << "too young";
+  EXPECT_FALSE(first_event_is_purgeable(raw, early)) << "too young";
 
-  EXPECT_EQ(delete_first_event(raw, statements::deliveries_delete, late), 1);
-  EXPECT_EQ(delete_first_event(raw, statements::events_delete, late), 1);
+  EXPECT_TRUE(first_event_is_purgeable(raw, late));
 }
 
 // Rows of 002 and 003, of which a case changes one value.
@@ -360,13 +362,13 @@ TEST(SqliteSchema, It_is_the_golden_one) {
 TEST(SqliteSchema, Every_statement_can_be_prepared_on_it) {
   SqliteDatabase database;
   RawConnection raw(database.path());
-  for (const auto& statement : statements::statements) {
-    const auto sql = fill_names(statement.text);
+  for (const auto name : store::sqlite::all_statements().names(store::Dialect::sqlite)) {
+    const auto sql = fill_names(sql_of(name));
     sqlite3_stmt* prepared = nullptr;
     const char* rest = nullptr;
     EXPECT_EQ(sqlite3_prepare_v2(raw.handle(), sql.c_str(), -1, &prepared, &rest), SQLITE_OK)
-        << statement.name << ": " << raw.last_message();
-    EXPECT_EQ(std::string(rest), "") << statement.name << " is more than one statement";
+        << name << ": " << raw.last_message();
+    EXPECT_EQ(std::string(rest), "") << name << " is more than one statement";
     sqlite3_finalize(prepared);
   }
 }
@@ -375,55 +377,54 @@ TEST(SqliteSchema, Statements_use_the_indexes_that_they_name) {
   SqliteDatabase database;
   RawConnection raw(database.path());
   const std::map<std::string_view, std::vector<std::string>> expected = {
-      {statements::events_claim, {"outbox_events_unrouted (seq>?)", "outbox_deliveries_held"}},
-      {statements::events_held, {"outbox_deliveries_held", "INTEGER PRIMARY KEY"}},
-      {statements::events_set_routed, {"INTEGER PRIMARY KEY"}},
-      {statements::deliveries_pending, {"COVERING INDEX outbox_deliveries_pending"}},
-      {statements::deliveries_overdue, {"outbox_deliveries_dispatched"}},
-      {statements::deliveries_next_deadline, {"outbox_deliveries_dispatched"}},
-      {statements::deliveries_get, {"outbox_deliveries_current"}},
-      {statements::deliveries_dead, {"outbox_deliveries_dead"}},
-      {statements::heads_next, {"outbox_deliveries_blocking"}},
-      {statements::heads_routes, {"outbox_deliveries_blocking"}},
-      {statements::events_slice, {"INTEGER PRIMARY KEY (rowid>?)"}},
-      {statements::events_purgeable,
-       {"INTEGER PRIMARY KEY (rowid>? AND rowid<?)", "(event_seq=?)"}},
-      {statements::events_delete, {"INTEGER PRIMARY KEY (rowid>? AND rowid<?)", "(event_seq=?)"}},
-      {statements::keys_purgeable, {"COVERING INDEX outbox_keys_age"}},
-      {statements::keys_purge, {"outbox_keys_age"}},
-      {statements::inbox_purgeable, {"COVERING INDEX inbox_receipts_age"}},
-      {statements::inbox_purge, {"inbox_receipts_age"}},
-      {statements::events_count, {"outbox_events_unrouted"}},
-      {statements::events_find, {"(id=?)"}},
-      {statements::events_bound, {"INTEGER PRIMARY KEY (rowid<?)"}},
-      {statements::events_list, {"INTEGER PRIMARY KEY (rowid>? AND rowid<?)"}},
-      {statements::events_list_held, {"outbox_deliveries_held", "INTEGER PRIMARY KEY"}},
-      {statements::events_show, {"(id=?)"}},
-      {statements::deliveries_find, {"(id=?)"}},
-      {statements::deliveries_bound, {"(event_seq=?)", "(event_seq<?)"}},
-      {statements::deliveries_list, {"(event_seq>? AND event_seq<?)", "INTEGER PRIMARY KEY"}},
-      {statements::jobs_bound, {"(id<?)"}},
-      {statements::jobs_list, {"(id>? AND id<?)", "INTEGER PRIMARY KEY"}},
-      {statements::jobs_show, {"(id=?)"}},
-      {statements::jobs_find_unique, {"outbox_jobs_unique (job=? AND unique_key=?)"}},
-      {statements::deliveries_list_status,
+      {"events_claim", {"outbox_events_unrouted (seq>?)", "outbox_deliveries_held"}},
+      {"events_held", {"outbox_deliveries_held", "INTEGER PRIMARY KEY"}},
+      {"events_set_routed", {"INTEGER PRIMARY KEY"}},
+      {"deliveries_pending", {"COVERING INDEX outbox_deliveries_pending"}},
+      {"deliveries_overdue", {"outbox_deliveries_dispatched"}},
+      {"deliveries_next_deadline", {"outbox_deliveries_dispatched"}},
+      {"deliveries_get", {"outbox_deliveries_current"}},
+      {"deliveries_dead", {"outbox_deliveries_dead"}},
+      {"heads_next", {"outbox_deliveries_blocking"}},
+      {"heads_routes", {"outbox_deliveries_blocking"}},
+      {"events_slice", {"INTEGER PRIMARY KEY (rowid>?)"}},
+      {"events_purgeable", {"INTEGER PRIMARY KEY (rowid>? AND rowid<?)", "(event_seq=?)"}},
+      {"events_delete", {"INTEGER PRIMARY KEY (rowid=?)"}},
+      {"deliveries_delete", {"(event_seq=?)"}},
+      {"keys_purgeable", {"COVERING INDEX outbox_keys_age"}},
+      {"keys_purge", {"outbox_keys_age"}},
+      {"inbox_purgeable", {"COVERING INDEX inbox_receipts_age"}},
+      {"inbox_purge", {"inbox_receipts_age"}},
+      {"events_count", {"outbox_events_unrouted"}},
+      {"events_find", {"(id=?)"}},
+      {"events_bound", {"INTEGER PRIMARY KEY (rowid<?)"}},
+      {"events_list", {"INTEGER PRIMARY KEY (rowid>? AND rowid<?)"}},
+      {"events_list_held", {"outbox_deliveries_held", "INTEGER PRIMARY KEY"}},
+      {"events_show", {"(id=?)"}},
+      {"deliveries_find", {"(id=?)"}},
+      {"deliveries_bound", {"(event_seq=?)", "(event_seq<?)"}},
+      {"deliveries_list", {"(event_seq>? AND event_seq<?)", "INTEGER PRIMARY KEY"}},
+      {"jobs_bound", {"(id<?)"}},
+      {"jobs_list", {"(id>? AND id<?)", "INTEGER PRIMARY KEY"}},
+      {"jobs_show", {"(id=?)"}},
+      {"jobs_find_unique", {"outbox_jobs_unique (job=? AND unique_key=?)"}},
+      {"deliveries_list_status",
        {"outbox_deliveries_pending", "outbox_jobs_take", "outbox_jobs_hand_out",
         "outbox_deliveries_dispatched", "outbox_deliveries_held", "outbox_deliveries_dead"}},
-      {statements::deliveries_supersede,
-       {"(id=?)", "outbox_jobs_unique (job=? AND unique_key=?)"}}};
+      {"deliveries_supersede", {"(id=?)", "outbox_jobs_unique (job=? AND unique_key=?)"}}};
   for (const auto& [statement, parts] : expected) {
     std::string plan;
     const auto add = [](void* to, int, char** values, char**) {
       static_cast<std::string*>(to)->append(values[3]).append("\n");
       return 0;
     };
-    const auto explain = "EXPLAIN QUERY PLAN " + fill_names(statement);
+    const auto explain = "EXPLAIN QUERY PLAN " + fill_names(sql_of(statement));
     ASSERT_EQ(sqlite3_exec(raw.handle(), explain.c_str(), add, &plan, nullptr), SQLITE_OK);
     for (const auto& part : parts)
       EXPECT_THAT(plan, HasSubstr(part)) << statement;
     // The names of a few routes may be sorted, and what people list by status; rows that a relay
     // reads may not.
-    if (statement != statements::heads_routes && statement != statements::deliveries_list_status) {
+    if (statement != "heads_routes" && statement != "deliveries_list_status") {
       EXPECT_THAT(plan, Not(HasSubstr("TEMP B-TREE"))) << statement;
     }
   }

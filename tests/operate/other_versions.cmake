@@ -4,8 +4,8 @@
 #   postrider-previous   lacks the last one
 #   postrider-next       also has ${next_migrations}, which alter the tables that a relay works on
 #
-# Only the two files of each store that read the migrations are compiled again. The linker then
-# leaves their namesakes in the archive, so these are in no unity file: see
+# Only the file of each store that reads the migrations is compiled again. The linker then
+# leaves its namesake in the archive, so that one is in no unity file: see
 # postrider_embed_migrations.
 function(postrider_add_store_of_version version store)
   set(library postrider_store_${store})
@@ -28,8 +28,7 @@ function(postrider_add_store_of_version version store)
     DEPENDS "${script}" ${statements} ${migrations}
     VERBATIM)
 
-  set(sources schema.cpp migrator.cpp)
-  list(TRANSFORM sources PREPEND "${PROJECT_SOURCE_DIR}/src/store/${store}/${store}_")
+  set(sources "${PROJECT_SOURCE_DIR}/src/store/${store}/${store}_schema.cpp")
   target_sources(postrider-${version} PRIVATE ${sources} "${header}")
   target_include_directories(postrider-${version} PRIVATE "${folder}"
                              $<TARGET_PROPERTY:${library},INCLUDE_DIRECTORIES>)

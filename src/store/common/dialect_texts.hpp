@@ -1,56 +1,78 @@
 #pragma once
 /// \file
-/// Statements that are written once for all databases, with placeholders for what differs.
+/// How a statement is written once for all databases. There are two means:
 ///
-/// Thread safety: immutable.
+/// - A word in braces, such as `{now}`, is replaced by its text for the database. The table of
+///   words is in dialect_texts.cpp. A word may take an argument: `{in :ids}`.
+/// - A statement whose name ends in `_sqlite`, `_postgres`, `_mariadb` or `_mysql` replaces the
+///   statement without that suffix on that database. MySQL falls back to `_mariadb`.
+///
+/// `{schema}` and `{prefix}` are left for the connection; see sql_names.hpp.
+///
+/// Thread safety: immutable once constructed.
 
 #include <array>
-#include <cstddef>
-#include <map>
+#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
-#include <utility>
+#include <unordered_map>
+#include <vector>
 
 #include <postrider/saga/store.hpp>
 
 namespace postrider::store {
 
-/// A placeholder, then its text in the order of `SqlDialect`.
-using Placeholder = std::array<std::string_view, 4>;
+/// The values of the public `SqlDialect`, which reports MySQL as `mariadb`, and MySQL itself.
+enum class Dialect : std::uint8_t { sqlite, postgres, mariadb, mysql };
+
+/// A word with its braces, then its text in the order of `Dialect`. The text for MySQL may be left
+/// out when it is MariaDB's. `@` in a text stands for the word's argument.
+using Placeholder = std::array<std::string_view, 5>;
 
 /// When the event `e` was routed, under any mark.
 inline constexpr Placeholder routed_at_placeholder{
     "{routed_at}", "e.routed_at", "coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq))",
     "e.routed_at"};
 
+/// Replaces the words in `text`. The words of `own` take precedence over those of the table.
+[[nodiscard]] std::string fill_words(std::string_view text, Dialect dialect,
+                                     std::span<const Placeholder> own = {});
+
+/// A set of statements in every dialect.
 class DialectTexts {
  public:
-  /// Ownership: borrows the names of `statements`.
+  /// `statements` is the array of that name in embedded SQL. Ownership: borrows its names.
   template <class Statements>
-  DialectTexts(const Statements& statements, std::span<const Placeholder> placeholders) {
-    for (const auto& statement : statements) {
-      for (const auto each : {SqlDialect::sqlite, SqlDialect::postgres, SqlDialect::mariadb})
-        texts_[{statement.name, each}] = fill(std::string(statement.text), placeholders, each);
-    }
+  explicit DialectTexts(const Statements& statements, std::span<const Placeholder> own = {}) {
+    add(statements, own);
   }
 
-  /// Requires: there is such a statement.
-  [[nodiscard]] std::string_view at(std::string_view name, SqlDialect dialect) const {
-    return texts_.at({name, dialect});
+  /// Adds more statements. Of two with the same name, the first is kept.
+  template <class Statements>
+  DialectTexts& add(const Statements& statements, std::span<const Placeholder> own = {}) {
+    for (const auto& statement : statements)
+      add_one(statement.name, statement.text, own);
+    return *this;
   }
+
+  /// Requires: there is such a statement for the dialect.
+  [[nodiscard]] std::string_view at(std::string_view name, Dialect dialect) const;
+  [[nodiscard]] std::string_view at(std::string_view name, SqlDialect dialect) const {
+    return at(name, static_cast<Dialect>(dialect));
+  }
+  /// The names of all statements that the dialect has.
+  [[nodiscard]] std::vector<std::string_view> names(Dialect dialect) const;
 
  private:
-  static std::string fill(std::string text, std::span<const Placeholder> placeholders,
-                          SqlDialect dialect) {
-    for (const auto& row : placeholders) {
-      for (auto at = text.find(row[0]); at != std::string::npos; at = text.find(row[0], at))
-        text.replace(at, row[0].size(), row[1 + static_cast<std::size_t>(dialect)]);
-    }
-    return text;
-  }
+  struct Text {
+    std::string sql;
+    int rank = 0;  ///< how specific the statement is that it came from; 0 when there is none
+  };
 
-  std::map<std::pair<std::string_view, SqlDialect>, std::string> texts_;
+  void add_one(std::string_view name, std::string_view text, std::span<const Placeholder> own);
+
+  std::unordered_map<std::string_view, std::array<Text, 4>> texts_;
 };
 
 }  // namespace postrider::store

@@ -7,8 +7,6 @@
 #include <cstring>
 #include <iterator>
 
-#include "store/common/sql_names.hpp"
-
 namespace postrider::store::mariadb {
 namespace {
 
@@ -62,12 +60,6 @@ Result<void> BorrowedMariadb::check_transaction() {
       ErrorCode::no_transaction,
       "no transaction is open, so the event could not commit together with its data. "
       "Begin one with START TRANSACTION.");
-}
-
-MariadbQuery BorrowedMariadb::query(std::string_view statement) {
-  auto& text = rendered_[statement.data()];
-  if (text.empty()) text = substitute_names(statement, *names_);
-  return {*this, text, statement_name(statement)};
 }
 
 Result<ResultRows> BorrowedMariadb::execute(const std::string& sql, std::string_view doing) {

@@ -156,8 +156,7 @@ bool ClaimReader::take(const MariadbQuery& row) {
     large_.push_back(row.integer(event_column));
   }
   bytes_ += length;
-  batch_.events.push_back(
-      claimed_event(read_event_columns(row, event_column), now_, connection_.options().partitions));
+  batch_.events.push_back(claimed_event(row, event_column, now_, connection_.options().partitions));
   return true;
 }
 
@@ -169,8 +168,7 @@ Result<void> ClaimReader::fetch_large() {
   rows.bind_list(":seqs", large_);
   std::map<std::int64_t, ClaimedEvent> whole;
   while (rows.next()) {
-    whole.emplace(rows.integer(0), claimed_event(read_event_columns(rows, 0), now_,
-                                                 connection_.options().partitions));
+    whole.emplace(rows.integer(0), claimed_event(rows, 0, now_, connection_.options().partitions));
   }
   if (auto read = rows.result(); !read) return read.error();
   for (auto& claimed : batch_.events) {

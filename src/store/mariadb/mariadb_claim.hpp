@@ -12,21 +12,9 @@
 #include "store/mariadb/mariadb_connection.hpp"
 #include "store/mariadb/mariadb_read_mark.hpp"
 #include "store/mariadb/mariadb_rows.hpp"
+#include "store/sql/outbox/settling.hpp"
 
 namespace postrider::store::mariadb {
-
-/// The keys of a batch, whose heads its reader has to know.
-class HeadKeys {
- public:
-  HeadKeys() : keys_{std::string(global_ordering_key)} {}
-  void add(const Event& event) {
-    if (event.aggregate) keys_.insert(aggregate_key(*event.aggregate));
-  }
-  [[nodiscard]] const std::set<std::string>& keys() const noexcept { return keys_; }
-
- private:
-  std::set<std::string> keys_;
-};
 
 /// Of `keys`, the pairs with a blocking delivery. Requires: the connection is ready.
 [[nodiscard]] Result<std::vector<OpenHead>> list_heads(MariadbConnection& connection,

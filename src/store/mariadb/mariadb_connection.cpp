@@ -13,7 +13,6 @@
 #include "store/common/sql_names.hpp"
 #include "store/mariadb/mariadb_plugins.hpp"
 #include "store/mariadb/mariadb_url.hpp"
-#include "store_mariadb_sql.hpp"
 
 namespace postrider::store::mariadb {
 namespace {
@@ -108,9 +107,7 @@ Result<void> MariadbConnection::ready(Deadline deadline) {
 }
 
 MariadbQuery MariadbConnection::query(std::string_view statement) {
-  auto& text = rendered_[statement.data()];
-  if (text.empty()) text = substitute_names(statement, options_.names);
-  return {*this, text, statement_name(statement)};
+  return make_query(*this, statement_name(statement), statement);
 }
 
 Result<void> MariadbConnection::run_text(const std::string& sql, std::string_view doing) {
@@ -118,16 +115,31 @@ Result<void> MariadbConnection::run_text(const std::string& sql, std::string_vie
   return {};
 }
 
-Result<Timestamp> MariadbConnection::now(std::optional<Timestamp> given) {
-  if (given) return *given;
-  auto clock = query(sql::store_mariadb::clock_now);
-  if (clock.next()) {
-    if (const auto time = clock.time(0)) return *time;
+/// After a deadlock all of `work` is repeated.
+Result<void> MariadbConnection::run_writing(Deadline deadline, const Work& work) {
+  for (int repeats = 0;; ++repeats) {
+    if (auto opened = ready(deadline); !opened) return opened;
+    auto done = transaction("START TRANSACTION", Phase::commit, work);
+    const bool in_conflict = !done && done.error().code == ErrorCode::conflict &&
+                             done.error().disposition == Disposition::retry;
+    if (!in_conflict || repeats == most_repeats || deadline.passed()) return done;
   }
-  if (auto read = clock.result(); !read) return read.error();
-  return Error{ErrorCode::protocol, Disposition::retry,
-               "the server told no time that can be read. Try again; if it stays, report it.",
-               "mariadb", ""};
+}
+
+Result<void> MariadbConnection::run_reading(Deadline deadline, const Work& work) {
+  if (auto opened = ready(deadline); !opened) return opened;
+  if (auto set = run_text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", "begin"); !set)
+    return set;
+  return transaction("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY", Phase::ordinary,
+                     work);
+}
+
+Result<void> MariadbConnection::transaction(const char* begin, Phase end, const Work& work) {
+  if (auto begun = open_transaction(begin); !begun) return begun;
+  auto done = work();
+  if (done) return commit(end);
+  roll_back();
+  return done;
 }
 
 Result<ResultRows> MariadbConnection::execute(const std::string& sql, std::string_view doing) {

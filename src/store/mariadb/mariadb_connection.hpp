@@ -16,8 +16,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <type_traits>
-#include <unordered_map>
 #include <utility>
 
 #include <postrider/clock.hpp>
@@ -31,48 +29,36 @@ struct st_mysql;
 
 namespace postrider::store::mariadb {
 
-class MariadbConnection final : private Executor {
+class MariadbConnection final : public Connection, private Executor {
  public:
   explicit MariadbConnection(MariadbOptions options);
-  ~MariadbConnection();
-  MariadbConnection(const MariadbConnection&) = delete;
-  MariadbConnection& operator=(const MariadbConnection&) = delete;
+  ~MariadbConnection() override;
 
   /// Connects when there is no connection, or when the one there is was closed by the other side.
   /// Until the next call, waiting ends at `deadline`.
-  Result<void> ready(Deadline deadline);
+  Result<void> ready(Deadline deadline) override;
+  [[nodiscard]] Dialect dialect() const override {
+    return mysql_ ? Dialect::mysql : Dialect::mariadb;
+  }
+  [[nodiscard]] const SchemaNames& names() const override { return options_.names; }
+  [[nodiscard]] int partitions() const override { return options_.partitions; }
+  [[nodiscard]] std::span<const Migration> migrations() const override {
+    return known_migrations();
+  }
+  std::unique_ptr<Query> prepare(std::string_view name, std::string_view sql) override {
+    return std::make_unique<MariadbQuery>(make_query(*this, name, sql));
+  }
+  /// An INSERT that changed an existing row counts 2.
+  [[nodiscard]] std::int64_t changes() const override { return changes_; }
+  Result<void> insert_events(std::span<const NewEvent> events,
+                             std::span<const EventId> ids) override {
+    return insert_tuples(*this, mysql_ && orders_events_, events, ids);
+  }
 
   /// `statement` is a constant of store_mariadb_sql.hpp.
   MariadbQuery query(std::string_view statement);
   /// A statement with its names filled in; `doing` is for messages.
   Result<void> run_text(const std::string& sql, std::string_view doing);
-  /// Rows that the last INSERT, UPDATE or DELETE found; an INSERT that changed a row counts 2.
-  [[nodiscard]] std::int64_t changes() const { return changes_; }
-
-  /// Runs `body`, which returns a Result, in one transaction; its error rolls back. After a
-  /// deadlock all of it is repeated, so `body` starts anew each time.
-  template <class Body>
-  std::invoke_result_t<Body> write(Deadline deadline, Body body) {
-    for (int repeats = 0;; ++repeats) {
-      auto result = transaction("START TRANSACTION", Phase::commit, deadline, body);
-      const bool in_conflict = !result && result.error().code == ErrorCode::conflict &&
-                               result.error().disposition == Disposition::retry;
-      if (!in_conflict || repeats == most_repeats || deadline.passed()) return result;
-    }
-  }
-  /// The same on one snapshot, for reading alone.
-  template <class Body>
-  std::invoke_result_t<Body> read(Deadline deadline, Body body) {
-    if (auto opened = ready(deadline); !opened) return std::move(opened).error();
-    if (auto set = run_text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", "begin"); !set) {
-      return std::move(set).error();
-    }
-    return transaction("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY", Phase::ordinary,
-                       deadline, std::move(body));
-  }
-
-  /// The time given, or one reading of the database's clock.
-  Result<Timestamp> now(std::optional<Timestamp> given);
 
   /// Another number for each session, from 1 on. Requires: the connection is ready.
   [[nodiscard]] std::int64_t session() const noexcept { return session_; }
@@ -81,8 +67,6 @@ class MariadbConnection final : private Executor {
 
   /// Whether the server is MySQL. Requires: the connection is ready.
   [[nodiscard]] bool mysql() const noexcept { return mysql_; }
-  /// Whether writing an event begins with a statement that locks its aggregate.
-  [[nodiscard]] bool locks_aggregates_itself() const noexcept { return mysql_ && orders_events_; }
 
   // The next two are called before the first connection, and apply to every session.
 
@@ -103,19 +87,10 @@ class MariadbConnection final : private Executor {
   /// More deadlocks in a row than this are a pattern and not chance.
   static constexpr int most_repeats = 5;
 
-  template <class Body>
-  std::invoke_result_t<Body> transaction(const char* begin, Phase end, Deadline deadline,
-                                         Body body) {
-    if (auto opened = ready(deadline); !opened) return std::move(opened).error();
-    if (auto begun = open_transaction(begin); !begun) return std::move(begun).error();
-    auto result = body();
-    if (!result) {
-      roll_back();
-      return result;
-    }
-    if (auto committed = commit(end); !committed) return std::move(committed).error();
-    return result;
-  }
+  [[nodiscard]] const DialectTexts& statements() const override { return all_statements(); }
+  Result<void> run_writing(Deadline deadline, const Work& work) override;
+  Result<void> run_reading(Deadline deadline, const Work& work) override;
+  Result<void> transaction(const char* begin, Phase end, const Work& work);
 
   Result<ResultRows> execute(const std::string& sql, std::string_view doing) override;
   [[nodiscard]] Quoting quoting() const override { return Quoting::backslashes; }
@@ -136,7 +111,6 @@ class MariadbConnection final : private Executor {
 
   MariadbOptions options_;
   std::unique_ptr<st_mysql, CloseHandle> handle_;
-  std::unordered_map<const char*, std::string> rendered_;
   Deadline deadline_;
   bool mysql_ = false;
   bool orders_events_ = true;

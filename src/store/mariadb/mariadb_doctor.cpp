@@ -8,8 +8,8 @@
 
 #include "store/mariadb/mariadb_connection.hpp"
 #include "store/mariadb/mariadb_rows.hpp"
-#include "store/mariadb/mariadb_schema.hpp"
 #include "store/mariadb/mariadb_sweep.hpp"
+#include "store/sql/schema.hpp"
 #include "store_mariadb_sql.hpp"
 
 namespace postrider {

@@ -77,17 +77,17 @@ class DueReader {
       seqs.insert(due.delivery.event_seq.value());
     auto rows = connection_.query(statements::events_get);
     rows.bind_list(":seqs", std::vector<std::int64_t>(seqs.begin(), seqs.end()));
-    std::map<std::int64_t, SlottedEvent> events;
+    std::map<std::int64_t, ReadEvent> events;
     while (rows.next())
-      events.emplace(rows.integer(0), read_event_columns(rows, 0));
+      events.emplace(rows.integer(0), event_in(rows, 0));
     if (auto read = rows.result(); !read) return read.error();
     for (auto& due : batch_.deliveries) {
       const auto found = events.find(due.delivery.event_seq.value());
-      if (found == events.end() || found->second.read.event->id != due.delivery.event_id) {
+      if (found == events.end() || found->second.event->id != due.delivery.event_id) {
         set_event_missing(due);
         continue;
       }
-      const auto& read = found->second.read;
+      const auto& read = found->second;
       due.event = read.event;
       if (!read.malformed.empty()) due.malformed = read.malformed;
     }
@@ -132,13 +132,10 @@ Result<HeldBatch> read_held(MariadbConnection& connection, const HeldRequest& re
     rows.bind_list(":partitions", numbers_of(request.partitions));
     rows.bind(":partition_count", std::int64_t{partitions});
     while (rows.next()) {
-      auto claimed = claimed_event(read_event_columns(rows, 0), *now, partitions);
+      auto claimed = claimed_event(rows, 0, *now, partitions);
       keys.add(*claimed.event);
-      batch.cut_by_bytes = rows.integer(event_columns + 1) != 0;
-      const auto id = Uuid::parse(rows.text(event_columns));
-      if (!id)
-        claimed.malformed = "the row that holds this event has a damaged id. Repair the row.";
-      batch.events.push_back({std::move(claimed), id ? DeliveryId(*id) : DeliveryId()});
+      batch.cut_by_bytes = rows.integer(event_column_count + 2) != 0;
+      batch.events.push_back(as_held(std::move(claimed), rows, event_column_count + 1));
     }
     if (auto read = rows.result(); !read) return read.error();
   }

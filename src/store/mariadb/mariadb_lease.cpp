@@ -127,13 +127,8 @@ class Leasing {
         grant.foreign.push_back({row.partition, *row.owner, until(*row.leased_until, now_)});
       }
     }
-    auto routes = connection_.query(statements::routes_list);
-    auto paused = texts_of(routes);
-    if (!paused) return paused.error();
-    grant.paused_routes = std::move(paused).value();
-    const auto throttled =
-        read_throttles(connection_.query(statements::throttles_list), now_, grant.throttles);
-    if (!throttled) return throttled.error();
+    const auto read = read_waiting_routes(connection_, now_, grant.paused_routes, grant.throttles);
+    if (!read) return read.error();
     return grant;
   }
 
@@ -151,19 +146,6 @@ class Leasing {
 Result<LeaseGrant> take_leases(MariadbConnection& connection, const LeaseRequest& request,
                                std::optional<std::int32_t> session_lock) {
   return Leasing(connection, request, session_lock).run();
-}
-
-Result<void> release_leases(MariadbConnection& connection, std::span<const Lease> leases) {
-  std::vector<Lease> in_order(leases.begin(), leases.end());
-  std::sort(in_order.begin(), in_order.end(),
-            [](const Lease& a, const Lease& b) { return a.partition < b.partition; });
-  for (const auto& lease : in_order) {
-    auto row = connection.query(statements::partitions_release);
-    row.bind(":partition", std::int64_t{lease.partition.value()});
-    row.bind(":token", lease.token.value());
-    if (auto done = row.run(); !done) return done;
-  }
-  return {};
 }
 
 }  // namespace postrider::store::mariadb

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <span>
 
 #include <postrider/store.hpp>
 
@@ -16,8 +15,5 @@ namespace postrider::store::mariadb {
 [[nodiscard]] Result<LeaseGrant> take_leases(MariadbConnection& connection,
                                              const LeaseRequest& request,
                                              std::optional<std::int32_t> session_lock);
-
-[[nodiscard]] Result<void> release_leases(MariadbConnection& connection,
-                                          std::span<const Lease> leases);
 
 }  // namespace postrider::store::mariadb

@@ -1,73 +1,24 @@
+// The public classes that work on an application's connection.
+
 #include <utility>
 
+#include <postrider/inbox.hpp>
 #include <postrider/mariadb.hpp>
+#include <postrider/store/inbox.hpp>
+#include <postrider/store/sagas.hpp>
 
-#include "store/common/outbox_writing.hpp"
-#include "store/common/sql_names.hpp"
 #include "store/mariadb/mariadb_borrowed.hpp"
-#include "store/mariadb/mariadb_keys.hpp"
-#include "store/mariadb/mariadb_writing.hpp"
+#include "store/sql/factories.hpp"
+#include "store/sql/inbox/inbox_store.hpp"
+#include "store/sql/outbox/writing.hpp"
 
 namespace postrider {
 
 using store::mariadb::BorrowedMariadb;
-using store::mariadb::insert_events;
 
-class MariadbOutbox::Impl {
+class MariadbOutbox::Impl : public store::SqlOutbox {
  public:
-  explicit Impl(OutboxOptions options)
-      : options_(std::move(options)),
-        names_checked_(store::validate(options_.names, store::SchemaSupport::none)) {}
-
-  Result<EventId> add(st_mysql* database, const NewEvent& event) {
-    if (auto checked = check_values({&event, 1}); !checked) return checked.error();
-    BorrowedMariadb connection(database, options_.names);
-    if (auto checked = connection.check_transaction(); !checked) return checked.error();
-    const auto id = ids_.id_of(event);
-    auto written = insert_events(connection, {&event, 1}, {&id, 1});
-    if (!written) return written.error();
-    return id;
-  }
-
-  Result<EventId> add(st_mysql* database, const NewEvent& event, const IdempotencyKey& key) {
-    if (auto checked = check_values({&event, 1}); !checked) return checked.error();
-    if (auto checked = check(key); !checked) return checked.error();
-    BorrowedMariadb connection(database, options_.names);
-    if (auto checked = connection.check_transaction(); !checked) return checked.error();
-    return connection.all_or_nothing([&] {
-      const auto id = ids_.id_of(event);
-      return store::mariadb::insert_once(connection, event, id, key, [&] {
-        return insert_events(connection, {&event, 1}, {&id, 1});
-      });
-    });
-  }
-
-  Result<std::vector<EventId>> add_all(st_mysql* database, std::span<const NewEvent> events) {
-    if (auto checked = check_values(events); !checked) return checked.error();
-    BorrowedMariadb connection(database, options_.names);
-    if (auto checked = connection.check_transaction(); !checked) return checked.error();
-    return connection.all_or_nothing([&]() -> Result<std::vector<EventId>> {
-      std::vector<EventId> ids;
-      ids.reserve(events.size());
-      for (const auto& event : events)
-        ids.push_back(ids_.id_of(event));
-      if (auto written = insert_events(connection, events, ids); !written) return written.error();
-      return ids;
-    });
-  }
-
- private:
-  [[nodiscard]] Result<void> check_values(std::span<const NewEvent> events) const {
-    if (!names_checked_) return names_checked_;
-    for (const auto& event : events) {
-      if (auto checked = check(event, options_.limits); !checked) return checked;
-    }
-    return {};
-  }
-
-  OutboxOptions options_;
-  Result<void> names_checked_;
-  store::OutboxIds ids_;
+  using SqlOutbox::SqlOutbox;
 };
 
 MariadbOutbox::MariadbOutbox(OutboxOptions options)
@@ -77,17 +28,32 @@ MariadbOutbox::MariadbOutbox(MariadbOutbox&&) noexcept = default;
 MariadbOutbox& MariadbOutbox::operator=(MariadbOutbox&&) noexcept = default;
 
 Result<EventId> MariadbOutbox::add(st_mysql* connection, const NewEvent& event) const {
-  return impl_->add(connection, event);
+  return impl_->add(BorrowedMariadb(connection, impl_->names()), event);
 }
 
 Result<EventId> MariadbOutbox::add(st_mysql* connection, const NewEvent& event,
                                    const IdempotencyKey& key) const {
-  return impl_->add(connection, event, key);
+  return impl_->add(BorrowedMariadb(connection, impl_->names()), event, key);
 }
 
 Result<std::vector<EventId>> MariadbOutbox::add_all(st_mysql* connection,
                                                     std::span<const NewEvent> events) const {
-  return impl_->add_all(connection, events);
+  return impl_->add_all(BorrowedMariadb(connection, impl_->names()), events);
 }
+
+Result<InboxResult> MariadbInbox::claim(st_mysql* connection, const InboxMessage& message) const {
+  return store::inbox::claim_receipt(BorrowedMariadb(connection, names_), message);
+}
+
+InboxStoreFactory mariadb_inbox_store(Connect<st_mysql> connect, EventHandler<st_mysql> handler,
+                                      SchemaNames names) {
+  using Bound =
+      store::inbox::BoundInboxStore<st_mysql, BorrowedMariadb, MariadbTransaction, MariadbInbox>;
+  return Bound::factory(std::move(connect), std::move(handler), std::move(names));
+}
+
+SagaTransaction::SagaTransaction(st_mysql* connection, const SchemaNames& names)
+    : connection_(connection),
+      owned_(store::make_sql_session(std::make_unique<BorrowedMariadb>(connection, names))) {}
 
 }  // namespace postrider

@@ -1,14 +1,19 @@
 #include "store/mariadb/mariadb_query.hpp"
 
+#include <fmt/format.h>
 #include <mariadb/mysql.h>
 
 #include <algorithm>
 #include <charconv>
 #include <iterator>
+#include <set>
 #include <utility>
 
 #include "base/assert.hpp"
 #include "base/timestamp_text.hpp"
+#include "store/common/outbox_writing.hpp"
+#include "store/common/sql_names.hpp"
+#include "store/sql/rows.hpp"
 #include "store_mariadb_sql.hpp"
 
 namespace postrider::store::mariadb {
@@ -57,6 +62,11 @@ std::string list_of(const Values& values, Literal literal) {
 
 }  // namespace
 
+const DialectTexts& all_statements() {
+  static const auto all = shared_statements().add(sql::store_mariadb::statements);
+  return all;
+}
+
 std::string_view statement_name(std::string_view text) {
   const auto& all = sql::store_mariadb::statements;
   const auto* const found = std::find_if(std::begin(all), std::end(all),
@@ -95,6 +105,44 @@ void FreeResult::operator()(st_mysql_res* result) const noexcept {
   mysql_free_result(result);
 }
 
+MariadbQuery Executor::make_query(const Session& session, std::string_view name,
+                                  std::string_view sql) {
+  auto& text = rendered_[{sql.data(), session.dialect()}];
+  if (text.empty()) text = substitute_names(fill_words(sql, session.dialect()), session.names());
+  return {*this, text, name};
+}
+
+/// The aggregates are locked in one order, so that two writers never wait for each other. A single
+/// aggregate is left to the insert trigger where there is one.
+Result<void> Executor::insert_tuples(const Session& session, bool direct,
+                                     std::span<const NewEvent> events,
+                                     std::span<const EventId> ids) {
+  namespace own = sql::store_mariadb;
+  std::set<std::string> aggregates;
+  for (const auto& event : events) {
+    if (event.aggregate) aggregates.insert(event.aggregate->type + "/" + event.aggregate->id);
+  }
+  if (aggregates.size() >= (direct ? 1U : 2U)) {
+    auto locks =
+        make_query(session, "events_lock_aggregates",
+                   direct ? own::events_lock_aggregates_direct : own::events_lock_aggregates);
+    for (const auto& name : aggregates)
+      locks.bind_bytes(":name", name).end_tuple();
+    if (auto locked = locks.run(); !locked) return locked;
+  }
+  for (std::size_t next = 0; next < events.size();) {
+    auto rows = make_query(session, "events_insert", own::events_insert);
+    std::int64_t tuples = 0;
+    for (; next < events.size() && rows.tuples_size() < most_tuples_bytes; ++next, ++tuples) {
+      if (auto bound = bind_event_fields(rows, events[next], ids[next]); !bound) return bound;
+      rows.bind_bytes(":payload", events[next].payload).end_tuple();
+    }
+    if (auto written = rows.run(); !written) return written;
+    if (session.changes() != tuples) return nothing_written("mariadb");
+  }
+  return {};
+}
+
 void MariadbQuery::keep_bound(const char* name, std::string literal) {
   POSTRIDER_ASSERT(!sent_ && text_.find(name) != std::string_view::npos);
   bound_.insert_or_assign(name + 1, std::move(literal));
@@ -110,8 +158,8 @@ MariadbQuery& MariadbQuery::bind(const char* name, std::string_view text) {
   return *this;
 }
 
-MariadbQuery& MariadbQuery::bind_if(const char* name, const std::optional<std::string>& text) {
-  return text ? bind(name, std::string_view(*text)) : *this;
+MariadbQuery& MariadbQuery::bind_real(const char* name, double value) {
+  return bind_sql(name, fmt::to_string(value));
 }
 
 MariadbQuery& MariadbQuery::bind_bytes(const char* name, std::string_view bytes) {
@@ -214,12 +262,6 @@ bool MariadbQuery::next() {
   return true;
 }
 
-Result<void> MariadbQuery::run() {
-  while (next()) {
-  }
-  return result();
-}
-
 Result<void> MariadbQuery::result() const {
   if (error_) return *error_;
   return {};
@@ -237,18 +279,14 @@ std::int64_t MariadbQuery::integer(int column) const {
   return value;
 }
 
-std::optional<std::int64_t> MariadbQuery::optional_integer(int column) const {
-  if (is_null(column)) return std::nullopt;
-  return integer(column);
+double MariadbQuery::real(int column) const {
+  double value = 0;
+  if (!is_null(column)) std::from_chars(row_[column], row_[column] + lengths_[column], value);
+  return value;
 }
 
 std::string MariadbQuery::text(int column) const {
   return is_null(column) ? std::string() : std::string(row_[column], lengths_[column]);
-}
-
-std::optional<std::string> MariadbQuery::optional_text(int column) const {
-  if (is_null(column)) return std::nullopt;
-  return text(column);
 }
 
 std::optional<Timestamp> MariadbQuery::time(int column) const {

@@ -11,9 +11,6 @@
 /// Statements run on MariaDB and MySQL. The few words that differ are in executable comments, which
 /// only one of the servers reads. A parameter must never be inside one: its value could end it.
 ///
-/// The first error of a query stays with it and turns every later step into nothing, so that a
-/// caller binds and reads in a row and asks once at the end.
-///
 /// Thread safety: one thread at a time per connection and what came from it.
 
 #include <cstdint>
@@ -25,20 +22,25 @@
 #include <string_view>
 #include <vector>
 
-#include <postrider/clock.hpp>
-#include <postrider/ids.hpp>
-#include <postrider/result.hpp>
+#include "store/sql/connection.hpp"
 
 struct st_mysql;
 struct st_mysql_res;
 
 namespace postrider::store::mariadb {
 
+/// The shared statements and those of this store.
+[[nodiscard]] const DialectTexts& all_statements();
+[[nodiscard]] std::span<const Migration> known_migrations();
+
 /// The name under which messages know a statement: that of its file.
 [[nodiscard]] std::string_view statement_name(std::string_view text);
 
 /// Whether the server of an open connection is MySQL rather than MariaDB.
 [[nodiscard]] bool is_mysql(st_mysql* connection);
+
+/// Text of one INSERT; a single row may be larger. Far below the least max_allowed_packet.
+inline constexpr std::size_t most_tuples_bytes = std::size_t{512} << 10U;
 
 enum class Quoting : std::uint8_t { backslashes, hexadecimal };
 
@@ -56,6 +58,8 @@ struct FreeResult {
 };
 using ResultRows = std::unique_ptr<st_mysql_res, FreeResult>;
 
+class MariadbQuery;
+
 /// Who sends a statement.
 class Executor {
  public:
@@ -65,26 +69,31 @@ class Executor {
 
  protected:
   ~Executor() = default;
+
+  /// Fills in the words and names of `sql`, once for each address of a text.
+  MariadbQuery make_query(const Session& session, std::string_view name, std::string_view sql);
+  /// Implements `Session::insert_events`. With `direct`, no trigger locks the aggregates.
+  Result<void> insert_tuples(const Session& session, bool direct, std::span<const NewEvent> events,
+                             std::span<const EventId> ids);
+
+ private:
+  std::map<std::pair<const char*, Dialect>, std::string> rendered_;
 };
 
-/// One run of a statement.
-///
-/// Requires: a name given to `bind` stands in the statement; a column read is there.
-class MariadbQuery {
+class MariadbQuery : public Query {
  public:
   /// `text` has its names filled in already; `name` is for messages.
   MariadbQuery(Executor& executor, std::string_view text, std::string_view name)
       : executor_(&executor), text_(text), name_(name) {}
 
-  /// What is not bound is NULL.
-  MariadbQuery& bind(const char* name, std::int64_t value);
-  MariadbQuery& bind(const char* name, std::string_view text);
-  MariadbQuery& bind_if(const char* name, const std::optional<std::string>& text);
-  MariadbQuery& bind_bytes(const char* name, std::string_view bytes);
-  MariadbQuery& bind(const char* name, Timestamp time);
+  MariadbQuery& bind(const char* name, std::int64_t value) override;
+  MariadbQuery& bind(const char* name, std::string_view text) override;
+  MariadbQuery& bind_bytes(const char* name, std::string_view bytes) override;
+  MariadbQuery& bind(const char* name, Timestamp time) override;
+  MariadbQuery& bind_real(const char* name, double value) override;
   /// A list in parentheses for IN. An empty one is a list of NULL, in which nothing is.
-  MariadbQuery& bind_list(const char* name, std::span<const std::int64_t> values);
-  MariadbQuery& bind_list(const char* name, std::span<const std::string> texts);
+  MariadbQuery& bind_list(const char* name, std::span<const std::int64_t> values) override;
+  MariadbQuery& bind_list(const char* name, std::span<const std::string> texts) override;
   /// SQL of our own making.
   MariadbQuery& bind_sql(const char* name, std::string sql);
 
@@ -94,19 +103,14 @@ class MariadbQuery {
   /// How much text the ended tuples are.
   [[nodiscard]] std::size_t tuples_size() const { return tuples_.size(); }
 
-  /// Goes to the next row; false at the end and after an error.
-  bool next();
-  Result<void> run();
-  /// The error that made `next` say false, if it was one.
-  [[nodiscard]] Result<void> result() const;
+  bool next() override;
+  [[nodiscard]] Result<void> result() const override;
 
-  [[nodiscard]] bool is_null(int column) const;
-  [[nodiscard]] std::int64_t integer(int column) const;
-  [[nodiscard]] std::optional<std::int64_t> optional_integer(int column) const;
-  /// With every byte; NULL is empty.
-  [[nodiscard]] std::string text(int column) const;
-  [[nodiscard]] std::optional<std::string> optional_text(int column) const;
-  [[nodiscard]] std::optional<Timestamp> time(int column) const;
+  [[nodiscard]] bool is_null(int column) const override;
+  [[nodiscard]] std::int64_t integer(int column) const override;
+  [[nodiscard]] double real(int column) const override;
+  [[nodiscard]] std::string text(int column) const override;
+  [[nodiscard]] std::optional<Timestamp> time(int column) const override;
   [[nodiscard]] std::size_t size(int column) const;
 
  private:

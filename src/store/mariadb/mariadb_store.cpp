@@ -5,12 +5,13 @@
 #include "store/mariadb/mariadb_claim.hpp"
 #include "store/mariadb/mariadb_connection.hpp"
 #include "store/mariadb/mariadb_due.hpp"
-#include "store/mariadb/mariadb_keys.hpp"
 #include "store/mariadb/mariadb_lease.hpp"
-#include "store/mariadb/mariadb_schema.hpp"
 #include "store/mariadb/mariadb_settle.hpp"
 #include "store/mariadb/mariadb_sweep.hpp"
-#include "store/mariadb/mariadb_writing.hpp"
+#include "store/sql/outbox/settling.hpp"
+#include "store/sql/outbox/writing.hpp"
+#include "store/sql/schema.hpp"
+#include "store_mariadb_sql.hpp"
 
 namespace postrider {
 namespace store::mariadb {
@@ -20,8 +21,7 @@ class MariadbStore final : public Store {
  public:
   explicit MariadbStore(MariadbOptions options)
       : connection_(std::move(options)),
-        random_(system_random()),
-        session_lock_(static_cast<std::int32_t>(random_->next() & 0x7fffffffU)) {
+        session_lock_(static_cast<std::int32_t>(system_random()->next() & 0x7fffffffU)) {
     // A relay that falls silent inside a settle would keep standbys off its partitions for hours.
     connection_.limit_silence_in_transactions(10);
   }
@@ -36,25 +36,13 @@ class MariadbStore final : public Store {
   }
 
   Result<std::vector<EventId>> add(std::span<const NewEvent> events, Deadline deadline) override {
-    return connection_.write(deadline, [&]() -> Result<std::vector<EventId>> {
-      std::vector<EventId> ids;
-      ids.reserve(events.size());
-      for (const auto& event : events)
-        ids.push_back(id_of(event));
-      if (auto written = insert_events(connection_, events, ids); !written) return written.error();
-      return ids;
-    });
+    return connection_.write(deadline, [&] { return insert_all(connection_, events, ids_); });
   }
 
   Result<EventId> add_once(const NewEvent& event, const IdempotencyKey& key,
                            Deadline deadline) override {
     if (auto checked = check(key); !checked) return checked.error();
-    return connection_.write(deadline, [&] {
-      const auto id = id_of(event);
-      return insert_once(connection_, event, id, key, [&] {
-        return insert_events(connection_, {&event, 1}, {&id, 1});
-      });
-    });
+    return connection_.write(deadline, [&] { return insert_once(connection_, event, key, ids_); });
   }
 
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
@@ -103,14 +91,11 @@ class MariadbStore final : public Store {
     return lock.result();
   }
 
-  EventId id_of(const NewEvent& event) { return event.id ? *event.id : EventId(ids_.next()); }
-
   MariadbConnection connection_;
-  std::unique_ptr<Random> random_;
   std::int32_t session_lock_;
   Sweep sweep_;
   std::int64_t held_session_ = 0;  ///< the one that holds the lock
-  IdGenerator ids_{system_clock(), *random_};
+  OutboxIds ids_;
 };
 
 }  // namespace

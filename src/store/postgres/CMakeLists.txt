@@ -11,25 +11,22 @@ postrider_library(store_postgres
     postgres_errors.cpp
     postgres_event_columns.cpp
     postgres_event_listener.cpp
+    postgres_factories.cpp
     postgres_inbox.cpp
-    postgres_inbox_store.cpp
     postgres_job_backlogs.hpp postgres_job_backlogs.cpp
     postgres_job_listener.hpp postgres_job_listener.cpp
-    postgres_job_operations.cpp
     postgres_job_record.hpp postgres_job_record.cpp
     postgres_job_rows.hpp postgres_job_rows.cpp
     postgres_job_store.cpp
-    postgres_listing.hpp postgres_listing.cpp
     postgres_migrator.cpp
-    postgres_operations.cpp
     postgres_outbox.cpp
     postgres_purger.cpp
     postgres_read_mark.cpp
     postgres_roster.cpp
     postgres_rows.cpp
     postgres_sagas.cpp
-    postgres_schedule_store.cpp
     postgres_schema.cpp
+    postgres_session.hpp postgres_session.cpp
     postgres_session_setup.hpp postgres_session_setup.cpp
     postgres_settle.cpp
     postgres_socket.hpp postgres_socket.cpp
@@ -38,7 +35,6 @@ postrider_library(store_postgres
     postgres_store.hpp postgres_store.cpp
     postgres_sweep.hpp postgres_sweep.cpp
     postgres_table_reader.cpp
-    postgres_target_store.cpp
     postgres_conninfo.hpp postgres_conninfo.cpp
     postgres_transaction.cpp
     postgres_values.cpp
@@ -47,7 +43,7 @@ postrider_library(store_postgres
     wal_slot.hpp wal_slot.cpp
     wal_store.cpp
     wal_stream.hpp wal_stream.cpp
-  DEPENDS base values store_common
+  DEPENDS base values store_common store_sql
   PRIVATE_DEPENDS postrider_dep_libpq postrider_dep_fmt Threads::Threads)
 
 postrider_embed_sql(store_postgres
@@ -62,18 +58,14 @@ postrider_embed_sql(store_postgres
     sql/events.sql
     sql/heads.sql
     sql/inbox.sql
-    sql/inbox_messages.sql
-    sql/job_operations.sql
     sql/jobs.sql
     sql/keys.sql
     sql/partitions.sql
     sql/roster.sql
     sql/routes.sql
-    sql/schedules.sql
     sql/schema.sql
     sql/session.sql
     sql/sweep.sql
-    sql/targets.sql
     sql/transactions.sql
     sql/wakeup.sql
     sql/wal.sql)

@@ -11,7 +11,7 @@
 
 #include "store/postgres/postgres_connection.hpp"
 #include "store/postgres/postgres_doctor_checks.hpp"
-#include "store/postgres/postgres_schema.hpp"
+#include "store/postgres/postgres_session.hpp"
 #include "store/postgres/postgres_sweep.hpp"
 
 namespace postrider {

@@ -11,7 +11,7 @@
 #include <postrider/schema.hpp>
 
 #include "store/postgres/postgres_connection.hpp"
-#include "store/postgres/postgres_schema.hpp"
+#include "store/postgres/postgres_session.hpp"
 
 namespace postrider::store::postgres {
 

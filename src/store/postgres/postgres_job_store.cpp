@@ -16,7 +16,7 @@
 #include "store/postgres/postgres_job_record.hpp"
 #include "store/postgres/postgres_job_rows.hpp"
 #include "store/postgres/postgres_rows.hpp"
-#include "store/postgres/postgres_schema.hpp"
+#include "store/postgres/postgres_session.hpp"
 
 namespace postrider {
 namespace store::postgres {

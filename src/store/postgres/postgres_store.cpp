@@ -15,7 +15,7 @@
 #include "store/postgres/postgres_event_columns.hpp"
 #include "store/postgres/postgres_read_mark.hpp"
 #include "store/postgres/postgres_rows.hpp"
-#include "store/postgres/postgres_schema.hpp"
+#include "store/postgres/postgres_session.hpp"
 #include "store/postgres/postgres_settle.hpp"
 #include "store/postgres/postgres_sweep.hpp"
 

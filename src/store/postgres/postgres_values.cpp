@@ -241,6 +241,18 @@ std::int16_t Rows::smallest_integer(int row, int column) const {
   return static_cast<std::int16_t>(big_endian(row, column, 2));
 }
 
+std::int64_t Rows::any_integer(int row, int column) const {
+  const auto bytes = text(row, column).size();
+  if (bytes == 8) return integer(row, column);
+  if (bytes == 4) return small_integer(row, column);
+  if (bytes == 2) return smallest_integer(row, column);
+  return bytes == 1 && boolean(row, column) ? 1 : 0;
+}
+
+bool Rows::is_uuid(int column) const {
+  return PQftype(result_.get(), column) == Oid{uuid_type};
+}
+
 bool Rows::boolean(int row, int column) const {
   return big_endian(row, column, 1) != 0;
 }

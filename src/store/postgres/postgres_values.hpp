@@ -94,6 +94,9 @@ class Rows {
   [[nodiscard]] std::int64_t integer(int row, int column) const;  ///< bigint, xid8
   [[nodiscard]] std::int32_t small_integer(int row, int column) const;
   [[nodiscard]] std::int16_t smallest_integer(int row, int column) const;
+  /// An integer of any size, or a boolean. Null is 0.
+  [[nodiscard]] std::int64_t any_integer(int row, int column) const;
+  [[nodiscard]] bool is_uuid(int column) const;
   [[nodiscard]] bool boolean(int row, int column) const;
   [[nodiscard]] Uuid uuid(int row, int column) const;
   /// A time before the year 1 becomes 1970-01-01, and one after 9999 the end of that year.

@@ -2,8 +2,6 @@
 
 #include <sqlite3.h>
 
-#include "store/common/sql_names.hpp"
-
 namespace postrider::store::sqlite {
 namespace {
 
@@ -15,10 +13,6 @@ Error refused(ErrorCode code, Disposition disposition, std::string_view message)
 }
 
 }  // namespace
-
-void BorrowedSqlite::FinalizeStatement::operator()(sqlite3_stmt* statement) const noexcept {
-  sqlite3_finalize(statement);
-}
 
 Result<void> BorrowedSqlite::check_transaction() {
   if (database_ == nullptr) {
@@ -39,7 +33,8 @@ Result<void> BorrowedSqlite::check_transaction() {
 }
 
 Result<void> BorrowedSqlite::check_synchronous() {
-  auto synchronous = query("PRAGMA main.synchronous");
+  constexpr std::string_view pragma = "PRAGMA main.synchronous";
+  auto synchronous = prepared_.query(database_, names(), *this, pragma, pragma);
   if (!synchronous.next()) return synchronous.result();
   if (synchronous.integer(0) >= synchronous_full) return {};
   return refused(ErrorCode::unsupported, Disposition::stop,
@@ -47,29 +42,8 @@ Result<void> BorrowedSqlite::check_synchronous() {
                  "a commit after its event was sent. Set it to FULL before the transaction.");
 }
 
-SqliteQuery BorrowedSqlite::query(std::string_view statement) {
-  auto& prepared = prepared_[statement];
-  if (!prepared) {
-    const auto sql = substitute_names(statement, *names_);
-    sqlite3_stmt* made = nullptr;
-    const int code =
-        sqlite3_prepare_v3(database_, sql.data(), static_cast<int>(sql.size()), 0, &made, nullptr);
-    if (code != SQLITE_OK) {
-      return {*this, failure(code, statement_name(statement), Phase::ordinary)};
-    }
-    prepared.reset(made);
-  }
-  return {*this, prepared.get(), statement};
-}
-
 std::int64_t BorrowedSqlite::changes() const {
   return sqlite3_changes64(database_);
-}
-
-Result<void> BorrowedSqlite::execute(const char* sql) {
-  const int code = sqlite3_exec(database_, sql, nullptr, nullptr, nullptr);
-  if (code != SQLITE_OK) return failure(code, sql, Phase::ordinary);
-  return {};
 }
 
 Error BorrowedSqlite::failure(int code, std::string_view doing, Phase phase) {

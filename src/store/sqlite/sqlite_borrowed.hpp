@@ -7,61 +7,39 @@
 ///
 /// Thread safety: that of the handle.
 
-#include <map>
 #include <memory>
 #include <string_view>
-
-#include <postrider/result.hpp>
-#include <postrider/schema.hpp>
 
 #include "store/sqlite/sqlite_connection.hpp"
 
 namespace postrider::store::sqlite {
 
-class BorrowedSqlite final : private SqliteFailures {
+class BorrowedSqlite final : public Borrowed, private SqliteFailures {
  public:
-  /// `names` must outlive it.
   BorrowedSqlite(sqlite3* database, const SchemaNames& names)
-      : database_(database), names_(&names) {}
-  BorrowedSqlite(const BorrowedSqlite&) = delete;
-  BorrowedSqlite& operator=(const BorrowedSqlite&) = delete;
+      : Borrowed(names), database_(database) {}
 
   /// Tells whether rows may be written that must be durable with the commit. Errors: see
   /// `SqliteOutbox`.
-  Result<void> check_transaction();
+  Result<void> check_transaction() override;
 
-  /// `statement` is a constant of store_sqlite_sql.hpp; it is prepared once.
-  SqliteQuery query(std::string_view statement);
-  /// Rows that the last INSERT wrote, without those of triggers.
-  [[nodiscard]] std::int64_t changes() const;
-
-  /// Runs `body`, which returns a Result, so that its error takes back all that it wrote.
-  template <class Body>
-  std::invoke_result_t<Body> all_or_nothing(Body body) {
-    if (auto begun = execute("SAVEPOINT postrider"); !begun) return std::move(begun).error();
-    auto result = body();
-    if (!result) {
-      // Some errors have ended the whole transaction already, and then there is nothing to go back
-      // to: the first error is the one to be told.
-      static_cast<void>(execute("ROLLBACK TO postrider"));
-    }
-    auto ended = execute("RELEASE postrider");
-    if (result.ok() && !ended) return std::move(ended).error();
-    return result;
+  [[nodiscard]] Dialect dialect() const override { return Dialect::sqlite; }
+  std::unique_ptr<Query> prepare(std::string_view name, std::string_view sql) override {
+    return std::make_unique<SqliteQuery>(prepared_.query(database_, names(), *this, sql, name));
+  }
+  [[nodiscard]] std::int64_t changes() const override;
+  Result<void> insert_events(std::span<const NewEvent> events,
+                             std::span<const EventId> ids) override {
+    return insert_each(*this, events, ids);
   }
 
  private:
-  struct FinalizeStatement {
-    void operator()(sqlite3_stmt* statement) const noexcept;
-  };
-
+  [[nodiscard]] const DialectTexts& statements() const override { return all_statements(); }
   Result<void> check_synchronous();
-  Result<void> execute(const char* sql);
   Error failure(int code, std::string_view doing, Phase phase) override;
 
   sqlite3* database_;
-  const SchemaNames* names_;
-  std::map<std::string_view, std::unique_ptr<sqlite3_stmt, FinalizeStatement>> prepared_;
+  PreparedStatements prepared_;
 };
 
 }  // namespace postrider::store::sqlite

@@ -1,6 +1,7 @@
 #include "store/sqlite/sqlite_connection.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sqlite3.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -12,7 +13,11 @@
 
 #include "base/assert.hpp"
 #include "base/timestamp_text.hpp"
+#include "base/utf8.hpp"
+#include "store/common/outbox_writing.hpp"
 #include "store/common/sql_names.hpp"
+#include "store/common/strings_codec.hpp"
+#include "store/sql/rows.hpp"
 #include "store_sqlite_sql.hpp"
 
 namespace postrider::store::sqlite {
@@ -41,6 +46,11 @@ struct stat file_status(const std::string& path) {
 
 }  // namespace
 
+const DialectTexts& all_statements() {
+  static const auto all = shared_statements().add(sql::store_sqlite::statements);
+  return all;
+}
+
 std::string_view statement_name(std::string_view text) {
   const auto& all = sql::store_sqlite::statements;
   const auto* const found = std::find_if(std::begin(all), std::end(all),
@@ -56,6 +66,12 @@ SqliteQuery::SqliteQuery(SqliteFailures& failures, sqlite3_stmt* statement, std:
 
 SqliteQuery::SqliteQuery(SqliteFailures& failures, Error error)
     : failures_(&failures), error_(std::move(error)) {}
+
+SqliteQuery::SqliteQuery(SqliteQuery&& other) noexcept
+    : failures_(other.failures_),
+      statement_(std::exchange(other.statement_, nullptr)),
+      text_(other.text_),
+      error_(std::move(other.error_)) {}
 
 SqliteQuery::~SqliteQuery() {
   if (statement_ == nullptr) return;
@@ -74,12 +90,12 @@ void SqliteQuery::keep(int code) {
     error_ = failures_->failure(code, statement_name(text_), Phase::ordinary);
 }
 
-SqliteQuery& SqliteQuery::bind(const char* name, std::int64_t value) {
+Query& SqliteQuery::bind(const char* name, std::int64_t value) {
   if (!error_) keep(sqlite3_bind_int64(statement_, index_of(name), value));
   return *this;
 }
 
-SqliteQuery& SqliteQuery::bind(const char* name, std::string_view text) {
+Query& SqliteQuery::bind(const char* name, std::string_view text) {
   // A null pointer would be bound as NULL, and an empty view may hold one.
   const char* const data = text.data() == nullptr ? "" : text.data();
   if (!error_) {
@@ -89,16 +105,24 @@ SqliteQuery& SqliteQuery::bind(const char* name, std::string_view text) {
   return *this;
 }
 
-SqliteQuery& SqliteQuery::bind_if(const char* name, const std::optional<std::string>& text) {
-  return text ? bind(name, std::string_view(*text)) : *this;
+Query& SqliteQuery::bind(const char* name, Timestamp time) {
+  return bind(name, timestamp_text(time));
 }
 
-SqliteQuery& SqliteQuery::bind_real(const char* name, double value) {
+Query& SqliteQuery::bind_list(const char* name, std::span<const std::int64_t> values) {
+  return bind(name, fmt::format("[{}]", fmt::join(values, ",")));
+}
+
+Query& SqliteQuery::bind_list(const char* name, std::span<const std::string> texts) {
+  return bind(name, encode_strings(texts));
+}
+
+Query& SqliteQuery::bind_real(const char* name, double value) {
   if (!error_) keep(sqlite3_bind_double(statement_, index_of(name), value));
   return *this;
 }
 
-SqliteQuery& SqliteQuery::bind_borrowed_text(const char* name, std::string_view text) {
+Query& SqliteQuery::bind_borrowed_text(const char* name, std::string_view text) {
   const char* const data = text.data() == nullptr ? "" : text.data();
   if (!error_) {
     keep(sqlite3_bind_text64(statement_, index_of(name), data, text.size(), SQLITE_STATIC,
@@ -107,7 +131,7 @@ SqliteQuery& SqliteQuery::bind_borrowed_text(const char* name, std::string_view 
   return *this;
 }
 
-SqliteQuery& SqliteQuery::bind_borrowed_bytes(const char* name, std::string_view bytes) {
+Query& SqliteQuery::bind_bytes(const char* name, std::string_view bytes) {
   const char* const data = bytes.data() == nullptr ? "" : bytes.data();
   if (!error_) {
     keep(sqlite3_bind_blob64(statement_, index_of(name), data, bytes.size(), SQLITE_STATIC));
@@ -123,12 +147,6 @@ bool SqliteQuery::next() {
   return false;
 }
 
-Result<void> SqliteQuery::run() {
-  while (next()) {
-  }
-  return result();
-}
-
 Result<void> SqliteQuery::result() const {
   if (error_) return *error_;
   return {};
@@ -142,11 +160,6 @@ std::int64_t SqliteQuery::integer(int column) const {
   return sqlite3_column_int64(statement_, column);
 }
 
-std::optional<std::int64_t> SqliteQuery::optional_integer(int column) const {
-  if (is_null(column)) return std::nullopt;
-  return integer(column);
-}
-
 double SqliteQuery::real(int column) const {
   return sqlite3_column_double(statement_, column);
 }
@@ -158,21 +171,62 @@ std::string SqliteQuery::text(int column) const {
   return count == 0 ? std::string() : std::string(static_cast<const char*>(bytes), count);
 }
 
-std::optional<std::string> SqliteQuery::optional_text(int column) const {
-  if (is_null(column)) return std::nullopt;
-  return text(column);
+std::optional<Timestamp> SqliteQuery::time(int column) const {
+  return is_null(column) ? std::nullopt : parse_timestamp(text(column));
 }
 
 std::size_t SqliteQuery::size(int column) const {
   return static_cast<std::size_t>(sqlite3_column_bytes(statement_, column));
 }
 
-void SqliteConnection::CloseDatabase::operator()(sqlite3* database) const noexcept {
-  sqlite3_close_v2(database);
+void PreparedStatements::Finalize::operator()(sqlite3_stmt* statement) const noexcept {
+  sqlite3_finalize(statement);
 }
 
-void SqliteConnection::FinalizeStatement::operator()(sqlite3_stmt* statement) const noexcept {
-  sqlite3_finalize(statement);
+SqliteQuery PreparedStatements::query(sqlite3* database, const SchemaNames& names,
+                                      SqliteFailures& failures, std::string_view sql,
+                                      std::string_view doing) {
+  POSTRIDER_ASSERT(database != nullptr);
+  auto& prepared = prepared_[sql.data()];
+  if (!prepared) {
+    const auto text = substitute_names(fill_words(sql, Dialect::sqlite), names);
+    sqlite3_stmt* made = nullptr;
+    const int code = sqlite3_prepare_v3(database, text.data(), static_cast<int>(text.size()),
+                                        SQLITE_PREPARE_PERSISTENT, &made, nullptr);
+    if (code != SQLITE_OK)
+      return {failures, failures.failure(code, statement_name(doing), Phase::ordinary)};
+    prepared.reset(made);
+  }
+  return {failures, prepared.get(), doing};
+}
+
+void PreparedStatements::leak() noexcept {
+  for (auto& [sql, prepared] : prepared_)
+    static_cast<void>(prepared.release());
+}
+
+Result<void> insert_each(Session& session, std::span<const NewEvent> events,
+                         std::span<const EventId> ids) {
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const auto& event = events[i];
+    const auto query = session.prepare("events_insert", sql::store_sqlite::events_insert);
+    auto& insert = static_cast<SqliteQuery&>(*query);
+    if (auto bound = bind_event_fields(insert, event, ids[i]); !bound) return bound;
+    // A payload that SQLite returns unchanged as text is stored readable. Functions and shells cut
+    // a text at NUL.
+    if (event.payload.find('\0') == std::string::npos && !first_invalid_utf8(event.payload)) {
+      insert.bind_borrowed_text(":payload", event.payload);
+    } else {
+      insert.bind_bytes(":payload_bytes", event.payload);
+    }
+    if (auto written = insert.run(); !written) return written;
+    if (session.changes() != 1) return nothing_written("sqlite");
+  }
+  return {};
+}
+
+void SqliteConnection::CloseDatabase::operator()(sqlite3* database) const noexcept {
+  sqlite3_close_v2(database);
 }
 
 SqliteConnection::SqliteConnection(SqliteOptions options, Access access)
@@ -319,18 +373,11 @@ int SqliteConnection::wait_for_lock(void* self, int waits) noexcept {
 }
 
 SqliteQuery SqliteConnection::query(std::string_view statement) {
-  POSTRIDER_ASSERT(database_ != nullptr);
-  auto& prepared = prepared_[statement.data()];
-  if (!prepared) {
-    const auto sql = substitute_names(statement, options_.names);
-    sqlite3_stmt* made = nullptr;
-    const int code = sqlite3_prepare_v3(database_.get(), sql.data(), static_cast<int>(sql.size()),
-                                        SQLITE_PREPARE_PERSISTENT, &made, nullptr);
-    if (code != SQLITE_OK)
-      return {*this, failure(code, statement_name(statement), Phase::ordinary)};
-    prepared.reset(made);
-  }
-  return {*this, prepared.get(), statement};
+  return prepared_.query(database_.get(), names(), *this, statement, statement);
+}
+
+std::unique_ptr<Query> SqliteConnection::prepare(std::string_view name, std::string_view sql) {
+  return std::make_unique<SqliteQuery>(prepared_.query(database_.get(), names(), *this, sql, name));
 }
 
 Result<void> SqliteConnection::run_script(std::string_view sql, std::string_view doing) {
@@ -348,25 +395,19 @@ std::int64_t SqliteConnection::changes() const {
   return sqlite3_changes64(database_.get());
 }
 
-Result<void> SqliteConnection::commit() {
-  auto committed = execute("COMMIT", "commit", Phase::commit);
-  if (!committed) roll_back();
-  return committed;
+Result<void> SqliteConnection::transaction(const char* begin, Deadline deadline, const Work& work) {
+  if (auto opened = ready(deadline); !opened) return opened;
+  if (auto begun = execute(begin, "begin a transaction"); !begun) return begun;
+  auto done = work();
+  if (done) done = execute("COMMIT", "commit", Phase::commit);
+  if (!done) roll_back();
+  return done;
 }
 
 void SqliteConnection::roll_back() noexcept {
   // Some errors have rolled back already, and then this would be one more.
   if (sqlite3_get_autocommit(database_.get()) != 0) return;
   sqlite3_exec(database_.get(), "ROLLBACK", nullptr, nullptr, nullptr);
-}
-
-Result<Timestamp> SqliteConnection::now(std::optional<Timestamp> given) {
-  if (given) return *given;
-  auto reading = query(sql::store_sqlite::clock_now);
-  if (!reading.next()) return reading.result().error();
-  const auto time = parse_timestamp(reading.text(0));
-  POSTRIDER_ASSERT(time.has_value());
-  return *time;
 }
 
 std::string SqliteConnection::log_path() const {
@@ -391,11 +432,10 @@ void SqliteConnection::close() noexcept {
   if (database_ && process_ != ::getpid()) {
     // A forked child must not touch the parent's handle: closing it could checkpoint and delete
     // the log under the parent's feet. The memory is left to the end of the process.
-    for (auto& [statement, prepared] : prepared_)
-      static_cast<void>(prepared.release());
+    prepared_.leak();
     static_cast<void>(database_.release());
   }
-  prepared_.clear();
+  prepared_.finalize();
   database_.reset();
 }
 

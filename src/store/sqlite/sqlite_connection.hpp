@@ -2,9 +2,6 @@
 /// \file
 /// SQLite's C interface as objects that clean up after themselves: connection, query, transaction.
 ///
-/// The first error of a query stays with it and turns every later step into nothing, so that a
-/// caller binds and reads in a row and asks once at the end.
-///
 /// Thread safety: one thread at a time per connection and what came from it.
 
 #include <sys/types.h>
@@ -14,20 +11,28 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <unordered_map>
 #include <utility>
 
 #include <postrider/clock.hpp>
 #include <postrider/result.hpp>
 #include <postrider/store/sqlite.hpp>
+#include <postrider/store_values.hpp>
 
+#include "store/sql/connection.hpp"
 #include "store/sqlite/sqlite_errors.hpp"
 
 struct sqlite3;
 struct sqlite3_stmt;
 
 namespace postrider::store::sqlite {
+
+/// SQLite has one partition: it lets one transaction write at a time.
+inline constexpr Partition only_partition{0};
+
+/// The shared statements and those of this store.
+[[nodiscard]] const DialectTexts& all_statements();
+[[nodiscard]] std::span<const Migration> known_migrations();
 
 /// The name under which messages know a statement: that of its file, or its own text where it is a
 /// pragma of this folder.
@@ -46,38 +51,33 @@ class SqliteFailures {
 ///
 /// Ownership: borrows the statement, and gives it back finished and without bindings: an unfinished
 /// statement with RETURNING would make COMMIT fail.
-/// Requires: a name given to `bind` stands in the statement; a column read is there.
-class SqliteQuery {
+class SqliteQuery final : public Query {
  public:
+  /// `text` is the statement, or its name.
   SqliteQuery(SqliteFailures& failures, sqlite3_stmt* statement, std::string_view text);
   SqliteQuery(SqliteFailures& failures, Error error);
-  ~SqliteQuery();
-  SqliteQuery(const SqliteQuery&) = delete;
-  SqliteQuery& operator=(const SqliteQuery&) = delete;
+  ~SqliteQuery() override;
+  SqliteQuery(SqliteQuery&& other) noexcept;
 
-  SqliteQuery& bind(const char* name, std::int64_t value);
-  SqliteQuery& bind(const char* name, std::string_view text);
-  /// Nothing leaves the parameter NULL, as every parameter is until it is bound.
-  SqliteQuery& bind_if(const char* name, const std::optional<std::string>& text);
-  SqliteQuery& bind_real(const char* name, double value);
-  /// The bytes must outlive the query. Text is stored as TEXT, bytes as BLOB.
-  SqliteQuery& bind_borrowed_text(const char* name, std::string_view text);
-  SqliteQuery& bind_borrowed_bytes(const char* name, std::string_view bytes);
+  Query& bind(const char* name, std::int64_t value) override;
+  Query& bind(const char* name, std::string_view text) override;
+  Query& bind(const char* name, Timestamp time) override;
+  Query& bind_real(const char* name, double value) override;
+  Query& bind_bytes(const char* name, std::string_view bytes) override;
+  /// A list is a JSON array.
+  Query& bind_list(const char* name, std::span<const std::int64_t> values) override;
+  Query& bind_list(const char* name, std::span<const std::string> texts) override;
+  /// Does not copy the text, which must outlive the query.
+  Query& bind_borrowed_text(const char* name, std::string_view text);
 
-  /// Goes to the next row; false at the end and after an error.
-  bool next();
-  /// Goes to the end, whatever rows there are.
-  Result<void> run();
-  /// The error that made `next` say false, if it was one.
-  [[nodiscard]] Result<void> result() const;
+  bool next() override;
+  [[nodiscard]] Result<void> result() const override;
 
-  [[nodiscard]] bool is_null(int column) const;
-  [[nodiscard]] std::int64_t integer(int column) const;
-  [[nodiscard]] std::optional<std::int64_t> optional_integer(int column) const;
-  [[nodiscard]] double real(int column) const;
-  /// TEXT and BLOB alike, with every byte; NULL is empty.
-  [[nodiscard]] std::string text(int column) const;
-  [[nodiscard]] std::optional<std::string> optional_text(int column) const;
+  [[nodiscard]] bool is_null(int column) const override;
+  [[nodiscard]] std::int64_t integer(int column) const override;
+  [[nodiscard]] double real(int column) const override;
+  [[nodiscard]] std::string text(int column) const override;
+  [[nodiscard]] std::optional<Timestamp> time(int column) const override;
   [[nodiscard]] std::size_t size(int column) const;
 
  private:
@@ -89,6 +89,28 @@ class SqliteQuery {
   std::string_view text_;
   std::optional<Error> error_;
 };
+
+/// The statements that were prepared on one handle, by the address of their text.
+class PreparedStatements {
+ public:
+  /// `doing` is for messages.
+  SqliteQuery query(sqlite3* database, const SchemaNames& names, SqliteFailures& failures,
+                    std::string_view sql, std::string_view doing);
+  void finalize() noexcept { prepared_.clear(); }
+  /// Forgets the statements without touching them.
+  void leak() noexcept;
+
+ private:
+  struct Finalize {
+    void operator()(sqlite3_stmt* statement) const noexcept;
+  };
+
+  std::unordered_map<const char*, std::unique_ptr<sqlite3_stmt, Finalize>> prepared_;
+};
+
+/// Implements `Session::insert_events`. Requires: the session is one of this store.
+Result<void> insert_each(Session& session, std::span<const NewEvent> events,
+                         std::span<const EventId> ids);
 
 enum class Access : std::uint8_t {
   read_only,  ///< can never write, whatever it is asked
@@ -107,36 +129,29 @@ enum class Access : std::uint8_t {
 /// foreign keys on, no memory map, and no mutex of SQLite's own.
 /// Errors: after a fork the child's calls are refused, as POSIX locks do not follow it. A failed
 ///   fsync is final for this object: what a later success would mean, nobody knows.
-class SqliteConnection final : private SqliteFailures {
+class SqliteConnection final : public Connection, private SqliteFailures {
  public:
   SqliteConnection(SqliteOptions options, Access access);
-  ~SqliteConnection();
-  SqliteConnection(const SqliteConnection&) = delete;
-  SqliteConnection& operator=(const SqliteConnection&) = delete;
+  ~SqliteConnection() override;
 
-  /// Opens when needed. Until the next call, waiting for locks ends at `deadline`.
-  Result<void> ready(Deadline deadline);
+  [[nodiscard]] Dialect dialect() const override { return Dialect::sqlite; }
+  [[nodiscard]] const SchemaNames& names() const override { return options_.names; }
+  [[nodiscard]] int partitions() const override { return 1; }
+  [[nodiscard]] std::span<const Migration> migrations() const override {
+    return known_migrations();
+  }
+  Result<void> ready(Deadline deadline) override;
+  std::unique_ptr<Query> prepare(std::string_view name, std::string_view sql) override;
+  [[nodiscard]] std::int64_t changes() const override;
+  Result<void> insert_events(std::span<const NewEvent> events,
+                             std::span<const EventId> ids) override {
+    return insert_each(*this, events, ids);
+  }
 
   /// `statement` is a constant of store_sqlite_sql.hpp; it is prepared once.
   SqliteQuery query(std::string_view statement);
   /// Runs statements without parameters, with names filled in.
   Result<void> run_script(std::string_view sql, std::string_view doing);
-  /// Rows that the last INSERT, UPDATE or DELETE touched.
-  [[nodiscard]] std::int64_t changes() const;
-
-  /// Runs `body`, which returns a Result, in one transaction; its error rolls back.
-  template <class Body>
-  std::invoke_result_t<Body> write(Deadline deadline, Body body) {
-    return transaction("BEGIN IMMEDIATE", deadline, std::move(body));
-  }
-  /// The same on one snapshot.
-  template <class Body>
-  std::invoke_result_t<Body> read(Deadline deadline, Body body) {
-    return transaction("BEGIN DEFERRED", deadline, std::move(body));
-  }
-
-  /// The time given, or one reading of the database's clock.
-  Result<Timestamp> now(std::optional<Timestamp> given);
 
   /// Where the write-ahead log is. Requires: the connection is ready.
   [[nodiscard]] std::string log_path() const;
@@ -152,27 +167,16 @@ class SqliteConnection final : private SqliteFailures {
   struct CloseDatabase {
     void operator()(sqlite3* database) const noexcept;
   };
-  struct FinalizeStatement {
-    void operator()(sqlite3_stmt* statement) const noexcept;
-  };
   using Database = std::unique_ptr<sqlite3, CloseDatabase>;
-  using Prepared = std::unique_ptr<sqlite3_stmt, FinalizeStatement>;
 
-  template <class Body>
-  std::invoke_result_t<Body> transaction(const char* begin, Deadline deadline, Body body) {
-    if (auto opened = ready(deadline); !opened) return std::move(opened).error();
-    if (auto begun = execute(begin, "begin a transaction"); !begun) {
-      return std::move(begun).error();
-    }
-    auto result = body();
-    if (!result) {
-      roll_back();
-      return result;
-    }
-    if (auto committed = commit(); !committed) return std::move(committed).error();
-    return result;
+  [[nodiscard]] const DialectTexts& statements() const override { return all_statements(); }
+  Result<void> run_writing(Deadline deadline, const Work& work) override {
+    return transaction("BEGIN IMMEDIATE", deadline, work);
   }
-
+  Result<void> run_reading(Deadline deadline, const Work& work) override {
+    return transaction("BEGIN DEFERRED", deadline, work);
+  }
+  Result<void> transaction(const char* begin, Deadline deadline, const Work& work);
   Result<void> check_process();
   Result<void> check_options() const;
   Result<void> follow_replaced_file();
@@ -181,7 +185,6 @@ class SqliteConnection final : private SqliteFailures {
   Result<void> enter_wal();
   Result<void> check_wal();
   Result<void> execute(const char* sql, std::string_view doing, Phase phase = Phase::ordinary);
-  Result<void> commit();
   void roll_back() noexcept;
   void close() noexcept;
   Error failure(int code, std::string_view doing, Phase phase) override;
@@ -190,7 +193,7 @@ class SqliteConnection final : private SqliteFailures {
   SqliteOptions options_;
   Access access_;
   Database database_;
-  std::unordered_map<const char*, Prepared> prepared_;
+  PreparedStatements prepared_;
   std::unique_ptr<Random> random_;
   Deadline deadline_;
   pid_t process_ = 0;

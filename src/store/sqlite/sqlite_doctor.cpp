@@ -13,8 +13,8 @@
 #include <limits>
 #include <utility>
 
+#include "store/sql/schema.hpp"
 #include "store/sqlite/sqlite_connection.hpp"
-#include "store/sqlite/sqlite_schema.hpp"
 #include "store/sqlite/sqlite_sweep.hpp"
 #include "store_sqlite_sql.hpp"
 

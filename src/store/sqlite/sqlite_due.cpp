@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/timestamp_text.hpp"
-#include "store/sqlite/sqlite_rows.hpp"
+#include "store/sql/rows.hpp"
 #include "store_sqlite_sql.hpp"
 #include "values/event_bytes.hpp"
 
@@ -162,10 +162,9 @@ class DueReader {
   Result<std::size_t> read_event_of(const Candidate& candidate, DueDelivery& due) {
     auto& cached = events_[candidate.event_seq];
     if (!cached.event) {
-      auto row = connection_.query(statements::events_get);
-      row.bind(":seq", candidate.event_seq);
-      if (row.next()) cached = read_event_columns(row);
-      if (auto read = row.result(); !read) return read.error();
+      auto read = event_by_seq(connection_, Seq(candidate.event_seq));
+      if (!read) return read.error();
+      cached = std::move(read).value();
     }
     // Other programs open the file with foreign keys off unless they ask for them.
     if (!cached.event || cached.event->id != due.delivery.event_id) {

@@ -1,84 +1,24 @@
+// The public classes that work on an application's connection.
+
 #include <utility>
 
+#include <postrider/inbox.hpp>
 #include <postrider/sqlite.hpp>
+#include <postrider/store/inbox.hpp>
+#include <postrider/store/sagas.hpp>
 
-#include "store/common/outbox_writing.hpp"
-#include "store/common/sql_names.hpp"
+#include "store/sql/factories.hpp"
+#include "store/sql/inbox/inbox_store.hpp"
+#include "store/sql/outbox/writing.hpp"
 #include "store/sqlite/sqlite_borrowed.hpp"
-#include "store/sqlite/sqlite_keys.hpp"
-#include "store/sqlite/sqlite_rows.hpp"
-#include "store_sqlite_sql.hpp"
 
 namespace postrider {
-namespace {
 
-namespace statements = sql::store_sqlite;
 using store::sqlite::BorrowedSqlite;
 
-}  // namespace
-
-class SqliteOutbox::Impl {
+class SqliteOutbox::Impl : public store::SqlOutbox {
  public:
-  explicit Impl(OutboxOptions options)
-      : options_(std::move(options)),
-        names_checked_(store::validate(options_.names, store::SchemaSupport::none)) {}
-
-  Result<EventId> add(sqlite3* database, const NewEvent& event) {
-    if (auto checked = check_values({&event, 1}); !checked) return checked.error();
-    BorrowedSqlite connection(database, options_.names);
-    if (auto checked = connection.check_transaction(); !checked) return checked.error();
-    return insert(connection, event, ids_.id_of(event));
-  }
-
-  Result<EventId> add(sqlite3* database, const NewEvent& event, const IdempotencyKey& key) {
-    if (auto checked = check_values({&event, 1}); !checked) return checked.error();
-    if (auto checked = check(key); !checked) return checked.error();
-    BorrowedSqlite connection(database, options_.names);
-    if (auto checked = connection.check_transaction(); !checked) return checked.error();
-    return connection.all_or_nothing([&] {
-      const auto id = ids_.id_of(event);
-      return store::sqlite::insert_once(connection, event, id, key,
-                                        [&] { return insert(connection, event, id); });
-    });
-  }
-
-  Result<std::vector<EventId>> add_all(sqlite3* database, std::span<const NewEvent> events) {
-    if (auto checked = check_values(events); !checked) return checked.error();
-    BorrowedSqlite connection(database, options_.names);
-    if (auto checked = connection.check_transaction(); !checked) return checked.error();
-    return connection.all_or_nothing([&]() -> Result<std::vector<EventId>> {
-      std::vector<EventId> ids;
-      ids.reserve(events.size());
-      for (const auto& event : events) {
-        auto written = insert(connection, event, ids_.id_of(event));
-        if (!written) return written.error();
-        ids.push_back(*written);
-      }
-      return ids;
-    });
-  }
-
- private:
-  [[nodiscard]] Result<void> check_values(std::span<const NewEvent> events) const {
-    if (!names_checked_) return names_checked_;
-    for (const auto& event : events) {
-      if (auto checked = check(event, options_.limits); !checked) return checked;
-    }
-    return {};
-  }
-
-  static Result<EventId> insert(BorrowedSqlite& connection, const NewEvent& event,
-                                const EventId& id) {
-    auto row = connection.query(statements::events_insert);
-    if (auto bound = store::sqlite::bind_event(row, event, id); !bound) return bound.error();
-    if (auto written = row.run(); !written) return written.error();
-    if (connection.changes() != 1) return store::nothing_written("sqlite");
-    return id;
-  }
-
-  OutboxOptions options_;
-  Result<void> names_checked_;
-  store::OutboxIds ids_;
+  using SqlOutbox::SqlOutbox;
 };
 
 SqliteOutbox::SqliteOutbox(OutboxOptions options)
@@ -88,17 +28,32 @@ SqliteOutbox::SqliteOutbox(SqliteOutbox&&) noexcept = default;
 SqliteOutbox& SqliteOutbox::operator=(SqliteOutbox&&) noexcept = default;
 
 Result<EventId> SqliteOutbox::add(sqlite3* database, const NewEvent& event) const {
-  return impl_->add(database, event);
+  return impl_->add(BorrowedSqlite(database, impl_->names()), event);
 }
 
 Result<EventId> SqliteOutbox::add(sqlite3* database, const NewEvent& event,
                                   const IdempotencyKey& key) const {
-  return impl_->add(database, event, key);
+  return impl_->add(BorrowedSqlite(database, impl_->names()), event, key);
 }
 
 Result<std::vector<EventId>> SqliteOutbox::add_all(sqlite3* database,
                                                    std::span<const NewEvent> events) const {
-  return impl_->add_all(database, events);
+  return impl_->add_all(BorrowedSqlite(database, impl_->names()), events);
 }
+
+Result<InboxResult> SqliteInbox::claim(sqlite3* database, const InboxMessage& message) const {
+  return store::inbox::claim_receipt(BorrowedSqlite(database, names_), message);
+}
+
+InboxStoreFactory sqlite_inbox_store(Connect<sqlite3> connect, EventHandler<sqlite3> handler,
+                                     SchemaNames names) {
+  using Bound =
+      store::inbox::BoundInboxStore<sqlite3, BorrowedSqlite, SqliteTransaction, SqliteInbox>;
+  return Bound::factory(std::move(connect), std::move(handler), std::move(names));
+}
+
+SagaTransaction::SagaTransaction(sqlite3* database, const SchemaNames& names)
+    : connection_(database),
+      owned_(store::make_sql_session(std::make_unique<BorrowedSqlite>(database, names))) {}
 
 }  // namespace postrider

@@ -4,13 +4,12 @@
 
 #include <postrider/store/sqlite.hpp>
 
-#include "base/assert.hpp"
-#include "base/timestamp_text.hpp"
+#include "store/sql/outbox/settling.hpp"
+#include "store/sql/outbox/writing.hpp"
+#include "store/sql/rows.hpp"
+#include "store/sql/schema.hpp"
 #include "store/sqlite/sqlite_connection.hpp"
 #include "store/sqlite/sqlite_due.hpp"
-#include "store/sqlite/sqlite_keys.hpp"
-#include "store/sqlite/sqlite_rows.hpp"
-#include "store/sqlite/sqlite_schema.hpp"
 #include "store/sqlite/sqlite_settle.hpp"
 #include "store/sqlite/sqlite_sweep.hpp"
 #include "store_sqlite_sql.hpp"
@@ -26,22 +25,10 @@ bool names_only_partition(const std::vector<Partition>& partitions) {
   return std::find(partitions.begin(), partitions.end(), only_partition) != partitions.end();
 }
 
-/// The keys whose heads a batch needs to know.
-class HeadKeys {
- public:
-  void add(const Event& event) {
-    if (event.aggregate) keys_.insert(aggregate_key(*event.aggregate));
-  }
-  [[nodiscard]] const std::set<std::string>& keys() const noexcept { return keys_; }
-
- private:
-  std::set<std::string> keys_ = {std::string(global_ordering_key)};
-};
-
 class SqliteStore final : public Store {
  public:
   explicit SqliteStore(SqliteOptions options)
-      : connection_(std::move(options), Access::read_write), random_(system_random()) {}
+      : connection_(std::move(options), Access::read_write) {}
 
   StoreTraits traits() const override { return {"sqlite", 1, true, false}; }
 
@@ -50,24 +37,13 @@ class SqliteStore final : public Store {
   }
 
   Result<std::vector<EventId>> add(std::span<const NewEvent> events, Deadline deadline) override {
-    return connection_.write(deadline, [&]() -> Result<std::vector<EventId>> {
-      std::vector<EventId> ids;
-      ids.reserve(events.size());
-      for (const auto& event : events) {
-        ids.push_back(event.id ? *event.id : EventId(ids_.next()));
-        if (auto written = insert(event, ids.back()); !written) return written.error();
-      }
-      return ids;
-    });
+    return connection_.write(deadline, [&] { return insert_all(connection_, events, ids_); });
   }
 
   Result<EventId> add_once(const NewEvent& event, const IdempotencyKey& key,
                            Deadline deadline) override {
     if (auto checked = check(key); !checked) return checked.error();
-    return connection_.write(deadline, [&] {
-      const auto id = event.id ? *event.id : EventId(ids_.next());
-      return insert_once(connection_, event, id, key, [&] { return insert(event, id); });
-    });
+    return connection_.write(deadline, [&] { return insert_once(connection_, event, key, ids_); });
   }
 
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
@@ -75,15 +51,7 @@ class SqliteStore final : public Store {
   }
 
   Result<void> release(std::span<const Lease> leases, Deadline deadline) override {
-    return connection_.write(deadline, [&]() -> Result<void> {
-      for (const auto& lease : leases) {
-        auto row = connection_.query(statements::partitions_release);
-        row.bind(":partition", std::int64_t{lease.partition.value()});
-        row.bind(":token", lease.token.value());
-        if (auto done = row.run(); !done) return done;
-      }
-      return {};
-    });
+    return connection_.write(deadline, [&] { return release_leases(connection_, leases); });
   }
 
   Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {
@@ -94,11 +62,8 @@ class SqliteStore final : public Store {
 
   Result<DueBatch> due(const DueRequest& request, Deadline deadline) override {
     if (!names_only_partition(request.partitions)) return DueBatch{};
-    return connection_.read(deadline, [&]() -> Result<DueBatch> {
-      const auto now = connection_.now(request.now);
-      if (!now) return now.error();
-      return read_due(connection_, request, *now);
-    });
+    return connection_.read_at(request.now, deadline,
+                               [&](Timestamp now) { return read_due(connection_, request, now); });
   }
 
   Result<HeldBatch> held(const HeldRequest& request, Deadline deadline) override {
@@ -108,15 +73,12 @@ class SqliteStore final : public Store {
 
   Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
     assert_leases(request);
-    return connection_.write(deadline, [&]() -> Result<SettleResult> {
-      const auto now = connection_.now(request.now);
-      if (!now) return now.error();
-      return apply_settle(connection_, request, *now);
+    return connection_.write_at(request.now, deadline, [&](Timestamp now) {
+      return apply_settle(connection_, request, now);
     });
   }
 
  private:
-  Result<void> insert(const NewEvent& event, EventId id);
   Result<LeaseGrant> take_lease(const LeaseRequest& request);
   Result<void> renew_or_take(const LeaseRequest& request, Timestamp now, bool& gained);
   Result<LeaseGrant> read_grant(const LeaseRequest& request, Timestamp now, bool gained);
@@ -125,20 +87,11 @@ class SqliteStore final : public Store {
                            ClaimedBatch& batch);
   Result<HeldBatch> read_held(const HeldRequest& request);
   Result<std::vector<OpenHead>> open_heads(const std::set<std::string>& keys);
-  Result<std::vector<std::string>> names(std::string_view statement);
-  static void assert_leases(const SettleRequest& request);
 
   SqliteConnection connection_;
-  std::unique_ptr<Random> random_;
-  IdGenerator ids_{system_clock(), *random_};
+  OutboxIds ids_;
   Sweep sweep_;
 };
-
-Result<void> SqliteStore::insert(const NewEvent& event, EventId id) {
-  auto row = connection_.query(statements::events_insert);
-  if (auto bound = bind_event(row, event, id); !bound) return bound;
-  return row.run();
-}
 
 Result<LeaseGrant> SqliteStore::take_lease(const LeaseRequest& request) {
   const auto now = connection_.now(request.now);
@@ -152,7 +105,7 @@ Result<LeaseGrant> SqliteStore::take_lease(const LeaseRequest& request) {
 Result<void> SqliteStore::renew_or_take(const LeaseRequest& request, Timestamp now, bool& gained) {
   const auto bind_owner = [&](SqliteQuery& row) {
     row.bind(":partition", std::int64_t{only_partition.value()}).bind(":owner", request.owner);
-    row.bind(":leased_until", timestamp_text(now + request.lease_time));
+    row.bind(":leased_until", now + request.lease_time);
   };
   auto renewal = connection_.query(statements::partitions_renew);
   bind_owner(renewal);
@@ -160,8 +113,8 @@ Result<void> SqliteStore::renew_or_take(const LeaseRequest& request, Timestamp n
   if (connection_.changes() > 0 || request.at_most == 0) return {};
   auto taking = connection_.query(statements::partitions_take);
   bind_owner(taking);
-  taking.bind(":now", timestamp_text(now));
-  taking.bind(":latest_end", timestamp_text(now + most_lease_time));
+  taking.bind(":now", now);
+  taking.bind(":latest_end", now + most_lease_time);
   auto taken = taking.run();
   gained = taken.ok() && connection_.changes() > 0;
   return taken;
@@ -172,7 +125,7 @@ Result<LeaseGrant> SqliteStore::read_grant(const LeaseRequest& request, Timestam
   LeaseGrant grant;
   auto rows = connection_.query(statements::partitions_list);
   while (rows.next()) {
-    const auto until_time = parse_timestamp(rows.text(3));
+    const auto until_time = rows.time(3);
     if (rows.is_null(1) || !until_time || *until_time <= now) continue;
     const Partition partition(static_cast<std::int32_t>(rows.integer(0)));
     if (rows.text(1) == request.owner) {
@@ -185,13 +138,9 @@ Result<LeaseGrant> SqliteStore::read_grant(const LeaseRequest& request, Timestam
       grant.foreign.push_back({partition, rows.text(1), until(*until_time, now)});
     }
   }
-  if (auto read = rows.result(); !read) return read.error();
-  auto paused = names(statements::routes_list);
-  if (!paused) return paused.error();
-  grant.paused_routes = std::move(paused).value();
-  const auto throttled =
-      read_throttles(connection_.query(statements::throttles_list), now, grant.throttles);
-  if (!throttled) return throttled.error();
+  if (auto listed = rows.result(); !listed) return listed.error();
+  const auto read = read_waiting_routes(connection_, now, grant.paused_routes, grant.throttles);
+  if (!read) return read.error();
   return grant;
 }
 
@@ -236,7 +185,7 @@ Result<void> SqliteStore::read_events(const ClaimRequest& request, std::int64_t 
       batch.more = true;
       break;
     }
-    batch.events.push_back(read_claimed_event(rows, now));
+    batch.events.push_back(as_claimed(event_in(rows, 0), only_partition, now));
   }
   return rows.result();
 }
@@ -253,11 +202,9 @@ Result<HeldBatch> SqliteStore::read_held(const HeldRequest& request) {
   while (!batch.cut_by_bytes && rows.next()) {
     bytes += rows.size(event_payload_column) + rows.size(event_headers_column);
     batch.cut_by_bytes = bytes > request.bytes;
-    auto claimed = read_claimed_event(rows, *now);
+    auto claimed = as_claimed(event_in(rows, 0), only_partition, *now);
     keys.add(*claimed.event);
-    const auto id = Uuid::parse(rows.text(event_columns));
-    if (!id) claimed.malformed = "the row that holds this event has a damaged id. Repair the row.";
-    batch.events.push_back({std::move(claimed), id ? DeliveryId(*id) : DeliveryId()});
+    batch.events.push_back(as_held(std::move(claimed), rows, event_column_count));
   }
   if (auto read = rows.result(); !read) return read.error();
   auto heads = open_heads(keys.keys());
@@ -268,7 +215,8 @@ Result<HeldBatch> SqliteStore::read_held(const HeldRequest& request) {
 
 /// Cost: one probe per key and route that has anything open, which is mostly none.
 Result<std::vector<OpenHead>> SqliteStore::open_heads(const std::set<std::string>& keys) {
-  const auto routes = names(statements::heads_routes);
+  auto blocking = connection_.query(statements::heads_routes);
+  const auto routes = texts_of(blocking);
   if (!routes) return routes.error();
   std::vector<OpenHead> heads;
   for (const auto& route : *routes) {
@@ -280,28 +228,6 @@ Result<std::vector<OpenHead>> SqliteStore::open_heads(const std::set<std::string
     }
   }
   return heads;
-}
-
-/// The first column of all rows.
-Result<std::vector<std::string>> SqliteStore::names(std::string_view statement) {
-  std::vector<std::string> names;
-  auto rows = connection_.query(statement);
-  while (rows.next())
-    names.push_back(rows.text(0));
-  if (auto read = rows.result(); !read) return read.error();
-  return names;
-}
-
-/// Requires: every partition in the request has its lease.
-void SqliteStore::assert_leases(const SettleRequest& request) {
-  std::set<Partition> leased;
-  for (const auto& lease : request.leases)
-    leased.insert(lease.partition);
-  const auto is_leased = [&](const auto& row) { return leased.contains(row.partition); };
-  POSTRIDER_ASSERT(std::all_of(request.routed.begin(), request.routed.end(), is_leased));
-  POSTRIDER_ASSERT(std::all_of(request.deliveries.begin(), request.deliveries.end(), is_leased));
-  POSTRIDER_ASSERT(std::all_of(request.updates.begin(), request.updates.end(), is_leased));
-  POSTRIDER_ASSERT(std::all_of(request.suspicions.begin(), request.suspicions.end(), is_leased));
 }
 
 }  // namespace

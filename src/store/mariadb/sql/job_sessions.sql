@@ -1,4 +1,4 @@
--- What jobs need beside the statements of store/common/jobs, as many write at once here.
+-- What jobs need beside the statements of store/sql/jobs, as many write at once here.
 
 -- name: jobs_lock_takes
 -- The lock is the row of the migration that made jobs: it is always there, and unlike a named lock

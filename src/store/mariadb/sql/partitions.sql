@@ -2,18 +2,13 @@
 
 -- name: partitions_list
 -- All rows, and whether the session of an owner is gone: the lock that it held is free. Primary key.
+-- Only here: PostgreSQL leases all partitions in one statement.
 SELECT p.`partition`, p.owner, p.token, p.leased_until, p.mark, p.generation, p.crashes,
   p.probe_seq,
   p.session_lock IS NOT NULL AND is_free_lock(concat('postrider_lease_', p.session_lock)) = 1
     AS gone
 FROM {prefix}outbox_partitions AS p
 ORDER BY p.`partition`;
-
--- name: partitions_count
--- How many partitions the schema has. Primary key.
--- Only here: a set of partitions; SQLite has one.
-SELECT count(*)
-FROM {prefix}outbox_partitions;
 
 -- name: partitions_renew
 -- Moves the ends of leases, also of those that ran out and that nobody took; the session may be
@@ -84,28 +79,11 @@ WHERE p.`partition` IN :partitions
 ORDER BY p.`partition`
 :lock;
 
--- name: partitions_lock
--- Locks all rows in their order: what a person's change of deliveries begins with, as a settle
--- locks these rows before deliveries too. Primary key.
--- Only here: a set of partitions; SQLite has one.
-SELECT p.`partition`
-FROM {prefix}outbox_partitions AS p FORCE INDEX (PRIMARY)
-ORDER BY p.`partition`
-FOR UPDATE;
-
 -- name: partitions_store_mark
 -- How far everything is settled. The fence holds these rows already. Primary key.
 UPDATE {prefix}outbox_partitions FORCE INDEX (PRIMARY)
 SET mark = :mark
 WHERE `partition` IN :partitions;
-
--- name: partitions_set_suspicion
--- How often owners died in a row, and which event is being sent alone. The fence holds these rows
--- already. Primary key.
-UPDATE {prefix}outbox_partitions
-SET crashes = :crashes,
-  probe_seq = :probe_seq
-WHERE `partition` = :partition;
 
 -- name: partitions_bump
 -- Tells the owners of these deliveries that a person changed them. partitions_lock holds the rows.

@@ -21,10 +21,6 @@ CREATE TABLE IF NOT EXISTS {prefix}postrider_schema (
   PRIMARY KEY (number)
 ) ENGINE = InnoDB;
 
--- name: schema_drop
--- After the last migration was taken back.
-DROP TABLE {prefix}postrider_schema;
-
 -- name: schema_exists
 -- Whether any migration ever ran. The server's own table of tables.
 SELECT 1
@@ -49,43 +45,6 @@ SELECT table_name, 'column', column_name
 FROM information_schema.columns
 WHERE table_schema = database()
   AND find_in_set(table_name, :names);
-
--- name: schema_applied
--- The steps that the database has. Primary key.
-SELECT number, name
-FROM {prefix}postrider_schema
-ORDER BY number;
-
--- name: schema_insert
--- Records a step, behind its last statement.
-INSERT INTO {prefix}postrider_schema (number, name)
-VALUES (:number, :name);
-
--- name: schema_delete
--- Forgets a step, behind the last statement that took it back.
-DELETE FROM {prefix}postrider_schema
-WHERE number = :number;
-
--- name: schema_messages_at_risk
--- Retries and dead letters of receivers, of which no broker has a copy. Reads the whole table.
-SELECT count(*)
-FROM {prefix}inbox_messages;
-
--- name: schema_sagas_at_risk
--- Sagas that have not finished. Reads the whole table.
-SELECT count(*)
-FROM {prefix}saga_instances
-WHERE finished_at IS NULL;
-
--- name: schema_rows_at_risk
--- How much would be lost: events that have not left, and deliveries that are open. Indexes:
--- outbox_events_unrouted_idx and outbox_deliveries_status_idx.
-SELECT
-  (SELECT count(*) FROM {prefix}outbox_events WHERE routed_at IS NULL),
-  (
-    SELECT count(*)
-    FROM {prefix}outbox_deliveries
-    WHERE status IN ('held', 'pending', 'dispatched'));
 
 -- name: schema_engines
 -- Tables of ours whose engine has no transactions: somebody has converted them. The server's own

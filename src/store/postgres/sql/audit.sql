@@ -5,11 +5,3 @@
 INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)
 VALUES (coalesce($1::timestamptz, clock_timestamp()), $2::text, $3::text, $4::text, $5::text,
   $6::text);
-
--- name: audit_list
--- One page, newest first. Index: the primary key.
-SELECT id, at, who, action, object, reason, detail
-FROM {schema}{prefix}postrider_audit
-WHERE id < $1::bigint
-ORDER BY id DESC
-LIMIT $2::bigint;

@@ -302,64 +302,19 @@ SELECT
       LIMIT 1)) AS next_at
 FROM (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now OFFSET 0) AS c;
 
--- name: deliveries_count
--- For `status`, by route. Failures of which a person made a next generation count no more as dead,
--- but their attempts were made. Reads the table once.
-SELECT
-  d.route,
-  count(*) FILTER (WHERE d.status = 'held') AS held,
-  count(*) FILTER (WHERE d.status = 'pending' AND d.available_at <= c.now) AS due,
-  count(*) FILTER (WHERE d.status = 'pending' AND d.available_at > c.now) AS delayed,
-  count(*) FILTER (WHERE d.status = 'dispatched') AS dispatched,
-  count(*) FILTER (WHERE d.status = 'dispatched' AND d.delivery_timeout_at <= c.now) AS overdue,
-  count(*) FILTER (WHERE d.status = 'completed') AS completed,
-  count(*) FILTER (WHERE d.status = 'failed' AND d.current) AS failed,
-  count(*) FILTER (WHERE d.status = 'discarded') AS discarded,
-  count(*) FILTER (WHERE d.status = 'cancelled') AS cancelled,
-  sum(d.attempts)::bigint AS retries,
-  min(d.available_at) FILTER (WHERE d.status = 'pending' AND d.available_at <= c.now) AS oldest_due,
-  min(d.dispatched_at) FILTER (WHERE d.status = 'dispatched') AS oldest_dispatched,
-  min(c.now) AS now
-FROM {schema}{prefix}outbox_deliveries AS d
-  CROSS JOIN (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now OFFSET 0) AS c
-GROUP BY d.route
-ORDER BY d.route;
-
--- name: deliveries_dead
--- Dead letters behind a place that meet every condition given (null: any), oldest first. Index:
--- outbox_deliveries_failed_idx, from that place on. $7 and $8 are the place.
-SELECT
-  d.id, d.event_seq, d.event_id, d.route, d.ordering_key, d.status, d.attempts, d.retry_delays,
-  d.timeout_ms, d.on_failed, d.dispatch_id, d.available_at, d.dispatched_at, d.delivery_timeout_at,
-  d.finished_at, d.failure_code, d.failure_detail, d.ambiguous, d.generation, e.type,
-  e.aggregate_type, e.aggregate_id
-FROM {schema}{prefix}outbox_deliveries AS d
-  LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id
-WHERE d.current
-  AND d.status = 'failed'
-  AND (d.event_seq, d.route) > ($7::bigint, $8::text)
-  AND ($1::uuid[] IS NULL OR d.id = ANY ($1::uuid[]))
-  AND ($2::text IS NULL OR d.route = $2::text)
-  AND ($3::text IS NULL OR e.type = $3::text)
-  AND ($4::text IS NULL OR d.failure_code = $4::text)
-  AND ($5::boolean IS NULL OR d.ambiguous = $5::boolean)
-ORDER BY d.event_seq, d.route
-LIMIT $6::bigint;
-
--- name: deliveries_retry
+-- name: deliveries_retry_all_postgres
 -- Makes these dead letters history and stores the next generation of each: the same event, route,
 -- key and policy, due at once; a job has its checkpoint, too. A job whose unique key an open one
--- has, or one before it in this list, stays dead. Bumps their partitions and writes the audit. $2
--- who, $3 why, $4 number of partitions. Primary key; per job with such a key
--- outbox_jobs_unique_key. The order is that of deliveries_dead. $6 to $8, unless they are null,
--- replace the retry delays, the timeout and its limit.
--- Only here: works on sets; SQLite goes row by row.
+-- has, or one before it in this list, stays dead. Bumps their partitions and writes the audit. The
+-- order is that of deliveries_dead. Delays and timeouts that are given replace the old ones. Primary
+-- key; per job with a unique key outbox_jobs_unique_key.
+-- Only here: the other databases go row by row.
 WITH asked AS (
   SELECT
     d.id,
     row_number() OVER (PARTITION BY d.job, d.unique_key ORDER BY d.event_seq, d.route) AS place
   FROM {schema}{prefix}outbox_deliveries AS d
-  WHERE d.id = ANY ($5::uuid[])
+  WHERE d.id = ANY (:ids)
     AND d.current
     AND d.status = 'failed'),
 history AS (
@@ -385,21 +340,21 @@ made AS (
     on_failed, available_at, generation, job, queue, transport, priority, serial_key, serial_limit,
     unique_key, on_worker_death, max_deaths, timeout_limit_ms, checkpoint, hooks)
   SELECT {schema}{prefix}outbox_uuidv7(), h.event_seq, h.event_id, h.slot, h.kind, h.route,
-    h.ordering_key, 'pending', coalesce($6::text, h.retry_delays),
-    coalesce($7::bigint, h.timeout_ms), h.on_failed,
-    coalesce($1::timestamptz, clock_timestamp()), h.generation + 1, h.job, h.queue, h.transport,
+    h.ordering_key, 'pending', coalesce(:retry_delays, h.retry_delays),
+    coalesce(:timeout_ms, h.timeout_ms), h.on_failed,
+    :now, h.generation + 1, h.job, h.queue, h.transport,
     h.priority, h.serial_key, h.serial_limit, h.unique_key, h.on_worker_death, h.max_deaths,
-    CASE h.kind WHEN 'job' THEN coalesce($8::bigint, h.timeout_limit_ms) END, h.checkpoint, h.hooks
+    CASE h.kind WHEN 'job' THEN coalesce(:timeout_limit_ms, h.timeout_limit_ms) END, h.checkpoint, h.hooks
   FROM history AS h
   ORDER BY h.event_seq, h.route
   RETURNING id, event_seq, route),
 bumped AS (
   UPDATE {schema}{prefix}outbox_partitions AS p
   SET generation = p.generation + 1
-  WHERE p.partition IN (SELECT h.slot % $4::integer FROM history AS h)),
+  WHERE p.partition IN (SELECT h.slot % :partition_count FROM history AS h)),
 audited AS (
   INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)
-  SELECT coalesce($1::timestamptz, clock_timestamp()), $2::text, 'dead_retry', h.id::text, $3::text,
+  SELECT :now, :who, 'dead_retry', h.id::text, :reason,
     m.id::text
   FROM history AS h
     INNER JOIN made AS m ON m.event_seq = h.event_seq AND m.route = h.route
@@ -408,85 +363,27 @@ SELECT m.id
 FROM made AS m
 ORDER BY m.event_seq, m.route;
 
--- name: deliveries_discard
--- Gives these dead letters up. Parameters and order as in deliveries_retry. Primary key.
+-- name: deliveries_discard_all_postgres
+-- Gives these dead letters up. The order is that of deliveries_dead. Primary key.
+-- Only here: the other databases go row by row.
 WITH ended AS (
   UPDATE {schema}{prefix}outbox_deliveries AS d
   SET status = 'discarded',
-    finished_at = coalesce($1::timestamptz, clock_timestamp())
-  WHERE d.id = ANY ($5::uuid[])
+    finished_at = :now
+  WHERE d.id = ANY (:ids)
     AND d.current
     AND d.status = 'failed'
   RETURNING d.id, d.event_seq, d.route, d.slot),
 bumped AS (
   UPDATE {schema}{prefix}outbox_partitions AS p
   SET generation = p.generation + 1
-  WHERE p.partition IN (SELECT n.slot % $4::integer FROM ended AS n)),
+  WHERE p.partition IN (SELECT n.slot % :partition_count FROM ended AS n)),
 audited AS (
   INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)
-  SELECT coalesce($1::timestamptz, clock_timestamp()), $2::text, 'dead_discard', n.id::text,
-    $3::text, ''
+  SELECT :now, :who, 'dead_discard', n.id::text,
+    :reason, ''
   FROM ended AS n
   ORDER BY n.event_seq, n.route)
 SELECT n.id
 FROM ended AS n
 ORDER BY n.event_seq, n.route;
-
--- name: deliveries_find
--- Where a delivery stands in the order of the list. Primary key.
-SELECT d.event_seq, d.route, d.generation
-FROM {schema}{prefix}outbox_deliveries AS d
-WHERE d.id = $1::uuid;
-
--- name: deliveries_bound
--- The last event whose deliveries a search for people looks at, $4 rows behind the events up to
--- $1 ($2 and $3 as in deliveries_list), and the last of its deliveries in the order of the list.
--- Unique index on (event_seq, route, generation).
-SELECT d.id, d.event_seq
-FROM {schema}{prefix}outbox_deliveries AS d
-WHERE d.event_seq = (
-  SELECT b.event_seq
-  FROM {schema}{prefix}outbox_deliveries AS b
-  WHERE b.event_seq <= $1::bigint
-    AND (
-      $2::text IS NULL
-      OR (b.event_seq, b.route, b.generation) < ($1::bigint, $2::text, $3::integer))
-  ORDER BY b.event_seq DESC, b.route DESC, b.generation DESC
-  OFFSET $4::bigint
-  LIMIT 1)
-ORDER BY d.route, d.generation
-LIMIT 1;
-
--- name: deliveries_list
--- For people: deliveries of the events from $1 to $2 that meet every condition given (null: any),
--- in falling order. $3 and $4 leave out what stands before this route and generation in the event
--- $2. $5 id, $6 route, $7 status, $8 and $9 aggregate, $10 what is due by $12 only, $11 history,
--- too; $13 rows. Indexes: the unique one on (event_seq, route, generation), or, as a plan is made
--- for the values given, the partial one of the status, or the primary key.
-SELECT
-  d.id, d.event_seq, d.event_id, d.route, d.ordering_key, d.status, d.attempts, d.retry_delays,
-  d.timeout_ms, d.on_failed, d.dispatch_id, d.available_at, d.dispatched_at, d.delivery_timeout_at,
-  d.finished_at, d.failure_code, d.failure_detail, d.ambiguous, d.generation, d.current, e.type,
-  e.aggregate_type, e.aggregate_id
-FROM {schema}{prefix}outbox_deliveries AS d
-  LEFT JOIN LATERAL (
-    SELECT e.type, e.aggregate_type, e.aggregate_id
-    FROM {schema}{prefix}outbox_events AS e
-    WHERE e.seq = d.event_seq
-      AND e.id = d.event_id
-    OFFSET 0) AS e ON true
-WHERE d.event_seq >= $1::bigint
-  AND d.event_seq <= $2::bigint
-  AND (
-    $3::text IS NULL
-    OR (d.event_seq, d.route, d.generation) < ($2::bigint, $3::text, $4::integer))
-  AND ($5::uuid IS NULL OR d.id = $5::uuid)
-  AND ($6::text IS NULL OR d.route = $6::text)
-  AND ($7::text IS NULL OR d.status = $7::text)
-  AND ($8::text IS NULL OR (e.aggregate_type = $8::text AND e.aggregate_id = $9::text))
-  AND (
-    NOT $10::boolean
-    OR (d.status = 'pending' AND d.available_at <= coalesce($12::timestamptz, clock_timestamp())))
-  AND ($11::boolean OR d.current)
-ORDER BY d.event_seq DESC, d.route DESC, d.generation DESC
-LIMIT $13::bigint;

@@ -77,24 +77,6 @@ FROM {schema}{prefix}outbox_partitions AS p
   LEFT JOIN leased AS l ON l.partition = p.partition
 ORDER BY p.partition;
 
--- name: partitions_list
--- All rows and the time, for `status`. Primary key.
-SELECT
-  coalesce($1::timestamptz, clock_timestamp()) AS now,
-  p.partition,
-  p.owner,
-  p.leased_until,
-  p.crashes,
-  p.probe_seq
-FROM {schema}{prefix}outbox_partitions AS p
-ORDER BY p.partition;
-
--- name: partitions_count
--- How many partitions the schema has. Primary key.
--- Only here: a set of partitions; SQLite has one.
-SELECT count(*)
-FROM {schema}{prefix}outbox_partitions AS p;
-
 -- name: partitions_release
 -- Ends leases; tokens and marks stay, and nobody has died. The rows are locked in their order.
 -- Primary key.
@@ -118,15 +100,6 @@ WHERE p.partition = held.partition;
 -- caller's any more. $3: the transaction will write to these rows. Primary key.
 -- Only here: a set of partitions; SQLite has one.
 SELECT {schema}{prefix}outbox_fence($1::integer[], $2::bigint[], $3::boolean);
-
--- name: partitions_lock
--- Locks all rows in their order: what a person's change of deliveries begins with, as a settle
--- locks these rows before deliveries too. Primary key.
--- Only here: a set of partitions; SQLite has one.
-SELECT p.partition
-FROM {schema}{prefix}outbox_partitions AS p
-ORDER BY p.partition
-FOR NO KEY UPDATE;
 
 -- name: partitions_store_mark
 -- How far everything is settled. The fence holds these rows already. Primary key.

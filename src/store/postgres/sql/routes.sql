@@ -15,12 +15,6 @@ ORDER BY n.route
 ON CONFLICT (route) DO NOTHING
 RETURNING route;
 
--- name: routes_resume
--- Lets a route go on, whoever made it wait. Primary key.
-DELETE FROM {schema}{prefix}outbox_routes
-WHERE route = $1::text
-RETURNING route;
-
 -- name: throttles_list
 -- Those that are not over. Primary key; there is one row per route at most.
 SELECT t.route, t.throttled_until, c.now
@@ -37,10 +31,3 @@ FROM unnest($2::text[], $3::bigint[]) AS n (route, ms)
 ORDER BY n.route
 ON CONFLICT (route) DO UPDATE
 SET throttled_until = greatest(t.throttled_until, excluded.throttled_until);
-
--- name: throttles_end
--- Ends a wait before its time. Primary key.
-DELETE FROM {schema}{prefix}outbox_throttles
-WHERE route = $2::text
-  AND throttled_until > coalesce($1::timestamptz, clock_timestamp())
-RETURNING route;

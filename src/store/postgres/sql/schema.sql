@@ -23,22 +23,18 @@ CREATE TABLE IF NOT EXISTS {schema}{prefix}postrider_schema (
   CONSTRAINT {prefix}postrider_schema_pkey PRIMARY KEY (number)
 );
 
--- name: schema_drop
--- After the last migration was taken back.
-DROP TABLE {schema}{prefix}postrider_schema;
-
 -- name: schema_exists
 -- Whether any migration ever ran. The catalog.
 SELECT to_regclass('{schema}{prefix}postrider_schema') IS NOT NULL;
 
--- name: schema_objects
+-- name: schema_objects_postgres
 -- The objects with the names that migrations use, and their columns, as SchemaObjects reads them.
 WITH objects AS (
   SELECT c.oid, c.relname, c.relkind
   FROM pg_class AS c
     INNER JOIN pg_namespace AS n ON n.oid = c.relnamespace
-  WHERE n.nspname = $2::text
-    AND c.relname = ANY (string_to_array($1::text, ',')::name[]))
+  WHERE '"' || n.nspname || '".' = '{schema}'
+    AND c.relname = ANY (string_to_array(:names, ',')::name[]))
 SELECT
   o.relname::text,
   CASE o.relkind
@@ -51,42 +47,3 @@ UNION ALL
 SELECT o.relname::text, 'column', a.attname::text
 FROM objects AS o
   INNER JOIN pg_attribute AS a ON a.attrelid = o.oid;
-
--- name: schema_applied
--- The steps that the database has. Primary key.
-SELECT s.number, s.name
-FROM {schema}{prefix}postrider_schema AS s
-ORDER BY s.number;
-
--- name: schema_insert
--- Records a step, in its transaction.
-INSERT INTO {schema}{prefix}postrider_schema (number, name)
-VALUES ($1::integer, $2::text);
-
--- name: schema_delete
--- Forgets a step that was taken back, in its transaction.
-DELETE FROM {schema}{prefix}postrider_schema
-WHERE number = $1::integer;
-
--- name: schema_messages_at_risk
--- Retries and dead letters of receivers, of which no broker has a copy. Reads the whole table.
-SELECT count(*)
-FROM {schema}{prefix}inbox_messages;
-
--- name: schema_sagas_at_risk
--- Sagas that have not finished. Reads the whole table.
-SELECT count(*)
-FROM {schema}{prefix}saga_instances
-WHERE finished_at IS NULL;
-
--- name: schema_rows_at_risk
--- How much would be lost: events that have not left, and deliveries that are open. Both tables are
--- read once.
-SELECT
-  (
-    SELECT count(*)
-    FROM {schema}{prefix}outbox_unrouted AS e),
-  (
-    SELECT count(*)
-    FROM {schema}{prefix}outbox_deliveries AS d
-    WHERE d.status IN ('held', 'pending', 'dispatched'));

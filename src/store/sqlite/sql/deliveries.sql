@@ -1,6 +1,4 @@
 -- Deliveries: what is still open, and what is dead.
---
--- Statements that return a delivery all give the columns of `read_delivery`, in its order.
 
 -- name: deliveries_delete_displaced
 -- Deletes rows whose event is gone and whose seq and route a new delivery needs. They would make the
@@ -80,12 +78,6 @@ WHERE id = :id
   AND status = :expected_status
   AND dispatch_id IS :expected_dispatch_id;
 
--- name: deliveries_release
--- Takes away the row that held an event, in the transaction that routes it. Primary key.
-DELETE FROM {prefix}outbox_deliveries
-WHERE id = :id
-  AND status = 'held';
-
 -- name: deliveries_pending
 -- The pending rows of one route in the order in which they may leave. Index alone:
 -- outbox_deliveries_pending. The caller decides from it who is at the head.
@@ -121,170 +113,11 @@ WHERE d.status = 'dispatched'
 
 -- name: deliveries_get
 -- The latest delivery of an event on a route. Index: outbox_deliveries_current.
-SELECT d.id, d.event_seq, d.event_id, d.route, d.ordering_key, d.status, d.attempts,
-  d.retry_delays, d.timeout_ms, d.on_failed, d.dispatch_id, d.available_at, d.dispatched_at,
-  d.delivery_timeout_at, d.finished_at, d.failure_code, d.failure_detail, d.ambiguous,
-  d.generation
+SELECT {delivery_columns}
 FROM {prefix}outbox_deliveries AS d
 WHERE d.current = 1
   AND d.event_seq = :event_seq
   AND d.route = :route;
-
--- name: deliveries_count
--- For `status`, by route. Failures of which a person made a next generation count no more as dead,
--- but their attempts were made. Reads the table once.
-SELECT d.route,
-  sum(d.status = 'held'),
-  sum(d.status = 'pending' AND d.available_at <= :now),
-  sum(d.status = 'pending' AND d.available_at > :now),
-  sum(d.status = 'dispatched'),
-  sum(d.status = 'dispatched' AND d.delivery_timeout_at <= :now),
-  sum(d.status = 'completed'),
-  sum(d.status = 'failed' AND d.current = 1),
-  sum(d.status = 'discarded'),
-  sum(d.status = 'cancelled'),
-  sum(d.attempts),
-  min(CASE WHEN d.status = 'pending' AND d.available_at <= :now THEN d.available_at END),
-  min(CASE WHEN d.status = 'dispatched' THEN d.dispatched_at END)
-FROM {prefix}outbox_deliveries AS d
-GROUP BY d.route
-ORDER BY d.route;
-
--- name: deliveries_dead
--- Dead letters behind a place that meet every condition given, oldest first. Index:
--- outbox_deliveries_dead, from that place on. :ids is a JSON array, the one form in which SQLite
--- takes a list.
-SELECT d.id, d.event_seq, d.event_id, d.route, d.ordering_key, d.status, d.attempts,
-  d.retry_delays, d.timeout_ms, d.on_failed, d.dispatch_id, d.available_at, d.dispatched_at,
-  d.delivery_timeout_at, d.finished_at, d.failure_code, d.failure_detail, d.ambiguous,
-  d.generation, e.type, e.aggregate_type, e.aggregate_id
-FROM {prefix}outbox_deliveries AS d
-  LEFT JOIN {prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id
-WHERE d.status = 'failed'
-  AND d.current = 1
-  AND (d.event_seq, d.route) > (:after_seq, :after_route)
-  AND (:ids IS NULL OR d.id IN (SELECT value FROM json_each(:ids)))
-  AND (:route IS NULL OR d.route = :route)
-  AND (:event_type IS NULL OR e.type = :event_type)
-  AND (:failure_code IS NULL OR d.failure_code = :failure_code)
-  AND (:ambiguous IS NULL OR d.ambiguous = :ambiguous)
-ORDER BY d.event_seq, d.route
-LIMIT :limit;
-
--- name: deliveries_supersede
--- Makes a dead letter history, before its next generation is stored; a job whose unique key an open
--- one has stays. Primary key, outbox_jobs_unique.
--- Only here: row by row; PostgreSQL works on sets.
-UPDATE {prefix}outbox_deliveries AS d
-SET current = 0
-WHERE d.id = :id
-  AND d.status = 'failed'
-  AND d.current = 1
-  AND NOT EXISTS (
-    SELECT 1
-    FROM {prefix}outbox_deliveries AS o
-    WHERE o.job = d.job
-      AND o.unique_key = d.unique_key
-      AND o.unique_key IS NOT NULL
-      AND o.status IN ('pending', 'dispatched'));
-
--- name: deliveries_insert_generation
--- The next generation of a superseded row: the same event, route, key and policy, due at once; a job
--- has its checkpoint, too. Delays and timeouts that are given replace the old ones. Primary key.
--- Only here: row by row; PostgreSQL works on sets.
-INSERT INTO {prefix}outbox_deliveries (
-  id, event_seq, event_id, kind, route, ordering_key, status, retry_delays, timeout_ms, on_failed,
-  available_at, generation, job, queue, transport, priority, serial_key, serial_limit, unique_key,
-  on_worker_death, max_deaths, timeout_limit_ms, checkpoint, hooks)
-SELECT :new_id, d.event_seq, d.event_id, d.kind, d.route, d.ordering_key, 'pending',
-  coalesce(:retry_delays, d.retry_delays), coalesce(:timeout_ms, d.timeout_ms), d.on_failed, :now,
-  d.generation + 1, d.job, d.queue, d.transport,
-  d.priority, d.serial_key, d.serial_limit, d.unique_key, d.on_worker_death, d.max_deaths,
-  CASE d.kind WHEN 'job' THEN coalesce(:timeout_limit_ms, d.timeout_limit_ms) END, d.checkpoint,
-  d.hooks
-FROM {prefix}outbox_deliveries AS d
-WHERE d.id = :id;
-
--- name: deliveries_discard
--- Gives a dead letter up. Primary key.
-UPDATE {prefix}outbox_deliveries
-SET status = 'discarded',
-  finished_at = :now
-WHERE id = :id
-  AND status = 'failed'
-  AND current = 1;
-
--- name: deliveries_delete
--- All generations of the events of a slice that go; of an event all or none. Unique index on
--- (event_seq, route, generation), primary key of events.
--- Only here: PostgreSQL does all of a slice in one statement.
-DELETE FROM {prefix}outbox_deliveries
-WHERE event_seq > :after
-  AND event_seq <= :last
-  AND event_seq IN (
-    SELECT e.seq
-    FROM {prefix}outbox_events AS e
-    WHERE e.seq > :after
-      AND e.seq <= :last
-      AND e.routed_at <= :before
-      AND NOT EXISTS (
-        SELECT 1
-        FROM {prefix}outbox_deliveries AS d
-        WHERE d.event_seq = e.seq
-          AND (
-            d.status IN ('held', 'pending', 'dispatched')
-            OR (d.status = 'failed' AND d.current = 1)
-            OR d.finished_at > :before)));
-
--- name: deliveries_find
--- Where a delivery stands in the order of the list. Primary key.
-SELECT d.event_seq, d.route, d.generation
-FROM {prefix}outbox_deliveries AS d
-WHERE d.id = :id;
-
--- name: deliveries_bound
--- The last event whose deliveries a search for people looks at, :examine rows behind the events up
--- to :last (:after_route and :after_generation as in deliveries_list), and the last of its
--- deliveries in the order of the list. Unique index on (event_seq, route, generation).
-SELECT d.id, d.event_seq
-FROM {prefix}outbox_deliveries AS d
-WHERE d.event_seq = (
-  SELECT b.event_seq
-  FROM {prefix}outbox_deliveries AS b
-  WHERE b.event_seq <= :last
-    AND (
-      :after_route IS NULL
-      OR (b.event_seq, b.route, b.generation) < (:last, :after_route, :after_generation))
-  ORDER BY b.event_seq DESC, b.route DESC, b.generation DESC
-  LIMIT 1 OFFSET :examine)
-ORDER BY d.route, d.generation
-LIMIT 1;
-
--- name: deliveries_list
--- For people: deliveries of the events from :first to :last that meet every condition given, in
--- falling order. :after_route and :after_generation leave out what stands before them in the event
--- :last. Unique index on (event_seq, route, generation).
-SELECT d.id, d.event_seq, d.event_id, d.route, d.ordering_key, d.status, d.attempts,
-  d.retry_delays, d.timeout_ms, d.on_failed, d.dispatch_id, d.available_at, d.dispatched_at,
-  d.delivery_timeout_at, d.finished_at, d.failure_code, d.failure_detail, d.ambiguous,
-  d.generation, d.current, e.type, e.aggregate_type, e.aggregate_id
-FROM {prefix}outbox_deliveries AS d
-  LEFT JOIN {prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id
-WHERE d.event_seq >= :first
-  AND d.event_seq <= :last
-  AND (:id IS NULL OR d.id = :id)
-  AND (:status IS NULL OR d.status = :status)
-  AND (
-    :after_route IS NULL
-    OR (d.event_seq, d.route, d.generation) < (:last, :after_route, :after_generation))
-  AND (:route IS NULL OR d.route = :route)
-  AND (
-    :aggregate_type IS NULL
-    OR (e.aggregate_type = :aggregate_type AND e.aggregate_id = :aggregate_id))
-  AND (:due_by IS NULL OR (d.status = 'pending' AND d.available_at <= :due_by))
-  AND (:history OR d.current = 1)
-ORDER BY d.event_seq DESC, d.route DESC, d.generation DESC
-LIMIT :limit;
 
 -- name: deliveries_list_status
 -- The same for a status that has an index of its own; their rows are sorted. Indexes:
@@ -325,10 +158,7 @@ WITH of_status (id) AS (
   WHERE :status = 'failed'
     AND status = 'failed'
     AND current = 1)
-SELECT d.id, d.event_seq, d.event_id, d.route, d.ordering_key, d.status, d.attempts,
-  d.retry_delays, d.timeout_ms, d.on_failed, d.dispatch_id, d.available_at, d.dispatched_at,
-  d.delivery_timeout_at, d.finished_at, d.failure_code, d.failure_detail, d.ambiguous,
-  d.generation, d.current, e.type, e.aggregate_type, e.aggregate_id
+SELECT {delivery_columns}, d.current, e.type, e.aggregate_type, e.aggregate_id
 FROM of_status AS s
   CROSS JOIN {prefix}outbox_deliveries AS d ON d.id = s.id
   LEFT JOIN {prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id

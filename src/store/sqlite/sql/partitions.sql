@@ -2,6 +2,7 @@
 
 -- name: partitions_list
 -- Primary key.
+-- Only here: PostgreSQL leases all partitions in one statement.
 SELECT p.partition, p.owner, p.token, p.leased_until, p.mark, p.generation, p.crashes, p.probe_seq
 FROM {prefix}outbox_partitions AS p
 ORDER BY p.partition;
@@ -43,16 +44,8 @@ UPDATE {prefix}outbox_partitions
 SET mark = :mark
 WHERE partition = :partition;
 
--- name: partitions_set_suspicion
--- How often owners died in a row, and which event is being sent alone. Primary key.
-UPDATE {prefix}outbox_partitions
-SET crashes = :crashes,
-  probe_seq = :probe_seq
-WHERE partition = :partition;
-
 -- name: partitions_bump
 -- Tells the owner that a person changed deliveries. Primary key.
 -- Only here: PostgreSQL leases all partitions in one statement.
 UPDATE {prefix}outbox_partitions
-SET generation = generation + 1
-WHERE partition = :partition;
+SET generation = generation + 1;

@@ -1,0 +1,178 @@
+#include "store/common/dialect_texts.hpp"
+
+#include <algorithm>
+
+#include "base/assert.hpp"
+
+namespace postrider::store {
+namespace {
+
+/// A word that only saves repetition.
+constexpr Placeholder everywhere(std::string_view word, std::string_view text) {
+  return {word, text, text, text};
+}
+
+constexpr std::string_view do_nothing = "ON CONFLICT DO NOTHING";
+constexpr std::string_view sqlite_now = "strftime('%Y-%m-%dT%H:%M:%f000Z', 'now')";
+
+// Word, SQLite, PostgreSQL, MariaDB, and MySQL where it differs. A text may contain other words.
+constexpr auto dialect_words = std::to_array<Placeholder>({
+    // Values.
+    {"{now}", sqlite_now, "clock_timestamp()", "utc_timestamp(6)"},
+    // Unlike clock_timestamp(), this can bound the scan of an index.
+    {"{statement_time}", "{now}", "statement_timestamp()", "{now}"},
+    {"{now_plus_ms}", "strftime('%Y-%m-%dT%H:%M:%f000Z', 'now', (@ / 1000.0) || ' seconds')",
+     "{now} + @ * interval '1 ms'", "{now} + INTERVAL @ * 1000 MICROSECOND"},
+    {"{true}", "1", "true", "1"},
+    {"{greatest}", "max", "greatest", "greatest"},
+    {"{least}", "min", "least", "least"},
+    {"{integer}", "INTEGER", "bigint", "SIGNED"},
+    {"{byte_length}", "length(CAST(@ AS BLOB))", "octet_length(@)", "octet_length(@)"},
+    // The argument is a parameter that is given by `bind_list`.
+    {"{in}", "IN (SELECT value FROM json_each(@))", "= ANY (@)", "IN @"},
+
+    // Locks. SQLite has one writer at a time.
+    {"{for_update}", "", "FOR UPDATE", "FOR UPDATE"},
+    {"{for_no_key_update}", "", "FOR NO KEY UPDATE", "FOR UPDATE"},
+    // Reads the committed row, and not the older snapshot of an application's transaction.
+    {"{latest_version}", "", "", "LOCK IN SHARE MODE"},
+    {"{skip_locked}", "", "FOR UPDATE SKIP LOCKED", "FOR UPDATE SKIP LOCKED"},
+
+    // Duplicate keys. With {if_absent}, MariaDB reports the duplicate and undoes only that
+    // statement. The report leaves a shared lock, and two transactions that upgrade theirs
+    // deadlock; {or_keep} avoids that, but does not tell whether the row is new. Its argument is
+    // any column.
+    {"{if_absent}", do_nothing, do_nothing, ""},
+    {"{or_keep}", do_nothing, do_nothing, "ON DUPLICATE KEY UPDATE @ = @"},
+    // The argument is the columns of the key. Assignments follow.
+    {"{or_update}", "ON CONFLICT (@) DO UPDATE SET", "ON CONFLICT (@) DO UPDATE SET",
+     "ON DUPLICATE KEY UPDATE"},
+
+    // Plans.
+    {"{by_primary_key}", "", "", "FORCE INDEX (PRIMARY)"},
+    {"{by_index}", "", "", "FORCE INDEX ({prefix}@)"},
+    // The table of events, joined to the deliveries `d` row by row and never as a whole.
+    {"{events_of_deliveries}", "{prefix}outbox_events",
+     "LATERAL (SELECT * FROM {schema}{prefix}outbox_events WHERE seq = d.event_seq OFFSET 0)",
+     "{prefix}outbox_events"},
+    // In MariaDB a comparison of rows is not a range of the index.
+    {"{behind_place}", "(d.available_at, d.id) > (:after_time, :after_id)", "",
+     "(:after_id = '' OR d.available_at > :after_time"
+     " OR (d.available_at = :after_time AND d.id > :after_id))"},
+
+    // Differences between the schemas.
+    routed_at_placeholder,
+    {"{unrouted_events}", "{prefix}outbox_events WHERE routed_at IS NULL",
+     "{schema}{prefix}outbox_unrouted", "{prefix}outbox_events WHERE routed_at IS NULL"},
+    // SQLite accepts a due time in any form that it can read.
+    {"{event_available_at}",
+     R"(CASE WHEN e.available_at GLOB '????-??-??T??:??:??.??????Z' THEN e.available_at
+        ELSE strftime('%Y-%m-%dT%H:%M:%f000Z', e.available_at) END)",
+     "e.available_at", "e.available_at"},
+    {"{and_slot}", "", ", @", ", @"},
+    // In PostgreSQL's insert mode `direct`, no trigger gives an event its slot.
+    {"{and_event_slot}", "",
+     ", coalesce(e.slot, ('x' || md5(coalesce(e.aggregate_type || '/' || e.aggregate_id, "
+     "e.id::text)))::bit(14)::integer)",
+     ", e.slot"},
+    {"{not_current}", "0", "false", "NULL"},
+    {"{row_order}", "rowid", "id", "id"},
+    // MariaDB has generated columns where the others have partial indexes.
+    {"{open_serial_key}", "serial_key", "serial_key", "open_serial_key"},
+    {"{open_unique_key}", "unique_key", "unique_key", "open_unique_key"},
+
+    // Lists of columns, in the order in which src/store/sql/rows.cpp reads them.
+    everywhere("{event_columns}",
+               "e.seq, e.id, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type, "
+               "coalesce(e.payload, e.payload_bytes) AS payload, e.content_type, e.headers, "
+               "e.created_at, {event_available_at} AS available_at"),
+    everywhere("{delivery_columns}",
+               "d.id, d.event_seq, d.event_id, d.route, d.ordering_key, d.status, d.attempts, "
+               "d.retry_delays, d.timeout_ms, d.on_failed, d.dispatch_id, d.available_at, "
+               "d.dispatched_at, d.delivery_timeout_at, d.finished_at, d.failure_code, "
+               "d.failure_detail, d.ambiguous, d.generation"),
+});
+
+const Placeholder* find_word(std::span<const Placeholder> words, std::string_view name) {
+  const auto found = std::ranges::find_if(
+      words, [&](const Placeholder& row) { return row[0].substr(1, row[0].size() - 2) == name; });
+  return found == words.end() ? nullptr : &*found;
+}
+
+std::string text_of_word(const Placeholder& word, Dialect dialect, std::string_view argument) {
+  auto text = word.at(1 + static_cast<std::size_t>(dialect));
+  if (dialect == Dialect::mysql && text.data() == nullptr) text = word[3];
+  std::string filled;
+  for (const char c : text) {
+    if (c == '@' && !argument.empty()) {
+      filled += argument;
+    } else {
+      filled += c;
+    }
+  }
+  return filled;
+}
+
+}  // namespace
+
+std::string fill_words(std::string_view text, Dialect dialect, std::span<const Placeholder> own) {
+  std::string sql(text);
+  for (auto at = sql.find('{'); at != std::string::npos; at = sql.find('{', at)) {
+    const auto end = sql.find('}', at);
+    if (end == std::string::npos) break;
+    const auto inside = std::string_view(sql).substr(at + 1, end - at - 1);
+    const auto name = inside.substr(0, inside.find(' '));
+    const Placeholder* word = nullptr;
+    if (name != "schema" && name != "prefix") {
+      word = find_word(own, name);
+      if (word == nullptr) word = find_word(dialect_words, name);
+    }
+    if (word == nullptr) {
+      ++at;
+      continue;
+    }
+    const auto argument = inside.substr(std::min(name.size() + 1, inside.size()));
+    sql.replace(at, end - at + 1, text_of_word(*word, dialect, argument));
+  }
+  return sql;
+}
+
+void DialectTexts::add_one(std::string_view name, std::string_view text,
+                           std::span<const Placeholder> own) {
+  const auto put = [&](std::string_view under, Dialect dialect, int rank) {
+    auto& kept = texts_[under].at(static_cast<std::size_t>(dialect));
+    if (rank > kept.rank) kept = {fill_words(text, dialect, own), rank};
+  };
+  const auto put_variant = [&](std::string_view suffix, Dialect dialect, int rank) {
+    if (!name.ends_with(suffix)) return false;
+    put(name, dialect, rank);
+    put(name.substr(0, name.size() - suffix.size()), dialect, rank);
+    return true;
+  };
+  if (put_variant("_mariadb", Dialect::mariadb, 2)) {
+    put_variant("_mariadb", Dialect::mysql, 2);
+  } else if (!put_variant("_sqlite", Dialect::sqlite, 2) &&
+             !put_variant("_postgres", Dialect::postgres, 2) &&
+             !put_variant("_mysql", Dialect::mysql, 3)) {
+    for (const auto each : {Dialect::sqlite, Dialect::postgres, Dialect::mariadb, Dialect::mysql})
+      put(name, each, 1);
+  }
+}
+
+std::string_view DialectTexts::at(std::string_view name, Dialect dialect) const {
+  const auto found = texts_.find(name);
+  POSTRIDER_ASSERT(found != texts_.end());
+  const auto& text = found->second.at(static_cast<std::size_t>(dialect));
+  POSTRIDER_ASSERT(text.rank > 0);
+  return text.sql;
+}
+
+std::vector<std::string_view> DialectTexts::names(Dialect dialect) const {
+  std::vector<std::string_view> all;
+  for (const auto& [name, texts] : texts_) {
+    if (texts.at(static_cast<std::size_t>(dialect)).rank > 0) all.push_back(name);
+  }
+  return all;
+}
+
+}  // namespace postrider::store

@@ -1,0 +1,45 @@
+# What the SQL databases do in the same way, on the interface of connection.hpp.
+postrider_library(store_sql
+  SOURCES
+    audit.hpp
+    connection.hpp connection.cpp
+    factories.hpp
+    inbox/inbox_operations.cpp
+    inbox/inbox_rows.hpp inbox/inbox_rows.cpp
+    inbox/inbox_store.hpp inbox/inbox_store.cpp
+    jobs/due_jobs.hpp jobs/due_jobs.cpp
+    jobs/job_operations.cpp
+    jobs/job_recording.hpp jobs/job_recording.cpp
+    jobs/job_rerouting.hpp jobs/job_rerouting.cpp
+    jobs/job_rows.hpp jobs/job_rows.cpp
+    jobs/job_store.cpp
+    jobs/job_taking.hpp jobs/job_taking.cpp
+    jobs/schedule_store.cpp
+    migrator.hpp migrator.cpp
+    outbox/listing.hpp outbox/listing.cpp
+    outbox/listing_span.hpp outbox/listing_span.cpp
+    outbox/operations.cpp
+    outbox/purger.cpp
+    outbox/settling.hpp outbox/settling.cpp
+    outbox/target_store.cpp
+    outbox/writing.hpp outbox/writing.cpp
+    portable_session.cpp
+    query.hpp
+    rows.hpp rows.cpp
+    schema.hpp schema.cpp
+    schema_objects.hpp schema_objects.cpp
+  DEPENDS base values store_common
+  PRIVATE_DEPENDS postrider_dep_fmt)
+
+postrider_embed_sql(store_sql
+  FILES
+    inbox/inbox_messages.sql
+    jobs/job_operations.sql
+    jobs/jobs.sql
+    jobs/schedules.sql
+    outbox/deliveries.sql
+    outbox/events.sql
+    outbox/keys.sql
+    outbox/routes.sql
+    outbox/targets.sql
+    schema.sql)

@@ -1,0 +1,94 @@
+#include "store/sql/connection.hpp"
+
+#include "store/common/sql_names.hpp"
+#include "store_sql_sql.hpp"
+
+namespace postrider::store {
+
+DialectTexts shared_statements() {
+  // Lists of columns, in the order in which the code of this folder reads them.
+  const auto columns = [](std::string_view word, std::string_view list) {
+    return Placeholder{word, list, list, list};
+  };
+  const std::array lists = {
+      columns("{event_summary}",
+              "e.seq, e.id, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type, "
+              "e.content_type, coalesce({byte_length e.payload}, length(e.payload_bytes), 0), "
+              "e.created_at, {event_available_at}, {routed_at}"),
+      columns(
+          "{job_detail}",
+          "{delivery_columns}, d.job, d.queue, d.transport, d.priority, d.serial_key, "
+          "d.serial_limit, d.unique_key, d.on_worker_death, d.max_deaths, d.timeout_limit_ms, "
+          "d.deaths - CASE d.status WHEN 'dispatched' THEN 1 ELSE 0 END, d.snoozes, "
+          "d.interruptions, d.worker, w.name, w.host, d.cancel_requested_at, d.percent, d.note, "
+          "length(d.checkpoint), e.type, e.aggregate_type, e.aggregate_id, d.hooks"),
+      columns(
+          "{status_counts}",
+          "count(CASE WHEN d.status = 'pending' AND d.available_at <= :now THEN 1 END), "
+          "count(CASE WHEN d.status = 'pending' AND d.available_at > :now THEN 1 END), "
+          "count(CASE d.status WHEN 'dispatched' THEN 1 END), "
+          "count(CASE WHEN d.status = 'dispatched' AND d.delivery_timeout_at <= :now THEN 1 END), "
+          "count(CASE d.status WHEN 'completed' THEN 1 END), "
+          "count(CASE WHEN d.status = 'failed' AND d.current = {true} THEN 1 END), "
+          "count(CASE d.status WHEN 'discarded' THEN 1 END), "
+          "count(CASE d.status WHEN 'cancelled' THEN 1 END), sum(d.attempts), "
+          "min(CASE WHEN d.status = 'pending' AND d.available_at <= :now THEN d.available_at END), "
+          "min(CASE d.status WHEN 'dispatched' THEN d.dispatched_at END)"),
+      columns("{inbox_entry}",
+              "m.id, m.consumer, m.source, m.message_id, m.type, m.ordering_key, m.version, "
+              "m.status, m.attempts, m.failure_code, m.available_at, m.received_at")};
+  return DialectTexts(sql::store_sql::statements, lists);
+}
+
+AnyQuery Session::named(std::string_view name) {
+  const auto text = statements().at(name, dialect());
+  return {prepare(name, text), text};
+}
+
+Result<bool> Session::changed_by(Query& change) {
+  if (auto done = change.run(); !done) return done.error();
+  return changes() > 0;
+}
+
+Result<bool> Session::inserted_by(Query& insert) {
+  auto inserted = changed_by(insert);
+  if (!inserted && inserted.error().code == ErrorCode::already_exists) return false;
+  return inserted;
+}
+
+Result<Timestamp> Session::now(std::optional<Timestamp> given) {
+  if (given) return *given;
+  auto clock = named("clock_now");
+  if (const auto time = clock.next() ? clock.time(0) : std::nullopt) return *time;
+  if (auto read = clock.result(); !read) return read.error();
+  return error(ErrorCode::protocol, Disposition::retry,
+               "the database returned a time that cannot be read. Try again, and report it if it "
+               "persists.");
+}
+
+std::string_view Session::origin() const {
+  if (dialect() == Dialect::sqlite) return "sqlite";
+  return dialect() == Dialect::postgres ? "postgres" : "mariadb";
+}
+
+Error Session::error(ErrorCode code, Disposition disposition, std::string message) const {
+  return {code, disposition, std::move(message), std::string(origin()), ""};
+}
+
+Result<void> Borrowed::check_names() const {
+  return validate(names_,
+                  dialect() == Dialect::postgres ? SchemaSupport::optional : SchemaSupport::none);
+}
+
+Result<void> Borrowed::in_savepoint(const Work& work) {
+  const auto run = [this](std::string_view text) { return prepare(text, text)->run(); };
+  if (auto begun = run("SAVEPOINT postrider"); !begun) return begun;
+  auto done = work();
+  // Some errors have ended the whole transaction, and the savepoint with it. The first error is the
+  // one to report.
+  if (!done) static_cast<void>(run("ROLLBACK TO SAVEPOINT postrider"));
+  auto ended = run("RELEASE SAVEPOINT postrider");
+  return done ? ended : done;
+}
+
+}  // namespace postrider::store

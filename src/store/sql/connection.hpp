@@ -1,0 +1,153 @@
+#pragma once
+/// \file
+/// The interface between the code of src/store/sql and a database's client library.
+///
+/// A store implements `Connection` for its own connections, and `Borrowed` for a connection of the
+/// application. Both are a `Session`, which runs statements.
+///
+/// Thread safety: one thread at a time per connection and what came from it.
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+
+#include <postrider/event.hpp>
+#include <postrider/schema.hpp>
+
+#include "store/common/dialect_texts.hpp"
+#include "store/sql/query.hpp"
+
+namespace postrider::store {
+
+using Work = std::function<Result<void>()>;
+
+/// The statements of src/store/sql. A store adds its own to them.
+[[nodiscard]] DialectTexts shared_statements();
+
+struct Migration {
+  int number = 0;
+  std::string_view name, up, down;
+};
+
+class Session {
+ public:
+  Session() = default;
+  Session(const Session&) = delete;
+  Session& operator=(const Session&) = delete;
+  virtual ~Session() = default;
+
+  /// It is asked for each statement, so it may depend on the server that is connected.
+  [[nodiscard]] virtual Dialect dialect() const = 0;
+  [[nodiscard]] virtual const SchemaNames& names() const = 0;
+  /// `sql` must stay at its address for as long as the session lives. `name` is for messages.
+  virtual std::unique_ptr<Query> prepare(std::string_view name, std::string_view sql) = 0;
+  /// The number of rows that the last UPDATE, DELETE or plain INSERT found.
+  [[nodiscard]] virtual std::int64_t changes() const = 0;
+  /// Writes events in their order, each under its id. Requires: a transaction is open.
+  virtual Result<void> insert_events(std::span<const NewEvent> events,
+                                     std::span<const EventId> ids) = 0;
+
+  /// Returns the shared statement of this name, or else the store's own.
+  AnyQuery named(std::string_view name);
+  Result<void> insert_event(const NewEvent& event, const EventId& id) {
+    return insert_events({&event, 1}, {&id, 1});
+  }
+  /// Runs a statement and returns whether it changed a row.
+  Result<bool> changed_by(Query& change);
+  /// Runs an INSERT with the word `{if_absent}` and returns whether the row is new.
+  Result<bool> inserted_by(Query& insert);
+  /// Returns the time given, or one reading of the database's clock.
+  Result<Timestamp> now(std::optional<Timestamp> given);
+  /// The store's name, as the origin of errors.
+  [[nodiscard]] std::string_view origin() const;
+  [[nodiscard]] Error error(ErrorCode code, Disposition disposition, std::string message) const;
+
+ protected:
+  /// Gives `run` a `Work` that calls `body`, and returns the value of `body` or the error of `run`.
+  template <class Body, class Run>
+  static std::invoke_result_t<Body> with_result(Body& body, Run run) {
+    std::unique_ptr<std::invoke_result_t<Body>> result;
+    const Result<void> done = run([&]() -> Result<void> {
+      result = std::make_unique<std::invoke_result_t<Body>>(body());
+      if (!*result) return result->error();
+      return {};
+    });
+    if (!done) return done.error();
+    return std::move(*result);
+  }
+
+ private:
+  [[nodiscard]] virtual const DialectTexts& statements() const = 0;
+};
+
+/// A connection of our own. It is opened when it is needed.
+class Connection : public Session {
+ public:
+  /// Connects if necessary, for statements outside a transaction. Waiting ends at `deadline`.
+  virtual Result<void> ready(Deadline deadline) = 0;
+  /// The configured number of partitions.
+  [[nodiscard]] virtual int partitions() const = 0;
+  /// The steps of this database's schema, in ascending order.
+  [[nodiscard]] virtual std::span<const Migration> migrations() const = 0;
+
+  /// Runs `body`, which returns a Result, in one transaction. Its error rolls back. After a
+  /// deadlock it may run again.
+  template <class Body>
+  std::invoke_result_t<Body> write(Deadline deadline, Body body) {
+    return with_result(body, [&](const Work& work) { return run_writing(deadline, work); });
+  }
+  /// The same on one snapshot, for reading only.
+  template <class Body>
+  std::invoke_result_t<Body> read(Deadline deadline, Body body) {
+    return with_result(body, [&](const Work& work) { return run_reading(deadline, work); });
+  }
+  /// These two pass `body` the time given, or else the database's.
+  template <class Body>
+  auto write_at(std::optional<Timestamp> given, Deadline deadline, Body body) {
+    return write(deadline, [&] { return at_time(given, body); });
+  }
+  template <class Body>
+  auto read_at(std::optional<Timestamp> given, Deadline deadline, Body body) {
+    return read(deadline, [&] { return at_time(given, body); });
+  }
+
+ private:
+  virtual Result<void> run_writing(Deadline deadline, const Work& work) = 0;
+  virtual Result<void> run_reading(Deadline deadline, const Work& work) = 0;
+
+  template <class Body>
+  std::invoke_result_t<Body, Timestamp> at_time(std::optional<Timestamp> given, Body& body) {
+    const auto at = now(given);
+    if (!at) return at.error();
+    return body(*at);
+  }
+};
+
+/// A connection of the application, borrowed inside its open transaction.
+class Borrowed : public Session {
+ public:
+  explicit Borrowed(SchemaNames names) : names_(std::move(names)) {}
+
+  [[nodiscard]] const SchemaNames& names() const final { return names_; }
+  /// Errors: `config_invalid` for names that must not go into SQL.
+  [[nodiscard]] Result<void> check_names() const;
+  /// Errors: `invalid_argument` without a connection; `no_transaction`.
+  virtual Result<void> check_transaction() = 0;
+
+  /// Runs `body`, which returns a Result, so that its error rolls back all that it wrote.
+  template <class Body>
+  std::invoke_result_t<Body> all_or_nothing(Body body) {
+    return with_result(body, [&](const Work& work) { return in_savepoint(work); });
+  }
+
+ private:
+  Result<void> in_savepoint(const Work& work);
+
+  SchemaNames names_;
+};
+
+}  // namespace postrider::store

@@ -1,0 +1,154 @@
+-- Messages that receivers have stored, and the versions of aggregates that they have processed.
+
+-- name: inbox_messages_line
+-- Whether this message is stored ('own'), and the first row of its line ('head'). Indexes:
+-- inbox_messages_identity, inbox_messages_line.
+SELECT 'own', m.id, m.version
+FROM {schema}{prefix}inbox_messages AS m
+WHERE m.consumer = :consumer
+  AND m.source = :source
+  AND m.message_id = :message_id
+  AND m.content_hash = :content_hash
+UNION ALL
+SELECT 'head', h.id, h.version
+FROM (
+  SELECT m.id, m.version
+  FROM {schema}{prefix}inbox_messages AS m
+  WHERE m.consumer = :consumer
+    AND m.source = :source
+    AND m.ordering_key = :ordering_key
+    AND :ordering_key <> ''
+    AND (m.status = 'pending' OR :halt = 1)
+  ORDER BY m.version, m.id
+  LIMIT 1) AS h;
+
+-- name: inbox_messages_insert
+-- Stores a message, unless it is there. Index: inbox_messages_identity.
+INSERT INTO {schema}{prefix}inbox_messages (
+  consumer, source, message_id, content_hash, ordering_key, version, type, partition_key, headers,
+  body, status, attempts, failure_code, available_at, received_at)
+VALUES (
+  :consumer, :source, :message_id, :content_hash, :ordering_key, :version, :type, :partition_key,
+  :headers, :body, :status, :attempts, :failure_code,
+  {now_plus_ms :delay_ms},
+  {now})
+{or_keep attempts};
+
+-- name: inbox_messages_due
+-- Due rows that are first in their line. Indexes: inbox_messages_due, inbox_messages_line.
+SELECT {inbox_entry}
+FROM {schema}{prefix}inbox_messages AS m
+WHERE m.consumer = :consumer
+  AND m.source = :source
+  AND m.status = 'pending'
+  AND m.available_at <= {statement_time}
+  AND (m.ordering_key = '' OR m.id = (
+    SELECT h.id
+    FROM {schema}{prefix}inbox_messages AS h
+    WHERE h.consumer = m.consumer
+      AND h.source = m.source
+      AND h.ordering_key = m.ordering_key
+      AND (h.status = 'pending' OR :halt = 1)
+    ORDER BY h.version, h.id
+    LIMIT 1))
+ORDER BY m.available_at
+LIMIT :limit;
+
+-- name: inbox_messages_take
+-- A row, if it is due and no other receiver is processing it. Primary key.
+SELECT {inbox_entry}, m.version_waived, m.partition_key, m.headers, m.body
+FROM {schema}{prefix}inbox_messages AS m
+WHERE m.id = :id
+  AND m.status = 'pending'
+  AND m.available_at <= {statement_time}
+{skip_locked};
+
+-- name: inbox_messages_update
+-- Records an attempt, unless another receiver has begun a later one. Primary key.
+UPDATE {schema}{prefix}inbox_messages
+SET status = :status, attempts = :attempts, failure_code = :failure_code,
+  available_at = {now_plus_ms :delay_ms}
+WHERE id = :id
+  AND attempts = :expected_attempts;
+
+-- name: inbox_messages_leave_line
+-- For a dead letter that must not halt its aggregate. Primary key.
+UPDATE {schema}{prefix}inbox_messages
+SET ordering_key = '', version = -1
+WHERE id = :id;
+
+-- name: inbox_messages_delete
+-- Primary key.
+DELETE FROM {schema}{prefix}inbox_messages
+WHERE id = :id;
+
+-- name: inbox_messages_wake
+-- Makes a row due that has waited for a missing version. Primary key.
+UPDATE {schema}{prefix}inbox_messages
+SET available_at = {statement_time}, attempts = 0
+WHERE id = :id
+  AND status = 'pending'
+  AND failure_code = 'version_gap';
+
+-- name: inbox_versions_get
+-- Primary key.
+SELECT v.version
+FROM {schema}{prefix}inbox_versions AS v
+WHERE v.consumer = :consumer
+  AND v.source = :source
+  AND v.ordering_key = :ordering_key;
+
+-- name: inbox_versions_advance
+-- A version never goes back. Primary key.
+INSERT INTO {schema}{prefix}inbox_versions (consumer, source, ordering_key, version)
+VALUES (:consumer, :source, :ordering_key, :version)
+{or_update consumer, source, ordering_key}
+  version = {greatest}({prefix}inbox_versions.version, :version);
+
+-- name: inbox_messages_count
+-- For `inbox status`. Reads the whole table.
+SELECT m.consumer, m.source,
+  count(CASE m.status WHEN 'pending' THEN 1 END),
+  count(CASE m.status WHEN 'failed' THEN 1 END),
+  min(m.received_at)
+FROM {schema}{prefix}inbox_messages AS m
+GROUP BY m.consumer, m.source
+ORDER BY m.consumer, m.source;
+
+-- name: inbox_messages_list
+-- One page for people; an empty filter matches all. Primary key.
+SELECT {inbox_entry}
+FROM {schema}{prefix}inbox_messages AS m
+WHERE m.id > :after
+  AND (:consumer = '' OR m.consumer = :consumer)
+  AND (:status = '' OR m.status = :status)
+ORDER BY m.id
+LIMIT :limit;
+
+-- name: inbox_messages_get
+-- Primary key.
+SELECT {inbox_entry}, m.version_waived, m.partition_key, m.headers, m.body
+FROM {schema}{prefix}inbox_messages AS m
+WHERE m.id = :id;
+
+-- name: inbox_messages_lock
+-- A row that a person is about to change. Primary key.
+SELECT {inbox_entry}
+FROM {schema}{prefix}inbox_messages AS m
+WHERE m.id = :id
+{for_update};
+
+-- name: inbox_messages_retry
+-- Whoever retries a message that failed the version check overrules that check. Primary key.
+UPDATE {schema}{prefix}inbox_messages
+SET version_waived = (version_waived OR failure_code IN ('version_gap', 'version_stale')),
+  status = 'pending', attempts = 0, available_at = {now}
+WHERE id = :id;
+
+-- name: inbox_messages_write_receipt
+-- For a discarded message, so that a later copy of it is a duplicate. Primary keys.
+INSERT INTO {schema}{prefix}inbox_receipts (consumer, source, message_id, content_hash)
+SELECT m.consumer, m.source, m.message_id, m.content_hash
+FROM {schema}{prefix}inbox_messages AS m
+WHERE m.id = :id
+{if_absent};

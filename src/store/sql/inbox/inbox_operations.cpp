@@ -1,0 +1,137 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "store/sql/audit.hpp"
+#include "store/sql/factories.hpp"
+#include "store/sql/inbox/inbox_rows.hpp"
+#include "store/sql/inbox/inbox_store.hpp"
+
+namespace postrider::store {
+namespace inbox {
+namespace {
+
+template <class T>
+Result<T> found(Result<std::optional<T>> row, std::int64_t id) {
+  if (!row) return row.error();
+  if (*row) return std::move(**row);
+  return Error{
+      ErrorCode::not_found, Disposition::reject,
+      fmt::format(
+          "there is no stored message {}. `postrider inbox list` shows those that are there.", id),
+      "inbox", ""};
+}
+
+Result<void> make_due(Session& session, const InboxEntry& entry) {
+  return session.named("inbox_messages_retry").bind(":id", entry.id).run();
+}
+
+Result<void> write_off(Session& session, const InboxEntry& entry) {
+  if (entry.status != InboxStatus::failed) {
+    return Error{ErrorCode::invalid_argument, Disposition::reject,
+                 fmt::format("message {} is pending, and only dead letters can be discarded. Wait "
+                             "until it has failed.",
+                             entry.id),
+                 "inbox", ""};
+  }
+  const auto receipt =
+      session.inserted_by(session.named("inbox_messages_write_receipt").bind(":id", entry.id));
+  if (!receipt) return receipt.error();
+  if (entry.place.version != InboxPlace::unchecked) {
+    auto advanced = advance_version(session, entry.consumer, entry.source, entry.place);
+    if (!advanced) return advanced;
+  }
+  return session.named("inbox_messages_delete").bind(":id", entry.id).run();
+}
+
+/// The inbox tables inside a transaction of `InboxOperations::transact`.
+class TransactionInbox final : public SqlInboxStore {
+ public:
+  explicit TransactionInbox(Session& session) : session_(session) {}
+
+  Result<void> begin() override { return {}; }
+  Result<void> commit() override { return {}; }
+  void roll_back() noexcept override {}
+  Result<void> handle(const ReceivedEvent& /*event*/) override { return {}; }
+  Result<InboxResult> claim(const InboxMessage& identity) override {
+    return write_receipt(session_, identity);
+  }
+
+ private:
+  Session& session() override { return session_; }
+  Result<void> check_transaction() override { return {}; }
+
+  Session& session_;
+};
+
+class SqlInboxOperations final : public InboxOperations {
+ public:
+  explicit SqlInboxOperations(SharedConnection connection) : connection_(std::move(connection)) {}
+
+  Result<std::vector<InboxBacklog>> backlog(Deadline deadline) override {
+    return connection_->read(deadline, [&] {
+      return connection_->named("inbox_messages_count").all([](const Query& row) {
+        return InboxBacklog{row.text(0), row.text(1), row.integer(2), row.integer(3),
+                            row.time(4).value_or(Timestamp())};
+      });
+    });
+  }
+
+  Result<std::vector<InboxEntry>> list(const InboxFilter& filter, Deadline deadline) override {
+    const std::string_view status = filter.status ? to_string(*filter.status) : "";
+    const auto limit = static_cast<std::int64_t>(std::min(filter.limit, InboxFilter::most_limit));
+    return connection_->read(deadline, [&] {
+      auto rows = connection_->named("inbox_messages_list");
+      rows.bind(":after", filter.after).bind(":consumer", filter.consumer);
+      return rows.bind(":status", status).bind(":limit", limit).all(read_entry);
+    });
+  }
+
+  Result<StoredMessage> get(std::int64_t id, Deadline deadline) override {
+    return connection_->read(
+        deadline, [&] { return found(read_message(*connection_, "inbox_messages_get", id), id); });
+  }
+
+  Result<void> retry(std::int64_t id, const Operator& who, Deadline deadline) override {
+    return change("inbox_retry", make_due, id, who, deadline);
+  }
+
+  Result<void> discard(std::int64_t id, const Operator& who, Deadline deadline) override {
+    return change("inbox_discard", write_off, id, who, deadline);
+  }
+
+  Result<bool> has_receipt(const InboxMessage& identity, Deadline deadline) override {
+    return connection_->write(deadline, [&] { return find_receipt(*connection_, identity); });
+  }
+
+  Result<void> transact(Deadline deadline, const InboxOperations::Work& work) override {
+    TransactionInbox tables(*connection_);
+    return connection_->write(deadline, [&] { return work(tables); });
+  }
+
+ private:
+  template <class Apply>
+  Result<void> change(std::string_view action, Apply apply, std::int64_t id, const Operator& who,
+                      Deadline deadline) {
+    return connection_->write_at(std::nullopt, deadline, [&](Timestamp now) -> Result<void> {
+      const auto entry = found(lock_entry(*connection_, id), id);
+      if (!entry) return entry.error();
+      if (auto applied = apply(*connection_, *entry); !applied) return applied;
+      const auto detail = fmt::format("consumer={} source={} code={}", entry->consumer,
+                                      entry->source, entry->failure_code);
+      return write_audit(*connection_, {who, action, entry->message_id, detail}, now);
+    });
+  }
+
+  SharedConnection connection_;
+};
+
+}  // namespace
+}  // namespace inbox
+
+std::unique_ptr<InboxOperations> make_inbox_operations(SharedConnection connection) {
+  return std::make_unique<inbox::SqlInboxOperations>(std::move(connection));
+}
+
+}  // namespace postrider::store

@@ -1,0 +1,373 @@
+#include <fmt/format.h>
+
+#include <array>
+#include <utility>
+
+#include "store/common/durations_codec.hpp"
+#include "store/common/hooks_codec.hpp"
+#include "store/common/strings_codec.hpp"
+#include "store/sql/audit.hpp"
+#include "store/sql/factories.hpp"
+#include "store/sql/rows.hpp"
+
+namespace postrider::store {
+namespace jobs {
+namespace {
+
+/// How often an enqueue is tried whose unique key is taken and free again by turns.
+constexpr int max_enqueue_tries = 3;
+
+/// Lists of jobs go from the greatest id to the least.
+Uuid list_start(const JobFilter& filter) {
+  std::array<std::uint8_t, 16> greatest{};
+  greatest.fill(0xff);
+  return filter.after ? filter.after->value() : Uuid(greatest);
+}
+
+int number(const Query& row, int column) {
+  return static_cast<int>(row.integer(column));
+}
+
+JobCounts read_job_counts(const Query& row, Timestamp now) {
+  JobCounts counts;
+  counts.queue = row.text(0);
+  counts.job = row.text(1);
+  const int next = read_status_counts(row, 2, now, counts);
+  counts.deaths = row.integer(next);
+  counts.snoozes = row.integer(next + 1);
+  counts.interruptions = row.integer(next + 2);
+  return counts;
+}
+
+QueueState read_queue_state(const Query& row) {
+  QueueState state;
+  state.queue = row.text(0);
+  state.paused_at = row.time(1);
+  state.paused_by = row.text(2);
+  state.reason = row.text(3);
+  if (!row.is_null(4)) state.rate_limit = RateLimit{number(row, 4), milliseconds(row.integer(5))};
+  return state;
+}
+
+/// The columns of jobs_list and jobs_show.
+JobDetail read_job_detail(const Query& row) {
+  JobDetail job;
+  job.delivery = read_delivery_columns(row).delivery;
+  int column = delivery_columns;
+  job.job = row.text(column++);
+  job.queue = row.text(column++);
+  job.transport = parse_job_transport(row.text(column++)).value_or(job.transport);
+  job.priority = number(row, column++);
+  job.serial_key = row.optional_text(column++);
+  job.serial_limit = number(row, column++);
+  job.unique_key = row.optional_text(column++);
+  job.on_worker_death = parse_on_worker_death(row.text(column++)).value_or(job.on_worker_death);
+  job.max_deaths = number(row, column++);
+  job.timeout_limit = milliseconds(row.integer(column++));
+  job.deaths = number(row, column++);
+  job.snoozes = number(row, column++);
+  job.interruptions = number(row, column++);
+  job.worker = id_in<WorkerId>(row, column++);
+  job.worker_name = row.text(column++);
+  job.worker_host = row.text(column++);
+  job.cancel_requested_at = row.time(column++);
+  if (!row.is_null(column)) job.percent = number(row, column);
+  ++column;
+  job.note = row.text(column++);
+  job.checkpoint_bytes = row.optional_integer(column++).value_or(0);
+  job.event_type = row.text(column++);
+  job.aggregate = aggregate_in(row, column);
+  column += 2;
+  if (!row.is_null(column)) {
+    if (auto hooks = decode_hooks(row.text(column))) job.hooks = std::move(hooks).value();
+  }
+  return job;
+}
+
+JobFailure read_failure(const Query& row) {
+  JobFailure failure;
+  failure.dispatch_id = id_in<DispatchId>(row, 0).value_or(DispatchId());
+  failure.attempt = number(row, 1);
+  failure.failed_at = row.time(2).value_or(Timestamp());
+  failure.code = row.text(3);
+  failure.detail = row.text(4);
+  failure.worker = id_in<WorkerId>(row, 5);
+  return failure;
+}
+
+ListedWorker read_listed_worker(const Query& row, Timestamp now) {
+  ListedWorker worker;
+  worker.info.id = id_in<WorkerId>(row, 0).value_or(WorkerId());
+  worker.info.name = row.text(1);
+  worker.info.host = row.text(2);
+  worker.info.pid = row.integer(3);
+  worker.info.version = row.text(4);
+  if (auto queues = decode_strings(row.text(5))) worker.info.queues = std::move(queues).value();
+  worker.info.state = parse_worker_state(row.text(6)).value_or(WorkerState::dead);
+  worker.started_at = row.time(7).value_or(Timestamp());
+  worker.last_seen_age = age_in(row, 8, now).value_or(milliseconds::zero());
+  worker.running = row.integer(9);
+  return worker;
+}
+
+Timestamp due_at(const DueTime& due, Timestamp now) {
+  return due.at.value_or(now + due.in);
+}
+
+class SqlJobOperations final : public JobOperations {
+ public:
+  SqlJobOperations(SharedConnection reader, SharedConnection writer)
+      : reader_(std::move(reader)), writer_(std::move(writer)), random_(system_random()) {}
+
+  Result<JobStatus> status(std::optional<Timestamp> now, Deadline deadline) override {
+    return reader_->read_at(now, deadline, [&](Timestamp at) -> Result<JobStatus> {
+      JobStatus status;
+      if (auto counted = count_jobs(at, status); !counted) return counted.error();
+      auto rows = reader_->named("queues_list");
+      while (rows.next())
+        status.queues.push_back(read_queue_state(rows));
+      if (auto read = rows.result(); !read) return read.error();
+      return status;
+    });
+  }
+
+  Result<JobPage> jobs(const JobFilter& filter, Deadline deadline) override {
+    if (auto checked = check(filter); !checked) return checked.error();
+    return reader_->read(deadline, [&]() -> Result<JobPage> {
+      const auto last = bound_of(filter);
+      if (!last) return last.error();
+      return list(filter, *last);
+    });
+  }
+
+  Result<std::optional<JobDetail>> job(const DeliveryId& id, Deadline deadline) override {
+    return reader_->read(deadline, [&]() -> Result<std::optional<JobDetail>> {
+      auto row = reader_->named("jobs_show");
+      row.bind_id(":id", id.value());
+      std::optional<JobDetail> found;
+      if (row.next()) found = read_job_detail(row);
+      if (auto read = row.result(); !read) return read.error();
+      if (!found) return found;
+      auto failures = reader_->named("jobs_failures");
+      failures.bind_id(":id", id.value());
+      while (failures.next())
+        found->failures.push_back(read_failure(failures));
+      if (auto read = failures.result(); !read) return read.error();
+      return found;
+    });
+  }
+
+  Result<std::vector<ListedWorker>> workers(bool ended, std::optional<Timestamp> now,
+                                            Deadline deadline) override {
+    return reader_->read_at(now, deadline, [&](Timestamp at) -> Result<std::vector<ListedWorker>> {
+      auto rows = reader_->named("workers_list");
+      rows.bind(":ended", std::int64_t{ended});
+      rows.bind(":limit", static_cast<std::int64_t>(most_workers));
+      return rows.all([&](const Query& row) { return read_listed_worker(row, at); });
+    });
+  }
+
+  Result<EnqueueAnswer> enqueue(const EnqueueRequest& request, const Operator& who,
+                                std::optional<Timestamp> now, Deadline deadline) override {
+    if (auto checked = check(request); !checked) return checked.error();
+    const auto insert = [&](Timestamp at) -> Result<EnqueueAnswer> {
+      const auto earlier = find_unique(request.policy);
+      if (!earlier) return earlier.error();
+      if (*earlier) return **earlier;
+      const EnqueueAnswer made{DeliveryId(ids_.next()),
+                               request.event.id ? *request.event.id : EventId(ids_.next()), true};
+      if (auto done = write_event(request.event, made, at); !done) return done.error();
+      if (auto done = write_delivery(request, made, at); !done) return done.error();
+      const auto& policy = request.policy;
+      const AuditLine line{who, "job_enqueue", made.delivery_id.value().to_string(),
+                           policy.queue + " " + policy.job};
+      if (auto done = write_audit(*writer_, line, at); !done) return done.error();
+      return made;
+    };
+    for (int tries = 1;; ++tries) {
+      auto answer = writer_->write_at(now, deadline, insert);
+      // Another writer has taken the unique key since it was looked up. The next try finds its job.
+      const bool outrun = !answer && answer.error().code == ErrorCode::already_exists;
+      if (!outrun || tries == max_enqueue_tries) return answer;
+    }
+  }
+
+  Result<JobAnswer> cancel(const DeliveryId& id, const Operator& who, std::optional<Timestamp> now,
+                           Deadline deadline) override {
+    auto answer = change_job(id, now, deadline, {who, "job_cancel", id.value().to_string()},
+                             "jobs_cancel", [](Query& row, Timestamp at) { row.bind(":now", at); });
+    // Still dispatched: its worker is asked now, or was before.
+    if (answer && answer->status == DeliveryStatus::dispatched) {
+      answer->kind = JobAnswer::Kind::requested;
+    }
+    return answer;
+  }
+
+  Result<JobAnswer> reschedule(const DeliveryId& id, const DueTime& due, const Operator& who,
+                               std::optional<Timestamp> now, Deadline deadline) override {
+    if (auto checked = check(due); !checked) return checked.error();
+    return change_job(
+        id, now, deadline, {who, "job_reschedule", id.value().to_string()}, "jobs_reschedule",
+        [&](Query& row, Timestamp at) { row.bind(":available_at", due_at(due, at)); });
+  }
+
+  Result<bool> queue_pause(const std::string& queue, const Operator& who,
+                           std::optional<Timestamp> now, Deadline deadline) override {
+    return change_queue(now, deadline, {who, "queue_pause", queue}, "queues_pause",
+                        [&](Query& row, Timestamp at) {
+                          row.bind(":now", at);
+                          row.bind(":paused_by", who.name).bind(":reason", who.reason);
+                        });
+  }
+
+  Result<bool> queue_resume(const std::string& queue, const Operator& who,
+                            std::optional<Timestamp> now, Deadline deadline) override {
+    return change_queue(now, deadline, {who, "queue_resume", queue}, "queues_resume",
+                        [](Query&, Timestamp) {});
+  }
+
+  Result<bool> queue_limit(const std::string& queue, const std::optional<RateLimit>& rate_limit,
+                           const Operator& who, std::optional<Timestamp> now,
+                           Deadline deadline) override {
+    if (!rate_limit) {
+      return change_queue(now, deadline, {who, "queue_limit", queue, "none"}, "queues_unlimit",
+                          [](Query&, Timestamp) {});
+    }
+    if (auto checked = check(*rate_limit); !checked) return checked.error();
+    const auto detail = fmt::format("{} in {} ms", rate_limit->limit, rate_limit->period.count());
+    return change_queue(now, deadline, {who, "queue_limit", queue, detail}, "queues_limit",
+                        [&](Query& row, Timestamp at) {
+                          row.bind(":now", at);
+                          row.bind(":rate_limit", std::int64_t{rate_limit->limit});
+                          row.bind(":rate_period_ms", std::int64_t{rate_limit->period.count()});
+                        });
+  }
+
+ private:
+  Result<void> count_jobs(Timestamp now, JobStatus& status) {
+    auto rows = reader_->named("jobs_count");
+    rows.bind(":now", now);
+    while (rows.next())
+      status.jobs.push_back(read_job_counts(rows, now));
+    return rows.result();
+  }
+
+  Result<std::optional<DeliveryId>> bound_of(const JobFilter& filter) {
+    auto row = reader_->named("jobs_bound");
+    row.bind_id(":after", list_start(filter));
+    row.bind(":examine", static_cast<std::int64_t>(filter.examine) - 1);
+    std::optional<DeliveryId> bound;
+    if (row.next()) bound = id_in<DeliveryId>(row, 0);
+    if (auto read = row.result(); !read) return read.error();
+    return bound;
+  }
+
+  Result<JobPage> list(const JobFilter& filter, const std::optional<DeliveryId>& last) {
+    auto rows = reader_->named("jobs_list");
+    rows.bind_id(":after", list_start(filter)).bind_id(":last", last ? last->value() : Uuid());
+    rows.bind_if(":queue", filter.queue).bind_if(":job", filter.job);
+    if (filter.status) rows.bind(":status", to_string(*filter.status));
+    rows.bind(":limit", static_cast<std::int64_t>(filter.limit) + 1);
+    JobPage page;
+    page.next = last;
+    while (rows.next()) {
+      if (page.jobs.size() == filter.limit) {
+        page.next = page.jobs.back().delivery.id;
+        break;
+      }
+      page.jobs.push_back(read_job_detail(rows));
+    }
+    if (auto read = rows.result(); !read) return read.error();
+    return page;
+  }
+
+  /// The open job with this unique key.
+  Result<std::optional<EnqueueAnswer>> find_unique(const JobPolicy& policy) {
+    std::optional<EnqueueAnswer> found;
+    if (policy.unique_key.empty()) return found;
+    auto row = writer_->named("jobs_find_unique");
+    row.bind(":job", policy.job).bind(":unique_key", policy.unique_key);
+    if (row.next()) {
+      found = EnqueueAnswer{id_in<DeliveryId>(row, 0).value_or(DeliveryId()),
+                            id_in<EventId>(row, 1).value_or(EventId()), false};
+    }
+    if (auto read = row.result(); !read) return read.error();
+    return found;
+  }
+
+  /// As an event that is routed already.
+  Result<void> write_event(const NewEvent& event, const EnqueueAnswer& made, Timestamp now) {
+    if (auto written = writer_->insert_event(event, made.event_id); !written) return written;
+    auto mark = writer_->named("jobs_enqueue_event");
+    mark.bind_id(":event_id", made.event_id.value()).bind(":now", now);
+    return mark.run();
+  }
+
+  Result<void> write_delivery(const EnqueueRequest& request, const EnqueueAnswer& made,
+                              Timestamp now) {
+    auto row = writer_->named("jobs_enqueue");
+    row.bind_id(":id", made.delivery_id.value());
+    row.bind_id(":event_id", made.event_id.value());
+    row.bind(":retry_delays", encode_durations(request.retry_delays));
+    row.bind(":timeout_ms", std::int64_t{request.timeout.count()});
+    row.bind(":available_at", due_at(request.due, now));
+    bind_job_policy(row, request.policy);
+    return row.run();
+  }
+
+  template <class Bind>
+  Result<JobAnswer> change_job(const DeliveryId& id, std::optional<Timestamp> now,
+                               Deadline deadline, const AuditLine& line, std::string_view statement,
+                               Bind bind) {
+    return writer_->write_at(now, deadline, [&](Timestamp at) -> Result<JobAnswer> {
+      auto row = writer_->named(statement);
+      bind(row.bind_id(":id", id.value()), at);
+      if (auto done = row.run(); !done) return done.error();
+      const bool changed = writer_->changes() > 0;
+      const auto status = status_of(id);
+      if (!status) return status.error();
+      if (!*status) return JobAnswer{};
+      if (!changed) return JobAnswer{JobAnswer::Kind::refused, *status};
+      if (auto done = write_audit(*writer_, line, at); !done) return done.error();
+      return JobAnswer{JobAnswer::Kind::changed, *status};
+    });
+  }
+
+  Result<std::optional<DeliveryStatus>> status_of(const DeliveryId& id) {
+    auto row = writer_->named("jobs_show_status");
+    row.bind_id(":id", id.value());
+    std::optional<DeliveryStatus> status;
+    while (row.next())
+      status = parse_delivery_status(row.text(0));
+    if (auto read = row.result(); !read) return read.error();
+    return status;
+  }
+
+  template <class Bind>
+  Result<bool> change_queue(std::optional<Timestamp> now, Deadline deadline, const AuditLine& line,
+                            std::string_view statement, Bind bind) {
+    if (auto checked = check_queue_name(line.object); !checked) return checked.error();
+    return change_with_audit(*writer_, line, now, deadline, [&](Timestamp at) -> Result<bool> {
+      const auto known = writer_->named("queues_insert").bind(":queue", line.object).run();
+      if (!known) return known.error();
+      auto row = writer_->named(statement);
+      bind(row.bind(":queue", line.object), at);
+      return writer_->changed_by(row);
+    });
+  }
+
+  SharedConnection reader_;
+  SharedConnection writer_;
+  std::unique_ptr<Random> random_;
+  IdGenerator ids_{system_clock(), *random_};
+};
+
+}  // namespace
+}  // namespace jobs
+
+std::unique_ptr<JobOperations> make_job_operations(SharedConnection reader,
+                                                   SharedConnection writer) {
+  return std::make_unique<jobs::SqlJobOperations>(std::move(reader), std::move(writer));
+}
+
+}  // namespace postrider::store

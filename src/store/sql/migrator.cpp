@@ -1,0 +1,174 @@
+#include "store/sql/migrator.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
+
+namespace postrider::store {
+namespace {
+
+/// Unfinished work that rolling one step back would lose, besides events and deliveries.
+struct RowsAtRisk {
+  int step;                    ///< which creates their table
+  std::string_view statement;  ///< which counts them
+  std::string_view rows;       ///< what they are
+  std::string_view remedy;     ///< how to finish them
+};
+
+constexpr std::array rows_at_risk = {
+    RowsAtRisk{6, "schema_messages_at_risk", "stored messages of receivers",
+               "Resolve them with `postrider inbox`"},
+    RowsAtRisk{7, "schema_sagas_at_risk", "unfinished sagas", "Let them finish"}};
+
+/// Without transactional DDL, a rollback that was killed may have dropped the table already. 1146
+/// is that error in MariaDB and MySQL.
+Result<void> unless_table_is_gone(Result<void> read) {
+  if (!read && read.error().native_code == "1146") return {};
+  return read;
+}
+
+}  // namespace
+
+Result<std::vector<MigrationStep>> SqlMigrator::steps(Deadline deadline) {
+  const auto applied = read_steps(deadline);
+  if (!applied && applied.error().code != ErrorCode::not_found) return applied.error();
+  std::vector<MigrationStep> all;
+  for (const auto& step : database_->migrations()) {
+    all.push_back({step.number, std::string(step.name), render(step.up), render(step.down),
+                   applied.ok() && applied->contains(step.number)});
+  }
+  return all;
+}
+
+Result<std::vector<int>> SqlMigrator::up(std::optional<int> target, Deadline deadline) {
+  if (auto checked = check_target(target); !checked) return checked.error();
+  std::vector<int> done;
+  const auto ran = around_all(deadline, [&]() -> Result<void> {
+    for (const auto& step : database_->migrations()) {
+      if (target && step.number > *target) break;
+      auto applied = around_step(deadline, [&] { return apply(step, target, done); });
+      if (!applied) return applied;
+    }
+    return {};
+  });
+  if (!ran) return ran.error();
+  return done;
+}
+
+Result<std::vector<int>> SqlMigrator::down(int target, bool even_with_rows, Deadline deadline) {
+  if (auto checked = check_target(target); !checked) return checked.error();
+  std::vector<int> done;
+  const auto ran = around_all(deadline, [&]() -> Result<void> {
+    const auto all = database_->migrations();
+    for (auto step = all.rbegin(); step != all.rend() && step->number > target; ++step) {
+      auto undone = around_step(deadline, [&] { return roll_back(*step, even_with_rows, done); });
+      if (!undone) return undone;
+    }
+    return {};
+  });
+  if (!ran) return ran.error();
+  return done;
+}
+
+Result<void> SqlMigrator::check_target(std::optional<int> target) const {
+  const int newest = database_->migrations().back().number;
+  if (!target || (*target >= 0 && *target <= newest)) return {};
+  return database_->error(ErrorCode::invalid_argument, Disposition::reject,
+                          fmt::format("there is no schema {}. Give 0 to {}.", *target, newest));
+}
+
+/// Returns the applied steps, or an error if a newer build has added one.
+Result<AppliedSteps> SqlMigrator::known_steps() {
+  auto applied = applied_steps(*database_);
+  const int newest = database_->migrations().back().number;
+  if (!applied || applied->empty() || applied->rbegin()->first <= newest) return applied;
+  return database_->error(
+      ErrorCode::schema_mismatch, Disposition::stop,
+      fmt::format("the database is at schema {} and this build knows {}. Use the newer "
+                  "Postrider's `postrider migrate`.",
+                  applied->rbegin()->first, newest));
+}
+
+Result<void> SqlMigrator::apply(const Migration& step, std::optional<int> target,
+                                std::vector<int>& done) {
+  if (auto prepared = prepare_up(); !prepared) return prepared;
+  const auto applied = known_steps();
+  if (!applied) return applied.error();
+  if (applied->contains(step.number)) return {};
+  const auto objects = find_objects(*database_);
+  if (!objects) return objects.error();
+  if (auto free = objects->check_names(*applied, target, database_->origin()); !free) return free;
+
+  auto ran = run_up(step, *objects, fmt::format("migration {} up", step.number));
+  if (!ran) return ran;
+  done.push_back(step.number);
+  auto record = database_->named("schema_insert");
+  return record.bind(":number", std::int64_t{step.number}).bind(":name", step.name).run();
+}
+
+Result<void> SqlMigrator::roll_back(const Migration& step, bool even_with_rows,
+                                    std::vector<int>& done) {
+  const auto applied = known_steps();
+  if (!applied) return applied.error();
+  if (!applied->contains(step.number)) return {};
+  if (!even_with_rows) {
+    if (auto checked = check_nothing_lost(step.number); !checked) return checked;
+  }
+  const auto objects = find_objects(*database_);
+  if (!objects) return objects.error();
+
+  const auto doing = fmt::format("migration {} down", step.number);
+  if (auto ran = run_script(objects->down_script(step.down), doing); !ran) return ran;
+  done.push_back(step.number);
+  if (applied->size() == 1) return database_->named("schema_drop").run();
+  return database_->named("schema_delete").bind(":number", std::int64_t{step.number}).run();
+}
+
+Result<void> SqlMigrator::check_nothing_lost(int step) {
+  const auto refuse = [&](std::string_view loss, std::string_view remedy) {
+    return database_->error(ErrorCode::conflict, Disposition::reject,
+                            fmt::format("{}. {}, or ask for it even with rows.", loss, remedy));
+  };
+  auto open = database_->named("schema_rows_at_risk");
+  if (open.next() && open.integer(0) + open.integer(1) > 0) {
+    return refuse(
+        fmt::format("{} events have not left and {} deliveries are open; they would be lost",
+                    open.integer(0), open.integer(1)),
+        "Let the relay finish");
+  }
+  if (auto read = unless_table_is_gone(open.result()); !read) return read;
+  for (const auto& risk : rows_at_risk) {
+    if (risk.step != step) continue;
+    auto count = database_->named(risk.statement);
+    if (count.next() && count.integer(0) > 0) {
+      return refuse(fmt::format("{} would be lost: {}", risk.rows, count.integer(0)), risk.remedy);
+    }
+    if (auto read = unless_table_is_gone(count.result()); !read) return read;
+  }
+  return {};
+}
+
+Result<SchemaObjects> find_objects(Connection& connection) {
+  SchemaObjects objects(connection.migrations(), connection.names().prefix);
+  auto rows = connection.named("schema_objects");
+  rows.bind(":names", objects.names());
+  while (rows.next())
+    objects.add_existing(rows.text(0), rows.text(1), rows.text(2));
+  if (auto read = rows.result(); !read) return read.error();
+  return objects;
+}
+
+std::vector<MigrationScript> scripts_of(std::span<const Migration> steps, bool with_view,
+                                        std::string_view create_bookkeeping, const Rewrite& render,
+                                        const Rewrite& adapt) {
+  std::vector<MigrationScript> scripts;
+  for (const auto& step : steps) {
+    auto up = with_view ? std::string(step.up) : without_outbox_view(step.up);
+    if (adapt) up = adapt(up);
+    scripts.push_back({step.number, std::string(step.name),
+                       render(with_bookkeeping(step.number, step.name, up, create_bookkeeping))});
+  }
+  return scripts;
+}
+
+}  // namespace postrider::store

@@ -1,0 +1,280 @@
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "store/common/durations_codec.hpp"
+#include "store/sql/audit.hpp"
+#include "store/sql/factories.hpp"
+#include "store/sql/outbox/listing.hpp"
+#include "store/sql/rows.hpp"
+
+namespace postrider::store {
+namespace {
+
+/// Bounds the memory and the transaction of one command.
+constexpr std::size_t max_dead_letters = 100'000;
+
+using DeliveryIds = Result<std::vector<DeliveryId>>;
+
+Result<void> check_limit(const Session& session, std::size_t limit) {
+  if (limit >= 1 && limit <= max_dead_letters) return {};
+  return session.error(limit == 0 ? ErrorCode::invalid_argument : ErrorCode::limit_exceeded,
+                       Disposition::reject,
+                       fmt::format("the limit is {}. Give 1 to {}.", limit, max_dead_letters));
+}
+
+std::vector<Uuid> uuids_of(const std::vector<DeliveryId>& ids) {
+  std::vector<Uuid> uuids;
+  uuids.reserve(ids.size());
+  for (const auto& id : ids)
+    uuids.push_back(id.value());
+  return uuids;
+}
+
+DeliveryCounts read_counts(const Query& row, Timestamp now) {
+  DeliveryCounts counts;
+  counts.route = row.text(0);
+  counts.held = row.integer(1);
+  read_status_counts(row, 2, now, counts);
+  return counts;
+}
+
+PartitionState read_partition(const Query& row, Timestamp now) {
+  PartitionState state;
+  state.partition = Partition(static_cast<std::int32_t>(row.integer(0)));
+  const auto leased_until = row.time(2);
+  if (leased_until && *leased_until > now) {
+    state.owner = row.text(1);
+    state.remaining = until(*leased_until, now);
+  } else {
+    state.lapsed = age_in(row, 2, now);
+  }
+  state.suspicion = read_suspicion(row, 3);
+  return state;
+}
+
+Result<Status> read_status(Session& session, Timestamp now) {
+  Status status;
+  auto events = session.named("events_count");
+  if (!events.next()) return events.result().error();
+  status.events = {events.integer(0), events.integer(1), age_in(events, 2, now)};
+
+  auto routes = session.named("deliveries_count");
+  routes.bind(":now", now);
+  while (routes.next())
+    status.routes.push_back(read_counts(routes, now));
+  if (auto read = routes.result(); !read) return read.error();
+
+  auto partitions = session.named("partitions_status");
+  while (partitions.next())
+    status.partitions.push_back(read_partition(partitions, now));
+  if (auto read = partitions.result(); !read) return read.error();
+
+  const auto read = read_waiting_routes(session, now, status.paused_routes, status.throttles);
+  if (!read) return read.error();
+  return status;
+}
+
+Result<std::vector<DeadLetter>> find_dead(Session& session, const DeadFilter& filter) {
+  auto rows = session.named("deliveries_dead");
+  const auto after = filter.after.value_or(DeadPlace{});
+  rows.bind(":after_seq", after.event_seq.value()).bind(":after_route", after.route);
+  rows.bind_ids(":ids", uuids_of(filter.ids)).bind(":all_ids", std::int64_t{filter.ids.empty()});
+  rows.bind_if(":route", filter.route).bind(":limit", static_cast<std::int64_t>(filter.limit));
+  rows.bind_if(":event_type", filter.event_type).bind_if(":failure_code", filter.failure_code);
+  if (filter.ambiguous) rows.bind(":ambiguous", std::int64_t{*filter.ambiguous});
+  return rows.all([](const Query& row) {
+    DeadLetter letter;
+    letter.delivery = read_delivery_columns(row).delivery;
+    letter.event_type = row.text(delivery_columns);
+    if (const auto aggregate = aggregate_in(row, delivery_columns + 1)) {
+      letter.aggregate_key = aggregate_key(*aggregate);
+    }
+    return letter;
+  });
+}
+
+/// What an operator does to dead letters.
+struct DeadChange {
+  bool retry = false;  ///< otherwise they are discarded
+  const Operator& who;
+  const RetryPolicy* policy = nullptr;  ///< replaces that of the rows
+
+  [[nodiscard]] std::string_view action() const { return retry ? "dead_retry" : "dead_discard"; }
+  void bind_policy(Query& row) const {
+    if (policy == nullptr) return;
+    row.bind(":retry_delays", encode_durations(policy->retry_delays));
+    row.bind(":timeout_ms", policy->timeout.count());
+    row.bind(":timeout_limit_ms", policy->timeout_limit.count());
+  }
+};
+
+class SqlOperations final : public Operations {
+ public:
+  SqlOperations(SharedConnection reader, SharedConnection writer)
+      : reader_(std::move(reader)), writer_(std::move(writer)), random_(system_random()) {}
+
+  Result<Status> status(std::optional<Timestamp> now, Deadline deadline) override {
+    return reader_->read_at(now, deadline, [&](Timestamp at) { return read_status(*reader_, at); });
+  }
+
+  Result<EventPage> events(const EventFilter& filter, std::optional<Timestamp> now,
+                           Deadline deadline) override {
+    if (auto checked = check(filter); !checked) return checked.error();
+    return reader_->read_at(now, deadline,
+                            [&](Timestamp at) { return list_events(*reader_, filter, at); });
+  }
+
+  Result<std::optional<EventDetail>> event(const EventId& id, bool with_payload,
+                                           Deadline deadline) override {
+    return reader_->read(deadline, [&] { return show_event(*reader_, id, with_payload); });
+  }
+
+  Result<DeliveryPage> deliveries(const DeliveryFilter& filter, std::optional<Timestamp> now,
+                                  Deadline deadline) override {
+    if (auto checked = check(filter); !checked) return checked.error();
+    return reader_->read_at(now, deadline,
+                            [&](Timestamp at) { return list_deliveries(*reader_, filter, at); });
+  }
+
+  Result<std::vector<DeadLetter>> dead_letters(const DeadFilter& filter,
+                                               Deadline deadline) override {
+    if (auto checked = check_limit(*reader_, filter.limit); !checked) return checked.error();
+    return reader_->read(deadline, [&] { return find_dead(*reader_, filter); });
+  }
+
+  DeliveryIds dead_retry(const DeadFilter& filter, const Operator& who,
+                         std::optional<Timestamp> now, Deadline deadline) override {
+    return change_dead(filter, {true, who}, now, deadline);
+  }
+
+  DeliveryIds dead_retry_with(const RetryPolicy& policy, const DeadFilter& filter,
+                              const Operator& who, std::optional<Timestamp> now,
+                              Deadline deadline) override {
+    return change_dead(filter, {true, who, &policy}, now, deadline);
+  }
+
+  DeliveryIds dead_discard(const DeadFilter& filter, const Operator& who,
+                           std::optional<Timestamp> now, Deadline deadline) override {
+    return change_dead(filter, {false, who}, now, deadline);
+  }
+
+  Result<std::vector<AuditRecord>> audit_records(std::int64_t below, std::size_t limit,
+                                                 Deadline deadline) override {
+    return reader_->read(deadline, [&] {
+      auto rows = reader_->named("audit_list");
+      rows.bind(":below", below).bind(":limit", static_cast<std::int64_t>(limit));
+      return rows.all([](const Query& row) {
+        return AuditRecord{row.integer(0), row.time(1).value_or(Timestamp()),
+                           row.text(2),    row.text(3),
+                           row.text(4),    row.text(5),
+                           row.text(6)};
+      });
+    });
+  }
+
+  Result<void> record_in_audit(const std::string& action, const std::string& object,
+                               const Operator& who, std::optional<Timestamp> now,
+                               Deadline deadline) override {
+    const AuditLine line{who, action, object};
+    return writer_->write_at(now, deadline,
+                             [&](Timestamp at) { return write_audit(*writer_, line, at); });
+  }
+
+  Result<bool> route_pause(const std::string& route, const Operator& who,
+                           std::optional<Timestamp> now, Deadline deadline) override {
+    const AuditLine line{who, "route_pause", route};
+    return change_with_audit(*writer_, line, now, deadline, [&](Timestamp at) {
+      auto row = writer_->named("routes_pause");
+      row.bind(":route", route).bind(":kind", "paused").bind(":now", at);
+      return writer_->inserted_by(row.bind(":paused_by", who.name).bind(":reason", who.reason));
+    });
+  }
+
+  Result<bool> route_resume(const std::string& route, const Operator& who,
+                            std::optional<Timestamp> now, Deadline deadline) override {
+    const AuditLine line{who, "route_resume", route};
+    return change_with_audit(*writer_, line, now, deadline, [&](Timestamp at) {
+      auto paused = writer_->changed_by(writer_->named("routes_resume").bind(":route", route));
+      if (!paused) return paused;
+      auto throttled = writer_->changed_by(
+          writer_->named("throttles_end").bind(":route", route).bind(":now", at));
+      return !throttled || *throttled ? throttled : paused;
+    });
+  }
+
+ private:
+  DeliveryIds change_dead(const DeadFilter& filter, const DeadChange& change,
+                          std::optional<Timestamp> now, Deadline deadline) {
+    if (auto checked = check_limit(*writer_, filter.limit); !checked) return checked.error();
+    return writer_->write(deadline, [&]() -> DeliveryIds {
+      // A settle locks these rows first, too. So none runs from here on, and the rows that are
+      // found are the rows that are changed.
+      if (auto locked = writer_->named("partitions_lock").run(); !locked) return locked.error();
+      const auto at = writer_->now(now);
+      if (!at) return at.error();
+      const auto letters = find_dead(*writer_, filter);
+      if (!letters) return letters.error();
+      std::vector<Uuid> ids;
+      for (const auto& letter : *letters)
+        ids.push_back(letter.delivery.id.value());
+      auto changed = writer_->dialect() == Dialect::postgres ? change_at_once(ids, change, *at)
+                                                             : change_each(ids, change, *at);
+      if (!changed || changed->empty() || change.who.filter.empty()) return changed;
+      const AuditLine summary{change.who, change.action(), change.who.filter,
+                              fmt::format("{} dead letters", changed->size())};
+      if (auto written = write_audit(*writer_, summary, *at); !written) return written.error();
+      return changed;
+    });
+  }
+
+  /// One statement changes the rows, tells their relays and writes the audit.
+  DeliveryIds change_at_once(const std::vector<Uuid>& ids, const DeadChange& change,
+                             Timestamp now) {
+    auto rows = writer_->named(change.retry ? "deliveries_retry_all" : "deliveries_discard_all");
+    rows.bind_ids(":ids", ids).bind(":partition_count", writer_->partitions()).bind(":now", now);
+    change.bind_policy(rows.bind(":who", change.who.name).bind(":reason", change.who.reason));
+    return rows.all([](const Query& row) { return id_in<DeliveryId>(row, 0).value(); });
+  }
+
+  DeliveryIds change_each(const std::vector<Uuid>& ids, const DeadChange& change, Timestamp now) {
+    std::vector<DeliveryId> changed;
+    for (const auto& id : ids) {
+      // The old row goes first: only one row of an event and route is the current one.
+      auto old = writer_->named(change.retry ? "deliveries_supersede" : "deliveries_discard");
+      if (!change.retry) old.bind(":now", now);
+      const auto found = writer_->changed_by(old.bind_id(":id", id));
+      if (!found) return found.error();
+      if (!*found) continue;
+      changed.emplace_back(change.retry ? ids_.next() : id);
+      AuditLine line{change.who, change.action(), id.to_string()};
+      if (change.retry) {
+        line.detail = changed.back().value().to_string();
+        auto row = writer_->named("deliveries_insert_generation");
+        change.bind_policy(row.bind_id(":id", id).bind_id(":new_id", changed.back().value()));
+        if (auto done = row.bind(":now", now).run(); !done) return done.error();
+      }
+      if (auto written = write_audit(*writer_, line, now); !written) return written.error();
+    }
+    if (changed.empty()) return changed;
+    auto bump = writer_->named("partitions_bump");
+    if (bump.has(":ids")) {
+      bump.bind_ids(":ids", uuids_of(changed)).bind(":partition_count", writer_->partitions());
+    }
+    if (auto bumped = bump.run(); !bumped) return bumped.error();
+    return changed;
+  }
+
+  SharedConnection reader_;
+  SharedConnection writer_;
+  std::unique_ptr<Random> random_;
+  IdGenerator ids_{system_clock(), *random_};
+};
+
+}  // namespace
+
+std::unique_ptr<Operations> make_operations(SharedConnection reader, SharedConnection writer) {
+  return std::make_unique<SqlOperations>(std::move(reader), std::move(writer));
+}
+
+}  // namespace postrider::store

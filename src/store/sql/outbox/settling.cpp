@@ -1,0 +1,128 @@
+#include "store/sql/outbox/settling.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include "base/assert.hpp"
+#include "store/common/durations_codec.hpp"
+#include "store/sql/rows.hpp"
+
+namespace postrider::store {
+namespace {
+
+/// Binds what every new or changed row has.
+template <class Change>
+void bind_outcome(Query& row, const Change& change, Timestamp now) {
+  row.bind_id(":id", change.id.value()).bind(":status", to_string(change.status));
+  row.bind(":failure_code", change.failure_code).bind(":failure_detail", change.failure_detail);
+  const bool open = change.status == DeliveryStatus::held ||
+                    change.status == DeliveryStatus::pending ||
+                    change.status == DeliveryStatus::dispatched;
+  if (!open) row.bind(":finished_at", now);
+  if (change.status == DeliveryStatus::pending)
+    row.bind(":available_at", now + change.available_in);
+}
+
+/// Binds what a new job does not have.
+template <class Change>
+void bind_dispatch(Query& row, const Change& change, Timestamp now) {
+  row.bind(":attempts", change.attempts).bind(":ambiguous", std::int64_t{change.ambiguous});
+  row.bind_if(":dispatch_id", id_text(change.dispatch_id));
+  if (change.status == DeliveryStatus::dispatched) row.bind(":dispatched_at", now);
+}
+
+Result<void> apply_update(Session& session, const DeliveryUpdate& update, Timestamp now,
+                          SettleResult& result) {
+  auto row = session.named("deliveries_update");
+  row.bind(":expected_status", to_string(update.expected_status));
+  row.bind_if(":expected_dispatch_id", id_text(update.expected_dispatch_id));
+  bind_outcome(row, update, now);
+  bind_dispatch(row, update, now);
+  // SQLite cannot add to a time with the precision of microseconds.
+  if (update.status == DeliveryStatus::dispatched && row.has(":delivery_timeout_at")) {
+    const auto timeout =
+        first_integer(session.named("deliveries_timeout").bind_id(":id", update.id.value()));
+    if (!timeout) return timeout.error();
+    row.bind(":delivery_timeout_at", now + milliseconds(timeout->value_or(0)));
+  }
+  const auto changed = session.changed_by(row);
+  if (!changed) return changed.error();
+  if (!*changed) result.stale_deliveries.push_back(update.id);
+  return {};
+}
+
+}  // namespace
+
+Result<void> release_leases(Session& session, std::span<const Lease> leases) {
+  std::vector<Lease> in_order(leases.begin(), leases.end());
+  std::sort(in_order.begin(), in_order.end(),
+            [](const Lease& a, const Lease& b) { return a.partition < b.partition; });
+  for (const auto& lease : in_order) {
+    auto row = session.named("partitions_release");
+    row.bind(":partition", lease.partition.value()).bind(":token", lease.token.value());
+    if (auto done = row.run(); !done) return done;
+  }
+  return {};
+}
+
+void assert_leases(const SettleRequest& request) {
+  std::set<Partition> leased;
+  for (const auto& lease : request.leases)
+    leased.insert(lease.partition);
+  const auto is_leased = [&](const auto& row) { return leased.contains(row.partition); };
+  const auto all_leased = [&](const auto& rows) {
+    return std::all_of(rows.begin(), rows.end(), is_leased);
+  };
+  POSTRIDER_ASSERT(all_leased(request.routed) && all_leased(request.deliveries) &&
+                   all_leased(request.updates) && all_leased(request.suspicions));
+}
+
+void bind_new_delivery(Query& row, const NewDelivery& delivery, Timestamp now) {
+  bind_outcome(row, delivery, now);
+  if (delivery.status != DeliveryStatus::pending) row.bind(":available_at", now);
+  row.bind(":event_seq", delivery.event_seq.value())
+      .bind_id(":event_id", delivery.event_id.value());
+  row.bind(":route", delivery.route).bind(":on_failed", to_string(delivery.on_failed));
+  row.bind(":retry_delays", encode_durations(delivery.retry_delays));
+  row.bind(":timeout_ms", delivery.timeout.count());
+  if (delivery.job) {
+    bind_job_policy(row.bind(":transport", to_string(delivery.job->transport)),
+                    delivery.job->policy);
+    return;
+  }
+  bind_dispatch(row.bind_if(":ordering_key", delivery.ordering_key), delivery, now);
+  if (delivery.status == DeliveryStatus::dispatched) {
+    row.bind(":delivery_timeout_at", now + delivery.timeout);
+  }
+}
+
+Result<void> settle_changes(Session& session, const SettleRequest& request, Timestamp now,
+                            SettleResult& result) {
+  for (const auto& update : request.updates) {
+    if (auto done = apply_update(session, update, now, result); !done) return done;
+  }
+  for (const auto& id : request.released) {
+    auto done = session.named("deliveries_release").bind_id(":id", id.value()).run();
+    if (!done) return done;
+  }
+  for (const auto& route : request.stopped_routes) {
+    auto row = session.named("routes_pause");
+    row.bind(":route", route).bind(":kind", "stopped").bind(":paused_by", "postrider");
+    row.bind(":reason", "a dead letter on a route with on_failed = stop").bind(":now", now);
+    if (auto done = session.inserted_by(row); !done) return done.error();
+  }
+  for (const auto& [route, remaining] : request.throttles) {
+    auto row = session.named("throttles_extend");
+    row.bind(":route", route).bind(":throttled_until", now + remaining);
+    if (auto done = row.run(); !done) return done;
+  }
+  for (const auto& [partition, suspicion] : request.suspicions) {
+    auto row = session.named("partitions_set_suspicion");
+    row.bind(":partition", partition.value()).bind(":crashes", suspicion.crashes);
+    if (suspicion.probe_seq) row.bind(":probe_seq", suspicion.probe_seq->value());
+    if (auto done = row.run(); !done) return done;
+  }
+  return {};
+}
+
+}  // namespace postrider::store

@@ -1,0 +1,42 @@
+#pragma once
+/// \file
+/// The parts of leasing, claiming and settling that SQLite and MariaDB do in the same way. Each
+/// function runs in the caller's transaction.
+
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+
+#include <postrider/store.hpp>
+
+#include "store/sql/connection.hpp"
+
+namespace postrider::store {
+
+/// The ordering keys whose open heads a batch needs to know.
+class HeadKeys {
+ public:
+  void add(const Event& event) {
+    if (event.aggregate) keys_.insert(aggregate_key(*event.aggregate));
+  }
+  [[nodiscard]] const std::set<std::string>& keys() const noexcept { return keys_; }
+
+ private:
+  std::set<std::string> keys_ = {std::string(global_ordering_key)};
+};
+
+/// Releases the leases in the order of their partitions.
+Result<void> release_leases(Session& session, std::span<const Lease> leases);
+
+/// Asserts that every partition in the request has its lease.
+void assert_leases(const SettleRequest& request);
+
+/// Binds the parameters of `deliveries_insert`, or of `deliveries_insert_jobs` for a job.
+void bind_new_delivery(Query& row, const NewDelivery& delivery, Timestamp now);
+
+/// Applies the request's updates, released holds, stopped routes, throttles and suspicions.
+Result<void> settle_changes(Session& session, const SettleRequest& request, Timestamp now,
+                            SettleResult& result);
+
+}  // namespace postrider::store

@@ -1,0 +1,74 @@
+#include "store/sql/outbox/writing.hpp"
+
+#include "store/sql/rows.hpp"
+
+namespace postrider::store {
+
+Result<std::vector<EventId>> insert_all(Session& session, std::span<const NewEvent> events,
+                                        OutboxIds& ids) {
+  std::vector<EventId> made;
+  made.reserve(events.size());
+  for (const auto& event : events)
+    made.push_back(ids.id_of(event));
+  if (auto written = session.insert_events(events, made); !written) return written.error();
+  return made;
+}
+
+Result<EventId> insert_once(Session& session, const NewEvent& event, const IdempotencyKey& key,
+                            OutboxIds& ids) {
+  const auto id = ids.id_of(event);
+  const auto hash = content_hash(event);
+  const auto bind_key = [&](Query& row) -> Query& {
+    row.bind(":scope", key.scope).bind(":key", key.key);
+    return row.bind_bytes(":content_hash", bytes_of(hash));
+  };
+  auto claim = session.named("keys_claim");
+  const auto claimed = session.inserted_by(bind_key(claim).bind_id(":event_id", id.value()));
+  if (!claimed) return claimed.error();
+  if (*claimed) {
+    if (auto written = session.insert_event(event, id); !written) return written.error();
+    return id;
+  }
+
+  auto earlier = session.named("keys_get");
+  if (!bind_key(earlier).next()) {
+    return earlier.result() ? missing_after_claim(session) : earlier.result().error();
+  }
+  if (earlier.text(1) != "same") return key_was_reused(session.origin());
+  const auto earlier_id = Uuid::parse(earlier.text(0));
+  if (!earlier_id) return earlier_id.error();
+  return EventId(*earlier_id);
+}
+
+Result<EventId> SqlOutbox::add(Borrowed&& connection, const NewEvent& event) {
+  if (auto checked = check_call(connection, {&event, 1}); !checked) return checked.error();
+  const auto id = ids_.id_of(event);
+  if (auto written = connection.insert_event(event, id); !written) return written.error();
+  return id;
+}
+
+Result<EventId> SqlOutbox::add(Borrowed&& connection, const NewEvent& event,
+                               const IdempotencyKey& key) {
+  if (auto checked = check_call(connection, {&event, 1}, &key); !checked) return checked.error();
+  return connection.all_or_nothing([&] { return insert_once(connection, event, key, ids_); });
+}
+
+Result<std::vector<EventId>> SqlOutbox::add_all(Borrowed&& connection,
+                                                std::span<const NewEvent> events) {
+  if (auto checked = check_call(connection, events); !checked) return checked.error();
+  return connection.all_or_nothing([&] { return insert_all(connection, events, ids_); });
+}
+
+Result<void> SqlOutbox::check_call(Borrowed& connection, std::span<const NewEvent> events,
+                                   const IdempotencyKey* key) const {
+  if (auto checked = connection.check_names(); !checked) return checked;
+  for (const auto& event : events) {
+    if (auto checked = check(event, options_.limits); !checked) return checked;
+  }
+  if (key != nullptr) {
+    if (auto checked = check(*key); !checked) return checked;
+  }
+  return connection.check_transaction();
+}
+
+}  // namespace postrider::store

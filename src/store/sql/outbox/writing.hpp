@@ -1,0 +1,44 @@
+#pragma once
+/// \file
+/// Writes events and idempotency keys, on our own connection and on an application's.
+
+#include <span>
+#include <vector>
+
+#include <postrider/outbox.hpp>
+
+#include "store/common/outbox_writing.hpp"
+#include "store/sql/connection.hpp"
+
+namespace postrider::store {
+
+/// Writes the events and returns their ids. Requires: a transaction is open, and the caller rolls
+/// it back after an error.
+Result<std::vector<EventId>> insert_all(Session& session, std::span<const NewEvent> events,
+                                        OutboxIds& ids);
+
+/// Writes the event unless its key is taken, in which case it returns the id of the earlier event.
+/// Requires: the same.
+Result<EventId> insert_once(Session& session, const NewEvent& event, const IdempotencyKey& key,
+                            OutboxIds& ids);
+
+/// The implementation of `SqliteOutbox` and `MariadbOutbox`. Thread safety: any thread.
+class SqlOutbox {
+ public:
+  explicit SqlOutbox(OutboxOptions options) : options_(std::move(options)) {}
+
+  [[nodiscard]] const SchemaNames& names() const { return options_.names; }
+
+  Result<EventId> add(Borrowed&& connection, const NewEvent& event);
+  Result<EventId> add(Borrowed&& connection, const NewEvent& event, const IdempotencyKey& key);
+  Result<std::vector<EventId>> add_all(Borrowed&& connection, std::span<const NewEvent> events);
+
+ private:
+  Result<void> check_call(Borrowed& connection, std::span<const NewEvent> events,
+                          const IdempotencyKey* key = nullptr) const;
+
+  OutboxOptions options_;
+  OutboxIds ids_;
+};
+
+}  // namespace postrider::store

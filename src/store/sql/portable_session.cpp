@@ -1,0 +1,121 @@
+// The public interfaces that run portable SQL: `SqlSession`, `SagaStore` and `TableReader`.
+
+#include <utility>
+
+#include "store/common/outbox_writing.hpp"
+#include "store/sql/factories.hpp"
+
+namespace postrider::store {
+namespace {
+
+SqlValue value_in(const Query& row, int column, SqlType type) {
+  if (row.is_null(column)) return {};
+  if (type == SqlType::integer) return row.integer(column);
+  if (type == SqlType::text) return row.text(column);
+  return row.time(column).value_or(Timestamp());
+}
+
+/// Ownership: borrows the session.
+class PortableSession : public SqlSession {
+ public:
+  explicit PortableSession(Session& session) : session_(session) {}
+
+  [[nodiscard]] SqlDialect dialect() const final {
+    return session_.dialect() == Dialect::mysql ? SqlDialect::mariadb
+                                                : static_cast<SqlDialect>(session_.dialect());
+  }
+
+  Result<SqlAnswer> run(const SqlCall& call) override {
+    const auto query = session_.prepare(call.name, call.text);
+    for (const auto& [name, value] : call.parameters) {
+      if (const auto* number = std::get_if<std::int64_t>(&value)) query->bind(name, *number);
+      if (const auto* text = std::get_if<std::string>(&value)) query->bind(name, *text);
+      if (const auto* time = std::get_if<Timestamp>(&value)) query->bind(name, *time);
+      if (const auto* raw = std::get_if<SqlBytes>(&value)) query->bind_bytes(name, raw->bytes);
+    }
+    auto rows = query->all([&](const Query& row) {
+      SqlRow values;
+      for (const auto type : call.columns)
+        values.push_back(value_in(row, static_cast<int>(values.size()), type));
+      return values;
+    });
+    if (!rows) return rows.error();
+    return SqlAnswer{std::move(rows).value(), session_.changes()};
+  }
+
+  Result<void> add(std::span<const NewEvent> events) final {
+    for (const auto& event : events) {
+      if (auto written = session_.insert_event(event, ids_.id_of(event)); !written) return written;
+    }
+    return {};
+  }
+
+ private:
+  Session& session_;
+  OutboxIds ids_;
+};
+
+/// Checks the transaction before each statement: a participant's handler runs in between and might
+/// end it.
+class BorrowedSession final : public PortableSession {
+ public:
+  explicit BorrowedSession(std::unique_ptr<Borrowed> connection)
+      : PortableSession(*connection), connection_(std::move(connection)) {}
+
+  Result<SqlAnswer> run(const SqlCall& call) override {
+    if (auto checked = connection_->check_names(); !checked) return checked.error();
+    if (auto checked = connection_->check_transaction(); !checked) return checked.error();
+    return PortableSession::run(call);
+  }
+
+ private:
+  std::unique_ptr<Borrowed> connection_;
+};
+
+class SqlSagaStore final : public SagaStore {
+ public:
+  explicit SqlSagaStore(SharedConnection connection) : connection_(std::move(connection)) {}
+
+  Result<void> transact(Deadline deadline, const SagaStore::Work& work) override {
+    return connection_->write(deadline, [&] { return work(session_); });
+  }
+
+ private:
+  SharedConnection connection_;
+  PortableSession session_{*connection_};
+};
+
+class SqlTableReader final : public TableReader {
+ public:
+  SqlTableReader(SharedConnection connection, DecodeProgress decode)
+      : connection_(std::move(connection)), decode_(decode) {}
+
+  [[nodiscard]] SqlDialect dialect() const override { return session_.dialect(); }
+  Result<SqlAnswer> select(const SqlCall& call, Deadline deadline) override {
+    return connection_->read(deadline, [&] { return session_.run(call); });
+  }
+  [[nodiscard]] std::optional<ReadProgress> progress_of(const std::string& mark) const override {
+    return decode_(mark);
+  }
+
+ private:
+  SharedConnection connection_;
+  DecodeProgress decode_;
+  PortableSession session_{*connection_};
+};
+
+}  // namespace
+
+std::unique_ptr<SqlSession> make_sql_session(std::unique_ptr<Borrowed> connection) {
+  return std::make_unique<BorrowedSession>(std::move(connection));
+}
+
+std::unique_ptr<SagaStore> make_saga_store(SharedConnection connection) {
+  return std::make_unique<SqlSagaStore>(std::move(connection));
+}
+
+std::unique_ptr<TableReader> make_table_reader(SharedConnection connection, DecodeProgress decode) {
+  return std::make_unique<SqlTableReader>(std::move(connection), decode);
+}
+
+}  // namespace postrider::store

@@ -1,0 +1,42 @@
+-- The record of migrations. Each store has its own schema_create, schema_exists and schema_objects.
+
+-- name: schema_drop
+-- After the last migration was taken back.
+DROP TABLE {schema}{prefix}postrider_schema;
+
+-- name: schema_applied
+-- The steps that the database has. Primary key.
+SELECT number, name
+FROM {schema}{prefix}postrider_schema
+ORDER BY number;
+
+-- name: schema_insert
+-- Records a step, after its last statement.
+INSERT INTO {schema}{prefix}postrider_schema (number, name)
+VALUES (:number, :name);
+
+-- name: schema_delete
+-- Forgets a step that was taken back.
+DELETE FROM {schema}{prefix}postrider_schema
+WHERE number = :number;
+
+-- name: schema_messages_at_risk
+-- Retries and dead letters of receivers, of which no broker has a copy. Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}inbox_messages;
+
+-- name: schema_sagas_at_risk
+-- Sagas that have not finished. Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}saga_instances
+WHERE finished_at IS NULL;
+
+-- name: schema_rows_at_risk
+-- How much would be lost: events that have not left, and deliveries that are open. Indexes:
+-- outbox_events_unrouted; the deliveries are read once.
+SELECT
+  (SELECT count(*) FROM {unrouted_events}),
+  (
+    SELECT count(*)
+    FROM {schema}{prefix}outbox_deliveries
+    WHERE status IN ('held', 'pending', 'dispatched'));

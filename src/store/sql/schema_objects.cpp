@@ -1,0 +1,180 @@
+#include "store/sql/schema_objects.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+namespace postrider::store {
+namespace {
+
+// The migrations are formatted uniformly: a statement begins in the first column and names its
+// object in its first line, and the columns of a table are indented by two spaces.
+
+constexpr auto outbox_view = "outbox";
+constexpr auto trigger_of_outbox_view = "outbox_insert";
+constexpr std::string_view name_characters = "abcdefghijklmnopqrstuvwxyz0123456789_";
+
+std::vector<std::string_view> lines_in(std::string_view text) {
+  std::vector<std::string_view> lines;
+  while (!text.empty()) {
+    lines.push_back(text.substr(0, text.find('\n')));
+    text.remove_prefix(std::min(text.size(), lines.back().size() + 1));
+  }
+  return lines;
+}
+
+std::string leading_name(std::string_view text) {
+  return std::string(text.substr(0, text.find_first_not_of(name_characters)));
+}
+
+/// Returns the name, without the prefix, in a statement's first line.
+std::string object_in(std::string_view line) {
+  constexpr std::string_view placeholder = "{prefix}";
+  const auto at = line.find(placeholder);
+  return at == std::string_view::npos ? "" : leading_name(line.substr(at + placeholder.size()));
+}
+
+/// Returns "table", "view" or "sequence" if `line` creates one.
+std::string kind_created_by(std::string_view line) {
+  if (line.starts_with("CREATE TABLE ")) return "table";
+  if (line.starts_with("CREATE SEQUENCE ")) return "sequence";
+  if (line.starts_with("CREATE VIEW ") || line.starts_with("CREATE OR REPLACE VIEW "))
+    return "view";
+  return "";
+}
+
+/// Divides a script by whether `selects` holds for the first line of a statement. Returns the
+/// selected statements and the rest.
+template <class Predicate>
+std::pair<std::string, std::string> partition_script(std::string_view sql, Predicate selects) {
+  std::pair<std::string, std::string> parts;
+  bool selected = false;
+  bool in_block = false;
+  for (const auto line : lines_in(sql)) {
+    selected = selected || selects(line);
+    (selected ? parts.first : parts.second).append(line).append("\n");
+    if (!selected) continue;
+    in_block = line == "BEGIN" || (in_block && line != "END;");
+    if (!in_block && line.ends_with(';')) selected = false;
+  }
+  return parts;
+}
+
+}  // namespace
+
+void SchemaObjects::read_script(int step, std::string_view sql) {
+  Object* table = nullptr;
+  for (auto line : lines_in(sql)) {
+    if (line.starts_with(')')) table = nullptr;
+    if (table != nullptr && line.starts_with("  ")) {
+      line.remove_prefix(line.starts_with("  `") || line.starts_with("  \"") ? 3 : 2);
+      if (auto column = leading_name(line); !column.empty()) table->columns.insert(column);
+    } else if (const auto kind = kind_created_by(line); !kind.empty()) {
+      const auto [object, is_new] = created_.emplace(object_in(line), Object{kind, {}, "", step});
+      table = is_new && kind == "table" ? &object->second : nullptr;
+    }
+  }
+}
+
+std::string SchemaObjects::names() const {
+  std::string list;
+  for (const auto& [name, object] : created_)
+    list.append(list.empty() ? "" : ",").append(prefix_).append(name);
+  return list;
+}
+
+void SchemaObjects::add_existing(const std::string& name, const std::string& kind,
+                                 const std::string& detail) {
+  auto& object = existing_[name];
+  if (kind == "column") {
+    object.columns.insert(detail);
+  } else {
+    object.kind = kind;
+    object.definition = detail;
+  }
+}
+
+// A table is ours if it has all of our columns, and a view if it reads our events.
+SchemaObjects::Owner SchemaObjects::owner_of(const std::string& name) const {
+  const auto found = existing_.find(prefix_ + name);
+  const auto wanted = created_.find(name);
+  if (found == existing_.end() || wanted == created_.end()) return Owner::nobody;
+  const auto& object = found->second;
+  const bool ours = object.kind == wanted->second.kind &&
+                    std::ranges::includes(object.columns, wanted->second.columns) &&
+                    (object.kind != "view" ||
+                     object.definition.find(prefix_ + "outbox_events") != std::string::npos);
+  return ours ? Owner::postrider : Owner::application;
+}
+
+Result<void> SchemaObjects::check_names(const std::map<int, std::string>& applied,
+                                        std::optional<int> target, std::string_view origin) const {
+  std::vector<std::string> clashes;
+  for (const auto& [name, object] : created_) {
+    const bool pending = !applied.contains(object.step) && (!target || object.step <= *target);
+    if (!pending || name == outbox_view || owner_of(name) != Owner::application) continue;
+    const auto full_name = prefix_ + name;
+    clashes.push_back(fmt::format("the {} {}", existing_.at(full_name).kind, full_name));
+  }
+  if (clashes.empty()) return {};
+  return Error{ErrorCode::config_invalid, Disposition::stop,
+               fmt::format("Postrider needs the name of {}, which it did not create. Nothing was "
+                           "changed. Rename it, or give Postrider's tables other names with the "
+                           "setting prefix = \"postrider_\".",
+                           fmt::join(clashes, " and of ")),
+               std::string(origin), ""};
+}
+
+bool SchemaObjects::has_objects_of(int step) const {
+  bool any = false;
+  for (const auto& [name, object] : created_) {
+    if (object.step != step || name == outbox_view) continue;
+    if (owner_of(name) != Owner::postrider) return false;
+    any = true;
+  }
+  return any;
+}
+
+bool SchemaObjects::view_name_is_taken() const {
+  return owner_of(outbox_view) == Owner::application;
+}
+
+std::string SchemaObjects::up_script(int step, std::string_view sql) const {
+  const auto owner = owner_of(outbox_view);
+  const bool with_view = owner == Owner::postrider ||
+                         (owner == Owner::nobody && step == created_.at(outbox_view).step);
+  return with_view ? std::string(sql) : without_outbox_view(sql);
+}
+
+std::string SchemaObjects::down_script(std::string_view sql) const {
+  const auto drops_foreign = [&](std::string_view line) {
+    return line.starts_with("DROP ") && owner_of(object_in(line)) == Owner::application;
+  };
+  const auto script = partition_script(sql, drops_foreign).second;
+  return owner_of(outbox_view) == Owner::postrider ? script : without_outbox_view(script);
+}
+
+std::string without_outbox_view(std::string_view sql) {
+  const auto is_about_view = [](std::string_view line) {
+    if (!line.starts_with("CREATE ") && !line.starts_with("DROP ")) return false;
+    const auto name = object_in(line);
+    return name == outbox_view || name == trigger_of_outbox_view;
+  };
+  return partition_script(sql, is_about_view).second;
+}
+
+std::string inserts_of(std::string_view sql) {
+  const auto is_insert = [](std::string_view line) { return line.starts_with("INSERT "); };
+  return partition_script(sql, is_insert).first;
+}
+
+std::string with_bookkeeping(int step, std::string_view name, std::string_view sql,
+                             std::string_view create_bookkeeping) {
+  if (create_bookkeeping.ends_with(';')) create_bookkeeping.remove_suffix(1);
+  return fmt::format(
+      "{}{}\nINSERT INTO {{schema}}{{prefix}}postrider_schema (number, name) VALUES ({}, '{}');\n",
+      step == 1 ? fmt::format("{};\n\n", create_bookkeeping) : "", sql, step, name);
+}
+
+}  // namespace postrider::store

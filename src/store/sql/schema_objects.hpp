@@ -1,0 +1,80 @@
+#pragma once
+/// \file
+/// Compares the tables, views and sequences that the migrations create with those of a database, so
+/// that a migrator neither changes an object of the application nor creates one of its own twice.
+///
+/// All scripts here still have their `{schema}` and `{prefix}` placeholders.
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <postrider/result.hpp>
+
+namespace postrider::store {
+
+class SchemaObjects {
+ public:
+  template <class Migrations>
+  SchemaObjects(const Migrations& migrations, std::string prefix) : prefix_(std::move(prefix)) {
+    for (const auto& migration : migrations)
+      read_script(migration.number, migration.up);
+  }
+
+  /// Returns the parameter of the statement `schema_objects`: all names, separated by commas.
+  [[nodiscard]] std::string names() const;
+
+  /// Takes a row of `schema_objects`. `kind` is "table", "view" with its definition as `detail`,
+  /// "sequence", "column" with its name as `detail`, or any other kind of object.
+  void add_existing(const std::string& name, const std::string& kind, const std::string& detail);
+
+  /// Checks the names of all steps up to `target` that are not `applied`.
+  ///
+  /// Errors: `config_invalid`, naming the application's objects that are in the way.
+  [[nodiscard]] Result<void> check_names(const std::map<int, std::string>& applied,
+                                         std::optional<int> target, std::string_view origin) const;
+
+  /// Whether everything that `step` creates exists already, as after a restore of a schema-only
+  /// dump. It is false for a step that only alters objects.
+  [[nodiscard]] bool has_objects_of(int step) const;
+
+  /// Whether the application has an object with the name of the optional view `outbox`.
+  [[nodiscard]] bool view_name_is_taken() const;
+
+  /// Returns the script of `step` without the statements about a view `outbox` that is not ours.
+  [[nodiscard]] std::string up_script(int step, std::string_view sql) const;
+  /// Does the same, and also leaves out the DROP of every other object that is not ours.
+  [[nodiscard]] std::string down_script(std::string_view sql) const;
+
+ private:
+  struct Object {
+    std::string kind;
+    std::set<std::string> columns;
+    std::string definition;
+    int step = 0;  // the first one that creates it
+  };
+  enum class Owner { nobody, postrider, application };
+
+  void read_script(int step, std::string_view sql);
+  [[nodiscard]] Owner owner_of(const std::string& name) const;
+
+  std::string prefix_;
+  std::map<std::string, Object> created_;   // by name without the prefix
+  std::map<std::string, Object> existing_;  // by full name
+};
+
+/// Returns `sql` without the statements about the view `outbox`.
+[[nodiscard]] std::string without_outbox_view(std::string_view sql);
+
+/// Returns the INSERT statements of `sql`. A schema-only dump lacks their rows.
+[[nodiscard]] std::string inserts_of(std::string_view sql);
+
+/// Returns a step's `sql` with the statement that records it in `postrider_schema`. The first step
+/// begins with `create_bookkeeping`.
+[[nodiscard]] std::string with_bookkeeping(int step, std::string_view name, std::string_view sql,
+                                           std::string_view create_bookkeeping);
+
+}  // namespace postrider::store
