@@ -1,0 +1,292 @@
+package postrider
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"time"
+	"unicode/utf8"
+)
+
+const maxDelay = 10 * 365 * 24 * time.Hour
+
+var (
+	tablesPattern = regexp.MustCompile(`^([a-z_][a-z0-9_]*)?$`)
+	jobPattern    = regexp.MustCompile(`^[a-zA-Z0-9_.-]{1,64}$`)
+	queuePattern  = regexp.MustCompile(`^[a-z0-9_.-]{1,64}$`)
+	uuidPattern   = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+)
+
+// NewEvent is an event to be written. Only Type is required.
+type NewEvent struct {
+	Type string
+	// Payload is sent as JSON, unless it is a []byte.
+	Payload     any
+	Aggregate   Aggregate
+	Version     *int64
+	ContentType string
+	ID          string
+	Headers     map[string]string
+	Delay       time.Duration
+	// At is like Delay, but a point in time.
+	At time.Time
+	// A repeated call with this key writes nothing, and returns the ID from the first call.
+	IdempotencyKey string
+	// IdempotencyScope is the namespace of the key, "default" if empty.
+	IdempotencyScope string
+}
+
+// NewJob is a job to be written. Only Name is required. See also NewEvent.
+type NewJob struct {
+	Name string
+	// Payload is stored as JSON.
+	Payload any
+	// Queue is "default" if empty.
+	Queue string
+	// Priority is from -100 to 100. Lower numbers run first.
+	Priority    int
+	MaxAttempts int
+	// While a job with this name and key waits or runs, Enqueue writes nothing and returns its ID.
+	UniqueKey string
+	// Jobs of a queue that have the same SerialKey run one at a time, in order.
+	SerialKey        string
+	Headers          map[string]string
+	Delay            time.Duration
+	At               time.Time
+	IdempotencyKey   string
+	IdempotencyScope string
+}
+
+// Client writes to Postrider's tables in transactions that the application has opened.
+// It is safe for concurrent use once its fields are set.
+type Client[Tx any] struct {
+	// Schema and Prefix say where the tables are, if not in the default schema without a prefix.
+	Schema, Prefix string
+	// Inject adds the trace context of ctx to the headers of whatever is written.
+	Inject func(ctx context.Context, headers map[string]string)
+
+	driver Driver[Tx]
+}
+
+// NewClient returns a client for the driver's transactions.
+func NewClient[Tx any](driver Driver[Tx]) *Client[Tx] {
+	return &Client[Tx]{driver: driver}
+}
+
+// Migrate creates or updates Postrider's tables. The store is a URL such as "sqlite:app.db".
+func (c *Client[Tx]) Migrate(ctx context.Context, store string) error {
+	command := programCommand(ctx, []string{"migrate"}, c.Schema, c.Prefix, store)
+	command.Stderr = os.Stderr
+	return programError("migrate", command.Run())
+}
+
+// Emit writes an event and returns its ID.
+func (c *Client[Tx]) Emit(ctx context.Context, tx Tx, given NewEvent) (string, error) {
+	event := &Event{strings.ToLower(given.ID), given.Type, given.Aggregate, given.ContentType, given.Headers, nil}
+	var err error
+	if raw, isBinary := given.Payload.([]byte); isBinary {
+		event.Body, event.ContentType = raw, orDefault(event.ContentType, "application/octet-stream")
+	} else if event.Body, err = encodeJSON(given.Payload); err != nil {
+		return "", err
+	}
+	event.ID, event.ContentType = orDefault(event.ID, newID()), orDefault(event.ContentType, jsonType)
+	names := []string{"Type", event.Type, "ContentType", event.ContentType}
+	if given.Aggregate != (Aggregate{}) || given.Version != nil {
+		names = append(names, "Aggregate.Type", given.Aggregate.Type, "Aggregate.ID", given.Aggregate.ID)
+	}
+	if err := checkNames(names...); err != nil {
+		return "", err
+	} else if !uuidPattern.MatchString(event.ID) {
+		return "", invalid("ID must be a UUID")
+	}
+	when, err := dueOf(given.At, given.Delay)
+	if err != nil {
+		return "", err
+	}
+	sql := c.statements(ctx, tx)
+	earlier, err := c.prepare(ctx, sql, event, given.IdempotencyScope, given.IdempotencyKey)
+	if earlier != "" || err != nil {
+		return earlier, err
+	}
+	if err := sql.insertEvent(event, given.Version, when); err != nil {
+		return "", err
+	}
+	return event.ID, nil
+}
+
+// Enqueue writes a job and returns its ID.
+func (c *Client[Tx]) Enqueue(ctx context.Context, tx Tx, job NewJob) (string, error) {
+	job.Queue = orDefault(job.Queue, "default")
+	switch {
+	case !jobPattern.MatchString(job.Name) || !queuePattern.MatchString(job.Queue):
+		return "", invalid("Name and Queue have 1 to 64 letters, digits, _, . or -, and Queue is in lower case")
+	case job.Priority < -100 || job.Priority > 100 || job.MaxAttempts < 0 || job.MaxAttempts > 101:
+		return "", invalid("Priority must be from -100 to 100, and MaxAttempts from 1 to 101")
+	case job.UniqueKey != "" && job.IdempotencyKey != "":
+		return "", invalid("give either IdempotencyKey or UniqueKey")
+	}
+	if err := checkNames("UniqueKey", orDefault(job.UniqueKey, "-"), "SerialKey", orDefault(job.SerialKey, "-")); err != nil {
+		return "", err
+	}
+	when, err := dueOf(job.At, job.Delay)
+	if err != nil {
+		return "", err
+	}
+	event := &Event{ID: newID(), Type: job.Name, ContentType: jsonType, Headers: job.Headers}
+	if event.Body, err = encodeJSON(job.Payload); err != nil {
+		return "", err
+	}
+	sql := c.statements(ctx, tx)
+	earlier, err := c.prepare(ctx, sql, event, job.IdempotencyScope, job.IdempotencyKey)
+	if earlier != "" || err != nil {
+		return earlier, err
+	}
+	return sql.enqueue(event, &job, when)
+}
+
+// Claim writes the event's receipt to the inbox. It returns false for a duplicate, which you
+// should skip.
+func (c *Client[Tx]) Claim(ctx context.Context, tx Tx, event *Event, consumer, source string) (bool, error) {
+	return c.statements(ctx, tx).claim(receipt{consumer, source, event.ID, event.contentHash(false)})
+}
+
+// Inbox wraps a handler in a transaction with a receipt, so that its changes happen once per job
+// or message.
+func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Attempt) error) Handler {
+	return func(ctx context.Context, attempt *Attempt) error {
+		receipt, err := attempt.receipt()
+		if err != nil {
+			return err
+		}
+		return c.driver.InTransaction(ctx, func(tx Tx) error {
+			sql := c.statements(ctx, tx)
+			if isNew, err := sql.claim(receipt); !isNew {
+				return err
+			}
+			if err := handler(ctx, tx, attempt); err != nil {
+				return err
+			}
+			// If the handler has ignored an error that ended the transaction, COMMIT might not tell.
+			return sql.checkReceipt(receipt)
+		})
+	}
+}
+
+// Record calls body, and returns the events and jobs that it has written in tx. It reads them from
+// the database, and is meant for tests; see the package postridertest.
+func (c *Client[Tx]) Record(ctx context.Context, tx Tx, body func()) ([]Event, error) {
+	sql := c.statements(ctx, tx)
+	last, err := sql.queryRow("SELECT coalesce(max(seq), 0) FROM @outbox_events")
+	if err != nil {
+		return nil, err
+	}
+	body()
+	rows, err := sql.query("SELECT " + sql.text("id") + ", type, aggregate_type, aggregate_id, content_type, headers," +
+		" payload, payload_bytes FROM @outbox_events WHERE seq > " + last[0] +
+		sql.pick(" AND xid = pg_current_xact_id()", "", "") + " ORDER BY seq")
+	events := make([]Event, len(rows))
+	for i, row := range rows {
+		events[i] = Event{row[0], row[1], Aggregate{row[2], row[3]}, row[4], nil, []byte(row[6] + row[7])}
+		if err := json.Unmarshal([]byte(orDefault(row[5], "{}")), &events[i].Headers); err != nil {
+			return nil, err
+		}
+	}
+	return events, err
+}
+
+func (c *Client[Tx]) statements(ctx context.Context, tx Tx) statements {
+	tables := c.Prefix
+	if c.Schema != "" {
+		tables = `"` + c.Schema + `".` + c.Prefix
+	}
+	return statements{c.driver.Dialect, tables, func(statement string, args ...any) ([][]string, error) {
+		if !tablesPattern.MatchString(c.Schema) || !tablesPattern.MatchString(c.Prefix) {
+			return nil, invalid("Schema and Prefix may contain a-z, 0-9 and _, and must not start with a digit")
+		}
+		return c.driver.Query(ctx, tx, statement, args...)
+	}}
+}
+
+// prepare claims the idempotency key, and returns the ID of an earlier call with that key. It adds
+// the trace context only after hashing the event, because a repeated request has another one.
+func (c *Client[Tx]) prepare(ctx context.Context, sql statements, event *Event, scope, key string) (string, error) {
+	var claimed *idempotencyKey
+	if key != "" {
+		claimed = &idempotencyKey{orDefault(scope, "default"), key, event.contentHash(true)}
+		if err := checkNames("IdempotencyScope", claimed.scope, "IdempotencyKey", key); err != nil {
+			return "", err
+		}
+	}
+	if event.Headers["traceparent"] == "" {
+		event.Headers = c.traced(ctx, causeOf(ctx), event.Headers)
+	}
+	return sql.claimKey(claimed, event.ID)
+}
+
+// traced returns a copy of the headers with the trace context added.
+func (c *Client[Tx]) traced(ctx context.Context, cause *Event, headers map[string]string) map[string]string {
+	result := map[string]string{}
+	for _, name := range []string{"traceparent", "tracestate"} {
+		if cause != nil && cause.Headers[name] != "" {
+			result[name] = cause.Headers[name]
+		}
+	}
+	if c.Inject != nil {
+		c.Inject(ctx, result)
+	}
+	for name, value := range headers {
+		result[name] = value
+	}
+	return result
+}
+
+func dueOf(at time.Time, delay time.Duration) (*due, error) {
+	if delay < 0 || delay > maxDelay || (delay != 0 && !at.IsZero()) {
+		return nil, invalid("give either At, or a Delay between 0 and 10 years")
+	} else if delay == 0 && at.IsZero() {
+		return nil, nil
+	}
+	return &due{at, delay}, nil
+}
+
+// checkNames takes pairs of a description and a name. MySQL's INSERT IGNORE would cut a long name
+// instead of refusing it.
+func checkNames(pairs ...string) error {
+	isControl := func(r rune) bool { return r < ' ' || r == 0x7f }
+	for i := 0; i < len(pairs); i += 2 {
+		name := pairs[i+1]
+		if name == "" || len(name) > 255 || !utf8.ValidString(name) || strings.IndexFunc(name, isControl) >= 0 {
+			return invalid(pairs[i] + " must have 1 to 255 bytes of UTF-8 and no control characters")
+		}
+	}
+	return nil
+}
+
+// encodeJSON leaves <, > and & unescaped, so that all clients write the same bytes.
+func encodeJSON(value any) ([]byte, error) {
+	if value == nil {
+		return []byte("{}"), nil
+	}
+	var buffer bytes.Buffer
+	encoder := json.NewEncoder(&buffer)
+	encoder.SetEscapeHTML(false)
+	if err := encoder.Encode(value); err != nil {
+		return nil, invalid(err.Error())
+	}
+	return bytes.TrimSuffix(buffer.Bytes(), []byte("\n")), nil
+}
+
+func invalid(message string) error {
+	return fmt.Errorf("%w: %s", ErrInvalid, message)
+}
+
+func orDefault(value, fallback string) string {
+	if value == "" {
+		return fallback
+	}
+	return value
+}

@@ -1,0 +1,54 @@
+package postrider
+
+import (
+	"errors"
+	"time"
+)
+
+var (
+	// ErrNoTransaction means that the transaction is nil or has ended, so the write would not
+	// commit together with your data.
+	ErrNoTransaction = errors.New("postrider: no transaction is open")
+	// ErrKeyReused means that the idempotency key was used before, for different content.
+	ErrKeyReused = errors.New("postrider: the idempotency key was used before for different content")
+	// ErrContentConflict means that a message with this ID was processed before, with different content.
+	ErrContentConflict = errors.New("postrider: a message with this ID was processed before with different content")
+	// ErrInvalid is wrapped by the errors about an argument. Nothing was written.
+	ErrInvalid = errors.New("postrider: invalid argument")
+
+	errRowDisappeared = errors.New("postrider: a row disappeared while it was in use; roll back and repeat")
+)
+
+// outcome is an error with which a handler chooses what happens next.
+type outcome struct {
+	kind, code, detail string
+	delay              time.Duration
+}
+
+func (o *outcome) Error() string { return "postrider: " + o.kind + " " + o.code }
+
+// Retry returns an error that uses an attempt and runs the handler again after delay, or after the
+// next retry delay if delay is 0. The code has 1 to 64 characters of a-z, 0-9 and _. It is stored
+// and logged together with the detail, so keep personal data out of both.
+func Retry(code, detail string, delay time.Duration) error {
+	return &outcome{"retry", code, detail, delay}
+}
+
+// Fail returns an error that makes the job or message a dead letter without further attempts.
+// The arguments are those of Retry.
+func Fail(code, detail string) error {
+	return &outcome{kind: "fail", code: code, detail: detail}
+}
+
+// Snooze returns an error that runs the job again after delay, without using an attempt.
+func Snooze(delay time.Duration) error {
+	return &outcome{kind: "snooze", delay: delay}
+}
+
+type refusal string
+
+func (r refusal) Error() string { return "postrider: refused: " + string(r) }
+
+// Refuse returns an error that refuses a saga step for a business reason, such as "out_of_stock".
+// The step's changes are rolled back.
+func Refuse(code string) error { return refusal(code) }

@@ -1,0 +1,121 @@
+// Package postrider writes events and jobs in your own transactions, and runs handlers for the
+// postrider program. Ordering, retries and dead letters stay in that program.
+package postrider
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"sort"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const jsonType = "application/json"
+
+// Aggregate is the entity that an event belongs to. Its events are delivered in order.
+// The zero value means that the event has none.
+type Aggregate struct {
+	Type, ID string
+}
+
+// Event is an event as a consumer sees it.
+type Event struct {
+	ID          string
+	Type        string
+	Aggregate   Aggregate
+	ContentType string
+	Headers     map[string]string
+	Body        []byte
+}
+
+// Decode parses the body as JSON.
+func (e *Event) Decode(payload any) error {
+	return json.Unmarshal(e.Body, payload)
+}
+
+// contentHash is the hash that docs/reference/sql-contracts.md defines.
+func (e *Event) contentHash(withHeaders bool) []byte {
+	hash := sha256.New()
+	add := func(parts ...string) {
+		for _, part := range parts {
+			fmt.Fprintf(hash, "%d:%s", len(part), part)
+		}
+	}
+	add(e.Type)
+	if e.Aggregate == (Aggregate{}) {
+		fmt.Fprint(hash, "-")
+	} else {
+		add(e.Aggregate.Type, e.Aggregate.ID)
+	}
+	var names []string
+	if withHeaders {
+		for name := range e.Headers {
+			names = append(names, name)
+		}
+		sort.Strings(names)
+	}
+	add(e.ContentType, strconv.Itoa(len(names)))
+	for _, name := range names {
+		add(name, e.Headers[name])
+	}
+	add(string(e.Body))
+	return hash.Sum(nil)
+}
+
+// newID returns a UUIDv7 with the fraction of the millisecond in it, so that jobs sort in the
+// order of writing.
+func newID() string {
+	var id [16]byte
+	if _, err := rand.Read(id[8:]); err != nil {
+		panic(err)
+	}
+	now := uint64(time.Now().UnixNano())
+	binary.BigEndian.PutUint64(id[:8], now/1e6<<16|0x7000|now%1e6*4096/1e6)
+	id[8] = id[8]&0x3f | 0x80
+	return fmt.Sprintf("%x-%x-%x-%x-%x", id[:4], id[4:6], id[6:8], id[8:10], id[10:])
+}
+
+// causeKey stores the running handler's event in its context. Whatever the handler writes
+// inherits the trace context of that event.
+type causeKey struct{}
+
+func causeOf(ctx context.Context) *Event {
+	event, _ := ctx.Value(causeKey{}).(*Event)
+	return event
+}
+
+// Verifier is implemented by Webhook of the Standard Webhooks library.
+type Verifier interface {
+	Verify(body []byte, headers http.Header) error
+}
+
+// VerifyWebhook returns the event in a request of an HTTP route, or the verifier's error.
+func VerifyWebhook(verifier Verifier, header http.Header, body []byte) (*Event, error) {
+	if err := verifier.Verify(body, header); err != nil {
+		return nil, err
+	}
+	headers := make(map[string]string, len(header))
+	for name := range header {
+		value := header.Get(name)
+		name = strings.ToLower(name)
+		if plain, err := url.PathUnescape(value); err == nil && name != "baggage" && name != "tracestate" {
+			value = plain
+		}
+		headers[name] = value
+	}
+	return &Event{
+		ID:          header.Get("webhook-id"),
+		Type:        headers["postrider-type"],
+		Aggregate:   Aggregate{headers["postrider-aggregate-type"], headers["postrider-aggregate-id"]},
+		ContentType: headers["content-type"],
+		Headers:     headers,
+		Body:        body,
+	}, nil
+}

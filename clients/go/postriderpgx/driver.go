@@ -1,0 +1,52 @@
+// Package postriderpgx connects a postrider.Client to pgx.
+package postriderpgx
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"postrider"
+)
+
+// Beginner is implemented by *pgxpool.Pool.
+type Beginner interface {
+	Begin(ctx context.Context) (pgx.Tx, error)
+}
+
+// New returns the driver. Only Client.Inbox and Client.SagaStep use the pool.
+func New(pool Beginner) postrider.Driver[pgx.Tx] {
+	return postrider.Driver[pgx.Tx]{
+		Dialect: postrider.Postgres,
+		Query:   query,
+		InTransaction: func(ctx context.Context, body func(pgx.Tx) error) error {
+			return pgx.BeginFunc(ctx, pool, body)
+		},
+	}
+}
+
+func query(ctx context.Context, tx pgx.Tx, statement string, args ...any) ([][]string, error) {
+	if tx == nil {
+		return nil, postrider.ErrNoTransaction
+	}
+	rows, err := tx.Query(ctx, statement, args...)
+	if errors.Is(err, pgx.ErrTxClosed) {
+		return nil, postrider.ErrNoTransaction
+	} else if err != nil {
+		return nil, err
+	}
+	return pgx.CollectRows(rows, func(row pgx.CollectableRow) ([]string, error) {
+		values, err := row.Values()
+		texts := make([]string, len(values))
+		for i, value := range values {
+			if bytes, ok := value.([]byte); ok {
+				texts[i] = string(bytes)
+			} else if value != nil {
+				texts[i] = fmt.Sprint(value)
+			}
+		}
+		return texts, err
+	})
+}

@@ -1,0 +1,280 @@
+package postrider
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"runtime/debug"
+	"strconv"
+	"sync"
+	"time"
+)
+
+const maxTraceback = 16 << 10
+
+// frame has the fields of all frames that Postrider sends; see docs/reference/handler-protocol.md.
+type frame struct {
+	Type        string `json:"type"`
+	ID          int64  `json:"id"`
+	Job         string `json:"job"`
+	Queue       string `json:"queue"`
+	DeliveryID  string `json:"delivery_id"`
+	Attempt     int    `json:"attempt"`
+	LastAttempt bool   `json:"last_attempt"`
+	Checkpoint  string `json:"checkpoint"`
+	Receipt     *struct {
+		Consumer    string `json:"consumer"`
+		Source      string `json:"source"`
+		MessageID   string `json:"message_id"`
+		ContentHash string `json:"content_hash"`
+	} `json:"receipt"`
+	Event struct {
+		ID            string            `json:"id"`
+		Type          string            `json:"type"`
+		AggregateType string            `json:"aggregate_type"`
+		AggregateID   string            `json:"aggregate_id"`
+		ContentType   string            `json:"content_type"`
+		Headers       map[string]string `json:"headers"`
+		Payload       string            `json:"payload"`
+		PayloadBase64 []byte            `json:"payload_base64"`
+	} `json:"event"`
+	Current         bool   `json:"current"`
+	CancelRequested bool   `json:"cancel_requested"`
+	Error           string `json:"error"`
+}
+
+// outgoing has the fields of all frames that a handler sends.
+type outgoing struct {
+	Type        string     `json:"type"`
+	ID          *int64     `json:"id,omitempty"`
+	Protocol    int        `json:"protocol,omitempty"`
+	Concurrency int        `json:"concurrency,omitempty"`
+	Outcome     string     `json:"outcome,omitempty"`
+	Code        string     `json:"code,omitempty"`
+	Detail      string     `json:"detail,omitempty"`
+	DelayMs     int64      `json:"delay_ms,omitempty"`
+	Exception   *exception `json:"exception,omitempty"`
+	Percent     int        `json:"percent,omitempty"`
+	Note        string     `json:"note,omitempty"`
+	Checkpoint  string     `json:"checkpoint,omitempty"`
+	ExtendMs    int64      `json:"extend_ms,omitempty"`
+}
+
+type exception struct {
+	Type      string `json:"type"`
+	Traceback string `json:"traceback"`
+}
+
+// session is one connection to Postrider.
+type session struct {
+	worker *Worker
+	values context.Context
+	wake   chan struct{} // tells the writer that unsent is not empty
+	closed chan struct{}
+
+	mutex   sync.Mutex
+	running map[int64]*Attempt
+	unsent  []byte
+}
+
+// valuesOnly keeps a context's values, but not its cancellation: a graceful stop lets handlers finish.
+type valuesOnly struct{ context.Context }
+
+func (valuesOnly) Deadline() (time.Time, bool) { return time.Time{}, false }
+func (valuesOnly) Done() <-chan struct{}       { return nil }
+func (valuesOnly) Err() error                  { return nil }
+
+// runSession returns when the input ends, after cancelling the handlers that still run.
+func runSession(ctx context.Context, worker *Worker, input io.Reader, output io.Writer) error {
+	s := &session{worker: worker, values: valuesOnly{ctx}, wake: make(chan struct{}, 1),
+		closed: make(chan struct{}), running: map[int64]*Attempt{}}
+	s.send(&outgoing{Type: "hello", Protocol: 1, Concurrency: worker.Concurrency})
+	go s.write(ctx.Done(), output)
+	defer s.close()
+	reader := bufio.NewReaderSize(input, 1<<16)
+	for {
+		line, err := reader.ReadBytes('\n')
+		if err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		received := new(frame)
+		if err := json.Unmarshal(line, received); err != nil {
+			return fmt.Errorf("postrider: cannot read a frame: %w", err)
+		}
+		s.dispatch(received)
+	}
+}
+
+// write sends all frames that have accumulated with one call.
+func (s *session) write(stop <-chan struct{}, output io.Writer) {
+	var batch []byte
+	for {
+		select {
+		case <-s.closed:
+			return
+		case <-stop:
+			stop = nil
+			s.send(&outgoing{Type: "stop"})
+		case <-s.wake:
+			s.mutex.Lock()
+			batch, s.unsent = s.unsent, batch[:0]
+			s.mutex.Unlock()
+			if _, err := output.Write(batch); err != nil {
+				return // Postrider has gone, which the end of the input reports.
+			}
+		}
+	}
+}
+
+func (s *session) send(message *outgoing) {
+	encoded, _ := json.Marshal(message)
+	s.mutex.Lock()
+	s.unsent = append(append(append(s.unsent, 0x1e), encoded...), '\n')
+	s.mutex.Unlock()
+	s.wakeWriter()
+}
+
+func (s *session) wakeWriter() {
+	select {
+	case s.wake <- struct{}{}:
+	default:
+	}
+}
+
+func (s *session) close() {
+	close(s.closed)
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	for _, attempt := range s.running {
+		attempt.cancel()
+	}
+}
+
+func (s *session) dispatch(received *frame) {
+	if received.Type == "run" {
+		s.start(received)
+		return
+	}
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	attempt := s.running[received.ID]
+	if attempt != nil && received.Type == "cancel" {
+		attempt.cancel()
+	} else if attempt != nil && received.Type == "state" && attempt.state != nil {
+		attempt.state <- received
+		attempt.state = nil
+	}
+}
+
+// ask sends an update and waits for its state. An attempt that has ended gets an empty one.
+func (s *session) ask(attempt *Attempt, update *outgoing) *frame {
+	state := make(chan *frame, 1)
+	s.mutex.Lock()
+	isRunning := s.running[attempt.run.ID] == attempt
+	attempt.state = state
+	s.mutex.Unlock()
+	if !isRunning {
+		return &frame{}
+	}
+	s.send(update)
+	select {
+	case answer := <-state:
+		return answer
+	case <-s.closed:
+		return &frame{}
+	}
+}
+
+func (s *session) start(run *frame) {
+	event, body := &run.Event, run.Event.PayloadBase64
+	if body == nil {
+		body = []byte(event.Payload)
+	}
+	attempt := &Attempt{
+		Event:  Event{event.ID, event.Type, Aggregate{event.AggregateType, event.AggregateID}, event.ContentType, event.Headers, body},
+		Number: run.Attempt, IsLast: run.LastAttempt, JobID: run.DeliveryID, Checkpoint: run.Checkpoint,
+		run: run, session: s,
+	}
+	var ctx context.Context
+	ctx, attempt.cancel = context.WithCancel(context.WithValue(s.values, causeKey{}, &attempt.Event))
+	s.mutex.Lock()
+	s.running[run.ID] = attempt
+	s.mutex.Unlock()
+	go s.call(ctx, attempt)
+}
+
+func (s *session) call(ctx context.Context, attempt *Attempt) {
+	var result *outgoing
+	hasReturned := false
+	defer func() {
+		if !hasReturned { // This also covers runtime.Goexit.
+			value := recover()
+			result = exceptionResult("panic", fmt.Sprintf("panic: %v\n\n%s", value, debug.Stack()))
+		}
+		s.finish(attempt, result)
+	}()
+	if handler := s.worker.find(attempt.run); handler == nil {
+		result = resultOf(ctx, Fail("no_handler", ""))
+	} else if err := handler(ctx, attempt); err != nil {
+		result = resultOf(ctx, err)
+	}
+	hasReturned = true
+}
+
+// finish takes a nil result for success, which is written without reflection.
+func (s *session) finish(attempt *Attempt, result *outgoing) {
+	attempt.cancel()
+	s.mutex.Lock()
+	delete(s.running, attempt.run.ID)
+	if attempt.state != nil {
+		attempt.state <- &frame{}
+	}
+	if result == nil {
+		s.unsent = append(s.unsent, "\x1e"+`{"type":"result","outcome":"done","id":`...)
+		s.unsent = append(strconv.AppendInt(s.unsent, attempt.run.ID, 10), "}\n"...)
+	}
+	s.mutex.Unlock()
+	if result != nil {
+		result.Type, result.ID = "result", &attempt.run.ID
+		s.send(result)
+	}
+	s.wakeWriter()
+}
+
+func resultOf(ctx context.Context, err error) *outgoing {
+	var chosen *outcome
+	switch {
+	case errors.As(err, &chosen):
+		result := &outgoing{Outcome: chosen.kind, Code: chosen.code, Detail: clip(chosen.detail, 200)}
+		if result.DelayMs = chosen.delay.Milliseconds(); result.DelayMs == 0 && chosen.kind == "snooze" {
+			result.DelayMs = 1
+		}
+		return result
+	case errors.Is(err, ErrContentConflict):
+		return &outgoing{Outcome: "fail", Code: "content_conflict"}
+	case errors.Is(err, context.Canceled) && ctx.Err() != nil:
+		return &outgoing{Outcome: "cancelled"}
+	}
+	cause := err
+	for errors.Unwrap(cause) != nil {
+		cause = errors.Unwrap(cause)
+	}
+	return exceptionResult(fmt.Sprintf("%T", cause), fmt.Sprintf("%+v", err))
+}
+
+func exceptionResult(kind, traceback string) *outgoing {
+	return &outgoing{Outcome: "retry", Code: "exception", Detail: kind,
+		Exception: &exception{kind, clip(traceback, maxTraceback)}}
+}
+
+func clip(text string, length int) string {
+	if len(text) > length {
+		return text[:length]
+	}
+	return text
+}

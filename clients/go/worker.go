@@ -1,0 +1,169 @@
+package postrider
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"os"
+	"sync"
+	"time"
+)
+
+const maxCheckpointBytes = 64 << 10
+
+// Handler runs a job or a received message. It succeeds by returning nil, and can return the error
+// of Retry, Fail or Snooze. Any other error or a panic is logged, and the handler is retried.
+// The context is cancelled when the handler should stop; it then returns ctx.Err().
+type Handler func(ctx context.Context, attempt *Attempt) error
+
+// Attempt is one run of a handler, together with the job's or the message's event.
+type Attempt struct {
+	Event
+	// Number counts from 1. IsLast is true if a failure would be final.
+	Number int
+	IsLast bool
+	// JobID is the same in every attempt of a job, and empty for a message.
+	JobID string
+	// Checkpoint is what an earlier attempt has saved with Update.
+	Checkpoint string
+
+	run       *frame
+	session   *session
+	cancel    context.CancelFunc
+	oneUpdate sync.Mutex
+	state     chan *frame // receives the answer to the update in flight; guarded by session.mutex
+}
+
+// Update holds what Attempt.Update reports. A field with the zero value changes nothing.
+type Update struct {
+	Percent int
+	Note    string
+	// Checkpoint is a string of at most 64 KiB for the next attempt.
+	Checkpoint string
+	// Extend moves the deadline to this long from now.
+	Extend time.Duration
+}
+
+// Update reports progress, saves a checkpoint or extends the timeout. It returns context.Canceled
+// if the handler should stop, because it was cancelled or another attempt has replaced it.
+func (a *Attempt) Update(update Update) error {
+	if len(update.Checkpoint) > maxCheckpointBytes {
+		return invalid("a checkpoint can have at most 64 KiB")
+	}
+	a.oneUpdate.Lock()
+	defer a.oneUpdate.Unlock()
+	state := a.session.ask(a, &outgoing{Type: "update", ID: &a.run.ID, Percent: update.Percent,
+		Note: clip(update.Note, 200), Checkpoint: update.Checkpoint, ExtendMs: update.Extend.Milliseconds()})
+	if state.Error != "" {
+		return errors.New("postrider: " + state.Error)
+	} else if !state.Current || state.CancelRequested {
+		a.cancel()
+		return context.Canceled
+	}
+	return nil
+}
+
+func (a *Attempt) receipt() (receipt, error) {
+	given := a.run.Receipt
+	if given == nil {
+		return receipt{a.run.Job, "queue:" + a.run.Queue, a.ID, a.contentHash(false)}, nil
+	}
+	hash, err := hex.DecodeString(given.ContentHash)
+	return receipt{given.Consumer, given.Source, given.MessageID, hash}, err
+}
+
+// Worker is a set of handlers. The zero value is ready to use. Register all handlers first.
+type Worker struct {
+	// Store is the database URL, such as "sqlite:app.db". If empty, Postrider's configuration names it.
+	Store string
+	// Schema and Prefix say where the tables are, if not in the default schema without a prefix.
+	Schema, Prefix string
+	// Concurrency is the number of handlers that run at once, 100 if zero.
+	Concurrency int
+	// Args holds further options for the command that Work or Receive starts.
+	Args []string
+
+	jobs, messages map[string]Handler
+}
+
+// Job registers the handler of a job. It panics if the job already has one.
+func (w *Worker) Job(name string, handler Handler) {
+	register(&w.jobs, name, handler)
+}
+
+// Message registers the handler of a type of received message. "*" matches all types that have no
+// handler. It panics if the type already has one.
+func (w *Worker) Message(eventType string, handler Handler) {
+	register(&w.messages, eventType, handler)
+}
+
+// Work starts `postrider worker`, and runs the jobs of the queues, or of the queue "default". When
+// ctx is done, it lets running handlers finish and returns nil.
+//
+// If Postrider has started this process with --stdio, its command line replaces the arguments.
+func (w *Worker) Work(ctx context.Context, queues ...string) error {
+	if len(queues) == 0 {
+		queues = []string{"default"}
+	}
+	words := []string{"worker"}
+	for _, queue := range queues {
+		words = append(words, "--queue="+queue)
+	}
+	return w.serve(ctx, words)
+}
+
+// Receive starts `postrider receive`, and handles the messages of a broker's queue. See Work.
+func (w *Worker) Receive(ctx context.Context, broker, queue, consumer string) error {
+	words := []string{"receive", "--from-queue=" + queue, "--consumer=" + consumer}
+	return w.serve(ctx, words, "POSTRIDER_RECEIVE_FROM="+broker)
+}
+
+func (w *Worker) serve(ctx context.Context, words []string, variables ...string) error {
+	if os.Getenv("POSTRIDER_STDIO") != "" {
+		output, err := takeStdout()
+		if err != nil {
+			return err
+		}
+		return runSession(ctx, w, os.Stdin, output)
+	}
+	words = append(append(words, w.Args...), "--stdio", "-")
+	command := programCommand(context.Background(), words, w.Schema, w.Prefix, w.Store)
+	command.Env, command.Stderr = append(command.Env, variables...), os.Stderr
+	ownProcessGroup(command)
+	output, err := command.StdinPipe()
+	if err != nil {
+		return err
+	}
+	input, err := command.StdoutPipe()
+	if err != nil {
+		return err
+	}
+	if err := command.Start(); err != nil {
+		return programError(words[0], err)
+	}
+	sessionErr := runSession(ctx, w, input, output)
+	output.Close()
+	if err := programError(words[0], command.Wait()); err != nil {
+		return err
+	}
+	return sessionErr
+}
+
+func (w *Worker) find(run *frame) Handler {
+	if run.Job != "" {
+		return w.jobs[run.Job]
+	} else if handler := w.messages[run.Event.Type]; handler != nil {
+		return handler
+	}
+	return w.messages["*"]
+}
+
+func register(handlers *map[string]Handler, name string, handler Handler) {
+	if *handlers == nil {
+		*handlers = map[string]Handler{}
+	}
+	if (*handlers)[name] != nil {
+		panic("postrider: " + name + " already has a handler")
+	}
+	(*handlers)[name] = handler
+}

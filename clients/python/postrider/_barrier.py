@@ -1,0 +1,53 @@
+"""The rules of the saga barrier, as docs/reference/sql-contracts.md lists them."""
+
+from ._event import Event, new_id, to_json
+from ._statements import Reply, Statements, StepKind, Steps, check_names
+
+
+class Barrier:
+    """One command on its way through the barrier: `enter`, then the handler if it must run, then `leave`."""
+
+    def __init__(self, command: Event, kind: StepKind, trace: dict[str, str]) -> None:
+        headers = command.headers
+        check_names(**{f"The header {name}": headers.get(name, "")
+                       for name in ("saga-id", "saga-step", "saga-command-id", "saga-reply-type")})
+        if not headers.get("saga-round", "").isdecimal():
+            raise ValueError("The header saga-round must be a number. Pass the command's headers on unchanged.")
+        self.headers, self.kind, self.trace = headers, kind, trace
+        self.step = headers["saga-id"], headers["saga-step"]
+        self.round = int(headers["saga-round"])
+        self.reply: Reply | None = None
+        self.new_state: str | None = None
+
+    def enter(self, sql: Statements) -> Steps[bool]:
+        """Locks the step, and returns whether the handler must run."""
+        state, round_no, code, payload = yield from sql.lock_barrier(self.step)
+        if self.kind == "undo":
+            if state != "done":
+                self.reply, self.new_state = Reply("ok"), "undone"
+        elif state == "undone":
+            self.reply = Reply("refused", "undone")
+        elif state == "done" or (state == "refused" and self.round <= round_no):
+            self.reply = Reply("ok" if state == "done" else "refused", code, payload)
+        elif self.kind == "question":
+            self.reply, self.new_state = Reply("refused", "never_ran"), "refused"
+        return self.reply is None
+
+    def succeed(self, result: object) -> None:
+        self.reply = Reply("ok", "", "{}" if result is None else to_json(result))
+        self.new_state = "undone" if self.kind == "undo" else "done"
+
+    def refuse(self, code: str) -> None:
+        """A refused undo is not stored, so that an operator's retry runs it again."""
+        self.reply = Reply("refused", code)
+        self.new_state = None if self.kind == "undo" else "refused"
+
+    def leave(self, sql: Statements) -> Steps[None]:
+        assert self.reply is not None
+        if self.new_state:
+            yield from sql.update_barrier(self.step, self.new_state, self.round, self.reply)
+        headers = self.trace | {name: self.headers[name] for name in ("saga-id", "saga-command-id")}
+        headers["saga-answer"] = self.reply.answer
+        if self.reply.code:
+            headers["saga-code"] = self.reply.code
+        yield from sql.emit(Event(new_id(), self.headers["saga-reply-type"], self.reply.payload.encode(), headers))

@@ -1,0 +1,266 @@
+"""Adapters for database drivers and ORMs. None is imported unless the application passes one of its objects."""
+
+import importlib
+import itertools
+import re
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import AbstractAsyncContextManager, AbstractContextManager, closing, contextmanager
+from typing import Any, TypeVar, cast
+
+from ._errors import Error, NoTransaction
+from ._statements import Dialect, Rows, Statements, Steps
+
+T = TypeVar("T")
+Operation = Callable[[Statements], Steps[T]]
+
+DIALECTS: dict[str, Dialect] = {"postgresql": "postgres", "mysql": "mysql", "mariadb": "mysql", "sqlite": "sqlite"}
+PSYCOPG_IDLE = 0
+MYSQL_IN_TRANSACTION = 1
+
+
+def no_transaction(advice: str) -> NoTransaction:
+    return NoTransaction(f"No transaction is open, so this write would not commit together with your data. {advice}")
+
+
+def require_idle(in_transaction: bool) -> None:
+    """Nobody might commit a transaction that was already open, and the handler would still count as done."""
+    if in_transaction:
+        raise Error("`connect` must yield a connection without an open transaction, as engine.connect does.")
+
+
+def percent_style(sql: str) -> str:
+    return sql.replace("%", "%%").replace("?", "%s")
+
+
+def tuple_rows(_cursor: object) -> type:
+    """Overrides the row factory of a psycopg connection."""
+    return tuple
+
+
+class Driver:
+    """A synchronous connection. The defaults are those of the DB-API."""
+
+    dialect: Dialect
+    advice: str
+
+    def __init__(self, connection: Any, tables: str) -> None:
+        self.connection, self.tables = connection, tables
+
+    def in_transaction(self) -> bool:
+        raise NotImplementedError
+
+    def cursor(self) -> Any:
+        return self.connection.cursor()
+
+    def execute(self, sql: str, values: tuple[object, ...] = ()) -> Rows:
+        with closing(self.cursor()) as cursor:
+            cursor.execute(self.placeholders(sql), tuple(values))
+            rows = cursor.fetchall() if cursor.description else []
+        return [tuple(row.values() if isinstance(row, Mapping) else row) for row in rows]
+
+    def placeholders(self, sql: str) -> str:
+        return percent_style(sql)
+
+    def run(self, operation: Operation[T]) -> T:
+        if not self.in_transaction():
+            raise no_transaction(self.advice)
+        steps = operation(Statements(self.dialect, self.tables))
+        try:
+            statement = next(steps)
+            while True:
+                statement = steps.send(self.execute(*statement))
+        except StopIteration as end:
+            return cast(T, end.value)
+
+    def transaction(self) -> AbstractContextManager[object]:
+        """Begins a transaction, and commits it unless the block raises."""
+        require_idle(self.in_transaction())
+        return self.begin()
+
+    def begin(self) -> AbstractContextManager[object]:
+        return self.bracket("BEGIN IMMEDIATE" if self.dialect == "sqlite" else "BEGIN", "COMMIT", "ROLLBACK")
+
+    def savepoint(self) -> AbstractContextManager[object]:
+        return self.bracket(*(f"{verb}SAVEPOINT postrider_barrier" for verb in ("", "RELEASE ", "ROLLBACK TO ")))
+
+    @contextmanager
+    def bracket(self, begin: str, commit: str, rollback: str) -> Iterator[None]:
+        self.execute(begin)
+        try:
+            yield
+            self.execute(commit)
+        except BaseException:
+            if self.in_transaction():
+                self.execute(rollback)
+            raise
+
+
+class Sqlite(Driver):
+    dialect = "sqlite"
+    advice = 'Execute "BEGIN IMMEDIATE" or one of your own writes first.'
+
+    def in_transaction(self) -> bool:
+        return bool(self.connection.in_transaction)
+
+    def cursor(self) -> Any:
+        cursor = self.connection.cursor()
+        cursor.row_factory = None
+        return cursor
+
+    def placeholders(self, sql: str) -> str:
+        return sql
+
+
+class PyMysql(Driver):
+    dialect = "mysql"
+    advice = "Call connection.begin() first."
+
+    def in_transaction(self) -> bool:
+        # The status that PyMySQL keeps is out of date after a SELECT and after an error.
+        self.execute("DO 0")
+        return bool(self.connection.server_status & MYSQL_IN_TRANSACTION)
+
+
+class Psycopg(Driver):
+    dialect = "postgres"
+    advice = "Use a `with connection.transaction():` block."
+
+    def in_transaction(self) -> bool:
+        return bool(self.connection.info.transaction_status != PSYCOPG_IDLE)
+
+    def cursor(self) -> Any:
+        return self.connection.cursor(row_factory=tuple_rows)
+
+    def begin(self) -> AbstractContextManager[object]:
+        return cast(AbstractContextManager[object], self.connection.transaction())
+
+    savepoint = begin
+
+
+class Django(Driver):
+    advice = "Use a `with transaction.atomic():` block."
+
+    def __init__(self, connection: Any, tables: str) -> None:
+        super().__init__(connection, tables)
+        self.dialect = DIALECTS[connection.vendor]
+
+    def in_transaction(self) -> bool:
+        return bool(self.connection.in_atomic_block or not self.connection.get_autocommit())
+
+    def begin(self) -> AbstractContextManager[object]:
+        atomic = importlib.import_module("django.db.transaction").atomic
+        return cast(AbstractContextManager[object], atomic(self.connection.alias))
+
+    savepoint = begin
+
+
+class SqlAlchemy(Driver):
+    """A Session or a Connection."""
+
+    advice = "Use a `with session.begin():` block, on an engine that is not in AUTOCOMMIT mode."
+
+    def bind(self) -> Any:
+        return self.connection if hasattr(self.connection, "dialect") else self.connection.connection()
+
+    def in_transaction(self) -> bool:
+        if not self.connection.in_transaction():
+            return False
+        bind = self.bind()
+        self.dialect = DIALECTS[bind.dialect.name]
+        raw = bind.connection.dbapi_connection
+        if self.dialect == "mysql":
+            return not bind.connection.driver_connection.get_autocommit()
+        if self.dialect == "postgres":
+            return not raw.autocommit
+        if not bind.connection.driver_connection.in_transaction:
+            if raw.isolation_level is None:
+                return False
+            # sqlite3 delays its BEGIN, and a savepoint outside of a transaction would commit by itself.
+            bind.exec_driver_sql("BEGIN IMMEDIATE")
+        return True
+
+    def execute(self, sql: str, values: tuple[object, ...] = ()) -> Rows:
+        numbers = itertools.count()
+        text = importlib.import_module("sqlalchemy").text(re.sub(r"\?", lambda _: f":p{next(numbers)}", sql))
+        result = self.bind().execute(text, {f"p{number}": value for number, value in enumerate(values)})
+        return [tuple(row) for row in result] if result.returns_rows else []
+
+    def begin(self) -> AbstractContextManager[object]:
+        return cast(AbstractContextManager[object], self.connection.begin())
+
+    def savepoint(self) -> AbstractContextManager[object]:
+        # Unlike a plain SAVEPOINT, this also discards the objects that the session has not flushed yet.
+        return cast(AbstractContextManager[object], self.connection.begin_nested())
+
+
+class AsyncPsycopg:
+    def __init__(self, connection: Any, tables: str) -> None:
+        self.connection, self.tables = connection, tables
+
+    async def run(self, operation: Operation[T]) -> T:
+        if self.connection.info.transaction_status == PSYCOPG_IDLE:
+            raise no_transaction("Use an `async with connection.transaction():` block.")
+        steps = operation(Statements("postgres", self.tables))
+        async with self.connection.cursor(row_factory=tuple_rows) as cursor:
+            try:
+                sql, values = next(steps)
+                while True:
+                    await cursor.execute(percent_style(sql), tuple(values))
+                    sql, values = steps.send(await cursor.fetchall() if cursor.description else [])
+            except StopIteration as end:
+                return cast(T, end.value)
+
+    def transaction(self) -> AbstractAsyncContextManager[object]:
+        require_idle(self.connection.info.transaction_status != PSYCOPG_IDLE)
+        return self.savepoint()
+
+    def savepoint(self) -> AbstractAsyncContextManager[object]:
+        return cast(AbstractAsyncContextManager[object], self.connection.transaction())
+
+
+class AsyncSqlAlchemy:
+    """An AsyncSession or an AsyncConnection."""
+
+    def __init__(self, connection: Any, tables: str) -> None:
+        self.connection, self.tables = connection, tables
+
+    async def run(self, operation: Operation[T]) -> T:
+        return cast(T, await self.connection.run_sync(lambda sync: SqlAlchemy(sync, self.tables).run(operation)))
+
+    def transaction(self) -> AbstractAsyncContextManager[object]:
+        require_idle(self.connection.in_transaction())
+        return cast(AbstractAsyncContextManager[object], self.connection.begin())
+
+    def savepoint(self) -> AbstractAsyncContextManager[object]:
+        return cast(AbstractAsyncContextManager[object], self.connection.begin_nested())
+
+
+SYNC: dict[str, type[Driver]] = {
+    "sqlite3.Connection": Sqlite, "pymysql.Connection": PyMysql, "psycopg.Connection": Psycopg,
+    "django.BaseDatabaseWrapper": Django, "django.ConnectionProxy": Django,
+    "sqlalchemy.Session": SqlAlchemy, "sqlalchemy.Connection": SqlAlchemy}
+ASYNC: dict[str, Callable[[Any, str], AsyncPsycopg | AsyncSqlAlchemy]] = {
+    "psycopg.AsyncConnection": AsyncPsycopg,
+    "sqlalchemy.AsyncSession": AsyncSqlAlchemy, "sqlalchemy.AsyncConnection": AsyncSqlAlchemy}
+
+
+def adapt(adapters: Mapping[str, Callable[[Any, str], T]], tx: Any, tables: str) -> T:
+    for base in type(tx).__mro__:
+        name = f"{base.__module__.partition('.')[0]}.{base.__name__}"
+        if name in adapters:
+            return adapters[name](tx, tables)
+        if name in ("sqlalchemy.scoped_session", "sqlalchemy.async_scoped_session"):
+            return adapt(adapters, tx(), tables)
+    raise TypeError(f"Expected one of {', '.join(adapters)}, but got {type(tx).__name__}."
+                    " Asynchronous connections need aemit, aenqueue, aclaim and aanswer.")
+
+
+@contextmanager
+def django_connection(using: str = "default") -> Iterator[Any]:
+    """The `connect` argument for Django. Like a request, it drops a connection that is broken or too old."""
+    connection = importlib.import_module("django.db").connections[using]
+    connection.close_if_unusable_or_obsolete()
+    try:
+        yield connection
+    finally:
+        connection.close_if_unusable_or_obsolete()

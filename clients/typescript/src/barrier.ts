@@ -1,0 +1,73 @@
+/** The rules of the saga barrier, as docs/reference/sql-contracts.md lists them. */
+
+import type { Steps } from "./drivers.js";
+import { Event, newId } from "./event.js";
+import { checkNames, type SagaStep, type Statements } from "./statements.js";
+
+/** A question asks what became of the action. The barrier answers it without a handler. */
+export type StepKind = "action" | "undo" | "question";
+
+export interface Reply {
+  answer: "ok" | "refused";
+  code?: string;
+  payload?: string;
+}
+
+/** One command on its way through the barrier: `enter`, and if that returns true, the handler and `leave`. */
+export class Barrier {
+  private readonly step: SagaStep;
+  private readonly round: number;
+
+  constructor(private command: Event, private kind: StepKind, private trace: Record<string, string>) {
+    for (const name of ["saga-id", "saga-step", "saga-command-id", "saga-reply-type"]) {
+      checkNames({ [`The header ${name}`]: this.header(name) });
+    }
+    if (!/^\d{1,15}$/.test(this.header("saga-round"))) {
+      throw new RangeError("The header saga-round must be a number. Pass the command's headers on unchanged.");
+    }
+    this.step = [this.header("saga-id"), this.header("saga-step")];
+    this.round = Number(this.header("saga-round"));
+  }
+
+  /** Locks the step. Returns true if the handler must run, and otherwise writes the reply. */
+  *enter(sql: Statements): Steps<boolean> {
+    const [state, round, code, payload] = yield* sql.lockBarrier(this.step);
+    if (this.kind === "undo") {
+      if (state !== "done") return yield* this.reply(sql, { answer: "ok" }, "undone");
+    } else if (state === "undone") {
+      return yield* this.reply(sql, { answer: "refused", code: "undone" });
+    } else if (state === "done" || (state === "refused" && this.round <= Number(round))) {
+      return yield* this.reply(sql, { answer: state === "done" ? "ok" : "refused", code, payload });
+    } else if (this.kind === "question") {
+      return yield* this.reply(sql, { answer: "refused", code: "never_ran" }, "refused");
+    }
+    yield ["SAVEPOINT postrider_barrier"];
+    return true;
+  }
+
+  *leave(sql: Statements, reply: Reply): Steps<void> {
+    const refused = reply.answer === "refused";
+    if (refused) yield ["ROLLBACK TO SAVEPOINT postrider_barrier"];
+    yield ["RELEASE SAVEPOINT postrider_barrier"];
+    // A refused undo is not stored, so that an operator's retry runs it again.
+    if (this.kind === "undo") yield* this.reply(sql, reply, refused ? undefined : "undone");
+    else yield* this.reply(sql, reply, refused ? "refused" : "done");
+  }
+
+  private *reply(sql: Statements, { answer, code = "", payload = "{}" }: Reply, newState?: string): Steps<false> {
+    if (newState) yield* sql.updateBarrier(this.step, newState, this.round, code, payload);
+    const headers = {
+      ...this.trace,
+      "saga-id": this.header("saga-id"),
+      "saga-command-id": this.header("saga-command-id"),
+      "saga-answer": answer,
+      ...(code && { "saga-code": code }),
+    };
+    yield* sql.emit(new Event(newId(), this.header("saga-reply-type"), payload, headers));
+    return false;
+  }
+
+  private header(name: string): string {
+    return this.command.headers[name] ?? "";
+  }
+}

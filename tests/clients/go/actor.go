@@ -1,0 +1,244 @@
+// Command actor is the Go client behind the requests of contract_test.py, which describes them.
+package main
+
+import (
+	"context"
+	"database/sql"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log"
+	"net/http"
+	"net/url"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	_ "github.com/go-sql-driver/mysql"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+	_ "github.com/jackc/pgx/v5/stdlib"
+	_ "github.com/mattn/go-sqlite3"
+	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
+
+	"postrider"
+	"postrider/postriderpgx"
+	"postrider/postridertest"
+)
+
+type request struct {
+	Op, Name, Trace, Secret, Body, ID, Queue string
+	Payload                                  json.RawMessage
+	Hex                                      *string
+	Aggregate                                [2]string
+	Version                                  *int64
+	Headers                                  map[string]string
+	At                                       time.Time
+	Priority                                 int
+	Expected, Written                        []string
+	DelayMs                                  int64  `json:"delay_ms"`
+	ContentType                              string `json:"content_type"`
+	IdempotencyKey                           string `json:"idempotency_key"`
+	IdempotencyScope                         string `json:"idempotency_scope"`
+	UniqueKey                                string `json:"unique_key"`
+	SerialKey                                string `json:"serial_key"`
+	MaxAttempts                              int    `json:"max_attempts"`
+}
+
+type traceKey struct{}
+
+var errAssertion, errRollback = errors.New("assertion"), errors.New("rollback")
+
+type recorder struct{ err error }
+
+func (*recorder) Helper()                 {}
+func (r *recorder) Fatalf(string, ...any) { r.err = errAssertion }
+
+type actor[Tx any] struct {
+	driver postrider.Driver[Tx]
+	client *postrider.Client[Tx]
+	input  *json.Decoder
+}
+
+// serveRequests returns at the end of the input, or at the end of the transaction that it is in.
+func (a actor[Tx]) serveRequests(ctx context.Context, tx *Tx) error {
+	for {
+		var next request
+		if err := a.input.Decode(&next); err != nil {
+			return err
+		}
+		switch next.Op {
+		case "commit":
+			return nil
+		case "rollback":
+			return errRollback
+		case "begin":
+			respond(nil, a.driver.InTransaction(ctx, func(begun Tx) error {
+				*tx = begun // It stays there when it has ended, for requests outside of a transaction.
+				respond(nil, nil)
+				return a.serveRequests(ctx, tx)
+			}))
+		default:
+			respond(a.perform(context.WithValue(ctx, traceKey{}, next.Trace), *tx, next))
+		}
+	}
+}
+
+func (a actor[Tx]) perform(ctx context.Context, tx Tx, r request) (any, error) {
+	var payload any
+	if r.Hex != nil {
+		payload, _ = hex.DecodeString(*r.Hex)
+	} else if r.Payload != nil {
+		payload = r.Payload
+	}
+	delay := time.Duration(r.DelayMs) * time.Millisecond
+	switch r.Op {
+	case "emit":
+		return a.client.Emit(ctx, tx, postrider.NewEvent{Type: r.Name, Payload: payload, Version: r.Version, ID: r.ID,
+			Aggregate: postrider.Aggregate{Type: r.Aggregate[0], ID: r.Aggregate[1]}, ContentType: r.ContentType,
+			Headers: r.Headers, Delay: delay, At: r.At, IdempotencyKey: r.IdempotencyKey, IdempotencyScope: r.IdempotencyScope})
+	case "enqueue":
+		return a.client.Enqueue(ctx, tx, postrider.NewJob{Name: r.Name, Payload: payload, Queue: r.Queue,
+			Priority: r.Priority, MaxAttempts: r.MaxAttempts, UniqueKey: r.UniqueKey, SerialKey: r.SerialKey,
+			Headers: r.Headers, Delay: delay, At: r.At, IdempotencyKey: r.IdempotencyKey})
+	case "webhook":
+		verifier, _ := standardwebhooks.NewWebhook(r.Secret)
+		header := http.Header{}
+		for name, value := range r.Headers {
+			header.Set(name, value)
+		}
+		event, err := postrider.VerifyWebhook(verifier, header, []byte(r.Body))
+		if err != nil {
+			return "forged", nil
+		}
+		isNew, err := a.client.Claim(ctx, tx, event, "hook", "default")
+		return []any{event.Type, []string{event.Aggregate.Type, event.Aggregate.ID}, json.RawMessage(event.Body), isNew}, err
+	}
+	var t recorder
+	result := []any{}
+	for _, event := range postridertest.RequireEvents(&t, a.client, tx, r.Expected, func() {
+		for _, name := range r.Written {
+			_, t.err = a.client.Emit(ctx, tx, postrider.NewEvent{Type: name, Payload: map[string]string{"is": name},
+				Aggregate: postrider.Aggregate{Type: "order", ID: "1"}, Headers: map[string]string{"a": "b"}})
+		}
+	}) {
+		result = append(result, []any{json.RawMessage(event.Body), []string{event.Aggregate.Type, event.Aggregate.ID}, event.Headers})
+	}
+	return result, t.err
+}
+
+func respond(result any, err error) {
+	response := map[string]any{"result": result}
+	if err != nil && err != errRollback {
+		response = map[string]any{"error": err.Error()}
+	}
+	for name, known := range map[string]error{"no_transaction": postrider.ErrNoTransaction, "invalid": postrider.ErrInvalid,
+		"key_reused": postrider.ErrKeyReused, "content_conflict": postrider.ErrContentConflict} {
+		if errors.Is(err, known) {
+			response["error"] = name
+		}
+	}
+	if err := json.NewEncoder(os.Stdout).Encode(response); err != nil {
+		log.Fatal(err)
+	}
+}
+
+type order struct{ Name, Then string }
+
+func (a actor[Tx]) effect(ctx context.Context, tx Tx, attempt *postrider.Attempt) (any, error) {
+	var given order
+	if err := attempt.Decode(&given); err != nil {
+		return nil, err
+	}
+	if _, err := a.driver.Query(ctx, tx, "INSERT INTO effects (name) VALUES ('"+given.Name+"')"); err != nil {
+		return nil, err
+	}
+	_, err := a.client.Emit(ctx, tx, postrider.NewEvent{Type: "effect.done", Payload: map[string]string{"name": given.Name}})
+	switch {
+	case given.Then == "refuse":
+		return nil, postrider.Refuse("sold_out")
+	case given.Then == "throw":
+		return nil, errors.New("thrown on purpose")
+	case given.Then == "swallow" && a.driver.Dialect == postrider.Postgres:
+		_, _ = a.driver.Query(ctx, tx, "SELECT 1 / 0")
+	case given.Then == "swallow":
+		_, _ = a.driver.Query(ctx, tx, "ROLLBACK")
+	}
+	return map[string]string{"did": given.Name}, err
+}
+
+func (a actor[Tx]) serveHandlers(ctx context.Context, mode string) error {
+	worker := postrider.Worker{Store: os.Getenv("ACTOR_STORE"), Schema: a.client.Schema, Prefix: a.client.Prefix, Concurrency: 4}
+	once := a.client.Inbox(func(ctx context.Context, tx Tx, attempt *postrider.Attempt) error {
+		_, err := a.effect(ctx, tx, attempt)
+		return err
+	})
+	loseFirstResult := func(ctx context.Context, attempt *postrider.Attempt) error {
+		var given order
+		if err := once(ctx, attempt); err != nil || attempt.Decode(&given) != nil || given.Then != "again" || attempt.Number > 1 {
+			return err
+		}
+		return postrider.Retry("lost", "", 10*time.Millisecond)
+	}
+	worker.Job("effect", loseFirstResult)
+	worker.Message("*", loseFirstResult)
+	worker.Job("action", a.client.SagaStep(postrider.Action, a.effect))
+	worker.Job("undo", a.client.SagaStep(postrider.Undo, a.effect))
+	worker.Job("question", a.client.SagaStep(postrider.Question, nil))
+	if mode == "work" {
+		return worker.Work(ctx)
+	}
+	return worker.Receive(ctx, os.Getenv("ACTOR_BROKER"), os.Getenv("ACTOR_QUEUE"), "billing")
+}
+
+func serve[Tx any](ctx context.Context, mode string, driver postrider.Driver[Tx]) error {
+	a := actor[Tx]{driver, postrider.NewClient(driver), json.NewDecoder(os.Stdin)}
+	a.client.Schema, a.client.Prefix = os.Getenv("ACTOR_SCHEMA"), os.Getenv("ACTOR_PREFIX")
+	a.client.Inject = func(ctx context.Context, headers map[string]string) {
+		if trace, _ := ctx.Value(traceKey{}).(string); trace != "" {
+			headers["traceparent"] = trace
+		}
+	}
+	if mode == "requests" {
+		return a.serveRequests(ctx, new(Tx))
+	}
+	return a.serveHandlers(ctx, mode)
+}
+
+func run(ctx context.Context, mode string) error {
+	if mode == "conformance" {
+		return serveConformance(ctx)
+	}
+	store, err := url.Parse(os.Getenv("ACTOR_STORE"))
+	if err != nil {
+		return err
+	}
+	if os.Args[2] == "pgx" {
+		pool, err := pgxpool.New(ctx, store.String())
+		if err != nil {
+			return err
+		}
+		return serve[pgx.Tx](ctx, mode, postriderpgx.New(pool))
+	}
+	name, source, dialect := "mysql", fmt.Sprintf("%s@tcp(%s)%s", store.User, store.Host, store.Path), postrider.MySQL
+	if store.Scheme == "postgresql" {
+		name, source, dialect = "pgx", store.String(), postrider.Postgres
+	} else if store.Scheme == "sqlite" {
+		name, source, dialect = "sqlite3", store.Path+"?_busy_timeout=60000", postrider.SQLite
+	}
+	db, err := sql.Open(name, source)
+	if err != nil {
+		return err
+	}
+	return serve(ctx, mode, postrider.SQL(db, dialect))
+}
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+	if err := run(ctx, os.Args[1]); err != nil {
+		log.Fatal(err)
+	}
+}

@@ -1,0 +1,261 @@
+"""The Python client behind the requests of contract_test.py, which describes them."""
+
+import asyncio
+import contextlib
+import datetime
+import inspect
+import json
+import os
+import sqlite3
+import sys
+import urllib.parse
+
+import postrider
+from postrider import testing
+
+MODE, DRIVER = sys.argv[1:]
+STORE = os.environ["ACTOR_STORE"]
+NAMES = {"schema": os.environ["ACTOR_SCHEMA"], "prefix": os.environ["ACTOR_PREFIX"]}
+URL = urllib.parse.urlsplit(STORE)
+DIALECT = {"postgresql": "postgres", "mariadb": "mysql"}.get(URL.scheme, URL.scheme)
+IS_ASYNC = DRIVER.endswith("_async")
+injected = {}
+client = postrider.Client(**NAMES, inject=lambda headers: headers.update(injected))
+
+
+class Sqlite3:
+    def connect(self):
+        connection = sqlite3.connect(URL.path, 60)
+        connection.row_factory = sqlite3.Row
+        return contextlib.closing(connection)
+
+    @contextlib.contextmanager
+    def begin(self, connection):
+        with connection:
+            connection.execute("BEGIN IMMEDIATE")
+            yield
+
+    def execute(self, tx, statement):
+        return tx.execute(statement)
+
+    def add_effect(self, tx, name):
+        return self.execute(tx, f"INSERT INTO effects (name) VALUES ('{name}')")
+
+
+class Psycopg(Sqlite3):
+    def connect(self):
+        import psycopg
+        return psycopg.connect(STORE, row_factory=psycopg.rows.dict_row)
+
+    def begin(self, connection):
+        return connection.transaction()
+
+
+class PsycopgAsync(Psycopg):
+    @contextlib.asynccontextmanager
+    async def connect(self):
+        import psycopg
+        async with await psycopg.AsyncConnection.connect(STORE) as connection:
+            yield connection
+
+
+class Pymysql(Sqlite3):
+    def connect(self):
+        import pymysql
+        return pymysql.connect(host=URL.hostname, port=URL.port, user=URL.username, database=URL.path[1:],
+                               cursorclass=pymysql.cursors.DictCursor)
+
+    @contextlib.contextmanager
+    def begin(self, connection):
+        connection.begin()
+        try:
+            yield
+            connection.commit()
+        finally:
+            connection.rollback()
+
+    def execute(self, tx, statement):
+        tx.cursor().execute(statement)
+
+
+class Django(Pymysql):
+    def __init__(self):
+        from django.conf import settings
+        if DIALECT == "mysql":
+            import pymysql
+            pymysql.install_as_MySQLdb()
+        engine = {"postgres": "postgresql", "mysql": "mysql", "sqlite": "sqlite3"}[DIALECT]
+        database = {"NAME": URL.path, "OPTIONS": {"timeout": 60}} if DIALECT == "sqlite" else {
+            "NAME": URL.path[1:], "HOST": URL.hostname, "PORT": URL.port, "USER": URL.username}
+        settings.configure(DEBUG=True, DATABASES={"default": database | {"ENGINE": f"django.db.backends.{engine}"}})
+
+    def connect(self):
+        from django.db import connection
+        return contextlib.nullcontext(connection) if MODE == "requests" else postrider.django_connection()
+
+    def begin(self, _):
+        from django.db import transaction
+        return transaction.atomic()
+
+
+class Sqlalchemy(Sqlite3):
+    def __init__(self):
+        import sqlalchemy
+        from sqlalchemy import orm
+        from sqlalchemy.ext import asyncio as ext
+
+        class Effect(orm.declarative_base()):
+            __tablename__ = "effects"
+            id = sqlalchemy.Column(sqlalchemy.Integer, primary_key=True)
+            name = sqlalchemy.Column(sqlalchemy.Text)
+
+        self.effect, self.text = Effect, sqlalchemy.text
+        url = {"postgres": f"postgresql+psycopg://{URL.netloc}{URL.path}", "sqlite": f"sqlite:///{URL.path}?timeout=60",
+               "mysql": f"mysql+pymysql://{URL.netloc}{URL.path}"}[DIALECT]
+        if IS_ASYNC:
+            self.connect = ext.async_sessionmaker(ext.create_async_engine(url))
+        else:
+            self.engine = sqlalchemy.create_engine(url)
+            self.connect = orm.sessionmaker(self.engine)
+
+    def begin(self, session):
+        return session.begin()
+
+    def execute(self, tx, statement):
+        return tx.execute(self.text(statement))
+
+    def add_effect(self, tx, name):
+        """The object is not flushed, so a plain savepoint would not roll it back."""
+        tx.add(self.effect(name=name))
+
+
+driver = {"sqlite3": Sqlite3, "psycopg": Psycopg, "psycopg_async": PsycopgAsync, "pymysql": Pymysql, "django": Django,
+          "sqlalchemy": Sqlalchemy, "sqlalchemy_async": Sqlalchemy}[DRIVER]()
+
+
+def method(owner, name):
+    return getattr(owner, "a" * IS_ASYNC + name)
+
+
+class Requests:
+    def __init__(self):
+        self.loop = asyncio.new_event_loop()
+        self.connection = driver.connect()
+        self.tx = self.enter(self.connection)
+
+    def wait(self, result):
+        return self.loop.run_until_complete(result) if inspect.isawaitable(result) else result
+
+    def enter(self, manager):
+        return self.wait(manager.__aenter__() if IS_ASYNC else manager.__enter__())
+
+    def leave(self, manager, error=None):
+        self.wait((manager.__aexit__ if IS_ASYNC else manager.__exit__)(error and type(error), error, None))
+
+    def begin(self):
+        self.enter(transaction := driver.begin(self.tx))
+        self.transaction = transaction
+
+    def commit(self):
+        self.leave(self.transaction)
+
+    def rollback(self):
+        self.leave(self.transaction, RuntimeError())
+
+    def write(self, verb, name, payload=None, hex=None, delay_ms=None, at=None, trace=None, **options):
+        injected.clear()
+        injected.update({"traceparent": trace} if trace else {})
+        return self.wait(method(client, verb)(
+            self.tx, name, payload if hex is None else bytes.fromhex(hex), delay=delay_ms and delay_ms / 1000,
+            at=at and datetime.datetime.fromisoformat(at), **options))
+
+    def emit(self, **fields):
+        return self.write("emit", **fields)
+
+    def enqueue(self, **fields):
+        return self.write("enqueue", **fields)
+
+    def emit_in_autocommit_mode(self):
+        with driver.engine.execution_options(isolation_level="AUTOCOMMIT").begin() as connection:
+            return client.emit(connection, "a")
+
+    def webhook(self, secret, headers, body):
+        import standardwebhooks
+        try:
+            event = postrider.verify_webhook(standardwebhooks.Webhook(secret), headers, body.encode())
+        except standardwebhooks.WebhookVerificationError:
+            return "forged"
+        return [event.type, event.aggregate, event.payload, self.wait(method(client, "claim")(self.tx, event, "hook"))]
+
+    def assert_events(self, expected, written):
+        events = self.enter(check := method(testing, "assert_events")(self.tx, *expected, client=client))
+        for name in written:
+            self.emit(name=name, payload={"is": name}, aggregate=["order", "1"], headers={"a": "b"})
+        self.leave(check)
+        return [[event.payload, event.aggregate, event.headers] for event in events]
+
+
+ERRORS = {postrider.NoTransaction: "no_transaction", postrider.KeyReused: "key_reused", ValueError: "invalid",
+          postrider.ContentConflict: "content_conflict", AssertionError: "assertion"}
+
+
+def serve_requests():
+    requests = Requests()
+    for line in sys.stdin:
+        request = json.loads(line)
+        try:
+            response = {"result": getattr(requests, request.pop("op"))(**request)}
+        except Exception as error:
+            response = {"error": ERRORS.get(type(error), repr(error))}
+        print(json.dumps(response), flush=True)
+
+
+def steps_of(attempt, tx):
+    """Yields what an async handler awaits."""
+    name, then = attempt.payload["name"], attempt.payload.get("then")
+    yield driver.add_effect(tx, name)
+    yield method(client, "emit")(tx, "effect.done", {"name": name})
+    if then == "refuse":
+        raise postrider.Refused("sold_out")
+    if then == "throw":
+        raise LookupError("thrown on purpose")
+    if then == "swallow":
+        with contextlib.suppress(Exception):
+            yield driver.execute(tx, "SELECT 1 / 0" if DIALECT == "postgres" else "ROLLBACK")
+
+
+def effect(attempt, tx):
+    list(steps_of(attempt, tx))
+    return {"did": attempt.payload["name"]}
+
+
+async def async_effect(attempt, tx):
+    for step in steps_of(attempt, tx):
+        if inspect.isawaitable(step):
+            with contextlib.suppress(Exception if attempt.payload.get("then") == "swallow" else ()):
+                await step
+    return {"did": attempt.payload["name"]}
+
+
+def serve_handlers():
+    worker, handler = postrider.Worker(concurrency=4, **NAMES), async_effect if IS_ASYNC else effect
+    once = client.inbox(driver.connect)(handler)
+
+    def lose_first_result(attempt):
+        if attempt.payload.get("then") == "again" and attempt.number == 1:
+            raise postrider.Retry("lost", delay=0.01)
+
+    async def async_once(attempt):
+        lose_first_result(await once(attempt) or attempt)
+
+    for register in (worker.job("effect"), worker.message("*")):
+        register(async_once if IS_ASYNC else lambda attempt: lose_first_result(once(attempt) or attempt))
+    for kind in ("action", "undo", "question"):
+        worker.job(kind)(client.saga_step(driver.connect, kind)(handler))
+    if MODE == "work":
+        worker.work(STORE)
+    else:
+        worker.receive(STORE, broker=os.environ["ACTOR_BROKER"], queue=os.environ["ACTOR_QUEUE"], consumer="billing")
+
+
+serve_requests() if MODE == "requests" else serve_handlers()

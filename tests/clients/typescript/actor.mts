@@ -1,0 +1,188 @@
+/** The TypeScript client behind the requests of contract_test.py, which describes them. */
+
+import { AssertionError } from "node:assert";
+import { createInterface } from "node:readline";
+import Sqlite from "better-sqlite3";
+import mysql from "mysql2/promise";
+import pg from "pg";
+import * as postrider from "postrider";
+import { assertEvents } from "postrider/testing";
+import { Webhook, WebhookVerificationError } from "standardwebhooks";
+
+const [mode, driver] = process.argv.slice(2);
+const store = process.env.ACTOR_STORE!;
+const names = { schema: process.env.ACTOR_SCHEMA, prefix: process.env.ACTOR_PREFIX };
+const dialect = store.startsWith("postgres") ? "postgres" : store.startsWith("sqlite") ? "sqlite" : "mysql";
+let injected: string | undefined;
+const client = new postrider.Client({ ...names, inject: (headers) => injected && (headers.traceparent = injected) });
+
+type Order = { name: string; then?: string };
+type Execute = (sql: string) => unknown;
+type Wrap = (kind?: postrider.StepKind) => postrider.Handler<Order>;
+type Backend = { connect(): Promise<[postrider.Transaction, Execute]>; pool?: postrider.Transaction; wrap: Wrap };
+
+async function effect({ payload: { name, then } }: postrider.Attempt<Order>, tx: postrider.Transaction, run: Execute) {
+  await run(`INSERT INTO effects (name) VALUES ('${name}')`);
+  await client.emit(tx, "effect.done", { name });
+  if (then === "refuse") throw new postrider.Refused("sold_out");
+  if (then === "throw") throw new RangeError("thrown on purpose");
+  if (then === "swallow") await Promise.allSettled([run(dialect === "postgres" ? "SELECT 1 / 0" : "ROLLBACK")]);
+  return { did: name };
+}
+
+// Each handler uses a method that only its own driver has, so the compiler checks that the type is inferred.
+function postgresBackend(): Backend {
+  const pool = new pg.Pool({ connectionString: store, allowExitOnIdle: true });
+  return {
+    pool,
+    connect: () => pool.connect().then((tx) => [tx, (sql) => tx.query(sql)]),
+    wrap: (kind) =>
+      kind
+        ? client.sagaStep(pool, (job, tx) => effect(job, tx, (sql) => tx.query(sql)), kind)
+        : client.inbox(pool, (job, tx) => effect(job, tx, (sql) => tx.query(sql + tx.escapeLiteral("").slice(2)))),
+  };
+}
+
+function mysqlBackend(): Backend {
+  const pool = mysql.createPool(store);
+  return {
+    pool,
+    connect: () => pool.getConnection().then((tx) => [tx, (sql) => tx.query(sql)]),
+    wrap: (kind) =>
+      kind
+        ? client.sagaStep(pool, (job, tx) => effect(job, tx, (sql) => tx.query(sql)), kind)
+        : client.inbox(pool, (job, tx) => effect(job, tx, (sql) => tx.query(tx.format(sql)))),
+  };
+}
+
+function sqliteBackend(): Backend {
+  const db = new Sqlite(store.slice("sqlite:".length), { timeout: 60_000 });
+  return {
+    connect: async () => [db, (sql) => db.exec(sql)],
+    wrap: (kind) =>
+      kind
+        ? client.sagaStep(db, (job, tx) => effect(job, tx, (sql) => tx.exec(sql)), kind)
+        : client.inbox(db, (job, tx) => effect(job, tx, (sql) => tx.pragma("user_version") !== 0 && tx.exec(sql))),
+  };
+}
+
+/** Stands for an ORM, of which the client sees only a query function and a transaction function. */
+function queryFunctionBackend(): Backend {
+  const open = async (): Promise<postrider.Queryable & { end(): unknown }> => {
+    if (dialect === "postgres") {
+      const db = new pg.Client(store);
+      await db.connect();
+      return { dialect, end: () => db.end(), query: async (sql, values) => (await db.query(sql, values)).rows };
+    }
+    if (dialect === "mysql") {
+      const db = await mysql.createConnection({ uri: store, rowsAsArray: true });
+      return { dialect, end: () => db.end(), query: async (sql, values) => (await db.query(sql, values as []))[0] };
+    }
+    const db = new Sqlite(store.slice("sqlite:".length), { timeout: 60_000 });
+    const query = async (sql: string, values: unknown[]) => db.prepare(sql)[db.prepare(sql).reader ? "all" : "run"](values);
+    return { dialect, end: () => db.close(), query };
+  };
+  const transaction = async (body: (tx: postrider.Queryable) => Promise<void>) => {
+    const tx = await open();
+    try {
+      await tx.query("BEGIN", []);
+      await body(tx);
+      await tx.query("COMMIT", []);
+    } finally {
+      await tx.end();
+    }
+  };
+  const handler: postrider.TransactionalHandler<Order, postrider.Queryable> = (job, tx) =>
+    effect(job, tx, (sql) => tx.query(sql, []));
+  return {
+    connect: () => open().then((tx) => [tx, (sql) => tx.query(sql, [])]),
+    wrap: (kind) => (kind ? client.sagaStep(transaction, handler, kind) : client.inbox(transaction, handler)),
+  };
+}
+
+const backend = {
+  pg: postgresBackend,
+  mysql2: mysqlBackend,
+  better_sqlite3: sqliteBackend,
+  query_function: queryFunctionBackend,
+}[driver]!();
+
+type Request = postrider.JobOptions & {
+  op: string;
+  name: string;
+  payload?: unknown;
+  hex?: string;
+  trace?: string;
+  aggregate?: [string, string];
+  secret: string;
+  body: string;
+  expected: string[];
+  written: string[];
+};
+
+const pair = (aggregate?: postrider.Aggregate) => (aggregate ? [aggregate.type, aggregate.id] : null);
+
+async function perform(request: Request, tx: postrider.Transaction, run: Execute): Promise<unknown> {
+  const { op, name, payload, hex, aggregate, at } = request;
+  const options = { ...request, at: at && new Date(at), aggregate: aggregate && { type: aggregate[0], id: aggregate[1] } };
+  injected = request.trace;
+  switch (op) {
+    case "emit":
+      return client.emit(tx, name, hex === undefined ? payload : Buffer.from(hex, "hex"), options);
+    case "enqueue":
+      return client.enqueue(tx, name, payload, options);
+    case "emit_in_autocommit_mode":
+      return client.emit(backend.pool!, "a");
+    case "webhook": {
+      const event = postrider.verifyWebhook(new Webhook(request.secret), request.headers!, Buffer.from(request.body));
+      return [event.type, pair(event.aggregate), event.payload, await client.claim(tx, event, "hook")];
+    }
+    case "assert_events": {
+      const write = async () => {
+        for (const type of request.written) {
+          await client.emit(tx, type, { is: type }, { aggregate: { type: "order", id: 1 }, headers: { a: "b" } });
+        }
+      };
+      const events = await assertEvents(tx, request.expected, write, client);
+      return events.map((event) => [event.payload, pair(event.aggregate), event.headers]);
+    }
+    default:
+      return void (await run(op));
+  }
+}
+
+function responseTo(error: unknown): object {
+  if (error instanceof WebhookVerificationError) return { result: "forged" };
+  const known = [
+    [postrider.NoTransaction, "no_transaction"],
+    [postrider.KeyReused, "key_reused"],
+    [postrider.ContentConflict, "content_conflict"],
+    [RangeError, "invalid"],
+    [AssertionError, "assertion"],
+  ] as const;
+  return { error: known.find(([type]) => error instanceof type)?.[1] ?? String(error) };
+}
+
+if (mode === "requests") {
+  const [tx, run] = await backend.connect();
+  const camelCase = (name: string) => name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+  for await (const line of createInterface({ input: process.stdin })) {
+    const fields = Object.entries(JSON.parse(line) as object).map(([name, value]) => [camelCase(name), value]);
+    const response = perform(Object.fromEntries(fields) as Request, tx, run);
+    console.log(JSON.stringify(await response.then((result) => ({ result: result ?? null }), responseTo)));
+  }
+} else {
+  // A second SQLite connection that waits for the lock would block the thread of the one that holds it.
+  const concurrency = dialect === "sqlite" && driver === "query_function" ? 1 : 4;
+  const worker = new postrider.Worker({ ...names, concurrency });
+  const once = backend.wrap();
+  const loseFirstResult: postrider.Handler<Order> = async (attempt) => {
+    await once(attempt);
+    if (attempt.payload.then === "again" && attempt.number === 1) throw new postrider.Retry("lost", { delayMs: 10 });
+  };
+  worker.job("effect", loseFirstResult).message("*", loseFirstResult);
+  for (const kind of ["action", "undo", "question"] as const) worker.job(kind, backend.wrap(kind));
+  const { ACTOR_BROKER: broker = "", ACTOR_QUEUE: queue = "" } = process.env;
+  await (mode === "work" ? worker.work({ store }) : worker.receive({ store, broker, queue, consumer: "billing" }));
+}
+process.exit(0);
