@@ -56,9 +56,10 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
      "LATERAL (SELECT * FROM {schema}{prefix}outbox_events WHERE seq = d.event_seq OFFSET 0)",
      "{prefix}outbox_events"},
     // In MariaDB a comparison of rows is not a range of the index.
+    // The first page binds an empty time, which MySQL refuses to compare.
     {"{behind_place}", "(d.available_at, d.id) > (:after_time, :after_id)", "",
-     "(:after_id = '' OR d.available_at > :after_time"
-     " OR (d.available_at = :after_time AND d.id > :after_id))"},
+     "(:after_id = '' OR d.available_at > nullif(:after_time, '')"
+     " OR (d.available_at = nullif(:after_time, '') AND d.id > :after_id))"},
 
     // Differences between the schemas.
     routed_at_placeholder,
