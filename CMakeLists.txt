@@ -37,8 +37,8 @@ set(postrider_folders
     src/schedule
     src/core
     src/engine
-    src/saga
     src/store/common
+    src/saga
     src/store/sql
     src/store/memory
     src/store/sqlite

@@ -39,26 +39,17 @@ constexpr std::string_view event_conditions = R"((:type = '' OR e.type = :type)
     :text = '' OR e.seq = :text_seq OR e.aggregate_id = :text OR e.type = :text
     OR {find}(e.headers, :text_part) > 0))";
 
-// A placeholder may contain those that follow it.
-constexpr std::array<store::Placeholder, 10> inspect_placeholders{{
+constexpr auto inspect_placeholders = std::to_array<store::Placeholder>({
     {"{event_columns}", event_columns, event_columns, event_columns},
     {"{event_conditions}", event_conditions, event_conditions, event_conditions},
     {"{payload_size}", "coalesce(length(CAST(e.payload AS BLOB)), length(e.payload_bytes), 0)",
      "CAST(coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0) AS bigint)",
      "coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)"},
-    store::routed_at_placeholder,
     {"{current}", "d.current = 1", "d.current", "d.current = 1"},
     {"{find}", "instr", "strpos", "instr"},
     {"{for_update}", "", "FOR NO KEY UPDATE", "FOR UPDATE"},
     {"{id}", ":id", "CAST(CAST(:id AS text) AS uuid)", ":id"},
-    {"{integer}", "INTEGER", "bigint", "SIGNED"},
-    {"{open_serial_key}", "serial_key", "serial_key", "open_serial_key"},
-}};
-
-std::string_view dialect_suffix(SqlDialect dialect) {
-  if (dialect == SqlDialect::postgres) return "_postgres";
-  return dialect == SqlDialect::mariadb ? "_mariadb" : "_sqlite";
-}
+});
 
 Result<std::vector<SqlRow>> rows_in(Result<SqlAnswer> answer) {
   if (!answer) return answer.error();
@@ -74,13 +65,8 @@ Result<Timestamp> time_in(const Result<std::vector<SqlRow>>& rows) {
 
 SqlCall statement(std::string_view name, SqlDialect dialect, std::vector<SqlParameter> parameters,
                   std::vector<SqlType> columns) {
-  const auto& all = sql::inspect::statements;
-  static const store::DialectTexts texts(all, inspect_placeholders);
-  const auto own_name = std::string(name).append(dialect_suffix(dialect));
-  const auto found = std::ranges::find_if(
-      all, [&](const auto& each) { return each.name == name || each.name == own_name; });
-  POSTRIDER_ASSERT(found != std::end(all));
-  return {found->name, texts.at(found->name, dialect), std::move(parameters), std::move(columns)};
+  static const store::DialectTexts texts(sql::inspect::statements, inspect_placeholders);
+  return texts.call(name, dialect, std::move(parameters), std::move(columns));
 }
 
 Result<std::vector<SqlRow>> Tables::select(std::string_view name,

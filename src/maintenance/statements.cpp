@@ -1,31 +1,15 @@
 #include "maintenance/statements.hpp"
 
-#include <algorithm>
-
-#include "base/assert.hpp"
 #include "maintenance_sql.hpp"
 #include "store/common/dialect_texts.hpp"
 
 namespace postrider::maintenance {
-namespace {
-
-const char* suffix_of(SqlDialect dialect) {
-  if (dialect == SqlDialect::postgres) return "_postgres";
-  return dialect == SqlDialect::mariadb ? "_mariadb" : "_sqlite";
-}
-
-}  // namespace
 
 Result<SqlAnswer> run(SqlSession& session, std::string_view name,
                       std::vector<SqlParameter> parameters, std::vector<SqlType> columns) {
-  const auto& all = sql::maintenance::statements;
-  const auto own_name = std::string(name) + suffix_of(session.dialect());
-  const auto found = std::ranges::find_if(
-      all, [&](const auto& each) { return each.name == name || each.name == own_name; });
-  POSTRIDER_ASSERT(found != std::end(all));
-  static const store::DialectTexts texts(all, {&store::routed_at_placeholder, 1});
-  return session.run({found->name, texts.at(found->name, session.dialect()), std::move(parameters),
-                      std::move(columns)});
+  static const store::DialectTexts texts(sql::maintenance::statements);
+  return session.run(
+      texts.call(name, session.dialect(), std::move(parameters), std::move(columns)));
 }
 
 Result<Timestamp> database_time(SqlSession& session) {

@@ -14,10 +14,7 @@ constexpr std::string_view selected_events =
     "AND (:type = '' OR e.type = :type) AND (:aggregate_id = '' OR "
     "(e.aggregate_type = :aggregate_type AND e.aggregate_id = :aggregate_id))";
 
-constexpr std::array<store::Placeholder, 4> placeholders{
-    store::routed_at_placeholder,
-    store::Placeholder{"{now}", "(strftime('%Y-%m-%dT%H:%M:%f', 'now') || '000Z')",
-                       "clock_timestamp()", "utc_timestamp(6)"},
+constexpr std::array placeholders{
     store::Placeholder{"{selected}", selected_events, selected_events, selected_events},
     store::Placeholder{
         "{event_bytes}",
@@ -34,7 +31,7 @@ constexpr std::array<store::Placeholder, 4> placeholders{
 SqlCall statement(SqlDialect dialect, std::string_view name, std::vector<SqlParameter> parameters,
                   std::vector<SqlType> columns) {
   static const store::DialectTexts texts(sql::replay::statements, placeholders);
-  return {name, texts.at(name, dialect), std::move(parameters), std::move(columns)};
+  return texts.call(name, dialect, std::move(parameters), std::move(columns));
 }
 
 }  // namespace postrider::replay

@@ -18,6 +18,6 @@ postrider_library(saga
     saga_tables.hpp saga_tables.cpp
     sagas.cpp
   DEPENDS base values core
-  PRIVATE_DEPENDS postrider_dep_fmt)
+  PRIVATE_DEPENDS store_common postrider_dep_fmt)
 
 postrider_embed_sql(saga FILES sql/barrier.sql sql/sagas.sql)

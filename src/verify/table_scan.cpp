@@ -17,10 +17,6 @@ using SqlType::text;
 constexpr std::int64_t page_rows = 2000;
 
 constexpr auto placeholders = std::to_array<store::Placeholder>({
-    store::routed_at_placeholder,
-    {"{integer}", "INTEGER", "bigint", "SIGNED"},
-    {"{now}", "strftime('%Y-%m-%dT%H:%M:%f', 'now') || '000Z'", "clock_timestamp()",
-     "utc_timestamp(6)"},
     {"{mark}", "p.mark", "concat_ws(';', p.position, p.in_flight, p.server_identity)", "p.mark"},
     {"{last_seq}", "SELECT seq FROM sqlite_sequence WHERE name = '{prefix}outbox_events'",
      "pg_sequence_last_value('{schema}{prefix}outbox_events_seq')",

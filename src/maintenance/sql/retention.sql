@@ -1,17 +1,9 @@
 -- Erasure and the archive. An event is finished when it is routed and none of its deliveries is
 -- open or a dead letter.
 
--- name: clock_postgres
--- No table.
-SELECT clock_timestamp();
-
--- name: clock_mariadb
--- No table.
-SELECT utc_timestamp(6);
-
--- name: clock_sqlite
--- No table.
-SELECT strftime('%Y-%m-%dT%H:%M:%f', 'now') || '000Z';
+-- name: clock
+-- The time of the database. No table.
+SELECT {now};
 
 -- name: audit_append
 -- In the transaction of the change. No index.

@@ -4,7 +4,7 @@
 -- Makes sure that there is a row to lock. Primary key.
 INSERT INTO {schema}{prefix}saga_barrier (saga_id, step, state, round_no, code, reply, created_at)
 VALUES (:saga_id, :step, 'open', 0, '', '', {now})
-{or_keep_barrier};
+{or_keep step};
 
 -- name: barrier_lock
 -- An action and its undo queue here. Primary key.

@@ -1,5 +1,5 @@
--- The orchestrator's statements, the same for every database. portable_sql.cpp fills in the few
--- fragments in braces on which the databases differ.
+-- The orchestrator's statements, the same for every database. The words in braces are those of
+-- store/common/dialect_texts.cpp.
 
 -- name: saga_now
 -- The clock that judges timers. No table.

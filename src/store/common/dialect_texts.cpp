@@ -1,6 +1,7 @@
 #include "store/common/dialect_texts.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/assert.hpp"
 
@@ -81,6 +82,9 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     // MariaDB has generated columns where the others have partial indexes.
     {"{open_serial_key}", "serial_key", "serial_key", "open_serial_key"},
     {"{open_unique_key}", "unique_key", "unique_key", "open_unique_key"},
+    // The condition of the index outbox_jobs_worker.
+    {"{holds_attempt}", "d.status = 'dispatched'", "d.delivery_timeout_at IS NOT NULL",
+     "d.status = 'dispatched'"},
 
     // Lists of columns, in the order in which src/store/sql/rows.cpp reads them.
     everywhere("{event_columns}",
@@ -166,6 +170,13 @@ std::string_view DialectTexts::at(std::string_view name, Dialect dialect) const 
   const auto& text = found->second.at(static_cast<std::size_t>(dialect));
   POSTRIDER_ASSERT(text.rank > 0);
   return text.sql;
+}
+
+SqlCall DialectTexts::call(std::string_view name, SqlDialect dialect,
+                           std::vector<SqlParameter> parameters,
+                           std::vector<SqlType> columns) const {
+  const auto text = at(name, dialect);
+  return {texts_.find(name)->first, text, std::move(parameters), std::move(columns)};
 }
 
 std::vector<std::string_view> DialectTexts::names(Dialect dialect) const {

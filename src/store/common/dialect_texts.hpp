@@ -61,6 +61,10 @@ class DialectTexts {
   [[nodiscard]] std::string_view at(std::string_view name, SqlDialect dialect) const {
     return at(name, static_cast<Dialect>(dialect));
   }
+  /// Returns the statement as a call for a `SqlSession` or a `TableReader`.
+  [[nodiscard]] SqlCall call(std::string_view name, SqlDialect dialect,
+                             std::vector<SqlParameter> parameters,
+                             std::vector<SqlType> columns) const;
   /// The names of all statements that the dialect has.
   [[nodiscard]] std::vector<std::string_view> names(Dialect dialect) const;
 

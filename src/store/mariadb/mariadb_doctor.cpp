@@ -9,6 +9,7 @@
 #include "store/mariadb/mariadb_connection.hpp"
 #include "store/mariadb/mariadb_rows.hpp"
 #include "store/mariadb/mariadb_sweep.hpp"
+#include "store/sql/doctor_checks.hpp"
 #include "store/sql/schema.hpp"
 #include "store_mariadb_sql.hpp"
 
@@ -129,21 +130,7 @@ class MariadbDoctor final : public Doctor {
   }
 
   Result<void> compare_clocks(const Examination& examination, Findings& findings) {
-    const auto before = clock_.wall();
-    const auto server = connection_.now(std::nullopt);
-    if (!server) return server.error();
-    const auto after = clock_.wall();
-    const auto ahead = *server > after ? *server - after : before - *server;
-    if (ahead <= examination.clock_difference) return {};
-    findings.push_back(
-        {"clocks_differ", FindingSeverity::warning, "clock",
-         fmt::format("the server's clock is {} s {} this host's.",
-                     std::chrono::duration_cast<std::chrono::seconds>(ahead).count(),
-                     *server > after ? "ahead of" : "behind"),
-         "Leases and due times go by the server's clock and stay right; ids, logs and times that "
-         "applications supply do not fit them.",
-         "Let both hosts follow one source of time."});
-    return {};
+    return check_clocks(connection_, clock_, examination, findings);
   }
 
   Result<void> examine_schema(const Examination&, Findings& findings) {
@@ -170,13 +157,10 @@ class MariadbDoctor final : public Doctor {
   }
 
   Result<void> find_passed_over(const Examination& examination, Findings& findings) {
-    StoredMarks marks;
-    auto rows = connection_.query(statements::partitions_list);
-    while (rows.next())
-      marks[rows.text(4)].emplace_back(static_cast<std::int32_t>(rows.integer(0)));
+    const auto marks = read_stored_marks(connection_);
     const auto table_for = [&](SweepScope scope) { return MariadbSweptTable(connection_, scope); };
-    auto done = rows.result();
-    if (done) done = diagnose_passed_over(marks, examination.deep, table_for, findings);
+    auto done =
+        marks ? diagnose_passed_over(*marks, examination.deep, table_for, findings) : marks.error();
     // Missing tables are a finding already, and a writer's role may not read these.
     const bool unreadable = !done && (done.error().code == ErrorCode::schema_mismatch ||
                                       done.error().code == ErrorCode::permission_denied);
@@ -184,19 +168,7 @@ class MariadbDoctor final : public Doctor {
   }
 
   Result<void> examine_rows(const Examination& examination, Findings& findings) {
-    if (!examination.deep) return {};
-    auto counts = connection_.query(statements::doctor_deep);
-    if (!counts.next()) return counts.result();
-    const auto contradictions = counts.integer(0) + counts.integer(1) + counts.integer(2);
-    if (contradictions == 0) return {};
-    findings.push_back(
-        {"rows_contradict", FindingSeverity::error, "outbox_deliveries",
-         fmt::format("{} held rows of routed events, {} rows of events that are not routed and {} "
-                     "without an event.",
-                     counts.integer(0), counts.integer(1), counts.integer(2)),
-         "Somebody has changed rows by hand: events may be sent twice or never.",
-         "Compare with a backup, and repair the rows."});
-    return {};
+    return examination.deep ? check_contradictions(connection_, findings) : Result<void>();
   }
 
   MariadbConnection connection_;

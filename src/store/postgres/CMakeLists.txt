@@ -24,17 +24,14 @@ postrider_library(store_postgres
     postgres_read_mark.cpp
     postgres_roster.cpp
     postgres_rows.cpp
-    postgres_sagas.cpp
     postgres_schema.cpp
     postgres_session.hpp postgres_session.cpp
     postgres_session_setup.hpp postgres_session_setup.cpp
     postgres_settle.cpp
     postgres_socket.hpp postgres_socket.cpp
     postgres_source_setup.cpp
-    postgres_sql_call.hpp postgres_sql_call.cpp
     postgres_store.hpp postgres_store.cpp
     postgres_sweep.hpp postgres_sweep.cpp
-    postgres_table_reader.cpp
     postgres_conninfo.hpp postgres_conninfo.cpp
     postgres_transaction.cpp
     postgres_values.cpp

@@ -13,6 +13,7 @@
 #include "store/postgres/postgres_doctor_checks.hpp"
 #include "store/postgres/postgres_session.hpp"
 #include "store/postgres/postgres_sweep.hpp"
+#include "store/sql/doctor_checks.hpp"
 
 namespace postrider {
 namespace store::postgres {
@@ -49,6 +50,7 @@ class PostgresDoctor final : public Doctor {
  private:
   Result<void> examine_all(const Examination& examination, Deadline deadline,
                            Diagnosis& diagnosis) {
+    if (auto opened = shared_.ready(deadline); !opened) return opened;
     const auto rows = ask({"doctor_server"}, deadline);
     if (!rows) return rows.error();
     const ExaminedServer server(*rows);
@@ -64,7 +66,7 @@ class PostgresDoctor final : public Doctor {
     check_durability(server, findings);
     check_role_settings(server, examination, findings);
     check_connections(server, examination, findings);
-    if (auto done = compare_clocks(examination, deadline, findings); !done) return done;
+    if (auto done = check_clocks(shared_, clock_, examination, findings); !done) return done;
     if (auto done = find_pooler(deadline, findings); !done) return done;
     for (const auto& [statement, check] : transaction_checks) {
       const auto found = ask({statement}, deadline);
@@ -162,10 +164,8 @@ class PostgresDoctor final : public Doctor {
       if (auto told = or_not_examined("events", swept.error(), findings); !told) return told;
     }
     if (!examination.deep) return {};
-    const auto rows = ask({"doctor_deep"}, deadline);
-    if (!rows) return or_not_examined("rows", rows.error(), findings);
-    check_rows(*rows, findings);
-    return {};
+    const auto checked = check_contradictions(shared_, findings);
+    return checked ? checked : or_not_examined("rows", checked.error(), findings);
   }
 
   Result<void> find_passed_over(const Examination& examination, Deadline deadline,
@@ -195,26 +195,6 @@ class PostgresDoctor final : public Doctor {
     return {};
   }
 
-  Result<void> compare_clocks(const Examination& examination, Deadline deadline,
-                              Findings& findings) {
-    const auto before = clock_.wall();
-    const auto rows = ask({"doctor_clock"}, deadline);
-    if (!rows) return rows.error();
-    const auto after = clock_.wall();
-    const auto server = rows->time(0, 0);
-    const auto ahead = server > after ? server - after : before - server;
-    if (ahead <= examination.clock_difference) return {};
-    findings.push_back(
-        {"clocks_differ", FindingSeverity::warning, "clock",
-         fmt::format("the server's clock is {} s {} this host's.",
-                     std::chrono::duration_cast<std::chrono::seconds>(ahead).count(),
-                     server > after ? "ahead of" : "behind"),
-         "Leases and due times go by the server's clock and stay right; ids, logs and times that "
-         "applications supply do not fit them.",
-         "Let both hosts follow one source of time."});
-    return {};
-  }
-
   Result<void> find_pooler(Deadline deadline, Findings& findings) {
     const auto kept = connection_.keeps_session(deadline);
     if (!kept) return kept.error();
@@ -240,6 +220,7 @@ class PostgresDoctor final : public Doctor {
   }
 
   PostgresConnection connection_;
+  PostgresSession shared_{connection_};
   const Clock& clock_;
 };
 

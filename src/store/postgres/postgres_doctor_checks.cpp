@@ -247,17 +247,4 @@ void check_marks(const ServerIdentity& identity, const Rows& rows, Findings& fin
   }
 }
 
-void check_rows(const Rows& rows, Findings& findings) {
-  const auto held = rows.integer(0, 0);
-  const auto open = rows.integer(0, 1);
-  const auto orphans = rows.integer(0, 2);
-  if (held + open + orphans == 0) return;
-  findings.push_back({"rows_contradict", FindingSeverity::error, "outbox_deliveries",
-                      fmt::format("{} held deliveries belong to routed events, {} others to "
-                                  "events that are not routed, and {} to none.",
-                                  held, open, orphans),
-                      "No relay writes that: such events are sent twice, or never.",
-                      "Find out who wrote to these tables, and see the guarantees' page."});
-}
-
 }  // namespace postrider::store::postgres

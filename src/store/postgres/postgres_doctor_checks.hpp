@@ -66,6 +66,5 @@ void check_indexes(const Rows& rows, Findings& findings);
 void check_rights(const ExaminedServer& server, const SchemaNames& names, const Rows& rows,
                   Findings& findings);
 void check_marks(const ServerIdentity& identity, const Rows& rows, Findings& findings);
-void check_rows(const Rows& rows, Findings& findings);
 
 }  // namespace postrider::store::postgres

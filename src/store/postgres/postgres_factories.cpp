@@ -1,10 +1,14 @@
 // The public factories of what src/store/sql implements.
 
+#include <algorithm>
 #include <utility>
 
 #include <postrider/libpq.hpp>
 #include <postrider/store/inbox.hpp>
+#include <postrider/store/sagas.hpp>
+#include <postrider/store/table_readers.hpp>
 
+#include "store/postgres/postgres_read_mark.hpp"
 #include "store/postgres/postgres_session.hpp"
 #include "store/sql/factories.hpp"
 #include "store/sql/inbox/inbox_store.hpp"
@@ -16,6 +20,18 @@ using store::postgres::Use;
 
 store::SharedConnection session_for(Use use, PostgresOptions options) {
   return std::make_shared<store::postgres::PostgresSession>(std::move(options), use);
+}
+
+std::optional<ReadProgress> progress_of_mark(const std::string& mark) {
+  using store::postgres::XidRange;
+  const auto decoded = store::postgres::decode_mark(ReadMark(mark));
+  if (!decoded) return std::nullopt;
+  const auto awaits = [read = *decoded](std::int64_t seq, std::uint64_t xid) {
+    const auto range = std::ranges::lower_bound(read.in_flight, xid, {}, &XidRange::last);
+    return range != read.in_flight.end() && range->first <= xid &&
+           seq > std::max(read.floor, range->floor);
+  };
+  return ReadProgress{decoded->seq, awaits};
 }
 
 }  // namespace
@@ -41,6 +57,19 @@ std::unique_ptr<TargetStore> make_postgres_target_store(PostgresOptions options)
 std::unique_ptr<InboxOperations> make_postgres_inbox_operations(PostgresOptions options) {
   return store::make_inbox_operations(session_for(Use::people, std::move(options)));
 }
+
+std::unique_ptr<SagaStore> make_postgres_saga_store(PostgresOptions options) {
+  return store::make_saga_store(session_for(Use::people, std::move(options)));
+}
+
+std::unique_ptr<TableReader> make_postgres_table_reader(PostgresOptions options) {
+  return store::make_table_reader(session_for(Use::people, std::move(options)), progress_of_mark);
+}
+
+SagaTransaction::SagaTransaction(pg_conn* connection, const SchemaNames& names)
+    : connection_(connection),
+      owned_(store::make_sql_session(
+          std::make_unique<store::postgres::BorrowedPostgres>(connection, names))) {}
 
 InboxStoreFactory postgres_inbox_store(Connect<pg_conn> connect, EventHandler<pg_conn> handler,
                                        SchemaNames names) {

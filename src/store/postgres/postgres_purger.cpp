@@ -2,93 +2,40 @@
 
 #include <postrider/store/postgres.hpp>
 
-#include "store/postgres/postgres_connection.hpp"
+#include "store/postgres/postgres_session.hpp"
+#include "store/sql/factories.hpp"
 
 namespace postrider {
 namespace store::postgres {
 namespace {
 
-/// The two statements of what goes by its age alone.
-struct ByAge {
-  std::string_view purgeable;
-  std::string_view purge;
-};
-
-ByAge by_age(Kept kept) {
-  switch (kept) {
-    case Kept::keys:
-      return {"keys_purgeable", "keys_purge"};
-    case Kept::workers:
-      return {"workers_purgeable", "workers_purge"};
-    default:
-      return {"inbox_purgeable", "inbox_purge"};
-  }
-}
-
-Call age_call(std::string_view statement, const PurgeRequest& request) {
-  Call call{statement};
-  call.parameters.time_if(request.now).integer(request.older_than.count());
-  return call;
-}
-
-void add_rows(Call& call, const PurgeRequest& request) {
-  call.parameters.integer(static_cast<std::int64_t>(request.rows));
-}
-
-void add_operator(Call& call, const std::optional<Operator>& who) {
-  if (who) {
-    call.parameters.text(who->name).text(who->reason);
-  } else {
-    call.parameters.null().null();
-  }
-}
-
+/// A slice of events is a single statement here. All other rows are left to the shared purger.
 class PostgresPurger final : public Purger {
  public:
-  explicit PostgresPurger(PostgresOptions options) : connection_(std::move(options), Use::relay) {}
+  explicit PostgresPurger(PostgresOptions options)
+      : session_(std::make_shared<PostgresSession>(std::move(options), Use::relay)),
+        by_age_(make_purger(session_, session_)) {}
 
   Result<PurgeSlice> purge(const PurgeRequest& request, const std::optional<Operator>& who,
                            Deadline deadline) override {
+    if (request.kept != Kept::events) return by_age_->purge(request, who, deadline);
     if (auto checked = check(request); !checked) return checked.error();
-    if (request.kept == Kept::events) return purge_events(request, who, deadline);
-    return purge_by_age(by_age(request.kept), request, who, deadline);
+    Call call{request.dry_run ? "events_purgeable" : "events_purge"};
+    call.parameters.time_if(request.now).integer(request.older_than.count());
+    call.parameters.integer(request.after.value()).integer(static_cast<std::int64_t>(request.rows));
+    if (!request.dry_run && who) call.parameters.text(who->name).text(who->reason);
+    if (!request.dry_run && !who) call.parameters.null().null();
+    auto& connection = session_->native();
+    const auto answers = request.dry_run ? connection.read({&call, 1}, deadline)
+                                         : connection.write({&call, 1}, deadline);
+    if (!answers) return answers.error();
+    const auto& row = answers->front();
+    return PurgeSlice{row.integer(0, 0), Seq(row.integer(0, 1)), row.boolean(0, 2)};
   }
 
  private:
-  Result<PurgeSlice> purge_events(const PurgeRequest& request, const std::optional<Operator>& who,
-                                  Deadline deadline) {
-    auto call = age_call(request.dry_run ? "events_purgeable" : "events_purge", request);
-    call.parameters.integer(request.after.value());
-    add_rows(call, request);
-    if (!request.dry_run) add_operator(call, who);
-    const auto answer = execute(std::move(call), request.dry_run, deadline);
-    if (!answer) return answer.error();
-    return PurgeSlice{answer->integer(0, 0), Seq(answer->integer(0, 1)), answer->boolean(0, 2)};
-  }
-
-  Result<PurgeSlice> purge_by_age(const ByAge& statements, const PurgeRequest& request,
-                                  const std::optional<Operator>& who, Deadline deadline) {
-    auto call = age_call(request.dry_run ? statements.purgeable : statements.purge, request);
-    if (!request.dry_run) {
-      add_rows(call, request);
-      add_operator(call, who);
-    }
-    const auto answer = execute(std::move(call), request.dry_run, deadline);
-    if (!answer) return answer.error();
-    const auto rows = answer->integer(0, 0);
-    return PurgeSlice{
-        rows, {}, !request.dry_run && rows == static_cast<std::int64_t>(request.rows)};
-  }
-
-  Result<Rows> execute(Call call, bool only_reads, Deadline deadline) {
-    const std::vector<Call> calls = {std::move(call)};
-    auto results =
-        only_reads ? connection_.read(calls, deadline) : connection_.write(calls, deadline);
-    if (!results) return results.error();
-    return std::move(results->front());
-  }
-
-  PostgresConnection connection_;
+  std::shared_ptr<PostgresSession> session_;
+  std::unique_ptr<Purger> by_age_;
 };
 
 }  // namespace

@@ -53,6 +53,8 @@ class PostgresQuery final : public Query {
     return keep(name, "uuid[]", parameters_.uuids(ids));
   }
 
+  void infer_types() override { typed_ = false; }
+
   bool next() override {
     if (row_ < 0) execute();
     return ++row_ < rows_.size();
@@ -71,7 +73,8 @@ class PostgresQuery final : public Query {
  private:
   Query& keep(const char* name, std::string_view type, const Parameters& with_value) {
     POSTRIDER_ASSERT(sql_.find(name) != std::string_view::npos);
-    numbered_[name] = fmt::format("${}::{}", with_value.count(), type);
+    numbered_[name] = fmt::format("${}", with_value.count());
+    if (typed_) numbered_[name].append("::").append(type);
     return *this;
   }
 
@@ -111,6 +114,7 @@ class PostgresQuery final : public Query {
   std::string_view sql_;
   Parameters parameters_;
   std::map<std::string_view, std::string> numbered_;
+  bool typed_ = true;
   Rows rows_;
   int row_ = -1;
   Result<void> result_;

@@ -91,10 +91,8 @@ class BorrowedPostgres final : public Borrowed, private CallSender {
     return send_events(events, ids);
   }
 
-  /// Requires: the call has its text.
-  Result<Rows> send(const Call& call) override;
-
  private:
+  Result<Rows> send(const Call& call) override;
   [[nodiscard]] const DialectTexts& statements() const override { return all_statements(); }
 
   pg_conn* connection_;

@@ -3,6 +3,7 @@ postrider_library(store_sql
   SOURCES
     audit.hpp
     connection.hpp connection.cpp
+    doctor_checks.hpp doctor_checks.cpp
     factories.hpp
     inbox/inbox_operations.cpp
     inbox/inbox_rows.hpp inbox/inbox_rows.cpp

@@ -32,9 +32,6 @@ using SharedConnection = std::shared_ptr<Connection>;
 [[nodiscard]] std::unique_ptr<InboxOperations> make_inbox_operations(SharedConnection connection);
 [[nodiscard]] std::unique_ptr<ScheduleStore> make_schedule_store(SharedConnection connection);
 [[nodiscard]] std::unique_ptr<TargetStore> make_target_store(SharedConnection connection);
-
-// PostgreSQL has its own implementations of the following.
-
 [[nodiscard]] std::unique_ptr<Purger> make_purger(SharedConnection reader, SharedConnection writer);
 [[nodiscard]] std::unique_ptr<SagaStore> make_saga_store(SharedConnection connection);
 [[nodiscard]] std::unique_ptr<SqlSession> make_sql_session(std::unique_ptr<Borrowed> connection);
@@ -52,8 +49,8 @@ class WorkSignal {
   virtual void wake() noexcept = 0;
 };
 
-/// A job store that works row by row. Fetches run one after the other. Every other change is a
-/// compare-and-set and runs beside them.
+/// A job store that works row by row, for SQLite and MariaDB. Fetches run one after the other.
+/// Every other change is a compare-and-set and runs beside them.
 [[nodiscard]] std::unique_ptr<JobStore> make_job_store(SharedConnection connection,
                                                        std::unique_ptr<WorkSignal> signal);
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "store/common/outbox_writing.hpp"
 #include "store/sql/factories.hpp"
+#include "store/sql/outbox/writing.hpp"
 
 namespace postrider::store {
 namespace {
@@ -27,6 +27,7 @@ class PortableSession : public SqlSession {
 
   Result<SqlAnswer> run(const SqlCall& call) override {
     const auto query = session_.prepare(call.name, call.text);
+    query->infer_types();
     for (const auto& [name, value] : call.parameters) {
       if (const auto* number = std::get_if<std::int64_t>(&value)) query->bind(name, *number);
       if (const auto* text = std::get_if<std::string>(&value)) query->bind(name, *text);
@@ -44,10 +45,8 @@ class PortableSession : public SqlSession {
   }
 
   Result<void> add(std::span<const NewEvent> events) final {
-    for (const auto& event : events) {
-      if (auto written = session_.insert_event(event, ids_.id_of(event)); !written) return written;
-    }
-    return {};
+    const auto written = insert_all(session_, events, ids_);
+    return written ? Result<void>() : written.error();
   }
 
  private:
@@ -64,7 +63,11 @@ class BorrowedSession final : public PortableSession {
 
   Result<SqlAnswer> run(const SqlCall& call) override {
     if (auto checked = connection_->check_names(); !checked) return checked.error();
-    if (auto checked = connection_->check_transaction(); !checked) return checked.error();
+    // On PostgreSQL a failed statement of a handler aborts the transaction. Its savepoint revives
+    // it.
+    if (dialect() != SqlDialect::postgres || !call.text.starts_with("ROLLBACK TO")) {
+      if (auto checked = connection_->check_transaction(); !checked) return checked.error();
+    }
     return PortableSession::run(call);
   }
 

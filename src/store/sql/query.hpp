@@ -47,6 +47,8 @@ class Query {
       texts.push_back(id.to_string());
     return bind_list(name, texts);
   }
+  /// Lets the server infer the types of the parameters that are bound from now on.
+  virtual void infer_types() {}
   template <class T>
   Query& bind_if(const char* name, const std::optional<T>& value) {
     return value ? bind(name, *value) : *this;

@@ -13,6 +13,7 @@
 #include <limits>
 #include <utility>
 
+#include "store/sql/doctor_checks.hpp"
 #include "store/sql/schema.hpp"
 #include "store/sqlite/sqlite_connection.hpp"
 #include "store/sqlite/sqlite_sweep.hpp"
@@ -192,17 +193,14 @@ class SqliteDoctor final : public Doctor {
     if (auto done = find_passed_over(examination, findings); !done) return done;
     if (!examination.deep) return {};
     if (auto done = check_integrity(findings); !done) return done;
-    return check_rows(findings);
+    return check_contradictions(connection_, findings);
   }
 
   Result<void> find_passed_over(const Examination& examination, Findings& findings) {
-    StoredMarks marks;
-    auto rows = connection_.query(statements::partitions_list);
-    while (rows.next())
-      marks[rows.text(4)].emplace_back(static_cast<std::int32_t>(rows.integer(0)));
+    const auto marks = read_stored_marks(connection_);
     const auto table_for = [&](SweepScope scope) { return SqliteSweptTable(connection_, scope); };
-    auto done = rows.result();
-    if (done) done = diagnose_passed_over(marks, examination.deep, table_for, findings);
+    auto done =
+        marks ? diagnose_passed_over(*marks, examination.deep, table_for, findings) : marks.error();
     // The integrity check reports a damaged file.
     if (!done && examination.deep && done.error().code == ErrorCode::storage_failed) return {};
     return done;
@@ -234,23 +232,6 @@ class SqliteDoctor final : public Doctor {
                           "Rows can be lost, or come twice.",
                           "Stop who writes, keep a copy, then restore a backup or use .recover."});
     }
-    return {};
-  }
-
-  Result<void> check_rows(Findings& findings) {
-    auto rows = connection_.query(statements::doctor_deep);
-    if (!rows.next()) return rows.result();
-    const auto held = rows.integer(0);
-    const auto open = rows.integer(1);
-    const auto orphans = rows.integer(2);
-    if (held + open + orphans == 0) return {};
-    findings.push_back(
-        {"rows_contradict", FindingSeverity::error, "outbox_deliveries",
-         fmt::format("{} held deliveries belong to routed events, {} others to events that are not "
-                     "routed, and {} to none.",
-                     held, open, orphans),
-         "No relay writes that: such events are sent twice, or never.",
-         "Find out who wrote to these tables, and see the guarantees' page."});
     return {};
   }
 

@@ -36,13 +36,3 @@ WHERE NOT EXISTS (
   WHERE t.trigger_schema = database()
     AND t.trigger_name = n.name)
 ORDER BY n.name;
-
--- name: doctor_deep
--- Rows that contradict each other: held ones of events that are routed, others of events that are
--- not, and those whose event is gone. Reads the table of deliveries once.
-SELECT
-  coalesce(sum(d.status = 'held' AND e.routed_at IS NOT NULL), 0),
-  coalesce(sum(d.status <> 'held' AND e.seq IS NOT NULL AND e.routed_at IS NULL), 0),
-  coalesce(sum(e.seq IS NULL), 0)
-FROM {prefix}outbox_deliveries AS d
-  LEFT JOIN {prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id;

@@ -25,11 +25,6 @@ SELECT
   current_user::text AS role,
   pg_has_role(current_user, 'pg_read_all_stats', 'USAGE') AS sees_everybody;
 
--- name: doctor_clock
--- The server's time and nothing else, so that it is asked for as fast as may be. No table.
--- Only here: SQLite reads the clock of our own process.
-SELECT clock_timestamp();
-
 -- name: doctor_commits
 -- Settings of roles and of this database that switch synchronous_commit off for somebody who may
 -- write events. The catalog.
@@ -280,16 +275,3 @@ SELECT
       ORDER BY e.xid DESC
       LIMIT 1),
     false) AS xid_ahead;
-
--- name: doctor_deep
--- Rows that contradict each other: held ones of events that are routed, others of events that are
--- not, and those whose event is gone. Reads the table of deliveries once.
-SELECT
-  count(*) FILTER (WHERE d.status = 'held' AND e.routed) AS held_and_routed,
-  count(*) FILTER (WHERE d.status <> 'held' AND NOT e.routed) AS open_and_unrouted,
-  count(*) FILTER (WHERE e.seq IS NULL) AS without_event
-FROM {schema}{prefix}outbox_deliveries AS d
-  LEFT JOIN (
-    SELECT e.seq, e.id,
-      coalesce(e.routed_at, {schema}{prefix}outbox_routed_at(e.seq)) IS NOT NULL AS routed
-    FROM {schema}{prefix}outbox_events AS e) AS e ON e.seq = d.event_seq AND e.id = d.event_id;

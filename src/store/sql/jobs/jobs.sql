@@ -1,5 +1,5 @@
 -- Jobs: deliveries that complete when a worker reports, the workers, and the queues.
--- For SQLite and MariaDB. PostgreSQL has its own statements, which work on sets.
+-- For SQLite and MariaDB. PostgreSQL shares only the purge of workers: its own work on sets.
 --
 -- Statements that return a dispatched job all give the columns of `read_dispatched_job`, in its
 -- order. A dispatch counts as a death until its end is recorded.
@@ -351,13 +351,13 @@ ORDER BY w.last_seen_at, w.id;
 SELECT count(*)
 FROM (
   SELECT 1
-  FROM {prefix}outbox_workers AS w
+  FROM {schema}{prefix}outbox_workers AS w
   WHERE w.state IN ('stopped', 'dead')
     AND w.last_seen_at <= :before
     AND NOT EXISTS (
       SELECT 1
-      FROM {prefix}outbox_deliveries AS d
-      WHERE d.status = 'dispatched'
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE {holds_attempt}
         AND d.worker IS NOT NULL
         AND d.worker = w.id)
   LIMIT :limit) AS counted;
@@ -365,22 +365,23 @@ FROM (
 -- name: workers_purge
 -- Deletes the oldest of those that have ended and hold no attempt, whose end depends on how they
 -- did. Index: outbox_workers_ended, then the primary key; for attempts outbox_jobs_worker.
-DELETE FROM {prefix}outbox_workers
+DELETE FROM {schema}{prefix}outbox_workers
 WHERE id IN (
   SELECT oldest.id
   FROM (
     SELECT w.id
-    FROM {prefix}outbox_workers AS w
+    FROM {schema}{prefix}outbox_workers AS w
     WHERE w.state IN ('stopped', 'dead')
       AND w.last_seen_at <= :before
       AND NOT EXISTS (
         SELECT 1
-        FROM {prefix}outbox_deliveries AS d
-        WHERE d.status = 'dispatched'
+        FROM {schema}{prefix}outbox_deliveries AS d
+        WHERE {holds_attempt}
           AND d.worker IS NOT NULL
           AND d.worker = w.id)
     ORDER BY w.last_seen_at
-    LIMIT :limit) AS oldest);
+    LIMIT :limit
+    {skip_locked}) AS oldest);
 
 -- name: queues_get
 -- What was said of a queue. Primary key.

@@ -125,3 +125,13 @@ LIMIT :limit;
 DELETE FROM {schema}{prefix}outbox_deliveries
 WHERE id = :id
   AND status = 'held';
+
+-- name: doctor_deep
+-- Rows that contradict each other: held ones of events that are routed, others of events that are
+-- not, and those whose event is gone. Reads the table of deliveries once.
+SELECT
+  count(CASE WHEN d.status = 'held' AND e.seq IS NOT NULL AND {routed_at} IS NOT NULL THEN 1 END),
+  count(CASE WHEN d.status <> 'held' AND e.seq IS NOT NULL AND {routed_at} IS NULL THEN 1 END),
+  count(CASE WHEN e.seq IS NULL THEN 1 END)
+FROM {schema}{prefix}outbox_deliveries AS d
+  LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id;

@@ -59,6 +59,8 @@ class SqlPurger final : public Purger {
     if (!found || request.dry_run || found->rows == 0) return found;
     const auto deleted = writer_->write(deadline, [&] { return apply(slice, who); });
     if (!deleted) return deleted.error();
+    // Rows that another purge has locked are skipped, and are no reason to go on.
+    if (request.kept != Kept::events && *deleted < found->rows) found->more = false;
     found->rows = *deleted;
     return found;
   }
