@@ -124,8 +124,8 @@ func (c *Client[Tx]) Enqueue(ctx context.Context, tx Tx, job NewJob) (string, er
 	switch {
 	case !jobPattern.MatchString(job.Name) || !queuePattern.MatchString(job.Queue):
 		return "", invalid("Name and Queue have 1 to 64 letters, digits, _, . or -, and Queue is in lower case")
-	case job.Priority < -100 || job.Priority > 100 || job.MaxAttempts < 0 || job.MaxAttempts > 101:
-		return "", invalid("Priority must be from -100 to 100, and MaxAttempts from 1 to 101")
+	case job.Priority < -100 || job.Priority > 100 || job.MaxAttempts < 0 || job.MaxAttempts > 65:
+		return "", invalid("Priority must be from -100 to 100, and MaxAttempts from 1 to 65")
 	case job.UniqueKey != "" && job.IdempotencyKey != "":
 		return "", invalid("give either IdempotencyKey or UniqueKey")
 	}
@@ -142,8 +142,10 @@ func (c *Client[Tx]) Enqueue(ctx context.Context, tx Tx, job NewJob) (string, er
 	}
 	sql := c.statements(ctx, tx)
 	earlier, err := c.prepare(ctx, sql, event, job.IdempotencyScope, job.IdempotencyKey)
-	if earlier != "" || err != nil {
-		return earlier, err
+	if err != nil {
+		return "", err
+	} else if earlier != "" {
+		return sql.findJob(earlier)
 	}
 	return sql.enqueue(event, &job, when)
 }

@@ -190,6 +190,16 @@ func (s statements) enqueue(event *Event, job *NewJob, when *due) (string, error
 	return row[0], s.exec("RELEASE SAVEPOINT postrider_job")
 }
 
+// findJob returns the ID of an event's job, or the event's ID if the job is not visible or was purged.
+func (s statements) findJob(eventID string) (string, error) {
+	rows, err := s.query("SELECT "+s.text("d.id")+" FROM @outbox_deliveries AS d JOIN @outbox_events AS e"+
+		" ON e.seq = d.event_seq WHERE e.id = "+s.cast("uuid")+" ORDER BY d.generation", eventID)
+	if len(rows) == 0 {
+		return eventID, err
+	}
+	return rows[0][0], nil
+}
+
 // insertJob returns false if an open job has the unique key.
 func (s statements) insertJob(event *Event, job *NewJob, when *due) (bool, error) {
 	now, nowValue := s.time(&due{})
@@ -216,7 +226,7 @@ func (s statements) insertJob(event *Event, job *NewJob, when *due) (bool, error
 	target := "outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, timeout_ms," +
 		" timeout_limit_ms, on_worker_death, max_deaths, job, queue, retry_delays, priority, unique_key," +
 		" serial_key, serial_limit, available_at)" +
-		" SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', 600000, 86400000, 'retry', 2, type," +
+		" SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', 600000, 86400000, 'fail', 2, type," +
 		" ?, ?, ?, ?, ?, ?, " + availableAt + " FROM @outbox_events WHERE id = ?"
 	args := []any{job.Queue, string(encodedDelays), job.Priority, orNull(job.UniqueKey), orNull(job.SerialKey),
 		serialLimit, timeValue, event.ID}

@@ -205,8 +205,8 @@ class Client:
                      options.get("max_attempts"))
         if not re.fullmatch(r"[a-zA-Z0-9_.-]{1,64}", name) or not re.fullmatch(r"[a-z0-9_.-]{1,64}", job.queue):
             raise ValueError("Job and queue names have 1 to 64 letters, digits, _, . or -. Queues are in lower case.")
-        if not -100 <= job.priority <= 100 or (job.max_attempts is not None and not 1 <= job.max_attempts <= 101):
-            raise ValueError("priority must be from -100 to 100, and max_attempts from 1 to 101.")
+        if not -100 <= job.priority <= 100 or (job.max_attempts is not None and not 1 <= job.max_attempts <= 65):
+            raise ValueError("priority must be from -100 to 100, and max_attempts from 1 to 65.")
         check_names(unique_key=job.unique_key, serial_key=job.serial_key)
         idempotency = _key_of(event, options)
         if idempotency and job.unique_key:

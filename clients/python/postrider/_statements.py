@@ -154,7 +154,9 @@ class Statements:
     def enqueue(self, job: NewJob, key: Key | None) -> Steps[str]:
         event = job.event
         if earlier := (yield from self.claim_key(key, event.id)):
-            return earlier
+            rows = yield (f"SELECT d.id FROM {self.tables}outbox_deliveries AS d JOIN {self.tables}outbox_events AS e"
+                          f" ON e.seq = d.event_seq WHERE e.id = {self.cast('uuid')} ORDER BY d.generation", (earlier,))
+            return text_of(rows[0][0]) if rows else earlier
         if self.dialect == "postgres":
             time, time_values = self.time(job.due)
             rows = yield (f"SELECT {self.tables}postrider_enqueue(?, ?, ?, {time}, ?, ?, CAST(? AS integer),"
@@ -191,7 +193,7 @@ class Statements:
                   " timeout_limit_ms, on_worker_death, max_deaths, job, queue, retry_delays, priority, unique_key,"
                   " serial_key, serial_limit, available_at)"
                   " SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', 600000, 86400000,"
-                  f" 'retry', 2, type, ?, ?, ?, ?, ?, ?, {time} FROM {self.tables}outbox_events WHERE id = ?")
+                  f" 'fail', 2, type, ?, ?, ?, ?, ?, ?, {time} FROM {self.tables}outbox_events WHERE id = ?")
         values = (job.queue, to_json(delays), job.priority, job.unique_key, job.serial_key,
                   1 if job.serial_key else None, *time_values, event.id)
         if job.unique_key is not None:

@@ -95,8 +95,8 @@ export class Client {
       if (!/^[\w.-]{1,64}$/.test(name ?? "") || !/^[a-z0-9_.-]{1,64}$/.test(queue)) {
         throw new RangeError("Job and queue names have 1 to 64 letters, digits, _, . or -. Queues are in lower case.");
       }
-      if (!within(priority, -100, 100) || !within(maxAttempts ?? 1, 1, 101)) {
-        throw new RangeError("priority must be from -100 to 100, and maxAttempts from 1 to 101.");
+      if (!within(priority, -100, 100) || !within(maxAttempts ?? 1, 1, 65)) {
+        throw new RangeError("priority must be from -100 to 100, and maxAttempts from 1 to 65.");
       }
       checkNames({ uniqueKey, serialKey });
       const event = new Event(newId(), name, toJson(payload), headersOf(options));

@@ -72,7 +72,15 @@ export class Statements {
   *enqueue(job: NewJob, key?: Key): Steps<string> {
     const { event } = job;
     const earlier = yield* this.claimKey(key, event.id);
-    if (earlier) return earlier;
+    if (earlier) {
+      const [row] = yield [
+        `SELECT d.id FROM ${this.tables}outbox_deliveries AS d
+         JOIN ${this.tables}outbox_events AS e ON e.seq = d.event_seq
+         WHERE e.id = ${this.cast("uuid")} ORDER BY d.generation`,
+        [earlier],
+      ];
+      return row ? textOf(row[0]) : earlier;
+    }
     if (this.dialect === "postgres") {
       const [time, ...timeValues] = this.time(job.due);
       const rows = yield [
@@ -157,7 +165,7 @@ export class Statements {
     const target = `outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, timeout_ms,
         timeout_limit_ms, on_worker_death, max_deaths, job, queue, retry_delays, priority, unique_key, serial_key,
         serial_limit, available_at)
-      SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', 600000, 86400000, 'retry', 2, type,
+      SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', 600000, 86400000, 'fail', 2, type,
         ?, ?, ?, ?, ?, ?, ${time}
       FROM ${this.tables}outbox_events WHERE id = ?`;
     const values = [job.queue, JSON.stringify(delays), job.priority, job.uniqueKey, job.serialKey,

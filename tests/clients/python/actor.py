@@ -80,6 +80,7 @@ class Pymysql(Sqlite3):
 
 class Django(Pymysql):
     def __init__(self):
+        import django
         from django.conf import settings
         if DIALECT == "mysql":
             import pymysql
@@ -88,6 +89,7 @@ class Django(Pymysql):
         database = {"NAME": URL.path, "OPTIONS": {"timeout": 60}} if DIALECT == "sqlite" else {
             "NAME": URL.path[1:], "HOST": URL.hostname, "PORT": URL.port, "USER": URL.username}
         settings.configure(DEBUG=True, DATABASES={"default": database | {"ENGINE": f"django.db.backends.{engine}"}})
+        django.setup()
 
     def connect(self):
         from django.db import connection

@@ -1,0 +1,60 @@
+# The clients of clients/, with real drivers. scripts/fetch-clients installs those.
+if(NOT TARGET postrider OR NOT TARGET postrider_store_sqlite OR POSTRIDER_SANITIZE)
+  return()
+endif()
+
+set(fetch "${PROJECT_SOURCE_DIR}/scripts/fetch-clients")
+set(work "${CMAKE_CURRENT_BINARY_DIR}/work")
+set_property(GLOBAL APPEND PROPERTY POSTRIDER_FIXTURE_FOLDERS "${work}")
+postrider_label_needs(clients postrider mariadb-supervisor postgres-supervisor)
+
+# client_test(<name> <fixtures> <variables> <argument of Python>...)
+function(client_test name fixtures variables)
+  add_test(NAME clients.${name} WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}"
+           COMMAND /bin/sh -c [[exec "$("$0" --where)/venv/bin/python" -B "$@"]] "${fetch}" ${ARGN})
+  list(APPEND variables "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR}"
+       "POSTRIDER=${PROJECT_BINARY_DIR}/bin/postrider" "PYTHONPATH=${PROJECT_SOURCE_DIR}/clients/python"
+       PYTHONDONTWRITEBYTECODE=1)
+  if(POSTRIDER_FULL_TESTS)
+    list(APPEND variables POSTRIDER_FULL_TESTS=1)
+  endif()
+  set_tests_properties(clients.${name} PROPERTIES
+    LABELS clients TIMEOUT 600 FIXTURES_REQUIRED "${fixtures}" ENVIRONMENT "${variables}")
+endfunction()
+
+foreach(language go typescript)
+  add_test(NAME clients.${language}.compile COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/prepare" ${language} "${work}")
+  set_tests_properties(clients.${language}.compile PROPERTIES
+    FIXTURES_SETUP ${language}_client LABELS clients TIMEOUT 600)
+endforeach()
+add_test(NAME clients.remove COMMAND "${CMAKE_COMMAND}" -E rm -rf "${work}")
+set_tests_properties(clients.remove PROPERTIES
+  FIXTURES_CLEANUP "go_client;typescript_client" LABELS clients TIMEOUT 60)
+
+set(stores sqlite)
+if(TARGET postrider_store_postgres)
+  list(APPEND stores postgres)
+endif()
+if(TARGET postrider_store_mariadb)
+  list(APPEND stores mysql mariadb)
+endif()
+set(python_handler /usr/bin/python3 "${CMAKE_CURRENT_SOURCE_DIR}/python/conformance_handler.py")
+set(typescript_handler node "${work}/conformance_handler.mjs")
+set(go_handler "${work}/actor" conformance)
+
+foreach(language python typescript go)
+  foreach(store IN LISTS stores)
+    client_test(${language}.${store} "${language}_client;${store}"
+                "CLIENT_LANGUAGE=${language};CLIENT_STORE=${store}" -m unittest -v contract_test)
+  endforeach()
+  if(EXISTS "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py")
+    client_test(${language}.protocol ${language}_client ""
+                "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py" ${${language}_handler})
+  endif()
+endforeach()
+client_test(examples "go_client;typescript_client" "" -m unittest -v examples_test.Examples)
+
+if(TARGET postrider-launcher AND POSTRIDER_INSTALL AND TARGET postrider_publisher_redis)
+  client_test(packages dist "" -m unittest -v examples_test.Packages)
+  set_tests_properties(clients.packages PROPERTIES LABELS package)
+endif()

@@ -1,0 +1,84 @@
+"""The examples in each language, and the packages of `make dist`, as a new user runs them."""
+
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "operate"))
+from harness import BUILD, DIST, PATIENCE, SOURCE, keep_log  # noqa: E402
+
+WORK = BUILD / "tests/clients/work"
+
+
+def first_program_of(client):
+    return re.search(r"```(?:python|js)\n(.*?)```", (SOURCE / "clients" / client / "README.md").read_text(), re.S)[1]
+
+
+class EmptyFolder(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.environment = dict(os.environ)
+
+    def run_program(self, *words, code=0):
+        done = subprocess.run(words, cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL, text=True,
+                              capture_output=True, timeout=3 * PATIENCE, check=False)
+        keep_log(self, done.stderr)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stderr if code else done.stdout
+
+    def assert_welcomes(self, *command, program):
+        self.assertEqual(self.run_program(*command), "Welcome, Ada\n")
+        self.assertIn("welcome", self.run_program(program, "job", "list", "--status=completed", "--store=sqlite:app.db"))
+
+
+class Examples(EmptyFolder):
+    def first_jobs(self):
+        (self.folder / "node_modules").symlink_to(WORK / "node_modules")
+        (self.folder / "first_job.mjs").write_text((SOURCE / "examples/typescript/first_job.mjs").read_text())
+        return [[sys.executable, SOURCE / "examples/python/first_job.py"], ["node", "first_job.mjs"], [WORK / "first_job"]]
+
+    def test_each_first_job_runs(self):
+        for command in self.first_jobs():
+            with self.subTest(command):
+                self.assert_welcomes(*command, program=BUILD / "bin/postrider")
+            for file in self.folder.glob("app.db*"):
+                file.unlink()
+
+    def test_a_missing_program_is_explained(self):
+        self.environment["POSTRIDER"] = str(self.folder / "missing")
+        for command in self.first_jobs():
+            with self.subTest(command):
+                self.assertRegex(self.run_program(*command, code=1), "on the PATH,? or set POSTRIDER")
+
+    def test_the_readmes_show_the_examples(self):
+        self.assertEqual(first_program_of("python"), (SOURCE / "examples/python/first_job.py").read_text())
+        self.assertEqual(first_program_of("typescript"), (SOURCE / "examples/typescript/first_job.mjs").read_text())
+
+
+class Packages(EmptyFolder):
+    """Nothing here can reach the checkout or the build, except for the one file that is installed."""
+
+    def setUp(self):
+        super().setUp()
+        del self.environment["POSTRIDER"], self.environment["PYTHONPATH"]
+
+    def test_the_wheel_runs_the_job_of_its_readme(self):
+        [wheel] = DIST.glob("postrider_outbox-*.whl")
+        self.run_program("/usr/bin/python3", "-m", "venv", "venv")
+        self.run_program("venv/bin/pip", "install", "--no-index", "--no-cache-dir", "--disable-pip-version-check", wheel)
+        (self.folder / "app.py").write_text(first_program_of("python"))
+        self.assert_welcomes("venv/bin/python", "app.py", program="venv/bin/postrider")
+
+    def test_the_npm_package_runs_the_job_of_its_readme(self):
+        [package] = DIST.glob("postrider-*.tgz")
+        (self.folder / "package.json").write_text("{}")
+        self.run_program("npm", "install", "--offline", "--no-audit", "--no-fund", "--cache=npm-cache", package)
+        # The driver is the one that scripts/fetch-clients has compiled.
+        drivers = pathlib.Path(self.run_program(SOURCE / "scripts/fetch-clients", "--where").strip())
+        (self.folder / "node_modules/better-sqlite3").symlink_to(drivers / "node_modules/better-sqlite3")
+        (self.folder / "app.mjs").write_text(first_program_of("typescript"))
+        self.assert_welcomes("node", "app.mjs", program="node_modules/.bin/postrider")
