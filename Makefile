@@ -41,7 +41,7 @@ demo: ## Install what is needed, build, and show two services, a relay between t
 	$(build_targets) postrider example_demo
 	build/$(PRESET)/examples/demo
 
-dist: ## Build the tarball, the Debian package and the container image: build/dist
+dist: ## Build the tarball, Debian package, container image, wheel and npm package: build/dist
 	scripts/install-deps run build dist
 	scripts/fetch-librdkafka
 	$(configure)
@@ -61,7 +61,8 @@ test: ## Install what is needed, build, and run the tests; T=unit,cli for some l
 	scripts/install-deps run build test $(call if_testing,package browser,dist) \
 	  $(call if_testing,compile,lint)
 	$(call if_testing,conformance scenarios chaos consumers,scripts/fetch-kafka)
-	$(call if_testing,conformance process chaos jobs consumers sagas cli security,scripts/fetch-mysql)
+	$(call if_testing,conformance process chaos jobs consumers sagas cli security clients,scripts/fetch-mysql)
+	$(call if_testing,clients package,scripts/fetch-clients)
 	$(call if_testing,sagas,scripts/fetch-mermaid)
 	$(call if_testing,package,scripts/fetch-kafka 4)
 	$(call if_testing,package browser,scripts/fetch-librdkafka)

@@ -163,7 +163,7 @@ endfunction()
 # Adds the target tests_<label> for each label. It is called last, when all targets are known.
 function(postrider_add_label_targets)
   foreach(label IN ITEMS unit conformance scenarios simulation mutants process chaos jobs consumers
-                         sagas cli examples package browser security fuzz compile)
+                         sagas cli examples package browser security fuzz compile clients)
     add_custom_target(tests_${label})
     get_property(targets GLOBAL PROPERTY POSTRIDER_LABEL_${label})
     foreach(target IN LISTS targets)
