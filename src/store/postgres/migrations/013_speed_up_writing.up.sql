@@ -288,7 +288,7 @@ BEGIN
     {schema}{prefix}outbox_uuidv7(), new_seq, new_event,
     ('x' || pg_catalog.md5(new_event::text))::bit(14)::integer, '@enqueue', 'pending', delays,
     600000, 'skip', coalesce($4, pg_catalog.clock_timestamp()), 'job', given_type, $1, 'database',
-    coalesce($7, 0), nullif($6, ''), CASE WHEN $6 <> '' THEN 1 END, given_key, 'fail', 2, 86400000)
+    coalesce($7, 0), nullif($6, ''), CASE WHEN $6 <> '' THEN 1 END, given_key, 'retry', 2, 86400000)
   RETURNING d.id INTO job_id;
   RETURN job_id;
 END
