@@ -29,7 +29,7 @@ build_targets := cmake --build --preset $(PRESET) --target
 
 .DEFAULT_GOAL := build
 .PHONY: build demo dist deb reference check test test-full soak bench bench-system bench-check
-.PHONY: analyze lint format asan tsan clean help
+.PHONY: bench-peers analyze lint format asan tsan clean help
 
 build: ## Build the program: build/release/bin/postrider (the default)
 	$(configure)
@@ -104,6 +104,13 @@ bench: ## Measure against baselines on servers of its own; about 45 minutes, B="
 bench-system: ## The same with ten million rows and ten minutes of trickle; rewrites bench/RESULTS.md
 	$(MAKE) bench B="--backlog 10000000 --steady-seconds 600 $(B)"
 	scripts/bench-report build/$(PRESET)/bench/results.json
+
+bench-peers: ## Measure beside Debezium, River, graphile-worker and a poller; B="jobs" for one block
+	scripts/install-deps run build test bench go
+	scripts/fetch-kafka
+	$(configure)
+	$(build_targets) postrider
+	POSTRIDER=build/$(PRESET)/bin/postrider bench/peers/run $(B)
 
 bench-check: ## Tell which goals the last `make bench` has missed
 	build/$(PRESET)/bench/bench --check build/$(PRESET)/bench/results.json

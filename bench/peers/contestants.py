@@ -1,0 +1,175 @@
+"""Who runs with which settings. Whatever is not named is at its default. Nobody compresses; all use acks=all."""
+
+import json
+from contextlib import ExitStack
+from dataclasses import dataclass, field
+
+from machine import BIN, CACHE, LIVE, POSTRIDER, TOOLS, Process, call, flags, free_port, sql
+from tables import payload
+
+Settings = dict[str, object]
+
+
+@dataclass
+class Relay:
+    table: str
+    settings: Settings = field(default_factory=dict)
+    warm_up = 2000  # events before a measurement of latency or of writers
+
+    def prepare(self, db: str) -> None:
+        """Runs before events are written."""
+
+    def start(self, db: str, to: str, topic: str) -> Process:
+        raise NotImplementedError
+
+
+class Postrider(Relay):
+    def start(self, db: str, to: str, topic: str) -> Process:
+        """Runs with the file that `postrider init` writes. Settings are added to its [relay]."""
+        file = LIVE / "relay.toml"
+        call(POSTRIDER, "init", "--force", "--config", file, "--store", db, "--to", to)
+        added = "".join(f"{key} = {json.dumps(value)}\n" for key, value in self.settings.items())
+        text = file.read_text().replace("[relay]\n", "[relay]\n" + added)
+        file.write_text(f'{text}[routes.kafka]\ntopic = "{topic}"\n')
+        return Process("relay", POSTRIDER, "relay", "--loop", "--listen", "off", "--config", file)
+
+
+class Poller(Relay):
+    def start(self, db: str, to: str, topic: str) -> Process:
+        return Process("relay", BIN / "poller", *flags(db=db, to=to, topic=topic, **self.settings))
+
+
+class Debezium(Relay):
+    warm_up = 60000
+
+    def prepare(self, db: str) -> None:
+        sql(db, "SELECT pg_create_logical_replication_slot('dbz', 'pgoutput')")
+
+    def start(self, db: str, to: str, topic: str) -> Process:
+        port, name = db.rsplit(":", 1)[1].split("/")
+        (LIVE / "offsets").unlink(missing_ok=True)
+        settings: Settings = {
+            "name": "bench", "connector.class": "io.debezium.connector.postgresql.PostgresConnector",
+            "topic.prefix": "bench", "database.hostname": "127.0.0.1", "database.port": port,
+            "database.user": "postgres", "database.dbname": name, "plugin.name": "pgoutput", "slot.name": "dbz",
+            "publication.name": "dbz", "publication.autocreate.mode": "disabled", "snapshot.mode": "no_data",
+            "table.include.list": "public.outbox", "offset.storage.file.filename": LIVE / "offsets",
+            "transforms": "outbox", "transforms.outbox.type": "io.debezium.transforms.outbox.EventRouter",
+            "transforms.outbox.route.topic.replacement": topic, "producer.acks": "all",
+            "producer.bootstrap.servers": to.removeprefix("kafka://"), "producer.batch.size": 524288,
+            "extended.headers.enabled": "false", "statistics.metrics.enabled": "false", "record.processing.threads": 1}
+        lines = [f"{key}={value}\n" for key, value in (settings | self.settings).items()]
+        (LIVE / "debezium.properties").write_text("".join(lines))
+        target = CACHE / "debezium/target"
+        return Process("relay", TOOLS / "java", "-XX:+UseParallelGC", "-Xms512m", "-Xmx512m", "-cp",
+                       f"{target}/classes:{target}/dependency/*", "Relay", "debezium.properties")
+
+
+RELAYS: dict[str, Relay] = {
+    "Postrider": Postrider("postrider"),
+    "Postrider, direct mode": Postrider("postrider direct"),
+    "Postrider, tuned": Postrider("postrider", {"batch": 5000}),
+    "Debezium, tuned": Debezium("debezium", {"max.batch.size": 8192, "max.queue.size": 32768, "poll.interval.ms": 50}),
+    "Debezium, 1 ms": Debezium("debezium", {"poll.interval.ms": 1, "producer.linger.ms": 0}),
+    "poller": Poller("poller", {"batch": 1000, "sleep": "100ms"}),
+    "poller, tuned": Poller("poller, one index", {"batch": 5000, "sleep": "5ms", "delete": "true"}),
+}
+
+
+@dataclass
+class Worker:
+    settings: Settings = field(default_factory=dict)
+    family = ""  # those of one family share their tables
+    open_jobs = ""
+
+    def migrate(self, db: str) -> None:
+        raise NotImplementedError
+
+    def enqueue(self, a: str, n: str) -> str:
+        """Returns the SQL expression that adds a job."""
+        raise NotImplementedError
+
+    def load(self, db: str, count: int) -> None:
+        sql(db, f"SELECT count({self.enqueue('n % 10000', 'n')}) FROM generate_series(0::bigint, {count - 1}) AS n")
+
+    def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
+        """Returns all processes. The first one knows when the handlers began."""
+        raise NotImplementedError
+
+
+class River(Worker):
+    family = "river"
+    open_jobs = "SELECT count(*) FROM river_job WHERE state IN ('available', 'running', 'retryable', 'discarded')"
+
+    def migrate(self, db: str) -> None:
+        call(BIN / "river", *flags(db=db, do="migrate"))
+
+    def load(self, db: str, count: int) -> None:
+        call(BIN / "river", *flags(db=db, do="load", expect=count))
+
+    def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
+        return [stack.enter_context(Process("worker", BIN / "river", *flags(db=db, expect=count, **self.settings)))]
+
+
+class Graphile(Worker):
+    family = "graphile"
+    open_jobs = "SELECT count(*) FROM graphile_worker._private_jobs"
+    command = TOOLS / "node", CACHE / "node/graphile.js"
+
+    def migrate(self, db: str) -> None:
+        call(*self.command, "migrate", db)
+
+    def enqueue(self, a: str, n: str) -> str:
+        return f"(graphile_worker.add_job('noop', {payload(a, n)}::json)).id"
+
+    def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
+        return [stack.enter_context(Process("worker", *self.command, "work", db, count, json.dumps(self.settings)))]
+
+
+class PostriderWorker(Worker):
+    family = "postrider"
+    open_jobs = """SELECT (SELECT count(*) FROM outbox_deliveries WHERE status = 'pending' AND transport = 'database')
+        + (SELECT count(*) FROM outbox_deliveries WHERE status = 'dispatched')"""
+
+    def migrate(self, db: str) -> None:
+        call(POSTRIDER, "migrate", "--store", db, cwd=LIVE)
+
+    def enqueue(self, a: str, n: str) -> str:
+        return f"postrider_enqueue('bench', 'noop', {payload(a, n)})"
+
+
+class GoClient(PostriderWorker):
+    def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
+        return [stack.enter_context(Process("worker", BIN / "client", *flags(db=db, expect=count, **self.settings)))]
+
+
+class TypeScriptClient(PostriderWorker):
+    def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
+        return [stack.enter_context(
+            Process("worker", TOOLS / "node", CACHE / "node/client.js", db, count, json.dumps(self.settings)))]
+
+
+class OverHttp(PostriderWorker):
+    def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
+        port = free_port()
+        endpoint = stack.enter_context(Process("endpoint", BIN / "endpoint", *flags(port=port, expect=count)))
+        endpoint.says("ready", 5)
+        options = [f"--{key}={value}" for key, value in self.settings.items()]
+        return [endpoint, stack.enter_context(Process(
+            "worker", POSTRIDER, "worker", "--store", db, "--queue", "bench", *options, "--http",
+            f"http://127.0.0.1:{port}/"))]
+
+
+WORKERS: dict[str, Worker] = {
+    "Postrider, Go": GoClient(),
+    "Postrider, Go, tuned": GoClient({"concurrency": 1000}),
+    "Postrider, TypeScript": TypeScriptClient(),
+    "Postrider, TypeScript, tuned": TypeScriptClient({"concurrency": 1000}),
+    "Postrider, HTTP": OverHttp(),
+    "Postrider, HTTP, tuned": OverHttp({"concurrency": 200}),
+    "River": River(),
+    "River, tuned": River({"workers": 2000, "cooldown": "2ms", "poll": "20ms"}),  # as its own `river bench`
+    "graphile-worker": Graphile(),
+    "graphile-worker, tuned": Graphile({"concurrentJobs": 24, "maxPoolSize": 25, "localQueue": {"size": 500},
+                                        "completeJobBatchDelay": 0, "failJobBatchDelay": 0}),
+}

@@ -1,0 +1,165 @@
+"""Builds the peers, starts servers and processes, and reads what they have used."""
+
+import contextlib
+import json
+import os
+import pwd
+import shutil
+import signal
+import socket
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+POSTRIDER = Path(os.environ.get("POSTRIDER", ROOT / "build/release/bin/postrider")).resolve()
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "postrider/peers"
+BIN = CACHE / "bin"
+TOOLS = CACHE / "tools/bin"  # a JDK and a Node.js that are new enough for the peers
+LIVE = Path(tempfile.gettempdir()) / f"postrider-peers-{os.getpid()}"
+
+Words = list[str | Path | int]
+
+
+def call(*words: str | Path | int, cwd: Path | None = None, timeout: int = 1200) -> str:
+    done = subprocess.run(list(map(str, words)), capture_output=True, text=True, timeout=timeout, cwd=cwd, check=False)
+    if done.returncode:
+        raise RuntimeError(f"{words[0]}: {(done.stderr or done.stdout)[-1500:]}")
+    return done.stdout.strip()
+
+
+def build() -> None:
+    if not (TOOLS / "node").exists():
+        if not shutil.which("micromamba"):
+            raise RuntimeError("Install micromamba. It provides the JDK and the Node.js that the peers need.")
+        call("micromamba", "create", "--yes", "--quiet", "--prefix", TOOLS.parent, "--override-channels",
+             "--channel", "conda-forge", "nodejs>=22.18", "openjdk>=21")
+    for part in ("debezium", "node"):
+        shutil.copytree(HERE / part, CACHE / part, dirs_exist_ok=True)
+    call("go", "build", "-o", f"{BIN}/", "./...", cwd=HERE / "go")
+    call("mvn", "-q", "-B", "compile", "dependency:copy-dependencies", cwd=CACHE / "debezium")
+    call("npm", "install", "--no-package-lock", "--no-audit", "--no-fund", cwd=CACHE / "node")
+    call(ROOT / "scripts/build-typescript-client", CACHE / "node/postrider")
+
+
+def free_port() -> int:
+    with socket.socket() as probing:
+        probing.bind(("127.0.0.1", 0))
+        return int(probing.getsockname()[1])
+
+
+def listens(port: int) -> bool:
+    with socket.socket() as probing:
+        return probing.connect_ex(("127.0.0.1", port)) == 0
+
+
+def until(condition: Callable[[], object], seconds: float, pause: float = 0.02) -> bool:
+    end = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > end:
+            return False
+        time.sleep(pause)
+    return True
+
+
+class Process:
+    """A process with its output in files. It ends with its children when the `with` block does."""
+
+    def __init__(self, name: str, *words: str | Path | int, unprivileged: bool = False) -> None:
+        self.out, self.err = LIVE / f"{name}.out", LIVE / f"{name}.err"
+        user = pwd.getpwnam("nobody").pw_uid if unprivileged and os.geteuid() == 0 else None
+        with self.out.open("w") as out, self.err.open("w") as err:
+            self.child = subprocess.Popen(
+                list(map(str, words)), stdin=subprocess.DEVNULL, stdout=out, stderr=err, cwd=LIVE, user=user,
+                env=os.environ | {"POSTRIDER": str(POSTRIDER)}, start_new_session=True)
+
+    def alive(self) -> bool:
+        if self.child.poll() is not None:
+            raise RuntimeError(f"{self.err.stem} ended: {self.err.read_text()[-1500:]}")
+        return True
+
+    def says(self, word: str, seconds: float) -> bool:
+        return until(lambda: self.alive() and word in self.out.read_text().split(), seconds)
+
+    def cpu(self) -> float:
+        """Returns the seconds of this process and of its children, ended or not."""
+        ticks = 0
+        for stat in Path("/proc").glob("[0-9]*/stat"):
+            with contextlib.suppress(OSError):
+                fields = stat.read_text().rsplit(") ", 1)[1].split()
+                if self.child.pid in (int(stat.parent.name), int(fields[1])):
+                    ticks += sum(map(int, fields[11:15]))
+        return ticks / os.sysconf("SC_CLK_TCK")
+
+    def peak_mib(self) -> float:
+        self.alive()
+        return int(Path(f"/proc/{self.child.pid}/status").read_text().split("VmHWM:")[1].split()[0]) / 1024
+
+    def last_words(self) -> list[list[int]]:
+        self.child.terminate()
+        self.child.wait(30)
+        return json.loads(self.out.read_text().splitlines()[-1]) or []
+
+    def __enter__(self) -> "Process":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.child.pid, signal.SIGKILL)
+        self.child.wait()
+
+
+@contextlib.contextmanager
+def postgres() -> Iterator[tuple[Process, str]]:
+    programs, port = Path(call("pg_config", "--bindir")), free_port()
+    with Process("initdb", programs / "initdb", "-D", "data", "-U", "postgres", "-A", "trust", "-E", "UTF8",
+                 "--locale=C", "-N", unprivileged=True) as initdb:
+        initdb.child.wait()
+    settings = ["wal_level=logical", "shared_buffers=1GB", "max_wal_size=8GB", "min_wal_size=2GB",
+                "checkpoint_timeout=30min", "listen_addresses=127.0.0.1", "unix_socket_directories=", f"port={port}"]
+    with Process("postgres", programs / "postgres", "-D", "data", *(f"--{each}" for each in settings),
+                 unprivileged=True) as server:
+        try:
+            until(lambda: server.alive() and "ready to accept" in server.err.read_text(), 60)
+            yield server, f"postgresql://postgres@127.0.0.1:{port}"
+        finally:
+            server.child.send_signal(signal.SIGQUIT)  # Its backends are in sessions of their own.
+            server.child.wait(60)
+
+
+@contextlib.contextmanager
+def kafka() -> Iterator[tuple[Process, str]]:
+    port, controller = free_port(), free_port()
+    (LIVE / "kafka.properties").write_text(f"""
+        process.roles=broker,controller
+        node.id=1
+        log.dirs=kafka
+        controller.quorum.voters=1@127.0.0.1:{controller}
+        controller.listener.names=CONTROLLER
+        listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}
+        offsets.topic.replication.factor=1
+        auto.create.topics.enable=false
+        log.segment.delete.delay.ms=100""")
+    java: Words = ["java", "-Xmx1g", "-cp", call(ROOT / "scripts/fetch-kafka", "--where") + "/*"]
+    call(*java, "kafka.tools.StorageTool", "format", "--cluster-id", "cG9zdHJpZGVyLXRlc3RzLg", "--config",
+         "kafka.properties", cwd=LIVE)
+    with Process("kafka", *java, "kafka.Kafka", "kafka.properties") as server:
+        until(lambda: server.alive() and listens(port), 120)
+        yield server, f"kafka://127.0.0.1:{port}"
+
+
+def sql(url: str, *statements: str) -> str:
+    return call("psql", "-XAtq", "-v", "ON_ERROR_STOP=1", url, *(f"--command={each}" for each in statements))
+
+
+def flags(**named: object) -> list[str]:
+    return [f"-{name}={value}" for name, value in named.items()]
+
+
+def probe(do: str, **named: object) -> Any:
+    lines = [json.loads(line) for line in call(BIN / "probe", *flags(do=do, **named)).splitlines()]
+    return lines[0] if len(lines) == 1 else lines
