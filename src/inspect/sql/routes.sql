@@ -1,12 +1,8 @@
 -- The state, the health and the history of routes. All these tables are small.
 
--- name: clock_postgres
--- No table.
-SELECT clock_timestamp();
-
--- name: clock_mariadb
--- No table.
-SELECT utc_timestamp(6);
+-- name: clock
+-- The time of the database. No table.
+SELECT {now};
 
 -- name: partitions_leased
 -- Reads all partitions.
