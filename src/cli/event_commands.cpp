@@ -67,6 +67,7 @@ void add_events_command(CLI::App& app, Options& options) {
   auto* index = command(*events, "index", "Print the SQL of an optional index for --aggregate",
                         "  postrider events index | psql \"$DATABASE_URL\"\n"
                         "  postrider events index | sqlite3 app.db\n");
+  add_format(*index, chosen.json);
   add_database(*index, options.database);
 }
 

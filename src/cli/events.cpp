@@ -1,11 +1,13 @@
 #include <cstdio>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "cli/commands.hpp"
 #include "cli/event_view.hpp"
 #include "cli/given.hpp"
 #include "cli/inspection.hpp"
+#include "cli/json_text.hpp"
 #include "cli/stop_signals.hpp"
 #include "cli/table.hpp"
 #include "cli/time_window.hpp"
@@ -206,7 +208,9 @@ ExitCode run_events_show(const Options& options, Console& console) {
 ExitCode run_events_index(const Options& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  console.print(inspect::search_index_sql(tables_of(session).dialect(), session.settings().names));
+  const auto statement =
+      inspect::search_index_sql(tables_of(session).dialect(), session.settings().names);
+  console.print(options.events.json ? printed({{"sql", statement}}) : statement);
   return ExitCode::ok;
 }
 

@@ -42,6 +42,22 @@ endif()
 postrider_python_tests(manual_test Manual cli)
 postrider_python_tests(container_test Containers package)
 
+foreach(class Sqlite Postgres Mariadb)
+  string(TOLOWER ${class} store)
+  set(classes ${class})
+  if(POSTRIDER_FULL_TESTS AND class MATCHES "Sqlite|Postgres")
+    list(APPEND classes TenMillionOn${class})
+  endif()
+  foreach(name IN LISTS classes)
+    if(TARGET postrider_store_${store})
+      postrider_python_test(on_call_test.${name} cli)
+      if(NOT store STREQUAL "sqlite")
+        set_tests_properties(on_call_test.${name} PROPERTIES FIXTURES_REQUIRED ${store})
+      endif()
+    endif()
+  endforeach()
+endforeach()
+
 file(GLOB next_migrations
      next_migrations/998_alter_events.up.sql next_migrations/998_alter_events.down.sql
      next_migrations/999_alter_deliveries.up.sql next_migrations/999_alter_deliveries.down.sql)

@@ -63,8 +63,14 @@ class Api(Deployment):
 
     def test_every_documented_post_acts_and_is_audited_under_the_name_of_the_token(self):
         ids = self.populate()
+        [pending] = self.sql("""INSERT INTO outbox_deliveries (id, event_seq, event_id, route, status, retry_delays,
+                                  available_at)
+                                SELECT id, seq, id, 'other', 'pending', '[]', created_at FROM outbox_events
+                                WHERE seq = 1 RETURNING id""")[0]
         api = self.start("serve")
         calls = [
+            ("deliveries/{id}/retry", pending, {}, "delivery_retry"),
+            ("deliveries/{id}/discard", pending, {}, "delivery_discard"),
             ("events/{id}/payload", ids["events"], {}, "payload_view"),
             ("dead/retry", "", {"ids": [ids["dead"]], "yes": True}, "dead_retry"),
             ("dead/discard", "", {"route": "orders", "yes": True}, "dead_discard"),
