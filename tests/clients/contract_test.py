@@ -13,6 +13,7 @@ import itertools
 import json
 import os
 import pathlib
+import re
 import select
 import sqlite3
 import subprocess
@@ -49,6 +50,10 @@ NAMES = [f"--{option}={name}" for option, name in (("schema", SCHEMA), ("prefix"
 TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
 OTHER_TRACE = TRACE.replace("b7ad", "1111")
 SECRET = "whsec_" + base64.b64encode(b"c4n4ry" * 4).decode()
+JOB_COLUMNS = """d.available_at, retry_delays, type, payload, content_type, routed_at IS NULL, route, status, kind, job,
+    queue, transport, priority, serial_key, serial_limit, timeout_ms, on_failed, timeout_limit_ms, on_worker_death,
+    max_deaths, unique_key IS NULL, hooks
+    FROM @outbox_deliveries AS d JOIN @outbox_events AS e ON e.seq = d.event_seq ORDER BY e.seq"""
 AWKWARD = {"text": "c4n4ry '\"\\ %s ? $1 :p0 @ <é😀>"}
 
 
@@ -161,6 +166,14 @@ def seconds_ahead(value):
     return moment.replace(tzinfo=moment.tzinfo or datetime.UTC).timestamp() - time.time()
 
 
+def signed(message_id, body, aggregate_id):
+    now = datetime.datetime.now(datetime.UTC)
+    return {"secret": SECRET, "body": body, "headers": {
+        "Webhook-Id": message_id, "Webhook-Timestamp": str(int(now.timestamp())), "Content-Type": "application/json",
+        "Webhook-Signature": standardwebhooks.Webhook(SECRET).sign(message_id, now, body),
+        "Postrider-Type": "order.paid", "Postrider-Aggregate-Type": "order", "Postrider-Aggregate-Id": aggregate_id}}
+
+
 class Contract:
     driver = None
 
@@ -249,7 +262,12 @@ class Contract:
         self.assertEqual(self.events("type"), [("valid",)])
 
     def test_a_writer_waits_for_an_open_transaction_of_the_same_aggregate(self):
-        self.assertEqual([(each,) for each in self.race("emit", "a", aggregate=["order", "é"])], self.events())
+        written = self.race("emit", "a", aggregate=["order", "é"])
+        if KIND == "postgres":
+            db.cli("insert-mode", "direct")
+            self.addCleanup(db.cli, "insert-mode", "trigger")
+            written += self.race("emit", "a", aggregate=["order", "é"])
+        self.assertEqual([(each,) for each in written], self.events())
 
     def test_an_idempotency_key_is_shared_with_the_program(self):
         request = {"payload": {"é": "<"}, "aggregate": ["order", "1"], "headers": {"z": "1", "😀": "2", "\uff21": "3"},
@@ -271,10 +289,7 @@ class Contract:
             self.actor("enqueue", "mail")
             self.actor("enqueue", "mail", queue="slow", payload={"a": 1}, priority=-5, serial_key="s", unique_key="client",
                        max_attempts=7, delay_ms=7_200_000)
-        rows = db.sql("SELECT d.available_at, retry_delays, type, payload, content_type, routed_at IS NULL, route,"
-                      " status, kind, job, queue, transport, priority, serial_key, serial_limit, timeout_ms, on_failed,"
-                      " timeout_limit_ms, on_worker_death, max_deaths, unique_key IS NULL, hooks"
-                      " FROM @outbox_deliveries AS d JOIN @outbox_events AS e ON e.seq = d.event_seq ORDER BY e.seq")
+        rows = db.sql(f"SELECT {JOB_COLUMNS}")
         for expected, written in zip(rows[:2], rows[2:], strict=True):
             self.assertEqual((json.loads(written[1]), *written[2:]), (json.loads(expected[1]), *expected[2:]))
             self.assertAlmostEqual(seconds_ahead(written[0]), seconds_ahead(expected[0]), delta=PATIENCE)
@@ -298,11 +313,7 @@ class Contract:
 
     def test_a_webhook_is_verified_and_claimed_once(self):
         def request(body):
-            now = datetime.datetime.now(datetime.UTC)
-            return {"secret": SECRET, "body": body, "headers": {
-                "Webhook-Id": "m1", "Webhook-Timestamp": str(int(now.timestamp())), "Postrider-Type": "order.paid",
-                "Webhook-Signature": standardwebhooks.Webhook(SECRET).sign("m1", now, body),
-                "Postrider-Aggregate-Type": "order", "Postrider-Aggregate-Id": "%C3%A9+%25"}}
+            return signed("m1", body, "%C3%A9+%25")
 
         with self.actor.transaction("rollback"):
             self.assertEqual(self.actor("webhook", **request("[1]") | {"body": "[2]"}), "forged")
@@ -397,8 +408,24 @@ class Contract:
                           for headers, payload in written}, replies)
 
 
-class Receiving(Contract):
-    """Needs a broker, so it runs with the first driver only."""
+class FirstDriver(Contract):
+    """Tests that are slow and do not depend on the driver."""
+
+    def test_the_statements_of_the_manual_agree_with_the_client(self):
+        page = (SOURCE / "docs/reference/sql-contracts.md").read_text()
+        for dialects, block in re.findall(r"<!-- runs on (.*) -->\n```sql\n([^`]*)", page):
+            if DIALECT == "sqlite":
+                block = block.replace("utc_timestamp(6)", "strftime('%Y-%m-%dT%H:%M:%f', 'now') || '000Z'")
+            block = re.sub(r"\b(outbox_|inbox_|saga_barrier|postrider_enqueue)", r"@\1", block)
+            for statement in block.split(";")[:-1] * (DIALECT in dialects):
+                db.sql(statement)
+        self.actor.write("enqueue", "send_receipt", queue="mail", payload={"order": 17})
+        by_hand, by_client = db.sql(f"SELECT {JOB_COLUMNS}")
+        self.assertEqual(by_hand[1:], by_client[1:])
+        if KIND == "postgres":
+            request = signed("0199c3a0-52a0-7b3e-9c55-0d4e8a7b6c21", '{"id":17}', "17")
+            db.sql("UPDATE @inbox_receipts SET consumer = 'hook'")
+            self.assertFalse(self.actor.write("webhook", **request)[3])
 
     def test_the_inbox_commits_the_effect_of_a_received_message_once(self):
         folder = db.folder / "redis"
@@ -418,4 +445,4 @@ class Receiving(Contract):
 
 
 for each in DRIVERS:
-    globals()[f"With_{each}"] = type(each, (Receiving if each == DRIVERS[0] else Contract, unittest.TestCase), {"driver": each})
+    globals()[f"With_{each}"] = type(each, (FirstDriver if each == DRIVERS[0] else Contract, unittest.TestCase), {"driver": each})

@@ -48,6 +48,17 @@ class Examples(EmptyFolder):
             for file in self.folder.glob("app.db*"):
                 file.unlink()
 
+    def test_each_paid_order_has_an_event_and_an_invoice(self):
+        (self.folder / "node_modules").symlink_to(WORK / "node_modules")
+        (self.folder / "pay_order.mjs").write_text((SOURCE / "examples/typescript/pay_order.mjs").read_text())
+        for command in ([sys.executable, SOURCE / "examples/python/pay_order.py"], ["node", "pay_order.mjs"]):
+            with self.subTest(command):
+                self.assertEqual(self.run_program(*command), "Invoices: 17\n")
+                self.assertEqual(self.run_program("sqlite3", "app.db", "SELECT type FROM outbox_events ORDER BY seq"),
+                                 "order.paid\nwrite_invoice\n")
+            for file in self.folder.glob("app.db*"):
+                file.unlink()
+
     def test_a_missing_program_is_explained(self):
         self.environment["POSTRIDER"] = str(self.folder / "missing")
         for command in self.first_jobs():

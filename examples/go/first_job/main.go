@@ -12,9 +12,9 @@ import (
 	"postrider"
 )
 
-// [first-job]
 type User struct{ Name string }
 
+// [sign-up]
 func signUp(ctx context.Context, db *sql.DB, client *postrider.Client[*sql.Tx], user User) error {
 	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
@@ -29,6 +29,8 @@ func signUp(ctx context.Context, db *sql.DB, client *postrider.Client[*sql.Tx], 
 	}
 	return tx.Commit() // The user and the job commit together, or not at all.
 }
+
+// [sign-up]
 
 func work(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
@@ -45,8 +47,6 @@ func work(ctx context.Context) error {
 	})
 	return worker.Work(ctx)
 }
-
-// [first-job]
 
 func run(ctx context.Context) error {
 	db, err := sql.Open("sqlite3", "app.db?_txlock=immediate&_synchronous=FULL")
