@@ -140,7 +140,9 @@ Result<void> RouteRecorder::write(SqlSession& session, const Batch& batch) const
   const auto epoch = measure_steady_epoch(session);
   if (!epoch) return epoch.error();
   if (changes.lease_gained_at) {
-    const auto started_at = on_database_clock(*epoch, *changes.lease_gained_at);
+    // SQLite stores routed_at in whole milliseconds.
+    const Timestamp started_at =
+        std::chrono::floor<milliseconds>(on_database_clock(*epoch, *changes.lease_gained_at));
     auto recorded = record_routes(session, options_.routes, options_.relay, started_at);
     if (!recorded) return recorded;
   }

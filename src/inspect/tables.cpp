@@ -76,7 +76,7 @@ Result<std::vector<SqlRow>> Tables::select(std::string_view name,
   return rows_in(reader_->select(call, Deadline::after(timeout_)));
 }
 
-// SQLite runs in this process, and its own clock is coarser than the one that the relay stores.
+// SQLite runs in this process, so its clock is ours.
 Result<Timestamp> Tables::now() {
   if (dialect() == SqlDialect::sqlite) return system_clock().wall();
   return time_in(select("clock", {}, {SqlType::time}));
