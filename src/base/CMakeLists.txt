@@ -10,6 +10,7 @@ postrider_library(base
     descriptor.hpp
     detached_call.hpp
     digest.hpp digest.cpp
+    duration.hpp duration.cpp
     http_fields.hpp http_fields.cpp
     http_url.hpp http_url.cpp
     id_table.hpp

@@ -1,25 +1,17 @@
 #pragma once
-#include <optional>
-#include <string>
 #include <string_view>
 
-#include <postrider/clock.hpp>
+#include "base/duration.hpp"
 
 namespace postrider::config {
+
+using postrider::duration_text;
+using postrider::parse_duration;
 
 /// Examples of what `parse_duration` reads, for messages.
 inline constexpr std::string_view duration_examples = "500ms, 5s, 2m, 1h30m or 7d";
 
-/// Reads numbers with units from weeks to milliseconds, the largest first: "500ms", "1.5s",
-/// "5 min", "1h30m", "1m 31s". A whole number without a unit means seconds. The result is rounded
-/// to milliseconds and is never negative. Months and years are refused because their length varies,
-/// and so is "3M", which may mean months.
-[[nodiscard]] std::optional<milliseconds> parse_duration(std::string_view text);
-
 /// Whether `text` is a number without a unit, other than zero. Its author may not mean seconds.
 [[nodiscard]] bool lacks_unit(std::string_view text);
-
-/// The shortest text that `parse_duration` reads back, in the largest unit without a fraction.
-[[nodiscard]] std::string duration_text(milliseconds duration);
 
 }  // namespace postrider::config

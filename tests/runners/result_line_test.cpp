@@ -36,8 +36,9 @@ TEST(ResultLine, a_delay_has_a_unit_and_ends_at_30_days) {
   };
   EXPECT_EQ(delay("1ms"), milliseconds(1));
   EXPECT_EQ(delay("5m"), minutes(5));
+  EXPECT_EQ(delay("1h 30 min"), minutes(90));
   EXPECT_EQ(delay("30d"), hours(24 * 30));
-  for (const auto* const text : {"", "5", "0s", "-1s", "1.5s", "5 s", "s", "31d", "5w", "1e3s",
+  for (const auto* const text : {"", "5", "0s", "-1s", "s", "31d", "5w", "1e3s",
                                  "99999999999999999999s", "9223372036854775807d"}) {
     EXPECT_EQ(delay(text), std::nullopt) << text;
   }

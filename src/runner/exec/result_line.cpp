@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <map>
 #include <optional>
 #include <string>
@@ -12,6 +11,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "base/duration.hpp"
 #include "base/utf8.hpp"
 
 namespace postrider::runner {
@@ -78,23 +78,13 @@ class LineReader {
   std::string fault_;
 };
 
-// "500ms", "30s", "2m", "1h", "7d".
+// A bare number is refused, because handlers count in seconds or in milliseconds.
 std::optional<milliseconds> parse_delay(std::string_view text) {
-  struct Unit {
-    std::string_view name;
-    milliseconds length;
-  };
-  constexpr std::array units{Unit{"ms", milliseconds(1)}, Unit{"s", std::chrono::seconds(1)},
-                             Unit{"m", std::chrono::minutes(1)}, Unit{"h", std::chrono::hours(1)},
-                             Unit{"d", std::chrono::hours(24)}};
-  std::int64_t count = 0;
-  const auto [rest, fault] = std::from_chars(text.data(), text.data() + text.size(), count);
-  const std::string_view name(rest, static_cast<std::size_t>(text.data() + text.size() - rest));
-  const auto unit =
-      std::find_if(units.begin(), units.end(), [&](const Unit& each) { return each.name == name; });
-  if (fault != std::errc() || unit == units.end()) return std::nullopt;
-  if (count < 1 || count > JobOutcome::most_delay / unit->length) return std::nullopt;
-  return count * unit->length;
+  const auto delay = parse_duration(text);
+  const bool has_unit = text.find_first_not_of("0123456789 \t\r\n") != std::string_view::npos;
+  if (!delay || !has_unit || delay->count() < 1 || *delay > JobOutcome::most_delay)
+    return std::nullopt;
+  return delay;
 }
 
 // A code is a word that dashboards and alerts compare, so it is refused and not cleaned.
