@@ -1,4 +1,5 @@
 # An image with a shell, to which you can add job handlers. `make dist` builds a smaller one.
+# Configure it with DATABASE_URL and POSTRIDER_TO, or mount /etc/postrider/postrider.toml.
 # From the root of the tree: docker build -f packaging/container/Dockerfile -t postrider:0.1.0 .
 FROM debian:13-slim AS build
 WORKDIR /src
@@ -15,7 +16,7 @@ RUN --mount=source=scripts,target=/scripts \
  && rm -rf /var/lib/apt/lists/* \
  && useradd --uid 10001 --create-home --home-dir /var/lib/postrider postrider
 COPY --from=build /out /usr
-COPY packaging/debian/postrider.toml /etc/postrider/
+COPY packaging/container/postrider.toml /etc/postrider/
 ENV POSTRIDER_CONFIG=/etc/postrider/postrider.toml
 USER 10001
 WORKDIR /var/lib/postrider
