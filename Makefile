@@ -64,6 +64,7 @@ test: ## Install what is needed, build, and run the tests; T=unit,cli for some l
 	$(call if_testing,conformance process chaos jobs consumers sagas cli security clients,scripts/fetch-mysql)
 	$(call if_testing,clients package,scripts/fetch-clients)
 	$(call if_testing,sagas,scripts/fetch-mermaid)
+	$(call if_testing,cli,scripts/fetch-recipes)
 	$(call if_testing,package,scripts/fetch-kafka 4)
 	$(call if_testing,package browser,scripts/fetch-librdkafka)
 	$(call if_testing,package browser,scripts/fetch-debian-root)
@@ -72,6 +73,7 @@ test: ## Install what is needed, build, and run the tests; T=unit,cli for some l
 	scripts/run-tests --build-dir build/$(PRESET) $(T)
 
 test-full: ## All tests with the wide matrices, then again on PostgreSQL 18, MySQL 9, RabbitMQ 4, Kafka 4, Valkey
+	scripts/install-deps recipes
 	$(MAKE) test FULL=ON
 	scripts/fetch-current-servers
 	scripts/fetch-mysql 9

@@ -9,6 +9,8 @@
 #include <thread>
 #include <utility>
 
+#include "servers/pgbouncer.hpp"
+
 namespace postrider::testing {
 namespace {
 
@@ -22,7 +24,8 @@ PostgresDatabase::PostgresDatabase(PostgresOptions options, Postgres* server)
     : server_(server != nullptr ? server : &shared_postgres()),
       name_(server_->create_database()),
       options_(std::move(options)) {
-  options_.conninfo = conninfo();
+  const int pooler = server == nullptr ? transaction_pooler_port() : 0;
+  options_.conninfo = pooler == 0 ? conninfo() : server_->tcp_conninfo(name_, "postgres", pooler);
   migrate();
 }
 

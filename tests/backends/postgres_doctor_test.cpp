@@ -438,7 +438,7 @@ TEST_F(PostgresDoctor, F38_a_pooler_is_told_and_its_mode_is_found_out) {
   if (lacks(why_no_pgbouncer())) return;
   for (const auto& [mode, expected] :
        {std::pair("session", finding("pooler", Severity::note)),
-        std::pair("transaction", finding("pooler_in_transaction_mode", Severity::error))}) {
+        std::pair("transaction", finding("pooler_in_transaction_mode", Severity::note))}) {
     const Pgbouncer pooler(database_->server(), mode);
     const auto conninfo =
         "host=127.0.0.1 port=" + std::to_string(pooler.port()) +

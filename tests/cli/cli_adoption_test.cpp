@@ -104,13 +104,13 @@ TEST_F(CliAdoption, Bytes_stay_bytes_and_a_name_may_need_quotes) {
 }
 
 TEST_F(CliAdoption, A_table_that_does_not_fit_is_refused_before_anything_is_created) {
-  sql("CREATE TABLE other (id bigint, aggregatetype text, type text, payload jsonb)");
+  sql("CREATE TABLE other (id bigint, aggregatetype text, kind text, payload jsonb)");
   create("outbox", "text");
   const auto refusal = [&](const char* table) {
     return shop_.run({"migrate", "--adopt", table}).err;
   };
   EXPECT_THAT(refusal("absent"), HasSubstr("there is no table absent"));
-  EXPECT_THAT(refusal("other"), HasSubstr("aggregateid, id."));
+  EXPECT_THAT(refusal("other"), HasSubstr("--map type=COLUMN"));
   EXPECT_EQ(sql("SELECT to_regclass('outbox_events') IS NULL"), "t");
 
   adopt({"outbox", "--schema", "relay"});

@@ -12,8 +12,6 @@
 namespace postrider::testing {
 namespace {
 
-using ::testing::HasSubstr;
-
 bool lacks_pooler() {
   return lacks(why_no_pgbouncer());
 }
@@ -25,10 +23,10 @@ LineSettings through(const Pgbouncer& pooler) {
   return settings;
 }
 
-TEST(Pooler, F38_with_session_pooling_relays_work_die_and_are_replaced_as_without) {
+void expect_relays_to_be_replaced(const std::string& mode) {
   if (lacks_servers() || lacks_pooler()) return;
-  const Pgbouncer pooler(shared_postgres(), "session");
-  RelayLine line("pooled-sessions", through(pooler));
+  const Pgbouncer pooler(shared_postgres(), mode);
+  RelayLine line("pooled-by-" + mode, through(pooler));
   auto run = line.run();
   run.portions = 4;
   run.events = 800;
@@ -44,28 +42,12 @@ TEST(Pooler, F38_with_session_pooling_relays_work_die_and_are_replaced_as_withou
   expect_sound(run, line.arrived());
 }
 
-TEST(Pooler, F38_with_transaction_pooling_a_relay_says_what_is_wrong_and_nothing_is_lost) {
-  if (lacks_servers() || lacks_pooler()) return;
-  const Pgbouncer pooler(shared_postgres(), "transaction");
-  RelayLine line("pooled-transactions", through(pooler));
-  auto run = line.run();
-  run.events = 200;
-  write_events(run, 0, 100);
-  // A relay is refused when the pooler lends it a session that holds the statements of another
-  // connection. The first relay may get through, but it leaves its own statements behind.
-  auto pooled = line.shop().run({"relay", "--drain"});
-  write_events(run, 100, 200);
-  for (int tries = 0; tries < 5 && pooled.code != 78; ++tries)
-    pooled = line.shop().run({"relay", "--drain"});
-  EXPECT_EQ(pooled.code, 78) << pooled.err;
-  EXPECT_THAT(pooled.err, HasSubstr("pool by session"));
+TEST(Pooler, F38_with_session_pooling_relays_work_die_and_are_replaced_as_without) {
+  expect_relays_to_be_replaced("session");
+}
 
-  line.shop().variables["POSTRIDER_STORE"] =
-      "postgresql://postgres@127.0.0.1:" + std::to_string(line.database().server().port()) + "/" +
-      line.database().name();
-  const auto direct = line.shop().run({"relay", "--drain"});
-  EXPECT_EQ(direct.code, 0) << direct.err;
-  expect_sound(run, line.arrived());
+TEST(Pooler, F38_with_transaction_pooling_relays_work_die_and_are_replaced_as_without) {
+  expect_relays_to_be_replaced("transaction");
 }
 
 }  // namespace

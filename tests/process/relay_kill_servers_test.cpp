@@ -8,6 +8,7 @@
 
 #include "outbox/postgres_shop.hpp"
 #include "process/relay_line.hpp"
+#include "servers/pgbouncer.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -43,7 +44,9 @@ class Receiver {
 
 TEST(RelayKill, F1_to_F4_at_50_random_moments_from_PostgreSQL_to_an_inbox_behind_RabbitMQ) {
   if (lacks_servers()) return;
-  RelayLine line("kill-run");
+  LineSettings settings;
+  settings.store_port = transaction_pooler_port();
+  RelayLine line("kill-run", settings);
   const auto run = line.run();
   expect_survival(line.shop(), run);
 

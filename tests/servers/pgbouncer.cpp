@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <cstdlib>
 #include <filesystem>
 #include <stdexcept>
 #include <thread>
@@ -41,7 +42,7 @@ Pgbouncer::Pgbouncer(const Postgres& server, const std::string& mode) {
       "[databases]\n* = host=127.0.0.1 user=postgres port=" + std::to_string(server.port()) +
           "\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = " + std::to_string(port_) +
           "\nunix_socket_dir =\nauth_type = any\n" + user + "pool_mode = " + mode +
-          "\nignore_startup_parameters = extra_float_digits\n");
+          "\nignore_startup_parameters = extra_float_digits\nserver_round_robin = 1\n");
   std::filesystem::permissions(folder_.path(), std::filesystem::perms::all);
   process_.emplace(std::vector<std::string>{pgbouncer_program(), settings},
                    Environment{{"PATH", "/usr/bin:/bin"}}, folder_.file("log"));
@@ -52,6 +53,12 @@ Pgbouncer::Pgbouncer(const Postgres& server, const std::string& mode) {
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(5));  // Polls another process.
   }
+}
+
+int transaction_pooler_port() {
+  if (std::getenv("POSTRIDER_TEST_POOLED") == nullptr) return 0;
+  static const Pgbouncer pooler(shared_postgres(), "transaction");
+  return pooler.port();
 }
 
 }  // namespace postrider::testing

@@ -31,4 +31,8 @@ class Pgbouncer {
   std::optional<ChildProcess> process_;
 };
 
+/// With POSTRIDER_TEST_POOLED set, the port of a pooler in transaction mode in front of the shared
+/// PostgreSQL, which is started by the first call. Otherwise 0.
+[[nodiscard]] int transaction_pooler_port();
+
 }  // namespace postrider::testing

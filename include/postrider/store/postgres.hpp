@@ -3,8 +3,8 @@
 /// PostgreSQL (13 or later) as store, over libpq: one connection per object, prepared statements,
 /// statements of one transaction in one pipeline.
 ///
-/// Store and migrator want the primary, a database in UTF-8, and a connection of their own or from
-/// a pooler in session mode: they prepare statements and set their session's parameters.
+/// Store and migrator need the primary and a database in UTF-8. Behind a pooler, they leave neither
+/// prepared statements nor settings in the server's session.
 
 #include <memory>
 #include <string>
@@ -34,8 +34,8 @@ struct PostgresOptions {
 
 /// Nothing is connected before the first call.
 [[nodiscard]] std::unique_ptr<Store> make_postgres_store(PostgresOptions options);
-/// With a second connection while it waits for work, which it is told of by NOTIFY: not behind a
-/// pooler in transaction mode.
+/// With a second connection while it waits for work, which it is told of by NOTIFY. Behind a
+/// pooler in transaction mode it polls instead.
 [[nodiscard]] std::unique_ptr<JobStore> make_postgres_job_store(const PostgresOptions& options);
 [[nodiscard]] std::unique_ptr<TargetStore> make_postgres_target_store(PostgresOptions options);
 [[nodiscard]] std::unique_ptr<Migrator> make_postgres_migrator(PostgresOptions options);

@@ -1,0 +1,7 @@
+# mypy: ignore-errors
+import dj_database_url
+
+DATABASES = {"default": dj_database_url.config()}  # from DATABASE_URL
+DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
+INSTALLED_APPS = ["shop"]
+USE_TZ = True

@@ -1,0 +1,208 @@
+"""`migrate --adopt` on the outbox tables that applications have."""
+
+import uuid
+
+import application
+from harness import eventually
+
+ID = "0190abcd-0000-7000-8000-000000000001"
+
+
+class Adoption:
+    def insert(self, *payloads, cursor=None):
+        rows = ", ".join(f"('order.placed', '{payload}')" for payload in payloads)
+        (cursor.execute if cursor else self.sql)(f"INSERT INTO app_outbox (event_type, payload) VALUES {rows}")
+
+    def unsent(self):
+        return [row[0] for row in self.sql("SELECT id FROM app_outbox WHERE published_at IS NULL ORDER BY id")]
+
+    def adopt(self, *words, table="app_outbox", code=0):
+        return self.cli("migrate", "--adopt", table, *words, code=code)
+
+    def test_the_usual_table_is_relayed_in_order_and_marked(self):
+        self.cli("migrate", "--down-to", "0")
+        self.create_outbox()
+        self.sql("ALTER TABLE app_outbox RENAME TO outbox")
+        self.sql("INSERT INTO outbox (event_type, payload, published_at) VALUES ('order.old', '0', CURRENT_TIMESTAMP)")
+        numbers = [str(number) for number in range(1, 451)]
+        self.sql("INSERT INTO outbox (event_type, payload) VALUES " + ", ".join(f"('order.a', '{n}')" for n in numbers))
+
+        said = self.adopt("--with-rows", table="outbox")
+
+        self.assertIn("type=event_type,payload=payload,created_at=created_at,sent=published_at", said)
+        self.assertCountEqual(self.relay(), numbers)
+        self.assertEqual([int(row[0]) for row in self.sql("SELECT payload FROM outbox_events ORDER BY seq")],
+                         list(range(1, 451)))
+        self.assertEqual(self.sql("SELECT count(*), count(published_at) FROM outbox"), [(451, 451)])
+        self.assertEqual(self.relay(), [])
+        self.sql(said.splitlines()[-1].strip(" ;"))  # the index that it suggests
+        self.assertNotIn("INDEX", self.adopt(table="outbox"))
+        self.assertEqual(self.findings(), {})
+
+    def test_old_rows_wait_for_with_rows_and_ids_are_stable(self):
+        self.create_outbox()
+        self.insert(1)
+        self.assertIn("left alone: 1", self.adopt())
+        self.insert(2)
+        self.assertIn("already", self.adopt())
+        self.assertEqual(self.relay(), ["2"])
+        self.assertEqual(list(self.findings()), ["adopted_rows_left"])
+        self.adopt("--with-rows")
+        (first,) = self.relay("id")
+        self.assertEqual(uuid.UUID(first).version, 8)
+
+        self.sql("UPDATE app_outbox SET published_at = NULL WHERE id = 1")
+        self.assertNotIn(self.relay("id"), ([], [first]))  # The first event still has that id.
+        self.sql("DELETE FROM outbox_events")
+        self.sql("UPDATE app_outbox SET published_at = NULL WHERE id = 1")
+        self.assertEqual(self.relay("id"), [first])
+
+    def test_a_row_that_is_no_event_stays_unsent_and_blocks_nothing(self):
+        self.create_outbox()
+        self.adopt()
+        self.sql("INSERT INTO app_outbox (event_type, payload) VALUES (NULL, '1'), ('order.placed', '2')")
+        self.assertEqual(self.relay(), ["2"])
+        self.assertEqual(self.unsent(), [1])
+        self.assertIn("the key 1", self.findings()["adopted_rows_invalid"]["what"])
+
+        self.sql("UPDATE app_outbox SET event_type = 'order.placed'")
+        self.adopt("--with-rows")
+        self.assertEqual(self.relay(), ["1"])
+        self.assertEqual(self.findings(), {})
+
+    def test_columns_are_mapped_and_a_status_marks_rows(self):
+        self.sql(f"""CREATE TABLE app_outbox (id varchar(36) PRIMARY KEY, kind text, doc {self.BYTES},
+                       aggregate_id integer, headers {self.JSON}, available_at {self.TIME} NULL, state varchar(9))""")
+        self.assertRegex(self.adopt(code=65), "--map type=COLUMN.*kind, doc")
+        self.assertIn("aggregate_type", self.adopt("--map", "colour=kind", code=65))
+        self.assertIn("no column sort", self.adopt("--map", "type=sort", code=65))
+        self.assertIn("unsent_value", self.adopt("--map", "type=kind,payload=doc,sent=state", code=65))
+        self.adopt("--map", "type=kind,payload=doc", "--map", "sent=state,unsent_value=NEW,sent_value=DONE")
+        self.sql("INSERT INTO app_outbox VALUES (?, 'order.paid', ?, 7, ?, NULL, 'NEW')",
+                 ID.upper(), b"\x00\xff", '{"tenant": "a"}')
+        self.sql("""INSERT INTO app_outbox (id, kind, available_at, state)
+                    VALUES ('later', 'order.paid', '2037-01-01 00:00:00', 'NEW'), ('off', 'order.paid', NULL, 'FAILED')""")
+
+        (event,) = self.relay(None)
+
+        self.assertLessEqual({"id": ID, "type": "order.paid", "aggregate_type": "app_outbox", "aggregate_id": "7",
+                              "content_type": "application/octet-stream", "payload_base64": "AP8="}.items(),
+                             event.items())
+        self.assertEqual(event["headers"], {"tenant": "a"})
+        self.assertCountEqual(self.sql("SELECT state FROM app_outbox"), [("DONE",), ("NEW",), ("FAILED",)])
+
+    def test_a_flag_marks_rows_with_binary_keys(self):
+        self.sql(f"""CREATE TABLE app_outbox (id {self.UUID_BYTES} PRIMARY KEY, topic text, body text,
+                       processed boolean NOT NULL DEFAULT false)""")
+        self.adopt()
+        self.sql("INSERT INTO app_outbox (id, topic, body) VALUES (?, 'order.a', '1')", uuid.UUID(ID).bytes)
+        self.assertEqual(self.relay("id"), [ID])
+        self.assertEqual(self.sql("SELECT count(*) FROM app_outbox WHERE processed"), [(1,)])
+
+    def test_rows_are_deleted_when_that_is_allowed(self):
+        self.sql(f"CREATE TABLE app_outbox (id {self.SERIAL} PRIMARY KEY, event_type text, payload text)")
+        self.adopt("--delete-rows")
+        self.start("relay", "--loop")
+        for count in (1, 2):  # SQLite gives both rows the key 1.
+            self.insert("same")
+            eventually(lambda count=count: len(set(self.delivered("id"))) == count)
+            self.assertEqual(self.sql("SELECT id FROM app_outbox"), [])
+
+    def test_a_trigger_forwards_rows_that_are_deleted_at_once(self):
+        self.sql("CREATE TABLE app_outbox (id varchar(36) PRIMARY KEY, event_type text, aggregate_id text, payload text)")
+        self.sql("INSERT INTO app_outbox VALUES ('old', 'order.a', '7', '1')")
+        self.assertIn("trigger", self.adopt("--with-rows"))
+        self.assertIn("already", self.adopt("--with-rows"))
+        writer = self.writer()
+        for statement in ("BEGIN", f"INSERT INTO app_outbox VALUES ('{ID}', 'order.a', '7', '2')",
+                          "DELETE FROM app_outbox", "COMMIT",
+                          "BEGIN", "INSERT INTO app_outbox VALUES ('x', 'order.a', NULL, '3')", "ROLLBACK"):
+            writer.execute(statement)
+        self.assertEqual(self.relay(), ["1", "2"])
+        self.assertEqual(self.delivered("id")[1], ID)
+        self.assertEqual(self.findings(), {})
+
+        self.assertIn("--release", self.cli("migrate", "--down-to", "0", code=75))
+        self.cli("migrate", "--release", "app_outbox")
+        self.cli("migrate", "--down-to", "0")
+        self.sql("INSERT INTO app_outbox VALUES ('y', 'order.a', NULL, '4')")
+
+    def test_a_changed_table_is_reported_and_other_events_still_leave(self):
+        self.assertIn("no table app_outbox", self.adopt(code=69))
+        self.assertIn("own table", self.adopt(table="outbox_events", code=65))
+        self.create_outbox()
+        self.assertIn("INSERT INTO", self.adopt("--print"))
+        self.assertEqual(self.sql("SELECT * FROM outbox_adoptions"), [])
+        self.adopt()
+        self.assertIn("--release", self.adopt("--delete-rows", code=65))
+        self.sql("ALTER TABLE app_outbox RENAME COLUMN event_type TO kind")
+        self.sql("INSERT INTO outbox_events (type, payload) VALUES ('order.a', '1')")
+
+        self.assertIn("no column event_type", self.cli("relay", code=65))
+
+        self.assertEqual(self.delivered("payload"), ["1"])
+        self.assertEqual(list(self.findings()), ["adopted_table_changed"])
+        self.cli("migrate", "--release", "app_outbox")
+        self.assertEqual(self.relay(), [])
+
+
+class ConcurrentAdoption(Adoption):
+    def test_open_transactions_neither_block_the_relay_nor_lose_rows(self):
+        self.create_outbox(", aggregate_id varchar(9)")
+        self.adopt()
+        late, locker = self.writer(), self.writer()
+        late.execute("BEGIN")
+        self.insert(1, cursor=late)
+        self.sql("""INSERT INTO app_outbox (event_type, payload, aggregate_id)
+                    VALUES ('order.a', '2', 'a'), ('order.a', '3', 'a'), ('order.a', '4', 'b')""")
+        locker.execute("BEGIN")
+        locker.execute("SELECT 1 FROM app_outbox WHERE id = 2 FOR UPDATE")
+        self.assertEqual(self.relay(), ["4"])
+        locker.execute("COMMIT")
+        self.assertEqual(self.relay(), ["2", "3"])
+        late.execute("COMMIT")
+        self.assertEqual(self.relay(), ["1"])
+
+
+class OnSqlite(Adoption, application.Sqlite):
+    pass
+
+
+class OnPostgres(ConcurrentAdoption, application.Postgres):
+    def test_triggers_fire_in_replica_sessions_and_the_doctor_sees_a_disabled_one(self):
+        self.sql("""CREATE TABLE debezium (id uuid, aggregatetype text, aggregateid text, type text, payload jsonb);
+                    CREATE TABLE "Other" (id serial, type text, payload jsonb)""")
+        for table in ("debezium", '"Other"'):
+            self.adopt(table=table)
+        self.writer().execute("""SET session_replication_role = replica;
+            INSERT INTO debezium VALUES (gen_random_uuid(), 'order', '1', 'order.a', '1');
+            INSERT INTO "Other" VALUES (1, 'order.a', '2')""")
+        self.assertCountEqual(self.relay(), ["1", "2"])
+
+        for change, code in (("DISABLE", "adoption_trigger_disabled"), ("ENABLE", "adoption_skips_replicas")):
+            self.sql(f"ALTER TABLE debezium {change} TRIGGER USER")
+            self.sql(self.findings()[code]["fix"])
+        self.sql('DROP TRIGGER postrider_forward ON "Other"')
+        self.assertEqual(list(self.findings()), ["adoption_trigger_missing"])
+        self.adopt(table='"Other"')
+        self.cli("migrate", "--release", "debezium")
+        self.sql("INSERT INTO debezium VALUES (gen_random_uuid(), 'order', '1', 'order.a', '3')")
+        self.assertEqual((self.relay(), self.findings()), ([], {}))
+
+    def test_the_relay_role_needs_only_privileges_on_the_table(self):
+        self.create_outbox()
+        self.cli("migrate", "--grants")
+        self.sql(self.adopt("--print"))
+        self.insert(1)
+        self.act_as(self.login("relay"))
+        self.assertIn("permission denied for table app_outbox", self.cli("relay", code=77))
+        self.sql(f"GRANT SELECT, UPDATE ON app_outbox TO {self.name}_relay")
+        self.assertEqual(self.relay(), ["1"])
+
+
+class OnMariadb(ConcurrentAdoption, application.Mariadb):
+    pass
+
+
+class OnMysql(ConcurrentAdoption, application.Mysql):
+    pass

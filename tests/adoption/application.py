@@ -1,0 +1,86 @@
+"""An application with an outbox table of its own, on each database. Events go to a file."""
+
+import json
+import sqlite3
+import subprocess
+
+import servers
+from harness import BUILD, PATIENCE, Deployment
+
+
+class Application:
+    def add_token(self, *_):
+        return None  # The admin API is not used, and making tokens takes time.
+
+    def configure(self, more=""):
+        (self.folder / "postrider.toml").write_text(f"""
+            store = "sqlite:app.db"
+            [relay]
+            sleep = "50ms"
+            lease_time = "2m"
+            store_timeout = "1m"
+            [admin]
+            listen = "127.0.0.1:0"
+            [metrics]
+            worker_listen = "127.0.0.1:0"
+            [[routes]]
+            name = "all"
+            events = ["order.*"]
+            to = "file:out.jsonl"
+            {more}""")
+
+    def delivered(self, field=None):
+        path = self.folder / "out.jsonl"
+        lines = path.read_text().split("\n")[:-1] if path.exists() else []
+        return [json.loads(line)[field] if field else json.loads(line) for line in lines]
+
+    def relay(self, field="payload"):
+        """Drains the outbox, and returns what that delivered."""
+        before = len(self.delivered())
+        self.cli("relay", "--drain")
+        return self.delivered(field)[before:]
+
+    def findings(self, about="adopt"):
+        """The doctor's findings whose codes begin with `about`, by code."""
+        done = subprocess.run([BUILD / "bin/postrider", "doctor", "--format", "json"], cwd=self.folder,
+                              env=self.environment, capture_output=True, timeout=PATIENCE, check=False)
+        self.assertIn(done.returncode, (0, 1), done.stderr)
+        findings = json.loads(done.stdout)["findings"]
+        self.assertNotIn("not_examined", [each["code"] for each in findings], findings)
+        return {each["code"]: each for each in findings if each["code"].startswith(about)}
+
+    def create_outbox(self, more=""):
+        self.sql(f"""CREATE TABLE app_outbox (id {self.SERIAL} PRIMARY KEY, event_type varchar(300),
+                       payload {self.JSON}, created_at {self.TIME} DEFAULT CURRENT_TIMESTAMP,
+                       published_at {self.TIME} NULL{more})""")
+
+
+class Sqlite(Application, Deployment):
+    SERIAL, JSON, TIME, BYTES, UUID_BYTES = "integer", "text", "datetime", "blob", "blob"
+
+    def writer(self):
+        connection = sqlite3.connect(self.folder / "app.db", PATIENCE, isolation_level=None,
+                                     check_same_thread=False)
+        self.addCleanup(connection.close)
+        return connection.cursor()
+
+
+class OnServer(Application):
+    def writer(self):
+        return self.connect(self.OWNER)
+
+
+class Postgres(OnServer, servers.Postgres):
+    SERIAL, JSON, TIME, BYTES, UUID_BYTES = "bigserial", "jsonb", "timestamptz", "bytea", "bytea"
+
+
+class MariadbTypes(OnServer):
+    SERIAL, JSON, TIME, BYTES, UUID_BYTES = "bigint AUTO_INCREMENT", "json", "timestamp", "blob", "binary(16)"
+
+
+class Mariadb(MariadbTypes, servers.Mariadb):
+    pass
+
+
+class Mysql(MariadbTypes, servers.Mysql):
+    pass

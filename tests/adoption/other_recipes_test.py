@@ -1,0 +1,50 @@
+"""The recipes for knex, pgx, JDBC and PDO. They download their dependencies."""
+
+import application
+from harness import need
+from recipes import Recipes
+
+
+class JdbcRecipe(Recipes):
+    def jdbc_url(self):
+        return f"jdbc:{self.SCHEME}://{self.address()}?user={self.OWNER}"
+
+    def test_jdbc_with_flyway(self):
+        need("mvn")
+        self.follow("jdbc", self.jdbc_url(), [
+            "postrider migrate --write 'migrations/V2.{number}__postrider_{name}.sql'",
+            "mvn --quiet dependency:copy-dependencies",
+            "java -cp 'target/dependency/*' PlaceOrder.java"])
+
+
+class OnSqlite(JdbcRecipe, application.Sqlite):
+    def jdbc_url(self):
+        return "jdbc:sqlite:app.db"
+
+
+class OnPostgres(JdbcRecipe, application.Postgres):
+    def url(self):
+        return f"postgresql://{self.OWNER}@{self.address()}"
+
+    def test_knex(self):
+        need("npm")
+        self.follow("knex", self.url(), [
+            "postrider migrate --print > migrations/001_postrider.sql",
+            "npm ci && npx knex migrate:latest",
+            "node place-order.js"])
+
+    def test_pgx(self):
+        need("go")
+        self.follow("pgx", self.url(), ["postrider migrate && go run ."])
+
+    def test_pdo(self):
+        need("php")
+        self.follow("php", self.url(), ["postrider migrate && php place_order.php"])
+
+
+class OnMariadb(JdbcRecipe, application.Mariadb):
+    pass
+
+
+class OnMysql(JdbcRecipe, application.Mysql):
+    pass

@@ -1,0 +1,37 @@
+"""The recipes for Django and SQLAlchemy."""
+
+import os
+import unittest
+
+import application
+from harness import SOURCE
+from recipes import Recipes
+
+
+class PythonRecipes(Recipes):
+    def setUp(self):
+        if not (SOURCE / "build/recipes-python/installed").exists():
+            raise (AssertionError if os.environ.get("CI") else unittest.SkipTest)("run scripts/fetch-recipes")
+        super().setUp()
+
+    def test_django(self):
+        self.follow("django", self.url("postgres"), [
+            "postrider migrate --print > shop/migrations/0002_postrider.sql",
+            "python -m django migrate --settings settings",
+            """python -m django shell --settings settings -c 'from shop.models import *; place_order("Ada")'"""])
+
+    def test_sqlalchemy_with_alembic(self):
+        self.follow("sqlalchemy", self.url("postgresql+psycopg"), [
+            "postrider migrate --print > migrations/versions/0001_postrider.sql",
+            "python -m alembic upgrade head",
+            "python place_order.py"])
+
+
+class OnSqlite(PythonRecipes, application.Sqlite):
+    def url(self, _scheme):
+        return f"sqlite:///{self.folder}/app.db"
+
+
+class OnPostgres(PythonRecipes, application.Postgres):
+    def url(self, scheme):
+        return f"{scheme}://{self.OWNER}@{self.address()}"
