@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """A participant without C++: the stock service of sagas.toml, behind a webhook.
 
-    STOCK_TOKEN=… OPERATOR_TOKEN=… stock.py stock.db PORT http://127.0.0.1:7678
+    STOCK_TOKEN=… PARTICIPANT_TOKEN=… stock.py stock.db PORT http://127.0.0.1:7678
 
 An HTTP route brings it the commands stock.*, with the header "Authorization: Bearer STOCK_TOKEN".
 It commits effect and barrier together, posts its reply to the orchestrator's admin API, and only
@@ -57,7 +57,7 @@ def post_reply(orchestrator, headers, reply):
         f"{orchestrator}/api/v1/sagas/{headers['saga-id']}/replies",
         json.dumps(reply | {"command_id": headers["saga-command-id"]}).encode(),
         {"Content-Type": "application/json",
-         "Authorization": f"Bearer {os.environ['OPERATOR_TOKEN']}"})
+         "Authorization": f"Bearer {os.environ['PARTICIPANT_TOKEN']}"})
     urllib.request.urlopen(request, timeout=20).close()
 
 

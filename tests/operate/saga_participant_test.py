@@ -13,9 +13,10 @@ EXAMPLE = SOURCE / "examples/declared_saga"
 class SagaParticipant(Deployment):
     def setUp(self):
         super().setUp()
+        token = self.add_token("stock", "--role", "participant")
+        self.configure()
         self.api = self.start("serve")
-        self.environment |= {"STOCK_TOKEN": "stock", "OPERATOR_TOKEN": self.tokens["operator"],
-                             "no_proxy": "*"}
+        self.environment |= {"STOCK_TOKEN": "stock", "PARTICIPANT_TOKEN": token, "no_proxy": "*"}
         stock = self.spawn(sys.executable, EXAMPLE / "stock.py", "stock.db", "0", self.api.url,
                            stderr=subprocess.PIPE)
         self.url = self.enterContext(stock.stderr).readline().decode().split()[-1]

@@ -44,6 +44,7 @@ class Security(Deployment):
     def test_S2_every_endpoint_refuses_bad_tokens_and_lower_roles(self):
         expired = self.add_token("gone", "--role", "admin", "--expires-in", "1ms")
         current = self.add_token("here", "--expires-in", "1d")
+        participant = self.add_token("stock", "--role", "participant")
         self.configure()
         api = self.start("serve")
         stored_hash = self.entries[2].split(":")[2]
@@ -53,8 +54,10 @@ class Security(Deployment):
             self.assertEqual(status(None), 401, path)
             for token in ("", "wrong", api.token[:-1], api.token + "0", expired, stored_hash):
                 self.assertIn(status(token), (401, 429), path)
-            for role in ROLES[:ROLES.index(operation["x-role"])]:
+            replies = path.endswith("/replies")
+            for role in ["viewer"] if replies else ROLES[:ROLES.index(operation["x-role"])]:
                 self.assertEqual(status(self.tokens[role]), 403, path)
+            self.assertEqual(status(participant) == 403, not replies, path)
         self.assertEqual(self.audit(), [])
         self.assertEqual(Client(api.url, current).get("status").status, 200)
 

@@ -1,0 +1,236 @@
+"""`postrider receive` with signed webhooks: duplicates, order, retries, dead letters, and each kind of handler."""
+
+import concurrent.futures
+import http.server
+import json
+import os
+import socket
+import subprocess
+import sys
+import threading
+
+from support import BUILD, HERE, PROGRAM, SOURCE, ProgramTest, post_webhook
+
+STDIO = ["--stdio", sys.executable, "-B", str(HERE / "message_handler.py")]
+
+
+class ReceiveTest(ProgramTest):
+    def attempts(self):
+        path = self.folder / "attempts"
+        return [json.loads(line) for line in path.read_text().split("\n")[:-1]] if path.exists() else []
+
+    def attempted(self):
+        return [each["event"]["id"] for each in self.attempts()]
+
+    def stored(self, status=None):
+        return self.cli_json("inbox", "list", *(["--status", status] if status else []))["messages"]
+
+    def await_empty_inbox(self):
+        self.eventually(lambda: not self.stored())
+
+    def post(self, url, message_id, aggregate=None, **wish):
+        headers = {"postrider-type": "order.placed"}
+        if aggregate:
+            headers |= {"postrider-aggregate-type": "order", "postrider-aggregate-id": aggregate}
+        self.assertEqual(post_webhook(url, message_id, json.dumps(wish).encode(), headers), 200)
+
+
+class EveryStore:
+    def test_duplicates_order_retries_and_dead_letters(self):
+        receiver, url = self.listen("--retry-delays", "10ms,10ms", *STDIO)
+        self.post(url, "a1", "a", retries=1)
+        self.post(url, "a2", "a", fail_without="fix")
+        self.post(url, "a3", "a")
+        self.post(url, "b1", "b")
+        dead = self.eventually(lambda: self.stored("failed"))[0]
+        self.eventually(lambda: len(self.stored()) == 2)
+        self.assertEqual((dead["message_id"], dead["failure_code"]), ("a2", "refused"))
+        self.assertEqual(sorted(self.attempted()), ["a1", "a1", "a2", "b1"])
+
+        (self.folder / "fix").touch()
+        self.cli("inbox", "retry", str(dead["id"]))
+        self.await_empty_inbox()
+        self.post(url, "a1", "a", retries=1)
+        self.post(url, "b1", "b", other="content")
+
+        self.assertEqual([each["failure_code"] for each in self.stored()], ["content_conflict"])
+        self.assertEqual([each for each in self.attempted() if each != "b1"], ["a1", "a1", "a2", "a2", "a3"])
+        self.assertEqual(receiver.stop(), 0)
+        self.assertEqual(receiver.records("receiver_stopped")[0]["processed"], 4)
+
+
+class OnServer(EveryStore):
+    """A subclass has `SERVER`, and `client`, which returns the start of a command line and of a URL."""
+
+    def create_store(self):
+        address = BUILD / "tests/servers" / self.SERVER / "address"
+        if not address.exists():
+            self.skipTest(f"the fixture {self.SERVER}_up of CTest holds no server")
+        shell, url = self.client(address.read_text().split()[-1])
+        name = f"receive_{os.getpid()}"
+        subprocess.run([*shell, f"CREATE DATABASE {name}"], check=True, capture_output=True)
+        self.addCleanup(subprocess.run, [*shell, f"DROP DATABASE {name}"], check=True, capture_output=True)
+        return f"{url}/{name}"
+
+
+class Postgres(OnServer, ReceiveTest):
+    SERVER = "postgres"
+
+    def client(self, port):
+        url = f"postgresql://postgres@127.0.0.1:{port}"
+        return ["psql", url, "-XAtc"], url
+
+
+class Mariadb(OnServer, ReceiveTest):
+    SERVER = "mariadb"
+
+    def client(self, port):
+        return (["mariadb", "--no-defaults", "-utester", "-h127.0.0.1", f"-P{port}", "-e"],
+                f"{self.SERVER}://tester@127.0.0.1:{port}")
+
+
+class Mysql(Mariadb):
+    SERVER = "mysql"
+
+
+class Sqlite(EveryStore, ReceiveTest):
+    def test_only_signed_requests_with_an_id_are_accepted(self):
+        _, url = self.listen(*STDIO)
+        self.assertEqual(post_webhook(url, "m", b"{}", key=b"another key"), 401)
+        self.assertEqual(post_webhook(url, "m", b"{}", age=600), 401)
+        self.assertEqual(post_webhook(url, "", b"{}"), 400)
+        body = json.dumps({"type": "invoice.paid", "text": "x" * 500_000}).encode()
+        self.assertEqual(post_webhook(url, "m", body, {"Authorization": "Bearer x", "postrider-id": "forged"}), 200)
+
+        self.await_empty_inbox()
+        (event,) = [each["event"] for each in self.attempts()]
+        self.assertEqual((event["id"], event["type"], event["payload"].encode()), ("m", "invoice.paid", body))
+        self.assertEqual(sorted(event["headers"]), ["webhook-id", "webhook-timestamp"])
+
+    def test_a_relay_delivers_the_record_of_a_job(self):
+        _, url = self.listen(*STDIO)
+        (self.folder / "relay.toml").write_text(f"""
+            [[routes]]
+            name = "hook"
+            events = ["*"]
+            to = "{url}"
+            http = {{ secrets = ["${{POSTRIDER_RECEIVE_WEBHOOK_SECRETS}}"], plain_http = true, allow = ["127.0.0.1"] }}
+            """)
+        self.cli("emit", "--type", "order.placed", "--aggregate", "order/\u00e4 100%", "--payload", "{}",
+                 "--header", "tenant=\u00f6")
+        self.cli("relay", "--config", self.folder / "relay.toml")
+
+        event = self.eventually(self.attempts)[0]["event"]
+        self.assertEqual((event["seq"], event["aggregate_id"], event["headers"]["tenant"]),
+                         ("1", "\u00e4 100%", "\u00f6"))
+
+    def test_a_receipt_that_the_handler_wrote_before_it_crashed_counts(self):
+        receiver, url = self.listen("--retry-delays", "10ms", *STDIO)
+        self.post(url, "committed", "a", receipt=True)
+        self.post(url, "crashed", "a", receipt=True, crash=True)
+        self.post(url, "next", "a")
+
+        self.await_empty_inbox()
+        self.assertEqual(self.attempted(), ["committed", "crashed", "next"])
+        self.assertEqual(receiver.records("store_failed"), [])
+
+    def test_a_message_that_crashes_the_handler_fails_alone(self):
+        _, url = self.listen("--retry-delays", "10ms,10ms", *STDIO)
+        self.post(url, "bystander", until="crashed")
+        self.eventually(self.attempts)
+        self.post(url, "poison", crash=True)
+        self.eventually(lambda: len(self.attempts()) > 2)
+        (self.folder / "crashed").touch()
+
+        self.eventually(lambda: [(each["message_id"], each["failure_code"]) for each in self.stored()]
+                        == [("poison", "worker_died")])
+
+    def test_copies_that_arrive_together_at_two_receivers_run_once(self):
+        urls = [self.listen(*STDIO)[1] for _ in range(2)]
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            list(pool.map(lambda url: self.post(url, "m", until="go"), urls * 4))
+        self.eventually(self.attempts)
+        (self.folder / "go").touch()
+
+        self.await_empty_inbox()
+        self.assertEqual(self.attempted(), ["m"])
+
+    def test_a_handler_that_never_answers_times_out(self):
+        self.environment["POSTRIDER_WORKER_KILL_GRACE"] = "50ms"
+        _, url = self.listen("--timeout", "1s", "--retry-delays", "none", *STDIO)
+        self.post(url, "stuck", until="never")
+
+        self.assertEqual(self.eventually(lambda: self.stored("failed"))[0]["failure_code"], "timed_out")
+
+    def test_a_shutdown_uses_no_attempt(self):
+        self.environment |= {"POSTRIDER_WORKER_GRACE": "10ms", "POSTRIDER_WORKER_KILL_GRACE": "10ms"}
+        receiver, url = self.listen(*STDIO)
+        self.post(url, "slow", until="never")
+        self.eventually(self.attempts)
+
+        self.assertEqual(receiver.stop(), 0)
+        self.assertEqual([(each["status"], each["attempts"]) for each in self.stored()], [("pending", 0)])
+
+    def test_exec_gets_the_record_and_the_receipt(self):
+        script = 'cat > "$0"; echo "$POSTRIDER_EVENT_ID $POSTRIDER_CONSUMER $POSTRIDER_CONTENT_HASH" >> "$0"'
+        _, url = self.listen("--exec", "sh", "-c", script, self.folder / "got")
+        self.post(url, "msg_1")
+
+        self.await_empty_inbox()
+        record, variables = (self.folder / "got").read_text().splitlines()
+        self.assertEqual(json.loads(record)["id"], "msg_1")
+        self.assertEqual(variables, f"msg_1 billing {self.sql('SELECT content_hash FROM inbox_receipts')[0][0].hex()}")
+
+    def test_an_endpoint_that_is_down_uses_no_attempt(self):
+        requests = []
+
+        class Endpoint(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                record = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+                requests.append((record["id"], self.headers["Postrider-Consumer"]))
+                self.send_response_only(204)
+                self.end_headers()
+
+        server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Endpoint, bind_and_activate=False))
+        server.server_bind()
+        receiver, url = self.listen("--retry-delays", "none", "--http", f"http://127.0.0.1:{server.server_port}")
+        self.post(url, "m")
+        self.await_record(receiver, "handler_unavailable")
+
+        server.server_activate()
+        threading.Thread(target=server.handle_request, daemon=True).start()
+
+        self.await_empty_inbox()
+        self.assertEqual(requests, [("m", "billing")])
+
+    def test_sagas_start_get_replies_and_pass_on_the_trace(self):
+        _, url = self.listen("--sagas", SOURCE / "examples/declared_saga/sagas.toml")
+        trace = {"traceparent": "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01", "tracestate": "a=b"}
+
+        def command(kind):
+            found = self.eventually(lambda: self.sql("SELECT headers FROM outbox_events WHERE type = ?", kind))
+            return json.loads(found[0][0])
+
+        self.assertEqual(post_webhook(url, "start", b'{"order": 1}', {"postrider-type": "order.placed"} | trace), 200)
+        reserve = command("stock.reserve")
+        reply = {"postrider-type": reserve["saga-reply-type"], "saga-id": reserve["saga-id"],
+                 "saga-command-id": reserve["saga-command-id"], "saga-answer": "ok"}
+        self.assertEqual(post_webhook(url, "reply", b"{}", reply), 200)
+
+        for headers in (reserve, command("payment.charge")):
+            self.assertEqual(headers | trace, headers)
+
+    def test_unusable_settings_are_explained(self):
+        with socket.create_server(("127.0.0.1", 0)) as taken:
+            for words, code, message in [
+                    ("--consumer c --listen 127.0.0.1:0", 64, "--stdio CMD or --sagas FILE"),
+                    ("--listen 127.0.0.1:0 --exec true", 78, "--consumer NAME"),
+                    ("--consumer c --exec true", 78, "either --from URL or --listen"),
+                    ("--consumer c --from ftp://127.0.0.1 --exec true", 78, "kafka://"),
+                    ("--consumer c --from amqp://127.0.0.1 --exec true", 78, "--from-queue"),
+                    (f"--consumer c --listen 127.0.0.1:{taken.getsockname()[1]} --exec true", 69, "cannot listen"),
+                    ("--consumer c --listen 127.0.0.1:0 --prefix other_ --exec true", 78, "migrate")]:
+                self.assertIn(message, self.cli("receive", *words.split(), code=code))
+        del self.environment["POSTRIDER_RECEIVE_WEBHOOK_SECRETS"]
+        unsigned = self.spawn(PROGRAM, "receive", "--consumer", "c", "--listen", "127.0.0.1:0", "--exec", "true")
+        self.assertEqual(unsigned.wait(), 78)
