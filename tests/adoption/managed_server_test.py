@@ -12,7 +12,7 @@ class OnPostgres(application.Postgres):
         self.act_as(operator)
         for number, function in enumerate(["pg_walfile_name", "pg_current_wal_lsn", "pg_control_system"]):
             self.sql(f"REVOKE EXECUTE ON FUNCTION {function} FROM PUBLIC")
-            self.cli("emit", "order.a", "--payload", str(number))
+            self.cli("emit", "--type", "order.a", "--payload", str(number))
             self.assertEqual(self.relay(), [str(number)])
         self.cli("status")
         self.assertEqual(self.findings(), {})

@@ -3,12 +3,18 @@
 import uuid
 
 import application
-import psycopg2
+import pymysql
 
 ID = "0190abcd-0000-7000-8000-000000000001"
 
 
-class Orm:
+class BoundBytes:
+    def test_json_may_be_bound_as_bytes(self):
+        self.sql("INSERT INTO outbox_events (type, payload) VALUES ('order.a', ?)", '{"é":1}'.encode())
+        self.assertEqual(self.relay(), ['{"é":1}'])
+
+
+class Orm(BoundBytes):
     def test_null_means_the_default(self):
         self.sql("""INSERT INTO outbox_events (id, type, payload, content_type, created_at, headers)
                     VALUES (NULL, 'order.a', '1', NULL, NULL, NULL), (NULL, 'order.a', '2', NULL, NULL, NULL)""")
@@ -29,8 +35,8 @@ class WriterRole:
 
     def test_the_writer_role_reads_generated_values_but_no_payload(self):
         writer = self.least_writer()
-        writer.execute("""INSERT INTO outbox_events (type, payload, created_at)
-                          VALUES ('order.a', '1', CURRENT_TIMESTAMP) RETURNING id, seq, created_at, content_type""")
+        writer.execute(f"""INSERT INTO outbox_events (type, payload, created_at)
+                           VALUES ('order.a', '1', NULL) RETURNING {self.RETURNED}""")
         (event_id, *_) = writer.fetchone()
         writer.execute(self.REPEAT.format(event_id))
         self.assertEqual(self.relay("id"), [event_id])
@@ -49,20 +55,17 @@ class OnSqlite(Orm, application.Sqlite):
 
 
 class OnPostgres(Orm, WriterRole, application.Postgres):
+    RETURNED = "id, seq, created_at, content_type"
     REPEAT = "INSERT INTO outbox_events (id, type) VALUES ('{}', 'order.a') ON CONFLICT (id) DO NOTHING"
-
-    def test_json_bound_as_bytes_is_never_delivered_as_hexadecimal_text(self):
-        try:
-            self.sql("INSERT INTO outbox_events (type, payload) VALUES ('order.a', ?)", b'{"a":1}')
-        except psycopg2.Error as error:
-            self.assertIn("bytes", str(error))
-        else:
-            self.assertEqual(self.relay(), ['{"a":1}'])
 
 
 class OnMariadb(Orm, WriterRole, application.Mariadb):
+    RETURNED = "id, created_at, content_type"  # MariaDB returns only columns that the role may insert.
     REPEAT = "INSERT IGNORE INTO outbox_events (id, type) VALUES ('{}', 'order.a')"
 
 
-class OnMysql(Orm, application.Mysql):
-    pass
+class OnMysql(BoundBytes, application.Mysql):
+    def test_null_is_refused_with_the_name_of_the_column(self):
+        """MySQL has no trigger that could replace it."""
+        with self.assertRaisesRegex(pymysql.Error, "content_type"):
+            self.sql("INSERT INTO outbox_events (type, content_type) VALUES ('order.a', NULL)")

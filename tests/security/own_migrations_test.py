@@ -68,6 +68,15 @@ class OwnMigrations:
         self.assertEqual(self.sql(self.TABLES), [("saga_history",)])
         self.cli("migrate", "--prefix", "postrider_")
 
+    def test_clashes_of_indexes_triggers_and_functions_are_reported_too(self):
+        self.run_script("CREATE TABLE notes (n integer);" + "".join(self.CLASHES.values()))
+
+        said = self.cli("migrate", code=78 if self.CLASHES else 0)
+
+        for clash in self.CLASHES:
+            self.assertIn(clash, said)
+            self.assertNotIn(("outbox_events",), self.sql(self.TABLES))
+
     def test_rolling_back_keeps_a_table_of_the_application_that_has_our_name(self):
         self.cli("migrate")
         self.run_script("DROP TABLE saga_history; CREATE TABLE saga_history (note text);")
@@ -89,6 +98,8 @@ class OwnMigrations:
 class OnSqlite(OwnMigrations, Deployment):
     ABSENT, GRANTS = "sqlite:absent/app.db", []
     TABLES = "SELECT name FROM sqlite_master WHERE name NOT LIKE 'sqlite%'"
+    CLASHES = {"the index inbox_receipts_age": "CREATE INDEX inbox_receipts_age ON notes (n);",
+               "the trigger outbox_insert": "CREATE TRIGGER outbox_insert AFTER INSERT ON notes BEGIN SELECT 1; END;"}
 
     def shell(self):
         return [need("sqlite3"), "-bail", "app.db"]
@@ -97,6 +108,8 @@ class OnSqlite(OwnMigrations, Deployment):
 class OnPostgres(OwnMigrations, servers.Postgres):
     GRANTS = ["--grants"]
     TABLES = "SELECT table_name FROM information_schema.tables WHERE table_schema = 'public'"
+    CLASHES = {"the index outbox_keys_pkey": "CREATE INDEX outbox_keys_pkey ON notes (n);",
+               "the function postrider_enqueue": "CREATE FUNCTION postrider_enqueue() RETURNS int RETURN 1;"}
 
     def setUp(self):
         super().setUp()
@@ -109,6 +122,8 @@ class OnPostgres(OwnMigrations, servers.Postgres):
 class OnMariadb(OwnMigrations, servers.Mariadb):
     GRANTS = ["--grants"]
     TABLES = "SELECT table_name FROM information_schema.tables WHERE table_schema = database()"
+    CLASHES = {"the trigger outbox_events_normalize":
+               "CREATE TRIGGER outbox_events_normalize BEFORE INSERT ON notes FOR EACH ROW SET NEW.n = 1;"}
 
     def setUp(self):
         super().setUp()
@@ -120,6 +135,8 @@ class OnMariadb(OwnMigrations, servers.Mariadb):
 
 
 class OnMysql(OnMariadb, servers.Mysql):
+    CLASHES = {}  # Postrider has no triggers there, and each table has its own names of indexes.
+
     def test_files_are_written_without_a_database_and_never_replaced(self):
         """Only the server can tell that it is MySQL."""
         self.cli("migrate", "--prefix", "shop_", "--write", "sql")

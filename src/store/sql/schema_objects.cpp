@@ -44,6 +44,16 @@ std::string kind_created_by(std::string_view line) {
   return "";
 }
 
+/// Returns "index", "trigger" or "function" if `line` creates one. A named key has an index.
+std::string part_created_by(std::string_view line) {
+  if (line.starts_with("  CONSTRAINT {prefix}")) return "index";
+  if (!line.starts_with("CREATE ")) return "";
+  const auto has = [&](std::string_view word) { return line.find(word) != std::string_view::npos; };
+  if (has(" INDEX ")) return "index";
+  if (has(" TRIGGER ")) return "trigger";
+  return has(" FUNCTION ") ? "function" : "";
+}
+
 /// Divides a script by whether `selects` holds for the first line of a statement. Returns the
 /// selected statements and the rest.
 template <class Predicate>
@@ -67,6 +77,8 @@ void SchemaObjects::read_script(int step, std::string_view sql) {
   Object* table = nullptr;
   for (auto line : lines_in(sql)) {
     if (line.starts_with(')')) table = nullptr;
+    if (const auto part = part_created_by(line); !part.empty())
+      created_parts_.emplace(object_in(line), Object{part, {}, "", step});
     if (table != nullptr && line.starts_with("  ")) {
       line.remove_prefix(line.starts_with("  `") || line.starts_with("  \"") ? 3 : 2);
       if (auto column = leading_name(line); !column.empty()) table->columns.insert(column);
@@ -79,13 +91,18 @@ void SchemaObjects::read_script(int step, std::string_view sql) {
 
 std::string SchemaObjects::names() const {
   std::string list;
-  for (const auto& [name, object] : created_)
-    list.append(list.empty() ? "" : ",").append(prefix_).append(name);
+  for (const auto* objects : {&created_, &created_parts_}) {
+    for (const auto& [name, object] : *objects)
+      list.append(list.empty() ? "" : ",").append(prefix_).append(name);
+  }
   return list;
 }
 
 void SchemaObjects::add_existing(const std::string& name, const std::string& kind,
                                  const std::string& detail) {
+  if (kind == "trigger") existing_triggers_[name] = detail;
+  if (kind == "function") existing_functions_.insert(name);
+  if (kind == "trigger" || kind == "function") return;
   auto& object = existing_[name];
   if (kind == "column") {
     object.columns.insert(detail);
@@ -108,14 +125,50 @@ SchemaObjects::Owner SchemaObjects::owner_of(const std::string& name) const {
   return ours ? Owner::postrider : Owner::application;
 }
 
+// An index or a trigger is ours if its table is, and a function if our first tables and all
+// functions of its step are there.
+std::optional<std::string> SchemaObjects::clash_with(const std::string& name,
+                                                     const Object& part) const {
+  const auto full_name = prefix_ + name;
+  const auto is_ours = [&](const std::string& table) {
+    return table.starts_with(prefix_) && owner_of(table.substr(prefix_.size())) == Owner::postrider;
+  };
+  if (part.kind == "index") {
+    const auto found = existing_.find(full_name);
+    if (found == existing_.end()) return std::nullopt;
+    if (found->second.kind == "index" && is_ours(found->second.definition)) return std::nullopt;
+    return found->second.kind;
+  }
+  if (part.kind == "function") {
+    const auto is_missing = [&](const auto& other) {
+      return other.second.step == part.step && other.second.kind == "function" &&
+             !existing_functions_.contains(prefix_ + other.first);
+    };
+    if (!existing_functions_.contains(full_name)) return std::nullopt;
+    if (has_objects_of(1) && std::ranges::none_of(created_parts_, is_missing)) return std::nullopt;
+    return part.kind;
+  }
+  if (name == trigger_of_outbox_view && view_name_is_taken()) return std::nullopt;
+  const auto found = existing_triggers_.find(full_name);
+  if (found == existing_triggers_.end() || is_ours(found->second)) return std::nullopt;
+  return part.kind;
+}
+
 Result<void> SchemaObjects::check_names(const std::map<int, std::string>& applied,
                                         std::optional<int> target, std::string_view origin) const {
+  const auto is_pending = [&](int step) {
+    return !applied.contains(step) && (!target || step <= *target);
+  };
   std::vector<std::string> clashes;
   for (const auto& [name, object] : created_) {
-    const bool pending = !applied.contains(object.step) && (!target || object.step <= *target);
-    if (!pending || name == outbox_view || owner_of(name) != Owner::application) continue;
+    if (!is_pending(object.step) || name == outbox_view || owner_of(name) != Owner::application)
+      continue;
     const auto full_name = prefix_ + name;
     clashes.push_back(fmt::format("the {} {}", existing_.at(full_name).kind, full_name));
+  }
+  for (const auto& [name, part] : created_parts_) {
+    const auto kind = is_pending(part.step) ? clash_with(name, part) : std::nullopt;
+    if (kind) clashes.push_back(fmt::format("the {} {}{}", *kind, prefix_, name));
   }
   if (clashes.empty()) return {};
   return Error{ErrorCode::config_invalid, Disposition::stop,

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Compares the tables, views and sequences that the migrations create with those of a database, so
+/// Compares the objects that the migrations create with those of a database, so
 /// that a migrator neither changes an object of the application nor creates one of its own twice.
 ///
 /// All scripts here still have their `{schema}` and `{prefix}` placeholders.
@@ -28,7 +28,8 @@ class SchemaObjects {
   [[nodiscard]] std::string names() const;
 
   /// Takes a row of `schema_objects`. `kind` is "table", "view" with its definition as `detail`,
-  /// "sequence", "column" with its name as `detail`, or any other kind of object.
+  /// "sequence", "column" with its name as `detail`, "index" or "trigger" with its table as
+  /// `detail`, "function", or any other kind of object.
   void add_existing(const std::string& name, const std::string& kind, const std::string& detail);
 
   /// Checks the names of all steps up to `target` that are not `applied`.
@@ -60,10 +61,17 @@ class SchemaObjects {
 
   void read_script(int step, std::string_view sql);
   [[nodiscard]] Owner owner_of(const std::string& name) const;
+  /// Returns the kind of the application's object that has the name of one of `created_parts_`.
+  [[nodiscard]] std::optional<std::string> clash_with(const std::string& name,
+                                                      const Object& part) const;
 
   std::string prefix_;
-  std::map<std::string, Object> created_;   // by name without the prefix
-  std::map<std::string, Object> existing_;  // by full name
+  std::map<std::string, Object> created_;        // by name without the prefix
+  std::map<std::string, Object> existing_;       // by full name
+  std::map<std::string, Object> created_parts_;  // indexes, triggers and functions
+  // Triggers and functions do not share their names with tables. A trigger has its table as value.
+  std::map<std::string, std::string> existing_triggers_;
+  std::set<std::string> existing_functions_;
 };
 
 /// Returns `sql` without the statements about the view `outbox`.

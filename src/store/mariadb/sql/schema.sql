@@ -41,6 +41,11 @@ FROM information_schema.views
 WHERE table_schema = database()
   AND find_in_set(table_name, :names)
 UNION ALL
+SELECT trigger_name, 'trigger', event_object_table
+FROM information_schema.triggers
+WHERE trigger_schema = database()
+  AND find_in_set(trigger_name, :names)
+UNION ALL
 SELECT table_name, 'column', column_name
 FROM information_schema.columns
 WHERE table_schema = database()

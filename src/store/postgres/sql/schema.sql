@@ -39,10 +39,18 @@ SELECT
   o.relname::text,
   CASE o.relkind
     WHEN 'r' THEN 'table' WHEN 'p' THEN 'table' WHEN 'v' THEN 'view' WHEN 'S' THEN 'sequence'
-    ELSE 'relation'
+    WHEN 'i' THEN 'index' WHEN 'I' THEN 'index' ELSE 'relation'
   END,
-  CASE o.relkind WHEN 'v' THEN pg_get_viewdef(o.oid) ELSE '' END
+  CASE o.relkind WHEN 'v' THEN pg_get_viewdef(o.oid) ELSE coalesce(t.relname::text, '') END
 FROM objects AS o
+  LEFT JOIN pg_index AS i ON i.indexrelid = o.oid
+  LEFT JOIN pg_class AS t ON t.oid = i.indrelid
+UNION ALL
+SELECT p.proname::text, 'function', ''
+FROM pg_proc AS p
+  INNER JOIN pg_namespace AS n ON n.oid = p.pronamespace
+WHERE '"' || n.nspname || '".' = '{schema}'
+  AND p.proname = ANY (string_to_array(:names, ',')::name[])
 UNION ALL
 SELECT o.relname::text, 'column', a.attname::text
 FROM objects AS o

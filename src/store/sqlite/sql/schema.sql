@@ -17,10 +17,9 @@ WHERE type = 'table'
 
 -- name: schema_objects
 -- The objects with the names that migrations use, and their columns, as SchemaObjects reads them.
-SELECT lower(name), type, coalesce(sql, '')
+SELECT lower(name), type, iif(type IN ('index', 'trigger'), lower(tbl_name), coalesce(sql, ''))
 FROM sqlite_master
-WHERE type <> 'trigger'
-  AND instr(',' || :names || ',', ',' || lower(name) || ',') > 0
+WHERE instr(',' || :names || ',', ',' || lower(name) || ',') > 0
 UNION ALL
 SELECT lower(t.name), 'column', c.name
 FROM sqlite_master AS t
