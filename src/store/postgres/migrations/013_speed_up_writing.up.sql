@@ -172,7 +172,7 @@ WHERE e.routed_at IS NULL
 --
 -- In direct mode the default of seq does what readers rely on, in this order: it assigns the xid,
 -- makes the commit durable, wakes a relay that asks for it, and draws the number.
-CREATE FUNCTION {schema}{prefix}outbox_set_insert_mode(mode text)
+CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_set_insert_mode(mode text)
 RETURNS void
 LANGUAGE plpgsql
 AS $$
@@ -211,7 +211,7 @@ $$;
 -- Enqueues a job in the caller's transaction and returns the job's id. `type` names both the job and
 -- its event, and `id` is the event's. If an open job has the unique key, or an event has the id,
 -- nothing is written and the id of that job is returned.
-CREATE FUNCTION {schema}{prefix}postrider_enqueue(
+CREATE OR REPLACE FUNCTION {schema}{prefix}postrider_enqueue(
   queue text,
   type text,
   payload text,
