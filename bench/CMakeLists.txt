@@ -75,13 +75,16 @@ if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRID
       publishers/databases.hpp publishers/databases.cpp timed_drain.cpp bare_read_and_mark.cpp
       publishers/race_http.cpp
       publishers/race_kafka.cpp
+      publishers/race_mail.cpp
       publishers/race_nats.cpp
       publishers/race_rabbitmq.cpp bare_publish.cpp
       publishers/race_redis.cpp
+      publishers/race_sqs.cpp
     DEPENDS
       # Of a template the linker keeps the first copy, and those of the tests are not optimised: all
       # that is measured stands before them.
       engine core store_postgres store_mariadb store_sqlite store_sql store_common
+      publisher_aws broker_aws publisher_mail
       publisher_amqp publisher_http publisher_kafka publisher_nats publisher_redis publisher_common
       broker_amqp broker_kafka broker_nats broker_redis broker_common values base
       test_kafka test_mariadb test_nats test_postgres test_rabbitmq test_redis

@@ -32,6 +32,8 @@ struct Track {
   /// A slow destination gets this part of the messages, so that each heat takes about a second.
   std::size_t divisor = 1;
   bool from_every_store = true;  ///< else only from PostgreSQL with the cursor mark
+  /// If it is set, only the publisher is compared with the bare client, and is given this payload.
+  std::string only_payload = {};
 };
 
 /// Measures on a track.
@@ -43,8 +45,10 @@ using Race = std::function<void(const Track&)>;
 void race_http(const Arguments& arguments, const Race& race);
 void race_http_64(const Arguments& arguments, const Race& race);
 void race_kafka(const Arguments& arguments, const Race& race);
+void race_mail(const Arguments& arguments, const Race& race);
 void race_nats(const Arguments& arguments, const Race& race);
 void race_rabbitmq(const Arguments& arguments, const Race& race);
 void race_redis(const Arguments& arguments, const Race& race);
+void race_sqs(const Arguments& arguments, const Race& race);
 
 }  // namespace postrider::bench

@@ -1,11 +1,13 @@
 // bench-publishers --events N --pairs K --conninfo C --rabbitmq-port P [--only DESTINATION]
 //
+// `--only mail` and `--only sqs` need neither a database nor RabbitMQ.
 // Prints messages per second: {"publisher_nats": [[bare, product], …], "cursor_nats": …}.
 // `ceiling_…` has nothing of ours in it: the bare client, while a bare loop reads as many rows.
 #include <algorithm>
 #include <future>
 #include <iostream>
 #include <map>
+#include <optional>
 #include <stdexcept>
 #include <vector>
 
@@ -24,6 +26,7 @@ constexpr milliseconds patience{60'000};
 const std::map<std::string, void (*)(const Arguments&, const Race&)> races{
     {"http", race_http}, {"http_64", race_http_64},   {"kafka", race_kafka},
     {"nats", race_nats}, {"rabbitmq", race_rabbitmq}, {"redis", race_redis},
+    {"mail", race_mail}, {"sqs", race_sqs},
 };
 
 std::string id_of(std::size_t number) {
@@ -33,13 +36,13 @@ std::string id_of(std::size_t number) {
   return id;
 }
 
-Message message_of(std::size_t number) {
+Message message_of(std::size_t number, const std::string& body) {
   auto event = std::make_shared<Event>();
   event->seq = Seq(static_cast<std::int64_t>(number));
   event->id = EventId(Uuid::parse(id_of(number)).value());
   event->aggregate = Aggregate{"account", std::to_string(number % aggregates)};
   event->type = "account.changed";
-  event->payload = payload;
+  event->payload = body;
   event->content_type = "application/json";
   return {AttemptId(number), event, DispatchId(), patience};
 }
@@ -65,10 +68,11 @@ double seconds_of(const std::function<void()>& send) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
 }
 
-double feed_from_memory(std::size_t messages, std::unique_ptr<Publisher> publisher) {
+double feed_from_memory(const std::string& body, std::size_t messages,
+                        std::unique_ptr<Publisher> publisher) {
   std::vector<Message> all;
   for (std::size_t number = 1; number <= messages; ++number)
-    all.push_back(message_of(number));
+    all.push_back(message_of(number, body));
   return seconds_of([&] { send_all(all, *publisher); });
 }
 
@@ -81,6 +85,11 @@ class Races {
 
   void measure(const std::string& destination, const Track& track) {
     const auto messages = std::max<std::size_t>(events_ / track.divisor, 1);
+    if (!track.only_payload.empty()) return compare_publisher(destination, track, messages);
+    if (!databases_) {
+      cursor_ = databases_.emplace(conninfo_).cursor_feed();
+      others_ = databases_->other_feeds();
+    }
     (void)heat(track, cursor_, messages);  // warms the server up
     for (std::int64_t pair = 0; pair < pairs_; ++pair)
       compare(destination, track, messages);
@@ -119,10 +128,11 @@ class Races {
   /// There and back, so that a drift of the machine falls on all sides. The two that a goal
   /// compares come twice as often.
   void compare(const std::string& destination, const Track& track, std::size_t messages) {
-    const std::map<std::string, Feed> sides{{"publisher", feed_from_memory},
-                                            {"bare", bare(track)},
-                                            {"cursor", cursor_},
-                                            {"ceiling", bare_beside_reading(track)}};
+    const std::map<std::string, Feed> sides{
+        {"publisher", std::bind_front(feed_from_memory, payload)},
+        {"bare", bare(track)},
+        {"cursor", cursor_},
+        {"ceiling", bare_beside_reading(track)}};
     std::vector<std::string> order{"publisher", "cursor", "bare", "ceiling", "bare", "cursor"};
     std::map<std::string, double> seconds;
     std::map<std::string, double> sent;
@@ -137,12 +147,25 @@ class Races {
       rates_[side + "_" + destination].push_back({rate("bare"), rate(side)});
   }
 
+  void compare_publisher(const std::string& destination, const Track& track, std::size_t messages) {
+    const Feed product = std::bind_front(feed_from_memory, track.only_payload);
+    (void)heat(track, product, messages);  // warms the server up
+    const auto sent = 2.0 * static_cast<double>(messages);
+    for (std::int64_t pair = 0; pair < pairs_; ++pair) {
+      auto product_seconds = heat(track, product, messages);
+      const auto bare_seconds =
+          heat(track, bare(track), messages) + heat(track, bare(track), messages);
+      product_seconds += heat(track, product, messages);
+      rates_["publisher_" + destination].push_back({sent / bare_seconds, sent / product_seconds});
+    }
+  }
+
   const std::size_t events_;
   const std::int64_t pairs_;
   const std::string conninfo_;
-  Databases databases_{conninfo_};
-  const Feed cursor_ = databases_.cursor_feed();
-  const std::map<std::string, Feed> others_ = databases_.other_feeds();
+  std::optional<Databases> databases_;  ///< opened for the first destination that needs them
+  Feed cursor_;
+  std::map<std::string, Feed> others_;
   nlohmann::json rates_;
 };
 
