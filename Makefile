@@ -63,6 +63,7 @@ test: ## Install what is needed, build, and run the tests; T=unit,cli for some l
 	$(call if_testing,conformance scenarios chaos consumers,scripts/fetch-kafka)
 	$(call if_testing,conformance process chaos jobs consumers sagas cli security clients,scripts/fetch-mysql)
 	$(call if_testing,clients package,scripts/fetch-clients)
+	$(call if_testing,conformance scenarios consumers cli,scripts/fetch-moto)
 	$(call if_testing,sagas,scripts/fetch-mermaid)
 	$(call if_testing,cli,scripts/fetch-recipes)
 	$(call if_testing,package,scripts/fetch-kafka 4)

@@ -17,7 +17,7 @@ set_property(GLOBAL PROPERTY POSTRIDER_FIXTURE_FOLDERS "")
 # Helpers and suites stand before the tests that ask whether they are there.
 foreach(folder IN ITEMS run servers conformance unit core engine backends telegram brokers consumers
                         kafka runners outbox compile_fail scenarios simulation models process scale
-                        protocol
+                        protocol aws
                         cli mail operate released security adoption chaos fuzz examples sagas package
                         clients)
   add_subdirectory(${folder})

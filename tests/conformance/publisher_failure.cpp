@@ -76,6 +76,17 @@ TEST_P(PublisherConformance, An_outage_that_nobody_noticed_costs_no_more_than_on
   expect_all_confirmed(outcomes, 1);
 }
 
+TEST_P(PublisherConformance, A_check_sends_nothing_and_notices_an_outage) {
+  const auto checked = publisher_->check_destination(sendable().get(), soon());
+
+  EXPECT_THAT(harness_->received(), IsEmpty());
+  if (!checked && checked.error().code == ErrorCode::unsupported) return;  // The check is optional.
+  ASSERT_TRUE(checked.ok()) << describe(checked.error());
+  if (!harness_->take_down()) return;
+  EXPECT_FALSE(harness_->open_publisher()->check_destination(nullptr, soon()).ok());
+  ASSERT_TRUE(harness_->bring_up());
+}
+
 TEST_P(PublisherConformance, Details_of_failures_hold_no_payload) {
   if (!harness_->take_down()) GTEST_SKIP() << "this destination cannot be taken away";
 

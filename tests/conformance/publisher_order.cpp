@@ -50,7 +50,8 @@ TEST_P(PublisherConformance, Order_holds_over_close_and_reconnect) {
 }
 
 TEST_P(PublisherConformance, Small_messages_do_not_overtake_large_ones) {
-  const std::vector<EventPtr> events = {sendable(std::string(1U << 20U, 'x')), sendable("1"),
+  const auto large = std::min<std::size_t>(1U << 20U, publisher_->traits().most_payload_bytes);
+  const std::vector<EventPtr> events = {sendable(std::string(large, 'x')), sendable("1"),
                                         sendable(std::string(300'000, 'y')), sendable("2")};
 
   expect_all_confirmed(Sender(*publisher_).send(events), events.size());

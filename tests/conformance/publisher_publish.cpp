@@ -52,10 +52,12 @@ TEST_P(PublisherConformance, Identity_type_and_content_type_arrive) {
 }
 
 TEST_P(PublisherConformance, Payloads_arrive_byte_for_byte) {
-  const auto payloads = difficult_payloads();
+  auto payloads = difficult_payloads();
   std::vector<EventPtr> events;
-  for (const auto& payload : payloads)
+  for (auto& payload : payloads) {
+    payload = payload.substr(0, publisher_->traits().most_payload_bytes);
     events.push_back(sendable(payload));
+  }
 
   expect_all_confirmed(Sender(*publisher_).send(events), events.size());
 

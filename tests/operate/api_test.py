@@ -8,7 +8,7 @@ from harness import JOB_ROUTE, LONG_AGO, SAGA_ROUTE, SCHEDULE, SOURCE, Deploymen
 
 SAGA_CHANGES = ["replies", "retry-step", "skip-step", "signal", "answer", "cancel", "compensate",
                 "abandon", "migrate", "resume"]
-NOT_IN_THE_AUDIT = [f"sagas/{{id}}/{each}" for each in SAGA_CHANGES]
+NOT_IN_THE_AUDIT = [f"sagas/{{id}}/{each}" for each in SAGA_CHANGES] + ["events/match", "routes/{name}/test"]
 
 
 def next_event(stream):
@@ -72,6 +72,8 @@ class Api(Deployment):
             ("deliveries/{id}/retry", pending, {}, "delivery_retry"),
             ("deliveries/{id}/discard", pending, {}, "delivery_discard"),
             ("events/{id}/payload", ids["events"], {}, "payload_view"),
+            ("events/{id}/excerpts", ids["events"], {}, "excerpt_view"),
+            ("routes/{name}/send-test", "orders", {}, "route_test"),
             ("dead/retry", "", {"ids": [ids["dead"]], "yes": True}, "dead_retry"),
             ("dead/discard", "", {"route": "orders", "yes": True}, "dead_discard"),
             ("routes/{name}/pause", "orders", {}, "route_pause"),

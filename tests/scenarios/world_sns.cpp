@@ -1,0 +1,9 @@
+#include "scenarios/aws_destination.hpp"
+
+namespace postrider::scenarios {
+
+DestinationKind destination_kind() {
+  return AwsDestination::kind("sns");
+}
+
+}  // namespace postrider::scenarios
