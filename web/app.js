@@ -146,6 +146,7 @@ function signOut() {
 document.getElementById('account').addEventListener('click', () => (session.token ? signOut() : signIn()));
 document.getElementById('search').addEventListener('submit', search);
 document.addEventListener('visibilitychange', restart);
+matchMedia('(prefers-color-scheme: dark)').addEventListener('change', refresh);
 window.addEventListener('refresh', restart);
 window.addEventListener('hashchange', navigate);
 navigate();

@@ -7,15 +7,21 @@ const colour = (name) => getComputedStyle(document.body).getPropertyValue(`--${n
 const TICK_SECONDS = [1, 5, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 3 * 3600, 12 * 3600, 48 * 3600];
 const clock = (ms, length = 8) => new Date(ms).toISOString().slice(11, 11 + length);
 
-/** Samples are not evenly spaced, so the axis is linear in time. `span` is in milliseconds. */
-function timeTicks(span) {
-  const seconds = TICK_SECONDS.find((each) => span <= 4000 * each) ?? TICK_SECONDS.at(-1);
+/** Samples are not evenly spaced, so the axis is linear in time. Its ticks are round times. */
+function timeAxis(times, ticks) {
+  const [min, max] = [times[0], times.at(-1)];
+  const seconds = TICK_SECONDS.find((each) => max - min <= 4000 * each) ?? TICK_SECONDS.at(-1);
+  const step = seconds * 1000;
   const callback = (ms) => (seconds < 12 * 3600
     ? clock(ms, seconds < 60 ? 8 : 5) : new Date(ms).toISOString().slice(5, 16).replace('T', ' '));
-  return { stepSize: seconds * 1000, callback, includeBounds: false, maxTicksLimit: 8 };
+  const afterBuildTicks = (axis) => {
+    axis.ticks = [];
+    for (let value = Math.ceil(min / step) * step; value <= max; value += step) axis.ticks.push({ value });
+  };
+  return { type: 'linear', min, max, afterBuildTicks, ticks: { ...ticks, callback }, grid: { display: false } };
 }
 
-function optionsFor({ format, least }, span) {
+function optionsFor({ format, least }, times) {
   const ticks = { color: colour('muted'), maxTicksLimit: 5, maxRotation: 0 };
   const label = (point) => `${point.dataset.label}: ${format(point.parsed.y)}`;
   return {
@@ -28,7 +34,7 @@ function optionsFor({ format, least }, span) {
       tooltip: { callbacks: { label, title: ([point]) => `${clock(point.parsed.x)} UTC` } },
     },
     scales: {
-      x: { type: 'linear', bounds: 'data', ticks: { ...ticks, ...timeTicks(span) }, grid: { display: false } },
+      x: timeAxis(times, ticks),
       y: {
         min: 0,
         suggestedMax: least,
@@ -50,9 +56,8 @@ export function timeChart(title, series, axis) {
     if (!window.Chart || history.length < 2) return;
     waiting.replaceWith(canvas);
     const times = history.map((point) => Date.parse(point.at));
-    const options = () => optionsFor(axis, times.at(-1) - times[0]);
-    chart ??= new window.Chart(canvas, { type: 'line', options: options() });
-    chart.options = options(); // the colour scheme may have changed
+    chart ??= new window.Chart(canvas, { type: 'line', options: optionsFor(axis, times) });
+    chart.options = optionsFor(axis, times); // the colour scheme may have changed
     chart.data.datasets = series.map(({ label, key, tone, dashed }, index) => ({
       label,
       data: history.map((point, position) => ({ x: times[position], y: point[key] ?? null })),

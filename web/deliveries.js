@@ -11,7 +11,7 @@ import { pagedView, pager } from './paging.js';
 export const STATUSES = ['pending', 'dispatched', 'completed', 'failed', 'discarded', 'cancelled'];
 
 const DEAD_CHANGES = [
-  { verb: 'Retry', done: 'Retried', text: 'A retried event is sent again now, with the same id.' },
+  { verb: 'Retry', done: 'Retried', text: 'The next attempt starts now. The event keeps its id.' },
   { verb: 'Discard', done: 'Discarded', danger: true,
     text: 'A discarded event is not delivered, and later events of its aggregate continue. This cannot be undone.' },
 ];

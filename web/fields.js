@@ -34,7 +34,7 @@ export function control({ label, name, choices, time, hint }, value) {
     const options = ['', ...choices].map((each) => new Option(each || 'any', each, false, each === value));
     return h('label', {}, label, h('select', { name }, options));
   }
-  const placeholder = time ? '1h, or a time in UTC' : hint;
+  const placeholder = time ? '1h, or UTC time' : hint;
   return h('label', {}, label, h('input', { name, value, placeholder, list: time && 'ages', autocomplete: 'off' }));
 }
 

@@ -45,6 +45,7 @@ function jobTimeline(job) {
   }));
   const state = { pending: 'waiting', dispatched: 'running' }[job.status] ?? job.status;
   const delayed = job.reasons.some(({ code }) => code === 'delayed' || code === 'retry_scheduled');
+  const dead = job.reasons.some(({ code }) => code === 'dead_letter');
   const current = {
     state,
     at: job.finished_at ?? (state === 'running' ? job.dispatched_at : null),
@@ -52,8 +53,10 @@ function jobTimeline(job) {
     content: [
       job.percent != null && h('progress', { max: '100', value: String(job.percent), 'aria-label': 'Progress' }),
       job.note && h('p', {}, job.note),
+      state === 'failed' && !dead
+        && h('p', {}, 'It was retried as a new job. ', eventLink(job.event_id, 'Its event shows that job.')),
       reasonList(job.reasons, job),
-      h('div', { class: 'toolbar' }, delayed && runNowButton(job), state === 'failed' && deadButtons(job.id),
+      h('div', { class: 'toolbar' }, delayed && runNowButton(job), dead && deadButtons(job.id),
         cancelButton(job), job.failures.length > 0 && excerptButton(job.event_id, job.route)),
     ],
   };

@@ -72,7 +72,7 @@ function openReplayDialog(route, preset) {
     accept.disabled = true;
     try {
       const started = await post('replays/start', { ...chosen(), since: plan.since, until: plan.until, yes: true });
-      toast(started.id ? `Started replay ${started.id} of ${counted(started.total, 'event')}.` : 'No event matches.');
+      toast(started.id ? `Started a replay of ${counted(started.total, 'event')}.` : 'No event matches.');
       dialog.close();
       refreshNow();
     } catch (error) {

@@ -80,10 +80,9 @@ function summary(overview, name, route) {
   ];
 }
 
-const backlogCard = (title, columns, rows, next, address) => card(title,
-  table(title, columns, rows, 'There are none.'),
-  (rows.length > 0 || next) && h('p', { class: 'note' },
-    next && h('span', { class: 'muted' }, `This list is cut after ${rows.length} rows. `),
+const backlogCard = (title, columns, rows, next, address) => (rows.length > 0 || next) && card(title,
+  table(title, columns, rows, 'None were found in the rows that were searched.'),
+  h('p', { class: 'note' }, next && h('span', { class: 'muted' }, `This list is cut after ${rows.length} rows. `),
     link(address, `Show all ${title.toLowerCase()}`)));
 
 function pointsOf({ at, routes }, name) {
@@ -118,10 +117,11 @@ export function routeView(name) {
       const query = new URLSearchParams({ route: name });
       patch(top, summary(overview, name, routes.find((each) => each.route === name)));
       patch(lists,
-        overview.publish_routes.includes(name) && replaysCard(replays),
+        replays.replays.length > 0 && replaysCard(replays),
         backlogCard('Dead letters', DEAD_COLUMNS, dead.dead_letters, dead.next, `#dead?${query}`),
         backlogCard('Waiting deliveries', WAITING_COLUMNS, waiting.deliveries, waiting.next,
-          `#deliveries?${query}&status=pending`));
+          `#deliveries?${query}&status=pending`)
+          || h('p', { class: 'card empty' }, 'No deliveries are waiting.'));
     },
     destroy: () => charts.forEach((chart) => chart.destroy()),
   };

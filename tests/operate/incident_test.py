@@ -1,7 +1,6 @@
 """An operator handles an incident in the dashboard. Screenshots are kept in <build>/screenshots."""
 
 import contextlib
-import json
 
 from browser import Browser
 from harness import JOB_ROUTE, Receiver, eventually
@@ -58,7 +57,7 @@ class Incident(Browser):
             self.see("is down", "Waiting deliveries", "order/4712")
             self.photograph("route")
             self.click("Test route search")
-            self.use("//dialog//strong[starts-with(., 'The test')]")
+            self.see("The test passed.")
         self.photograph("route-test")
         self.escape()
 
@@ -101,7 +100,7 @@ class Incident(Browser):
 
     def test_a_job_says_what_it_is_about_and_why_it_waits(self):
         self.configure(JOB_ROUTE + "retry_delays = []")
-        self.emit(type="parcel.packed", aggregate_type="parcel", aggregate_id="7", payload=json.dumps({}))
+        self.emit(type="parcel.packed", aggregate_type="parcel", aggregate_id="7")
         self.open(self.start("relay", "--loop"))
         self.go("Jobs")
         self.see("parcel.packed · parcel/7")
@@ -119,5 +118,5 @@ class Incident(Browser):
         self.escape()
         self.click("Retry")
         self.use('//dialog//button[.="Retry"]', lambda button: button.click())
-        self.see("Retried 1 dead letter.")
+        self.see("It was retried as a new job.")
         self.assertEqual(len(self.cli_json("job", "list", "--status", "pending")["jobs"]), 1)
