@@ -50,7 +50,7 @@ void add_receive(CLI::App& app, Options& options) {
       ->type_name("N")
       ->check(between(1, 64));
   add("--timeout", chosen.timeout, "DURATION", "Timeout of one attempt [10m]");
-  add("--retry-delays", chosen.retry_delays, "LIST", "Delays before retries [1s,5s,30s,2m,10m]");
+  add("--retry-delays", chosen.retry_delays, "LIST", "Delays, or none [1s,5s,30s,2m,10m]");
   add("--sagas", chosen.sagas, "FILE", "Feed the messages to the sagas that this file declares");
   add_handler_options(*receive, options.worker);
   add_database(*receive, options.database);

@@ -28,7 +28,7 @@ class EveryBroker:
 
     def send(self, numbers):
         events = [{"type": "order.placed", "aggregate_type": "order", "aggregate_id": str(number % 3),
-                   "payload": json.dumps({"number": number, "receipt": True, "retries": int(number == 4)}
+                   "payload": json.dumps({"number": number, "receipt": number != 4, "retries": int(number == 4)}
                                          | ({"until": "killed"} if number == 9 else {}))} for number in numbers]
         for event in events:
             self.sql(f"INSERT INTO outbox_events ({', '.join(event)}) VALUES (?, ?, ?, ?)", *event.values())
