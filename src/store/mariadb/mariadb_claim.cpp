@@ -111,7 +111,7 @@ MariadbQuery ClaimReader::claim_query() {
   rows.bind_list(":partitions", partitions_);
   rows.bind(":partition_count", std::int64_t{connection_.options().partitions});
   rows.bind_sql(":missing", missing_condition(position_));
-  bind_time_if(rows, ":now", request_.now);
+  if (request_.now) rows.bind(":now", *request_.now);
   return rows;
 }
 

@@ -18,7 +18,7 @@ func main() {
 	flag.IntVar(&starts.Expected, "expect", 0, "")
 	flag.Parse()
 	worker.Job("noop", func(_ context.Context, job *postrider.Attempt) error {
-		starts.Note(Number(job.Payload, `"n":`))
+		starts.Note(Number(job.Body, `"n":`))
 		return nil
 	})
 	go func() { Check(worker.Work(context.Background(), "bench")) }()
