@@ -2,16 +2,12 @@
 
 #include <string_view>
 
-#include <nlohmann/json.hpp>
-
 #include "base/base64.hpp"
 #include "base/timestamp_text.hpp"
 #include "base/utf8.hpp"
 
 namespace postrider {
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 // The name of the first member that a JSON string could not hold unchanged; empty when all can.
 std::string_view member_without_utf8(const Event& event) {
@@ -26,41 +22,102 @@ std::string_view member_without_utf8(const Event& event) {
   return {};
 }
 
-Json headers_json(const Headers& headers) {
-  auto json = Json::object();
-  for (const auto& [name, value] : headers)
-    json[name] = value;
-  return json;
+void append_escape(std::string& out, char c) {
+  constexpr std::string_view escaped = "\"\\\b\f\n\r\t";
+  constexpr std::string_view letters = "\"\\bfnrt";
+  constexpr std::string_view digits = "0123456789abcdef";
+  out.push_back('\\');
+  if (const auto at = escaped.find(c); at != std::string_view::npos)
+    return out.push_back(letters[at]);
+  const auto code = static_cast<std::size_t>(c);
+  out.append({'u', '0', '0', digits[code / 16], digits[code % 16]});
 }
 
-void add_payload(Json& line, const std::string& payload) {
-  if (first_invalid_utf8(payload)) {
-    line["payload_base64"] = encode_base64(payload);
+void append_json_string(std::string& out, std::string_view text) {
+  out.push_back('"');
+  std::size_t copied = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    if (static_cast<unsigned char>(c) >= 0x20 && c != '"' && c != '\\') continue;
+    append_escape(out.append(text.substr(copied, at - copied)), c);
+    copied = at + 1;
+  }
+  out.append(text.substr(copied)).push_back('"');
+}
+
+/// Writes one JSON object. Building a document first would cost a short job more than running it.
+class RecordWriter {
+ public:
+  explicit RecordWriter(std::string& out) : out_(out) { out_.push_back('{'); }
+
+  /// Starts a field whose value the caller appends.
+  std::string& field(std::string_view name) {
+    if (out_.back() != '{') out_.push_back(',');
+    append_json_string(out_, name);
+    return out_.append(":");
+  }
+  void text(std::string_view name, std::string_view value) {
+    append_json_string(field(name), value);
+  }
+  void null(std::string_view name) { field(name).append("null"); }
+  void end() { out_.push_back('}'); }
+
+ private:
+  std::string& out_;
+};
+
+void write_aggregate(RecordWriter& record, const std::optional<Aggregate>& aggregate) {
+  if (aggregate) {
+    record.text("aggregate_type", aggregate->type);
+    record.text("aggregate_id", aggregate->id);
   } else {
-    line["payload"] = payload;
+    record.null("aggregate_type");
+    record.null("aggregate_id");
   }
 }
 
+void write_headers(std::string& out, const Headers& headers) {
+  RecordWriter object(out);
+  for (const auto& [name, value] : headers)
+    object.text(name, value);
+  object.end();
+}
+
 /// A received message has no creation time, and may have no `seq`.
-Result<std::string> line_with_id(const Event& event, std::string id, bool received) {
+Result<std::string> line_with_id(const Event& event, std::string_view id, bool received) {
   if (const auto member = member_without_utf8(event); !member.empty()) {
     return Error{ErrorCode::invalid_argument, Disposition::reject,
                  std::string(member) +
                      " is not valid UTF-8, which JSON requires. Write such bytes into the payload.",
                  "file", ""};
   }
-  Json line;
-  line["id"] = std::move(id);
-  line["seq"] =
-      received && event.seq == Seq() ? Json(nullptr) : Json(std::to_string(event.seq.value()));
-  line["aggregate_type"] = event.aggregate ? Json(event.aggregate->type) : Json(nullptr);
-  line["aggregate_id"] = event.aggregate ? Json(event.aggregate->id) : Json(nullptr);
-  line["type"] = event.type;
-  line["content_type"] = event.content_type;
-  line["headers"] = headers_json(event.headers);
-  line["created_at"] = received ? Json(nullptr) : Json(timestamp_text(event.created_at));
-  add_payload(line, event.payload);
-  return line.dump() + '\n';
+  constexpr std::size_t usual_overhead = 512;
+  std::string line;
+  line.reserve(event.payload.size() + usual_overhead);
+  RecordWriter record(line);
+  record.text("id", id);
+  if (received && event.seq == Seq()) {
+    record.null("seq");
+  } else {
+    record.text("seq", std::to_string(event.seq.value()));
+  }
+  write_aggregate(record, event.aggregate);
+  record.text("type", event.type);
+  record.text("content_type", event.content_type);
+  write_headers(record.field("headers"), event.headers);
+  if (received) {
+    record.null("created_at");
+  } else {
+    record.text("created_at", timestamp_text(event.created_at));
+  }
+  if (first_invalid_utf8(event.payload)) {
+    record.text("payload_base64", encode_base64(event.payload));
+  } else {
+    record.text("payload", event.payload);
+  }
+  record.end();
+  line.push_back('\n');
+  return line;
 }
 
 }  // namespace

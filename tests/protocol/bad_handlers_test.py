@@ -49,7 +49,7 @@ class BadHandlers(ProgramTest):
             self.send(frame)
             self.assertEqual(self.read()["code"], code)
 
-        self.send({"type": "result", "id": attempt, "outcome": "done"})
+        self.send(b'{"type":"result","id":%d,"outcome":"done"}' % attempt)
         self.send({"type": "result", "id": attempt, "outcome": "fail"})
 
         self.assertEqual(self.read()["code"], "unknown_attempt")

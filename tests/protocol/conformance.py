@@ -38,7 +38,7 @@ class BothDirections:
 
     def test_payloads_arrive_unchanged(self):
         payloads = [b'{"big": 12345678901234567890}', "line\nend\u2028\x1e\\ \U0001f4ec".encode(), bytes(range(256)),
-                    "\u00e4\u20ac".encode() * 200_000]
+                    bytes(range(128)), "\u00e4\u20ac".encode() * 200_000]
         jobs = [self.enqueue("echo", "--content-type", "application/octet-stream", payload=each) for each in payloads]
         self.start()
 

@@ -1,7 +1,7 @@
 #include "runner/stdio/handler_frames.hpp"
 
 #include <algorithm>
-#include <cctype>
+#include <charconv>
 #include <iterator>
 #include <utility>
 
@@ -23,7 +23,7 @@ constexpr std::int64_t max_concurrency = 1000;
 std::string json_string(std::string_view text) {
   const bool plain = std::ranges::all_of(
       text, [](char c) { return c >= ' ' && c < '\x7f' && c != '"' && c != '\\'; });
-  if (plain) return fmt::format("\"{}\"", text);
+  if (plain) return std::string(1, '"').append(text).append(1, '"');
   return json(text).dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
@@ -152,6 +152,18 @@ Result<AttemptUpdate> update_of(FrameFields& fields) {
   return update;
 }
 
+/// Nearly all frames are this one, so it is recognised without building a document.
+std::optional<AttemptId> plain_success(std::string_view text) {
+  constexpr std::string_view head = R"({"type":"result","id":)";
+  constexpr std::string_view tail = R"(,"outcome":"done"})";
+  if (!text.starts_with(head)) return std::nullopt;
+  AttemptId id = 0;
+  const auto* const end = text.data() + text.size();
+  const auto read = std::from_chars(text.data() + head.size(), end, id);
+  if (read.ec != std::errc() || std::string_view(read.ptr, end) != tail) return std::nullopt;
+  return id;
+}
+
 void append_identity(std::string& out, const Task& task) {
   if (const auto& receipt = task.receipt) {
     fmt::format_to(std::back_inserter(out),
@@ -169,6 +181,7 @@ void append_identity(std::string& out, const Task& task) {
 }  // namespace
 
 HandlerFrame parse_frame(std::string_view text) {
+  if (const auto done = plain_success(text)) return AttemptResult{*done, JobOutcome::done(), {}};
   auto object = json::parse(text, nullptr, false);
   if (object.is_discarded()) object = json::parse(without_broken_characters(text), nullptr, false);
   if (!object.is_object())
