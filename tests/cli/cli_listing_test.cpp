@@ -68,7 +68,8 @@ class CliLooks : public ::testing::Test {
 TEST_F(CliLooks, an_empty_outbox_lists_nothing) {
   EXPECT_EQ(shop_.run({"events"}).out, "No event fits.\n");
   EXPECT_EQ(shop_.run({"deliveries"}).out, "No delivery fits.\n");
-  EXPECT_EQ(json({"events"}), Json::parse(R"({"events":[],"next":null})"));
+  EXPECT_EQ(json({"events"}),
+            Json::parse(R"({"events":[],"next":null,"search":{"cut":null,"percent":100}})"));
   EXPECT_EQ(json({"deliveries"}), Json::parse(R"({"deliveries":[],"next":null})"));
 }
 
@@ -105,7 +106,7 @@ TEST_F(CliLooks, one_event_is_shown_with_names_of_headers_and_the_payload_only_w
   const auto id = emit("order.placed", "order/1", "c4n4ry\x1b[2Jé", "tenant=c4n4ry");
   const auto without = shop_.run({"events", "show", id});
   EXPECT_EQ(without.code, 0);
-  EXPECT_THAT(without.out, AllOf(HasSubstr("tenant"), HasSubstr("No delivery is stored yet."),
+  EXPECT_THAT(without.out, AllOf(HasSubstr("tenant"), HasSubstr("No relay is running."),
                                  Not(HasSubstr("c4n4ry"))));
   const auto with = shop_.run({"events", "show", id, "--payload"});
   EXPECT_THAT(with.out, AllOf(HasSubstr(R"(c4n4ry\u001b[2J)"), Not(HasSubstr("\x1b"))));

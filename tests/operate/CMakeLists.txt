@@ -61,6 +61,10 @@ foreach(class Sqlite Postgres Mariadb)
     endif()
   endforeach()
 endforeach()
+if(TARGET postrider_store_mariadb)
+  postrider_python_test(on_call_test.Mysql cli)
+  postrider_use_mysql(on_call_test.Mysql)
+endif()
 
 file(GLOB next_migrations
      next_migrations/998_alter_events.up.sql next_migrations/998_alter_events.down.sql

@@ -46,8 +46,8 @@ class Mariadb(EmptyDatabase):
 
     def setUp(self):
         super().setUp()
-        port = self.port_of("mariadb")
+        port = self.port_of(self.STORE)
         self.shell = [need("mariadb"), "--no-defaults", "-utester", "-h127.0.0.1", f"-P{port}", "-BNe"]
         name = self.create_database()
         self.shell.insert(-1, name)
-        self.environment["POSTRIDER_STORE"] = f"mariadb://tester@127.0.0.1:{port}/{name}"
+        self.environment["POSTRIDER_STORE"] = f"{self.STORE}://tester@127.0.0.1:{port}/{name}"

@@ -316,6 +316,13 @@ class Mariadb(OnServer, empty_databases.Mariadb):
         return pymysql.connect(host=url.hostname, port=url.port, user=url.username, database=url.path[1:])
 
 
+class Mysql(Mariadb):
+    STORE = "mysql"
+
+    def skip_numbers(self, seq):
+        self.query(f"ALTER TABLE outbox_events AUTO_INCREMENT = {seq}")
+
+
 class TenMillionOnSqlite(TenMillion, empty_databases.Sqlite):
     FILL = """WITH RECURSIVE n (i) AS (SELECT {first} UNION ALL SELECT i + 1 FROM n WHERE i < {last})
               INSERT INTO outbox_events (id, type, aggregate_type, aggregate_id, headers)
