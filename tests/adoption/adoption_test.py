@@ -81,7 +81,8 @@ class Adoption:
         self.sql("INSERT INTO app_outbox VALUES (?, 'order.paid', ?, 7, ?, NULL, 'NEW')",
                  ID.upper(), b"\x00\xff", '{"tenant": "a"}')
         self.sql("""INSERT INTO app_outbox (id, kind, available_at, state)
-                    VALUES ('later', 'order.paid', '2037-01-01 00:00:00', 'NEW'), ('off', 'order.paid', NULL, 'FAILED')""")
+                    VALUES ('later', 'order.paid', '2037-01-01 00:00:00', 'NEW'),
+                           ('off', 'order.paid', NULL, 'FAILED')""")
 
         (event,) = self.relay(None)
 
@@ -109,7 +110,8 @@ class Adoption:
             self.assertEqual(self.sql("SELECT id FROM app_outbox"), [])
 
     def test_a_trigger_forwards_rows_that_are_deleted_at_once(self):
-        self.sql("CREATE TABLE app_outbox (id varchar(36) PRIMARY KEY, event_type text, aggregate_id text, payload text)")
+        self.sql("""CREATE TABLE app_outbox (id varchar(36) PRIMARY KEY, event_type text, aggregate_id text,
+                      payload text)""")
         self.sql("INSERT INTO app_outbox VALUES ('old', 'order.a', '7', '1')")
         self.assertIn("trigger", self.adopt("--with-rows"))
         self.assertIn("already", self.adopt("--with-rows"))
