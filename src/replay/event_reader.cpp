@@ -79,16 +79,19 @@ Result<Batch> EventReader::next(std::int64_t after, std::int64_t last, std::size
   return batch;
 }
 
-std::vector<SqlParameter> EventReader::range(std::int64_t after, std::int64_t last) const {
+std::vector<SqlParameter> EventReader::range(std::int64_t after, std::int64_t last,
+                                             const std::vector<SqlParameter>& more) const {
   // The database compares exact types. `is_selected` applies patterns.
   const auto type = selection_.type.ends_with('*') ? std::string() : selection_.type;
-  return {{":after", after},
-          {":last", last},
-          {":since", selection_.since},
-          {":until", selection_.until},
-          {":type", type},
-          {":aggregate_type", selection_.aggregate.type},
-          {":aggregate_id", selection_.aggregate.id}};
+  std::vector<SqlParameter> all{{":after", after},
+                                {":last", last},
+                                {":since", selection_.since},
+                                {":until", selection_.until},
+                                {":type", type},
+                                {":aggregate_type", selection_.aggregate.type},
+                                {":aggregate_id", selection_.aggregate.id}};
+  all.insert(all.end(), more.begin(), more.end());
+  return all;
 }
 
 Result<EventReader::Extent> EventReader::table_batch_end(std::int64_t after, std::int64_t last,
@@ -106,8 +109,7 @@ Result<EventReader::Extent> EventReader::table_batch_end(std::int64_t after, std
   // The reader stops at the end of the table, or it would chase busy writers for ever.
   const bool at_end = std::get<std::int64_t>(scanned->rows.at(0)[1]) < max_scanned;
 
-  auto parameters = range(after, scanned_end);
-  parameters.push_back({":limit", limit});
+  auto parameters = range(after, scanned_end, {{":limit", limit}});
   const auto sizes = tables_.select(
       statement(tables_.dialect(), "replay_events_measure", std::move(parameters), two_numbers),
       deadline);
@@ -126,9 +128,8 @@ Result<SqlAnswer> EventReader::read_rows(std::int64_t after, std::int64_t last, 
   constexpr auto number = SqlType::integer;
   constexpr auto text = SqlType::text;
   constexpr auto time = SqlType::time;
-  auto parameters = range(after, last);
-  parameters.push_back({":route", route_.name});
-  parameters.push_back({":payloads", std::string(purpose_ == Purpose::send ? "yes" : "no")});
+  const std::string payloads = purpose_ == Purpose::send ? "yes" : "no";
+  auto parameters = range(after, last, {{":route", route_.name}, {":payloads", payloads}});
   return tables_.select(statement(tables_.dialect(), "replay_events_read", std::move(parameters),
                                   {number, text, text, text, number, text, text, text, text, text,
                                    time, time, time, number, text}),

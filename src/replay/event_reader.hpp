@@ -53,7 +53,8 @@ class EventReader {
     std::int64_t end = 0;
   };
 
-  [[nodiscard]] std::vector<SqlParameter> range(std::int64_t after, std::int64_t last) const;
+  [[nodiscard]] std::vector<SqlParameter> range(std::int64_t after, std::int64_t last,
+                                                const std::vector<SqlParameter>& more) const;
   Result<Extent> table_batch_end(std::int64_t after, std::int64_t last, std::size_t max_events,
                                  Deadline deadline);
   Result<SqlAnswer> read_rows(std::int64_t after, std::int64_t last, Deadline deadline);
