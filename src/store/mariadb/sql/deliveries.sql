@@ -89,7 +89,7 @@ SELECT
   coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)
     + coalesce(octet_length(e.headers), 0) AS length,
   d.slot
-FROM {prefix}outbox_deliveries AS d
+FROM {prefix}outbox_deliveries AS d /*!80400 FORCE INDEX ({prefix}outbox_deliveries_status_idx) */
   LEFT JOIN {prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id
 WHERE d.current = 1
   AND d.kind = 'publish'
@@ -123,7 +123,7 @@ LIMIT :limit;
 -- dispatched ones. Indexes as in deliveries_due.
 -- Only here: works on sets; SQLite goes row by row.
 SELECT min(IF(d.status = 'pending', d.available_at, d.delivery_timeout_at))
-FROM {prefix}outbox_deliveries AS d
+FROM {prefix}outbox_deliveries AS d /*!80400 FORCE INDEX ({prefix}outbox_deliveries_status_idx) */
 WHERE d.current = 1
   AND d.kind = 'publish'
   AND d.route IN :routes
