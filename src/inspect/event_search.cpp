@@ -39,6 +39,20 @@ std::string unescaped_part(std::string_view text) {
   return std::string(longest);
 }
 
+/// One of these is part of the stored headers if a header has the value.
+struct ValuePatterns {
+  std::string quoted;
+  std::string after_colon;  // JSON numbers and booleans have no quotes.
+  std::string after_space;
+};
+
+// Without its delimiters, a short value such as 42 would be found in most trace ids.
+ValuePatterns value_patterns(const std::string& value) {
+  const auto part = unescaped_part(value);
+  if (part != value) return {part, part, part};
+  return {'"' + value + '"', ':' + value, ' ' + value};
+}
+
 /// Returns 0, which is no event's number, unless `text` is a number.
 std::int64_t seq_in(std::string_view text) {
   std::int64_t seq = 0;
@@ -175,6 +189,7 @@ class EventScan {
     const auto aggregate = query_.aggregate.value_or(Aggregate{});
     const auto header = query_.header.value_or(std::pair<std::string, std::string>());
     const auto free_text = query_.text.value_or("");
+    const auto patterns = value_patterns(query_.header ? header.second : free_text);
     const char* name = query_.aggregate ? "events_search_aggregate" : "events_search";
     if (query_.state == EventState::held) name = "events_search_held";
     using enum SqlType;
@@ -192,7 +207,9 @@ class EventScan {
          {":state", std::string(query_.state ? to_string(*query_.state) : "")},
          {":by_header", flag(query_.header.has_value())},
          {":name_part", unescaped_part(header.first)},
-         {":value_part", unescaped_part(header.second)},
+         {":quoted", patterns.quoted},
+         {":after_colon", patterns.after_colon},
+         {":after_space", patterns.after_space},
          {":text", free_text},
          {":text_seq", seq_in(free_text)},
          {":text_part", unescaped_part(free_text)}},

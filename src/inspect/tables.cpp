@@ -42,6 +42,7 @@ constexpr std::string_view event_conditions = R"((:type = '' OR e.type = :type)
 constexpr auto inspect_placeholders = std::to_array<store::Placeholder>({
     {"{event_columns}", event_columns, event_columns, event_columns},
     {"{event_conditions}", event_conditions, event_conditions, event_conditions},
+    {"{has_value}", has_value, has_value, has_value},
     {"{payload_size}", "coalesce(length(CAST(e.payload AS BLOB)), length(e.payload_bytes), 0)",
      "CAST(coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0) AS bigint)",
      "coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)"},

@@ -88,6 +88,13 @@ class OnCall:
             self.query(index)
         self.assertEqual(self.found("--aggregate", "order/4711"), [old])
 
+    def test_header_values_are_found_however_the_writer_encoded_them(self):
+        for headers in ('{"order":42}', '{"order": 42}', '{"order": "42"}', '{"order": 421}', '{"order": "a 42"}'):
+            self.query(f"INSERT INTO outbox_events (type, headers) VALUES ('order.placed', '{headers}')")
+        matches = self.found()[2:]
+
+        self.assertEqual((self.found("--header", "order=42"), self.found("--search", "42")), (matches, matches))
+
     def test_the_timeline_names_the_routes_that_were_in_force(self):
         self.configure(file_route("europe", 'match_headers = ["zone=eu"]'))
         first, abroad = self.write("order/1", "--header", "zone=eu"), self.write("order/2", "--header", "zone=us")
@@ -324,7 +331,8 @@ class Mysql(Mariadb):
 
 
 class TenMillionOnSqlite(TenMillion, empty_databases.Sqlite):
-    FILL = """WITH RECURSIVE n (i) AS (SELECT {first} UNION ALL SELECT i + 1 FROM n WHERE i < {last})
+    FILL = """PRAGMA ignore_check_constraints = ON; PRAGMA synchronous = OFF;
+              WITH RECURSIVE n (i) AS (SELECT {first} UNION ALL SELECT i + 1 FROM n WHERE i < {last})
               INSERT INTO outbox_events (id, type, aggregate_type, aggregate_id, headers)
               SELECT printf('00000000-0000-7000-8000-%012d', i), 'order.placed', 'order', CAST(i AS TEXT),
                 json_object('trace', 't' || i) FROM n"""
