@@ -23,7 +23,8 @@ type verdict struct {
 
 // SagaStep wraps the handler of a saga command, so that Answer runs it in a transaction.
 // The handler of a Question can be nil.
-func (c *Client[Tx]) SagaStep(kind StepKind, handler func(ctx context.Context, tx Tx, command *Attempt) (any, error)) Handler {
+func (c *Client[Tx]) SagaStep(kind StepKind,
+	handler func(ctx context.Context, tx Tx, command *Attempt) (any, error)) Handler {
 	return func(ctx context.Context, command *Attempt) error {
 		return c.driver.InTransaction(ctx, func(tx Tx) error {
 			return c.Answer(ctx, tx, &command.Event, kind, func() (any, error) { return handler(ctx, tx, command) })
@@ -39,32 +40,21 @@ func (c *Client[Tx]) Answer(ctx context.Context, tx Tx, command *Event, kind Ste
 	if _, isReplay := headers["saga-replay"]; isReplay {
 		return nil
 	}
+	sql := c.statements(ctx, tx)
 	for _, name := range []string{"saga-id", "saga-step", "saga-command-id", "saga-reply-type"} {
-		if err := checkNames("the header "+name, headers[name]); err != nil {
-			return err
-		}
+		sql.fail(checkNames("the header "+name, headers[name]))
 	}
 	round, err := strconv.ParseInt(headers["saga-round"], 10, 64)
 	if err != nil || round < 0 {
-		return invalid("the header saga-round must be a number; pass the command's headers on unchanged")
+		sql.fail(invalid("the header saga-round must be a number; pass the command's headers on unchanged"))
 	}
-	sql := c.statements(ctx, tx)
-	row, err := sql.lockBarrier(headers["saga-id"], headers["saga-step"])
-	if err != nil {
-		return err
-	}
-	result, isDecided := decide(kind, round, row)
+	result, isDecided := decide(kind, round, sql.lockBarrier(headers["saga-id"], headers["saga-step"]))
 	if !isDecided {
-		if result, err = runStep(sql, kind, handler); err != nil {
-			return err
-		}
+		result = runStep(sql, kind, handler)
 	}
 	if result.state != "" {
-		if err := sql.exec("UPDATE @saga_barrier SET state = ?, round_no = ?, code = ?, reply = ?"+
-			" WHERE saga_id = ? AND step = ?",
-			result.state, round, result.code, result.payload, headers["saga-id"], headers["saga-step"]); err != nil {
-			return err
-		}
+		sql.query("UPDATE @saga_barrier SET state = ?, round_no = ?, code = ?, reply = ? WHERE saga_id = ? AND step = ?",
+			result.state, round, result.code, result.payload, headers["saga-id"], headers["saga-step"])
 	}
 	replyHeaders := c.traced(ctx, command, map[string]string{
 		"saga-id": headers["saga-id"], "saga-command-id": headers["saga-command-id"], "saga-answer": result.answer})
@@ -72,11 +62,12 @@ func (c *Client[Tx]) Answer(ctx context.Context, tx Tx, command *Event, kind Ste
 		replyHeaders["saga-code"] = result.code
 	}
 	reply := Event{newID(), headers["saga-reply-type"], Aggregate{}, jsonType, replyHeaders, []byte(result.payload)}
-	return sql.insertEvent(&reply, nil, nil)
+	sql.insertEvent(&reply, nil, nil)
+	return sql.err
 }
 
 // decide returns false if the barrier's row does not settle the command, so the handler must run.
-func decide(kind StepKind, round int64, row []string) (verdict, bool) {
+func decide(kind StepKind, round int64, row [4]string) (verdict, bool) {
 	state, code, payload := row[0], row[2], row[3]
 	storedRound, _ := strconv.ParseInt(row[1], 10, 64)
 	switch {
@@ -92,29 +83,25 @@ func decide(kind StepKind, round int64, row []string) (verdict, bool) {
 	return verdict{"refused", "never_ran", "{}", "refused"}, kind == Question
 }
 
-func runStep(sql statements, kind StepKind, handler func() (any, error)) (verdict, error) {
-	if err := sql.exec("SAVEPOINT postrider_barrier"); err != nil {
-		return verdict{}, err
+func runStep(sql *statements, kind StepKind, handler func() (any, error)) verdict {
+	if sql.query("SAVEPOINT postrider_barrier"); sql.err != nil {
+		return verdict{}
+	}
+	afterSuccess, afterRefusal := "done", "refused"
+	if kind == Undo {
+		afterSuccess, afterRefusal = "undone", "" // An operator's retry runs a refused undo again.
 	}
 	var result verdict
 	var refused refusal
-	payload, err := handler()
-	if errors.As(err, &refused) {
-		result = verdict{"refused", string(refused), "{}", "refused"}
-		if kind == Undo {
-			result.state = "" // An operator's retry runs a refused undo again.
-		}
-		err = sql.exec("ROLLBACK TO SAVEPOINT postrider_barrier")
-	} else if err == nil {
-		var encoded []byte
-		encoded, err = encodeJSON(payload)
-		result = verdict{"ok", "", string(encoded), "done"}
-		if kind == Undo {
-			result.state = "undone"
-		}
+	if payload, err := handler(); errors.As(err, &refused) {
+		result = verdict{"refused", string(refused), "{}", afterRefusal}
+		sql.query("ROLLBACK TO SAVEPOINT postrider_barrier")
+	} else {
+		sql.fail(err)
+		encoded, err := encodeJSON(payload)
+		sql.fail(err)
+		result = verdict{"ok", "", string(encoded), afterSuccess}
 	}
-	if err != nil {
-		return verdict{}, err
-	}
-	return result, sql.exec("RELEASE SAVEPOINT postrider_barrier")
+	sql.query("RELEASE SAVEPOINT postrider_barrier")
+	return result
 }

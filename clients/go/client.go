@@ -108,14 +108,13 @@ func (c *Client[Tx]) Emit(ctx context.Context, tx Tx, given NewEvent) (string, e
 		return "", err
 	}
 	sql := c.statements(ctx, tx)
-	earlier, err := c.prepare(ctx, sql, event, given.IdempotencyScope, given.IdempotencyKey)
-	if earlier != "" || err != nil {
-		return earlier, err
+	if earlier := sql.claimKey(given.IdempotencyScope, given.IdempotencyKey, event); earlier != "" {
+		return sql.result(earlier)
 	}
-	if err := sql.insertEvent(event, given.Version, when); err != nil {
-		return "", err
-	}
-	return event.ID, nil
+	// The trace context is not part of the key's hash, because a repeated request has another one.
+	event.Headers = c.traced(ctx, causeOf(ctx), event.Headers)
+	sql.insertEvent(event, given.Version, when)
+	return sql.result(event.ID)
 }
 
 // Enqueue writes a job and returns its ID.
@@ -141,39 +140,34 @@ func (c *Client[Tx]) Enqueue(ctx context.Context, tx Tx, job NewJob) (string, er
 		return "", err
 	}
 	sql := c.statements(ctx, tx)
-	earlier, err := c.prepare(ctx, sql, event, job.IdempotencyScope, job.IdempotencyKey)
-	if err != nil {
-		return "", err
-	} else if earlier != "" {
-		return sql.findJob(earlier)
+	if earlier := sql.claimKey(job.IdempotencyScope, job.IdempotencyKey, event); earlier != "" {
+		return sql.result(sql.findJob(earlier))
 	}
-	return sql.enqueue(event, &job, when)
+	event.Headers = c.traced(ctx, causeOf(ctx), event.Headers)
+	return sql.result(sql.enqueue(event, &job, when))
 }
 
 // Claim writes the event's receipt to the inbox. It returns false for a duplicate, which you
 // should skip.
 func (c *Client[Tx]) Claim(ctx context.Context, tx Tx, event *Event, consumer, source string) (bool, error) {
-	return c.statements(ctx, tx).claim(receipt{consumer, source, event.ID, event.contentHash(false)})
+	sql := c.statements(ctx, tx)
+	isNew := sql.claim(receipt{consumer, source, event.ID, event.contentHash(false)})
+	return isNew, sql.err
 }
 
 // Inbox wraps a handler in a transaction with a receipt, so that its changes happen once per job
 // or message.
 func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Attempt) error) Handler {
 	return func(ctx context.Context, attempt *Attempt) error {
-		receipt, err := attempt.receipt()
-		if err != nil {
-			return err
-		}
+		receipt := attempt.receipt()
 		return c.driver.InTransaction(ctx, func(tx Tx) error {
 			sql := c.statements(ctx, tx)
-			if isNew, err := sql.claim(receipt); !isNew {
-				return err
+			if sql.claim(receipt) {
+				sql.fail(handler(ctx, tx, attempt))
+				// If the handler has ignored an error that ended the transaction, COMMIT might not tell.
+				sql.checkReceipt(receipt)
 			}
-			if err := handler(ctx, tx, attempt); err != nil {
-				return err
-			}
-			// If the handler has ignored an error that ended the transaction, COMMIT might not tell.
-			return sql.checkReceipt(receipt)
+			return sql.err
 		})
 	}
 }
@@ -182,55 +176,36 @@ func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Att
 // the database, and is meant for tests; see the package postridertest.
 func (c *Client[Tx]) Record(ctx context.Context, tx Tx, body func()) ([]Event, error) {
 	sql := c.statements(ctx, tx)
-	last, err := sql.queryRow("SELECT coalesce(max(seq), 0) FROM @outbox_events")
-	if err != nil {
-		return nil, err
-	}
+	last := sql.queryRow("SELECT coalesce(max(seq), 0) FROM @outbox_events")[0]
 	body()
-	rows, err := sql.query("SELECT " + sql.text("id") + ", type, aggregate_type, aggregate_id, content_type, headers," +
-		" payload, payload_bytes FROM @outbox_events WHERE seq > " + last[0] +
+	rows := sql.query("SELECT " + sql.text("id") + ", type, aggregate_type, aggregate_id, content_type, headers," +
+		" payload, payload_bytes FROM @outbox_events WHERE seq > " + last +
 		sql.pick(" AND xid = pg_current_xact_id()", "", "") + " ORDER BY seq")
 	events := make([]Event, len(rows))
 	for i, row := range rows {
 		events[i] = Event{row[0], row[1], Aggregate{row[2], row[3]}, row[4], nil, []byte(row[6] + row[7])}
-		if err := json.Unmarshal([]byte(orDefault(row[5], "{}")), &events[i].Headers); err != nil {
-			return nil, err
-		}
+		sql.fail(json.Unmarshal([]byte(orDefault(row[5], "{}")), &events[i].Headers))
 	}
-	return events, err
+	return events, sql.err
 }
 
-func (c *Client[Tx]) statements(ctx context.Context, tx Tx) statements {
-	tables := c.Prefix
+func (c *Client[Tx]) statements(ctx context.Context, tx Tx) *statements {
+	sql := &statements{dialect: c.driver.Dialect, tables: c.Prefix}
+	sql.send = func(text string, args ...any) ([][]string, error) { return c.driver.Query(ctx, tx, text, args...) }
 	if c.Schema != "" {
-		tables = `"` + c.Schema + `".` + c.Prefix
+		sql.tables = `"` + c.Schema + `".` + c.Prefix
 	}
-	return statements{c.driver.Dialect, tables, func(statement string, args ...any) ([][]string, error) {
-		if !tablesPattern.MatchString(c.Schema) || !tablesPattern.MatchString(c.Prefix) {
-			return nil, invalid("Schema and Prefix may contain a-z, 0-9 and _, and must not start with a digit")
-		}
-		return c.driver.Query(ctx, tx, statement, args...)
-	}}
+	if !tablesPattern.MatchString(c.Schema) || !tablesPattern.MatchString(c.Prefix) {
+		sql.fail(invalid("Schema and Prefix may contain a-z, 0-9 and _, and must not start with a digit"))
+	}
+	return sql
 }
 
-// prepare claims the idempotency key, and returns the ID of an earlier call with that key. It adds
-// the trace context only after hashing the event, because a repeated request has another one.
-func (c *Client[Tx]) prepare(ctx context.Context, sql statements, event *Event, scope, key string) (string, error) {
-	var claimed *idempotencyKey
-	if key != "" {
-		claimed = &idempotencyKey{orDefault(scope, "default"), key, event.contentHash(true)}
-		if err := checkNames("IdempotencyScope", claimed.scope, "IdempotencyKey", key); err != nil {
-			return "", err
-		}
-	}
-	if event.Headers["traceparent"] == "" {
-		event.Headers = c.traced(ctx, causeOf(ctx), event.Headers)
-	}
-	return sql.claimKey(claimed, event.ID)
-}
-
-// traced returns a copy of the headers with the trace context added.
+// traced returns the headers with the trace context added, unless they have one.
 func (c *Client[Tx]) traced(ctx context.Context, cause *Event, headers map[string]string) map[string]string {
+	if headers["traceparent"] != "" {
+		return headers
+	}
 	result := map[string]string{}
 	for _, name := range []string{"traceparent", "tracestate"} {
 		if cause != nil && cause.Headers[name] != "" {

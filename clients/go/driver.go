@@ -56,10 +56,7 @@ func querySQL(ctx context.Context, tx *sql.Tx, statement string, args ...any) ([
 	defer rows.Close()
 	var result [][]string
 	for rows.Next() {
-		columns, err := rows.Columns()
-		if err != nil {
-			return nil, err
-		}
+		columns, _ := rows.Columns() // Scan reports the same error.
 		values, targets := make([]sql.NullString, len(columns)), make([]any, len(columns))
 		for i := range values {
 			targets[i] = &values[i]

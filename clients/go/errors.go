@@ -42,6 +42,9 @@ func Fail(code, detail string) error {
 
 // Snooze returns an error that runs the job again after delay, without using an attempt.
 func Snooze(delay time.Duration) error {
+	if delay < time.Millisecond {
+		delay = time.Millisecond
+	}
 	return &outcome{kind: "snooze", delay: delay}
 }
 

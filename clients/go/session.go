@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"runtime/debug"
-	"strconv"
 	"sync"
 	"time"
 )
@@ -136,10 +135,6 @@ func (s *session) send(message *outgoing) {
 	s.mutex.Lock()
 	s.unsent = append(append(append(s.unsent, 0x1e), encoded...), '\n')
 	s.mutex.Unlock()
-	s.wakeWriter()
-}
-
-func (s *session) wakeWriter() {
 	select {
 	case s.wake <- struct{}{}:
 	default:
@@ -195,8 +190,9 @@ func (s *session) start(run *frame) {
 	if body == nil {
 		body = []byte(event.Payload)
 	}
+	aggregate := Aggregate{event.AggregateType, event.AggregateID}
 	attempt := &Attempt{
-		Event:  Event{event.ID, event.Type, Aggregate{event.AggregateType, event.AggregateID}, event.ContentType, event.Headers, body},
+		Event:  Event{event.ID, event.Type, aggregate, event.ContentType, event.Headers, body},
 		Number: run.Attempt, IsLast: run.LastAttempt, JobID: run.DeliveryID, Checkpoint: run.Checkpoint,
 		run: run, session: s,
 	}
@@ -210,9 +206,8 @@ func (s *session) start(run *frame) {
 
 func (s *session) call(ctx context.Context, attempt *Attempt) {
 	var result *outgoing
-	hasReturned := false
 	defer func() {
-		if !hasReturned { // This also covers runtime.Goexit.
+		if result == nil { // This also covers runtime.Goexit.
 			value := recover()
 			result = exceptionResult("panic", fmt.Sprintf("panic: %v\n\n%s", value, debug.Stack()))
 		}
@@ -220,13 +215,11 @@ func (s *session) call(ctx context.Context, attempt *Attempt) {
 	}()
 	if handler := s.worker.find(attempt.run); handler == nil {
 		result = resultOf(ctx, Fail("no_handler", ""))
-	} else if err := handler(ctx, attempt); err != nil {
-		result = resultOf(ctx, err)
+	} else {
+		result = resultOf(ctx, handler(ctx, attempt))
 	}
-	hasReturned = true
 }
 
-// finish takes a nil result for success, which is written without reflection.
 func (s *session) finish(attempt *Attempt, result *outgoing) {
 	attempt.cancel()
 	s.mutex.Lock()
@@ -234,27 +227,19 @@ func (s *session) finish(attempt *Attempt, result *outgoing) {
 	if attempt.state != nil {
 		attempt.state <- &frame{}
 	}
-	if result == nil {
-		s.unsent = append(s.unsent, "\x1e"+`{"type":"result","outcome":"done","id":`...)
-		s.unsent = append(strconv.AppendInt(s.unsent, attempt.run.ID, 10), "}\n"...)
-	}
 	s.mutex.Unlock()
-	if result != nil {
-		result.Type, result.ID = "result", &attempt.run.ID
-		s.send(result)
-	}
-	s.wakeWriter()
+	result.Type, result.ID = "result", &attempt.run.ID
+	s.send(result)
 }
 
 func resultOf(ctx context.Context, err error) *outgoing {
 	var chosen *outcome
 	switch {
+	case err == nil:
+		return &outgoing{Outcome: "done"}
 	case errors.As(err, &chosen):
-		result := &outgoing{Outcome: chosen.kind, Code: chosen.code, Detail: clip(chosen.detail, 200)}
-		if result.DelayMs = chosen.delay.Milliseconds(); result.DelayMs == 0 && chosen.kind == "snooze" {
-			result.DelayMs = 1
-		}
-		return result
+		return &outgoing{Outcome: chosen.kind, Code: chosen.code, Detail: clip(chosen.detail, 200),
+			DelayMs: chosen.delay.Milliseconds()}
 	case errors.Is(err, ErrContentConflict):
 		return &outgoing{Outcome: "fail", Code: "content_conflict"}
 	case errors.Is(err, context.Canceled) && ctx.Err() != nil:

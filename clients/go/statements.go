@@ -11,22 +11,19 @@ import (
 
 var retryDelaysMs = []int{1000, 5000, 30_000, 120_000, 600_000}
 
-// statements runs the SQL of docs/reference/sql-contracts.md in one transaction.
+// statements runs the SQL of docs/reference/sql-contracts.md in one transaction. It keeps the first
+// error in err, and from then on runs nothing and returns empty results.
 type statements struct {
 	dialect Dialect
 	tables  string // the schema and the prefix that precede each table's name
 	send    func(statement string, args ...any) ([][]string, error)
+	err     error
 }
 
 // due is a point in time if at is set, and otherwise a delay from the database's now.
 type due struct {
 	at    time.Time
 	delay time.Duration
-}
-
-type idempotencyKey struct {
-	scope, key  string
-	contentHash []byte
 }
 
 type receipt struct {
@@ -36,47 +33,59 @@ type receipt struct {
 
 // query replaces each @ after a space with the tables' schema and prefix, and ? with
 // the dialect's placeholders.
-func (s statements) query(statement string, args ...any) ([][]string, error) {
+func (s *statements) query(statement string, args ...any) (rows [][]string) {
 	statement = strings.ReplaceAll(statement, " @", " "+s.tables)
 	if s.dialect == Postgres {
 		for number := range args {
 			statement = strings.Replace(statement, "?", "$"+strconv.Itoa(number+1), 1)
 		}
 	}
-	return s.send(statement, args...)
-}
-
-func (s statements) exec(statement string, args ...any) error {
-	_, err := s.query(statement, args...)
-	return err
-}
-
-func (s statements) queryRow(statement string, args ...any) ([]string, error) {
-	rows, err := s.query(statement, args...)
-	if err != nil {
-		return nil, err
-	} else if len(rows) == 0 {
-		return nil, errRowDisappeared
+	if s.err == nil {
+		rows, s.err = s.send(statement, args...)
 	}
-	return rows[0], nil
+	return rows
 }
 
-func (s statements) pick(postgres, mysql, sqlite string) string {
+// queryRow takes a statement that returns one row of at most four columns.
+func (s *statements) queryRow(statement string, args ...any) (row [4]string) {
+	if rows := s.query(statement, args...); len(rows) > 0 {
+		copy(row[:], rows[0])
+	} else {
+		s.fail(errRowDisappeared)
+	}
+	return row
+}
+
+func (s *statements) fail(err error) {
+	if s.err == nil {
+		s.err = err
+	}
+}
+
+// result returns the ID only if all statements have succeeded.
+func (s *statements) result(id string) (string, error) {
+	if s.err != nil {
+		return "", s.err
+	}
+	return id, nil
+}
+
+func (s *statements) pick(postgres, mysql, sqlite string) string {
 	return [...]string{postgres, mysql, sqlite}[s.dialect]
 }
 
 // cast returns a placeholder for a string that PostgreSQL converts to another type.
-func (s statements) cast(postgresType string) string {
+func (s *statements) cast(postgresType string) string {
 	return s.pick("CAST(CAST(? AS text) AS "+postgresType+")", "?", "?")
 }
 
 // text returns a UUID column as a string.
-func (s statements) text(column string) string {
+func (s *statements) text(column string) string {
 	return column + s.pick("::text", "", "")
 }
 
 // time returns an expression with one placeholder, and its value.
-func (s statements) time(when *due) (string, any) {
+func (s *statements) time(when *due) (string, any) {
 	switch {
 	case when == nil:
 		return s.cast("timestamptz"), nil
@@ -90,47 +99,41 @@ func (s statements) time(when *due) (string, any) {
 }
 
 // insertIfAbsent waits for an open transaction that has inserted the same key.
-func (s statements) insertIfAbsent(target string, args ...any) (bool, error) {
+func (s *statements) insertIfAbsent(target string, args ...any) bool {
 	if s.dialect != MySQL {
-		rows, err := s.query("INSERT INTO @"+target+" ON CONFLICT DO NOTHING RETURNING 1", args...)
-		return len(rows) > 0, err
+		return len(s.query("INSERT INTO @"+target+" ON CONFLICT DO NOTHING RETURNING 1", args...)) > 0 && s.err == nil
 	}
-	if err := s.exec("INSERT IGNORE INTO @"+target, args...); err != nil {
-		return false, err
-	}
-	row, err := s.queryRow("SELECT row_count()")
-	return err == nil && row[0] == "1", err
+	s.query("INSERT IGNORE INTO @"+target, args...)
+	return s.queryRow("SELECT row_count()")[0] == "1" && s.err == nil
 }
 
 // selectLatest reads the row that prevented an insert. On MySQL it may be newer than the
 // transaction's snapshot.
-func (s statements) selectLatest(statement string, args ...any) ([]string, error) {
+func (s *statements) selectLatest(statement string, args ...any) [4]string {
 	return s.queryRow(statement+s.pick("", " LOCK IN SHARE MODE", ""), args...)
 }
 
 // claimKey returns the ID that an earlier call has stored under the key, if there is one.
-func (s statements) claimKey(key *idempotencyKey, eventID string) (string, error) {
-	if key == nil {
-		return "", nil
+func (s *statements) claimKey(scope, key string, event *Event) string {
+	if key == "" {
+		return ""
 	}
-	column := s.pick("key", "`key`", "key")
-	inserted, err := s.insertIfAbsent(
-		"outbox_keys (scope, "+column+", content_hash, event_id) VALUES (?, ?, ?, "+s.cast("uuid")+")",
-		key.scope, key.key, key.contentHash, eventID)
-	if inserted || err != nil {
-		return "", err
+	scope = orDefault(scope, "default")
+	s.fail(checkNames("IdempotencyScope", scope, "IdempotencyKey", key))
+	column, hash := s.pick("key", "`key`", "key"), event.contentHash(true)
+	if s.insertIfAbsent("outbox_keys (scope, "+column+", content_hash, event_id) VALUES (?, ?, ?, "+s.cast("uuid")+")",
+		scope, key, hash, event.ID) {
+		return ""
 	}
-	row, err := s.selectLatest("SELECT "+s.text("event_id")+", content_hash FROM @outbox_keys"+
-		" WHERE scope = ? AND "+column+" = ?", key.scope, key.key)
-	if err != nil {
-		return "", err
-	} else if row[1] != string(key.contentHash) {
-		return "", ErrKeyReused
+	row := s.selectLatest("SELECT "+s.text("event_id")+", content_hash FROM @outbox_keys"+
+		" WHERE scope = ? AND "+column+" = ?", scope, key)
+	if row[1] != string(hash) {
+		s.fail(ErrKeyReused)
 	}
-	return row[0], nil
+	return row[0]
 }
 
-func (s statements) insertEvent(event *Event, version *int64, when *due) error {
+func (s *statements) insertEvent(event *Event, version *int64, when *due) {
 	column, payload := "payload_bytes", any(event.Body)
 	if event.ContentType == jsonType {
 		column, payload = "payload", string(event.Body)
@@ -147,66 +150,51 @@ func (s statements) insertEvent(event *Event, version *int64, when *due) error {
 	} else if name != "/" && s.dialect == MySQL {
 		// MariaDB skips this comment, because its insert trigger takes the lock.
 		digest := sha256.Sum256([]byte(name))
-		if err := s.exec(fmt.Sprintf("/*!80000 INSERT INTO @outbox_aggregates (aggregate_hash) VALUES (x'%x')"+
-			" ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash */", digest[:16])); err != nil {
-			return err
-		}
+		s.query(fmt.Sprintf("/*!80000 INSERT INTO @outbox_aggregates (aggregate_hash) VALUES (x'%x')"+
+			" ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash */", digest[:16]))
 	}
-	return s.exec(statement, args...)
+	s.query(statement, args...)
 }
 
-func (s statements) enqueue(event *Event, job *NewJob, when *due) (string, error) {
+// enqueue returns the ID of the new job, or of the open job that has the unique key.
+func (s *statements) enqueue(event *Event, job *NewJob, when *due) string {
 	if s.dialect == Postgres {
 		runAt, timeValue := s.time(when)
-		row, err := s.queryRow("SELECT @postrider_enqueue(?, ?, ?, "+runAt+", ?, ?, CAST(? AS integer),"+
+		return s.queryRow("SELECT @postrider_enqueue(?, ?, ?, "+runAt+", ?, ?, CAST(? AS integer),"+
 			" CAST(? AS integer), "+s.cast("jsonb")+", "+s.cast("uuid")+")::text",
 			job.Queue, job.Name, string(event.Body), timeValue, orNull(job.UniqueKey), orNull(job.SerialKey),
-			job.Priority, orNull(job.MaxAttempts), headersColumn(event), event.ID)
-		if err != nil {
-			return "", err
-		}
-		return row[0], nil
+			job.Priority, orNull(job.MaxAttempts), headersColumn(event), event.ID)[0]
 	}
 	if job.UniqueKey == "" {
-		_, err := s.insertJob(event, job, when)
-		return event.ID, err
+		s.insertJob(event, job, when)
+		return event.ID
 	}
-	if err := s.exec("SAVEPOINT postrider_job"); err != nil {
-		return "", err
+	s.query("SAVEPOINT postrider_job")
+	id := event.ID
+	if !s.insertJob(event, job, when) {
+		isOpen := s.pick("", "open_unique_key = ?", "unique_key = ? AND status IN ('pending', 'dispatched')")
+		id = s.selectLatest("SELECT id FROM @outbox_deliveries WHERE job = ? AND "+isOpen, job.Name, job.UniqueKey)[0]
+		s.query("ROLLBACK TO SAVEPOINT postrider_job")
 	}
-	if inserted, err := s.insertJob(event, job, when); err != nil {
-		return "", err
-	} else if inserted {
-		return event.ID, s.exec("RELEASE SAVEPOINT postrider_job")
-	}
-	isOpen := s.pick("", "open_unique_key = ?", "unique_key = ? AND status IN ('pending', 'dispatched')")
-	row, err := s.selectLatest("SELECT id FROM @outbox_deliveries WHERE job = ? AND "+isOpen, job.Name, job.UniqueKey)
-	if err != nil {
-		return "", err
-	}
-	if err := s.exec("ROLLBACK TO SAVEPOINT postrider_job"); err != nil {
-		return "", err
-	}
-	return row[0], s.exec("RELEASE SAVEPOINT postrider_job")
+	s.query("RELEASE SAVEPOINT postrider_job")
+	return id
 }
 
 // findJob returns the ID of an event's job, or the event's ID if the job is not visible or was purged.
-func (s statements) findJob(eventID string) (string, error) {
-	rows, err := s.query("SELECT "+s.text("d.id")+" FROM @outbox_deliveries AS d JOIN @outbox_events AS e"+
+func (s *statements) findJob(eventID string) string {
+	rows := s.query("SELECT "+s.text("d.id")+" FROM @outbox_deliveries AS d JOIN @outbox_events AS e"+
 		" ON e.seq = d.event_seq WHERE e.id = "+s.cast("uuid")+" ORDER BY d.generation", eventID)
 	if len(rows) == 0 {
-		return eventID, err
+		return eventID
 	}
-	return rows[0][0], nil
+	return rows[0][0]
 }
 
 // insertJob returns false if an open job has the unique key.
-func (s statements) insertJob(event *Event, job *NewJob, when *due) (bool, error) {
+func (s *statements) insertJob(event *Event, job *NewJob, when *due) bool {
 	now, nowValue := s.time(&due{})
-	if err := s.exec("INSERT INTO @outbox_events (id, type, headers, payload, routed_at) VALUES (?, ?, ?, ?, "+now+")",
-		event.ID, event.Type, headersColumn(event), string(event.Body), nowValue); err != nil {
-		return false, err
-	}
+	s.query("INSERT INTO @outbox_events (id, type, headers, payload, routed_at) VALUES (?, ?, ?, ?, "+now+")",
+		event.ID, event.Type, headersColumn(event), string(event.Body), nowValue)
 	delays := append([]int{}, retryDelaysMs...)
 	if job.MaxAttempts > 0 {
 		for len(delays) < job.MaxAttempts-1 {
@@ -233,39 +221,35 @@ func (s statements) insertJob(event *Event, job *NewJob, when *due) (bool, error
 	if job.UniqueKey != "" {
 		return s.insertIfAbsent(target, args...)
 	}
-	return true, s.exec("INSERT INTO @"+target, args...)
+	s.query("INSERT INTO @"+target, args...)
+	return true
 }
 
-func (s statements) claim(r receipt) (bool, error) {
-	if err := checkNames("the consumer", r.consumer, "the source", r.source, "the message ID", r.messageID); err != nil {
-		return false, err
+// claim returns true if it has stored the receipt.
+func (s *statements) claim(r receipt) bool {
+	s.fail(checkNames("the consumer", r.consumer, "the source", r.source, "the message ID", r.messageID))
+	if s.insertIfAbsent("inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)",
+		r.consumer, r.source, r.messageID, r.contentHash) {
+		return true
 	}
-	inserted, err := s.insertIfAbsent("inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)",
-		r.consumer, r.source, r.messageID, r.contentHash)
-	if inserted || err != nil {
-		return inserted, err
-	}
-	return false, s.checkReceipt(r)
+	s.checkReceipt(r)
+	return false
 }
 
-func (s statements) checkReceipt(r receipt) error {
-	row, err := s.selectLatest(
-		"SELECT content_hash FROM @inbox_receipts WHERE consumer = ? AND source = ? AND message_id = ?",
+func (s *statements) checkReceipt(r receipt) {
+	row := s.selectLatest("SELECT content_hash FROM @inbox_receipts WHERE consumer = ? AND source = ? AND message_id = ?",
 		r.consumer, r.source, r.messageID)
-	if err == nil && row[0] != string(r.contentHash) {
-		return ErrContentConflict
+	if row[0] != string(r.contentHash) {
+		s.fail(ErrContentConflict)
 	}
-	return err
 }
 
 // lockBarrier returns the step's state, round, code and reply.
-func (s statements) lockBarrier(sagaID, step string) ([]string, error) {
+func (s *statements) lockBarrier(sagaID, step string) [4]string {
 	now, nowValue := s.time(&due{})
 	keep := s.pick("ON CONFLICT DO NOTHING", "ON DUPLICATE KEY UPDATE step = step", "ON CONFLICT DO NOTHING")
-	if err := s.exec("INSERT INTO @saga_barrier (saga_id, step, state, round_no, code, reply, created_at)"+
-		" VALUES (?, ?, 'open', 0, '', '', "+now+") "+keep, sagaID, step, nowValue); err != nil {
-		return nil, err
-	}
+	s.query("INSERT INTO @saga_barrier (saga_id, step, state, round_no, code, reply, created_at)"+
+		" VALUES (?, ?, 'open', 0, '', '', "+now+") "+keep, sagaID, step, nowValue)
 	return s.queryRow("SELECT state, round_no, code, reply FROM @saga_barrier WHERE saga_id = ? AND step = ?"+
 		s.pick(" FOR UPDATE", " FOR UPDATE", ""), sagaID, step)
 }

@@ -63,13 +63,13 @@ func (a *Attempt) Update(update Update) error {
 	return nil
 }
 
-func (a *Attempt) receipt() (receipt, error) {
+func (a *Attempt) receipt() receipt {
 	given := a.run.Receipt
 	if given == nil {
-		return receipt{a.run.Job, "queue:" + a.run.Queue, a.ID, a.contentHash(false)}, nil
+		return receipt{a.run.Job, "queue:" + a.run.Queue, a.ID, a.contentHash(false)}
 	}
-	hash, err := hex.DecodeString(given.ContentHash)
-	return receipt{given.Consumer, given.Source, given.MessageID, hash}, err
+	hash, _ := hex.DecodeString(given.ContentHash) // The table refuses anything but 32 bytes.
+	return receipt{given.Consumer, given.Source, given.MessageID, hash}
 }
 
 // Worker is a set of handlers. The zero value is ready to use. Register all handlers first.

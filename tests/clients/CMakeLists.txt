@@ -47,10 +47,8 @@ foreach(language python typescript go)
     client_test(${language}.${store} "${language}_client;${store}"
                 "CLIENT_LANGUAGE=${language};CLIENT_STORE=${store}" -m unittest -v contract_test)
   endforeach()
-  if(EXISTS "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py")
-    client_test(${language}.protocol ${language}_client ""
-                "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py" ${${language}_handler})
-  endif()
+  client_test(${language}.protocol ${language}_client ""
+              "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py" ${${language}_handler})
 endforeach()
 client_test(examples "go_client;typescript_client" "" -m unittest -v examples_test.Examples)
 

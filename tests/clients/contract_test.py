@@ -90,8 +90,8 @@ class Database:
         """@ stands for the schema and the prefix. UUIDs, and bytes that are text, are returned as strings."""
         def plain(value):
             with contextlib.suppress(UnicodeDecodeError):
-                return value.decode() if isinstance(value, bytes) else str(value) if isinstance(value, uuid.UUID) else value
-            return value
+                value = value.decode() if isinstance(value, bytes) else value
+            return str(value) if isinstance(value, uuid.UUID) else value
 
         with contextlib.closing(self.connection.cursor()) as cursor:
             cursor.execute(statement.replace("@", f"{SCHEMA}.{PREFIX}" if SCHEMA else PREFIX))
@@ -235,13 +235,14 @@ class Contract:
     def test_an_event_is_stored_as_it_was_given(self):
         chosen = str(uuid.uuid4())
         with self.actor.transaction():
-            self.actor("emit", "é?", payload=AWKWARD, headers=AWKWARD, aggregate=["order", "é/'%s?"], version=3, id=chosen)
+            self.actor("emit", "é?", payload=AWKWARD, headers=AWKWARD, aggregate=["order", "é/'%s?"], version=3,
+                       id=chosen)
             self.actor("emit", "binary", hex="00ff27", at="2031-02-03T06:05:06.789+02:00")
             self.actor("emit", "later", delay_ms=7_200_000, hex="61", content_type="text/plain")
         first, second, third = self.events("id, type, aggregate_type, aggregate_id, aggregate_version, content_type,"
                                            " payload, payload_bytes, headers, available_at")
         self.assertEqual(first[:6], (chosen, "é?", "order", "é/'%s?", 3, "application/json"))
-        self.assertEqual([json.loads(first[6]), first[7], json.loads(first[8]), first[9]], [AWKWARD, None, AWKWARD, None])
+        self.assertEqual([text and json.loads(text) for text in first[6:]], [AWKWARD, None, AWKWARD, None])
         self.assertEqual(second[1:9], ("binary", None, None, None, "application/octet-stream", None, b"\0\xff'", None))
         self.assertAlmostEqual(seconds_ahead(second[9]), seconds_ahead("2031-02-03T04:05:06.789Z"), delta=30)
         self.assertEqual((uuid.UUID(third[0]).version, third[5], third[7]), (7, "text/plain", "a"))
@@ -287,8 +288,8 @@ class Contract:
                "--serial-key=s", "--unique-key=program", "--retry-delays=1s,5s,30s,2m,10m,10m", "--delay=2h")
         with self.actor.transaction():
             self.actor("enqueue", "mail")
-            self.actor("enqueue", "mail", queue="slow", payload={"a": 1}, priority=-5, serial_key="s", unique_key="client",
-                       max_attempts=7, delay_ms=7_200_000)
+            self.actor("enqueue", "mail", queue="slow", payload={"a": 1}, priority=-5, serial_key="s",
+                       unique_key="client", max_attempts=7, delay_ms=7_200_000)
         rows = db.sql(f"SELECT {JOB_COLUMNS}")
         for expected, written in zip(rows[:2], rows[2:], strict=True):
             self.assertEqual((json.loads(written[1]), *written[2:]), (json.loads(expected[1]), *expected[2:]))
@@ -403,8 +404,8 @@ class Contract:
         self.assertEqual(sorted(self.effects()), effects)
         self.assertEqual(len(self.events(where="type = 'effect.done'")), len(effects))
         written = [tuple(map(json.loads, row)) for row in self.events("headers, payload", "type = 'saga.order.reply'")]
-        self.assertEqual({headers["saga-command-id"]: (headers["saga-id"], headers["traceparent"], headers["saga-answer"],
-                                                       headers.get("saga-code"), payload)
+        names = ("saga-id", "traceparent", "saga-answer", "saga-code")
+        self.assertEqual({headers["saga-command-id"]: (*map(headers.get, names), payload)
                           for headers, payload in written}, replies)
 
 
@@ -445,4 +446,5 @@ class FirstDriver(Contract):
 
 
 for each in DRIVERS:
-    globals()[f"With_{each}"] = type(each, (FirstDriver if each == DRIVERS[0] else Contract, unittest.TestCase), {"driver": each})
+    bases = (FirstDriver if each == DRIVERS[0] else Contract, unittest.TestCase)
+    globals()[f"With_{each}"] = type(f"With_{each}", bases, {"driver": each})

@@ -32,14 +32,16 @@ class EmptyFolder(unittest.TestCase):
 
     def assert_welcomes(self, *command, program):
         self.assertEqual(self.run_program(*command), "Welcome, Ada\n")
-        self.assertIn("welcome", self.run_program(program, "job", "list", "--status=completed", "--store=sqlite:app.db"))
+        completed = self.run_program(program, "job", "list", "--status=completed", "--store=sqlite:app.db")
+        self.assertIn("welcome", completed)
 
 
 class Examples(EmptyFolder):
     def first_jobs(self):
         (self.folder / "node_modules").symlink_to(WORK / "node_modules")
         (self.folder / "first_job.mjs").write_text((SOURCE / "examples/typescript/first_job.mjs").read_text())
-        return [[sys.executable, SOURCE / "examples/python/first_job.py"], ["node", "first_job.mjs"], [WORK / "first_job"]]
+        return [[sys.executable, SOURCE / "examples/python/first_job.py"], ["node", "first_job.mjs"],
+                [WORK / "first_job"]]
 
     def test_each_first_job_runs(self):
         for command in self.first_jobs():
@@ -80,7 +82,7 @@ class Packages(EmptyFolder):
     def test_the_wheel_runs_the_job_of_its_readme(self):
         [wheel] = DIST.glob("postrider_outbox-*.whl")
         self.run_program("/usr/bin/python3", "-m", "venv", "venv")
-        self.run_program("venv/bin/pip", "install", "--no-index", "--no-cache-dir", "--disable-pip-version-check", wheel)
+        self.run_program("venv/bin/pip", "install", "--no-index", "--no-cache-dir", wheel)
         (self.folder / "app.py").write_text(first_program_of("python"))
         self.assert_welcomes("venv/bin/python", "app.py", program="venv/bin/postrider")
 

@@ -18,13 +18,8 @@ type Beginner interface {
 
 // New returns the driver. Only Client.Inbox and Client.SagaStep use the pool.
 func New(pool Beginner) postrider.Driver[pgx.Tx] {
-	return postrider.Driver[pgx.Tx]{
-		Dialect: postrider.Postgres,
-		Query:   query,
-		InTransaction: func(ctx context.Context, body func(pgx.Tx) error) error {
-			return pgx.BeginFunc(ctx, pool, body)
-		},
-	}
+	inTransaction := func(ctx context.Context, body func(pgx.Tx) error) error { return pgx.BeginFunc(ctx, pool, body) }
+	return postrider.Driver[pgx.Tx]{Dialect: postrider.Postgres, Query: query, InTransaction: inTransaction}
 }
 
 func query(ctx context.Context, tx pgx.Tx, statement string, args ...any) ([][]string, error) {
