@@ -94,7 +94,7 @@ class Database:
             return str(value) if isinstance(value, uuid.UUID) else value
 
         with contextlib.closing(self.connection.cursor()) as cursor:
-            cursor.execute(statement.replace("@", f"{SCHEMA}.{PREFIX}" if SCHEMA else PREFIX))
+            cursor.execute(statement.replace(" @", f" {SCHEMA}.{PREFIX}" if SCHEMA else f" {PREFIX}"))
             return [tuple(map(plain, row)) for row in cursor.fetchall()] if cursor.description else []
 
     def cli(self, *words):
