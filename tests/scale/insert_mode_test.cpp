@@ -70,6 +70,7 @@ TEST(InsertMode, Our_own_writers_take_the_lock_and_the_step_can_be_rolled_back) 
   EXPECT_EQ(site.sql("SELECT string_agg(type, ' ' ORDER BY seq) FROM outbox_events"),
             "first second");
 
+  site.run({"relay"});
   site.run({"migrate", "--down-to", "12"});
 
   EXPECT_EQ(site.sql("SELECT count(slot) FROM outbox_events"), "2");
