@@ -89,7 +89,7 @@ SELECT
   coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)
     + coalesce(octet_length(e.headers), 0) AS length,
   d.slot
-FROM {prefix}outbox_deliveries AS d /*!80400 FORCE INDEX ({prefix}outbox_deliveries_status_idx) */
+FROM {prefix}outbox_deliveries AS d
   LEFT JOIN {prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id
 WHERE d.current = 1
   AND d.kind = 'publish'
