@@ -283,8 +283,9 @@ class Contract:
         self.assertNotEqual(self.actor.write("emit", "b", idempotency_scope="other", **request), first)
 
     def test_a_job_is_stored_as_the_program_stores_it(self):
-        db.cli("job", "enqueue", "mail", "--queue=default", "--payload={}")
-        db.cli("job", "enqueue", "mail", "--queue=slow", '--payload={"a":1}', "--priority=-5",
+        enqueue = ["job", "enqueue", "mail", "--on-worker-death=retry"]
+        db.cli(*enqueue, "--queue=default", "--payload={}")
+        db.cli(*enqueue, "--queue=slow", '--payload={"a":1}', "--priority=-5",
                "--serial-key=s", "--unique-key=program", "--retry-delays=1s,5s,30s,2m,10m,10m", "--delay=2h")
         with self.actor.transaction():
             self.actor("enqueue", "mail")

@@ -193,7 +193,7 @@ class Statements:
                   " timeout_limit_ms, on_worker_death, max_deaths, job, queue, retry_delays, priority, unique_key,"
                   " serial_key, serial_limit, available_at)"
                   " SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', 600000, 86400000,"
-                  f" 'fail', 2, type, ?, ?, ?, ?, ?, ?, {time} FROM {self.tables}outbox_events WHERE id = ?")
+                  f" 'retry', 2, type, ?, ?, ?, ?, ?, ?, {time} FROM {self.tables}outbox_events WHERE id = ?")
         values = (job.queue, to_json(delays), job.priority, job.unique_key, job.serial_key,
                   1 if job.serial_key else None, *time_values, event.id)
         if job.unique_key is not None:

@@ -23,6 +23,7 @@ from ._statements import Receipt
 
 Frame = dict[str, Any]
 JOBS_WERE_RELEASED = 75
+FIRST_FETCH_SECONDS = 10
 MAX_TRACEBACK = 16 * 1024
 MAX_CHECKPOINT_BYTES = 64 * 1024
 
@@ -106,8 +107,8 @@ class Worker:
         """Starts `postrider worker` and runs jobs until SIGINT, SIGTERM or `stop`.
 
         `store` is the database URL, and `args` holds further options for the command. With `idle_timeout`, the call
-        also returns when no job has run for that long. If Postrider has started this process with --stdio, all
-        arguments are ignored.
+        also returns when no job has run for that long; it waits at least 10 seconds for the first job. If Postrider
+        has started this process with --stdio, all arguments are ignored.
         """
         self._run_until_signal(self.awork(store, queues=queues, args=args, idle_timeout=idle_timeout))
 
@@ -234,7 +235,7 @@ class Session:
                     state.set_result(frame)
             case "ready":
                 self.threads = ThreadPoolExecutor(frame["concurrency"], "postrider")
-                self.watch_idleness()
+                self.watch_idleness(FIRST_FETCH_SECONDS)
 
     def start(self, run: Frame) -> None:
         attempt, handler = Attempt(run, self), self.find(run)
@@ -266,11 +267,11 @@ class Session:
             if task:
                 task.cancel()
 
-    def watch_idleness(self) -> None:
+    def watch_idleness(self, minimum: float = 0) -> None:
         if self.idle_timer:
             self.idle_timer.cancel()
         if self.idle_timeout is not None and not self.running:
-            self.idle_timer = self.loop.call_later(milliseconds(self.idle_timeout) / 1000, self.stop)
+            self.idle_timer = self.loop.call_later(max(milliseconds(self.idle_timeout) / 1000, minimum), self.stop)
 
     def stop(self) -> None:
         self.send({"type": "stop"})

@@ -165,7 +165,7 @@ export class Statements {
     const target = `outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, timeout_ms,
         timeout_limit_ms, on_worker_death, max_deaths, job, queue, retry_delays, priority, unique_key, serial_key,
         serial_limit, available_at)
-      SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', 600000, 86400000, 'fail', 2, type,
+      SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', 600000, 86400000, 'retry', 2, type,
         ?, ?, ?, ?, ?, ?, ${time}
       FROM ${this.tables}outbox_events WHERE id = ?`;
     const values = [job.queue, JSON.stringify(delays), job.priority, job.uniqueKey, job.serialKey,

@@ -7,6 +7,7 @@ import { type Names, start } from "./program.js";
 import type { Receipt } from "./statements.js";
 
 const JOBS_WERE_RELEASED = 75;
+const FIRST_FETCH_MS = 10_000;
 const MAX_TRACEBACK = 16 * 1024;
 const MAX_CHECKPOINT_BYTES = 64 * 1024;
 
@@ -38,7 +39,7 @@ interface State {
   error?: string;
 }
 
-type Frame = RunFrame | { type: "cancel"; id: number } | ({ type: "state"; id: number } & State);
+type Frame = RunFrame | { type: "ready" } | { type: "cancel"; id: number } | ({ type: "state"; id: number } & State);
 
 export interface Update {
   percent?: number;
@@ -133,7 +134,7 @@ interface ServeOptions {
 export interface WorkOptions extends ServeOptions {
   /** By default the queue "default". */
   queues?: string[];
-  /** Also stops when no job has run for this long. */
+  /** Also stops when no job has run for this long. It waits at least 10 seconds for the first job. */
   idleTimeoutMs?: number;
 }
 
@@ -230,7 +231,6 @@ class Session {
         lines[0] = partial + lines[0];
         partial = lines.pop() ?? "";
         for (const line of lines) this.dispatch(JSON.parse(line) as Frame);
-        this.watchIdleness();
       }
     } finally {
       this.closed = true;
@@ -260,6 +260,8 @@ class Session {
   private dispatch(frame: Frame): void {
     if (frame.type === "run") {
       void this.start(frame);
+    } else if (frame.type === "ready") {
+      this.watchIdleness(FIRST_FETCH_MS);
     } else if (frame.type === "cancel") {
       this.running.get(frame.id)?.cancel();
     } else if (frame.type === "state") {
@@ -272,6 +274,7 @@ class Session {
     const { id } = run;
     const attempt = new Attempt(run, this);
     this.running.set(id, attempt);
+    this.watchIdleness();
     try {
       const handler = this.find(run);
       if (!handler) throw new Fail("no_handler");
@@ -285,11 +288,11 @@ class Session {
     this.watchIdleness();
   }
 
-  private watchIdleness(): void {
+  private watchIdleness(minimumMs = 0): void {
     if (this.idleTimeoutMs === undefined) return;
     clearTimeout(this.idleTimer);
     if (this.running.size === 0 && !this.closed) {
-      this.idleTimer = setTimeout(() => this.send({ type: "stop" }), this.idleTimeoutMs);
+      this.idleTimer = setTimeout(() => this.send({ type: "stop" }), Math.max(this.idleTimeoutMs, minimumMs));
     }
   }
 }
