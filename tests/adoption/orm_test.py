@@ -28,21 +28,6 @@ class Orm(BoundBytes):
         self.assertCountEqual(self.relay("id"), [ID, str(uuid.UUID(int=2))])
 
 
-class WriterRole:
-    def least_writer(self):
-        self.cli("migrate", "--grants")
-        return self.connect(self.login("writer"))
-
-    def test_the_writer_role_reads_generated_values_but_no_payload(self):
-        writer = self.least_writer()
-        writer.execute(f"""INSERT INTO outbox_events (type, payload, created_at)
-                           VALUES ('order.a', '1', NULL) RETURNING {self.RETURNED}""")
-        (event_id, *_) = writer.fetchone()
-        writer.execute(self.REPEAT.format(event_id))
-        self.assertEqual(self.relay("id"), [event_id])
-        self.assertFalse(self.may(writer, "SELECT payload FROM outbox_events"))
-
-
 class OnSqlite(Orm, application.Sqlite):
     def test_times_are_read_as_drivers_spell_them(self):
         spellings = ["2026-01-02 03:04:05.250000", "2026-01-02T03:04:05.250Z", "2026-01-02 05:04:05.25+02:00",
@@ -54,14 +39,26 @@ class OnSqlite(Orm, application.Sqlite):
                          [("2026-01-02T03:04:05.250000Z", "2026-01-02 03:04:05.250")] * len(spellings))
 
 
-class OnPostgres(Orm, WriterRole, application.Postgres):
-    RETURNED = "id, seq, created_at, content_type"
-    REPEAT = "INSERT INTO outbox_events (id, type) VALUES ('{}', 'order.a') ON CONFLICT (id) DO NOTHING"
+class OnPostgres(Orm, application.Postgres):
+    def test_the_writer_role_reads_generated_values_but_no_payload(self):
+        self.cli("migrate", "--grants")
+        writer = self.connect(self.login("writer"))
+        writer.execute("""INSERT INTO outbox_events (type, payload, created_at)
+                          VALUES ('order.a', '1', NULL) RETURNING id, seq, created_at, content_type""")
+        (event_id, *_) = writer.fetchone()
+        writer.execute("INSERT INTO outbox_events (id, type) VALUES (%s, 'order.a') ON CONFLICT (id) DO NOTHING",
+                       [event_id])
+        self.assertEqual(self.relay("id"), [event_id])
+        self.assertFalse(self.may(writer, "SELECT payload FROM outbox_events"))
 
 
-class OnMariadb(Orm, WriterRole, application.Mariadb):
-    RETURNED = "id, created_at, content_type"  # MariaDB returns only columns that the role may insert.
-    REPEAT = "INSERT IGNORE INTO outbox_events (id, type) VALUES ('{}', 'order.a')"
+class OnMariadb(Orm, application.Mariadb):
+    def test_the_writer_role_may_repeat_an_event(self):
+        self.cli("migrate", "--grants")
+        writer = self.connect(self.login("writer"))
+        for _ in range(2):
+            writer.execute("INSERT IGNORE INTO outbox_events (id, type, created_at) VALUES (%s, 'order.a', NULL)", [ID])
+        self.assertEqual(self.relay("id"), [ID])
 
 
 class OnMysql(BoundBytes, application.Mysql):

@@ -62,7 +62,7 @@ class OnPostgres(application.Postgres):
         self.sql("INSERT INTO app_outbox (event_type, payload) VALUES ('order.a', '3'), ('parcel.sent', '4')")
         eventually(lambda: "3" in self.delivered("payload"))
         eventually(lambda: self.sql("SELECT 1 FROM outbox_deliveries WHERE status = 'completed'"))
-        for command in ("status", "events", "job list", "route pause all", "verify", "purge --older-than 1d"):
+        for command in ("status", "events", "job list", "route pause all", "verify", "purge"):
             self.cli(*command.split())
         self.assertEqual(self.findings("pooler")["pooler_in_transaction_mode"]["severity"], "note")
         for daemon in daemons:
