@@ -211,8 +211,7 @@ class EventScan {
          {":after_colon", patterns.after_colon},
          {":after_space", patterns.after_space},
          {":text", free_text},
-         {":text_seq", seq_in(free_text)},
-         {":text_part", unescaped_part(free_text)}},
+         {":text_seq", seq_in(free_text)}},
         {integer, text, text, text, integer, text, text, integer, time, time, time, integer, text});
   }
 

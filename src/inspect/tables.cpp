@@ -32,12 +32,16 @@ constexpr std::string_view event_conditions = R"((:type = '' OR e.type = :type)
   AND (:by_time = '' OR (e.created_at >= :since AND e.created_at <= :until))
   AND (:state <> 'unrouted' OR {routed_at} IS NULL)
   AND (:state <> 'routed' OR {routed_at} IS NOT NULL)
-  AND (
-    :by_header = ''
-    OR ({find}(e.headers, :value_part) > 0 AND {find}(e.headers, :name_part) > 0))
+  AND (:by_header = '' OR ({has_value} AND {find}(e.headers, :name_part) > 0))
   AND (
     :text = '' OR e.seq = :text_seq OR e.aggregate_id = :text OR e.type = :text
-    OR {find}(e.headers, :text_part) > 0))";
+    OR {has_value}))";
+
+// The ways in which a header's value may be written; see `value_patterns`.
+constexpr std::string_view has_value = R"((
+    {find}(e.headers, :quoted) > 0
+    OR {find}(e.headers, :after_colon) > 0
+    OR {find}(e.headers, :after_space) > 0))";
 
 constexpr auto inspect_placeholders = std::to_array<store::Placeholder>({
     {"{event_columns}", event_columns, event_columns, event_columns},
