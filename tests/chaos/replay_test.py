@@ -16,6 +16,7 @@ from typing import Any
 from servers import (
     PROGRAM,
     Mariadb,
+    Mysql,
     Postgres,
     ProgramTest,
     Sqlite,
@@ -243,6 +244,10 @@ class OnPostgresWithCursorMark(OnPostgres):
 
 class OnMariadb(OnServer):
     DATABASE = Mariadb
+
+
+class OnMysql(OnServer):
+    DATABASE = Mysql
 
 
 class MillionEvents(Replays):
