@@ -43,7 +43,7 @@ void add_route_test_command(CLI::App& route, Options& options) {
   add_format(*test, chosen.json);
   add_operator(*test, chosen.reason, chosen.operator_name);
   add_database(*test, options.database);
-  test->add_option("--to", options.database.to, "A destination instead of the configured routes")
+  test->add_option("--to", options.database.to, "The destination, without a configuration file")
       ->type_name("URL");
 }
 

@@ -15,8 +15,10 @@ import http.server
 import json
 import os
 import re
+import select
 import sys
 import threading
+import time
 import urllib.parse
 
 os.environ |= {"AWS_EC2_METADATA_DISABLED": "true", "INITIAL_NO_AUTH_ACTION_COUNT": "0"}
@@ -129,6 +131,18 @@ def describe(message):
             "group": message.group_id, "deduplication_id": message.deduplication_id}
 
 
+def free_message_groups(queue):
+    """Frees each group whose messages have all timed out, and tells whether a message is available.
+
+    moto frees them one by one, and so would deliver the last message of a group first.
+    """
+    held = {message.group_id for message in queue.pending_messages if not message.visible}
+    if queue.fifo_queue and any(each.visible and each.group_id in held for each in queue.pending_messages):
+        return False
+    queue.pending_messages.difference_update([each for each in queue.pending_messages if each.visible])
+    return any(not queue.fifo_queue or message.group_id not in held for message in queue.messages)
+
+
 class Control:
     scripted, log, lifetime, max_bytes = [], [], 3600, MAX_BYTES
 
@@ -172,7 +186,7 @@ def error(service, code, status=400):
 class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
-    sending = threading.Lock()  # moto's deduplication is not thread-safe
+    moto_lock = threading.RLock()  # moto's queues are not thread-safe
 
     def do_GET(self):
         Control.log.append({"action": "container"})
@@ -207,11 +221,29 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return Control.scripted.pop(0)
         if code := broken_limit(entries):
             return error(service, code)
-        with self.sending if entries else threading.Lock():
+        return self.long_poll(body) if action == "ReceiveMessage" else self.ask_moto(service, body, body)
+
+    def ask_moto(self, service, body, sent_body):
+        with self.moto_lock:
             response = werkzeug.test.Client(APPS[service], use_cookies=False).post(
                 self.path, base_url=f"http://{self.headers['Host']}", headers=self.headers.items(), data=body,
-                environ_overrides={"sent_body": body})
+                environ_overrides={"sent_body": sent_body})
         return response.status_code, re.sub("(?<=<Expiration>)[^<]+", expiration(), response.text)
+
+    def long_poll(self, body):
+        """moto's own long poll outlives its client, and misses message groups that become free."""
+        request = json.loads(body)
+        queue = SQS.get_queue(request["QueueUrl"].rpartition("/")[2])
+        deadline = time.monotonic() + request["WaitTimeSeconds"]
+        while time.monotonic() < deadline:
+            with self.moto_lock:
+                if free_message_groups(queue):
+                    status, text = self.ask_moto("sqs", json.dumps(request | {"WaitTimeSeconds": 0}), body)
+                    if status != 200 or json.loads(text).get("Messages"):
+                        return status, text
+            if select.select([self.connection], [], [], 0.02)[0]:
+                break
+        return 200, "{}"
 
     def answer(self, status, text):
         body = text.encode()

@@ -10,7 +10,7 @@ import subprocess
 import time
 import unittest
 
-from harness import SOURCE, Client, Deployment, eventually
+from harness import BUILD, SOURCE, Client, Deployment, eventually
 
 SECRET, TOKEN = "c4n4ry/secret+key", "c4n4ry-token"
 ACCOUNT = "123456789012"
@@ -81,11 +81,11 @@ class Aws(Deployment):
             self.assertIn("AccessDenied", self.check("--send", code=1))
             self.use_key()
             self.assertIn(f"from the environment. The {noun} {self.name} exists", self.check())
-            self.assertIn("Create the queue or topic",
-                          self.cli("route", "test", "--to", f"{service}://eu-west-1/{ACCOUNT}/missing", code=1))
             self.assertEqual(self.arrived(), [])
             self.check("--send", "--payload", service)
             self.assertEqual(self.arrived(), [service])
+            self.configure(f'[[routes]]\nname = "cloud"\nto = "{service}://eu-west-1/{ACCOUNT}/missing"')
+            self.assertIn("Create the queue or topic", self.check(code=1))
             self.name = "second-" + self.name
 
     def test_a_rotated_shared_file_ends_an_outage_without_a_restart(self):
@@ -136,7 +136,8 @@ class Aws(Deployment):
         handled = self.folder / "handled"
         handled.touch()
 
-        self.start("receive", "--from", self.queue, "--consumer", "billing", "--exec", "sh", "-c", "cat >> handled")
+        self.spawn(BUILD / "bin/postrider", "receive", "--from", self.queue, "--consumer", "billing",
+                   "--exec", "sh", "-c", "cat >> handled", stderr=None)
 
         eventually(lambda: self.arrived() == [])
         events = [json.loads(line) for line in handled.read_text().splitlines()]
