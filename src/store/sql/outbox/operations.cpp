@@ -183,8 +183,7 @@ class SqlOperations final : public Operations {
 
   Result<bool> route_pause(const std::string& route, const Operator& who,
                            std::optional<Timestamp> now, Deadline deadline) override {
-    const AuditLine line{who, "route_pause", route};
-    return change_with_audit(*writer_, line, now, deadline, [&](Timestamp at) {
+    return change_route({who, "route_pause", route}, now, deadline, [&](Timestamp at) {
       auto row = writer_->named("routes_pause");
       row.bind(":route", route).bind(":kind", "paused").bind(":now", at);
       return writer_->inserted_by(row.bind(":paused_by", who.name).bind(":reason", who.reason));
@@ -193,8 +192,7 @@ class SqlOperations final : public Operations {
 
   Result<bool> route_resume(const std::string& route, const Operator& who,
                             std::optional<Timestamp> now, Deadline deadline) override {
-    const AuditLine line{who, "route_resume", route};
-    return change_with_audit(*writer_, line, now, deadline, [&](Timestamp at) {
+    return change_route({who, "route_resume", route}, now, deadline, [&](Timestamp at) {
       auto paused = writer_->changed_by(writer_->named("routes_resume").bind(":route", route));
       if (!paused) return paused;
       auto throttled = writer_->changed_by(
@@ -204,6 +202,18 @@ class SqlOperations final : public Operations {
   }
 
  private:
+  template <class Change>
+  Result<bool> change_route(const AuditLine& line, std::optional<Timestamp> now, Deadline deadline,
+                            Change change) {
+    return change_with_audit(*writer_, line, now, deadline, [&](Timestamp at) -> Result<bool> {
+      auto changed = change(at);
+      // On SQLite, the generation of the only partition also counts changes of routes.
+      if (!changed || !*changed || writer_->dialect() != Dialect::sqlite) return changed;
+      if (auto bumped = writer_->named("partitions_bump").run(); !bumped) return bumped.error();
+      return true;
+    });
+  }
+
   DeliveryIds change_dead(const DeadFilter& filter, const DeadChange& change,
                           std::optional<Timestamp> now, Deadline deadline) {
     if (auto checked = check_limit(*writer_, filter.limit); !checked) return checked.error();
