@@ -71,5 +71,6 @@ if(POSTRIDER_FULL_TESTS)
   postrider_test_pooled(postgres_job_store_test jobs *Conformance* postgres)
   postrider_test_pooled(relay_kill_servers_test process * postgres rabbitmq)
 else()
-  postrider_test_pooled(postgres_store_test conformance */defaults postgres)
+  postrider_test_pooled(postgres_store_test conformance
+                        *lease*/defaults:*connection*/defaults:*settled*/defaults postgres)
 endif()

@@ -376,10 +376,11 @@ LeaseGrant lease_in_time(Claimant& claimant) {
 TEST_P(StoreConformance, An_owner_whose_session_ended_is_overtaken_although_its_lease_still_runs) {
   auto dying = harness_->open_store();
   const auto before = Claimant(*dying, clock_, "relay-1").lease();
+  const bool notices_death = dying->traits().notices_death;  // It may depend on the connection.
   dying.reset();
   Claimant standby(*store_, clock_, "relay-2");
 
-  if (!store_->traits().notices_death) {
+  if (!notices_death) {
     EXPECT_THAT(standby.lease().leases, IsEmpty());
     return;
   }
@@ -396,6 +397,7 @@ TEST_P(StoreConformance, An_owner_that_lost_its_connection_and_is_overtaken_is_f
   Claimant owner(*other, clock_, "relay-1");
   owner.lease();
   if (!harness_->lose_connections()) GTEST_SKIP() << "no connection can be taken away";
+  if (!other->traits().notices_death) clock_.advance(Claimant::lease_time + milliseconds(1));
   Claimant standby(*store_, clock_, "relay-2");
 
   ASSERT_THAT(lease_in_time(standby).leases, SizeIs(partitions_of(*store_)));

@@ -72,7 +72,7 @@ class PostgresStore final : public Store {
   }
 
   StoreTraits traits() const override {
-    return {"postgres", connection_->options().partitions, true, true, true};
+    return {"postgres", connection_->options().partitions, true, true, !connection_->pooled()};
   }
 
   Result<void> check_schema(Deadline deadline) override {
