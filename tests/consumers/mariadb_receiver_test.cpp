@@ -38,6 +38,8 @@ class OnMariadb final : public ReceiverDatabase {
   [[nodiscard]] std::shared_ptr<MYSQL> connect() const {
     try {
       const std::shared_ptr<MariadbSession> session = database_.open_session();
+      // Many applications choose a collation that is not the default of its character set.
+      session->run("SET NAMES utf8mb4 COLLATE utf8mb4_unicode_ci");
       return {session, static_cast<MYSQL*>(session->handle())};
     } catch (const std::runtime_error&) {
       return nullptr;

@@ -17,7 +17,7 @@ FROM (
   WHERE m.consumer = :consumer
     AND m.source = :source
     AND m.ordering_key = :ordering_key
-    AND :ordering_key <> ''
+    AND length(:ordering_key) > 0
     AND (m.status = 'pending' OR :halt = 1)
   ORDER BY m.version, m.id
   LIMIT 1) AS h;
