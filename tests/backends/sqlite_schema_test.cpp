@@ -525,15 +525,18 @@ TEST(SqliteMigrator, Down_refuses_to_lose_what_has_not_left) {
 TEST(SqliteMigrator, A_step_that_fails_leaves_nothing_behind_and_runs_again) {
   SqliteDatabase database({}, false);
   RawConnection raw(database.path());
-  raw.must("CREATE TABLE outbox_deliveries_dead (x)");  // the name of an index
+  // The step fails at its very end, when it is recorded.
+  raw.must(fill_names(statements::schema_create));
+  raw.must(
+      "CREATE TRIGGER refuse BEFORE INSERT ON postrider_schema BEGIN SELECT RAISE(ABORT, 'no'); "
+      "END");
   const auto migrator = make_sqlite_migrator(database.options());
   const auto failed = migrator->up({}, soon());
   ASSERT_FALSE(failed.ok());
-  EXPECT_THAT(failed.error().message, HasSubstr("migration 1 up"));
-  EXPECT_EQ(raw.lines("SELECT name FROM sqlite_master WHERE type = 'table'"),
-            "outbox_deliveries_dead\n");
+  EXPECT_THAT(failed.error().message, HasSubstr("schema_insert"));
+  EXPECT_EQ(raw.lines("SELECT name FROM sqlite_master WHERE type = 'table'"), "postrider_schema\n");
 
-  raw.must("DROP TABLE outbox_deliveries_dead");
+  raw.must("DROP TRIGGER refuse");
 
   EXPECT_EQ(value_of(migrator->up({}, soon())), numbers_of_all_steps());
 }
