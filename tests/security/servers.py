@@ -102,6 +102,13 @@ class Mysql(Mariadb):
 
     SCHEME = "mysql"
 
+    def sql(self, statement, *values):
+        """Stands in for the RETURNING of `emit`."""
+        rows = super().sql(statement.removesuffix(" RETURNING id"), *values)
+        if statement.endswith(" RETURNING id"):
+            return super().sql("SELECT id FROM outbox_events WHERE seq = last_insert_id()")
+        return rows
+
     def login(self, role):
         account = f"{self.name}_as_{role}@'127.0.0.1'"
         self.sql(f"CREATE USER {account} DEFAULT ROLE {self.name}_{role}")
