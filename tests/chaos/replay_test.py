@@ -46,6 +46,7 @@ class Replays(ProgramTest):
     """Starts with the routes `billing` and `ship`. The route `search` is added later."""
 
     MARK = "row"
+    ORDERS = AGGREGATES
 
     def open_database(self) -> Any:
         return Sqlite(self.folder / "app.db")
@@ -119,8 +120,8 @@ class Replays(ProgramTest):
         self.assertEqual(sorted(first_copies), list(expected))
         last: dict[int, int] = collections.defaultdict(lambda: -1)
         for number in first_copies:
-            self.assertGreater(number, last[number % AGGREGATES])
-            last[number % AGGREGATES] = number
+            self.assertGreater(number, last[number % self.ORDERS])
+            last[number % self.ORDERS] = number
 
     def replay_with_two_kills(self, rate: int) -> list[int]:
         """Returns the peak memory of the three relays, in KiB."""
@@ -251,27 +252,34 @@ class OnMysql(OnServer):
 
 
 class MillionEvents(Replays):
+    ORDERS = 499
+
     def open_database(self) -> Any:
         return self.enterContext(Postgres(self.enterContext(database_server("postgres"))))
 
-    def test_all_arrive_in_order_with_flat_memory_from_the_table_and_the_archive(self) -> None:
+    def test_all_arrive_in_order_with_flat_memory_while_the_relay_is_killed_twice(self) -> None:
         self.written = 1_000_000
         self.sql.run(f"""SET postrider.ordering = off;
-            INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload)
-            SELECT 'order', n % {AGGREGATES}, 'order.placed', n
+            INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload, routed_at)
+            SELECT 'order', n % {self.ORDERS}, 'order.placed', n, now()
             FROM generate_series(0, {self.written - 1}) AS n ORDER BY n""")
-        self.cli("relay", "--drain")
         peaks = self.replay_with_two_kills(rate=1_000_000)
+        print(f"Peak memory of the three relays, in KiB: {peaks}")
         self.assertLess(peaks[-1], peaks[0] + 8 * 1024)
 
-        # This archive is larger than the index that the relay keeps of it, and it is not sorted.
-        (self.folder / "search.jsonl").unlink()
-        lines = (self.folder / "billing.jsonl").read_text().splitlines(keepends=True)
-        (self.folder / "archive.jsonl").write_text("".join(reversed(lines)))
-        self.sql.run("TRUNCATE outbox_events CASCADE")
+    def test_an_unsorted_archive_that_exceeds_the_index_arrives_in_order(self) -> None:
+        expected = range(520_000)
+        with (self.folder / "archive.jsonl").open("w") as archive:
+            for n in reversed(expected):
+                archive.write(
+                    f'{{"id":"00000000-0000-7000-8000-{n:012x}","seq":"{n + 1}",'
+                    f'"aggregate_type":"order","aggregate_id":"{n % self.ORDERS}","type":"order.x",'
+                    f'"created_at":"2020-01-01T00:00:00.000000Z","payload":"{n}"}}\n'
+                )
+        self.use(SEARCH)
         with self.relay():
             self.replay("--route", "search", "--archive", "--rate", "1000000", "--yes", "--wait")
-        self.assert_complete_and_ordered(self.numbers("search"), range(self.written))
+        self.assert_complete_and_ordered(self.numbers("search"), expected)
 
 
 class Webhook(http.server.ThreadingHTTPServer):
