@@ -37,11 +37,7 @@ std::vector<config::Override> receive_overrides(const Options& options) {
   add("receive.consumer", given.consumer, "--consumer");
   add("receive.source", given.source, "--source");
   add("receive.timeout", given.timeout, "--timeout");
-  if (given.retry_delays == "none") {
-    overrides.push_back({"receive.retry_delays", "", "--retry-delays"});
-  } else {
-    add("receive.retry_delays", given.retry_delays, "--retry-delays");
-  }
+  add("receive.retry_delays", given.retry_delays, "--retry-delays");
   if (given.concurrency)
     add("receive.concurrency", std::to_string(*given.concurrency), "--concurrency");
   return overrides;

@@ -194,7 +194,10 @@ Value value_from_text(const Key& key, std::string_view text) {
   if (key.type == KeyType::boolean) {
     if (const auto boolean = parse_boolean(text)) return {*boolean};
   }
-  if (key.type == KeyType::texts || key.type == KeyType::durations) return list_from_text(text);
+  // An empty variable is usually an accident, and must not turn retries off.
+  if (key.type == KeyType::durations && !text.empty())
+    return list_from_text(text == "none" ? "" : text);
+  if (key.type == KeyType::texts) return list_from_text(text);
   return {std::string(text)};
 }
 
