@@ -13,9 +13,10 @@ postrider_test(aws_test
   DEPENDS test_aws publisher_conformance
   ONE_PROCESS ON)
 if(NOT POSTRIDER_FULL_TESTS)
-  # moto needs seconds for ten thousand messages, so only one of the four kinds gets them.
-  set_property(TEST aws_test APPEND PROPERTY ENVIRONMENT
-               "GTEST_FILTER=-*Ten_thousand*/sns_*:*Ten_thousand*/sqs_standard")
+  # moto needs most of a minute for ten thousand messages. Only FIFO queues run the tests that wait.
+  set(left_out "*Ten_thousand*:*/sqs_standard:*/sns_standard")
+  string(APPEND left_out ":*Wakes_from*/sns_fifo:*answer*/sns_fifo:*window*/sns_fifo")
+  set_property(TEST aws_test APPEND PROPERTY ENVIRONMENT "GTEST_FILTER=-${left_out}")
 endif()
 
 if(TARGET postrider_test_consumer_suite)

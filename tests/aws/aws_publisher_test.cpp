@@ -201,6 +201,15 @@ TEST_P(AwsService, Each_entry_of_a_batch_has_its_own_outcome) {
   EXPECT_EQ(outcomes[0].excerpt, "c4n4ry");
 }
 
+TEST_P(AwsService, Only_the_entries_that_a_response_without_failures_names_are_confirmed) {
+  answer_next(200, is_sqs() ? R"({"Successful":[{"MessageId":"1","Id":"2"},{"Id":"0"}]})"
+                            : "<Successful><member><MessageId>1</MessageId><Id>2</Id></member>"
+                              "<member><Id>0</Id></member></Successful><Failed/>");
+
+  EXPECT_THAT(kinds_of(send(sendables(3))),
+              ElementsAre(OutcomeKind::confirmed, OutcomeKind::unknown, OutcomeKind::confirmed));
+}
+
 TEST_P(AwsService, An_error_of_the_request_is_the_outcome_of_its_messages) {
   using enum OutcomeKind;
   const std::vector<std::tuple<int, std::string, OutcomeKind, std::string>> table{

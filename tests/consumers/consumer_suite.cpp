@@ -283,7 +283,7 @@ TEST_P(ConsumerConformance, F165_a_message_that_kills_its_receiver_becomes_a_dea
   }
 
   EXPECT_GE(crashes, 2);
-  EXPECT_THAT(dead_letters(), Contains("receiver_crashed"));
+  EXPECT_THAT(dead_letters(), Contains("receiver_crashed")) << service.output();
   EXPECT_THAT(service.payloads(), IsEmpty());
 }
 

@@ -1,7 +1,6 @@
 #include "broker/aws/aws_message.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <iterator>
 #include <optional>
 
@@ -22,7 +21,8 @@ constexpr std::string_view overflow_attribute = "postrider-headers";
 
 bool is_attribute_name(std::string_view name) {
   const auto is_allowed = [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '.';
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
+           c == '_' || c == '.';
   };
   if (name.empty() || name.size() > max_attribute_name_bytes ||
       !std::ranges::all_of(name, is_allowed)) {

@@ -37,11 +37,13 @@ void append_json_string(std::string& json, std::string_view text) {
 }
 
 bool is_allowed_text(std::string_view text) noexcept {
+  const auto is_printable_ascii = [](char c) { return c >= ' ' && c < '\x7f'; };
+  if (std::ranges::all_of(text, is_printable_ascii)) return !text.empty();
   const auto is_forbidden = [](char c) {
     return static_cast<unsigned char>(c) < ' ' && c != '\t' && c != '\n' && c != '\r';
   };
   // The last two are U+FFFE and U+FFFF.
-  return !text.empty() && std::ranges::none_of(text, is_forbidden) && !first_invalid_utf8(text) &&
+  return std::ranges::none_of(text, is_forbidden) && !first_invalid_utf8(text) &&
          text.find("\xef\xbf\xbe") == text.npos && text.find("\xef\xbf\xbf") == text.npos;
 }
 

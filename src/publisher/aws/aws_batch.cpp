@@ -87,7 +87,23 @@ class EntryResults {
   std::vector<std::optional<Outcome>> outcomes_;
 };
 
+/// Reads the usual response, which is compact and has no failed entry, at a small part of the cost
+/// of a JSON parser. Returns false for any other. Each failed entry has a field "Code".
+bool read_plain_sqs_success(std::string_view body, EntryResults& results) {
+  constexpr std::string_view id_field = R"("Id":")";
+  if (!body.ends_with('}') || body.find(R"("Successful":[{)") == body.npos ||
+      body.find(R"("Code")") != body.npos || body.find(id_field) == body.npos) {
+    return false;
+  }
+  for (auto at = body.find(id_field); at != body.npos; at = body.find(id_field)) {
+    body.remove_prefix(at + id_field.size());
+    results.succeeded(body.substr(0, body.find('"')));
+  }
+  return true;
+}
+
 void read_sqs_results(std::string_view body, EntryResults& results) {
+  if (read_plain_sqs_success(body, results)) return;
   const auto json = parse_json(body);
   for (const auto& entry : json_field(json, "Successful"))
     results.succeeded(json_string(entry, "Id"));
