@@ -132,11 +132,9 @@ bool RelayCore::may_submit() const {
 
 void RelayCore::submit_ready() {
   if (!may_submit()) return;
-  // An early probe would have to wait for older events, and keep its route from being parked. Then
-  // nothing would be settled before the event that kills relays.
-  if (crash_watch_.alone()) return submit_alone();
   for (auto& state : routes_)
     probe_early(state);
+  if (crash_watch_.alone()) return submit_alone();
   // What was sent and is not settled is what a crash repeats.
   if (draft_.size() + (settling_ ? settling_->size() : 0) >= 2 * options_.batch) return;
   for (std::size_t route = 0; route < routes_.size(); ++route)

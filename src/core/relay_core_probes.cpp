@@ -42,6 +42,13 @@ void RelayCore::probe_early(RouteState& state) {
   if (!state.blame.deserves_early_probe(MessageBlame::Rank::untried_type)) return;
   const auto probe = best_probe(state);
   if (!state.blame.deserves_early_probe(rank_of(probe))) return;
+  // One at a time, the probe would wait for older events and keep its route from being parked. Then
+  // nothing would be settled before the event that kills relays.
+  const auto has_older = [&](const RouteState& other) {
+    return may_send(other) && other.queue.has_ready() &&
+           items_.at(other.queue.next_ready()).event->seq < items_.at(probe).event->seq;
+  };
+  if (crash_watch_.alone() && std::ranges::any_of(routes_, has_older)) return;
   state.blame.on_early_probe();
   state.circuit.probe_now(now_);
   state.queue.move_to_front(probe);
@@ -75,7 +82,7 @@ bool RelayCore::probe_awaits_claim(const RouteState& state) const {
 // When the failing message and its successors are all that fits into memory, they become rows.
 void RelayCore::make_room_for_probe(RouteState& state) {
   if (!seeks_probe(state) || state.in_flight > 0 || state.queue.ready().size() != 1) return;
-  if (!may_read() || settle_in_question_) return;
+  if (!may_read()) return;
   const bool full = continuous_ || wants_.claim ? !has_room() : more_events_ && !is_reading();
   const auto head = state.queue.next_ready();
   if (full && !entries_.empty() && rank_of(head) == MessageBlame::Rank::tried) store_head(head);
