@@ -188,7 +188,12 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
     ONE_PROCESS ON)
   postrider_use_servers(mariadb_jobs_test mariadb)
   postrider_test_on_mysql(mariadb_store_test conformance "*/prefixed")
-  postrider_test_on_mysql(mariadb_process_test process "-MariadbTriggers.*")
+  # Each of these tests migrates a database, which is slow on MySQL.
+  set(on_mysql "MariadbReading.*:*.F54_*:*.Relays_count*:*.The_migrations_make*:*killed_midway*")
+  if(POSTRIDER_FULL_TESTS)
+    set(on_mysql "-MariadbTriggers.*")
+  endif()
+  postrider_test_on_mysql(mariadb_process_test process "${on_mysql}")
   postrider_test_on_mysql(mariadb_jobs_test jobs "*")
   postrider_test(mariadb_parts_test
     LABEL unit
