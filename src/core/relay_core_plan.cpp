@@ -35,7 +35,14 @@ void RelayCore::store_the_late() {
     partly_decided_.pop_front();
     const auto* const entry = entries_.find(id);
     if (entry == nullptr || entry->undecided.empty()) continue;
-    const bool stored = entry->has_jobs ? store_late_with_heads(id) : store_late_alone(id, false);
+    // Workers wait for its jobs. And its row on one paused route may be the probe that this route
+    // needs, while it stands behind a message that another one never takes.
+    const auto is_paused = [&](ItemId item) {
+      return routes_[items_.at(item).route].circuit.down();
+    };
+    const bool urgent = entry->has_jobs ||
+                        (!entry->rows.empty() && std::ranges::all_of(entry->undecided, is_paused));
+    const bool stored = urgent ? store_late_with_heads(id) : store_late_alone(id, false);
     if (!stored) partly_decided_.emplace_back(now_ + options_.settle_patience, id);
   }
 }

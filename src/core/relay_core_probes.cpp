@@ -85,7 +85,10 @@ void RelayCore::make_room_for_probe(RouteState& state) {
   if (!may_read()) return;
   const bool full = continuous_ || wants_.claim ? !has_room() : more_events_ && !is_reading();
   const auto head = state.queue.next_ready();
-  if (full && !entries_.empty() && rank_of(head) == MessageBlame::Rank::tried) store_head(head);
+  if (!full || entries_.empty() || rank_of(head) != MessageBlame::Rank::tried) return;
+  if (!crash_watch_.alone() || items_.at(head).entry) return store_head(head);
+  // It has been answered, so it is not what kills relays.
+  if (!may_probe_alone(state)) park(state.queue.take_ready());
 }
 
 // When a failed probe is one of more rows than a poll returns, it is postponed beyond the next

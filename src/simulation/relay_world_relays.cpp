@@ -167,10 +167,11 @@ bool RelayWorld::submit(Process& relay, const action::Submit& submit) {
   return true;
 }
 
-// The search may begin again when the event becomes rows, and for its row on each route.
+// The search may begin again when the event becomes rows, and for its row on each route. Each
+// search may also be cut short by a round of other deliveries that ends before the event is read.
 void RelayWorld::die_of_poison(Process& relay) {
   crash(relay);
-  const auto most_deaths = core::CrashWatch::blamed_from * (1 + std::ssize(setup_.routes));
+  const auto most_deaths = (2 * core::CrashWatch::blamed_from) * (1 + std::ssize(setup_.routes));
   if (deaths_since_healing_ && ++*deaths_since_healing_ > most_deaths) {
     history_.violate("G10", "one event has killed {} relays", *deaths_since_healing_);
   }
