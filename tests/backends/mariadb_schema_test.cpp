@@ -42,8 +42,10 @@ std::string schema_text(MariadbSession& session) {
       "IF(is_nullable = 'NO', 'not null', ''), coalesce(column_default, ''), "
       "coalesce(generation_expression, '') FROM information_schema.columns "
       "WHERE table_schema = database() ORDER BY table_name, ordinal_position");
+  // MySQL 8.4 and 9 print different character sets for the same literal.
   add("rules",
-      "SELECT table_name, constraint_name, check_clause FROM information_schema.check_constraints "
+      "SELECT table_name, constraint_name, replace(check_clause, '_binary', '_utf8mb4') "
+      "FROM information_schema.check_constraints "
       "/*!80400 JOIN information_schema.table_constraints USING (constraint_schema, "
       "constraint_name) */ "
       "WHERE constraint_schema = database() ORDER BY table_name, constraint_name");
