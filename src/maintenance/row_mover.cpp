@@ -85,7 +85,7 @@ std::string key_in_list(const AdoptedTable& table) {
 
 // InnoDB locks every row that it scans. A scan of a small table would wait for open inserts.
 std::string table_by_key(const AdoptedTable& table) {
-  const auto aliased = table.sql_name() + " AS t";
+  auto aliased = table.sql_name() + " AS t";
   if (table.dialect() != SqlDialect::mariadb) return aliased;
   return fmt::format("{} FORCE INDEX ({})", aliased, table.quoted(table.column("key")->index));
 }

@@ -176,8 +176,11 @@ Result<void> EventReader::add_archived(std::int64_t after, Batch& batch) {
     return std::pair(event->seq, event->id);
   };
   std::ranges::stable_sort(batch.events, {}, identity);
-  const auto copies = std::ranges::unique(batch.events, {}, identity);
-  batch.events.erase(copies.begin(), copies.end());
+  const auto same = [&](const auto& one, const auto& other) {
+    return identity(one) == identity(other);
+  };
+  batch.events.erase(std::unique(batch.events.begin(), batch.events.end(), same),
+                     batch.events.end());
   return {};
 }
 

@@ -26,12 +26,12 @@ template <class Options = AwsConnectionOptions>
 
 /// Every endpoint is the loopback `port`, and the credentials are those of aws_server.py.
 template <class Options>
-[[nodiscard]] Options aws_options(std::string url, int port) {
+[[nodiscard]] Options aws_options(const std::string& url, int port) {
   auto options =
       aws_options_with<Options>({{"AWS_ENDPOINT_URL", "http://127.0.0.1:" + std::to_string(port)},
                                  {"AWS_ACCESS_KEY_ID", "AKIAEVERYTHING"},
                                  {"AWS_SECRET_ACCESS_KEY", "c4n4ry/secret+key"}});
-  options.url = std::move(url);
+  options.url = url;
   options.connect_timeout = std::chrono::minutes(1);
   return options;
 }

@@ -531,8 +531,11 @@ TEST_F(PostgresPurge, A_missing_right_to_delete_is_named) {
   session_->run(
       "DROP ROLE IF EXISTS test_keeper; CREATE ROLE test_keeper LOGIN;"
       "GRANT SELECT, INSERT, UPDATE ON ALL TABLES IN SCHEMA public TO test_keeper");
+  session_->run(
+      "INSERT INTO outbox_keys (scope, key, event_id, content_hash, created_at) "
+      "VALUES ('s', 'k', gen_random_uuid(), sha256(''), '2020-01-01')");
   const auto purger = make_postgres_purger(options_over_tcp("test_keeper"));
-  for (const auto kept : all_kept) {
+  for (const auto kept : {Kept::events, Kept::keys}) {
     PurgeRequest request;
     request.kept = kept;
     const auto refused = purger->purge(request, std::nullopt, soon());

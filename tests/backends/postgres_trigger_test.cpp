@@ -16,7 +16,7 @@ using ::testing::SizeIs;
 
 /// The server is shared with other tests.
 constexpr const char* own_locks =
-    "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()";
+    "SELECT count(*) FROM pg_locks WHERE classid = 1349743988 AND pid = pg_backend_pid()";
 
 constexpr const char* insert_order_1 =
     "INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) "

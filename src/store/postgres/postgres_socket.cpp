@@ -139,10 +139,9 @@ Result<ConnectionHandle> connect_to(const std::string& conninfo, Protocol protoc
     auto made = connect_to_host({conninfo, protocol, *host}, Deadline::after(share), interrupt);
     if (made && !(list.prefer_writable && is_read_only(made->get()))) return made;
     const bool refused = !made && made.error().disposition == Disposition::stop;
+    if (!made && !read_only && (last || refused)) return made;
     if (made && !read_only) read_only.emplace(std::move(made).value());
-    if (!last && !refused) continue;
-    if (read_only) return std::move(*read_only);
-    return made;
+    if (last || refused) return std::move(*read_only);
   }
 }
 

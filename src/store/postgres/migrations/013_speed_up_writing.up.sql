@@ -57,7 +57,7 @@ BEGIN
     NEW.content_type := coalesce(NEW.content_type, 'application/json');
     -- Drivers send JSON that was bound as bytes in the form \x7b…, and no JSON text begins so.
     IF pg_catalog.starts_with(NEW.payload, '\x') AND NEW.content_type = 'application/json' THEN
-      IF NEW.payload COLLATE "C" ~ '^\\x([0-9a-f][0-9a-f])*$' THEN
+      IF NEW.payload COLLATE "C" ~ '^\\x(7b|5b|22)([0-9a-f][0-9a-f])*$' THEN
         NEW.payload := pg_catalog.convert_from(NEW.payload::bytea, 'UTF8');
       END IF;
     END IF;
