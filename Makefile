@@ -29,7 +29,7 @@ build_targets := cmake --build --preset $(PRESET) --target
 
 .DEFAULT_GOAL := build
 .PHONY: build demo dist deb reference check test test-full soak bench bench-system bench-check
-.PHONY: bench-peers analyze lint format asan tsan clean help
+.PHONY: test-deps bench-peers analyze lint format asan tsan clean help
 
 build: ## Build the program: build/release/bin/postrider (the default)
 	$(configure)
@@ -56,7 +56,7 @@ deb: ## Build Debian packages that use this system's libraries: build/release/pa
 check: ## Build and run one test program, unoptimised: P=core_unit_test F='*lease*'
 	scripts/check '$(P)' '$(F)'
 
-test: ## Install what is needed, build, and run the tests; T=unit,cli for some labels only
+test-deps: ## Install the packages, servers and drivers that the tests need
 	scripts/run-tests --check-labels $(T)
 	scripts/install-deps run build test $(call if_testing,package browser,dist) \
 	  $(call if_testing,compile,lint)
@@ -69,6 +69,8 @@ test: ## Install what is needed, build, and run the tests; T=unit,cli for some l
 	$(call if_testing,package,scripts/fetch-kafka 4)
 	$(call if_testing,package browser,scripts/fetch-librdkafka)
 	$(call if_testing,package browser,scripts/fetch-debian-root)
+
+test: test-deps ## Install what is needed, build, and run the tests; T=unit,cli for some labels only
 	$(configure_tests)
 	$(build_targets) $(if $(labels),$(addprefix tests_,$(labels)),all)
 	scripts/run-tests --build-dir build/$(PRESET) $(T)
@@ -76,6 +78,7 @@ test: ## Install what is needed, build, and run the tests; T=unit,cli for some l
 test-full: ## All tests with the wide matrices, then again on PostgreSQL 18, MySQL 9, RabbitMQ 4, Kafka 4, Valkey
 	scripts/install-deps recipes
 	$(MAKE) test FULL=ON
+	$(MAKE) analyze
 	scripts/fetch-current-servers
 	scripts/fetch-mysql 9
 	PATH="$(CURDIR)/build/servers/bin:$$PATH" POSTRIDER_TEST_KAFKA_MAJOR=4 \
@@ -118,7 +121,7 @@ bench-peers: ## Measure beside Debezium, River, graphile-worker and a poller; B=
 bench-check: ## Tell which goals the last `make bench` has missed
 	build/$(PRESET)/bench/bench --check build/$(PRESET)/bench/results.json
 
-analyze: ## Sanitizers and clang-tidy on core and engine, as in CI
+analyze: ## Sanitizers and clang-tidy on core and engine
 	scripts/install-deps run build test lint
 	scripts/analyze
 
