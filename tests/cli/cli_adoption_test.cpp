@@ -90,7 +90,7 @@ TEST_F(CliAdoption, A_writer_needs_no_new_grant_and_gets_the_lock_and_a_durable_
   insert("'1'");
   EXPECT_EQ(sql("SHOW synchronous_commit"), "local");
   EXPECT_EQ(
-      sql("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()"),
+      sql("SELECT count(*) FROM pg_locks WHERE classid = 1349743988 AND pid = pg_backend_pid()"),
       "1");
   sql("ROLLBACK");
 }

@@ -345,11 +345,12 @@ TEST_F(CliTest, the_loop_logs_valid_json_where_there_is_no_terminal) {
   prepare();
   const auto daemon = shop_.start({"relay", "--loop", "--log-level", "debug"});
   ASSERT_TRUE(daemon->says("lease_gained")) << daemon->err();
+  ASSERT_TRUE(daemon->says("wakeup_listening")) << daemon->err();
   emit();
   ASSERT_TRUE(shop_.will_hold("events.jsonl", "\n"));
   daemon->signal(SIGTERM);
   const auto result = daemon->finish();
-  EXPECT_EQ(std::count(result.err.begin(), result.err.end(), '\n'), ::geteuid() == 0 ? 4 : 3)
+  EXPECT_EQ(std::count(result.err.begin(), result.err.end(), '\n'), ::geteuid() == 0 ? 5 : 4)
       << "root is warned of";
   std::istringstream log(result.err);
   for (std::string line; std::getline(log, line);)

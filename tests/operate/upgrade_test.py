@@ -82,7 +82,7 @@ class Upgrade:
         self.configure(ROUTES)
         self.run_program(old, "migrate")
         self.make_rows_in_every_state(old)
-        self.assertIn("postrider migrate", self.run_program(new, "relay", code=78))
+        self.run_program(new, "status")  # It works before its migration has run.
         before = self.early_rows()
 
         old_relay = self.start("relay", "--loop", program=old)

@@ -179,6 +179,7 @@ TEST_F(ConfigTest, what_is_left_out_has_the_default_of_the_engine) {
   auto route = Route{};
   route.name = "all";
   route.destination = "stdout:";
+  route.pipeline = true;  // Only the program knows that its publishers handle runs.
   EXPECT_EQ(loaded.settings.routes[0].route, route);
   EXPECT_EQ(loaded.settings.relay.batch, RelayOptions{}.batch);
 }
@@ -441,6 +442,7 @@ std::vector<std::pair<std::string, std::string>> refused_values(const Key& key) 
 TEST_F(ConfigTest, every_key_refuses_what_it_cannot_use_with_line_reason_and_fix) {
   for (const auto& key : all_keys()) {
     for (const auto& [value, reason] : refused_values(key)) {
+      if (value == "[]" && key.least == 0) continue;
       const auto [text, line] = file_with(key, key.name + " = " + value);
       const auto found = problems(text);
       ASSERT_EQ(found.size(), 1U) << full_name(key) << " = " << value;

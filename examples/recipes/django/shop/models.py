@@ -22,6 +22,7 @@ class OutboxEvent(models.Model):
         db_table = "outbox_events"
 
 
+# [place-order]
 @transaction.atomic
 def place_order(customer):
     order = Order.objects.create(customer=customer)
@@ -31,3 +32,4 @@ def place_order(customer):
         type="order.placed",
         payload=json.dumps({"order": order.pk, "customer": customer}),
     )
+# [place-order]
