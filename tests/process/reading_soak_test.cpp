@@ -424,6 +424,7 @@ TEST_F(ReaderMutants, In_direct_mode_a_default_that_draws_the_number_before_the_
         "THEN pg_current_xact_id() END");
   };
   const auto waits_after_its_number = [this] {
+    session_->run(insert_one);  // The first nextval writes to the log, which assigns an xid.
     const auto late = writer();
     session_->run("SELECT pg_advisory_lock(7)");
     late->run("SET test.lock = 7");
