@@ -68,6 +68,22 @@ TEST_F(RedisFaults, F73_a_refusal_in_a_pipeline_concerns_that_message_alone) {
                           "confirmed"));
 }
 
+TEST_F(RedisFaults, Without_the_privilege_for_transactions_only_the_first_of_a_run_is_sent) {
+  broker_->server.call({"ACL", "SETUSER", "relay", "-multi"});
+  const auto publisher = broker_->open_publisher();
+  const auto deadline = Deadline::after(std::chrono::minutes(1));
+  for (const std::uint64_t attempt : {1U, 2U}) {
+    const Message run{AttemptId(attempt), sendable(), {}, std::chrono::minutes(1), 1, sendables(9)};
+    ASSERT_TRUE(publisher->submit({&run, 1}, deadline).ok());
+
+    const auto outcomes = publisher->poll(deadline);
+
+    ASSERT_THAT(outcomes, SizeIs(1));
+    EXPECT_EQ(outcomes[0].outcome, Outcome::confirmed());
+  }
+  EXPECT_THAT(broker_->received(), SizeIs(2));
+}
+
 TEST_F(RedisFaults, F94_a_stream_is_trimmed_only_on_request) {
   expect_all_confirmed(sender().send(sendables(1000)), 1000);
   EXPECT_THAT(broker_->received(), SizeIs(1000));

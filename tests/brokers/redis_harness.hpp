@@ -54,7 +54,8 @@ class RedisHarness final : public BrokerHarness {
   void forbid_publishing() override { server.call({"ACL", "SETUSER", "relay", "-xadd"}); }
 
   static std::string user() {
-    return std::string("user relay on ~* +xadd +wait +info +select >") + password + "\n";
+    return std::string("user relay on ~* +xadd +wait +info +select +multi +exec >") + password +
+           "\n";
   }
 
   RedisOptions options;

@@ -54,9 +54,8 @@ Result<void> add_fields(const Event& event, const publisher::Envelope& envelope,
 
 class RedisPipeline final : public publisher::Pipeline {
  public:
-  RedisPipeline(const RedisOptions& options, Connection connection, bool has_transactions)
+  RedisPipeline(const RedisOptions& options, Connection connection)
       : options_(options),
-        has_transactions_(has_transactions),
         stream_(parse_stream(options).value()),
         connection_(std::move(connection)) {}
 
@@ -68,7 +67,7 @@ class RedisPipeline final : public publisher::Pipeline {
   Result<std::string> check(const Event* event, Deadline deadline) override;
 
  private:
-  enum class Sent : std::uint8_t { add, wait, multi, queued_add, exec };
+  enum class Sent : std::uint8_t { add, wait, multi, queued_add, exec, trial_exec };
   struct Unanswered {
     Sent command = Sent::add;
     AttemptId attempt = {};
@@ -81,12 +80,13 @@ class RedisPipeline final : public publisher::Pipeline {
   void take_add(AttemptId attempt, const Reply& reply, std::vector<MessageOutcome>& answers);
 
   const RedisOptions options_;
-  const bool has_transactions_;
   const EventTemplate stream_;
   const std::string max_length_ = std::to_string(options_.max_length);
   Connection connection_;
   Command command_;  // a member for its memory only
   std::deque<Unanswered> unanswered_;
+  bool tried_transaction_ = false;
+  bool has_transactions_ = false;
   bool in_run_ = false;
   std::optional<std::string> stream_of_run_;
   std::vector<AttemptId> queued_;  // answered by the next EXEC
@@ -117,7 +117,15 @@ Result<void> RedisPipeline::send(const Message& message) {
   return {};
 }
 
+// An ACL or a proxy may withhold transactions. If MULTI were refused, the entries behind it would
+// be added one by one, so the first run only tries an empty transaction.
 bool RedisPipeline::begin_run() {
+  if (!std::exchange(tried_transaction_, true)) {
+    connection_.append({"MULTI"});
+    connection_.append({"EXEC"});
+    unanswered_.push_back({Sent::multi});
+    unanswered_.push_back({Sent::trial_exec});
+  }
   if (!has_transactions_) return false;
   connection_.append({"MULTI"});
   unanswered_.push_back({Sent::multi});
@@ -194,6 +202,8 @@ void RedisPipeline::take(const Reply& reply, std::vector<MessageOutcome>& answer
   if (command == Sent::wait) {
     for (const auto waiting : std::exchange(unreplicated_, {}))
       answers.push_back({waiting, outcome_of_wait(reply)});
+  } else if (command == Sent::trial_exec) {
+    has_transactions_ = reply.kind == Reply::Kind::array;
   } else if (command == Sent::exec) {
     for (std::size_t place = 0; place < queued_.size(); ++place) {
       if (reply.kind == Reply::Kind::array) {
@@ -221,16 +231,6 @@ void RedisPipeline::take_add(AttemptId attempt, const Reply& reply,
   }
 }
 
-/// A user's ACL, or a proxy, may withhold them.
-Result<bool> has_transactions(Connection& connection, milliseconds patience) {
-  for (const std::string_view command : {"MULTI", "EXEC"}) {
-    const auto reply = connection.call({command}, Deadline::after(patience));
-    if (!reply && reply.error().disposition == Disposition::retry) return reply.error();
-    if (!reply) return false;
-  }
-  return true;
-}
-
 /// A cache evicts a whole stream without telling anybody. Where INFO is withheld, nobody can know.
 Result<void> refuse_eviction(Connection& connection, milliseconds patience) {
   const auto memory = connection.call({"INFO", "memory"}, Deadline::after(patience));
@@ -248,9 +248,7 @@ Result<std::unique_ptr<publisher::Pipeline>> open_pipeline(const RedisOptions& o
   auto connection = connect_to_primary(options, turn);
   if (!connection) return connection.error();
   if (auto safe = refuse_eviction(*connection, options.connect_timeout); !safe) return safe.error();
-  const auto transactions = has_transactions(*connection, options.connect_timeout);
-  if (!transactions) return transactions.error();
-  return {std::make_unique<RedisPipeline>(options, std::move(connection).value(), *transactions)};
+  return {std::make_unique<RedisPipeline>(options, std::move(connection).value())};
 }
 
 }  // namespace
