@@ -70,9 +70,10 @@ Result<SessionSetup> set_up_session(const RunCalls& run, int announced_pid,
                                     const SchemaNames& names, Use use) {
   std::vector<Call> required = {{"session_open"}};
   std::vector<Call> optional = {{"session_system"}, {"session_timeline"}};
+  Parameters pid;
+  pid.small_integer(announced_pid);
+  required.push_back({"session_keep_alive", pid});
   if (use == Use::relay) {
-    Parameters pid;
-    pid.small_integer(announced_pid);
     required.push_back({"session_tune", pid});
     optional.push_back({"session_watch_client", pid});
   }

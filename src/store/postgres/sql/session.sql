@@ -32,19 +32,12 @@ SELECT
 -- tokens that no crash takes back; and no transaction of a relay that hangs stays open for long.
 -- It does nothing behind a pooler, where $1, the process that the client was told of, is not the
 -- one that runs this. No table.
--- A server that waits for the rest of a pipeline is neither idle nor running a statement, so no
--- timeout applies. Without keepalives, the fence of a relay whose host has vanished would keep
--- standbys off its partitions for the two hours of the system's default.
 -- Only here: SQLite sets this on the connection, not by SQL.
 SELECT
   set_config('plan_cache_mode', 'force_generic_plan', false),
   set_config('enable_seqscan', 'off', false),
   set_config('jit', 'off', false),
   set_config('idle_in_transaction_session_timeout', '30s', false),
-  set_config('tcp_keepalives_idle', '5', false),
-  set_config('tcp_keepalives_interval', '1', false),
-  set_config('tcp_keepalives_count', '5', false),
-  set_config('tcp_user_timeout', '10000', false),
   set_config(
     'synchronous_commit',
     CASE current_setting('synchronous_commit')
@@ -52,6 +45,18 @@ SELECT
       ELSE current_setting('synchronous_commit')
     END,
     false)
+WHERE pg_backend_pid() = $1::integer;
+
+-- name: session_keep_alive
+-- A server that waits for the rest of a pipeline is neither idle nor running a statement, so no
+-- timeout applies. Without keepalives, a client whose host has vanished would keep its locks, such
+-- as a relay's fence, for the two hours of the system's default. $1 is as in session_tune. No table.
+-- Only here: SQLite sets this on the connection, not by SQL.
+SELECT
+  set_config('tcp_keepalives_idle', '5', false),
+  set_config('tcp_keepalives_interval', '1', false),
+  set_config('tcp_keepalives_count', '5', false),
+  set_config('tcp_user_timeout', '10000', false)
 WHERE pg_backend_pid() = $1::integer;
 
 -- name: session_watch_client
