@@ -45,8 +45,9 @@ class Bench:
     def to(self) -> str:
         """Starts Kafka, and lets its JVM compile the code for large batches and for small ones."""
         self.kafka, self.to = self.stack.enter_context(kafka())
-        self.drain("Postrider")
         self.latency("poller, tuned", rate=2000, count=10000)
+        for _ in range(3):
+            self.drain("Postrider")
         return self.to
 
     def template(self, key: object, fill: Callable[[str], None]) -> str:

@@ -23,13 +23,18 @@ class Relay:
         raise NotImplementedError
 
 
+@dataclass
 class Postrider(Relay):
+    window: int | None = None
+
     def start(self, db: str, to: str, topic: str) -> Process:
         """Runs with the file that `postrider init` writes. Settings are added to its [relay]."""
         file = LIVE / "relay.toml"
         call(POSTRIDER, "init", "--force", "--config", file, "--store", db, "--to", to)
         added = "".join(f"{key} = {json.dumps(value)}\n" for key, value in self.settings.items())
         text = file.read_text().replace("[relay]\n", "[relay]\n" + added)
+        if self.window:
+            text = text.replace("\n[[routes]]\n", f"\n[[routes]]\nwindow = {self.window}\n")
         file.write_text(f'{text}[routes.kafka]\ntopic = "{topic}"\n')
         return Process("relay", POSTRIDER, "relay", "--loop", "--listen", "off", "--config", file)
 
@@ -68,7 +73,7 @@ class Debezium(Relay):
 RELAYS: dict[str, Relay] = {
     "Postrider": Postrider("postrider"),
     "Postrider, direct mode": Postrider("postrider direct"),
-    "Postrider, tuned": Postrider("postrider", {"batch": 5000}),
+    "Postrider, tuned": Postrider("postrider", {"batch": 5000}, window=10000),
     "Debezium, tuned": Debezium("debezium", {"max.batch.size": 8192, "max.queue.size": 32768, "poll.interval.ms": 50}),
     "Debezium, 1 ms": Debezium("debezium", {"poll.interval.ms": 1, "producer.linger.ms": 0}),
     "poller": Poller("poller", {"batch": 1000, "sleep": "100ms"}),
