@@ -56,7 +56,8 @@ std::string schema_text(MariadbSession& session) {
       "ORDER BY table_name, index_name");
   add("triggers",
       "SELECT event_object_table, trigger_name, action_timing, event_manipulation "
-      "FROM information_schema.triggers WHERE trigger_schema = database() ORDER BY trigger_name");
+      "FROM information_schema.triggers WHERE event_object_schema = database() "
+      "ORDER BY trigger_name");
   return text;
 }
 

@@ -137,7 +137,7 @@ ORDER BY 1;
 -- The same. A trigger cannot be disabled here.
 SELECT event_object_table, 'A', trigger_name
 FROM information_schema.triggers
-WHERE trigger_schema = database()
+WHERE event_object_schema = database()
   AND locate('{prefix}postrider_forward_', trigger_name) = 1;
 
 -- name: adoption_triggers_sqlite

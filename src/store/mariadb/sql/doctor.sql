@@ -33,6 +33,6 @@ FROM (
 WHERE NOT EXISTS (
   SELECT 1
   FROM information_schema.triggers AS t
-  WHERE t.trigger_schema = database()
+  WHERE t.event_object_schema = database()
     AND t.trigger_name = n.name)
 ORDER BY n.name;

@@ -30,6 +30,7 @@ WHERE table_schema = database()
 
 -- name: schema_objects
 -- The objects with the names that migrations use, and their columns, as SchemaObjects reads them.
+-- With a condition on trigger_schema, MariaDB would open the tables of every database.
 SELECT table_name, if(table_type = 'SEQUENCE', 'sequence', 'table'), ''
 FROM information_schema.tables
 WHERE table_schema = database()
@@ -43,7 +44,7 @@ WHERE table_schema = database()
 UNION ALL
 SELECT trigger_name, 'trigger', event_object_table
 FROM information_schema.triggers
-WHERE trigger_schema = database()
+WHERE event_object_schema = database()
   AND find_in_set(trigger_name, :names)
 UNION ALL
 SELECT table_name, 'column', column_name
