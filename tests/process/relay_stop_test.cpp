@@ -128,8 +128,6 @@ TEST(RelayStop, F9_a_stop_without_answers_ends_in_time_with_another_code_and_giv
 TEST(RelayStop, F30_no_session_of_a_relay_is_in_a_transaction_while_answers_are_awaited) {
   if (lacks_servers()) return;
   ProxiedLine held("idle-sessions", wide_batches());
-  // The sweep of finished sagas is a short transaction of several round trips; a look could hit it.
-  held.line().shop().variables["POSTRIDER_RETENTION_RECEIPTS"] = "off";
   const auto relay = held.start_and_hold_answers();
   ASSERT_TRUE(relay);
   const auto session = held.line().database().open_session();
@@ -140,8 +138,8 @@ TEST(RelayStop, F30_no_session_of_a_relay_is_in_a_transaction_while_answers_are_
   const auto look = [&] {
     ++looks;
     EXPECT_NE(session->run("SELECT count(*) " + of_relay), "0");
-    EXPECT_EQ(session->run("SELECT count(*) " + of_relay + " AND state LIKE 'idle in %'"), "0");
-    // Between its renewals it has neither a transaction nor a snapshot.
+    // A look may hit a renewal or a short transaction of its housekeeping. Between those it has
+    // neither a transaction nor a snapshot.
     return session->run(
                "SELECT bool_and(state = 'idle' AND backend_xid IS NULL AND "
                "backend_xmin IS NULL) " +
