@@ -364,6 +364,22 @@ TEST(PostgresSchema, A_claim_walks_the_primary_key_although_it_was_planned_on_an
   }
 }
 
+// A table without statistics makes the planner expect one row, and prefer a bitmap and a sort.
+TEST(PostgresSchema, A_claim_reads_only_its_batch_from_a_backlog_that_was_never_analyzed) {
+  POSTRIDER_NEEDS_POSTGRES();
+  PostgresDatabase database;
+  const auto session = database.open_session();
+  session->run("ALTER TABLE outbox_events SET (autovacuum_enabled = off)");
+  session->run("INSERT INTO outbox_events (type) SELECT 't' FROM generate_series(1, 60000)");
+  session->run("PREPARE tune AS " + without_names(sql::store_postgres::session_tune));
+  session->run("EXECUTE tune (" + std::to_string(session->backend_pid()) + ")");
+  session->run("PREPARE claim AS " + without_names(sql::store_postgres::events_claim));
+
+  EXPECT_THAT(session->rows("EXPLAIN (ANALYZE, COSTS off, TIMING off) "
+                            "EXECUTE claim ('\\xff', 8, 100, 9, 0, 100000)"),
+              ::testing::Contains(HasSubstr("on outbox_events e (actual rows=100")));
+}
+
 TEST(PostgresSchema, After_an_outage_relays_read_indexes_that_completed_deliveries_leave) {
   POSTRIDER_NEEDS_POSTGRES();
   PostgresDatabase database;

@@ -36,6 +36,7 @@ SELECT
 SELECT
   set_config('plan_cache_mode', 'force_generic_plan', false),
   set_config('enable_seqscan', 'off', false),
+  set_config('enable_bitmapscan', 'off', false),
   set_config('jit', 'off', false),
   set_config('idle_in_transaction_session_timeout', '30s', false),
   set_config(
@@ -75,6 +76,7 @@ SELECT
   1 / (pg_postmaster_start_time() = $1::timestamptz)::integer,
   set_config('plan_cache_mode', 'force_generic_plan', true),
   set_config('enable_seqscan', 'off', true),
+  set_config('enable_bitmapscan', 'off', true),
   set_config('jit', 'off', true),
   set_config('idle_in_transaction_session_timeout', '30s', true),
   set_config(
