@@ -52,9 +52,9 @@ std::variant<Principal, Response> AccessControl::authorize(const Request& reques
   const auto principal = authenticate(request, now);
   if (principal && allows(principal->role, needed)) return *principal;
   if (principal) {
-    return problem(403,
-                   fmt::format("This needs a token with the role {}. `postrider token` makes one.",
-                               to_string(needed)));
+    return problem(
+        403, fmt::format("This needs a token with the role {}. `postrider token` creates one.",
+                         to_string(needed)));
   }
   // A valid token is never locked out: behind a proxy, all clients have one address.
   if (request.headers.contains("authorization") && fails_too_often(request.peer, now)) {

@@ -66,7 +66,8 @@ Result<std::string> generate_token() {
   std::array<std::uint8_t, 32> bytes{};
   if (::getentropy(bytes.data(), bytes.size()) != 0) {
     return Error{ErrorCode::internal, Disposition::stop,
-                 "the system gives no random bytes. Allow the system call getrandom.", "admin", ""};
+                 "the system provides no random bytes. Allow the system call getrandom.", "admin",
+                 ""};
   }
   // The prefix lets secret scanners recognise a leaked token.
   return fmt::format("postrider_{:02x}", fmt::join(bytes, ""));

@@ -66,13 +66,14 @@ Result<HttpUrl> parse_http_url(std::string_view text) {
   }
   url.port = url.tls ? tls_port : plain_port;
   if (!is_printable(text)) {
-    return bad_url("The URL holds a space or what is not ASCII; encode it with %.");
+    return bad_url("The URL contains a space or a non-ASCII character; percent-encode it.");
   }
   text = text.substr(0, text.find('#'));  // A fragment is for the client alone.
   const auto end = std::min(text.find_first_of("/?"), text.size());
   const auto authority = text.substr(0, end);
   if (authority.find('@') != std::string_view::npos) {
-    return bad_url("The URL holds user or password; give them in a header Authorization.");
+    return bad_url(
+        "The URL contains a user name or password; send them in an Authorization header instead.");
   }
   if (!split_authority(authority, url)) {
     return bad_url("The URL has no host, or no port from 1 to 65535; correct it.");

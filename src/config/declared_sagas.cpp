@@ -49,7 +49,7 @@ class TableReader {
   TableReader(const toml::table& table, Faults& faults) : table_(table), faults_(faults) {}
 
   void read(const char* key, std::string& target) {
-    take(key, target, "a text", exact<std::string>);
+    take(key, target, "a string", exact<std::string>);
   }
   void read(const char* key, bool& target) { take(key, target, "true or false", exact<bool>); }
   void read(const char* key, std::int64_t& target) {
@@ -147,7 +147,7 @@ SagaKeyOf key_from(const std::string& name) {
     }
     return Error{
         ErrorCode::invalid_argument, Disposition::reject,
-        fmt::format("the payload lacks the saga's key. Send '{}' as a text or a whole number.",
+        fmt::format("the payload lacks the saga's key. Send '{}' as a string or a whole number.",
                     name),
         "saga", ""};
   };

@@ -23,8 +23,8 @@ Result<std::string> variable(const std::string& name, const Environment& environ
   };
   if (name.empty() || !std::all_of(name.begin(), name.end(), is_word)) {
     return unusable(
-        "'${' is followed by no name of a variable. Write ${NAME}, ${file:PATH}, or "
-        "$${ for the characters themselves.");
+        "'${' is not followed by a variable name. Write ${NAME}, ${file:PATH}, or $${ for the "
+        "characters themselves.");
   }
   const auto value = environment(name);
   if (!value || without_final_line_breaks(*value).empty()) {

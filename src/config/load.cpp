@@ -157,7 +157,8 @@ class Loader {
   static std::string unknown_key(const Entry& entry) {
     const auto name = entry.section.empty() ? entry.name : entry.section + "." + entry.name;
     if (name == "routes" || name == "schedules") {
-      return fmt::format("{} are given one by one. Write [[{}]] above each.", name, name);
+      return fmt::format("{} must be an array of tables. Write [[{}]] above each entry.", name,
+                         name);
     }
     if (is_section(name)) {
       return fmt::format("{} is a table. Write [{}] above its keys.", name, name);
@@ -236,7 +237,7 @@ class Loader {
                  fmt::format("these parameters of the URL are ignored: {}.",
                              fmt::join(store->ignored, ", ")),
                  "They only concern the application's own database driver.",
-                 "Nothing has to be done."});
+                 "No action is needed."});
   }
 
   /// Makes the route of --to or POSTRIDER_TO.
@@ -255,7 +256,7 @@ class Loader {
       if (referenced) return;
       return warn(Finding{"variable_unused", FindingSeverity::warning, origin,
                           "this variable is ignored, because " + what,
-                          "Events go where the file says.", fix});
+                          "Events go to the destinations in the configuration file.", fix});
     }
     const auto before = loaded_.problems.size();
     add_route(origin);
@@ -450,7 +451,7 @@ class Loader {
     problem(
         origin_of("retention", "redelivery_horizon"),
         fmt::format("retention.receipts ({}) is shorter than retention.redelivery_horizon ({}), so "
-                    "a late copy would have its effect again. Keep receipts for longer.",
+                    "a late duplicate would be processed again. Keep receipts for longer.",
                     duration_text(receipts), duration_text(horizon)));
   }
 
@@ -470,7 +471,7 @@ class Loader {
         if (fault != std::errc() || rest != end) {
           problem(
               origin_of("worker", "queues"),
-              fmt::format("the queue '{}' has a weight that is no number. Write mail or mail:3.",
+              fmt::format("the queue '{}' has a weight that is not a number. Write mail or mail:3.",
                           text));
         }
       }
@@ -519,7 +520,7 @@ class Loader {
       if (!names.insert(route.name).second) {
         problem(
             route_origins_[i],
-            fmt::format("a second route is called {}. Give each a name of its own.", route.name));
+            fmt::format("a second route is called {}. Give each route a unique name.", route.name));
       } else {
         check_conflict(i);
       }
@@ -539,9 +540,9 @@ class Loader {
       const auto& earlier = loaded_.settings.routes[i].route;
       if (route_has_problem_[i] || !conflict(earlier, route)) continue;
       problem(route_origins_[number],
-              fmt::format("the routes {} and {} both make the job {} in the queue {} of the same "
-                          "events, of which the database takes one. Give them different events, "
-                          "or remove one.",
+              fmt::format("the routes {} and {} both create the job {} in the queue {} from the "
+                          "same events, but the database accepts only one such job per event. Give "
+                          "them different events, or remove one.",
                           earlier.name, route.name, route.job->job, route.job->queue));
     }
   }

@@ -47,9 +47,9 @@ std::vector<ScheduleFault> find_faults(std::vector<ScheduleSettings>& schedules,
     for (const auto& fault : faults_of(schedules[i], text))
       found.push_back({line_of(text, fault), fmt::format("schedule {}: {}", name, fault)});
     if (names.insert(name).second) continue;
-    found.push_back({text.line, fmt::format("a second schedule is called {}. Give each a name of "
-                                            "its own.",
-                                            name)});
+    found.push_back(
+        {text.line,
+         fmt::format("a second schedule is called {}. Give each schedule a unique name.", name)});
   }
   if (schedules.size() > Schedule::most) {
     found.push_back(

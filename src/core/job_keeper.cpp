@@ -95,9 +95,10 @@ void JobKeeper::on(keeper_input::Rerouted& rerouted) {
     notice.route = route.name;
     notice.queue = route.job->queue;
     notice.rows = static_cast<std::int64_t>(rerouted.jobs);
-    notice.detail = route.destination.empty()
-                        ? "the route has no broker any more, so workers fetch these jobs themselves"
-                        : "the route has a broker now, so these jobs are handed to it";
+    notice.detail =
+        route.destination.empty()
+            ? "the route no longer has a broker, so workers fetch these jobs from the database"
+            : "the route now has a broker, so these jobs are sent to it";
     notify(std::move(notice));
   }
   if (rerouted.jobs >= most_per_call || ++rerouting_ < options_.job_routes.size()) return;
@@ -227,7 +228,8 @@ void JobKeeper::take_back(const Attempt& attempt, std::string_view code) {
   update.unless_started = true;
   update.interruptions = attempt.job.interruptions;
   update.failure_code = code;
-  update.failure_detail = "not handed over: its queue could not be reached";
+  update.failure_detail =
+      "the job was not sent to the broker, because its queue could not be reached";
 }
 
 // Else somebody was faster: another keeper, or the worker itself.

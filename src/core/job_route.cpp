@@ -15,8 +15,9 @@ std::string fill_in(const EventTemplate& key, const Event& event) {
 }
 
 std::string too_long(std::string_view name, const std::string& key) {
-  return std::string(name) + " has " + std::to_string(key.size()) + " bytes and may have " +
-         std::to_string(JobPolicy::most_key_bytes) + "; shorten the template or what fills it";
+  return std::string(name) + " has " + std::to_string(key.size()) + " bytes and the maximum is " +
+         std::to_string(JobPolicy::most_key_bytes) +
+         "; shorten the template or the values that it uses";
 }
 
 }  // namespace

@@ -90,7 +90,8 @@ class Judgement {
     update_.result = job_code::interrupted;
     if (job_->cancel_requested) return cancel();
     ++update_.interruptions;
-    wait(milliseconds::zero(), {job_code::interrupted, "given back by its worker"});
+    wait(milliseconds::zero(),
+         {job_code::interrupted, "interrupted and returned to the queue by its worker"});
   }
 
   void judge(const SendRefused& refused) {

@@ -166,7 +166,7 @@ void RelayCore::tell_of_partitions(NoticeKind kind, const std::vector<Partition>
       std::to_string(partitions.size()) + (partitions.size() == 1 ? " partition" : " partitions");
   if (crashes > 0) {
     notice.crashes = crashes;
-    notice.detail += " of an owner that did not release";
+    notice.detail += " from an owner that did not release the lease";
   }
   notify(std::move(notice));
 }
@@ -183,8 +183,8 @@ void RelayCore::look_for_namesake(const input::Leased& leased) {
   namesake_.told = true;
   Notice notice;
   notice.kind = NoticeKind::name_shared;
-  notice.detail = "another relay works under the name '" + options_.name +
-                  "'; give each one a [relay] name of its own";
+  notice.detail = "another relay is running under the name '" + options_.name +
+                  "'; give each relay a unique [relay] name";
   notify(std::move(notice));
 }
 
@@ -318,7 +318,8 @@ void RelayCore::on_committed(const SettleDraft& draft, const SettleResult& resul
     Notice notice;
     notice.kind = NoticeKind::result_stale;
     notice.delivery_id = id;
-    notice.detail = "the delivery was changed by somebody else; this result is not recorded";
+    notice.detail =
+        "the delivery was changed by another process or an operator; this result is not recorded";
     notify(std::move(notice));
   }
 }

@@ -10,8 +10,8 @@ namespace {
 
 constexpr std::string_view relay_crashed = "relay_crashed";
 constexpr std::string_view relay_crashed_detail =
-    "relays died one after the other, the last one while this event alone was being sent; it may "
-    "have arrived";
+    "several relays crashed in a row, the last one while it was sending only this event; the event "
+    "may have been delivered";
 
 }  // namespace
 
@@ -30,8 +30,9 @@ void RelayCore::tell_of_suspicion() {
   Notice notice;
   notice.kind = alone ? NoticeKind::crashes_suspected : NoticeKind::crashes_cleared;
   notice.crashes = crash_watch_.crashes();
-  notice.detail = alone ? "events are sent one at a time, to find the one that kills relays"
-                        : "what dead relays left is settled; events are sent at full speed again";
+  notice.detail = alone ? "events are sent one at a time, to find the one that crashes relays"
+                        : "the events left by crashed relays have been processed; events are sent "
+                          "at full speed again";
   notify(std::move(notice));
 }
 

@@ -129,8 +129,8 @@ void RelayCore::tell_of_dropped_hooks(const Entry& entry, const NewDelivery& row
   auto notice = notice_about(NoticeKind::hooks_dropped, entry);
   notice.route = row.route;
   notice.delivery_id = row.id;
-  notice.detail = "its event stands behind " + std::to_string(JobHooks::most_depth) +
-                  " hooks, perhaps in a circle: what becomes of this job is told by no event";
+  notice.detail = "the job's event comes from a chain of " + std::to_string(JobHooks::most_depth) +
+                  " hooks, which may be a loop; no hook event is written for this job";
   draft_.notices.push_back(std::move(notice));
 }
 
@@ -162,7 +162,7 @@ void RelayCore::take_unrouted(EntryId id) {
     ++report_.held;
     entry.rows.push_back(held_row_of(*entry.event, entry.partition, DeliveryId(ids_->next())));
     entry.stays_unrouted = true;
-    notice.detail = "no route matches this type; it is kept until one does";
+    notice.detail = "no route matches this type; the event is held until one does";
   }
   draft_.notices.push_back(std::move(notice));
   complete_.push_back(id);

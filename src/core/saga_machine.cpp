@@ -148,7 +148,7 @@ Result<void> SagaMachine::start_step(Index step, const StepFunctions& functions)
     const auto wanted = functions.condition(*saga_data);
     if (!wanted) return wanted.error();
     if (!*wanted) {
-      change_.record("skipped", declared.name, "its condition does not hold");
+      change_.record("skipped", declared.name, "its condition is not met");
       move(step, skipped);
       return {};
     }

@@ -43,7 +43,8 @@ Result<void> check_process_migration(const SagaInstance& instance, const SagaGra
   const auto& progress = instance.progress;
   if (instance.finished_at || !progress.process || !to.process)
     return not_allowed(
-        "only a live process can move to a process. Let it finish on its own version.");
+        "only a running event-driven process can be migrated, and only to another process. Let it "
+        "finish on its current version.");
   const auto declared = [&](const SagaTimer& timer) {
     return timer.step.empty() || std::ranges::count(to.process->timers, timer.step) > 0;
   };
@@ -61,7 +62,8 @@ Result<void> SagaMachine::intervene(const SagaIntervention& intervention) {
   const auto& instance = change_.instance;
   if ((action == SagaAction::skip_step || action == SagaAction::abandon) &&
       intervention.reason.empty()) {
-    return not_allowed("this leaves work undone, so the history has to say why. Give a reason.");
+    return not_allowed(
+        "this leaves work undone, so a reason must be recorded in the history. Give a reason.");
   }
   if (action == SagaAction::cancel && progress_.turned_back) return {};
   if (action == SagaAction::resume && progress_.parked.empty()) return {};
@@ -99,8 +101,8 @@ Result<void> SagaMachine::intervene_in_saga(SagaAction action) {
   }
   if (!can_turn_back()) {
     return not_allowed(
-        "the pivot has been sent, so the saga cannot turn back. If you know that the pivot failed, "
-        "answer it as refused.",
+        "the pivot has been sent, so the saga cannot be compensated. If you know that the pivot "
+        "failed, answer it as refused.",
         "too_late");
   }
   if (change_.instance.finished_at && progress_.parent) {
@@ -175,7 +177,7 @@ Result<void> SagaMachine::migrate(const SagaMigration& migration) {
 Result<void> SagaMachine::check_migration(const SagaGraph& to) const {
   if (const auto faults = validate(to); !faults.empty()) return not_allowed(faults.front());
   if (to.name != graph_.name)
-    return not_allowed("that is another saga. Name a version of '" + graph_.name + "'.");
+    return not_allowed("that is a different saga. Name a version of '" + graph_.name + "'.");
   if (graph_.process || to.process) return check_process_migration(change_.instance, to);
   if (change_.instance.finished_at || progress_.turned_back || any_step(sent) || any_step(asking) ||
       any_step(undecided)) {

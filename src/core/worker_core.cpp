@@ -138,7 +138,8 @@ void WorkerCore::on_end_refused(const Error& error) {
     notice.kind = NoticeKind::store_failed;
     notice.code = to_string(error.code);
     notice.detail =
-        "this end cannot be recorded, its deadline will end the attempt: " + error.message;
+        "this result cannot be recorded, so the attempt will time out at its deadline: " +
+        error.message;
     notify(std::move(notice));
   }
   recording_.clear();
@@ -172,8 +173,8 @@ void WorkerCore::on(worker_input::Beaten& beaten) {
 void WorkerCore::on_declared_dead() {
   tell(NoticeKind::worker_declared_dead,
        std::to_string(attempts_.size()) +
-           " running jobs are given away; look whether this process was frozen or its database "
-           "out of reach for longer than dead_after");
+           " running jobs are released to other workers; check whether this process was frozen or "
+           "the database was unreachable for longer than dead_after");
   for (auto attempt = attempts_.begin(); attempt != attempts_.end(); ++attempt) {
     lose(attempt);
     if (can_kill_ && !attempt->second.killed) kill(attempt);

@@ -234,7 +234,7 @@ void WorkerCore::take_answer(const End& end, RecordAnswer answer) {
       ++report_.stale;
       auto notice = end.about;
       notice.kind = NoticeKind::result_conflict;
-      notice.detail = "this dispatch has another result already, which stays";
+      notice.detail = "this attempt already has a different result, which is kept";
       return notify(std::move(notice));
     }
     case RecordAnswer::cancel_requested: {
@@ -296,7 +296,7 @@ void WorkerCore::tell_stale(const Notice& about) {
   ++report_.stale;
   auto notice = about;
   notice.kind = NoticeKind::result_stale;
-  notice.detail = "the attempt was over before this result; it changes nothing";
+  notice.detail = "the attempt had already ended, so this result is ignored";
   notify(std::move(notice));
 }
 

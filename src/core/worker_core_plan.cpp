@@ -35,7 +35,8 @@ void WorkerCore::watch_isolation() {
   if (current == 0) return;
   tell(NoticeKind::worker_isolated,
        std::to_string(current) +
-           " running jobs are ended, as others may start them again soon; look at the database");
+           " running jobs are being stopped, because other workers may soon start them again; "
+           "check the connection to the database");
   ask_all_to_stop(std::min(options_.kill_grace, options_.heartbeat));
 }
 

@@ -88,11 +88,11 @@ void WorkerCore::on(worker_input::Offered& offered) {
 }
 
 void WorkerCore::tell_refused(const RefusedTasks& refused) {
-  const auto* const are_off = refused.count == 1
-                                  ? " message was no task and is off the queue: "
-                                  : " messages were no tasks and are off the queue: ";
-  tell(NoticeKind::task_refused,
-       std::to_string(refused.count) + are_off + refused.reason + "; look who else sends there");
+  const auto* const are_off =
+      refused.count == 1 ? " message was not a valid task and was removed from the queue: "
+                         : " messages were not valid tasks and were removed from the queue: ";
+  tell(NoticeKind::task_refused, std::to_string(refused.count) + are_off + refused.reason +
+                                     "; check what else publishes to this queue");
 }
 
 // How many may be asked for now, were it their time. A take that is due has its half kept for it,
@@ -147,14 +147,15 @@ void WorkerCore::take_up_ticket(const Ticket& ticket,
     }
     case StartAnswer::Kind::stale:
       return refuse_ticket(ticket, NoticeKind::task_stale,
-                           "its dispatch is over; the task is dropped");
+                           "the attempt that this task belongs to has ended; the task is dropped");
     case StartAnswer::Kind::taken:
-      return refuse_ticket(ticket, NoticeKind::task_repeated,
-                           "a worker has started this dispatch; the copy is dropped");
+      return refuse_ticket(
+          ticket, NoticeKind::task_repeated,
+          "a worker has already started this attempt; the duplicate task is dropped");
     case StartAnswer::Kind::wrong_job:
       return refuse_ticket(ticket, NoticeKind::task_refused,
-                           "the delivery is of another job than the task says; the task is "
-                           "dropped; look who else sends to this queue");
+                           "the task names a different job than its delivery does; the task is "
+                           "dropped; check what else publishes to this queue");
     case StartAnswer::Kind::worker_gone:
       return on_worker_gone(ticket);
   }

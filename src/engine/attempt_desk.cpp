@@ -33,8 +33,8 @@ Result<AttemptState> StoreDesk::ask(const AttemptUpdate& update, Deadline deadli
   const MutexLock lock(connection_);
   if (deadline.passed()) {
     return Error{ErrorCode::timeout, Disposition::retry,
-                 "other attempts kept the connection busy. Ask again, and less often.", "worker",
-                 ""};
+                 "other attempts kept the connection busy. Try again, and call less often.",
+                 "worker", ""};
   }
   return store_->touch(update, deadline);
 }

@@ -29,13 +29,14 @@ std::optional<Error> caught(Function&& function) {
     function();
     return std::nullopt;
   } catch (const std::exception&) {
-    return Error{
-        ErrorCode::internal, Disposition::stop,
-        "a publisher threw an exception. A publisher reports failures as outcomes: mend it.",
-        "engine", ""};
+    return Error{ErrorCode::internal, Disposition::stop,
+                 "a publisher threw an exception. Change it to report failures as outcomes.",
+                 "engine", ""};
   } catch (...) {
     return Error{ErrorCode::internal, Disposition::stop,
-                 "a publisher threw something that is no std::exception. Mend it.", "engine", ""};
+                 "a publisher threw something that is not a std::exception. Change it to report "
+                 "failures as outcomes.",
+                 "engine", ""};
   }
 }
 

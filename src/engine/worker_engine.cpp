@@ -75,7 +75,7 @@ void WorkerEngine::close() {
 }
 
 std::optional<Error> WorkerEngine::fault() const {
-  if (ran_) return unusable_worker("a worker runs once. Make a new one.");
+  if (ran_) return unusable_worker("a worker can run only once. Create a new one.");
   if (!runner_) return runner_.error();
   const auto faults = validate(options_, source_ != nullptr);
   if (faults.empty()) return std::nullopt;

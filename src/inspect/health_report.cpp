@@ -87,7 +87,7 @@ Result<HealthReport> read_health(Tables& tables) {
 std::string describe_health(const RouteHealth& health) {
   auto cause = health.detail.empty() ? health.code : health.code + ": " + health.detail;
   if (health.state == route_state::failing) cause = "its destination refuses most messages";
-  if (health.state == route_state::throttled) cause = "its destination has asked to wait";
+  if (health.state == route_state::throttled) cause = "its destination has asked the relay to wait";
   if (!cause.ends_with('.')) cause += '.';
   return fmt::format("Route {} ({}) has been {} since {}: {}{}", health.route, health.address,
                      health.state, time_in_words(health.since), cause, describe_probe(health));

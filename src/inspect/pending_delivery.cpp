@@ -44,8 +44,7 @@ Result<void> check_pending(SqlSession& session, const std::string& id, PendingCh
   const auto available_at = maintenance::nullable<Timestamp>(row[2]).value_or(now);
   if (discards || available_at <= now) return {};
   return change_refused(
-      fmt::format("its writer has delayed the event until {}. Wait, or discard "
-                  "the delivery.",
+      fmt::format("the application has delayed the event until {}. Wait, or discard the delivery.",
                   time_in_words(available_at)));
 }
 

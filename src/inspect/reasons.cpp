@@ -156,11 +156,12 @@ Reasons Explainer::of_route(const std::string& route) const {
   }
   const auto* health = health_of(route);
   if (const auto throttle = throttles_.find(route); throttle != throttles_.end()) {
-    reasons.push_back({"route_throttled",
-                       fmt::format("The destination of route {} has asked to wait until {}.", route,
-                                   time_in_words(throttle->second)),
-                       {"postrider route resume " + route},
-                       throttle->second});
+    reasons.push_back(
+        {"route_throttled",
+         fmt::format("The destination of route {} has asked the relay to wait until {}.", route,
+                     time_in_words(throttle->second)),
+         {"postrider route resume " + route},
+         throttle->second});
   } else if (health != nullptr) {
     reasons.push_back({"route_" + health->state,
                        describe_health(*health),

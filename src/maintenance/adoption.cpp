@@ -218,7 +218,7 @@ Result<void> diagnose_skipped_rows(SqlSession& session, const AdoptedTable& tabl
       diagnosis.findings.push_back(
           {"adopted_rows_left", FindingSeverity::note, table.name(),
            fmt::format("{} of its unsent rows are from before the adoption.", count),
-           "The relay leaves them alone.", fmt::format("To send them, run {}.", again)});
+           "The relay does not send them.", fmt::format("To send them, run {}.", again)});
     }
   }
   return {};
@@ -237,7 +237,7 @@ Result<void> diagnose_moved_table(SqlSession& session, const AdoptedTable& table
     if (*rows == rows_worth_an_index) {
       diagnosis.findings.push_back(
           {"adoption_index_missing", FindingSeverity::warning, table.name(),
-           "no index finds the unsent rows.",
+           "no index covers the unsent rows.",
            "Each poll reads the whole table, so the relay polls less often.", *index});
     }
   }
@@ -265,7 +265,7 @@ Result<Diagnosis> examine_adoptions_in(SqlSession& session) {
     } else if (!has_forwarding(*triggers, record.table)) {
       diagnosis.findings.push_back(
           {"adoption_trigger_missing", FindingSeverity::error, record.table,
-           "the forwarding trigger is gone, or this user may not see it.",
+           "the forwarding trigger is missing, or this user may not see it.",
            "New rows do not become events.",
            fmt::format("Run `postrider migrate --adopt {}`.", record.table)});
     }

@@ -74,7 +74,7 @@ class GrantPlanner {
     }
     if (tables_.empty()) {
       return grants_refused(ErrorCode::config_invalid,
-                            "there are no tables to have rights on. Run `postrider migrate`.");
+                            "there are no tables to grant privileges on. Run `postrider migrate`.");
     }
     if (schema_.find(':') == std::string::npos) return {};  // It would be read as a parameter.
     return grants_refused(ErrorCode::unsupported, "the schema's name has a colon. Rename it.");
@@ -111,9 +111,9 @@ class GrantPlanner {
     plan_.roles.push_back(role);
     if (found->rows.empty()) {
       plan_.statements.push_back("CREATE ROLE " + role);
-      plan_.findings.push_back({"role_missing", FindingSeverity::error, role,
-                                "there is no such role.", "Nobody can be given its rights.",
-                                "postrider migrate --grants"});
+      plan_.findings.push_back(
+          {"role_missing", FindingSeverity::error, role, "there is no such role.",
+           "Its privileges cannot be granted to any user.", "postrider migrate --grants"});
     } else {
       report(role, needed, *held);
     }
@@ -123,10 +123,11 @@ class GrantPlanner {
 
   void report(const std::string& role, const Rights& needed, const Rights& held) {
     for (const auto& [table, list] : privilege_lists(without(needed, held))) {
-      plan_.findings.push_back({"right_missing", FindingSeverity::error, table,
-                                fmt::format("role {} lacks {}.", role, list),
-                                "What it is used for fails at the first such call.",
-                                "postrider migrate --grants"});
+      plan_.findings.push_back(
+          {"right_missing", FindingSeverity::error, table,
+           fmt::format("role {} lacks {}.", role, list),
+           "A program that uses this role fails when it first needs the privilege.",
+           "postrider migrate --grants"});
     }
     for (const auto& [table, list] : privilege_lists(without(held, needed))) {
       const bool by_hand = table.empty() || role == "PUBLIC";
@@ -169,8 +170,8 @@ Result<GrantPlan> plan_grants(SagaStore& database, const SchemaNames& names,
   roles.prefix = role_prefix;
   if (role_prefix.empty() || !store::validate(roles, store::SchemaSupport::none)) {
     return grants_refused(ErrorCode::config_invalid,
-                          fmt::format("the prefix of roles must be an identifier of 1 to {} of "
-                                      "a-z, 0-9 and '_'. Choose another.",
+                          fmt::format("the role prefix must be an identifier of 1 to {} characters "
+                                      "of a-z, 0-9 and '_'. Choose another.",
                                       store::most_prefix_bytes));
   }
   return in_transaction<GrantPlan>(database, deadline, [&](SqlSession& session) {

@@ -74,7 +74,8 @@ Result<std::string> path_of(const std::string& url, std::string_view example) {
   // sqlite://app.db would silently be a file in the root folder; sqlite:///var/app.db is what some
   // other tools call the absolute path.
   if (path.starts_with("//") && !path.starts_with("///")) {
-    return unusable(fmt::format("'{}' has a host, and a file has none. Write {}.", url, example));
+    return unusable(
+        fmt::format("'{}' has a host, which a file URL cannot have. Write {}.", url, example));
   }
   return path;
 }
@@ -183,7 +184,8 @@ Result<Destination> file_destination(const std::string& url, const DestinationOp
 }
 
 Result<Destination> stdout_destination(const std::string& url, const DestinationOptions& options) {
-  if (url != "stdout:") return unusable(fmt::format("'{}' says too much. Write stdout:.", url));
+  if (url != "stdout:")
+    return unusable(fmt::format("'{}' has extra characters after the scheme. Write stdout:.", url));
   const FileOptions file{"", options.window};
   return Destination{url, true, [file] { return make_file_publisher(file); }};
 }
@@ -582,7 +584,7 @@ Error unknown_scheme(std::string_view kind, std::string_view scheme, const Table
     if (!known.form.empty()) forms.push_back(known.form);
   }
   // Only the scheme is shown: what follows it may hold a password in a form nobody can tell.
-  return unusable(fmt::format("'{}:' is no {} that is known. Write one of {}.", scheme, kind,
+  return unusable(fmt::format("'{}:' is not a known {}. Write one of {}.", scheme, kind,
                               fmt::join(forms, ", ")));
 }
 
@@ -622,7 +624,7 @@ Result<ConsumerSource> find_consumer(const std::string& url, const ConsumerOptio
 }
 
 Result<Source> find_source(const std::string& url, const SourceOptions& options) {
-  return make("source of tasks", sources, url, options);
+  return make("task source", sources, url, options);
 }
 
 }  // namespace postrider::registry

@@ -37,8 +37,8 @@ void check_crashes(const SagaDefinition& definition, const SagaInstance& before,
   };
   if (!same_outcome(change, after_restart(before))) {
     throw std::logic_error(
-        "after a crash the same message has another outcome. Let the functions "
-        "of the definition depend on their arguments only.");
+        "after a crash the same message has another outcome. Make the definition's functions "
+        "depend only on their arguments.");
   }
   // A repeated signal is stopped by its receipt, and a parked instance holds repeats too.
   if (input.kind == SagaInputKind::signal || change.result == SagaResult::held) return;
@@ -93,7 +93,8 @@ SagaBench& SagaBench::crash_at_every_commit() {
 }
 
 std::vector<SagaBench> SagaBench::permutations(const std::vector<Move>& moves) const {
-  if (moves.size() > most_moves) throw std::logic_error("more than 7 moves have too many orders");
+  if (moves.size() > most_moves)
+    throw std::logic_error("more than 7 moves have too many possible orders");
   std::vector<std::size_t> order(moves.size());
   std::iota(order.begin(), order.end(), 0U);
   std::vector<SagaBench> ends;

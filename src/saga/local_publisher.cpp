@@ -61,7 +61,8 @@ class LocalPublisher final : public Publisher {
 
  private:
   static MessageOutcome not_handled(const Message& message) {
-    return {message.attempt, Outcome::unavailable("not_handled", "its turn did not come in time")};
+    return {message.attempt,
+            Outcome::unavailable("not_handled", "it timed out while waiting for its turn")};
   }
 
   void await_wake(Deadline deadline) {

@@ -144,7 +144,8 @@ Result<void> SagaOperations::lock(const SagaTransaction& transaction, const std:
     if (std::ranges::count(held, resource) > 0) return {};
     if (change.instance.finished_at || held.size() >= SagaLock::most_per_saga) {
       return invalid_value(
-          "the saga has finished or holds too many locks. Lock fewer resources, when it starts.");
+          "the saga has finished or holds too many locks. Lock fewer resources, and lock them when "
+          "the saga starts.");
     }
     const auto taken =
         saga_sql::try_write(transaction.session(), "saga_resource_claim",

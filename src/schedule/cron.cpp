@@ -183,10 +183,10 @@ constexpr std::uint64_t every_hour = (std::uint64_t{1} << 24U) - 1;
 Result<Cron::Fields> Cron::parse_fields(std::string_view text) {
   const auto parts = words(text);
   if (parts.size() != fields.size()) {
-    return refused(fmt::format(
-        "the expression '{}' has {} fields and not five. Write minute, hour, day of the month, "
-        "month and day of the week, such as 30 2 * * *.",
-        text, parts.size()));
+    return refused(
+        fmt::format("the expression '{}' has {} fields instead of five. Write minute, hour, day of "
+                    "the month, month and day of the week, such as 30 2 * * *.",
+                    text, parts.size()));
   }
   std::array<std::uint64_t, fields.size()> values{};
   for (std::size_t i = 0; i < fields.size(); ++i) {

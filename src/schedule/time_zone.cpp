@@ -30,7 +30,7 @@ Result<TimeZone> TimeZone::find(const std::string& name) {
   if (zone != nullptr) return TimeZone(zone);
   return Error{ErrorCode::invalid_argument, Disposition::reject,
                fmt::format("the time zone '{}' is unknown on this machine. Give a name such as "
-                           "Europe/Berlin or UTC, and see that the package tzdata is installed.",
+                           "Europe/Berlin or UTC, and check that the package tzdata is installed.",
                            name),
                "schedule", ""};
 }

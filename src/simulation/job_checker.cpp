@@ -96,12 +96,13 @@ void JobChecker::check_end(SeenJob& job, Timestamp now) {
 void JobChecker::check_death(SeenJob& job, bool handler_died) {
   const bool worker_died =
       job.worker && tables_.workers().at(*job.worker).info.state == WorkerState::dead;
-  if (!handler_died && !worker_died) violate("G14", job, "is charged with a death that never was");
+  if (!handler_died && !worker_died)
+    violate("G14", job, "is charged with a crash that never happened");
   if (job.row->status != DeliveryStatus::pending) return;
   history_.reach(Situation::death_retried);
   const auto& policy = job.columns->policy;
   if (policy.on_worker_death == OnWorkerDeath::fail || ++job.deaths > policy.max_deaths) {
-    violate("G14", job, "survives more deaths than it may");
+    violate("G14", job, "survives more crashes than allowed");
   }
 }
 

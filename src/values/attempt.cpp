@@ -18,7 +18,7 @@ Result<bool> Attempt::is_current() {
 
 Result<AttemptState> Attempt::extend(milliseconds duration) {
   if (duration <= milliseconds(0)) {
-    return invalid_value("an attempt was to be extended by " + std::to_string(duration.count()) +
+    return invalid_value("an attempt cannot be extended by " + std::to_string(duration.count()) +
                          " ms. Give a duration of at least 1 ms.");
   }
   auto asked = update();

@@ -33,7 +33,7 @@ void add_held(const Status& status, std::vector<Finding>& findings) {
   findings.push_back(
       {"events_held", FindingSeverity::warning, "outbox_events",
        fmt::format("{} events are held: no route matches them.", held),
-       "They are delivered nowhere until a route matches them.",
+       "They are not delivered until a route matches them.",
        "See `postrider events --state held`, and add a route or correct a pattern."});
 }
 
@@ -49,14 +49,14 @@ void add_dead(const std::vector<DeadLetter>& letters, std::vector<Finding>& find
     const auto& [route, key] = *halted.begin();
     findings.push_back(
         {"aggregates_halted", FindingSeverity::warning, fmt::format("{} on route {}", key, route),
-         fmt::format("dead letters halt {} aggregates, this one among them.", halted.size()),
+         fmt::format("dead letters block {} aggregates, including this one.", halted.size()),
          "Later events of these aggregates wait on that route.",
          "See `postrider dead list`, then retry or discard."});
   } else if (!letters.empty()) {
     findings.push_back(
         {"dead_letters", FindingSeverity::note, "route " + letters.front().delivery.route,
-         fmt::format("there are {} dead letters, which halt nobody.", letters.size()),
-         "They have not been delivered, and will not be by themselves.",
+         fmt::format("there are {} dead letters, which block no other events.", letters.size()),
+         "They have not been delivered, and are not retried automatically.",
          "See `postrider dead list`, then retry or discard."});
   }
 }
@@ -64,8 +64,8 @@ void add_dead(const std::vector<DeadLetter>& letters, std::vector<Finding>& find
 void add_paused(const Status& status, std::vector<Finding>& findings) {
   for (const auto& route : status.paused_routes) {
     findings.push_back({"route_paused", FindingSeverity::warning, "route " + route,
-                        "the route is paused by a person or stopped by a dead letter.",
-                        "Its events wait, and nothing resumes it by itself.",
+                        "the route was paused by an operator or stopped by a dead letter.",
+                        "Its events wait, and it does not resume automatically.",
                         fmt::format("postrider route resume {}", route)});
   }
 }
@@ -79,13 +79,13 @@ void add_unrouted(const Status& status, bool owned, std::vector<Finding>& findin
                         fmt::format("{} events wait, the oldest for {}, and no relay owns a "
                                     "partition.",
                                     waiting, seconds_text(*age)),
-                        "Nobody delivers them.", "Start `postrider relay --loop`."});
+                        "They are not being delivered.", "Start `postrider relay --loop`."});
   } else if (owned && *age > old_event) {
     findings.push_back(
         {"events_old", FindingSeverity::warning, "outbox_events",
-         fmt::format("the oldest event that is not routed waits for {}.", seconds_text(*age)),
-         "A relay is at work and does not reach it.",
-         "Look at the relay's log for paused routes and errors of the store."});
+         fmt::format("the oldest unrouted event has been waiting for {}.", seconds_text(*age)),
+         "A relay is running but has not reached it.",
+         "Check the relay's log for paused routes and database errors."});
   }
 }
 
@@ -105,25 +105,26 @@ void add_leases(const Status& status, bool owned, std::vector<Finding>& findings
           {"lease_far_ahead", FindingSeverity::error, partition.owner,
            fmt::format("the lease of partition {} still runs for {}.", partition.partition.value(),
                        seconds_text(*partition.remaining)),
-           "No lease is that long: the database's clock has gone back, and nobody can take the "
-           "partition over until then.",
+           "No lease is that long, so the database's clock has gone back. No other relay can take "
+           "over the partition until the lease expires.",
            "Correct the clock of the database's host; then stop and start the relay."});
     }
   }
   if (lapsed > 0) {
-    findings.push_back({"lease_lapsed", FindingSeverity::warning, "outbox_partitions",
-                        fmt::format("the leases of {} partitions ran out, up to {} ago, and were "
-                                    "neither given back nor taken over.",
-                                    lapsed, seconds_text(longest)),
-                        "Their relay died or cannot reach the database, and no other one stands "
-                        "by.",
-                        "Start a relay, and look at the end of the last one's log."});
+    findings.push_back(
+        {"lease_lapsed", FindingSeverity::warning, "outbox_partitions",
+         fmt::format("the leases of {} partitions expired up to {} ago, and were neither released "
+                     "nor taken over.",
+                     lapsed, seconds_text(longest)),
+         "Their relay crashed or cannot reach the database, and there is no standby relay.",
+         "Start a relay, and check the end of the previous relay's log."});
   }
   if (owned && free > 0) {
-    findings.push_back({"partitions_without_owner", FindingSeverity::warning, "outbox_partitions",
-                        fmt::format("{} partitions have no owner, and others have one.", free),
-                        "Events of these partitions wait.",
-                        "A relay takes them with its next renewal; if they stay, restart it."});
+    findings.push_back(
+        {"partitions_without_owner", FindingSeverity::warning, "outbox_partitions",
+         fmt::format("{} partitions have no owner, although others do.", free),
+         "Events of these partitions wait.",
+         "A relay acquires them when it next renews its leases; if this persists, restart it."});
   }
 }
 
@@ -137,9 +138,10 @@ void add_crashes(const Status& status, std::vector<Finding>& findings) {
       {"relays_crash", FindingSeverity::warning,
        fmt::format("partition {}", worst->partition.value()),
        fmt::format(
-           "{} owners of the partition have died in a row{}.", worst->suspicion.crashes,
-           probe ? fmt::format(", the last one with event {} on its way", probe->value()) : ""),
-       "An event may kill whoever sends it; until it is found, one is sent at a time.",
+           "{} owners of the partition have crashed in a row{}.", worst->suspicion.crashes,
+           probe ? fmt::format(", the last one while sending event {}", probe->value()) : ""),
+       "An event may be crashing the relay that sends it. Events are sent one at a time until it "
+       "is found.",
        "See the end of the relay's log, and `postrider events` around that seq."});
 }
 

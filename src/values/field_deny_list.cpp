@@ -26,7 +26,7 @@ std::optional<Error> find_denied(const FieldValue& value, const std::vector<std:
   } else if (const auto* members = std::get_if<FieldMembers>(&value.content)) {
     for (const auto& [name, member] : *members) {
       if (std::binary_search(names.begin(), names.end(), lower(name))) {
-        return in_field(name, field_error("must not leave in an event. Send a reference instead."));
+        return in_field(name, field_error("is not allowed in an event. Send a reference instead."));
       }
       if (auto denied = find_denied(member, names)) return in_field(name, *std::move(denied));
     }

@@ -91,7 +91,7 @@ std::vector<std::string> Handlers::validate() const {
       if (need.met(services_)) continue;
       faults.push_back(
           "the handler of job '" + job +
-          "' asks for a service that nobody injected: " + readable_name(need.type.name()) +
+          "' asks for a service that was not injected: " + readable_name(need.type.name()) +
           ". Call inject<" + readable_name(need.type.name()) + ">(…) before the worker starts.");
     }
   }
@@ -104,7 +104,7 @@ std::vector<std::string> Handlers::disagreements(const std::vector<Route>& route
   for (const auto& route : routes) {
     if (!route.job || bindings_.contains(route.job->job)) continue;
     if (std::find(queues.begin(), queues.end(), route.job->queue) == queues.end()) continue;
-    found.push_back("route '" + route.name + "' makes job '" + route.job->job + "' in queue '" +
+    found.push_back("route '" + route.name + "' creates job '" + route.job->job + "' in queue '" +
                     route.job->queue +
                     "', and no handler is bound to it. Bind one, or let another worker serve the "
                     "queue.");
@@ -112,7 +112,7 @@ std::vector<std::string> Handlers::disagreements(const std::vector<Route>& route
   for (const auto& [job, binding] : bindings_) {
     if (has_route_for(routes, job)) continue;
     found.push_back("a handler is bound to job '" + job +
-                    "', and no route makes this job. Correct the name, or add the route.");
+                    "', and no route creates this job. Correct the name, or add the route.");
   }
   return found;
 }

@@ -43,7 +43,7 @@ void check_ordering(std::vector<std::string>& faults, const Route& route) {
   }
   if (route.on_failed != OnFailed::skip) {
     faults.push_back(fmt::format(
-        "on_failed is {} on a job route. Set it to skip: a failed job holds up no other.",
+        "on_failed is {} on a job route. Set it to skip: a failed job does not block other jobs.",
         to_string(route.on_failed)));
   }
 }

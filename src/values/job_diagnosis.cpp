@@ -55,10 +55,10 @@ void add_waiting(const JobStatus& status, const std::vector<ListedWorker>& worke
   if (work.due == 0) return;
   if (const auto* const paused = paused_state(status, queue)) {
     findings.push_back({"queue_paused", FindingSeverity::note, "queue " + queue,
-                        fmt::format("{} has paused the queue, and {} jobs of it are due.",
+                        fmt::format("{} has paused the queue, and {} of its jobs are due.",
                                     paused->paused_by, work.due),
-                        "Nothing is taken from it.",
-                        "When it may go on: `postrider queue resume`."});
+                        "Workers fetch no jobs from it.",
+                        "To resume it, run `postrider queue resume`."});
     return;
   }
   if (work.oldest_due_age <= unattended_job) return;
@@ -81,8 +81,8 @@ void add_overdue(const std::string& queue, const QueueWork& work, std::vector<Fi
   findings.push_back(
       {"jobs_overdue", FindingSeverity::warning, "queue " + queue,
        fmt::format("the deadline of {} running jobs has passed.", work.overdue),
-       "They are tried again only when their worker, or a relay that loops, has ended them.",
-       "If they stay: start `postrider relay --loop`, and see `postrider worker list`."});
+       "They are retried only after their worker, or a running relay, has recorded the timeout.",
+       "If this persists, start `postrider relay --loop`, and see `postrider worker list`."});
 }
 
 void add_silent(const ListedWorker& worker, std::vector<Finding>& findings) {
@@ -95,7 +95,7 @@ void add_silent(const ListedWorker& worker, std::vector<Finding>& findings) {
                    worker.info.pid),
        fmt::format("its last heartbeat is {} old, and it has {} running jobs.",
                    seconds_text(worker.last_seen_age), worker.running),
-       "Nobody has declared it dead, so its jobs wait for their deadlines.",
+       "No relay has declared it dead, so its jobs wait for their deadlines.",
        "Start `postrider relay --loop`, which declares it dead after `dead_after`; if the worker "
        "runs, look at its log."});
 }

@@ -73,7 +73,7 @@ Result<void> check(const DueTime& due) {
   if (due.at) return {};
   if (due.in >= milliseconds::zero() && due.in <= most_wait) return {};
   return invalid_value(
-      fmt::format("the due time lies {} ms ahead. Give 0 ms to 10 years.", due.in.count()));
+      fmt::format("the due time is {} ms ahead. Give 0 ms to 10 years.", due.in.count()));
 }
 
 Result<void> check(const EnqueueRequest& request) {

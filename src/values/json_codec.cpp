@@ -44,7 +44,7 @@ class Writer {
 
   Result<void> write_content(const FieldNumber& number) {
     if (!std::isfinite(number.value)) {
-      return field_error("is NaN or infinite, for which JSON has no form. Leave it out instead.");
+      return field_error("is NaN or infinite, which JSON cannot represent. Leave it out instead.");
     }
     if (digits_denote_value(number)) return put(number.digits);
     std::array<char, 32> buffer{};
@@ -215,7 +215,7 @@ class Reader {
     std::sort(names.begin(), names.end());
     if (std::adjacent_find(names.begin(), names.end()) == names.end()) return true;
     return refuse(ErrorCode::invalid_argument,
-                  "an object of the payload has a name twice. Send each name once.");
+                  "an object in the payload has a duplicate field name. Send each name once.");
   }
 
   FieldValue root_;

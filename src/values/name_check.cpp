@@ -15,7 +15,7 @@ Error invalid_value(std::string message) {
 Error over_limit(std::string_view what, std::size_t size, std::size_t limit,
                  std::string_view remedy) {
   return {ErrorCode::limit_exceeded, Disposition::reject,
-          fmt::format("{} is {} bytes long and may have {}. {}", what, size, limit, remedy),
+          fmt::format("{} is {} bytes long and the maximum is {}. {}", what, size, limit, remedy),
           "event", ""};
 }
 
@@ -26,8 +26,8 @@ Result<void> check_text(std::string_view what, std::string_view text) {
   }
   if (const auto at = first_control(text)) {
     return invalid_value(
-        fmt::format("{} has a control character at byte {}. Remove it: some transports would take "
-                    "it for the end of a line.",
+        fmt::format("{} has a control character at byte {}. Remove it: some transports would treat "
+                    "it as a line break.",
                     what, *at));
   }
   return {};

@@ -36,7 +36,8 @@ Result<std::optional<std::int64_t>> version_of(const Headers& headers) {
   const char* const end = text.data() + text.size();
   const auto read = std::from_chars(text.data(), end, version);
   if (read.ec != std::errc() || read.ptr != end) {
-    return invalid_value("the header postrider-aggregate-version is no integer. Fix the sender.");
+    return invalid_value(
+        "the header postrider-aggregate-version is not an integer. Fix the sender.");
   }
   return std::optional(version);
 }
@@ -49,8 +50,8 @@ Result<ReceivedEvent> decode_message(const IncomingMessage& message) {
   event.id = first_of(headers, {"postrider-id", "ce_id", "ce-id", "cloudEvents_id", "id"});
   if (event.id.empty()) {
     return invalid_value(
-        "the message has no id, so its duplicates cannot be told. Let the sender set one, or give "
-        "the receiver a decode function.");
+        "the message has no id, so its duplicates cannot be detected. Set an id in the sender, or "
+        "give the receiver a decode function.");
   }
   const auto version = version_of(headers);
   if (!version) return version.error();

@@ -38,11 +38,11 @@ Result<void> check(const PurgeRequest& request) {
                  "the age is negative. Give 0 or more.", "purge", ""};
   }
   if (request.rows >= 1 && request.rows <= PurgeRequest::most_rows) return {};
-  return Error{
-      request.rows == 0 ? ErrorCode::invalid_argument : ErrorCode::limit_exceeded,
-      Disposition::reject,
-      fmt::format("a slice has {} rows. Give 1 to {}.", request.rows, PurgeRequest::most_rows),
-      "purge", ""};
+  return Error{request.rows == 0 ? ErrorCode::invalid_argument : ErrorCode::limit_exceeded,
+               Disposition::reject,
+               fmt::format("the batch size is {} rows. Give 1 to {}.", request.rows,
+                           PurgeRequest::most_rows),
+               "purge", ""};
 }
 
 }  // namespace postrider

@@ -25,7 +25,7 @@ struct Rules {
     require(!text.empty() && text.size() <= most_saga_name_bytes &&
                 text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") ==
                     std::string_view::npos,
-            "the name must be 1 to 64 of a-z, 0-9, '_' and '-'.");
+            "the name must be 1 to 64 characters of a-z, 0-9, '_' and '-'.");
   }
   void event_type(std::string_view type) const {
     if (type.empty()) return;

@@ -189,8 +189,8 @@ const FieldValue* find_member(const FieldMembers& members, std::string_view name
 
 Error wrong_event_type(std::string_view wanted, std::string_view given) {
   return {ErrorCode::invalid_argument, Disposition::reject,
-          fmt::format("the event is of type '{}' and was to be read as '{}'. Choose the struct by "
-                      "the type of the message.",
+          fmt::format("the event is of type '{}' but was read as '{}'. Choose the struct by the "
+                      "type of the message.",
                       given, wanted),
           "event", ""};
 }

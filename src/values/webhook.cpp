@@ -60,7 +60,7 @@ std::vector<std::string_view> split_signatures(std::string_view text) {
 Result<WebhookKeys> WebhookKeys::parse(std::span<const std::string> secrets) {
   if (secrets.size() > most_keys) {
     return Error{ErrorCode::limit_exceeded, Disposition::stop,
-                 fmt::format("{} secrets are given; at most {} can be. Remove those that no "
+                 fmt::format("{} secrets are given; the maximum is {}. Remove those that no "
                              "receiver needs any more.",
                              secrets.size(), most_keys),
                  "webhook", ""};
@@ -91,7 +91,7 @@ std::string WebhookKeys::sign(std::string_view id, std::chrono::seconds at,
 Result<void> WebhookKeys::verify(const WebhookHeaders& headers, std::string_view body,
                                  Timestamp now, std::chrono::seconds tolerance) const {
   const auto at = parse_unix_seconds(headers.timestamp);
-  if (!at) return unverified("webhook-timestamp is no number of seconds; refuse the request.");
+  if (!at) return unverified("webhook-timestamp is not a number of seconds; refuse the request.");
   const auto here = std::chrono::floor<std::chrono::seconds>(now.time_since_epoch());
   if (*at < here - tolerance || *at > here + tolerance) {
     return unverified(
@@ -107,8 +107,8 @@ Result<void> WebhookKeys::verify(const WebhookHeaders& headers, std::string_view
   }
   if (!valid) {
     return unverified(
-        "No signature fits; refuse the request. Check that the secret is the sender's, and that "
-        "the body is verified as it came.");
+        "No signature matches; refuse the request. Check that the secret is the sender's, and that "
+        "the body is verified exactly as it was received.");
   }
   return {};
 }

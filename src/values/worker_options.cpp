@@ -45,10 +45,10 @@ void check_heartbeat(std::vector<std::string>& faults, const WorkerOptions& opti
   check_duration(faults, "dead_after", options.dead_after, milliseconds(200), hours(1));
   if (faults.size() > before) return;
   if (options.heartbeat * heartbeats_until_dead <= options.dead_after) return;
-  faults.push_back(fmt::format(
-      "heartbeat is {} ms and dead_after is {} ms. Give a heartbeat of at most a quarter of "
-      "dead_after, or one that comes late looks like a death.",
-      options.heartbeat.count(), options.dead_after.count()));
+  faults.push_back(
+      fmt::format("heartbeat is {} ms and dead_after is {} ms. Give a heartbeat of at most a "
+                  "quarter of dead_after, or a late heartbeat is mistaken for a crash.",
+                  options.heartbeat.count(), options.dead_after.count()));
 }
 
 }  // namespace

@@ -207,7 +207,7 @@ TEST_F(AmqpTaskSourceTest, R_205_what_is_no_task_is_rejected_for_good_and_named_
   ASSERT_EQ(tickets.size(), 1U);
   EXPECT_EQ(tickets[0].dispatch_id, dispatch_id(2));
   EXPECT_EQ(refused.size(), 3U);
-  EXPECT_EQ(refused["its body is no JSON object, or names a member twice"], 2U);
+  EXPECT_EQ(refused["its body is not a JSON object, or has a duplicate field"], 2U);
   source->close(soon());
   EXPECT_EQ(session().take_all(name_ + ".dead").size(), 4U) << "dead letters of the queue";
   EXPECT_EQ(session().ready(name_), 1U) << "nothing else was put back";

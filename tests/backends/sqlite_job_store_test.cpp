@@ -260,9 +260,9 @@ TEST(SqliteJobs, What_an_attempt_may_not_write_is_refused_with_both_numbers) {
   EXPECT_THAT(refused([](auto& update) { update.percent = -1; }), HasSubstr("0 to 100"));
   EXPECT_THAT(refused([](auto& update) { update.extend = milliseconds(0); }), HasSubstr("1 ms"));
   EXPECT_THAT(refused([](auto& update) { update.note = std::string(201, 'x'); }),
-              HasSubstr("201 bytes and may have 200"));
+              HasSubstr("201 bytes and the maximum is 200"));
   EXPECT_THAT(refused([](auto& update) { update.checkpoint = std::string(65'537, 'x'); }),
-              HasSubstr("65537 bytes and may have 65536"));
+              HasSubstr("65537 bytes and the maximum is 65536"));
   EXPECT_EQ(file.value("SELECT percent IS NULL AND note IS NULL FROM outbox_deliveries"), "1");
 }
 

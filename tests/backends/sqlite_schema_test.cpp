@@ -507,7 +507,7 @@ TEST(SqliteMigrator, Down_refuses_to_lose_what_has_not_left) {
   const auto refused = migrator->down(0, false, soon());
   ASSERT_FALSE(refused.ok());
   EXPECT_EQ(refused.error().code, ErrorCode::conflict);
-  EXPECT_THAT(refused.error().message, HasSubstr("1 events have not left"));
+  EXPECT_THAT(refused.error().message, HasSubstr("1 events have not been sent"));
 
   const ManualClock clock;
   Claimant relay(*store, clock);

@@ -183,7 +183,7 @@ TEST_F(CliSchedules, no_payload_is_shown_and_faults_are_told_at_once) {
   EXPECT_EQ(refused.code, 78);
   EXPECT_THAT(refused.err,
               AllOf(HasSubstr("postrider.toml:8: schedule a: cron: the expression 'every day' has "
-                              "2 fields and not five."),
+                              "2 fields instead of five."),
                     HasSubstr("postrider.toml:10: schedule a: time_zone: ")));
 }
 

@@ -460,7 +460,7 @@ TEST_F(CliTest, R_168_with_one_invalid_route_no_event_is_routed_on_the_others) {
   const auto relay = shop_.run({"relay"});
 
   EXPECT_EQ(relay.code, 78);
-  EXPECT_THAT(relay.err, HasSubstr("both make the job Reserve in the queue shipping"));
+  EXPECT_THAT(relay.err, HasSubstr("both create the job Reserve in the queue shipping"));
   shop_.write("postrider.toml", sound);
   EXPECT_EQ(status()["events"]["unrouted"], 1);
   EXPECT_EQ(shop_.run({"relay"}).code, 0);

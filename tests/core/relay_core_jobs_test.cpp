@@ -132,7 +132,8 @@ TEST(JobRoute, A_key_may_have_255_bytes_and_a_longer_one_makes_the_job_fail_with
 
   EXPECT_EQ(delivery.status, DeliveryStatus::failed);
   EXPECT_EQ(delivery.failure_code, job_code::key_too_long);
-  EXPECT_THAT(delivery.failure_detail, HasSubstr("serial_key has 256 bytes and may have 255"));
+  EXPECT_THAT(delivery.failure_detail,
+              HasSubstr("serial_key has 256 bytes and the maximum is 255"));
   EXPECT_EQ(delivery.job->policy.serial_key, "");
 }
 

@@ -74,7 +74,7 @@ class Routes(Deployment):
         self.assertEqual(self.audit()[0], ("ann", "route_test", "orders", "new hook"))
         self.assertEqual(self.sql("SELECT * FROM outbox_events"), [])
         self.route_to(f"http://127.0.0.1:{unused_port()}/", '[routes.http]\nplain_http = true\nallow = ["127.0.0.1"]')
-        self.assertIn("cannot be connected to", self.check(code=1))
+        self.assertIn("the connection failed", self.check(code=1))
 
     def test_all_routes_are_tested_without_a_name_and_by_a_deep_doctor(self):
         self.route_to("file:out/events.jsonl", JOB_ROUTE)
@@ -219,7 +219,7 @@ class Routes(Deployment):
                                           ("region", "region=eu", "Write NAME=VALUE"),
                                           ("region=e*", "region=eu", "exact value"),
                                           ("ord*", "refund", "exact types"),
-                                          ("region=*", "region=us", "both make the job ship"),
-                                          ("tier=gold", "region=us", "both make the job ship")]:
+                                          ("region=*", "region=us", "both create the job ship"),
+                                          ("tier=gold", "region=us", "both create the job ship")]:
             self.configure(BY_CONTENT.replace(f'"{meant}"', f'"{written}"'))
             self.assertIn(complaint, self.cli("config", "check", code=78))

@@ -123,7 +123,7 @@ TEST_F(PostgresOutboxTest, F113_the_limit_is_checked_before_any_sql_and_named) {
   NewEvent event = order_placed();
   event.payload = std::string(9, 'x');
   EXPECT_THAT(expect_refused(small.add(handle(), event), ErrorCode::limit_exceeded).message,
-              AllOf(HasSubstr("9 bytes"), HasSubstr("may have 8")));
+              AllOf(HasSubstr("9 bytes"), HasSubstr("the maximum is 8")));
   event.payload.clear();
   EXPECT_TRUE(small.add(handle(), event).ok()) << "the transaction goes on";
   app().must("COMMIT");

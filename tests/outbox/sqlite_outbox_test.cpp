@@ -99,7 +99,7 @@ TEST_F(SqliteOutboxTest, F113_the_limit_is_checked_before_any_sql_and_named) {
   }
   event.payload = std::string(9, 'x');
   const auto error = expect_refused(small.add(shop_.handle(), event), ErrorCode::limit_exceeded);
-  EXPECT_THAT(error.message, AllOf(HasSubstr("9 bytes"), HasSubstr("may have 8")));
+  EXPECT_THAT(error.message, AllOf(HasSubstr("9 bytes"), HasSubstr("the maximum is 8")));
 
   EXPECT_TRUE(small.add(shop_.handle(), lone_event()).ok()) << "the transaction goes on";
   shop_.app().must("COMMIT");

@@ -220,7 +220,8 @@ TEST(JsonCodec, F116_hostile_text_is_refused_and_not_repeated) {
     EXPECT_THAT(message, HasSubstr("not valid JSON at byte")) << bad;
     EXPECT_THAT(message, Not(HasSubstr("secret")));
   }
-  EXPECT_THAT(refusal_of(codec.decode(R"({"a":1,"b":{"c":1,"c":2}})")), HasSubstr("twice"));
+  EXPECT_THAT(refusal_of(codec.decode(R"({"a":1,"b":{"c":1,"c":2}})")),
+              HasSubstr("duplicate field"));
 }
 
 TEST(JsonCodec, F116_depth_has_a_limit) {
@@ -271,7 +272,7 @@ TEST(Codec, R040_R043_the_application_brings_its_own) {
 TEST(FieldDenyList, R048_a_denied_name_is_refused_at_any_depth) {
   const FieldDenyList careful(json_codec(), {"PRICE", "x"});
   EXPECT_THAT(refusal_of(make_event(everything(), std::nullopt, careful)),
-              StartsWith("line.price must not leave"));
+              StartsWith("line.price is not allowed"));
   auto event = everything();
   const FieldDenyList keys(json_codec(), {"X"});
   EXPECT_THAT(refusal_of(make_event(event, std::nullopt, keys)), StartsWith("counts.x must not"));
@@ -279,7 +280,7 @@ TEST(FieldDenyList, R048_a_denied_name_is_refused_at_any_depth) {
   EXPECT_TRUE(make_event(event, std::nullopt, keys).ok());
   const auto inside =
       FieldDenyList(json_codec(), {"b"}).encode({FieldItems{{FieldMembers{{"a", {}}, {"b", {}}}}}});
-  EXPECT_THAT(refusal_of(inside), StartsWith("[0].b must not leave"));
+  EXPECT_THAT(refusal_of(inside), StartsWith("[0].b is not allowed"));
   EXPECT_TRUE(careful.decode(R"({"price":1})").ok());
 }
 

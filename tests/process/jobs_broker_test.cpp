@@ -125,7 +125,7 @@ TEST_P(JobsByBroker, R_180_tasks_of_another_job_and_foreign_messages_are_warning
   EXPECT_TRUE(come_to(1, "status = 'completed'")) << worker->err();
   stop_cleanly(*worker);
   EXPECT_EQ(told(*worker, "task_refused"), 2) << worker->err();
-  EXPECT_THAT(worker->err(), AllOf(HasSubstr("of another job"), HasSubstr("no JSON object")));
+  EXPECT_THAT(worker->err(), AllOf(HasSubstr("a different job"), HasSubstr("not a JSON object")));
   EXPECT_THAT(worker->err(), Not(HasSubstr("c4n4ry")));
   EXPECT_EQ(runs().size(), 1U);
   EXPECT_EQ(waiting(), 0U);

@@ -282,9 +282,10 @@ TEST_F(ConfigTest, names_and_templates_of_jobs_are_checked) {
 
 TEST_F(ConfigTest, two_routes_that_would_make_one_job_twice_are_refused) {
   const std::string other = "[[routes]]\nname = \"other\"\nevents = [\"order.placed\"]\n";
-  EXPECT_THAT(problems(job_route_with(other + "job = \"Reserve\"\nqueue = \"shipping\"\n")),
-              ElementsAre(AllOf(HasSubstr("6: the routes ship and other both make the job Reserve"),
-                                HasSubstr("or remove one."))));
+  EXPECT_THAT(
+      problems(job_route_with(other + "job = \"Reserve\"\nqueue = \"shipping\"\n")),
+      ElementsAre(AllOf(HasSubstr("6: the routes ship and other both create the job Reserve"),
+                        HasSubstr("or remove one."))));
   EXPECT_THAT(problems(job_route_with(other + "job = \"Reserve\"\nqueue = \"slow\"\n")), IsEmpty());
 }
 
@@ -342,11 +343,11 @@ TEST_F(ConfigTest, what_is_wrong_with_a_schedule_is_told_with_its_line_and_what_
   EXPECT_THAT(problems(schedule_with("timezone = \"UTC\"\n")),
               ElementsAre(HasSubstr("5: schedules.timezone is unknown. Did you mean time_zone?")));
   EXPECT_THAT(problems(schedule_with("") + schedule_with("")),
-              ElementsAre(HasSubstr("5: a second schedule is called nightly. Give each a name")));
+              ElementsAre(HasSubstr("5: a second schedule is called nightly. Give each schedule")));
   EXPECT_THAT(problems("[[schedules]]\nname = \"A b\"\ncron = \"@daily\"\ntype = \"t\"\n"),
               ElementsAre(HasSubstr("the name 'A b' cannot be used. Give 1 to 64")));
   EXPECT_THAT(problems("[schedules]\nname = \"a\"\n"),
-              ElementsAre(HasSubstr("schedules are given one by one. Write [[schedules]]")));
+              ElementsAre(HasSubstr("schedules must be an array of tables. Write [[schedules]]")));
 }
 
 // A file in which `line` stands in the section of `key`, and the number of that line.
@@ -499,8 +500,9 @@ TEST_F(ConfigTest, knows_the_usual_mistakes) {
               ElementsAre("1: on_failed is unknown. Move it below [[routes]]."));
   EXPECT_THAT(problems("relay = 5\n"),
               ElementsAre("1: relay is a table. Write [relay] above its keys."));
-  EXPECT_THAT(problems("[routes]\nname = \"a\"\n"),
-              ElementsAre("1: routes are given one by one. Write [[routes]] above each."));
+  EXPECT_THAT(
+      problems("[routes]\nname = \"a\"\n"),
+      ElementsAre("1: routes must be an array of tables. Write [[routes]] above each entry."));
   EXPECT_THAT(problems("[nonsense.deep]\nx = 1\n"), ElementsAre(HasSubstr("nonsense is unknown.")));
   EXPECT_THAT(problems("store = \n"), ElementsAre(HasSubstr("1: ")));
   EXPECT_THAT(problems("store = \"a\"\nstore = \"b\"\n"), ElementsAre(HasSubstr("2: ")));
@@ -612,8 +614,8 @@ TEST_F(ConfigTest, a_secret_that_is_missing_is_an_error_with_its_line) {
       {"${NONE}", "1: store: the environment variable NONE is not set"},
       {"${EMPTY}", "1: store: the environment variable EMPTY is empty"},
       {"${NONE", "is not closed"},
-      {"${}", "followed by no name"},
-      {"${a-b}", "followed by no name"},
+      {"${}", "not followed by a variable name"},
+      {"${a-b}", "not followed by a variable name"},
       {"${file:/nonexistent/x}", "'/nonexistent/x' cannot be read"},
       {"${file:" + empty + "}", "is empty"},
       {"${file:" + large + "}", "is too large"},

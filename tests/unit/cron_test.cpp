@@ -106,8 +106,9 @@ INSTANTIATE_TEST_SUITE_P(
     Table, CronRefuses,
     ::testing::Values(
         Refusal{"", "there is no expression. Write one such as"},
-        Refusal{" \t ", "there is no expression"}, Refusal{"* * * *", "has 4 fields and not five"},
-        Refusal{"0 * * * * *", "has 6 fields and not five"},
+        Refusal{" \t ", "there is no expression"},
+        Refusal{"* * * *", "has 4 fields instead of five"},
+        Refusal{"0 * * * * *", "has 6 fields instead of five"},
         Refusal{"60 * * * *", "the minute '60' cannot be used. Give 0 to 59."},
         Refusal{"-1 * * * *", "the minute '' cannot be used"},
         Refusal{"+5 * * * *", "the minute '+5' cannot be used"},

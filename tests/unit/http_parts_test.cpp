@@ -376,7 +376,7 @@ TEST(HttpOptions, All_faults_are_told_at_once_and_none_holds_a_secret) {
               ElementsAre(HasSubstr("plain_http"), HasSubstr("'everything'"), HasSubstr("number 1"),
                           HasSubstr("404=never"), HasSubstr("Name: value"), HasSubstr("Host"),
                           HasSubstr("X-Key"), HasSubstr("source"), HasSubstr("proxy"),
-                          HasSubstr("belong together"), HasSubstr("no TLS"),
+                          HasSubstr("used together"), HasSubstr("does not use TLS"),
                           HasSubstr("window is 0"), HasSubstr("connections is 0"),
                           HasSubstr("rate is 10001"), HasSubstr("connect_timeout is 0"),
                           HasSubstr("most_retry_after is 0"), HasSubstr("gone_after is -1")));
@@ -390,7 +390,7 @@ TEST(HttpOptions, An_address_that_is_not_public_is_refused_before_anything_is_co
        {"https://127.0.0.1/", "https://2130706433/", "https://0x7f.1/", "https://[::1]/",
         "https://[::ffff:10.0.0.1]/", "https://169.254.169.254/latest"}) {
     options.url = url;
-    EXPECT_THAT(validate(options), ElementsAre(HasSubstr("no public address"))) << url;
+    EXPECT_THAT(validate(options), ElementsAre(HasSubstr("not a public address"))) << url;
   }
   options.allow = {"169.254.169.254"};
   EXPECT_THAT(validate(options), IsEmpty());

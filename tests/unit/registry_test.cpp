@@ -79,7 +79,7 @@ TEST(Registry, says_what_is_wrong_with_a_url_and_what_would_be_right) {
       {destination_error("file:"), "names no file"},
       {destination_error("stdout:x"), "Write stdout:."},
       {source_error("rabbit", "q"), "such as amqp://"},
-      {source_error("sqlite:canary", "q"), "'sqlite:' is no source of tasks"},
+      {source_error("sqlite:canary", "q"), "'sqlite:' is not a known task source"},
   };
   for (const auto& [message, expected] : rows) {
     EXPECT_THAT(message, AllOf(HasSubstr(expected), Not(HasSubstr("canary"))));
@@ -89,7 +89,8 @@ TEST(Registry, says_what_is_wrong_with_a_url_and_what_would_be_right) {
 TEST(Registry, knows_what_a_sqlite_url_cannot_say) {
   if (store_error("sqlite:app.db") != "none") GTEST_SKIP() << "built without SQLite";
   EXPECT_THAT(store_error("sqlite:"), HasSubstr("names no file. Write sqlite:app.db"));
-  EXPECT_THAT(store_error("sqlite://app.db"), HasSubstr("has a host, and a file has none"));
+  EXPECT_THAT(store_error("sqlite://app.db"),
+              HasSubstr("has a host, which a file URL cannot have"));
   EXPECT_THAT(store_error("sqlite:app.db", {"s", ""}), HasSubstr("SQLite has no schemas"));
 }
 
@@ -112,7 +113,7 @@ TEST(Registry, shows_where_tasks_come_from_without_the_password) {
   EXPECT_EQ(source->shown_url, "amqp://u:***@host/jobs shipping");
   EXPECT_EQ(source->source()->traits().name, "amqp");
   EXPECT_THAT(source_error("amqp://u:canary@host/jobs", ""),
-              AllOf(HasSubstr("queue has 0 bytes"), Not(HasSubstr("canary"))));
+              AllOf(HasSubstr("queue name has 0 bytes"), Not(HasSubstr("canary"))));
 }
 
 TEST(Registry, an_endpoint_is_shown_without_what_its_query_may_hold) {
@@ -121,9 +122,9 @@ TEST(Registry, an_endpoint_is_shown_without_what_its_query_may_hold) {
   EXPECT_EQ(endpoint->shown_url, "https://hook.example/in?***");
   EXPECT_EQ(endpoint->publisher()->traits().name, "http");
   EXPECT_THAT(destination_error("https://127.0.0.1/?canary"),
-              AllOf(HasSubstr("name it in allow"), Not(HasSubstr("canary"))));
+              AllOf(HasSubstr("add the address to allow"), Not(HasSubstr("canary"))));
   EXPECT_THAT(destination_error("http://u:canary@hook.example/"),
-              AllOf(HasSubstr("user or password"), Not(HasSubstr("canary"))));
+              AllOf(HasSubstr("user name or password"), Not(HasSubstr("canary"))));
 }
 
 TEST(Registry, what_cannot_run_jobs_is_refused_before_a_worker_starts) {

@@ -59,26 +59,27 @@ TEST(TaskMessage, What_is_no_task_is_refused_for_a_reason_that_quotes_nothing) {
     std::string body;
     std::string reason;
   } rows[] = {
-      {"ship_order", "", "no JSON object"},
-      {"ship_order", secret, "no JSON object"},
-      {"ship_order", "\"" + secret + "\"", "no JSON object"},
-      {"ship_order", "[1]", "no JSON object"},
-      {"ship_order", good_task() + good_task(), "no JSON object"},
-      {"ship_order", good_task().substr(0, 60), "no JSON object"},
-      {"ship_order", std::string("{\"a\":\"\0\"}", 9), "no JSON object"},
+      {"ship_order", "", "not a JSON object"},
+      {"ship_order", secret, "not a JSON object"},
+      {"ship_order", "\"" + secret + "\"", "not a JSON object"},
+      {"ship_order", "[1]", "not a JSON object"},
+      {"ship_order", good_task() + good_task(), "not a JSON object"},
+      {"ship_order", good_task().substr(0, 60), "not a JSON object"},
+      {"ship_order", std::string("{\"a\":\"\0\"}", 9), "not a JSON object"},
       {"ship_order", "{}", "outbox_event_id is missing"},
-      {"ship_order", task(secret, delivery_id, dispatch_id), "outbox_event_id is missing or is no"},
+      {"ship_order", task(secret, delivery_id, dispatch_id),
+       "outbox_event_id is missing or is not"},
       {"ship_order", task(event_id, "", dispatch_id), "outbox_delivery_id"},
       {"ship_order", task(event_id, delivery_id, dispatch_id.substr(1)), "outbox_dispatch_id"},
       {"ship_order", R"({"outbox_event_id":1})", "outbox_event_id"},
-      {"ship_order", R"({"outbox_event_id":"a","outbox_event_id":"b"})", "names a member twice"},
+      {"ship_order", R"({"outbox_event_id":"a","outbox_event_id":"b"})", "has a duplicate field"},
       {"ship_order", R"({"x":{"outbox_event_id":")" + event_id + "\"}}", "outbox_event_id"},
       {"", good_task(), "'type'"},
       {"ship order " + secret, good_task(), "'type'"},
       {std::string(65, 'a'), good_task(), "'type'"},
       {"ship_order", std::string(most_task_bytes + 1, ' '), "more than 4096 bytes"},
-      {"ship_order", std::string(2000, '[') + std::string(2000, ']'), "no JSON object"},
-      {"ship_order", "{\"a\":" + std::string(2000, '['), "no JSON object"},
+      {"ship_order", std::string(2000, '[') + std::string(2000, ']'), "not a JSON object"},
+      {"ship_order", "{\"a\":" + std::string(2000, '['), "not a JSON object"},
   };
   for (const auto& row : rows) {
     const auto ticket = read_task(row.type, row.body);
@@ -98,7 +99,8 @@ TEST(AmqpSourceOptions, Every_fault_is_told_and_the_password_is_not) {
   std::string all;
   for (const auto& fault : validate(options))
     all += fault + "\n";
-  for (const auto* part : {"URL", "queue has 0 bytes", "heartbeat is 1 ms", "connect_timeout is 0"})
+  for (const auto* part :
+       {"URL", "queue name has 0 bytes", "heartbeat is 1 ms", "connect_timeout is 0"})
     EXPECT_NE(all.find(part), std::string::npos) << part << " in " << all;
   EXPECT_EQ(all.find("s3cr3t"), std::string::npos);
 

@@ -15,8 +15,8 @@ constexpr milliseconds most_connect_timeout{600'000};
 void check_time(std::string_view name, milliseconds value, milliseconds least, milliseconds most,
                 std::vector<std::string>& faults) {
   if (value >= least && value <= most) return;
-  faults.push_back(fmt::format("{} is {} ms; set {} to {} ms.", name, value.count(), least.count(),
-                               most.count()));
+  faults.push_back(fmt::format("{} is {} ms; set it to between {} and {} ms.", name, value.count(),
+                               least.count(), most.count()));
 }
 
 }  // namespace
@@ -24,11 +24,12 @@ void check_time(std::string_view name, milliseconds value, milliseconds least, m
 void check_tls_files(const TlsFiles& files, bool tls, std::vector<std::string>& faults) {
   const bool certificate = !files.certificate_file.empty();
   if (certificate != !files.key_file.empty()) {
-    faults.emplace_back("certificate_file and key_file belong together; set both or neither.");
+    faults.emplace_back(
+        "certificate_file and key_file must be used together; set both or neither.");
   }
   if (!tls && (certificate || !files.ca_file.empty())) {
     faults.emplace_back(
-        "Certificates are given but the URL asks for no TLS; write amqps:// or remove them.");
+        "Certificates are given but the URL does not use TLS; write amqps:// or remove them.");
   }
 }
 

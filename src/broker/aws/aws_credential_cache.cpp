@@ -42,7 +42,7 @@ Result<void> CredentialCache::update(Deadline deadline) {
   if (usable) return {};
   if (fetched) return fetched->error();
   return Error{ErrorCode::timeout, Disposition::retry,
-               "No AWS credentials came in time. Check STS or the container's endpoint.", "aws",
+               "No AWS credentials arrived in time. Check STS or the container's endpoint.", "aws",
                ""};
 }
 

@@ -24,7 +24,7 @@ struct Meaning {
 };
 
 constexpr Meaning throttling{ErrorCode::busy, Disposition::retry,
-                             "The request rate is over a quota. Raise it if this lasts."};
+                             "The request rate is over a quota. Raise the quota if this persists."};
 constexpr Meaning bad_credentials{ErrorCode::auth_failed, Disposition::stop,
                                   "Check the credentials, the region and this host's clock."};
 constexpr Meaning forbidden{ErrorCode::permission_denied, Disposition::stop,

@@ -33,7 +33,8 @@ Result<void> read_credentials(std::string_view text, ServerUrl& url) {
   }
   const auto user = percent_decoded(take_until(text, ":"));
   const auto password = percent_decoded(text);
-  if (!user || !password) return bad_url("The URL has a % that encodes nothing; write it as %25.");
+  if (!user || !password)
+    return bad_url("The URL has a % that is not followed by two hex digits; write it as %25.");
   url.user = *user;
   url.password = *password;
   return {};

@@ -33,8 +33,8 @@ constexpr std::array meanings{
             "Kafka did not answer in time. Check the brokers and the network."},
     Meaning{{RD_KAFKA_RESP_ERR__SSL},
             auth_failed, stop,
-            "The TLS handshake with Kafka failed. Check ca_file, our own certificate, and the name "
-            "and expiry date in the broker's."},
+            "The TLS handshake with Kafka failed. Check ca_file, the client certificate, and the "
+            "name and expiry date in the broker's certificate."},
     Meaning{{RD_KAFKA_RESP_ERR__AUTHENTICATION, RD_KAFKA_RESP_ERR_SASL_AUTHENTICATION_FAILED},
             auth_failed, stop,
             "Kafka refused the login. Check username, password and sasl_mechanism."},
@@ -48,8 +48,8 @@ constexpr std::array meanings{
     Meaning{{RD_KAFKA_RESP_ERR_INVALID_SESSION_TIMEOUT,
              RD_KAFKA_RESP_ERR_INCONSISTENT_GROUP_PROTOCOL},
             config_invalid, stop,
-            "The group does not admit this member. Keep session_timeout within the brokers' "
-            "limits, and give all members one assignment strategy."},
+            "The consumer group does not admit this consumer. Keep session_timeout within the "
+            "brokers' limits, and give all consumers in the group the same assignment strategy."},
     Meaning{{RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED},
             permission_denied, retry,
             "Kafka denies this user the topic. Grant Write to publish, Read to consume."},

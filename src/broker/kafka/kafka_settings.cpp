@@ -131,7 +131,7 @@ void check_oauth(const KafkaCluster& cluster, std::vector<std::string>& faults) 
 
 void check_security(const KafkaCluster& cluster, std::vector<std::string>& faults) {
   if (cluster.username.empty() != cluster.password.empty()) {
-    faults.emplace_back("username and password belong together; give both or neither.");
+    faults.emplace_back("username and password must be used together; give both or neither.");
   }
   const auto& mechanism = cluster.sasl_mechanism;
   if (mechanism != "SCRAM-SHA-512" && mechanism != "SCRAM-SHA-256" && mechanism != "PLAIN" &&
@@ -141,7 +141,8 @@ void check_security(const KafkaCluster& cluster, std::vector<std::string>& fault
   }
   check_oauth(cluster, faults);
   if (cluster.certificate_file.empty() != cluster.key_file.empty()) {
-    faults.emplace_back("certificate_file and key_file belong together; give both or neither.");
+    faults.emplace_back(
+        "certificate_file and key_file must be used together; give both or neither.");
   }
   const bool has_files = !cluster.ca_file.empty() || !cluster.certificate_file.empty();
   if (has_files && !cluster.url.starts_with(tls_scheme)) {
@@ -183,7 +184,7 @@ std::vector<std::string> faults_of(const KafkaCluster& cluster) {
   if (!is_server_list(servers_of(cluster.url))) {
     faults.emplace_back(
         "The URL must be kafka://host:port,host:port or kafkas://…; topic, username and password "
-        "are options of their own.");
+        "are separate options.");
   }
   check_security(cluster, faults);
   check_properties(cluster, faults);

@@ -13,18 +13,19 @@ using enum ErrorCode;
 
 constexpr ErrorRow unreachable{
     unavailable, retry, "unavailable",
-    "NATS cannot be reached or ended the connection; check it and the network."};
+    "NATS cannot be reached or closed the connection; check the server and the network."};
 constexpr ErrorRow no_stream{
     not_found, retry, "stream_missing",
     "No JetStream stream answers for this subject or name; create it, or wait for its leader."};
-constexpr ErrorRow full{storage_failed, retry, "stream_full",
-                        "The stream, its account or its disk is full; raise the limit or consume."};
-constexpr ErrorRow subject_full{
-    storage_failed, retry, "subject_full",
-    "The subject has reached the stream's max_msgs_per_subject; raise the limit or consume."};
-constexpr ErrorRow never_fits{
-    limit_exceeded, reject, "limit_exceeded",
-    "The message is larger than the stream can store; raise its max_bytes, or write less."};
+constexpr ErrorRow full{
+    storage_failed, retry, "stream_full",
+    "The stream, its account or its disk is full; raise the limit or consume messages."};
+constexpr ErrorRow subject_full{storage_failed, retry, "subject_full",
+                                "The subject has reached the stream's max_msgs_per_subject; raise "
+                                "the limit or consume messages."};
+constexpr ErrorRow never_fits{limit_exceeded, reject, "limit_exceeded",
+                              "The message is larger than the stream can store; raise its "
+                              "max_bytes, or make the message smaller."};
 constexpr ErrorRow overloaded{
     busy, retry, "throttled",
     "JetStream gets messages faster than it can store them; lower the route's window."};
@@ -32,8 +33,8 @@ constexpr milliseconds overload_pause{250};
 constexpr ErrorRow no_jetstream{unsupported, stop, "unsupported",
                                 "JetStream is not enabled for this server or account; enable it."};
 constexpr ErrorRow unlisted{protocol, in_doubt, "broker_error",
-                            "The reply is not one that JetStream should give; see the server's log "
-                            "and who subscribes to the subject."};
+                            "The reply is not a valid JetStream reply; check the server's log and "
+                            "whether another client subscribes to the subject."};
 
 struct Row {
   std::int64_t code;
@@ -42,7 +43,8 @@ struct Row {
 
 constexpr std::array client_table{
     Row{NATS_TIMEOUT,
-        {timeout, retry, "timeout", "NATS did not answer in time; check it and the network."}},
+        {timeout, retry, "timeout",
+         "NATS did not answer in time; check the server and the network."}},
     Row{NATS_PROTOCOL_ERROR,
         {protocol, retry, "protocol",
          "The server does not answer like NATS; check host and port."}},
@@ -57,7 +59,7 @@ constexpr std::array client_table{
          "certificates."}},
     Row{NATS_SECURE_CONNECTION_WANTED,
         {config_invalid, stop, "tls_missing",
-         "The URL demands TLS and the server offers none; enable it there."}},
+         "The URL requires TLS and the server offers none; enable it on the server."}},
     Row{NATS_MAX_PAYLOAD,
         {limit_exceeded, reject, "limit_exceeded",
          "Payload and headers are over the server's max_payload; raise it."}},
@@ -83,7 +85,8 @@ constexpr std::array jetstream_table{
     Row{JSNotEnabledForAccountErr, no_jetstream},
     Row{JSStreamNotMatchErr,
         {config_invalid, stop, "wrong_stream",
-         "The subject belongs to another stream than `stream`; correct one of them."}},
+         "The subject belongs to a different stream than the one in `stream`; correct one of "
+         "them."}},
     Row{JSStreamSealedErr,
         {config_invalid, stop, "stream_sealed", "The stream is sealed; publish to another one."}},
     Row{JSStreamMessageExceedsMaximumErr,

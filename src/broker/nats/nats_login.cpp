@@ -22,7 +22,8 @@ Result<broker::ServerUrl> parse_url(std::string_view text) {
   if (url->scheme != "nats" && url->scheme != tls_scheme) {
     return broker::bad_url("The URL must begin with nats:// or nats+tls://.");
   }
-  if (!url->path.empty()) return broker::bad_url("The URL has a path, and NATS none; remove it.");
+  if (!url->path.empty())
+    return broker::bad_url("The URL has a path, which NATS does not use; remove it.");
   // libnats 3.4 puts them into JSON without escaping.
   const auto login = url->user + url->password;
   if (login.find_first_of("\"\\") != std::string::npos || first_control(login)) {
@@ -106,10 +107,11 @@ std::vector<std::string> faults_of(const NatsConnectionOptions& options) {
   const auto url = parse_url(options.url);
   if (!url) faults.push_back(url.error().message);
   if (options.certificate_file.empty() != options.key_file.empty()) {
-    faults.emplace_back("certificate_file and key_file belong together; set both or neither.");
+    faults.emplace_back(
+        "certificate_file and key_file must be used together; set both or neither.");
   }
   if (url && url->scheme != tls_scheme && !(options.ca_file.empty() && options.key_file.empty())) {
-    faults.emplace_back("Certificates are given but the URL asks for no TLS; write nats+tls://.");
+    faults.emplace_back("Certificates are given but the URL does not use TLS; write nats+tls://.");
   }
   if (url && !url->password.empty() && !options.credentials_file.empty()) {
     faults.emplace_back("Both the URL and credentials_file hold a login; remove one.");

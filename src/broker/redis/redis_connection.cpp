@@ -103,7 +103,8 @@ void Command::write_to(std::string& output) const {
 }
 
 Error timeout_error() {
-  return outage(ErrorCode::timeout, "Redis did not answer in time; check it and the network.");
+  return outage(ErrorCode::timeout,
+                "Redis did not answer in time; check the server and the network.");
 }
 
 const Reply& Reply::operator[](std::size_t index) const {
@@ -126,7 +127,7 @@ Result<Connection> Connection::open(const broker::ServerAddress& address, millis
   const auto hosts = addresses_of(address.host);
   if (!hosts) return hosts.error();
   const auto deadline = Deadline::after(patience);
-  std::string why = "its name has no address";
+  std::string why = "its name does not resolve";
   for (const auto& host : *hosts) {
     // An address that never answers leaves time for the next.
     const auto share_ms = 1 + deadline.remaining().count() / (&host == &hosts->back() ? 1 : 2);

@@ -77,8 +77,8 @@ const ErrorRow& find_error(std::string_view reply) {
 }
 
 Error connection_ended() {
-  return {unavailable, retry, "The connection to Redis ended; check it and the network.", "redis",
-          ""};
+  return {unavailable, retry, "The connection to Redis ended; check the server and the network.",
+          "redis", ""};
 }
 
 }  // namespace postrider::redis

@@ -159,7 +159,8 @@ Result<broker::ServerAddress> Connector::ask_sentinel(const broker::ServerAddres
 void check_security(const RedisConnectionOptions& options, const RedisUrl& url,
                     std::vector<std::string>& faults) {
   if (options.certificate_file.empty() != options.key_file.empty()) {
-    faults.emplace_back("certificate_file and key_file belong together; give both or neither.");
+    faults.emplace_back(
+        "certificate_file and key_file must be used together; give both or neither.");
   }
   if (!url.tls && !(options.ca_file.empty() && options.certificate_file.empty())) {
     faults.emplace_back("Certificates are given, but redis:// does not use TLS; write rediss://.");

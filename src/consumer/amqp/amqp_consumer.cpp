@@ -20,7 +20,7 @@ constexpr std::size_t most_queue_bytes = 255;
 
 Error not_open() {
   return {ErrorCode::unavailable, Disposition::retry,
-          "The consumer is not connected; nothing to do, it is opened again.", "amqp", ""};
+          "The consumer is not connected; it reconnects automatically.", "amqp", ""};
 }
 
 }  // namespace
@@ -137,7 +137,7 @@ std::vector<std::string> validate(const AmqpSourceOptions& options) {
   const auto address = amqp::parse_url(options.url);
   if (!address) faults.push_back(address.error().message);
   if (options.queue.empty() || options.queue.size() > amqp::most_queue_bytes) {
-    faults.push_back(fmt::format("The name of RabbitMQ's queue has {} bytes; give 1 to {}.",
+    faults.push_back(fmt::format("The RabbitMQ queue name has {} bytes; it must have 1 to {}.",
                                  options.queue.size(), amqp::most_queue_bytes));
   }
   if (address) {

@@ -195,7 +195,8 @@ std::vector<std::string> validate(const SqsConsumerOptions& options) {
   }
   const auto timeout = options.visibility_timeout;
   if (timeout.count() < 1 || timeout > aws::max_visibility_timeout) {
-    faults.push_back(fmt::format("visibility_timeout is {} s; set 1 s to 12 h.", timeout.count()));
+    faults.push_back(fmt::format("visibility_timeout is {} s; set it to between 1 s and 12 h.",
+                                 timeout.count()));
   }
   return faults;
 }

@@ -78,14 +78,14 @@ Result<Uuid> id_of(const Members& members, std::string_view name) {
   if (found != members.end()) {
     if (auto id = Uuid::parse(found->second)) return id;
   }
-  return no_task(fmt::format("its {} is missing or is no UUID", name));
+  return no_task(fmt::format("its {} is missing or is not a UUID", name));
 }
 
 Result<void> check_type(std::string_view type) {
   std::vector<std::string> faults;
   check_job_name(faults, type);
   if (faults.empty()) return {};
-  return no_task("its property 'type' is no name of a job");
+  return no_task("its property 'type' is not a valid job name");
 }
 
 Error task_too_big() {
@@ -98,7 +98,7 @@ Result<Ticket> read_task(std::string_view type, std::string_view body) {
   if (body.size() > most_task_bytes) return task_too_big();
   TaskReader reader;
   if (!nlohmann::json::sax_parse(body, &reader)) {
-    return no_task("its body is no JSON object, or names a member twice");
+    return no_task("its body is not a JSON object, or has a duplicate field");
   }
   const auto event = id_of(reader.members(), event_member);
   if (!event) return event.error();

@@ -114,7 +114,7 @@ bool Driver::obey(const BrokerWord& word) {
       lose_connection(find_error(ErrorSource::broker, word.reply_code).sentence);
       return false;
   }
-  if (!possible) lose_connection("RabbitMQ answered a message that was never sent to it.");
+  if (!possible) lose_connection("RabbitMQ acknowledged a message that was never sent to it.");
   return possible;
 }
 

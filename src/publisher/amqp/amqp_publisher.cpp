@@ -170,7 +170,8 @@ void check_names(const AmqpOptions& options, std::vector<std::string>& faults) {
 
 void check_window(const AmqpOptions& options, std::vector<std::string>& faults) {
   if (options.window >= 1 && options.window <= Route::most_window) return;
-  faults.push_back(fmt::format("window is {}; set 1 to {}.", options.window, Route::most_window));
+  faults.push_back(
+      fmt::format("window is {}; it must be 1 to {}.", options.window, Route::most_window));
 }
 
 }  // namespace

@@ -16,7 +16,7 @@ Instant now() {
 
 Error link_timeout() {
   return {ErrorCode::timeout, Disposition::retry,
-          "RabbitMQ was not connected in time; check host, port and network.", "amqp", ""};
+          "The connection to RabbitMQ timed out; check host, port and network.", "amqp", ""};
 }
 
 }  // namespace
@@ -159,10 +159,11 @@ void Mailbox::expire(Instant at) {
 void Mailbox::expire_queued(Instant at) {
   if (at < queue_expiry_) return;
   const auto outcome =
-      blocked_ ? Outcome::unavailable("blocked",
-                                      "RabbitMQ takes nothing while it is short of memory or disk; "
-                                      "see its alarms.")
-               : Outcome::unavailable("stalled", "RabbitMQ read too slowly to send this in time.");
+      blocked_
+          ? Outcome::unavailable(
+                "blocked",
+                "RabbitMQ accepts no messages while it is short of memory or disk; see its alarms.")
+          : Outcome::unavailable("stalled", "RabbitMQ read too slowly to send this in time.");
   queue_expiry_ = Instant::max();
   std::deque<OutgoingMessage> kept;
   for (auto& message : queue_) {

@@ -111,8 +111,8 @@ void AwsPublisher::begin_batches() {
   while (!queue_.empty() && queue_.front().begin_by <= now) {
     outcomes_.push_back({queue_.front().attempt,
                          Outcome::unavailable("stalled",
-                                              "AWS took earlier requests too slowly to send this "
-                                              "message in time. Raise the route's timeout.")});
+                                              "AWS accepted earlier requests too slowly to send "
+                                              "this message in time. Raise the route's timeout.")});
     queue_.pop_front();
   }
   const auto service = client_->address().service;

@@ -94,7 +94,7 @@ Result<void> PipelinedPublisher::ensure_connected(Deadline deadline) {
   auto connected = connecting_.await(std::bind_front(connect_, turn_), deadline);
   if (!connected) {
     return Error{ErrorCode::timeout, Disposition::retry,
-                 "The broker was not connected in time; check host, port, DNS and network.",
+                 "The connection to the broker timed out; check host, port, DNS and network.",
                  std::string(traits_.name), ""};
   }
   ++turn_;

@@ -136,7 +136,8 @@ class FilePublisher final : public Publisher {
 
   void give_up_stuck() {
     static constexpr std::string_view detail =
-        "Nothing could be written for the whole timeout. Let its reader read, or its lock go.";
+        "Nothing could be written before the timeout. Check that the reading process is not stuck "
+        "and that no other process has locked the file.";
     while (!in_flight_.empty()) {
       const bool begun = written_ > front_begin_;
       finish(begun ? Outcome::lost_connection(detail) : Outcome::unavailable("stuck", detail));

@@ -149,8 +149,8 @@ Result<AddressGuard> AddressGuard::make(std::span<const std::string> allowed) {
     const auto range = AddressRange::parse(text);
     if (!range) {
       return Error{ErrorCode::config_invalid, Disposition::stop,
-                   fmt::format("allow has '{}', which is no address. Write 10.1.2.3, 10.0.0.0/8 or "
-                               "fd00::/8.",
+                   fmt::format("allow has '{}', which is not an IP address or network. Write "
+                               "10.1.2.3, 10.0.0.0/8 or fd00::/8.",
                                text),
                    "http", ""};
     }

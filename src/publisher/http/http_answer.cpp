@@ -37,7 +37,7 @@ std::string_view advice(int status) {
     case 404:
       return "Check the path of the route's URL.";
     case 410:
-      return "Ask its owner; then correct the URL, or remove the route.";
+      return "Ask the owner of the endpoint; then correct the URL, or remove the route.";
     default:
       return "Ask the owner of the endpoint if this repeats.";
   }

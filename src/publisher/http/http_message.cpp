@@ -154,7 +154,7 @@ Result<std::string> fixed_line(std::string_view text) {
   const auto colon = text.find(':');
   const auto name = text.substr(0, colon);
   if (colon == std::string_view::npos || !is_http_token(name)) {
-    return refuse("headers has an entry that is no \"Name: value\"; correct it.");
+    return refuse("headers has an entry that is not \"Name: value\"; correct it.");
   }
   auto value = text.substr(colon + 1);
   value.remove_prefix(std::min(value.find_first_not_of(' '), value.size()));

@@ -36,15 +36,14 @@ class Checker {
     tls_ = url->tls;
     if (!tls_ && !options_.plain_http) {
       faults_.emplace_back(
-          "http:// sends payloads for everybody to read; write https://, or set plain_http = "
-          "true.");
+          "http:// sends payloads unencrypted; write https://, or set plain_http = true.");
     }
     const auto guard = AddressGuard::make(options_.allow);
     if (!take(guard) || !options_.proxy.empty()) return;
     const auto address = address_of(url->host);
     if (address && !guard->allows(*address)) {
       faults_.push_back(fmt::format(
-          "{} is no public address; write another URL, or name it in allow.", url->host));
+          "{} is not a public address; use another URL, or add the address to allow.", url->host));
     }
   }
 
@@ -64,11 +63,12 @@ class Checker {
   void check_tls() {
     const bool certificate = !options_.certificate_file.empty();
     if (certificate != !options_.key_file.empty()) {
-      faults_.emplace_back("certificate_file and key_file belong together; set both or neither.");
+      faults_.emplace_back(
+          "certificate_file and key_file must be used together; set both or neither.");
     }
     if (!tls_ && (certificate || !options_.ca_file.empty())) {
       faults_.emplace_back(
-          "Certificates are given but the URL asks for no TLS; write https:// or remove them.");
+          "Certificates are given but the URL does not use TLS; write https:// or remove them.");
     }
   }
 
@@ -85,14 +85,15 @@ class Checker {
 
   void check_count(std::string_view name, std::size_t value, std::size_t least, std::size_t most) {
     if (value >= least && value <= most) return;
-    faults_.push_back(fmt::format("{} is {}; set {} to {}.", name, value, least, most));
+    faults_.push_back(
+        fmt::format("{} is {}; set it to between {} and {}.", name, value, least, most));
   }
 
   void check_time(std::string_view name, milliseconds value, milliseconds least,
                   milliseconds most) {
     if (value >= least && value <= most) return;
-    faults_.push_back(fmt::format("{} is {} ms; set {} to {} ms.", name, value.count(),
-                                  least.count(), most.count()));
+    faults_.push_back(fmt::format("{} is {} ms; set it to between {} and {} ms.", name,
+                                  value.count(), least.count(), most.count()));
   }
 
   const HttpOptions& options_;

@@ -222,7 +222,7 @@ void HttpPublisher::expire_queue() {
     }
     report(waiting.message.attempt,
            Outcome::unavailable("stalled", client_->settings().authority +
-                                               " took earlier requests too slowly to send this "
+                                               " accepted earlier requests too slowly to send this "
                                                "one in time. Raise the timeout, or the rate."));
     return true;
   });

@@ -82,7 +82,7 @@ std::vector<std::string> validate(const MailOptions& options) {
   }
   if (!mail::is_sender(options.from)) {
     faults.emplace_back(
-        "from of [routes.mail] must be one ASCII address, such as \"Shop <shop@example.com>\".");
+        "from in [routes.mail] must be one ASCII address, such as \"Shop <shop@example.com>\".");
   }
   check_count(faults, "connections", options.connections, 1, MailOptions::max_connections);
   check_duration(faults, "interval", options.interval, milliseconds(0), MailOptions::max_interval);

@@ -22,7 +22,7 @@ struct EndingRow {
 
 constexpr auto outages = std::to_array<EndingRow>({
     {Ending::host_not_found, "host_not_found", "its name does not resolve. Check the URL."},
-    {Ending::unreachable, "unavailable", "it cannot be connected to. Check the URL and network."},
+    {Ending::unreachable, "unavailable", "the connection failed. Check the URL and network."},
     {Ending::timeout, "timeout",
      "it did not answer in time. Check the port: 465 needs smtps://, and 25 and 587 smtp://."},
     {Ending::tls_missing, "tls_missing",
@@ -100,7 +100,8 @@ Outcome Dialogue::outcome_of_refusal(std::string_view authority) const {
                                 detail("and requires a login or TLS. Check the URL."));
   }
   if (stage_ == Stage::connecting || reply_ == service_closing) {
-    return Outcome::unavailable(code, detail("and takes no mail now. See its log if this lasts."));
+    return Outcome::unavailable(
+        code, detail("and is not accepting mail now. See its log if this persists."));
   }
   // Every mail has the same sender, so only its size is the fault of this one.
   if (stage_ == Stage::sender && reply_ != too_large) {

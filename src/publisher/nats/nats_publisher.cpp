@@ -93,7 +93,7 @@ class NatsPipeline final : public publisher::Pipeline {
       return "The stream " + *stream + " takes the subject " + subject + ".";
     }
     return Error{ErrorCode::not_found, Disposition::stop,
-                 (stream->empty() ? "No stream" : "Another stream than " + options_.stream) +
+                 (stream->empty() ? "No stream" : "A stream other than " + options_.stream) +
                      " takes the subject " + subject + ". Check the subjects of the stream.",
                  "nats", ""};
   }

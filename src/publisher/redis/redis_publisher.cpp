@@ -100,7 +100,8 @@ Result<void> RedisPipeline::send(const Message& message) {
   if (!key) return key.error();
   if (in_run_ && !stream_of_run_) stream_of_run_ = *key;
   if (in_run_ && *stream_of_run_ != *key) {
-    return Error{ErrorCode::busy, Disposition::retry, "It goes to another stream than its run.",
+    return Error{ErrorCode::busy, Disposition::retry,
+                 "The event goes to a different stream than the events that were sent with it.",
                  "redis", ""};
   }
   command_.clear();

@@ -104,7 +104,7 @@ Verdict judge_refusal(std::int64_t code, const Json& answer,
     return {dead_chat(reason), std::string(reason)};
   }
   const auto detail = fmt::format(
-      "Telegram answered {}. Check the message and the bot's rights in the chat.", code);
+      "Telegram answered {}. Check the message and the bot's permissions in the chat.", code);
   if (code == 400 || code == 413)
     return {Outcome::rejected(label_of(description, "bad_message"), detail)};
   return {Outcome::refused(fmt::format("telegram_{}", code), detail)};

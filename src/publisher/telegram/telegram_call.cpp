@@ -87,7 +87,7 @@ std::string text_of(const Json& parameters, const char* name) {
 Result<void> check_text(std::string_view text, std::string_view parse_mode) {
   if (first_invalid_utf8(text)) return invalid("text is not valid UTF-8. Convert it.");
   if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) {
-    return invalid("text is missing or blank. Give a text.");
+    return invalid("text is missing or blank. Give a non-empty string.");
   }
   const auto mode = lower_case(parse_mode);
   if (mode == "html" || mode == "markdown" || mode == "markdownv2") return {};
@@ -97,8 +97,8 @@ Result<void> check_text(std::string_view text, std::string_view parse_mode) {
   const auto begins_character = [](unsigned char byte) { return (byte & 0xC0U) != 0x80U; };
   const auto characters = std::ranges::count_if(text, begins_character);
   if (characters <= most_text_characters) return {};
-  return invalid(fmt::format("text has {} characters, and Telegram takes {}. Split it.", characters,
-                             most_text_characters),
+  return invalid(fmt::format("text has {} characters, and Telegram accepts at most {}. Split it.",
+                             characters, most_text_characters),
                  ErrorCode::limit_exceeded);
 }
 

@@ -55,7 +55,7 @@ Result<std::string> strip_html(std::string_view text) {
       continue;
     }
     const auto end = end_of_tag(text, at);
-    if (end == nowhere) return bad_markup(at, "a tag without an end");
+    if (end == nowhere) return bad_markup(at, "a tag without a closing '>'");
     const auto tag = text.substr(at + 1, end - at - 1);
     auto name = lower_case(tag.substr(0, tag.find_first_of(" \t\r\n")));
     if (!name.starts_with('/')) {

@@ -62,7 +62,7 @@ std::vector<std::string> validate(const TelegramOptions& options) {
   }
   if (std::ranges::count(options.dead_chat_errors, std::string()) > 0) {
     faults.emplace_back(
-        "dead_chat_errors has an empty text, which matches every error; remove it.");
+        "dead_chat_errors has an empty string, which matches every error; remove it.");
   }
   check_pace(faults, options.pace);
   return faults;

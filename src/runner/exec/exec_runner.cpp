@@ -139,7 +139,8 @@ class ExecRunner final : public JobRunner {
     if (holds_nul(task.checkpoint)) {
       return report(task.dispatch_id,
                     JobOutcome::fail(job_code::undecodable,
-                                     "The checkpoint holds a NUL, which no environment can."));
+                                     "The checkpoint contains a NUL byte, which cannot be passed "
+                                     "in an environment variable."));
     }
     start_command(task, std::move(line).value());
   }
@@ -209,11 +210,11 @@ void check_command(const ExecOptions& options, std::vector<std::string>& faults)
     faults.emplace_back("command is empty; give a program.");
   }
   if (std::any_of(options.command.begin(), options.command.end(), holds_nul)) {
-    faults.emplace_back("command holds a NUL; remove it.");
+    faults.emplace_back("command contains a NUL byte; remove it.");
   }
   for (const auto& [name, value] : options.environment) {
     if (!is_variable_name(name) || holds_nul(value)) {
-      faults.emplace_back("environment has a name or value that cannot be one; correct it.");
+      faults.emplace_back("environment has an invalid variable name or value; correct it.");
     }
   }
 }

@@ -41,7 +41,8 @@ AttemptEnd judge_exit_code(const ProcessEnd& end, bool retry_all) {
 }
 
 AttemptEnd judge_result_line(const ProcessEnd& end, bool retry_all) {
-  if (end.result_cut) return JobOutcome::fail(bad_result_code, "It is too long; 16 KiB are read.");
+  if (end.result_cut)
+    return JobOutcome::fail(bad_result_code, "It is too long; the maximum is 16 KiB.");
   auto outcome = parse_result_line(end.result);
   if (!outcome) return JobOutcome::fail(bad_result_code, outcome.error().message);
   const bool contradicted =

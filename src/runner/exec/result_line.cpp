@@ -46,7 +46,7 @@ class LineReader {
   bool key(string_t& name) {
     constexpr std::array known{"outcome", "code", "detail", "delay"};
     if (std::find(known.begin(), known.end(), name) == known.end()) {
-      return fail("A member is unknown; write outcome, code, detail and delay only.");
+      return fail("A field is unknown; write outcome, code, detail and delay only.");
     }
     member_ = name;
     return members_.count(name) == 0 || fail(name + " is given twice; remove one.");
@@ -57,7 +57,8 @@ class LineReader {
     return true;
   }
   bool parse_error(std::size_t position, const std::string&, const nlohmann::json::exception&) {
-    return fail(fmt::format("It is no JSON at byte {}; write one object on one line.", position));
+    return fail(
+        fmt::format("It is not valid JSON at byte {}; write one object on one line.", position));
   }
 
   [[nodiscard]] const std::string& fault() const { return fault_; }
@@ -65,7 +66,8 @@ class LineReader {
 
  private:
   bool wrong_type() {
-    return fail(inside_ ? member_ + " is no text; give a text." : "It is no object; write one.");
+    return fail(inside_ ? member_ + " is not a string; give a string."
+                        : "It is not a JSON object; write one.");
   }
   bool fail(std::string fault) {
     fault_ = std::move(fault);
@@ -113,16 +115,17 @@ class Words {
 Result<JobOutcome> failure_of(const Words& words) {
   const auto code = words.has("code") ? words.of("code") : job_code::handler_error;
   if (!is_code(code)) {
-    return bad_line("code is no word; write 1 to 64 of a-z, 0-9 and '_'.");
+    return bad_line("code is invalid; use 1 to 64 characters of a-z, 0-9 and '_'.");
   }
   auto outcome = words.of("outcome") == "retry" ? JobOutcome::retry(code, words.of("detail"))
                                                 : JobOutcome::fail(code, words.of("detail"));
   if (!words.has("delay")) return outcome;
   if (outcome.kind == JobOutcome::Kind::fail) {
-    return bad_line("fail has no delay; write retry, or remove it.");
+    return bad_line("fail does not take a delay; use retry, or remove the delay.");
   }
   outcome.delay = parse_delay(words.of("delay"));
-  if (!outcome.delay) return bad_line("delay is no time up to 30 days; write \"30s\".");
+  if (!outcome.delay)
+    return bad_line("delay must be a duration of at most 30 days, such as \"30s\".");
   return outcome;
 }
 
@@ -132,7 +135,7 @@ Result<JobOutcome> outcome_of(const Words& words) {
   if (outcome == "snooze") {
     const auto delay = parse_delay(words.of("delay"));
     if (words.has_any({"code", "detail"}) || !delay) {
-      return bad_line("snooze needs a delay up to 30 days, as \"30s\", and nothing else.");
+      return bad_line("snooze takes only a delay, of at most 30 days, such as \"30s\".");
     }
     return JobOutcome::snooze(*delay);
   }
@@ -140,7 +143,7 @@ Result<JobOutcome> outcome_of(const Words& words) {
     return bad_line("outcome is unknown; write done, retry, fail, snooze or cancelled.");
   }
   if (words.has_any({"code", "detail", "delay"})) {
-    return bad_line(fmt::format("{} has no other members; remove them.", outcome));
+    return bad_line(fmt::format("{} takes no other fields; remove them.", outcome));
   }
   return outcome == "done" ? JobOutcome::done() : JobOutcome::cancelled();
 }
@@ -148,7 +151,8 @@ Result<JobOutcome> outcome_of(const Words& words) {
 }  // namespace
 
 Result<JobOutcome> parse_result_line(std::string_view line) {
-  if (line.size() > most_result_line_bytes) return bad_line("It is too long; 16 KiB are read.");
+  if (line.size() > most_result_line_bytes)
+    return bad_line("It is too long; the maximum is 16 KiB.");
   if (line.ends_with('\n')) line.remove_suffix(1);
   if (line.find('\n') != std::string_view::npos) {
     return bad_line("There are several lines; write one.");

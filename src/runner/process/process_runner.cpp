@@ -28,9 +28,8 @@ std::optional<Error> fault_of(const Handlers& handlers) {
   const auto faults = handlers.validate();
   if (faults.empty() && !handlers.jobs().empty()) return std::nullopt;
   if (faults.empty()) {
-    return unusable_runner(
-        ErrorCode::config_invalid,
-        "no handler is bound. Bind one for each job of the queues of this worker.");
+    return unusable_runner(ErrorCode::config_invalid,
+                           "no handler is bound. Bind one for each job in this worker's queues.");
   }
   std::string message = "the handlers cannot be used:";
   for (const auto& fault : faults)
@@ -57,7 +56,7 @@ Result<std::unique_ptr<JobRunner>> make_process_runner(Handlers handlers, std::s
   if (!has_one_thread()) {
     return unusable_runner(
         ErrorCode::unsupported,
-        "this process has threads, so no children can be forked from it safely. Make the worker "
+        "this process has threads, so it cannot safely fork child processes. Create the worker "
         "before the first thread, or run its jobs in threads.");
   }
   auto zygote = runner::Zygote::start(
@@ -131,7 +130,7 @@ void ProcessRunner::start(Task task) {
   free->task_at = free->outgoing.size();
   free->oom = oom_.mark();
   if (zygote_is_gone_) {
-    return end(*free, SendRefused{"runner_gone", "no children are left; restart the worker"},
+    return end(*free, SendRefused{"runner_gone", "no child processes are left; restart the worker"},
                EndCause::handler_unavailable);
   }
   free->outgoing += encode(FrameToChild(std::move(task)));

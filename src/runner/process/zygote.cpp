@@ -221,13 +221,14 @@ class Nursery {
 
 Error cannot_fork() {
   return {ErrorCode::unavailable, Disposition::stop,
-          "no process can be started for the jobs. Raise the limits of processes and descriptors.",
+          "no process can be started for the jobs. Raise the limits on processes and open files.",
           "worker", std::to_string(errno)};
 }
 
 Error zygote_is_gone() {
   return {ErrorCode::unavailable, Disposition::stop,
-          "the process that starts children for jobs is gone. Restart the worker.", "worker", ""};
+          "the process that forks child processes for jobs has exited. Restart the worker.",
+          "worker", ""};
 }
 
 }  // namespace

@@ -223,7 +223,7 @@ class StdioRunner final : public JobRunner {
     if (closing_) link_->close_input();
     if (!exit_by_) exit_by_ = Deadline::after(exit_timeout);
     if (exit_by_->passed())
-      end_link("The handler was killed, because it closed a pipe and went on.");
+      end_link("The handler was killed, because it closed a pipe but kept running.");
   }
 
   /// `reason` is empty if the handler has ended by itself.

@@ -32,7 +32,7 @@ Result<std::unique_ptr<JobRunner>> make_thread_runner(Handlers handlers, std::si
     return unusable("the handlers cannot be used: " + in_one_line(faults));
   }
   if (handlers.jobs().empty()) {
-    return unusable("no handler is bound. Bind one for each job of the queues of this worker.");
+    return unusable("no handler is bound. Bind one for each job in this worker's queues.");
   }
   return std::unique_ptr<JobRunner>(
       std::make_unique<ThreadRunner>(std::move(handlers), threads, desk));

@@ -19,9 +19,9 @@ namespace postrider::store {
     return Error{code, Disposition::reject, std::move(message), std::string(origin), ""};
   };
   const auto too_long = [&](std::string_view what, std::size_t has, std::size_t most) {
-    return refuse(ErrorCode::limit_exceeded, "the " + std::string(what) + " of the attempt has " +
-                                                 std::to_string(has) + " bytes and may have " +
-                                                 std::to_string(most) + ". Shorten it.");
+    return refuse(ErrorCode::limit_exceeded,
+                  "the " + std::string(what) + " of the attempt has " + std::to_string(has) +
+                      " bytes and the maximum is " + std::to_string(most) + ". Shorten it.");
   };
   if (update.percent && (*update.percent < 0 || *update.percent > 100)) {
     return refuse(ErrorCode::invalid_argument,
@@ -29,7 +29,7 @@ namespace postrider::store {
   }
   if (update.extend && *update.extend <= milliseconds::zero()) {
     return refuse(ErrorCode::invalid_argument,
-                  "the attempt asks for no time at all. Extend it by at least 1 ms.");
+                  "the extension of the attempt is too short. Extend it by at least 1 ms.");
   }
   if (update.note && update.note->size() > AttemptUpdate::most_note_bytes) {
     return too_long("note", update.note->size(), AttemptUpdate::most_note_bytes);

@@ -23,13 +23,13 @@ class Faults {
 EventId read_id(std::string_view text, Faults& faults) {
   const auto id = Uuid::parse(text);
   if (id) return EventId(*id);
-  faults.add("the event's id is not a UUID. Write the event again under a sound id.");
+  faults.add("the event's id is not a UUID. Write the event again with a valid id.");
   return {};
 }
 
 std::optional<Aggregate> read_aggregate(EventRow& row, Faults& faults) {
   if (row.aggregate_type.has_value() != row.aggregate_id.has_value()) {
-    faults.add("the aggregate has a type or an id and not both. Write the event again.");
+    faults.add("the aggregate has a type or an id but not both. Write the event again.");
     return std::nullopt;
   }
   if (!row.aggregate_type) return std::nullopt;

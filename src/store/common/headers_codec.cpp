@@ -165,8 +165,7 @@ Result<std::string> encode_headers(const Headers& headers) {
 Result<Headers> decode_headers(std::string_view json) {
   if (json.size() > most_header_text_bytes) {
     return invalid(
-        fmt::format("headers are {} bytes of text and may have {}. Move some into the "
-                    "payload.",
+        fmt::format("headers are {} bytes long and the maximum is {}. Move some into the payload.",
                     json.size(), most_header_text_bytes));
   }
   auto headers = parse_headers(json);

@@ -22,7 +22,7 @@ Result<void> check_identifier(std::string_view what, std::string_view text,
                               std::size_t most_bytes) {
   if (text.empty()) return {};
   if (text.size() > most_bytes) {
-    return invalid_names(fmt::format("{} is {} bytes long and may have {}. Shorten it.", what,
+    return invalid_names(fmt::format("{} is {} bytes long and the maximum is {}. Shorten it.", what,
                                      text.size(), most_bytes));
   }
   // The text itself is not shown: what is no identifier may be anything.
@@ -31,9 +31,10 @@ Result<void> check_identifier(std::string_view what, std::string_view text,
         "{} may hold only a-z, 0-9 and '_' and may not start with a digit. Choose another.", what));
   }
   if (text.starts_with("sqlite_") || text.starts_with("pg_")) {
-    return invalid_names(fmt::format(
-        "{} starts with 'sqlite_' or 'pg_', which databases keep for themselves. Choose another.",
-        what));
+    return invalid_names(
+        fmt::format("{} starts with 'sqlite_' or 'pg_', which databases reserve for their own use. "
+                    "Choose another.",
+                    what));
   }
   return {};
 }

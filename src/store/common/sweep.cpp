@@ -101,7 +101,7 @@ Finding passed_over_finding(std::int64_t events) {
   return {"events_passed_over",
           FindingSeverity::warning,
           "outbox_events",
-          fmt::format("{} unrouted events lie behind the stored read position.", events),
+          fmt::format("{} unrouted events are behind the stored read position.", events),
           "A restore, a sequence reset or an import put them there. They are delivered late, and "
           "possibly after newer events of their aggregates.",
           "Keep `postrider relay --loop` running: its sweep finds and sends them."};

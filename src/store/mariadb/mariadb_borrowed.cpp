@@ -81,12 +81,13 @@ Result<void> BorrowedMariadb::check_size(const std::string& sql, std::string_vie
     std::from_chars(row[0], row[0] + std::strlen(row[0]), most);
   }
   if (most == 0 || sql.size() < most) return {};
-  return Error{ErrorCode::limit_exceeded, Disposition::reject,
-               fmt::format("{}: the statement has {} bytes, two for each of the payload, and the "
-                           "server takes fewer than {}. Make the payload smaller, or raise "
-                           "max_allowed_packet.",
-                           doing, sql.size(), most),
-               "mariadb", "1153"};
+  return Error{
+      ErrorCode::limit_exceeded, Disposition::reject,
+      fmt::format(
+          "{}: the statement has {} bytes, two for each byte of the payload, and the server "
+          "accepts fewer than {}. Make the payload smaller, or raise max_allowed_packet.",
+          doing, sql.size(), most),
+      "mariadb", "1153"};
 }
 
 }  // namespace postrider::store::mariadb

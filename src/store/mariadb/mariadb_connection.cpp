@@ -151,7 +151,7 @@ Result<ResultRows> MariadbConnection::execute(const std::string& sql, std::strin
   if (handle_ == nullptr) return mariadb_error(2006, "", doing, Phase::ordinary);
   if (most_packet_bytes_ > 0 && std::ssize(sql) >= most_packet_bytes_) {
     return Error{ErrorCode::limit_exceeded, Disposition::reject,
-                 fmt::format("{}: the statement has {} bytes and the server takes fewer than {}. "
+                 fmt::format("{}: the statement has {} bytes and the server accepts fewer than {}. "
                              "Make the payload smaller, or raise max_allowed_packet.",
                              doing, sql.size(), most_packet_bytes_),
                  "mariadb", "1153"};

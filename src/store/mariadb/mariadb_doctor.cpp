@@ -47,7 +47,7 @@ void check_log(const ExaminedMariadb& server, Findings& findings) {
     findings.push_back(
         {"log_not_flushed", FindingSeverity::warning, "innodb_flush_log_at_trx_commit",
          fmt::format("innodb_flush_log_at_trx_commit is {}.", server.flush_log),
-         "A crash can take back the last commits after their events were sent.", "Set it to 1."});
+         "A crash can lose the last commits after their events were sent.", "Set it to 1."});
   }
   if (server.binary_log && server.logs_statements) {
     findings.push_back({"binary_log_of_statements", FindingSeverity::error, "binlog_format",
@@ -57,7 +57,8 @@ void check_log(const ExaminedMariadb& server, Findings& findings) {
   if (server.binary_log && server.sync_binlog != 1) {
     findings.push_back({"binary_log_not_synced", FindingSeverity::note, "sync_binlog",
                         fmt::format("sync_binlog is {}.", server.sync_binlog),
-                        "After a power cut a replica may miss the last commits, or have too many.",
+                        "After a power cut a replica may miss the last commits, or have commits "
+                        "that the primary lost.",
                         "Set it to 1 where a replica may become the primary."});
   }
 }
@@ -66,21 +67,21 @@ void check_server_use(const ExaminedMariadb& server, const Examination& examinat
                       Findings& findings) {
   if (server.read_only && examination.purpose != Purpose::reader) {
     findings.push_back(
-        {"read_only", FindingSeverity::error, "read_only", "the server takes no writes.",
-         "Neither an application nor a relay can work on it.", "Connect to the primary."});
+        {"read_only", FindingSeverity::error, "read_only", "the server is read-only.",
+         "Neither an application nor a relay can write to it.", "Connect to the primary."});
   }
   if (server.most_packet_bytes < default_payload_packet) {
-    findings.push_back(
-        {"packets_small", FindingSeverity::warning, "max_allowed_packet",
-         fmt::format("the server takes statements of {} bytes at most.", server.most_packet_bytes),
-         "An event's payload takes up to two bytes of a statement for each of its "
-         "own: large ones are refused when they are written.",
-         "Raise max_allowed_packet to twice the largest payload and some."});
+    findings.push_back({"packets_small", FindingSeverity::warning, "max_allowed_packet",
+                        fmt::format("the server accepts statements of at most {} bytes.",
+                                    server.most_packet_bytes),
+                        "Each byte of a payload can take two bytes in a statement, so large events "
+                        "are refused when they are written.",
+                        "Raise max_allowed_packet to more than twice the largest payload."});
   }
   if (server.connected * 100 >= server.connections * examination.most_connections_percent) {
     findings.push_back(
         {"connections_scarce", FindingSeverity::warning, "max_connections",
-         fmt::format("{} of {} connections are taken.", server.connected, server.connections),
+         fmt::format("{} of {} connections are in use.", server.connected, server.connections),
          "A relay that loses its connection may not get another.",
          "Raise max_connections, or run fewer programs."});
   }
@@ -88,9 +89,9 @@ void check_server_use(const ExaminedMariadb& server, const Examination& examinat
     findings.push_back(
         {"galera_cluster", FindingSeverity::warning, "wsrep_cluster_size",
          fmt::format("the server is one of {} nodes of a Galera cluster.", server.cluster_size),
-         "Row locks of one node are unknown to the others: leases, fences and the order of events "
-         "hold only where everybody writes to one node.",
-         "Let all writers and relays use the same node."});
+         "Row locks are not shared between nodes, so leases, fencing and the order of events work "
+         "only if all clients write to one node.",
+         "Connect all applications and relays to the same node."});
   }
 }
 
@@ -139,7 +140,7 @@ class MariadbDoctor final : public Doctor {
     if (!compared) {
       findings.push_back(
           {"schema_mismatch", FindingSeverity::error, "schema", compared.error().message,
-           "Neither an application nor a relay can work on it.", "Run `postrider migrate`."});
+           "Neither an application nor a relay can write to it.", "Run `postrider migrate`."});
       return {};
     }
     if (connection_.mysql()) return {};
@@ -148,8 +149,8 @@ class MariadbDoctor final : public Doctor {
     if (!missing) return missing.error();
     for (const auto& trigger : *missing) {
       findings.push_back({"trigger_missing", FindingSeverity::error, trigger,
-                          "a trigger of ours is not there, or may not be seen by this user.",
-                          "Without it events have no number, or history can be changed.",
+                          "one of Postrider's triggers is missing, or is not visible to this user.",
+                          "Without it, events get no sequence number, or history can be changed.",
                           "Run `postrider migrate` down and up on an empty outbox, or create it "
                           "again from the output of `postrider migrate --print`."});
     }

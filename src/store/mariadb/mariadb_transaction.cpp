@@ -27,7 +27,7 @@ Result<MariadbTransaction> MariadbTransaction::begin(st_mysql* connection) {
   if ((status & SERVER_STATUS_IN_TRANS) != 0) {
     return refused_use(
         ErrorCode::invalid_argument,
-        "a transaction is open on this connection already. Add to that one, or end it.");
+        "a transaction is open on this connection already. Use that transaction, or end it.");
   }
   if (auto begun = run_plain(connection, "START TRANSACTION", Phase::ordinary); !begun) {
     return std::move(begun).error();
@@ -44,8 +44,8 @@ Result<void> MariadbTransaction::commit() {
     connection_ = nullptr;
     return refused_use(
         ErrorCode::no_transaction,
-        "the transaction has ended before its commit: a deadlock rolled it back, a statement "
-        "such as CREATE TABLE committed it, or the work ended it. Return the error of each "
+        "the transaction has ended before its commit: a deadlock rolled it back, a statement such "
+        "as CREATE TABLE committed it, or the callback ended it. Return the error of each "
         "statement, and leave COMMIT and ROLLBACK to the transaction.");
   }
   // Spelled out, because the application's session may have another completion_type.

@@ -11,8 +11,8 @@ namespace {
 Error unusable(const std::string& what) {
   return {ErrorCode::config_invalid, Disposition::stop,
           "the store's URL " + what +
-              ". Write mariadb://USER[:PASSWORD]@HOST[:PORT]/DATABASE with %XX for characters that "
-              "have a meaning.",
+              ". Write mariadb://USER[:PASSWORD]@HOST[:PORT]/DATABASE and percent-encode special "
+              "characters as %XX.",
           "mariadb", ""};
 }
 
@@ -63,7 +63,8 @@ class Parser {
     auto before_query = cut(rest_, '?');
     const auto authority = cut(before_query, '/');
     if (auto done = take_login(authority); !done) return done.error();
-    if (!decode(before_query, address_.database)) return unusable("has a broken % in its database");
+    if (!decode(before_query, address_.database))
+      return unusable("has invalid percent-encoding in its database");
     if (address_.database.empty()) return unusable("names no database");
     address_.tls = !is_this_machine(address_.host);
     while (!rest_.empty()) {
@@ -89,7 +90,7 @@ class Parser {
     auto login = authority.substr(0, at);
     const auto user = cut(login, ':');
     if (!decode(user, address_.user) || !decode(login, address_.password)) {
-      return unusable("has a broken % in its user or password");
+      return unusable("has invalid percent-encoding in its user or password");
     }
     return take_host(authority.substr(at + 1));
   }
@@ -105,7 +106,7 @@ class Parser {
       port = host.substr(colon);
       host = host.substr(0, colon);
     }
-    if (!decode(host, address_.host)) return unusable("has a broken % in its host");
+    if (!decode(host, address_.host)) return unusable("has invalid percent-encoding in its host");
     if (port.empty()) return {};
     address_.port_given = true;
     const auto digits = port.substr(1);
@@ -119,7 +120,7 @@ class Parser {
 
   Result<void> take_option(std::string_view name, std::string_view value) {
     std::string plain;
-    if (!decode(value, plain)) return unusable("has a broken % behind its question mark");
+    if (!decode(value, plain)) return unusable("has invalid percent-encoding in its parameters");
     if (name == "socket") {
       address_.socket = plain;
       address_.tls = false;
@@ -130,7 +131,7 @@ class Parser {
     } else if (name == "tls") {
       return unusable("has a tls that is neither verify nor off");
     } else {
-      return unusable("has an option that is none of socket, tls, tls_ca");
+      return unusable("has a parameter other than socket, tls and tls_ca");
     }
     return {};
   }

@@ -10,8 +10,9 @@ namespace {
 
 Error taken(std::string_view what) {
   return {ErrorCode::already_exists, Disposition::reject,
-          std::string(what) + " is taken. Nothing was written; give each event its own.", "memory",
-          ""};
+          std::string(what) +
+              " is already in use. Nothing was written; use a unique value for each event.",
+          "memory", ""};
 }
 
 Event to_event(const NewEvent& written, EventId id, Timestamp now) {

@@ -129,9 +129,9 @@ Result<void> LibpqDriver::check_transaction() {
     case PQTRANS_INTRANS:
       return check_client_encoding(pg_encoding_to_char(PQclientEncoding(connection_)));
     case PQTRANS_INERROR:
-      return refused(ErrorCode::no_transaction,
-                     "a statement of the open transaction has failed, so nothing of it can commit. "
-                     "Roll it back.");
+      return refused(
+          ErrorCode::no_transaction,
+          "a statement of the open transaction has failed, so it cannot commit. Roll it back.");
     default:
       return refused(ErrorCode::no_transaction,
                      "no transaction is open, so the event could not commit together with its "
@@ -161,8 +161,7 @@ Error postgres_error(std::string_view sqlstate, std::string_view server_message,
   }
   if (sqlstate == "25P02") {
     return {ErrorCode::no_transaction, Disposition::reject,
-            "a statement of the open transaction has failed, so nothing of it can commit. Roll it "
-            "back.",
+            "a statement of the open transaction has failed, so it cannot commit. Roll it back.",
             "postgres", std::string(sqlstate)};
   }
   return store::postgres::server_error(sqlstate, server_message, constraint, doing,
@@ -173,7 +172,7 @@ Result<void> check_client_encoding(std::string_view encoding) {
   if (encoding == "UTF8") return {};
   return Error{ErrorCode::unsupported, Disposition::stop,
                "the connection's client_encoding is not UTF8, so the server would change the bytes "
-               "of texts. Set it to UTF8.",
+               "of strings. Set it to UTF8.",
                "postgres", ""};
 }
 

@@ -110,8 +110,8 @@ Result<void> PostgresConnection::open(Deadline deadline) {
 Result<void> PostgresConnection::check_server() const {
   if (!held_to_ || *held_to_ == identity_) return {};
   return failure(ErrorCode::unavailable, Disposition::retry,
-                 "another server has taken over, and the leases are of the one before. Nothing has "
-                 "to be done: they are taken anew.");
+                 "another server has taken over, and the leases were granted by the previous one. "
+                 "No action is needed: they are acquired again.");
 }
 
 /// Looks before anything is sent: a request that goes into a dead connection would be in doubt.

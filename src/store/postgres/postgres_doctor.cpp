@@ -84,7 +84,7 @@ class PostgresDoctor final : public Doctor {
     if (!exists) return exists.error();
     if (!exists->boolean(0, 0)) {
       findings.push_back({"schema_missing", FindingSeverity::error, connection_.names().schema,
-                          "our tables are not there.", "Nothing works without them.",
+                          "Postrider's tables do not exist.", "Nothing works without them.",
                           "Run `postrider migrate`, or correct schema and prefix."});
       return {};
     }
@@ -109,7 +109,7 @@ class PostgresDoctor final : public Doctor {
     }
     findings.push_back({"schema_mismatch", FindingSeverity::error, connection_.names().schema,
                         compared.error().message, "This build does not work with these tables.",
-                        "Do what the message says, before anything else."});
+                        "Follow the instructions in the message first."});
     return {};
   }
 
@@ -190,8 +190,8 @@ class PostgresDoctor final : public Doctor {
         error.code == ErrorCode::permission_denied || error.code == ErrorCode::schema_mismatch;
     if (!one_look) return error;
     findings.push_back({"not_examined", FindingSeverity::note, std::move(subject), error.message,
-                        "What is wrong there, if anything, is not told.",
-                        "Run the doctor with a role that may read our tables."});
+                        "Problems in this area, if there are any, are not reported.",
+                        "Run `postrider doctor` with a role that can read Postrider's tables."});
     return {};
   }
 
@@ -203,12 +203,12 @@ class PostgresDoctor final : public Doctor {
                           "the connection goes through a pooler in transaction mode.",
                           "Relays and workers poll instead of using LISTEN, and relays do not "
                           "share partitions.",
-                          "Nothing has to be done. For the lowest latency, connect directly."});
+                          "No action is needed. For the lowest latency, connect directly."});
     } else if (connection_.pooled()) {
       findings.push_back({"pooler", FindingSeverity::note, "connection",
                           "the connection goes through a pooler in session mode.",
                           "Statements are not prepared, which costs the server some CPU time.",
-                          "Nothing has to be done. For the highest throughput, connect directly."});
+                          "No action is needed. For the highest throughput, connect directly."});
     }
     return {};
   }

@@ -14,10 +14,10 @@ std::string seconds_text(std::int64_t ms) {
 
 std::string consequence_without(std::string_view trigger) {
   if (trigger == "outbox_events_before_insert") {
-    return "No event gets a number any more: inserts fail, or order is lost.";
+    return "New events get no sequence number, so inserts fail or order is lost.";
   }
   if (trigger.find("_tell_of_") != std::string_view::npos) {
-    return "Workers are not woken: jobs wait until they look again.";
+    return "Workers are not notified, so jobs wait until the next poll.";
   }
   return "Rows can be changed in ways that a relay does not expect.";
 }
@@ -27,15 +27,15 @@ std::string consequence_without(std::string_view trigger) {
 void check_durability(const ExaminedServer& server, Findings& findings) {
   if (server.fsync == "off") {
     findings.push_back({"fsync_off", FindingSeverity::error, "server", "fsync is off.",
-                        "A power failure can damage the whole cluster, and take back commits whose "
-                        "events have left.",
+                        "A power failure can corrupt the whole cluster, and lose commits whose "
+                        "events were already sent.",
                         "ALTER SYSTEM SET fsync = on; then restart the server."});
   }
   if (server.full_page_writes == "off") {
     findings.push_back({"full_page_writes_off", FindingSeverity::warning, "server",
                         "full_page_writes is off.",
-                        "A page that was written in part when the power failed stays damaged, "
-                        "unless the file system writes pages whole.",
+                        "A page that was partly written when the power failed stays corrupt, "
+                        "unless the file system writes pages atomically.",
                         "ALTER SYSTEM SET full_page_writes = on; SELECT pg_reload_conf();"});
   }
 }
@@ -44,7 +44,7 @@ void check_role_settings(const ExaminedServer& server, const Examination& examin
                          Findings& findings) {
   if (server.in_recovery) {
     findings.push_back({"standby", FindingSeverity::error, "server", "the server is a standby.",
-                        "Nothing can be written here: a relay does not start.",
+                        "Nothing can be written to it, so a relay does not start.",
                         "Point Postrider at the primary."});
   } else if (server.read_only == "on") {
     findings.push_back({"read_only", FindingSeverity::error, "role " + server.role,
@@ -55,8 +55,8 @@ void check_role_settings(const ExaminedServer& server, const Examination& examin
   if (server.replication_role == "replica") {
     findings.push_back({"triggers_bypassed", FindingSeverity::error, "role " + server.role,
                         "session_replication_role is replica.",
-                        "Our triggers do not fire: events of such a session get no number, and "
-                        "order and history are not guarded.",
+                        "Postrider's triggers do not fire, so events from such a session get no "
+                        "sequence number, and order and history are not protected.",
                         "Reset session_replication_role for the role and the database."});
   }
   const auto timeout = server.statement_timeout;
@@ -65,13 +65,13 @@ void check_role_settings(const ExaminedServer& server, const Examination& examin
                         fmt::format("statement_timeout is {} ms, and a call of the relay may take "
                                     "{} ms.",
                                     timeout.count(), examination.store_timeout.count()),
-                        "Reading a batch is cut off under load, and begins anew each time.",
+                        "Under load, reading a batch times out and starts over each time.",
                         "Raise statement_timeout for this role, or lower relay.store_timeout."});
   }
   if (server.autovacuum == "off") {
     findings.push_back({"autovacuum_off", FindingSeverity::warning, "server", "autovacuum is off.",
-                        "Marks leave dead rows that nobody removes: reading slows down, and the "
-                        "disk fills.",
+                        "Marking events as routed leaves dead rows that are never removed, so "
+                        "reading slows down and the disk fills.",
                         "ALTER SYSTEM SET autovacuum = on; SELECT pg_reload_conf();"});
   }
 }
@@ -83,18 +83,20 @@ void check_connections(const ExaminedServer& server, const Examination& examinat
       {"connections_scarce", FindingSeverity::warning, "server",
        fmt::format("{} of {} connections are in use.", server.connected, server.connections),
        "The next relay that starts or reconnects may be refused.",
-       "Raise max_connections, or find in pg_stat_activity who keeps them."});
+       "Raise max_connections, or check in pg_stat_activity which clients hold them."});
 }
 
 void check_commits(const ExaminedServer& server, const Rows& rows, Findings& findings) {
   const auto finding = [](std::string subject) {
-    return Finding{"synchronous_commit_off",
-                   FindingSeverity::warning,
-                   std::move(subject),
-                   "synchronous_commit is off.",
-                   "Events are safe, as the trigger raises it for their transactions. A receipt of "
-                   "the inbox, or any other commit, can be lost in a crash after it was answered.",
-                   "Set synchronous_commit to on, or at least to local, for who writes here."};
+    return Finding{
+        "synchronous_commit_off",
+        FindingSeverity::warning,
+        std::move(subject),
+        "synchronous_commit is off.",
+        "Events are safe, because the trigger turns it on for their transactions. An inbox "
+        "receipt, or any other commit, can be lost in a crash after it was acknowledged.",
+        "Set synchronous_commit to on, or at least to local, for every role that writes to this "
+        "database."};
   };
   if (rows.empty() && server.synchronous_commit == "off") findings.push_back(finding("server"));
   for (int row = 0; row < rows.size(); ++row) {
@@ -116,9 +118,9 @@ void check_prepared(const Rows& rows, const Examination& examination, Findings& 
          fmt::format("the transaction was prepared {} ago by {}; it holds the locks of {} "
                      "aggregates, and {} sessions wait for these.",
                      seconds_text(age), rows.text(row, 2), aggregates, waiting),
-         "Its events stay invisible, writers of its aggregates wait, and vacuum removes nothing "
-         "that is younger.",
-         fmt::format("Find its coordinator; else COMMIT PREPARED or ROLLBACK PREPARED '{}'.",
+         "Its events stay invisible, writers of its aggregates wait, and vacuum cannot remove "
+         "newer dead rows.",
+         fmt::format("Find its coordinator, or run COMMIT PREPARED or ROLLBACK PREPARED '{}'.",
                      gid)});
   }
 }
@@ -126,14 +128,16 @@ void check_prepared(const Rows& rows, const Examination& examination, Findings& 
 void check_oldest_transaction(const Rows& rows, const Examination& examination,
                               Findings& findings) {
   if (rows.empty() || milliseconds(rows.integer(0, 4)) < examination.transaction_age) return;
-  findings.push_back({"transaction_old", FindingSeverity::warning,
-                      fmt::format("process {}", rows.small_integer(0, 0)),
-                      fmt::format("a transaction of {} ({}, {}) is open for {}.", rows.text(0, 1),
-                                  rows.text(0, 2).empty() ? "no application name" : rows.text(0, 2),
-                                  rows.text(0, 3), seconds_text(rows.integer(0, 4))),
-                      "Vacuum removes nothing that died since, so that marks pile up as dead rows.",
-                      fmt::format("End it where it was begun, or SELECT pg_terminate_backend({}).",
-                                  rows.small_integer(0, 0))});
+  findings.push_back(
+      {"transaction_old", FindingSeverity::warning,
+       fmt::format("process {}", rows.small_integer(0, 0)),
+       fmt::format("a transaction of {} ({}, {}) has been open for {}.", rows.text(0, 1),
+                   rows.text(0, 2).empty() ? "no application name" : rows.text(0, 2),
+                   rows.text(0, 3), seconds_text(rows.integer(0, 4))),
+       "Vacuum cannot remove rows that became dead after it began, so dead rows pile up in the "
+       "outbox.",
+       fmt::format("End it in the client that began it, or run SELECT pg_terminate_backend({}).",
+                   rows.small_integer(0, 0))});
 }
 
 void check_sequence(const Rows& rows, Findings& findings) {
@@ -144,8 +148,8 @@ void check_sequence(const Rows& rows, Findings& findings) {
   findings.push_back({"sequence_changed", FindingSeverity::error, "outbox_events_seq",
                       fmt::format("CACHE is {}, INCREMENT {}, and it is {}.", cache, increment,
                                   rows.boolean(0, 2) ? "CYCLE" : "NO CYCLE"),
-                      "Sessions draw numbers ahead: order within an aggregate is lost, and a relay "
-                      "passes events over.",
+                      "Sessions reserve sequence numbers in advance, so order within an aggregate "
+                      "is lost and a relay skips events.",
                       "ALTER SEQUENCE outbox_events_seq CACHE 1 INCREMENT 1 NO CYCLE"});
 }
 
@@ -153,8 +157,8 @@ void check_tables(const Rows& rows, Findings& findings) {
   for (int row = 0; row < rows.size(); ++row) {
     const std::string table(rows.text(row, 0));
     if (!rows.boolean(row, 1)) {
-      findings.push_back({"table_missing", FindingSeverity::error, table, "the table is not there.",
-                          "What needs it fails.",
+      findings.push_back({"table_missing", FindingSeverity::error, table,
+                          "the table does not exist.", "Every operation that needs it fails.",
                           "Restore it from a backup; `postrider migrate --print` shows it."});
     }
     if (rows.boolean(row, 2)) {
@@ -163,15 +167,15 @@ void check_tables(const Rows& rows, Findings& findings) {
                           fmt::format("ALTER TABLE {} SET LOGGED", table)});
     }
     if (rows.boolean(row, 3)) {
-      findings.push_back({"row_security", FindingSeverity::error, table,
-                          "row level security is on.",
-                          "A policy can hide rows: what a relay does not see, it does not deliver.",
-                          fmt::format("ALTER TABLE {} DISABLE ROW LEVEL SECURITY", table)});
+      findings.push_back(
+          {"row_security", FindingSeverity::error, table, "row level security is on.",
+           "A policy can hide rows, and a relay does not deliver events that it cannot see.",
+           fmt::format("ALTER TABLE {} DISABLE ROW LEVEL SECURITY", table)});
     }
     if (rows.boolean(row, 4)) {
       findings.push_back({"autovacuum_off", FindingSeverity::warning, table,
                           "autovacuum is off for the table.",
-                          "Marks leave dead rows that nobody removes.",
+                          "Marking events as routed leaves dead rows that are never removed.",
                           fmt::format("ALTER TABLE {} RESET (autovacuum_enabled)", table)});
     }
   }
@@ -183,11 +187,11 @@ void check_triggers(const Rows& rows, Findings& findings) {
     const auto enabled = rows.text(row, 1);
     findings.push_back(
         {enabled.empty() ? "trigger_missing" : "trigger_disabled", FindingSeverity::error, trigger,
-         enabled.empty() ? "the trigger is not there."
+         enabled.empty() ? "the trigger does not exist."
                          : fmt::format("the trigger is {}.",
                                        enabled == "D" ? "disabled" : "enabled for replicas only"),
          consequence_without(trigger),
-         enabled.empty() ? "Make it again; `postrider migrate --print` shows it."
+         enabled.empty() ? "Create it again; `postrider migrate --print` shows it."
                          : "ALTER TABLE … ENABLE TRIGGER " + trigger});
   }
 }
@@ -195,9 +199,10 @@ void check_triggers(const Rows& rows, Findings& findings) {
 void check_indexes(const Rows& rows, Findings& findings) {
   for (int row = 0; row < rows.size(); ++row) {
     const std::string index(rows.text(row, 0));
-    findings.push_back({"index_invalid", FindingSeverity::error, index, "the index is not valid.",
-                        "It answers nothing, and if it is a unique one it guards nothing.",
-                        fmt::format("REINDEX INDEX CONCURRENTLY {}", index)});
+    findings.push_back(
+        {"index_invalid", FindingSeverity::error, index, "the index is not valid.",
+         "Queries do not use it, and a unique index in this state may not enforce uniqueness.",
+         fmt::format("REINDEX INDEX CONCURRENTLY {}", index)});
   }
 }
 
@@ -209,7 +214,7 @@ void check_rights(const ExaminedServer& server, const SchemaNames& names, const 
     const auto kind = relation.ends_with("_seq") ? "SEQUENCE " : "";
     findings.push_back({"right_missing", FindingSeverity::error, relation,
                         fmt::format("role {} lacks {}.", server.role, right),
-                        "What it is used for fails at the first such call.",
+                        "A program that uses this role fails when it first needs the privilege.",
                         fmt::format("GRANT {} ON {}\"{}\".{}{} TO \"{}\"", right, kind,
                                     names.schema, names.prefix, relation, server.role)});
   }
@@ -223,27 +228,29 @@ void check_marks(const ServerIdentity& identity, const Rows& rows, Findings& fin
   const auto given_out = rows.integer_if(0, 3);
   const bool foreign = !servers.empty() && servers != identity.system;
   if (foreign) {
-    findings.push_back({"marks_of_another_server", FindingSeverity::warning, "outbox_partitions",
-                        fmt::format("the marks were stored on the system {}, and this one is {}.",
-                                    servers, identity.system),
-                        "This is a copy: the next relay reads once what is unrouted. If the "
-                        "original still has a relay, both send.",
-                        "Make sure that only one of the two databases has a relay."});
+    findings.push_back(
+        {"marks_of_another_server", FindingSeverity::warning, "outbox_partitions",
+         fmt::format("the read positions were stored on the system {}, and this one is {}.",
+                     servers, identity.system),
+         "This database is a copy, so the next relay reads all unrouted events once. If the "
+         "original still has a relay, both send them.",
+         "Make sure that only one of the two databases has a relay."});
   }
   if (given_out && *given_out < std::max(highest, position)) {
     findings.push_back(
         {"sequence_behind", FindingSeverity::error, "outbox_events_seq",
-         fmt::format("the last number given out is {}, and {} is in use.", *given_out,
+         fmt::format("the last value of the sequence is {}, but {} is already in use.", *given_out,
                      std::max(highest, position)),
-         "The next events get numbers that are taken or that were passed.",
+         "New events get sequence numbers that are already in use or that relays have already "
+         "passed.",
          fmt::format("SELECT setval('outbox_events_seq', {})", std::max(highest, position))});
   }
   if (rows.boolean(0, 4)) {
-    findings.push_back({"xid_ahead", foreign ? FindingSeverity::note : FindingSeverity::warning,
-                        "outbox_events",
-                        "rows carry transaction numbers that this server has not reached.",
-                        "They come from another server, by a dump or by hand.",
-                        "Nothing, after a restore; else find out who writes `xid`."});
+    findings.push_back(
+        {"xid_ahead", foreign ? FindingSeverity::note : FindingSeverity::warning, "outbox_events",
+         "rows have transaction ids that this server has not reached.",
+         "They were copied from another server, by a dump or by hand.",
+         "No action is needed after a restore. Otherwise, find out what writes `xid`."});
   }
 }
 

@@ -15,52 +15,60 @@ using enum ErrorCode;
 using enum Disposition;
 
 constexpr std::string_view come_back =
-    "It is tried again by itself; look at the server if it stays.";
+    "It is retried automatically; check the server if this persists.";
 constexpr std::string_view repair_value = "Correct the value.";
 constexpr std::string_view migrate = "Run `postrider migrate`, and check schema and prefix.";
 constexpr std::string_view report = "Report this as a defect of Postrider.";
 
 // Whole states stand before their class; the first match counts.
 constexpr ErrorRow rows[] = {
-    {"08P01", protocol, retry, "Check what stands between Postrider and the server.", true},
+    {"08P01", protocol, retry, "Check any proxy or pooler between Postrider and the server.", true},
     {"08", unavailable, retry, come_back, true},
     {"0A000", conflict, retry, "The schema changed under a prepared statement; call again.", true},
     {"22", invalid_argument, reject, repair_value, false},
-    {"23505", already_exists, reject, "Nothing was written; give each event its own.", false},
+    {"23505", already_exists, reject, "Nothing was written; use a unique value for each event.",
+     false},
     {"23", invalid_argument, reject, repair_value, false},
     {"25006", primary_not_writable, retry, "Point Postrider at the primary.", true},
     {"25P03", unavailable, retry, "Raise idle_in_transaction_session_timeout if it repeats.", true},
     {"25P04", unavailable, retry, "Raise transaction_timeout if it repeats.", true},
     {"25", internal, retry, report, true},
-    {"26", conflict, retry, "A prepared statement vanished; connect directly or by session.", true},
+    {"26", conflict, retry,
+     "A prepared statement no longer exists; connect directly or through a pooler in session mode.",
+     true},
     {"28", auth_failed, stop, "Check user, password file and pg_hba.conf.", true},
     {"3D000", not_found, stop, "Create the database, or correct its name.", true},
     {"3F000", schema_mismatch, stop, migrate, true},
     {"40003", commit_unknown, in_doubt, "Look for the event's id before writing it again.", true},
     {"40", conflict, retry, "Repeat the whole transaction.", true},
-    {"42501", permission_denied, stop, "Grant the right to the role.", true},
+    {"42501", permission_denied, stop, "Grant the privilege to the role.", true},
     {"42P01", schema_mismatch, stop, migrate, true},
     {"42703", schema_mismatch, stop, migrate, true},
     {"42704", schema_mismatch, stop, migrate, true},
     {"42883", schema_mismatch, stop, migrate, true},
-    {"42P05", config_invalid, stop, "A pooler shares this session; pool by session.", true},
+    {"42P05", config_invalid, stop, "A pooler shares this session; set the pooler to session mode.",
+     true},
     {"42P06", already_exists, reject, "Choose another schema.", true},
-    {"42P07", already_exists, stop, "Remove what is in the way, or choose another prefix.", true},
-    {"42710", already_exists, stop, "Remove what is in the way, or choose another prefix.", true},
-    {"42723", already_exists, stop, "Remove what is in the way, or choose another prefix.", true},
+    {"42P07", already_exists, stop, "Remove the conflicting object, or choose another prefix.",
+     true},
+    {"42710", already_exists, stop, "Remove the conflicting object, or choose another prefix.",
+     true},
+    {"42723", already_exists, stop, "Remove the conflicting object, or choose another prefix.",
+     true},
     {"42", internal, stop, report, true},
-    {"53100", storage_failed, retry, "Make room on the server's disk.", true},
+    {"53100", storage_failed, retry, "Free space on the server's disk.", true},
     {"53", unavailable, retry, "Raise the server's limit or lower its load.", true},
     {"54", limit_exceeded, reject, "Make the value smaller.", false},
-    {"55P03", busy, retry, "Somebody holds the lock; see pg_locks if it stays.", true},
-    {"55006", busy, retry, "Somebody uses it; see pg_stat_activity if it stays.", true},
+    {"55P03", busy, retry, "Another session holds the lock; see pg_locks if this persists.", true},
+    {"55006", busy, retry, "Another session is using it; see pg_stat_activity if this persists.",
+     true},
     {"55", unavailable, retry, come_back, true},
-    {"57014", timeout, retry, "Give it more time, or look for what holds it up.", true},
+    {"57014", timeout, retry, "Raise the timeout, or find out what blocks it.", true},
     {"57P04", not_found, stop, "Create the database again.", true},
     {"57", unavailable, retry, come_back, true},
     {"58", storage_failed, retry, "Look at the server's log and disk.", true},
     {"PR001", conflict, retry, "Another relay owns the partition.", true},
-    {"PR002", invalid_argument, reject, "Leave Postrider's rows to Postrider.", true},
+    {"PR002", invalid_argument, reject, "Do not change Postrider's rows directly.", true},
     {"XX001", storage_failed, stop, "Restore the damaged table.", false},
     {"XX002", storage_failed, stop, "Rebuild the damaged index.", false},
 };
@@ -130,11 +138,12 @@ Error deadline_passed(std::string_view doing, Stage stage) {
     return make(commit_unknown, in_doubt,
                 fmt::format("no answer to {} within its deadline. {}", doing, in_doubt_advice), "");
   }
-  return make(timeout, retry,
-              fmt::format("{} did not end within its deadline. Give it more time, or look for "
-                          "what holds it up.",
-                          doing),
-              "");
+  return make(
+      timeout, retry,
+      fmt::format(
+          "{} did not finish within its deadline. Raise the timeout, or find out what blocks it.",
+          doing),
+      "");
 }
 
 std::string_view state_in(std::string_view connect_message) {

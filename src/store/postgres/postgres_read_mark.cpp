@@ -236,8 +236,8 @@ Result<Snapshot> parse_snapshot(std::string_view text) {
   }
   if (reader.whole() && snapshot.xmin <= snapshot.xmax) return snapshot;
   return Error{ErrorCode::protocol, Disposition::retry,
-               "the server's snapshot cannot be read. Check what stands between Postrider and the "
-               "server.",
+               "the server's snapshot cannot be read. Check any proxy or pooler between Postrider "
+               "and the server.",
                "postgres", ""};
 }
 

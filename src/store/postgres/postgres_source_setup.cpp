@@ -60,10 +60,12 @@ class PostgresSourceSetup final : public SourceSetup {
     auto diagnosis = configured == EventSource::wal ? diagnose_wal(*wal) : Diagnosis{};
     auto& findings = diagnosis.findings;
     if (wal->slot && configured != EventSource::wal) {
-      findings.push_back(unused_source(EventSource::wal, "A slot that nobody reads retains WAL."));
+      findings.push_back(
+          unused_source(EventSource::wal, "A replication slot that no relay reads retains WAL."));
     }
     if (*notifies && configured != EventSource::notify) {
-      findings.push_back(unused_source(EventSource::notify, "Every writer pays for a NOTIFY."));
+      findings.push_back(unused_source(
+          EventSource::notify, "Every transaction that writes an event has the cost of a NOTIFY."));
     }
     if (!*notifies && configured == EventSource::notify) {
       findings.push_back({"notify_missing", FindingSeverity::warning, "outbox_events",

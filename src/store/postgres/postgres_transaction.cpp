@@ -51,10 +51,11 @@ Error commit_failure(pg_conn* connection, const pg_result* result, const CommitT
 }
 
 Error cannot_know() {
-  return {ErrorCode::commit_unknown, Disposition::in_doubt,
-          "this server cannot tell what became of the transaction: it is another server, it is "
-          "after a failover, or the transaction is too old. Look for the event by its id.",
-          "postgres", ""};
+  return {
+      ErrorCode::commit_unknown, Disposition::in_doubt,
+      "this server cannot tell whether the transaction was committed: it is a different server, "
+      "there was a failover, or the transaction is too old. Look for the event by its id.",
+      "postgres", ""};
 }
 
 /// Status 22023: the number lies in the future, so this server never gave it out.
@@ -107,7 +108,7 @@ Result<PostgresTransaction> PostgresTransaction::begin(pg_conn* connection) {
   if (PQtransactionStatus(connection) != PQTRANS_IDLE) {
     return transaction_refused(
         ErrorCode::invalid_argument,
-        "a transaction is open on this connection already. Add to that one, or end it.");
+        "a transaction is open on this connection already. Use that transaction, or end it.");
   }
   // Two statements, one round trip; the last one's answer comes back.
   const auto sql = fmt::format("BEGIN; {}", statements::transactions_ticket);
@@ -120,7 +121,7 @@ Result<PostgresTransaction> PostgresTransaction::begin(pg_conn* connection) {
   const auto xid = parse_xid(PQgetvalue(result.get(), 0, 0));
   if (!xid) {
     return Error{ErrorCode::protocol, Disposition::retry,
-                 "the server gave no number to the transaction. Try again.", "postgres", ""};
+                 "the server assigned no id to the transaction. Try again.", "postgres", ""};
   }
   transaction.ticket_ = {*xid, PQgetvalue(result.get(), 0, 1)};
   return transaction;
@@ -136,9 +137,8 @@ Result<void> PostgresTransaction::commit() {
     roll_back();
     return transaction_refused(
         ErrorCode::no_transaction,
-        "the transaction cannot commit: one of its statements failed, or the work ended "
-        "it. Return the error of each statement, and leave COMMIT and ROLLBACK to the "
-        "transaction.");
+        "the transaction cannot commit: one of its statements failed, or the callback ended it. "
+        "Return the error of each statement, and leave COMMIT and ROLLBACK to the transaction.");
   }
   if (status == PQTRANS_UNKNOWN) {
     // COMMIT was never sent, so the server rolls back.
@@ -154,8 +154,9 @@ Result<void> PostgresTransaction::commit() {
     return {};
   }
   auto failure =
-      done ? transaction_refused(ErrorCode::no_transaction,
-                                 "the server rolled back instead of committing. Repeat the work.")
+      done ? transaction_refused(
+                 ErrorCode::no_transaction,
+                 "the server rolled back instead of committing. Repeat the whole transaction.")
            : commit_failure(connection_, result.get(), ticket_);
   roll_back();
   return failure;

@@ -107,7 +107,7 @@ std::optional<Finding> slot_fault(const WalState& state) {
     return fault("slot_unknown", "The slot was not created by Postrider on this server.");
   }
   if (slot->confirmed > record->confirmed || slot->confirmed < record->created) {
-    return fault("slot_moved", "The slot was created anew or moved by somebody else.");
+    return fault("slot_moved", "The slot was recreated or advanced by another client.");
   }
   if (!state.published) {
     return fault("publication_missing", "Inserts into outbox_events are not published.");
@@ -124,7 +124,7 @@ Diagnosis diagnose_wal(const WalState& state) {
     diagnosis.findings.push_back(
         {"replication_right", FindingSeverity::warning, state.name,
          "The role lacks the attribute REPLICATION.",
-         "Relays poll the table, unless a managed service grants the right in its own way.",
+         "Relays poll the table, unless a managed service grants the privilege in its own way.",
          "Run ALTER ROLE ... REPLICATION."});
   }
   if (!state.retention_bounded) {
@@ -132,7 +132,7 @@ Diagnosis diagnose_wal(const WalState& state) {
         {"wal_retention_unbounded", FindingSeverity::warning, state.name,
          "max_slot_wal_keep_size is not set.",
          "While no relay delivers, the slot retains WAL until the disk is full.",
-         "Set it: a slot that is invalidated costs no event."});
+         "Set it. No event is lost if the slot is invalidated."});
   }
   if (state.slot && state.slot->restart > 0) diagnose_retention(state, diagnosis);
   return diagnosis;

@@ -128,7 +128,8 @@ Result<void> WalStream::receive() {
     if (auto read = read_available(); !read) return read;
     if (auto sent = send_feedback(); !sent) return sent;
     if (silent_after_.passed()) {
-      return connection_lost("nothing came for wal_timeout", replicating, Stage::before_commit);
+      return connection_lost("the server sent nothing within wal_timeout", replicating,
+                             Stage::before_commit);
     }
     wait();
   }

@@ -12,14 +12,13 @@ Result<void> check_clocks(Session& session, const Clock& clock, const Examinatio
   const auto after = clock.wall();
   const auto ahead = *server > after ? *server - after : before - *server;
   if (ahead <= examination.clock_difference) return {};
-  findings.push_back(
-      {"clocks_differ", FindingSeverity::warning, "clock",
-       fmt::format("the server's clock is {} s {} this host's.",
-                   std::chrono::duration_cast<std::chrono::seconds>(ahead).count(),
-                   *server > after ? "ahead of" : "behind"),
-       "Leases and due times go by the server's clock and stay right; ids, logs and times that "
-       "applications supply do not fit them.",
-       "Let both hosts follow one source of time."});
+  findings.push_back({"clocks_differ", FindingSeverity::warning, "clock",
+                      fmt::format("the server's clock is {} s {} this host's.",
+                                  std::chrono::duration_cast<std::chrono::seconds>(ahead).count(),
+                                  *server > after ? "ahead of" : "behind"),
+                      "Leases and due times use the server's clock and stay correct, but ids, logs "
+                      "and times that applications supply do not match them.",
+                      "Synchronize both hosts with the same time source."});
   return {};
 }
 
@@ -31,8 +30,8 @@ Result<void> check_contradictions(Session& session, std::vector<Finding>& findin
        fmt::format("{} held deliveries belong to routed events, {} others to events that are not "
                    "routed, and {} to none.",
                    row.integer(0), row.integer(1), row.integer(2)),
-       "No relay writes that: such events are sent twice, or never.",
-       "Find out who wrote to these tables, and see the guarantees' page."});
+       "A relay never writes such rows. These events are sent twice, or never.",
+       "Find out what wrote to these tables, and see the page on guarantees in the manual."});
   return {};
 }
 

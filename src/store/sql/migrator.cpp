@@ -127,12 +127,12 @@ Result<void> SqlMigrator::roll_back(const Migration& step, bool even_with_rows,
 Result<void> SqlMigrator::check_nothing_lost(int step) {
   const auto refuse = [&](std::string_view loss, std::string_view remedy) {
     return database_->error(ErrorCode::conflict, Disposition::reject,
-                            fmt::format("{}. {}, or ask for it even with rows.", loss, remedy));
+                            fmt::format("{}. {}, or pass --even-with-rows.", loss, remedy));
   };
   auto open = database_->named("schema_rows_at_risk");
   if (open.next() && open.integer(0) + open.integer(1) > 0) {
     return refuse(
-        fmt::format("{} events have not left and {} deliveries are open; they would be lost",
+        fmt::format("{} events have not been sent and {} deliveries are open; they would be lost",
                     open.integer(0), open.integer(1)),
         "Let the relay finish");
   }

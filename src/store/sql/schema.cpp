@@ -21,8 +21,8 @@ Result<void> compare_steps(const Connection& connection, const AppliedSteps& app
     return schema_mismatch_in(
         connection,
         fmt::format(
-            "the database is at schema {} and this build knows {}. Install the newer "
-            "Postrider, or take it back with the `postrider migrate` that brought it there.",
+            "the database is at schema {} and this build knows {}. Install the newer Postrider, or "
+            "roll the schema back with the newer version's `postrider migrate`.",
             has, newest));
   }
   for (const auto& step : connection.migrations()) {
@@ -37,8 +37,8 @@ Result<void> compare_steps(const Connection& connection, const AppliedSteps& app
     }
     if (found->second != step.name) {
       return schema_mismatch_in(
-          connection, fmt::format("step {} of the database's schema is called {} and {} in this "
-                                  "build. Use the Postrider whose `postrider migrate` made it.",
+          connection, fmt::format("step {} of the database's schema is called {}, but {} in this "
+                                  "build. Use the version of Postrider that migrated the database.",
                                   step.number, found->second, step.name));
     }
   }
@@ -60,11 +60,10 @@ Result<void> check_engines(Connection& connection) {
 Result<void> check_partition_count(Connection& connection) {
   auto counted = connection.named("partitions_count");
   if (!counted.next() || counted.integer(0) == connection.partitions()) return counted.result();
-  return schema_mismatch_in(
-      connection,
-      fmt::format("the database was made for {0} partitions and {1} are configured. Set "
-                  "the partitions to {0}.",
-                  counted.integer(0), connection.partitions()));
+  return schema_mismatch_in(connection,
+                            fmt::format("the database was created with {0} partitions and {1} are "
+                                        "configured. Set the partitions to {0}.",
+                                        counted.integer(0), connection.partitions()));
 }
 
 }  // namespace

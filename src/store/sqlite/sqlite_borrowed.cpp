@@ -38,8 +38,8 @@ Result<void> BorrowedSqlite::check_synchronous() {
   if (!synchronous.next()) return synchronous.result();
   if (synchronous.integer(0) >= synchronous_full) return {};
   return refused(ErrorCode::unsupported, Disposition::stop,
-                 "PRAGMA synchronous is below FULL on this connection: a power cut could take back "
-                 "a commit after its event was sent. Set it to FULL before the transaction.");
+                 "PRAGMA synchronous is below FULL on this connection: a power cut could lose a "
+                 "commit after its event was sent. Set it to FULL before the transaction.");
 }
 
 std::int64_t BorrowedSqlite::changes() const {

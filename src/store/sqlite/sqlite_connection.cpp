@@ -277,11 +277,12 @@ Result<void> SqliteConnection::follow_replaced_file() {
 
 Result<void> SqliteConnection::check_process() {
   if (!database_ || process_ == ::getpid()) return {};
-  return Error{ErrorCode::invalid_argument, Disposition::stop,
-               fmt::format("this object was opened by process {} before a fork. Make a new one in "
-                           "the child.",
-                           process_),
-               "sqlite", ""};
+  return Error{
+      ErrorCode::invalid_argument, Disposition::stop,
+      fmt::format(
+          "this object was opened by process {} before a fork. Create a new one in the child.",
+          process_),
+      "sqlite", ""};
 }
 
 Result<void> SqliteConnection::check_options() const {
@@ -354,8 +355,8 @@ Result<void> SqliteConnection::check_wal() {
   if (mode.next() && mode.text(0) == "wal") return {};
   if (auto read = mode.result(); !read) return read;
   return Error{ErrorCode::unsupported, Disposition::stop,
-               fmt::format("the database cannot use a write-ahead log where it is ({} instead). "
-                           "Put the file on a local disk.",
+               fmt::format("the database cannot use a write-ahead log in its location (the journal "
+                           "mode is {}). Put the file on a local disk.",
                            mode.text(0)),
                "sqlite", ""};
 }

@@ -62,27 +62,25 @@ void check_surroundings(const SqliteSurroundings& around, const std::string& pat
                         Findings& findings) {
   const auto kind = file_system_kind(around.file_system);
   if (kind == FileSystemKind::network || kind == FileSystemKind::fuse) {
-    findings.push_back(
-        {"file_system_shared", FindingSeverity::error, path,
-         fmt::format("the file lies on a {} file system.",
-                     kind == FileSystemKind::network ? "network" : "FUSE"),
-         "The write-ahead log needs shared memory and exact locks, which such a file "
-         "system may only pretend to have: the file can be damaged.",
-         "Move the file to a local disk."});
+    findings.push_back({"file_system_shared", FindingSeverity::error, path,
+                        fmt::format("the file is on a {} file system.",
+                                    kind == FileSystemKind::network ? "network" : "FUSE"),
+                        "The write-ahead log needs shared memory and reliable locks, which such a "
+                        "file system may not provide, so the file can be corrupted.",
+                        "Move the file to a local disk."});
   }
   if (kind == FileSystemKind::memory) {
     findings.push_back({"file_system_volatile", FindingSeverity::note, path,
-                        "the file lies in memory (tmpfs).", "It is gone after a restart.",
+                        "the file is in memory (tmpfs).", "It is gone after a restart.",
                         "Move the file to a disk, unless this is a test."});
   }
   if (has_wal_reset_bug(around.library_version)) {
-    findings.push_back({"wal_reset_bug", FindingSeverity::note,
-                        "SQLite " + version_text(around.library_version),
-                        "this version of SQLite has the WAL-reset bug, unless its packager has "
-                        "mended it.",
-                        "Two connections that write and checkpoint at the very same moment can "
-                        "damage the file; it is rare.",
-                        "Use 3.51.3 or later, 3.50.7 or 3.44.6, here and in the application."});
+    findings.push_back(
+        {"wal_reset_bug", FindingSeverity::note, "SQLite " + version_text(around.library_version),
+         "this version of SQLite has the WAL-reset bug, unless its packager has patched it.",
+         "Two connections that write and checkpoint at the very same moment can "
+         "damage the file; it is rare.",
+         "Use 3.51.3 or later, 3.50.7 or 3.44.6, here and in the application."});
   }
 }
 
@@ -92,8 +90,7 @@ void check_sizes(const std::string& path, const Examination& examination, Findin
     findings.push_back(
         {"wal_large", FindingSeverity::warning, path + "-wal",
          fmt::format("the write-ahead log has {} MiB.", wal.st_size >> 20U),
-         "A reader that does not end keeps it from being checkpointed: it grows, and "
-         "reading slows down.",
+         "A long-running read prevents checkpoints, so the log grows and reading slows down.",
          "Find the connection with the long read, and end it."});
   }
   struct statvfs disk {};
@@ -102,9 +99,9 @@ void check_sizes(const std::string& path, const Examination& examination, Findin
       static_cast<std::int64_t>(disk.f_bavail) * static_cast<std::int64_t>(disk.f_frsize);
   if (free < examination.free_bytes) {
     findings.push_back({"disk_full", FindingSeverity::error, path,
-                        fmt::format("{} MiB are free where the file lies.", free >> 20U),
+                        fmt::format("{} MiB are free on the file's disk.", free >> 20U),
                         "When it is full, neither an application nor a relay can commit.",
-                        "Make room, or move the file."});
+                        "Free some space, or move the file."});
   }
 }
 
@@ -154,21 +151,20 @@ class SqliteDoctor final : public Doctor {
                        {"auto_vacuum", vacuum.second},
                        {"encoding", encoding.second},
                        {"synchronous",
-                        "FULL on our own connections; each application's own is not "
-                        "known to the file"}};
+                        "FULL on Postrider's connections; the setting of the application's "
+                        "connections cannot be checked"}};
     auto& findings = diagnosis.findings;
     if (journal.second != "wal") {
-      findings.push_back(
-          {"journal_not_wal", FindingSeverity::warning, path_,
-           fmt::format("the journal mode is {}.", journal.second),
-           "Readers and writers wait for each other. A relay that starts switches to "
-           "WAL, or fails where that cannot be.",
-           "PRAGMA journal_mode = WAL, and find out who switched it off."});
+      findings.push_back({"journal_not_wal", FindingSeverity::warning, path_,
+                          fmt::format("the journal mode is {}.", journal.second),
+                          "Readers and writers wait for each other. A relay that starts switches "
+                          "to WAL, or fails if that is not possible.",
+                          "PRAGMA journal_mode = WAL, and find out who switched it off."});
     }
     if (vacuum.second == std::to_string(automatic_vacuum_full)) {
       findings.push_back({"auto_vacuum_full", FindingSeverity::note, path_, "auto_vacuum is FULL.",
-                          "Each commit that deletes moves pages about; a purge takes longer.",
-                          "PRAGMA auto_vacuum = INCREMENTAL; VACUUM; if that is not wanted."});
+                          "Each commit that deletes moves pages, so a purge takes longer.",
+                          "To change that, run PRAGMA auto_vacuum = INCREMENTAL; VACUUM;"});
     }
     return {};
   }
@@ -178,7 +174,7 @@ class SqliteDoctor final : public Doctor {
     if (!applied) return applied.error();
     if (applied->empty()) {
       findings.push_back({"schema_missing", FindingSeverity::error, path_,
-                          "our tables are not there.", "Nothing works without them.",
+                          "Postrider's tables do not exist.", "Nothing works without them.",
                           "Run `postrider migrate`, or correct path and prefix."});
       return {};
     }
@@ -186,7 +182,7 @@ class SqliteDoctor final : public Doctor {
       if (compared.error().code != ErrorCode::schema_mismatch) return compared.error();
       findings.push_back({"schema_mismatch", FindingSeverity::error, path_,
                           compared.error().message, "This build does not work with these tables.",
-                          "Do what the message says, before anything else."});
+                          "Follow the instructions in the message first."});
       return {};
     }
     if (auto done = find_missing_triggers(findings); !done) return done;
@@ -210,9 +206,9 @@ class SqliteDoctor final : public Doctor {
     auto rows = connection_.query(statements::doctor_triggers);
     while (rows.next()) {
       findings.push_back({"trigger_missing", FindingSeverity::error, rows.text(0),
-                          "the trigger is not there.",
+                          "the trigger does not exist.",
                           "Rows can be changed in ways that a relay does not expect.",
-                          "Make it again; `postrider migrate --print` shows it."});
+                          "Create it again; `postrider migrate --print` shows it."});
     }
     return rows.result();
   }
@@ -229,8 +225,8 @@ class SqliteDoctor final : public Doctor {
     if (!read) damages.push_back(read.error().message);
     for (auto& damage : damages) {
       findings.push_back({"file_damaged", FindingSeverity::error, path_, std::move(damage),
-                          "Rows can be lost, or come twice.",
-                          "Stop who writes, keep a copy, then restore a backup or use .recover."});
+                          "Rows can be lost, or duplicated.",
+                          "Stop all writers, keep a copy, then restore a backup or use .recover."});
     }
     return {};
   }

@@ -191,8 +191,8 @@ class DueReader {
   static Error missing(const SqliteQuery& row) {
     if (auto read = row.result(); !read) return read.error();
     return {ErrorCode::storage_failed, Disposition::stop,
-            "a row of the outbox's deliveries that an index shows is not there. Run PRAGMA "
-            "integrity_check and restore the file if it complains.",
+            "an index refers to a row of outbox_deliveries that does not exist. Run PRAGMA "
+            "integrity_check, and restore the file if it reports errors.",
             "sqlite", ""};
   }
 

@@ -13,7 +13,7 @@ using enum ErrorCode;
 using enum Disposition;
 
 constexpr std::string_view wait_and_repeat =
-    "Try again; if it stays, look for a long transaction of another program.";
+    "Try again; if this persists, look for a long transaction of another program.";
 constexpr std::string_view repeat_transaction = "Repeat the whole transaction.";
 constexpr std::string_view report_defect = "This is a defect of Postrider: please report it.";
 constexpr std::string_view look_at_disk =
@@ -22,7 +22,7 @@ constexpr std::string_view look_at_disk =
 constexpr std::string_view restore = "Restore the file from a backup, or use the .recover command.";
 constexpr std::string_view make_writable = "Make the file, its folder and its mount writable.";
 constexpr std::string_view open_path = "Check the path and the permissions of file and folder.";
-constexpr std::string_view keep_rule = "Change the row so that it keeps the rule that is named.";
+constexpr std::string_view keep_rule = "Change the row so that it satisfies the named constraint.";
 constexpr std::string_view migrate = "Run `postrider migrate`.";
 
 // A code that has no row of its own falls back to the row of its primary code (its low byte).
@@ -53,7 +53,7 @@ constexpr std::array rows = {
              "Let the application's authorizer permit Postrider's tables."},
     ErrorRow{SQLITE_RANGE, "SQLITE_RANGE", internal, stop, report_defect},
     ErrorRow{SQLITE_NOTADB, "SQLITE_NOTADB", storage_failed, stop,
-             "Check the path: the file is no SQLite database, or it is encrypted."},
+             "Check the path: the file is not an SQLite database, or it is encrypted."},
     ErrorRow{SQLITE_BUSY_RECOVERY, "SQLITE_BUSY_RECOVERY", busy, retry, wait_and_repeat},
     ErrorRow{SQLITE_LOCKED_SHAREDCACHE, "SQLITE_LOCKED_SHAREDCACHE", busy, retry, wait_and_repeat},
     // The write lock was asked for after a read: waiting cannot help, the snapshot is old for good.
@@ -82,8 +82,9 @@ constexpr std::array rows = {
              "Use another key; nothing was written."},
     ErrorRow{SQLITE_IOERR_NOMEM, "SQLITE_IOERR_NOMEM", unavailable, retry,
              "Give the process more memory, or make the batch smaller."},
-    ErrorRow{SQLITE_IOERR_LOCK, "SQLITE_IOERR_LOCK", unavailable, retry,
-             "Try again; if it stays, the file system has no working locks: use a local disk."},
+    ErrorRow{
+        SQLITE_IOERR_LOCK, "SQLITE_IOERR_LOCK", unavailable, retry,
+        "Try again; if this persists, the file system has no working locks: use a local disk."},
 };
 
 const ErrorRow* find_row(int native) noexcept {
@@ -123,9 +124,9 @@ Error sqlite_error(int extended_code, std::string_view doing, std::string_view d
   }
   if (phase == Phase::commit) {
     return make(commit_unknown, in_doubt, doing, detail,
-                "Look whether it happened before you repeat it.", extended_code);
+                "Check whether the transaction was committed before you repeat it.", extended_code);
   }
-  return make(protocol, retry, doing, detail, "Try again; if it stays, report the code.",
+  return make(protocol, retry, doing, detail, "Try again; if this persists, report the code.",
               extended_code);
 }
 

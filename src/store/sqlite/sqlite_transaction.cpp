@@ -23,11 +23,12 @@ bool is_open(sqlite3* database) {
 
 Result<SqliteTransaction> SqliteTransaction::begin(sqlite3* database) {
   if (database == nullptr || is_open(database)) {
-    return Error{ErrorCode::invalid_argument, Disposition::reject,
-                 database == nullptr
-                     ? "the database handle is null. Open the database first."
-                     : "a transaction is open on this handle already. Add to that one, or end it.",
-                 "sqlite", ""};
+    return Error{
+        ErrorCode::invalid_argument, Disposition::reject,
+        database == nullptr
+            ? "the database handle is null. Open the database first."
+            : "a transaction is open on this handle already. Use that transaction, or end it.",
+        "sqlite", ""};
   }
   if (auto begun = run(database, "BEGIN IMMEDIATE", Phase::ordinary); !begun) {
     return std::move(begun).error();
@@ -44,8 +45,8 @@ Result<void> SqliteTransaction::commit() {
     database_ = nullptr;
     return Error{ErrorCode::no_transaction, Disposition::reject,
                  "the transaction has ended before its commit: an error of the database rolled it "
-                 "back, or the work ended it. Return the error of each statement, and leave COMMIT "
-                 "and ROLLBACK to the transaction.",
+                 "back, or the callback ended it. Return the error of each statement, and leave "
+                 "COMMIT and ROLLBACK to the transaction.",
                  "sqlite", ""};
   }
   auto committed = run(database_, "COMMIT", Phase::commit);

@@ -18,8 +18,8 @@ Result<T> found(Result<std::optional<T>> row, std::int64_t id) {
   if (*row) return std::move(**row);
   return Error{
       ErrorCode::not_found, Disposition::reject,
-      fmt::format(
-          "there is no stored message {}. `postrider inbox list` shows those that are there.", id),
+      fmt::format("there is no stored message {}. `postrider inbox list` shows those that exist.",
+                  id),
       "inbox", ""};
 }
 
