@@ -97,7 +97,7 @@ async function refresh() {
   main.hidden = false;
   if (overview.value) showPrincipal(overview.value.principal);
   if (error) {
-    showTrouble(error.status === 404 ? 'Nothing has this id. It may have been purged.' : error.message);
+    showTrouble(error.status === 404 ? 'Nothing was found with this id. It may have been purged.' : error.message);
   } else {
     redraw = (latest) => {
       showTrouble(latest.error);

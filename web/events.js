@@ -105,7 +105,7 @@ function eventPage(event, replayable) {
   const entries = [{ state: 'done', at: event.created_at, title: 'Written' },
     ...event.timeline.map(routeEntry(event, replayable))];
   const assumed = !event.routes_recorded && event.routed_at && h('p', { class: 'note muted' },
-    'No relay recorded the routes of that time, so this timeline assumes the current configuration.');
+    'No relay recorded the routes at that time, so this timeline assumes the current configuration.');
   return [
     heading([event.type, aggregate && ` · ${aggregate}`], badge(event.delivery), payloadButton(event.id)),
     h('div', { class: 'columns' }, card('Timeline', timeline(entries), assumed), card('Details', details)),

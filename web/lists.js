@@ -53,7 +53,7 @@ const QUEUE_COLUMNS = [
   countColumn('Delayed', 'delayed'),
   countColumn('Running', 'dispatched'),
   countColumn('Dead', 'failed', 'bad'),
-  ['Action', (row) => pauseButton('queue', row.queue, row.paused, 'No further job starts. Running jobs continue.'), 'end'],
+  ['Action', (row) => pauseButton('queue', row.queue, row.paused, 'No new jobs start. Running jobs continue.'), 'end'],
 ];
 const WORKER_COLUMNS = [
   ['Worker', 'name'],

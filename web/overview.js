@@ -41,7 +41,7 @@ function tiles({ status, history }) {
   const { events, total, lag_ms: lag } = status;
   const rate = history.length ? number(history.at(-1).routed_per_second) : '–';
   return h('div', { class: 'tiles' },
-    tile('Lag', duration(lag), 'longest wait now', lag > LAG_LIMIT_MS),
+    tile('Lag', duration(lag), 'longest current wait', lag > LAG_LIMIT_MS),
     tile('Throughput', rate, 'events per second'),
     tile('Backlog', number(events.unrouted + total.due),
       `${number(events.unrouted)} unrouted, ${number(total.due)} due`),
@@ -65,7 +65,7 @@ function relays({ status: { partitions } }) {
     ['Partitions', (row) => `${row.owned.length} of ${partitions.length}`, 'end'],
     countColumn('Backlog', 'backlog'),
     ['Largest backlogs', (row) => fullest(row.owned), 'end'],
-    countColumn('Crashes in a row', 'crashes', 'bad'),
+    countColumn('Consecutive crashes', 'crashes', 'bad'),
   ], rows, 'No relay holds a lease.'));
 }
 

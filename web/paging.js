@@ -6,7 +6,7 @@ import { PAGE_ROWS, addressWith, filterForm, filterOf } from './fields.js';
 
 /** `links` are the labels of the links to the first and the next page. */
 export function pager(filter, after, shown, next, links = ['Newest', 'Older']) {
-  const note = shown ? `This list is cut after ${shown} rows.` : 'Not all rows have been searched.';
+  const note = shown ? `Only the first ${shown} rows are shown.` : 'Not all rows have been searched.';
   return [
     next && h('span', { class: 'muted' }, note),
     after && h('a', { href: addressWith(filter) }, links[0]),

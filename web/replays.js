@@ -131,4 +131,4 @@ export const loadReplays = (route) =>
 export const replaysCard = ({ replays, more, error }) => card('Replays',
   table('Replays', COLUMNS, replays, prose(error ?? 'No events have been replayed.')),
   more && h('p', { class: 'note muted' },
-    prose(`This list is cut after ${SHOWN_REPLAYS} rows. \`postrider replay list\` shows all.`)));
+    prose(`Only the first ${SHOWN_REPLAYS} rows are shown. \`postrider replay list\` shows more.`)));

@@ -82,7 +82,7 @@ function summary(overview, name, route) {
 
 const backlogCard = (title, columns, rows, next, address) => (rows.length > 0 || next) && card(title,
   table(title, columns, rows, 'None were found in the rows that were searched.'),
-  h('p', { class: 'note' }, next && h('span', { class: 'muted' }, `This list is cut after ${rows.length} rows. `),
+  h('p', { class: 'note' }, next && h('span', { class: 'muted' }, `Only the first ${rows.length} rows are shown. `),
     link(address, `Show all ${title.toLowerCase()}`)));
 
 function pointsOf({ at, routes }, name) {

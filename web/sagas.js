@@ -101,7 +101,7 @@ export function sagasView(query) {
   const filter = filterOf(FIELDS, query);
   const list = h('section', { class: 'card' });
   const more = h('div', { class: 'muted', hidden: true },
-    `This list is cut after the newest ${PAGE_ROWS} sagas. Use the filter to find others.`);
+    `Only the newest ${PAGE_ROWS} sagas are shown. Use the filter to find others.`);
   return {
     elements: [filterForm(FIELDS, filter), list, more],
     load: () => get('sagas', { ...filter, limit: PAGE_ROWS + 1 }),

@@ -185,7 +185,7 @@ class Dashboard(Browser):
         self.use('//progress[@aria-label="Search progress"] | //td[.="order/17"]')
         self.use('//td[.="order/17"]')
         self.go("Dead letters")
-        self.see("This list is cut after 50 rows.")
+        self.see("Only the first 50 rows are shown.")
         self.go("Events")
         self.click("Older")
         self.see("order/999950")
