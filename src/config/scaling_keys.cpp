@@ -6,7 +6,8 @@ std::vector<Key> scaling_keys() {
   using enum EventSource;
   return {
       key({"relay", "share",
-           "Relays share the partitions instead of standing by. SQLite cannot do this."},
+           "Whether all relays share the partitions. Otherwise one relay is active and the others "
+           "stand by. SQLite does not support this."},
           K::boolean, 0, 1, MEMBER(settings->relay.share)),
       choice({"relay", "source",
               "How the relay finds new events. notify needs PostgreSQL or SQLite, and wal needs "
@@ -19,7 +20,9 @@ std::vector<Key> scaling_keys() {
              MEMBER(settings->read.mark)),
       key({"relay", "wal_sweep", "In WAL mode, how often the table is polled as well."},
           K::duration, 10 * ms, hour, MEMBER(settings->read.wal_sweep)),
-      key({"relay", "wal_timeout", "In WAL mode, the timeout of a silent replication connection."},
+      key({"relay", "wal_timeout",
+           "In WAL mode, how long the replication connection may be silent before it counts as "
+           "lost."},
           K::duration, second, hour, MEMBER(settings->read.wal_timeout)),
   };
 }

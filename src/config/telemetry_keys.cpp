@@ -18,7 +18,9 @@ std::vector<Key> telemetry_keys() {
       key({"alerts", "backlog_warning",
            "The number of unrouted events and due deliveries above which a warning is sent."},
           K::integer, 1, most_backlog, MEMBER(settings->alerts.backlog_warning)),
-      key({"alerts", "backlog_critical", "The number above which a critical alert is sent."},
+      key({"alerts", "backlog_critical",
+           "The number of unrouted events and due deliveries above which a critical alert is "
+           "sent."},
           K::integer, 1, most_backlog, MEMBER(settings->alerts.backlog_critical)),
       expanding(key({"tracing", "url", "The OTLP/HTTP endpoint, including its path /v1/traces."},
                     K::text, 1, 4096, MEMBER(settings->tracing.collector.url))),

@@ -16,29 +16,37 @@ constexpr Metric call_duration{"postrider_store_call_duration_seconds",
                                "Duration of database calls."};
 constexpr Metric call_errors{"postrider_store_errors_total", "Database calls that failed."};
 constexpr Metric last_success{"postrider_store_last_success_timestamp_seconds",
-                              "When a database call last succeeded."};
+                              "Unix time of the last successful database call."};
 constexpr Metric partitions_owned{"postrider_partitions_owned",
-                                  "Partitions that this relay was last granted."};
-constexpr Metric read_position{"postrider_position", "The highest seq that this relay has read."};
-constexpr Metric events_routed{"postrider_events_routed_total", "Events that this relay settled."};
+                                  "Partitions that this relay owned at its last lease renewal."};
+constexpr Metric read_position{"postrider_position",
+                               "Highest event sequence number that this relay has read."};
+constexpr Metric events_routed{"postrider_events_routed_total",
+                               "Events that this relay has routed."};
 constexpr Metric events_passed_over{"postrider_events_passed_over_total",
                                     "Unrouted events that were found behind the read position."};
 constexpr Metric publish_attempts{"postrider_publish_attempts_total",
                                   "Publish attempts by outcome."};
-constexpr Metric in_flight{"postrider_publish_in_flight", "Messages sent and not yet answered."};
+constexpr Metric in_flight{"postrider_publish_in_flight",
+                           "Messages that were sent and whose outcome is not known yet."};
 constexpr Metric publish_duration{"postrider_publish_duration_seconds",
                                   "Time from sending a message to its confirmation."};
-constexpr Metric delivery_latency{"postrider_delivery_latency_seconds",
-                                  "Time from an event being written, or due, to its confirmation."};
-constexpr Metric circuit_open{"postrider_circuit_open",
-                              "1 while a destination is down, suspect or throttling."};
+constexpr Metric delivery_latency{
+    "postrider_delivery_latency_seconds",
+    "Time from when an event was written or became due until its delivery was confirmed."};
+constexpr Metric circuit_open{
+    "postrider_circuit_open",
+    "1 while the destination is down, refuses most messages, or is throttling."};
 constexpr Metric retries{"postrider_retries_total", "Retries that this process scheduled."};
 constexpr Metric dead_letters{"postrider_dead_letters_total",
-                              "Dead letters that this process made."};
-constexpr Metric notices{"postrider_notices_total", "Notices by kind, whatever the log level."};
-constexpr Metric job_notices{"postrider_job_notices_total", "The same for notices about a job."};
-constexpr Metric worker_slots{"postrider_worker_slots", "Jobs that this worker can run at once."};
-constexpr Metric jobs_running{"postrider_worker_running_jobs", "Jobs that this worker runs now."};
+                              "Dead letters that this process created."};
+constexpr Metric notices{"postrider_notices_total",
+                         "Log events by kind, counted regardless of the log level."};
+constexpr Metric job_notices{"postrider_job_notices_total",
+                             "Log events about jobs by kind, counted regardless of the log level."};
+constexpr Metric worker_slots{"postrider_worker_slots",
+                              "Maximum number of jobs that this worker can run concurrently."};
+constexpr Metric jobs_running{"postrider_worker_running_jobs", "Jobs that this worker is running."};
 constexpr Metric job_duration{"postrider_job_duration_seconds", "Duration of job attempts."};
 
 Instant now() {

@@ -12,33 +12,39 @@
 namespace postrider::observe {
 namespace {
 
-constexpr Metric sample_success{"postrider_sample_success",
-                                "1 if the last count of the database succeeded."};
-constexpr Metric sample_time{"postrider_sample_timestamp_seconds", "When that count began."};
+constexpr Metric sample_success{
+    "postrider_sample_success",
+    "1 if the last sampling of the database succeeded, and otherwise 0."};
+constexpr Metric sample_time{"postrider_sample_timestamp_seconds",
+                             "Unix time at which the last sampling of the database began."};
 constexpr Metric stored_events{"postrider_stored_events", "Rows in the event table."};
-constexpr Metric unrouted_events{"postrider_unrouted_events", "Events that no relay has settled."};
+constexpr Metric unrouted_events{"postrider_unrouted_events",
+                                 "Events that no relay has routed yet."};
 constexpr Metric held_events{"postrider_held_events", "Events that match no route."};
 constexpr Metric unrouted_age{"postrider_oldest_unrouted_age_seconds",
                               "Age of the oldest unrouted event."};
-constexpr Metric stored_deliveries{"postrider_deliveries", "Open and failed deliveries by state."};
+constexpr Metric stored_deliveries{"postrider_deliveries",
+                                   "Unfinished and failed deliveries, by state."};
 constexpr Metric due_age{"postrider_oldest_due_age_seconds",
                          "How long the oldest due delivery has waited."};
-constexpr Metric route_paused{"postrider_route_paused", "1 for a route that waits to be resumed."};
-constexpr Metric unowned_partitions{"postrider_unowned_partitions", "Partitions without a lease."};
+constexpr Metric route_paused{"postrider_route_paused", "1 if the route is paused."};
+constexpr Metric unowned_partitions{"postrider_unowned_partitions",
+                                    "Partitions on which no relay holds a lease."};
 constexpr Metric partition_backlog{
     "postrider_partition_backlog_events",
-    "Events that wait for the owner of a partition; on PostgreSQL, of the oldest 100,000."};
-constexpr Metric relay_crashes{"postrider_relay_crashes", "Relay crashes in a row."};
-constexpr Metric stored_jobs{"postrider_jobs", "Open and failed jobs by state."};
+    "Unrouted events in the partition. On PostgreSQL, only the oldest 100,000 events are counted."};
+constexpr Metric relay_crashes{"postrider_relay_crashes", "Consecutive relay crashes."};
+constexpr Metric stored_jobs{"postrider_jobs", "Unfinished and failed jobs, by state."};
 constexpr Metric due_job_age{"postrider_oldest_due_job_age_seconds",
                              "How long the oldest due job has waited."};
-constexpr Metric queue_paused{"postrider_queue_paused", "1 for a paused queue."};
+constexpr Metric queue_paused{"postrider_queue_paused", "1 if the queue is paused."};
 constexpr Metric inbox_messages{"postrider_inbox_messages",
                                 "Messages that receivers have stored, by state."};
 constexpr Metric inbox_age{"postrider_oldest_inbox_message_age_seconds",
-                           "Age of the oldest stored message."};
+                           "Age of the oldest message that a receiver has stored."};
 constexpr Metric stored_sagas{"postrider_sagas", "Stored sagas by state."};
-constexpr Metric stuck_sagas{"postrider_stuck_sagas", "Sagas that need an operator, by reason."};
+constexpr Metric stuck_sagas{"postrider_stuck_sagas",
+                             "Sagas that need an operator's attention, by reason."};
 
 class Gauges {
  public:
