@@ -20,7 +20,7 @@ std::optional<admin::Response> asset_for(const admin::Request& request) {
 }
 
 admin::Response wrong_method(const Endpoint& endpoint) {
-  auto response = admin::problem(405, "This path does not take this method.");
+  auto response = admin::problem(405, "This method is not allowed for this path.");
   response.headers["Allow"] = endpoint.method;
   return response;
 }

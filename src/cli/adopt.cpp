@@ -34,11 +34,12 @@ ExitCode adopt_debezium_table(Adoption adoption, const AdoptionReport& plan, boo
   adoption.dry_run = false;
   const auto done = session.backend().adopt(adoption, adoption_deadline());
   if (!done) return console.fail("migrate", done.error());
-  const auto* adopted = adoption.with_rows ? "is adopted, with the rows that it had."
-                                           : "is adopted: new rows become events, old ones do not.";
+  const auto* adopted = adoption.with_rows
+                            ? "was adopted, including its existing rows."
+                            : "was adopted. New rows become events, but existing rows do not.";
   console.print(
       fmt::format("{} {}\n", harmless(done->table),
-                  done->was_adopted ? "was adopted already; no row was copied." : adopted));
+                  done->was_adopted ? "was already adopted. No rows were copied." : adopted));
   return ExitCode::ok;
 }
 
@@ -46,7 +47,7 @@ void describe_adoption(const maintenance::AdoptionPlan& plan, bool with_rows, Co
   using maintenance::AdoptionMethod;
   const auto table = harmless(plan.record.table);
   console.print(fmt::format("{} {}. Its columns: {}\n", table,
-                            plan.was_adopted ? "was adopted already" : "is adopted",
+                            plan.was_adopted ? "was already adopted" : "was adopted",
                             harmless(plan.record.mapping)));
   if (plan.record.method == AdoptionMethod::trigger) {
     console.print(
@@ -60,9 +61,10 @@ void describe_adoption(const maintenance::AdoptionPlan& plan, bool with_rows, Co
       "on the table.\nA running relay starts within 10 seconds.\n",
       marks ? "marks" : "deletes", marks ? " and UPDATE" : ", UPDATE and DELETE"));
   if (plan.rows_left_alone > 0) {
-    console.print(fmt::format(
-        "Unsent rows that are left alone: {}. To send them, repeat this with --with-rows.\n",
-        plan.rows_left_alone));
+    console.print(
+        fmt::format("Existing unsent rows that will not be sent: {}. To send them, run this "
+                    "command again with --with-rows.\n",
+                    plan.rows_left_alone));
   }
   if (plan.missing_index) {
     console.print(fmt::format("Each poll reads the whole table until you add an index:\n  {};\n",
@@ -116,7 +118,7 @@ ExitCode release_table(const MigrateOptions& options, const Session& session, Co
   const auto done = maintenance::apply_statements(*database, *statements, adoption_deadline());
   if (!done) return console.fail("migrate", done.error());
   console.print(
-      fmt::format("{} is released. Its rows no longer become events.\n", harmless(table)));
+      fmt::format("{} was released. Its rows no longer become events.\n", harmless(table)));
   return ExitCode::ok;
 }
 

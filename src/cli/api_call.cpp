@@ -126,7 +126,7 @@ class CommandLine {
     }
     // These would read the daemon's files or its standard input.
     if (name == "payload" && (text == "-" || text.starts_with('@'))) {
-      return bad_request("payload cannot be - or @FILE here. Give the text itself.");
+      return bad_request("payload cannot be - or @FILE in the API. Pass the content itself.");
     }
     if (help.positional) {
       positionals_.emplace(help.position, text);

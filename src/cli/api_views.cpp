@@ -81,7 +81,7 @@ Json success_of(const Endpoint& endpoint) {
   if (endpoint.kind != Endpoint::Kind::command) return response;
   response["description"] =
       command_help().at(endpoint.command).options.contains("format")
-          ? fmt::format("What `postrider {} --format json` prints", endpoint.command)
+          ? fmt::format("The output of `postrider {} --format json`", endpoint.command)
           : "An object whose `message` says what was done";
   return response;
 }

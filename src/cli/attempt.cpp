@@ -22,16 +22,16 @@ Result<Uuid> attempt_id(const std::string& given, const char* option, const char
   const auto text = given.empty() ? environment(variable).value_or("") : given;
   if (text.empty()) {
     return Error{ErrorCode::invalid_argument, Disposition::reject,
-                 fmt::format("{} is not set, and {} is not given. Run this from a handler that "
-                             "`postrider worker --exec` has started.",
+                 fmt::format("{} is not set and {} is missing. Run this command from a handler "
+                             "that `postrider worker --exec` has started.",
                              variable, option),
                  "cli", ""};
   }
   if (const auto id = Uuid::parse(text)) return *id;
-  return Error{
-      ErrorCode::invalid_argument, Disposition::reject,
-      fmt::format("'{}' is no id. Hand on {} as the handler got it.", harmless(text), variable),
-      "cli", ""};
+  return Error{ErrorCode::invalid_argument, Disposition::reject,
+               fmt::format("'{}' is not a valid id. Pass {} exactly as the handler received it.",
+                           harmless(text), variable),
+               "cli", ""};
 }
 
 Result<AttemptUpdate> attempt_update(const AttemptOptions& options) {

@@ -95,7 +95,7 @@ std::string encode_attempt_state(const Result<AttemptState>& state) {
 
 Error no_answer_from_worker() {
   return {ErrorCode::unavailable, Disposition::retry,
-          "the worker has not answered. Look at its log, and try again.", "cli", ""};
+          "the worker did not respond. Check its log and try again.", "cli", ""};
 }
 
 Result<AttemptState> decode_attempt_state(std::string_view answer) try {
@@ -164,11 +164,12 @@ std::optional<Result<AttemptState>> ask_worker(std::string_view address,
     ::setsockopt(own.get(), SOL_SOCKET, option, &attempt_answer_timeout, sizeof(timeval));
   auto message = std::string(address.substr(colon + 1)) + encode_attempt_update(update);
   if (message.size() > max_attempt_message_bytes) {
-    return Result<AttemptState>(
-        Error{ErrorCode::limit_exceeded, Disposition::reject,
-              fmt::format("a checkpoint may have {} bytes and a note {}. Give a shorter one.",
-                          AttemptUpdate::most_checkpoint_bytes, AttemptUpdate::most_note_bytes),
-              "cli", ""});
+    return Result<AttemptState>(Error{
+        ErrorCode::limit_exceeded, Disposition::reject,
+        fmt::format(
+            "a checkpoint is limited to {} bytes and a note to {} bytes. Use a shorter value.",
+            AttemptUpdate::most_checkpoint_bytes, AttemptUpdate::most_note_bytes),
+        "cli", ""});
   }
   if (::send(own.get(), message.data(), message.size(), MSG_NOSIGNAL) < 0) return std::nullopt;
   message.resize(max_attempt_message_bytes);

@@ -82,7 +82,8 @@ ExitCode verify_seal(const std::string& given, const Session& session, Console& 
   std::int64_t bound = 0;
   const auto [end, fault] = std::from_chars(given.data(), given.data() + given.size(), bound);
   if (fault != std::errc() || *end != ':') {
-    console.complain("audit", "this is no seal. Give what `postrider audit --seal` printed.");
+    console.complain("audit",
+                     "this is not a valid seal. Pass the output of `postrider audit --seal`.");
     return ExitCode::usage;
   }
   const auto seal = audit_seal(session, bound);
@@ -112,7 +113,7 @@ ExitCode run_audit(const Options& options, Console& console) {
   if (!page) return console.fail("audit", page.error());
   console.print(chosen.json ? audit_json(page->rows, page->next) : audit_text(page->rows, console));
   if (page->next && !chosen.json)
-    console.note(fmt::format("Go on with --after {}.\n", *page->next));
+    console.note(fmt::format("For the next page, use --after {}.\n", *page->next));
   return ExitCode::ok;
 }
 

@@ -86,8 +86,10 @@ ExitCode run_check(const Options& options, Console& console) {
   const auto unrouted_age = config::parse_duration(options.check.max_unrouted_age);
   const auto due_age = config::parse_duration(options.check.max_due_age);
   if (!unrouted_age || !due_age) {
-    console.complain("check", fmt::format("{} is no duration. Write 500ms, 5s, 2m, 1h or 7d.",
-                                          unrouted_age ? "--max-due-age" : "--max-unrouted-age"));
+    console.complain(
+        "check",
+        fmt::format("{} is not a valid duration. Use a value such as 500ms, 5s, 2m, 1h or 7d.",
+                    unrouted_age ? "--max-due-age" : "--max-unrouted-age"));
     return ExitCode::usage;
   }
   const auto down_age = duration_of(options.check.max_down_age, "--max-down-age");

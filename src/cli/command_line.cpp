@@ -48,7 +48,7 @@ UsageError usage_error(const std::string& what, const std::string& command) {
 std::string contradiction(const Options& options) {
   if (options.command == "relay" && options.relay.sleep && !options.relay.loop &&
       !options.relay.drain) {
-    return "--sleep requires --loop or --drain: one pass does not wait";
+    return "--sleep requires --loop or --drain, because a single pass does not poll";
   }
   if (options.command == "emit" && !options.emit.jsonl && options.emit.type.empty()) {
     return "emit needs --type or --jsonl";
@@ -67,8 +67,8 @@ std::string contradiction(const Options& options) {
   const auto& purge = options.purge;
   if (options.command == "purge" && purge.older_than && !purge.events && !purge.keys &&
       !purge.receipts && !purge.workers) {
-    return "--older-than needs --events, --keys, --receipts or --workers: each has its own "
-           "retention";
+    return "--older-than needs --events, --keys, --receipts or --workers, because each has its own "
+           "retention period";
   }
   return {};
 }

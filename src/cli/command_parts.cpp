@@ -23,16 +23,16 @@ App* command(App& parent, const std::string& name, const std::string& purpose,
 
 void add_database(App& app, DatabaseOptions& options) {
   const std::string group = "Database";
-  app.add_option("--config", options.config, "Configuration file [postrider.toml]")
+  app.add_option("--config", options.config, "Configuration file [default: postrider.toml]")
       ->type_name("FILE")
       ->group(group);
-  app.add_option("--store", options.store, "Database instead of the configured one")
+  app.add_option("--store", options.store, "Database URL; overrides the configuration")
       ->type_name("URL")
       ->group(group);
-  app.add_option("--schema", options.schema, "PostgreSQL schema of the tables")
+  app.add_option("--schema", options.schema, "PostgreSQL schema that contains the tables")
       ->type_name("NAME")
       ->group(group);
-  app.add_option("--prefix", options.prefix, "Prefix of the tables")
+  app.add_option("--prefix", options.prefix, "Prefix of the table names")
       ->type_name("TEXT")
       ->group(group);
 }
@@ -40,19 +40,22 @@ void add_database(App& app, DatabaseOptions& options) {
 void add_format(App& app, bool& json) {
   app.add_option_function<std::string>(
          "--format", [&json](const std::string& format) { json = format == "json"; },
-         "table for people, json for scripts [table]")
+         "Output format [default: table]")
       ->type_name("table|json")
       ->check(one_of({"table", "json"}));
 }
 
 void add_operator(App& app, std::string& reason, std::string& name) {
-  app.add_option("--reason", reason, "Why, for the audit")->type_name("TEXT");
-  app.add_option("--operator", name, "Who, for the audit [the user's name]")->type_name("NAME");
+  app.add_option("--reason", reason, "Reason to record in the audit log")->type_name("TEXT");
+  app.add_option("--operator", name, "Name to record in the audit log [default: your user name]")
+      ->type_name("NAME");
 }
 
 void add_time_window(App& app, std::string& since, std::string& until, const std::string& what) {
-  app.add_option("--since", since, what + " since this time or duration ago")->type_name("WHEN");
-  app.add_option("--until", until, what + " until this time or duration ago")->type_name("WHEN");
+  app.add_option("--since", since, what + " at or after this time, or this long ago")
+      ->type_name("WHEN");
+  app.add_option("--until", until, what + " at or before this time, or this long ago")
+      ->type_name("WHEN");
 }
 
 }  // namespace postrider::cli

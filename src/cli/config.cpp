@@ -98,13 +98,14 @@ std::vector<Finding> diagnose_store(const Session& session) {
   const auto& settings = session.settings();
   if (settings.store.empty()) {
     return {{"no_store", FindingSeverity::error, session.path().value_or("configuration"),
-             "no store is named.", "Every command needs one, by configuration or by --store.",
+             "no database is configured.",
+             "Every command needs a database, from the configuration or from --store.",
              "Add a line `store = \"URL\"`, or set DATABASE_URL."}};
   }
   const auto backend = registry::open_backend(settings.store, settings.names);
   if (backend) return {};
   return {{"store_unusable", FindingSeverity::error, "store", backend.error().message,
-           "No command works with it.", "Correct `store`."}};
+           "No command can connect to the database.", "Correct `store`."}};
 }
 
 }  // namespace
@@ -123,7 +124,7 @@ ExitCode run_config_check(const Options& options, Console& console) {
   auto findings = diagnose_store(session);
   if (const auto usable = check_daemon_settings(session.settings()); !usable) {
     findings.push_back({"admin_unusable", FindingSeverity::error, "admin", usable.error().message,
-                        "`relay --loop` and `serve` do not start with it.",
+                        "`relay --loop` and `serve` will not start.",
                         "Correct [admin] or [metrics]."});
   }
   const auto rest = diagnose_config(session.loaded(), session.path());
@@ -132,7 +133,7 @@ ExitCode run_config_check(const Options& options, Console& console) {
     console.print(printed(findings_json(findings)));
   } else if (findings.empty()) {
     console.print(
-        fmt::format("{} can be used: {}.\n", session.path().value_or("The configuration"),
+        fmt::format("{} is valid: {}.\n", session.path().value_or("The configuration"),
                     counted(static_cast<std::int64_t>(session.settings().routes.size()), "route")));
   } else {
     console.print(findings_text(findings, console));

@@ -64,8 +64,8 @@ void diagnose_file(const SecretFile& file, std::vector<Finding>& findings) {
   if ((mode & 0007U) == 0) return;
   findings.push_back(
       {"secret_file_open", FindingSeverity::warning, file.path,
-       fmt::format("the file has the mode {:04o} and holds the secret of {}.", mode, file.holds),
-       "Every user of this machine may read or change it.",
+       fmt::format("the file has mode {:04o} and contains the secret of {}.", mode, file.holds),
+       "Every user of this machine can read or change it.",
        fmt::format("chmod o-rwx {}", file.path)});
 }
 
@@ -75,8 +75,8 @@ void diagnose_route(const config::RouteSettings& settings, std::vector<Finding>&
   const auto found = find_route_destination(route.destination, options_of(settings));
   if (!from_database && !found) {
     findings.push_back({"destination_unusable", FindingSeverity::error, "route " + route.name,
-                        found.error().message, "A relay does not start with it.",
-                        "Correct `to` of this route."});
+                        found.error().message, "The relay will not start.",
+                        "Correct this route's `to`."});
   }
   for (const auto& pattern : route.events) {
     const auto covers = [&](const std::string& other) {
@@ -87,11 +87,10 @@ void diagnose_route(const config::RouteSettings& settings, std::vector<Finding>&
     };
     const auto wider = std::find_if(route.events.begin(), route.events.end(), covers);
     if (wider == route.events.end()) continue;
-    findings.push_back(
-        {"pattern_redundant", FindingSeverity::note, "route " + route.name,
-         fmt::format("the pattern {} matches nothing that {} does not match.", pattern, *wider),
-         "One of the two is not needed, or was meant to say something else.",
-         "Remove the narrower one, or correct it."});
+    findings.push_back({"pattern_redundant", FindingSeverity::note, "route " + route.name,
+                        fmt::format("the pattern {} is already covered by {}.", pattern, *wider),
+                        "One of the two patterns is redundant or mistyped.",
+                        "Remove or correct the narrower pattern."});
   }
 }
 
@@ -107,15 +106,15 @@ void diagnose_queues(const config::Settings& settings, std::vector<Finding>& fin
   for (const auto& queue : served) {
     if (fed.contains(queue)) continue;
     findings.push_back({"worker_queue_unfed", FindingSeverity::warning, "queue " + queue,
-                        "[worker] serves the queue, and no route has it.",
-                        "Its workers get what is enqueued by hand, and nothing else.",
+                        "[worker] serves this queue, but no route sends jobs to it.",
+                        "Its workers will only receive jobs that are enqueued directly.",
                         "Correct the name in [worker] queues, or in the route."});
   }
   for (const auto& queue : fed) {
     if (served.contains(queue)) continue;
     findings.push_back({"route_queue_unserved", FindingSeverity::note, "queue " + queue,
-                        "a route makes jobs of the queue, and [worker] does not serve it.",
-                        "They wait, unless a worker is started with this queue elsewhere.",
+                        "a route sends jobs to this queue, but [worker] does not serve it.",
+                        "The jobs will wait unless another worker serves this queue.",
                         "Add it to [worker] queues, or start another worker for it."});
   }
 }
@@ -128,8 +127,8 @@ void diagnose_schedule(const Schedule& schedule, const config::Settings& setting
   if (any) return;
   findings.push_back({"schedule_unrouted", FindingSeverity::warning, "schedule " + schedule.name,
                       fmt::format("no route matches its event type {}.", schedule.type),
-                      "Its events are held until a route does.",
-                      "Add the type to `events` of a route, or a route."});
+                      "Its events are held until a route matches them.",
+                      "Add the type to a route's `events`, or add a route."});
 }
 
 }  // namespace
@@ -148,7 +147,8 @@ std::vector<Finding> diagnose_config(const config::Loaded& loaded,
   const auto& settings = loaded.settings;
   if (settings.routes.empty()) {
     findings.push_back({"no_route", FindingSeverity::warning, path.value_or("configuration"),
-                        "there is no route.", "A relay with this configuration does not start.",
+                        "no route is configured.",
+                        "The relay will not start with this configuration.",
                         "Set POSTRIDER_TO, or add a [[routes]] table with name and to, or with "
                         "name, job and queue."});
   }
@@ -159,7 +159,8 @@ std::vector<Finding> diagnose_config(const config::Loaded& loaded,
     diagnose_schedule(each.schedule, settings, findings);
   if (const auto usable = check_telemetry(settings); !usable) {
     findings.push_back({"destination_unusable", FindingSeverity::error, "configuration",
-                        usable.error().message, "A relay does not start with it.", "Correct it."});
+                        usable.error().message, "The relay will not start.",
+                        "Correct the configuration."});
   }
   for (auto& finding : diagnose_secret_files(loaded, path))
     findings.push_back(std::move(finding));
@@ -181,7 +182,7 @@ std::vector<Finding> diagnose_patterns(const config::Settings& settings,
       findings.push_back({"pattern_matches_nothing", FindingSeverity::note, "route " + route.name,
                           fmt::format("the pattern {} matches none of the last {} events.", pattern,
                                       latest.size()),
-                          "A misspelt pattern delivers nothing and nobody is told.",
+                          "A misspelt pattern silently delivers nothing.",
                           "Compare it with `postrider events`."});
     }
   }
@@ -199,9 +200,10 @@ std::vector<Finding> diagnose_removed_routes(const config::Settings& settings,
     if (configured || waiting == 0 || counts.route == enqueue_route) continue;
     findings.push_back(
         {"route_removed", FindingSeverity::warning, "route " + counts.route,
-         fmt::format("it is not configured; deliveries that wait for it: {}.", waiting),
-         "Workers still take jobs; anything else is neither sent nor purged.",
-         "Configure a route of this name until they are done; to give them up, point it at a "
+         fmt::format("the route is not configured, but deliveries are waiting for it: {}.",
+                     waiting),
+         "Workers still run its jobs, but other deliveries are neither sent nor purged.",
+         "Configure a route with this name until they are delivered. To drop them, point it at a "
          "file."});
   }
   return findings;

@@ -18,7 +18,8 @@ Result<admin::ListenAddress> address_of(const config::AdminSettings& settings) {
 
 Result<void> check_exposure(const config::AdminSettings& settings) {
   if (settings.certificate_file.empty() != settings.key_file.empty()) {
-    return admin::config_error("TLS needs admin.certificate_file and admin.key_file. Give both.");
+    return admin::config_error(
+        "TLS requires both admin.certificate_file and admin.key_file. Set both.");
   }
   if (settings.listen == "off") return {};
   const auto address = address_of(settings);
@@ -104,7 +105,7 @@ Result<void> Daemon::listen(Kind kind, const config::AdminSettings& settings) {
   // Several relays share a host, and a port that nobody asked for must not stop one.
   const bool optional = kind == Kind::relay && settings.listen == "auto";
   if (!optional || server.error().code != ErrorCode::unavailable) return server.error();
-  url_ = fmt::format("off ({} is taken)", default_address);
+  url_ = fmt::format("off ({} is in use)", default_address);
   return {};
 }
 

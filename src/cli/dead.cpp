@@ -24,10 +24,11 @@ Result<DeadFilter> filter_of(const DeadOptions& options) {
   for (const auto& text : options.ids) {
     const auto id = Uuid::parse(text);
     if (!id) {
-      return Error{ErrorCode::invalid_argument, Disposition::reject,
-                   fmt::format("'{}' is no id of a delivery. `postrider dead list` shows them.",
-                               harmless(text)),
-                   "cli", ""};
+      return Error{
+          ErrorCode::invalid_argument, Disposition::reject,
+          fmt::format("'{}' is not a valid delivery id. `postrider dead list` shows the ids.",
+                      harmless(text)),
+          "cli", ""};
     }
     filter.ids.emplace_back(*id);
   }
@@ -41,8 +42,8 @@ Result<DeadFilter> filter_of(const DeadOptions& options) {
   const auto seq = config::parse_integer(options.after.substr(0, colon));
   if (!seq || colon == std::string::npos) {
     return Error{ErrorCode::invalid_argument, Disposition::reject,
-                 "--after needs the cursor that the last page named, such as 1042:orders.", "cli",
-                 ""};
+                 "--after needs the cursor that the previous page printed, such as 1042:orders.",
+                 "cli", ""};
   }
   filter.after = DeadPlace{Seq(*seq), options.after.substr(colon + 1)};
   return filter;
@@ -187,7 +188,7 @@ class ChangeRun {
   ExitCode run() {
     if (const auto failed = find()) return *failed;
     if (found_ == 0) {
-      report(0, "No dead letter fits.\n");
+      report(0, "No dead letters match.\n");
       return ExitCode::ok;
     }
     if (const auto failed = check_routes()) return *failed;
@@ -292,7 +293,7 @@ class ChangeRun {
           counted_letters(refused_));
     }
     if (found_ > changed + refused_) {
-      why += fmt::format("{}Skipped {} that another command has retried or discarded meanwhile.",
+      why += fmt::format("{}Skipped {} that another command has already retried or discarded.",
                          why.empty() ? "" : " ", counted_letters(found_ - changed - refused_));
     }
     return why;
@@ -307,7 +308,7 @@ class ChangeRun {
   void show() {
     console_.print(table_of(shown_, console_));
     if (found_ > shown_.size()) {
-      console_.print(fmt::format("and {} more: {} in all.\n", found_ - shown_.size(),
+      console_.print(fmt::format("and {} more: {} in total.\n", found_ - shown_.size(),
                                  counted_letters(found_)));
     }
   }
@@ -319,7 +320,7 @@ class ChangeRun {
         console_.confirm(fmt::format("{} {}?", change_.verb, counted_letters(found_)));
     if (!answer) {
       console_.complain(change_.command,
-                        "there is no terminal to ask on. Give --yes, or --dry-run.");
+                        "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
       return ExitCode::usage;
     }
     if (*answer) return std::nullopt;
@@ -337,10 +338,10 @@ class ChangeRun {
       if (!ids) return failed_after(changed, ids.error());
       changed += ids->size();
       if (ids->size() < page.ids.size()) count_refused();
-      console_.progress(fmt::format("{} of {} {}", changed, found_, change_.done));
+      console_.progress(fmt::format("{} {} of {}", change_.done, changed, found_));
     }
     console_.end_progress();
-    report(changed, fmt::format("{} {}.\n", counted_letters(changed), change_.done),
+    report(changed, fmt::format("{} {}.\n", change_.done, counted_letters(changed)),
            why_unchanged(changed));
     return ExitCode::ok;
   }
@@ -350,8 +351,8 @@ class ChangeRun {
     console_.end_progress();
     if (changed > 0) {
       report(changed,
-             fmt::format("{} {} before a failure; the same command goes on with the rest.\n",
-                         counted_letters(changed), change_.done));
+             fmt::format("{} {} before the failure. Run the same command again to continue.\n",
+                         change_.done, counted_letters(changed)));
     }
     return console_.fail(change_.command, error);
   }
@@ -375,7 +376,8 @@ class ChangeRun {
 ExitCode run_change(const DeadLetterChange& change, const Options& options, Console& console) {
   const auto& dead = options.dead;
   if (!selects(dead) && !dead.all) {
-    console.complain(change.command, "nothing selects dead letters. Give ids, a filter, or --all.");
+    console.complain(change.command,
+                     "no dead letters are selected. Specify ids, a filter or --all.");
     return ExitCode::usage;
   }
   auto filter = filter_of(dead);
@@ -418,8 +420,8 @@ ExitCode run_dead_list(const Options& options, Console& console) {
     console.print(table_of(*letters, console));
   }
   if (!next.empty() && !(options.dead.json && options.dead.page)) {
-    console.note(
-        fmt::format("There are more dead letters. Go on with --after {}.\n", harmless(next)));
+    console.note(fmt::format("There are more dead letters. For the next page, use --after {}.\n",
+                             harmless(next)));
   }
   return ExitCode::ok;
 }
@@ -442,12 +444,11 @@ ExitCode run_dead_show(const Options& options, Console& console) {
 }
 
 ExitCode run_dead_retry(const Options& options, Console& console) {
-  return run_change({"dead retry", "retry", "given a new life", &Operations::dead_retry}, options,
-                    console);
+  return run_change({"dead retry", "retry", "Retried", &Operations::dead_retry}, options, console);
 }
 
 ExitCode run_dead_discard(const Options& options, Console& console) {
-  return run_change({"dead discard", "discard", "given up", &Operations::dead_discard}, options,
+  return run_change({"dead discard", "discard", "Discarded", &Operations::dead_discard}, options,
                     console);
 }
 

@@ -82,12 +82,12 @@ ExitCode run_deliveries(const Options& options, Console& console) {
     return ExitCode::ok;
   }
   if (!page->deliveries.empty()) console.print(deliveries_text(page->deliveries, console));
-  if (page->deliveries.empty() && !page->next) console.print("No delivery fits.\n");
+  if (page->deliveries.empty() && !page->next) console.print("No deliveries match.\n");
   if (page->next) {
-    console.note(fmt::format("{}Go on with --after {}.\n",
+    console.note(fmt::format("{}For the next page, use --after {}.\n",
                              page->deliveries.size() == filter->limit || !window->is_open()
                                  ? ""
-                                 : fmt::format("{} deliveries were looked at. ", most_examined),
+                                 : fmt::format("{} deliveries were scanned. ", most_examined),
                              page->next->value().to_string()));
   }
   return ExitCode::ok;
@@ -105,8 +105,8 @@ ExitCode run_deliveries_show(const Options& options, Console& console) {
   if (!page) return console.fail("deliveries show", page.error());
   if (page->deliveries.empty()) {
     console.complain("deliveries show",
-                     "there is no such delivery. One that was confirmed at once is not stored; "
-                     "`postrider deliveries` lists what is.");
+                     "there is no such delivery. A delivery that succeeds at the first attempt is "
+                     "not stored by default. `postrider deliveries` lists the stored ones.");
     return ExitCode::data;
   }
   const auto& delivery = page->deliveries.front();

@@ -52,7 +52,7 @@ std::string deliveries_text(const std::vector<ListedDelivery>& deliveries, const
                {"status"},
                {"attempts", true},
                {"generation", true},
-               {"due, deadline or end"},
+               {"due, deadline or finished"},
                {"code"}});
   for (const auto& listed : deliveries) {
     const auto& delivery = listed.delivery;

@@ -39,8 +39,8 @@ Finding not_examined(std::string subject, const Error& error) {
           FindingSeverity::note,
           std::move(subject),
           error.message,
-          "What is wrong there, if anything, is not told.",
-          "Run the doctor with a role that may read our tables."};
+          "Problems in this area, if there are any, are not reported.",
+          "Run `postrider doctor` with a role that can read Postrider's tables."};
 }
 
 /// What waits, fails or is paused, and patterns that match nothing.

@@ -149,8 +149,8 @@ class LineEmitter {
       return refused(lines, error, advice(lines_.front()));
     }
     return refused(lines, error,
-                   fmt::format("{} written before; look whether these are there, and go on with "
-                               "--from-line {} or {}.",
+                   fmt::format("{} written before that. Check whether these lines were written "
+                               "too, and continue with --from-line {} or {}.",
                                counted(written_, "event"), lines_.front(), lines_.back() + 1));
   }
 
@@ -169,8 +169,8 @@ class LineEmitter {
   }
 
   std::string advice(std::int64_t line) const {
-    return written_ == 0 ? "Nothing is written."
-                         : fmt::format("{} written before it; go on with --from-line {}.",
+    return written_ == 0 ? "Nothing was written."
+                         : fmt::format("{} written before it. Continue with --from-line {}.",
                                        counted(written_, "event"), line);
   }
 

@@ -38,7 +38,7 @@ class EraseRun {
     console_.end_progress();
     console_.print(summary());
     if (!swept) return console_.fail("erase", swept.error());
-    if (!who_) console_.note("Nothing was changed. Give --yes to erase.\n");
+    if (!who_) console_.note("Nothing was changed. Add --yes to erase.\n");
     return who_ && unfinished_ > 0 ? ExitCode::temporary : ExitCode::ok;
   }
 
@@ -93,8 +93,9 @@ class EraseRun {
 ExitCode run_erase(const Options& options, Console& console) {
   const auto filter = erasure_filter(options.erase);
   if (!filter || (!filter->aggregate && !filter->older_than)) {
-    console.complain("erase", filter ? "nothing is selected. Give --aggregate or --older-than."
-                                     : filter.error().message);
+    console.complain("erase", filter
+                                  ? "no events are selected. Specify --aggregate or --older-than."
+                                  : filter.error().message);
     return ExitCode::usage;
   }
   if (!confirm_age(options.erase.older_than.value_or(""), options.erase.yes, console)) {

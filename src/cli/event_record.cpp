@@ -100,7 +100,8 @@ class RecordReader {
 
   bool parse_error(std::size_t position, const std::string&, const nlohmann::json::exception&) {
     return fail(fmt::format(
-        "it is not valid JSON at byte {}. Write one whole object per line, in UTF-8.", position));
+        "it is not valid JSON at byte {}. Write one complete object per line, in UTF-8.",
+        position));
   }
 
  private:
@@ -113,7 +114,7 @@ class RecordReader {
     if (auto read = read_available_at(event); !read) return read.error();
     if (auto read = read_payload(event); !read) return read.error();
     const auto* type = text("type");
-    if (type == nullptr) return refused("type is missing. Give the event's type.");
+    if (type == nullptr) return refused("type is missing. Specify the event's type.");
     event.type = *type;
     if (const auto* content_type = text("content_type")) event.content_type = *content_type;
     event.headers = std::move(headers_);
@@ -126,7 +127,7 @@ class RecordReader {
     const auto uuid = Uuid::parse(*id);
     if (!uuid)
       return refused(
-          "id is not a UUID. Leave it out for a new one; the id of your own row belongs in "
+          "id is not a UUID. Omit it to generate one. The id of your own row belongs in "
           "aggregate_id.");
     event.id = EventId(*uuid);
     return {};
@@ -136,7 +137,7 @@ class RecordReader {
     const auto* type = text("aggregate_type");
     const auto* id = text("aggregate_id");
     if ((type == nullptr) != (id == nullptr)) {
-      return refused("only one of aggregate_type and aggregate_id is given. Give both or neither.");
+      return refused("only one of aggregate_type and aggregate_id is set. Set both or neither.");
     }
     if (type != nullptr) event.aggregate = Aggregate{*type, *id};
     return {};
@@ -147,7 +148,7 @@ class RecordReader {
     if (version == nullptr) return {};
     const auto number = config::parse_integer(*version);
     if (!number) {
-      return refused("aggregate_version is no whole number of 64 bits. Give one, or leave it out.");
+      return refused("aggregate_version is not a 64-bit integer. Correct it or omit it.");
     }
     event.aggregate_version = number;
     return {};
@@ -170,7 +171,7 @@ class RecordReader {
     if (plain != nullptr) event.payload = *plain;
     if (encoded == nullptr) return {};
     auto decoded = decode_base64(*encoded);
-    if (!decoded) return refused("payload_base64 is no base64 with padding. Encode it anew.");
+    if (!decoded) return refused("payload_base64 is not valid padded base64. Encode it again.");
     event.payload = std::move(decoded).value();
     return {};
   }
@@ -228,7 +229,7 @@ class RecordReader {
   bool wrong_type(std::string_view kind) {
     const auto wanted = depth_ == 0 || member_ == "headers" ? "an object" : "a string";
     return fail(
-        fmt::format("{} is {}. Give {}.", where(), kind, depth_ == 2 ? "a string" : wanted));
+        fmt::format("{} is {}. It must be {}.", where(), kind, depth_ == 2 ? "a string" : wanted));
   }
   bool fail(std::string fault) {
     fault_ = std::move(fault);

@@ -101,11 +101,12 @@ ExitCode list_events(const inspect::EventQuery& query, inspect::Tables& tables, 
     return ExitCode::ok;
   }
   if (!found->events.empty()) console.print(events_text(found->events, console));
-  if (found->events.empty() && !found->next) console.print("No event fits.\n");
+  if (found->events.empty() && !found->next) console.print("No events match.\n");
   if (found->timed_out) {
     console.note(fmt::format("The search stopped at {}% of the table. ", found->percent));
   }
-  if (found->next) console.note(fmt::format("Go on with --after {}.\n", found->next->value()));
+  if (found->next)
+    console.note(fmt::format("For the next page, use --after {}.\n", found->next->value()));
   if (query.aggregate && slow_at.passed() && console.errors_are_terminal()) {
     console.note("An index makes this search faster. See `postrider events index`.\n");
   }

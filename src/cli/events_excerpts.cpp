@@ -29,7 +29,8 @@ std::string excerpts_json(const std::vector<maintenance::Excerpt>& excerpts) {
 std::string excerpts_text(const std::vector<maintenance::Excerpt>& excerpts,
                           const Console& console) {
   if (excerpts.empty()) {
-    return "This event has no excerpts. They are kept for routes and workers with keep_excerpts.\n";
+    return "This event has no excerpts. They are stored only for routes and workers with "
+           "keep_excerpts = true.\n";
   }
   std::string text;
   for (const auto& excerpt : excerpts) {

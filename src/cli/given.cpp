@@ -24,8 +24,8 @@ Result<Aggregate> aggregate_of(const std::string& given) {
 
 Result<Uuid> id_of(const std::string& given, std::string_view of) {
   if (const auto id = Uuid::parse(config::trimmed(given))) return *id;
-  return wrong(
-      fmt::format("'{}' is no id of {}. Give a UUID, as the list shows it.", harmless(given), of));
+  return wrong(fmt::format("'{}' is not a valid id of {}. Use the UUID that the list shows.",
+                           harmless(given), of));
 }
 
 Result<milliseconds> duration_of(const std::string& given, std::string_view option) {
@@ -41,8 +41,9 @@ bool confirm_age(const std::string& given, bool ask, Console& console) {
       fmt::format("postrider: warning: --older-than {0} has no unit, so it means {0} seconds. "
                   "Write {0}d for days, or {0}s for seconds.\n",
                   number));
-  if (!ask || console.confirm(fmt::format("Delete what is older than {} seconds?", number))
-                  .value_or(true)) {
+  if (!ask ||
+      console.confirm(fmt::format("Delete everything that is older than {} seconds?", number))
+          .value_or(true)) {
     return true;
   }
   console.note("Nothing was changed.\n");

@@ -51,8 +51,8 @@ Result<std::string> read_all(std::istream& stream, const std::string& name) {
 
 Error too_large(std::string_view what) {
   return {ErrorCode::limit_exceeded, Disposition::reject,
-          fmt::format("{} has more than {} bytes, which is the limit of this command. Store the "
-                      "content elsewhere and send a reference to it.",
+          fmt::format("{} exceeds this command's limit of {} bytes. Store the content elsewhere "
+                      "and send a reference to it.",
                       what, EventLimits{}.payload_bytes),
           "cli", ""};
 }
@@ -98,7 +98,7 @@ Result<NewEvent> event_of(const EventOptions& options) {
   }
   if (!options.id.empty()) {
     const auto id = Uuid::parse(options.id);
-    if (!id) return unusable_option("--id is no UUID. Leave it out for a new one.");
+    if (!id) return unusable_option("--id is not a UUID. Omit it to generate one.");
     event.id = EventId(*id);
   }
   const auto due = due_of(options.available_at, options.delay);

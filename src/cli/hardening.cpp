@@ -18,9 +18,9 @@ namespace {
 std::vector<Finding> exposure_of(const Session& session) {
   auto findings = diagnose_secret_files(session.loaded(), session.path());
   if (::geteuid() == 0) {
-    findings.push_back({"running_as_root", FindingSeverity::warning, "uid 0",
-                        "this process runs as root.", "Whoever takes it over owns the host.",
-                        "Start it as a user of its own."});
+    findings.push_back(
+        {"running_as_root", FindingSeverity::warning, "uid 0", "this process runs as root.",
+         "An attacker who compromises it controls the whole host.", "Run it as a dedicated user."});
   }
   return findings;
 }

@@ -151,7 +151,9 @@ ExitCode run_inbox_list(const Options& options, Console& console) {
                                            {"ordering_key"}, {"status"},   {"attempts", true},
                                            {"failure_code"}};
   console.print(table_of(rows, columns, console));
-  if (page->next) console.note(fmt::format("There may be more: --after {}\n", *page->next));
+  if (page->next)
+    console.note(fmt::format("There may be more messages. For the next page, use --after {}.\n",
+                             *page->next));
   return ExitCode::ok;
 }
 

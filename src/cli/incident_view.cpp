@@ -58,7 +58,8 @@ Json reasons_json(const inspect::Reasons& reasons) {
 }
 
 std::string timeline_text(const inspect::Timeline& timeline, const Console& console) {
-  if (timeline.entries.empty()) return "No delivery is stored, and the routes are not known.\n";
+  if (timeline.entries.empty())
+    return "No delivery is stored, and the event's routes are unknown.\n";
   Table table({{"route"}, {"state"}, {"at"}, {"to"}});
   std::string explanations;
   for (const auto& entry : timeline.entries) {
@@ -69,7 +70,8 @@ std::string timeline_text(const inspect::Timeline& timeline, const Console& cons
     explanations += reason_lines(entry.reasons, entry.route.empty() ? "" : entry.route + ": ");
   }
   if (!timeline.routes_recorded) {
-    explanations += "The routes of that time were not recorded, so today's are assumed.\n";
+    explanations +=
+        "The routes at that time were not recorded, so the current routes are assumed.\n";
   }
   return table.text(console) + (explanations.empty() ? "" : "\n") + explanations;
 }

@@ -14,49 +14,51 @@ namespace postrider::cli {
 namespace {
 
 // Only what a new user may want to change; docs/reference/configuration.md has every key.
-constexpr std::string_view file_text = R"(# Postrider. Every key: docs/reference/configuration.md
+constexpr std::string_view file_text = R"(# Postrider's configuration.
+# docs/reference/configuration.md describes every key.
 #
-# Environment variables go before this file: POSTRIDER_STORE, POSTRIDER_RELAY_BATCH, ...
-# Secrets stay outside of it: write ${{NAME}} for an environment variable, or ${{file:PATH}}.
+# Environment variables such as POSTRIDER_STORE and POSTRIDER_RELAY_BATCH override this file.
+# To keep a secret out of it, write ${{NAME}} for an environment variable, or ${{file:PATH}}.
 
 store = {store}   # sqlite:PATH, postgresql://… or mariadb://user@host/database
-# prefix = "shop_"   # put before every table's name; fixed with the first migration
+# prefix = "shop_"   # A prefix for all table names. It cannot change after the first migration.
 
 [relay]
-{mark}# batch = 1000          # events read at once
-# unrouted = "hold"     # or "discard", "fail": events that no route matches
+{mark}# batch = 1000          # The maximum number of events that one query reads.
+# unrouted = "hold"     # What to do with an event that matches no route: hold, discard or fail.
 
+# How long `relay --loop` keeps data before deleting it. "off" keeps it forever.
 [retention]
-# events = "7d"         # what `relay --loop` deletes; "off" keeps for ever
-# keys = "30d"
-# receipts = "30d"      # longer than a copy of a message may take to come
-# workers = "30d"       # after one has stopped or died
+# events = "7d"         # Events whose deliveries have finished.
+# keys = "30d"          # Idempotency keys.
+# receipts = "30d"      # Inbox receipts. Keep them longer than a duplicate can take to arrive.
+# workers = "30d"       # Records of stopped and crashed workers.
 
-# One table per route. An event goes by every route that matches its type.
+# Add one table per route. An event is delivered on every route that matches it.
 [[routes]]
 name = "all"
-events = ["*"]          # "order.placed", "order.*", or "*" for all
+events = ["*"]          # Event types: "order.placed", "order.*", or "*" for all.
 to = {to}   # file:PATH, stdout:, amqp://user@host/vhost, https://host/path
-# order = "aggregate"   # what keeps its order; or "global", "none"
-# retry_delays = ["1s", "5s", "30s", "2m", "10m"]   # then it is a dead letter
-# timeout = "30s"       # how long an attempt may stay unanswered
-# on_failed = "halt"    # a dead letter halts its aggregate; or "skip", "stop"
+# order = "aggregate"   # Which events are delivered in order: aggregate, global or none.
+# retry_delays = ["1s", "5s", "30s", "2m", "10m"]   # After the last retry comes a dead letter.
+# timeout = "30s"       # The timeout of one attempt.
+# on_failed = "halt"    # After a dead letter: halt its aggregate, skip it, or stop the route.
 
-# A route with a job makes a task for workers of each event; see `postrider worker`.
+# A route with `job` creates a job for each event. `postrider worker` runs the jobs.
 # [[routes]]
 # name = "ship"
 # events = ["order.placed"]
-# job = "reserve_stock"         # what a handler is bound to
-# queue = "shipping"            # where its tasks wait
+# job = "reserve_stock"         # The job's name, which selects its handler.
+# queue = "shipping"            # The queue in which the jobs wait.
 # retry_delays = ["1m", "10m"]
 # timeout = "10m"
-# on_worker_death = "fail"      # or "retry", at most max_deaths times
-# failed_event = "shipping.failed"   # an event of its own when the job has failed for good
-# serial_key = "{{aggregate_id}}" # jobs with equal keys run one after the other
+# on_worker_death = "fail"      # After a worker crash: fail, or retry up to max_deaths times.
+# failed_event = "shipping.failed"   # An event that is written when the job fails permanently.
+# serial_key = "{{aggregate_id}}" # Jobs with the same key run one after another.
 
 [log]
-# level = "info"        # debug, info, warning, error
-# format = "auto"       # text on a terminal, else JSON
+# level = "info"        # debug, info, warning or error
+# format = "auto"       # Text on a terminal, and JSON elsewhere.
 )";
 
 // A TOML basic string.
@@ -76,8 +78,8 @@ bool has_reference(const std::string& url) {
 
 std::string_view mark_line(const std::string& store) {
   const bool is_postgres = store.starts_with("postgres") || store.starts_with("jdbc:postgres");
-  return is_postgres ? "mark = \"cursor\"         # the fastest; use \"row\" if your queries read "
-                       "routed_at\n"
+  return is_postgres ? "mark = \"cursor\"         # The fastest mode. Use \"row\" if your queries "
+                       "read routed_at.\n"
                      : "";
 }
 
@@ -118,9 +120,9 @@ ExitCode run_init(const Options& options, Console& console) {
                   fmt::arg("to", in_quotes(init.to)), fmt::arg("mark", mark_line(init.store)));
   if (!write_file(path, content, init.force)) {
     if (errno == EEXIST) {
-      console.complain("init", path + " is there already. Give --force to replace it.");
+      console.complain("init", path + " already exists. Use --force to overwrite it.");
     } else {
-      console.complain("init", fmt::format("{} cannot be written: {}. Check the folder.", path,
+      console.complain("init", fmt::format("{} cannot be written: {}. Check the directory.", path,
                                            std::generic_category().message(errno)));
     }
     return ExitCode::io;

@@ -149,22 +149,22 @@ ExitCode tell(const JobChange& change, const JobAnswer& answer, const JobOptions
     case JobAnswer::Kind::requested: {
       const bool asked = answer.kind == JobAnswer::Kind::requested;
       const std::string text =
-          asked ? "runs. Its worker is asked to stop it, and is told with its next heartbeat."
+          asked ? "is running. Its worker will be asked to stop it at the next heartbeat."
                 : change.done;
       console.print(options.json ? printed({{"id", options.id},
                                             {"answer", to_string(answer.kind)},
                                             {"status", status}})
-                                 : fmt::format("{} {}\n", options.id, text));
+                                 : fmt::format("Job {} {}\n", options.id, text));
       return ExitCode::ok;
     }
     case JobAnswer::Kind::refused:
       console.complain(change.command,
-                       fmt::format("the job is {} and {}. `postrider job show {}` tells more.",
+                       fmt::format("the job is {} and {}. See `postrider job show {}` for details.",
                                    status, change.not_possible, options.id));
       return ExitCode::data;
     case JobAnswer::Kind::unknown:
       console.complain(change.command,
-                       "there is no such job. Give the id that `postrider job list` shows.");
+                       "there is no such job. Use an id that `postrider job list` shows.");
       return ExitCode::data;
   }
   return ExitCode::software;
@@ -200,7 +200,8 @@ ExitCode run_job_enqueue(const Options& options, Console& console) {
   if (!answer) return console.fail("job enqueue", answer.error());
   console.print(job.json ? answer_json(*answer) : answer->delivery_id.value().to_string() + "\n");
   if (!answer->inserted && !job.json) {
-    console.note("A job with this unique key waits or runs already; nothing was written.\n");
+    console.note(
+        "A job with this unique key is already waiting or running, so nothing was written.\n");
   }
   return ExitCode::ok;
 }
@@ -217,9 +218,10 @@ ExitCode run_job_list(const Options& options, Console& console) {
     return ExitCode::ok;
   }
   if (!page->jobs.empty()) console.print(jobs_text(page->jobs, console));
-  if (page->jobs.empty() && !page->next) console.print("No job fits.\n");
+  if (page->jobs.empty() && !page->next) console.print("No jobs match.\n");
   if (page->next) {
-    console.note(fmt::format("Go on with --after {}.\n", page->next->value().to_string()));
+    console.note(
+        fmt::format("For the next page, use --after {}.\n", page->next->value().to_string()));
   }
   return ExitCode::ok;
 }
@@ -233,7 +235,7 @@ ExitCode run_job_show(const Options& options, Console& console) {
   if (!job) return console.fail("job show", job.error());
   if (!*job) {
     console.complain("job show",
-                     "there is no such job. Give the id that `postrider job list` shows.");
+                     "there is no such job. Use an id that `postrider job list` shows.");
     return ExitCode::data;
   }
   ListedDelivery listed;
@@ -255,7 +257,7 @@ ExitCode run_job_show(const Options& options, Console& console) {
 
 ExitCode run_job_cancel(const Options& options, Console& console) {
   return run_job_change(
-      {"job cancel", "is cancelled.", "cannot be cancelled any more"}, options, console,
+      {"job cancel", "was cancelled.", "can no longer be cancelled"}, options, console,
       [](JobOperations& operations, const DeliveryId& id, const Operator& who, Deadline deadline) {
         return operations.cancel(id, who, std::nullopt, deadline);
       });
@@ -265,7 +267,7 @@ ExitCode run_job_reschedule(const Options& options, Console& console) {
   const auto due = due_of(options.job.event.available_at, options.job.event.delay);
   if (!due) return console.fail("job reschedule", due.error());
   return run_job_change(
-      {"job reschedule", "has a new due time.", "only a waiting one can be moved"}, options,
+      {"job reschedule", "was rescheduled.", "only a waiting job can be rescheduled"}, options,
       console,
       [&](JobOperations& operations, const DeliveryId& id, const Operator& who, Deadline deadline) {
         return operations.reschedule(id, *due, who, std::nullopt, deadline);

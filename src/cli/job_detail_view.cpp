@@ -121,7 +121,7 @@ std::string jobs_text(const std::vector<JobDetail>& jobs, const Console& console
                {"status"},
                {"attempts", true},
                {"progress", true},
-               {"due, deadline or end"},
+               {"due, deadline or finished"},
                {"worker"},
                {"code"}});
   for (const auto& job : jobs) {

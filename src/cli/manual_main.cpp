@@ -125,9 +125,10 @@ std::string command_page(const CommandHelp& command) {
 std::string configuration_page() {
   auto text = man_head("postrider.toml", 5, "Configuration of Postrider") + ".SH DESCRIPTION\n" +
               roff(
-                  "A TOML file, named by --config or POSTRIDER_CONFIG, or found in the working "
-                  "directory. Flags override the environment, which overrides the file. Routes "
-                  "and schedules are arrays of tables: [[routes]], [[schedules]].");
+                  "The configuration is a TOML file. Postrider reads the file that --config or "
+                  "POSTRIDER_CONFIG names, or postrider.toml in the working directory. Flags "
+                  "override environment variables, which override the file. Routes and schedules "
+                  "are arrays of tables: [[routes]] and [[schedules]].");
   for (const auto& [section, terms] : keys_by_section())
     text += man_list(".SS " + section, terms);
   return text + ".SH SEE ALSO\n.BR postrider (1)\n";

@@ -58,7 +58,7 @@ ExitCode write_files(const std::string& pattern, const std::vector<MigrationScri
     file.close();
     if (!file) {
       std::filesystem::remove(path, ignored);
-      console.complain("migrate", path.string() + " cannot be written. Check its folder.");
+      console.complain("migrate", path.string() + " cannot be written. Check its directory.");
       return ExitCode::io;
     }
     console.print(fmt::format("wrote {}\n", path.string()));
@@ -75,9 +75,9 @@ ExitCode export_sql(const MigrateOptions& options, const Session& session, Conso
   const int first = options.from_step.value_or(1);
   const int last = options.to_step.value_or(newest);
   if (first > last || last > newest) {
-    console.complain("migrate",
-                     fmt::format("there are no steps {} to {}. Give a range within 1 to {}.", first,
-                                 last, newest));
+    console.complain(
+        "migrate", fmt::format("there are no migrations {} to {}. Specify a range within 1 to {}.",
+                               first, last, newest));
     return ExitCode::usage;
   }
   std::erase_if(steps, [&](const auto& step) { return step.number < first || step.number > last; });
@@ -107,8 +107,8 @@ ExitCode migrate_down(const MigrateOptions& options, Migrator& migrator, const S
       migrator.down(*options.down_to, options.even_with_rows, Deadline::after(migration_patience));
   if (!undone) return console.fail("migrate", undone.error());
   for (const int number : *undone)
-    console.print("took back " + named(steps, number) + "\n");
-  if (undone->empty()) console.print("Nothing to take back.\n");
+    console.print("rolled back " + named(steps, number) + "\n");
+  if (undone->empty()) console.print("Nothing to roll back.\n");
   return ExitCode::ok;
 }
 

@@ -92,7 +92,7 @@ Result<std::vector<admin::TokenEntry>> tokens_of(const config::AdminSettings& se
     auto entry = admin::parse_token_entry(text);
     if (!entry) {  // not quoted: it may be a token itself
       return admin::config_error(
-          fmt::format("entry {} of admin.tokens is not NAME:ROLE:SHA256[:EXPIRY]. Make one with "
+          fmt::format("entry {} of admin.tokens is not NAME:ROLE:SHA256[:EXPIRY]. Create one with "
                       "`postrider token`.",
                       tokens.size() + 1));
     }

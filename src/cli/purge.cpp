@@ -46,8 +46,8 @@ class PurgeRun {
     const auto horizon = session_.settings().redelivery_horizon;
     if (options_.receipts && age && *age < horizon) {
       console_.complain("purge",
-                        fmt::format("receipts are needed for retention.redelivery_horizon ({}). "
-                                    "Give a greater age, or name what else to purge.",
+                        fmt::format("receipts must be kept for retention.redelivery_horizon ({}). "
+                                    "Specify a greater age, or purge only other data.",
                                     config::duration_text(horizon)));
       return ExitCode::usage;
     }
@@ -55,7 +55,7 @@ class PurgeRun {
       if (!all && !is_named(kept)) continue;
       const auto retention = session_.settings().relay.retention.of(kept);
       if (!age && retention == milliseconds::zero()) {
-        console_.print(fmt::format("{} are kept for ever.\n", to_string(kept)));
+        console_.print(fmt::format("{} are kept forever.\n", to_string(kept)));
         continue;
       }
       if (const auto failed = sweep(kept, age.value_or(retention))) return *failed;
@@ -103,7 +103,7 @@ class PurgeRun {
 
   ExitCode failed(Kept kept, std::int64_t total, const Error& error) {
     console_.end_progress();
-    if (total > 0) console_.print(told(kept, total) + " before a failure.\n");
+    if (total > 0) console_.print(told(kept, total) + " before the failure.\n");
     return console_.fail("purge", error);
   }
 

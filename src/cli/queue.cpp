@@ -23,11 +23,12 @@ Result<std::optional<RateLimit>> rate_of(const std::string& given) {
   const auto period =
       slash == std::string::npos ? std::nullopt : config::parse_duration(given.substr(slash + 1));
   if (fault != std::errc() || rest != end || !period) {
-    return Error{ErrorCode::invalid_argument, Disposition::reject,
-                 fmt::format("'{}' is no rate. Write 100/1m for at most 100 jobs in a minute, or "
-                             "off.",
-                             harmless(given)),
-                 "cli", ""};
+    return Error{
+        ErrorCode::invalid_argument, Disposition::reject,
+        fmt::format(
+            "'{}' is not a valid rate. Write 100/1m for at most 100 jobs per minute, or off.",
+            harmless(given)),
+        "cli", ""};
   }
   rate.period = *period;
   if (auto checked = check(rate); !checked) return checked.error();
@@ -36,7 +37,7 @@ Result<std::optional<RateLimit>> rate_of(const std::string& given) {
 
 struct QueueChange {
   std::string command;
-  std::string done;
+  std::string done;  // like `already`, a format string that takes the name
   std::string already;
 };
 
@@ -53,7 +54,8 @@ ExitCode run_queue_change(const QueueChange& change, const Options& options, Con
   const Operator who{operator_name(queue.operator_name), queue.reason};
   const Result<bool> changed = apply(*session.backend().job_operations(), who, session.deadline());
   if (!changed) return console.fail(change.command, changed.error());
-  console.print(fmt::format("{} {}\n", queue.name, *changed ? change.done : change.already));
+  const auto& sentence = *changed ? change.done : change.already;
+  console.print(fmt::format(fmt::runtime(sentence), queue.name) + "\n");
   return ExitCode::ok;
 }
 
@@ -69,33 +71,36 @@ ExitCode run_queue_list(const Options& options, Console& console) {
     return ExitCode::ok;
   }
   const auto text = queues_text(*status, console);
-  console.print(text.empty() ? "No queue has jobs, is paused or has a limit.\n" : text);
+  console.print(text.empty() ? "No queue has jobs, is paused or has a rate limit.\n" : text);
   return ExitCode::ok;
 }
 
 ExitCode run_queue_pause(const Options& options, Console& console) {
   return run_queue_change(
-      {"queue pause", "is paused. Its jobs wait; what runs goes on.", "was paused already."},
+      {"queue pause", "Paused queue \"{}\". Running jobs continue, and no new ones start.",
+       "Queue \"{}\" is already paused."},
       options, console, [&](JobOperations& operations, const Operator& who, Deadline deadline) {
         return operations.queue_pause(options.queue.name, who, std::nullopt, deadline);
       });
 }
 
 ExitCode run_queue_resume(const Options& options, Console& console) {
-  return run_queue_change({"queue resume", "goes on.", "was not paused."}, options, console,
-                          [&](JobOperations& operations, const Operator& who, Deadline deadline) {
-                            return operations.queue_resume(options.queue.name, who, std::nullopt,
-                                                           deadline);
-                          });
+  return run_queue_change(
+      {"queue resume", "Resumed queue \"{}\".", "Queue \"{}\" is not paused."}, options, console,
+      [&](JobOperations& operations, const Operator& who, Deadline deadline) {
+        return operations.queue_resume(options.queue.name, who, std::nullopt, deadline);
+      });
 }
 
 ExitCode run_queue_limit(const Options& options, Console& console) {
   const auto rate = rate_of(options.queue.rate);
   if (!rate) return console.fail("queue limit", rate.error());
-  const auto done = *rate ? fmt::format("begins at most {} jobs in {}, over all workers.",
-                                        (*rate)->limit, config::duration_text((*rate)->period))
-                          : std::string("has no limit any more.");
-  const std::string already = *rate ? "had this limit already." : "had no limit.";
+  const auto done =
+      *rate ? fmt::format("Limited queue \"{{}}\" to {} jobs per {}, across all workers.",
+                          (*rate)->limit, config::duration_text((*rate)->period))
+            : std::string("Removed the rate limit of queue \"{}\".");
+  const std::string already =
+      *rate ? "Queue \"{}\" already has this rate limit." : "Queue \"{}\" has no rate limit.";
   return run_queue_change({"queue limit", done, already}, options, console,
                           [&](JobOperations& operations, const Operator& who, Deadline deadline) {
                             return operations.queue_limit(options.queue.name, *rate, who,

@@ -46,10 +46,11 @@ std::vector<config::Override> receive_overrides(const Options& options) {
 Result<void> check_receive_settings(const config::ReceiveSettings& settings) {
   if (settings.consumer.empty()) {
     return admin::config_error(
-        "the consumer has no name. Give --consumer NAME, and the same name to all its processes.");
+        "the consumer has no name. Specify --consumer NAME, and use the same name for all its "
+        "processes.");
   }
   if (settings.from.empty() == settings.listen.empty())
-    return admin::config_error("give either --from URL or --listen ADDRESS:PORT, and not both.");
+    return admin::config_error("specify either --from URL or --listen ADDRESS:PORT, but not both.");
   if (!settings.listen.empty() && settings.webhook_secrets.empty()) {
     return admin::config_error(
         "--listen accepts only signed webhooks. Set receive.webhook_secrets, or "

@@ -95,8 +95,8 @@ std::optional<ExitCode> open_destinations(const Session& session, Console& conso
   const auto& settings = session.settings();
   if (settings.routes.empty()) {
     console.complain("configuration",
-                     "there is no route. Give --to or POSTRIDER_TO, or add a [[routes]] table with "
-                     "name and to, or with name, job and queue.");
+                     "no route is configured. Use --to or POSTRIDER_TO, or add a [[routes]] table "
+                     "with name and to, or with name, job and queue.");
     return ExitCode::config;
   }
   if (const auto usable = check_telemetry(session.settings()); !usable)

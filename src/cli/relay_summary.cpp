@@ -48,11 +48,11 @@ std::vector<std::string> consequences(const PassReport& report) {
   const auto add = [&](std::size_t count, std::string_view noun, std::string_view rest) {
     if (count > 0) lines.push_back(fmt::format("{} {}", counted(number(count), noun), rest));
   };
-  add(report.jobs, "job", "made for workers.");
-  add(report.retried, "delivery", "will be tried again.");
-  add(report.failed, "delivery", "failed for good. See `postrider dead list`.");
-  add(report.parked, "delivery", "stored: behind an earlier one, or behind a paused route.");
-  add(report.waiting, "event", "left in the table until a paused route is back.");
+  add(report.jobs, "job", "enqueued for workers.");
+  add(report.retried, "delivery", "will be retried.");
+  add(report.failed, "delivery", "failed permanently. See `postrider dead list`.");
+  add(report.parked, "delivery", "waiting for an earlier delivery or for a paused route.");
+  add(report.waiting, "event", "left in the outbox until a paused route resumes.");
   add(report.held, "event", "held: no route matches. Add one, or set unrouted = \"discard\".");
   add(report.discarded, "event", "discarded: no route matches.");
   return lines;
@@ -85,7 +85,7 @@ Json error_json(const PassError& error) {
 
 std::string summary_text(const PassReport& report, const ShownRoutes& routes,
                          const PausedRoutes& paused) {
-  auto text = fmt::format("{} read, {} taken up.\n", counted(number(report.claimed), "event"),
+  auto text = fmt::format("{} read, {} picked up.\n", counted(number(report.claimed), "event"),
                           counted(number(report.due), "stored delivery"));
   for (const auto& [name, url] : routes) {
     text += fmt::format("  {} -> {}: {} delivered\n", name, url, confirmed_on(report, name));
@@ -95,7 +95,7 @@ std::string summary_text(const PassReport& report, const ShownRoutes& routes,
   for (const auto& [route, code] : paused)
     text += paused_line(route, code);
   const auto troubles = troubles_of(report);
-  if (!troubles.empty()) text += "What went wrong:\n";
+  if (!troubles.empty()) text += "Errors:\n";
   for (const auto& [trouble, count] : troubles)
     text += trouble_line(trouble, count);
   if (report.errors_left_out > 0) {
@@ -106,7 +106,7 @@ std::string summary_text(const PassReport& report, const ShownRoutes& routes,
                         counted(number(report.foreign.size()), "partition"),
                         fmt::join(foreign_owners(report), ", "));
   }
-  if (report.more) text += "More is waiting: run it again, or with --drain.\n";
+  if (report.more) text += "More events are waiting. Run the relay again, or use --drain.\n";
   return text;
 }
 

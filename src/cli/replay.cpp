@@ -30,7 +30,7 @@ replay::ArchiveSource archive_source_of(const config::Settings& settings) {
 /// Returns why `route` cannot have a replay, or an empty string.
 std::string_view replay_obstacle(const Route& route) {
   if (route.job)
-    return "makes jobs, and a replay never runs a job again. Use `postrider job enqueue`";
+    return "creates jobs, and a replay never runs a job again. Use `postrider job enqueue`";
   if (route.destination.starts_with("sagas:"))
     return "runs sagas, and a replay would start finished ones again";
   if (route.destination.starts_with("stdout:"))
@@ -185,7 +185,8 @@ class ReplayCommand {
   std::optional<ExitCode> confirm(const std::string& question) {
     const auto answer = options_.yes ? std::optional(true) : console_.confirm(question);
     if (!answer) {
-      console_.complain(name_, "there is no terminal to ask on. Give --yes, or --dry-run.");
+      console_.complain(name_,
+                        "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
       return ExitCode::usage;
     }
     if (*answer) return std::nullopt;
@@ -243,7 +244,7 @@ observe::Fields replay_log_fields(const replay::Replay& row) {
 
 ExitCode run_replay(const Options& options, Console& console) {
   if (options.replay.route.empty()) {
-    console.complain("replay", "no route is named. Give --route NAME.");
+    console.complain("replay", "no route is specified. Use --route NAME.");
     return ExitCode::usage;
   }
   return ReplayCommand(options, console).run(&ReplayCommand::start);

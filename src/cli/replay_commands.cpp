@@ -10,20 +10,20 @@ namespace postrider::cli {
 namespace {
 
 void add_replay_start(CLI::App& app, ReplayOptions& chosen) {
-  app.add_option("--route", chosen.route, "The route that receives the events")->type_name("NAME");
+  app.add_option("--route", chosen.route, "Route to send the events to")->type_name("NAME");
   app.add_option("--since", chosen.since, "Written at or after this time, or this long ago")
       ->type_name("WHEN");
   app.add_option("--until", chosen.until, "Written at or before this time, or this long ago")
       ->type_name("WHEN");
-  app.add_option("--type", chosen.type, "Only this type, or a pattern such as order.*")
+  app.add_option("--type", chosen.type, "Filter by event type, or by a pattern such as order.*")
       ->type_name("TYPE");
-  app.add_option("--aggregate", chosen.aggregate, "Only this aggregate")->type_name("TYPE/ID");
+  app.add_option("--aggregate", chosen.aggregate, "Filter by aggregate")->type_name("TYPE/ID");
   app.add_flag("--archive", chosen.archive, "Also read purged events from the archive file");
   app.add_flag("--include-discarded", chosen.include_discarded,
                "Also send events that were discarded on this route");
   app.add_flag("--include-empty", chosen.include_empty,
                "Also send events without payload and headers, such as erased ones");
-  app.add_option("--rate", chosen.rate, "Maximum number of events per second [1000]")
+  app.add_option("--rate", chosen.rate, "Maximum number of events per second [default: 1000]")
       ->type_name("N")
       ->check(between(1, 1'000'000));
   app.add_flag("--dry-run", chosen.dry_run, "Only count the events");
@@ -44,8 +44,8 @@ void add_replay_commands(CLI::App& app, Options& options) {
 
   auto* list = command(*start, "list", "List replays with their progress, newest first",
                        "  postrider replay list --route search\n");
-  list->add_option("--route", chosen.route, "Only those of this route")->type_name("NAME");
-  list->add_option("--limit", chosen.limit, "Maximum number of replays, up to 10000 [100]")
+  list->add_option("--route", chosen.route, "Filter by route")->type_name("NAME");
+  list->add_option("--limit", chosen.limit, "Maximum number of replays, up to 10000 [default: 100]")
       ->type_name("N")
       ->check(between(1, 10'000));
   auto* show = command(*start, "show", "Show a replay's progress, or why it is waiting",
@@ -65,7 +65,7 @@ void add_replay_commands(CLI::App& app, Options& options) {
     each->add_flag("--skip-failed", chosen.skip_failed, "Skip events that cannot be delivered");
   for (auto* each : {start, show, resume})
     each->add_flag("--wait", chosen.wait,
-                   "Show progress until it ends; exit 1 unless all was sent");
+                   "Show progress until the replay ends; exit with 1 unless every event was sent");
   for (auto* each : {start, cancel, resume})
     add_operator(*each, chosen.reason, chosen.operator_name);
   for (auto* each : {start, list, show, cancel, resume}) {

@@ -82,10 +82,9 @@ bool is_known(const config::Settings& settings, const std::string& name, Console
 bool makes_jobs(const config::Settings& settings, const std::string& name, Console& console) {
   for (const auto& each : settings.routes) {
     if (each.route.name != name || !each.route.job) continue;
-    console.complain("route",
-                     fmt::format("{} makes jobs, and workers take them. Pause their queue: "
-                                 "`postrider queue pause {}`.",
-                                 name, each.route.job->queue));
+    console.complain("route", fmt::format("{} creates jobs, so it cannot be paused or resumed. "
+                                          "Pause its queue instead: `postrider queue pause {}`.",
+                                          name, each.route.job->queue));
     return true;
   }
   return false;
@@ -93,7 +92,7 @@ bool makes_jobs(const config::Settings& settings, const std::string& name, Conso
 
 struct RouteChange {
   std::string command;
-  std::string done;
+  std::string done;  // like `already`, a format string that takes the name
   std::string already;
   bool must_be_known;  // a route that left the configuration can still be resumed
   Result<bool> (Operations::*apply)(const std::string&, const Operator&, std::optional<Timestamp>,
@@ -113,8 +112,8 @@ ExitCode run_change(const RouteChange& change, const Options& options, Console& 
   const auto changed =
       (*operations.*change.apply)(route.name, who, std::nullopt, session.deadline());
   if (!changed) return console.fail(change.command, changed.error());
-  console.print(
-      fmt::format("{} {}\n", harmless(route.name), *changed ? change.done : change.already));
+  const auto& sentence = *changed ? change.done : change.already;
+  console.print(fmt::format(fmt::runtime(sentence), harmless(route.name)) + "\n");
   return ExitCode::ok;
 }
 
@@ -131,15 +130,15 @@ ExitCode run_route_list(const Options& options, Console& console) {
 }
 
 ExitCode run_route_pause(const Options& options, Console& console) {
-  return run_change({"route pause", "is paused. Its events wait.", "was paused already.", true,
-                     &Operations::route_pause},
+  return run_change({"route pause", "Paused route \"{}\". Its events wait until it is resumed.",
+                     "Route \"{}\" is already paused.", true, &Operations::route_pause},
                     options, console);
 }
 
 ExitCode run_route_resume(const Options& options, Console& console) {
-  return run_change(
-      {"route resume", "goes on.", "was not paused.", false, &Operations::route_resume}, options,
-      console);
+  return run_change({"route resume", "Resumed route \"{}\".", "Route \"{}\" is not paused.", false,
+                     &Operations::route_resume},
+                    options, console);
 }
 
 }  // namespace postrider::cli

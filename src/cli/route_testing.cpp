@@ -111,7 +111,7 @@ class RouteTestRun {
 
   Result<RouteTestReport> run() {
     const auto& routes = session_.settings().routes;
-    if (routes.empty()) return unusable_test("there is no route. Add one, or give --to.");
+    if (routes.empty()) return unusable_test("no route is configured. Add one, or use --to.");
     const bool has_event = !options_.event.type.empty() || !options_.event_id.empty();
     if (has_event || options_.send) {
       auto event = options_.event_id.empty() ? described_event(options_)
@@ -141,7 +141,7 @@ class RouteTestRun {
     const auto& route = **found;
     if (!options_.send) return probe_route(session_, route, event_.get(), timeout_);
     if (route.route.job) {
-      return unusable_test("this route makes jobs. Try it with `postrider job enqueue`.");
+      return unusable_test("this route creates jobs. Test it with `postrider job enqueue`.");
     }
     // The record comes first, so nothing is sent unrecorded.
     const auto recorded = session_.backend().operations()->record_in_audit(
@@ -230,7 +230,7 @@ ExitCode run_route_send_test(const Options& options, Console& console) {
 
 ExitCode run_route_match(const Options& options, Console& console) {
   if (options.route.event.type.empty() && options.route.event_id.empty()) {
-    console.complain("route test", "no event is described. Give type or event.");
+    console.complain("route test", "no event is specified. Pass type or event.");
     return ExitCode::usage;
   }
   return run_route_test(options, console);

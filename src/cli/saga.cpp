@@ -46,8 +46,8 @@ Result<SagaGraph> pick_graph(const Result<std::vector<Candidate>>& candidates,
   }
   if (best != nullptr) return *best;
   return Error{ErrorCode::not_found, Disposition::reject,
-               "there is no such definition. The database knows those that have started an "
-               "instance (`postrider saga versions`); name another with --file.",
+               "there is no such saga definition. The database stores only definitions that have "
+               "started an instance (see `postrider saga versions`). Use --file for any other.",
                "saga", ""};
 }
 
@@ -115,7 +115,7 @@ class SagaCommand {
     if (!written) return written.error();
     return std::string(options_.format == "json"
                            ? "{\"accepted\": true}\n"
-                           : "The reply is on its way to the orchestrator.\n");
+                           : "The reply was recorded and will be delivered to the orchestrator.\n");
   }
 
   Result<SagaDetail> migrate(const SagaTransaction& transaction) const {

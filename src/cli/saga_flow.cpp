@@ -19,7 +19,8 @@ Result<FlowManifest> read_manifest(const std::string& path) {
   std::string json(most_manifest_bytes + 1, '\0');
   if (!file.read(json.data(), most_manifest_bytes + 1).eof()) {
     return Error{ErrorCode::invalid_argument, Disposition::reject,
-                 "the file cannot be read, or is larger than 1 MiB. Name a manifest.", "flow", ""};
+                 "the file cannot be read, or is larger than 1 MiB. Specify a manifest file.",
+                 "flow", ""};
   }
   json.resize(static_cast<std::size_t>(file.gcount()));
   return decode_manifest(json);

@@ -36,7 +36,7 @@ std::string heading(std::string member) {
 }
 
 std::string table_of(const Json& rows, const Members& members, const Console& console) {
-  if (rows.empty()) return "There are none.\n";
+  if (rows.empty()) return "No results.\n";
   std::vector<Table::Column> columns;
   for (const auto& member : members)
     columns.push_back({heading(member), rows.front().at(member).is_number()});
@@ -179,10 +179,11 @@ std::vector<SagaHistoryEntry> with_outlook(const SagaDetail& saga) {
 }
 
 std::string_view meaning_of_finding(std::string_view kind) {
-  if (kind == "unconsumed") return "it emits this, and nobody consumes it";
-  if (kind == "unfed") return "it waits for this, and nobody emits it";
-  if (kind == "missing_undo") return "it has to undo an effect on this, and has no handler";
-  return "its reaction to this leads back to it";
+  if (kind == "unconsumed") return "the service emits this event, but no service consumes it";
+  if (kind == "unfed") return "the service waits for this event, but no service emits it";
+  if (kind == "missing_undo")
+    return "the service must undo an effect on this event, but has no handler for it";
+  return "the service's reaction to this event causes the same event again";
 }
 
 std::string_view remedy(std::string_view stuck_reason) {
@@ -192,16 +193,17 @@ std::string_view remedy(std::string_view stuck_reason) {
   if (stuck_reason == "pivot_unknown")
     return "Find out whether the pivot took effect, and record that with `saga answer`.";
   if (stuck_reason == "unknown_version")
-    return "Deploy this version of the saga again. The instance then goes on by itself.";
+    return "Deploy this version of the saga again. The instance then continues automatically.";
   if (stuck_reason == "definition_changed")
     return "The definition was changed under the same version. Restore it, and give the changed "
            "one a new version.";
   if (stuck_reason == "handler_failed")
-    return "A function of the definition fails. Deploy a fix; the instance then goes on by itself.";
+    return "A function of the definition fails. Deploy a fix, and the instance continues "
+           "automatically.";
   if (stuck_reason == "quarantined")
     return "A function of the definition keeps failing. Deploy a fix, then use `saga resume`.";
   if (stuck_reason == "timer_overdue")
-    return "Check that a relay routes saga.* to the orchestrator, and look at `dead list`.";
+    return "Check that a relay routes saga.* to the orchestrator, and check `dead list`.";
   return "The saga can only go forward. Check the service that it waits for.";
 }
 
@@ -281,7 +283,7 @@ std::string SagaView::graph(const SagaGraph& definition) const {
 }
 
 std::string SagaView::findings(const std::vector<FlowFinding>& found) const {
-  if (found.empty() && options.format != "json") return "No loose ends and no cycles.\n";
+  if (found.empty() && options.format != "json") return "No unmatched events and no cycles.\n";
   auto rows = Json::array();
   for (const auto& each : found) {
     rows.push_back({{"finding", each.kind},
@@ -299,11 +301,11 @@ std::string SagaView::change(const SagaDetail& saga) const {
     return printed(json);
   }
   const auto state = to_string(saga.instance.state);
-  if (saga.history.empty()) return fmt::format("Nothing to do: the saga is {} already.\n", state);
+  if (saga.history.empty()) return fmt::format("Nothing to do: the saga is already {}.\n", state);
   if (options.dry_run)
     return fmt::format("Dry run: the saga's state would be {}. Nothing was changed.\n", state);
   return fmt::format("Recorded. The saga's state is {}{}.\n", state,
-                     saga.instance.finished_at ? "" : "; its orchestrator goes on from here");
+                     saga.instance.finished_at ? "" : "; its orchestrator continues from there");
 }
 
 }  // namespace postrider::cli

@@ -31,7 +31,7 @@ ExitCode unknown(const std::string& command, const std::string& name,
 
 struct ScheduleChange {
   std::string command;
-  std::string done;
+  std::string done;  // like `already`, a format string that takes the name
   std::string already;
 };
 
@@ -51,7 +51,8 @@ ExitCode change_schedule(const ScheduleChange& change, const Session& session,
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
   const Result<bool> changed = apply(*store, who, session.deadline());
   if (!changed) return console.fail(change.command, changed.error());
-  console.print(fmt::format("{} {}\n", chosen.name, *changed ? change.done : change.already));
+  const auto& sentence = *changed ? change.done : change.already;
+  console.print(fmt::format(fmt::runtime(sentence), chosen.name) + "\n");
   return ExitCode::ok;
 }
 
@@ -67,7 +68,7 @@ ExitCode run_schedule_list(const Options& options, Console& console) {
     console.print(printed(schedules_json(schedules)));
     return ExitCode::ok;
   }
-  console.print(schedules.empty() ? "There is no schedule. Add a [[schedules]] table.\n"
+  console.print(schedules.empty() ? "No schedules are configured. Add a [[schedules]] table.\n"
                                   : schedules_text(schedules, console));
   return ExitCode::ok;
 }
@@ -94,7 +95,7 @@ ExitCode run_schedule_run(const Options& options, Console& console) {
     json["event_id"] = text;
     console.print(printed(json));
   } else {
-    console.print(fmt::format("{} runs now, as event {}.\n", chosen.name, text));
+    console.print(fmt::format("Ran schedule \"{}\", which wrote event {}.\n", chosen.name, text));
   }
   return ExitCode::ok;
 }
@@ -104,7 +105,8 @@ ExitCode run_schedule_pause(const Options& options, Console& console) {
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto& chosen = options.schedule;
   return change_schedule(
-      {"schedule pause", "is paused. Its slots pass without an event.", "was paused already."},
+      {"schedule pause", "Paused schedule \"{}\". Its runs are skipped until it is resumed.",
+       "Schedule \"{}\" is already paused."},
       session, chosen, console, [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
         return store.pause(chosen.name, who, std::nullopt, deadline);
       });
@@ -114,11 +116,12 @@ ExitCode run_schedule_resume(const Options& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto& chosen = options.schedule;
-  return change_schedule({"schedule resume", "goes on with its next slot.", "was not paused."},
-                         session, chosen, console,
-                         [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
-                           return store.resume(chosen.name, who, std::nullopt, deadline);
-                         });
+  return change_schedule(
+      {"schedule resume", "Resumed schedule \"{}\". It continues with its next run.",
+       "Schedule \"{}\" is not paused."},
+      session, chosen, console, [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
+        return store.resume(chosen.name, who, std::nullopt, deadline);
+      });
 }
 
 ExitCode run_schedule_forget(const Options& options, Console& console) {
@@ -128,14 +131,15 @@ ExitCode run_schedule_forget(const Options& options, Console& console) {
   // A relay would make it known again, without its pause.
   if (find_configured(session.settings(), chosen.name) != nullptr) {
     console.complain("schedule forget",
-                     fmt::format("{} is in the configuration. Remove it there first, and from all "
-                                 "relays; or pause it.",
+                     fmt::format("{} is still in the configuration. Remove it from the "
+                                 "configuration of every relay first, or pause it instead.",
                                  chosen.name));
     return ExitCode::data;
   }
   return change_schedule(
-      {"schedule forget", "is forgotten. Its events stay.", "was forgotten already."}, session,
-      chosen, console, [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
+      {"schedule forget", "Deleted the state of schedule \"{}\". Its events are kept.",
+       "The state of schedule \"{}\" is already deleted."},
+      session, chosen, console, [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
         return store.forget(chosen.name, who, std::nullopt, deadline);
       });
 }

@@ -112,8 +112,8 @@ std::string schedules_text(const std::vector<ShownSchedule>& schedules, const Co
                {"cron"},
                {"time_zone"},
                {"type"},
-               {"next slot"},
-               {"last slot"},
+               {"next run"},
+               {"last run"},
                {"last event"},
                {"reason"}});
   for (const auto& [standing, state, next] : schedules) {

@@ -16,7 +16,7 @@ ExitCode run_serve(const Options& options, Console& console) {
   if (const auto failed = daemon.start(Daemon::Kind::serve, console)) return *failed;
   const auto settings = daemon.site()->settings();
   if (settings.admin.listen == "off" && settings.metrics.listen == "off") {
-    console.complain("serve", "admin.listen and metrics.listen are both off. Give --listen.");
+    console.complain("serve", "admin.listen and metrics.listen are both off. Use --listen.");
     return ExitCode::config;
   }
   observe::Log log(log_options(settings, settings.log_level, console), system_clock());

@@ -97,20 +97,20 @@ std::optional<ExitCode> Session::open(Needs needs, Console& console,
   if (const auto failed = load(needs, console, std::move(overrides))) return failed;
   if (settings().store.empty()) {
     if (needs != Needs::store) print_warnings(console);  // A misspelt variable may be the cause.
-    console.complain("configuration",
-                     path_
-                         ? *path_ +
-                               " names no store. Add a line `store = \"URL\"`, set DATABASE_URL, "
-                               "or give --store."
-                         : "there is no postrider.toml here and no store is named. Run `postrider "
-                           "init`, set DATABASE_URL, or give --config or --store.");
+    console.complain(
+        "configuration",
+        path_ ? *path_ +
+                    " does not specify a database. Add a line `store = \"URL\"`, set DATABASE_URL, "
+                    "or use --store."
+              : "there is no postrider.toml in this directory, and no database is specified. Run "
+                "`postrider init`, set DATABASE_URL, or use --config or --store.");
     return ExitCode::config;
   }
   auto backend = registry::open_backend(settings().store, settings().names);
   if (!backend) return console.fail("store", backend.error());
   if (const auto key = unsupported_key(settings(), *backend); !key.empty()) {
     console.complain("configuration",
-                     fmt::format("this value of {} needs PostgreSQL. Leave the key out.", key));
+                     fmt::format("this value of {} requires PostgreSQL. Remove the key.", key));
     return ExitCode::config;
   }
   backend_ = std::move(backend).value();

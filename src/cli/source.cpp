@@ -21,8 +21,8 @@ ExitCode change_source(const Options& options, Console& console, const SourceCha
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   if (!session.backend().source_setup) {
     console.complain(options.command,
-                     "only PostgreSQL has objects for a source. Just set source = \"notify\" on "
-                     "SQLite, or \"adaptive\" on MariaDB.");
+                     "only PostgreSQL needs database objects for an event source. On SQLite, set "
+                     "source = \"notify\". On MariaDB, set source = \"adaptive\".");
     return ExitCode::config;
   }
   const auto source = parse_event_source(chosen.name).value();
@@ -40,11 +40,11 @@ ExitCode change_source(const Options& options, Console& console, const SourceCha
 }  // namespace
 
 ExitCode run_source_create(const Options& options, Console& console) {
-  return change_source(options, console, {&SourceSetup::create, "is created", "exists already"});
+  return change_source(options, console, {&SourceSetup::create, "was created", "already exists"});
 }
 
 ExitCode run_source_drop(const Options& options, Console& console) {
-  return change_source(options, console, {&SourceSetup::drop, "is dropped", "does not exist"});
+  return change_source(options, console, {&SourceSetup::drop, "was dropped", "does not exist"});
 }
 
 }  // namespace postrider::cli

@@ -7,16 +7,18 @@
 namespace postrider::cli {
 
 void add_source_commands(CLI::App& app, Options& options) {
-  auto* source = command(app, "source", "Prepare PostgreSQL for WAL mode or for wake-ups",
+  auto* source = command(app, "source", "Set up PostgreSQL for WAL mode or LISTEN/NOTIFY",
                          "  postrider source create wal\n");
   source->require_subcommand(1);
-  auto* create = command(*source, "create", "Create a source, or replace one that is lost",
-                         "  postrider source create wal       publication and replication slot\n"
-                         "  postrider source create notify    trigger on outbox_events\n");
-  auto* drop = command(*source, "drop", "Remove a source that relays no longer use",
+  auto* create =
+      command(*source, "create", "Create an event source's database objects, or replace lost ones",
+              "  postrider source create wal       create a publication and a replication slot\n"
+              "  postrider source create notify    create a trigger on outbox_events\n");
+  auto* drop = command(*source, "drop",
+                       "Drop the database objects of an event source that is no longer used",
                        "  postrider source drop wal\n");
   for (auto* verb : {create, drop}) {
-    verb->add_option("name", options.source.name, "Which source")
+    verb->add_option("name", options.source.name, "The event source")
         ->type_name("wal|notify")
         ->check(one_of({"wal", "notify"}))
         ->required();
@@ -24,10 +26,12 @@ void add_source_commands(CLI::App& app, Options& options) {
     add_database(*verb, options.database);
   }
 
-  auto* mode = command(app, "insert-mode", "Show or switch how PostgreSQL numbers new events",
-                       "  postrider insert-mode           show the mode\n"
-                       "  postrider insert-mode direct    no trigger; order rests on your locks\n");
-  mode->add_option("mode", options.source.name, "The new mode")
+  auto* mode = command(app, "insert-mode",
+                       "Show or change how PostgreSQL assigns sequence numbers to events",
+                       "  postrider insert-mode           show the current mode\n"
+                       "  postrider insert-mode direct    use no trigger; ordering then depends on "
+                       "your own locks\n");
+  mode->add_option("mode", options.source.name, "The mode to switch to")
       ->type_name("trigger|direct")
       ->check(one_of({"trigger", "direct"}));
   add_operator(*mode, options.source.reason, options.source.operator_name);

@@ -130,7 +130,8 @@ std::string suspicion_text(const Status& status) {
   if (worst.crashes == 0) return "";
   auto text = fmt::format("relay crashes in a row: {}", worst.crashes);
   if (worst.probe_seq) {
-    text += fmt::format("; events are sent one at a time, event {} now", worst.probe_seq->value());
+    text += fmt::format("; events are sent one at a time, currently event {}",
+                        worst.probe_seq->value());
   }
   return text + "\n";
 }
@@ -182,7 +183,7 @@ std::string status_text(const Status& status, const JobStatus& jobs,
                         fmt::join(status.paused_routes, ", "));
   }
   for (const auto& [route, remaining] : status.throttles) {
-    text += fmt::format("throttled: {} for {}, as its destination asks.\n", harmless(route),
+    text += fmt::format("throttled: {} for {}, at its destination's request.\n", harmless(route),
                         age_text(remaining));
   }
   return text + schedule_status_text(schedules);

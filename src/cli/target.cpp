@@ -54,7 +54,7 @@ ExitCode run_target_list(const Options& options, Console& console) {
   if (!records) return console.fail("target list", records.error());
   console.print(chosen.json ? list_json(*records) : list_text(*records, console));
   if (!chosen.json && records->size() == chosen.limit)
-    console.print("There may be more: raise --limit.\n");
+    console.print("There may be more targets. Raise --limit to see them.\n");
   return ExitCode::ok;
 }
 
@@ -68,7 +68,7 @@ ExitCode run_target_revive(const Options& options, Console& console) {
   if (!revived) return console.fail("target revive", revived.error());
   console.print(fmt::format(
       "{} {}\n", harmless(chosen.target),
-      *revived ? "gets messages again. Its dead letters wait for `postrider dead retry`."
+      *revived ? "receives messages again. Retry its dead letters with `postrider dead retry`."
                : "has no record at this destination. See `postrider target list`."));
   return ExitCode::ok;
 }

@@ -12,7 +12,7 @@ namespace postrider::cli {
 ExitCode run_token(const Options& options, Console& console) {
   const auto& chosen = options.token;
   if (!admin::is_token_name(chosen.name)) {
-    console.complain("token", "this name cannot be used. Give 1 to 64 letters, digits or . _ @ -");
+    console.complain("token", "this name is not valid. Use 1 to 64 letters, digits or . _ @ -");
     return ExitCode::usage;
   }
   const auto token = admin::generate_token();

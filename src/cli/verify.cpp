@@ -24,7 +24,7 @@ class Verification {
 
   std::optional<ExitCode> save_to(const std::string& path) {
     if (std::error_code ignored; std::filesystem::is_regular_file(path, ignored)) {
-      console_.complain(path, "the file exists. Give --save a new name.");
+      console_.complain(path, "the file already exists. Choose another name for --save.");
       return ExitCode::io;
     }
     saved_.open(path);
@@ -44,7 +44,7 @@ class Verification {
     }
     if (!file.is_open() || file.bad()) return file_failed(path);
     if (!file.eof())
-      return bad_line(path, number, "the line is too long. Write one record a line.");
+      return bad_line(path, number, "the line is too long. Write one record per line.");
     return std::nullopt;
   }
 

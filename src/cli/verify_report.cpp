@@ -47,7 +47,7 @@ std::string VerifyReport::text(const Console& console) const {
     text += fmt::format("  do: {}\n\n", broken.rule.fix);
   }
   for (const auto& name : skipped_)
-    text += fmt::format("Not checked: {}, which this role may not read.\n", name);
+    text += fmt::format("Not checked: {}, which this role cannot read.\n", name);
   return text + counted(violations_, "violation") + ".\n";
 }
 

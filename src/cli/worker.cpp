@@ -159,8 +159,8 @@ class WorkerRun {
       log_.write(Severity::warning, "queue_without_route",
                  {{"queue", queue},
                   {"detail",
-                   "no job route of this configuration leads to it; only jobs that are "
-                   "enqueued by hand or by others will come"}});
+                   "no job route in this configuration uses this queue, so it only receives jobs "
+                   "that are enqueued directly or by other configurations"}});
     }
   }
 

@@ -42,7 +42,7 @@ class Adoption:
     def test_old_rows_wait_for_with_rows_and_ids_are_stable(self):
         self.create_outbox()
         self.insert(1)
-        self.assertIn("left alone: 1", self.adopt())
+        self.assertIn("will not be sent: 1", self.adopt())
         self.insert(2)
         self.assertIn("already", self.adopt())
         self.assertEqual(self.relay(), ["2"])

@@ -370,11 +370,11 @@ class Policies(Replays):
         self.cli("relay")
         billing = ("--route", "billing")
         for words, code, message in [
-            ((), 64, "Give --route"),
-            (billing, 64, "Give --yes"),
+            ((), 64, "Use --route"),
+            (billing, 64, "Use --yes"),
             ((*billing, "--rate", "0"), 64, "--rate"),
             (("--route", "biling"), 65, "Did you mean billing?"),
-            (("--route", "ship"), 65, "makes jobs"),
+            (("--route", "ship"), 65, "creates jobs"),
             ((*billing, "--since", "yesterday"), 65, "neither a duration nor a time"),
             ((*billing, "--since", "1h", "--until", "2h"), 65, "later than --until"),
             ((*billing, "--aggregate", "order/"), 65, "TYPE/ID"),

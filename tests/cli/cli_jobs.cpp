@@ -150,15 +150,15 @@ TEST_P(CliJobs, a_waiting_job_is_cancelled_once) {
 
   const auto done = shop_.run({"job", "cancel", id, "--reason", "the order is withdrawn"});
   EXPECT_EQ(done.code, 0);
-  EXPECT_EQ(done.out, id + " is cancelled.\n");
+  EXPECT_EQ(done.out, "Job " + id + " was cancelled.\n");
   EXPECT_EQ(show(id)["status"], "cancelled");
 
   const auto again = shop_.run({"job", "cancel", id});
   EXPECT_EQ(again.code, 65);
-  EXPECT_THAT(again.err, HasSubstr("cancelled and cannot be cancelled any more"));
+  EXPECT_THAT(again.err, HasSubstr("cancelled and can no longer be cancelled"));
   EXPECT_EQ(shop_.run({"job", "cancel", nobody}).code, 65);
   EXPECT_EQ(shop_.run({"job", "show", nobody}).code, 65);
-  EXPECT_THAT(shop_.run({"job", "cancel", "17"}).err, HasSubstr("Give a UUID"));
+  EXPECT_THAT(shop_.run({"job", "cancel", "17"}).err, HasSubstr("Use the UUID"));
 }
 
 TEST_P(CliJobs, a_waiting_job_is_moved) {
@@ -177,10 +177,10 @@ TEST_P(CliJobs, queues_are_paused_resumed_and_limited) {
   prepare();
   enqueue();
   EXPECT_THAT(shop_.run({"queue", "pause", "shipping", "--reason", "the lorry is late"}).out,
-              HasSubstr("is paused"));
-  EXPECT_THAT(shop_.run({"queue", "pause", "shipping"}).out, HasSubstr("was paused already"));
+              HasSubstr("Paused queue \"shipping\""));
+  EXPECT_THAT(shop_.run({"queue", "pause", "shipping"}).out, HasSubstr("is already paused"));
   EXPECT_THAT(shop_.run({"queue", "limit", "shipping", "100/1m"}).out,
-              HasSubstr("at most 100 jobs in 1m"));
+              HasSubstr("queue \"shipping\" to 100 jobs per 1m"));
   EXPECT_THAT(shop_.run({"status"}).out, HasSubstr("queue shipping is paused"));
 
   const auto queues = Json::parse(shop_.run({"queue", "list", "--format", "json"}).out);
@@ -194,8 +194,9 @@ TEST_P(CliJobs, queues_are_paused_resumed_and_limited) {
   EXPECT_THAT(shop_.run({"queue", "list"}).out,
               AllOf(HasSubstr("paused"), HasSubstr("100/1m"), HasSubstr("the lorry is late")));
 
-  EXPECT_THAT(shop_.run({"queue", "resume", "shipping"}).out, HasSubstr("goes on"));
-  EXPECT_THAT(shop_.run({"queue", "limit", "shipping", "off"}).out, HasSubstr("no limit"));
+  EXPECT_THAT(shop_.run({"queue", "resume", "shipping"}).out, HasSubstr("Resumed queue"));
+  EXPECT_THAT(shop_.run({"queue", "limit", "shipping", "off"}).out,
+              HasSubstr("Removed the rate limit"));
   EXPECT_THAT(shop_.run({"queue", "list"}).out, HasSubstr("active"));
 }
 
@@ -246,7 +247,9 @@ TEST_P(CliJobs, bad_input_is_refused_with_its_reason_and_leaves_nothing) {
       {{"worker", "--exec", "true"}, 78, "Name at least one queue"},
       {{"worker", "--queue", "mail", "--http", "file:jobs"}, 78, "http"},
       {{"attempt", "current"}, 65, "POSTRIDER_DELIVERY_ID is not set"},
-      {{"attempt", "current", "--delivery", "17", "--dispatch", nobody}, 65, "'17' is no id"},
+      {{"attempt", "current", "--delivery", "17", "--dispatch", nobody},
+       65,
+       "'17' is not a valid id"},
       {{"attempt", "progress", "101"}, 64, "101"},
       {{"attempt", "extend", "soon", "--delivery", nobody, "--dispatch", nobody},
        65,
@@ -347,7 +350,7 @@ TEST_P(CliJobs, JT_18_a_handler_that_asks_learns_of_a_cancel_and_the_job_ends_as
                              "exit 75\n");
   EXPECT_EQ(will_be(id, "dispatched"), "dispatched");
   const auto asked = shop_.run({"job", "cancel", id});
-  EXPECT_THAT(asked.out, HasSubstr("is asked to stop it"));
+  EXPECT_THAT(asked.out, HasSubstr("will be asked to stop it"));
 
   EXPECT_EQ(will_be(id, "cancelled"), "cancelled") << worker->err();
   worker->signal(SIGTERM);

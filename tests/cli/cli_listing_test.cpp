@@ -66,8 +66,8 @@ class CliLooks : public ::testing::Test {
 };
 
 TEST_F(CliLooks, an_empty_outbox_lists_nothing) {
-  EXPECT_EQ(shop_.run({"events"}).out, "No event fits.\n");
-  EXPECT_EQ(shop_.run({"deliveries"}).out, "No delivery fits.\n");
+  EXPECT_EQ(shop_.run({"events"}).out, "No events match.\n");
+  EXPECT_EQ(shop_.run({"deliveries"}).out, "No deliveries match.\n");
   EXPECT_EQ(json({"events"}),
             Json::parse(R"({"events":[],"next":null,"search":{"cut":null,"percent":100}})"));
   EXPECT_EQ(json({"deliveries"}), Json::parse(R"({"deliveries":[],"next":null})"));
@@ -97,7 +97,7 @@ TEST_F(CliLooks, pages_of_events_say_how_to_go_on) {
   for (const auto* order : {"order/1", "order/2", "order/3"})
     emit("order.placed", order);
   const auto first = shop_.run({"events", "--limit", "2"});
-  EXPECT_EQ(first.err, "Go on with --after 2.\n");
+  EXPECT_EQ(first.err, "For the next page, use --after 2.\n");
   EXPECT_EQ(json({"events", "--limit", "2", "--after", "2"})["events"].size(), 1U);
   EXPECT_EQ(json({"events", "--limit", "2"})["next"], "2");
 }
@@ -310,7 +310,7 @@ TEST_F(CliConfig, show_masks_secrets_and_asks_no_database) {
 }
 
 TEST_F(CliConfig, check_says_what_is_wrong_with_line_reason_and_fix) {
-  EXPECT_EQ(shop_.run({"config", "check"}).out, "postrider.toml can be used: 1 route.\n");
+  EXPECT_EQ(shop_.run({"config", "check"}).out, "postrider.toml is valid: 1 route.\n");
   shop_.write("postrider.toml", "store = \"sqlite:app.db\"\n[relay]\nbacth = 5\n");
   const auto wrong = shop_.run({"config", "check"});
   EXPECT_EQ(wrong.code, 78);
@@ -342,9 +342,9 @@ TEST_F(CliConfig, queues_that_only_workers_or_only_routes_know_are_named) {
   EXPECT_THAT(misspelt.out, AllOf(HasSubstr("worker_queue_unfed (queue mial)"),
                                   HasSubstr("route_queue_unserved (queue mail)")));
   shop_.write("postrider.toml", route + "[worker]\nqueues = [\"mail:3\"]\n");
-  EXPECT_EQ(shop_.run({"config", "check"}).out, "postrider.toml can be used: 1 route.\n");
+  EXPECT_EQ(shop_.run({"config", "check"}).out, "postrider.toml is valid: 1 route.\n");
   shop_.write("postrider.toml", route);
-  EXPECT_EQ(shop_.run({"config", "check"}).out, "postrider.toml can be used: 1 route.\n")
+  EXPECT_EQ(shop_.run({"config", "check"}).out, "postrider.toml is valid: 1 route.\n")
       << "workers are told their queues by --queue";
 }
 

@@ -98,8 +98,8 @@ TEST_F(CliSchedules, a_paused_one_runs_nothing_until_it_is_resumed) {
   pass();
   const auto paused = shop_.run({"schedule", "pause", "yearly", "--reason", "stocktaking"});
   EXPECT_EQ(paused.code, 0) << paused.err;
-  EXPECT_EQ(paused.out, "yearly is paused. Its slots pass without an event.\n");
-  EXPECT_THAT(shop_.run({"schedule", "pause", "yearly"}).out, HasSubstr("was paused already"));
+  EXPECT_EQ(paused.out, "Paused schedule \"yearly\". Its runs are skipped until it is resumed.\n");
+  EXPECT_THAT(shop_.run({"schedule", "pause", "yearly"}).out, HasSubstr("is already paused"));
   EXPECT_EQ(list()[0]["reason"], "stocktaking");
   EXPECT_EQ(state(), "paused");
   EXPECT_THAT(shop_.run({"status"}).out, HasSubstr("paused schedules: yearly."));
@@ -108,7 +108,7 @@ TEST_F(CliSchedules, a_paused_one_runs_nothing_until_it_is_resumed) {
   come_back_after_years();
   pass();
   EXPECT_THAT(sent(), IsEmpty());
-  EXPECT_THAT(shop_.run({"schedule", "resume", "yearly"}).out, HasSubstr("goes on with its next"));
+  EXPECT_THAT(shop_.run({"schedule", "resume", "yearly"}).out, HasSubstr("Resumed schedule"));
   pass();
   EXPECT_THAT(sent(), IsEmpty()) << "what passed meanwhile is left out";
   EXPECT_EQ(state(), "active");
@@ -123,7 +123,7 @@ TEST_F(CliSchedules, a_run_by_hand_is_an_event_and_a_line_of_the_audit) {
   ASSERT_THAT(sent(), SizeIs(1));
   EXPECT_EQ(sent()[0]["id"], id);
   EXPECT_THAT(shop_.run({"schedule", "run", "yearly"}).out,
-              HasSubstr("yearly runs now, as event "));
+              HasSubstr("Ran schedule \"yearly\", which wrote event "));
   const auto audit = shop_.run_program(
       {"sqlite3", "app.db", "SELECT action, object, reason FROM postrider_audit"});
   EXPECT_THAT(audit.out, HasSubstr("schedule_run|yearly|after the repair"));
@@ -150,15 +150,15 @@ TEST_F(CliSchedules, one_that_left_the_configuration_is_shown_so_and_can_be_forg
   pass();
   const auto refused = shop_.run({"schedule", "forget", "yearly"});
   EXPECT_EQ(refused.code, 65);
-  EXPECT_THAT(refused.err, HasSubstr("is in the configuration. Remove it there first"));
+  EXPECT_THAT(refused.err, HasSubstr("is still in the configuration. Remove it"));
   configure("");
   EXPECT_EQ(state(), "not in the configuration");
   come_back_after_years();
   pass();
   EXPECT_THAT(sent(), IsEmpty());
-  EXPECT_THAT(shop_.run({"schedule", "forget", "yearly"}).out, HasSubstr("is forgotten"));
+  EXPECT_THAT(shop_.run({"schedule", "forget", "yearly"}).out, HasSubstr("Deleted the state"));
   EXPECT_THAT(list(), IsEmpty());
-  EXPECT_THAT(shop_.run({"schedule", "list"}).out, HasSubstr("There is no schedule."));
+  EXPECT_THAT(shop_.run({"schedule", "list"}).out, HasSubstr("No schedules are configured."));
 }
 
 TEST_F(CliSchedules, a_definition_that_differs_from_that_of_relays_is_shown_so) {

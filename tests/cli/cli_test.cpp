@@ -86,7 +86,7 @@ TEST_F(CliTest, the_four_commands_of_the_readme_carry_an_event_into_a_file) {
   const auto relay = shop_.run({"relay"});
   EXPECT_EQ(relay.code, 0);
   EXPECT_EQ(relay.out,
-            "1 event read, 0 stored deliveries taken up.\n"
+            "1 event read, 0 stored deliveries picked up.\n"
             "  all -> file:events.jsonl: 1 delivered\n");
   EXPECT_THAT(relay.err, IsEmpty());
 
@@ -121,7 +121,7 @@ TEST_F(CliTest, init_never_overwrites_without_force) {
   const auto refused = shop_.run({"init"});
   EXPECT_EQ(refused.code, 74);
   EXPECT_EQ(refused.err,
-            "postrider: init: postrider.toml is there already. Give --force to replace it.\n");
+            "postrider: init: postrider.toml already exists. Use --force to overwrite it.\n");
   EXPECT_EQ(shop_.read("postrider.toml"), "mine");
   EXPECT_EQ(shop_.run({"init", "--force"}).code, 0);
   EXPECT_THAT(shop_.read("postrider.toml"), HasSubstr("[[routes]]"));
@@ -297,9 +297,10 @@ TEST_F(CliTest, an_unavailable_destination_ends_with_75_and_says_what_waits) {
   emit();
   const auto result = shop_.run({"relay"});
   EXPECT_EQ(result.code, 75);
-  EXPECT_THAT(result.out, AllOf(HasSubstr("0 delivered"),
-                                HasSubstr("1 event left in the table until a paused route is back"),
-                                HasSubstr("its folder does not exist. Create the folder.")));
+  EXPECT_THAT(result.out,
+              AllOf(HasSubstr("0 delivered"),
+                    HasSubstr("1 event left in the outbox until a paused route resumes"),
+                    HasSubstr("its folder does not exist. Create the folder.")));
   EXPECT_EQ(status()["events"]["unrouted"], 1);
 }
 
@@ -373,7 +374,7 @@ TEST_F(CliTest, drain_repeats_and_counts_its_passes) {
   for (int i = 0; i < 3; ++i)
     emit();
   const auto one = shop_.run({"relay"});
-  EXPECT_THAT(one.out, AllOf(HasSubstr("1 delivered"), HasSubstr("More is waiting")));
+  EXPECT_THAT(one.out, AllOf(HasSubstr("1 delivered"), HasSubstr("More events are waiting")));
   EXPECT_EQ(shop_.run({"relay", "--drain", "--max-passes", "1"}).code, 0);
   EXPECT_EQ(lines("events.jsonl").size(), 2U);
   EXPECT_EQ(shop_.run({"relay", "--drain"}).code, 0);
@@ -415,14 +416,14 @@ TEST_F(CliTest, a_paused_route_waits_for_its_resume) {
   EXPECT_EQ(misspelt.code, 65);
   EXPECT_THAT(misspelt.err, HasSubstr("Did you mean all?"));
   EXPECT_EQ(shop_.run({"route", "pause", "all", "--reason", "test"}).out,
-            "all is paused. Its events wait.\n");
-  EXPECT_EQ(shop_.run({"route", "pause", "all"}).out, "all was paused already.\n");
+            "Paused route \"all\". Its events wait until it is resumed.\n");
+  EXPECT_EQ(shop_.run({"route", "pause", "all"}).out, "Route \"all\" is already paused.\n");
   emit();
   EXPECT_THAT(shop_.run({"relay"}).out, HasSubstr("`postrider route resume all`"));
   EXPECT_EQ(status()["paused_routes"], Json::array({"all"}));
   EXPECT_THAT(shop_.run({"route", "list"}).out, HasSubstr("paused"));
-  EXPECT_EQ(shop_.run({"route", "resume", "all"}).out, "all goes on.\n");
-  EXPECT_EQ(shop_.run({"route", "resume", "all"}).out, "all was not paused.\n");
+  EXPECT_EQ(shop_.run({"route", "resume", "all"}).out, "Resumed route \"all\".\n");
+  EXPECT_EQ(shop_.run({"route", "resume", "all"}).out, "Route \"all\" is not paused.\n");
   EXPECT_THAT(shop_.run({"relay"}).out, HasSubstr("1 delivered"));
   EXPECT_EQ(Json::parse(shop_.run({"route", "list", "--format", "json"}).out)[0]["paused"], false);
 }
@@ -440,7 +441,7 @@ TEST_F(CliTest, a_route_with_a_job_makes_rows_for_workers_and_needs_no_destinati
   const auto relay = shop_.run({"relay"});
 
   EXPECT_EQ(relay.code, 0) << relay.err;
-  EXPECT_THAT(relay.out, HasSubstr("2 jobs made for workers."));
+  EXPECT_THAT(relay.out, HasSubstr("2 jobs enqueued for workers."));
   const auto routes = status()["routes"];
   ASSERT_EQ(routes.size(), 1U);
   EXPECT_EQ(routes[0]["route"], "ship");
@@ -541,15 +542,16 @@ TEST_F(DeadTest, a_change_needs_a_choice_and_a_yes) {
 TEST_F(DeadTest, retry_gives_a_new_life_and_discard_gives_up) {
   make_dead_letters(2);
   const auto id = list()[0]["id"].get<std::string>();
-  EXPECT_EQ(shop_.run({"dead", "discard", id, "--yes"}).out, "1 dead letter given up.\n");
+  EXPECT_EQ(shop_.run({"dead", "discard", id, "--yes"}).out, "Discarded 1 dead letter.\n");
   EXPECT_EQ(shop_.run({"dead", "retry", "--all", "--yes", "--reason", "mended"}).out,
-            "1 dead letter given a new life.\n");
+            "Retried 1 dead letter.\n");
   EXPECT_EQ(list().size(), 0U);
   EXPECT_EQ(status()["total"]["discarded"], 1);
   shop_.run({"relay"});
   EXPECT_EQ(list().size(), 1U);  // nothing was mended
   EXPECT_EQ(list()[0]["generation"], 2);
-  EXPECT_EQ(shop_.run({"dead", "retry", "--route", "none", "--yes"}).out, "No dead letter fits.\n");
+  EXPECT_EQ(shop_.run({"dead", "retry", "--route", "none", "--yes"}).out,
+            "No dead letters match.\n");
 }
 
 TEST_F(DeadTest, a_bulk_change_takes_more_than_one_transaction_and_is_audited) {
@@ -568,16 +570,16 @@ TEST_F(DeadTest, a_bulk_change_takes_more_than_one_transaction_and_is_audited) {
 
   const auto dry = shop_.run({"dead", "retry", "--code", "timeout", "--dry-run"});
   EXPECT_EQ(dry.code, 0);
-  EXPECT_THAT(dry.out, HasSubstr("and 1130 more: 1150 dead letters in all."));
+  EXPECT_THAT(dry.out, HasSubstr("and 1130 more: 1150 dead letters in total."));
   EXPECT_EQ(status()["total"]["failed"], 2300);
 
   EXPECT_EQ(shop_
                 .run({"dead", "retry", "--code", "timeout", "--yes", "--limit", "1100",
                       "--operator", "ann", "--reason", "mended"})
                 .out,
-            "1100 dead letters given a new life.\n");
+            "Retried 1100 dead letters.\n");
   EXPECT_EQ(shop_.run({"dead", "discard", "--all", "--yes", "--operator", "bob"}).out,
-            "1200 dead letters given up.\n");
+            "Discarded 1200 dead letters.\n");
   EXPECT_EQ(status()["total"]["failed"], 0);
   EXPECT_EQ(status()["total"]["discarded"], 1200);
   const auto audit = shop_.run_program(
@@ -597,7 +599,7 @@ TEST_F(DeadTest, a_bulk_change_takes_more_than_one_transaction_and_is_audited) {
 TEST_F(DeadTest, an_empty_filter_fits_nothing_rather_than_everything) {
   make_dead_letters(1);
   for (const auto* filter : {"--route", "--type", "--code"}) {
-    EXPECT_EQ(shop_.run({"dead", "discard", filter, "", "--yes"}).out, "No dead letter fits.\n");
+    EXPECT_EQ(shop_.run({"dead", "discard", filter, "", "--yes"}).out, "No dead letters match.\n");
   }
   EXPECT_EQ(list().size(), 1U);
 }
@@ -677,9 +679,10 @@ TEST_F(CliTest, emit_names_the_line_at_fault_and_how_to_go_on) {
   const auto result =
       shop_.run({"emit", "--jsonl"}, good + "\n\n" + good + "\n{\"c4n4ry\":1}\n" + good + "\n");
   EXPECT_EQ(result.code, 65);
-  EXPECT_THAT(result.err, AllOf(HasSubstr("line 4: a field is unknown"),
-                                HasSubstr("2 events written before it; go on with --from-line 4"),
-                                Not(HasSubstr("c4n4ry"))));
+  EXPECT_THAT(result.err,
+              AllOf(HasSubstr("line 4: a field is unknown"),
+                    HasSubstr("2 events written before it. Continue with --from-line 4"),
+                    Not(HasSubstr("c4n4ry"))));
   EXPECT_EQ(status()["events"]["total"], 2);
   EXPECT_EQ(shop_.run({"emit", "--jsonl", "--from-line", "2"}, "broken\n" + good).code, 0);
 }
@@ -714,7 +717,7 @@ TEST_F(CliTest, purge_follows_the_configuration_and_its_words_are_checked) {
   shop_.variables["POSTRIDER_RETENTION_EVENTS"] = "off";
   shop_.variables["POSTRIDER_RETENTION_RECEIPTS"] = "1h";
   EXPECT_EQ(shop_.run({"purge"}).out,
-            "events are kept for ever.\n"
+            "events are kept forever.\n"
             "0 keys deleted, older than 30d.\n"
             "0 receipts deleted, older than 1h.\n"
             "0 workers deleted, older than 30d.\n");
@@ -845,8 +848,9 @@ TEST_F(CliTest, emit_names_the_line_that_the_database_refuses_and_writes_those_b
   const auto result =
       shop_.run({"emit", "--jsonl"}, record(1) + record(2) + "\n" + record(1) + record(3));
   EXPECT_EQ(result.code, 65);
-  EXPECT_THAT(result.err, AllOf(HasSubstr("emit: line 4: "),
-                                HasSubstr("2 events written before it; go on with --from-line 4")));
+  EXPECT_THAT(result.err,
+              AllOf(HasSubstr("emit: line 4: "),
+                    HasSubstr("2 events written before it. Continue with --from-line 4")));
   EXPECT_EQ(status()["events"]["total"], 2);
   EXPECT_EQ(shop_
                 .run({"emit", "--jsonl", "--from-line", "5"},
@@ -864,8 +868,8 @@ TEST_F(CliTest, migrate_prints_applies_and_takes_back) {
   EXPECT_THAT(shop_.run({"migrate"}).out, StartsWith("applied 001 "));
   EXPECT_EQ(shop_.run({"migrate"}).out, "The tables are up to date.\n");
   EXPECT_THAT(shop_.run({"migrate", "--status"}).out, HasSubstr("yes"));
-  EXPECT_THAT(shop_.run({"migrate", "--down-to", "0"}).out, HasSubstr("took back 001 "));
-  EXPECT_EQ(shop_.run({"migrate", "--down-to", "0"}).out, "Nothing to take back.\n");
+  EXPECT_THAT(shop_.run({"migrate", "--down-to", "0"}).out, HasSubstr("rolled back 001 "));
+  EXPECT_EQ(shop_.run({"migrate", "--down-to", "0"}).out, "Nothing to roll back.\n");
 }
 
 TEST_F(CliTest, migrate_down_does_not_lose_rows_unless_told_to) {

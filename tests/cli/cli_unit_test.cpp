@@ -113,9 +113,9 @@ TEST(EventRecord, refuses_everything_else_and_shows_no_value) {
   const std::vector<std::pair<std::string, std::string>> rows = {
       {"", "not valid JSON"},
       {R"({"type":"t","payload":"","aggregate_version":1.5})", "aggregate_version is a number"},
-      {R"({"type":"t","payload":"","aggregate_version":"canary"})", "no whole number of 64 bits"},
-      {R"({"type":"t","payload":"","aggregate_version":"9223372036854775808"})", "of 64 bits"},
-      {R"({"type":"t","payload":"","aggregate_version":9223372036854775808})", "of 64 bits"},
+      {R"({"type":"t","payload":"","aggregate_version":"canary"})", "not a 64-bit integer"},
+      {R"({"type":"t","payload":"","aggregate_version":"9223372036854775808"})", "64-bit integer"},
+      {R"({"type":"t","payload":"","aggregate_version":9223372036854775808})", "64-bit integer"},
       {R"({"type":"t","payload":"","available_at":"canary"})", "available_at is not a time"},
       {R"({"type":"t","payload":"","available_at":5})", "available_at is a number"},
       {"canary", "not valid JSON"},
@@ -146,7 +146,7 @@ TEST(EventRecord, refuses_everything_else_and_shows_no_value) {
       {R"({"type":"t","payload":"","id":"canary"})", "id is not a UUID"},
       {R"({"type":"t","payload":"","aggregate_type":"a"})", "only one of aggregate_type"},
       {R"({"type":"t","payload":"","aggregate_type":"a","aggregate_id":null})", "only one of"},
-      {R"({"type":"t","payload_base64":"canary!!"})", "no base64"},
+      {R"({"type":"t","payload_base64":"canary!!"})", "not valid padded base64"},
       {R"({"type":"t","payload":)" + std::string(500'000, '['), "not valid JSON"},
       {std::string(500'000, '['), "the record is a list"},
   };

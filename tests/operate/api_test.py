@@ -142,7 +142,7 @@ class Api(Deployment):
             self.cli("relay")
 
         self.assertEqual(api.post(f"sagas/{sagas[0]}/resume").json["state"], "abandoned")  # nothing is held
-        self.assertIn("no such definition", api.post(f"sagas/{sagas[1]}/migrate", to=2).text)
+        self.assertIn("no such saga definition", api.post(f"sagas/{sagas[1]}/migrate", to=2).text)
         self.assertIn("1 saga deleted", api.post("sagas/purge", older_than="1ms").json["message"])
 
     def test_an_empty_database_is_migrated_and_takes_an_event_but_no_file_of_the_daemon(self):

@@ -112,7 +112,7 @@ class Daemons(Deployment):
                     squatter.bind(("127.0.0.1", 7678))
                     squatter.listen()
                 relay = self.start("relay", "--loop", "--listen", "auto")
-            if relay.started["admin"] == "off (127.0.0.1:7678 is taken)":
+            if relay.started["admin"] == "off (127.0.0.1:7678 is in use)":
                 return relay
             relay.stop()
             return None

@@ -78,7 +78,7 @@ class TypedInput(Deployment):
         line = json.dumps({"type": "a", "payload": "x" * 2**21})
         for message in (self.cli("emit", "--type", "a", "--payload", "@/dev/zero", code=65),
                         self.run_program(PROGRAM, "emit", "--jsonl", stdin=line, code=65)):
-            self.assertIn("more than 1048576 bytes", message)
+            self.assertIn("limit of 1048576 bytes", message)
 
     def test_numbers_in_flags_are_decimal(self):
         self.cli("emit", "--type", "a", "--aggregate", "o/1", "--aggregate-version", "010")

@@ -260,7 +260,7 @@ TEST_P(JobsDeath, JT_18_a_cancelled_job_is_asked_to_stop_within_a_heartbeat_and_
   ASSERT_EQ(first.size(), 1U) << worker->err();
 
   const auto asked = shop_.run({"job", "cancel", first[0].delivery});
-  EXPECT_THAT(asked.out, HasSubstr("is asked to stop"));
+  EXPECT_THAT(asked.out, HasSubstr("will be asked to stop"));
   EXPECT_LT(time_until(1, "status = 'cancelled'"), at_once) << worker->err();
   EXPECT_TRUE(all_are_gone(first));
   stop_cleanly(*worker);

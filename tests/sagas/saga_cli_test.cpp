@@ -176,7 +176,7 @@ TEST_F(SagaCli, the_daemon_deletes_a_finished_saga_after_the_retention_of_receip
   folder_.variables["POSTRIDER_RELAY_SLEEP"] = "50ms";
   const auto daemon = folder_.start({"relay", "--loop"});
   EXPECT_TRUE(daemon->says("receipts")) << daemon->err();
-  EXPECT_EQ(run({"saga", "list"}), "There are none.\n");
+  EXPECT_EQ(run({"saga", "list"}), "No results.\n");
 }
 
 TEST_F(SagaCli, a_file_is_drawn_and_its_faults_are_named_with_their_lines) {

@@ -135,7 +135,7 @@ TEST(ManyRelays, Sharing_is_refused_with_global_order_and_on_other_databases) {
   shop.write("postrider.toml", settings + "order = 'global'\n");
   EXPECT_THAT(shop.run({"relay"}).err, ::testing::HasSubstr("global order needs one relay"));
   shop.write("postrider.toml", settings);
-  EXPECT_THAT(shop.run({"relay"}).err, ::testing::HasSubstr("relay.share needs PostgreSQL"));
+  EXPECT_THAT(shop.run({"relay"}).err, ::testing::HasSubstr("relay.share requires PostgreSQL"));
 }
 
 TEST(Standby, Publishes_within_two_seconds_of_a_SIGKILL) {

@@ -37,7 +37,7 @@ TEST(Wakeup, A_relay_polls_without_the_trigger_and_listens_once_it_is_there) {
 
   EXPECT_TRUE(relay->says("wakeup_listening"));
   stop_relay(*relay);
-  EXPECT_THAT(site.run({"source", "drop", "notify"}), ::testing::HasSubstr("is dropped"));
+  EXPECT_THAT(site.run({"source", "drop", "notify"}), ::testing::HasSubstr("was dropped"));
 }
 
 TEST(Wakeup, Writers_notify_only_while_the_gate_is_open) {

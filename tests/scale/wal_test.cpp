@@ -462,7 +462,7 @@ TEST(WalMode, The_server_shuts_down_cleanly_under_a_relay_and_the_slot_is_sound_
 TEST(WalMode, A_slot_is_created_once_reported_when_unused_and_never_orphaned) {
   POSTRIDER_NEEDS_POSTGRES();
   WalDeployment wal;
-  EXPECT_THAT(wal.run({"source", "create", "wal"}), HasSubstr("exists already"));
+  EXPECT_THAT(wal.run({"source", "create", "wal"}), HasSubstr("already exists"));
   EXPECT_THAT(wal.shop().run({"doctor"}).out, HasSubstr("wal_retention_unbounded"));
   wal.sql("DROP PUBLICATION " + wal.slot);
   wal.expect_recovery(*wal.start_relay("slot_lost"), "publication_missing");
