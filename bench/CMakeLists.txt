@@ -1,7 +1,7 @@
-# What `make bench` measures, and the smoke test that keeps it from rotting. Baselines share no code
-# with the product: bench-bare links client libraries only, and has the same allocator settings.
+# What `make bench` measures, and the smoke test that keeps it working. The baselines in bare_*.cpp
+# share no code with the product, and run with the same allocator settings.
 if(NOT POSTRIDER_HAS_TESTS OR NOT TARGET postrider_store_postgres
-   OR NOT TARGET postrider_store_sqlite OR NOT TARGET postrider_publisher_amqp)
+   OR NOT TARGET postrider_store_sqlite)
   return()
 endif()
 
@@ -22,57 +22,40 @@ function(postrider_bench name)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bench")
 endfunction()
 
-postrider_bench(bench-bare
-  SOURCES
-    bare_main.cpp bare.hpp bare_libpq.hpp arguments.hpp
-    bare_jobs.cpp bare_publish.cpp bare_read_and_mark.cpp bare_replication.cpp
-  DEPENDS postrider_dep_libpq postrider_dep_rabbitmq postrider_dep_json Threads::Threads)
 postrider_bench(bench-writer
   SOURCES writer_main.cpp arguments.hpp
   DEPENDS store_postgres postrider_dep_libpq postrider_dep_json Threads::Threads)
 postrider_bench(bench-drain
-  SOURCES drain_main.cpp timed_drain.hpp timed_drain.cpp arguments.hpp quantile.hpp trouble_log.hpp
-  DEPENDS engine store_postgres publisher_memory publisher_amqp postrider_dep_json)
-postrider_bench(bench-trickle
-  SOURCES trickle_main.cpp
-  DEPENDS engine store_postgres publisher_memory postrider_dep_json postrider_dep_libpq)
+  SOURCES
+    drain_main.cpp timed_drain.hpp timed_drain.cpp arguments.hpp quantile.hpp trouble_log.hpp
+    bare.hpp bare_libpq.hpp bare_pollers.cpp
+  DEPENDS engine store_postgres store_sqlite publisher_memory postrider_dep_json postrider_dep_libpq
+          postrider_dep_sqlite3)
 postrider_bench(bench-sagas
   SOURCES sagas_main.cpp sagas.hpp sagas_product.cpp bare_sagas.cpp
   DEPENDS saga store_postgres postrider_dep_libpq Threads::Threads)
-postrider_bench(bench-jobs
-  SOURCES
-    jobs_main.cpp jobs.hpp job_rows.hpp arguments.hpp
-    jobs_latency.cpp jobs_throughput.cpp jobs_workers.cpp
-  DEPENDS engine store_postgres store_sqlite runner_thread postrider_dep_libpq postrider_dep_json)
 
 postrider_bench(bench
   SOURCES
     bench_main.cpp
-    figures.hpp figures.cpp
-    goals.hpp goals.cpp
     machine.hpp machine.cpp
     daemon_block.cpp
-    drain_block.cpp
-    global_limit_block.cpp
-    jobs_block.cpp job_rows.hpp
+    drain_block.cpp rewind.hpp
     mysql_block.cpp
     publishers_block.cpp
     rounds.hpp rounds.cpp
     sagas_block.cpp
-    sources_block.cpp
     writer_block.cpp
-  DEPENDS store_postgres test_postgres test_rabbitmq postrider_dep_cli11 postrider_dep_libpq
-          postrider_dep_json store_sqlite postrider_dep_sqlite3)
-add_dependencies(bench bench-bare bench-writer bench-drain bench-jobs bench-sagas bench-trickle
-                 postrider)
+  DEPENDS store_postgres test_postgres postrider_dep_cli11 postrider_dep_json)
+add_dependencies(bench bench-drain bench-sagas bench-writer postrider)
 target_compile_options(bench PRIVATE -O0)  # It only starts the others.
 
 if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS
-   AND POSTRIDER_HAS_MARIADB)
+   AND TARGET postrider_publisher_amqp)
   postrider_bench(bench-publishers
     SOURCES
       publishers/race.hpp publishers/race_main.cpp
-      publishers/databases.hpp publishers/databases.cpp timed_drain.cpp bare_read_and_mark.cpp
+      publishers/databases.hpp publishers/databases.cpp timed_drain.cpp
       publishers/race_http.cpp
       publishers/race_kafka.cpp
       publishers/race_mail.cpp
@@ -83,11 +66,11 @@ if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRID
     DEPENDS
       # Of a template the linker keeps the first copy, and those of the tests are not optimised: all
       # that is measured stands before them.
-      engine core store_postgres store_mariadb store_sqlite store_sql store_common
+      engine core store_postgres store_sql store_common
       publisher_aws broker_aws publisher_mail
       publisher_amqp publisher_http publisher_kafka publisher_nats publisher_redis publisher_common
       broker_amqp broker_kafka broker_nats broker_redis broker_common values base
-      test_kafka test_mariadb test_nats test_postgres test_rabbitmq test_redis
+      test_kafka test_nats test_postgres test_rabbitmq test_redis
       postrider_dep_curl postrider_dep_hiredis postrider_dep_json postrider_dep_libnats
       postrider_dep_libpq postrider_dep_rabbitmq)
   add_dependencies(bench bench-publishers)
@@ -99,15 +82,6 @@ if(POSTRIDER_HAS_MARIADB)
     DEPENDS engine core store_mariadb store_common publisher_memory values base test_mariadb
             postrider_dep_json postrider_dep_libmariadb)
   add_dependencies(bench bench-mysql)
-endif()
-
-# Parts, one function at a time.
-find_package(benchmark QUIET)
-if(TARGET benchmark::benchmark)
-  postrider_bench(bench-parts
-    SOURCES parts_main.cpp
-    DEPENDS core engine store_postgres benchmark::benchmark)
-  add_dependencies(bench bench-parts)
 endif()
 
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
@@ -122,7 +96,10 @@ if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
                        PROPERTIES LABELS process TIMEOUT 120 SKIP_RETURN_CODE 77)
 endif()
 
-# A few hundred events and jobs through every program: no speed is asserted.
+add_test(NAME bench_report COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/report_test.py")
+set_tests_properties(bench_report PROPERTIES LABELS unit TIMEOUT 120)
+
+# A few hundred events through every program: no speed is asserted.
 if(POSTRIDER_FULL_TESTS)
   add_test(NAME bench_smoke
            COMMAND bench --smoke --out "${CMAKE_CURRENT_BINARY_DIR}/smoke.json")

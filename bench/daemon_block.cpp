@@ -18,12 +18,10 @@ constexpr const char* write_one_event =
 
 class Program {
  public:
-  Program(const std::string& programs, const std::string& store, std::vector<std::string> words,
-          const std::string& more_routes = "") {
-    const auto configuration =
-        folder_.write("postrider.toml", "store = '" + store + "'\nadmin.listen = 'off'\n" +
-                                            "[[routes]]\nname = 'all'\nto = 'file:" + events_ +
-                                            "'\n" + more_routes);
+  Program(const std::string& programs, const std::string& store, std::vector<std::string> words) {
+    const auto configuration = folder_.write(
+        "postrider.toml", "store = '" + store + "'\nadmin.listen = 'off'\n" +
+                              "[[routes]]\nname = 'all'\nto = 'file:" + events_ + "'\n");
     words.insert(words.begin(), programs + "/../bin/postrider");
     words.insert(words.end(), {"--config", configuration});
     process_.emplace(words, testing::Environment{}, folder_.file("log"));
@@ -45,20 +43,6 @@ class Program {
   const std::string events_ = folder_.write("events.jsonl", "");
   std::optional<testing::ChildProcess> process_;
 };
-
-/// A writer of about 100 commits a second, while `goes_on`. Returns how long each took, in ms.
-std::vector<double> commit_times(testing::PostgresSession& session,
-                                 const std::function<bool()>& goes_on) {
-  constexpr int commits_between_looks = 20;
-  std::vector<double> times;
-  do {
-    for (int commit = 0; commit < commits_between_looks; ++commit) {
-      times.push_back(ms_until([&] { return session.rows(write_one_event).empty(); }));
-      std::this_thread::sleep_for(milliseconds(10));
-    }
-  } while (goes_on());
-  return times;
-}
 
 /// Commits events one at a time for `duration`, and returns the median time from before the commit
 /// until the event is in `file`, in ms.
@@ -118,8 +102,13 @@ void Run::measure_takeover(const std::string& name, int signal) {
   report(takeover);
 }
 
-void Run::measure_start(const std::string& database, const std::string& state) {
-  Figure start{"start_" + state, "ms", {}};
+void Run::measure_takeovers() {
+  measure_takeover("takeover_killed", SIGKILL);
+  measure_takeover("takeover_silent", SIGSTOP);
+}
+
+void Run::measure_start(const std::string& database) {
+  Figure start{"large_table_start", "ms", {}};
   for (int round = 0; round < sizes_.pairs; ++round) {
     testing::PostgresSession(postgres_.conninfo(database)).run(write_one_event);
     Program relay(programs_, url_of(database), {"relay", "--loop"});
@@ -129,42 +118,13 @@ void Run::measure_start(const std::string& database, const std::string& state) {
   }
   report(start);
   Program status(programs_, url_of(database), {"status"});
-  report({"status_" + state, "ms", {{0, status.ms_until_success()}}});
-}
-
-/// One route of two has been away, so that all its events are rows, and comes back.
-void Run::measure_outage() {
-  const auto database = copy_of(backlog_of(sizes_.small));
-  const auto route = "[[routes]]\nname = 'away'\nto = 'file:" + folder_.file("away.jsonl") + "'\n";
-  const auto last = std::to_string(sizes_.small);
-  testing::PostgresSession session(postgres_.conninfo(database));
-  const auto deadline = Deadline::after(std::chrono::minutes(15));
-  const auto while_any = [&](const std::string& rows) {
-    return commit_times(session, [&] {
-      if (deadline.passed()) throw std::runtime_error("the outage is not drained");
-      return !session.rows("SELECT 1 FROM " + rows + " LIMIT 1").empty();
-    });
-  };
-  Program(programs_, url_of(database), {"route", "pause", "away"}, route).ms_until_success();
-  const Program relay(programs_, url_of(database), {"relay", "--loop"}, route);
-  while_any("outbox_unrouted WHERE seq = " + last);
-  session.run("ANALYZE");  // as autovacuum would have, in a day
-  const auto calm_until = Deadline::after(milliseconds(sizes_.writer_ms));
-  const auto calm = commit_times(session, [&] { return !calm_until.passed(); });
-  Program(programs_, url_of(database), {"route", "resume", "away"}, route).ms_until_success();
-  const auto begun = std::chrono::steady_clock::now();
-  const auto busy = while_any("outbox_deliveries WHERE status = 'pending' AND event_seq = " + last);
-  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begun;
-  report({"outage", "events/s", {{0, static_cast<double>(sizes_.small) / took.count()}}});
-  report({"outage_commit", "ms", {{quantile(calm, 0.5), quantile(busy, 0.5)}}});
-  report({"outage_commit_p99", "ms", {{quantile(calm, 0.99), quantile(busy, 0.99)}}});
-  drop(database);
+  report({"large_table_status", "ms", {{0, status.ms_until_success()}}});
 }
 
 /// The latency of live events without a replay (the limit) and during one to the same route, at the
 /// default rate and at ten times that.
 void Run::measure_replay() {
-  const auto database = copy_of(backlog_of(sizes_.small));
+  const auto database = copy_of_backlog();
   testing::PostgresSession session(postgres_.conninfo(database));
   const auto await_none = [&](const std::string& rows) {
     (void)ms_until([&] {
@@ -176,7 +136,7 @@ void Run::measure_replay() {
   await_none("outbox_unrouted WHERE seq = " + std::to_string(sizes_.small));
   session.run("VACUUM ANALYZE");
   const auto latency = [&] {
-    return median_live_latency(session, relay.events_file(), milliseconds(sizes_.writer_ms));
+    return median_live_latency(session, relay.events_file(), milliseconds(sizes_.sample_ms));
   };
   const auto latency_during_replay = [&](const std::string& rate) {
     Program(programs_, url_of(database),
@@ -197,24 +157,6 @@ void Run::measure_replay() {
   }
   report(normal);
   report(fast);
-  drop(database);
-}
-
-/// Once, and without a copy: ten million events take 7 GB.
-void Run::measure_backlog() {
-  const auto database = postgres_.create_database();
-  fill(database, sizes_.backlog);
-  testing::PostgresSession session(postgres_.conninfo(database));
-  session.run("CHECKPOINT");
-  measure_start(database, "backlog");
-  session.run(write_one_event);  // A short backlog is gone by now.
-  const auto left = session.run("SELECT count(*) FROM outbox_events WHERE routed_at IS NULL");
-  const auto small = drain(sizes_.small, {"bench-drain"});
-  const auto all = drain_in(database, std::stoll(left), {"bench-drain"});
-  report({"backlog", "events/s", {{small.rate, all.rate}}});
-  report({"backlog_idle_ms", "ms", {{small.idle_look_ms, all.idle_look_ms}}});
-  session.run("CHECKPOINT");
-  measure_start(database, "history");
   drop(database);
 }
 

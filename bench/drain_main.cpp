@@ -1,13 +1,9 @@
-// bench-drain --conninfo C --events N [--source S] [--mark M] [--amqp-port P --queue Q]
+// bench-drain --conninfo C --events N [--mark M | --poller]
+// bench-drain --sqlite FILE --events N [--poller]
 //
-// Carries N events from a PostgreSQL to a destination, the memory publisher where no port is given,
-// as `postrider relay --loop` does, and ends when all are settled and some looks have found
-// nothing. Prints {"seconds", "tail_seconds", "idle_look_ms", "cpu_seconds", "resident_kib"}: until
-// the last settle was committed, for the last tenth, of one look that finds nothing (median), of
-// this process, and the most memory that was ever resident.
-#include <sys/resource.h>
-
-#include <ctime>
+// Drains N events with a relay that publishes to memory, or with a bare poller. A PostgreSQL
+// database must already have the events; a SQLite file is created and filled first. Prints
+// {"seconds"}, and for a relay also "idle_poll_ms", the median time of a poll that finds nothing.
 #include <exception>
 #include <iostream>
 #include <memory>
@@ -16,48 +12,40 @@
 
 #include <nlohmann/json.hpp>
 
-#include <postrider/publisher/amqp.hpp>
 #include <postrider/route.hpp>
 #include <postrider/store/postgres_scaling.hpp>
+#include <postrider/store/sqlite.hpp>
 #include <postrider/testing/memory_publisher.hpp>
 
 #include "base/allocator.hpp"
 #include "bench/arguments.hpp"
+#include "bench/bare.hpp"
 #include "bench/timed_drain.hpp"
 
 namespace postrider::bench {
 namespace {
 
-std::unique_ptr<Publisher> publisher_of(const Arguments& arguments,
-                                        const std::shared_ptr<testing::Journal>& journal) {
-  if (!arguments.has("amqp-port")) return testing::make_memory_publisher(journal, Route().window);
-  AmqpOptions amqp;
-  amqp.url = "amqp://guest:guest@127.0.0.1:" + arguments.text("amqp-port") + "/";
-  amqp.routing_key = arguments.text("queue");
-  return make_amqp_publisher(amqp);
-}
-
-std::int64_t resident_kib() {
-  rusage usage{};
-  getrusage(RUSAGE_SELF, &usage);
-  return usage.ru_maxrss;
+nlohmann::json drain_to_memory(RelayStore source, std::int64_t events) {
+  const auto journal = std::make_shared<testing::Journal>();
+  const auto times =
+      timed_drain(std::move(source), testing::make_memory_publisher(journal, Route().window),
+                  static_cast<std::size_t>(events), [&journal] { journal->clear(); });
+  return {{"seconds", times.seconds}, {"idle_poll_ms", times.idle_look_ms}};
 }
 
 nlohmann::json run(const Arguments& arguments) {
-  const auto events = static_cast<std::size_t>(arguments.number("events", 0));
-  auto source =
-      make_postgres_relay_store({arguments.text("conninfo"), {}, 64},
-                                {parse_event_source(arguments.text("source", "poll")).value(),
-                                 parse_mark(arguments.text("mark", "row")).value()});
-  const auto journal = std::make_shared<testing::Journal>();
-  // What arrived in memory is dropped, as it is the relay's memory that is measured.
-  const auto times = timed_drain(std::move(source), publisher_of(arguments, journal), events,
-                                 [&journal] { journal->clear(); });
-  return {{"seconds", times.seconds},
-          {"tail_seconds", times.tail_seconds},
-          {"idle_look_ms", times.idle_look_ms},
-          {"cpu_seconds", static_cast<double>(std::clock()) / CLOCKS_PER_SEC},
-          {"resident_kib", resident_kib()}};
+  const auto events = arguments.number("events", 0);
+  if (arguments.has("sqlite")) {
+    const SqliteOptions sqlite{arguments.text("sqlite"), {}, true};
+    create_tables(*make_sqlite_migrator(sqlite));
+    write_backlog(*make_sqlite_store(sqlite), static_cast<std::size_t>(events));
+    if (arguments.has("poller")) return {{"seconds", poll_sqlite(sqlite.path, events)}};
+    return drain_to_memory(RelayStore{make_sqlite_store(sqlite)}, events);
+  }
+  const auto conninfo = arguments.text("conninfo");
+  if (arguments.has("poller")) return {{"seconds", poll_postgres(conninfo, events)}};
+  const auto mark = parse_mark(arguments.text("mark", "row")).value();
+  return drain_to_memory(make_postgres_relay_store({conninfo, {}, 64}, {.mark = mark}), events);
 }
 
 }  // namespace

@@ -5,10 +5,11 @@
 
 #include <array>
 #include <chrono>
+#include <fstream>
 #include <stdexcept>
 #include <vector>
 
-#include "bench/figures.hpp"
+#include "bench/quantile.hpp"
 #include "servers/postgres_server.hpp"
 
 namespace postrider::bench {
@@ -49,10 +50,19 @@ double commit_ms(const std::string& conninfo) {
     times.push_back(seconds_since(begun) * 1000);
   }
   session.run("DROP TABLE bench_probe");
-  return median(std::move(times));
+  return quantile(std::move(times), 0.5);
 }
 
 }  // namespace
+
+std::string cpu_model() {
+  std::ifstream file("/proc/cpuinfo");
+  for (std::string line; std::getline(file, line);) {
+    const auto colon = line.find(": ");
+    if (line.starts_with("model name") && colon != std::string::npos) return line.substr(colon + 2);
+  }
+  return "an unknown CPU";
+}
 
 nlohmann::ordered_json probe_machine(const std::string& folder, const std::string& conninfo) {
   return {{"fdatasync_per_s", flushes_per_second(folder + "/probe")},

@@ -8,6 +8,8 @@
 
 namespace postrider::bench {
 
+[[nodiscard]] std::string cpu_model();
+
 /// {"fdatasync_per_s", "commit_ms"}: flushes of 8 KiB below `folder`, and the median of one-row
 /// commits in the database of `conninfo`.
 [[nodiscard]] nlohmann::ordered_json probe_machine(const std::string& folder,

@@ -10,12 +10,14 @@ void Run::measure_mysql() {
   if (!std::filesystem::exists(programs_ + "/bench-mysql")) {
     return say("left out: this build lacks libmariadb");
   }
-  const auto events = std::to_string(std::max<std::int64_t>(sizes_.small / 4, 1));
+  const auto events = std::to_string(std::max<std::int64_t>(sizes_.small / 6, 1));
   for (const std::string server : {"mysql", "mariadb"}) {
-    const auto pairs = run_program({"bench-mysql", "--server", server, "--events", events,
-                                    "--pairs", std::to_string(sizes_.pairs)});
-    if (pairs.empty()) say("left out: " + server + " is not installed");
-    report_pairs("events/s", pairs);
+    attempt(server, [&] {
+      const auto pairs = run_program({"bench-mysql", "--server", server, "--events", events,
+                                      "--pairs", std::to_string(sizes_.pairs)});
+      if (pairs.empty()) say("left out: " + server + " is not installed");
+      report_pairs("events/s", pairs);
+    });
   }
 }
 

@@ -36,9 +36,7 @@ std::vector<std::string> production_settings() {
 /// Writes 300-byte payloads of 50,000 aggregates into a new database.
 std::string new_backlog(testing::Mariadb& server, std::int64_t events) {
   auto database = server.create_database();
-  const auto migrated = make_mariadb_migrator({server.url(database), {}, 64})
-                            ->up(std::nullopt, Deadline::after(std::chrono::minutes(1)));
-  if (!migrated) throw std::runtime_error(describe(migrated.error()));
+  create_tables(*make_mariadb_migrator({server.url(database), {}, 64}));
   testing::MariadbSession session(server, database);
   session.run(
       "SET @postrider_ordering = 'off', /*M! max_recursive_iterations */"

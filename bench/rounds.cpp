@@ -4,9 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <csignal>
-#include <cstdio>
-#include <filesystem>
 #include <fstream>
 #include <iostream>
 #include <stdexcept>
@@ -18,8 +15,6 @@
 
 namespace postrider::bench {
 namespace {
-
-constexpr std::chrono::minutes patience{15};
 
 /// Sized as a small production server, so that no checkpoint falls into a run; fsync stays on. Old
 /// segments of the log are kept for reuse, as those of a server that has run for an hour are.
@@ -56,12 +51,7 @@ Run::Run(Sizes sizes, std::string programs)
     : sizes_(std::move(sizes)),
       programs_(std::move(programs)),
       folder_("bench"),
-      postgres_(server_settings()) {
-  std::filesystem::create_directory(folder_.file("rabbitmq"));
-  rabbitmq_ = testing::start_rabbitmq(folder_.file("rabbitmq"));
-}
-
-Run::~Run() = default;
+      postgres_(server_settings()) {}
 
 void Run::say(const std::string& line) const {
   std::cerr << line << std::endl;
@@ -73,19 +63,23 @@ nlohmann::json Run::run_program(const std::vector<std::string>& arguments) {
   const auto output = folder_.file("output");
   std::ofstream(output, std::ios::trunc).close();
   testing::ChildProcess program(all, {{"PATH", "/usr/bin:/bin"}}, output);
-  const int code = program.wait(patience + std::chrono::seconds(sizes_.steady_seconds));
+  const std::chrono::seconds timeout(60 + sizes_.large / 15'000 +
+                                     sizes_.pairs * (10 + sizes_.small / 10'000));
+  const int code = program.wait(timeout);
   if (code != 0) {
     std::ifstream file(output);
     const std::string said((std::istreambuf_iterator<char>(file)), {});
-    throw std::runtime_error(arguments.front() + " failed: " + said);
+    throw std::runtime_error(arguments.front() + (code < 0 ? " hung or crashed: " : " failed: ") +
+                             said);
   }
   return read_result(output, arguments.front());
 }
 
 void Run::report(const Figure& figure) {
-  auto json = to_json(figure);
-  if (isatty(STDERR_FILENO) != 0) std::cerr << table_line(json) << std::flush;
-  results_["figures"].push_back(std::move(json));
+  auto& json = results_["figures"][figure.name];
+  json["unit"] = figure.unit;
+  for (const auto& pair : figure.pairs)
+    json["pairs"].push_back({pair.baseline, pair.product});
 }
 
 void Run::report_pairs(const std::string& unit, const nlohmann::json& pairs_by_name) {
@@ -97,65 +91,61 @@ void Run::report_pairs(const std::string& unit, const nlohmann::json& pairs_by_n
   }
 }
 
-void Run::block(const std::string& name, const std::function<void()>& measure) {
-  const auto& only = sizes_.only;
-  if (!only.empty() && std::find(only.begin(), only.end(), name) == only.end()) return;
-  say("block " + name);
-  nlohmann::ordered_json block = {{"name", name}};
-  const auto probe = [&] { return probe_machine(folder_.path(), postgres_.conninfo("postgres")); };
-  block["start"] = probe();
-  const auto begun = std::chrono::steady_clock::now();
-  measure();
-  block["seconds"] =
-      std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
-  block["end"] = probe();
-  results_["blocks"].push_back(std::move(block));
-  keep_(results_);
+void Run::attempt(const std::string& name, const std::function<void()>& measurement) {
+  try {
+    measurement();
+  } catch (const std::exception& failure) {
+    say(name + " FAILED: " + failure.what());
+    results_["failed"].push_back(name);
+  }
 }
 
-nlohmann::ordered_json Run::measure(const Keep& keep) {
-  keep_ = keep;
-  results_ = {{"cores", sysconf(_SC_NPROCESSORS_ONLN)},
+std::vector<Run::Block> Run::blocks() {
+  // The large table is last, because the disk is still busy for a while after it.
+  return {{"writer", &Run::measure_writer},
+          {"postgres", &Run::measure_postgres},
+          {"replay", &Run::measure_replay},
+          {"takeover", &Run::measure_takeovers},
+          {"sagas", &Run::measure_sagas},
+          {"sqlite", &Run::measure_sqlite},
+          {"mysql", &Run::measure_mysql},
+          {"destinations", &Run::measure_publishers},
+          {"large_table", &Run::measure_large_table}};
+}
+
+std::vector<std::string> Run::block_names() {
+  std::vector<std::string> names;
+  for (const auto& block : blocks())
+    names.push_back(block.name);
+  return names;
+}
+
+bool Run::measure(const std::function<void(const nlohmann::ordered_json&)>& keep) {
+  results_ = {{"cpu", cpu_model()},
+              {"cores", sysconf(_SC_NPROCESSORS_ONLN)},
               {"events_small", sizes_.small},
               {"events_large", sizes_.large},
-              {"events_backlog", sizes_.backlog},
-              {"steady_seconds", sizes_.steady_seconds},
-              {"jobs", sizes_.jobs},
               {"pairs", sizes_.pairs},
+              {"failed", nlohmann::ordered_json::array()},
               {"blocks", nlohmann::ordered_json::array()},
-              {"figures", nlohmann::ordered_json::array()}};
-  block("writer", [this] { measure_writer(); });
-  block("jobs", [this] { measure_jobs(); });
-  block("global_limit", [this] { measure_global_limit(); });
-  block("sagas", [this] { measure_sagas(); });
-  block("publishers", [this] { measure_publishers(); });
-  block("held_writer", [this] { measure_held_writer(); });
-  block("rabbitmq_small",
-        [this] { measure_rabbitmq("rabbitmq_small", sizes_.small, sizes_.pairs); });
-  block("memory", [this] { measure_memory(); });
-  block("rabbitmq_large",
-        [this] { measure_rabbitmq("rabbitmq_large", sizes_.large, sizes_.large_broker_pairs); });
-  block("delete_mark", [this] { measure_delete_mark(); });
-  block("cursor_mark", [this] { measure_cursor_mark(); });
-  block("sources", [this] {
-    with_logical_wal([this] {
-      measure_latency();
-      measure_wal("wal", "row");
-      measure_wal("wal_cursor", "cursor");
+              {"figures", nlohmann::ordered_json::object()}};
+  const auto& only = sizes_.only;
+  for (const auto& block : blocks()) {
+    if (!only.empty() && std::ranges::count(only, block.name) == 0) continue;
+    say("block " + block.name);
+    attempt(block.name, [&] {
+      auto facts = probe_machine(folder_.path(), postgres_.conninfo("postgres"));
+      facts["name"] = block.name;
+      const auto begun = std::chrono::steady_clock::now();
+      (this->*block.measure)();
+      facts["seconds"] =
+          std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
+      say("  " + facts.dump());
+      results_["blocks"].push_back(std::move(facts));
     });
-  });
-  block("steady_state", [this] { measure_steady_state(); });
-  block("takeover", [this] {
-    measure_takeover("takeover_killed", SIGKILL);
-    measure_takeover("takeover_silent", SIGSTOP);
-  });
-  block("outage", [this] { measure_outage(); });
-  block("replay", [this] { measure_replay(); });
-  block("backlog", [this] { measure_backlog(); });
-  block("mysql", [this] { measure_mysql(); });
-  if (most_resident_mib_ > 0) report({"resident_mib", "MiB", {{0, most_resident_mib_}}});
-  keep_(results_);
-  return std::move(results_);
+    keep(results_);
+  }
+  return results_["failed"].empty();
 }
 
 }  // namespace postrider::bench

@@ -15,6 +15,7 @@ namespace postrider::bench {
 namespace {
 
 constexpr std::size_t idle_looks = 51;
+constexpr std::chrono::minutes setup_timeout{1};
 
 double seconds_between(Instant from, Instant to) {
   return std::chrono::duration<double>(to - from).count();
@@ -37,7 +38,6 @@ class TimedStore final : public Store {
   }
   [[nodiscard]] std::size_t stored_rows() const { return stored_rows_; }
   [[nodiscard]] double seconds() const { return seconds_between(begun_, ended_); }
-  [[nodiscard]] double tail_seconds() const { return seconds_between(tail_began_, ended_); }
   [[nodiscard]] double idle_look_ms() const { return quantile(idle_look_times_, 0.5) * 1000; }
 
   StoreTraits traits() const override { return inner_->traits(); }
@@ -78,8 +78,6 @@ class TimedStore final : public Store {
     stored_rows_ += request.deliveries.size();
     const auto before = settled_;
     settled_ += request.routed.size() - result->stale_events.size();
-    const auto tail = events_ - events_ / 10;
-    if (before < tail && settled_ >= tail) tail_began_ = system_clock().steady();
     if (before < events_ && settled_ >= events_) ended_ = system_clock().steady();
     on_settled_();
     if (done()) on_done_();
@@ -90,7 +88,6 @@ class TimedStore final : public Store {
   const std::unique_ptr<Store> inner_;
   const std::size_t events_;
   const Instant begun_ = system_clock().steady();
-  Instant tail_began_{};
   Instant ended_{};
   std::size_t settled_ = 0;
   std::size_t stored_rows_ = 0;
@@ -100,6 +97,25 @@ class TimedStore final : public Store {
 };
 
 }  // namespace
+
+void create_tables(Migrator& migrator) {
+  const auto migrated = migrator.up(std::nullopt, Deadline::after(setup_timeout));
+  if (!migrated) throw std::runtime_error(describe(migrated.error()));
+}
+
+void write_backlog(Store& store, std::size_t events) {
+  constexpr std::size_t per_transaction = 5000;
+  std::vector<NewEvent> some;
+  for (std::size_t number = 1; number <= events; ++number) {
+    auto& event = some.emplace_back();
+    event.aggregate = Aggregate{"account", std::to_string(number % 50'000)};
+    event.type = "account.changed";
+    event.payload.assign(300, 'x');
+    if (some.size() < per_transaction && number < events) continue;
+    const auto added = store.add(std::exchange(some, {}), Deadline::after(setup_timeout));
+    if (!added) throw std::runtime_error(describe(added.error()));
+  }
+}
 
 DrainTimes timed_drain(RelayStore source, std::unique_ptr<Publisher> publisher, std::size_t events,
                        std::function<void()> on_settled) {
@@ -121,7 +137,7 @@ DrainTimes timed_drain(RelayStore source, std::unique_ptr<Publisher> publisher, 
   if (!ended) throw std::runtime_error(describe(ended.error()));
   if (!store.done()) throw std::runtime_error("the relay ended before all events were settled");
   if (store.stored_rows() > 0) throw std::runtime_error("the destination has refused events");
-  return {store.seconds(), store.tail_seconds(), store.idle_look_ms()};
+  return {store.seconds(), store.idle_look_ms()};
 }
 
 }  // namespace postrider::bench

@@ -8,12 +8,18 @@
 
 #include <postrider/event_source.hpp>
 #include <postrider/publisher.hpp>
+#include <postrider/schema.hpp>
+#include <postrider/store.hpp>
 
 namespace postrider::bench {
 
+void create_tables(Migrator& migrator);
+
+/// Writes events with 300-byte payloads that belong to 50,000 aggregates.
+void write_backlog(Store& store, std::size_t events);
+
 struct DrainTimes {
   double seconds = 0;       ///< from before the first connection to the commit of the last settle
-  double tail_seconds = 0;  ///< of the last tenth
   double idle_look_ms = 0;  ///< the median of claims that find nothing afterwards
 };
 

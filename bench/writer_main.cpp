@@ -47,14 +47,12 @@ struct Way {
   bool ordered = true;
 };
 
-const std::array<Way, 10> ways{{
+const std::array<Way, 8> ways{{
     {"no_event", "", By::nobody},
     {"writer_bare", "no_event", By::sql, "bench_events"},
     {"writer", "writer_bare"},
     {"writer_unordered", "writer_bare", By::sql, "outbox_events", false},
-    {"writer_triggerless", "writer_bare", By::sql, "triggerless_events"},
-    {"writer_empty_trigger", "writer_bare", By::sql, "empty_trigger_events"},
-    {"writer_least_trigger", "writer_bare", By::sql, "least_trigger_events"},
+    {"writer_direct", "writer_bare", By::sql, "direct_outbox_events"},
     {"writer_wakeup", "writer", By::sql, "notifying_outbox_events"},
     {"writer_library", "writer_bare", By::library},
     {"writer_library_prepared", "writer_bare", By::preparing_library},

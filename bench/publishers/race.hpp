@@ -12,8 +12,6 @@
 
 #include <postrider/publisher.hpp>
 
-#include "bench/arguments.hpp"
-
 namespace postrider::bench {
 
 inline constexpr std::size_t aggregates = 50'000;
@@ -27,11 +25,10 @@ using Feed = std::function<double(std::size_t messages, std::unique_ptr<Publishe
 struct Track {
   std::function<void(std::size_t messages)> bare;
   std::function<std::unique_ptr<Publisher>()> publisher;
-  /// Not timed. After each heat: removes so many messages that have arrived.
+  /// Not timed. After each round: removes so many messages that have arrived.
   std::function<void(std::size_t messages)> clear = [](std::size_t) {};
-  /// A slow destination gets this part of the messages, so that each heat takes about a second.
+  /// A slow destination gets this part of the messages, so that each round takes about a second.
   std::size_t divisor = 1;
-  bool from_every_store = true;  ///< else only from PostgreSQL with the cursor mark
   /// If it is set, only the publisher is compared with the bare client, and is given this payload.
   std::string only_payload = {};
 };
@@ -42,13 +39,12 @@ using Race = std::function<void(const Track&)>;
 /// The headers that the plain format gives to message `number`.
 [[nodiscard]] std::array<std::pair<const char*, std::string>, 6> bare_headers(std::size_t number);
 
-void race_http(const Arguments& arguments, const Race& race);
-void race_http_64(const Arguments& arguments, const Race& race);
-void race_kafka(const Arguments& arguments, const Race& race);
-void race_mail(const Arguments& arguments, const Race& race);
-void race_nats(const Arguments& arguments, const Race& race);
-void race_rabbitmq(const Arguments& arguments, const Race& race);
-void race_redis(const Arguments& arguments, const Race& race);
-void race_sqs(const Arguments& arguments, const Race& race);
+void race_http(const Race& race);
+void race_kafka(const Race& race);
+void race_mail(const Race& race);
+void race_nats(const Race& race);
+void race_rabbitmq(const Race& race);
+void race_redis(const Race& race);
+void race_sqs(const Race& race);
 
 }  // namespace postrider::bench

@@ -69,32 +69,23 @@ class BareClient {
   std::map<CURL*, curl_slist*> headers_;
 };
 
-void race_over(std::size_t connections, const Race& race) {
+}  // namespace
+
+void race_http(const Race& race) {
+  const auto connections = HttpOptions().connections;
   std::optional<testing::HttpEndpoint> endpoint(std::in_place);
   const auto publisher = [&] {
     HttpOptions options;
     options.url = endpoint->url();
     options.plain_http = true;
     options.allow = {"127.0.0.1"};
-    options.connections = connections;
     return make_http_publisher(options);
   };
   race({.bare =
             [&](std::size_t messages) { BareClient(endpoint->url(), connections, messages).run(); },
         .publisher = publisher,
         .clear = [&](std::size_t) { endpoint.emplace(); },
-        .divisor = 8,
-        .from_every_store = connections == HttpOptions().connections});
-}
-
-}  // namespace
-
-void race_http(const Arguments& /*arguments*/, const Race& race) {
-  race_over(HttpOptions().connections, race);
-}
-
-void race_http_64(const Arguments& /*arguments*/, const Race& race) {
-  race_over(64, race);
+        .divisor = 8});
 }
 
 }  // namespace postrider::bench

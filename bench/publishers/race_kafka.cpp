@@ -56,7 +56,7 @@ void send_to_kafka(const std::string& servers, const std::string& name, std::siz
 
 }  // namespace
 
-void race_kafka(const Arguments& /*arguments*/, const Race& race) {
+void race_kafka(const Race& race) {
   if (const auto why = testing::why_no_kafka(); !why.empty()) throw std::runtime_error(why);
   testing::KafkaBroker broker;
   for (const auto* const topic : {"bare", "product"})

@@ -97,7 +97,7 @@ void send_bare_mails(const std::string& url, std::atomic<std::size_t>& next, std
 
 }  // namespace
 
-void race_mail(const Arguments& /*arguments*/, const Race& race) {
+void race_mail(const Race& race) {
   curl_global_init(CURL_GLOBAL_DEFAULT);
   const SmtpSink sink;
   MailOptions options;

@@ -1,20 +1,18 @@
-// bench-publishers --events N --pairs K --conninfo C --rabbitmq-port P [--only DESTINATION]
+// bench-publishers --destination NAME --events N --pairs K --conninfo C
+// bench-publishers --list
 //
-// `--only mail` and `--only sqs` need neither a database nor RabbitMQ.
-// Prints messages per second: {"publisher_nats": [[bare, product], …], "cursor_nats": …}.
-// `ceiling_…` has nothing of ours in it: the bare client, while a bare loop reads as many rows.
+// Prints messages per second: {"publisher_nats": [[bare, product], …], "relay_nats": …}. The
+// destinations `mail` and `sqs` measure only the publisher, and need no database.
 #include <algorithm>
-#include <future>
 #include <iostream>
 #include <map>
-#include <optional>
 #include <stdexcept>
 #include <vector>
 
 #include <nlohmann/json.hpp>
 
 #include "base/allocator.hpp"
-#include "bench/bare.hpp"
+#include "bench/arguments.hpp"
 #include "bench/publishers/databases.hpp"
 #include "bench/publishers/race.hpp"
 
@@ -23,10 +21,9 @@ namespace {
 
 constexpr milliseconds patience{60'000};
 
-const std::map<std::string, void (*)(const Arguments&, const Race&)> races{
-    {"http", race_http}, {"http_64", race_http_64},   {"kafka", race_kafka},
-    {"nats", race_nats}, {"rabbitmq", race_rabbitmq}, {"redis", race_redis},
-    {"mail", race_mail}, {"sqs", race_sqs},
+const std::map<std::string, void (*)(const Race&)> races{
+    {"http", race_http},   {"kafka", race_kafka}, {"nats", race_nats}, {"rabbitmq", race_rabbitmq},
+    {"redis", race_redis}, {"mail", race_mail},   {"sqs", race_sqs},
 };
 
 std::string id_of(std::size_t number) {
@@ -76,98 +73,56 @@ double feed_from_memory(const std::string& body, std::size_t messages,
   return seconds_of([&] { send_all(all, *publisher); });
 }
 
-class Races {
- public:
-  explicit Races(const Arguments& arguments)
-      : events_(static_cast<std::size_t>(arguments.number("events", 1))),
-        pairs_(arguments.number("pairs", 1)),
-        conninfo_(arguments.text("conninfo")) {}
+/// Returns the messages per second of one round.
+double rate_of(const Track& track, const Feed& feed, std::size_t messages) {
+  const auto seconds = feed(messages, track.publisher());
+  track.clear(messages);
+  return static_cast<double>(messages) / seconds;
+}
 
-  void measure(const std::string& destination, const Track& track) {
-    const auto messages = std::max<std::size_t>(events_ / track.divisor, 1);
-    if (!track.only_payload.empty()) return compare_publisher(destination, track, messages);
-    if (!databases_) {
-      cursor_ = databases_.emplace(conninfo_).cursor_feed();
-      others_ = databases_->other_feeds();
+nlohmann::json compare(const Arguments& arguments, const Track& track) {
+  const auto destination = arguments.text("destination");
+  const auto messages = std::max<std::size_t>(
+      static_cast<std::size_t>(arguments.number("events", 1)) / track.divisor, 1);
+  const bool with_relay = track.only_payload.empty();
+  std::map<std::string, Feed> sides{
+      {"bare", [&](std::size_t count, auto) { return seconds_of([&] { track.bare(count); }); }},
+      {"publisher", std::bind_front(feed_from_memory, with_relay ? payload : track.only_payload)}};
+  // The bare client is in the middle and each pair reverses the order, so that a drift of the
+  // machine's speed favours no side.
+  std::vector<std::string> order{"publisher", "bare", "bare", "publisher"};
+  if (with_relay) {
+    sides["relay"] = cursor_feed(arguments.text("conninfo"), messages);
+    order = {"publisher", "bare", "relay"};
+  }
+  for (const auto& side : order)
+    (void)rate_of(track, sides.at(side), messages);  // This warms the server up.
+  nlohmann::json pairs;
+  for (auto left = arguments.number("pairs", 1); left > 0; --left, std::ranges::reverse(order)) {
+    std::map<std::string, double> rates;
+    for (const auto& side : order) {
+      rates[side] += rate_of(track, sides.at(side), messages) /
+                     static_cast<double>(std::ranges::count(order, side));
     }
-    (void)heat(track, cursor_, messages);  // warms the server up
-    for (std::int64_t pair = 0; pair < pairs_; ++pair)
-      compare(destination, track, messages);
-    if (!track.from_every_store) return;
-    const auto few = std::max<std::size_t>(events_ / 10, 1);
-    for (const auto& [name, feed] : others_)
-      rates_[name + "_" + destination].push_back(
-          {0, static_cast<double>(few) / heat(track, feed, few)});
-  }
-
-  [[nodiscard]] const nlohmann::json& rates() const { return rates_; }
-
- private:
-  static double heat(const Track& track, const Feed& feed, std::size_t messages) {
-    const auto seconds = feed(messages, track.publisher());
-    track.clear(messages);
-    return seconds;
-  }
-
-  static Feed bare(const Track& track) {
-    return [&](std::size_t messages, auto) { return seconds_of([&] { track.bare(messages); }); };
-  }
-
-  /// Neither waits for the other, and nothing is marked or ordered: a relay has more to do.
-  [[nodiscard]] Feed bare_beside_reading(const Track& track) const {
-    return [&](std::size_t messages, auto) {
-      return seconds_of([&] {
-        auto reading = std::async(std::launch::async, read_and_mark, conninfo_,
-                                  static_cast<std::int64_t>(messages), "none");
-        track.bare(messages);
-        reading.get();
-      });
-    };
-  }
-
-  /// There and back, so that a drift of the machine falls on all sides. The two that a goal
-  /// compares come twice as often.
-  void compare(const std::string& destination, const Track& track, std::size_t messages) {
-    const std::map<std::string, Feed> sides{
-        {"publisher", std::bind_front(feed_from_memory, payload)},
-        {"bare", bare(track)},
-        {"cursor", cursor_},
-        {"ceiling", bare_beside_reading(track)}};
-    std::vector<std::string> order{"publisher", "cursor", "bare", "ceiling", "bare", "cursor"};
-    std::map<std::string, double> seconds;
-    std::map<std::string, double> sent;
-    for (int way = 0; way < 2; ++way, std::ranges::reverse(order)) {
-      for (const auto& side : order) {
-        seconds[side] += heat(track, sides.at(side), messages);
-        sent[side] += static_cast<double>(messages);
-      }
-    }
-    const auto rate = [&](const std::string& side) { return sent[side] / seconds[side]; };
-    for (const std::string side : {"publisher", "cursor", "ceiling"})
-      rates_[side + "_" + destination].push_back({rate("bare"), rate(side)});
-  }
-
-  void compare_publisher(const std::string& destination, const Track& track, std::size_t messages) {
-    const Feed product = std::bind_front(feed_from_memory, track.only_payload);
-    (void)heat(track, product, messages);  // warms the server up
-    const auto sent = 2.0 * static_cast<double>(messages);
-    for (std::int64_t pair = 0; pair < pairs_; ++pair) {
-      auto product_seconds = heat(track, product, messages);
-      const auto bare_seconds =
-          heat(track, bare(track), messages) + heat(track, bare(track), messages);
-      product_seconds += heat(track, product, messages);
-      rates_["publisher_" + destination].push_back({sent / bare_seconds, sent / product_seconds});
+    for (const auto& [side, rate] : rates) {
+      if (side != "bare") pairs[side + "_" + destination].push_back({rates.at("bare"), rate});
     }
   }
+  return pairs;
+}
 
-  const std::size_t events_;
-  const std::int64_t pairs_;
-  const std::string conninfo_;
-  std::optional<Databases> databases_;  ///< opened for the first destination that needs them
-  Feed cursor_;
-  std::map<std::string, Feed> others_;
-  nlohmann::json rates_;
-};
+nlohmann::json run(const Arguments& arguments) {
+  nlohmann::json result;
+  if (arguments.has("list")) {
+    for (const auto& entry : races)
+      result["destinations"].push_back(entry.first);
+    return result;
+  }
+  const auto race = races.find(arguments.text("destination"));
+  if (race == races.end()) throw std::invalid_argument("unknown destination; see --list");
+  race->second([&](const Track& track) { result = compare(arguments, track); });
+  return result;
+}
 
 }  // namespace
 
@@ -186,13 +141,7 @@ int main(int count, char** words) {
   postrider::keep_freed_memory();
   using namespace postrider::bench;
   try {
-    const Arguments arguments(count, words);
-    Races all(arguments);
-    for (const auto& [name, race] : races) {
-      if (arguments.text("only", name) != name) continue;
-      race(arguments, std::bind_front(&Races::measure, &all, name));
-    }
-    std::cout << all.rates() << "\n";
+    std::cout << run(Arguments(count, words)) << "\n";
     return 0;
   } catch (const std::exception& failure) {
     std::cout << failure.what() << "\n";

@@ -48,7 +48,7 @@ void send_to_nats(const std::string& url, std::size_t messages) {
 
 }  // namespace
 
-void race_nats(const Arguments& /*arguments*/, const Race& race) {
+void race_nats(const Race& race) {
   const testing::NatsServer server;
   server.add_stream("account");
   const auto clear = [&](std::size_t messages) {

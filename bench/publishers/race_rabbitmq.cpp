@@ -1,13 +1,19 @@
+#include <stdexcept>
+
 #include <postrider/publisher/amqp.hpp>
 
 #include "bench/bare.hpp"
 #include "bench/publishers/race.hpp"
+#include "servers/rabbitmq_server.hpp"
 #include "servers/rabbitmq_session.hpp"
 
 namespace postrider::bench {
 
-void race_rabbitmq(const Arguments& arguments, const Race& race) {
-  const auto port = static_cast<int>(arguments.number("rabbitmq-port", 0));
+void race_rabbitmq(const Race& race) {
+  if (const auto why = testing::why_no_rabbitmq(); !why.empty()) throw std::runtime_error(why);
+  const testing::TemporaryFolder folder("bench-rabbitmq");
+  const auto broker = testing::start_rabbitmq(folder.path());
+  const int port = broker->ports().amqp;
   AmqpOptions options;
   options.url = "amqp://127.0.0.1:" + std::to_string(port);
   options.routing_key = "race";
@@ -23,7 +29,7 @@ void race_rabbitmq(const Arguments& arguments, const Race& race) {
   race({.bare = bare,
         .publisher = [&] { return make_amqp_publisher(options); },
         .clear = clear,
-        .divisor = 4});
+        .divisor = 6});
 }
 
 }  // namespace postrider::bench

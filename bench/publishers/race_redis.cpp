@@ -40,7 +40,7 @@ void send_to_redis(int port, std::size_t messages) {
 
 }  // namespace
 
-void race_redis(const Arguments& /*arguments*/, const Race& race) {
+void race_redis(const Race& race) {
   // A rewrite of the log would fall into one side only.
   const testing::RedisServer server("auto-aof-rewrite-percentage 0");
   RedisOptions options;

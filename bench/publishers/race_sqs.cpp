@@ -116,7 +116,7 @@ class BareSqsClient {
 
 }  // namespace
 
-void race_sqs(const Arguments& /*arguments*/, const Race& race) {
+void race_sqs(const Race& race) {
   const std::vector replies{all_successful()};
   std::optional<testing::HttpEndpoint> endpoint(std::in_place, replies);
   race({.bare = [&](std::size_t messages) { BareSqsClient(endpoint->url("/"), messages).run(); },
