@@ -28,7 +28,7 @@ configure_tests = cmake --preset $(PRESET) -DPOSTRIDER_BUILD_TESTS=ON -DPOSTRIDE
 build_targets := cmake --build --preset $(PRESET) --target
 
 .DEFAULT_GOAL := build
-.PHONY: build demo dist deb reference check test test-full soak bench bench-system bench-check
+.PHONY: build demo dist deb reference check test test-full soak bench
 .PHONY: test-deps bench-peers analyze lint format asan tsan clean help
 
 build: ## Build the program: build/release/bin/postrider (the default)
@@ -99,27 +99,21 @@ reference: ## Generate docs/reference and the tables of metrics from the source
 	POSTRIDER_UPDATE_GOLDEN=1 ctest --test-dir build/$(PRESET)/tests/operate --output-on-failure \
 	  -R 'the_reference_is_current|lists_exactly_the_exported'
 
-bench: ## Measure against baselines on servers of its own; about 45 minutes, B="--pairs 3" for less
-	scripts/install-deps run build test bench
+bench: ## Measure against pollers and bare clients, in nine minutes; B="--only writer" for one block
+	scripts/install-deps run build test
 	scripts/fetch-kafka
 	scripts/fetch-mysql
 	$(configure_tests)
 	$(build_targets) bench
 	build/$(PRESET)/bench/bench --out build/$(PRESET)/bench/results.json $(B)
-
-bench-system: ## The same with ten million rows and ten minutes of trickle; rewrites bench/RESULTS.md
-	$(MAKE) bench B="--backlog 10000000 --steady-seconds 600 $(B)"
 	scripts/bench-report build/$(PRESET)/bench/results.json
 
 bench-peers: ## Measure beside Debezium, River, graphile-worker and a poller; B="jobs" for one block
-	scripts/install-deps run build test bench go
+	scripts/install-deps run build test go
 	scripts/fetch-kafka
 	$(configure)
 	$(build_targets) postrider
 	POSTRIDER=build/$(PRESET)/bin/postrider bench/peers/run $(B)
-
-bench-check: ## Tell which goals the last `make bench` has missed
-	build/$(PRESET)/bench/bench --check build/$(PRESET)/bench/results.json
 
 analyze: ## Sanitizers and clang-tidy on core and engine
 	scripts/install-deps run build test lint

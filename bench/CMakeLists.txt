@@ -96,7 +96,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
                        PROPERTIES LABELS process TIMEOUT 120 SKIP_RETURN_CODE 77)
 endif()
 
-add_test(NAME bench_report COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/report_test.py")
+add_test(NAME bench_report COMMAND /usr/bin/python3 "${CMAKE_CURRENT_SOURCE_DIR}/report_test.py")
 set_tests_properties(bench_report PROPERTIES LABELS unit TIMEOUT 120)
 
 # A few hundred events through every program: no speed is asserted.
