@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "cli/commands.hpp"
+#include "cli/session.hpp"
 #include "config/store_url.hpp"
 #include "registry/registry.hpp"
 
@@ -106,6 +107,15 @@ bool write_file(const std::string& path, std::string_view content, bool replace)
   return closed && written == static_cast<ssize_t>(content.size());
 }
 
+// Otherwise the next commands would use an SQLite file that the application never writes to.
+void warn_of_unused_database_url(const InitOptions& init, Console& console) {
+  if (init.store != InitOptions{}.store || environment("DATABASE_URL").value_or("").empty()) return;
+  console.note(
+      fmt::format("postrider: warning: DATABASE_URL is ignored, because the new file has the line "
+                  "`store = {}`. Delete that line to use DATABASE_URL.\n",
+                  in_quotes(init.store)));
+}
+
 }  // namespace
 
 ExitCode run_init(const Options& options, Console& console) {
@@ -128,6 +138,7 @@ ExitCode run_init(const Options& options, Console& console) {
     return ExitCode::io;
   }
   console.print(fmt::format("Wrote {}. Next: postrider migrate\n", path));
+  warn_of_unused_database_url(init, console);
   return ExitCode::ok;
 }
 
