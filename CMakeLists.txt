@@ -43,35 +43,19 @@ set(postrider_folders
     src/store/memory
     src/store/sqlite
     src/store/postgres
-    src/broker/amqp
     src/store/mariadb
-    src/publisher/common
-    src/consumer/common
-    src/publisher/memory
-    src/publisher/file
-    src/publisher/amqp
-    src/consumer/amqp
-    src/broker/kafka
-    src/publisher/kafka
-    src/consumer/kafka
-    src/publisher/http
-    src/publisher/telegram
     src/broker/common
-    src/publisher/mail
+    src/publisher/common
+    src/publisher/http
+    src/consumer/common
     src/consumer/pull
-    src/broker/nats
-    src/publisher/nats
-    src/consumer/nats
-    src/broker/redis
-    src/publisher/redis
-    src/consumer/redis
     src/runner/common
     src/runner/thread
     src/runner/process
     src/runner/exec
     src/runner/stdio
     src/runner/http)
-# Other destinations are found by their folders, and leave themselves out if they lack a library.
+# Destinations are found by their folders, and leave themselves out if they lack a library.
 foreach(layer IN ITEMS broker publisher consumer)
   file(GLOB found RELATIVE "${PROJECT_SOURCE_DIR}" CONFIGURE_DEPENDS "src/${layer}/*/CMakeLists.txt")
   list(TRANSFORM found REPLACE "/CMakeLists.txt$" "")
@@ -83,6 +67,7 @@ if(POSTRIDER_BUILD_PROGRAM)
        src/checker
        src/verify
        src/simulation
+       src/config/spec
        src/registry
        src/config
        src/admin
@@ -105,21 +90,8 @@ endif()
 if(NOT POSTRIDER_HAS_SQLITE)
   list(REMOVE_ITEM postrider_folders src/store/sqlite)
 endif()
-if(NOT POSTRIDER_HAS_KAFKA)
-  list(FILTER postrider_folders EXCLUDE REGEX "/kafka$")
-endif()
-if(NOT POSTRIDER_HAS_NATS)
-  list(REMOVE_ITEM postrider_folders src/broker/nats src/publisher/nats src/consumer/nats)
-endif()
-if(NOT POSTRIDER_HAS_REDIS)
-  list(REMOVE_ITEM postrider_folders src/broker/redis src/publisher/redis src/consumer/redis)
-endif()
-if(NOT POSTRIDER_HAS_RABBITMQ)
-  list(REMOVE_ITEM postrider_folders src/broker/amqp src/publisher/amqp src/consumer/amqp)
-endif()
 if(NOT POSTRIDER_HAS_HTTP)
-  list(REMOVE_ITEM postrider_folders src/publisher/http src/publisher/telegram src/publisher/mail
-                                     src/runner/http)
+  list(REMOVE_ITEM postrider_folders src/runner/http)
 endif()
 
 if(POSTRIDER_HAS_EXAMPLES)

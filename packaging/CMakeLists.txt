@@ -20,31 +20,12 @@ postrider_component(mariadb
   DESCRIPTION "Postrider on MariaDB: store, outbox, inbox"
   LIBRARIES store_mariadb)
 
-postrider_component(file
-  DESCRIPTION "Postrider's destination of files and standard output"
-  LIBRARIES publisher_file)
-postrider_component(kafka
-  DESCRIPTION "Postrider on Apache Kafka: destination and consumer"
-  LIBRARIES publisher_kafka consumer_kafka broker_kafka)
-postrider_component(nats
-  DESCRIPTION "Postrider on NATS JetStream"
-  LIBRARIES publisher_nats consumer_nats broker_nats)
-postrider_component(redis
-  DESCRIPTION "Postrider on Redis Streams"
-  LIBRARIES publisher_redis consumer_redis broker_redis)
-postrider_component(amqp
-  DESCRIPTION "Postrider on RabbitMQ: destination, consumer, and source of jobs for workers"
-  LIBRARIES publisher_amqp consumer_amqp broker_amqp)
-postrider_component(http
-  DESCRIPTION "Postrider's destinations over HTTP: signed webhooks, and Telegram"
-  LIBRARIES publisher_telegram publisher_http)
-postrider_component(mail
-  DESCRIPTION "Postrider's destination of mail over SMTP"
-  LIBRARIES publisher_mail)
-postrider_component(aws
-  DESCRIPTION "Postrider on Amazon SQS and SNS: destination and consumer"
-  LIBRARIES publisher_aws consumer_aws broker_aws
-  REQUIRES http)
+# A destination declares its component in its own folder.
+file(GLOB destination_components CONFIGURE_DEPENDS
+     "${PROJECT_SOURCE_DIR}/src/publisher/*/component.cmake")
+foreach(declaration IN LISTS destination_components)
+  include("${declaration}")
+endforeach()
 
 # HTTP jobs use the client of webhooks, and so are left out where libcurl is missing.
 set(http_jobs "")

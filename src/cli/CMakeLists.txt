@@ -27,7 +27,7 @@ postrider_library(cli
     dead.cpp
     deliveries.cpp
     delivery_view.hpp delivery_view.cpp
-    destinations.hpp
+    destinations.hpp destinations.cpp
     doctor.cpp
     emit.cpp
     erase.cpp

@@ -44,13 +44,13 @@ std::string name_in_route(const config::Key& key, const std::string& route) {
   return "routes." + route + full_name(key).substr(std::string_view("routes").size());
 }
 
-// A destination's section is shown if it is named after the scheme, as routes.amqp is for amqps://,
-// or if the route sets one of its keys.
+// A destination's section is shown if it belongs to the route's scheme, or if the route sets one of
+// its keys.
 bool is_section_of(std::string_view section, const config::Loaded& loaded, std::size_t route) {
   constexpr std::string_view prefix = "routes.";
   if (!section.starts_with(prefix)) return section == "routes";
   const auto& destination = loaded.settings.routes[route].route.destination;
-  return destination.starts_with(section.substr(prefix.size())) ||
+  return section == registry::section_of_destination(destination) ||
          std::ranges::any_of(loaded.values, [&](const config::SetValue& value) {
            return value.key->section == section && value.element == static_cast<int>(route);
          });

@@ -29,10 +29,12 @@ struct SecretFile {
 };
 
 std::set<std::string> paths_of_keys(const config::RouteSettings& route) {
-  std::set<std::string> paths{route.amqp.key_file,          route.http.key_file,
-                              route.kafka.cluster.key_file, route.nats.key_file,
-                              route.nats.credentials_file,  route.redis.key_file};
-  paths.erase("");
+  std::set<std::string> paths;
+  for (const auto& key : config::all_keys()) {
+    if (!key.names_secret_file) continue;
+    const auto given = route.destination_values.find(full_name(key));
+    if (given != route.destination_values.end()) paths.insert(std::get<std::string>(given->second));
+  }
   return paths;
 }
 

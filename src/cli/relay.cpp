@@ -80,16 +80,6 @@ struct Destinations {
   bool jobs = false;             ///< a route makes jobs
 };
 
-// Every viewer can read it, and any part of a variable's value may be a secret.
-std::string stored_address(const Session& session, const config::RouteSettings& settings,
-                           const registry::Destination& found) {
-  const auto number = static_cast<int>(&settings - session.settings().routes.data());
-  const auto* const written =
-      config::find_value(session.loaded(), *config::find_key("routes", "to"), number);
-  const bool has_variable = written != nullptr && written->text.find("${") != std::string::npos;
-  return has_variable ? registry::displayed(written->text) : found.shown_url;
-}
-
 std::optional<ExitCode> open_destinations(const Session& session, Console& console,
                                           Destinations& destinations) {
   const auto& settings = session.settings();
@@ -124,7 +114,8 @@ std::optional<ExitCode> open_destinations(const Session& session, Console& conso
     }
     destinations.standard_output |= found->standard_output;
     if (!route.job) destinations.shown.emplace_back(route.name, found->shown_url);
-    destinations.recorded.push_back({route, stored_address(session, route_settings, *found)});
+    destinations.recorded.push_back(
+        {route, shown_address(session.loaded(), route_settings, *found)});
     destinations.bindings.push_back({route, found->publisher()});
   }
   if (failed) return ExitCode::config;

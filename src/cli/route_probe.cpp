@@ -34,7 +34,7 @@ RouteProbe with_publisher(const Session& session, const config::RouteSettings& s
   const auto begun = system_clock().steady();
   const auto result = [&]() -> Result<std::string> {
     if (!found) return found.error();
-    probe.destination = found->shown_url;
+    probe.destination = shown_address(session.loaded(), settings, *found);
     const auto publisher = found->publisher();
     auto attempted = attempt(*publisher);
     probe.duration = std::chrono::ceil<milliseconds>(system_clock().steady() - begun);

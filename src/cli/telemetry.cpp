@@ -24,12 +24,12 @@ std::vector<std::string> alert_statuses() {
 Result<registry::Destination> collector_of(const config::CollectorSettings& settings,
                                            std::vector<std::string> statuses = {}) {
   registry::DestinationOptions options;
-  options.http.headers = settings.headers;
-  options.http.ca_file = settings.ca_file;
+  options.values["routes.http.headers"] = settings.headers;
+  options.values["routes.http.ca_file"] = settings.ca_file;
   // Collectors usually run on the same host or network, and only the operator names them.
-  options.http.plain_http = true;
-  options.http.allow = {"0.0.0.0/0", "::/0"};
-  options.http.statuses = std::move(statuses);
+  options.values["routes.http.plain_http"] = true;
+  options.values["routes.http.allow"] = std::vector<std::string>{"0.0.0.0/0", "::/0"};
+  options.values["routes.http.statuses"] = std::move(statuses);
   return registry::find_destination(settings.url, options);
 }
 

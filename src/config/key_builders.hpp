@@ -6,8 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include <postrider/message_format.hpp>
-
 #include "config/keys.hpp"
 
 namespace postrider::config::builders {
@@ -24,26 +22,6 @@ inline constexpr std::int64_t second = 1000 * ms;
 inline constexpr std::int64_t minute = 60 * second;
 inline constexpr std::int64_t hour = 60 * minute;
 inline constexpr std::int64_t day = 24 * hour;
-
-// A value as the file would have it.
-std::string in_quotes(std::string_view text);
-std::string shown(const std::string& value);
-std::string shown(std::size_t value);
-std::string shown(int value);
-std::string shown(const std::optional<std::size_t>& value);
-std::string shown(bool value);
-std::string shown(milliseconds value);
-std::string shown(const std::vector<std::string>& values);
-std::string shown(const std::vector<milliseconds>& values);
-
-void assign(std::string& member, const Checked& value);
-void assign(std::size_t& member, const Checked& value);
-void assign(int& member, const Checked& value);
-void assign(std::optional<std::size_t>& member, const Checked& value);
-void assign(milliseconds& member, const Checked& value);
-void assign(bool& member, const Checked& value);
-void assign(std::vector<std::string>& member, const Checked& value);
-void assign(std::vector<milliseconds>& member, const Checked& value);
 
 // `member` finds the value that the key sets in a target; what it holds in fresh settings is the
 // default.
@@ -134,30 +112,10 @@ using K = KeyType;
     return t.path;               \
   }
 
-/// `keys` of a destination's section, then `format` and `source`; `member` finds its FormatOptions.
-template <class Member>
-std::vector<Key> add_format_keys(std::vector<Key> keys, Member member) {
-  const auto section = keys.front().section;
-  const auto kind = [member](const Target& t) -> MessageFormat& { return member(t).kind; };
-  const auto source = [member](const Target& t) -> std::string& { return member(t).source; };
-  keys.push_back(choice({section, "format", "The format in which events are sent."},
-                        std::vector(message_formats.begin(), message_formats.end()),
-                        parse_message_format, kind));
-  keys.push_back(key({section, "source", "The CloudEvents source attribute, as a URI."}, K::text, 1,
-                     255, source));
-  return keys;
-}
-
 // Sections that have a file of their own.
-[[nodiscard]] std::vector<Key> aws_keys();
-[[nodiscard]] std::vector<Key> kafka_keys();
-[[nodiscard]] std::vector<Key> mail_keys();
-[[nodiscard]] std::vector<Key> nats_keys();
 [[nodiscard]] std::vector<Key> receive_keys();
-[[nodiscard]] std::vector<Key> redis_keys();
 [[nodiscard]] std::vector<Key> scaling_keys();
 [[nodiscard]] std::vector<Key> security_keys();
-[[nodiscard]] std::vector<Key> telegram_keys();
 [[nodiscard]] std::vector<Key> telemetry_keys();
 
 }  // namespace postrider::config::builders

@@ -1,17 +1,12 @@
 #include "config/keys.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <string_view>
-#include <type_traits>
-
-#include <postrider/webhook.hpp>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
-#include "config/duration.hpp"
 #include "config/key_builders.hpp"
+#include "registry/registry.hpp"
 
 namespace postrider::config {
 namespace {
@@ -365,113 +360,25 @@ std::vector<Key> job_keys() {
   return keys;
 }
 
-std::vector<Key> amqp_keys() {
-  const auto amqp = [](std::string name, std::string purpose) {
-    return Head{"routes.amqp", std::move(name), std::move(purpose)};
-  };
-  std::vector keys = {
-      key(amqp("exchange", "The exchange to publish to. Without it, the default exchange is used."),
-          K::text, 1, 255, MEMBER(route->amqp.exchange)),
-      key(amqp("routing_key",
-               "The routing key, in which {type}, {aggregate_type}, {aggregate_id} and "
-               "{header:NAME} are replaced."),
-          K::text, 1, 1024, MEMBER(route->amqp.routing_key)),
-      choice(amqp("unroutable", "What happens to a message that reaches no queue."),
-             std::vector{Unroutable::fail, Unroutable::retry}, parse_unroutable,
-             MEMBER(route->amqp.unroutable)),
-      key(amqp("ca_file",
-               "A file of CA certificates for TLS. By default the system's CAs are trusted."),
-          K::text, 1, 4096, MEMBER(route->amqp.ca_file)),
-      key(amqp("certificate_file", "The client certificate for TLS."), K::text, 1, 4096,
-          MEMBER(route->amqp.certificate_file)),
-      key(amqp("key_file", "The private key of the client certificate."), K::text, 1, 4096,
-          MEMBER(route->amqp.key_file)),
-      key(amqp("heartbeat",
-               "The AMQP heartbeat interval, which determines how soon a broken connection is "
-               "detected."),
-          K::duration, second, 10 * minute, MEMBER(route->amqp.heartbeat)),
-      key(amqp("connect_timeout", "The timeout for connecting."), K::duration, 100 * ms,
-          10 * minute, MEMBER(route->amqp.connect_timeout)),
-  };
-  return add_format_keys(std::move(keys), MEMBER(route->amqp.format));
-}
-
-std::vector<Key> http_keys() {
-  const auto http = [](std::string name, std::string purpose) {
-    return Head{"routes.http", std::move(name), std::move(purpose)};
-  };
-  const auto count = [](std::size_t value) { return static_cast<std::int64_t>(value); };
-  std::vector keys = {
-      secret(key(
-          http("secrets",
-               "The webhook signing secrets (whsec_…). Each one adds a signature, in this order."),
-          K::texts, 1, count(WebhookKeys::most_keys), MEMBER(route->http.secrets))),
-      secret(key(http("headers", "Headers for every request, each as \"Name: value\"."), K::texts,
-                 1, 32, MEMBER(route->http.headers))),
-      key(http("idempotency_key", "Also sends the event's id in the Idempotency-Key header."),
-          K::boolean, 0, 0, MEMBER(route->http.idempotency_key)),
-      key(http("statuses",
-               "Overrides the meaning of status codes, as in \"404=rejected\" or "
-               "\"5xx=unavailable\"."),
-          K::texts, 1, 100, MEMBER(route->http.statuses)),
-      key(http("plain_http", "Allows unencrypted http:// URLs."), K::boolean, 0, 0,
-          MEMBER(route->http.plain_http)),
-      key(http("allow", "Private addresses and CIDR ranges to which requests may be sent."),
-          K::texts, 1, 100, MEMBER(route->http.allow)),
-      expanding(key(http("proxy",
-                         "An HTTP proxy, as http://host:port. Proxy variables in the environment "
-                         "are ignored."),
-                    K::text, 1, 4096, MEMBER(route->http.proxy))),
-      key(http("ca_file",
-               "A file of CA certificates for TLS. By default the system's CAs are trusted."),
-          K::text, 1, 4096, MEMBER(route->http.ca_file)),
-      key(http("certificate_file", "The client certificate for TLS."), K::text, 1, 4096,
-          MEMBER(route->http.certificate_file)),
-      key(http("key_file", "The private key of the client certificate."), K::text, 1, 4096,
-          MEMBER(route->http.key_file)),
-      key(http("connections", "The maximum number of concurrent requests."), K::integer, 1,
-          count(HttpOptions::most_connections), MEMBER(route->http.connections)),
-      key(http("rate", "The maximum number of requests per second. 0 means no limit."), K::integer,
-          0, count(HttpOptions::most_rate), MEMBER(route->http.rate)),
-      key(http("connect_timeout",
-               "The timeout for the DNS lookup, the connection and the TLS handshake together."),
-          K::duration, 100 * ms, HttpOptions::most_connect_timeout.count(),
-          MEMBER(route->http.connect_timeout)),
-      aliased("max_retry_after",
-              key(http("most_retry_after",
-                       "The longest delay that an endpoint can request with Retry-After."),
-                  K::duration, second, HttpOptions::longest_pause.count(),
-                  MEMBER(route->http.most_retry_after))),
-      key(http("gone_after", "How long an endpoint must answer only 410 before it counts as gone."),
-          K::duration, 0, HttpOptions::longest_pause.count(), MEMBER(route->http.gone_after)),
-  };
-  return add_format_keys(std::move(keys), MEMBER(route->http.format));
-}
-
-/// What may be read by others: a reference, and the name of a header.
-std::string masked(const std::string& text) {
-  if (text.find("${") != std::string::npos) return text;
-  const auto colon = text.find(':');
-  const auto name = colon == std::string::npos ? std::string() : text.substr(0, colon) + ": ";
-  return name + std::string(secret_mask);
-}
-
-std::string variable_for(const std::string& dotted_name) {
-  auto name = "POSTRIDER_" + dotted_name;
-  std::transform(name.begin(), name.end(), name.begin(), [](unsigned char c) {
-    return c == '.' ? '_' : static_cast<char>(std::toupper(c));
-  });
-  return name;
+/// The keys that the destinations declare. A route keeps their values for its destination to read.
+std::vector<Key> destination_keys() {
+  std::vector<Key> keys;
+  for (const auto& spec : registry::destination_keys()) {
+    Key made{spec, {}};
+    made.set = [name = full_name(made)](const Target& target, const Checked& value) {
+      target.route->destination_values[name] = value;
+    };
+    keys.push_back(std::move(made));
+  }
+  return keys;
 }
 
 std::vector<Key> make_keys() {
   std::vector<Key> keys;
   for (auto&& part :
-       {top_keys(),       relay_keys(), scaling_keys(), worker_keys(),    receive_keys(),
-        retention_keys(), log_keys(),   daemon_keys(),  telemetry_keys(), security_keys(),
-        schedule_keys(),  route_keys(), job_keys(),     amqp_keys(),      nats_keys(),
-        redis_keys(),     kafka_keys(), http_keys(),    telegram_keys(),  mail_keys(),
-        aws_keys()}) {
+       {top_keys(), relay_keys(), scaling_keys(), worker_keys(), receive_keys(), retention_keys(),
+        log_keys(), daemon_keys(), telemetry_keys(), security_keys(), schedule_keys(), route_keys(),
+        job_keys(), destination_keys()}) {
     keys.insert(keys.end(), part.begin(), part.end());
   }
   return keys;
@@ -530,17 +437,10 @@ bool applies(const Key& key, const Route& route) noexcept {
          (key.route_kind == RouteKind::job) == route.job.has_value();
 }
 
-Route defaults_for(std::string_view destination) {
-  if (destination.starts_with("smtp://") || destination.starts_with("smtps://")) {
-    return mail_route();
-  }
-  return destination.starts_with("telegram:") ? telegram_route() : Route();
-}
-
 std::string default_text(const Key& key, const Route& route) {
   if (route.job && key.name == "timeout") return shown(JobPolicy::default_timeout);
   if (key.section != "routes") return key.default_value;
-  const auto defaults = defaults_for(route.destination);
+  const auto defaults = registry::route_defaults(route.destination);
   if (key.name == "timeout") return shown(defaults.timeout);
   if (key.name == "on_failed") return shown(std::string(to_string(defaults.on_failed)));
   if (key.name == "on_unknown") return shown(std::string(to_string(defaults.on_unknown)));
@@ -550,73 +450,6 @@ std::string default_text(const Key& key, const Route& route) {
 Key under_alias(Key key) {
   std::swap(key.name, key.alias);
   return key;
-}
-
-std::string full_name(const Key& key) {
-  return key.section.empty() ? key.name : key.section + "." + key.name;
-}
-
-std::string environment_name(const Key& key) {
-  if (key.section.starts_with("routes") || key.section == "schedules") return {};
-  return variable_for(full_name(key));
-}
-
-std::string route_environment_name(const Key& key) {
-  constexpr std::string_view routes = "routes";
-  if (!key.section.starts_with(routes) || key.route_kind == RouteKind::job) return {};
-  if (key.section == routes && (key.name == "to" || key.name == "job")) return {};
-  return variable_for("route" + full_name(key).substr(routes.size()));
-}
-
-std::string value_text(const Key& key, const Checked& value) {
-  if (key.secret && key.type == KeyType::text) {
-    const auto& text = std::get<std::string>(value);
-    return in_quotes(text.find("${") == std::string::npos ? secret_mask : text);
-  }
-  if (key.secret) {
-    auto texts = std::get<std::vector<std::string>>(value);
-    std::transform(texts.begin(), texts.end(), texts.begin(), masked);
-    return shown(texts);
-  }
-  const auto* const count = std::get_if<std::int64_t>(&value);
-  if (key.type == KeyType::retention && *count == 0) return in_quotes("off");
-  if (key.type == KeyType::duration || key.type == KeyType::retention) {
-    return shown(milliseconds(*count));
-  }
-  return std::visit(
-      [](const auto& held) {
-        if constexpr (std::is_same_v<decltype(held), const std::int64_t&>) {
-          return std::to_string(held);
-        } else {
-          return shown(held);
-        }
-      },
-      value);
-}
-
-std::string range_text(const Key& key) {
-  const auto duration = [](std::int64_t count) { return duration_text(milliseconds(count)); };
-  switch (key.type) {
-    case KeyType::text:
-      return fmt::format("a string of {} to {} bytes{}", key.least, key.most,
-                         key.identifier ? " of a-z, 0-9 and _" : "");
-    case KeyType::integer:
-      return fmt::format("a whole number from {} to {}", key.least, key.most);
-    case KeyType::duration:
-      return fmt::format("a duration from {} to {}", duration(key.least), duration(key.most));
-    case KeyType::retention:
-      return fmt::format("a duration from {} to {}, or off", duration(key.least),
-                         duration(key.most));
-    case KeyType::boolean:
-      return "true or false";
-    case KeyType::choice:
-      return fmt::format("one of {}", fmt::join(key.choices, ", "));
-    case KeyType::texts:
-      return fmt::format("a list of {} to {} strings", key.least, key.most);
-    case KeyType::durations:
-      return fmt::format("a list of {} to {} durations from 1ms to 30d", key.least, key.most);
-  }
-  return {};
 }
 
 }  // namespace postrider::config

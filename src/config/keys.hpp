@@ -3,34 +3,15 @@
 /// The table of everything that can be set: read by the loader, by the messages and by the
 /// generator of docs/reference/configuration.md.
 
-#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "config/settings.hpp"
+#include "config/spec/key_spec.hpp"
 
 namespace postrider::config {
-
-enum class KeyType : std::uint8_t {
-  text,
-  integer,
-  duration,
-  retention,  ///< a duration, or "off"
-  boolean,
-  choice,
-  texts,      ///< a list
-  durations,  ///< a list
-};
-
-/// A value that has passed the check of type and range.
-using Checked = std::variant<std::string, std::int64_t, bool, std::vector<std::string>,
-                             std::vector<milliseconds>>;
-
-/// On which routes a key may be given.
-enum class RouteKind : std::uint8_t { any, publish, job };
 
 /// What a key sets. `route` and `schedule` are there for keys of these only.
 struct Target {
@@ -39,23 +20,7 @@ struct Target {
   ScheduleSettings* schedule = nullptr;
 };
 
-struct Key {
-  /// "" for the top of the file, "relay", "worker", "retention", "log", "schedules", "routes",
-  /// "routes.amqp", "routes.http"
-  std::string section;
-  std::string name;
-  std::string alias;  ///< a more conventional name that is accepted too; empty when there is none
-  KeyType type = KeyType::text;
-  std::int64_t least = 0;  ///< integer: value; duration, retention: ms; text: bytes; list: elements
-  std::int64_t most = 0;
-  std::vector<std::string> choices;  ///< choice only
-  std::string default_value;         ///< as it would be written; "" when there is none
-  std::string purpose;               ///< one sentence
-  bool required = false;
-  bool identifier = false;  ///< part of an SQL name: a-z, 0-9 and '_' only
-  RouteKind route_kind = RouteKind::any;
-  bool expands = false;  ///< `${NAME}` is replaced; the value may be a secret and is never shown
-  bool secret = false;   ///< holds nothing but secrets and their names: literals are masked
+struct Key : KeySpec {
   std::function<void(const Target&, const Checked&)> set;
 };
 
@@ -66,8 +31,6 @@ struct Key {
 
 /// Whether `key`, one of a route, may be given on `route`.
 [[nodiscard]] bool applies(const Key& key, const Route& route) noexcept;
-/// What a route to `destination` is where the file says nothing.
-[[nodiscard]] Route defaults_for(std::string_view destination);
 /// What `key` is on `route` when it is left out, as it would be written.
 [[nodiscard]] std::string default_text(const Key& key, const Route& route);
 

@@ -10,17 +10,17 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/utf8.hpp"
 #include "config/check.hpp"
 #include "config/document.hpp"
-#include "config/duration.hpp"
 #include "config/keys.hpp"
 #include "config/schedule_check.hpp"
+#include "config/settings_check.hpp"
 #include "config/store_url.hpp"
-#include "config/suggestion.hpp"
 #include "config/toml_file.hpp"
 #include "config/typed_text.hpp"
+#include "config/unknown_key.hpp"
 #include "config/warnings.hpp"
+#include "registry/registry.hpp"
 
 namespace postrider::config {
 namespace {
@@ -42,10 +42,8 @@ class Loader {
     read_store();
     read_route_without_file();
     read_worker_queues();
-    check_relay();
-    check_horizon();
-    check_worker();
-    check_routes();
+    take_implied_settings();
+    check_settings();
     check_schedules();
     for (auto& finding :
          check_variable_names(request_->variable_names, known_variables_, request_->environment))
@@ -154,41 +152,6 @@ class Loader {
     if (faulty) route_has_problem_[element] = true;
   }
 
-  static std::string unknown_key(const Entry& entry) {
-    const auto name = entry.section.empty() ? entry.name : entry.section + "." + entry.name;
-    if (name == "routes" || name == "schedules") {
-      return fmt::format("{} must be an array of tables. Write [[{}]] above each entry.", name,
-                         name);
-    }
-    if (is_section(name)) {
-      return fmt::format("{} is a table. Write [{}] above its keys.", name, name);
-    }
-    return fmt::format("{} is unknown. {}", clean_text(name, 255), advice(entry));
-  }
-
-  // The nearest name in the same table, then the same name in another one.
-  static std::string advice(const Entry& entry) {
-    std::vector<std::string> names;
-    for (const auto& key : all_keys()) {
-      if (key.section == entry.section) names.insert(names.end(), {key.name, key.alias});
-      const auto dot = key.section.rfind('.');
-      if (entry.section.empty() && dot == std::string::npos) names.push_back(key.section);
-    }
-    std::erase(names, "");
-    if (const auto near = nearest(entry.name, names)) {
-      return fmt::format("Did you mean {}?", *near);
-    }
-    for (const auto& key : all_keys()) {
-      const bool named = key.name == entry.name || (!key.alias.empty() && key.alias == entry.name);
-      if (named && !key.section.empty()) {
-        const bool many = key.section == "routes" || key.section == "schedules";
-        return fmt::format("Move it below {}.",
-                           many ? "[[" + key.section + "]]" : "[" + key.section + "]");
-      }
-    }
-    return "Remove it, or look it up in docs/reference/configuration.md.";
-  }
-
   void read_environment() {
     for (const auto& key : all_keys())
       read_variables(key, environment_name, -1);
@@ -223,7 +186,7 @@ class Loader {
     settings.receive.from = tidy_url(settings.receive.from);
     settings.worker_source.url = tidy_url(settings.worker_source.url);
     if (settings.store.empty()) return;
-    const auto origin = origin_of("", "store");
+    const auto origin = origin_of(*request_, loaded_, "", "store");
     const auto store = translate_store_url(settings.store, reader);
     // A URL that cannot be used is an error of the configuration, even when a flag gives it.
     if (!store) return problem(origin == "--store" ? "store" : origin, store.error().message);
@@ -396,7 +359,7 @@ class Loader {
   void take_defaults_of_destination(std::size_t number) {
     auto& route = loaded_.settings.routes[number].route;
     const auto& given = route_names_[number];
-    const auto defaults = defaults_for(route.destination);
+    const auto defaults = registry::route_defaults(route.destination);
     if (!given.contains("timeout")) route.timeout = defaults.timeout;
     if (!given.contains("on_failed")) route.on_failed = defaults.on_failed;
     if (!given.contains("on_unknown")) route.on_unknown = defaults.on_unknown;
@@ -427,37 +390,27 @@ class Loader {
     route = std::move(made);
   }
 
-  // What no single key can tell. Not asked while one key is wrong: it would say the same again.
-  void check_relay() {
-    if (!loaded_.problems.empty()) return;
+  // An operator who sets a polling interval and no source means to poll.
+  void take_implied_settings() {
     const auto is_given = [&](const char* name) {
       return find_value(loaded_, *find_key("relay", name), -1) != nullptr;
     };
-    if (is_given("sleep") && !is_given("source")) loaded_.settings.read.source = EventSource::poll;
-    for (auto& fault : validate(loaded_.settings.relay)) {
-      problem(request_->path.value_or("relay"), "relay: " + with_given_names(std::move(fault)));
-    }
-    if (loaded_.settings.read.mark == Mark::delete_row && !loaded_.settings.archive_file.empty()) {
-      problem(origin_of("relay", "mark"),
-              "relay.mark = \"delete\" would delete events before they reach "
-              "retention.archive_file. Choose one of them.");
-    }
+    auto& settings = loaded_.settings;
+    if (is_given("sleep") && !is_given("source")) settings.read.source = EventSource::poll;
+    settings.worker.store_timeout = settings.relay.store_timeout;
   }
 
-  void check_horizon() {
-    const auto receipts = loaded_.settings.relay.retention.receipts;
-    const auto horizon = loaded_.settings.redelivery_horizon;
-    if (receipts == milliseconds::zero() || receipts >= horizon) return;
-    problem(
-        origin_of("retention", "redelivery_horizon"),
-        fmt::format("retention.receipts ({}) is shorter than retention.redelivery_horizon ({}), so "
-                    "a late duplicate would be processed again. Keep receipts for longer.",
-                    duration_text(receipts), duration_text(horizon)));
-  }
-
-  std::string origin_of(const char* section, const char* name) const {
-    const auto* set = find_value(loaded_, *find_key(section, name), -1);
-    return set == nullptr ? request_->path.value_or(section) : set->origin;
+  void check_settings() {
+    const auto before = loaded_.problems.size();
+    check_relay(*request_, loaded_);
+    for (auto& found : std::span(loaded_.problems).subspan(before))
+      found.message = with_given_names(std::move(found.message));
+    check_horizon(*request_, loaded_);
+    check_worker(*request_, loaded_);
+    std::map<std::size_t, std::string> well_formed;
+    for (std::size_t i = 0; i < route_origins_.size(); ++i)
+      if (!route_has_problem_[i]) well_formed.emplace(i, route_origins_[i]);
+    check_routes(*request_, well_formed, loaded_);
   }
 
   // "mail", or "mail:3" with a weight.
@@ -470,80 +423,12 @@ class Loader {
         const auto [rest, fault] = std::from_chars(text.data() + colon + 1, end, share.weight);
         if (fault != std::errc() || rest != end) {
           problem(
-              origin_of("worker", "queues"),
-              fmt::format("the queue '{}' has a weight that is not a number. Write mail or mail:3.",
+              origin_of(*request_, loaded_, "worker", "queues"),
+              fmt::format("the queue '{}' has a weight that is no number. Write mail or mail:3.",
                           text));
         }
       }
       loaded_.settings.worker.queues.push_back(std::move(share));
-    }
-  }
-
-  // Queues may be left out: what is configured may be for relays only.
-  void check_worker() {
-    auto& worker = loaded_.settings.worker;
-    worker.store_timeout = loaded_.settings.relay.store_timeout;
-    if (!loaded_.problems.empty()) return;
-    auto options = worker;
-    if (options.queues.empty()) options.queues = {{"any", 1}};
-    for (auto& fault : validate(options)) {
-      const bool of_queue = fault.find("queue") != std::string::npos;
-      problem(of_queue ? origin_of("worker", "queues") : request_->path.value_or("worker"),
-              "worker: " + std::move(fault));
-    }
-  }
-
-  void check_against_relay(const Route& route, const std::string& origin) {
-    const auto& settings = loaded_.settings;
-    if (settings.relay.share && route.order == Order::global) {
-      problem(origin, fmt::format("route {}: global order needs one relay that owns all "
-                                  "partitions. Choose another order, or turn relay.share off.",
-                                  route.name));
-    }
-    if (settings.read.mark == Mark::delete_row && route.record == Record::all) {
-      problem(origin, fmt::format("route {}: relay.mark = \"delete\" would delete what record = "
-                                  "\"all\" keeps. Choose one of them.",
-                                  route.name));
-    }
-  }
-
-  void check_routes() {
-    std::set<std::string> names;
-    for (std::size_t i = 0; i < loaded_.settings.routes.size(); ++i) {
-      const auto& route = loaded_.settings.routes[i].route;
-      if (route_has_problem_[i]) continue;
-      for (const auto& fault : validate(route)) {
-        problem(route_origins_[i], fmt::format("route {}: {}", route.name, fault));
-      }
-      check_against_relay(route, route_origins_[i]);
-      if (request_->destinations) check_spelling(route);
-      if (!names.insert(route.name).second) {
-        problem(
-            route_origins_[i],
-            fmt::format("a second route is called {}. Give each route a unique name.", route.name));
-      } else {
-        check_conflict(i);
-      }
-    }
-  }
-
-  void check_spelling(const Route& route) {
-    const auto subject = "route " + route.name;
-    for (const auto& pattern : route.events)
-      warn(check_pattern_spelling(subject, pattern));
-    warn(check_url_placeholders(subject, route.destination));
-  }
-
-  void check_conflict(std::size_t number) {
-    const auto& route = loaded_.settings.routes[number].route;
-    for (std::size_t i = 0; i < number; ++i) {
-      const auto& earlier = loaded_.settings.routes[i].route;
-      if (route_has_problem_[i] || !conflict(earlier, route)) continue;
-      problem(route_origins_[number],
-              fmt::format("the routes {} and {} both create the job {} in the queue {} from the "
-                          "same events, but the database accepts only one such job per event. Give "
-                          "them different events, or remove one.",
-                          earlier.name, route.name, route.job->job, route.job->queue));
     }
   }
 

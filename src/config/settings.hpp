@@ -8,23 +8,18 @@
 #include <string_view>
 #include <vector>
 
+#include <postrider/broker/kafka.hpp>
 #include <postrider/consumer/amqp.hpp>
 #include <postrider/event_source.hpp>
 #include <postrider/observer.hpp>
-#include <postrider/publisher/amqp.hpp>
-#include <postrider/publisher/aws.hpp>
-#include <postrider/publisher/http.hpp>
-#include <postrider/publisher/kafka.hpp>
-#include <postrider/publisher/mail.hpp>
-#include <postrider/publisher/nats.hpp>
-#include <postrider/publisher/redis.hpp>
-#include <postrider/publisher/telegram.hpp>
 #include <postrider/receiver_values.hpp>
 #include <postrider/relay_values.hpp>
 #include <postrider/route.hpp>
 #include <postrider/schedule.hpp>
 #include <postrider/schema.hpp>
 #include <postrider/worker_values.hpp>
+
+#include "config/spec/key_spec.hpp"
 
 namespace postrider::config {
 
@@ -48,17 +43,10 @@ enum class LogFormat : std::uint8_t {
 struct RouteSettings {
   /// `destination` may hold a secret; show it through `registry::redacted` only.
   Route route = default_route();
-  JobPolicy job;                  ///< becomes the route's own when it names a job
-  AmqpOptions amqp;               ///< for amqp:// and amqps://; without `url` and `window`
-  HttpOptions http;               ///< for http:// and https://; without `url` and `window`
-  KafkaOptions kafka = {};        ///< for kafka:// and kafkas://; without `url` and `window`
-  NatsOptions nats = {};          ///< for nats://; without `url` and `window`
-  RedisOptions redis = {};        ///< for redis://; without `url` and `window`
-  TelegramOptions telegram = {};  ///< for telegram:; without `token`
+  JobPolicy job;                      ///< becomes the route's own when it names a job
+  KeyValues destination_values = {};  ///< what tables such as [routes.http] set; may hold secrets
   /// The destination without what references have put into its path. It may hold a password.
   std::string masked_destination = {};
-  MailOptions mail = {};  ///< for smtp:// and smtps://; without `url` and `window`
-  AwsOptions aws = {};    ///< for sqs:// and sns://; without `url` and `window`
   bool keep_excerpts = false;
 };
 

@@ -1,4 +1,9 @@
 # The only place that lists backends: URL scheme to factory.
+
+# Adding a destination's name here is all that the program needs outside of that destination's own
+# folders: see docs/extend/publisher.md. Messages list the schemes in this order.
+set(destinations file amqp kafka nats redis http telegram mail aws)
+
 set(backends "")
 set(definitions "")
 
@@ -13,29 +18,37 @@ endmacro()
 postrider_register_backend(store_sqlite POSTRIDER_REGISTRY_SQLITE)
 postrider_register_backend(store_postgres POSTRIDER_REGISTRY_POSTGRES)
 postrider_register_backend(store_mariadb POSTRIDER_REGISTRY_MARIADB)
-postrider_register_backend(publisher_kafka POSTRIDER_REGISTRY_KAFKA)
-postrider_register_backend(consumer_kafka POSTRIDER_REGISTRY_KAFKA)
-postrider_register_backend(publisher_nats POSTRIDER_REGISTRY_NATS)
-postrider_register_backend(consumer_nats POSTRIDER_REGISTRY_NATS)
-postrider_register_backend(publisher_redis POSTRIDER_REGISTRY_REDIS)
-postrider_register_backend(consumer_redis POSTRIDER_REGISTRY_REDIS)
-postrider_register_backend(publisher_amqp POSTRIDER_REGISTRY_AMQP)
-postrider_register_backend(consumer_amqp POSTRIDER_REGISTRY_AMQP_SOURCE)
-postrider_register_backend(publisher_http POSTRIDER_REGISTRY_WEBHOOK)
-postrider_register_backend(publisher_telegram POSTRIDER_REGISTRY_TELEGRAM)
-postrider_register_backend(publisher_mail POSTRIDER_REGISTRY_MAIL)
-postrider_register_backend(publisher_aws POSTRIDER_REGISTRY_AWS)
-postrider_register_backend(consumer_aws POSTRIDER_REGISTRY_AWS)
 postrider_register_backend(runner_exec POSTRIDER_REGISTRY_EXEC)
 postrider_register_backend(runner_stdio POSTRIDER_REGISTRY_EXEC)
 postrider_register_backend(runner_http POSTRIDER_REGISTRY_HTTP)
+
+# The declaration of a destination is compiled even if the destination is not, so that the program
+# knows its keys and can say that it is not built in.
+set(declarations "")
+set(prototypes "")
+set(calls "")
+foreach(name IN LISTS destinations)
+  string(TOUPPER ${name} upper)
+  postrider_register_backend(publisher_${name} POSTRIDER_BUILT_${upper})
+  if(TARGET postrider_consumer_${name})
+    list(APPEND backends consumer_${name})
+  endif()
+  list(APPEND declarations "${PROJECT_SOURCE_DIR}/src/publisher/${name}/${name}_declaration.cpp")
+  string(APPEND prototypes "Declaration declare_${name}();\n")
+  string(APPEND calls "declare_${name}(), ")
+endforeach()
+configure_file(declarations.cpp.in declarations.cpp @ONLY)
 
 postrider_library(registry
   OPTIMIZE -Og
   SOURCES
     client_versions.cpp
+    declaration.hpp declaration.cpp
+    key_binder.hpp key_binder.cpp
     redact.cpp
     registry.hpp registry.cpp
     runners.hpp runners.cpp
-  PRIVATE_DEPENDS base values consumer_common publisher_file ${backends} postrider_dep_fmt)
+    ${declarations} "${CMAKE_CURRENT_BINARY_DIR}/declarations.cpp"
+  DEPENDS config_spec
+  PRIVATE_DEPENDS base values consumer_common ${backends} postrider_dep_fmt)
 target_compile_definitions(postrider_registry PRIVATE ${definitions})

@@ -32,16 +32,16 @@ std::vector<ClientVersion> client_versions() {
 #if POSTRIDER_REGISTRY_MARIADB
   versions.push_back({"libmariadb", mysql_get_client_info()});
 #endif
-#if POSTRIDER_REGISTRY_KAFKA
+#if POSTRIDER_BUILT_KAFKA
   versions.push_back({"librdkafka", rd_kafka_version_str()});
 #endif
-#if POSTRIDER_REGISTRY_NATS
+#if POSTRIDER_BUILT_NATS
   versions.push_back({"libnats", nats_GetVersion()});
 #endif
-#if POSTRIDER_REGISTRY_AMQP
+#if POSTRIDER_BUILT_AMQP
   versions.push_back({"rabbitmq-c", amqp_version()});
 #endif
-#if POSTRIDER_REGISTRY_WEBHOOK
+#if POSTRIDER_BUILT_HTTP
   const std::string_view all = curl_version();  // "libcurl/7.88.1 OpenSSL/3.0.19 zlib/…"
   const auto first = all.substr(0, all.find(' '));
   versions.push_back({"libcurl", std::string(first.substr(first.find('/') + 1))});

@@ -8,11 +8,13 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include <postrider/adoption.hpp>
+#include <postrider/broker/kafka.hpp>
 #include <postrider/consumer/amqp.hpp>
 #include <postrider/diagnosis.hpp>
 #include <postrider/event_source.hpp>
@@ -21,17 +23,10 @@
 #include <postrider/job_store.hpp>
 #include <postrider/operations.hpp>
 #include <postrider/publisher.hpp>
-#include <postrider/publisher/amqp.hpp>
-#include <postrider/publisher/aws.hpp>
-#include <postrider/publisher/http.hpp>
-#include <postrider/publisher/kafka.hpp>
-#include <postrider/publisher/mail.hpp>
-#include <postrider/publisher/nats.hpp>
-#include <postrider/publisher/redis.hpp>
-#include <postrider/publisher/telegram.hpp>
 #include <postrider/purger.hpp>
 #include <postrider/result.hpp>
 #include <postrider/roster.hpp>
+#include <postrider/route.hpp>
 #include <postrider/saga/store.hpp>
 #include <postrider/schedule_store.hpp>
 #include <postrider/schema.hpp>
@@ -40,6 +35,8 @@
 #include <postrider/table_reader.hpp>
 #include <postrider/target_store.hpp>
 #include <postrider/task_source.hpp>
+
+#include "config/spec/key_spec.hpp"
 
 namespace postrider::registry {
 
@@ -78,21 +75,17 @@ struct Backend {
 ///   backend. No message holds a password.
 [[nodiscard]] Result<Backend> open_backend(const std::string& url, const SchemaNames& names);
 
-/// What a route says beyond its URL. Only the options of the URL's own scheme are looked at.
+/// What a route says about its destination in addition to the URL.
 struct DestinationOptions {
   std::size_t window = 1000;
-  AmqpOptions amqp;               ///< `url` and `window` are overwritten
-  HttpOptions http = {};          ///< the same
-  KafkaOptions kafka = {};        ///< the same
-  NatsOptions nats = {};          ///< the same
-  RedisOptions redis = {};        ///< the same
-  TelegramOptions telegram = {};  ///< `token` is overwritten
-  /// Has to be set before a publisher for Telegram is made.
+  /// The values of keys in tables such as [routes.http]. A destination reads only its own.
+  config::KeyValues values = {};
+  /// Set for a route with a job. Its messages go where workers look for them, in the plain format.
+  std::optional<std::string> job_queue = {};
+  /// Must be set before a publisher that keeps state about its recipients is made.
   std::function<std::unique_ptr<TargetStore>()> target_store = {};
   /// The URL with the secrets in its path masked, to be shown in its place. It may be empty.
   std::string masked_url = {};
-  MailOptions mail = {};  ///< `url` and `window` are overwritten
-  AwsOptions aws = {};    ///< the same
 };
 
 struct Destination {
@@ -101,12 +94,21 @@ struct Destination {
   std::function<std::unique_ptr<Publisher>()> publisher;
 };
 
-/// The destination that `url` names: file:PATH (relative to the working directory), stdout:,
-/// amqp://…, amqps://…, kafka://…, kafkas://…, nats://…, nats+tls://…, redis://…, https://… or http://….
+/// The destination that `url` names. Each destination declares its schemes: see declaration.hpp.
 ///
 /// Errors: as for `open_backend`.
 [[nodiscard]] Result<Destination> find_destination(const std::string& url,
                                                    const DestinationOptions& options);
+
+/// The keys of all destinations, including those that this build lacks.
+[[nodiscard]] std::vector<config::KeySpec> destination_keys();
+
+/// The table that configures the destination of `url`, such as "routes.amqp" for amqps://. It is
+/// empty if the scheme is unknown.
+[[nodiscard]] std::string section_of_destination(std::string_view url);
+
+/// The `timeout`, `on_failed` and `on_unknown` of a route to `url` that does not set them.
+[[nodiscard]] Route route_defaults(std::string_view url);
 
 /// What a worker says of its broker beyond its URL.
 struct SourceOptions {

@@ -152,7 +152,8 @@ TEST_F(ConfigTest, takes_every_kind_of_value) {
   EXPECT_EQ(route.record, Record::all);
   EXPECT_EQ(route.window, 5U);
   EXPECT_TRUE(route.outage_counts);
-  EXPECT_EQ(settings.routes[0].amqp.exchange, "shop");
+  EXPECT_EQ(std::get<std::string>(settings.routes[0].destination_values.at("routes.amqp.exchange")),
+            "shop");
   EXPECT_THAT(settings.routes[1].route.retry_delays, IsEmpty());
 }
 

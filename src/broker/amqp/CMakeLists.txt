@@ -1,4 +1,8 @@
 # What everybody who talks to RabbitMQ shares: connecting, login, TLS, and what its answers mean.
+if(NOT POSTRIDER_HAS_RABBITMQ)
+  return()
+endif()
+
 postrider_library(broker_amqp
   SOURCES
     amqp_client.hpp

@@ -1,4 +1,8 @@
 # What Kafka's publisher and consumer share: settings, connecting, and what error codes mean.
+if(NOT POSTRIDER_HAS_KAFKA)
+  return()
+endif()
+
 postrider_library(broker_kafka
   SOURCES
     kafka_client.hpp kafka_client.cpp

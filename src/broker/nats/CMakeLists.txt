@@ -1,4 +1,8 @@
 # What everybody who talks to NATS shares: connecting, login, TLS, and what its answers mean.
+if(NOT POSTRIDER_HAS_NATS)
+  return()
+endif()
+
 postrider_library(broker_nats
   SOURCES
     jetstream_reply.hpp jetstream_reply.cpp

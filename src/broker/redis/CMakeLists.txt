@@ -1,4 +1,8 @@
 # What everybody who talks to Redis shares: connecting, TLS, login, and what its answers mean.
+if(NOT POSTRIDER_HAS_REDIS)
+  return()
+endif()
+
 postrider_library(broker_redis
   SOURCES
     redis_connection.hpp redis_connection.cpp

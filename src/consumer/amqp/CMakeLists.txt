@@ -1,4 +1,8 @@
 # RabbitMQ as consumer for receivers and as source of tasks for workers. The thread is theirs.
+if(NOT POSTRIDER_HAS_RABBITMQ)
+  return()
+endif()
+
 postrider_library(consumer_amqp
   SOURCES
     amqp_consumer.hpp amqp_consumer.cpp

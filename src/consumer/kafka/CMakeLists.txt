@@ -1,4 +1,8 @@
 # A member of a Kafka consumer group.
+if(NOT POSTRIDER_HAS_KAFKA)
+  return()
+endif()
+
 postrider_library(consumer_kafka
   SOURCES
     group_member.hpp group_member.cpp

@@ -1,4 +1,8 @@
 # RabbitMQ over rabbitmq-c. The connection belongs to a thread of its own, see mailbox.hpp.
+if(NOT POSTRIDER_HAS_RABBITMQ)
+  return()
+endif()
+
 postrider_library(publisher_amqp
   SOURCES
     amqp_connection.hpp amqp_connection.cpp

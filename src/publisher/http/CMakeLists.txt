@@ -1,4 +1,8 @@
 # HTTP endpoints over libcurl.
+if(NOT POSTRIDER_HAS_HTTP)
+  return()
+endif()
+
 postrider_library(publisher_http
   SOURCES
     http_addresses.hpp http_addresses.cpp

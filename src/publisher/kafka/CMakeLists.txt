@@ -1,4 +1,8 @@
 # Apache Kafka as destination.
+if(NOT POSTRIDER_HAS_KAFKA)
+  return()
+endif()
+
 postrider_library(publisher_kafka
   SOURCES
     kafka_outcome.hpp kafka_outcome.cpp

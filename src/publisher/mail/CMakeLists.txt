@@ -1,4 +1,8 @@
 # Mail over libcurl's SMTP client.
+if(NOT POSTRIDER_HAS_HTTP)
+  return()
+endif()
+
 postrider_library(publisher_mail
   OPTIMIZE -Og
   SOURCES

@@ -1,3 +1,7 @@
+if(NOT POSTRIDER_HAS_REDIS)
+  return()
+endif()
+
 postrider_library(publisher_redis
   SOURCES redis_publisher.cpp
   DEPENDS base values broker_redis publisher_common)

@@ -1,4 +1,8 @@
 # Telegram's Bot API, over the client of the HTTP publisher.
+if(NOT POSTRIDER_HAS_HTTP)
+  return()
+endif()
+
 postrider_library(publisher_telegram
   OPTIMIZE -Og
   SOURCES

@@ -1,4 +1,4 @@
-#include "config/key_builders.hpp"
+#include "config/spec/key_spec.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "config/duration.hpp"
+#include "base/duration.hpp"
 
 namespace postrider::config::builders {
 

@@ -1,0 +1,114 @@
+#include "config/settings_check.hpp"
+
+#include <set>
+
+#include <fmt/format.h>
+
+#include "config/duration.hpp"
+#include "config/warnings.hpp"
+
+namespace postrider::config {
+namespace {
+
+void check_against_relay(const Route& route, const std::string& origin, Loaded& loaded) {
+  const auto& settings = loaded.settings;
+  if (settings.relay.share && route.order == Order::global) {
+    loaded.problems.push_back(
+        {origin, fmt::format("route {}: global order needs one relay that owns all "
+                             "partitions. Choose another order, or turn relay.share off.",
+                             route.name)});
+  }
+  if (settings.read.mark == Mark::delete_row && route.record == Record::all) {
+    loaded.problems.push_back(
+        {origin, fmt::format("route {}: relay.mark = \"delete\" would delete what record = "
+                             "\"all\" keeps. Choose one of them.",
+                             route.name)});
+  }
+}
+
+void check_spelling(const Route& route, Loaded& loaded) {
+  const auto warn = [&](std::optional<Finding> finding) {
+    if (finding) loaded.findings.push_back(std::move(*finding));
+  };
+  const auto subject = "route " + route.name;
+  for (const auto& pattern : route.events)
+    warn(check_pattern_spelling(subject, pattern));
+  warn(check_url_placeholders(subject, route.destination));
+}
+
+void check_conflict(const Route& earlier, const Route& route, const std::string& origin,
+                    Loaded& loaded) {
+  if (!conflict(earlier, route)) return;
+  loaded.problems.push_back(
+      {origin, fmt::format("the routes {} and {} both create the job {} in the queue {} from the "
+                           "same events, but the database accepts only one such job per event. "
+                           "Give them different events, or remove one.",
+                           earlier.name, route.name, route.job->job, route.job->queue)});
+}
+
+}  // namespace
+
+std::string origin_of(const LoadRequest& request, const Loaded& loaded, const char* section,
+                      const char* name) {
+  const auto* set = find_value(loaded, *find_key(section, name), -1);
+  return set == nullptr ? request.path.value_or(section) : set->origin;
+}
+
+void check_relay(const LoadRequest& request, Loaded& loaded) {
+  if (!loaded.problems.empty()) return;
+  const auto& settings = loaded.settings;
+  for (const auto& fault : validate(settings.relay))
+    loaded.problems.push_back({request.path.value_or("relay"), "relay: " + fault});
+  if (settings.read.mark == Mark::delete_row && !settings.archive_file.empty()) {
+    loaded.problems.push_back({origin_of(request, loaded, "relay", "mark"),
+                               "relay.mark = \"delete\" would delete events before they reach "
+                               "retention.archive_file. Choose one of them."});
+  }
+}
+
+void check_horizon(const LoadRequest& request, Loaded& loaded) {
+  const auto receipts = loaded.settings.relay.retention.receipts;
+  const auto horizon = loaded.settings.redelivery_horizon;
+  if (receipts == milliseconds::zero() || receipts >= horizon) return;
+  loaded.problems.push_back(
+      {origin_of(request, loaded, "retention", "redelivery_horizon"),
+       fmt::format("retention.receipts ({}) is shorter than retention.redelivery_horizon ({}), so "
+                   "a late duplicate would be processed again. Keep receipts for longer.",
+                   duration_text(receipts), duration_text(horizon))});
+}
+
+void check_worker(const LoadRequest& request, Loaded& loaded) {
+  if (!loaded.problems.empty()) return;
+  auto options = loaded.settings.worker;
+  // The queues may be left out, because the configuration may be for relays only.
+  if (options.queues.empty()) options.queues = {{"any", 1}};
+  for (const auto& fault : validate(options)) {
+    const bool of_queue = fault.find("queue") != std::string::npos;
+    loaded.problems.push_back({of_queue ? origin_of(request, loaded, "worker", "queues")
+                                        : request.path.value_or("worker"),
+                               "worker: " + fault});
+  }
+}
+
+void check_routes(const LoadRequest& request, const std::map<std::size_t, std::string>& origins,
+                  Loaded& loaded) {
+  const auto& routes = loaded.settings.routes;
+  std::set<std::string> names;
+  for (const auto& [number, origin] : origins) {
+    const auto& route = routes[number].route;
+    for (const auto& fault : validate(route))
+      loaded.problems.push_back({origin, fmt::format("route {}: {}", route.name, fault)});
+    check_against_relay(route, origin, loaded);
+    if (request.destinations) check_spelling(route, loaded);
+    if (!names.insert(route.name).second) {
+      loaded.problems.push_back(
+          {origin,
+           fmt::format("a second route is called {}. Give each route a unique name.", route.name)});
+      continue;
+    }
+    for (auto earlier = origins.begin(); earlier->first < number; ++earlier)
+      check_conflict(routes[earlier->first].route, route, origin, loaded);
+  }
+}
+
+}  // namespace postrider::config
