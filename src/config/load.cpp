@@ -424,7 +424,7 @@ class Loader {
         if (fault != std::errc() || rest != end) {
           problem(
               origin_of(*request_, loaded_, "worker", "queues"),
-              fmt::format("the queue '{}' has a weight that is no number. Write mail or mail:3.",
+              fmt::format("the queue '{}' has a weight that is not a number. Write mail or mail:3.",
                           text));
         }
       }
