@@ -531,25 +531,55 @@ TEST_P(PostgresJobs, A_take_costs_what_it_returns_and_not_what_waits_or_has_ende
   std::string ten_ids = some_id;
   for (int i = 1; i < 10; ++i)
     ten_ids += "," + fresh_uuid().to_string();
-  const auto pages_of_a_take = [&] {
+  const auto pages_of_a_take = [&](bool simple) {
+    const auto first = "(null, '" + some_id + "', '{mail}', '{10}', ";
+    const auto limits = "10, '{" + ten_ids + "}', 0";
+    const auto arguments =
+        simple ? first + limits + ")"
+               : first + "0, " + limits + ", '{}', '{}', '{}', '{}', '{}', '{}', '{}')";
     own->run("BEGIN");
-    const auto plan = plan_of(*own, "jobs_take",
-                              "(null, '" + some_id + "', '{mail}', '{10}', 0, 10, '{" + ten_ids +
-                                  "}', 0, '{}', '{}', '{}', '{}', '{}', '{}', '{}')",
+    const auto plan = plan_of(*own, simple ? "jobs_take_simple" : "jobs_take", arguments,
                               "EXPLAIN (ANALYZE, BUFFERS)");
     own->run("ROLLBACK");
     return pages_of(plan);
   };
   write_jobs(*own, 100, "pending", "now() - interval '1 s'", 5);
   own->run("VACUUM ANALYZE");
-  const int alone = pages_of_a_take();
+  const int alone = pages_of_a_take(false);
 
-  write_jobs(*own, 10'000, "pending", "now() + interval '1 day'", -5);
+  write_jobs(*own, 2'000, "pending", "now() + interval '1 day'", 5);
   write_jobs(*own, 10'000, "completed", "now()");
   write_jobs(*own, 5'000, "dispatched", "now()", 5);
   own->run("VACUUM ANALYZE");
+  EXPECT_LT(pages_of_a_take(true), 2 * alone + 100);
 
-  EXPECT_LT(pages_of_a_take(), 2 * alone + 100);
+  write_jobs(*own, 10'000, "pending", "now() + interval '1 day'", -5);
+  own->run("VACUUM ANALYZE");
+  EXPECT_LT(pages_of_a_take(false), 2 * alone + 100);
+}
+
+// The store has just used the simple statement when each of these features appears.
+TEST_P(PostgresJobs, A_serial_key_applies_from_the_first_take_after_it_appears) {
+  NEEDS_HARNESS();
+  plant();
+  take_one();
+  const auto first = plant(serial("a"));
+  plant(serial("a"));
+  const auto other = plant();
+
+  EXPECT_THAT(ids_of(take()), ElementsAre(first, other));
+}
+
+TEST_P(PostgresJobs, A_second_priority_applies_from_the_first_take_after_it_appears) {
+  NEEDS_HARNESS();
+  plant();
+  take_one();
+  const auto usual = plant();
+  const auto urgent = plant();
+  session().run("UPDATE outbox_deliveries SET priority = -5 WHERE id = $1::uuid",
+                {urgent.value().to_string()});
+
+  EXPECT_THAT(ids_of(take()), ElementsAre(urgent, usual));
 }
 
 TEST_P(PostgresJobs, A_take_does_not_read_a_backlog_of_one_key_again) {

@@ -16,7 +16,7 @@ constexpr int task_now_column = job_columns;
 constexpr int timeout_column = job_columns + 1;
 constexpr int checkpoint_column = job_columns + 2;
 constexpr int task_event_column = job_columns + 3;
-constexpr int serial_column = task_event_column + event_columns;
+constexpr int serial_column = take_columns - 2;
 
 void read_hooks(std::string_view text, JobColumns& read) {
   auto hooks = decode_hooks(text);

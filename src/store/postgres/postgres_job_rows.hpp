@@ -9,12 +9,15 @@
 
 #include <postrider/job_store_values.hpp>
 
+#include "store/postgres/postgres_rows.hpp"
 #include "store/postgres/postgres_values.hpp"
 
 namespace postrider::store::postgres {
 
 /// Columns of a job, from id to dispatch_id, as all statements that return one give them.
 inline constexpr int job_columns = 18;
+/// The number of columns of `jobs_take`: a job, the rest of its task, its event and two flags.
+inline constexpr int take_columns = job_columns + 3 + event_columns + 2;
 
 struct JobColumns {
   Job job;

@@ -30,6 +30,8 @@ constexpr std::size_t max_batch_bytes = std::numeric_limits<std::int64_t>::max()
 /// Takers that want one slot of a serial key at the same moment: one goes on, and the others look
 /// again. Each look sees one slot more taken, so a few are enough; a caller may repeat the call.
 constexpr int max_tries = 5;
+/// After `jobs_take_simple` has declined, this many takes do not try it.
+constexpr int takes_between_simple_tries = 100;
 constexpr std::string_view slot_is_taken = "23505";
 constexpr std::string_view deadlock_detected = "40P01";
 
@@ -50,13 +52,14 @@ Call turns_call(const TakeRequest& request) {
   return call;
 }
 
-Call take_call(const TakeRequest& request, const std::vector<Uuid>& dispatches) {
+Call take_call(const TakeRequest& request, const std::vector<Uuid>& dispatches, bool simple) {
   std::vector<std::int64_t> shares;
   for (const auto& share : request.queues)
     shares.push_back(bounded(share.at_most, most_tasks));
-  Call call{"jobs_take"};
+  Call call{simple ? "jobs_take_simple" : "jobs_take"};
   call.parameters.time_if(request.now).uuid(request.worker.value());
-  call.parameters.texts(queues_of(request)).integers(shares).integer(request.ageing.count());
+  call.parameters.texts(queues_of(request)).integers(shares);
+  if (!simple) call.parameters.integer(request.ageing.count());
   call.parameters.integer(bounded(request.limit, most_tasks)).uuids(dispatches);
   call.parameters.integer(bounded(request.max_bytes, max_batch_bytes));
   return call;
@@ -68,12 +71,14 @@ Call next_due_call(const TakeRequest& request) {
   return call;
 }
 
-TaskBatch read_batch(const Rows& rows, const Rows& next) {
+/// The time now and the next due time are in the first row of `next`, from `column` on.
+TaskBatch read_batch(const Rows& rows, const Rows& next, int column = 0) {
   TaskBatch batch;
   batch.tasks.reserve(static_cast<std::size_t>(rows.size()));
-  for (int row = 0; row < rows.size(); ++row)
+  for (int row = 0; row < rows.size() && !rows.is_null(row, 0); ++row)
     batch.tasks.push_back(read_task(rows, row));
-  if (!next.is_null(0, 1)) batch.next_in = until(next.time(0, 1), next.time(0, 0));
+  if (const auto at = next.time_if(0, column + 1)) batch.next_in = until(*at, next.time(0, column));
+  batch.more = cut_by_bytes(rows);
   return batch;
 }
 
@@ -243,21 +248,13 @@ class PostgresJobStore final : public JobStore {
     std::vector<Uuid> dispatches;
     for (auto left = bounded(request.limit, most_tasks); left > 0; --left)
       dispatches.push_back(ids_.next());
-    std::vector<Call> calls = {turns_call(request), take_call(request, dispatches),
-                               next_due_call(request)};
-    const auto queues = queues_of(request);
-    queue_backlogs_.add_parameters(queues, calls[1].parameters);
-    const auto results = fetch(std::move(calls), queue_backlogs_, queues, request.now, deadline);
-    if (!results) {
-      if (results.error().disposition == Disposition::in_doubt) {
-        doubtful_ = std::move(dispatches);
-        doubtful_taker_ = request.worker;
-      }
-      return results.error();
+    auto batch = take_with_ids(dispatches, request, deadline);
+    if (batch) {
+      batch->more = batch->more || reached_a_limit(*batch, request);
+    } else if (batch.error().disposition == Disposition::in_doubt) {
+      doubtful_ = std::move(dispatches);
+      doubtful_taker_ = request.worker;
     }
-    auto batch = read_batch(results->at(1), results->at(2));
-    batch.more = reached_a_limit(batch, request) || cut_by_bytes(results->at(1));
-    batch.holds_slots = holds_slots(results->at(1));
     return batch;
   }
 
@@ -287,8 +284,7 @@ class PostgresJobStore final : public JobStore {
         fetch(std::move(calls), route_backlogs_, request.routes, request.now, deadline);
     if (!results) return results.error();
     auto batch = read_batch(results->at(0), results->at(1));
-    batch.more =
-        batch.tasks.size() >= std::min(request.limit, most_tasks) || cut_by_bytes(results->at(0));
+    batch.more = batch.more || batch.tasks.size() >= std::min(request.limit, most_tasks);
     return batch;
   }
 
@@ -356,6 +352,27 @@ class PostgresJobStore final : public JobStore {
   void wake() noexcept override { listener_.wake(); }
 
  private:
+  Result<TaskBatch> take_with_ids(const std::vector<Uuid>& dispatches, const TakeRequest& request,
+                                  Deadline deadline) {
+    if (general_takes_left_ == 0) {
+      const auto results = write_slots({take_call(request, dispatches, true)}, deadline);
+      if (!results) return results.error();
+      const auto& rows = results->at(0);
+      if (rows.boolean(0, take_columns + 2)) return read_batch(rows, rows, take_columns);
+      general_takes_left_ = takes_between_simple_tries;
+    }
+    --general_takes_left_;
+    std::vector<Call> calls = {turns_call(request), take_call(request, dispatches, false),
+                               next_due_call(request)};
+    const auto queues = queues_of(request);
+    queue_backlogs_.add_parameters(queues, calls[1].parameters);
+    const auto results = fetch(std::move(calls), queue_backlogs_, queues, request.now, deadline);
+    if (!results) return results.error();
+    auto batch = read_batch(results->at(1), results->at(2));
+    batch.holds_slots = holds_slots(results->at(1));
+    return batch;
+  }
+
   /// Of a take whose COMMIT was not answered: its jobs, if it was committed, would otherwise wait
   /// for their deadlines with a worker that does not know them.
   Result<TaskBatch> find_taken(const TakeRequest& request, Deadline deadline) {
@@ -398,6 +415,7 @@ class PostgresJobStore final : public JobStore {
   IdGenerator ids_{system_clock(), *random_};
   std::vector<Uuid> doubtful_;  // dispatches that a take may have made
   WorkerId doubtful_taker_;
+  int general_takes_left_ = 0;
   JobBacklogs queue_backlogs_{JobTransport::database};
   JobBacklogs route_backlogs_{JobTransport::broker};
 };

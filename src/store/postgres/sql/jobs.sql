@@ -343,6 +343,84 @@ FROM taken AS t
   LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = t.event_seq AND e.id = t.event_id
 ORDER BY t.place;
 
+-- name: jobs_take_simple
+-- Does the work of jobs_take and jobs_next_due at about half their fixed cost, unless a queue has a
+-- rate, a serial key or several priorities: then it takes nothing, and `simple` is false. It has the
+-- parameters $1 to $8 of jobs_take without $5. If it takes no job, it returns one row without an id.
+-- Indexes: outbox_jobs_take_idx and outbox_jobs_serial_idx. The probes read them from the end,
+-- because the entries of finished jobs gather at the front.
+-- Only here: works on sets; SQLite goes row by row.
+WITH asked AS MATERIALIZED (
+  SELECT a.queue, a.at_most, c.now, p.priority,
+    q.rate_limit IS NULL AND (
+      SELECT d.priority FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.queue = a.queue AND d.status = 'pending' AND d.transport = 'database'
+        AND d.priority < p.priority
+      ORDER BY d.priority DESC LIMIT 1) IS NULL AND (
+      SELECT d.serial_key FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.queue = a.queue AND d.status IN ('pending', 'dispatched') AND d.serial_key IS NOT NULL
+      ORDER BY d.serial_key DESC LIMIT 1) IS NULL AS simple, (
+      SELECT d.available_at FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.queue = a.queue AND d.status = 'pending' AND d.transport = 'database'
+        AND d.priority = p.priority AND d.available_at > c.now
+      ORDER BY d.available_at LIMIT 1) AS next_at
+  FROM (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now OFFSET 0) AS c
+    CROSS JOIN unnest($3::text[], $4::bigint[]) WITH ORDINALITY AS a (queue, at_most, place)
+    LEFT JOIN {schema}{prefix}outbox_queues AS q ON q.queue = a.queue
+    CROSS JOIN LATERAL (
+      SELECT d.priority FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.queue = a.queue AND d.status = 'pending' AND d.transport = 'database'
+      ORDER BY d.priority DESC LIMIT 1) AS p
+  WHERE q.paused_at IS NULL
+  ORDER BY a.place),
+picked AS MATERIALIZED (
+  SELECT p.id, p.now, row_number() OVER earlier AS place, sum(p.bytes) OVER earlier AS bytes_before
+  FROM (
+    SELECT j.id, a.now, j.bytes
+    FROM asked AS a
+      CROSS JOIN LATERAL (
+        SELECT d.id, coalesce(octet_length(d.checkpoint), 0) + (
+          SELECT coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)
+            + coalesce(octet_length(e.headers), 0)
+          FROM {schema}{prefix}outbox_events AS e WHERE e.seq = d.event_seq) AS bytes
+        FROM {schema}{prefix}outbox_deliveries AS d
+        WHERE d.queue = a.queue AND d.status = 'pending' AND d.transport = 'database'
+          AND d.priority = a.priority AND d.available_at <= a.now AND d.serial_key IS NULL
+        ORDER BY d.available_at, d.id LIMIT a.at_most
+        FOR NO KEY UPDATE OF d SKIP LOCKED) AS j
+    WHERE NOT EXISTS (SELECT FROM asked AS o WHERE NOT o.simple)
+      AND EXISTS (
+        SELECT FROM {schema}{prefix}outbox_workers AS w
+        WHERE w.id = $2::uuid AND w.state IN ('running', 'quiet', 'stopping'))
+    LIMIT $5::bigint) AS p
+  WINDOW earlier AS (ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING)
+  LIMIT 1000),
+taken AS (
+  UPDATE {schema}{prefix}outbox_deliveries AS d
+  SET status = 'dispatched', dispatch_id = ($6::uuid[])[p.place], dispatched_at = p.now,
+    delivery_timeout_at = p.now + d.timeout_ms * interval '1 ms', worker = $2::uuid,
+    deaths = d.deaths + 1, result = NULL
+  FROM picked AS p
+  WHERE d.id = p.id AND ($7::bigint = 0 OR coalesce(p.bytes_before, 0) < $7::bigint)
+  RETURNING
+    d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
+    d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
+    d.interruptions, d.cancel_requested_at IS NOT NULL AS cancel_requested, d.hooks, d.dispatch_id,
+    p.now, d.delivery_timeout_at, d.checkpoint, p.place)
+SELECT
+  t.id, t.event_seq, t.event_id, t.route, t.job, t.queue, t.attempts, t.retry_delays,
+  t.timeout_ms, t.timeout_limit_ms, t.on_worker_death, t.max_deaths, t.deaths, t.snoozes,
+  t.interruptions, t.cancel_requested, t.hooks, t.dispatch_id, t.now, t.delivery_timeout_at,
+  t.checkpoint, e.seq, e.id AS event_uuid, e.aggregate_type, e.aggregate_id, e.aggregate_version,
+  e.type, e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot,
+  false AS serial, (SELECT count(*) FROM taken) < (SELECT count(*) FROM picked) AS cut, a.*
+FROM (
+  SELECT min(a.now) AS now, min(a.next_at) AS next_at, coalesce(bool_and(a.simple), true) AS simple
+  FROM asked AS a) AS a
+  LEFT JOIN taken AS t ON true
+  LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = t.event_seq AND e.id = t.event_id
+ORDER BY t.place;
+
 -- name: jobs_backlogs
 -- Runs after a take or a hand-out and reads on behind the backlogs that are known. For each lane it
 -- returns the first row of each serial key and the last row that it read, in order, and says whether
