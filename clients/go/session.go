@@ -213,10 +213,12 @@ func (s *session) call(ctx context.Context, attempt *Attempt) {
 		}
 		s.finish(attempt, result)
 	}()
-	if handler := s.worker.find(attempt.run); handler == nil {
-		result = resultOf(ctx, Fail("no_handler", ""))
-	} else {
+	if handler := s.worker.find(attempt.run); handler != nil {
 		result = resultOf(ctx, handler(ctx, attempt))
+	} else if attempt.run.Job != "" { // During a rolling deployment, a newer worker may have the handler.
+		result = resultOf(ctx, &outcome{kind: "snooze", code: "no_handler", delay: 15 * time.Second})
+	} else {
+		result = resultOf(ctx, Fail("no_handler", ""))
 	}
 }
 

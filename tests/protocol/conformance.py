@@ -34,7 +34,7 @@ class BothDirections:
         self.await_job(jobs["fail"], status="failed", failure_code="refused", failure_detail="on purpose")
         self.await_job(jobs["retry"], status="completed", attempts=1)
         self.await_job(jobs["snooze"], status="pending", snoozes=1, attempts=0)
-        self.await_job(jobs["unknown"], status="failed", failure_code="no_handler")
+        self.await_job(jobs["unknown"], status="pending", attempts=0, failure_code="no_handler")
 
     def test_payloads_arrive_unchanged(self):
         payloads = [b'{"big": 12345678901234567890}', "line\nend\u2028\x1e\\ \U0001f4ec".encode(), bytes(range(256)),

@@ -68,6 +68,8 @@ def behave(name, attempt):
             GATHERED.wait()
         case "crash":
             os._exit(3)
+        case _ if attempt.run.get("job"):
+            return {"outcome": "snooze", "code": "no_handler", "delay_ms": 15_000}
         case _:
             return {"outcome": "fail", "code": "no_handler"}
 

@@ -26,6 +26,8 @@ JOBS_WERE_RELEASED = 75
 FIRST_FETCH_SECONDS = 10
 MAX_TRACEBACK = 16 * 1024
 MAX_CHECKPOINT_BYTES = 64 * 1024
+# During a rolling deployment, a newer worker may have the handler.
+NO_JOB_HANDLER: Frame = {"outcome": "snooze", "code": "no_handler", "delay_ms": 15_000}
 
 
 class Attempt(Event):
@@ -240,7 +242,8 @@ class Session:
     def start(self, run: Frame) -> None:
         attempt, handler = Attempt(run, self), self.find(run)
         if handler is None:
-            self.send({"type": "result", "id": run["id"], **Fail("no_handler").result})
+            missing = NO_JOB_HANDLER if run.get("job") else Fail("no_handler").result
+            self.send({"type": "result", "id": run["id"], **missing})
             return
         context = contextvars.copy_context()
         context.run(current_event.set, attempt)

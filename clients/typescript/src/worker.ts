@@ -277,7 +277,7 @@ class Session {
     this.watchIdleness();
     try {
       const handler = this.find(run);
-      if (!handler) throw new Fail("no_handler");
+      if (!handler) throw run.job ? new NoJobHandler() : new Fail("no_handler");
       // Once it is in use, AsyncLocalStorage slows down every promise, so untraced events leave it alone.
       await (attempt.headers.traceparent ? currentTrace.run(attempt.headers, handler, attempt) : handler(attempt));
       this.send({ type: "result", id, outcome: "done" });
@@ -302,7 +302,11 @@ const whole = (value: number | undefined) => value && Math.round(value);
 /** Postrider refuses JSON with half of a surrogate pair, which slicing can leave behind. */
 const clip = (text: string | undefined, length: number) => text && Buffer.from(text.slice(0, length)).toString();
 
+/** During a rolling deployment, a newer worker may have the handler, so the job is snoozed. */
+class NoJobHandler extends Error {}
+
 function resultOf(error: unknown, attempt: Attempt): object {
+  if (error instanceof NoJobHandler) return { outcome: "snooze", code: "no_handler", delay_ms: 15_000 };
   if (error instanceof Retry) {
     const { detail, delayMs } = error.options;
     return { outcome: "retry", code: error.code, detail: clip(detail, 200), delay_ms: whole(delayMs) };

@@ -113,6 +113,11 @@ Result<JobOutcome> outcome_of(FrameFields& fields) {
     const auto delay = fields.integer("delay_ms");
     if (!delay) fields.refuse("snooze needs delay_ms.");
     outcome = JobOutcome::snooze(milliseconds(delay.value_or(1)));
+    if (fields.find("code") != nullptr) {
+      auto reason = failure_of(fields, false);
+      outcome.code = std::move(reason.code);
+      outcome.detail = std::move(reason.detail);
+    }
   } else if (word == "cancelled") {
     outcome = JobOutcome::cancelled();
   } else if (word != "done") {
