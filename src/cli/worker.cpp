@@ -23,6 +23,9 @@
 namespace postrider::cli {
 namespace {
 
+/// A web application that suddenly becomes slow can get this many requests at once.
+constexpr std::size_t max_default_http_concurrency = 50;
+
 std::vector<config::Override> worker_overrides(const WorkerCommandOptions& options) {
   auto overrides = handler_overrides(options);
   const auto add = [&](const char* key, const std::string& value, const char* option) {
@@ -88,6 +91,10 @@ class WorkerRun {
       choice->stdio_options.slots = options.concurrency;
     } else if (choice->stdio) {
       options.concurrency = StdioOptions::max_slots;  // The handler's hello decides.
+    } else if (!choice->http.empty() && !has_source) {
+      options.base_concurrency = options.concurrency;
+      options.concurrency = max_default_http_concurrency;
+      choice->slots = options.concurrency;
     }
     const bool keeps_excerpts = session_.settings().worker_keep_excerpts;
     choice->exec_excerpts = keeps_excerpts;

@@ -1,6 +1,7 @@
 # Decisions only. No thread, clock, I/O or log: whoever drives the core has those.
 postrider_library(core
   SOURCES
+    adaptive_concurrency.hpp
     arrival.hpp arrival.cpp
     backoff.hpp backoff.cpp
     byte_budget.hpp byte_budget.cpp

@@ -18,6 +18,7 @@ WorkerCore::WorkerCore(WorkerInfo info, WorkerOptions options, Abilities abiliti
       calls_overlap_(abilities.calls_overlap),
       ids_(&ids),
       handler_(random),
+      concurrency_(options_.base_concurrency, slots_),
       take_plan_(options_.queues, options_.poll),
       takes_{{least_backoff, most_store_backoff, random}},
       records_{{least_backoff, most_store_backoff, random}},
@@ -75,6 +76,7 @@ void WorkerCore::on(worker_input::Taken& taken) {
   call_succeeded(takes_);
   take_plan_.on_taken(taken.batch, now_);
   more_is_due_ = taken.batch.more;
+  if (!more_is_due_) concurrency_.reset();
   if (!taken.batch.tasks.empty()) holds_slots_ = taken.batch.holds_slots;
   const bool ours = taking_as_ == info_.id && last_beat_ && now_ < isolated_at();
   const bool start = ours && phase_ <= Phase::quiet;

@@ -42,6 +42,7 @@
 #include <postrider/notice.hpp>
 #include <postrider/worker_values.hpp>
 
+#include "core/adaptive_concurrency.hpp"
 #include "core/backoff.hpp"
 #include "core/handler_circuit.hpp"
 #include "core/take_plan.hpp"
@@ -139,6 +140,7 @@ class WorkerCore {
   struct Attempt {
     Job job;
     Notice about;  // ids and words of the job
+    Instant started_at{};
     Instant deadline{};
     std::size_t bytes = 0;
     std::optional<Instant> kill_at;  // once it was asked to stop, until it is killed
@@ -198,6 +200,8 @@ class WorkerCore {
   void give_back_for_handler(const Attempt& attempt, const AttemptEnd& end, milliseconds delay);
   void decide_signalled();
   void decide_running(Attempts::iterator attempt, const AttemptEnd& end);
+  void adapt_concurrency(const Attempt& attempt, const AttemptEnd& end);
+  [[nodiscard]] bool is_slow(const Attempt& attempt) const;
   void on_late_end(const Attempt& attempt);
   [[nodiscard]] static AttemptEnd end_of(const Attempt& attempt, AttemptEnd reported);
   [[nodiscard]] static bool obeyed(const Attempt& attempt, const AttemptEnd& reported);
@@ -242,6 +246,7 @@ class WorkerCore {
   // --- worker_core_plan.cpp: what to do next
   void plan();
   void watch_isolation();
+  void watch_slow_attempts();
   void progress_stop();
   void become_quiet();
   void become_stopping();
@@ -284,6 +289,7 @@ class WorkerCore {
   std::deque<Signalled> signalled_;                  // oldest first
   std::size_t running_bytes_ = 0;                    // of `attempts_`
   HandlerCircuit handler_;
+  AdaptiveConcurrency concurrency_;
 
   TakePlan take_plan_;
   Calls takes_;

@@ -29,6 +29,7 @@ void WorkerCore::take_up(Task task, Instant asked_at, bool start) {
   Attempt attempt;
   attempt.job = task.job;
   attempt.about = notice_about(task);
+  attempt.started_at = now_;
   attempt.deadline = deadline;
   attempt.bytes = task_bytes(task);
   running_bytes_ += attempt.bytes;
@@ -57,6 +58,7 @@ void WorkerCore::on(worker_input::Ended& ended) {
   attempts_.erase(found);
   running_bytes_ -= attempt.bytes;
   const auto end = end_of(attempt, std::move(ended.end));
+  adapt_concurrency(attempt, end);
   const bool reported = std::holds_alternative<JobOutcome>(end);
   if (attempt.decided) {
     if (reported) on_late_end(attempt);
@@ -65,6 +67,19 @@ void WorkerCore::on(worker_input::Ended& ended) {
   } else {
     tickets_.release(ended.dispatch_id);
   }
+}
+
+void WorkerCore::adapt_concurrency(const Attempt& attempt, const AttemptEnd& end) {
+  const auto* outcome = std::get_if<JobOutcome>(&end);
+  if (outcome == nullptr || outcome->kind != JobOutcome::Kind::done || is_slow(attempt)) {
+    concurrency_.reset();
+  } else if (more_is_due_) {
+    concurrency_.raise();
+  }
+}
+
+bool WorkerCore::is_slow(const Attempt& attempt) const {
+  return now_ - attempt.started_at > AdaptiveConcurrency::quick_job;
 }
 
 void WorkerCore::decide_by_cause(const Attempt& attempt, const AttemptEnd& end, EndCause cause) {

@@ -11,6 +11,7 @@ void WorkerCore::plan() {
   enforce_times();
   decide_signalled();
   watch_isolation();
+  watch_slow_attempts();
   progress_stop();
   open_source();
   if (starts_first_) ask_starts();
@@ -20,6 +21,12 @@ void WorkerCore::plan() {
   acknowledge();
   close_source();
   if (signed_off_ && nothing_runs() && all_is_recorded()) finish();
+}
+
+// Without this, the slow jobs of a mixed queue would fill the slots that its quick jobs have added.
+void WorkerCore::watch_slow_attempts() {
+  const auto slow = [this](const auto& entry) { return is_slow(entry.second); };
+  if (concurrency_.is_raised() && std::ranges::any_of(attempts_, slow)) concurrency_.reset();
 }
 
 // ---- a worker that nobody hears of: others will give its jobs away, so it ends them before
@@ -170,12 +177,13 @@ std::size_t WorkerCore::free_slots() const {
 std::size_t WorkerCore::empty_slots() const {
   const auto busy = attempts_.size() + taking_ + tickets_.asked();
   const auto held = busy + unrecorded();
-  if (busy >= slots_ || held >= 2 * slots_) return 0;
-  if (!holds_slots_) return std::min(slots_ - busy, 2 * slots_ - held);
+  const auto slots = concurrency_.limit();
+  if (busy >= slots || held >= 2 * slots) return 0;
+  if (!holds_slots_) return std::min(slots - busy, 2 * slots - held);
   // An end frees its serial slot only once it is recorded; a take in its place before that would
   // step over the key's whole backlog and find nothing. And as takers of a key queue up, a few free
   // slots wait for many that are about to be.
-  const auto free = slots_ - std::min(held, slots_);
+  const auto free = slots - std::min(held, slots);
   return free >= unrecorded() ? free : 0;
 }
 

@@ -61,6 +61,10 @@ std::vector<std::string> validate(const WorkerOptions& options, bool has_source)
   }
   check_queues(faults, options.queues);
   check_count(faults, "concurrency", options.concurrency, 1, 1000);
+  if (options.base_concurrency > (has_source ? 0 : options.concurrency)) {
+    faults.emplace_back(
+        "base_concurrency is too high. Use at most concurrency, or 0 with a source of tasks.");
+  }
   if (options.batch_bytes == 0) faults.emplace_back("batch_bytes is 0. Give at least 1.");
   check_heartbeat(faults, options);
   check_duration(faults, "poll", options.poll, milliseconds(1), hours(1));

@@ -97,5 +97,80 @@ TEST(WorkerHandler, Nothing_is_fetched_while_running_jobs_hold_batch_bytes) {
   EXPECT_TRUE(script.wants<worker_action::Take>());
 }
 
+/// A worker with a base of 2 and a maximum of 6, whose takes get as many jobs as they ask for.
+class WorkerAdaptiveConcurrency : public ::testing::Test {
+ protected:
+  static WorkerOptions two_to_six() {
+    auto options = four_slots();
+    options.base_concurrency = 2;
+    options.concurrency = 6;
+    return options;
+  }
+  void SetUp() override { script_.begin(); }
+
+  std::size_t fill_slots(bool more = true) {
+    std::vector<Task> tasks(script_.take<worker_action::Take>().request.limit);
+    for (auto& task : tasks) {
+      task = task_numbered(++last_number_);
+      running_.push_back(last_number_);
+    }
+    script_.give(script_.taken(tasks, more));
+    return tasks.size();
+  }
+  /// Ends all running jobs but the first `keep` in one step, and records them.
+  void end_jobs(const JobOutcome& outcome = JobOutcome::done(), std::size_t keep = 0) {
+    std::vector<WorkerInput> ends;
+    for (; running_.size() > keep; running_.pop_back())
+      ends.emplace_back(worker_input::Ended{dispatch_numbered(running_.back()), outcome});
+    script_.give(std::move(ends));
+    const auto count = script_.take<worker_action::Record>().request.updates.size();
+    script_.give(worker_input::Recorded{std::vector(count, RecordAnswer::recorded)});
+  }
+  void reach_the_maximum() {
+    for (const std::size_t expected : {2U, 4U, 6U}) {
+      ASSERT_EQ(fill_slots(), expected);
+      end_jobs();
+    }
+  }
+
+  WorkerScript script_{two_to_six(), true, true};
+  std::vector<std::uint64_t> running_;
+  std::uint64_t last_number_ = 0;
+};
+
+TEST_F(WorkerAdaptiveConcurrency, Quick_jobs_raise_the_limit_and_slow_ones_reset_it) {
+  reach_the_maximum();
+  EXPECT_EQ(fill_slots(), 6U);
+  script_.advance(milliseconds(26));
+  end_jobs();
+  EXPECT_EQ(fill_slots(), 2U);
+}
+
+TEST_F(WorkerAdaptiveConcurrency, A_failure_resets_the_limit) {
+  reach_the_maximum();
+  fill_slots();
+  end_jobs(JobOutcome::retry("http_429"));
+  EXPECT_EQ(fill_slots(), 2U);
+}
+
+TEST_F(WorkerAdaptiveConcurrency, The_end_of_the_backlog_resets_the_limit) {
+  reach_the_maximum();
+  fill_slots(false);
+  end_jobs();
+  EXPECT_EQ(fill_slots(), 2U);
+}
+
+TEST_F(WorkerAdaptiveConcurrency, Quick_jobs_add_no_slot_while_a_slow_one_runs) {
+  reach_the_maximum();
+  fill_slots();
+  script_.advance(milliseconds(26));
+  end_jobs(JobOutcome::done(), 1);
+  for (int round = 0; round < 3; ++round) {
+    EXPECT_EQ(fill_slots(), 1U);
+    script_.advance(milliseconds(2));
+    end_jobs(JobOutcome::done(), 1);
+  }
+}
+
 }  // namespace
 }  // namespace postrider::core
