@@ -31,8 +31,9 @@ struct WorkerOptions {
   /// The worker fetches no more jobs while the events and checkpoints of its running jobs have this
   /// total size. At least 1.
   std::size_t batch_bytes = 64U << 20U;
-  /// If it is not 0, the worker runs this many jobs at once, and goes up to `concurrency` only while
-  /// more jobs are due and every job succeeds within 25 ms. It cannot be used with a source of tasks.
+  /// If it is not 0, the worker runs this many jobs at once, and goes up to `concurrency` only
+  /// while more jobs are due and every job succeeds within 25 ms. It must be 0 with a source of
+  /// tasks.
   std::size_t base_concurrency = 0;
 };
 

@@ -239,8 +239,10 @@ void add_worker(App& app, Options& options) {
   worker->add_option("--from-queue", chosen.from_queue, "Queue or stream of that broker")
       ->type_name("QUEUE");
   worker
-      ->add_option("--concurrency", chosen.concurrency,
-                   "Maximum number of concurrent jobs, 1 to 1000 [default: 10]")
+      ->add_option(
+          "--concurrency", chosen.concurrency,
+          "Maximum number of concurrent jobs, 1 to 1000 [default: 10; with --http, up to 50 "
+          "while jobs are quick]")
       ->type_name("N")
       ->check(between(1, 1000));
   worker

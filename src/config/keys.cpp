@@ -107,7 +107,10 @@ std::vector<Key> worker_keys() {
                  "Whether 4 KiB of a failed attempt's output (--exec) or response (--http) are "
                  "stored for `events excerpts`."),
           K::boolean, 0, 0, MEMBER(settings->worker_keep_excerpts)),
-      key(worker("concurrency", "The maximum number of jobs that run at the same time."),
+      key(worker(
+              "concurrency",
+              "The maximum number of jobs that run at the same time. If it is not set, a --stdio "
+              "handler chooses, and a worker with --http goes up to 50 while jobs are quick."),
           K::integer, 1, 1000, MEMBER(settings->worker.concurrency)),
       key(worker("heartbeat", "How often a worker records a heartbeat."), K::duration, 50 * ms,
           10 * minute, MEMBER(settings->worker.heartbeat)),

@@ -2,9 +2,9 @@
 /// \file
 /// How many jobs a worker runs at once, between a base and a maximum.
 ///
-/// With quick jobs, a few slots spend most of their time waiting for the database, and they make its
-/// batches small. So each quick success adds a slot while more jobs are due. A job that is slow or
-/// does not succeed may mean that the handler is overloaded, and returns the limit to the base.
+/// With quick jobs, a few slots spend most of their time waiting for the database, and they make
+/// its batches small. So each quick success adds a slot while more jobs are due. A job that is slow
+/// or does not succeed may mean that the handler is overloaded, and returns the limit to the base.
 
 #include <algorithm>
 #include <cstddef>
