@@ -275,7 +275,8 @@ TEST(FieldDenyList, R048_a_denied_name_is_refused_at_any_depth) {
               StartsWith("line.price is not allowed"));
   auto event = everything();
   const FieldDenyList keys(json_codec(), {"X"});
-  EXPECT_THAT(refusal_of(make_event(event, std::nullopt, keys)), StartsWith("counts.x must not"));
+  EXPECT_THAT(refusal_of(make_event(event, std::nullopt, keys)),
+              StartsWith("counts.x is not allowed"));
   event.counts.clear();
   EXPECT_TRUE(make_event(event, std::nullopt, keys).ok());
   const auto inside =

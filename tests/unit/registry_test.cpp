@@ -71,10 +71,10 @@ std::string source_error(const std::string& url, const std::string& queue) {
 TEST(Registry, says_what_is_wrong_with_a_url_and_what_would_be_right) {
   const std::vector<std::pair<std::string, std::string>> rows = {
       {store_error("app.db"), "such as sqlite:PATH"},
-      {store_error("mongodb://u:canary@host"), "'mongodb:' is no store that is known"},
+      {store_error("mongodb://u:canary@host"), "'mongodb:' is not a known store"},
       {store_error("mongodb:x"), "sqlite:PATH, postgresql://…, postgres://…"},
       {destination_error("events.jsonl"), "such as file:PATH"},
-      {destination_error("carrier-pigeon:x"), "'carrier-pigeon:' is no destination"},
+      {destination_error("carrier-pigeon:x"), "'carrier-pigeon:' is not a known destination"},
       {destination_error("pigeon://x"), "file:PATH, stdout:, amqp://…, amqps://…, kafka://…"},
       {destination_error("file:"), "names no file"},
       {destination_error("stdout:x"), "Write stdout:."},
