@@ -6,10 +6,12 @@ add_test(NAME lint_tree_self_test
          COMMAND /usr/bin/python3 "${PROJECT_SOURCE_DIR}/scripts/lint-tree" --self-test)
 add_test(NAME lint_docs_self_test
          COMMAND /usr/bin/python3 "${PROJECT_SOURCE_DIR}/scripts/lint-docs" --self-test)
+add_test(NAME lint_messages_self_test
+         COMMAND /usr/bin/python3 "${PROJECT_SOURCE_DIR}/scripts/lint-messages" --self-test)
 add_test(NAME fault_table_self_test
          COMMAND "${PROJECT_SOURCE_DIR}/scripts/fault-table" --self-test)
-set_tests_properties(lint_tree_self_test lint_docs_self_test fault_table_self_test
-                     PROPERTIES LABELS unit TIMEOUT 60)
+set_tests_properties(lint_tree_self_test lint_docs_self_test lint_messages_self_test
+                     fault_table_self_test PROPERTIES LABELS unit TIMEOUT 60)
 
 # For scripts/find-leftovers: what fixtures have below the build folder while tests run.
 set_property(GLOBAL PROPERTY POSTRIDER_FIXTURE_FOLDERS "")
