@@ -60,7 +60,8 @@ class Bench:
     def with_events(self, table: str, count: int = 0, aggregates: int = 10000) -> str:
         def fill(db: str) -> None:
             if TABLES[table].migrated:
-                call(POSTRIDER, "migrate", "--store", db, cwd=LIVE)
+                call(POSTRIDER, "init", "--force", "--config", LIVE / "relay.toml", "--store", db)
+                call(POSTRIDER, "migrate", "--config", LIVE / "relay.toml")
             sql(db, BUSINESS, TABLES[table].ddl)
             load(db, table, range(count), aggregates=aggregates)
             sql(db, "VACUUM ANALYZE" if count else "VACUUM ANALYZE accounts")

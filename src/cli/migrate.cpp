@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <postrider/saga/store.hpp>
+
 #include "cli/adopt.hpp"
 #include "cli/commands.hpp"
 #include "cli/session.hpp"
@@ -112,11 +114,36 @@ ExitCode migrate_down(const MigrateOptions& options, Migrator& migrator, const S
   return ExitCode::ok;
 }
 
-ExitCode migrate_up(Migrator& migrator, const Steps& steps, Console& console) {
+/// The migrations reserve half of each page for the row mark, which other marks do not need.
+Result<void> pack_event_pages(const Session& session) {
+  constexpr std::string_view pack = R"(DO $$
+BEGIN
+  IF (
+    SELECT 'fillfactor=48' = ANY (reloptions) FROM pg_catalog.pg_class
+    WHERE oid = CAST('{schema}{prefix}outbox_events' AS regclass)) THEN
+    ALTER TABLE {schema}{prefix}outbox_events SET (fillfactor = 100);
+  END IF;
+END
+$$)";
+  return session.backend().saga_store()->transact(
+      Deadline::after(migration_patience), [&](const SagaTransaction& transaction) -> Result<void> {
+        if (transaction.session().dialect() != SqlDialect::postgres) return {};
+        const auto done = transaction.session().run({"events_pack_pages", pack, {}, {}});
+        if (!done) return done.error();
+        return {};
+      });
+}
+
+ExitCode migrate_up(const Session& session, Migrator& migrator, const Steps& steps,
+                    Console& console) {
   const auto applied = migrator.up(std::nullopt, Deadline::after(migration_patience));
   if (!applied) return console.fail("migrate", applied.error());
   for (const int number : *applied)
     console.print("applied " + named(steps, number) + "\n");
+  if (!applied->empty() && session.settings().read.mark != Mark::row) {
+    if (const auto packed = pack_event_pages(session); !packed)
+      return console.fail("migrate", packed.error());
+  }
   console.print(applied->empty()
                     ? "The tables are up to date.\n"
                     : "The tables are ready. Next: write events, then postrider relay\n");
@@ -166,11 +193,12 @@ ExitCode run_migrate(const Options& options, Console& console) {
 
   if (options.migrate.adopt) {
     return adopt_table(
-        chosen, session, [&] { return migrate_up(*migrator, *steps, console); }, console);
+        chosen, session, [&] { return migrate_up(session, *migrator, *steps, console); }, console);
   }
   if (chosen.release) return release_table(chosen, session, console);
   if (options.migrate.grants) {
-    const auto code = options.migrate.print ? ExitCode::ok : migrate_up(*migrator, *steps, console);
+    const auto code =
+        options.migrate.print ? ExitCode::ok : migrate_up(session, *migrator, *steps, console);
     return code == ExitCode::ok ? grant_roles(session, options.migrate.print, console) : code;
   }
   if (options.migrate.status) {
@@ -181,7 +209,7 @@ ExitCode run_migrate(const Options& options, Console& console) {
     if (const auto refused = check_nothing_adopted(session, console)) return *refused;
   }
   if (options.migrate.down_to) return migrate_down(options.migrate, *migrator, *steps, console);
-  return migrate_up(*migrator, *steps, console);
+  return migrate_up(session, *migrator, *steps, console);
 }
 
 }  // namespace postrider::cli

@@ -1,4 +1,4 @@
-// The insert mode `direct`, and jobs that are enqueued from SQL.
+// The insert mode `direct`, the fillfactor, and jobs that are enqueued from SQL.
 #include <string>
 
 #include <gmock/gmock.h>
@@ -76,6 +76,25 @@ TEST(InsertMode, Our_own_writers_take_the_lock_and_the_step_can_be_rolled_back) 
   EXPECT_EQ(site.sql("SELECT count(slot) FROM outbox_events"), "2");
   site.run({"verify"});
   EXPECT_THAT(site.shop().run({"insert-mode", "direct"}).err, HasSubstr("postrider migrate"));
+}
+
+TEST(Fillfactor, The_row_mark_writes_to_no_index_and_other_marks_get_full_pages) {
+  POSTRIDER_NEEDS_POSTGRES();
+  Deployment site;
+  const std::string pages =
+      "SELECT string_agg((ctid::text::point)[0]::text, ' ' ORDER BY seq) "
+      "FROM outbox_events";
+  site.write(500);
+  const auto before = site.sql(pages);
+  site.run({"relay", "--drain"});
+  EXPECT_EQ(site.sql("SELECT count(routed_at) FROM outbox_events"), "500");
+  EXPECT_EQ(site.sql(pages), before) << "every row stays on its page";
+
+  site.run({"migrate", "--down-to", "12"});
+  site.set("MARK", "cursor");
+  site.run({"migrate"});
+  EXPECT_THAT(site.sql("SELECT reloptions FROM pg_class WHERE oid = 'outbox_events'::regclass"),
+              HasSubstr("fillfactor=100"));
 }
 
 TEST(EnqueueFromSql, A_job_needs_no_relay_and_its_keys_prevent_duplicates) {

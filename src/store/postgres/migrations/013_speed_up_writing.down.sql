@@ -1,6 +1,18 @@
 -- Returns to the insert trigger of step 008, and gives the events of direct mode their slots.
 SELECT {schema}{prefix}outbox_set_insert_mode('trigger');
 
+DO $$
+BEGIN
+  IF (
+    SELECT reloptions FROM pg_catalog.pg_class
+    WHERE oid = '{schema}{prefix}outbox_events'::regclass)
+    = '{fillfactor=48,autovacuum_vacuum_scale_factor=0.02}' THEN
+    ALTER TABLE {schema}{prefix}outbox_events
+      SET (fillfactor = 60, autovacuum_vacuum_scale_factor = 0.02);
+  END IF;
+END
+$$;
+
 DROP FUNCTION {schema}{prefix}outbox_set_insert_mode;
 
 DROP FUNCTION {schema}{prefix}postrider_enqueue;

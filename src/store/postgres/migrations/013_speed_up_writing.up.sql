@@ -1,7 +1,21 @@
--- A cheaper insert trigger that can wake a relay, the insert mode without that trigger, and a
--- function that enqueues a job.
+-- A cheaper row mark, a cheaper insert trigger that can wake a relay, the insert mode without that
+-- trigger, and a function that enqueues a job.
 --
 -- Locks: the view outbox_unrouted, for a moment. Writers do not wait.
+
+-- A page needs room for a second version of all its rows, or marking them writes to every index.
+-- Settings that an operator has changed stay.
+DO $$
+BEGIN
+  IF (
+    SELECT reloptions FROM pg_catalog.pg_class
+    WHERE oid = '{schema}{prefix}outbox_events'::regclass)
+    = '{fillfactor=60,autovacuum_vacuum_scale_factor=0.02}' THEN
+    ALTER TABLE {schema}{prefix}outbox_events
+      SET (fillfactor = 48, autovacuum_vacuum_scale_factor = 0.02);
+  END IF;
+END
+$$;
 
 -- The same as in step 001, with a cheaper entry in the list: a minus sign and ten digits.
 CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_lock_aggregate(lock_key integer)
