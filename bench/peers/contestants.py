@@ -32,7 +32,8 @@ class Postrider(Relay):
         file = LIVE / "relay.toml"
         call(POSTRIDER, "init", "--force", "--config", file, "--store", db, "--to", to)
         added = "".join(f"{key} = {json.dumps(value)}\n" for key, value in self.settings.items())
-        text = file.read_text().replace("[relay]\n", "[relay]\n" + added)
+        kept = [line for line in file.read_text().splitlines(True) if line.split(" ")[0] not in self.settings]
+        text = "".join(kept).replace("[relay]\n", "[relay]\n" + added)
         if self.window:
             text = text.replace("\n[[routes]]\n", f"\n[[routes]]\nwindow = {self.window}\n")
         file.write_text(f'{text}[routes.kafka]\ntopic = "{topic}"\n')

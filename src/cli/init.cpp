@@ -25,7 +25,7 @@ store = {store}   # sqlite:PATH, postgresql://… or mariadb://user@host/databas
 # prefix = "shop_"   # A prefix for all table names. It cannot change after the first migration.
 
 [relay]
-{mark}# batch = 1000          # The maximum number of events that one query reads.
+{batch}# The maximum number of events that one query reads.
 # unrouted = "hold"     # What to do with an event that matches no route: hold, discard or fail.
 
 # How long `relay --loop` keeps data before deleting it. "off" keeps it forever.
@@ -77,11 +77,13 @@ bool has_reference(const std::string& url) {
   return url.find("${") != std::string::npos;
 }
 
-std::string_view mark_line(const std::string& store) {
+// The settings that are faster than the defaults on this store, up to the comment on `batch`.
+std::string_view relay_lines(const std::string& store) {
   const bool is_postgres = store.starts_with("postgres") || store.starts_with("jdbc:postgres");
   return is_postgres ? "mark = \"cursor\"         # The fastest mode. Use \"row\" if your queries "
                        "read routed_at.\n"
-                     : "";
+                       "batch = 2000            "
+                     : "# batch = 1000          ";
 }
 
 std::string fault_of(const InitOptions& init) {
@@ -127,7 +129,7 @@ ExitCode run_init(const Options& options, Console& console) {
   }
   const auto content =
       fmt::format(file_text, fmt::arg("store", in_quotes(init.store)),
-                  fmt::arg("to", in_quotes(init.to)), fmt::arg("mark", mark_line(init.store)));
+                  fmt::arg("to", in_quotes(init.to)), fmt::arg("batch", relay_lines(init.store)));
   if (!write_file(path, content, init.force)) {
     if (errno == EEXIST) {
       console.complain("init", path + " already exists. Use --force to overwrite it.");

@@ -291,8 +291,11 @@ std::vector<Key> route_keys() {
           routes("record",
                  "Which deliveries are stored: only unfinished and failed ones (open), or all."),
           std::vector{Record::open, Record::all}, parse_record, MEMBER(route->route.record))),
-      publish_only(key(routes("window", "The maximum number of messages in flight."), K::integer, 1,
-                       static_cast<std::int64_t>(Route::most_window), MEMBER(route->route.window))),
+      publish_only(
+          key(routes("window",
+                     "The maximum number of messages in flight. The default for Kafka is 4000."),
+              K::integer, 1, static_cast<std::int64_t>(Route::most_window),
+              MEMBER(route->route.window))),
       publish_only(key(routes("keep_excerpts",
                               "Whether the first 4 KiB of the response to a failed attempt are "
                               "stored for `events excerpts`."),
@@ -445,6 +448,7 @@ std::string default_text(const Key& key, const Route& route) {
   if (key.section != "routes") return key.default_value;
   const auto defaults = registry::route_defaults(route.destination);
   if (key.name == "timeout") return shown(defaults.timeout);
+  if (key.name == "window") return std::to_string(defaults.window);
   if (key.name == "on_failed") return shown(std::string(to_string(defaults.on_failed)));
   if (key.name == "on_unknown") return shown(std::string(to_string(defaults.on_unknown)));
   return key.default_value;

@@ -361,6 +361,7 @@ class Loader {
     const auto& given = route_names_[number];
     const auto defaults = registry::route_defaults(route.destination);
     if (!given.contains("timeout")) route.timeout = defaults.timeout;
+    if (!given.contains("window")) route.window = defaults.window;
     if (!given.contains("on_failed")) route.on_failed = defaults.on_failed;
     if (!given.contains("on_unknown")) route.on_unknown = defaults.on_unknown;
   }

@@ -35,7 +35,7 @@ struct Factory {
 struct Declaration {
   std::string_view build_option;      ///< the CMake option that can leave the destination out
   std::vector<config::KeySpec> keys;  ///< from `describe_keys`
-  Route route_defaults;               ///< only `timeout`, `on_failed` and `on_unknown` are used
+  Route route_defaults;               ///< for `timeout`, `window`, `on_failed` and `on_unknown`
   Factory<Destination, DestinationOptions> destination;  ///< for a route's `to`
   Factory<ConsumerSource, ConsumerOptions> consumer;     ///< for `postrider receive`; optional
   Factory<Source, SourceOptions> task_source;            ///< for `postrider worker`; optional

@@ -107,7 +107,7 @@ struct Destination {
 /// empty if the scheme is unknown.
 [[nodiscard]] std::string section_of_destination(std::string_view url);
 
-/// The `timeout`, `on_failed` and `on_unknown` of a route to `url` that does not set them.
+/// The defaults of a route to `url`: its `timeout`, `window`, `on_failed` and `on_unknown`.
 [[nodiscard]] Route route_defaults(std::string_view url);
 
 /// What a worker says of its broker beyond its URL.

@@ -66,6 +66,8 @@ Declaration declare_kafka() {
   Declaration kafka;
   kafka.build_option = "POSTRIDER_WITH_KAFKA";
   kafka.keys = describe_keys(bind_kafka_keys);
+  // Each partition's batch is a fraction of the window, and the broker's cost is mostly per batch.
+  kafka.route_defaults.window = 4000;
   kafka.destination.schemes = {{"kafka", "kafka://…"}, {"kafkas", "kafkas://…"}};
   kafka.consumer.schemes = kafka.destination.schemes;
 #if POSTRIDER_BUILT_KAFKA
