@@ -63,7 +63,6 @@ void run_until_signal(postrider::Receiver& receiver) {
 
 void consume(PackingDesk& desk, const examples::Options& given) {
   if (given.has("--without-inbox")) throw examples::UsageError("--from always uses the inbox");
-  // [consume]
   postrider::AmqpSourceOptions queue;
   queue.url = given.required("--from");
   queue.queue = given.text("--queue", "delivery");
@@ -72,7 +71,6 @@ void consume(PackingDesk& desk, const examples::Options& given) {
   options.source = "shop";
   ErrorLog log;
   postrider::Receiver receiver(options, postrider::make_amqp_consumer(queue), desk.inbox(), log);
-  // [consume]
   std::cout << "delivery: reading the queue " << queue.queue << std::endl;
   run_until_signal(receiver);
 }

@@ -75,21 +75,18 @@ void PackingDesk::note_arrival(const Event& event, InboxResult result) {
       {event.id.value().to_string(), order_of(event), event.type, std::string(to_string(result))});
 }
 
-// [receive]
 Result<InboxResult> PackingDesk::process(const Event& event) {
   const postrider::SqliteInbox inbox;
   const postrider::InboxMessage message{"packing-desk", "shop", event.id.value().to_string(),
                                         content_hash(event)};
   return inbox.process(database_.handle(), message, [&] { return act_on(event); });
 }
-// [receive]
 
 Result<InboxResult> PackingDesk::process_by_luck(const Event& event) {
   if (auto acted = act_on(event); !acted) return std::move(acted).error();
   return InboxResult::processed;
 }
 
-// [act]
 Result<void> PackingDesk::act_on(const Event& event) {
   database_.run("INSERT INTO effects (order_id, type) VALUES (?, ?)",
                 {order_of(event), event.type});
@@ -100,7 +97,6 @@ Result<void> PackingDesk::act_on(const Event& event) {
   }
   return {};  // concerns others
 }
-// [act]
 
 Result<void> PackingDesk::pack(const Event& event) {
   const auto placed = decode_event<OrderPlaced>(event.type, event.payload);

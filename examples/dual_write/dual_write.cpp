@@ -38,15 +38,12 @@ constexpr auto order_placed = R"({"orderId":1,"totalCents":2500})";
 using Incident = std::function<void()>;
 const Incident nothing = [] {};
 
-// [commit-then-send]
 bool commit_then_send(Database& database, const Broker& broker, const Incident& between = nothing) {
   insert_order(database);  // is committed
   between();
   return broker.publish(order_placed);
 }
-// [commit-then-send]
 
-// [send-then-commit]
 bool send_then_commit(Database& database, const Broker& broker) {
   const auto committed = postrider::transaction(database.handle(), [&] {
     insert_order(database);
@@ -55,7 +52,6 @@ bool send_then_commit(Database& database, const Broker& broker) {
   });
   return committed.ok();
 }
-// [send-then-commit]
 
 /// True when the scene ended as the title says.
 bool broker_down() {

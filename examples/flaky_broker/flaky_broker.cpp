@@ -48,7 +48,6 @@ void write_messages(Database& shop) {
   }));
 }
 
-// [flaky]
 /// Attempts are counted from 1, over all messages.
 std::unique_ptr<postrider::Publisher> flaky_broker(
     const std::shared_ptr<postrider::testing::Journal>& taken) {
@@ -56,7 +55,6 @@ std::unique_ptr<postrider::Publisher> flaky_broker(
                               {{1, Fault::lost_ack},  // the broker has it, nobody hears of it
                                {4, Fault::down}});    // it never arrives
 }
-// [flaky]
 
 std::unique_ptr<postrider::Relay> relay_to(std::unique_ptr<postrider::Publisher> broker,
                                            const std::string& database,

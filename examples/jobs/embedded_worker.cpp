@@ -97,7 +97,6 @@ class ParcelApi {
     return {201, Json{{"parcelId", examples::value_or_throw(id)}}.dump() + "\n", {}};
   }
 
-  // [order]
   /// The parcel and the event that asks for its label: both or neither.
   Result<std::int64_t> insert(const std::string& item) {
     return postrider::unit_of_work(
@@ -111,7 +110,6 @@ class ParcelApi {
           return id;
         });
   }
-  // [order]
 
   HttpResponse list() {
     auto json = Json::array();
@@ -125,7 +123,6 @@ class ParcelApi {
   Database database_;
 };
 
-// [handler]
 /// Several attempts run at a time, so each has a connection of its own. One that is repeated, as
 /// the process died before the result was recorded, finds the label there and changes nothing.
 void print_label(const std::string& path, const ParcelOrdered& parcel) {
@@ -143,7 +140,6 @@ postrider::Handlers make_handlers(const std::string& path) {
   handlers.bind("print_label", [path](const ParcelOrdered& parcel) { print_label(path, parcel); });
   return handlers;
 }
-// [handler]
 
 std::vector<postrider::RouteBinding> make_routes() {
   postrider::JobPolicy policy;

@@ -41,7 +41,6 @@ constexpr auto store_patience = 10s;
 constexpr auto patience = 60s;  // For all three to end.
 constexpr auto look_again = 5ms;
 
-// [handlers]
 Handlers make_handlers() {
   Handlers handlers;
   handlers.bind("ship_order", [](const OrderPlaced&, postrider::Attempt& attempt) {
@@ -53,9 +52,7 @@ Handlers make_handlers() {
   handlers.bind("print_label", [](const OrderPlaced&) { examples::die_at_once(); });
   return handlers;
 }
-// [handlers]
 
-// [routes]
 Route job_route(const std::string& job, const std::string& queue,
                 const std::vector<postrider::milliseconds>& retry_delays) {
   postrider::JobPolicy policy;
@@ -72,7 +69,6 @@ std::vector<Route> make_routes() {
           job_route("send_invoice", "mail", {1s, 5s, 30s}),
           job_route("print_label", "printing", {100ms})};
 }
-// [routes]
 
 void place_order(const std::string& path) {
   examples::Database database(path);

@@ -145,12 +145,10 @@ class OrderService {
     options.source = "order-saga";
     options.retry_delays = quick_retries;
     options.poll_interval = 200ms;
-    // [receive]
     const auto inbox = database_.inbox([this](Connection* db, const auto& received) {
       return handle(db, postrider::saga_message(received));
     });
     return postrider::Receiver(options, network_.consumer_of(role_), inbox, log_).run(stop);
-    // [receive]
   }
 
   HttpResponse serve(const HttpRequest& request) const {
@@ -162,11 +160,9 @@ class OrderService {
 
   int take_webhook(const HttpRequest& request) const {
     const postrider::Headers headers(request.headers.begin(), request.headers.end());
-    // [webhook]
     const auto message = postrider::saga_webhook(keys_, headers, request.body);
     const auto handled = message ? commit(*message) : message.error();
     return handled ? 200 : postrider::webhook_status(handled.error());
-    // [webhook]
   }
 
   /// The order is the saga's key, so a client that got no answer may simply post it again.

@@ -40,7 +40,6 @@ Result<EventId> place_order(Database& database, const Incident& before_commit = 
 }
 // [place-order]
 
-// [relay]
 /// One pass of a relay that was just started, as `postrider relay` does it.
 void run_relay(const ShopScene& scene) {
   std::vector<postrider::RouteBinding> routes(1);
@@ -55,7 +54,6 @@ void run_relay(const ShopScene& scene) {
   std::cout << "   the relay delivers " << pass.sent.size() << ", and leaves " << pass.waiting
             << " in the table\n";
 }
-// [relay]
 
 /// True when the order was placed, and database and broker agree whenever somebody looks.
 bool broker_down() {

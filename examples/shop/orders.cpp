@@ -7,7 +7,6 @@
 namespace examples::shop {
 namespace {
 
-// [announce]
 /// Writes the event into the outbox, in the transaction that is open.
 template <class Event>
 void announce(Database& database, const Event& event) {
@@ -15,7 +14,6 @@ void announce(Database& database, const Event& event) {
   const auto made = make_event(event, order_aggregate(event.orderId));
   value_or_throw(outbox.add(database.handle(), value_or_throw(made)));
 }
-// [announce]
 
 std::int64_t price_of(Database& database, const std::string& item) {
   const auto rows = database.run("SELECT price_cents FROM stock WHERE item = ?", {item});
@@ -65,7 +63,6 @@ void create_shop_tables(Database& database) {
       "  total_cents INTEGER NOT NULL, status TEXT NOT NULL) STRICT");
 }
 
-// [place-order]
 Order place_order(Database& database, const std::string& item, std::int64_t quantity) {
   Order order{0, item, quantity, price_of(database, item) * quantity, "placed"};
   order.id = database.number(
@@ -75,7 +72,6 @@ Order place_order(Database& database, const std::string& item, std::int64_t quan
   take_from_stock(database, item, quantity);  // may fail, and then there is neither order nor event
   return order;
 }
-// [place-order]
 
 Order pay_order(Database& database, std::int64_t id) {
   auto order = order_that_is(database, id, "placed");

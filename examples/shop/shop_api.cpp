@@ -163,7 +163,6 @@ void keep_answer(Database& database, const HttpRequest& request, const HttpRespo
                {key_of(request), request.target, request.body, response.status, response.body});
 }
 
-// [once]
 /// The request's work, its event and the memory that it was done: one transaction. Two requests
 /// with one key cannot both get in, as SQLite lets one transaction write at a time.
 postrider::Result<HttpResponse> do_once(Database& database, const HttpRequest& request,
@@ -176,7 +175,6 @@ postrider::Result<HttpResponse> do_once(Database& database, const HttpRequest& r
     return response;
   });
 }
-// [once]
 
 }  // namespace
 

@@ -81,7 +81,6 @@ class SilentObserver final : public postrider::Observer {
   void notice(const postrider::Notice& /*notice*/) override {}
 };
 
-// [worker]
 /// Works beside the service, in threads of its own, until `stop`.
 class ShippingDesk {
  public:
@@ -116,7 +115,6 @@ class ShippingDesk {
   postrider::Worker worker_;
   std::thread thread_;
 };
-// [worker]
 
 namespace {
 

@@ -71,7 +71,6 @@ void migrate(const std::string& path) {
 }
 // [migrate]
 
-// [write]
 struct OrderPlaced {
   std::int64_t orderId = 0;
   std::int64_t totalCents = 0;
@@ -93,7 +92,6 @@ Result<postrider::EventId> place_order(Database& database, const OrderPlaced& or
     return id;
   });
 }
-// [write]
 
 // [relay]
 /// One pass. A service calls `run` instead, in a thread of its own, and `request_stop` at its end.
