@@ -95,13 +95,19 @@ std::vector<Key> worker_keys() {
           MEMBER(settings->worker_source.certificate_file)),
       key(worker("from_key_file", "The private key of the client certificate."), K::text, 1, 4096,
           MEMBER(settings->worker_source.key_file)),
-      secret(key(worker("http_headers", "With --http: \"Name: value\" for every request."),
+      secret(key(worker("http_headers",
+                        "With --http, headers for every request, each as \"Name: value\"."),
                  K::texts, 1, 32, MEMBER(settings->worker_http.headers))),
-      key(worker("http_ca_file", "With --http: CA certificates; the system's when left out."),
+      key(worker("http_ca_file",
+                 "With --http, a file of CA certificates for TLS. By default the system's CAs are "
+                 "trusted."),
           K::text, 1, 4096, MEMBER(settings->worker_http.ca_file)),
-      key(worker("http_connect_timeout", "With --http: timeout for DNS, TCP and TLS together."),
+      key(worker("http_connect_timeout",
+                 "With --http, the timeout for the DNS lookup, the connection and the TLS "
+                 "handshake together."),
           K::duration, 1, 5 * minute, MEMBER(settings->worker_http.connect_timeout)),
-      key(worker("http_timeout", "With --http: timeout for the response; 0s: the job's timeout."),
+      key(worker("http_timeout",
+                 "With --http, the timeout for the response. 0s means the job's timeout."),
           K::duration, 0, 7 * day, MEMBER(settings->worker_http.timeout)),
       key(worker("keep_excerpts",
                  "Whether 4 KiB of a failed attempt's output (--exec) or response (--http) are "
@@ -129,7 +135,8 @@ std::vector<Key> worker_keys() {
                  "How long a job that has timed out may take to stop before it is killed."),
           K::duration, 0, hour, MEMBER(settings->worker.kill_grace)),
       key(worker("ageing",
-                 "A waiting job gains one level of priority per this interval. 0s turns this off."),
+                 "A waiting job gains one level of priority each time this interval passes. 0s "
+                 "turns this off."),
           K::duration, 0, 7 * day, MEMBER(settings->worker.ageing)),
   };
 }
@@ -302,7 +309,7 @@ std::vector<Key> route_keys() {
                        K::boolean, 0, 0, MEMBER(route->keep_excerpts))),
       publish_only(key(routes("pipeline",
                               "Whether a busy aggregate's events are sent without waiting for each "
-                              "answer, where the destination keeps their order even so."),
+                              "acknowledgement, if the destination still keeps them in order."),
                        K::boolean, 0, 0, MEMBER(route->route.pipeline))),
       key(routes("outage_counts",
                  "Whether attempts during an outage of the destination count as retries."),
