@@ -38,6 +38,15 @@ class Manual(Deployment):
             self.assertTrue((folder / name).read_text() == (reference / name).read_text(),
                             f"docs/reference/{name} is out of date; run `make reference`")
 
+    def test_the_reference_lists_each_error_code_with_its_exit_code(self):
+        numbers = dict(re.findall(r"(\w+) = (\d+),", (SOURCE / "src/cli/exit_code.hpp").read_text()))
+        groups = re.findall(r"(?s)(case .*?)return ExitCode::(\w+);", (SOURCE / "src/cli/exit_code.cpp").read_text())
+        expected = {code: numbers[name] for cases, name in groups for code in re.findall(r"ErrorCode::(\w+)", cases)}
+        page = (SOURCE / "docs/reference/errors.md").read_text()
+
+        self.assertIn("config_invalid", expected)
+        self.assertEqual(dict(re.findall(r"(?m)^\| `(\w+)` \| (\d+) ", page)), expected)
+
     def test_man_pages_render_without_warnings_and_say_what_the_help_says(self):
         def render(*pages):
             return self.run_program("sh", "-c", '"$@" 2>&1', "-", need("groff"), "-Kutf8", "-man", "-ww",
