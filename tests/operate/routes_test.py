@@ -76,6 +76,26 @@ class Routes(Deployment):
         self.route_to(f"http://127.0.0.1:{unused_port()}/", '[routes.http]\nplain_http = true\nallow = ["127.0.0.1"]')
         self.assertIn("the connection failed", self.check(code=1))
 
+    def test_variables_in_an_address_are_shown_as_they_were_written(self):
+        self.environment["HOOK_HOST"] = f"127.0.0.1:{unused_port()}"
+        self.route_to("http://${HOOK_HOST}/in", '[routes.http]\nplain_http = true\nallow = ["127.0.0.1"]')
+        self.cli("emit", "--type", "out.sent", "--aggregate", "out/1", "--payload", "{}")
+        self.cli("relay", code=75)
+
+        [tested] = json.loads(self.cli("route", "test", "out", "--format", "json", code=1))["tests"]
+        [health] = self.cli_json("status")["route_health"]
+
+        self.assertEqual([tested["destination"], health["address"]], ["http://${HOOK_HOST}/in"] * 2)
+
+    def test_config_shows_the_keys_and_defaults_that_the_destination_declares(self):
+        for url, table, on_failed in [("smtps://127.0.0.1", "mail", "skip"), ("telegram:1:a", "telegram", "skip"),
+                                      ("arn:aws:sqs:eu-west-1:123456789012:q", "aws", "halt"),
+                                      ("rediss+sentinel://127.0.0.1/main", "redis", "halt")]:
+            self.route_to(url)
+            values = {each["key"]: each["value"] for each in self.cli_json("config", "show")}
+            tables = {key.split(".")[2] for key in values if key.startswith("routes.out.") and key.count(".") == 3}
+            self.assertEqual((tables, values["routes.out.on_failed"]), ({table}, f'"{on_failed}"'))
+
     def test_all_routes_are_tested_without_a_name_and_by_a_deep_doctor(self):
         self.route_to("file:out/events.jsonl", JOB_ROUTE)
 

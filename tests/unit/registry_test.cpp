@@ -1,9 +1,15 @@
 // From URLs to backends, and what of a URL may be shown.
 
 #include "registry/registry.hpp"
-#include "registry/runners.hpp"
+
+#include <set>
 
 #include <gmock/gmock.h>
+
+#include <postrider/publisher/http.hpp>
+
+#include "registry/declaration.hpp"
+#include "registry/runners.hpp"
 
 namespace postrider::registry {
 namespace {
@@ -102,6 +108,35 @@ TEST(Registry, opens_what_it_knows) {
   EXPECT_EQ(find_destination("file:a", {7, {}, {}}).value().publisher()->traits().window, 7U);
 }
 
+TEST(Registry, a_destination_reads_its_own_keys_and_no_others) {
+  const config::KeyValues values{{"routes.http.connections", std::int64_t{3}},
+                                 {"routes.http.format", std::string("debezium")},
+                                 {"routes.aws.connections", std::int64_t{5}}};
+  const auto http = read_keys<HttpOptions>(
+      [](KeyBinder& keys, HttpOptions& bound) {
+        keys.table("http");
+        keys.integer("connections", bound.connections, 1, 9, "");
+        keys.integer("rate", bound.rate, 0, 9, "");
+        keys.format(bound.format);
+      },
+      values);
+
+  EXPECT_EQ(http.connections, 3U);
+  EXPECT_EQ(http.rate, HttpOptions().rate);
+  EXPECT_EQ(http.format.kind, MessageFormat::debezium);
+}
+
+TEST(Registry, no_two_destinations_declare_the_same_scheme_or_key) {
+  std::set<std::string> seen;
+  for (const auto& declaration : declarations()) {
+    for (const auto& scheme : declaration.destination.schemes)
+      EXPECT_TRUE(seen.emplace(scheme.name).second) << scheme.name;
+    for (const auto& key : declaration.keys)
+      EXPECT_TRUE(seen.insert(key.section + "." + key.name).second) << key.name;
+  }
+  EXPECT_THAT(seen, ::testing::IsSupersetOf({"file", "smtp", "routes.mail.from"}));
+}
+
 TEST(Registry, shows_where_tasks_come_from_without_the_password) {
   SourceOptions options;
   options.amqp.queue = "shipping";
@@ -145,6 +180,7 @@ TEST(Registry, a_backend_that_this_build_lacks_is_named_with_the_way_to_get_it) 
       {destination_error("amqps://u:canary@h/"), "POSTRIDER_WITH_RABBITMQ=ON"},
       {source_error("amqp://u:canary@h/", "q"), "POSTRIDER_WITH_RABBITMQ=ON"},
       {destination_error("https://h/?canary"), "POSTRIDER_WITH_HTTP=ON"},
+      {destination_error("sqs://eu-west-1/123456789012/q"), "POSTRIDER_WITH_HTTP=ON"},
   };
   for (const auto& [message, option] : rows) {
     if (message == "none") continue;  // built in
