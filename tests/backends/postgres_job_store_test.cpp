@@ -329,7 +329,6 @@ TEST_P(PostgresJobs,
   EXPECT_THAT(*answers, Each(RecordAnswer::recorded));
 }
 
-// Their speed is a figure of the benchmark: jobs_4_limited.
 TEST_P(PostgresJobs, JT_21_takers_of_a_key_with_a_great_limit_take_turns_and_refuse_nobody) {
   NEEDS_HARNESS();
   constexpr std::size_t jobs = 160;
