@@ -13,6 +13,12 @@
 
 namespace postrider::config {
 
+/// The value that a route has for a key of a destination. Durations are in milliseconds.
+template <class T>
+T destination_value(const RouteSettings& route, const std::string& key) {
+  return std::get<T>(route.destination_values.at(key));
+}
+
 class ConfigTest : public ::testing::Test {
  protected:
   ConfigTest() {

@@ -159,7 +159,9 @@ TEST_F(ConfigTest, an_alias_sets_the_same_value_as_the_original_name) {
   EXPECT_EQ(loaded.settings.relay.probe_least, milliseconds(2000));
   EXPECT_EQ(loaded.settings.relay.probe_most, milliseconds(9000));
   EXPECT_EQ(loaded.settings.relay.settle_patience, milliseconds(3000));
-  EXPECT_EQ(loaded.settings.routes.at(0).http.most_retry_after, milliseconds(4000));
+  EXPECT_EQ(
+      destination_value<std::int64_t>(loaded.settings.routes.at(0), "routes.http.most_retry_after"),
+      4000);
   EXPECT_EQ(loaded.settings.schedules.at(0).schedule.most_missed, 5);
 }
 
@@ -239,7 +241,7 @@ TEST_F(ConfigTest, postrider_to_makes_a_route_that_variables_configure) {
   EXPECT_EQ(route.route.name, "all");
   EXPECT_EQ(route.route.destination, "amqp://mq/");
   EXPECT_THAT(route.route.events, ElementsAre("order.*", "cart.*"));
-  EXPECT_EQ(route.amqp.exchange, "shop");
+  EXPECT_EQ(destination_value<std::string>(route, "routes.amqp.exchange"), "shop");
 
   request_.overrides = {{"to", "stdout:", "--to"}};
   EXPECT_EQ(load_text("").settings.routes.at(0).route.destination, "stdout:");

@@ -152,8 +152,7 @@ TEST_F(ConfigTest, takes_every_kind_of_value) {
   EXPECT_EQ(route.record, Record::all);
   EXPECT_EQ(route.window, 5U);
   EXPECT_TRUE(route.outage_counts);
-  EXPECT_EQ(std::get<std::string>(settings.routes[0].destination_values.at("routes.amqp.exchange")),
-            "shop");
+  EXPECT_EQ(destination_value<std::string>(settings.routes[0], "routes.amqp.exchange"), "shop");
   EXPECT_THAT(settings.routes[1].route.retry_delays, IsEmpty());
 }
 
@@ -653,9 +652,12 @@ TEST_F(ConfigTest, each_text_of_a_list_of_secrets_may_be_a_reference) {
       "\"${file:" +
       file + "}\", \"whsec_plain\"]\nheaders = [\"X-Key: ${NEW}\", \"X-Id: plain\"]\n");
   EXPECT_THAT(loaded.problems, IsEmpty());
-  const auto& http = loaded.settings.routes.at(0).http;
-  EXPECT_THAT(http.secrets, ElementsAre("whsec_canary", "whsec_filed", "whsec_plain"));
-  EXPECT_THAT(http.headers, ElementsAre("X-Key: whsec_canary", "X-Id: plain"));
+  const auto list = [&](const std::string& key) {
+    return destination_value<std::vector<std::string>>(loaded.settings.routes.at(0), key);
+  };
+  EXPECT_THAT(list("routes.http.secrets"),
+              ElementsAre("whsec_canary", "whsec_filed", "whsec_plain"));
+  EXPECT_THAT(list("routes.http.headers"), ElementsAre("X-Key: whsec_canary", "X-Id: plain"));
   EXPECT_EQ(find_value(loaded, *find_key("routes.http", "secrets"), 0)->text,
             "[\"${NEW}\", \"${file:" + file + "}\", \"***\"]");
   EXPECT_EQ(find_value(loaded, *find_key("routes.http", "headers"), 0)->text,
