@@ -1,5 +1,7 @@
 """Events as a consumer sees them."""
 
+import datetime
+import decimal
 import hashlib
 import json
 import os
@@ -54,7 +56,16 @@ def content_hash(event: Event, *, with_headers: bool) -> bytes:
 
 
 def to_json(value: object) -> str:
-    return json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+    return json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_to_string)
+
+
+def _to_string(value: object) -> str:
+    """Converts the column types that JSON lacks. A Decimal becomes a string, because a float would lose digits."""
+    if isinstance(value, datetime.date | datetime.time):
+        return value.isoformat()
+    if isinstance(value, decimal.Decimal | uuid.UUID):
+        return str(value)
+    raise TypeError(f"A value of type {type(value).__name__} cannot be written as JSON. Convert it first.")
 
 
 def new_id() -> str:
