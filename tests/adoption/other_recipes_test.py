@@ -11,10 +11,7 @@ class JdbcRecipe(Recipes):
 
     def test_jdbc_with_flyway(self):
         need("mvn")
-        self.follow("jdbc", self.jdbc_url(), [
-            "postrider migrate --write 'migrations/V2.{number}__postrider_{name}.sql'",
-            "mvn --quiet dependency:copy-dependencies",
-            "java -cp 'target/dependency/*' PlaceOrder.java"])
+        self.follow("jdbc", self.jdbc_url(), "postrider migrate --write")
 
 
 class OnSqlite(JdbcRecipe, application.Sqlite):
@@ -28,18 +25,15 @@ class OnPostgres(JdbcRecipe, application.Postgres):
 
     def test_knex(self):
         need("npm")
-        self.follow("knex", self.url(), [
-            "postrider migrate --print > migrations/001_postrider.sql",
-            "npm ci && npx knex migrate:latest",
-            "node place-order.js"])
+        self.follow("knex", self.url(), "postrider migrate --print > migrations/001")
 
     def test_pgx(self):
         need("go")
-        self.follow("pgx", self.url(), ["postrider migrate && go run ."])
+        self.follow("pgx", self.url(), "postrider migrate && go")
 
     def test_pdo(self):
         need("php")
-        self.follow("php", self.url(), ["postrider migrate && php place_order.php"])
+        self.follow("php", self.url(), "postrider migrate && php")
 
 
 class OnMariadb(JdbcRecipe, application.Mariadb):

@@ -15,16 +15,10 @@ class PythonRecipes(Recipes):
         super().setUp()
 
     def test_django(self):
-        self.follow("django", self.url("postgres"), [
-            "postrider migrate --print > shop/migrations/0002_postrider.sql",
-            "python -m django migrate --settings settings",
-            """python -m django shell --settings settings -c 'from shop.models import *; place_order("Ada")'"""])
+        self.follow("django", self.url("postgres"), "postrider migrate --print > shop/")
 
     def test_sqlalchemy_with_alembic(self):
-        self.follow("sqlalchemy", self.url("postgresql+psycopg"), [
-            "postrider migrate --print > migrations/versions/0001_postrider.sql",
-            "python -m alembic upgrade head",
-            "python place_order.py"])
+        self.follow("sqlalchemy", self.url("postgresql+psycopg"), "postrider migrate --print > migrations/versions/")
 
 
 class OnSqlite(PythonRecipes, application.Sqlite):

@@ -4,20 +4,19 @@ import json
 import shutil
 
 from harness import BUILD, SOURCE
+from pages import shown
 
 
 class Recipes:
-    def follow(self, recipe, url, commands):
-        """The store is configured by DATABASE_URL alone, in the framework's own spelling."""
+    def follow(self, recipe, url, beginning):
+        """Runs the block with this beginning. Only DATABASE_URL names the store, in the framework's own spelling."""
         self.cli("migrate", "--down-to", "0")
         (self.folder / "postrider.toml").unlink()
         shutil.copytree(SOURCE / "examples/recipes" / recipe, self.folder, dirs_exist_ok=True)
         self.environment.pop("POSTRIDER_STORE", None)
         path = f"{BUILD}/bin:{SOURCE}/build/recipes-python/bin:{self.environment['PATH']}"
         self.environment |= {"DATABASE_URL": url, "POSTRIDER_TO": "file:out.jsonl", "PATH": path}
-        manual = (SOURCE / "docs/learn/existing-application.md").read_text()
-        for command in commands:
-            self.assertIn(command, manual)
+        for command in shown("docs/learn/existing-application.md", beginning).splitlines():
             self.run_program("sh", "-c", command)
 
         self.assertEqual(self.cli("migrate"), "The tables are up to date.\n")

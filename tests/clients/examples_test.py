@@ -10,6 +10,7 @@ import unittest
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "operate"))
 from harness import BUILD, DIST, PATIENCE, SOURCE, keep_log  # noqa: E402
+from pages import shown  # noqa: E402
 
 WORK = BUILD / "tests/clients/work"
 
@@ -81,11 +82,15 @@ class Packages(EmptyFolder):
         del self.environment["POSTRIDER"], self.environment["PYTHONPATH"]
 
     def test_the_wheel_runs_the_job_of_its_readme(self):
-        [wheel] = DIST.glob("postrider_outbox-*.whl")
-        self.run_program("/usr/bin/python3", "-m", "venv", "venv")
-        self.run_program("venv/bin/pip", "install", "--no-index", "--no-cache-dir", wheel)
-        (self.folder / "app.py").write_text(first_program_of("python"))
-        self.assert_welcomes("venv/bin/python", "app.py", program="venv/bin/postrider")
+        """The fixture has done the work of `make dist`, and `make test` is what runs this test."""
+        (self.folder / "build").mkdir()
+        (self.folder / "build/dist").symlink_to(DIST)
+        (self.folder / "examples/python").mkdir(parents=True)
+        (self.folder / "examples/python/first_job.py").write_text(first_program_of("python"))
+        self.environment |= {"HOME": str(self.folder), "PATH": "/usr/bin:/bin", "PIP_NO_INDEX": "1",
+                             "PIP_NO_CACHE_DIR": "1", "PIP_QUIET": "1"}
+        script = 'make() { [[ $* == dist || $* == test ]]; }\n' + shown("README.md", "make dist")
+        self.assert_welcomes("bash", "-ec", script, program="venv/bin/postrider")
 
     def test_the_npm_package_runs_the_job_of_its_readme(self):
         [package] = DIST.glob("postrider-*.tgz")

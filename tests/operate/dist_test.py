@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import shlex
 import shutil
 import socket
 import subprocess
@@ -11,6 +12,7 @@ import unittest
 
 import empty_databases
 from harness import DIST, PATIENCE, SOURCE, eventually, need
+from pages import shown
 
 USER = "10001:10001"
 CLUSTER = "cG9zdHJpZGVyLXRlc3RzLg"
@@ -149,8 +151,10 @@ class Dist(empty_databases.Postgres):
         self.root.chmod(0o755)
         self.variables, self.home = dict(each.split("=", 1) for each in config["Env"]), config["WorkingDir"]
 
-        for words in (["init", "--store", "sqlite:app.db", "--to", "file:events.jsonl"], ["migrate"],
-                      ["emit", "--type", "order.placed", "--aggregate", "order/1", "--payload", '{"id":1}'], ["relay"]):
+        _, *runs = shown("docs/operate/install.md", "docker load").splitlines()
+        *setup, daemon = (shlex.split(line.split(f":{self.home} {listed['RepoTags'][0]}")[1]) for line in runs)
+        self.assertEqual(daemon or config["Cmd"], ["relay", "--loop"])
+        for words in (*setup, ["emit", "--type", "order.placed", "--payload", '{"id":1}'], ["relay"]):
             self.inside(*config["Entrypoint"], *words)
 
         events = self.root / self.home[1:] / "events.jsonl"

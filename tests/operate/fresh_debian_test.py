@@ -9,6 +9,7 @@ import subprocess
 import machine
 from browser import Browser
 from harness import BUILD, DIST, Client, eventually, need
+from pages import shown
 
 CONFIG = "/etc/postrider/postrider.toml"
 DATABASE = "/var/lib/postrider/app.db"
@@ -132,6 +133,23 @@ class FreshDebian(Browser):
         link = "/etc/systemd/system/multi-user.target.wants/postrider-relay.service"
         self.assertEqual(self.inside(shlex.join(["ls", "-d", *files, CONFIG, link, DATABASE]), check=False), DATABASE)
 
+    def follow_the_manual(self):
+        """The fresh system has no sudo. The edit keeps the relay off the host's port 7678."""
+        (self.machine.root / "build/dist").mkdir(parents=True)
+        for file in (*DIST.glob("*.deb"), *DIST.glob("*.tar.gz")):
+            shutil.copy(file, self.machine.root / "build/dist")
+        functions = """
+            cd /
+            sudo() { if [ "$1" = -u ]; then user=$2; shift 2; runuser -u "$user" -- "$@"; else "$@"; fi; }
+            sudoedit() { printf '[admin]\\nlisten = "127.0.0.1:0"\\n' >> "$1"; }
+            """
+        self.inside(functions + shown("docs/operate/install.md", "sudo apt install"))
+        event = self.inside(f"{AS_SERVICE} postrider emit --type order.placed")
+        eventually(lambda: event in self.inside("cat /var/lib/postrider/events.jsonl", check=False), 0.2)
+
+        self.inside(functions + shown("docs/operate/install.md", "sudo mkdir"))
+        self.assertEqual(self.inside("/usr/local/bin/postrider version"), self.inside("postrider version"))
+
     def test_install_upgrade_mend_an_outage_from_the_page_and_remove(self):
         self.install_and_start("/previous.deb")
         self.deliver("the first row")
@@ -139,3 +157,4 @@ class FreshDebian(Browser):
         self.break_and_mend_the_broker_in_front_of_the_page()
         self.run_the_other_units()
         self.remove_and_purge()
+        self.follow_the_manual()

@@ -76,9 +76,3 @@ class Manual(Deployment):
         course = (SOURCE / "docs/learn/course.md").read_text()
         script, printed = ("".join(re.findall(f"(?s)```{kind}\n(.*?)```", course)) for kind in ("bash", "text"))
         self.assertEqual(self.run_program("bash", "-ec", f"mkdir empty; cd empty\n{script}"), printed)
-
-    def test_getting_started_runs_and_prints_what_it_says(self):
-        page = (SOURCE / "docs/getting-started.md").read_text()
-        script = "".join(re.findall("(?s)```bash\n(.*?)```", page))
-        [shown] = re.findall("(?s)```text\n(.*?)```", page)
-        self.assertIn(shown, self.run_program("bash", "-ec", f"mkdir empty; cd empty\n{script}"))

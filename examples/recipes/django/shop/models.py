@@ -22,7 +22,6 @@ class OutboxEvent(models.Model):
         db_table = "outbox_events"
 
 
-# [place-order]
 @transaction.atomic
 def place_order(customer):
     order = Order.objects.create(customer=customer)
@@ -32,4 +31,3 @@ def place_order(customer):
         type="order.placed",
         payload=json.dumps({"order": order.pk, "customer": customer}),
     )
-# [place-order]
