@@ -85,7 +85,7 @@ class Routes(Deployment):
         [tested] = json.loads(self.cli("route", "test", "out", "--format", "json", code=1))["tests"]
         [health] = self.cli_json("status")["route_health"]
 
-        self.assertEqual([tested["destination"], health["address"]], ["http://${HOOK_HOST}/in"] * 2)
+        self.assertEqual([tested["to"], health["address"]], ["http://${HOOK_HOST}/in"] * 2)
 
     def test_config_shows_the_keys_and_defaults_that_the_destination_declares(self):
         for url, table, on_failed in [("smtps://127.0.0.1", "mail", "skip"), ("telegram:1:a", "telegram", "skip"),
