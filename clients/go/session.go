@@ -2,6 +2,7 @@ package postrider
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -76,7 +77,7 @@ type session struct {
 
 	mutex   sync.Mutex
 	running map[int64]*Attempt
-	unsent  []byte
+	unsent  []*outgoing
 }
 
 // valuesOnly keeps a context's values, but not its cancellation: a graceful stop lets handlers finish.
@@ -109,9 +110,12 @@ func runSession(ctx context.Context, worker *Worker, input io.Reader, output io.
 	}
 }
 
-// write sends all frames that have accumulated with one call.
+// write sends all frames that have accumulated with one call. It also encodes them, because that
+// would make the stack of each handler's new goroutine grow.
 func (s *session) write(stop <-chan struct{}, output io.Writer) {
-	var batch []byte
+	var batch []*outgoing
+	var encoded bytes.Buffer
+	encoder := json.NewEncoder(&encoded)
 	for {
 		select {
 		case <-s.closed:
@@ -123,7 +127,11 @@ func (s *session) write(stop <-chan struct{}, output io.Writer) {
 			s.mutex.Lock()
 			batch, s.unsent = s.unsent, batch[:0]
 			s.mutex.Unlock()
-			if _, err := output.Write(batch); err != nil {
+			for _, message := range batch {
+				encoded.WriteByte(0x1e)
+				_ = encoder.Encode(message) // It cannot fail for these fields, and ends with a newline.
+			}
+			if _, err := encoded.WriteTo(output); err != nil {
 				return // Postrider has gone, which the end of the input reports.
 			}
 		}
@@ -131,9 +139,8 @@ func (s *session) write(stop <-chan struct{}, output io.Writer) {
 }
 
 func (s *session) send(message *outgoing) {
-	encoded, _ := json.Marshal(message)
 	s.mutex.Lock()
-	s.unsent = append(append(append(s.unsent, 0x1e), encoded...), '\n')
+	s.unsent = append(s.unsent, message)
 	s.mutex.Unlock()
 	select {
 	case s.wake <- struct{}{}:
