@@ -3,6 +3,7 @@
 import json
 import os
 import signal
+import threading
 import time
 
 from harness import BUILD, JOB_ROUTE, SAGA_ROUTE, SOURCE, Deployment, Receiver, eventually
@@ -84,6 +85,28 @@ class JobAccidents(Deployment):
         headers = endpoint.requests[-1].headers
         self.assertEqual((headers["Authorization"], headers["X-Team"]),
                          ("Digest a=c4n4ry, b=2", "a"))
+
+    def test_a_slow_endpoint_gets_ten_requests_at_once_by_default(self):
+        release, arrived = threading.Event(), []
+
+        class Slow(Receiver):
+            request_queue_size = 64
+
+            class Handler(Receiver.Handler):
+                def do_POST(self):
+                    arrived.append(self.rfile.read(int(self.headers["Content-Length"])))
+                    release.wait()
+                    self.answer(Receiver.ACCEPT)
+
+        self.make_jobs(12)
+        self.worker("--http", self.enterContext(Slow()).url)
+        self.addCleanup(release.set)
+        eventually(lambda: len(arrived) >= 10)
+        statuses = [status for status, _ in self.jobs()]
+        release.set()
+
+        self.assertEqual(statuses.count("dispatched"), 10)
+        self.await_completed(12)
 
     def test_signals_that_are_meant_for_others_leave_jobs_running(self):
         self.make_jobs(2)
