@@ -364,11 +364,11 @@ TEST_P(StoreConformance, Status_shows_the_suspicion_of_each_partition) {
 }
 
 /// A lease of `claimant` that came within a real second or ten: a server does not notice the end
-/// of a session in no time.
-LeaseGrant lease_in_time(Claimant& claimant) {
+/// of a session in no time. If the session ends during a call, that call gets only some partitions.
+LeaseGrant lease_in_time(Claimant& claimant, std::size_t partitions) {
   const auto deadline = Deadline::after(seconds(10));
   auto grant = claimant.lease();
-  while (grant.leases.empty() && !deadline.passed())
+  while (grant.leases.size() < partitions && !deadline.passed())
     grant = claimant.lease();
   return grant;
 }
@@ -384,7 +384,7 @@ TEST_P(StoreConformance, An_owner_whose_session_ended_is_overtaken_although_its_
     EXPECT_THAT(standby.lease().leases, IsEmpty());
     return;
   }
-  const auto grant = lease_in_time(standby);
+  const auto grant = lease_in_time(standby, partitions_of(*store_));
 
   ASSERT_THAT(grant.leases, SizeIs(partitions_of(*store_)));
   EXPECT_GT(grant.leases[0].lease.token, before.leases.at(0).lease.token);
@@ -400,7 +400,8 @@ TEST_P(StoreConformance, An_owner_that_lost_its_connection_and_is_overtaken_is_f
   if (!other->traits().notices_death) clock_.advance(Claimant::lease_time + milliseconds(1));
   Claimant standby(*store_, clock_, "relay-2");
 
-  ASSERT_THAT(lease_in_time(standby).leases, SizeIs(partitions_of(*store_)));
+  const auto partitions = partitions_of(*store_);
+  ASSERT_THAT(lease_in_time(standby, partitions).leases, SizeIs(partitions));
 
   auto request = owner.settle_request();
   request.stopped_routes = {"out"};
