@@ -160,9 +160,10 @@ class WithRabbitmq(WithPostgres):
             rabbit_exchange:delete(Name(exchange, <<"events">>), false, <<"test">>).""".replace("\n", ""))
 
     def test_the_django_guide(self):
-        if not (SOURCE / "build/recipes-python/installed").exists():
-            raise (AssertionError if os.environ.get("CI") else unittest.SkipTest)("run scripts/fetch-recipes")
-        self.supervisor = [str(BUILD / "tests/rabbitmq-supervisor"), "ask", os.environ["POSTRIDER_TEST_RABBITMQ"]]
+        server = os.environ["POSTRIDER_TEST_RABBITMQ"]
+        if not os.path.exists(server) or not (SOURCE / "build/recipes-python/installed").exists():
+            raise (AssertionError if os.environ.get("CI") else unittest.SkipTest)("run `make test-deps`")
+        self.supervisor = [str(BUILD / "tests/rabbitmq-supervisor"), "ask", server]
         self.broker("start")  # An earlier test may have ended while it was down.
         self.addCleanup(self.reset_broker)
         reader = self.reader()
