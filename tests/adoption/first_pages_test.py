@@ -12,7 +12,7 @@ import application
 from harness import BUILD, SOURCE, eventually
 from pages import Block, Reader, blocks_of, shown
 
-README, START, DJANGO = "README.md", "docs/getting-started.md", "docs/learn/django.md"
+README, START, DJANGO = "README.md", "docs/getting-started.md", "docs/django.md"
 EXISTING, INSTALL = "docs/learn/existing-application.md", "docs/operate/install.md"
 
 # Blocks that need a package or a toolchain, by their beginning, with the test that reads and runs each.
