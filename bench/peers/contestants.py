@@ -172,7 +172,7 @@ WORKERS: dict[str, Worker] = {
     "Postrider, TypeScript": TypeScriptClient(),
     "Postrider, TypeScript, tuned": TypeScriptClient({"concurrency": 1000}),
     "Postrider, HTTP": OverHttp(),
-    "Postrider, HTTP, tuned": OverHttp({"concurrency": 200}),
+    "Postrider, HTTP, tuned": OverHttp({"concurrency": 500}),
     "River": River(),
     "River, tuned": River({"workers": 2000, "cooldown": "2ms", "poll": "20ms"}),  # as its own `river bench`
     "graphile-worker": Graphile(),
