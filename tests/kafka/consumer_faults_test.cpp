@@ -50,6 +50,11 @@ struct Member {
 
   void poll(Room room = {100, 1U << 20U}) {
     const auto batch = consumer->poll(room, Deadline::after(milliseconds(20)));
+    // librdkafka can report a lone broker as down while the group's coordinator is being found.
+    if (!batch && held.empty() && batch.error().disposition == Disposition::retry) {
+      ASSERT_TRUE(consumer->open(100, patiently()).ok());
+      return;
+    }
     ASSERT_TRUE(batch.ok()) << describe(batch.error());
     revoked.insert(revoked.end(), batch->revoked.begin(), batch->revoked.end());
     held.insert(held.end(), batch->messages.begin(), batch->messages.end());
