@@ -189,6 +189,8 @@ class ChangeRun {
     if (const auto failed = find()) return *failed;
     if (found_ == 0) {
       report(0, "No dead letters match.\n");
+      if (!options_.ids.empty() && !options_.json)
+        console_.note("Use the ids that `postrider dead list` shows, not the ids of events.\n");
       return ExitCode::ok;
     }
     if (const auto failed = check_routes()) return *failed;

@@ -552,6 +552,8 @@ TEST_F(DeadTest, retry_gives_a_new_life_and_discard_gives_up) {
   EXPECT_EQ(list()[0]["generation"], 2);
   EXPECT_EQ(shop_.run({"dead", "retry", "--route", "none", "--yes"}).out,
             "No dead letters match.\n");
+  const auto other_id = shop_.run({"dead", "retry", "00000000-0000-7000-8000-000000000001"});
+  EXPECT_THAT(other_id.err, ::testing::HasSubstr("not the ids of events"));
 }
 
 TEST_F(DeadTest, a_bulk_change_takes_more_than_one_transaction_and_is_audited) {
