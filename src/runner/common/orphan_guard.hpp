@@ -25,6 +25,7 @@ class OrphanGuard {
   OrphanGuard(const OrphanGuard&) = delete;
   OrphanGuard& operator=(const OrphanGuard&) = delete;
 
+  /// May be called between fork and exec.
   void watch(pid_t group) noexcept { tell(group); }
   void release(pid_t group) noexcept { tell(-group); }
 

@@ -77,6 +77,7 @@ struct Plan {
   std::vector<char*> arguments;
   std::vector<char*> environment;
   const std::vector<ResourceLimit>* limits;
+  OrphanGuard* guard;
   pid_t parent;
   int input;
   int output;
@@ -142,6 +143,7 @@ bool place_descriptors(const Plan& plan) noexcept {
   setpgid(0, 0);
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != plan.parent) _exit(not_started);  // It died before the line above.
+  plan.guard->watch(getpid());
   reset_signals();
   offer_to_oom_killer("/proc/self/oom_score_adj");
   if (!place_descriptors(plan)) give_up(plan.start_error);
@@ -174,7 +176,7 @@ void end_at_once(const Child& child) {
 
 }  // namespace
 
-Result<Child> spawn(const Command& command) {
+Result<Child> spawn(const Command& command, OrphanGuard& guard) {
   auto input = make_pipe();
   auto output = command.inherit_output ? Pipe{} : make_pipe();
   auto result = make_pipe();
@@ -185,6 +187,7 @@ Result<Child> spawn(const Command& command) {
                   pointers_to(command.arguments),
                   pointers_to(command.environment),
                   &command.limits,
+                  &guard,
                   getpid(),
                   input->read.get(),
                   output->write.get(),
@@ -199,6 +202,7 @@ Result<Child> spawn(const Command& command) {
   if (!child.exit) {
     const int native = errno;
     end_at_once(child);
+    guard.release(child.pid);
     return no_process("no pidfd", native);
   }
   child.input = std::move(input->write);

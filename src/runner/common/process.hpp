@@ -12,6 +12,7 @@
 #include <postrider/result.hpp>
 
 #include "base/descriptor.hpp"
+#include "runner/common/orphan_guard.hpp"
 
 namespace postrider::runner {
 
@@ -48,11 +49,12 @@ struct Child {
   Descriptor start_error;
 };
 
-/// Starts a process. The caller waits for it with `reap`.
+/// Starts a process, which registers with `guard` before it can start others. The caller waits for
+/// it with `reap`, and then releases it from the guard.
 ///
 /// Thread safety: any thread; the process dies with the one that calls this.
 /// Errors: `unavailable` when there are no descriptors or processes left.
-[[nodiscard]] Result<Child> spawn(const Command& command);
+[[nodiscard]] Result<Child> spawn(const Command& command, OrphanGuard& guard);
 
 /// Sends `signal` to the process and all that it has started and that has not left its group.
 /// Requires: the process has not been waited for, or its number may be another's.

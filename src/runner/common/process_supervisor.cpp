@@ -186,7 +186,7 @@ void ProcessSupervisor::launch(ProcessRequest request) {
   process->id = request.id;
   process->end.label = std::move(request.label);
   process->oom = oom_.mark();
-  auto child = spawn(request.command);
+  auto child = spawn(request.command, guard_);
   if (!child) {
     process->end.start_error = child.error().message;
     return on_end_(request.id, std::move(process->end));
@@ -195,7 +195,6 @@ void ProcessSupervisor::launch(ProcessRequest request) {
   process->input = std::move(request.input);
   process->mark = std::move(request.mark);
   process->output = TextRing(options_.last_output_bytes);
-  guard_.watch(process->child.pid);
   listen(*process);
   const bool added = running_.emplace(request.id, std::move(process)).second;
   POSTRIDER_ASSERT(added && running_.size() <= options_.most_processes);

@@ -28,7 +28,7 @@ bool is_temporary(int error) {
 
 }  // namespace
 
-Result<HandlerLink> HandlerLink::to_child(const StdioOptions& options) {
+Result<HandlerLink> HandlerLink::to_child(const StdioOptions& options, OrphanGuard& guard) {
   const auto& name = options.command.front();
   Command command;
   command.program = find_program(name);
@@ -44,7 +44,7 @@ Result<HandlerLink> HandlerLink::to_child(const StdioOptions& options) {
   command.arguments = options.command;
   command.environment = handler_environment(added, options.withheld);
   command.inherit_errors = true;
-  auto child = spawn(command);
+  auto child = spawn(command, guard);
   if (!child) return child.error();
   HandlerLink link;
   link.ends_ = std::move(child).value();

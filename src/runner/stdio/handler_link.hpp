@@ -20,7 +20,8 @@ namespace postrider::runner::stdio {
 class HandlerLink {
  public:
   /// Errors: `config_invalid` if the program is missing; `unavailable` without resources.
-  [[nodiscard]] static Result<HandlerLink> to_child(const StdioOptions& options);
+  [[nodiscard]] static Result<HandlerLink> to_child(const StdioOptions& options,
+                                                    OrphanGuard& guard);
   /// Takes over this process's standard input and output.
   [[nodiscard]] static HandlerLink to_parent();
 

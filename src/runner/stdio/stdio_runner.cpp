@@ -159,11 +159,10 @@ class StdioRunner final : public JobRunner {
 
   void connect() {
     if (closing_ || parent_gone_) return disconnect(Interrupted{}, "The worker is shutting down.");
-    auto link = options_.command.empty() ? Result<HandlerLink>(HandlerLink::to_parent())
-                                         : HandlerLink::to_child(options_);
+    auto link = guard_ ? HandlerLink::to_child(options_, *guard_)
+                       : Result<HandlerLink>(HandlerLink::to_parent());
     if (!link) return disconnect(Interrupted{}, link.error().message);
     link_ = std::move(link).value();
-    if (guard_) guard_->watch(link_->pid());
     oom_mark_ = oom_.mark();
     hello_by_ = Deadline::after(options_.hello_timeout);
   }
