@@ -51,3 +51,7 @@ class Mariadb(EmptyDatabase):
         name = self.create_database()
         self.shell.insert(-1, name)
         self.environment["POSTRIDER_STORE"] = f"{self.STORE}://tester@127.0.0.1:{port}/{name}"
+
+
+class Mysql(Mariadb):
+    STORE = "mysql"

@@ -5,9 +5,10 @@ if(NOT COMMAND postrider_python_test)
 endif()
 
 postrider_python_tests(interface_test Interface cli)
-foreach(class Sqlite Postgres Mariadb)
+foreach(class Sqlite Postgres Mariadb Mysql)
   string(TOLOWER ${class} store)
-  if(TARGET postrider_store_${store})
+  string(REPLACE mysql mariadb library postrider_store_${store})
+  if(TARGET ${library})
     postrider_python_test(databases_test.${class} cli)
     if(NOT store STREQUAL "sqlite")
       set_tests_properties(databases_test.${class} PROPERTIES FIXTURES_REQUIRED ${store})
@@ -16,6 +17,19 @@ foreach(class Sqlite Postgres Mariadb)
 endforeach()
 get_directory_property(tests TESTS)
 set_property(TEST ${tests} APPEND PROPERTY ENVIRONMENT "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/operate")
+
+# The clients of the last release run their own tests against today's program and schema.
+if(TARGET postrider_store_postgres AND TARGET postrider_store_mariadb AND NOT POSTRIDER_SANITIZE)
+  postrider_label_needs(clients postrider mariadb-supervisor postgres-supervisor)
+  foreach(language python typescript go)
+    foreach(store postgres sqlite mysql mariadb)
+      add_test(NAME released_clients.${language}.${store}
+               COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/run-clients" "${PROJECT_BINARY_DIR}" ${language} ${store})
+      set_tests_properties(released_clients.${language}.${store} PROPERTIES
+        LABELS clients TIMEOUT 600 FIXTURES_REQUIRED ${store})
+    endforeach()
+  endforeach()
+endif()
 
 if(TARGET postrider_store_postgres AND TARGET postrider_store_mariadb)
   add_executable(record-inbox EXCLUDE_FROM_ALL record_inbox.cpp)

@@ -6,7 +6,7 @@ import shlex
 
 import empty_databases
 import release
-from harness import eventually
+from harness import Receiver, eventually
 
 # Fields of the JSON output whose values do not depend on the time of asking.
 STABLE = {"id", "event_id", "seq", "type", "status", "state", "route", "attempts", "job", "queue", "name", "key",
@@ -22,7 +22,7 @@ def differences(old, new, command, path=""):
             if field not in new:
                 yield f"{path}.{field} is gone"
             elif field in STABLE and (command, field) not in CHANGING and not isinstance(value, dict | list):
-                if new[field] != value:
+                if new[field] != value and value != "throttled":  # A throttle ends by itself.
                     yield f"{path}.{field} was {value!r} and is {new[field]!r}"
             else:
                 yield from differences(value, new[field], command, f"{path}.{field}")
@@ -36,6 +36,8 @@ def differences(old, new, command, path=""):
 
 
 class StoredData:
+    listings, states = release.LISTINGS, release.STATES
+
     def restore(self, folder):
         dump = (folder / f"{self.STORE}.sql").read_text()
         self.run_program(*self.loader(), stdin=dump)
@@ -56,11 +58,11 @@ class StoredData:
         self.cli("migrate")
         for table, names in columns.items():
             self.assertEqual(self.rows(table, names), before[table], table)
-        for query, states in release.STATES.items():
+        for query, states in self.states.items():
             self.assertEqual(set(self.query(query)), states, query)
 
     def compare_the_json_output(self):
-        for command in release.LISTINGS:
+        for command in self.listings:
             now = self.cli_json(*shlex.split(command))
             self.assertEqual(list(differences(self.recorded[command], now, command)), [], command)
 
@@ -134,6 +136,49 @@ class StoredData:
         self.compare_the_archive_format()
         self.assertEqual(self.query("SELECT max(number) FROM postrider_schema"), ["7"])
 
+    def restore_schema_13(self):
+        self.listings, self.states = release.LISTINGS + release.LISTINGS_13, release.STATES | release.STATES_13
+        self.endpoints = {name: self.enterContext(Receiver()) for name in release.ENDPOINTS}
+        if self.STORE == "postgres":
+            self.environment["POSTRIDER_RELAY_MARK"] = "cursor"
+        return self.restore(release.HERE / "schema13")
+
+    def finish_the_features_of_schema_13(self):
+        """Each adopted table has an unsent row 4, and the replays have three events each."""
+        search = self.endpoints["search"]
+        self.cli("replay", "resume", "2")
+        relay = self.start("relay", "--loop")
+        self.query("INSERT INTO triggered (id, event_type, payload) VALUES (5, 'search.changed', '\"triggered 5\"')")
+        expected = {f'"{table} {key}"' for table in ("marked", "deleted", "triggered") for key in (3, 4)}
+        expected |= {'"triggered 5"', *(["direct"] if self.STORE == "postgres" else [])}
+        eventually(lambda: set(search.accepted) >= expected)
+        eventually(lambda: self.query("SELECT state FROM outbox_replays ORDER BY id")
+                   == ["completed", "completed", "cancelled", "completed"], 0.2)
+        eventually(lambda: [len(self.endpoints[name].accepted) >= count for name, count in
+                            (("down", 1), ("throttled", 1), ("failing", 64))] == [True] * 3)
+        relay.stop()
+        self.assertNotIn('"marked 1"', search.accepted)
+        self.assertEqual(self.query("SELECT id FROM marked WHERE NOT sent ORDER BY id"), ["1", "2"])
+        self.assertEqual(self.query("SELECT id FROM deleted"), [])
+
+    def finish_the_work_of_schema_13(self):
+        self.compare_the_json_output()
+        self.finish_the_deliveries()
+        self.finish_the_features_of_schema_13()
+        self.finish_the_jobs()
+        self.finish_a_saga_and_retry_a_message()
+        self.cli("verify")
+        self.compare_the_archive_format()
+
+    def test_the_database_of_schema_13(self):
+        self.migrate_and_compare_every_row(self.restore_schema_13())
+        self.finish_the_work_of_schema_13()
+
+    def test_the_database_of_schema_13_works_before_it_is_migrated(self):
+        self.restore_schema_13()
+        self.finish_the_work_of_schema_13()
+        self.assertEqual(self.query("SELECT max(number) FROM postrider_schema"), ["13"])
+
 
 class Sqlite(StoredData, empty_databases.Sqlite):
     COLUMNS = "SELECT name FROM pragma_table_info('{}')"
@@ -163,3 +208,9 @@ class Mariadb(StoredData, empty_databases.Mariadb):
 
     def as_text(self, column):
         return f"hex(cast(`{column}` AS binary))"
+
+
+class Mysql(Mariadb):
+    STORE = "mysql"
+    # That release had no MySQL.
+    test_the_database_of_schema_7 = test_the_database_of_schema_7_works_before_it_is_migrated = None

@@ -1,5 +1,6 @@
 """Whatever a release offered is still offered: see record.py."""
 
+import re
 import subprocess
 
 import release
@@ -9,11 +10,31 @@ RECORDED = {line for folder in release.RELEASES for line in (folder / "interface
 KEYS = {line for line in RECORDED if line.startswith("key ")}
 
 
+def arguments_in(words, text):
+    """What a help page promises beyond the flags' names: positionals, values, choices and literal defaults."""
+    command = " ".join(["postrider", *words])
+    for section in re.findall(r"(?ms)^Positionals:\n(.*?)^$", text):
+        for place, _ in enumerate(re.findall(r"(?m)^  \w", section)):
+            yield f"{command} takes positional {place}"
+    for flag, value, rest in re.findall(r"(?m)^  (?:-\w, ?)?(--[\w-]+)(?: (\S+))?(.*(?:\n {8}.*)*)", text):
+        yield f"{command} {flag} takes {'a' if value else 'no'} value"
+        yield from (f"{command} {flag} accepts {choice}" for choice in value.split("|") if "|" in value)
+        yield from (f"{command} {flag} defaults to {each}" for each in re.findall(r"\[default:\s+(\S+)\]", rest))
+
+
 class Interface(Deployment):
     def test_commands_flags_api_routes_metrics_headers_and_migrations_are_all_still_there(self):
         self.assertEqual({line.split()[0] for line in RECORDED - KEYS},
                          {"command", "flag", "route", "parameter", "metric", "label", "header", "migration"})
         self.assertEqual(RECORDED - KEYS - release.interface(self, SOURCE), set())
+
+    def test_every_command_keeps_its_arguments_choices_and_defaults(self):
+        recorded = set()
+        for page in release.HERE.glob("schema*/help.txt"):
+            for words, text in re.findall(r"(?ms)^\$ postrider (.*?)--help\n(.*?)(?=^\$ |\Z)", page.read_text()):
+                recorded.update(arguments_in(words.split(), text))
+        self.assertIn("postrider replay --rate defaults to 1000", recorded)
+        self.assertEqual(recorded - {line for page in release.help_pages(self) for line in arguments_in(*page)}, set())
 
     def is_unknown(self, key):
         """No key takes nested lists, so `config check` says of each either what it takes or that it is unknown."""

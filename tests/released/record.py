@@ -4,7 +4,7 @@ Run it once for each release, and never change the result. It needs pg_dump and 
 build of that release with its servers running:
 
     cmake --build --preset release --target record-inbox
-    ctest --test-dir build/release -R '^(postgres|mariadb)_up$'
+    ctest --test-dir build/release -R '^(postgres|mariadb|mysql)_up$'
     PYTHONPATH=tests/operate python3 tests/released/record.py
 """
 
@@ -27,8 +27,25 @@ ORDERS = [
     {"payload": "@binary", "content-type": "application/octet-stream"},
 ]
 
+ADOPTED = {"marked": [], "deleted": ["--delete-rows"], "triggered": []}
+
+
+class Speaking(Receiver.Handler):
+    """Answers with a body, of which a route can keep an excerpt."""
+
+    def answer(self, status):
+        self.send_response(status)
+        self.send_header("Content-Length", "7")
+        self.end_headers()
+        self.wfile.write(b"no room")
+
 
 class Recording:
+    def setUp(self):
+        super().setUp()
+        self.endpoints = {name: self.enterContext(Receiver()) for name in release.ENDPOINTS}
+        self.endpoints["search"].RequestHandlerClass = Speaking
+
     def passes(self, count=2):
         for _ in range(count):
             self.cli("relay")
@@ -115,6 +132,48 @@ class Recording:
         self.cli("purge", "--events", "--older-than", "0s", "--operator", "ops")
         del self.environment["POSTRIDER_RETENTION_ARCHIVE_FILE"]
 
+    def write_row(self, table, key, type_="'search.changed'"):
+        self.query(f"INSERT INTO {table} (id, event_type, payload) VALUES ({key}, {type_}, '\"{table} {key}\"')")
+
+    def adopt_tables(self):
+        """Row 1 of `marked` is older than the adoption, and its row 2 is not a valid event."""
+        for table, options in ADOPTED.items():
+            sent = ", sent boolean NOT NULL DEFAULT false" if table == "marked" else ""
+            self.query(f"CREATE TABLE {table} (id bigint PRIMARY KEY, event_type text, payload text{sent})")
+            if table == "marked":
+                self.write_row(table, 1)
+            self.cli("migrate", "--adopt", table, *options)
+            self.write_row(table, 3)
+        self.write_row("marked", 2, "NULL")
+
+    def replay(self):
+        self.cli("replay", "--route", "search", "--since", "1h", "--yes", "--operator", "ops")
+        return self.query("SELECT max(id) FROM outbox_replays")[0]
+
+    def await_rows(self, statement, rows):
+        eventually(lambda: set(self.query(statement)) >= rows, 0.2)
+
+    def write_features_of_schema_13(self):
+        search = self.endpoints["search"]
+        self.adopt_tables()
+        relay = self.start("relay", "--loop")
+        eventually(lambda: len(search.accepted) == len(ADOPTED))
+        self.cli("replay", "show", self.replay(), "--wait")
+        search.status = Receiver.REJECT
+        self.cli("replay", "show", self.replay(), "--wait", code=1)
+        self.cli("emit", "--type", "search.refused", "--id", release.LISTINGS_13[-1].split()[-1], "--key", "shop/13")
+        self.await_rows("SELECT route FROM outbox_excerpts", {"search"})
+
+        for name, status, count in (("down", 503, 1), ("throttled", 429, 1), ("failing", 500, 64)):
+            self.endpoints[name].status = status
+            self.query("INSERT INTO outbox_events (type, payload) VALUES " + ", ".join([f"('{name}.x', '1')"] * count))
+        self.await_rows("SELECT state FROM outbox_route_health", {"down", "failing", "throttled"})
+        relay.stop()
+        self.cli("replay", "cancel", self.replay(), "--operator", "ops")
+        self.replay()
+        for table in ADOPTED:
+            self.write_row(table, 4)
+
     def test_record(self):
         release.configure(self)
         self.cli("migrate")
@@ -122,16 +181,17 @@ class Recording:
         self.write_orders()
         self.write_jobs()
         self.write_sagas()
+        self.write_features_of_schema_13()
         self.cli("schedule", "run", "leap", "--operator", "ops")
         self.run_program(BUILD / "bin/record-inbox", self.STORE, *self.inbox_address())
         self.cli("emit", "--type", "order.unread", "--aggregate", "order/9", "--payload", "unread")
         self.leave_a_running_job()
-        for query, states in release.STATES.items():
+        for query, states in (release.STATES | release.STATES_13).items():
             self.assertEqual(set(self.query(query)), states, query)
 
         FOLDER.mkdir(exist_ok=True)
         (FOLDER / f"{self.STORE}.sql").write_text(self.dump())
-        outputs = {command: self.cli_json(*shlex.split(command)) for command in release.LISTINGS}
+        outputs = {command: self.cli_json(*shlex.split(command)) for command in release.LISTINGS + release.LISTINGS_13}
         for name in ("recorded", "archive"):
             outputs[name] = list(map(json.loads, (self.folder / f"{name}.jsonl").read_text().splitlines()))
         lines = (f"{json.dumps(name)}: {json.dumps(output)}" for name, output in outputs.items())
@@ -150,6 +210,17 @@ class Postgres(Recording, empty_databases.Postgres):
     def inbox_address(self):
         return [self.shell[1]]
 
+    def write_features_of_schema_13(self):
+        """Also leaves ranges of the cursor mark, an event of the insert mode `direct`, and a job from SQL."""
+        self.environment["POSTRIDER_RELAY_MARK"] = "cursor"
+        super().write_features_of_schema_13()
+        self.assertTrue(self.query("SELECT 1 FROM outbox_routed_ranges"))
+        self.cli("insert-mode", "direct", "--operator", "ops")
+        self.query("INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload)"
+                   " VALUES ('product', '1', 'search.changed', 'direct')")
+        self.cli("insert-mode", "trigger", "--operator", "ops")
+        self.query("SELECT postrider_enqueue('later', 'ship', '{}')")
+
     def dump(self):
         text = self.run_program(need("pg_dump"), "--no-owner", self.shell[1])
         # Older versions of psql do not know these commands.
@@ -164,6 +235,29 @@ class Mariadb(Recording, empty_databases.Mariadb):
         return self.run_program(need("mariadb-dump"), *self.shell[1:-1], "--hex-blob", "--routines", "--skip-comments")
 
 
+class Mysql(Recording, empty_databases.Mysql):
+    def inbox_address(self):
+        return [self.port_of("mysql"), self.shell[-2]]
+
+    def inserts(self, table):
+        columns = [line.split() for line in self.query(
+            f"SELECT column_name, data_type FROM information_schema.columns WHERE table_schema = database()"
+            f" AND table_name = '{table}' AND generation_expression = '' ORDER BY ordinal_position")]
+        values = (f"concat('unhex(', quote(hex(`{name}`)), ')')" if re.search("binary|blob", kind)
+                  else f"convert(quote(`{name}`) USING utf8mb4) COLLATE utf8mb4_bin" for name, kind in columns)
+        return self.run_program(
+            *self.shell[:-1], "--default-character-set=utf8mb4", "--raw", "-BNe",
+            f"SELECT concat('INSERT INTO `{table}` ({', '.join(f'`{name}`' for name, _ in columns)}) VALUES (',"
+            f" concat_ws(', ', {', '.join(values)}), ');') FROM `{table}`")
+
+    def dump(self):
+        """mariadb-dump would write values for generated columns, which MySQL refuses to load."""
+        dump = [need("mariadb-dump"), *self.shell[1:-1], "--no-data", "--skip-comments"]
+        tables = [line.split()[0] for line in self.query("SHOW FULL TABLES WHERE table_type = 'BASE TABLE'")]
+        return "".join([self.run_program(*dump, "--skip-triggers"), "SET NAMES utf8mb4, foreign_key_checks = 0;\n",
+                        *map(self.inserts, tables), self.run_program(*dump, "--no-create-info", *tables)])
+
+
 class Interface(Deployment):
     def test_record(self):
         lines = release.interface(self, SOURCE)
@@ -173,6 +267,8 @@ class Interface(Deployment):
             lines |= {f"key {prefix}{key}" for key in re.findall(r"(?m)^\| `(\w+)` \|", rows)}
         FOLDER.mkdir(exist_ok=True)
         (FOLDER / "interface.txt").write_text("".join(f"{line}\n" for line in sorted(lines)))
+        (FOLDER / "help.txt").write_text("".join(f"$ {' '.join(['postrider', *words])} --help\n{text}"
+                                                 for words, text in release.help_pages(self)))
 
 
 if __name__ == "__main__":

@@ -23,6 +23,36 @@ STATES = {
     "SELECT DISTINCT message_id FROM inbox_receipts WHERE consumer = 'billing'": {"A1", "A2", "A3"},
 }
 
+# What schema 13 has in addition.
+LISTINGS_13 = ["replay list", "events excerpts 01900000-0000-7000-8000-000000000013"]
+STATES_13 = {
+    "SELECT DISTINCT state FROM outbox_replays": {"running", "completed", "failed", "cancelled"},
+    "SELECT DISTINCT state FROM outbox_route_health": {"down", "failing", "throttled"},
+    "SELECT DISTINCT method FROM outbox_adoptions": {"mark", "delete", "trigger"},
+    "SELECT DISTINCT CASE WHEN problem IS NULL THEN 'old' ELSE 'invalid' END FROM outbox_adoption_skips":
+        {"old", "invalid"},
+    "SELECT DISTINCT route FROM outbox_excerpts WHERE route = 'search'": {"search"},
+}
+# Each of these routes takes the events that begin with its name. All but the first are left in the state of that name.
+ENDPOINTS = ["search", "down", "failing", "throttled"]
+
+
+def endpoint_routes(endpoints):
+    """The routes of schema 13. `endpoints` has a `Receiver` for each of ENDPOINTS."""
+    return "".join(f"""
+        [[routes]]
+        name = "{name}"
+        events = ["{name}.*"]
+        to = "{endpoint.url}/hook"
+        keep_excerpts = {str(name == "search").lower()}
+        retry_delays = ["2s", "2s", "2s", "2s", "2s", "2s", "2s", "2s", "2s", "2s"]
+        [routes.http]
+        secrets = ["${{HOOK_SECRET}}"]
+        plain_http = true
+        allow = ["127.0.0.1"]
+        statuses = ["400=rejected"]
+        """ for name, endpoint in endpoints.items())
+
 
 def configure(deployment, more="", saga_version=1):
     """Adds to the route `orders` of the harness."""
@@ -51,18 +81,26 @@ def configure(deployment, more="", saga_version=1):
         name = "leap"
         cron = "0 0 29 2 *"
         type = "report.due"
+        {endpoint_routes(getattr(deployment, "endpoints", {}))}
         {more}""")
 
 
-def command_lines(deployment, words=()):
-    """Each command, and each command with each of its flags."""
+def help_pages(deployment, words=()):
+    """Yields the words and the help of each command."""
     text = deployment.cli(*words, "--help")
-    for flag in re.findall(r"(?m)^  (?:-\w, ?)?(--[\w-]+)", text):
-        yield " ".join(["flag", *words, flag])
+    yield words, text
     for section in re.findall(r"(?ms)^Subcommands:\n(.*?)(?:^$|\Z)", text):
         for name in re.findall(r"(?m)^  ([a-z][\w-]*)", section):
-            yield " ".join(["command", *words, name])
-            yield from command_lines(deployment, (*words, name))
+            yield from help_pages(deployment, (*words, name))
+
+
+def command_lines(deployment):
+    """Each command, and each command with each of its flags."""
+    for words, text in help_pages(deployment):
+        if words:
+            yield " ".join(["command", *words])
+        for flag in re.findall(r"(?m)^  (?:-\w, ?)?(--[\w-]+)", text):
+            yield " ".join(["flag", *words, flag])
 
 
 def api_lines(deployment):
@@ -84,8 +122,9 @@ def metric_lines(source):
 def file_lines(source):
     for header in source.glob("include/**/*.hpp"):
         yield f"header {header.relative_to(source / 'include')}"
-    for step in source.glob("src/store/*/migrations/*.sql"):
-        yield f"migration {step.parts[-3]} {step.name} {hashlib.sha256(step.read_bytes()).hexdigest()[:16]}"
+    for step in source.glob("src/store/*/*migrations/*.sql"):
+        store = "mysql" if step.parent.name == "mysql_migrations" else step.parts[-3]
+        yield f"migration {store} {step.name} {hashlib.sha256(step.read_bytes()).hexdigest()[:16]}"
 
 
 def interface(deployment, source):
