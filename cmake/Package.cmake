@@ -101,9 +101,9 @@ function(postrider_install_package)
   configure_package_config_file(
     "${PROJECT_SOURCE_DIR}/packaging/postriderConfig.cmake.in" "${build_dir}/postriderConfig.cmake"
     INSTALL_DESTINATION "${postrider_package_dir}" PATH_VARS postrider_suite_dir)
-  # Before 1.0 a minor version may change what compiles.
+  # What compiled with a release compiles with every later version.
   write_basic_package_version_file("${build_dir}/postriderConfigVersion.cmake"
-                                   COMPATIBILITY SameMinorVersion)
+                                   COMPATIBILITY SameMajorVersion)
   install(FILES "${build_dir}/postriderConfig.cmake" "${build_dir}/postriderConfigVersion.cmake"
                 "${PROJECT_SOURCE_DIR}/cmake/LinkedLibraries.cmake"
           DESTINATION "${postrider_package_dir}" COMPONENT development)

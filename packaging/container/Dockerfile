@@ -1,6 +1,6 @@
 # An image with a shell, to which you can add job handlers. `make dist` builds a smaller one.
 # Configure it with DATABASE_URL and POSTRIDER_TO, or mount /etc/postrider/postrider.toml.
-# From the root of the tree: docker build -f packaging/container/Dockerfile -t postrider:0.1.0 .
+# From the root of the tree: docker build -f packaging/container/Dockerfile -t postrider .
 FROM debian:13-slim AS build
 WORKDIR /src
 COPY scripts scripts

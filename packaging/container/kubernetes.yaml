@@ -28,7 +28,7 @@ spec:
       automountServiceAccountToken: false
       containers:
         - name: migrate
-          image: postrider:0.1.0
+          image: postrider:0.2.0
           args: [migrate]
           envFrom:
             - secretRef: {name: postrider-owner}
@@ -73,7 +73,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: postrider-relay}
       containers:
         - name: relay
-          image: postrider:0.1.0
+          image: postrider:0.2.0
           args: [relay, --loop]
           envFrom:
             - secretRef: {name: postrider}

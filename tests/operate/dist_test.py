@@ -152,6 +152,7 @@ class Dist(empty_databases.Postgres):
         self.variables, self.home = dict(each.split("=", 1) for each in config["Env"]), config["WorkingDir"]
 
         _, *runs = shown("docs/operate/install.md", "docker load").splitlines()
+        runs = [line.replace("VERSION", self.cli("version").split()[1]) for line in runs]
         *setup, daemon = (shlex.split(line.split(f":{self.home} {listed['RepoTags'][0]}")[1]) for line in runs)
         self.assertEqual(daemon or config["Cmd"], ["relay", "--loop"])
         for words in (*setup, ["emit", "--type", "order.placed", "--payload", '{"id":1}'], ["relay"]):

@@ -112,8 +112,8 @@ package_wish(an_unknown_component_is_named
   "there is no component 'sqlight'.*: outbox, relay, .*testing" -DWISH=sqlight)
 package_wish(an_unknown_optional_component_stops_nobody
   "sqlight: FALSE, relay: TRUE" -DOPTIONAL_WISH=sqlight)
-package_wish(another_minor_version_does_not_fit
-  "compatible with requested version .0\\.2" -DVERSION=0.2)
+package_wish(a_later_version_does_not_fit
+  "compatible with requested version .0\\.99" -DVERSION=0.99)
 package_wish(a_missing_client_library_is_named_with_its_package
   "'sqlite' needs sqlite3, which is not found.*libsqlite3-dev" -DWISH=sqlite)
 set_tests_properties(package.a_missing_client_library_is_named_with_its_package
