@@ -65,18 +65,17 @@ list(REMOVE_DUPLICATES postrider_folders)
 if(POSTRIDER_BUILD_PROGRAM)
   list(APPEND postrider_folders
        src/checker
-       src/verify
        src/simulation
        src/config/spec
        src/registry
        src/config
        src/admin
        src/receive
-       src/maintenance
-       src/inspect
        src/observe
-       src/replay
-       src/cli)
+       src/cli
+       src/daemon
+       src/features
+       src/program)
 endif()
 list(APPEND postrider_folders packaging)
 

@@ -68,7 +68,7 @@ endfunction()
 # Lowers the optimisation of a release build, for code that does not run for each event or job. -Og
 # compiles as quickly as -O0 and keeps _FORTIFY_SOURCE working. -O1 is for code that loops a lot.
 # The linker keeps the first copy of each template, so a program that needs speed lists its hot
-# libraries first: see src/cli/CMakeLists.txt.
+# libraries first: see src/program/CMakeLists.txt.
 #
 #   postrider_optimize_less(postrider_cli -Og)
 function(postrider_optimize_less target level)

@@ -113,8 +113,8 @@ endfunction()
 #
 # A program that users run. It is built as bin/<name> in the build folder, and installed.
 #
-#   # src/cli/CMakeLists.txt
-#   postrider_executable(postrider SOURCES main.cpp DEPENDS cli)
+#   # src/program/CMakeLists.txt
+#   postrider_executable(postrider SOURCES main.cpp DEPENDS program)
 function(postrider_executable name)
   postrider_parse(postrider_executable "" "SOURCES;DEPENDS")
   add_executable(${name} ${arg_SOURCES})

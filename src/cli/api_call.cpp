@@ -7,7 +7,6 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "cli/given.hpp"
 #include "cli/json_text.hpp"
 
 namespace postrider::cli {
@@ -60,7 +59,6 @@ class CommandLine {
       : endpoint_(endpoint), words_(admin::split("postrider " + endpoint.command, ' ')) {
     if (has_option(endpoint, "format")) words_.emplace_back("--format=json");
     if (has_option(endpoint, "operator")) words_.push_back("--operator=" + principal.name);
-    if (endpoint.kind == Endpoint::Kind::payload) words_.emplace_back("--payload");
   }
 
   Result<void> add_path(const std::string& path) {
@@ -91,7 +89,7 @@ class CommandLine {
     return {};
   }
 
-  [[nodiscard]] Result<Options> parse() const {
+  [[nodiscard]] Result<ParsedCommand> parse() const {
     std::vector<const char*> arguments;
     for (const auto& word : words_)
       arguments.push_back(word.c_str());
@@ -100,7 +98,7 @@ class CommandLine {
       arguments.push_back(word.c_str());
     auto parsed = parse_command_line(static_cast<int>(arguments.size()), arguments.data());
     if (const auto* fault = std::get_if<UsageError>(&parsed)) return bad_request(fault->message);
-    return std::get<Options>(std::move(parsed));
+    return std::get<ParsedCommand>(std::move(parsed));
   }
 
  private:
@@ -141,8 +139,8 @@ class CommandLine {
   std::multimap<std::size_t, std::string> positionals_;  // the members of a body have no order
 };
 
-Result<Options> options_for(const Endpoint& endpoint, const admin::Request& request,
-                            const admin::Principal& principal) {
+Result<ParsedCommand> options_for(const Endpoint& endpoint, const admin::Request& request,
+                                  const admin::Principal& principal) {
   const auto parameters =
       request.method == "GET" ? query_parameters(request.query) : body_parameters(request);
   if (!parameters) return parameters.error();
@@ -152,38 +150,6 @@ Result<Options> options_for(const Endpoint& endpoint, const admin::Request& requ
     if (auto added = line.add(name, value); !added) return added.error();
   }
   return line.parse();
-}
-
-ExitCode record_call(const std::string& action, const std::string& object, const Options& options,
-                     const admin::Principal& principal, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto recorded = session.backend().operations()->record_in_audit(
-      action, object, {principal.name, ""}, std::nullopt, session.deadline());
-  return recorded ? ExitCode::ok : console.fail("audit", recorded.error());
-}
-
-// For commands that name no operator. The record comes first, so nothing is done unrecorded.
-ExitCode audit_before(const Endpoint& endpoint, const Options& options,
-                      const admin::Principal& principal, Console& console) {
-  if (endpoint.command == "emit")
-    return record_call("emit", options.emit.type, options, principal, console);
-  if (endpoint.command == "saga purge")
-    return record_call("saga_purge", options.saga.older_than, options, principal, console);
-  const bool shows_excerpts = endpoint.command == "events excerpts";
-  if (endpoint.kind != Endpoint::Kind::payload && !shows_excerpts) return ExitCode::ok;
-  const auto id = id_of(options.events.id, "an event");
-  if (!id) return console.fail("events show", id.error());
-  return record_call(shows_excerpts ? "excerpt_view" : "payload_view", id->to_string(), options,
-                     principal, console);
-}
-
-// Before a migration there may be no table for its record.
-ExitCode audit_after(const Endpoint& endpoint, const Options& options,
-                     const admin::Principal& principal, Console& console) {
-  if (endpoint.command != "migrate" || options.migrate.status || options.migrate.print)
-    return ExitCode::ok;
-  return record_call("migrate", "schema", options, principal, console);
 }
 
 admin::Response success(const Endpoint& endpoint, std::string output) {
@@ -214,6 +180,15 @@ admin::Response response_for(const Endpoint& endpoint, ExitCode code, Transcript
 
 }  // namespace
 
+ExitCode record_api_call(const std::string& action, const std::string& object,
+                         const Invocation& call, Console& console) {
+  Session session(call.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto recorded = session.backend().operations()->record_in_audit(
+      action, object, {call.api_caller, ""}, std::nullopt, session.deadline());
+  return recorded ? ExitCode::ok : console.fail("audit", recorded.error());
+}
+
 admin::Response call_command(const Endpoint& endpoint, const admin::Request& request,
                              const admin::Principal& principal, const Session& session) {
   // A form on another site cannot send this type.
@@ -223,12 +198,11 @@ admin::Response call_command(const Endpoint& endpoint, const admin::Request& req
   }
   auto options = options_for(endpoint, request, principal);
   if (!options) return admin::problem(400, options.error().message);
-  options->database.inherited = &session;
+  options->arguments.invocation.database.inherited = &session;
+  options->arguments.invocation.api_caller = principal.name;
   Transcript transcript;
   Console console(transcript);
-  auto code = audit_before(endpoint, *options, principal, console);
-  if (code == ExitCode::ok) code = endpoint.run(*options, console);
-  if (code == ExitCode::ok) code = audit_after(endpoint, *options, principal, console);
+  const auto code = endpoint.run(options->arguments, console);
   return response_for(endpoint, code, std::move(transcript));
 }
 

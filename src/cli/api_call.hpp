@@ -16,4 +16,9 @@ namespace postrider::cli {
                                            const admin::Principal& principal,
                                            const Session& session);
 
+/// Records a call of the API whose command names no operator. Call it before the command, so that
+/// nothing is done unrecorded.
+[[nodiscard]] ExitCode record_api_call(const std::string& action, const std::string& object,
+                                       const Invocation& call, Console& console);
+
 }  // namespace postrider::cli

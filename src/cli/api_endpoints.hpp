@@ -1,6 +1,7 @@
 #pragma once
 /// \file
-/// The table of the admin API. Routing, access control and the OpenAPI document all read it.
+/// The endpoints that the features declare. Routing, access control and the OpenAPI document all
+/// read them.
 
 #include <string>
 #include <string_view>
@@ -12,31 +13,38 @@
 
 namespace postrider::cli {
 
+class Monitor;
+
 struct Endpoint {
   enum class Kind {
-    command,  ///< runs `command`
-    payload,  ///< the same with --payload, once the view is in the audit
-    overview,
-    history,
+    command,   ///< runs `command`
+    document,  ///< returns `document`
+    stream,    ///< the same, or a stream of such documents if the client asks for one
     metrics,
     openapi,
   };
+  using Document = std::string (*)(Monitor& monitor, const Session& session,
+                                   const admin::Principal& principal);
 
   std::string method;
   std::string path;  ///< a segment in braces is the positional argument of that name
   admin::Role role;
-  std::string command;
-  ExitCode (*run)(const Options& options, Console& console);
+  std::string command = {};
+  Run run = {};
   /// The options of the command that a client may set, with '_' for '-'. An allow-list: others,
   /// such as --store and --config, would give it the daemon's files and network.
   std::vector<std::string> parameters = {};
   Kind kind = Kind::command;
   std::string summary = {};  ///< empty: the purpose of the command
+  Document document = nullptr;
 };
 
 [[nodiscard]] const std::vector<Endpoint>& api_endpoints();
-/// The first whose path fits, or null.
+/// Returns the endpoint whose path fits with the fewest segments in braces, or null.
 [[nodiscard]] const Endpoint* find_endpoint(std::string_view path);
+
+/// OpenAPI 3.0, from the table of endpoints and the help of their commands.
+[[nodiscard]] std::string openapi_json();
 
 /// "dry-run" for "dry_run".
 [[nodiscard]] std::string option_name(std::string parameter);

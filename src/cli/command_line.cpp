@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <array>
 
 #include "cli/command_tree.hpp"
 #include "config/typed_text.hpp"
@@ -44,41 +45,14 @@ UsageError usage_error(const std::string& what, const std::string& command) {
   return {why + " Run `postrider" + (command.empty() ? "" : " " + command) + " --help`."};
 }
 
-// What CLI11 cannot express. The source package has --sleep for the permanent process only.
-std::string contradiction(const Options& options) {
-  if (options.command == "relay" && options.relay.sleep && !options.relay.loop &&
-      !options.relay.drain) {
-    return "--sleep requires --loop or --drain, because a single pass does not poll";
-  }
-  if (options.command == "emit" && !options.emit.jsonl && options.emit.type.empty()) {
-    return "emit needs --type or --jsonl";
-  }
-  const auto& handler = options.worker;
-  const int handlers = int{!handler.exec.empty()} + int{!handler.http.empty()} +
-                       int{!handler.stdio.empty()} + int{!options.receive.sagas.empty()};
-  if (options.command == "worker" && handlers != 1) {
-    return "worker needs --exec CMD or --http URL or --stdio CMD, and only one of them";
-  }
-  if (options.command == "receive" && handlers != 1) {
-    return "receive needs --exec CMD, --http URL, --stdio CMD or --sagas FILE, and only one of "
-           "them";
-  }
-  if (handler.exec_retry_all && handler.exec.empty()) return "--exec-retry-all requires --exec";
-  const auto& purge = options.purge;
-  if (options.command == "purge" && purge.older_than && !purge.events && !purge.keys &&
-      !purge.receipts && !purge.workers) {
-    return "--older-than needs --events, --keys, --receipts or --workers, because each has its own "
-           "retention period";
-  }
-  return {};
-}
-
 // Everything after --exec or --stdio is the handler's command, whatever it looks like. The parser
 // keeps such a flag if it lacks its command, and `--stdio -`.
-std::size_t end_of_own_words(const std::vector<std::string>& words) {
-  if (words.size() < 2 || (words[1] != "worker" && words[1] != "receive")) return words.size();
-  for (std::size_t at = 2; at + 1 < words.size(); ++at) {
-    if (words[at] == "--exec" || (words[at] == "--stdio" && words[at + 1] != "-")) return at;
+std::size_t end_of_own_words(const std::vector<std::string>& words, const CommandTree& tree) {
+  for (const auto& [command, behaviour] : tree.behaviours) {
+    if (words.size() < 2 || full_name(*command) != words[1]) continue;
+    for (std::size_t at = 2; at + 1 < words.size(); ++at) {
+      if (behaviour.command_lines.contains(words[at]) && words[at + 1] != "-") return at;
+    }
   }
   return words.size();
 }
@@ -131,34 +105,36 @@ std::map<std::string, CommandHelp> collect_help(App& app, const std::string& com
 
 }  // namespace
 
-std::variant<Options, HelpText, UsageError> parse_command_line(int count,
-                                                               const char* const* arguments) {
-  Options options;
-  const auto app = make_app(options);
-  read_numbers_as_decimal(*app);
+std::variant<ParsedCommand, HelpText, UsageError> parse_command_line(int count,
+                                                                     const char* const* arguments) {
   // The old spelling that everybody tries first.
   if (count == 2 && std::string_view(arguments[1]) == "--version") {
-    options.command = "version";
-    return options;
+    const std::array version{arguments[0], "version"};
+    return parse_command_line(2, version.data());
   }
+  CommandTree tree;
+  read_numbers_as_decimal(tree.app);
   const std::vector<std::string> words(arguments, arguments + count);
-  const auto own = end_of_own_words(words);
+  const auto own = end_of_own_words(words, tree);
   try {
-    app->parse(static_cast<int>(own), arguments);
+    tree.app.parse(static_cast<int>(own), arguments);
   } catch (const CLI::CallForHelp&) {
-    return help_of(*app);
+    return help_of(tree.app);
   } catch (const CLI::ParseError& error) {
-    return usage_error(error.what(), innermost(*app).second);
+    return usage_error(error.what(), innermost(tree.app).second);
   }
-  options.command = innermost(*app).second;
+  const auto [command, name] = innermost(tree.app);
+  tree.arguments.invocation.command = name;
   if (own < words.size()) {
-    auto& handler = words[own] == "--exec" ? options.worker.exec : options.worker.stdio;
-    handler.assign(words.begin() + static_cast<std::ptrdiff_t>(own) + 1, words.end());
+    tree.behaviours.at(tree.app.get_subcommand(words[1]))
+        .command_lines.at(words[own])
+        ->assign(words.begin() + static_cast<std::ptrdiff_t>(own) + 1, words.end());
   }
-  if (const auto fault = contradiction(options); !fault.empty()) {
-    return usage_error(fault, options.command);
+  const auto& behaviour = tree.behaviours.at(command);
+  if (const auto fault = behaviour.find_fault ? behaviour.find_fault() : ""; !fault.empty()) {
+    return usage_error(fault, name);
   }
-  return options;
+  return ParsedCommand{tree.arguments, behaviour.run};
 }
 
 std::vector<OptionHelp> options_in_order(const CommandHelp& command) {
@@ -170,8 +146,8 @@ std::vector<OptionHelp> options_in_order(const CommandHelp& command) {
 
 const std::map<std::string, CommandHelp>& command_help() {
   static const auto all = [] {
-    Options options;
-    return collect_help(*make_app(options), "");
+    CommandTree tree;
+    return collect_help(tree.app, "");
   }();
   return all;
 }

@@ -19,7 +19,12 @@ struct UsageError {
   std::string message;  ///< ends with what to do
 };
 
-[[nodiscard]] std::variant<Options, HelpText, UsageError> parse_command_line(
+struct ParsedCommand {
+  Arguments arguments;
+  Run run;
+};
+
+[[nodiscard]] std::variant<ParsedCommand, HelpText, UsageError> parse_command_line(
     int count, const char* const* arguments);
 
 /// What the help says about one option or positional argument.

@@ -6,9 +6,9 @@
 
 namespace postrider::cli {
 
-ExitCode run_version(const Options& options, Console& console) {
+ExitCode run_version(const Call<VersionOptions>& options, Console& console) {
   const auto clients = registry::client_versions();
-  if (options.version.json) {
+  if (options.flags.json) {
     nlohmann::ordered_json json;
     json["postrider"] = POSTRIDER_VERSION;
     for (const auto& client : clients)

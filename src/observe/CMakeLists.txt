@@ -8,11 +8,12 @@ postrider_library(observe
     lossy_sink.hpp lossy_sink.cpp
     metered.hpp metered.cpp
     metrics.hpp metrics.cpp
+    route_health.hpp
     sample_metrics.cpp
     sampler.hpp sampler.cpp
     systemd.hpp systemd.cpp
     tracing.hpp tracing.cpp
-  DEPENDS base inspect values
+  DEPENDS base values
   PRIVATE_DEPENDS
     postrider_dep_fmt postrider_dep_json postrider_dep_prometheus postrider_dep_spdlog
     Threads::Threads)

@@ -135,8 +135,7 @@ void Sampler::run() {
       sample->confirmed = options_.metrics->confirmed_by_route();
     if (sample && options_.tables && turn == Turn::full_count) {
       add_census(*options_.tables, *sample, deadline);
-      inspect::Tables tables(options_.tables, deadline.remaining());
-      if (auto routes = inspect::read_route_health(tables)) sample->route_health = *routes;
+      if (options_.add_figures) options_.add_figures(options_.tables, deadline, *sample);
     }
     const auto ended = system_clock().steady();
     const auto rest = [&](int factor, std::chrono::minutes longest) {

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -20,8 +21,8 @@
 #include <postrider/table_reader.hpp>
 
 #include "base/mutex.hpp"
-#include "inspect/health_report.hpp"
 #include "observe/health.hpp"
+#include "observe/route_health.hpp"
 
 namespace postrider::observe {
 
@@ -42,7 +43,7 @@ struct Sample {
   std::vector<InboxBacklog> inbox = {};
   std::vector<SagaCount> sagas = {};
   std::map<std::int64_t, std::int64_t> partition_backlog = {};  ///< of those that have one
-  std::vector<inspect::RouteHealth> route_health = {};
+  std::vector<RouteHealth> route_health = {};
   std::map<std::string, double> confirmed = {};  ///< Messages per route, in this process.
 };
 
@@ -83,6 +84,8 @@ struct SamplerOptions {
   std::shared_ptr<TableReader> tables = {};
   /// For the throughput of each route. It is borrowed.
   const Metrics* metrics = nullptr;
+  /// Adds the figures of the features to a full count. It needs `tables`.
+  std::function<void(const std::shared_ptr<TableReader>&, Deadline, Sample&)> add_figures = {};
 };
 
 /// Thread safety: any thread. The destructor waits for a running count, at most `store_timeout`.

@@ -61,7 +61,7 @@ if(TARGET postrider_cli)
   postrider_test(cli_unit_test
     LABEL unit
     SOURCES cli_unit_test.cpp
-    DEPENDS cli base postrider_dep_json)
+    DEPENDS features base postrider_dep_json)
 endif()
 
 if(TARGET postrider_store_sqlite AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS)

@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "cli/event_record.hpp"
 #include "cli/exit_code.hpp"
-#include "cli/job_view.hpp"
-#include "cli/relay_summary.hpp"
-#include "cli/status_view.hpp"
 #include "cli/table.hpp"
 #include "config/time_text.hpp"
+#include "features/events/event_record.hpp"
+#include "features/jobs/job_view.hpp"
+#include "features/relay/relay_summary.hpp"
+#include "features/status/status_view.hpp"
 #include "golden/golden.hpp"
 
 namespace postrider::cli {

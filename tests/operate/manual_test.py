@@ -4,7 +4,7 @@ import re
 
 from harness import BUILD, SOURCE, UPDATE_GOLDEN, Deployment, need
 
-GENERATOR = BUILD / "src/cli/postrider-manual"
+GENERATOR = BUILD / "src/program/postrider-manual"
 DEBIAN = SOURCE / "packaging/debian"
 COMPLETIONS = {
     "postrider doc": "doctor",

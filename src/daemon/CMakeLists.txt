@@ -1,0 +1,17 @@
+# What the long-running commands share: signals, reload, monitoring, the admin site and handlers.
+postrider_library(daemon
+  OPTIMIZE -Og
+  SOURCES
+    admin_site.hpp admin_site.cpp
+    attempt_socket.hpp attempt_socket.cpp
+    daemon.hpp daemon.cpp
+    handler_choice.hpp handler_choice.cpp
+    handler_options.hpp handler_options.cpp
+    hardening.hpp hardening.cpp
+    monitor.hpp monitor.cpp
+    pooler_warning.hpp pooler_warning.cpp
+    secret_files.hpp secret_files.cpp
+    stop_signals.hpp stop_signals.cpp
+    telemetry.hpp telemetry.cpp
+  DEPENDS cli
+  PRIVATE_DEPENDS base values postrider_dep_fmt postrider_dep_json Threads::Threads)

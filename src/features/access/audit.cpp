@@ -1,0 +1,120 @@
+#include <charconv>
+#include <limits>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "base/digest.hpp"
+#include "cli/json_text.hpp"
+#include "cli/session.hpp"
+#include "cli/table.hpp"
+#include "features/access/commands.hpp"
+#include "features/common/time_window.hpp"
+
+namespace postrider::cli {
+namespace {
+
+std::string audit_json(const std::vector<AuditRecord>& records, std::optional<std::int64_t> next) {
+  using Json = nlohmann::ordered_json;
+  Json json{{"records", Json::array()}, {"next", nullptr}};
+  for (const auto& record : records) {
+    json["records"].push_back({{"id", std::to_string(record.id)},
+                               {"at", json_if(record.at)},
+                               {"who", record.who},
+                               {"action", record.action},
+                               {"object", record.object},
+                               {"reason", record.reason},
+                               {"detail", record.detail}});
+  }
+  if (next) json["next"] = std::to_string(*next);
+  return printed(json);
+}
+
+std::string audit_text(const std::vector<AuditRecord>& records, const Console& console) {
+  if (records.empty()) return "No audit records.\n";
+  Table table({{"id", true}, {"at"}, {"who"}, {"action"}, {"object"}, {"reason"}, {"detail"}});
+  for (const auto& record : records) {
+    table.add({{std::to_string(record.id)},
+               {text_if(record.at)},
+               {record.who},
+               {record.action},
+               {record.object},
+               {record.reason},
+               {record.detail}});
+  }
+  return table.text(console);
+}
+
+// Seals are kept for years: this encoding must not change.
+std::string chained_hash(const std::string& before, const AuditRecord& record) {
+  auto text = fmt::format("{} {}", record.id, record.at.time_since_epoch().count());
+  for (const auto& field : {record.who, record.action, record.object, record.reason, record.detail})
+    text += fmt::format(" {}:{}", field.size(), field);
+  return fmt::format("{:02x}", fmt::join(sha256({before, text}), ""));
+}
+
+/// BOUND:HASH, of the records whose ids are less than `below`, and so less than BOUND.
+Result<std::string> audit_seal(const Session& session, std::int64_t below) {
+  constexpr std::size_t page = 1000;
+  const auto operations = session.backend().operations();
+  std::int64_t bound = 0;
+  std::string hash(64, '0');
+  while (true) {
+    const auto records = operations->audit_records(below, page, session.deadline());
+    if (!records) return records.error();
+    if (records->empty()) return fmt::format("{}:{}", bound, hash);
+    if (bound == 0) bound = records->front().id + 1;
+    for (const auto& record : *records)
+      hash = chained_hash(hash, record);
+    below = records->back().id;
+  }
+}
+
+ExitCode print_seal(const Session& session, Console& console) {
+  const auto seal = audit_seal(session, std::numeric_limits<std::int64_t>::max());
+  if (!seal) return console.fail("audit", seal.error());
+  console.print(*seal + "\n");
+  return ExitCode::ok;
+}
+
+ExitCode verify_seal(const std::string& given, const Session& session, Console& console) {
+  std::int64_t bound = 0;
+  const auto [end, fault] = std::from_chars(given.data(), given.data() + given.size(), bound);
+  if (fault != std::errc() || *end != ':') {
+    console.complain("audit",
+                     "this is not a valid seal. Pass the output of `postrider audit --seal`.");
+    return ExitCode::usage;
+  }
+  const auto seal = audit_seal(session, bound);
+  if (!seal) return console.fail("audit", seal.error());
+  console.print(*seal == given ? "The sealed records are unchanged.\n"
+                               : "Sealed records were changed, added or removed.\n");
+  return *seal == given ? ExitCode::ok : ExitCode::exceeded;
+}
+
+}  // namespace
+
+ExitCode run_audit(const Call<AuditOptions>& options, Console& console) {
+  const auto& chosen = options.flags;
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  if (chosen.seal) return print_seal(session, console);
+  if (chosen.verify) return verify_seal(*chosen.verify, session, console);
+  auto tables = tables_of(session);
+  const auto window = time_window_of(chosen.since, chosen.until, tables);
+  if (!window) return console.fail("audit", window.error());
+  const auto operations = session.backend().operations();
+  const auto page = numbered_page_in_window(
+      *window, &AuditRecord::at, chosen.after.value_or(std::numeric_limits<std::int64_t>::max()),
+      static_cast<std::size_t>(chosen.limit), [&](std::int64_t below, std::size_t limit) {
+        return operations->audit_records(below, limit, session.deadline());
+      });
+  if (!page) return console.fail("audit", page.error());
+  console.print(chosen.json ? audit_json(page->rows, page->next) : audit_text(page->rows, console));
+  if (page->next && !chosen.json)
+    console.note(fmt::format("For the next page, use --after {}.\n", *page->next));
+  return ExitCode::ok;
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,197 @@
+#include "features/access/grants.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "features/access/roles.hpp"
+#include "features/common/statements.hpp"
+#include "store/common/sql_names.hpp"
+
+namespace postrider::maintenance {
+namespace {
+
+Error grants_refused(ErrorCode code, std::string message) {
+  return {code, Disposition::stop, std::move(message), "grants", ""};
+}
+
+Rights without(const Rights& rights, const Rights& others) {
+  Rights rest;
+  std::ranges::set_difference(rights, others, std::inserter(rest, rest.end()));
+  return rest;
+}
+
+/// By table: "SELECT, UPDATE (routed_at)".
+std::map<std::string, std::string> privilege_lists(const Rights& rights) {
+  std::map<std::pair<std::string, std::string>, std::vector<std::string>> grouped;
+  for (const auto& right : rights)
+    grouped[{right.table, right.privilege}].push_back(right.column);
+  std::map<std::string, std::string> lists;
+  for (const auto& [key, columns] : grouped) {
+    auto& list = lists[key.first];
+    list.append(list.empty() ? "" : ", ").append(key.second);
+    if (!columns.front().empty()) list += fmt::format(" ({})", fmt::join(columns, ", "));
+  }
+  return lists;
+}
+
+class GrantPlanner {
+ public:
+  GrantPlanner(SqlSession& session, std::string table_prefix)
+      : session_(session), table_prefix_(std::move(table_prefix)) {}
+
+  Result<GrantPlan> plan(const std::string& role_prefix) {
+    if (auto read = read_tables(); !read) return read.error();
+    const auto mysql = run(session_, "grants_without_triggers", {}, {SqlType::integer});
+    if (!mysql) return mysql.error();
+    mysql_ = !mysql->rows.empty();
+    for (const auto name : role_names) {
+      auto planned = plan_role(role_prefix + std::string(name), needed_by(name));
+      if (!planned) return planned.error();
+    }
+    const auto everybodys = held_by("PUBLIC");
+    if (!everybodys) return everybodys.error();
+    report("PUBLIC", {}, *everybodys);
+    return plan_;
+  }
+
+ private:
+  Result<void> read_tables() {
+    const auto found = run(session_, "grants_tables", {}, {SqlType::text, SqlType::text});
+    if (!found) return found.error();
+    std::set<std::string> ours;
+    for (const auto name : role_names) {
+      for (const auto& right : rights_needed(name, session_.dialect()))
+        ours.insert(table_prefix_ + right.table);
+    }
+    for (const auto& row : found->rows) {
+      if (ours.contains(text_of(row[0]))) tables_.insert(text_of(row[0]));
+      schema_ = text_of(row[1]);
+    }
+    if (tables_.empty()) {
+      return grants_refused(ErrorCode::config_invalid,
+                            "there are no tables to grant privileges on. Run `postrider migrate`.");
+    }
+    if (schema_.find(':') == std::string::npos) return {};  // It would be read as a parameter.
+    return grants_refused(ErrorCode::unsupported, "the schema's name has a colon. Rename it.");
+  }
+
+  [[nodiscard]] Rights needed_by(std::string_view name) const {
+    Rights needed;
+    auto rights = rights_needed(name, session_.dialect());
+    if (mysql_) rights.merge(rights_needed_on_mysql(name));
+    for (auto right : rights) {
+      right.table.insert(0, table_prefix_);
+      if (tables_.contains(right.table)) needed.insert(std::move(right));
+    }
+    return needed;
+  }
+
+  Result<Rights> held_by(const std::string& role) {
+    const auto found =
+        run(session_, "grants_held", {{":role", role}}, std::vector(3, SqlType::text));
+    if (!found) return found.error();
+    Rights held;
+    for (const auto& row : found->rows) {
+      Right right{text_of(row[0]), text_of(row[1]), text_of(row[2])};
+      if (right.table.empty() || tables_.contains(right.table)) held.insert(std::move(right));
+    }
+    return held;
+  }
+
+  Result<void> plan_role(const std::string& role, const Rights& needed) {
+    const auto found = run(session_, "grants_role", {{":role", role}}, {SqlType::text});
+    if (!found) return found.error();
+    const auto held = held_by(role);
+    if (!held) return held.error();
+    plan_.roles.push_back(role);
+    if (found->rows.empty()) {
+      plan_.statements.push_back("CREATE ROLE " + role);
+      plan_.findings.push_back(
+          {"role_missing", FindingSeverity::error, role, "there is no such role.",
+           "Its privileges cannot be granted to any user.", "postrider migrate --grants"});
+    } else {
+      report(role, needed, *held);
+    }
+    add_statements(role, needed, *held);
+    return {};
+  }
+
+  void report(const std::string& role, const Rights& needed, const Rights& held) {
+    for (const auto& [table, list] : privilege_lists(without(needed, held))) {
+      plan_.findings.push_back(
+          {"right_missing", FindingSeverity::error, table,
+           fmt::format("role {} lacks {}.", role, list),
+           "A program that uses this role fails when it first needs the privilege.",
+           "postrider migrate --grants"});
+    }
+    for (const auto& [table, list] : privilege_lists(without(held, needed))) {
+      const bool by_hand = table.empty() || role == "PUBLIC";
+      plan_.findings.push_back({"right_excessive", FindingSeverity::warning,
+                                table.empty() ? role : table,
+                                fmt::format("role {} has {}.", role, list),
+                                "Whoever steals its credentials can do more than Postrider needs.",
+                                by_hand ? "Revoke it, unless something else relies on it."
+                                        : "postrider migrate --grants"});
+    }
+  }
+
+  // A REVOKE takes the rights on columns with it, so everything is granted again behind it.
+  void add_statements(const std::string& role, const Rights& needed, const Rights& held) {
+    auto& statements = plan_.statements;
+    const auto qualifier = schema_.empty() ? "" : schema_ + ".";
+    if (!schema_.empty())
+      statements.push_back(fmt::format("GRANT USAGE ON SCHEMA {} TO {}", schema_, role));
+    for (const auto& [table, list] : privilege_lists(without(held, needed))) {
+      if (table.empty()) continue;
+      statements.push_back(fmt::format("REVOKE ALL ON {}{} FROM {}", qualifier, table, role));
+    }
+    for (const auto& [table, list] : privilege_lists(needed))
+      statements.push_back(fmt::format("GRANT {} ON {}{} TO {}", list, qualifier, table, role));
+  }
+
+  SqlSession& session_;
+  const std::string table_prefix_;
+  std::string schema_;            // quoted by the server; empty on MariaDB
+  std::set<std::string> tables_;  // ours that exist
+  bool mysql_ = false;
+  GrantPlan plan_;
+};
+
+}  // namespace
+
+Result<GrantPlan> plan_grants(SagaStore& database, const SchemaNames& names,
+                              const std::string& role_prefix, Deadline deadline) {
+  SchemaNames roles;
+  roles.prefix = role_prefix;
+  if (role_prefix.empty() || !store::validate(roles, store::SchemaSupport::none)) {
+    return grants_refused(ErrorCode::config_invalid,
+                          fmt::format("the role prefix must be an identifier of 1 to {} characters "
+                                      "of a-z, 0-9 and '_'. Choose another.",
+                                      store::most_prefix_bytes));
+  }
+  return in_transaction<GrantPlan>(database, deadline, [&](SqlSession& session) {
+    if (session.dialect() != SqlDialect::sqlite)
+      return GrantPlanner(session, names.prefix).plan(role_prefix);
+    return Result<GrantPlan>(grants_refused(
+        ErrorCode::unsupported, "SQLite has no roles. Set the owner and mode of its file."));
+  });
+}
+
+Result<void> apply_grants(std::unique_ptr<SagaStore> database, const GrantPlan& plan,
+                          Deadline deadline) {
+  return database->transact(deadline, [&](const SagaTransaction& open) -> Result<void> {
+    for (std::size_t i = 0; i < plan.statements.size(); ++i) {
+      const auto name = fmt::format("grants_{}", i + 1);
+      const auto done = open.session().run({name, plan.statements[i], {}, {}});
+      if (!done) return done.error();
+    }
+    return {};
+  });
+}
+
+}  // namespace postrider::maintenance

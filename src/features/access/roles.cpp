@@ -1,0 +1,121 @@
+#include "features/access/roles.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <vector>
+
+namespace postrider::maintenance {
+namespace {
+
+/// Per role: S, I, U and D for SELECT, INSERT, UPDATE and DELETE, in lower case on some columns
+/// only, and N for drawing numbers. PostgreSQL asks for UPDATE where a row is only locked, as by a
+/// purge.
+struct TableRights {
+  std::string_view table;
+  std::array<std::string_view, role_names.size()> letters;
+};
+
+// clang-format off
+constexpr TableRights rights_by_table[] = {
+    //                         writer  relay   worker  inbox   saga    monitor reader  operator
+    {"outbox_events",         {"si",   "SiuD", "Si",   "",     "i",    "s",    "S",    "SiUD"}},
+    {"outbox",                {"i",    "",     "",     "",     "",     "",     "",     ""}},
+    {"outbox_unrouted",       {"",     "S",    "",     "",     "",     "s",    "S",    "S"}},
+    {"outbox_routed_ranges",  {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
+    {"outbox_events_seq",     {"N",    "SN",   "N",    "",     "N",    "S",    "S",    "SN"}},
+    {"outbox_aggregates",     {"SIU",  "",     "",     "",     "",     "",     "",     "SIU"}},
+    {"outbox_keys",           {"SI",   "SUD",  "",     "",     "",     "",     "S",    "SIUD"}},
+    {"outbox_deliveries",     {"",     "SIUD", "SU",   "",     "",     "S",    "S",    "SIUD"}},
+    {"outbox_partitions",     {"",     "SU",   "S",    "",     "",     "S",    "S",    "SU"}},
+    {"outbox_routes",         {"",     "SI",   "",     "",     "",     "S",    "S",    "SID"}},
+    {"outbox_route_health",   {"",     "SIUD", "",     "",     "",     "S",    "S",    "S"}},
+    {"outbox_route_history",  {"",     "SID",  "",     "",     "",     "",     "S",    "S"}},
+    {"outbox_throttles",      {"",     "SIU",  "",     "",     "",     "S",    "S",    "SD"}},
+    {"outbox_targets",        {"",     "SIU",  "",     "",     "",     "",     "S",    "SD"}},
+    {"outbox_job_failures",   {"",     "SID",  "SID",  "",     "",     "S",    "S",    "SID"}},
+    {"outbox_excerpts",       {"",     "SID",  "SID",  "",     "",     "",     "S",    "SID"}},
+    {"outbox_workers",        {"",     "SUD",  "SIU",  "",     "",     "S",    "S",    "SUD"}},
+    {"outbox_queues",         {"",     "SU",   "SU",   "",     "",     "S",    "S",    "SIU"}},
+    {"outbox_schedules",      {"",     "SIU",  "",     "",     "",     "S",    "S",    "SIUD"}},
+    {"outbox_schedule_slots", {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
+    {"outbox_adoptions",      {"",     "SU",   "",     "",     "",     "S",    "S",    "SU"}},
+    {"outbox_adoption_skips", {"",     "SID",  "",     "",     "",     "",     "S",    "SID"}},
+    {"outbox_replays",        {"",     "SU",   "",     "",     "",     "",     "S",    "SIUD"}},
+    {"outbox_wal",            {"",     "SIU",  "",     "",     "",     "S",    "S",    "S"}},
+    {"inbox_receipts",        {"",     "SUD",  "",     "SI",   "SI",   "",     "S",    "SIUD"}},
+    {"inbox_messages",        {"",     "S",    "",     "SIUD", "",     "",     "S",    "SUD"}},
+    {"inbox_versions",        {"",     "",     "",     "SIU",  "",     "",     "S",    "SIU"}},
+    {"saga_definitions",      {"",     "S",    "",     "",     "SI",   "",     "S",    "SI"}},
+    {"saga_instances",        {"",     "SUD",  "",     "",     "SIUD", "s",    "S",    "SIUD"}},
+    {"saga_keys",             {"",     "SD",   "",     "",     "SIUD", "",     "S",    "SIUD"}},
+    {"saga_history",          {"",     "SD",   "",     "",     "SID",  "",     "S",    "SID"}},
+    {"saga_locks",            {"",     "",     "",     "",     "SID",  "",     "S",    "SID"}},
+    {"saga_barrier",          {"",     "SD",   "",     "",     "SIU",  "",     "S",    "SD"}},
+    {"postrider_audit",       {"",     "I",    "",     "",     "",     "",     "S",    "SI"}},
+    {"postrider_schema",      {"",     "S",    "S",    "S",    "S",    "S",    "S",    "S"}},
+};
+// clang-format on
+
+const char* privilege_of(char letter) {
+  switch (std::toupper(letter)) {
+    case 'S':
+      return "SELECT";
+    case 'I':
+      return "INSERT";
+    case 'U':
+      return "UPDATE";
+    case 'D':
+      return "DELETE";
+    default:
+      return "USAGE";
+  }
+}
+
+std::vector<std::string> columns_of(char letter, std::string_view table) {
+  switch (letter) {
+    case 's':
+      if (table == "saga_instances") return {"saga", "state", "stuck_reason", "next_timer_at"};
+      return {"seq", "id", "slot", "content_type", "created_at", "available_at", "routed_at"};
+    case 'i':  // Neither seq nor routed_at: a writer can neither reorder events nor hide them.
+      if (table == "outbox") return {"event_type", "payload"};
+      return {"id",      "aggregate_type", "aggregate_id",  "aggregate_version",
+              "type",    "payload",        "payload_bytes", "content_type",
+              "headers", "available_at",   "created_at"};
+    case 'u':
+      return {"routed_at"};
+    default:
+      return {""};
+  }
+}
+
+}  // namespace
+
+Rights rights_needed(std::string_view role, SqlDialect dialect) {
+  const auto index =
+      static_cast<std::size_t>(std::ranges::find(role_names, role) - role_names.begin());
+  Rights rights;
+  for (const auto& [table, letters] : rights_by_table) {
+    for (const char letter : letters.at(index)) {
+      // MariaDB's trigger draws the number with the rights of its definer.
+      if (letter == 'N' && dialect == SqlDialect::mariadb) continue;
+      for (const auto& column : columns_of(letter, table))
+        rights.insert({std::string(table), privilege_of(letter), column});
+    }
+  }
+  return rights;
+}
+
+Rights rights_needed_on_mysql(std::string_view role) {
+  Rights rights;
+  // No trigger locks aggregates for them.
+  if (role == "relay" || role == "saga") {
+    for (const char letter : {'S', 'I', 'U'})
+      rights.insert({"outbox_aggregates", privilege_of(letter), ""});
+  }
+  // Jobs are fetched under the lock of a row of this table, and FOR UPDATE needs the privilege.
+  if (role == "relay" || role == "worker")
+    rights.insert({"postrider_schema", "UPDATE", "applied_at"});
+  return rights;
+}
+
+}  // namespace postrider::maintenance

@@ -1,0 +1,36 @@
+#include "features/common/statements.hpp"
+
+#include "features_sql.hpp"
+#include "store/common/dialect_texts.hpp"
+
+namespace postrider::maintenance {
+
+Result<SqlAnswer> run(SqlSession& session, std::string_view name,
+                      std::vector<SqlParameter> parameters, std::vector<SqlType> columns) {
+  static const store::DialectTexts texts(sql::features::statements);
+  return session.run(
+      texts.call(name, session.dialect(), std::move(parameters), std::move(columns)));
+}
+
+Result<Timestamp> database_time(SqlSession& session) {
+  const auto answer = run(session, "clock", {}, {SqlType::time});
+  if (!answer) return answer.error();
+  return std::get<Timestamp>(answer->rows.at(0).at(0));
+}
+
+Result<void> write_audit(SqlSession& session, const Operator& who, std::string action,
+                         std::string object, std::string detail) {
+  const auto now = database_time(session);
+  if (!now) return now.error();
+  const auto written = run(session, "audit_append",
+                           {{":now", *now},
+                            {":who", who.name},
+                            {":action", std::move(action)},
+                            {":object", std::move(object)},
+                            {":reason", who.reason},
+                            {":detail", std::move(detail)}});
+  if (!written) return written.error();
+  return {};
+}
+
+}  // namespace postrider::maintenance

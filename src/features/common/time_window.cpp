@@ -1,0 +1,36 @@
+#include "features/common/time_window.hpp"
+
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "config/duration.hpp"
+#include "config/time_text.hpp"
+
+namespace postrider::cli {
+
+Result<inspect::TimeWindow> time_window_of(const std::string& since, const std::string& until,
+                                           inspect::Tables& tables) {
+  constexpr milliseconds max_age = std::chrono::years(1000);
+  inspect::TimeWindow window;
+  for (const auto& [given, option, end] : {std::tuple(&since, "--since", &window.since),
+                                           std::tuple(&until, "--until", &window.until)}) {
+    if (given->empty()) continue;
+    if (const auto age = config::parse_duration(*given)) {
+      const auto now = tables.now();
+      if (!now) return now.error();
+      *end = *now - std::min(*age, max_age);
+    } else if (const auto time = config::parse_time(*given)) {
+      *end = *time;
+    } else {
+      return Error{
+          ErrorCode::invalid_argument, Disposition::reject,
+          fmt::format("{} is neither a duration nor a time. Write a duration such as 2h, or {}.",
+                      option, config::time_advice),
+          "cli", ""};
+    }
+  }
+  return window;
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,5 @@
+# `dead`.
+postrider_feature(dead
+  SOURCES
+    commands.hpp commands.cpp
+    dead.cpp)

@@ -1,0 +1,44 @@
+#pragma once
+/// \file
+/// The flags and the functions of this feature's commands, which commands.cpp declares.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/console.hpp"
+#include "cli/feature.hpp"
+#include "cli/options.hpp"
+
+namespace postrider::cli {
+
+/// Which dead letters, and who acts why.
+struct DeadOptions {
+  std::vector<std::string> ids;
+  std::optional<std::string> route;
+  std::optional<std::string> type;
+  std::optional<std::string> code;
+  std::optional<bool> ambiguous;
+  std::optional<std::int64_t> limit;
+  std::string since;
+  std::string until;
+  std::string after;
+  bool page = false;
+  bool current_policy = false;
+  bool all = false;
+  bool dry_run = false;
+  bool yes = false;
+  bool json = false;
+  std::string reason;
+  std::string operator_name;
+};
+
+ExitCode run_dead_list(const Call<DeadOptions>& options, Console& console);
+ExitCode run_dead_show(const Call<DeadOptions>& options, Console& console);
+ExitCode run_dead_retry(const Call<DeadOptions>& options, Console& console);
+ExitCode run_dead_discard(const Call<DeadOptions>& options, Console& console);
+
+[[nodiscard]] Feature dead_feature();
+
+}  // namespace postrider::cli

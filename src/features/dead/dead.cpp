@@ -1,0 +1,458 @@
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/fair_turns.hpp"
+#include "cli/given.hpp"
+#include "cli/json_text.hpp"
+#include "cli/session.hpp"
+#include "cli/table.hpp"
+#include "config/typed_text.hpp"
+#include "features/common/time_window.hpp"
+#include "features/dead/commands.hpp"
+#include "observe/log.hpp"
+
+namespace postrider::cli {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+Result<DeadFilter> filter_of(const DeadOptions& options) {
+  DeadFilter filter;
+  for (const auto& text : options.ids) {
+    const auto id = Uuid::parse(text);
+    if (!id) {
+      return Error{
+          ErrorCode::invalid_argument, Disposition::reject,
+          fmt::format("'{}' is not a valid delivery id. `postrider dead list` shows the ids.",
+                      harmless(text)),
+          "cli", ""};
+    }
+    filter.ids.emplace_back(*id);
+  }
+  filter.route = options.route;
+  filter.event_type = options.type;
+  filter.failure_code = options.code;
+  filter.ambiguous = options.ambiguous;
+  if (options.limit) filter.limit = static_cast<std::size_t>(*options.limit);
+  if (options.after.empty()) return filter;
+  const auto colon = options.after.find(':');
+  const auto seq = config::parse_integer(options.after.substr(0, colon));
+  if (!seq || colon == std::string::npos) {
+    return Error{ErrorCode::invalid_argument, Disposition::reject,
+                 "--after needs the cursor that the previous page printed, such as 1042:orders.",
+                 "cli", ""};
+  }
+  filter.after = DeadPlace{Seq(*seq), options.after.substr(colon + 1)};
+  return filter;
+}
+
+/// Returns up to `filter.limit` dead letters that failed in `window`. Fewer mean that none is left.
+Result<std::vector<DeadLetter>> letters_in_window(Operations& operations, DeadFilter filter,
+                                                  const inspect::TimeWindow& window,
+                                                  const Session& session) {
+  const auto wanted = std::exchange(filter.limit, std::size_t{1000});
+  if (window.is_open()) filter.limit = std::min(filter.limit, wanted);
+  std::vector<DeadLetter> found;
+  while (true) {
+    const auto letters = operations.dead_letters(filter, session.deadline());
+    if (!letters) return letters.error();
+    for (const auto& letter : *letters) {
+      if (window.contains(listed_time(letter.delivery))) found.push_back(letter);
+      if (found.size() == wanted) return found;
+    }
+    if (letters->size() < filter.limit) return found;
+    filter.after = DeadPlace{letters->back().delivery.event_seq, letters->back().delivery.route};
+  }
+}
+
+bool selects(const DeadOptions& options) {
+  return !options.ids.empty() || options.route || options.type || options.code ||
+         options.ambiguous.has_value() || !options.since.empty() || !options.until.empty();
+}
+
+std::string finished(const Delivery& delivery) {
+  return delivery.finished_at ? observe::time_text(*delivery.finished_at) : "";
+}
+
+std::string table_of(const std::vector<DeadLetter>& letters, const Console& console) {
+  Table table({{"id"},
+               {"route"},
+               {"type"},
+               {"aggregate"},
+               {"code"},
+               {"attempts", true},
+               {"ambiguous"},
+               {"failed at"}});
+  for (const auto& letter : letters) {
+    const auto& delivery = letter.delivery;
+    table.add({{delivery.id.value().to_string()},
+               {delivery.route},
+               {letter.event_type},
+               {letter.aggregate_key},
+               {delivery.failure_code},
+               {std::to_string(delivery.attempts)},
+               {delivery.ambiguous ? "yes" : "no"},
+               {finished(delivery)}});
+  }
+  return table.text(console);
+}
+
+Json json_of(const DeadLetter& letter) {
+  const auto& delivery = letter.delivery;
+  Json json;
+  json["id"] = delivery.id.value().to_string();
+  json["event_id"] = delivery.event_id.value().to_string();
+  json["event_seq"] = std::to_string(delivery.event_seq.value());
+  json["event_type"] = letter.event_type;
+  json["aggregate"] = letter.aggregate_key.empty() ? Json(nullptr) : Json(letter.aggregate_key);
+  json["route"] = delivery.route;
+  json["status"] = to_string(delivery.status);
+  json["on_failed"] = to_string(delivery.on_failed);
+  json["attempts"] = delivery.attempts;
+  json["generation"] = delivery.generation;
+  json["failure_code"] = delivery.failure_code;
+  json["failure_detail"] = delivery.failure_detail;
+  json["ambiguous"] = delivery.ambiguous;
+  json["finished_at"] = delivery.finished_at ? Json(finished(delivery)) : Json(nullptr);
+  return json;
+}
+
+std::string details_of(const DeadLetter& letter, const Console& console) {
+  const auto& delivery = letter.delivery;
+  Table table({{"field"}, {"value"}});
+  table.add({{"id"}, {delivery.id.value().to_string()}});
+  table.add({{"event_id"}, {delivery.event_id.value().to_string()}});
+  table.add({{"event_seq"}, {std::to_string(delivery.event_seq.value())}});
+  table.add({{"event_type"}, {letter.event_type}});
+  table.add({{"aggregate"}, {letter.aggregate_key}});
+  table.add({{"route"}, {delivery.route}});
+  table.add({{"status"}, {std::string(to_string(delivery.status))}});
+  table.add({{"on_failed"}, {std::string(to_string(delivery.on_failed))}});
+  table.add({{"attempts"}, {std::to_string(delivery.attempts)}});
+  table.add({{"generation"}, {std::to_string(delivery.generation)}});
+  table.add({{"failure_code"}, {delivery.failure_code}});
+  table.add({{"failure_detail"}, {delivery.failure_detail}});
+  table.add({{"ambiguous"}, {delivery.ambiguous ? "yes: it may have arrived" : "no"}});
+  table.add({{"finished_at"}, {finished(delivery)}});
+  return table.text(console);
+}
+
+// Rows that one transaction changes: a settle of a relay waits for as long.
+constexpr std::size_t change_rows = 1000;
+// Bounds the memory of one command: ids of 16 bytes.
+constexpr std::size_t most_changed = 1'000'000;
+constexpr std::size_t shown_rows = 20;
+
+/// What tells `dead retry` from `dead discard`.
+struct DeadLetterChange {
+  std::string command;  // "dead retry"
+  std::string verb;     // "retry"
+  std::string done;     // "given a new life"
+  Result<std::vector<DeliveryId>> (Operations::*apply)(const DeadFilter&, const Operator&,
+                                                       std::optional<Timestamp>, Deadline);
+};
+
+/// For the audit: "route=orders code=timeout", "all"; empty when only ids were given.
+std::string described(const DeadOptions& options) {
+  std::string text;
+  const auto add = [&](std::string_view name, const std::optional<std::string>& value) {
+    if (value) text += fmt::format("{}{}={}", text.empty() ? "" : " ", name, *value);
+  };
+  add("route", options.route);
+  add("type", options.type);
+  add("code", options.code);
+  add("since", if_given(options.since));
+  add("until", if_given(options.until));
+  if (options.ambiguous) add("ambiguous", *options.ambiguous ? "yes" : "no");
+  if (text.empty() && options.ids.empty()) text = "all";
+  if (!text.empty() && options.limit) add("limit", std::to_string(*options.limit));
+  return text;
+}
+
+/// Finds what fits, shows it, asks, and changes exactly that, page by page: what comes to fit
+/// meanwhile, a letter that fails again for instance, is left alone.
+class ChangeRun {
+ public:
+  ChangeRun(const DeadLetterChange& change, const DeadOptions& options, DeadFilter filter,
+            const Session& session, Console& console)
+      : change_(change),
+        options_(options),
+        filter_(std::move(filter)),
+        session_(session),
+        console_(console),
+        operations_(session.backend().operations()) {}
+
+  ExitCode run() {
+    if (const auto failed = find()) return *failed;
+    if (found_ == 0) {
+      report(0, "No dead letters match.\n");
+      if (!options_.ids.empty() && !options_.json)
+        console_.note("Use the ids that `postrider dead list` shows, not the ids of events.\n");
+      return ExitCode::ok;
+    }
+    if (const auto failed = check_routes()) return *failed;
+    if (!options_.json && (options_.dry_run || !options_.yes)) show();
+    if (options_.dry_run) {
+      report(0, "");
+      return ExitCode::ok;
+    }
+    if (const auto stopped = ask()) return *stopped;
+    return change_all();
+  }
+
+ private:
+  struct Page {
+    std::optional<DeadPlace> after;
+    std::vector<DeliveryId> ids;
+    std::string route;  // set with --current-policy, where a page holds one route
+  };
+
+  std::optional<ExitCode> find() {
+    auto tables = tables_of(session_);
+    const auto window = time_window_of(options_.since, options_.until, tables);
+    if (!window) return console_.fail(change_.command, window.error());
+    const auto wanted = std::min(
+        most_changed, options_.limit ? static_cast<std::size_t>(*options_.limit) : most_changed);
+    for (bool more = true; more && found_ < wanted;) {
+      filter_.limit = std::min(change_rows, wanted - found_);
+      const auto letters = letters_in_window(*operations_, filter_, *window, session_);
+      if (!letters) {
+        console_.end_progress();
+        return console_.fail(change_.command, letters.error());
+      }
+      keep(*letters);
+      more = letters->size() == filter_.limit;
+      console_.progress(counted_letters(found_) + " found");
+    }
+    console_.end_progress();
+    return std::nullopt;
+  }
+
+  void keep(const std::vector<DeadLetter>& letters) {
+    if (letters.empty()) return;
+    std::map<std::string, std::vector<DeliveryId>> by_route;
+    for (const auto& letter : letters) {
+      by_route[options_.current_policy ? letter.delivery.route : ""].push_back(letter.delivery.id);
+      if (shown_.size() < shown_rows) shown_.push_back(letter);
+    }
+    for (auto& [route, ids] : by_route)
+      pages_.push_back({filter_.after, std::move(ids), route});
+    const auto& last = letters.back().delivery;
+    filter_.after = DeadPlace{last.event_seq, last.route};
+    found_ += letters.size();
+  }
+
+  [[nodiscard]] std::optional<RetryPolicy> current_policy(const std::string& name) const {
+    for (const auto& configured : session_.settings().routes) {
+      const auto& route = configured.route;
+      if (route.name != name) continue;
+      return RetryPolicy{route.retry_delays, route.timeout,
+                         route.job ? route.job->timeout_limit : route.timeout};
+    }
+    return std::nullopt;
+  }
+
+  std::optional<ExitCode> check_routes() {
+    for (const auto& page : pages_) {
+      if (!options_.current_policy || current_policy(page.route)) continue;
+      console_.complain(change_.command,
+                        fmt::format("route '{}' is not in the configuration, so it has no current "
+                                    "policy. Select other routes with --route, or leave out "
+                                    "--current-policy. Nothing was changed.",
+                                    harmless(page.route)));
+      return ExitCode::config;
+    }
+    return std::nullopt;
+  }
+
+  Result<std::vector<DeliveryId>> apply(const Page& page, const Operator& who) {
+    filter_.after = page.after;
+    filter_.limit = page.ids.size();
+    filter_.ids = page.ids;
+    const auto deadline = session_.deadline();
+    if (!options_.current_policy) {
+      return (*operations_.*change_.apply)(filter_, who, std::nullopt, deadline);
+    }
+    return operations_->dead_retry_with(current_policy(page.route).value(), filter_, who,
+                                        std::nullopt, deadline);
+  }
+
+  // A letter of the last page that is still dead was refused, which only a unique key can cause.
+  void count_refused() {
+    const auto left = operations_->dead_letters(filter_, session_.deadline());
+    if (left) refused_ += left->size();
+  }
+
+  [[nodiscard]] std::string why_unchanged(std::size_t changed) const {
+    std::string why;
+    if (refused_ > 0) {
+      why = fmt::format(
+          "Skipped {}: an open job has the same unique key. Retry after that job has "
+          "ended, or discard the dead letter.",
+          counted_letters(refused_));
+    }
+    if (found_ > changed + refused_) {
+      why += fmt::format("{}Skipped {} that another command has already retried or discarded.",
+                         why.empty() ? "" : " ", counted_letters(found_ - changed - refused_));
+    }
+    return why;
+  }
+
+  void report(std::size_t changed, const std::string& text, const std::string& why = "") {
+    Json json{{"matched", found_}, {"changed", changed}};
+    if (!why.empty()) json["detail"] = why;
+    console_.print(options_.json ? printed(json) : text + (why.empty() ? "" : why + "\n"));
+  }
+
+  void show() {
+    console_.print(table_of(shown_, console_));
+    if (found_ > shown_.size()) {
+      console_.print(fmt::format("and {} more: {} in total.\n", found_ - shown_.size(),
+                                 counted_letters(found_)));
+    }
+  }
+
+  // Nothing when the change may go on.
+  std::optional<ExitCode> ask() {
+    if (options_.yes) return std::nullopt;
+    const auto answer =
+        console_.confirm(fmt::format("{} {}?", change_.verb, counted_letters(found_)));
+    if (!answer) {
+      console_.complain(change_.command,
+                        "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
+      return ExitCode::usage;
+    }
+    if (*answer) return std::nullopt;
+    console_.note("Nothing was changed.\n");
+    return ExitCode::ok;
+  }
+
+  ExitCode change_all() {
+    const Operator who{operator_name(options_.operator_name), options_.reason, described(options_)};
+    std::size_t changed = 0;
+    FairTurns turns(system_clock());
+    for (const auto& page : pages_) {
+      if (changed > 0) turns.next();
+      const auto ids = apply(page, who);
+      if (!ids) return failed_after(changed, ids.error());
+      changed += ids->size();
+      if (ids->size() < page.ids.size()) count_refused();
+      console_.progress(fmt::format("{} {} of {}", change_.done, changed, found_));
+    }
+    console_.end_progress();
+    report(changed, fmt::format("{} {}.\n", change_.done, counted_letters(changed)),
+           why_unchanged(changed));
+    return ExitCode::ok;
+  }
+
+  // Each page is a transaction, so the same command goes on where this one ended.
+  ExitCode failed_after(std::size_t changed, const Error& error) {
+    console_.end_progress();
+    if (changed > 0) {
+      report(changed,
+             fmt::format("{} {} before the failure. Run the same command again to continue.\n",
+                         change_.done, counted_letters(changed)));
+    }
+    return console_.fail(change_.command, error);
+  }
+
+  static std::string counted_letters(std::size_t count) {
+    return counted(static_cast<std::int64_t>(count), "dead letter");
+  }
+
+  const DeadLetterChange& change_;
+  const DeadOptions& options_;
+  DeadFilter filter_;
+  const Session& session_;
+  Console& console_;
+  std::unique_ptr<Operations> operations_;
+  std::vector<Page> pages_;
+  std::vector<DeadLetter> shown_;
+  std::size_t found_ = 0;
+  std::size_t refused_ = 0;
+};
+
+ExitCode run_change(const DeadLetterChange& change, const Call<DeadOptions>& options,
+                    Console& console) {
+  const auto& dead = options.flags;
+  if (!selects(dead) && !dead.all) {
+    console.complain(change.command,
+                     "no dead letters are selected. Specify ids, a filter or --all.");
+    return ExitCode::usage;
+  }
+  auto filter = filter_of(dead);
+  if (!filter) return console.fail(change.command, filter.error());
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  return ChangeRun(change, dead, std::move(filter).value(), session, console).run();
+}
+
+}  // namespace
+
+ExitCode run_dead_list(const Call<DeadOptions>& options, Console& console) {
+  const auto filter = filter_of(options.flags);
+  if (!filter) return console.fail("dead list", filter.error());
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  auto tables = tables_of(session);
+  const auto window = time_window_of(options.flags.since, options.flags.until, tables);
+  if (!window) return console.fail("dead list", window.error());
+  auto one_more = *filter;
+  ++one_more.limit;
+  auto letters = letters_in_window(*session.backend().operations(), one_more, *window, session);
+  if (!letters) return console.fail("dead list", letters.error());
+  std::string next;
+  if (letters->size() > filter->limit) {
+    letters->pop_back();
+    const auto& last = letters->back().delivery;
+    next = fmt::format("{}:{}", last.event_seq.value(), last.route);
+  }
+  if (options.flags.json) {
+    Json page;
+    page["dead_letters"] = Json::array();
+    for (const auto& letter : *letters)
+      page["dead_letters"].push_back(json_of(letter));
+    page["next"] = next.empty() ? Json(nullptr) : Json(next);
+    console.print(printed(options.flags.page ? page : page["dead_letters"]));
+  } else if (letters->empty()) {
+    console.print("No dead letters.\n");
+  } else {
+    console.print(table_of(*letters, console));
+  }
+  if (!next.empty() && !(options.flags.json && options.flags.page)) {
+    console.note(fmt::format("There are more dead letters. For the next page, use --after {}.\n",
+                             harmless(next)));
+  }
+  return ExitCode::ok;
+}
+
+ExitCode run_dead_show(const Call<DeadOptions>& options, Console& console) {
+  const auto filter = filter_of(options.flags);
+  if (!filter) return console.fail("dead show", filter.error());
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto letters = session.backend().operations()->dead_letters(*filter, session.deadline());
+  if (!letters) return console.fail("dead show", letters.error());
+  if (letters->empty()) {
+    console.complain("dead show",
+                     "there is no such dead letter. `postrider dead list` shows them.");
+    return ExitCode::data;
+  }
+  console.print(options.flags.json ? printed(json_of(letters->front()))
+                                   : details_of(letters->front(), console));
+  return ExitCode::ok;
+}
+
+ExitCode run_dead_retry(const Call<DeadOptions>& options, Console& console) {
+  return run_change({"dead retry", "retry", "Retried", &Operations::dead_retry}, options, console);
+}
+
+ExitCode run_dead_discard(const Call<DeadOptions>& options, Console& console) {
+  return run_change({"dead discard", "discard", "Discarded", &Operations::dead_discard}, options,
+                    console);
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,18 @@
+# `emit`, `events` and `deliveries`: where an event is, and why it waits.
+postrider_feature(events
+  SOURCES
+    commands.hpp commands.cpp
+    deliveries.cpp
+    delivery_view.hpp delivery_view.cpp
+    emit.cpp
+    event_record.hpp event_record.cpp
+    event_search.hpp event_search.cpp
+    event_tail.hpp event_tail.cpp
+    event_view.hpp event_view.cpp
+    events.cpp
+    incident_view.hpp incident_view.cpp
+    inspection.hpp inspection.cpp
+    pending_delivery.hpp pending_delivery.cpp
+    reasons.hpp reasons.cpp
+    timeline.hpp timeline.cpp
+  SQL sql/deliveries.sql sql/events.sql)

@@ -1,0 +1,74 @@
+#pragma once
+/// \file
+/// The flags and the functions of this feature's commands, which commands.cpp declares.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "cli/console.hpp"
+#include "cli/feature.hpp"
+#include "cli/options.hpp"
+
+namespace postrider::cli {
+
+struct EmitOptions : EventOptions {
+  bool jsonl = false;
+  std::int64_t from_line = 1;
+  std::optional<std::string> key;  ///< "SCOPE/KEY"
+};
+
+/// `events` and `events show`.
+struct EventsOptions {
+  std::string id;
+  std::string type;
+  std::string aggregate;
+  std::string state;
+  std::string since;
+  std::string until;
+  std::string search;
+  std::string header;  ///< "NAME=VALUE"
+  std::string scan_timeout;
+  std::optional<std::int64_t> seq;
+  std::optional<std::int64_t> above;
+  std::optional<std::int64_t> after;
+  std::int64_t limit = 100;
+  bool follow = false;
+  bool payload = false;
+  bool json = false;
+};
+
+/// All that begin with `deliveries`.
+struct DeliveriesOptions {
+  std::string id;
+  std::string route;
+  std::string status;
+  std::string event;
+  std::string aggregate;
+  bool due = false;
+  bool history = false;
+  std::string since;
+  std::string until;
+  std::string reason;
+  std::string operator_name;
+  std::string after;
+  std::int64_t limit = 100;
+  bool json = false;
+};
+
+ExitCode run_emit(const Call<EmitOptions>& options, Console& console);
+ExitCode run_deliveries(const Call<DeliveriesOptions>& options, Console& console);
+ExitCode run_deliveries_show(const Call<DeliveriesOptions>& options, Console& console);
+ExitCode run_deliveries_discard(const Call<DeliveriesOptions>& options, Console& console);
+ExitCode run_deliveries_retry(const Call<DeliveriesOptions>& options, Console& console);
+ExitCode run_events(const Call<EventsOptions>& options, Console& console);
+ExitCode run_events_show(const Call<EventsOptions>& options, Console& console);
+ExitCode run_events_index(const Call<EventsOptions>& options, Console& console);
+
+/// For the admin API, which records these calls in the audit log.
+ExitCode run_emit_for_api(const Call<EmitOptions>& options, Console& console);
+ExitCode run_payload_for_api(const Call<EventsOptions>& options, Console& console);
+
+[[nodiscard]] Feature events_feature();
+
+}  // namespace postrider::cli

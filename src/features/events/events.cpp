@@ -1,0 +1,229 @@
+#include <cstdio>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/api_call.hpp"
+#include "cli/given.hpp"
+#include "cli/json_text.hpp"
+#include "cli/table.hpp"
+#include "config/typed_text.hpp"
+#include "daemon/stop_signals.hpp"
+#include "features/common/time_window.hpp"
+#include "features/events/commands.hpp"
+#include "features/events/event_tail.hpp"
+#include "features/events/event_view.hpp"
+#include "features/events/inspection.hpp"
+
+namespace postrider::cli {
+namespace {
+
+// A request occupies one of the admin server's few threads while it scans.
+constexpr milliseconds api_scan_timeout = std::chrono::seconds(10);
+constexpr milliseconds max_api_scan_timeout = std::chrono::seconds(20);
+constexpr milliseconds follow_interval{500};
+// A search by aggregate that takes this long has no index.
+constexpr milliseconds slow_search = std::chrono::seconds(3);
+
+Error unusable_search(std::string message) {
+  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "cli", ""};
+}
+
+Result<void> add_content_conditions(const EventsOptions& options, inspect::EventQuery& query) {
+  query.type = if_given(options.type);
+  if (!options.aggregate.empty()) {
+    auto aggregate = aggregate_of(options.aggregate);
+    if (!aggregate) return aggregate.error();
+    query.aggregate = std::move(aggregate).value();
+  }
+  if (!options.header.empty()) {
+    const auto equals = options.header.find('=');
+    if (equals == 0 || equals == std::string::npos) {
+      return unusable_search("--header needs NAME=VALUE, such as correlation-id=7f3a91.");
+    }
+    query.header.emplace(options.header.substr(0, equals), options.header.substr(equals + 1));
+  }
+  const std::string text(config::trimmed(options.search));
+  if (const auto aggregate = aggregate_of(text); aggregate && !query.aggregate) {
+    query.aggregate = *aggregate;
+  } else {
+    query.text = if_given(text);
+  }
+  return {};
+}
+
+Result<inspect::EventQuery> event_query_of(const Call<EventsOptions>& all,
+                                           inspect::Tables& tables) {
+  const auto& options = all.flags;
+  inspect::EventQuery query;
+  if (auto added = add_content_conditions(options, query); !added) return added.error();
+  if (!options.id.empty()) {
+    const auto id = id_of(options.id, "an event");
+    if (!id) return id.error();
+    query.id = EventId(*id);
+  }
+  if (!options.state.empty()) query.state = parse_event_state(options.state);
+  query.above = options.above.value_or(0);
+  if (options.after) query.up_to = *options.after - 1;
+  if (options.seq) {
+    query.above = std::max(query.above, *options.seq - 1);
+    query.up_to = std::min(query.up_to, *options.seq);
+  }
+  query.limit = static_cast<std::size_t>(options.limit);
+  if (!options.scan_timeout.empty()) {
+    const auto timeout = duration_of(options.scan_timeout, "--scan-timeout");
+    if (!timeout) return timeout.error();
+    query.timeout = *timeout;
+  }
+  if (all.database.inherited != nullptr) {
+    query.timeout = std::min(query.timeout.value_or(api_scan_timeout), max_api_scan_timeout);
+  }
+  const auto window = time_window_of(options.since, options.until, tables);
+  if (!window) return window.error();
+  query.written = *window;
+  return query;
+}
+
+std::string search_progress_bar(int percent) {
+  constexpr std::size_t width = 25;
+  const auto done = static_cast<std::size_t>(percent) * width / 100;
+  return fmt::format("Searching [{}{}] {}%", std::string(done, '#'), std::string(width - done, ' '),
+                     percent);
+}
+
+ExitCode list_events(const inspect::EventQuery& query, inspect::Tables& tables, bool json,
+                     Console& console) {
+  const auto slow_at = Deadline::after(slow_search);
+  const auto found = inspect::search_events(
+      tables, query, [&](int percent) { console.progress(search_progress_bar(percent)); });
+  console.end_progress();
+  if (!found) return console.fail("events", found.error());
+  if (json) {
+    console.print(events_json(*found));
+    return ExitCode::ok;
+  }
+  if (!found->events.empty()) console.print(events_text(found->events, console));
+  if (found->events.empty() && !found->next) console.print("No events match.\n");
+  if (found->timed_out) {
+    console.note(fmt::format("The search stopped at {}% of the table. ", found->percent));
+  }
+  if (found->next)
+    console.note(fmt::format("For the next page, use --after {}.\n", found->next->value()));
+  if (query.aggregate && slow_at.passed() && console.errors_are_terminal()) {
+    console.note("An index makes this search faster. See `postrider events index`.\n");
+  }
+  return ExitCode::ok;
+}
+
+ExitCode follow_events(const inspect::EventQuery& query, inspect::Tables& tables, bool json,
+                       StopSignals& signals, Console& console) {
+  inspect::EventTail tail(tables, query);
+  auto batch = tail.start();
+  if (!batch) return console.fail("events", batch.error());
+  console.note("Following new events. Press Ctrl-C to stop.\n");
+  for (bool failing = false;; batch = tail.poll()) {
+    if (batch) {
+      for (const auto& event : *batch)
+        console.print(followed_event_line(event, json));
+    } else if (batch.error().disposition != Disposition::retry) {
+      return console.fail("events", batch.error());
+    } else if (!failing) {
+      console.complain("events", batch.error().message + " Trying again.");
+    }
+    failing = !batch;
+    const bool at_once = !failing && tail.is_behind();
+    // A write fails when the reader of a pipe has gone.
+    if (std::ferror(stdout) != 0 || signals.wait_for(at_once ? milliseconds(0) : follow_interval)) {
+      return ExitCode::ok;
+    }
+  }
+}
+
+/// Finds the event whose id or seq is `given`.
+Result<inspect::SearchResult> find_shown_event(const std::string& given, inspect::Tables& tables) {
+  inspect::EventQuery query;
+  const auto text = config::trimmed(given);
+  const auto seq = config::is_digits(text) ? config::parse_integer(text) : std::nullopt;
+  if (seq) {
+    query.above = *seq - 1;
+    query.up_to = *seq;
+  } else {
+    const auto id = id_of(given, "an event");
+    if (!id) return id.error();
+    query.id = EventId(*id);
+  }
+  return inspect::search_events(tables, query);
+}
+
+Result<std::optional<ShownEvent>> read_shown_event(const EventsOptions& options,
+                                                   const Session& session) {
+  Inspection inspection(session);
+  const auto found = find_shown_event(options.id, inspection.tables());
+  if (!found) return found.error();
+  if (found->events.empty()) return std::optional<ShownEvent>();
+  const auto& event = found->events.front();
+  const auto operations = session.backend().operations();
+  const auto detail = operations->event(event.summary.id, options.payload, session.deadline());
+  if (!detail) return detail.error();
+  const auto& stored = *detail;
+  if (!stored) return std::optional<ShownEvent>();
+  DeliveryFilter all;
+  all.event = event.summary.id;
+  all.history = true;
+  all.limit = most_listed;
+  const auto page = operations->deliveries(all, std::nullopt, session.deadline());
+  if (!page) return page.error();
+  auto explainer = inspection.explainer();
+  if (!explainer) return explainer.error();
+  const auto timeline =
+      inspect::timeline_of(inspection.tables(), *explainer, stored->summary, page->deliveries);
+  if (!timeline) return timeline.error();
+  return std::optional(ShownEvent{*stored, event.delivery, page->deliveries, *timeline});
+}
+
+}  // namespace
+
+ExitCode run_events(const Call<EventsOptions>& options, Console& console) {
+  const auto signals = options.flags.follow ? std::make_unique<StopSignals>() : nullptr;
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  auto tables = tables_of(session);
+  const auto query = event_query_of(options, tables);
+  if (!query) return console.fail("events", query.error());
+  if (signals) return follow_events(*query, tables, options.flags.json, *signals, console);
+  return list_events(*query, tables, options.flags.json, console);
+}
+
+ExitCode run_events_show(const Call<EventsOptions>& options, Console& console) {
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto read = read_shown_event(options.flags, session);
+  if (!read) return console.fail("events show", read.error());
+  const auto& shown = *read;
+  if (!shown) {
+    console.complain("events show", "there is no such event. `postrider events` lists them.");
+    return ExitCode::data;
+  }
+  console.print(options.flags.json ? event_json(*shown) : event_text(*shown, console));
+  return ExitCode::ok;
+}
+
+ExitCode run_events_index(const Call<EventsOptions>& options, Console& console) {
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto statement =
+      inspect::search_index_sql(tables_of(session).dialect(), session.settings().names);
+  console.print(options.flags.json ? printed({{"sql", statement}}) : statement);
+  return ExitCode::ok;
+}
+
+ExitCode run_payload_for_api(const Call<EventsOptions>& options, Console& console) {
+  const auto id = id_of(options.flags.id, "an event");
+  if (!id) return console.fail("events show", id.error());
+  const auto code = record_api_call("payload_view", id->to_string(), options, console);
+  auto with_payload = options;
+  with_payload.flags.payload = true;
+  return code == ExitCode::ok ? run_events_show(with_payload, console) : code;
+}
+
+}  // namespace postrider::cli

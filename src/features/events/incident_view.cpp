@@ -1,0 +1,158 @@
+#include "features/events/incident_view.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/json_text.hpp"
+#include "cli/table.hpp"
+
+namespace postrider::cli {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+Json null_if_empty(const std::string& text) {
+  return text.empty() ? Json(nullptr) : Json(text);
+}
+
+std::string reason_lines(const inspect::Reasons& reasons, const std::string& label) {
+  std::string text;
+  for (const auto& reason : reasons) {
+    text += harmless(label + reason.text) + "\n";
+    for (const auto& line : reason.commands)
+      text += fmt::format("    {}\n", harmless(line));
+  }
+  return text;
+}
+
+Style timeline_style(const std::string& state) {
+  if (state == "failed") return Style::red;
+  if (state == "waiting") return Style::yellow;
+  return state == "delivered" || state == "completed" ? Style::green : Style::plain;
+}
+
+std::string describe_stuck(const inspect::StuckSagas& stuck) {
+  return fmt::format("Saga {} has {} stuck in the state {}: {}.", stuck.saga,
+                     counted(stuck.instances, "instance"), stuck.state, stuck.reason);
+}
+
+}  // namespace
+
+std::string reasons_text(const inspect::Reasons& reasons) {
+  return reasons.empty() ? "" : "\n" + reason_lines(reasons, "");
+}
+
+Json reasons_json(const inspect::Reasons& reasons) {
+  auto list = Json::array();
+  for (const auto& reason : reasons) {
+    Json json;
+    json["code"] = reason.code;
+    json["text"] = reason.text;
+    json["until"] = json_if(reason.until);
+    json["delivery_id"] = null_if_empty(reason.delivery_id);
+    json["event_id"] = null_if_empty(reason.event_id);
+    json["commands"] = reason.commands;
+    list.push_back(std::move(json));
+  }
+  return list;
+}
+
+std::string timeline_text(const inspect::Timeline& timeline, const Console& console) {
+  if (timeline.entries.empty())
+    return "No delivery is stored, and the event's routes are unknown.\n";
+  Table table({{"route"}, {"state"}, {"at"}, {"to"}});
+  std::string explanations;
+  for (const auto& entry : timeline.entries) {
+    table.add({{entry.route.empty() ? "(no route)" : entry.route},
+               {entry.state, timeline_style(entry.state)},
+               {text_if(entry.at)},
+               {entry.address}});
+    explanations += reason_lines(entry.reasons, entry.route.empty() ? "" : entry.route + ": ");
+  }
+  if (!timeline.routes_recorded) {
+    explanations +=
+        "The routes at that time were not recorded, so the current routes are assumed.\n";
+  }
+  return table.text(console) + (explanations.empty() ? "" : "\n") + explanations;
+}
+
+Json timeline_json(const inspect::Timeline& timeline) {
+  auto list = Json::array();
+  for (const auto& entry : timeline.entries) {
+    const auto delivery = entry.delivery.value_or(Delivery());
+    Json json;
+    json["route"] = entry.route;
+    json["to"] = null_if_empty(entry.address);
+    json["kind"] = entry.is_job ? "job" : "publish";
+    json["state"] = entry.state;
+    json["at"] = json_if(entry.at);
+    json["delivery_id"] = entry.delivery ? Json(delivery.id.value().to_string()) : Json(nullptr);
+    json["attempts"] = delivery.attempts;
+    json["failure_code"] = delivery.failure_code;
+    json["failure_detail"] = delivery.failure_detail;
+    json["reasons"] = reasons_json(entry.reasons);
+    list.push_back(std::move(json));
+  }
+  return list;
+}
+
+Json route_health_json(const inspect::RouteHealth& health) {
+  Json json;
+  json["route"] = health.route;
+  json["state"] = health.state;
+  json["code"] = health.code;
+  json["detail"] = health.detail;
+  json["relay"] = health.relay;
+  json["address"] = health.address;
+  json["since"] = json_if(health.since);
+  json["next_probe_at"] = json_if(health.stale ? std::nullopt : health.next_probe_at);
+  json["reported_at"] = json_if(health.reported_at);
+  json["stale"] = health.stale;
+  return json;
+}
+
+Json route_health_json(const std::vector<inspect::RouteHealth>& routes) {
+  auto list = Json::array();
+  for (const auto& health : routes)
+    list.push_back(route_health_json(health));
+  return list;
+}
+
+std::string health_report_text(const inspect::HealthReport& report, const Console& console) {
+  std::string text;
+  for (const auto& health : report.routes)
+    text += console.styled(Style::red, harmless(inspect::describe_health(health))) + "\n";
+  if (!report.sagas) return text;
+  for (const auto& stuck : *report.sagas) {
+    text += console.styled(Style::red, harmless(describe_stuck(stuck))) +
+            " See `postrider saga list --stuck`.\n";
+  }
+  return text;
+}
+
+std::vector<Finding> health_findings(const inspect::HealthReport& report) {
+  std::vector<Finding> findings;
+  for (const auto& health : report.routes) {
+    findings.push_back(
+        {"route_" + health.state, FindingSeverity::warning, "route " + health.route,
+         inspect::describe_health(health),
+         "Its events wait, and are sent when the destination accepts them again.",
+         fmt::format("Check the destination with `postrider route test {}`.", health.route)});
+  }
+  if (!report.sagas) return findings;
+  for (const auto& stuck : *report.sagas) {
+    findings.push_back({"saga_stuck", FindingSeverity::warning, "saga " + stuck.saga,
+                        describe_stuck(stuck), "A stuck saga does not continue by itself.",
+                        "See `postrider saga list --stuck`, then `postrider saga show`."});
+  }
+  return findings;
+}
+
+std::int64_t count_stuck(const std::vector<inspect::StuckSagas>& sagas) {
+  std::int64_t count = 0;
+  for (const auto& stuck : sagas)
+    count += stuck.instances;
+  return count;
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,32 @@
+#include "features/events/inspection.hpp"
+
+#include <utility>
+
+namespace postrider::cli {
+
+inspect::Tables tables_of(const Session& session) {
+  return {session.backend().table_reader(), session.settings().relay.store_timeout};
+}
+
+std::string shown_destination(const Route& route) {
+  if (route.job && route.destination.empty()) return "queue " + route.job->queue;
+  return registry::displayed(route.destination);
+}
+
+Result<inspect::Explainer> Inspection::explainer() {
+  inspect::RecordedRoutes configured;
+  for (const auto& each : session_.settings().routes)
+    configured.push_back({each.route, shown_destination(each.route)});
+  return inspect::Explainer::read(tables_, *jobs_, std::move(configured),
+                                  session_.settings().relay.store_timeout);
+}
+
+Result<inspect::Reasons> Inspection::reasons_of(const ListedDelivery& listed) {
+  auto state = explainer();
+  if (!state) return state.error();
+  auto explanation = state->explain(listed);
+  if (!explanation) return explanation.error();
+  return std::move(explanation->reasons);
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,346 @@
+#include "features/events/reasons.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "features/common/statements.hpp"
+
+namespace postrider::inspect {
+namespace {
+
+// A worker that has been silent for this long does not count, even before it is declared dead.
+constexpr std::chrono::minutes max_worker_silence{1};
+
+/// An open row that is ahead of another one.
+struct Blocker {
+  std::string delivery_id;
+  std::string event_id;
+  std::int64_t seq = 0;
+  std::string status;
+  std::string failure_code;
+};
+
+Result<std::vector<Blocker>> select_blockers(Tables& tables, std::string_view name,
+                                             std::vector<SqlParameter> parameters) {
+  using enum SqlType;
+  using maintenance::text_of;
+  const auto rows = tables.select(name, std::move(parameters), {text, text, integer, text, text});
+  if (!rows) return rows.error();
+  std::vector<Blocker> blockers;
+  for (const auto& row : *rows) {
+    blockers.push_back({text_of(row[0]), text_of(row[1]), std::get<std::int64_t>(row[2]),
+                        text_of(row[3]), text_of(row[4])});
+  }
+  return blockers;
+}
+
+Reason blocked_by(const Blocker& blocker, Reason reason) {
+  reason.delivery_id = blocker.delivery_id;
+  reason.event_id = blocker.event_id;
+  return reason;
+}
+
+std::vector<std::string> dead_letter_commands(const std::string& id) {
+  return {"postrider dead retry " + id, "postrider dead discard " + id};
+}
+
+/// Returns " (detail)", or nothing if `detail` is empty.
+std::string in_brackets(const std::string& detail) {
+  return detail.empty() ? "" : " (" + detail + ")";
+}
+
+Reason behind(const Blocker& head) {
+  if (head.status == "failed") {
+    return blocked_by(head, {"behind_dead_letter",
+                             fmt::format("It waits behind dead letter {} of the earlier event {}, "
+                                         "which failed with {}.",
+                                         head.delivery_id, head.seq, head.failure_code),
+                             dead_letter_commands(head.delivery_id)});
+  }
+  return blocked_by(head, {"behind_delivery",
+                           fmt::format("It waits behind delivery {} of the earlier event {}.",
+                                       head.delivery_id, head.seq),
+                           {"postrider deliveries show " + head.delivery_id}});
+}
+
+Reason dead_letter_reason(const Delivery& delivery) {
+  const bool halts = delivery.ordering_key && delivery.on_failed == OnFailed::halt;
+  return {"dead_letter",
+          fmt::format("It is a dead letter: it failed with {}{}.{}", delivery.failure_code,
+                      in_brackets(delivery.failure_detail),
+                      halts ? " Later events in its order wait for it." : ""),
+          dead_letter_commands(delivery.id.value().to_string())};
+}
+
+Reason no_route_reason() {
+  return {"no_route",
+          "No route matches the event. Add a route for it, and reload the relay.",
+          {"postrider route list"}};
+}
+
+Reason pause_reason(const SqlRow& row) {
+  using maintenance::text_of;
+  const auto route = text_of(row[0]);
+  const auto since = time_in_words(std::get<Timestamp>(row[4]));
+  const auto resume = "postrider route resume " + route;
+  if (text_of(row[1]) == "stopped") {
+    return {"route_stopped",
+            fmt::format("Route {} was stopped at {} by a failed delivery.", route, since),
+            {"postrider dead list --route " + route, resume}};
+  }
+  return {"route_paused",
+          fmt::format("Route {} was paused at {} by {}{}.", route, since, text_of(row[2]),
+                      in_brackets(text_of(row[3]))),
+          {resume}};
+}
+
+void append_reasons(Reasons& reasons, const Reasons& more) {
+  reasons.insert(reasons.end(), more.begin(), more.end());
+}
+
+}  // namespace
+
+Result<Explainer> Explainer::read(Tables& tables, JobOperations& jobs, RecordedRoutes configured,
+                                  milliseconds timeout) {
+  Explainer explainer(tables, jobs, timeout);
+  const auto now = tables.now();
+  if (!now) return now.error();
+  explainer.now_ = *now;
+  const auto running = is_relay_running(tables, *now);
+  if (!running) return running.error();
+  explainer.relay_running_ = *running;
+  explainer.configured_routes_ = std::move(configured);
+  if (auto routes = explainer.read_routes(); !routes) return routes.error();
+  return explainer;
+}
+
+Result<void> Explainer::read_routes() {
+  using enum SqlType;
+  const auto recorded = routes_at(*tables_, now_);
+  if (!recorded) return recorded.error();
+  const bool use_record = relay_running_ || configured_routes_.empty();
+  current_routes_ = use_record ? recorded->value_or(configured_routes_) : configured_routes_;
+
+  const auto paused = tables_->select("routes_paused", {}, {text, text, text, text, time});
+  if (!paused) return paused.error();
+  for (const auto& row : *paused)
+    pauses_.emplace(maintenance::text_of(row[0]), pause_reason(row));
+  const auto throttled = tables_->select("routes_throttled", {{":now", now_}}, {text, time});
+  if (!throttled) return throttled.error();
+  for (const auto& row : *throttled)
+    throttles_.emplace(maintenance::text_of(row[0]), std::get<Timestamp>(row[1]));
+  auto health = read_route_health(*tables_);
+  if (!health) return health.error();
+  health_ = std::move(health).value();
+  return {};
+}
+
+const RouteHealth* Explainer::health_of(const std::string& route) const {
+  const auto found = std::ranges::find(health_, route, &RouteHealth::route);
+  return found == health_.end() ? nullptr : &*found;
+}
+
+std::vector<std::string> Explainer::paused_routes() const {
+  std::vector<std::string> names;
+  for (const auto& [name, reason] : pauses_)
+    names.push_back(name);
+  return names;
+}
+
+Reasons Explainer::of_route(const std::string& route) const {
+  Reasons reasons;
+  if (const auto pause = pauses_.find(route); pause != pauses_.end()) {
+    reasons.push_back(pause->second);
+  }
+  const auto* health = health_of(route);
+  if (const auto throttle = throttles_.find(route); throttle != throttles_.end()) {
+    reasons.push_back(
+        {"route_throttled",
+         fmt::format("The destination of route {} has asked the relay to wait until {}.", route,
+                     time_in_words(throttle->second)),
+         {"postrider route resume " + route},
+         throttle->second});
+  } else if (health != nullptr) {
+    reasons.push_back({"route_" + health->state,
+                       describe_health(*health),
+                       {"postrider route test " + route},
+                       health->stale ? std::nullopt : health->next_probe_at});
+  }
+  return reasons;
+}
+
+Reasons Explainer::of_unrouted(const std::string& route) const {
+  auto reasons = route.empty() ? Reasons{no_route_reason()} : of_route(route);
+  add_missing_relay(reasons);
+  if (reasons.empty()) {
+    reasons.push_back({"queued",
+                       "The relay has not recorded a result for this event yet.",
+                       {"postrider status"}});
+  }
+  return reasons;
+}
+
+void Explainer::add_missing_relay(Reasons& reasons) const {
+  if (relay_running_) return;
+  reasons.push_back({"no_relay", "No relay is running.", {"postrider relay --loop"}});
+}
+
+void Explainer::add_wait(const Delivery& delivery, bool is_job, Reasons& reasons) const {
+  if (delivery.available_at <= now_) return;
+  const auto id = delivery.id.value().to_string();
+  const auto due = time_in_words(delivery.available_at);
+  const auto give_up = (is_job ? "postrider job cancel " : "postrider deliveries discard ") + id;
+  const auto hurry = is_job ? "postrider job reschedule " + id + " --delay 0s"
+                            : "postrider deliveries retry " + id;
+  if (delivery.failure_code.empty()) {
+    reasons.push_back({"delayed", fmt::format("It is delayed until {}.", due),
+                       is_job ? std::vector{hurry, give_up} : std::vector{give_up},
+                       delivery.available_at});
+    return;
+  }
+  reasons.push_back({"retry_scheduled",
+                     fmt::format("The last attempt failed with {}{}. The next one is due at {}.",
+                                 delivery.failure_code, in_brackets(delivery.failure_detail), due),
+                     {hurry, give_up},
+                     delivery.available_at});
+}
+
+Result<Explanation> Explainer::explain(const ListedDelivery& listed) {
+  const auto& delivery = listed.delivery;
+  const auto job = jobs_->job(delivery.id, Deadline::after(timeout_));
+  if (!job) return job.error();
+  const auto& detail = *job;
+  Explanation explanation{detail.has_value(), {}};
+  if (delivery.status == DeliveryStatus::held) {
+    explanation.reasons = of_unrouted("");
+  } else if (delivery.status == DeliveryStatus::failed && listed.current) {
+    explanation.reasons = {dead_letter_reason(delivery)};
+    append_reasons(explanation.reasons, of_route(delivery.route));
+  } else if (delivery.status == DeliveryStatus::dispatched) {
+    explanation.reasons = of_dispatched(delivery, explanation.is_job);
+  } else if (delivery.status == DeliveryStatus::pending) {
+    auto reasons = detail ? of_pending_job(*detail) : of_pending(delivery);
+    if (!reasons) return reasons.error();
+    explanation.reasons = std::move(reasons).value();
+  }
+  return explanation;
+}
+
+Reasons Explainer::of_dispatched(const Delivery& delivery, bool is_job) const {
+  const auto deadline = delivery.delivery_timeout_at.value_or(now_);
+  Reasons reasons;
+  if (deadline >= now_) {
+    reasons.push_back({"in_flight",
+                       fmt::format("It has been {}. Its result is expected by {}.",
+                                   is_job ? "handed out" : "sent", time_in_words(deadline)),
+                       {},
+                       deadline});
+  } else {
+    reasons.push_back({"overdue", fmt::format("Its result was due at {}. A relay will count the "
+                                              "attempt as timed out.",
+                                              time_in_words(deadline))});
+  }
+  if (!is_job) append_reasons(reasons, of_route(delivery.route));
+  if (!is_job || deadline < now_) add_missing_relay(reasons);
+  return reasons;
+}
+
+Result<Reasons> Explainer::of_pending(const Delivery& delivery) {
+  Reasons reasons;
+  std::vector<Blocker> heads;
+  if (delivery.ordering_key) {
+    auto found = select_blockers(*tables_, "deliveries_head",
+                                 {{":route", delivery.route},
+                                  {":ordering_key", *delivery.ordering_key},
+                                  {":seq", delivery.event_seq.value()}});
+    if (!found) return found.error();
+    heads = std::move(found).value();
+  }
+  // A dead letter needs an operator. Any other head usually waits for the route's own reasons.
+  const bool halted = !heads.empty() && heads.front().status == "failed";
+  if (halted) reasons.push_back(behind(heads.front()));
+  const auto is_its_route = [&](const auto& each) { return each.route.name == delivery.route; };
+  if (!current_routes_.empty() && std::ranges::none_of(current_routes_, is_its_route)) {
+    reasons.push_back({"route_removed",
+                       fmt::format("Route {} is not configured. Add it, or discard the delivery.",
+                                   delivery.route),
+                       {"postrider deliveries discard " + delivery.id.value().to_string()}});
+  }
+  append_reasons(reasons, of_route(delivery.route));
+  if (!heads.empty() && !halted) reasons.push_back(behind(heads.front()));
+  add_wait(delivery, false, reasons);
+  add_missing_relay(reasons);
+  if (reasons.empty()) reasons.push_back({"queued", "It is due, and waits for its turn."});
+  return reasons;
+}
+
+Result<Reasons> Explainer::of_pending_job(const JobDetail& job) {
+  using enum SqlType;
+  const auto rows =
+      tables_->select("queues_state", {{":queue", job.queue}}, {time, text, text, integer});
+  if (!rows) return rows.error();
+  const auto queue = rows->empty() ? SqlRow(4) : rows->front();
+  Reasons reasons;
+  if (const auto paused_at = maintenance::nullable<Timestamp>(queue[0])) {
+    reasons.push_back(
+        {"queue_paused",
+         fmt::format("Queue {} was paused at {} by {}{}.", job.queue, time_in_words(*paused_at),
+                     maintenance::text_of(queue[1]), in_brackets(maintenance::text_of(queue[2]))),
+         {"postrider queue resume " + job.queue}});
+  }
+  add_wait(job.delivery, true, reasons);
+  if (auto added = add_serial_key(job, reasons); !added) return added.error();
+  if (job.transport == JobTransport::broker) {
+    append_reasons(reasons, of_route(job.delivery.route));
+    add_missing_relay(reasons);
+  } else if (auto added = add_missing_worker(job, reasons); !added) {
+    return added.error();
+  }
+  if (!reasons.empty()) return reasons;
+  if (maintenance::nullable<std::int64_t>(queue[3])) {
+    return Reasons{Reason{"rate_limited",
+                          fmt::format("It is due, and queue {} has a rate limit.", job.queue),
+                          {fmt::format("postrider queue limit {} off", job.queue)}}};
+  }
+  return Reasons{
+      Reason{"queued", "It is due, and waits for a free worker.", {"postrider worker list"}}};
+}
+
+Result<void> Explainer::add_serial_key(const JobDetail& job, Reasons& reasons) {
+  if (!job.serial_key) return {};
+  const auto ahead = select_blockers(*tables_, "jobs_ahead",
+                                     {{":queue", job.queue},
+                                      {":serial_key", *job.serial_key},
+                                      {":seq", job.delivery.event_seq.value()},
+                                      {":id", job.delivery.id.value().to_string()},
+                                      {":limit", std::int64_t{job.serial_limit}}});
+  if (!ahead) return ahead.error();
+  if (ahead->empty() || std::ssize(*ahead) < job.serial_limit) return {};
+  const auto& holder = ahead->front();
+  reasons.push_back(blocked_by(
+      holder,
+      {"serial_key_held",
+       fmt::format("Its serial key {} is held by job {}, which is {}.", *job.serial_key,
+                   holder.delivery_id, holder.status == "dispatched" ? "running" : "waiting"),
+       {"postrider job show " + holder.delivery_id,
+        "postrider job cancel " + holder.delivery_id}}));
+  return {};
+}
+
+Result<void> Explainer::add_missing_worker(const JobDetail& job, Reasons& reasons) {
+  const auto workers = jobs_->workers(false, std::nullopt, Deadline::after(timeout_));
+  if (!workers) return workers.error();
+  const auto serves_queue = [&](const ListedWorker& worker) {
+    return worker.info.state == WorkerState::running && worker.last_seen_age < max_worker_silence &&
+           std::ranges::count(worker.info.queues, job.queue) > 0;
+  };
+  if (std::ranges::any_of(*workers, serves_queue)) return {};
+  reasons.push_back({"no_worker",
+                     fmt::format("No running worker serves queue {}.", job.queue),
+                     {fmt::format("postrider worker --queue {} --exec COMMAND", job.queue)}});
+  return {};
+}
+
+}  // namespace postrider::inspect

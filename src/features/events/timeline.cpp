@@ -1,0 +1,147 @@
+#include "features/events/timeline.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "features/events/event_search.hpp"
+
+namespace postrider::inspect {
+namespace {
+
+const char* timeline_state(DeliveryStatus status, bool is_job) {
+  switch (status) {
+    case DeliveryStatus::held:
+    case DeliveryStatus::pending:
+      break;
+    case DeliveryStatus::dispatched:
+      return "running";
+    case DeliveryStatus::completed:
+      return is_job ? "completed" : "delivered";
+    case DeliveryStatus::failed:
+      return "failed";
+    case DeliveryStatus::discarded:
+    case DeliveryStatus::cancelled:
+      return "discarded";
+  }
+  return "waiting";
+}
+
+Result<TimelineEntry> stored_entry(Explainer& explainer, const ListedDelivery& listed) {
+  auto explanation = explainer.explain(listed);
+  if (!explanation) return explanation.error();
+  const auto& delivery = listed.delivery;
+  TimelineEntry entry;
+  entry.route = delivery.route;
+  entry.is_job = explanation->is_job;
+  entry.state = timeline_state(delivery.status, entry.is_job);
+  entry.at = delivery.finished_at ? delivery.finished_at : delivery.dispatched_at;
+  entry.delivery = delivery;
+  entry.reasons = std::move(explanation->reasons);
+  return entry;
+}
+
+/// A route that matches the event and has no row for it.
+TimelineEntry inferred_entry(const Explainer& explainer, const EventSummary& event,
+                             const Route& route) {
+  TimelineEntry entry;
+  entry.route = route.name;
+  entry.is_job = route.job.has_value();
+  entry.at = event.routed_at;
+  entry.state = "delivered";
+  if (!event.routed_at) {
+    entry.state = "waiting";
+    entry.reasons = explainer.of_unrouted(route.name);
+  } else if (entry.is_job) {
+    entry.state = "skipped";
+    entry.reasons.push_back(
+        {"duplicate_job", "No job was created, because a job with its unique key was open."});
+  }
+  return entry;
+}
+
+TimelineEntry erased_entry(const Route& route) {
+  TimelineEntry entry;
+  entry.route = route.name;
+  entry.is_job = route.job.has_value();
+  entry.state = "unknown";
+  entry.reasons.push_back(
+      {"headers_erased", "The route filters on headers, and the event's content is erased."});
+  return entry;
+}
+
+TimelineEntry unmatched_entry(const Explainer& explainer, const EventSummary& event) {
+  TimelineEntry entry;
+  entry.at = event.routed_at;
+  entry.state = event.routed_at ? "skipped" : "waiting";
+  entry.reasons = event.routed_at ? Reasons{Reason{"no_route", "No route matched the event."}}
+                                  : explainer.of_unrouted("");
+  return entry;
+}
+
+bool matches_without_headers(Route route, const Event& event) {
+  route.match_headers.clear();
+  return matches(route, event);
+}
+
+Result<void> add_inferred_entries(Tables& tables, const Explainer& explainer,
+                                  const EventSummary& summary, const RecordedRoutes& routes,
+                                  std::vector<TimelineEntry>& entries) {
+  const auto stored = read_headers(tables, summary.seq);
+  if (!stored) return stored.error();
+  Event event;
+  event.type = summary.type;
+  event.aggregate = summary.aggregate;
+  event.headers = stored->headers;
+  for (const auto& recorded : routes) {
+    const auto& route = recorded.route;
+    if (std::ranges::count(entries, route.name, &TimelineEntry::route) > 0) continue;
+    if (matches(route, event)) {
+      entries.push_back(inferred_entry(explainer, summary, route));
+    } else if (stored->erased && summary.routed_at && matches_without_headers(route, event)) {
+      entries.push_back(erased_entry(route));
+    }
+  }
+  if (entries.empty() && !routes.empty()) entries.push_back(unmatched_entry(explainer, summary));
+  return {};
+}
+
+/// Whether the rows show that the event did not go through the routes' filters.
+bool bypassed_routes(const std::vector<ListedDelivery>& deliveries) {
+  return std::ranges::any_of(deliveries, [](const ListedDelivery& listed) {
+    return listed.delivery.route == enqueue_route || listed.delivery.status == DeliveryStatus::held;
+  });
+}
+
+}  // namespace
+
+Result<Timeline> timeline_of(Tables& tables, Explainer& explainer, const EventSummary& event,
+                             const std::vector<ListedDelivery>& deliveries) {
+  Timeline timeline;
+  auto& entries = timeline.entries;
+  for (const auto& listed : deliveries) {
+    if (!listed.current) continue;
+    auto entry = stored_entry(explainer, listed);
+    if (!entry) return entry.error();
+    entries.push_back(std::move(entry).value());
+  }
+  auto routes = explainer.current_routes();
+  if (!bypassed_routes(deliveries)) {
+    if (event.routed_at) {
+      const auto recorded = routes_at(tables, *event.routed_at);
+      if (!recorded) return recorded.error();
+      timeline.routes_recorded = recorded->has_value();
+      routes = recorded->value_or(routes);
+    }
+    auto added = add_inferred_entries(tables, explainer, event, routes, entries);
+    if (!added) return added.error();
+  }
+  for (auto& entry : entries) {
+    for (const auto& recorded : routes) {
+      if (recorded.route.name == entry.route) entry.address = recorded.address;
+    }
+  }
+  std::ranges::sort(entries, {}, &TimelineEntry::route);
+  return timeline;
+}
+
+}  // namespace postrider::inspect

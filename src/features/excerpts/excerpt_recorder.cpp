@@ -1,0 +1,186 @@
+#include "features/excerpts/excerpt_recorder.hpp"
+
+#include <map>
+#include <thread>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "base/mutex.hpp"
+#include "features/excerpts/excerpts.hpp"
+
+namespace postrider::cli {
+
+/// Thread safety: any thread.
+class ExcerptRecorder {
+ public:
+  ExcerptRecorder(std::unique_ptr<SagaStore> database, observe::Log& log)
+      : database_(std::move(database)), log_(log), thread_([this] { run(); }) {}
+  ~ExcerptRecorder() {
+    {
+      const MutexLock lock(mutex_);
+      is_closed_ = true;
+    }
+    has_work_.notify_one();
+    thread_.join();
+  }
+  ExcerptRecorder(const ExcerptRecorder&) = delete;
+  ExcerptRecorder& operator=(const ExcerptRecorder&) = delete;
+
+  void add(maintenance::Excerpt excerpt) {
+    const MutexLock lock(mutex_);
+    if (waiting_.size() < max_waiting) waiting_.push_back(std::move(excerpt));
+    has_work_.notify_one();
+  }
+
+ private:
+  static constexpr std::size_t max_waiting = 1024;  // 4 MiB
+  static constexpr milliseconds write_timeout{5'000};
+  static constexpr milliseconds orphan_interval = std::chrono::minutes(10);
+
+  /// Returns nothing only when the recorder has been closed.
+  std::vector<maintenance::Excerpt> take() {
+    const MutexLock lock(mutex_);
+    while (waiting_.empty() && !is_closed_)
+      has_work_.wait(mutex_);
+    return std::exchange(waiting_, {});
+  }
+
+  void run() {
+    bool was_failing = false;
+    auto orphans_due = Deadline::after(orphan_interval);
+    for (auto batch = take(); !batch.empty(); batch = take()) {
+      auto done = maintenance::store_excerpts(*database_, batch, Deadline::after(write_timeout));
+      // With mark = "delete", events disappear without a purge.
+      if (done && orphans_due.passed()) {
+        orphans_due = Deadline::after(orphan_interval);
+        done = maintenance::delete_orphaned_excerpts(*database_, Deadline::after(write_timeout));
+      }
+      if (!done && !was_failing) {
+        log_.write(Severity::warning, "excerpts_failed", {{"detail", done.error().message}});
+      }
+      was_failing = !done;
+    }
+  }
+
+  const std::unique_ptr<SagaStore> database_;
+  observe::Log& log_;
+  Mutex mutex_;
+  Condition has_work_;
+  std::vector<maintenance::Excerpt> waiting_ POSTRIDER_GUARDED_BY(mutex_);
+  bool is_closed_ POSTRIDER_GUARDED_BY(mutex_) = false;
+  std::thread thread_;  ///< last, because it uses the others
+};
+
+namespace {
+
+class ExcerptPublisher final : public Publisher {
+ public:
+  ExcerptPublisher(std::unique_ptr<Publisher> inner, std::string route,
+                   std::shared_ptr<ExcerptRecorder> recorder)
+      : inner_(std::move(inner)), route_(std::move(route)), recorder_(std::move(recorder)) {}
+
+  PublisherTraits traits() const override { return inner_->traits(); }
+  Result<void> submit(std::span<const Message> messages, Deadline deadline) override {
+    auto submitted = inner_->submit(messages, deadline);
+    if (!submitted) return submitted;
+    for (const auto& message : messages)
+      in_flight_[message.attempt] = {message.event->seq, message.event->id};
+    return submitted;
+  }
+  std::vector<MessageOutcome> poll(Deadline deadline) override {
+    return recorded(inner_->poll(deadline));
+  }
+  void wake() noexcept override { inner_->wake(); }
+  std::vector<MessageOutcome> close(Deadline deadline) override {
+    return recorded(inner_->close(deadline));
+  }
+
+ private:
+  std::vector<MessageOutcome> recorded(std::vector<MessageOutcome> outcomes) {
+    for (auto& [attempt, outcome] : outcomes) {
+      const auto sent = in_flight_.extract(attempt);
+      if (!sent || outcome.excerpt.empty()) continue;
+      recorder_->add({sent.mapped().first, sent.mapped().second, route_, outcome.code,
+                      std::exchange(outcome.excerpt, {})});
+    }
+    return outcomes;
+  }
+
+  const std::unique_ptr<Publisher> inner_;
+  const std::string route_;
+  const std::shared_ptr<ExcerptRecorder> recorder_;
+  std::unordered_map<AttemptId, std::pair<Seq, EventId>> in_flight_;
+};
+
+class ExcerptRunner final : public JobRunner {
+ public:
+  ExcerptRunner(std::unique_ptr<JobRunner> inner, std::shared_ptr<ExcerptRecorder> recorder)
+      : inner_(std::move(inner)), recorder_(std::move(recorder)) {}
+
+  void start(Task task) override {
+    {
+      const MutexLock lock(mutex_);
+      running_[task.dispatch_id] = {task.job.event_seq, task.job.event_id, task.job.route, "", ""};
+    }
+    inner_->start(std::move(task));
+  }
+
+  std::vector<RunnerReport> poll(Deadline deadline) override {
+    auto reports = inner_->poll(deadline);
+    const MutexLock lock(mutex_);
+    for (auto& report : reports) {
+      auto started = running_.extract(report.dispatch_id);
+      if (!started || report.excerpt.empty()) continue;
+      const auto* const outcome = std::get_if<JobOutcome>(&report.end);
+      auto& excerpt = started.mapped();
+      excerpt.code = outcome != nullptr ? outcome->code : std::string(job_code::worker_died);
+      excerpt.text = std::exchange(report.excerpt, {});
+      recorder_->add(std::move(excerpt));
+    }
+    return reports;
+  }
+
+  JobRunnerTraits traits() const override { return inner_->traits(); }
+  Result<void> check_job(std::string_view job) const override { return inner_->check_job(job); }
+  void request_stop(const DispatchId& dispatch) override { inner_->request_stop(dispatch); }
+  void kill(const DispatchId& dispatch) override { inner_->kill(dispatch); }
+  void wake() noexcept override { inner_->wake(); }
+  void close() override { inner_->close(); }
+
+ private:
+  const std::unique_ptr<JobRunner> inner_;
+  const std::shared_ptr<ExcerptRecorder> recorder_;
+  Mutex mutex_;
+  std::map<DispatchId, maintenance::Excerpt> running_ POSTRIDER_GUARDED_BY(mutex_);
+};
+
+}  // namespace
+
+Result<void> check_excerpt_table(const Session& session) {
+  const auto found = maintenance::read_excerpts(*session.backend().saga_store(), Seq(), EventId(),
+                                                session.deadline());
+  if (!found) return found.error();
+  return {};
+}
+
+std::shared_ptr<ExcerptRecorder> make_excerpt_recorder(const Session& session, observe::Log& log) {
+  return std::make_shared<ExcerptRecorder>(session.backend().saga_store(), log);
+}
+
+std::unique_ptr<Publisher> keeping_excerpts(std::unique_ptr<Publisher> publisher, std::string route,
+                                            std::shared_ptr<ExcerptRecorder> recorder) {
+  return std::make_unique<ExcerptPublisher>(std::move(publisher), std::move(route),
+                                            std::move(recorder));
+}
+
+JobRunnerFactory keeping_excerpts(JobRunnerFactory runner,
+                                  std::shared_ptr<ExcerptRecorder> recorder) {
+  return [inner = std::move(runner), shared = std::move(recorder)](AttemptDesk& desk) {
+    auto made = inner(desk);
+    if (made) *made = std::make_unique<ExcerptRunner>(std::move(*made), shared);
+    return made;
+  };
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,255 @@
+// `postrider receive`: a `Receiver` whose handler is a command, an endpoint, a long-lived process
+// or the orchestrator of declared sagas.
+
+#include <csignal>
+#include <stop_token>
+
+#include <fmt/format.h>
+
+#include <postrider/receiver.hpp>
+#include <postrider/saga/received.hpp>
+
+#include "daemon/handler_choice.hpp"
+#include "daemon/hardening.hpp"
+#include "daemon/monitor.hpp"
+#include "daemon/telemetry.hpp"
+#include "features/inbox/commands.hpp"
+#include "features/sagas/saga.hpp"
+#include "observe/metered.hpp"
+#include "receive/message_dispatcher.hpp"
+#include "receive/webhook_consumer.hpp"
+
+namespace postrider::cli {
+namespace {
+
+constexpr std::size_t default_receive_concurrency = 8;
+
+std::vector<config::Override> receive_overrides(const Call<ReceiveCommandOptions>& options) {
+  auto overrides = handler_overrides(options.flags);
+  const auto add = [&](const char* key, const std::string& value, const char* option) {
+    if (!value.empty()) overrides.push_back({key, value, option});
+  };
+  const auto& given = options.flags;
+  add("receive.from", given.from, "--from");
+  add("receive.from_queue", given.from_queue, "--from-queue");
+  add("receive.group", given.group, "--group");
+  add("receive.listen", given.listen, "--listen");
+  add("receive.consumer", given.consumer, "--consumer");
+  add("receive.source", given.source, "--source");
+  add("receive.timeout", given.timeout, "--timeout");
+  add("receive.retry_delays", given.retry_delays, "--retry-delays");
+  if (given.concurrency)
+    add("receive.concurrency", std::to_string(*given.concurrency), "--concurrency");
+  return overrides;
+}
+
+Result<void> check_receive_settings(const config::ReceiveSettings& settings) {
+  if (settings.consumer.empty()) {
+    return admin::config_error(
+        "the consumer has no name. Specify --consumer NAME, and use the same name for all its "
+        "processes.");
+  }
+  if (settings.from.empty() == settings.listen.empty())
+    return admin::config_error("specify either --from URL or --listen ADDRESS:PORT, but not both.");
+  if (!settings.listen.empty() && settings.webhook_secrets.empty()) {
+    return admin::config_error(
+        "--listen accepts only signed webhooks. Set receive.webhook_secrets, or "
+        "POSTRIDER_RECEIVE_WEBHOOK_SECRETS.");
+  }
+  return {};
+}
+
+/// Where messages come from.
+struct MessageSource {
+  std::string shown;
+  std::unique_ptr<Consumer> consumer;
+};
+
+Result<MessageSource> open_webhook_source(const config::ReceiveSettings& settings) {
+  const auto address = admin::parse_listen_address(settings.listen);
+  if (!address) return address.error();
+  auto keys = WebhookKeys::parse(settings.webhook_secrets);
+  if (!keys) return admin::config_error("receive.webhook_secrets: " + keys.error().message);
+  auto listener = receive::listen_for_webhooks(
+      {*address, settings.certificate_file, settings.key_file}, std::move(keys).value());
+  if (!listener) return listener.error();
+  return MessageSource{listener->url, std::move(listener->consumer)};
+}
+
+Result<MessageSource> open_message_source(const config::ReceiveSettings& settings) {
+  if (!settings.listen.empty()) return open_webhook_source(settings);
+  registry::ConsumerOptions options;
+  options.queue = settings.queue;
+  options.group = settings.group.empty() ? settings.consumer : settings.group;
+  options.takeover_after = settings.takeover_after;
+  options.ca_file = settings.ca_file;
+  options.certificate_file = settings.certificate_file;
+  options.key_file = settings.key_file;
+  options.nats_credentials_file = settings.nats_credentials_file;
+  options.kafka = settings.kafka;
+  const auto found = registry::find_consumer(settings.from, options);
+  if (!found) return found.error();
+  return MessageSource{found->shown_url, found->consumer()};
+}
+
+/// The orchestrator has receipts of its own, so a repeated message changes nothing.
+receive::DeliveryHandler saga_feeder(const std::shared_ptr<const Sagas>& sagas,
+                                     const Session& session) {
+  const std::shared_ptr<SagaStore> store = session.backend().saga_store();
+  return [sagas, store, &session](const receive::Delivery& delivery) -> Result<JobOutcome> {
+    const auto message = saga_message(delivery.event);
+    const auto applied =
+        store->transact(session.deadline(), [&](const SagaTransaction& open) -> Result<void> {
+          if (const auto handled = sagas->handle(open, message); !handled) return handled.error();
+          return {};
+        });
+    if (!applied) return applied.error();
+    return JobOutcome::done();
+  };
+}
+
+/// One run of the receive command, from the open session on.
+class ReceiveRun {
+ public:
+  ReceiveRun(const Call<ReceiveCommandOptions>& options, const Session& session,
+             StopSignals& signals, const Console& console)
+      : options_(options),
+        session_(session),
+        settings_(session.settings()),
+        signals_(signals),
+        log_(log_options(settings_, settings_.log_level, console), system_clock()),
+        monitor_(settings_.metrics),
+        telemetry_(settings_, log_),
+        observer_(telemetry_, monitor_.metrics(), monitor_.health()),
+        dispatcher_({settings_.receive.retry_delays, settings_.receive.timeout,
+                     settings_.worker.kill_grace, settings_.worker.grace},
+                    observer_) {}
+
+  Result<void> run() {
+    const auto& given = settings_.receive;
+    ReceiverOptions receiver;
+    receiver.consumer = given.consumer;
+    receiver.source = given.source;
+    receiver.retry_delays = given.retry_delays;
+    receiver.halt_on_failure = given.halt_on_failure;
+    receiver.concurrency = given.concurrency.value_or(default_receive_concurrency);
+    if (const auto faults = validate(receiver); !faults.empty())
+      return admin::config_error(faults.front());
+    if (auto usable = check_inbox(); !usable) return usable;
+    auto source = open_message_source(given);
+    if (!source) return source.error();
+    auto ready = options_.flags.sagas.empty() ? start_handler(receiver.concurrency) : load_sagas();
+    if (ready) ready = monitor_.start(settings_.metrics.worker_listen, settings_);
+    if (!ready) return ready;
+    return receive_until_stopped(receiver, std::move(source).value());
+  }
+
+ private:
+  /// A database that is down is waited for later, but one without the tables is an error now.
+  Result<void> check_inbox() const {
+    InboxFilter one;
+    one.consumer = settings_.receive.consumer;
+    one.limit = 1;
+    const auto listed = session_.backend().inbox_operations()->list(one, session_.deadline());
+    if (!listed && listed.error().disposition == Disposition::stop) return listed.error();
+    return {};
+  }
+
+  Result<void> load_sagas() {
+    auto loaded = load_orchestrator(options_.flags.sagas);
+    if (!loaded) return loaded.error();
+    make_handler_ = [this, sagas = *loaded] { return saga_feeder(sagas, session_); };
+    handler_name_ = std::string("sagas");
+    return {};
+  }
+
+  /// A handler behind --stdio may lower `concurrency`.
+  Result<void> start_handler(std::size_t& concurrency) {
+    auto choice = choose_handler(options_.flags, session_, attempts_, log_, signals_);
+    if (!choice) return choice.error();
+    choice->slots = concurrency;
+    choice->stdio_options.slots = settings_.receive.concurrency;
+    choice->stdio_options.max_requested_slots = concurrency;
+    const auto runner = registry::find_runner(*choice);
+    if (!runner) return runner.error();
+    const auto slots = dispatcher_.open(*runner);
+    if (!slots) return slots.error();
+    concurrency = *slots;
+    if (!choice->exec.empty()) attempts_.start(dispatcher_);
+    make_handler_ = [this]() -> receive::DeliveryHandler {
+      return [this](const receive::Delivery& delivery) { return dispatcher_.handle(delivery); };
+    };
+    handler_name_ = registry::runner_name(*choice);
+    return {};
+  }
+
+  Result<void> receive_until_stopped(const ReceiverOptions& options, MessageSource source) {
+    Receiver receiver(options, std::move(source.consumer),
+                      receive::detached_inbox(session_.backend().inbox_operations, make_handler_,
+                                              settings_.relay.store_timeout),
+                      observer_);
+    std::stop_source stopping;
+    const auto stop = [&] {
+      monitor_.stopping();
+      stopping.request_stop();
+      dispatcher_.shut_down();
+    };
+    signals_.on_stop(stop, stop);
+    signals_.on_reload([&] {
+      log_.write(
+          Severity::info, "reload_ignored",
+          {{"detail", "a receiver does not reload; restart it to apply a new configuration"}});
+    });
+    monitor_.health().call_finished(true);
+    log_.write(Severity::info, "receiver_started",
+               {{"consumer", options.consumer},
+                {"store", session_.backend().shown_url},
+                {"from", source.shown},
+                {"concurrency", static_cast<std::int64_t>(options.concurrency)},
+                {"runner", handler_name_},
+                {"metrics", monitor_.url()}});
+    log_exposure(session_, log_);
+    auto ended = receiver.run(stopping.get_token());
+    signals_.forget();
+    const auto counts = receiver.counts();
+    log_.write(Severity::info, "receiver_stopped",
+               {{"processed", static_cast<std::int64_t>(counts.processed)},
+                {"duplicates", static_cast<std::int64_t>(counts.duplicates)},
+                {"failed", static_cast<std::int64_t>(counts.failed)}});
+    return ended;
+  }
+
+  const Call<ReceiveCommandOptions>& options_;
+  const Session& session_;
+  const config::Settings& settings_;
+  StopSignals& signals_;
+  observe::Log log_;
+  Monitor monitor_;
+  Telemetry telemetry_;
+  observe::MeteredObserver observer_;
+  receive::MessageDispatcher dispatcher_;
+  AttemptServer attempts_;  // ends before the dispatcher that it calls
+  std::function<receive::DeliveryHandler()> make_handler_;
+  std::string handler_name_;
+};
+
+}  // namespace
+
+ExitCode run_receive(const Call<ReceiveCommandOptions>& options, Console& console) {
+  // Signals that are meant for a relay or a log rotation must not end running handlers.
+  std::signal(SIGUSR1, SIG_IGN);
+  std::signal(SIGUSR2, SIG_IGN);
+  StopSignals signals(true);
+  Session session(options.database);
+  if (const auto failed =
+          session.open(Needs::store_and_receiver, console, receive_overrides(options)))
+    return *failed;
+  for (const auto& usable : {check_receive_settings(session.settings().receive),
+                             harden_process(session), check_telemetry(session.settings())}) {
+    if (!usable) return console.fail("configuration", usable.error());
+  }
+  const auto ended = ReceiveRun(options, session, signals, console).run();
+  return ended ? ExitCode::ok : console.fail("receive", ended.error());
+}
+
+}  // namespace postrider::cli

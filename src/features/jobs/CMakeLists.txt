@@ -1,0 +1,11 @@
+# `job`, `queue`, `worker` and `attempt`.
+postrider_feature(jobs
+  SOURCES
+    attempt.cpp
+    commands.hpp commands.cpp
+    job.cpp
+    job_detail_view.cpp
+    job_view.hpp job_view.cpp
+    queue.cpp
+    worker.cpp
+    worker_list.cpp)

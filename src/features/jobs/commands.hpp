@@ -1,0 +1,93 @@
+#pragma once
+/// \file
+/// The flags and the functions of this feature's commands, which commands.cpp declares.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <postrider/job.hpp>
+
+#include "cli/console.hpp"
+#include "cli/feature.hpp"
+#include "cli/options.hpp"
+#include "daemon/handler_options.hpp"
+
+namespace postrider::cli {
+
+/// `job enqueue`, `job list`, `job show`, `job cancel` and `job reschedule`.
+struct JobOptions {
+  std::string name;  ///< of the job
+  std::string id;    ///< of its delivery
+  std::string queue;
+  EventOptions event;  ///< with the due time
+  std::optional<std::string> retry_delays;
+  std::optional<std::string> timeout;
+  std::optional<std::string> timeout_limit;
+  std::optional<int> priority;
+  std::string serial_key;
+  std::optional<int> serial_limit;
+  std::string unique_key;
+  std::string on_worker_death;
+  std::optional<int> max_deaths;
+  JobHooks hooks;
+  std::string status;
+  std::string since;
+  std::string until;
+  std::string after;
+  std::int64_t limit = 100;
+  bool json = false;
+  std::string reason;
+  std::string operator_name;
+};
+
+struct QueueOptions {
+  std::string name;
+  std::string rate;  ///< "100/1m" or "off"
+  bool json = false;
+  std::string reason;
+  std::string operator_name;
+};
+
+/// `worker` and `worker list`.
+struct WorkerCommandOptions : HandlerOptions {
+  std::vector<std::string> queues;  ///< "mail", "mail:3"
+  std::string from;                 ///< URL of a broker
+  std::string from_queue;
+  std::optional<std::int64_t> concurrency;
+  std::string name;
+  bool ended = false;
+  bool json = false;
+};
+
+/// What a handler in any language says of its attempt.
+struct AttemptOptions {
+  std::string delivery;  ///< empty: of the environment, as the next one
+  std::string dispatch;
+  std::string duration;
+  int percent = 0;
+  std::optional<std::string> note;
+  std::string checkpoint;
+  bool json = false;
+};
+
+ExitCode run_worker_list(const Call<WorkerCommandOptions>& options, Console& console);
+ExitCode run_job_enqueue(const Call<JobOptions>& options, Console& console);
+ExitCode run_job_list(const Call<JobOptions>& options, Console& console);
+ExitCode run_job_show(const Call<JobOptions>& options, Console& console);
+ExitCode run_job_cancel(const Call<JobOptions>& options, Console& console);
+ExitCode run_job_reschedule(const Call<JobOptions>& options, Console& console);
+ExitCode run_queue_list(const Call<QueueOptions>& options, Console& console);
+ExitCode run_queue_pause(const Call<QueueOptions>& options, Console& console);
+ExitCode run_queue_resume(const Call<QueueOptions>& options, Console& console);
+ExitCode run_queue_limit(const Call<QueueOptions>& options, Console& console);
+ExitCode run_worker(const Call<WorkerCommandOptions>& options, Console& console);
+ExitCode run_attempt_current(const Call<AttemptOptions>& options, Console& console);
+ExitCode run_attempt_extend(const Call<AttemptOptions>& options, Console& console);
+ExitCode run_attempt_progress(const Call<AttemptOptions>& options, Console& console);
+ExitCode run_attempt_checkpoint(const Call<AttemptOptions>& options, Console& console);
+
+[[nodiscard]] Feature jobs_feature();
+
+}  // namespace postrider::cli

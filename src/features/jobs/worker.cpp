@@ -1,0 +1,232 @@
+#include <csignal>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <postrider/worker.hpp>
+
+#include "cli/session.hpp"
+#include "daemon/attempt_socket.hpp"
+#include "daemon/handler_choice.hpp"
+#include "daemon/hardening.hpp"
+#include "daemon/monitor.hpp"
+#include "daemon/pooler_warning.hpp"
+#include "daemon/stop_signals.hpp"
+#include "daemon/telemetry.hpp"
+#include "features/excerpts/excerpt_recorder.hpp"
+#include "features/jobs/commands.hpp"
+#include "observe/log.hpp"
+#include "observe/metered.hpp"
+#include "registry/registry.hpp"
+#include "registry/runners.hpp"
+
+namespace postrider::cli {
+namespace {
+
+/// A web application that suddenly becomes slow can get this many requests at once.
+constexpr std::size_t max_default_http_concurrency = 50;
+
+std::vector<config::Override> worker_overrides(const WorkerCommandOptions& options) {
+  auto overrides = handler_overrides(options);
+  const auto add = [&](const char* key, const std::string& value, const char* option) {
+    if (!value.empty()) overrides.push_back({key, value, option});
+  };
+  add("worker.queues", fmt::format("{}", fmt::join(options.queues, ",")), "--queue");
+  add("worker.from", options.from, "--from");
+  add("worker.from_queue", options.from_queue, "--from-queue");
+  add("worker.name", options.name, "--name");
+  if (options.concurrency) {
+    add("worker.concurrency", std::to_string(*options.concurrency), "--concurrency");
+  }
+  return overrides;
+}
+
+std::vector<std::string> queue_names(const WorkerOptions& options) {
+  std::vector<std::string> names;
+  for (const auto& share : options.queues)
+    names.push_back(share.queue);
+  return names;
+}
+
+/// One run of the worker command, from the open session on.
+class WorkerRun {
+ public:
+  WorkerRun(const WorkerCommandOptions& command, const Session& session, Console& console,
+            StopSignals& signals)
+      : command_(command),
+        session_(session),
+        console_(console),
+        signals_(signals),
+        log_(log_options(session.settings(), session.settings().log_level, console),
+             system_clock()),
+        monitor_(session.settings().metrics),
+        telemetry_(session.settings(), log_),
+        observer_(telemetry_, monitor_.metrics(), monitor_.health()),
+        random_(system_random()) {}
+
+  ExitCode run() {
+    auto options = session_.settings().worker;
+    options.batch_bytes = session_.settings().relay.batch_bytes;
+    const auto& from = session_.settings().worker_source;
+    const bool has_source = !from.url.empty() || !from.queue.empty();
+    if (const auto faults = validate(options, has_source); !faults.empty()) {
+      for (const auto& fault : faults)
+        console_.complain("worker", fault);
+      return ExitCode::config;
+    }
+    if (has_source) {
+      auto source = registry::find_source(from.url, {from});
+      if (!source) return console_.fail("worker", source.error());
+      source_ = std::move(source).value();
+    }
+    if (const auto usable = session_.backend().job_store()->check_schema(session_.deadline());
+        !usable) {
+      return console_.fail("worker", usable.error());
+    }
+    auto choice = choose_handler(command_, session_, attempts_, log_, signals_);
+    if (!choice) return console_.fail("worker", choice.error());
+    choice->slots = options.concurrency;
+    if (config::find_value(session_.loaded(), *config::find_key("worker", "concurrency"), -1) !=
+        nullptr) {
+      choice->stdio_options.slots = options.concurrency;
+    } else if (choice->stdio) {
+      options.concurrency = StdioOptions::max_slots;  // The handler's hello decides.
+    } else if (!choice->http.empty() && !has_source) {
+      options.base_concurrency = options.concurrency;
+      options.concurrency = max_default_http_concurrency;
+      choice->slots = options.concurrency;
+    }
+    const bool keeps_excerpts = session_.settings().worker_keep_excerpts;
+    choice->exec_excerpts = keeps_excerpts;
+    auto runner = registry::find_runner(*choice);
+    if (!runner) return console_.fail("worker", runner.error());
+    if (keeps_excerpts) {
+      if (const auto usable = check_excerpt_table(session_); !usable) {
+        return console_.fail("worker.keep_excerpts", usable.error());
+      }
+      *runner = keeping_excerpts(*runner, make_excerpt_recorder(session_, log_));
+    }
+    runner_ = registry::runner_name(*choice);
+    return work(*runner, options);
+  }
+
+ private:
+  ExitCode work(const JobRunnerFactory& runner, const WorkerOptions& options) {
+    AttemptDesk* desk = nullptr;
+    Result<std::size_t> slots = options.concurrency;
+    const JobRunnerFactory noting_desk = [&](AttemptDesk& given) {
+      desk = &given;
+      auto made = runner(given);
+      slots = made ? Result<std::size_t>((*made)->traits().slots) : made.error();
+      return made;
+    };
+    Worker worker(
+        observe::metered(session_.backend().job_store, monitor_.metrics(), monitor_.health()),
+        observe::metered(noting_desk, monitor_.metrics()), options, system_clock(), *random_,
+        observer_, source_.source);
+    if (!slots) return console_.fail("worker", slots.error());
+    monitor_.health().expect_calls(options.heartbeat + options.store_timeout);
+    const auto& settings = session_.settings();
+    if (const auto started = monitor_.start(settings.metrics.worker_listen, settings); !started) {
+      return console_.fail("metrics.worker_listen", started.error());
+    }
+    const auto stop = [&] {
+      monitor_.stopping();
+      worker.request_stop();
+    };
+    signals_.on_stop(stop, stop);
+    signals_.on_reload([&] {
+      log_.write(Severity::info, "reload_ignored",
+                 {{"detail", "a worker does not reload; restart it to apply a new configuration"}});
+    });
+    say_started(options, *slots);
+    log_exposure(session_, log_);
+    const auto pooler_warning = warn_of_transaction_pooler(session_, log_);
+    if (!command_.exec.empty()) attempts_.start(*desk);
+    const auto report = worker.run();
+    attempts_.stop();
+    signals_.forget();
+    worker.close();
+    if (!report) return console_.fail("worker", report.error());
+    say_stopped(*report);
+    return report->clean() ? ExitCode::ok : ExitCode::temporary;
+  }
+
+  void say_started(const WorkerOptions& options, std::size_t slots) {
+    observe::Fields fields = {{"name", options.name},
+                              {"store", session_.backend().shown_url},
+                              {"queues", fmt::format("{}", fmt::join(queue_names(options), ","))},
+                              {"concurrency", static_cast<std::int64_t>(slots)},
+                              {"runner", runner_}};
+    if (!source_.shown_url.empty()) fields.emplace_back("from", source_.shown_url);
+    fields.emplace_back("metrics", monitor_.url());
+    log_.write(Severity::info, "worker_started", fields);
+    for (const auto& queue : queue_names(options)) {
+      if (has_route(queue)) continue;
+      log_.write(Severity::warning, "queue_without_route",
+                 {{"queue", queue},
+                  {"detail",
+                   "no job route in this configuration uses this queue, so it only receives jobs "
+                   "that are enqueued directly or by other configurations"}});
+    }
+  }
+
+  /// Without any job route in the configuration nothing is known.
+  [[nodiscard]] bool has_route(const std::string& queue) const {
+    bool any = false;
+    for (const auto& each : session_.settings().routes) {
+      if (!each.route.job) continue;
+      if (each.route.job->queue == queue) return true;
+      any = true;
+    }
+    return !any;
+  }
+
+  void say_stopped(const WorkerReport& report) {
+    const auto count = [](std::size_t value) { return static_cast<std::int64_t>(value); };
+    log_.write(report.clean() ? Severity::info : Severity::warning, "worker_stopped",
+               {{"clean", report.clean() ? "yes" : "no"},
+                {"completed", count(report.completed)},
+                {"retried", count(report.retried)},
+                {"failed", count(report.failed)},
+                {"deaths", count(report.deaths)},
+                {"snoozed", count(report.snoozed)},
+                {"cancelled", count(report.cancelled)},
+                {"stale", count(report.stale)},
+                {"released", count(report.released)},
+                {"unrecorded", count(report.unrecorded)}});
+  }
+
+  const WorkerCommandOptions& command_;
+  const Session& session_;
+  Console& console_;
+  StopSignals& signals_;
+  observe::Log log_;
+  Monitor monitor_;
+  Telemetry telemetry_;
+  observe::MeteredObserver observer_;
+  std::unique_ptr<Random> random_;
+  std::string runner_;
+  AttemptServer attempts_;
+  registry::Source source_;  // empty without `from`
+};
+
+}  // namespace
+
+ExitCode run_worker(const Call<WorkerCommandOptions>& options, Console& console) {
+  // Signals that are meant for a relay or a log rotation must not end running jobs.
+  std::signal(SIGUSR1, SIG_IGN);
+  std::signal(SIGUSR2, SIG_IGN);
+  StopSignals signals(true);
+  Session session(options.database);
+  if (const auto failed =
+          session.open(Needs::store_and_worker, console, worker_overrides(options.flags))) {
+    return *failed;
+  }
+  for (const auto& usable : {harden_process(session), check_telemetry(session.settings())}) {
+    if (!usable) return console.fail("configuration", usable.error());
+  }
+  return WorkerRun(options.flags, session, console, signals).run();
+}
+
+}  // namespace postrider::cli

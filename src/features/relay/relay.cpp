@@ -1,0 +1,389 @@
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <postrider/relay.hpp>
+#include <postrider/saga/retention.hpp>
+
+#include "cli/session.hpp"
+#include "daemon/daemon.hpp"
+#include "daemon/hardening.hpp"
+#include "daemon/pooler_warning.hpp"
+#include "daemon/stop_signals.hpp"
+#include "daemon/telemetry.hpp"
+#include "features/adoption/adopted_rows.hpp"
+#include "features/events/inspection.hpp"
+#include "features/excerpts/excerpt_recorder.hpp"
+#include "features/relay/commands.hpp"
+#include "features/relay/relay_backlog.hpp"
+#include "features/relay/relay_summary.hpp"
+#include "features/replay/replay_sending.hpp"
+#include "features/retention/purger.hpp"
+#include "features/routes/destinations.hpp"
+#include "features/routes/route_recorder.hpp"
+#include "features/sagas/saga.hpp"
+#include "features/status/backlog_watch.hpp"
+#include "observe/log.hpp"
+#include "observe/metered.hpp"
+
+namespace postrider::cli {
+namespace {
+
+std::vector<config::Override> overrides_of(const RelayCommandOptions& options) {
+  std::vector<config::Override> overrides;
+  if (options.sleep)
+    overrides.push_back({"relay.sleep", std::to_string(*options.sleep), "--sleep"});
+  if (options.max_passes) {
+    overrides.push_back({"relay.max_passes", std::to_string(*options.max_passes), "--max-passes"});
+  }
+  if (!options.log_level.empty()) {
+    overrides.push_back({"log.level", options.log_level, "--log-level"});
+  }
+  if (!options.log_format.empty()) {
+    overrides.push_back({"log.format", options.log_format, "--log-format"});
+  }
+  if (!options.listen.empty()) overrides.push_back({"admin.listen", options.listen, "--listen"});
+  return overrides;
+}
+
+// The summary of a pass says what happened; lines about leases would only surround it.
+Severity log_level(const RelayCommandOptions& options, const config::Settings& settings) {
+  if (options.loop || !options.log_level.empty()) return settings.log_level;
+  return std::max(settings.log_level, Severity::warning);
+}
+
+/// Remembers which routes are paused, for the summary, and hands everything on.
+class PauseObserver final : public Observer {
+ public:
+  explicit PauseObserver(Observer& next) : next_(next) {}
+
+  void notice(const Notice& notice) override {
+    next_.notice(notice);
+    if (notice.kind == NoticeKind::route_paused) paused_[notice.route] = notice.code;
+    if (notice.kind == NoticeKind::route_resumed) paused_.erase(notice.route);
+    if (notice.kind == NoticeKind::route_stopped) paused_[notice.route] = "blocked";
+  }
+  [[nodiscard]] const PausedRoutes& paused() const { return paused_; }
+
+ private:
+  Observer& next_;
+  PausedRoutes paused_;
+};
+
+/// Routes with their publishers, and how they may be shown.
+struct Destinations {
+  std::vector<RouteBinding> bindings;
+  ShownRoutes shown;
+  inspect::RecordedRoutes recorded;
+  bool standard_output = false;  ///< belongs to the events, so the summary goes elsewhere
+  bool jobs = false;             ///< a route makes jobs
+};
+
+std::optional<ExitCode> open_destinations(const Session& session, Console& console,
+                                          Destinations& destinations) {
+  const auto& settings = session.settings();
+  if (settings.routes.empty()) {
+    console.complain("configuration",
+                     "no route is configured. Use --to or POSTRIDER_TO, or add a [[routes]] table "
+                     "with name and to, or with name, job and queue.");
+    return ExitCode::config;
+  }
+  if (const auto usable = check_telemetry(session.settings()); !usable)
+    return console.fail("configuration", usable.error());
+  if (std::ranges::any_of(settings.routes, &config::RouteSettings::keep_excerpts)) {
+    if (const auto usable = check_excerpt_table(session); !usable)
+      return console.fail("routes.keep_excerpts", usable.error());
+  }
+  bool failed = false;
+  for (const auto& route_settings : settings.routes) {
+    const auto& route = route_settings.route;
+    destinations.jobs |= route.job.has_value();
+    if (route.job && route.destination.empty()) {  // workers take it from the database
+      destinations.bindings.push_back({route, nullptr});
+      destinations.recorded.push_back({route, shown_destination(route)});
+      continue;
+    }
+    auto options = options_of(route_settings);
+    options.target_store = session.backend().target_store;
+    auto found = find_route_destination(route.destination, options, session.backend());
+    if (!found) {
+      console.complain("route " + route.name, found.error().message);
+      failed = true;
+      continue;
+    }
+    destinations.standard_output |= found->standard_output;
+    if (!route.job) destinations.shown.emplace_back(route.name, found->shown_url);
+    destinations.recorded.push_back(
+        {route, shown_address(session.loaded(), route_settings, *found)});
+    destinations.bindings.push_back({route, found->publisher()});
+  }
+  if (failed) return ExitCode::config;
+  return std::nullopt;
+}
+
+RelayStore open_relay_store(const Session& session) {
+  const auto& backend = session.backend();
+  if (backend.relay_store) return backend.relay_store(session.settings().read);
+  const auto source = session.settings().read.source;
+  const bool woken = source == EventSource::notify || source == EventSource::automatic;
+  return {backend.store(), woken && backend.waker ? backend.waker() : nullptr};
+}
+
+/// A configuration that has been checked and is ready to run.
+struct Setup {
+  Session session;
+  Destinations destinations;
+};
+
+/// One run of the relay command with one configuration.
+class RelayRun {
+ public:
+  RelayRun(const Call<RelayCommandOptions>& options, const Session& session, Console& console,
+           StopSignals& signals)
+      : options_(options.flags),
+        database_(options.database),
+        session_(session),
+        console_(console),
+        signals_(signals),
+        log_(log_options(session.settings(), log_level(options_, session.settings()), console),
+             system_clock()),
+        telemetry_(session.settings(), log_),
+        observer_(telemetry_),
+        random_(system_random()) {}
+
+  /// One pass, or a drain.
+  ExitCode run_once(RelayStore store, Destinations destinations) {
+    log_configuration_warnings(session_, log_);
+    inspect::RouteRecorder recorder(recorder_options(destinations), observer_);
+    auto relay = make_relay(std::move(store), std::move(destinations), recorder);
+    signals_.on_stop([&relay] { relay.request_stop(); });
+    constexpr milliseconds count_timeout{1000};  // A short run must not wait for a large table.
+    const auto warning = warn_of_removed_routes(session_, log_, count_timeout);
+    const auto moved = move_adopted_rows(session_, signals_, log_);
+    const auto code = close(relay, options_.drain ? drain(relay) : pass(relay));
+    return moved || code != ExitCode::ok ? code : console_.fail("relay", moved.error());
+  }
+
+  /// Until a stop, or a reload; after a reload `successor` is set.
+  ExitCode run_loop(RelayStore store, Destinations destinations, Daemon& daemon) {
+    auto& monitor = daemon.monitor();
+    const auto& options = session_.settings().relay;
+    monitor.health().expect_calls(options.lease_renewal + options.store_timeout);
+    for (auto& [route, publisher] : destinations.bindings) {
+      if (publisher)
+        publisher = observe::metered(std::move(publisher), route.name, monitor.metrics());
+    }
+    observe::MeteredObserver observer(observer_, monitor.metrics(), monitor.health());
+    store.store = observe::metered(std::move(store.store), monitor.metrics(), monitor.health());
+    inspect::RouteRecorder recorder(recorder_options(destinations), observer);
+    auto relay = make_relay(std::move(store), std::move(destinations), recorder);
+    signals_.on_stop([&] {
+      monitor.stopping();
+      relay.request_stop();
+    });
+    signals_.on_reload([&] {
+      if (daemon.logged_reload(log_, [&](Console& console) { return reload(daemon, console); })) {
+        relay.request_stop();
+      }
+    });
+    const auto watch = watch_backlog(session_.settings(), monitor.sampler(), telemetry_);
+    const auto replays = send_replays(session_, log_);
+    const auto mover = keep_moving_adopted_rows(session_, log_);
+    return close(relay, loop(relay, daemon));
+  }
+
+  [[nodiscard]] std::optional<Setup>& successor() { return successor_; }
+
+ private:
+  inspect::RouteRecorderOptions recorder_options(const Destinations& destinations) {
+    // A database that has not been migrated yet is supported, so that case is no warning.
+    const auto log_unavailable = [this](const Error& error) {
+      log_.write(error.code == ErrorCode::schema_mismatch ? Severity::info : Severity::warning,
+                 "route_health_not_stored", {{"detail", error.message}});
+    };
+    return {session_.settings().relay.name, destinations.recorded, session_.backend().saga_store,
+            log_unavailable};
+  }
+
+  Relay make_relay(RelayStore store, Destinations destinations, Observer& observer) {
+    keep_excerpts(destinations.bindings);
+    for (auto& [route, publisher] : destinations.bindings)
+      publisher = telemetry_.traced(std::move(publisher), route.name);
+    shown_ = destinations.shown;
+    summary_to_errors_ = destinations.standard_output;
+    const auto& backend = session_.backend();
+    // Jobs come from elsewhere, too, and every daemon ends those that are lost.
+    const bool keeps_jobs = options_.loop || destinations.jobs;
+    RelayScaling scaling{std::move(store.waker), backend.roster ? backend.roster() : nullptr};
+    return Relay(
+        std::move(store.store), std::move(destinations.bindings), relay_options(), system_clock(),
+        *random_, observer,
+        options_.loop ? with_saga_retention(purger_of(session_), backend.saga_store) : nullptr,
+        keeps_jobs ? backend.job_store() : nullptr, schedules(), std::move(scaling));
+  }
+
+  /// Requires: there is one binding for each configured route, in their order.
+  void keep_excerpts(std::vector<RouteBinding>& bindings) {
+    std::shared_ptr<ExcerptRecorder> recorder;
+    for (std::size_t i = 0; i < bindings.size(); ++i) {
+      if (!session_.settings().routes.at(i).keep_excerpts) continue;
+      if (!recorder) recorder = make_excerpt_recorder(session_, log_);
+      auto& [route, publisher] = bindings[i];
+      publisher = keeping_excerpts(std::move(publisher), route.name, recorder);
+    }
+  }
+
+  ExitCode close(Relay& relay, ExitCode code) {
+    signals_.forget();
+    if (const auto closed = relay.close(); !closed && code == ExitCode::ok && !successor_) {
+      return console_.fail("relay", closed.error());
+    }
+    return code;
+  }
+
+  // Everything that can be refused is tried while the running relay is still untouched.
+  std::optional<ExitCode> reload(Daemon& daemon, Console& console) {
+    Setup next{Session(database_), {}};
+    auto failed = next.session.open(Needs::store_and_routes, console, overrides_of(options_));
+    if (!failed) failed = open_destinations(next.session, console, next.destinations);
+    if (!failed) failed = daemon.reload(console);
+    if (!failed) successor_ = std::move(next);
+    return failed;
+  }
+
+  [[nodiscard]] RelayOptions relay_options() const {
+    auto options = session_.settings().relay;
+    options.worker_dead_after = session_.settings().worker.dead_after;
+    const auto source = session_.settings().read.source;
+    options.adaptive_polling = source != EventSource::poll && source != EventSource::wal;
+    return options;
+  }
+
+  [[nodiscard]] RelaySchedules schedules() const {
+    RelaySchedules all;
+    for (const auto& each : session_.settings().schedules)
+      all.schedules.push_back(each.schedule);
+    if (!all.schedules.empty()) all.store = session_.backend().schedule_store();
+    return all;
+  }
+
+  ExitCode pass(Relay& relay) {
+    auto report = relay.run_once();
+    if (!report) return console_.fail("relay", report.error());
+    if (!report->foreign.empty() && !signals_.wait_for(patience_with(*report))) {
+      auto again = relay.run_once();
+      if (!again) return console_.fail("relay", again.error());
+      report->add(std::move(again).value());
+    }
+    print_summary(*report);
+    return exit_code_of(*report);
+  }
+
+  static ExitCode exit_code_of(const PassReport& report) {
+    const bool later = !report.foreign.empty() || destination_unavailable(report);
+    return later ? ExitCode::temporary : ExitCode::ok;
+  }
+
+  // One lease time: if the other relay is dead, its partitions are free then.
+  milliseconds patience_with(const PassReport& report) const {
+    milliseconds longest{0};
+    for (const auto& lease : report.foreign)
+      longest = std::max(longest, lease.remaining);
+    return std::min(longest, session_.settings().relay.lease_time);
+  }
+
+  ExitCode drain(Relay& relay) {
+    const auto report = relay.drain(session_.settings().max_passes);
+    if (!report) return console_.fail("relay", report.error());
+    print_summary(report->total);
+    // A limit on passes asks for a portion of the work, as a single pass does.
+    if (!report->drained && report->passes == session_.settings().max_passes) {
+      return exit_code_of(report->total);
+    }
+    const auto work_left = is_work_left(session_, *report, observer_.paused());
+    if (!work_left) return console_.fail("relay", work_left.error());
+    return *work_left || !report->total.foreign.empty() ? ExitCode::temporary : ExitCode::ok;
+  }
+
+  ExitCode loop(Relay& relay, const Daemon& daemon) {
+    log_.write(Severity::info, "relay_started",
+               {{"name", session_.settings().relay.name},
+                {"store", session_.backend().shown_url},
+                {"routes", static_cast<std::int64_t>(shown_.size())},
+                {"admin", daemon.url()},
+                {"metrics", daemon.metrics_url()}});
+    log_exposure(session_, log_);
+    const auto pooler_warning = warn_of_transaction_pooler(session_, log_);
+    const auto warning =
+        warn_of_removed_routes(session_, log_, session_.settings().relay.store_timeout);
+    const auto report = relay.run();
+    if (!report) return console_.fail("relay", report.error());
+    log_.write(report->clean ? Severity::info : Severity::warning, "relay_stopped",
+               {{"clean", report->clean ? "yes" : "no"},
+                {"left_in_flight", static_cast<std::int64_t>(report->left_in_flight)}});
+    return report->clean ? ExitCode::ok : ExitCode::temporary;
+  }
+
+  void print_summary(const PassReport& report) {
+    const auto text = options_.json ? summary_json(report, shown_, observer_.paused())
+                                    : summary_text(report, shown_, observer_.paused());
+    if (summary_to_errors_) {
+      console_.note(text);
+    } else {
+      console_.print(text);
+    }
+  }
+
+  const RelayCommandOptions& options_;
+  const DatabaseOptions& database_;
+  const Session& session_;
+  Console& console_;
+  StopSignals& signals_;
+  observe::Log log_;
+  Telemetry telemetry_;
+  PauseObserver observer_;
+  std::unique_ptr<Random> random_;
+  ShownRoutes shown_;
+  bool summary_to_errors_ = false;
+  std::optional<Setup> successor_;  // written by the signal thread until `forget`
+};
+
+// A reload replaces the relay; listeners, metrics and history stay.
+ExitCode run_daemon(const Call<RelayCommandOptions>& options, Setup setup, RelayStore store,
+                    Console& console, StopSignals& signals) {
+  Daemon daemon(options.database, overrides_of(options.flags));
+  if (const auto failed = daemon.start(Daemon::Kind::relay, console)) return *failed;
+  while (true) {
+    RelayRun run(options, setup.session, console, signals);
+    const auto code = run.run_loop(std::move(store), std::move(setup.destinations), daemon);
+    if (!run.successor() || signals.wait_for(milliseconds(0))) return code;
+    setup = std::move(*run.successor());
+    store = open_relay_store(setup.session);
+  }
+}
+
+}  // namespace
+
+ExitCode run_relay(const Call<RelayCommandOptions>& options, Console& console) {
+  StopSignals signals(options.flags.loop);
+  Setup setup{Session(options.database), {}};
+  auto& session = setup.session;
+  if (const auto failed =
+          session.open(Needs::store_and_routes, console, overrides_of(options.flags))) {
+    return *failed;
+  }
+  if (const auto hardened = harden_process(session); !hardened)
+    return console.fail("configuration", hardened.error());
+  auto store = open_relay_store(session);
+  if (const auto usable = store.store->check_schema(session.deadline()); !usable) {
+    return console.fail("relay", usable.error());
+  }
+  if (const auto failed = open_destinations(session, console, setup.destinations)) return *failed;
+  if (options.flags.loop)
+    return run_daemon(options, std::move(setup), std::move(store), console, signals);
+  return RelayRun(options, session, console, signals)
+      .run_once(std::move(store), std::move(setup.destinations));
+}
+
+}  // namespace postrider::cli

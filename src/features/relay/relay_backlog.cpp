@@ -1,0 +1,40 @@
+#include "features/relay/relay_backlog.hpp"
+
+#include <algorithm>
+
+#include "features/config/config_findings.hpp"
+#include "features/status/status_view.hpp"
+
+namespace postrider::cli {
+
+std::jthread warn_of_removed_routes(const Session& session, observe::Log& log,
+                                    milliseconds timeout) {
+  return std::jthread(
+      [&session, &log, timeout, operations = session.backend().operations()]() mutable {
+        const auto status = operations->status(std::nullopt, Deadline::after(timeout));
+        operations.reset();
+        if (!status) return;  // The relay itself reports a database that fails.
+        for (const auto& finding : diagnose_removed_routes(session.settings(), *status))
+          log.write(Severity::warning, finding.code,
+                    {{"detail", finding.subject + ": " + finding.what + " " + finding.fix}});
+      });
+}
+
+Result<bool> is_work_left(const Session& session, const DrainReport& drain,
+                          const PausedRoutes& paused) {
+  if (drain.drained && paused.empty()) return false;
+  const auto status = session.backend().operations()->status(std::nullopt, session.deadline());
+  if (!status) return status.error();
+  if (status->events.unrouted > total_of(*status).held) return true;
+  const auto is_unfinished = [&](const std::string& name) {
+    if (drain.drained) return paused.contains(name);
+    return std::ranges::any_of(session.settings().routes, [&](const auto& configured) {
+      return configured.route.name == name && !configured.route.job;
+    });
+  };
+  return std::ranges::any_of(status->routes, [&](const DeliveryCounts& counts) {
+    return counts.due + counts.overdue > 0 && is_unfinished(counts.route);
+  });
+}
+
+}  // namespace postrider::cli

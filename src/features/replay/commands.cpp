@@ -1,0 +1,80 @@
+#include "features/replay/commands.hpp"
+
+#include "cli/command.hpp"
+
+namespace postrider::cli {
+namespace {
+
+using admin::Role;
+
+void add_replay_start(Command app, ReplayOptions& chosen) {
+  app.option("--route", "NAME", chosen.route, "Route to send the events to");
+  app.option("--since", "WHEN", chosen.since, "Written at or after this time, or this long ago");
+  app.option("--until", "WHEN", chosen.until, "Written at or before this time, or this long ago");
+  app.option("--type", "TYPE", chosen.type,
+             "Filter by event type, or by a pattern such as order.*");
+  app.option("--aggregate", "TYPE/ID", chosen.aggregate, "Filter by aggregate");
+  app.flag("--archive", chosen.archive, "Also read purged events from the archive file");
+  app.flag("--include-discarded", chosen.include_discarded,
+           "Also send events that were discarded on this route");
+  app.flag("--include-empty", chosen.include_empty,
+           "Also send events without payload and headers, such as erased ones");
+  app.number("--rate", chosen.rate, {1, 1'000'000},
+             "Maximum number of events per second [default: 1000]");
+  app.flag("--dry-run", chosen.dry_run, "Only count the events");
+  app.flag("--yes", chosen.yes, "Do not ask for confirmation");
+}
+
+void add_replay_commands(Command app) {
+  auto& chosen = app.flags<ReplayOptions>();
+  auto start = app.command("replay", "Send retained events to one route again",
+                           "  postrider replay --route search --since 1h --dry-run\n"
+                           "  postrider replay --route search --aggregate order/4711 --yes --wait\n"
+                           "  postrider replay list\n\n"
+                           "A relay that runs with --loop sends the events.");
+  start.runs(run_replay)
+      .post("/api/v1/replays/start", Role::operate,
+            {"route", "since", "until", "type", "aggregate", "archive", "include_discarded",
+             "include_empty", "skip_failed", "rate", "dry_run", "yes", "reason"});
+  add_replay_start(start, chosen);
+
+  auto list = start.command("list", "List replays with their progress, newest first",
+                            "  postrider replay list --route search\n");
+  list.runs(run_replay_list).get("/api/v1/replays", Role::view, {"route", "limit"});
+  list.option("--route", "NAME", chosen.route, "Filter by route");
+  list.number("--limit", chosen.limit, {1, 10'000},
+              "Maximum number of replays, up to 10000 [default: 100]");
+  auto show = start.command("show", "Show a replay's progress, or why it is waiting",
+                            "  postrider replay show 3 --wait\n");
+  show.runs(run_replay_show).get("/api/v1/replays/{id}", Role::view);
+  auto cancel = start.command("cancel", "Stop a replay",
+                              "  postrider replay cancel 3 --reason 'wrong time range'\n");
+  cancel.runs(run_replay_cancel).post("/api/v1/replays/{id}/cancel", Role::operate, {"reason"});
+  auto resume = start.command("resume", "Continue a failed or cancelled replay",
+                              "  postrider replay resume 3 --skip-failed\n");
+  resume.runs(run_replay_resume)
+      .post("/api/v1/replays/{id}/resume", Role::operate, {"skip_failed", "reason"});
+
+  for (auto each : {show, cancel, resume}) {
+    each.option("id", "ID", chosen.id, "The replay's number").between({1, INT64_MAX}).required();
+  }
+  for (auto each : {start, resume})
+    each.flag("--skip-failed", chosen.skip_failed, "Skip events that cannot be delivered");
+  for (auto each : {start, show, resume})
+    each.flag("--wait", chosen.wait,
+              "Show progress until the replay ends; exit with 1 unless every event was sent");
+  for (auto each : {start, cancel, resume})
+    each.add_operator(chosen.reason, chosen.operator_name);
+  for (auto each : {start, list, show, cancel, resume}) {
+    each.add_format(chosen.json);
+    each.add_database();
+  }
+}
+
+}  // namespace
+
+Feature replay_feature() {
+  return {.name = "replay", .declare_commands = add_replay_commands};
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,44 @@
+#pragma once
+/// \file
+/// The flags and the functions of this feature's commands, which commands.cpp declares.
+
+#include <cstdint>
+#include <string>
+
+#include "cli/console.hpp"
+#include "cli/feature.hpp"
+#include "cli/options.hpp"
+
+namespace postrider::cli {
+
+/// All commands that begin with `replay`.
+struct ReplayOptions {
+  std::int64_t id = 0;
+  std::string route;
+  std::string since;
+  std::string until;
+  std::string type;
+  std::string aggregate;
+  bool archive = false;
+  bool include_discarded = false;
+  bool include_empty = false;
+  bool skip_failed = false;
+  std::int64_t rate = 1000;
+  std::int64_t limit = 100;
+  bool dry_run = false;
+  bool yes = false;
+  bool wait = false;
+  bool json = false;
+  std::string reason;
+  std::string operator_name;
+};
+
+ExitCode run_replay(const Call<ReplayOptions>& options, Console& console);
+ExitCode run_replay_list(const Call<ReplayOptions>& options, Console& console);
+ExitCode run_replay_show(const Call<ReplayOptions>& options, Console& console);
+ExitCode run_replay_cancel(const Call<ReplayOptions>& options, Console& console);
+ExitCode run_replay_resume(const Call<ReplayOptions>& options, Console& console);
+
+[[nodiscard]] Feature replay_feature();
+
+}  // namespace postrider::cli

@@ -1,0 +1,302 @@
+#include "features/replay/replay_sending.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include <fmt/format.h>
+
+#include "cli/given.hpp"
+#include "cli/table.hpp"
+#include "config/suggestion.hpp"
+#include "features/common/time_window.hpp"
+#include "features/events/event_record.hpp"
+#include "features/replay/commands.hpp"
+#include "features/replay/replay_service.hpp"
+#include "features/replay/replay_table.hpp"
+#include "features/replay/replay_view.hpp"
+#include "features/routes/destinations.hpp"
+#include "observe/log.hpp"
+
+namespace postrider::cli {
+namespace {
+
+Error replay_refused(std::string message) {
+  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "replay", ""};
+}
+
+replay::ArchiveSource archive_source_of(const config::Settings& settings) {
+  return {settings.archive_file, parse_event_record};
+}
+
+/// Returns why `route` cannot have a replay, or an empty string.
+std::string_view replay_obstacle(const Route& route) {
+  if (route.job)
+    return "creates jobs, and a replay never runs a job again. Use `postrider job enqueue`";
+  if (route.destination.starts_with("sagas:"))
+    return "runs sagas, and a replay would start finished ones again";
+  if (route.destination.starts_with("stdout:"))
+    return "writes to standard output, which a replay cannot share. Use a file: destination";
+  return {};
+}
+
+Result<const Route*> find_replay_route(const config::Settings& settings, const std::string& name) {
+  std::vector<std::string> names;
+  for (const auto& each : settings.routes) {
+    names.push_back(each.route.name);
+    if (each.route.name != name) continue;
+    const auto obstacle = replay_obstacle(each.route);
+    if (obstacle.empty()) return &each.route;
+    return replay_refused(fmt::format("the route {} {}.", name, obstacle));
+  }
+  const auto near = config::nearest(name, names);
+  return replay_refused(
+      fmt::format("there is no route '{}'. {}", harmless(name),
+                  near ? "Did you mean " + *near + "?" : "`postrider route list` shows them."));
+}
+
+Result<replay::Selection> replay_selection_of(const ReplayOptions& options,
+                                              inspect::Tables tables) {
+  const auto window =
+      time_window_of(options.since, options.until.empty() ? "0s" : options.until, tables);
+  if (!window) return window.error();
+  replay::Selection selection{std::max(window->since.value_or(Timestamp()), Timestamp()),
+                              *window->until,
+                              options.type,
+                              {},
+                              options.archive,
+                              options.include_discarded,
+                              options.include_empty};
+  if (selection.since > selection.until)
+    return replay_refused("--since is later than --until, or in the future. Check both times.");
+  if (!options.aggregate.empty()) {
+    const auto aggregate = aggregate_of(options.aggregate);
+    if (!aggregate) return aggregate.error();
+    if (aggregate->id.empty())
+      return replay_refused("the aggregate's id is empty. Write TYPE/ID, such as order/1.");
+    selection.aggregate = *aggregate;
+  }
+  return selection;
+}
+
+/// One command on the replays of a database.
+class ReplayCommand {
+ public:
+  ReplayCommand(const Call<ReplayOptions>& options, Console& console)
+      : name_(options.command),
+        options_(options.flags),
+        console_(console),
+        session_(options.database) {}
+
+  ExitCode run(ExitCode (ReplayCommand::*action)()) {
+    if (const auto failed = session_.open(Needs::store, console_)) return *failed;
+    tables_ = session_.backend().table_reader();
+    database_ = session_.backend().saga_store();
+    const auto installed = replay::has_replay_table(*tables_, session_.deadline());
+    if (!installed) return fail(installed.error());
+    if (*installed) return (this->*action)();
+    console_.complain(name_, "the database has no table for replays yet. Run `postrider migrate`.");
+    return ExitCode::config;
+  }
+
+  ExitCode start() {
+    auto request = plan();
+    console_.end_progress();
+    if (!request) return fail(request.error());
+    const auto selected = replay_selection_text(*request);
+    if (options_.dry_run || request->total == 0) {
+      const auto text =
+          fmt::format("{} {} to route {}.\n{}",
+                      options_.dry_run ? "A replay would send" : "No replay was started: there are",
+                      selected, request->route, replay_left_out_text(left_out_));
+      console_.print(options_.json ? replay_start_json(*request, left_out_) : text);
+      return ExitCode::ok;
+    }
+    console_.note(replay_left_out_text(left_out_));
+    if (const auto declined =
+            confirm(fmt::format("Send {} to route {}?", selected, request->route)))
+      return *declined;
+    return report(replay::create_replay(*database_, *request, selected, session_.deadline()));
+  }
+
+  ExitCode list() {
+    replay::ReplayFilter filter;
+    filter.route = options_.route;
+    filter.limit = options_.limit + 1;
+    auto rows = replay::list_replays(*tables_, filter, session_.deadline());
+    if (!rows) return fail(rows.error());
+    const bool more = std::ssize(*rows) > options_.limit;
+    if (more) rows->pop_back();
+    console_.print(options_.json ? replays_json(*rows, more) : replays_text(*rows, console_));
+    if (more) console_.note("There are older replays. Raise --limit to see them.\n");
+    return ExitCode::ok;
+  }
+
+  ExitCode show() { return report(read(options_.id)); }
+
+  ExitCode cancel() {
+    return report(replay::cancel_replay(*database_, options_.id, who(), session_.deadline()));
+  }
+
+  ExitCode resume() {
+    return report(replay::resume_replay(*database_, options_.id, options_.skip_failed, who(),
+                                        session_.deadline()));
+  }
+
+ private:
+  ExitCode fail(const Error& error) { return console_.fail(name_, error); }
+  [[nodiscard]] Operator who() const {
+    return {operator_name(options_.operator_name), options_.reason};
+  }
+
+  /// Counts the selected events, and finds the range of seqs that the relay has to read.
+  Result<replay::Replay> plan() {
+    const auto route = find_replay_route(session_.settings(), options_.route);
+    if (!route) return route.error();
+    const auto selection = replay_selection_of(options_, tables_of(session_));
+    if (!selection) return selection.error();
+
+    replay::Replay request;
+    request.route = options_.route;
+    request.selection = *selection;
+    request.skip_failed = options_.skip_failed || (*route)->on_failed == OnFailed::skip;
+    request.rate = options_.rate;
+    request.created_by = who().name;
+    request.reason = options_.reason;
+    replay::EventReader reader(*tables_, **route, *selection,
+                               archive_source_of(session_.settings()),
+                               replay::EventReader::Purpose::count);
+    constexpr auto end = std::numeric_limits<std::int64_t>::max();
+    constexpr std::size_t batch_events = 2000;
+    for (std::int64_t after = 0; after < end;) {
+      const auto batch = reader.next(after, end, batch_events, session_.deadline());
+      if (!batch) return batch.error();
+      after = batch->end;
+      if (!batch->events.empty()) {
+        if (request.total == 0) request.progress.done_seq = batch->events.front()->seq.value() - 1;
+        request.last_seq = batch->events.back()->seq.value();
+        request.total += std::ssize(batch->events);
+      }
+      console_.progress(fmt::format("Counting: {} so far", counted(request.total, "event")));
+    }
+    left_out_ = reader.left_out();
+    return request;
+  }
+
+  /// Returns the exit code if the replay is not to be started.
+  std::optional<ExitCode> confirm(const std::string& question) {
+    const auto answer = options_.yes ? std::optional(true) : console_.confirm(question);
+    if (!answer) {
+      console_.complain(name_,
+                        "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
+      return ExitCode::usage;
+    }
+    if (*answer) return std::nullopt;
+    console_.note("No replay was started.\n");
+    return ExitCode::ok;
+  }
+
+  Result<replay::Replay> read(std::int64_t id) {
+    const auto rows = replay::list_replays(*tables_, {id, id}, session_.deadline());
+    if (!rows) return rows.error();
+    if (!rows->empty()) return rows->front();
+    return replay_refused(
+        fmt::format("there is no replay {}. `postrider replay list` shows them.", id));
+  }
+
+  /// Prints the replay. With --wait, it first shows the progress until the replay has ended.
+  ExitCode report(Result<replay::Replay> row) {
+    constexpr milliseconds refresh_interval{250};
+    if (options_.wait && row && row->state == replay::state::running)
+      console_.note(replay_progress_text(*row) + "\n");
+    while (options_.wait && row && row->state == replay::state::running) {
+      console_.progress(fmt::format("{} of {} sent{}", row->progress.sent, row->total,
+                                    row->progress.detail.empty() ? "" : " (retrying)"));
+      std::this_thread::sleep_for(refresh_interval);
+      row = read(row->id);
+    }
+    console_.end_progress();
+    if (!row) return fail(row.error());
+    if (!options_.json) {
+      console_.print(replay_text(*row));
+    } else {
+      console_.print(name_ == "replay" ? replay_start_json(*row, left_out_) : replay_json(*row));
+    }
+    const bool all_sent =
+        row->state == replay::state::completed && row->progress.sent >= row->total;
+    return options_.wait && !all_sent ? ExitCode::exceeded : ExitCode::ok;
+  }
+
+  const std::string& name_;
+  const ReplayOptions& options_;
+  Console& console_;
+  Session session_;
+  std::unique_ptr<TableReader> tables_;
+  std::unique_ptr<SagaStore> database_;
+  replay::LeftOut left_out_;
+};
+
+observe::Fields replay_log_fields(const replay::Replay& row) {
+  return {{"replay", row.id},          {"route", row.route},
+          {"sent", row.progress.sent}, {"failed", row.progress.failed},
+          {"total", row.total},        {"detail", row.progress.detail}};
+}
+
+}  // namespace
+
+ExitCode run_replay(const Call<ReplayOptions>& options, Console& console) {
+  if (options.flags.route.empty()) {
+    console.complain("replay", "no route is specified. Use --route NAME.");
+    return ExitCode::usage;
+  }
+  return ReplayCommand(options, console).run(&ReplayCommand::start);
+}
+
+ExitCode run_replay_list(const Call<ReplayOptions>& options, Console& console) {
+  return ReplayCommand(options, console).run(&ReplayCommand::list);
+}
+
+ExitCode run_replay_show(const Call<ReplayOptions>& options, Console& console) {
+  return ReplayCommand(options, console).run(&ReplayCommand::show);
+}
+
+ExitCode run_replay_cancel(const Call<ReplayOptions>& options, Console& console) {
+  return ReplayCommand(options, console).run(&ReplayCommand::cancel);
+}
+
+ExitCode run_replay_resume(const Call<ReplayOptions>& options, Console& console) {
+  return ReplayCommand(options, console).run(&ReplayCommand::resume);
+}
+
+std::jthread send_replays(const Session& session, observe::Log& log) {
+  const auto& settings = session.settings();
+  replay::ServiceOptions service;
+  for (const auto& each : settings.routes) {
+    if (!replay_obstacle(each.route).empty()) continue;
+    auto options = options_of(each);
+    options.target_store = session.backend().target_store;
+    // The relay has refused to start with a destination that cannot be found.
+    if (const auto found = registry::find_destination(each.route.destination, options))
+      service.routes.push_back({each.route, found->publisher});
+  }
+  if (service.routes.empty()) return {};
+  service.relay_name = settings.relay.name;
+  service.poll_interval = std::clamp(settings.relay.sleep, milliseconds(250), milliseconds(2000));
+  service.run = {std::clamp(settings.relay.lease_time, milliseconds(1000), milliseconds(10'000)),
+                 settings.relay.store_timeout, archive_source_of(settings)};
+  service.make_table_reader = session.backend().table_reader;
+  service.make_database = session.backend().saga_store;
+  service.on_start = [&log](const replay::Replay& row) {
+    log.write(Severity::info, "replay_started", replay_log_fields(row));
+  };
+  service.on_end = [&log](const replay::Replay& row) {
+    const bool ended = row.state != replay::state::running;
+    log.write(row.state == replay::state::failed ? Severity::error : Severity::info,
+              "replay_" + (ended ? row.state : std::string("stopped")), replay_log_fields(row));
+  };
+  service.on_error = [&log](const Error& error) {
+    log.write(Severity::warning, "replay_error", {{"detail", error.message}});
+  };
+  return replay::start_replay_service(std::move(service));
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,31 @@
+#pragma once
+/// \file
+/// Replays as text and as JSON.
+
+#include <string>
+#include <vector>
+
+#include "cli/console.hpp"
+#include "features/replay/event_reader.hpp"
+#include "features/replay/replay.hpp"
+
+namespace postrider::cli {
+
+/// Describes the count and the filter: "12 events of type order.placed written since …".
+[[nodiscard]] std::string replay_selection_text(const replay::Replay& request);
+/// One line for each kind of event that is left out, with what to do about it.
+[[nodiscard]] std::string replay_left_out_text(const replay::LeftOut& left_out);
+/// One line with the state, the progress and the current problem.
+[[nodiscard]] std::string replay_progress_text(const replay::Replay& row);
+
+[[nodiscard]] std::string replay_text(const replay::Replay& row);
+[[nodiscard]] std::string replays_text(const std::vector<replay::Replay>& rows,
+                                       const Console& console);
+
+[[nodiscard]] std::string replay_json(const replay::Replay& row);
+[[nodiscard]] std::string replays_json(const std::vector<replay::Replay>& rows, bool more);
+/// The result of `postrider replay`. `row` has the id 0 if no replay was created.
+[[nodiscard]] std::string replay_start_json(const replay::Replay& row,
+                                            const replay::LeftOut& left_out);
+
+}  // namespace postrider::cli

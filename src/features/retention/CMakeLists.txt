@@ -1,0 +1,10 @@
+# `purge` and `erase`, with the archive.
+postrider_feature(retention
+  SOURCES
+    archive.hpp archive.cpp
+    commands.hpp commands.cpp
+    erase.cpp
+    erasure.hpp erasure.cpp
+    purge.cpp
+    purger.hpp
+  SQL sql/retention.sql)

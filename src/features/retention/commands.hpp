@@ -1,0 +1,40 @@
+#pragma once
+/// \file
+/// The flags and the functions of this feature's commands, which commands.cpp declares.
+
+#include <optional>
+#include <string>
+
+#include "cli/console.hpp"
+#include "cli/feature.hpp"
+#include "cli/options.hpp"
+
+namespace postrider::cli {
+
+/// What is purged: all that is named, or everything when nothing is.
+struct PurgeOptions {
+  bool events = false;
+  bool keys = false;
+  bool receipts = false;
+  bool workers = false;
+  std::optional<std::string> older_than;  ///< none: each by its own retention
+  bool dry_run = false;
+  std::string reason;
+  std::string operator_name;
+};
+
+struct EraseOptions {
+  std::optional<std::string> aggregate;
+  std::optional<std::string> older_than;
+  bool discard_dead = false;
+  bool yes = false;
+  std::string reason;
+  std::string operator_name;
+};
+
+ExitCode run_erase(const Call<EraseOptions>& options, Console& console);
+ExitCode run_purge(const Call<PurgeOptions>& options, Console& console);
+
+[[nodiscard]] Feature retention_feature();
+
+}  // namespace postrider::cli

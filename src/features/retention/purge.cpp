@@ -1,0 +1,155 @@
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "cli/fair_turns.hpp"
+#include "cli/given.hpp"
+#include "cli/session.hpp"
+#include "cli/table.hpp"
+#include "config/duration.hpp"
+#include "features/excerpts/excerpts.hpp"
+#include "features/retention/archive.hpp"
+#include "features/retention/commands.hpp"
+#include "features/retention/purger.hpp"
+
+namespace postrider::cli {
+namespace {
+
+// Small enough that nobody waits long for its locks, large enough to get on.
+constexpr std::size_t slice_rows = 1000;
+
+std::string_view noun_of(Kept kept) {
+  switch (kept) {
+    case Kept::events:
+      return "event";
+    case Kept::keys:
+      return "key";
+    case Kept::receipts:
+      return "receipt";
+    case Kept::workers:
+      return "worker";
+  }
+  return "row";
+}
+
+/// One run of the command, from the open session on.
+class PurgeRun {
+ public:
+  PurgeRun(const PurgeOptions& options, const Session& session, Console& console)
+      : options_(options), session_(session), console_(console), purger_(purger_of(session)) {
+    if (!options.dry_run) who_ = Operator{operator_name(options.operator_name), options.reason};
+  }
+
+  /// With an age, all that is named goes by that; else each by its retention.
+  ExitCode run(std::optional<milliseconds> age) {
+    const bool all = !options_.events && !options_.keys && !options_.receipts && !options_.workers;
+    const auto horizon = session_.settings().redelivery_horizon;
+    if (options_.receipts && age && *age < horizon) {
+      console_.complain("purge",
+                        fmt::format("receipts must be kept for retention.redelivery_horizon ({}). "
+                                    "Specify a greater age, or purge only other data.",
+                                    config::duration_text(horizon)));
+      return ExitCode::usage;
+    }
+    for (const auto kept : all_kept) {
+      if (!all && !is_named(kept)) continue;
+      const auto retention = session_.settings().relay.retention.of(kept);
+      if (!age && retention == milliseconds::zero()) {
+        console_.print(fmt::format("{} are kept forever.\n", to_string(kept)));
+        continue;
+      }
+      if (const auto failed = sweep(kept, age.value_or(retention))) return *failed;
+    }
+    return ExitCode::ok;
+  }
+
+ private:
+  [[nodiscard]] bool is_named(Kept kept) const {
+    switch (kept) {
+      case Kept::events:
+        return options_.events;
+      case Kept::keys:
+        return options_.keys;
+      case Kept::receipts:
+        return options_.receipts;
+      case Kept::workers:
+        return options_.workers;
+    }
+    return false;
+  }
+
+  std::optional<ExitCode> sweep(Kept kept, milliseconds age) {
+    std::int64_t total = 0;
+    PurgeRequest request;
+    request.kept = kept;
+    request.older_than = age;
+    request.rows = slice_rows;
+    request.dry_run = options_.dry_run;
+    FairTurns turns(system_clock());
+    for (bool more = true; more;) {
+      const auto slice = purger_->purge(request, who_, session_.deadline());
+      if (!slice) return failed(kept, total, slice.error());
+      total += slice->rows;
+      request.after = slice->last;
+      more = slice->more;
+      console_.progress(told(kept, total));
+      if (more && !options_.dry_run) turns.next();
+    }
+    console_.end_progress();
+    console_.print(
+        fmt::format("{}, older than {}.\n", told(kept, total), config::duration_text(age)));
+    return std::nullopt;
+  }
+
+  ExitCode failed(Kept kept, std::int64_t total, const Error& error) {
+    console_.end_progress();
+    if (total > 0) console_.print(told(kept, total) + " before the failure.\n");
+    return console_.fail("purge", error);
+  }
+
+  std::string told(Kept kept, std::int64_t count) const {
+    return fmt::format("{} {}", counted(count, noun_of(kept)),
+                       options_.dry_run ? "would be deleted" : "deleted");
+  }
+
+  const PurgeOptions& options_;
+  const Session& session_;
+  Console& console_;
+  std::unique_ptr<Purger> purger_;
+  std::optional<Operator> who_;
+};
+
+}  // namespace
+
+std::unique_ptr<Purger> purger_of(const Session& session) {
+  const auto& backend = session.backend();
+  const std::filesystem::path path = session.settings().archive_file;
+  if (path.empty())
+    return maintenance::with_excerpt_retention(backend.purger(), backend.saga_store);
+  // Every normal path is a valid URL of a file.
+  const auto archive = registry::find_destination("file:" + path.lexically_normal().string(), {});
+  return maintenance::with_excerpt_retention(
+      maintenance::make_archiving_purger(backend.purger(), backend.saga_store(),
+                                         archive.value().publisher()),
+      backend.saga_store);
+}
+
+ExitCode run_purge(const Call<PurgeOptions>& options, Console& console) {
+  std::optional<milliseconds> age;
+  if (options.flags.older_than) {
+    const auto given = duration_of(*options.flags.older_than, "--older-than");
+    if (!given) {
+      console.complain("purge", given.error().message);
+      return ExitCode::usage;
+    }
+    if (!confirm_age(*options.flags.older_than, !options.flags.dry_run, console)) {
+      return ExitCode::ok;
+    }
+    age = *given;
+  }
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  return PurgeRun(options.flags, session, console).run(age);
+}
+
+}  // namespace postrider::cli

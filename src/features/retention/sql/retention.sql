@@ -1,0 +1,82 @@
+-- Erasure and the archive. An event is finished when it is routed and none of its deliveries is
+-- open or a dead letter.
+
+-- name: overwrite_freed_pages_sqlite
+-- Without it, erased bytes stay in the file until their page is used again.
+PRAGMA secure_delete = ON;
+
+-- name: erasure_slice_end
+-- NULL behind the last event. Primary key.
+SELECT max(s.seq)
+FROM (
+    SELECT seq
+    FROM {schema}{prefix}outbox_events
+    WHERE seq > :after
+    ORDER BY seq
+    LIMIT :limit) AS s;
+
+-- name: erasure_candidates
+-- The selected events of a slice that still have content, each with what keeps it from being
+-- finished. Primary key; per event the index on (event_seq, route, generation).
+SELECT e.seq, {routed_at}, d.status, CAST(d.id AS CHAR(36))
+FROM {schema}{prefix}outbox_events AS e
+  LEFT JOIN {schema}{prefix}outbox_deliveries AS d
+    ON d.event_seq = e.seq
+      AND d.current
+      AND d.status IN ('held', 'pending', 'dispatched', 'failed')
+WHERE e.seq > :after
+  AND e.seq <= :last
+  AND e.created_at <= :before
+  AND (:aggregate_id = '' OR (e.aggregate_type = :aggregate_type AND e.aggregate_id = :aggregate_id))
+  AND (e.payload IS NOT NULL OR e.payload_bytes IS NOT NULL OR e.headers IS NOT NULL)
+ORDER BY e.seq;
+
+-- name: erasure_clear_event
+-- The one change of a routed event that its triggers allow. Primary key.
+UPDATE {schema}{prefix}outbox_events
+SET payload = NULL, payload_bytes = NULL, headers = NULL
+WHERE seq = :seq;
+
+-- name: erasure_clear_checkpoints
+-- A job may have copied parts of its payload there. Index on (event_seq, route, generation).
+UPDATE {schema}{prefix}outbox_deliveries
+SET checkpoint = NULL
+WHERE event_seq = :seq
+  AND checkpoint IS NOT NULL;
+
+-- name: archive_slice
+-- The next events, each with the number of deliveries that keep it. Primary key; per event the
+-- index on (event_seq, route, generation).
+SELECT
+  e.seq, e.created_at, {routed_at},
+  (
+    SELECT count(*)
+    FROM {schema}{prefix}outbox_deliveries AS d
+    WHERE d.event_seq = e.seq
+      AND (
+        d.status IN ('held', 'pending', 'dispatched')
+        OR (d.status = 'failed' AND d.current)
+        OR d.finished_at > :before))
+FROM {schema}{prefix}outbox_events AS e
+WHERE e.seq > :after
+ORDER BY e.seq
+LIMIT :limit;
+
+-- name: archive_read
+-- Primary key.
+SELECT CAST(id AS CHAR(36)), aggregate_type, aggregate_id, type, payload, payload_bytes,
+  content_type, headers, aggregate_version, created_at, available_at
+FROM {schema}{prefix}outbox_events
+WHERE seq = :seq;
+
+-- name: archive_delete_deliveries
+-- Should one be open after all, it stays, and its foreign key keeps the event. Index on
+-- (event_seq, route, generation).
+DELETE FROM {schema}{prefix}outbox_deliveries
+WHERE event_seq = :seq
+  AND finished_at IS NOT NULL;
+
+-- name: archive_delete_event
+-- Primary key.
+DELETE FROM {schema}{prefix}outbox_events
+WHERE seq = :seq;

@@ -1,0 +1,49 @@
+#pragma once
+/// \file
+/// The flags and the functions of this feature's commands, which commands.cpp declares.
+
+#include <cstddef>
+#include <string>
+
+#include "cli/console.hpp"
+#include "cli/feature.hpp"
+#include "cli/options.hpp"
+
+namespace postrider::cli {
+
+struct RouteOptions {
+  std::string name;
+  bool json = false;
+  std::string reason;
+  std::string operator_name;
+  // These belong to `route test`.
+  bool send = false;
+  std::string timeout = "10s";
+  EventOptions event;    ///< an event that is described by flags
+  std::string event_id;  ///< or one that is stored
+};
+
+/// `target list` and `target revive`.
+struct TargetOptions {
+  std::string destination;
+  std::string target;
+  std::size_t limit = 100;
+  bool json = false;
+  std::string reason;
+  std::string operator_name;
+};
+
+ExitCode run_target_list(const Call<TargetOptions>& options, Console& console);
+ExitCode run_target_revive(const Call<TargetOptions>& options, Console& console);
+ExitCode run_route_test(const Call<RouteOptions>& options, Console& console);
+ExitCode run_route_list(const Call<RouteOptions>& options, Console& console);
+ExitCode run_route_pause(const Call<RouteOptions>& options, Console& console);
+ExitCode run_route_resume(const Call<RouteOptions>& options, Console& console);
+
+/// For the admin API, which gives `route test --send` and the mere matching endpoints of their own.
+ExitCode run_route_send_test(const Call<RouteOptions>& options, Console& console);
+ExitCode run_route_match(const Call<RouteOptions>& options, Console& console);
+
+[[nodiscard]] Feature routes_feature();
+
+}  // namespace postrider::cli

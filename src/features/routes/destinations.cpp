@@ -1,0 +1,23 @@
+#include "features/routes/destinations.hpp"
+
+namespace postrider::cli {
+
+registry::DestinationOptions options_of(const config::RouteSettings& settings) {
+  registry::DestinationOptions options;
+  options.window = settings.route.window;
+  options.values = settings.destination_values;
+  options.masked_url = settings.masked_destination;
+  if (settings.route.job) options.job_queue = settings.route.job->queue;
+  return options;
+}
+
+std::string shown_address(const config::Loaded& loaded, const config::RouteSettings& settings,
+                          const registry::Destination& found) {
+  const auto number = static_cast<int>(&settings - loaded.settings.routes.data());
+  const auto* const written = config::find_value(loaded, *config::find_key("routes", "to"), number);
+  if (written == nullptr || written->text.find("${") == std::string::npos) return found.shown_url;
+  const std::string_view quoted = written->text;
+  return registry::displayed(quoted.substr(1, quoted.size() - 2));
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,191 @@
+#include "features/routes/route_recorder.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "features/common/statements.hpp"
+#include "features/routes/health_report.hpp"
+
+namespace postrider::inspect {
+namespace {
+
+constexpr milliseconds write_timeout{2000};
+// A route that flaps causes at most two writes a second.
+constexpr milliseconds write_interval{500};
+constexpr milliseconds retry_interval{2000};
+constexpr milliseconds unavailable_interval{60'000};
+// A new relay gets this long to find a destination down itself, which keeps the outage's start.
+constexpr milliseconds cleanup_delay{2000};
+
+std::string_view state_for_code(std::string_view code) {
+  if (code == "throttled") return route_state::throttled;
+  return code == "route_suspect" ? route_state::failing : route_state::down;
+}
+
+Timestamp on_database_clock(Timestamp steady_epoch, Instant instant) {
+  return steady_epoch + std::chrono::floor<std::chrono::microseconds>(instant.time_since_epoch());
+}
+
+/// Returns the database's time at the epoch of the steady clock. Each measurement errs towards the
+/// past, so a lease is never dated after the first event that was routed under it.
+Result<Timestamp> measure_steady_epoch(SqlSession& session) {
+  auto best = Timestamp::min();
+  for (int measurement = 0; measurement < 3; ++measurement) {
+    const auto now = current_time(session);
+    if (!now) return now.error();
+    const auto elapsed = system_clock().steady().time_since_epoch();
+    best = std::max(best, Timestamp(*now - std::chrono::ceil<std::chrono::microseconds>(elapsed)));
+  }
+  return best;
+}
+
+}  // namespace
+
+RouteRecorder::RouteRecorder(RouteRecorderOptions options, Observer& next)
+    : options_(std::move(options)), next_(next), thread_([this] { run(); }) {}
+
+RouteRecorder::~RouteRecorder() {
+  {
+    const MutexLock lock(mutex_);
+    stopping_ = true;
+  }
+  changed_.notify_all();
+  thread_.join();
+}
+
+void RouteRecorder::notice(const Notice& notice) {
+  next_.notice(notice);
+  // The code "blocked" is a pause by an operator or a dead letter, which is stored elsewhere.
+  const bool outage = notice.kind == NoticeKind::probe_scheduled ||
+                      (notice.kind == NoticeKind::route_paused && notice.code != "blocked");
+  const bool resumed = notice.kind == NoticeKind::route_resumed;
+  if (!outage && !resumed && notice.kind != NoticeKind::lease_gained) return;
+  const MutexLock lock(mutex_);
+  if (outage) {
+    note_outage(notice);
+  } else if (resumed) {
+    if (outages_.erase(notice.route) > 0) changes_.routes.insert(notice.route);
+  } else {
+    const auto now = system_clock().steady();
+    if (!changes_.lease_gained_at) changes_.lease_gained_at = now;
+    changes_.cleanup_at = now + cleanup_delay;
+  }
+  changed_.notify_all();
+}
+
+void RouteRecorder::note_outage(const Notice& notice) {
+  const auto now = system_clock().steady();
+  auto& outage = outages_.try_emplace(notice.route, Outage{"", "", now, {}}).first->second;
+  if (notice.code != outage.code || !notice.detail.empty()) outage.detail = notice.detail;
+  outage.code = notice.code;
+  outage.probe_at = notice.wait ? std::optional<Instant>(now + *notice.wait) : std::nullopt;
+  changes_.routes.insert(notice.route);
+}
+
+void RouteRecorder::run() {
+  Instant earliest;
+  bool failed = false;
+  bool reported = false;
+  // A stop does not wait for a database that has just failed.
+  while (const auto batch = await_batch(earliest, !failed)) {
+    const auto written = options_.connect()->transact(
+        Deadline::after(write_timeout),
+        [&](const SagaTransaction& open) { return write(open.session(), *batch); });
+    failed = !written;
+    auto pause = write_interval;
+    if (failed) {
+      put_back(batch->changes);
+      const bool unavailable = is_table_unavailable(written.error());
+      if (unavailable && !std::exchange(reported, true)) options_.on_unavailable(written.error());
+      pause = unavailable ? unavailable_interval : retry_interval;
+    }
+    earliest = system_clock().steady() + pause;
+  }
+}
+
+std::optional<RouteRecorder::Batch> RouteRecorder::await_batch(Instant earliest,
+                                                               bool write_at_stop) {
+  const MutexLock lock(mutex_);
+  while (true) {
+    const auto now = system_clock().steady();
+    const bool urgent = !changes_.routes.empty() || changes_.lease_gained_at.has_value();
+    const bool any = urgent || changes_.cleanup_at.has_value();
+    if (stopping_ && !(any && write_at_stop)) return std::nullopt;
+    if (!any) {
+      changed_.wait(mutex_);
+      continue;
+    }
+    const auto due = urgent ? earliest : std::max(earliest, changes_.cleanup_at.value_or(now));
+    if (!stopping_ && due > now) {
+      changed_.wait_for(mutex_, std::chrono::ceil<milliseconds>(due - now));
+      continue;
+    }
+    Batch batch{std::exchange(changes_, {}), outages_};
+    if (!stopping_ && batch.changes.cleanup_at > now) {
+      std::swap(changes_.cleanup_at, batch.changes.cleanup_at);
+    }
+    return batch;
+  }
+}
+
+void RouteRecorder::put_back(const Changes& changes) {
+  const MutexLock lock(mutex_);
+  changes_.routes.insert(changes.routes.begin(), changes.routes.end());
+  if (changes.lease_gained_at) changes_.lease_gained_at = changes.lease_gained_at;
+  if (!changes_.cleanup_at) changes_.cleanup_at = changes.cleanup_at;
+}
+
+Result<void> RouteRecorder::write(SqlSession& session, const Batch& batch) const {
+  const auto& changes = batch.changes;
+  const auto epoch = measure_steady_epoch(session);
+  if (!epoch) return epoch.error();
+  if (changes.lease_gained_at) {
+    // SQLite stores routed_at in whole milliseconds.
+    const Timestamp started_at =
+        std::chrono::floor<milliseconds>(on_database_clock(*epoch, *changes.lease_gained_at));
+    auto recorded = record_routes(session, options_.routes, options_.relay, started_at);
+    if (!recorded) return recorded;
+  }
+  const auto rows = execute(session, "health_routes", {}, {SqlType::text});
+  if (!rows) return rows.error();
+  std::set<std::string> stored;
+  for (const auto& row : *rows)
+    stored.insert(maintenance::text_of(row[0]));
+  for (const auto& route : stored) {
+    const bool affected = changes.cleanup_at.has_value() || changes.routes.contains(route);
+    if (!affected || batch.outages.contains(route)) continue;
+    const auto deleted = execute(session, "health_delete", {{":route", route}});
+    if (!deleted) return deleted.error();
+  }
+  for (const auto& [route, outage] : batch.outages) {
+    if (!changes.routes.contains(route)) continue;
+    auto written = write_outage(session, route, outage, stored.contains(route), *epoch);
+    if (!written) return written;
+  }
+  return {};
+}
+
+Result<void> RouteRecorder::write_outage(SqlSession& session, const std::string& route,
+                                         const Outage& outage, bool exists,
+                                         Timestamp steady_epoch) const {
+  const auto configured = std::ranges::find_if(
+      options_.routes, [&](const RecordedRoute& each) { return each.route.name == route; });
+  SqlValue next_probe_at;
+  if (outage.probe_at) next_probe_at = on_database_clock(steady_epoch, *outage.probe_at);
+  std::vector<SqlParameter> parameters{
+      {":route", route},
+      {":state", std::string(state_for_code(outage.code))},
+      {":code", outage.code},
+      {":detail", outage.detail},
+      {":address", configured == options_.routes.end() ? std::string() : configured->address},
+      {":relay", options_.relay},
+      {":next_probe_at", next_probe_at},
+      {":reported_at", on_database_clock(steady_epoch, system_clock().steady())}};
+  if (!exists) parameters.push_back({":since", on_database_clock(steady_epoch, outage.since)});
+  const auto written =
+      execute(session, exists ? "health_update" : "health_insert", std::move(parameters));
+  if (!written) return written.error();
+  return {};
+}
+
+}  // namespace postrider::inspect

@@ -1,0 +1,239 @@
+// `postrider route test`: whether destinations work, and which routes an event would take.
+
+#include <algorithm>
+#include <memory>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/given.hpp"
+#include "cli/given_event.hpp"
+#include "cli/json_text.hpp"
+#include "cli/table.hpp"
+#include "config/suggestion.hpp"
+#include "features/retention/archive.hpp"
+#include "features/routes/commands.hpp"
+#include "features/routes/route_probe.hpp"
+
+namespace postrider::cli {
+namespace {
+
+constexpr std::string_view test_event_type = "postrider.test";
+constexpr milliseconds min_test_timeout{100};
+constexpr milliseconds max_test_timeout = std::chrono::minutes(10);
+
+struct RouteMatch {
+  std::string route;
+  std::string mismatch;  ///< why the route does not take the event; empty if it does
+};
+
+struct RouteTestReport {
+  std::vector<RouteProbe> probes;
+  std::vector<RouteMatch> matches;
+
+  [[nodiscard]] bool ok() const {
+    return std::ranges::none_of(
+        probes, [](const RouteProbe& probe) { return probe.status == RouteProbe::Status::failed; });
+  }
+};
+
+Error unusable_test(std::string message) {
+  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "cli", ""};
+}
+
+/// Names the first condition that `event` does not meet, without quoting the event.
+std::string mismatch_of(const Route& route, const Event& event) {
+  if (matches(route, event)) return {};
+  if (!matches(route, event.type)) {
+    return fmt::format("The type does not match {}.", fmt::join(route.events, ", "));
+  }
+  auto without_headers = route;
+  without_headers.match_headers.clear();
+  if (matches(without_headers, event)) {
+    return fmt::format("The headers do not match {}.", fmt::join(route.match_headers, ", "));
+  }
+  return fmt::format("The aggregate type does not match {}.",
+                     fmt::join(route.aggregate_types, ", "));
+}
+
+Result<std::shared_ptr<const Event>> stored_event(const Session& session,
+                                                  const std::string& given) {
+  const auto id = id_of(given, "an event");
+  if (!id) return id.error();
+  const auto found = session.backend().operations()->event(EventId(*id), false, session.deadline());
+  if (!found) return found.error();
+  if (!*found) return unusable_test("there is no such event. `postrider events` lists them.");
+  const auto event = maintenance::read_stored_event(*session.backend().saga_store(),
+                                                    (*found)->summary.seq, session.deadline());
+  if (!event) return event.error();
+  if (*event == nullptr) return unusable_test("the event is malformed. See `events show`.");
+  return std::shared_ptr<const Event>(*event);
+}
+
+/// The event that the flags describe. One that is sent is marked with a header.
+Result<std::shared_ptr<const Event>> described_event(const RouteOptions& options) {
+  auto described = options.event;
+  if (described.type.empty()) described.type = test_event_type;
+  if (described.payload.empty()) described.payload = "{}";
+  auto given = event_of(described);
+  if (!given) return given.error();
+  const auto random = system_random();
+  auto event = std::make_shared<Event>();
+  event->id = EventId(IdGenerator(system_clock(), *random).next());
+  event->aggregate = given->aggregate;
+  event->type = given->type;
+  event->payload = std::move(given->payload);
+  event->content_type = given->content_type;
+  event->headers = std::move(given->headers);
+  event->created_at = system_clock().wall();
+  if (options.send) event->headers.emplace("postrider-test", "true");
+  return std::shared_ptr<const Event>(std::move(event));
+}
+
+Result<const config::RouteSettings*> named_route(const config::Settings& settings,
+                                                 const std::string& name) {
+  std::vector<std::string> names;
+  for (const auto& each : settings.routes) {
+    if (each.route.name == name) return &each;
+    names.push_back(each.route.name);
+  }
+  const auto near = config::nearest(name, names);
+  return unusable_test(
+      fmt::format("there is no route '{}'. {}", harmless(name),
+                  near ? "Did you mean " + *near + "?" : "`postrider route list` shows them."));
+}
+
+class RouteTestRun {
+ public:
+  RouteTestRun(const RouteOptions& options, const Session& session, milliseconds timeout)
+      : options_(options), session_(session), timeout_(timeout) {}
+
+  Result<RouteTestReport> run() {
+    const auto& routes = session_.settings().routes;
+    if (routes.empty()) return unusable_test("no route is configured. Add one, or use --to.");
+    const bool has_event = !options_.event.type.empty() || !options_.event_id.empty();
+    if (has_event || options_.send) {
+      auto event = options_.event_id.empty() ? described_event(options_)
+                                             : stored_event(session_, options_.event_id);
+      if (!event) return event.error();
+      event_ = std::move(event).value();
+    }
+    RouteTestReport report;
+    for (const auto& each : routes) {
+      if (has_event) {
+        report.matches.push_back({each.route.name, mismatch_of(each.route, *event_)});
+      } else if (options_.name.empty()) {
+        report.probes.push_back(probe_route(session_, each, nullptr, timeout_));
+      }
+    }
+    if (options_.name.empty()) return report;
+    auto probe = test_named_route();
+    if (!probe) return probe.error();
+    report.probes.push_back(std::move(probe).value());
+    return report;
+  }
+
+ private:
+  [[nodiscard]] Result<RouteProbe> test_named_route() const {
+    const auto found = named_route(session_.settings(), options_.name);
+    if (!found) return found.error();
+    const auto& route = **found;
+    if (!options_.send) return probe_route(session_, route, event_.get(), timeout_);
+    if (route.route.job) {
+      return unusable_test("this route creates jobs. Test it with `postrider job enqueue`.");
+    }
+    // The record comes first, so nothing is sent unrecorded.
+    const auto recorded = session_.backend().operations()->record_in_audit(
+        "route_test", options_.name, {operator_name(options_.operator_name), options_.reason},
+        std::nullopt, session_.deadline());
+    if (!recorded) return recorded.error();
+    return send_test_event(session_, route, event_, timeout_);
+  }
+
+  const RouteOptions& options_;
+  const Session& session_;
+  const milliseconds timeout_;
+  std::shared_ptr<const Event> event_;
+};
+
+std::string route_test_json(const RouteTestReport& report) {
+  auto tests = nlohmann::ordered_json::array();
+  for (const auto& probe : report.probes) {
+    tests.push_back({{"route", probe.route},
+                     {"to", probe.destination},
+                     {"status", std::string(to_string(probe.status))},
+                     {"code", probe.code},
+                     {"detail", probe.detail},
+                     {"duration_ms", probe.duration.count()}});
+  }
+  auto taken = nlohmann::ordered_json::array();
+  for (const auto& match : report.matches) {
+    taken.push_back(
+        {{"route", match.route}, {"matches", match.mismatch.empty()}, {"reason", match.mismatch}});
+  }
+  return printed({{"ok", report.ok()}, {"tests", tests}, {"matches", taken}});
+}
+
+std::string route_test_text(const RouteTestReport& report, const Console& console) {
+  std::string text;
+  Table table({{"route"}, {"takes the event"}, {"reason"}});
+  for (const auto& match : report.matches) {
+    const bool takes = match.mismatch.empty();
+    table.add({{match.route},
+               {takes ? "yes" : "no", takes ? Style::green : Style::plain},
+               {takes ? "-" : match.mismatch}});
+  }
+  if (!table.empty()) text = table.text(console) + (report.probes.empty() ? "" : "\n");
+  for (const auto& probe : report.probes) {
+    const auto status = probe.status == RouteProbe::Status::ok ? console.styled(Style::green, "ok")
+                        : probe.status == RouteProbe::Status::failed
+                            ? console.styled(Style::red, "failed")
+                            : console.styled(Style::yellow, "not tested");
+    text += fmt::format("{}: {}  {}\n  {}\n", probe.route, status, harmless(probe.destination),
+                        harmless(probe.detail));
+  }
+  return text;
+}
+
+}  // namespace
+
+ExitCode run_route_test(const Call<RouteOptions>& options, Console& console) {
+  constexpr std::string_view name = "route test";
+  const auto& chosen = options.flags;
+  const auto timeout = duration_of(chosen.timeout, "--timeout");
+  if (!timeout || *timeout < min_test_timeout || *timeout > max_test_timeout) {
+    console.complain(name, "--timeout must be a duration from 100ms to 10m.");
+    return ExitCode::usage;
+  }
+  // The session of the admin API has not looked up the secrets of routes. One that has is opened
+  // for this call alone, and only if a destination is tested.
+  const bool connects =
+      !chosen.name.empty() || (chosen.event.type.empty() && chosen.event_id.empty());
+  const auto* const daemon = options.database.inherited;
+  Session session(connects && daemon != nullptr ? daemon->options() : options.database);
+  if (const auto failed =
+          session.open(connects ? Needs::store_and_routes : Needs::store, console)) {
+    return *failed;
+  }
+  const auto report = RouteTestRun(chosen, session, *timeout).run();
+  if (!report) return console.fail(name, report.error());
+  console.print(chosen.json ? route_test_json(*report) : route_test_text(*report, console));
+  return report->ok() ? ExitCode::ok : ExitCode::exceeded;
+}
+
+ExitCode run_route_send_test(const Call<RouteOptions>& options, Console& console) {
+  auto sending = options;
+  sending.flags.send = true;
+  return run_route_test(sending, console);
+}
+
+ExitCode run_route_match(const Call<RouteOptions>& options, Console& console) {
+  if (options.flags.event.type.empty() && options.flags.event_id.empty()) {
+    console.complain("route test", "no event is specified. Pass type or event.");
+    return ExitCode::usage;
+  }
+  return run_route_test(options, console);
+}
+
+}  // namespace postrider::cli

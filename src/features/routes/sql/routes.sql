@@ -1,0 +1,75 @@
+-- The state, the health and the history of routes. All these tables are small.
+
+-- name: partitions_leased
+-- Reads all partitions.
+SELECT count(*)
+FROM {schema}{prefix}outbox_partitions
+WHERE leased_until > :now;
+
+-- name: routes_paused
+-- Primary key.
+SELECT route, kind, paused_by, reason, paused_at
+FROM {schema}{prefix}outbox_routes
+ORDER BY route;
+
+-- name: routes_throttled
+-- Primary key.
+SELECT route, throttled_until
+FROM {schema}{prefix}outbox_throttles
+WHERE throttled_until > :now
+ORDER BY route;
+
+-- name: health_list
+-- Primary key.
+SELECT route, state, code, detail, address, relay, since, next_probe_at, reported_at
+FROM {schema}{prefix}outbox_route_health
+ORDER BY route;
+
+-- name: health_routes
+-- Primary key.
+SELECT route
+FROM {schema}{prefix}outbox_route_health
+ORDER BY route;
+
+-- name: health_insert
+-- Primary key.
+INSERT INTO {schema}{prefix}outbox_route_health (
+  route, state, code, detail, address, relay, since, next_probe_at, reported_at)
+VALUES (:route, :state, :code, :detail, :address, :relay, :since, :next_probe_at, :reported_at);
+
+-- name: health_update
+-- Keeps `since`, so that an outage keeps its start when a relay restarts. Primary key.
+UPDATE {schema}{prefix}outbox_route_health
+SET state = :state, code = :code, detail = :detail, address = :address, relay = :relay,
+  next_probe_at = :next_probe_at, reported_at = :reported_at
+WHERE route = :route;
+
+-- name: health_delete
+-- Primary key.
+DELETE FROM {schema}{prefix}outbox_route_health
+WHERE route = :route;
+
+-- name: history_at
+-- The configuration that was in force at a time. Primary key.
+SELECT started_at, routes
+FROM {schema}{prefix}outbox_route_history
+WHERE started_at <= :at
+ORDER BY started_at DESC
+LIMIT 1;
+
+-- name: history_insert
+-- Primary key.
+INSERT INTO {schema}{prefix}outbox_route_history (started_at, relay, routes)
+VALUES (:started_at, :relay, :routes);
+
+-- name: history_first_expired
+-- The newest row that is not among the latest :kept. Primary key.
+SELECT started_at
+FROM {schema}{prefix}outbox_route_history
+ORDER BY started_at DESC
+LIMIT 1 OFFSET :kept;
+
+-- name: history_delete
+-- Primary key.
+DELETE FROM {schema}{prefix}outbox_route_history
+WHERE started_at <= :at;

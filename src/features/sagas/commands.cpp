@@ -1,0 +1,199 @@
+#include "features/sagas/commands.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "cli/command.hpp"
+
+namespace postrider::cli {
+namespace {
+
+using admin::Role;
+
+constexpr std::int64_t most_rows = 10'000;
+
+/// The first of `formats` is the default.
+void add_format_choice(Command app, std::string& format, const std::vector<std::string>& formats) {
+  app.choice("--format", fmt::format("{}", fmt::join(formats, "|")), format,
+             "Output format [default: " + formats.front() + "]");
+}
+
+class SagaCommands {
+ public:
+  explicit SagaCommands(Command saga) : saga_(saga), chosen_(saga.flags<SagaOptions>()) {}
+
+  void add_lists() {
+    auto list = add("list", "List sagas, newest first", " --stuck", {"table", "json"})
+                    .get("/api/v1/sagas", Role::view,
+                         {"saga", "key", "state", "stuck", "since", "until", "limit"});
+    list.option("--saga", "NAME", chosen_.saga, "Filter by saga name");
+    list.option("--key", "KEY", chosen_.key, "Filter by saga key");
+    list.option("--state", "STATE", chosen_.state, "Filter by state")
+        .one_of({"running", "waiting", "compensating", "completed", "compensated", "undo_failed",
+                 "needs_decision", "needs_version", "cancelled", "abandoned"});
+    list.add_time_window(chosen_.since, chosen_.until, "Started");
+    list.flag("--stuck", chosen_.stuck,
+              "Show only stuck sagas, which need an operator's attention");
+    add("versions", "Count the instances of each saga version", "", {"table", "json"})
+        .get("/api/v1/sagas/versions", Role::view);
+    for (auto limited :
+         {list, add("locks", "List the resources that sagas have locked", "", {"table", "json"})
+                    .get("/api/v1/sagas/locks", Role::view, {"limit"})}) {
+      limited.number("--limit", chosen_.limit, {1, most_rows},
+                     "Maximum number of rows, up to 10000 [default: 100]");
+    }
+  }
+
+  void add_views() {
+    with_id(add("show", "Show a saga's steps, next timer and history", " ID",
+                {"table", "json", "mermaid", "dot"})
+                .get("/api/v1/sagas/{id}", Role::view))
+        .flag("--data", chosen_.with_data, "Include the saga's data");
+    with_id(add("trace", "Draw a saga's history as a sequence diagram", " ID", {"mermaid", "json"})
+                .get("/api/v1/sagas/{id}/trace", Role::view));
+    auto graph = add("graph", "Draw a saga definition as a diagram", " place_order --format dot",
+                     {"mermaid", "dot", "json"})
+                     .get("/api/v1/sagas/graph", Role::view, {"name", "version"});
+    graph.option("name", "NAME", chosen_.saga, "The saga's name").required();
+    add_version(graph, "--version", "Version of the definition [default: the highest]");
+  }
+
+  void add_changes() {
+    with_step(
+        change("retry-step", "Send a step's command or its undo command again", " stock")
+            .post("/api/v1/sagas/{id}/retry-step", Role::operate, {"step", "dry_run", "reason"}));
+    with_step(
+        change("skip-step", "Skip a step, or skip undoing it", " stock")
+            .post("/api/v1/sagas/{id}/skip-step", Role::operate, {"step", "dry_run", "reason"}));
+    with_step(
+        change("answer", "Record the outcome of a step or its undo command manually", " payment ok")
+            .post("/api/v1/sagas/{id}/answer", Role::operate,
+                  {"step", "outcome", "dry_run", "reason"}))
+        .choice("outcome", "ok|refused", chosen_.answer, "The outcome that you have verified")
+        .required();
+    with_step(change("signal", "Send the signal that a step is waiting for", " approval")
+                  .post("/api/v1/sagas/{id}/signal", Role::operate, {"step", "dry_run", "reason"}));
+    change("resume", "Retry a saga's held or quarantined messages", "")
+        .post("/api/v1/sagas/{id}/resume", Role::operate, {"dry_run", "reason"});
+    change("cancel", "Cancel and compensate a running saga that is before its pivot step", "")
+        .post("/api/v1/sagas/{id}/cancel", Role::operate, {"dry_run", "reason"});
+    change("compensate", "Compensate a saga, even a completed one that has no pivot step", "")
+        .post("/api/v1/sagas/{id}/compensate", Role::operate, {"dry_run", "reason"});
+    change("abandon", "End a saga immediately, without compensating any step", "")
+        .post("/api/v1/sagas/{id}/abandon", Role::administer, {"dry_run", "reason"});
+    add_version(
+        change("migrate", "Migrate a waiting saga to another version of its definition", " --to 2")
+            .post("/api/v1/sagas/{id}/migrate", Role::administer, {"to", "dry_run", "reason"}),
+        "--to", "Version to migrate to")
+        .required();
+    add("purge", "Delete finished sagas", " --older-than 30d", {})
+        .post("/api/v1/sagas/purge", Role::administer, {"older_than"}, run_saga_purge_for_api)
+        .option("--older-than", "DURATION", chosen_.older_than,
+                "Delete sagas that finished at least this long ago")
+        .required();
+  }
+
+  void add_reply() {
+    auto reply =
+        with_id(add("reply", "Submit a participant's reply to a command",
+                    " ID --command-id UUID --answer refused --code out_of_stock", {"table", "json"})
+                    .post("/api/v1/sagas/{id}/replies", Role::participate,
+                          {"command_id", "answer", "code", "payload"}));
+    reply
+        .option("--command-id", "UUID", chosen_.command_id,
+                "Value of the command's saga-command-id header")
+        .required();
+    reply
+        .choice("--answer", "ok|refused", chosen_.answer,
+                "ok if the command succeeded, or refused if it had no effect")
+        .required();
+    reply.option("--code", "WORD", chosen_.code, "Short reason code, such as out_of_stock");
+    reply.option("--payload", "JSON", chosen_.payload,
+                 "Data that the saga stores from a successful reply [default: {}]");
+  }
+
+ private:
+  Command add(const std::string& name, const std::string& purpose, const std::string& example,
+              const std::vector<std::string>& formats) {
+    auto made = saga_.command(name, purpose, "  postrider saga " + name + example + "\n");
+    if (!formats.empty()) add_format_choice(made, chosen_.format, formats);
+    made.add_database();
+    return made.runs(run_saga);
+  }
+
+  Command change(const std::string& name, const std::string& purpose, const std::string& example) {
+    auto made =
+        with_id(add(name, purpose, " ID" + example + " --reason 'ticket 4711'", {"table", "json"}));
+    made.add_operator(chosen_.reason, chosen_.operator_name);
+    made.flag("--dry-run", chosen_.dry_run, "Show what would happen, and change nothing");
+    return made;
+  }
+
+  Command with_id(Command app) {
+    app.option("id", "ID", chosen_.id, "The saga's id").required();
+    return app;
+  }
+
+  Command with_step(Command app) {
+    app.option("step", "STEP", chosen_.step, "The step's name").required();
+    return app;
+  }
+
+  Flag add_version(Command app, const std::string& flag, const std::string& purpose) {
+    app.option("--file", "FILE", chosen_.file,
+               "Read the definition from this TOML file instead of the database");
+    return app.number(flag, chosen_.version, {1, INT64_MAX}, purpose);
+  }
+
+  Command saga_;
+  SagaOptions& chosen_;
+};
+
+void add_saga_commands(Command app) {
+  auto saga = app.command("saga", "Inspect, draw and repair sagas",
+                          "  postrider saga list --stuck\n"
+                          "  postrider saga show ID\n"
+                          "  postrider saga answer ID payment ok --reason 'seen at the bank'\n");
+  SagaCommands commands(saga);
+  commands.add_lists();
+  commands.add_views();
+  commands.add_reply();
+  commands.add_changes();
+}
+
+void add_flow_commands(Command app) {
+  auto& chosen = app.flags<SagaOptions>();
+  const std::string merge_example = "  postrider flow merge orders.json stock.json\n";
+  auto flow = app.command("flow", "Check and draw the event flow between services", merge_example);
+  auto manifest =
+      flow.command("export", "Print a service's manifest for sagas that are defined in TOML",
+                   "  postrider flow export orders --file sagas.toml > orders.json\n");
+  manifest.runs(run_flow);
+  manifest.option("service", "NAME", chosen.service, "Name of the service that runs the sagas")
+      .required();
+  manifest.option("--file", "FILE", chosen.file, "TOML file that defines the sagas").required();
+  auto merge = flow.command(
+      "merge", "Find unmatched events and cycles; exit with 1 if there are any", merge_example);
+  merge.runs(run_flow);
+  auto graph = flow.command("graph", "Draw the event flow of all services as a diagram",
+                            "  postrider flow graph orders.json stock.json --format dot\n");
+  graph.runs(run_flow);
+  add_format_choice(merge, chosen.format, {"table", "json"});
+  add_format_choice(graph, chosen.format, {"mermaid", "dot"});
+  for (auto reader : {merge, graph})
+    reader.option("manifests", "FILE", chosen.manifests, "Manifest files, one per service")
+        .required();
+}
+
+void declare_sagas_commands(Command program) {
+  add_saga_commands(program);
+  add_flow_commands(program);
+}
+
+}  // namespace
+
+Feature sagas_feature() {
+  return {.name = "sagas", .declare_commands = declare_sagas_commands};
+}
+
+}  // namespace postrider::cli

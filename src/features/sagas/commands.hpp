@@ -1,0 +1,50 @@
+#pragma once
+/// \file
+/// The flags and the functions of this feature's commands, which commands.cpp declares.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "cli/console.hpp"
+#include "cli/feature.hpp"
+#include "cli/options.hpp"
+
+namespace postrider::cli {
+
+/// All commands that begin with `saga` or `flow`.
+struct SagaOptions {
+  std::string id;
+  std::string step;
+  std::string answer;  ///< "ok" or "refused"
+  std::string command_id;
+  std::string code;
+  std::string payload = "{}";
+  std::string saga;
+  std::string key;
+  std::string state;
+  std::string since;
+  std::string until;
+  bool stuck = false;
+  std::int64_t limit = 100;
+  std::int64_t version = 0;  ///< 0: the highest
+  std::string file;
+  std::string older_than;
+  std::string format;  ///< empty: the command's default
+  bool with_data = false;
+  bool dry_run = false;
+  std::string reason;
+  std::string operator_name;
+  std::string service;
+  std::vector<std::string> manifests;
+};
+
+ExitCode run_flow(const Call<SagaOptions>& options, Console& console);
+ExitCode run_saga(const Call<SagaOptions>& options, Console& console);
+
+/// For the admin API, which records these calls in the audit log.
+ExitCode run_saga_purge_for_api(const Call<SagaOptions>& options, Console& console);
+
+[[nodiscard]] Feature sagas_feature();
+
+}  // namespace postrider::cli

@@ -1,0 +1,242 @@
+#include "features/sagas/saga.hpp"
+
+#include <map>
+
+#include <postrider/saga.hpp>
+#include <postrider/saga/local_publisher.hpp>
+
+#include "cli/api_call.hpp"
+#include "cli/given.hpp"
+#include "cli/session.hpp"
+#include "cli/table.hpp"
+#include "config/declared_sagas.hpp"
+#include "config/duration.hpp"
+#include "features/common/time_window.hpp"
+#include "features/sagas/commands.hpp"
+#include "features/sagas/saga_view.hpp"
+
+namespace postrider::cli {
+namespace {
+
+/// Instances per transaction, so that a purge holds up no orchestrator for long.
+constexpr std::int64_t purge_batch = 200;
+
+/// Runs `work` in a transaction, and returns its value once that has committed.
+template <class Work, class Returned = std::invoke_result_t<Work, const SagaTransaction&>>
+Returned committed(SagaStore& store, Deadline deadline, const Work& work) {
+  Returned result = Error{};
+  const auto done =
+      store.transact(deadline, [&](const SagaTransaction& transaction) -> Result<void> {
+        result = work(transaction);
+        if (!result) return result.error();
+        return {};
+      });
+  if (!done) return done.error();
+  return result;
+}
+
+/// The graph of that version, or with 0 of the highest, among definitions or stored versions.
+template <class Candidate>
+Result<SagaGraph> pick_graph(const Result<std::vector<Candidate>>& candidates,
+                             const std::string& name, std::int64_t version) {
+  if (!candidates) return candidates.error();
+  const SagaGraph* best = nullptr;
+  for (const auto& candidate : *candidates) {
+    const auto& graph = candidate.graph;
+    if (graph.name != name || (version != 0 && graph.version != version)) continue;
+    if (best == nullptr || graph.version > best->version) best = &graph;
+  }
+  if (best != nullptr) return *best;
+  return Error{ErrorCode::not_found, Disposition::reject,
+               "there is no such saga definition. The database stores only definitions that have "
+               "started an instance (see `postrider saga versions`). Use --file for any other.",
+               "saga", ""};
+}
+
+/// One command that is a single transaction.
+class SagaCommand {
+ public:
+  SagaCommand(const Call<SagaOptions>& options, const Console& console,
+              const inspect::TimeWindow& window = {})
+      : name_(options.command),
+        options_(options.flags),
+        view_{options.flags, console},
+        window_(window) {}
+
+  Result<std::string> operator()(const SagaTransaction& transaction) const {
+    if (name_ == "saga list")
+      return render(&SagaView::list, operations_.list(transaction, filter()));
+    if (name_ == "saga versions")
+      return render(&SagaView::versions, operations_.versions(transaction));
+    if (name_ == "saga locks")
+      return render(&SagaView::locks, operations_.locks(transaction, options_.limit));
+    if (name_ == "saga show")
+      return render(&SagaView::show, operations_.show(transaction, options_.id));
+    if (name_ == "saga trace")
+      return render(&SagaView::trace, operations_.show(transaction, options_.id));
+    if (name_ == "saga graph") return render(&SagaView::graph, graph(transaction, options_.saga));
+    if (name_ == "saga reply") return reply(transaction);
+    if (name_ == "saga migrate") return render(&SagaView::change, migrate(transaction));
+    return render(&SagaView::change, intervene(transaction));
+  }
+
+  [[nodiscard]] Result<std::string> draw_file() const {
+    return render(&SagaView::graph, graph_in_file(options_.saga));
+  }
+
+ private:
+  template <class View, class T>
+  Result<std::string> render(View view, const Result<T>& result) const {
+    if (!result) return result.error();
+    return (view_.*view)(*result);
+  }
+
+  [[nodiscard]] SagaFilter filter() const {
+    return {options_.saga,  options_.key,   parse_saga_state(options_.state),
+            options_.stuck, options_.limit, window_.since,
+            window_.until};
+  }
+
+  Result<SagaGraph> graph_in_file(const std::string& name) const {
+    return pick_graph(config::load_sagas(options_.file), name, options_.version);
+  }
+
+  Result<SagaGraph> graph(const SagaTransaction& transaction, const std::string& name) const {
+    if (!options_.file.empty()) return graph_in_file(name);
+    return pick_graph(operations_.versions(transaction), name, options_.version);
+  }
+
+  Result<std::string> reply(const SagaTransaction& transaction) const {
+    const auto command_id = Uuid::parse(options_.command_id);
+    if (!command_id) return command_id.error();
+    if (const auto payload = json_codec().decode(options_.payload); !payload)
+      return payload.error();
+    const auto answer = options_.answer == "ok" ? AnswerKind::ok : AnswerKind::refused;
+    const auto written = operations_.submit_reply(transaction, options_.id, *command_id,
+                                                  {answer, options_.code, options_.payload});
+    if (!written) return written.error();
+    return std::string(options_.format == "json"
+                           ? "{\"accepted\": true}\n"
+                           : "The reply was recorded and will be delivered to the orchestrator.\n");
+  }
+
+  Result<SagaDetail> migrate(const SagaTransaction& transaction) const {
+    auto current = operations_.show(transaction, options_.id);
+    if (!current) return current;
+    const auto to = graph(transaction, current->instance.saga);
+    if (!to) return to.error();
+    return operations_.migrate(
+        transaction, options_.id,
+        {*to, nullptr, operator_name(options_.operator_name), options_.reason},
+        DryRun{options_.dry_run});
+  }
+
+  Result<SagaDetail> intervene(const SagaTransaction& transaction) const {
+    const std::map<std::string_view, SagaAction> actions = {
+        {"saga retry-step", SagaAction::retry_step},
+        {"saga skip-step", SagaAction::skip_step},
+        {"saga answer",
+         options_.answer == "ok" ? SagaAction::answer_ok : SagaAction::answer_refused},
+        {"saga signal", SagaAction::signal},
+        {"saga cancel", SagaAction::cancel},
+        {"saga compensate", SagaAction::compensate},
+        {"saga resume", SagaAction::resume},
+        {"saga abandon", SagaAction::abandon}};
+    return operations_.intervene(
+        transaction, options_.id,
+        {actions.at(name_), options_.step, operator_name(options_.operator_name), options_.reason},
+        DryRun{options_.dry_run});
+  }
+
+  const std::string& name_;
+  const SagaOptions& options_;
+  SagaView view_;
+  const inspect::TimeWindow window_;
+  SagaOperations operations_;
+};
+
+Result<std::string> purge(SagaStore& store, const Session& session, const std::string& older_than) {
+  constexpr std::chrono::years longest_age{50};
+  const auto age = config::parse_duration(older_than);
+  if (!age || *age > longest_age) {
+    return Error{ErrorCode::invalid_argument, Disposition::reject,
+                 "--older-than is not a duration of up to 50 years. Write it like 30d or 12h.",
+                 "saga", ""};
+  }
+  for (std::int64_t total = 0;;) {
+    const auto deleted =
+        committed(store, session.deadline(), [&](const SagaTransaction& transaction) {
+          return SagaOperations().purge(transaction, *age, purge_batch);
+        });
+    if (!deleted) return deleted.error();
+    if (*deleted == 0) return counted(total, "saga") + " deleted.\n";
+    total += *deleted;
+  }
+}
+
+}  // namespace
+
+ExitCode run_saga(const Call<SagaOptions>& options, Console& console) {
+  const auto report = [&](const Result<std::string>& output) {
+    if (!output) {
+      const auto code = console.fail(options.command, output.error());
+      return output.error().code == ErrorCode::not_found ? ExitCode::data : code;
+    }
+    console.print(*output);
+    return ExitCode::ok;
+  };
+  if (options.command == "saga graph" && !options.flags.file.empty())
+    return report(SagaCommand(options, console).draw_file());
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  if (const auto usable = session.backend().store()->check_schema(session.deadline()); !usable)
+    return report(usable.error());
+  const auto store = session.backend().saga_store();
+  if (options.command == "saga purge") {
+    if (!confirm_age(options.flags.older_than, /*ask=*/true, console)) return ExitCode::ok;
+    return report(purge(*store, session, options.flags.older_than));
+  }
+  auto tables = tables_of(session);
+  const auto window = time_window_of(options.flags.since, options.flags.until, tables);
+  if (!window) return report(window.error());
+  return report(committed(*store, session.deadline(), SagaCommand(options, console, *window)));
+}
+
+Result<std::shared_ptr<const Sagas>> load_orchestrator(const std::string& file) {
+  auto definitions = config::load_sagas(file);
+  if (!definitions) return definitions.error();
+  const auto sagas = std::make_shared<Sagas>();
+  for (auto& definition : *definitions) {
+    if (const auto added = sagas->add(std::move(definition)); !added) return added.error();
+  }
+  return std::shared_ptr<const Sagas>(sagas);
+}
+
+Result<registry::Destination> find_route_destination(const std::string& url,
+                                                     const registry::DestinationOptions& options,
+                                                     const registry::Backend& backend) {
+  const auto file = config::sagas_file(url);
+  if (!file) return registry::find_destination(url, options);
+  const auto loaded = load_orchestrator(*file);
+  if (!loaded) return loaded.error();
+  registry::Destination destination;
+  destination.shown_url = url;
+  destination.publisher = [sagas = *loaded, connect = backend.saga_store] {
+    const std::shared_ptr<SagaStore> store = connect();
+    return make_local_publisher([sagas, store](const Event& event, Deadline deadline) {
+      return store->transact(deadline, [&](const SagaTransaction& transaction) -> Result<void> {
+        if (const auto handled = sagas->handle(transaction, event); !handled)
+          return handled.error();
+        return {};
+      });
+    });
+  };
+  return destination;
+}
+
+ExitCode run_saga_purge_for_api(const Call<SagaOptions>& options, Console& console) {
+  const auto code = record_api_call("saga_purge", options.flags.older_than, options, console);
+  return code == ExitCode::ok ? run_saga(options, console) : code;
+}
+
+}  // namespace postrider::cli

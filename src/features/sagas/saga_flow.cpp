@@ -1,0 +1,62 @@
+// `postrider flow …`: works on files, and needs no database.
+
+#include <fstream>
+
+#include <postrider/saga/flow_manifest.hpp>
+
+#include "config/declared_sagas.hpp"
+#include "features/sagas/commands.hpp"
+#include "features/sagas/saga.hpp"
+#include "features/sagas/saga_view.hpp"
+
+namespace postrider::cli {
+namespace {
+
+/// Room for thousands of reactions.
+constexpr std::streamsize most_manifest_bytes = 1 << 20;
+
+Result<FlowManifest> read_manifest(const std::string& path) {
+  std::ifstream file(path, std::ios::binary);
+  std::string json(most_manifest_bytes + 1, '\0');
+  if (!file.read(json.data(), most_manifest_bytes + 1).eof()) {
+    return Error{ErrorCode::invalid_argument, Disposition::reject,
+                 "the file cannot be read, or is larger than 1 MiB. Specify a manifest file.",
+                 "flow", ""};
+  }
+  json.resize(static_cast<std::size_t>(file.gcount()));
+  return decode_manifest(json);
+}
+
+ExitCode export_manifest(const SagaOptions& options, Console& console) {
+  const auto definitions = config::load_sagas(options.file);
+  if (!definitions) return console.fail("flow export", definitions.error());
+  FlowManifest manifest{options.service};
+  for (const auto& definition : *definitions)
+    add_saga(manifest, definition.graph);
+  const auto json = encode_manifest(manifest);
+  if (!json) return console.fail("flow export", json.error());
+  console.print(*json + "\n");
+  return ExitCode::ok;
+}
+
+}  // namespace
+
+ExitCode run_flow(const Call<SagaOptions>& options, Console& console) {
+  if (options.command == "flow export") return export_manifest(options.flags, console);
+  std::vector<FlowManifest> manifests;
+  for (const auto& path : options.flags.manifests) {
+    auto manifest = read_manifest(path);
+    if (!manifest) return console.fail(path, manifest.error());
+    manifests.push_back(std::move(manifest).value());
+  }
+  if (options.command == "flow graph") {
+    console.print(options.flags.format == "dot" ? flow_to_dot(manifests)
+                                                : flow_to_mermaid(manifests));
+    return ExitCode::ok;
+  }
+  const auto findings = check_flow(manifests);
+  console.print(SagaView{options.flags, console}.findings(findings));
+  return findings.empty() ? ExitCode::ok : ExitCode::exceeded;
+}
+
+}  // namespace postrider::cli

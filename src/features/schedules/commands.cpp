@@ -1,0 +1,55 @@
+#include "features/schedules/commands.hpp"
+
+#include "cli/command.hpp"
+
+namespace postrider::cli {
+namespace {
+
+using admin::Role;
+
+void add_schedule_commands(Command app) {
+  auto schedule =
+      app.command("schedule", "List, run, pause and resume cron schedules",
+                  "  postrider schedule list\n"
+                  "  postrider schedule run nightly-report --reason 'after the repair'\n"
+                  "  postrider schedule pause nightly-report --reason 'stocktaking'\n"
+                  "  postrider schedule resume nightly-report\n");
+  auto& chosen = app.flags<ScheduleOptions>();
+  auto list = schedule.command("list", "List schedules with their next and last run",
+                               "  postrider schedule list --format json\n");
+  list.runs(run_schedule_list).get("/api/v1/schedules", Role::view);
+  list.add_format(chosen.json);
+  list.add_database();
+  const auto change = [&](const std::string& name, const std::string& purpose,
+                          const std::string& examples) {
+    auto made = schedule.command(name, purpose, examples);
+    made.option("name", "SCHEDULE", chosen.name, "The schedule's name").required();
+    made.add_operator(chosen.reason, chosen.operator_name);
+    made.add_database();
+    return made;
+  };
+  auto run = change("run", "Write the schedule's event now as an extra run, even if it is paused",
+                    "  postrider schedule run nightly-report --reason 'after the repair'\n");
+  run.runs(run_schedule_run).post("/api/v1/schedules/{name}/run", Role::operate, {"reason"});
+  run.add_format(chosen.json);
+  change("pause", "Pause a schedule; its runs are skipped until it is resumed",
+         "  postrider schedule pause nightly-report --reason 'stocktaking'\n")
+      .runs(run_schedule_pause)
+      .post("/api/v1/schedules/{name}/pause", Role::operate, {"reason"});
+  change("resume", "Resume a paused schedule, starting with its next run",
+         "  postrider schedule resume nightly-report\n")
+      .runs(run_schedule_resume)
+      .post("/api/v1/schedules/{name}/resume", Role::operate, {"reason"});
+  change("forget", "Delete the state of a schedule that is no longer configured",
+         "  postrider schedule forget old-report\n")
+      .runs(run_schedule_forget)
+      .post("/api/v1/schedules/{name}/forget", Role::administer, {"reason"});
+}
+
+}  // namespace
+
+Feature schedules_feature() {
+  return {.name = "schedules", .declare_commands = add_schedule_commands};
+}
+
+}  // namespace postrider::cli

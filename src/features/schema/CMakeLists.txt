@@ -1,0 +1,7 @@
+# `migrate`, `source` and `insert-mode`.
+postrider_feature(schema
+  SOURCES
+    commands.hpp commands.cpp
+    insert_mode.cpp
+    migrate.cpp
+    source.cpp)

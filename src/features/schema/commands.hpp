@@ -1,0 +1,48 @@
+#pragma once
+/// \file
+/// The flags and the functions of this feature's commands, which commands.cpp declares.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/console.hpp"
+#include "cli/feature.hpp"
+#include "cli/options.hpp"
+
+namespace postrider::cli {
+
+struct MigrateOptions {
+  bool grants = false;
+  bool print = false;
+  bool status = false;
+  std::optional<int> down_to;
+  bool even_with_rows = false;
+  std::optional<std::string> adopt;
+  bool with_rows = false;
+  std::optional<std::string> write;  ///< a folder, or a path with {number} and {name}
+  std::optional<int> from_step;
+  std::optional<int> to_step;
+  bool without_view = false;
+  std::vector<std::string> map;  ///< FIELD=COLUMN pairs for `adopt`
+  bool delete_rows = false;
+  std::optional<std::string> release;
+};
+
+struct SourceCommandOptions {
+  std::string name;
+  std::string reason;
+  std::string operator_name;
+};
+
+ExitCode run_insert_mode(const Call<SourceCommandOptions>& options, Console& console);
+ExitCode run_migrate(const Call<MigrateOptions>& options, Console& console);
+ExitCode run_source_create(const Call<SourceCommandOptions>& options, Console& console);
+ExitCode run_source_drop(const Call<SourceCommandOptions>& options, Console& console);
+
+/// For the admin API, which records these calls in the audit log.
+ExitCode run_migrate_for_api(const Call<MigrateOptions>& options, Console& console);
+
+[[nodiscard]] Feature schema_feature();
+
+}  // namespace postrider::cli

@@ -1,0 +1,77 @@
+// `postrider insert-mode`: shows or switches how PostgreSQL numbers new events.
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include <fmt/format.h>
+
+#include <postrider/saga/store.hpp>
+
+#include "cli/session.hpp"
+#include "features/schema/commands.hpp"
+
+namespace postrider::cli {
+namespace {
+
+constexpr std::string_view read_insert_mode = R"(
+SELECT
+  CASE WHEN a.atthasdef THEN 'direct' ELSE 'trigger' END,
+  CAST(to_regproc('{schema}{prefix}outbox_set_insert_mode') AS text)
+FROM pg_attribute AS a
+WHERE a.attrelid = CAST('{schema}{prefix}outbox_events' AS regclass) AND a.attname = 'seq')";
+
+constexpr std::string_view set_insert_mode = R"(
+INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason)
+SELECT clock_timestamp(), :who, 'insert_mode', :mode, :reason
+FROM {schema}{prefix}outbox_set_insert_mode(:mode))";
+
+Error insert_mode_refused(std::string message) {
+  return {ErrorCode::schema_mismatch, Disposition::stop, std::move(message), "insert-mode", ""};
+}
+
+/// Returns the mode from now on.
+Result<std::string> apply_insert_mode(SqlSession& session, const SourceCommandOptions& wanted) {
+  if (session.dialect() != SqlDialect::postgres) {
+    return insert_mode_refused(
+        "Only PostgreSQL has a choice of insert modes. SQLite and MariaDB always use a trigger, "
+        "and "
+        "MySQL never does.");
+  }
+  const auto now =
+      session.run({"insert_mode_read", read_insert_mode, {}, {SqlType::text, SqlType::text}});
+  if (!now) return now.error();
+  const auto& row = now->rows.at(0);
+  const auto mode = std::get<std::string>(row[0]);
+  if (wanted.name.empty() || wanted.name == mode) return mode;
+  if (std::holds_alternative<std::monostate>(row[1])) {
+    return insert_mode_refused("This schema has no insert modes yet. Run `postrider migrate`.");
+  }
+  const auto changed = session.run({"insert_mode_set",
+                                    set_insert_mode,
+                                    {{":who", operator_name(wanted.operator_name)},
+                                     {":mode", wanted.name},
+                                     {":reason", wanted.reason}},
+                                    {}});
+  if (!changed) return changed.error();
+  return wanted.name;
+}
+
+}  // namespace
+
+ExitCode run_insert_mode(const Call<SourceCommandOptions>& options, Console& console) {
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  std::string mode;
+  const auto done = session.backend().saga_store()->transact(
+      session.deadline(), [&](const SagaTransaction& transaction) -> Result<void> {
+        auto applied = apply_insert_mode(transaction.session(), options.flags);
+        if (!applied) return applied.error();
+        mode = std::move(applied).value();
+        return {};
+      });
+  if (!done) return console.fail(options.command, done.error());
+  console.print(fmt::format("The insert mode is {}.\n", mode));
+  return ExitCode::ok;
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,227 @@
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <postrider/saga/store.hpp>
+
+#include "cli/api_call.hpp"
+#include "cli/session.hpp"
+#include "cli/table.hpp"
+#include "features/access/grants.hpp"
+#include "features/adoption/adopt.hpp"
+#include "features/schema/commands.hpp"
+
+namespace postrider::cli {
+namespace {
+
+// A migration rewrites tables: it may take longer than any call of a relay.
+constexpr auto migration_patience = std::chrono::minutes(10);
+
+using Steps = std::vector<MigrationStep>;
+
+std::string named(const Steps& steps, int number) {
+  const auto step = std::find_if(steps.begin(), steps.end(),
+                                 [&](const auto& each) { return each.number == number; });
+  return fmt::format("{:03} {}", number, step == steps.end() ? "" : step->name);
+}
+
+std::string file_content(const MigrationScript& step) {
+  return fmt::format("-- {:03} {}\n{}\n", step.number, step.name, step.sql);
+}
+
+/// `pattern` is a path with {number} and perhaps {name}, or a folder for files with Flyway's names.
+std::filesystem::path file_path(std::string pattern, const MigrationScript& step) {
+  if (pattern.find("{number}") == std::string::npos) {
+    pattern = (std::filesystem::path(pattern) / "V{number}__postrider_{name}.sql").string();
+  }
+  for (const auto& [word, value] :
+       {std::pair("{number}", fmt::format("{:03}", step.number)), std::pair("{name}", step.name)}) {
+    for (auto at = pattern.find(word); at != std::string::npos; at = pattern.find(word))
+      pattern.replace(at, std::string_view(word).size(), value);
+  }
+  return pattern;
+}
+
+// An existing file is never changed, because migration tools verify its checksum.
+ExitCode write_files(const std::string& pattern, const std::vector<MigrationScript>& steps,
+                     Console& console) {
+  for (const auto& step : steps) {
+    const auto path = file_path(pattern, step);
+    std::error_code ignored;  // Writing the file reports what goes wrong.
+    if (std::filesystem::exists(path, ignored)) {
+      console.print(fmt::format("kept {}\n", path.string()));
+      continue;
+    }
+    std::filesystem::create_directories(path.parent_path(), ignored);
+    std::ofstream file(path, std::ios::binary);
+    file << file_content(step);
+    file.close();
+    if (!file) {
+      std::filesystem::remove(path, ignored);
+      console.complain("migrate", path.string() + " cannot be written. Check its directory.");
+      return ExitCode::io;
+    }
+    console.print(fmt::format("wrote {}\n", path.string()));
+  }
+  return ExitCode::ok;
+}
+
+/// --print and --write.
+ExitCode export_sql(const MigrateOptions& options, const Session& session, Console& console) {
+  auto scripts = session.backend().migration_scripts(!options.without_view, session.deadline());
+  if (!scripts) return console.fail("migrate", scripts.error());
+  auto& steps = scripts->steps;
+  const int newest = steps.back().number;
+  const int first = options.from_step.value_or(1);
+  const int last = options.to_step.value_or(newest);
+  if (first > last || last > newest) {
+    console.complain(
+        "migrate", fmt::format("there are no migrations {} to {}. Specify a range within 1 to {}.",
+                               first, last, newest));
+    return ExitCode::usage;
+  }
+  std::erase_if(steps, [&](const auto& step) { return step.number < first || step.number > last; });
+  if (!scripts->assumption.empty()) {
+    console.note(
+        fmt::format("postrider: note: {} See --schema and --without-view.\n", scripts->assumption));
+  }
+  if (options.write) return write_files(*options.write, steps, console);
+  for (const auto& step : steps)
+    console.print(file_content(step));
+  return ExitCode::ok;
+}
+
+void print_status(const Steps& steps, Console& console) {
+  Table table({{"step", true}, {"name"}, {"applied"}});
+  for (const auto& step : steps) {
+    table.add({{fmt::format("{:03}", step.number)},
+               {step.name},
+               {step.applied ? "yes" : "no", step.applied ? Style::green : Style::yellow}});
+  }
+  console.print(table.text(console));
+}
+
+ExitCode migrate_down(const MigrateOptions& options, Migrator& migrator, const Steps& steps,
+                      Console& console) {
+  const auto undone =
+      migrator.down(*options.down_to, options.even_with_rows, Deadline::after(migration_patience));
+  if (!undone) return console.fail("migrate", undone.error());
+  for (const int number : *undone)
+    console.print("rolled back " + named(steps, number) + "\n");
+  if (undone->empty()) console.print("Nothing to roll back.\n");
+  return ExitCode::ok;
+}
+
+/// The migrations reserve half of each page for the row mark, which other marks do not need.
+Result<void> pack_event_pages(const Session& session) {
+  constexpr std::string_view pack = R"(DO $$
+BEGIN
+  IF (
+    SELECT 'fillfactor=48' = ANY (reloptions) FROM pg_catalog.pg_class
+    WHERE oid = CAST('{schema}{prefix}outbox_events' AS regclass)) THEN
+    ALTER TABLE {schema}{prefix}outbox_events SET (fillfactor = 100);
+  END IF;
+END
+$$)";
+  return session.backend().saga_store()->transact(
+      Deadline::after(migration_patience), [&](const SagaTransaction& transaction) -> Result<void> {
+        if (transaction.session().dialect() != SqlDialect::postgres) return {};
+        const auto done = transaction.session().run({"events_pack_pages", pack, {}, {}});
+        if (!done) return done.error();
+        return {};
+      });
+}
+
+ExitCode migrate_up(const Session& session, Migrator& migrator, const Steps& steps,
+                    Console& console) {
+  const auto applied = migrator.up(std::nullopt, Deadline::after(migration_patience));
+  if (!applied) return console.fail("migrate", applied.error());
+  for (const int number : *applied)
+    console.print("applied " + named(steps, number) + "\n");
+  if (!applied->empty() && session.settings().read.mark != Mark::row) {
+    if (const auto packed = pack_event_pages(session); !packed)
+      return console.fail("migrate", packed.error());
+  }
+  console.print(applied->empty()
+                    ? "The tables are up to date.\n"
+                    : "The tables are ready. Next: write events, then postrider relay\n");
+  return ExitCode::ok;
+}
+
+ExitCode grant_roles(const Session& session, bool print, Console& console) {
+  const auto& settings = session.settings();
+  auto database = session.backend().saga_store();
+  const auto plan = maintenance::plan_grants(*database, settings.names,
+                                             settings.security.role_prefix, session.deadline());
+  if (!plan) return console.fail("migrate", plan.error());
+  if (print) {
+    console.print(fmt::format("{};\n", fmt::join(plan->statements, ";\n")));
+    return ExitCode::ok;
+  }
+  const auto done = apply_grants(std::move(database), *plan, session.deadline());
+  if (!done) return console.fail("migrate", done.error());
+  console.print(fmt::format("The roles are ready. Grant them to your logins:\n  {}\n",
+                            fmt::join(plan->roles, "\n  ")));
+  return ExitCode::ok;
+}
+
+bool rolls_back_adoptions(const Steps& steps, int target) {
+  return std::ranges::any_of(steps, [&](const auto& step) {
+    return step.name == "create_adoptions" && step.applied && step.number > target;
+  });
+}
+
+}  // namespace
+
+ExitCode run_migrate(const Call<MigrateOptions>& options, Console& console) {
+  // A database file that we create is not for all users of the host.
+  if (options.api_caller.empty()) ::umask(::umask(0) | S_IRWXO);
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto& chosen = options.flags;
+  if (chosen.write || (chosen.print && !chosen.adopt && !chosen.release && !chosen.grants)) {
+    return export_sql(chosen, session, console);
+  }
+  if (chosen.from_step || chosen.to_step || chosen.without_view) {
+    console.complain("migrate",
+                     "--from-step, --to-step and --without-view need --print or --write.");
+    return ExitCode::usage;
+  }
+  const auto migrator = session.backend().migrator();
+  const auto steps = migrator->steps(session.deadline());
+  if (!steps) return console.fail("migrate", steps.error());
+
+  if (options.flags.adopt) {
+    return adopt_table(
+        chosen, session, [&] { return migrate_up(session, *migrator, *steps, console); }, console);
+  }
+  if (chosen.release) return release_table(chosen, session, console);
+  if (options.flags.grants) {
+    const auto code =
+        options.flags.print ? ExitCode::ok : migrate_up(session, *migrator, *steps, console);
+    return code == ExitCode::ok ? grant_roles(session, options.flags.print, console) : code;
+  }
+  if (options.flags.status) {
+    print_status(*steps, console);
+    return ExitCode::ok;
+  }
+  if (chosen.down_to && rolls_back_adoptions(*steps, *chosen.down_to)) {
+    if (const auto refused = check_nothing_adopted(session, console)) return *refused;
+  }
+  if (options.flags.down_to) return migrate_down(options.flags, *migrator, *steps, console);
+  return migrate_up(session, *migrator, *steps, console);
+}
+
+// Before a migration there may be no table for its record.
+ExitCode run_migrate_for_api(const Call<MigrateOptions>& options, Console& console) {
+  const auto code = run_migrate(options, console);
+  if (code != ExitCode::ok || options.flags.status || options.flags.print) return code;
+  return record_api_call("migrate", "schema", options, console);
+}
+
+}  // namespace postrider::cli

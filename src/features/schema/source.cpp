@@ -1,0 +1,51 @@
+#include <fmt/format.h>
+
+#include "cli/session.hpp"
+#include "features/schema/commands.hpp"
+
+namespace postrider::cli {
+namespace {
+
+/// A new slot waits for every transaction of the server that is writing.
+constexpr milliseconds slot_patience = std::chrono::minutes(5);
+
+struct SourceChange {
+  Result<bool> (SourceSetup::*apply)(EventSource, const Operator&, Deadline);
+  std::string_view changed;
+  std::string_view unchanged;
+};
+
+ExitCode change_source(const Call<SourceCommandOptions>& options, Console& console,
+                       const SourceChange& change) {
+  const auto& chosen = options.flags;
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  if (!session.backend().source_setup) {
+    console.complain(options.command,
+                     "only PostgreSQL needs database objects for an event source. On SQLite, set "
+                     "source = \"notify\". On MariaDB, set source = \"adaptive\".");
+    return ExitCode::config;
+  }
+  const auto source = parse_event_source(chosen.name).value();
+  const Operator who{operator_name(chosen.operator_name), chosen.reason};
+  const auto deadline =
+      source == EventSource::wal ? Deadline::after(slot_patience) : session.deadline();
+  const auto setup = session.backend().source_setup();
+  const auto changed = (*setup.*change.apply)(source, who, deadline);
+  if (!changed) return console.fail(options.command, changed.error());
+  console.print(
+      fmt::format("Source {} {}.\n", chosen.name, *changed ? change.changed : change.unchanged));
+  return ExitCode::ok;
+}
+
+}  // namespace
+
+ExitCode run_source_create(const Call<SourceCommandOptions>& options, Console& console) {
+  return change_source(options, console, {&SourceSetup::create, "was created", "already exists"});
+}
+
+ExitCode run_source_drop(const Call<SourceCommandOptions>& options, Console& console) {
+  return change_source(options, console, {&SourceSetup::drop, "was dropped", "does not exist"});
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,12 @@
+# `status`, `check`, `doctor`, `top` and `serve`, with the alerts and the dashboard's overview.
+postrider_feature(status
+  SOURCES
+    backlog_watch.hpp backlog_watch.cpp
+    check.cpp
+    commands.hpp commands.cpp
+    doctor.cpp
+    overview.hpp overview.cpp
+    serve.cpp
+    status.cpp
+    status_view.hpp status_view.cpp
+    top.cpp)

@@ -1,0 +1,54 @@
+#pragma once
+/// \file
+/// The flags and the functions of this feature's commands, which commands.cpp declares.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "cli/console.hpp"
+#include "cli/feature.hpp"
+#include "cli/options.hpp"
+
+namespace postrider::cli {
+
+struct StatusOptions {
+  bool json = false;
+};
+
+struct CheckOptions {
+  std::string max_unrouted_age = "5m";
+  std::string max_due_age = "15m";
+  std::int64_t max_failed = 0;
+  std::int64_t max_overdue = 0;
+  std::string max_down_age = "0s";
+  std::int64_t max_stuck_sagas = 0;
+  bool allow_paused = false;
+  bool json = false;
+};
+
+struct DoctorOptions {
+  std::string as = "relay";
+  bool deep = false;
+  bool grants = false;
+  bool strict = false;
+  bool json = false;
+};
+
+struct TopOptions {
+  std::optional<std::int64_t> iterations;
+};
+
+struct ServeOptions {
+  std::string listen;
+};
+
+ExitCode run_doctor(const Call<DoctorOptions>& options, Console& console);
+ExitCode run_serve(const Call<ServeOptions>& options, Console& console);
+ExitCode run_status(const Call<StatusOptions>& options, Console& console);
+ExitCode run_top(const Call<TopOptions>& options, Console& console);
+ExitCode run_check(const Call<CheckOptions>& options, Console& console);
+
+[[nodiscard]] Feature status_feature();
+
+}  // namespace postrider::cli

@@ -1,0 +1,21 @@
+#pragma once
+/// \file
+/// The documents of the admin API that no command prints.
+
+#include <string>
+
+#include "admin/token.hpp"
+#include "cli/session.hpp"
+#include "daemon/monitor.hpp"
+
+namespace postrider::cli {
+
+/// What the dashboard follows. Blocking: as `Sampler::snapshot`.
+[[nodiscard]] std::string overview_json(Monitor& monitor, const Session& session,
+                                        const admin::Principal& principal);
+
+/// Columns for the charts of each route. Blocking: as `Sampler::snapshot`.
+[[nodiscard]] std::string route_history_json(Monitor& monitor, const Session& session,
+                                             const admin::Principal& principal);
+
+}  // namespace postrider::cli

@@ -1,0 +1,36 @@
+#include "daemon/daemon.hpp"
+#include "daemon/hardening.hpp"
+#include "daemon/stop_signals.hpp"
+#include "features/status/commands.hpp"
+
+namespace postrider::cli {
+
+// Starts without the database, too: an outage is when the page and the metrics are needed.
+ExitCode run_serve(const Call<ServeOptions>& options, Console& console) {
+  StopSignals signals(/*reloads=*/true);
+  std::vector<config::Override> overrides;
+  if (!options.flags.listen.empty()) {
+    overrides.push_back({"admin.listen", options.flags.listen, "--listen"});
+  }
+  Daemon daemon(options.database, std::move(overrides));
+  if (const auto failed = daemon.start(Daemon::Kind::serve, console)) return *failed;
+  const auto settings = daemon.site()->settings();
+  if (settings.admin.listen == "off" && settings.metrics.listen == "off") {
+    console.complain("serve", "admin.listen and metrics.listen are both off. Use --listen.");
+    return ExitCode::config;
+  }
+  observe::Log log(log_options(settings, settings.log_level, console), system_clock());
+  log.write(Severity::info, "serve_started",
+            {{"admin", daemon.url()}, {"metrics", daemon.metrics_url()}});
+  log_exposure(daemon.site()->session(), log);
+  signals.on_reload(
+      [&] { daemon.logged_reload(log, [&](Console& said) { return daemon.reload(said); }); });
+  while (!signals.wait_for(std::chrono::hours(1))) {
+  }
+  signals.forget();
+  daemon.monitor().stopping();
+  log.write(Severity::info, "serve_stopped", {});
+  return ExitCode::ok;
+}
+
+}  // namespace postrider::cli

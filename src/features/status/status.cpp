@@ -1,0 +1,39 @@
+#include <nlohmann/json.hpp>
+
+#include "cli/json_text.hpp"
+#include "cli/session.hpp"
+#include "features/events/incident_view.hpp"
+#include "features/events/inspection.hpp"
+#include "features/status/commands.hpp"
+#include "features/status/status_view.hpp"
+
+namespace postrider::cli {
+
+ExitCode run_status(const Call<StatusOptions>& options, Console& console) {
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto status = session.backend().operations()->status(std::nullopt, session.deadline());
+  if (!status) return console.fail("status", status.error());
+  const auto jobs = session.backend().job_operations()->status(std::nullopt, session.deadline());
+  if (!jobs) return console.fail("status", jobs.error());
+  const auto states = session.backend().schedule_store()->states(std::nullopt, session.deadline());
+  if (!states) return console.fail("status", states.error());
+  const auto schedules = shown_schedules(session.settings().schedules, *states);
+  const auto routes = route_names(session.settings());
+  auto tables = tables_of(session);
+  const auto health = inspect::read_health(tables);
+  if (!health) return console.fail("status", health.error());
+  if (!options.flags.json) {
+    console.print(status_text(*status, *jobs, routes, schedules, console) +
+                  health_report_text(*health, console));
+    return ExitCode::ok;
+  }
+  auto json = nlohmann::ordered_json::parse(status_json(*status, *jobs, routes, schedules));
+  json["route_health"] = route_health_json(health->routes);
+  json["stuck_sagas"] = nullptr;
+  if (health->sagas) json["stuck_sagas"] = count_stuck(*health->sagas);
+  console.print(printed(json));
+  return ExitCode::ok;
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,63 @@
+#include <fmt/format.h>
+
+#include "cli/session.hpp"
+#include "cli/table.hpp"
+#include "daemon/stop_signals.hpp"
+#include "features/events/incident_view.hpp"
+#include "features/status/commands.hpp"
+#include "features/status/status_view.hpp"
+#include "observe/log.hpp"
+#include "observe/sampler.hpp"
+
+namespace postrider::cli {
+namespace {
+
+constexpr std::string_view clear_screen = "\x1b[H\x1b[2J";
+
+inspect::HealthReport sampled_health(const observe::Sample& sample) {
+  std::vector<inspect::StuckSagas> stuck;
+  for (const auto& [saga, state, reason, instances] : sample.sagas) {
+    if (!reason.empty()) stuck.push_back({saga, state, reason, instances});
+  }
+  return {sample.route_health, std::move(stuck)};
+}
+
+std::string screen_of(const observe::Sampler::Snapshot& snapshot, const config::Settings& settings,
+                      const Console& console) {
+  if (!snapshot.error.empty()) return console.styled(Style::red, harmless(snapshot.error)) + "\n";
+  if (!snapshot.sample) return "Counting...\n";
+  const auto& sample = *snapshot.sample;
+  auto headline = fmt::format("{}   lag {}", observe::time_text(sample.at),
+                              age_text(observe::lag_of(sample.status)));
+  if (!snapshot.history.empty()) {
+    const auto& trend = snapshot.history.back();
+    headline += fmt::format("   written {:.1f}/s   routed {:.1f}/s", trend.written_per_second,
+                            trend.routed_per_second);
+  }
+  return console.styled(Style::bold, headline) + "\n\n" +
+         status_text(sample.status, sample.jobs, route_names(settings), {}, console) +
+         health_report_text(sampled_health(sample), console);
+}
+
+}  // namespace
+
+ExitCode run_top(const Call<TopOptions>& options, Console& console) {
+  StopSignals signals;
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto& settings = session.settings();
+  const auto interval = settings.metrics.sample_interval;
+  observe::Sampler sampler(
+      session.backend().operations(), session.backend().job_operations(),
+      {interval, settings.relay.store_timeout, nullptr, session.backend().table_reader()});
+  for (std::int64_t shown = 1;; ++shown) {
+    const auto snapshot = sampler.snapshot();
+    console.print(fmt::format("{}{}\n", console.width() ? clear_screen : "",
+                              screen_of(snapshot, settings, console)));
+    if (shown == options.flags.iterations || signals.wait_for(interval)) {
+      return snapshot.error.empty() ? ExitCode::ok : ExitCode::unavailable;
+    }
+  }
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,9 @@
+# `verify` and `simulate`.
+postrider_feature(verify
+  SOURCES
+    commands.hpp commands.cpp
+    simulate.cpp
+    table_scan.hpp table_scan.cpp
+    verify.cpp
+    verify_report.hpp verify_report.cpp
+  SQL sql/verify.sql)

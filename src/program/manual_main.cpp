@@ -1,0 +1,200 @@
+// postrider-manual, a tool of the build: writes the definitions of all commands and configuration
+// keys as man pages, or as the reference in docs/.
+//
+//   postrider-manual man|markdown FOLDER
+
+#include <cstdio>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "cli/command_line.hpp"
+#include "cli/exit_code.hpp"
+#include "config/keys.hpp"
+#include "program/all_features.hpp"
+
+namespace postrider::cli {
+namespace {
+
+struct Term {
+  std::string name;
+  std::string meaning;
+};
+using Terms = std::vector<Term>;
+using Files = std::map<std::string, std::string>;
+
+std::string replaced(std::string_view text, const std::map<char, std::string_view>& replacements) {
+  std::string result;
+  for (const char c : text)
+    result += replacements.contains(c) ? replacements.at(c) : std::string_view(&c, 1);
+  return result;
+}
+
+// ---- What is said
+
+std::string spelling(const OptionHelp& option) {
+  if (option.positional) return option.name + (option.repeated ? "..." : "");
+  return fmt::format("--{}{}{}", option.name, option.type_name.empty() ? "" : " ",
+                     option.type_name);
+}
+
+std::string synopsis(const CommandHelp& command) {
+  auto text = command.invocation + (command.subcommands.empty() ? "" : " [COMMAND]") + " [OPTIONS]";
+  for (const auto& option : options_in_order(command)) {
+    if (option.required) text += fmt::format(" {}", spelling(option));
+    if (!option.required && option.positional) text += fmt::format(" [{}]", spelling(option));
+  }
+  return text;
+}
+
+Terms option_terms(const CommandHelp& command) {
+  Terms terms;
+  for (const auto& option : options_in_order(command)) {
+    if (option.name != "help") terms.push_back({spelling(option), option.purpose});
+  }
+  return terms;
+}
+
+std::string meaning_of(const config::Key& key) {
+  auto text = key.purpose + (key.purpose.ends_with('.') ? "" : ".");
+  const auto add = [&](std::string_view label, const std::string& value) {
+    if (!value.empty()) text += fmt::format(" {}: {}.", label, value);
+  };
+  if (key.required) text += " Required.";
+  add("Values", config::range_text(key));
+  add("Default", key.default_value);
+  const auto preferred = key.alias.empty() ? key : config::under_alias(key);
+  add("Environment", config::environment_name(preferred));
+  add("Also accepted as", preferred.alias);
+  return text;
+}
+
+std::map<std::string, Terms> keys_by_section() {
+  std::map<std::string, Terms> sections;
+  for (const auto& key : config::all_keys())
+    sections[key.section.empty() ? "Top level" : key.section].push_back(
+        {key.alias.empty() ? key.name : key.alias, meaning_of(key)});
+  return sections;
+}
+
+// ---- As man pages
+
+/// Lines of text, none of which roff takes for a request. Options and quotes can be copied.
+std::string roff(const std::string& text) {
+  std::istringstream lines(
+      replaced(text, {{'\\', "\\e"}, {'-', "\\-"}, {'\'', "\\(aq"}, {'`', "\\(ga"}}));
+  std::string result;
+  for (std::string line; std::getline(lines, line);)
+    result += fmt::format("{}{}\n", line.starts_with('.') ? "\\&" : "", line);
+  return result;
+}
+
+std::string man_head(const std::string& name, int section, const std::string& purpose) {
+  return fmt::format(".TH {} {} \"\" \"Postrider {}\"\n.nh\n.ad l\n.SH NAME\n{}", name, section,
+                     POSTRIDER_VERSION, roff(name + " - " + purpose));
+}
+
+std::string man_list(const std::string& heading, const Terms& terms) {
+  if (terms.empty()) return "";
+  auto text = heading + "\n";
+  for (const auto& term : terms)
+    text += fmt::format(".TP\n.B {}{}", roff(term.name), roff(term.meaning));
+  return text;
+}
+
+std::string man_name(const CommandHelp& command) {
+  return replaced(command.invocation, {{' ', "-"}});
+}
+
+std::string command_page(const CommandHelp& command) {
+  Terms subcommands;
+  for (const auto& inner : command.subcommands)
+    subcommands.push_back({fmt::format("{}-{}(1)", man_name(command), inner.name), inner.purpose});
+  return fmt::format(
+      "{}.SH SYNOPSIS\n{}{}{}.SH EXAMPLES\n.nf\n{}.fi\n"
+      ".SH SEE ALSO\n.BR postrider (1),\n.BR postrider.toml (5)\n",
+      man_head(man_name(command), 1, command.purpose), roff(synopsis(command)),
+      man_list(".SH COMMANDS", subcommands), man_list(".SH OPTIONS", option_terms(command)),
+      roff(command.examples));
+}
+
+std::string configuration_page() {
+  auto text = man_head("postrider.toml", 5, "Configuration of Postrider") + ".SH DESCRIPTION\n" +
+              roff(
+                  "The configuration is a TOML file. Postrider reads the file that --config or "
+                  "POSTRIDER_CONFIG names, or postrider.toml in the working directory. Flags "
+                  "override environment variables, which override the file. Routes and schedules "
+                  "are arrays of tables: [[routes]] and [[schedules]].");
+  for (const auto& [section, terms] : keys_by_section())
+    text += man_list(".SS " + section, terms);
+  return text + ".SH SEE ALSO\n.BR postrider (1)\n";
+}
+
+Files man_pages() {
+  Files files{{"man5/postrider.toml.5", configuration_page()}};
+  for (const auto& [name, command] : command_help())
+    files[fmt::format("man1/{}.1", man_name(command))] = command_page(command);
+  return files;
+}
+
+// ---- As Markdown
+
+std::string markdown_head(std::string_view title, std::string_view guide) {
+  return fmt::format(
+      "# {}\n\nGenerated from the source by `make reference`. Explanations are in "
+      "[the guide](../operate/{}).\n",
+      title, guide);
+}
+
+std::string markdown_table(std::string_view heading, const Terms& terms) {
+  if (terms.empty()) return "";
+  auto text = fmt::format("\n| {} | meaning |\n| --- | --- |\n", heading);
+  for (const auto& term : terms) {
+    text += fmt::format("| `{}` | {} |\n", replaced(term.name, {{'|', "\\|"}}),
+                        replaced(term.meaning, {{'|', "\\|"}, {'*', "\\*"}, {'<', "\\<"}}));
+  }
+  return text;
+}
+
+Files markdown_pages() {
+  auto commands = markdown_head("Commands and options", "cli.md");
+  for (const auto& [name, command] : command_help()) {
+    if (name.empty()) continue;
+    commands += fmt::format("\n## {}\n\n{}.\n\n```text\n{}\n```\n{}", name, command.purpose,
+                            synopsis(command), markdown_table("argument", option_terms(command)));
+  }
+  auto keys = markdown_head("Configuration keys", "configuration.md");
+  for (const auto& [section, terms] : keys_by_section())
+    keys += fmt::format("\n## {}\n{}", section, markdown_table("key", terms));
+  return {{"commands.md", commands}, {"configuration.md", keys}};
+}
+
+ExitCode write_manual(const std::vector<std::string>& words) {
+  if (words.size() != 3 || (words[1] != "man" && words[1] != "markdown")) {
+    fmt::print(stderr, "usage: postrider-manual man|markdown FOLDER\n");
+    return ExitCode::usage;
+  }
+  install_features(all_features());
+  for (const auto& [name, content] : words[1] == "man" ? man_pages() : markdown_pages()) {
+    const auto path = std::filesystem::path(words[2]) / name;
+    std::error_code error;
+    std::filesystem::create_directories(path.parent_path(), error);
+    if (error || !(std::ofstream(path) << content << std::flush)) {
+      fmt::print(stderr, "postrider-manual: cannot write {}. Check the folder.\n", path.string());
+      return ExitCode::io;
+    }
+  }
+  return ExitCode::ok;
+}
+
+}  // namespace
+}  // namespace postrider::cli
+
+int main(int count, char** arguments) {
+  return static_cast<int>(postrider::cli::write_manual({arguments, arguments + count}));
+}
