@@ -134,18 +134,21 @@ TEST(RelayStop, F30_no_session_of_a_relay_is_in_a_transaction_while_answers_are_
   const std::string of_relay =
       "FROM pg_stat_activity WHERE datname = current_database() "
       "AND application_name = 'postrider'";
-  std::size_t looks = 0;
+  // Housekeeping has short transactions of its own. One that spans a send stays idle for as long as
+  // the answers are held, which is longer than this limit.
+  const auto held_since = session->run("SELECT clock_timestamp()");
   const auto look = [&] {
-    ++looks;
     EXPECT_NE(session->run("SELECT count(*) " + of_relay), "0");
-    // A look may hit a renewal or a short transaction of its housekeeping. Between those it has
-    // neither a transaction nor a snapshot.
+    EXPECT_EQ(session->run("SELECT count(*) " + of_relay +
+                           " AND state LIKE 'idle in %'"
+                           " AND state_change < clock_timestamp() - interval '2 s'"),
+              "0");
     return session->run(
-               "SELECT bool_and(state = 'idle' AND backend_xid IS NULL AND "
-               "backend_xmin IS NULL) " +
-               of_relay) == "t";
+               "SELECT bool_and(state = 'idle' AND backend_xid IS NULL AND backend_xmin IS NULL) "
+               "AND clock_timestamp() - interval '3 s' > '" +
+               held_since + "' " + of_relay) == "t";
   };
-  EXPECT_TRUE(comes_true([&] { return look() && looks > 200; }));
+  EXPECT_TRUE(comes_true(look));
   held.proxy().tell("down release");
   held.expect_end(*relay);
 }
