@@ -8,7 +8,7 @@ from pages import shown
 
 
 class Recipes:
-    def follow(self, recipe, url, beginning):
+    def follow(self, recipe, url, beginning, migration_url=None):
         """Runs the block with this beginning. Only DATABASE_URL names the store, in the framework's own spelling."""
         self.cli("migrate", "--down-to", "0")
         (self.folder / "postrider.toml").unlink()
@@ -17,6 +17,7 @@ class Recipes:
         path = f"{BUILD}/bin:{SOURCE}/build/recipes-python/bin:{self.environment['PATH']}"
         self.environment |= {"DATABASE_URL": url, "POSTRIDER_TO": "file:out.jsonl", "PATH": path}
         for command in shown("docs/learn/existing-application.md", beginning).splitlines():
+            self.environment["DATABASE_URL"] = migration_url if migration_url and "migrat" in command else url
             self.run_program("sh", "-c", command)
 
         self.assertEqual(self.cli("migrate"), "The tables are up to date.\n")

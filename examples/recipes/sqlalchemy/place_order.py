@@ -4,7 +4,7 @@ import os
 import uuid
 from datetime import datetime
 
-from sqlalchemy import DateTime, create_engine
+from sqlalchemy import CHAR, DateTime, Uuid, create_engine
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column
 
 
@@ -20,7 +20,9 @@ class Order(Base):
 
 class OutboxEvent(Base):
     __tablename__ = "outbox_events"
-    id: Mapped[uuid.UUID] = mapped_column(primary_key=True, default=uuid.uuid4)
+    id: Mapped[uuid.UUID] = mapped_column(
+        Uuid().with_variant(CHAR(36), "mysql", "mariadb"), primary_key=True, default=uuid.uuid4
+    )
     aggregate_type: Mapped[str | None]
     aggregate_id: Mapped[str | None]
     type: Mapped[str]
