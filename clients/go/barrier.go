@@ -26,8 +26,14 @@ type verdict struct {
 func (c *Client[Tx]) SagaStep(kind StepKind,
 	handler func(ctx context.Context, tx Tx, command *Attempt) (any, error)) Handler {
 	return func(ctx context.Context, command *Attempt) error {
-		return c.driver.InTransaction(ctx, func(tx Tx) error {
-			return c.Answer(ctx, tx, &command.Event, kind, func() (any, error) { return handler(ctx, tx, command) })
+		return c.inTransaction(ctx, command, func(tx Tx) error {
+			return c.Answer(ctx, tx, &command.Event, kind, func() (payload any, err error) {
+				err = c.deferringCommits(tx, func(tx Tx) error {
+					payload, err = handler(ctx, tx, command)
+					return err
+				})
+				return payload, err
+			})
 		})
 	}
 }
@@ -50,10 +56,10 @@ func (c *Client[Tx]) Answer(ctx context.Context, tx Tx, command *Event, kind Ste
 	}
 	result, isDecided := decide(kind, round, sql.lockBarrier(headers["saga-id"], headers["saga-step"]))
 	if !isDecided {
-		result = runStep(sql, kind, handler)
+		result = runStep(sql, headers["saga-id"], headers["saga-step"], kind, handler)
 	}
 	if result.state != "" {
-		sql.query("UPDATE @saga_barrier SET state = ?, round_no = ?, code = ?, reply = ? WHERE saga_id = ? AND step = ?",
+		sql.exec("UPDATE @saga_barrier SET state = ?, round_no = ?, code = ?, reply = ? WHERE saga_id = ? AND step = ?",
 			result.state, round, result.code, result.payload, headers["saga-id"], headers["saga-step"])
 	}
 	replyHeaders := c.traced(ctx, command, map[string]string{
@@ -62,7 +68,7 @@ func (c *Client[Tx]) Answer(ctx context.Context, tx Tx, command *Event, kind Ste
 		replyHeaders["saga-code"] = result.code
 	}
 	reply := Event{newID(), headers["saga-reply-type"], Aggregate{}, jsonType, replyHeaders, []byte(result.payload)}
-	sql.insertEvent(&reply, nil, nil)
+	sql.emit(&reply, nil, nil, nil)
 	return sql.err
 }
 
@@ -83,8 +89,12 @@ func decide(kind StepKind, round int64, row [4]string) (verdict, bool) {
 	return verdict{"refused", "never_ran", "{}", "refused"}, kind == Question
 }
 
-func runStep(sql *statements, kind StepKind, handler func() (any, error)) verdict {
-	if sql.query("SAVEPOINT postrider_barrier"); sql.err != nil {
+func runStep(sql *statements, sagaID, step string, kind StepKind, handler func() (any, error)) verdict {
+	sql.exec("SAVEPOINT postrider_barrier")
+	if sql.dialect != Postgres { // The mark stays only if the handler commits.
+		sql.exec("UPDATE @saga_barrier SET code = ? WHERE saga_id = ? AND step = ?", unfinishedCode, sagaID, step)
+	}
+	if sql.guard("postrider_step"); sql.err != nil {
 		return verdict{}
 	}
 	afterSuccess, afterRefusal := "done", "refused"
@@ -95,13 +105,14 @@ func runStep(sql *statements, kind StepKind, handler func() (any, error)) verdic
 	var refused refusal
 	if payload, err := handler(); errors.As(err, &refused) {
 		result = verdict{"refused", string(refused), "{}", afterRefusal}
-		sql.query("ROLLBACK TO SAVEPOINT postrider_barrier")
+		sql.exec("ROLLBACK TO SAVEPOINT postrider_barrier")
 	} else {
 		sql.fail(err)
+		sql.unguard("postrider_step")
 		encoded, err := encodeJSON(payload)
 		sql.fail(err)
 		result = verdict{"ok", "", string(encoded), afterSuccess}
 	}
-	sql.query("RELEASE SAVEPOINT postrider_barrier")
+	sql.exec("RELEASE SAVEPOINT postrider_barrier")
 	return result
 }

@@ -68,13 +68,17 @@ type Client[Tx any] struct {
 	Schema, Prefix string
 	// Inject adds the trace context of ctx to the headers of whatever is written.
 	Inject func(ctx context.Context, headers map[string]string)
+	// MaxTransactions is the number of handlers under Inbox and SagaStep that may be in a transaction
+	// at once. If zero, it is one less than the pool's size, 10 if that has no limit, and 1 on SQLite.
+	MaxTransactions int
 
 	driver Driver[Tx]
+	slots  *slots
 }
 
 // NewClient returns a client for the driver's transactions.
 func NewClient[Tx any](driver Driver[Tx]) *Client[Tx] {
-	return &Client[Tx]{driver: driver}
+	return &Client[Tx]{driver: driver, slots: &slots{}}
 }
 
 // Migrate creates or updates Postrider's tables. The store is a URL such as "sqlite:app.db".
@@ -108,13 +112,10 @@ func (c *Client[Tx]) Emit(ctx context.Context, tx Tx, given NewEvent) (string, e
 		return "", err
 	}
 	sql := c.statements(ctx, tx)
-	if earlier := sql.claimKey(given.IdempotencyScope, given.IdempotencyKey, event); earlier != "" {
-		return sql.result(earlier)
-	}
+	key := sql.keyOf(given.IdempotencyScope, given.IdempotencyKey, event)
 	// The trace context is not part of the key's hash, because a repeated request has another one.
 	event.Headers = c.traced(ctx, causeOf(ctx), event.Headers)
-	sql.insertEvent(event, given.Version, when)
-	return sql.result(event.ID)
+	return sql.result(sql.emit(event, given.Version, when, key))
 }
 
 // Enqueue writes a job and returns its ID.
@@ -140,11 +141,9 @@ func (c *Client[Tx]) Enqueue(ctx context.Context, tx Tx, job NewJob) (string, er
 		return "", err
 	}
 	sql := c.statements(ctx, tx)
-	if earlier := sql.claimKey(job.IdempotencyScope, job.IdempotencyKey, event); earlier != "" {
-		return sql.result(sql.findJob(earlier))
-	}
+	key := sql.keyOf(job.IdempotencyScope, job.IdempotencyKey, event)
 	event.Headers = c.traced(ctx, causeOf(ctx), event.Headers)
-	return sql.result(sql.enqueue(event, &job, when))
+	return sql.result(sql.enqueue(event, &job, when, key))
 }
 
 // Claim writes the event's receipt to the inbox. It returns false for a duplicate, which you
@@ -153,23 +152,6 @@ func (c *Client[Tx]) Claim(ctx context.Context, tx Tx, event *Event, consumer, s
 	sql := c.statements(ctx, tx)
 	isNew := sql.claim(receipt{consumer, source, event.ID, event.contentHash(false)})
 	return isNew, sql.err
-}
-
-// Inbox wraps a handler in a transaction with a receipt, so that its changes happen once per job
-// or message.
-func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Attempt) error) Handler {
-	return func(ctx context.Context, attempt *Attempt) error {
-		receipt := attempt.receipt()
-		return c.driver.InTransaction(ctx, func(tx Tx) error {
-			sql := c.statements(ctx, tx)
-			if sql.claim(receipt) {
-				sql.fail(handler(ctx, tx, attempt))
-				// If the handler has ignored an error that ended the transaction, COMMIT might not tell.
-				sql.checkReceipt(receipt)
-			}
-			return sql.err
-		})
-	}
 }
 
 // Record calls body, and returns the events and jobs that it has written in tx. It reads them from
@@ -190,8 +172,15 @@ func (c *Client[Tx]) Record(ctx context.Context, tx Tx, body func()) ([]Event, e
 }
 
 func (c *Client[Tx]) statements(ctx context.Context, tx Tx) *statements {
-	sql := &statements{dialect: c.driver.Dialect, tables: c.Prefix}
-	sql.send = func(text string, args ...any) ([][]string, error) { return c.driver.Query(ctx, tx, text, args...) }
+	sql := &statements{ctx: ctx, dialect: c.driver.Dialect, tables: c.Prefix}
+	sql.sendQuery = func(ctx context.Context, text string, args ...any) ([][]string, error) {
+		return c.driver.Query(ctx, tx, text, args...)
+	}
+	if c.driver.Exec != nil {
+		sql.sendExec = func(ctx context.Context, text string, args ...any) (int64, error) {
+			return c.driver.Exec(ctx, tx, text, args...)
+		}
+	}
 	if c.Schema != "" {
 		sql.tables = `"` + c.Schema + `".` + c.Prefix
 	}

@@ -3,6 +3,7 @@ package postrider
 import (
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
 )
 
@@ -25,22 +26,75 @@ type Driver[Tx any] struct {
 	Query func(ctx context.Context, tx Tx, statement string, args ...any) ([][]string, error)
 	// InTransaction calls body in a new transaction, and commits if it returns nil.
 	InTransaction func(ctx context.Context, body func(Tx) error) error
+
+	// Exec is optional. It runs a statement without rows, and returns the number of rows that it
+	// has changed. Without it, goroutines must not share a transaction on MySQL.
+	Exec func(ctx context.Context, tx Tx, statement string, args ...any) (int64, error)
+	// PoolSize is optional. It returns the maximum number of connections, or 0 if there is none.
+	PoolSize func() int
+	// DeferCommits is optional. It calls handler with a transaction whose commit does nothing.
+	DeferCommits func(tx Tx, handler func(Tx) error) error
 }
 
 // SQL returns the driver for database/sql. Only Client.Inbox and Client.SagaStep use db.
 func SQL(db *sql.DB, dialect Dialect) Driver[*sql.Tx] {
 	inTransaction := func(ctx context.Context, body func(*sql.Tx) error) error {
-		tx, err := db.BeginTx(ctx, nil)
-		if err != nil {
-			return err
+		if dialect == MySQL {
+			return withoutAutocommit(ctx, db, body)
 		}
-		defer tx.Rollback() // This does nothing after a commit.
-		if err := body(tx); err != nil {
-			return err
-		}
-		return tx.Commit()
+		return transact(ctx, db.BeginTx, body)
 	}
-	return Driver[*sql.Tx]{dialect, querySQL, inTransaction}
+	return Driver[*sql.Tx]{Dialect: dialect, Query: querySQL, InTransaction: inTransaction, Exec: execSQL,
+		PoolSize: func() int { return db.Stats().MaxOpenConnections }}
+}
+
+func transact(ctx context.Context, begin func(context.Context, *sql.TxOptions) (*sql.Tx, error),
+	body func(*sql.Tx) error) error {
+	tx, err := begin(ctx, nil)
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback() // This does nothing after a commit.
+	if err := body(tx); err != nil {
+		return err
+	}
+	return tx.Commit()
+}
+
+// withoutAutocommit keeps a handler that ignores a deadlock from committing each later statement.
+func withoutAutocommit(ctx context.Context, db *sql.DB, body func(*sql.Tx) error) error {
+	conn, err := db.Conn(ctx)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	defer func() {
+		// After a cancellation the rollback may still be on its way, and this statement would commit.
+		err := ctx.Err()
+		if err == nil {
+			_, err = conn.ExecContext(ctx, "SET autocommit = @postrider_autocommit")
+		}
+		if err != nil {
+			_ = conn.Raw(func(any) error { return driver.ErrBadConn }) // This discards the connection.
+		}
+	}()
+	if _, err := conn.ExecContext(ctx, "SET @postrider_autocommit = @@autocommit, autocommit = 0"); err != nil {
+		return err
+	}
+	return transact(ctx, conn.BeginTx, body)
+}
+
+func execSQL(ctx context.Context, tx *sql.Tx, statement string, args ...any) (int64, error) {
+	if tx == nil {
+		return 0, ErrNoTransaction
+	}
+	result, err := tx.ExecContext(ctx, statement, args...)
+	if errors.Is(err, sql.ErrTxDone) {
+		return 0, ErrNoTransaction
+	} else if err != nil {
+		return 0, err
+	}
+	return result.RowsAffected()
 }
 
 func querySQL(ctx context.Context, tx *sql.Tx, statement string, args ...any) ([][]string, error) {

@@ -9,6 +9,11 @@ var (
 	// ErrNoTransaction means that the transaction is nil or has ended, so the write would not
 	// commit together with your data.
 	ErrNoTransaction = errors.New("postrider: no transaction is open")
+	// ErrTransactionEnded means that the transaction of Inbox or SagaStep has ended or failed while
+	// its handler ran.
+	ErrTransactionEnded = errors.New("postrider: the transaction has ended or failed while the handler ran")
+	// ErrSchemaOutdated means that the database lacks a table or function that the call needs.
+	ErrSchemaOutdated = errors.New("postrider: the database lacks a step of Postrider's schema")
 	// ErrKeyReused means that the idempotency key was used before, for different content.
 	ErrKeyReused = errors.New("postrider: the idempotency key was used before for different content")
 	// ErrContentConflict means that a message with this ID was processed before, with different content.

@@ -24,6 +24,7 @@ type frame struct {
 	DeliveryID  string `json:"delivery_id"`
 	Attempt     int    `json:"attempt"`
 	LastAttempt bool   `json:"last_attempt"`
+	TimeoutMs   int64  `json:"timeout_ms"`
 	Checkpoint  string `json:"checkpoint"`
 	Receipt     *struct {
 		Consumer    string `json:"consumer"`

@@ -1,6 +1,7 @@
 package postrider
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
@@ -9,15 +10,22 @@ import (
 	"time"
 )
 
+const (
+	unfinishedCode = "postrider:unfinished"
+	undoTimeout    = 10 * time.Second
+)
+
 var retryDelaysMs = []int{1000, 5000, 30_000, 120_000, 600_000}
 
 // statements runs the SQL of docs/reference/sql-contracts.md in one transaction. It keeps the first
 // error in err, and from then on runs nothing and returns empty results.
 type statements struct {
-	dialect Dialect
-	tables  string // the schema and the prefix that precede each table's name
-	send    func(statement string, args ...any) ([][]string, error)
-	err     error
+	ctx       context.Context
+	dialect   Dialect
+	tables    string // the schema and the prefix that precede each table's name
+	sendQuery func(ctx context.Context, statement string, args ...any) ([][]string, error)
+	sendExec  func(ctx context.Context, statement string, args ...any) (int64, error) // can be nil
+	err       error
 }
 
 // due is a point in time if at is set, and otherwise a delay from the database's now.
@@ -26,24 +34,57 @@ type due struct {
 	delay time.Duration
 }
 
+type idempotencyKey struct {
+	scope, key  string
+	contentHash []byte
+}
+
 type receipt struct {
 	consumer, source, messageID string
 	contentHash                 []byte
 }
 
-// query replaces each @ after a space with the tables' schema and prefix, and ? with
-// the dialect's placeholders.
-func (s *statements) query(statement string, args ...any) (rows [][]string) {
+// expand replaces each @ after a space with the tables' schema and prefix, and ? with the dialect's
+// placeholders.
+func (s *statements) expand(statement string, args []any) string {
 	statement = strings.ReplaceAll(statement, " @", " "+s.tables)
 	if s.dialect == Postgres {
 		for number := range args {
 			statement = strings.Replace(statement, "?", "$"+strconv.Itoa(number+1), 1)
 		}
 	}
-	if s.err == nil {
-		rows, s.err = s.send(statement, args...)
+	return statement
+}
+
+func (s *statements) query(statement string, args ...any) [][]string {
+	if s.err != nil {
+		return nil
 	}
+	rows, err := s.sendQuery(s.ctx, s.expand(statement, args), args...)
+	s.err = explained(err, statement)
 	return rows
+}
+
+// exec returns the number of changed rows if the driver has Exec.
+func (s *statements) exec(statement string, args ...any) int64 {
+	if s.err != nil || s.sendExec == nil {
+		s.query(statement, args...)
+		return 0
+	}
+	count, err := s.sendExec(s.ctx, s.expand(statement, args), args...)
+	s.err = explained(err, statement)
+	return count
+}
+
+// undo removes a row of a write that has stopped halfway, also after an error or a cancellation. A
+// savepoint cannot do that, because returning to it would also undo the statements of other
+// goroutines. A role without the privilege DELETE leaves the row behind.
+func (s *statements) undo(statement string, args ...any) {
+	ctx, cancel := context.WithTimeout(context.Background(), undoTimeout)
+	defer cancel()
+	fresh := *s
+	fresh.ctx, fresh.err = ctx, nil
+	fresh.exec(statement, args...)
 }
 
 // queryRow takes a statement that returns one row of at most four columns.
@@ -100,10 +141,17 @@ func (s *statements) time(when *due) (string, any) {
 
 // insertIfAbsent waits for an open transaction that has inserted the same key.
 func (s *statements) insertIfAbsent(target string, args ...any) bool {
-	if s.dialect != MySQL {
-		return len(s.query("INSERT INTO @"+target+" ON CONFLICT DO NOTHING RETURNING 1", args...)) > 0 && s.err == nil
+	insert := "INSERT INTO @" + target + " ON CONFLICT DO NOTHING"
+	if s.dialect == MySQL {
+		insert = "INSERT IGNORE INTO @" + target
 	}
-	s.query("INSERT IGNORE INTO @"+target, args...)
+	switch {
+	case s.sendExec != nil:
+		return s.exec(insert, args...) == 1 && s.err == nil
+	case s.dialect != MySQL:
+		return len(s.query(insert+" RETURNING 1", args...)) > 0 && s.err == nil
+	}
+	s.exec(insert, args...)
 	return s.queryRow("SELECT row_count()")[0] == "1" && s.err == nil
 }
 
@@ -113,27 +161,62 @@ func (s *statements) selectLatest(statement string, args ...any) [4]string {
 	return s.queryRow(statement+s.pick("", " LOCK IN SHARE MODE", ""), args...)
 }
 
-// claimKey returns the ID that an earlier call has stored under the key, if there is one.
-func (s *statements) claimKey(scope, key string, event *Event) string {
+// keyOf returns nil if there is no key.
+func (s *statements) keyOf(scope, key string, event *Event) *idempotencyKey {
 	if key == "" {
-		return ""
+		return nil
 	}
 	scope = orDefault(scope, "default")
 	s.fail(checkNames("IdempotencyScope", scope, "IdempotencyKey", key))
-	column, hash := s.pick("key", "`key`", "key"), event.contentHash(true)
-	if s.insertIfAbsent("outbox_keys (scope, "+column+", content_hash, event_id) VALUES (?, ?, ?, "+s.cast("uuid")+")",
-		scope, key, hash, event.ID) {
+	return &idempotencyKey{scope, key, event.contentHash(true)}
+}
+
+func (s *statements) keyRow(key *idempotencyKey, eventID string) (string, []any) {
+	return "outbox_keys (scope, " + s.pick("key", "`key`", "key") + ", content_hash, event_id) VALUES (?, ?, ?, " +
+		s.cast("uuid") + ")", []any{key.scope, key.key, key.contentHash, eventID}
+}
+
+func (s *statements) isKey() string {
+	return " WHERE scope = ? AND " + s.pick("key", "`key`", "key") + " = ?"
+}
+
+// queryIfNew runs one PostgreSQL statement, which inserts the key and returns rows only if it is new.
+func (s *statements) queryIfNew(key *idempotencyKey, eventID, statement, suffix string, args []any) [][]string {
+	if key == nil {
+		return s.query(statement+suffix, args...)
+	}
+	target, keyArgs := s.keyRow(key, eventID)
+	return s.query("WITH claimed AS (INSERT INTO @"+target+" ON CONFLICT DO NOTHING RETURNING 1) "+statement+
+		" WHERE EXISTS (SELECT FROM claimed)"+suffix, append(keyArgs, args...)...)
+}
+
+// writeIfNew is the same for MySQL and SQLite. It returns false if the key exists.
+func (s *statements) writeIfNew(key *idempotencyKey, eventID string, write func()) bool {
+	if key != nil {
+		if target, args := s.keyRow(key, eventID); !s.insertIfAbsent(target, args...) {
+			return false
+		}
+	}
+	if write(); key != nil && s.err != nil {
+		s.undo("DELETE FROM @outbox_keys"+s.isKey()+" AND event_id = ?", key.scope, key.key, eventID)
+	}
+	return true
+}
+
+// earlierEvent returns the ID that an earlier call has stored under the key.
+func (s *statements) earlierEvent(key *idempotencyKey) string {
+	if s.err != nil {
 		return ""
 	}
-	row := s.selectLatest("SELECT "+s.text("event_id")+", content_hash FROM @outbox_keys"+
-		" WHERE scope = ? AND "+column+" = ?", scope, key)
-	if row[1] != string(hash) {
+	row := s.selectLatest("SELECT "+s.text("event_id")+", content_hash FROM @outbox_keys"+s.isKey(), key.scope, key.key)
+	if row[1] != string(key.contentHash) {
 		s.fail(ErrKeyReused)
 	}
 	return row[0]
 }
 
-func (s *statements) insertEvent(event *Event, version *int64, when *due) {
+// emit returns the ID of the new event, or of the one that has the key.
+func (s *statements) emit(event *Event, version *int64, when *due, key *idempotencyKey) string {
 	column, payload := "payload_bytes", any(event.Body)
 	if event.ContentType == jsonType {
 		column, payload = "payload", string(event.Body)
@@ -144,40 +227,71 @@ func (s *statements) insertEvent(event *Event, version *int64, when *due) {
 		" SELECT " + s.cast("uuid") + ", ?, ?, ?, ?, ?, ?, ?, " + availableAt
 	args := []any{event.ID, event.Type, orNull(event.Aggregate.Type), orNull(event.Aggregate.ID), version,
 		event.ContentType, headersColumn(event), payload, timeValue}
-	if name := event.Aggregate.Type + "/" + event.Aggregate.ID; name != "/" && s.dialect == Postgres {
-		statement += " FROM @outbox_lock_aggregate(hashtext(?))"
-		args = append(args, name)
-	} else if name != "/" && s.dialect == MySQL {
-		// MariaDB skips this comment, because its insert trigger takes the lock.
-		digest := sha256.Sum256([]byte(name))
-		s.query(fmt.Sprintf("/*!80000 INSERT INTO @outbox_aggregates (aggregate_hash) VALUES (x'%x')"+
-			" ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash */", digest[:16]))
-	}
-	s.query(statement, args...)
-}
-
-// enqueue returns the ID of the new job, or of the open job that has the unique key.
-func (s *statements) enqueue(event *Event, job *NewJob, when *due) string {
+	name := event.Aggregate.Type + "/" + event.Aggregate.ID
 	if s.dialect == Postgres {
-		runAt, timeValue := s.time(when)
-		return s.queryRow("SELECT @postrider_enqueue(?, ?, ?, "+runAt+", ?, ?, CAST(? AS integer),"+
-			" CAST(? AS integer), "+s.cast("jsonb")+", "+s.cast("uuid")+")::text",
-			job.Queue, job.Name, string(event.Body), timeValue, orNull(job.UniqueKey), orNull(job.SerialKey),
-			job.Priority, orNull(job.MaxAttempts), headersColumn(event), event.ID)[0]
-	}
-	if job.UniqueKey == "" {
-		s.insertJob(event, job, when)
+		if name != "/" {
+			statement, args = statement+" FROM @outbox_lock_aggregate(hashtext(?))", append(args, name)
+		}
+		if key == nil {
+			s.exec(statement, args...)
+		} else if len(s.queryIfNew(key, event.ID, statement, " RETURNING 1", args)) == 0 {
+			return s.earlierEvent(key)
+		}
 		return event.ID
 	}
-	s.query("SAVEPOINT postrider_job")
-	id := event.ID
-	if !s.insertJob(event, job, when) {
-		isOpen := s.pick("", "open_unique_key = ?", "unique_key = ? AND status IN ('pending', 'dispatched')")
-		id = s.selectLatest("SELECT id FROM @outbox_deliveries WHERE job = ? AND "+isOpen, job.Name, job.UniqueKey)[0]
-		s.query("ROLLBACK TO SAVEPOINT postrider_job")
+	isNew := s.writeIfNew(key, event.ID, func() {
+		if name != "/" && s.dialect == MySQL {
+			// MariaDB skips this comment, because its insert trigger takes the lock.
+			digest := sha256.Sum256([]byte(name))
+			s.exec(fmt.Sprintf("/*!80000 INSERT INTO @outbox_aggregates (aggregate_hash) VALUES (x'%x')"+
+				" ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash */", digest[:16]))
+		}
+		s.exec(statement, args...)
+	})
+	if !isNew {
+		return s.earlierEvent(key)
 	}
-	s.query("RELEASE SAVEPOINT postrider_job")
-	return id
+	return event.ID
+}
+
+// enqueue returns the ID of the new job, or of the one that has the unique or the idempotency key.
+func (s *statements) enqueue(event *Event, job *NewJob, when *due, key *idempotencyKey) (id string) {
+	if s.dialect == Postgres {
+		runAt, timeValue := s.time(when)
+		rows := s.queryIfNew(key, event.ID, "SELECT @postrider_enqueue(?, ?, ?, "+runAt+", ?, ?, CAST(? AS integer),"+
+			" CAST(? AS integer), "+s.cast("jsonb")+", "+s.cast("uuid")+")::text", "",
+			[]any{job.Queue, job.Name, string(event.Body), timeValue, orNull(job.UniqueKey), orNull(job.SerialKey),
+				job.Priority, orNull(job.MaxAttempts), headersColumn(event), event.ID})
+		if len(rows) > 0 {
+			return rows[0][0]
+		} else if key == nil {
+			s.fail(errRowDisappeared)
+		}
+	} else if s.writeIfNew(key, event.ID, func() { id = s.insertEventAndJob(event, job, when) }) {
+		return id
+	}
+	return s.findJob(s.earlierEvent(key))
+}
+
+func (s *statements) insertEventAndJob(event *Event, job *NewJob, when *due) string {
+	if job.UniqueKey != "" && s.dialect == MySQL {
+		// An insert that meets the key would lock the end of the table. The subquery locks no gap.
+		rows := s.query("SELECT id FROM @outbox_deliveries WHERE id = (SELECT id FROM @outbox_deliveries"+
+			" WHERE job = ? AND open_unique_key = ?) AND status IN ('pending', 'dispatched') LOCK IN SHARE MODE",
+			job.Name, job.UniqueKey)
+		if len(rows) > 0 {
+			return rows[0][0]
+		}
+	}
+	now, nowValue := s.time(&due{})
+	s.exec("INSERT INTO @outbox_events (id, type, headers, payload, routed_at) VALUES (?, ?, ?, ?, "+now+")",
+		event.ID, event.Type, headersColumn(event), string(event.Body), nowValue)
+	if s.err != nil || s.insertJob(event, job, when) {
+		return event.ID
+	}
+	s.undo("DELETE FROM @outbox_events WHERE id = ?", event.ID)
+	isOpen := s.pick("", "open_unique_key = ?", "unique_key = ? AND status IN ('pending', 'dispatched')")
+	return s.selectLatest("SELECT id FROM @outbox_deliveries WHERE job = ? AND "+isOpen, job.Name, job.UniqueKey)[0]
 }
 
 // findJob returns the ID of an event's job, or the event's ID if the job is not visible or was purged.
@@ -190,11 +304,8 @@ func (s *statements) findJob(eventID string) string {
 	return rows[0][0]
 }
 
-// insertJob returns false if an open job has the unique key.
+// insertJob returns false after an error, and if an open job has the unique key.
 func (s *statements) insertJob(event *Event, job *NewJob, when *due) bool {
-	now, nowValue := s.time(&due{})
-	s.query("INSERT INTO @outbox_events (id, type, headers, payload, routed_at) VALUES (?, ?, ?, ?, "+now+")",
-		event.ID, event.Type, headersColumn(event), string(event.Body), nowValue)
 	delays := append([]int{}, retryDelaysMs...)
 	if job.MaxAttempts > 0 {
 		for len(delays) < job.MaxAttempts-1 {
@@ -221,8 +332,8 @@ func (s *statements) insertJob(event *Event, job *NewJob, when *due) bool {
 	if job.UniqueKey != "" {
 		return s.insertIfAbsent(target, args...)
 	}
-	s.query("INSERT INTO @"+target, args...)
-	return true
+	s.exec("INSERT INTO @"+target, args...)
+	return s.err == nil
 }
 
 // claim returns true if it has stored the receipt.
@@ -232,15 +343,32 @@ func (s *statements) claim(r receipt) bool {
 		r.consumer, r.source, r.messageID, r.contentHash) {
 		return true
 	}
-	s.checkReceipt(r)
+	row := s.selectLatest("SELECT content_hash FROM @inbox_receipts WHERE consumer = ? AND source = ? AND message_id = ?",
+		r.consumer, r.source, r.messageID)
+	if row[0] == string(unfinishedHash) {
+		s.fail(partlyCommitted("delete its row in inbox_receipts"))
+	} else if row[0] != string(r.contentHash) {
+		s.fail(ErrContentConflict)
+	}
 	return false
 }
 
-func (s *statements) checkReceipt(r receipt) {
-	row := s.selectLatest("SELECT content_hash FROM @inbox_receipts WHERE consumer = ? AND source = ? AND message_id = ?",
-		r.consumer, r.source, r.messageID)
-	if row[0] != string(r.contentHash) {
-		s.fail(ErrContentConflict)
+// guard precedes a handler. On PostgreSQL it also makes every commit fail until unguard: COMMIT runs
+// the query of a held cursor, and this query fails.
+func (s *statements) guard(name string) {
+	cursor := "DECLARE " + name + " CURSOR WITH HOLD FOR" +
+		" SELECT current_setting('A handler must not commit the transaction that Postrider has given it')"
+	s.exec(s.pick(cursor, "SAVEPOINT "+name, "SAVEPOINT "+name))
+}
+
+// unguard fails unless the transaction is still the one in which guard ran.
+func (s *statements) unguard(name string) {
+	if s.err != nil {
+		return
+	}
+	if s.exec(s.pick("CLOSE ", "RELEASE SAVEPOINT ", "RELEASE SAVEPOINT ") + name); s.err != nil {
+		s.err = &causedError{ErrTransactionEnded, s.err,
+			"a handler must not commit, roll back, ignore a database error or, on MySQL, run DDL"}
 	}
 }
 
@@ -248,10 +376,14 @@ func (s *statements) checkReceipt(r receipt) {
 func (s *statements) lockBarrier(sagaID, step string) [4]string {
 	now, nowValue := s.time(&due{})
 	keep := s.pick("ON CONFLICT DO NOTHING", "ON DUPLICATE KEY UPDATE step = step", "ON CONFLICT DO NOTHING")
-	s.query("INSERT INTO @saga_barrier (saga_id, step, state, round_no, code, reply, created_at)"+
+	s.exec("INSERT INTO @saga_barrier (saga_id, step, state, round_no, code, reply, created_at)"+
 		" VALUES (?, ?, 'open', 0, '', '', "+now+") "+keep, sagaID, step, nowValue)
-	return s.queryRow("SELECT state, round_no, code, reply FROM @saga_barrier WHERE saga_id = ? AND step = ?"+
+	row := s.queryRow("SELECT state, round_no, code, reply FROM @saga_barrier WHERE saga_id = ? AND step = ?"+
 		s.pick(" FOR UPDATE", " FOR UPDATE", ""), sagaID, step)
+	if row[2] == unfinishedCode {
+		s.fail(partlyCommitted("set code = '' in its row of saga_barrier"))
+	}
+	return row
 }
 
 func headersColumn(event *Event) any {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -30,6 +31,7 @@ type Attempt struct {
 	run       *frame
 	session   *session
 	cancel    context.CancelFunc
+	held      atomic.Pointer[heldProgress]
 	oneUpdate sync.Mutex
 	state     chan *frame // receives the answer to the update in flight; guarded by session.mutex
 }
@@ -49,6 +51,9 @@ type Update struct {
 func (a *Attempt) Update(update Update) error {
 	if len(update.Checkpoint) > maxCheckpointBytes {
 		return invalid("a checkpoint can have at most 64 KiB")
+	}
+	if held := a.held.Load(); held != nil && held.keep(&update) {
+		return held.stopped()
 	}
 	a.oneUpdate.Lock()
 	defer a.oneUpdate.Unlock()

@@ -45,11 +45,13 @@ set(go_handler "${work}/actor" conformance)
 foreach(language python typescript go)
   foreach(store IN LISTS stores)
     client_test(${language}.${store} "${language}_client;${store}"
-                "CLIENT_LANGUAGE=${language};CLIENT_STORE=${store}" -m unittest -v contract_test)
+                "CLIENT_LANGUAGE=${language};CLIENT_STORE=${store}" -m unittest -v contract_test
+                transactions_test)
   endforeach()
   client_test(${language}.protocol ${language}_client ""
               "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py" ${${language}_handler})
 endforeach()
+client_test(bundles typescript_client "" -m unittest -v bundles_test.Tools)
 client_test(examples "go_client;typescript_client" "" -m unittest -v examples_test.Examples)
 
 if(TARGET postrider-launcher AND POSTRIDER_INSTALL AND TARGET postrider_publisher_redis)

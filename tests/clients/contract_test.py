@@ -174,14 +174,8 @@ def signed(message_id, body, aggregate_id):
         "Postrider-Type": "order.paid", "Postrider-Aggregate-Type": "order", "Postrider-Aggregate-Id": aggregate_id}}
 
 
-class Contract:
+class Fixture:
     driver = None
-
-    @classmethod
-    def setUpClass(cls):
-        cls.actor, cls.rival = Actor(cls.driver), Actor(cls.driver)
-        cls.addClassCleanup(cls.actor.close)
-        cls.addClassCleanup(cls.rival.close)
 
     def setUp(self):
         for table in ("@outbox_deliveries", "@outbox_events", "@outbox_keys", "@inbox_receipts", "@inbox_messages",
@@ -196,6 +190,35 @@ class Contract:
 
     def effects(self):
         return [name for name, in db.sql("SELECT name FROM effects ORDER BY id")]
+
+    @contextlib.contextmanager
+    def handlers(self, mode, **variables):
+        with tempfile.TemporaryFile("w+") as log:
+            process = start_actor(mode, self.driver, variables, stdin=subprocess.DEVNULL, stderr=log)
+            self.addCleanup(process.wait)
+            self.addCleanup(process.kill)
+            try:
+                yield process
+                process.terminate()
+                self.assertEqual(process.wait(PATIENCE), 0)
+            except BaseException:
+                print(log.seek(0) or log.read(), file=sys.stderr)
+                raise
+            self.log = log.seek(0) or log.read()
+            keep_log(self, self.log)
+
+    def run_jobs(self, **variables):
+        with self.handlers("work", **variables) as process:
+            eventually(lambda: process.poll() is not None or not db.sql(
+                "SELECT 1 FROM @outbox_deliveries WHERE status IN ('pending', 'dispatched')"))
+
+
+class Contract(Fixture):
+    @classmethod
+    def setUpClass(cls):
+        cls.actor, cls.rival = Actor(cls.driver), Actor(cls.driver)
+        cls.addClassCleanup(cls.actor.close)
+        cls.addClassCleanup(cls.rival.close)
 
     def race(self, op, name=None, **fields):
         """Returns the results of two transactions with the same request. The second has to wait for the first."""
@@ -333,27 +356,6 @@ class Contract:
             for written in (["b", "a"], ["a"], ["a", "b", "c"]):
                 with self.refused("assertion"):
                     self.actor("assert_events", expected=["a", "b"], written=written)
-
-    @contextlib.contextmanager
-    def handlers(self, mode, **variables):
-        with tempfile.TemporaryFile("w+") as log:
-            process = start_actor(mode, self.driver, variables, stdin=subprocess.DEVNULL, stderr=log)
-            self.addCleanup(process.wait)
-            self.addCleanup(process.kill)
-            try:
-                yield process
-                process.terminate()
-                self.assertEqual(process.wait(PATIENCE), 0)
-            except BaseException:
-                print(log.seek(0) or log.read(), file=sys.stderr)
-                raise
-            self.log = log.seek(0) or log.read()
-            keep_log(self, self.log)
-
-    def run_jobs(self):
-        with self.handlers("work") as process:
-            eventually(lambda: process.poll() is not None or not db.sql(
-                "SELECT 1 FROM @outbox_deliveries WHERE status IN ('pending', 'dispatched')"))
 
     def test_the_inbox_commits_the_effect_of_a_job_once_or_not_at_all(self):
         with self.actor.transaction():

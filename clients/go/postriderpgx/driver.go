@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 
 	"github.com/jackc/pgx/v5"
 
@@ -19,7 +20,23 @@ type Beginner interface {
 // New returns the driver. Only Client.Inbox and Client.SagaStep use the pool.
 func New(pool Beginner) postrider.Driver[pgx.Tx] {
 	inTransaction := func(ctx context.Context, body func(pgx.Tx) error) error { return pgx.BeginFunc(ctx, pool, body) }
-	return postrider.Driver[pgx.Tx]{Dialect: postrider.Postgres, Query: query, InTransaction: inTransaction}
+	return postrider.Driver[pgx.Tx]{Dialect: postrider.Postgres, Query: query, InTransaction: inTransaction,
+		PoolSize: func() int { return poolSize(pool) }, DeferCommits: deferCommits}
+}
+
+// poolSize uses reflection, because importing pgxpool would add its dependencies to every program.
+func poolSize(pool Beginner) int {
+	if _, isSingle := pool.(*pgx.Conn); isSingle {
+		return 1
+	}
+	if stat := reflect.ValueOf(pool).MethodByName("Stat"); stat.IsValid() && stat.Type().NumIn() == 0 {
+		for _, result := range stat.Call(nil) {
+			if limited, ok := result.Interface().(interface{ MaxConns() int32 }); ok {
+				return int(limited.MaxConns())
+			}
+		}
+	}
+	return 0
 }
 
 func query(ctx context.Context, tx pgx.Tx, statement string, args ...any) ([][]string, error) {

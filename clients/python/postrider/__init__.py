@@ -12,7 +12,9 @@ from ._errors import (
     ProgramError,
     Refused,
     Retry,
+    SchemaOutdated,
     Snooze,
+    TransactionEnded,
 )
 from ._event import Event, verify_webhook
 from ._worker import Attempt, Worker
@@ -28,6 +30,7 @@ inbox, saga_step = _default.inbox, _default.saga_step
 
 __all__ = [
     "Attempt", "Cancelled", "Client", "ContentConflict", "Error", "Event", "Fail", "KeyReused", "NoTransaction",
-    "ProgramError", "Refused", "Retry", "Snooze", "Worker", "aanswer", "aclaim", "aemit", "aenqueue", "answer",
-    "claim", "django_connection", "emit", "enqueue", "inbox", "migrate", "saga_step", "verify_webhook",
+    "ProgramError", "Refused", "Retry", "SchemaOutdated", "Snooze", "TransactionEnded", "Worker", "aanswer", "aclaim",
+    "aemit", "aenqueue", "answer", "claim", "django_connection", "emit", "enqueue", "inbox", "migrate", "saga_step",
+    "verify_webhook",
 ]

@@ -33,6 +33,14 @@ class Barrier:
             self.reply, self.new_state = Reply("refused", "never_ran"), "refused"
         return self.reply is None
 
+    def guard(self, sql: Statements) -> Steps[None]:
+        """Runs inside the handler's savepoint, so that a refusal undoes it."""
+        yield from sql.mark_barrier(self.step)
+        yield from sql.guard("postrider_step")
+
+    def unguard(self, sql: Statements) -> Steps[None]:
+        yield from sql.unguard("postrider_step")
+
     def succeed(self, result: object) -> None:
         self.reply = Reply("ok", "", "{}" if result is None else to_json(result))
         self.new_state = "undone" if self.kind == "undo" else "done"

@@ -15,7 +15,9 @@ from ._barrier import Barrier
 from ._drivers import ASYNC, SYNC, Operation, adapt
 from ._errors import Duration, ProgramError, Refused
 from ._event import JSON, Event, content_hash, current_event, new_id, to_json, trace_headers
+from ._inbox import Inbox
 from ._statements import Due, Key, NewJob, Receipt, StepKind, check_names
+from ._transactions import in_transaction
 from ._worker import Attempt, Handler
 
 if TYPE_CHECKING:
@@ -106,70 +108,71 @@ class Client:
 
         The handler returns the reply's payload or raises Refused. After any other exception, roll back.
         """
+        self._answer(command, tx, lambda _: handler(), kind)
+
+    async def aanswer(self, tx: object, command: Event, handler: Callable[[], Awaitable[object]],
+                      kind: StepKind = "action") -> None:
+        await self._aanswer(command, tx, lambda _: handler(), kind)
+
+    def inbox(self, connect: Connect[Tx]) -> Callable[[Callable[[Attempt, Tx], object]], Handler]:
+        """Decorates a handler so that its changes to the database happen once per job or message.
+
+        The handler runs in a transaction that also stores a receipt. `connect` returns a context manager for a
+        connection or session: `pool.connection`, a `sessionmaker`, or `postrider.django_connection`. The
+        handler's own commits and its checkpoints take effect when that transaction commits.
+        """
+        return functools.partial(in_transaction, self._tables, connect, self._once, self._aonce)
+
+    def saga_step(self, connect: Connect[Tx],
+                  kind: StepKind = "action") -> Callable[[Callable[[Attempt, Tx], object]], Handler]:
+        """Decorates the handler of a saga command, so that `answer` runs it in a transaction. See `inbox`."""
+        return functools.partial(in_transaction, self._tables, connect, functools.partial(self._answer, kind=kind),
+                                 functools.partial(self._aanswer, kind=kind))
+
+    def _once(self, attempt: Attempt, tx: object, handler: Callable[[Any], object]) -> None:
+        driver, inbox = adapt(SYNC, tx, self._tables), Inbox(attempt.receipt)
+        if driver.run(inbox.enter):
+            with driver.deferring_commits() as given:
+                _not_awaitable(handler(given))
+            driver.drive(inbox.leave)
+
+    async def _aonce(self, attempt: Attempt, tx: object, handler: Callable[[Any], Awaitable[object]]) -> None:
+        driver, inbox = adapt(ASYNC, tx, self._tables), Inbox(attempt.receipt)
+        if await driver.run(inbox.enter):
+            async with driver.deferring_commits():
+                await handler(tx)
+            await driver.drive(inbox.leave)
+
+    def _answer(self, command: Event, tx: object, handler: Callable[[Any], object], kind: StepKind) -> None:
         if "saga-replay" in command.headers:
             return
         driver, barrier = adapt(SYNC, tx, self._tables), Barrier(command, kind, self._trace(command))
         if driver.run(barrier.enter):
             try:
                 with driver.savepoint():
-                    barrier.succeed(handler())
+                    driver.drive(barrier.guard)
+                    with driver.deferring_commits() as given:
+                        barrier.succeed(_not_awaitable(handler(given)))
+                    driver.drive(barrier.unguard)
             except Refused as refusal:
                 barrier.refuse(refusal.code)
         driver.run(barrier.leave)
 
-    async def aanswer(self, tx: object, command: Event, handler: Callable[[], Awaitable[object]],
-                      kind: StepKind = "action") -> None:
+    async def _aanswer(self, command: Event, tx: object, handler: Callable[[Any], Awaitable[object]],
+                       kind: StepKind) -> None:
         if "saga-replay" in command.headers:
             return
         driver, barrier = adapt(ASYNC, tx, self._tables), Barrier(command, kind, self._trace(command))
         if await driver.run(barrier.enter):
             try:
                 async with driver.savepoint():
-                    barrier.succeed(await handler())
+                    await driver.drive(barrier.guard)
+                    async with driver.deferring_commits():
+                        barrier.succeed(await handler(tx))
+                    await driver.drive(barrier.unguard)
             except Refused as refusal:
                 barrier.refuse(refusal.code)
         await driver.run(barrier.leave)
-
-    def inbox(self, connect: Connect[Tx]) -> Callable[[Callable[[Attempt, Tx], object]], Handler]:
-        """Decorates a handler so that its changes to the database happen once per job or message.
-
-        The handler runs in a transaction that also stores a receipt. `connect` returns a context manager for a
-        connection or session: `pool.connection`, a `sessionmaker`, or `postrider.django_connection`.
-        """
-        def run(attempt: Attempt, tx: Any, handler: Callable[[], Any]) -> None:
-            driver = adapt(SYNC, tx, self._tables)
-            if driver.run(lambda sql: sql.claim(attempt.receipt)):
-                handler()
-                # If the handler has swallowed an error that ended the transaction, COMMIT would not tell.
-                driver.run(lambda sql: sql.check_receipt(attempt.receipt))
-
-        async def arun(attempt: Attempt, tx: Any, handler: Callable[[], Any]) -> None:
-            driver = adapt(ASYNC, tx, self._tables)
-            if await driver.run(lambda sql: sql.claim(attempt.receipt)):
-                await handler()
-                await driver.run(lambda sql: sql.check_receipt(attempt.receipt))
-
-        return functools.partial(self._in_transaction, connect, run, arun)
-
-    def saga_step(self, connect: Connect[Tx],
-                  kind: StepKind = "action") -> Callable[[Callable[[Attempt, Tx], object]], Handler]:
-        """Decorates the handler of a saga command, so that `answer` runs it in a transaction. See `inbox`."""
-        return functools.partial(
-            self._in_transaction, connect,
-            lambda attempt, tx, handler: self.answer(tx, attempt, handler, kind),
-            lambda attempt, tx, handler: self.aanswer(tx, attempt, handler, kind))
-
-    def _in_transaction(self, connect: Callable[[], Any], run: Callable[..., None],
-                        arun: Callable[..., Awaitable[None]], handler: Callable[[Attempt, Any], object]) -> Handler:
-        def wrapper(attempt: Attempt) -> None:
-            with connect() as tx, adapt(SYNC, tx, self._tables).transaction():
-                run(attempt, tx, lambda: _not_awaitable(handler(attempt, tx)))
-
-        async def async_wrapper(attempt: Attempt) -> None:
-            async with connect() as tx, adapt(ASYNC, tx, self._tables).transaction():
-                await arun(attempt, tx, lambda: handler(attempt, tx))
-
-        return functools.wraps(handler)(async_wrapper if inspect.iscoroutinefunction(handler) else wrapper)
 
     def _trace(self, cause: Event | None) -> dict[str, str]:
         headers = trace_headers(cause)
@@ -184,13 +187,12 @@ class Client:
 
     def _emit(self, type: str, payload: object, options: EventOptions) -> Operation[str]:
         _check_options(options, EventOptions)
-        aggregate, is_binary = options.get("aggregate"), isinstance(payload, bytes)
+        aggregate, is_binary = _aggregate_of(options), isinstance(payload, bytes)
         event = Event(str(uuid.UUID(str(options["id"]))) if options.get("id") else new_id(), type,
                       payload if isinstance(payload, bytes) else _encode(payload), options.get("headers") or {},
-                      (aggregate[0], str(aggregate[1])) if aggregate else None,
-                      options.get("content_type") or ("application/octet-stream" if is_binary else JSON))
+                      aggregate, options.get("content_type") or ("application/octet-stream" if is_binary else JSON))
         kind, key = event.aggregate or (None, None)
-        check_names(type=type, aggregate_type=kind, aggregate_id=key, content_type=event.content_type)
+        check_names(type=type or "", aggregate_type=kind, aggregate_id=key, content_type=event.content_type)
         if options.get("version") is not None and not aggregate:
             raise ValueError("version needs an aggregate.")
         due, idempotency = Due.of(options.get("at"), options.get("delay")), _key_of(event, options)
@@ -220,6 +222,17 @@ def _check_options(options: WriteOptions, known: type) -> None:
         raise TypeError(f"Unexpected keyword argument: {', '.join(sorted(unknown))}.")
     if not all(isinstance(text, str) for header in (options.get("headers") or {}).items() for text in header):
         raise ValueError("The names and values of headers must be strings.")
+
+
+def _aggregate_of(options: EventOptions) -> tuple[str, str] | None:
+    aggregate: Any = options.get("aggregate")
+    if aggregate is None or aggregate == ():
+        return None
+    if isinstance(aggregate, str) or len(aggregate) != 2 or not isinstance(aggregate[0], str):
+        raise ValueError('aggregate must be a pair of a type and an id, such as ("order", 17).')
+    if aggregate[1] is None:
+        raise ValueError("The aggregate's id is None. If the database generates it, flush or save the row first.")
+    return aggregate[0], str(aggregate[1])
 
 
 def _encode(payload: object) -> bytes:

@@ -1,14 +1,24 @@
 """Adapters for database drivers and ORMs. None is imported unless the application passes one of its objects."""
 
 import importlib
+import inspect
 import itertools
 import re
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import AbstractAsyncContextManager, AbstractContextManager, closing, contextmanager
+from collections.abc import AsyncIterator, Callable, Iterator, Mapping
+from contextlib import (
+    AbstractAsyncContextManager,
+    AbstractContextManager,
+    asynccontextmanager,
+    closing,
+    contextmanager,
+    nullcontext,
+)
 from typing import Any, TypeVar, cast
 
+from ._database_errors import explained
+from ._deferral import SqliteProxy, deferred_in_psycopg, deferred_in_sqlalchemy, replaced, savepoint_methods
 from ._errors import Error, NoTransaction
-from ._statements import Dialect, Rows, Statements, Steps
+from ._statements import INSERT_IGNORE, Dialect, Rows, Statements, Steps
 
 T = TypeVar("T")
 Operation = Callable[[Statements], Steps[T]]
@@ -37,6 +47,11 @@ def tuple_rows(_cursor: object) -> type:
     return tuple
 
 
+def synchronized(connection: Any) -> Any:
+    """In psycopg's pipeline mode, results and the transaction's status arrive only at the end of such a block."""
+    return connection.pipeline() if connection.pgconn.pipeline_status else nullcontext()
+
+
 class Driver:
     """A synchronous connection. The defaults are those of the DB-API."""
 
@@ -55,6 +70,8 @@ class Driver:
     def execute(self, sql: str, values: tuple[object, ...] = ()) -> Rows:
         with closing(self.cursor()) as cursor:
             cursor.execute(self.placeholders(sql), tuple(values))
+            if sql.startswith(INSERT_IGNORE):
+                return [(cursor.rowcount,)]
             rows = cursor.fetchall() if cursor.description else []
         return [tuple(row.values() if isinstance(row, Mapping) else row) for row in rows]
 
@@ -64,13 +81,28 @@ class Driver:
     def run(self, operation: Operation[T]) -> T:
         if not self.in_transaction():
             raise no_transaction(self.advice)
+        return self.drive(operation)
+
+    def drive(self, operation: Operation[T]) -> T:
+        """Like `run`, without asking whether a transaction is open."""
         steps = operation(Statements(self.dialect, self.tables))
         try:
-            statement = next(steps)
+            sql, values = next(steps)
             while True:
-                statement = steps.send(self.execute(*statement))
+                try:
+                    rows = self.execute(sql, values)
+                except Exception as error:
+                    sql, values = steps.throw(explained(error, sql))
+                else:
+                    sql, values = steps.send(rows)
         except StopIteration as end:
             return cast(T, end.value)
+
+    @contextmanager
+    def deferring_commits(self) -> Iterator[object]:
+        """Yields the connection for a handler."""
+        with savepoint_methods(self.execute) as methods, replaced(self.connection, **methods):
+            yield self.connection
 
     def transaction(self) -> AbstractContextManager[object]:
         """Begins a transaction, and commits it unless the block raises."""
@@ -110,6 +142,11 @@ class Sqlite(Driver):
     def placeholders(self, sql: str) -> str:
         return sql
 
+    @contextmanager
+    def deferring_commits(self) -> Iterator[object]:
+        with savepoint_methods(self.execute) as methods:
+            yield SqliteProxy(self.connection, methods)
+
 
 class PyMysql(Driver):
     dialect = "mysql"
@@ -120,16 +157,39 @@ class PyMysql(Driver):
         self.execute("DO 0")
         return bool(self.connection.server_status & MYSQL_IN_TRANSACTION)
 
+    @contextmanager
+    def begin(self) -> Iterator[None]:
+        # In autocommit mode, a handler that ignores a deadlock would commit each later statement by itself.
+        autocommit = self.connection.get_autocommit()
+        self.connection.autocommit(False)
+        try:
+            with super().begin():
+                yield
+        finally:
+            if autocommit and self.connection.open and not self.in_transaction():
+                self.connection.autocommit(True)
+
+    @contextmanager
+    def deferring_commits(self) -> Iterator[object]:
+        # On MySQL, BEGIN commits the open transaction.
+        with super().deferring_commits(), replaced(self.connection, begin=self.connection.commit):
+            yield self.connection
+
 
 class Psycopg(Driver):
     dialect = "postgres"
     advice = "Use a `with connection.transaction():` block."
 
     def in_transaction(self) -> bool:
+        with synchronized(self.connection):
+            pass
         return bool(self.connection.info.transaction_status != PSYCOPG_IDLE)
 
-    def cursor(self) -> Any:
-        return self.connection.cursor(row_factory=tuple_rows)
+    def execute(self, sql: str, values: tuple[object, ...] = ()) -> Rows:
+        with self.connection.cursor(row_factory=tuple_rows) as cursor:
+            with synchronized(self.connection):
+                cursor.execute(percent_style(sql), tuple(values))
+            return cast(Rows, cursor.fetchall() if cursor.description else [])
 
     def begin(self) -> AbstractContextManager[object]:
         return cast(AbstractContextManager[object], self.connection.transaction())
@@ -141,11 +201,17 @@ class Django(Driver):
     advice = "Use a `with transaction.atomic():` block."
 
     def __init__(self, connection: Any, tables: str) -> None:
+        if type(connection).__name__ == "ConnectionProxy":
+            connection = importlib.import_module("django.db").connections[connection.alias]
         super().__init__(connection, tables)
         self.dialect = DIALECTS[connection.vendor]
 
     def in_transaction(self) -> bool:
-        return bool(self.connection.in_atomic_block or not self.connection.get_autocommit())
+        if not self.connection.in_atomic_block and self.connection.get_autocommit():
+            return False
+        if self.dialect == "sqlite" and not self.connection.connection.in_transaction:
+            self.execute("BEGIN IMMEDIATE")  # A savepoint outside of a transaction would commit by itself.
+        return True
 
     def begin(self) -> AbstractContextManager[object]:
         atomic = importlib.import_module("django.db.transaction").atomic
@@ -159,6 +225,10 @@ class SqlAlchemy(Driver):
 
     advice = "Use a `with session.begin():` block, on an engine that is not in AUTOCOMMIT mode."
 
+    def __init__(self, connection: Any, tables: str) -> None:
+        super().__init__(connection, tables)
+        self.dialect = DIALECTS[(connection if hasattr(connection, "dialect") else connection.get_bind()).dialect.name]
+
     def bind(self) -> Any:
         return self.connection if hasattr(self.connection, "dialect") else self.connection.connection()
 
@@ -166,10 +236,11 @@ class SqlAlchemy(Driver):
         if not self.connection.in_transaction():
             return False
         bind = self.bind()
-        self.dialect = DIALECTS[bind.dialect.name]
         raw = bind.connection.dbapi_connection
         if self.dialect == "mysql":
-            return not bind.connection.driver_connection.get_autocommit()
+            ask = getattr(bind.connection.driver_connection, "get_autocommit", None)
+            knows = ask and not inspect.iscoroutinefunction(ask)
+            return not (ask() if ask and knows else int(self.execute("SELECT @@autocommit")[0][0]))
         if self.dialect == "postgres":
             return not raw.autocommit
         if not bind.connection.driver_connection.in_transaction:
@@ -183,6 +254,8 @@ class SqlAlchemy(Driver):
         numbers = itertools.count()
         text = importlib.import_module("sqlalchemy").text(re.sub(r"\?", lambda _: f":p{next(numbers)}", sql))
         result = self.bind().execute(text, {f"p{number}": value for number, value in enumerate(values)})
+        if sql.startswith(INSERT_IGNORE):
+            return [(result.rowcount,)]
         return [tuple(row) for row in result] if result.returns_rows else []
 
     def begin(self) -> AbstractContextManager[object]:
@@ -192,23 +265,48 @@ class SqlAlchemy(Driver):
         # Unlike a plain SAVEPOINT, this also discards the objects that the session has not flushed yet.
         return cast(AbstractContextManager[object], self.connection.begin_nested())
 
+    def deferring_commits(self) -> AbstractContextManager[object]:  # type: ignore[override]
+        return deferred_in_sqlalchemy(self.connection)
+
 
 class AsyncPsycopg:
+    dialect: Dialect = "postgres"
+
     def __init__(self, connection: Any, tables: str) -> None:
         self.connection, self.tables = connection, tables
 
-    async def run(self, operation: Operation[T]) -> T:
-        if self.connection.info.transaction_status == PSYCOPG_IDLE:
-            raise no_transaction("Use an `async with connection.transaction():` block.")
-        steps = operation(Statements("postgres", self.tables))
+    async def in_transaction(self) -> bool:
+        async with synchronized(self.connection):
+            pass
+        return bool(self.connection.info.transaction_status != PSYCOPG_IDLE)
+
+    async def execute(self, sql: str, values: tuple[object, ...]) -> Rows:
         async with self.connection.cursor(row_factory=tuple_rows) as cursor:
-            try:
-                sql, values = next(steps)
-                while True:
-                    await cursor.execute(percent_style(sql), tuple(values))
-                    sql, values = steps.send(await cursor.fetchall() if cursor.description else [])
-            except StopIteration as end:
-                return cast(T, end.value)
+            async with synchronized(self.connection):
+                await cursor.execute(percent_style(sql), tuple(values))
+            return cast(Rows, await cursor.fetchall() if cursor.description else [])
+
+    async def run(self, operation: Operation[T]) -> T:
+        if not await self.in_transaction():
+            raise no_transaction("Use an `async with connection.transaction():` block.")
+        return await self.drive(operation)
+
+    async def drive(self, operation: Operation[T]) -> T:
+        steps = operation(Statements("postgres", self.tables))
+        try:
+            sql, values = next(steps)
+            while True:
+                try:
+                    rows = await self.execute(sql, values)
+                except Exception as error:
+                    sql, values = steps.throw(explained(error, sql))
+                else:
+                    sql, values = steps.send(rows)
+        except StopIteration as end:
+            return cast(T, end.value)
+
+    def deferring_commits(self) -> AbstractAsyncContextManager[object]:
+        return deferred_in_psycopg(self.connection)
 
     def transaction(self) -> AbstractAsyncContextManager[object]:
         require_idle(self.connection.info.transaction_status != PSYCOPG_IDLE)
@@ -222,10 +320,28 @@ class AsyncSqlAlchemy:
     """An AsyncSession or an AsyncConnection."""
 
     def __init__(self, connection: Any, tables: str) -> None:
-        self.connection, self.tables = connection, tables
+        self.connection = connection
+        self.sync = SqlAlchemy(getattr(connection, "sync_session", None) or connection.sync_connection, tables)
+        self.dialect = self.sync.dialect
 
     async def run(self, operation: Operation[T]) -> T:
-        return cast(T, await self.connection.run_sync(lambda sync: SqlAlchemy(sync, self.tables).run(operation)))
+        return cast(T, await self.connection.run_sync(lambda _: self.sync.run(operation)))
+
+    async def drive(self, operation: Operation[T]) -> T:
+        return cast(T, await self.connection.run_sync(lambda _: self.sync.drive(operation)))
+
+    @asynccontextmanager
+    async def deferring_commits(self) -> AsyncIterator[object]:
+        """The asynchronous object passes each call on to the synchronous one."""
+        manager = self.sync.deferring_commits()
+        await self.connection.run_sync(lambda _: manager.__enter__())
+        try:
+            yield self.connection
+        except BaseException as error:
+            await self.connection.run_sync(lambda _, *raised: manager.__exit__(*raised), type(error), error,
+                                           error.__traceback__)
+            raise
+        await self.connection.run_sync(lambda _: manager.__exit__(None, None, None))
 
     def transaction(self) -> AbstractAsyncContextManager[object]:
         require_idle(self.connection.in_transaction())
@@ -245,7 +361,7 @@ ASYNC: dict[str, Callable[[Any, str], AsyncPsycopg | AsyncSqlAlchemy]] = {
 
 
 def adapt(adapters: Mapping[str, Callable[[Any, str], T]], tx: Any, tables: str) -> T:
-    for base in type(tx).__mro__:
+    for base in tx.__class__.__mro__:
         name = f"{base.__module__.partition('.')[0]}.{base.__name__}"
         if name in adapters:
             return adapters[name](tx, tables)

@@ -18,6 +18,14 @@ class NoTransaction(Error):
     """The connection has no open transaction, so the write would not commit together with your data."""
 
 
+class TransactionEnded(Error):
+    """The transaction of `inbox` or `saga_step` has ended or failed while its handler ran."""
+
+
+class SchemaOutdated(Error):
+    """The database lacks a table or function that the call needs. Run `postrider migrate`."""
+
+
 class KeyReused(Error):
     """The idempotency key was used before, for different content."""
 

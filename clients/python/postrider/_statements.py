@@ -1,17 +1,18 @@
 """The SQL of docs/reference/sql-contracts.md, without any input or output.
 
-Each operation is a generator that yields a statement with `?` placeholders and is sent its rows, so
-that synchronous and asynchronous drivers share it.
+Each operation is a generator that yields a statement with `?` placeholders and is sent its rows or thrown
+its error, so that synchronous and asynchronous drivers share it.
 """
 
 import hashlib
 import re
 from collections.abc import Generator
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any, Literal, NamedTuple, TypeVar
 
-from ._errors import ContentConflict, Duration, Error, KeyReused, milliseconds
+from ._errors import ContentConflict, Duration, Error, Fail, KeyReused, TransactionEnded, milliseconds
 from ._event import JSON, Event, to_json
 
 T = TypeVar("T")
@@ -24,6 +25,13 @@ StepKind = Literal["action", "undo", "question"]
 RETRY_DELAYS_MS = (1000, 5000, 30_000, 120_000, 600_000)
 MAX_DELAY_MS = 10 * 365 * 86_400_000
 CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
+INSERT_IGNORE = "INSERT IGNORE"
+"""Its result is the driver's row count. MySQL's row_count() is lost when a driver pings between two statements."""
+UNFINISHED_HASH = bytes(32)
+UNFINISHED_CODE = "postrider:unfinished"
+# PostgreSQL runs a held cursor's query at COMMIT. This one fails, so the transaction rolls back instead.
+COMMIT_GUARD = ("DECLARE {} CURSOR WITH HOLD FOR"
+                " SELECT current_setting('A handler must not commit the transaction that Postrider has given it')")
 
 
 def check_names(**names: str | None) -> None:
@@ -104,8 +112,7 @@ class Statements:
         """Waits for an open transaction that has inserted the same key."""
         if self.dialect != "mysql":
             return bool((yield f"INSERT INTO {self.tables}{target} ON CONFLICT DO NOTHING RETURNING 1", values))
-        yield f"INSERT IGNORE INTO {self.tables}{target}", values
-        return int((yield "SELECT row_count()", ())[0][0]) == 1
+        return bool((yield f"{INSERT_IGNORE} INTO {self.tables}{target}", values) == [(1,)])
 
     def select_latest(self, sql: str, values: tuple[object, ...]) -> Steps[tuple[Any, ...]]:
         """Reads the row that prevented an insert. On MySQL it may be newer than the transaction's snapshot."""
@@ -114,69 +121,115 @@ class Statements:
             raise Error("A row disappeared while it was in use. Roll back and repeat the transaction.")
         return rows[0]
 
-    def claim_key(self, key: Key | None, event_id: str) -> Steps[str | None]:
-        """Returns the id that an earlier call has stored under the key."""
+    def key_row(self, key: Key, event_id: str) -> Statement:
+        return (f"outbox_keys (scope, {self.key_column}, content_hash, event_id)"
+                f" VALUES (?, ?, ?, {self.cast('uuid')})", (*key, event_id))
+
+    @property
+    def key_column(self) -> str:
+        return "`key`" if self.dialect == "mysql" else "key"
+
+    def with_key(self, key: Key | None, event_id: str, sql: str, values: tuple[object, ...],
+                 suffix: str = "") -> Statement:
+        """Makes one PostgreSQL statement, which inserts the key and runs `sql` only if the key is new."""
         if key is None:
-            return None
-        column = "`key`" if self.dialect == "mysql" else "key"
-        if (yield from self.insert_if_absent(
-                f"outbox_keys (scope, {column}, content_hash, event_id) VALUES (?, ?, ?, {self.cast('uuid')})",
-                (*key, event_id))):
-            return None
+            return sql, values
+        target, key_values = self.key_row(key, event_id)
+        return (f"WITH claimed AS (INSERT INTO {self.tables}{target} ON CONFLICT DO NOTHING RETURNING 1)"
+                f" {sql} WHERE EXISTS (SELECT FROM claimed){suffix}", (*key_values, *values))
+
+    def earlier_event(self, key: Key) -> Steps[str]:
+        """Returns the id that an earlier call has stored under the key."""
         earlier, stored_hash = yield from self.select_latest(
-            f"SELECT event_id, content_hash FROM {self.tables}outbox_keys WHERE scope = ? AND {column} = ?", key[:2])
+            f"SELECT event_id, content_hash FROM {self.tables}outbox_keys WHERE scope = ? AND {self.key_column} = ?",
+            key[:2])
         if bytes(stored_hash) != key.content_hash:
             raise KeyReused("The idempotency key was used before for different content. Use a new key.")
         return text_of(earlier)
 
+    def earlier_job(self, key: Key) -> Steps[str]:
+        earlier = yield from self.earlier_event(key)
+        rows = yield (f"SELECT d.id FROM {self.tables}outbox_deliveries AS d JOIN {self.tables}outbox_events AS e"
+                      f" ON e.seq = d.event_seq WHERE e.id = {self.cast('uuid')} ORDER BY d.generation", (earlier,))
+        return text_of(rows[0][0]) if rows else earlier
+
+    def all_or_nothing(self, steps: Steps[T]) -> Steps[T]:
+        """On MySQL and SQLite an error undoes only its own statement, and the application may still commit."""
+        yield "SAVEPOINT postrider_write", ()
+        try:
+            result = yield from steps
+        except Exception:
+            with suppress(Exception):  # A deadlock has rolled back everything.
+                yield "ROLLBACK TO SAVEPOINT postrider_write", ()
+                yield "RELEASE SAVEPOINT postrider_write", ()
+            raise
+        yield "RELEASE SAVEPOINT postrider_write", ()
+        return result
+
     def emit(self, event: Event, version: int | None = None, due: Due | None = None,
              key: Key | None = None) -> Steps[str]:
-        if earlier := (yield from self.claim_key(key, event.id)):
-            return earlier
-        lock, lock_values = "", list[str]()
-        if event.aggregate and self.dialect == "postgres":
-            lock = f" FROM {self.tables}outbox_lock_aggregate(hashtext(?))"
-            lock_values.append("/".join(event.aggregate))
-        elif event.aggregate and self.dialect == "mysql":
+        insert = self.event_insert(event, version, due)
+        if self.dialect == "postgres":
+            rows = yield self.with_key(key, event.id, *insert, suffix=" RETURNING 1")
+            return event.id if rows or not key else (yield from self.earlier_event(key))
+        steps = self.emit_in_steps(event, insert, key)
+        return (yield from self.all_or_nothing(steps) if key else steps)
+
+    def emit_in_steps(self, event: Event, insert: Statement, key: Key | None) -> Steps[str]:
+        if key and not (yield from self.insert_if_absent(*self.key_row(key, event.id))):
+            return (yield from self.earlier_event(key))
+        if event.aggregate and self.dialect == "mysql":
             # MariaDB skips this comment, because its insert trigger takes the lock.
             digest = hashlib.sha256("/".join(event.aggregate).encode()).hexdigest()[:32]
             yield (f"/*!80000 INSERT INTO {self.tables}outbox_aggregates (aggregate_hash) VALUES (x'{digest}')"
                    " ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash */"), ()
-        column, payload = payload_column(event)
-        time, time_values = self.time(due)
-        yield (f"INSERT INTO {self.tables}outbox_events (id, type, aggregate_type, aggregate_id, aggregate_version,"
-               f" content_type, headers, {column}, available_at)"
-               f" SELECT {self.cast('uuid')}, ?, ?, ?, ?, ?, ?, ?, {time}{lock}",
-               (event.id, event.type, *(event.aggregate or (None, None)), version, event.content_type,
-                headers_column(event), payload, *time_values, *lock_values))
+        yield insert
         return event.id
 
+    def event_insert(self, event: Event, version: int | None, due: Due | None) -> Statement:
+        lock, lock_values = "", list[str]()
+        if event.aggregate and self.dialect == "postgres":
+            lock = f" FROM {self.tables}outbox_lock_aggregate(hashtext(?))"
+            lock_values.append("/".join(event.aggregate))
+        column, payload = payload_column(event)
+        time, time_values = self.time(due)
+        return (f"INSERT INTO {self.tables}outbox_events (id, type, aggregate_type, aggregate_id, aggregate_version,"
+                f" content_type, headers, {column}, available_at)"
+                f" SELECT {self.cast('uuid')}, ?, ?, ?, ?, ?, ?, ?, {time}{lock}",
+                (event.id, event.type, *(event.aggregate or (None, None)), version, event.content_type,
+                 headers_column(event), payload, *time_values, *lock_values))
+
     def enqueue(self, job: NewJob, key: Key | None) -> Steps[str]:
+        if self.dialect != "postgres":
+            return (yield from self.all_or_nothing(self.enqueue_in_steps(job, key)))
         event = job.event
-        if earlier := (yield from self.claim_key(key, event.id)):
-            rows = yield (f"SELECT d.id FROM {self.tables}outbox_deliveries AS d JOIN {self.tables}outbox_events AS e"
-                          f" ON e.seq = d.event_seq WHERE e.id = {self.cast('uuid')} ORDER BY d.generation", (earlier,))
-            return text_of(rows[0][0]) if rows else earlier
-        if self.dialect == "postgres":
-            time, time_values = self.time(job.due)
-            rows = yield (f"SELECT {self.tables}postrider_enqueue(?, ?, ?, {time}, ?, ?, CAST(? AS integer),"
-                          f" CAST(? AS integer), {self.cast('jsonb')}, {self.cast('uuid')})",
-                          (job.queue, event.type, event.body.decode(), *time_values, job.unique_key, job.serial_key,
-                           job.priority, job.max_attempts, headers_column(event), event.id))
-            return text_of(rows[0][0])
-        if job.unique_key is None:
-            yield from self.insert_job(job)
+        time, time_values = self.time(job.due)
+        rows = yield self.with_key(
+            key, event.id,
+            f"SELECT {self.tables}postrider_enqueue(?, ?, ?, {time}, ?, ?, CAST(? AS integer), CAST(? AS integer),"
+            f" {self.cast('jsonb')}, {self.cast('uuid')})",
+            (job.queue, event.type, event.body.decode(), *time_values, job.unique_key, job.serial_key, job.priority,
+             job.max_attempts, headers_column(event), event.id))
+        return text_of(rows[0][0]) if rows or not key else (yield from self.earlier_job(key))
+
+    def enqueue_in_steps(self, job: NewJob, key: Key | None) -> Steps[str]:
+        event = job.event
+        if key and not (yield from self.insert_if_absent(*self.key_row(key, event.id))):
+            return (yield from self.earlier_job(key))
+        if job.unique_key is not None and self.dialect == "mysql":
+            # An insert that meets the key would lock the end of the table. The subquery locks no gap.
+            rows = yield (f"SELECT id FROM {self.tables}outbox_deliveries WHERE id = (SELECT id FROM"
+                          f" {self.tables}outbox_deliveries WHERE job = ? AND open_unique_key = ?)"
+                          " AND status IN ('pending', 'dispatched') LOCK IN SHARE MODE", (event.type, job.unique_key))
+            if rows:
+                return text_of(rows[0][0])
+        if (yield from self.insert_job(job)):
             return event.id
-        yield "SAVEPOINT postrider_job", ()
-        job_id = event.id
-        if not (yield from self.insert_job(job)):
-            is_open = ("open_unique_key = ?" if self.dialect == "mysql"
-                       else "unique_key = ? AND status IN ('pending', 'dispatched')")
-            job_id, = yield from self.select_latest(
-                f"SELECT id FROM {self.tables}outbox_deliveries WHERE job = ? AND {is_open}",
-                (event.type, job.unique_key))
-            yield "ROLLBACK TO SAVEPOINT postrider_job", ()
-        yield "RELEASE SAVEPOINT postrider_job", ()
+        is_open = ("open_unique_key = ?" if self.dialect == "mysql"
+                   else "unique_key = ? AND status IN ('pending', 'dispatched')")
+        job_id, = yield from self.select_latest(
+            f"SELECT id FROM {self.tables}outbox_deliveries WHERE job = ? AND {is_open}", (event.type, job.unique_key))
+        yield "ROLLBACK TO SAVEPOINT postrider_write", ()
         return text_of(job_id)
 
     def insert_job(self, job: NewJob) -> Steps[bool]:
@@ -206,15 +259,32 @@ class Statements:
         if (yield from self.insert_if_absent(
                 "inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)", receipt)):
             return True
-        yield from self.check_receipt(receipt)
-        return False
-
-    def check_receipt(self, receipt: Receipt) -> Steps[None]:
         stored_hash, = yield from self.select_latest(
             f"SELECT content_hash FROM {self.tables}inbox_receipts"
             " WHERE consumer = ? AND source = ? AND message_id = ?", receipt[:3])
+        if bytes(stored_hash) == UNFINISHED_HASH:
+            raise partly_committed("delete its row in inbox_receipts")
         if bytes(stored_hash) != receipt.content_hash:
             raise ContentConflict("A message with this id was processed before with different content.")
+        return False
+
+    def store_hash(self, receipt: Receipt, content_hash: bytes) -> Steps[None]:
+        yield (f"UPDATE {self.tables}inbox_receipts SET content_hash = ?"
+               " WHERE consumer = ? AND source = ? AND message_id = ?", (content_hash, *receipt[:3]))
+
+    def guard(self, name: str) -> Steps[None]:
+        """Precedes a handler. On PostgreSQL it also makes every commit fail until `unguard`."""
+        yield (COMMIT_GUARD if self.dialect == "postgres" else "SAVEPOINT {}").format(name), ()
+
+    def unguard(self, name: str) -> Steps[None]:
+        """Fails unless the transaction is still the one in which `guard` ran."""
+        try:
+            yield f"{'CLOSE' if self.dialect == 'postgres' else 'RELEASE SAVEPOINT'} {name}", ()
+        except Exception as error:
+            raise TransactionEnded(
+                "The transaction has ended or failed while the handler ran. A handler must not catch a database"
+                " error outside of a savepoint, or run COMMIT, ROLLBACK or, on MySQL, DDL.") from error
+
 
     def lock_barrier(self, step: tuple[str, str]) -> Steps[tuple[str, int, str, str]]:
         now, now_values = self.time(Due())
@@ -224,15 +294,28 @@ class Statements:
         [(state, round_no, code, reply)] = yield (
             f"SELECT state, round_no, code, reply FROM {self.tables}saga_barrier WHERE saga_id = ? AND step = ?"
             + ("" if self.dialect == "sqlite" else " FOR UPDATE"), step)
+        if text_of(code) == UNFINISHED_CODE:
+            raise partly_committed("set code = '' in its row of saga_barrier")
         return text_of(state), round_no, text_of(code), text_of(reply)
+
+    def mark_barrier(self, step: tuple[str, str]) -> Steps[None]:
+        """Marks the step as unfinished until `update_barrier`, in case that its handler commits."""
+        if self.dialect != "postgres":
+            yield (f"UPDATE {self.tables}saga_barrier SET code = ? WHERE saga_id = ? AND step = ?",
+                   (UNFINISHED_CODE, *step))
 
     def update_barrier(self, step: tuple[str, str], state: str, round_no: int, reply: Reply) -> Steps[None]:
         yield (f"UPDATE {self.tables}saga_barrier SET state = ?, round_no = ?, code = ?, reply = ?"
                " WHERE saga_id = ? AND step = ?", (state, round_no, reply.code, reply.payload, *step))
 
 
+def partly_committed(repair: str) -> Fail:
+    return Fail("partly_committed",
+                f"An earlier attempt committed in the middle of its handler. Check its work, {repair}, and retry.")
+
+
 def text_of(value: object) -> str:
-    return value.decode() if isinstance(value, bytes) else str(value)
+    return value.decode() if isinstance(value, bytes | bytearray) else str(value)
 
 
 def headers_column(event: Event) -> str | None:

@@ -16,9 +16,10 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import cached_property
 from typing import IO, Any, TypeVar
 
-from . import _program
+from . import _django, _program
 from ._errors import ContentConflict, Duration, Error, Fail, Outcome, ProgramError, milliseconds
 from ._event import Event, content_hash, current_event
+from ._progress import HeldProgress
 from ._statements import Receipt
 
 Frame = dict[str, Any]
@@ -48,6 +49,7 @@ class Attempt(Event):
         """Set when the handler should stop and raise Cancelled. An `async` handler's task is cancelled, too."""
         self._run, self._session = run, session
         self._one_update = asyncio.Lock()
+        self._held: HeldProgress | None = None
 
     @cached_property
     def receipt(self) -> Receipt:
@@ -71,6 +73,10 @@ class Attempt(Event):
                       extend: Duration | None = None) -> bool:
         if checkpoint and len(checkpoint.encode()) > MAX_CHECKPOINT_BYTES:
             raise ValueError("A checkpoint can have at most 64 KiB.")
+        if held := self._held:
+            if held.keep(percent=percent, note=note, checkpoint=checkpoint, extend=extend):
+                return not self.cancelled.is_set()
+            checkpoint = None
         async with self._one_update:
             state = await self._session.ask({
                 "type": "update", "id": self._run["id"], "percent": percent, "note": note and note[:200],
@@ -305,7 +311,9 @@ def encode(frame: Frame) -> str:
 
 def call_sync(handler: Handler, attempt: Attempt) -> Frame:
     try:
-        if inspect.isawaitable(handler(attempt)):
+        with _django.job_scope():
+            result = handler(attempt)
+        if inspect.isawaitable(result):
             raise TypeError("The handler returned an awaitable. Define it with `async def`.")
     except BaseException as error:  # Even sys.exit() in a handler ends only its attempt.
         return result_of(error)
@@ -314,7 +322,8 @@ def call_sync(handler: Handler, attempt: Attempt) -> Frame:
 
 async def call_async(handler: Callable[[Attempt], Any], attempt: Attempt) -> Frame:
     try:
-        await handler(attempt)
+        async with _django.async_job_scope():
+            await handler(attempt)
     except (Exception, SystemExit, asyncio.CancelledError) as error:
         if isinstance(error, asyncio.CancelledError) and attempt.cancelled.is_set():
             raise

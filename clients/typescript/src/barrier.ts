@@ -1,8 +1,8 @@
 /** The rules of the saga barrier, as docs/reference/sql-contracts.md lists them. */
 
-import type { Steps } from "./drivers.js";
 import { Event, newId } from "./event.js";
 import { checkNames, type SagaStep, type Statements } from "./statements.js";
+import type { Steps } from "./steps.js";
 
 /** A question asks what became of the action. The barrier answers it without a handler. */
 export type StepKind = "action" | "undo" | "question";
@@ -42,12 +42,15 @@ export class Barrier {
       return yield* this.reply(sql, { answer: "refused", code: "never_ran" }, "refused");
     }
     yield ["SAVEPOINT postrider_barrier"];
+    yield* sql.markBarrier(this.step);
+    yield* sql.guard("postrider_step");
     return true;
   }
 
   *leave(sql: Statements, reply: Reply): Steps<void> {
     const refused = reply.answer === "refused";
     if (refused) yield ["ROLLBACK TO SAVEPOINT postrider_barrier"];
+    else yield* sql.unguard("postrider_step");
     yield ["RELEASE SAVEPOINT postrider_barrier"];
     // A refused undo is not stored, so that an operator's retry runs it again.
     if (this.kind === "undo") yield* this.reply(sql, reply, refused ? undefined : "undone");

@@ -1,11 +1,16 @@
 /** Everything that runs on the application's own database connection. */
 
+import { types } from "node:util";
 import { Barrier, type Reply, type StepKind } from "./barrier.js";
-import { type Database, inTransaction, type Result, run, type Steps, type Transaction } from "./drivers.js";
+import { deferringCommits } from "./deferral.js";
+import { connectionOf, perform, type Result, run, type Transaction } from "./drivers.js";
 import { ProgramError, Refused } from "./errors.js";
-import { contentHash, currentTrace, Event, JSON_TYPE, newId, traceHeaders } from "./event.js";
+import { type Aggregate, contentHash, currentTrace, Event, JSON_TYPE, newId, traceHeaders } from "./event.js";
+import { Inbox } from "./inbox.js";
 import { type Names, start } from "./program.js";
 import { checkNames, type Due, type Key, type NewJob, Statements } from "./statements.js";
+import { drive, type Flow, type Steps } from "./steps.js";
+import { type Database, Transactions } from "./transactions.js";
 import type { Attempt, Handler } from "./worker.js";
 
 const MAX_DELAY_MS = 10 * 365 * 86_400_000;
@@ -13,6 +18,11 @@ const MAX_DELAY_MS = 10 * 365 * 86_400_000;
 export interface ClientOptions extends Names {
   /** Adds the current trace context: `(headers) => propagation.inject(context.active(), headers)`. */
   inject?: (headers: Record<string, string>) => void;
+  /**
+   * The number of handlers under `inbox` and `sagaStep` that may be in a transaction at once. By default it is one
+   * less than the size of their pool, and 4 if they get their transactions from a function.
+   */
+  maxTransactions?: number;
 }
 
 export interface WriteOptions {
@@ -52,12 +62,15 @@ export type TransactionalHandler<Payload, Tx> = (attempt: Attempt<Payload>, tx: 
 export class Client {
   readonly #options: ClientOptions;
   readonly #tables: string;
+  readonly #transactions: Transactions;
 
   constructor(options: ClientOptions = {}) {
     const { schema = "", prefix = "" } = options;
     if (![schema, prefix].every((name) => /^([a-z_][a-z0-9_]*)?$/.test(name))) {
       throw new RangeError("schema and prefix may contain a-z, 0-9 and _, and must not start with a digit.");
     }
+    if (!within(options.maxTransactions ?? 1, 1, Infinity)) throw new RangeError("maxTransactions must be 1 or more.");
+    this.#transactions = new Transactions(options.maxTransactions);
     this.#options = options;
     this.#tables = schema ? `"${schema}".${prefix}` : prefix;
   }
@@ -73,8 +86,8 @@ export class Client {
   /** Writes an event and returns its id. The payload is sent as JSON, unless it is a Uint8Array. */
   emit<Tx extends Transaction>(tx: Tx, type: string, payload?: unknown, options: EventOptions = {}) {
     return this.run(tx, (sql) => {
-      const isBinary = payload instanceof Uint8Array;
-      const aggregate = options.aggregate && { type: options.aggregate.type, id: String(options.aggregate.id ?? "") };
+      const isBinary = types.isUint8Array(payload);
+      const aggregate = aggregateOf(options);
       const contentType = options.contentType ?? (isBinary ? "application/octet-stream" : JSON_TYPE);
       const id = options.id?.toLowerCase() ?? newId();
       const body = isBinary ? payload : toJson(payload);
@@ -118,32 +131,19 @@ export class Client {
    * The handler returns the reply's payload or throws {@link Refused}. After any other error, roll back.
    */
   async answer(tx: Transaction, command: Event, handler: () => unknown, kind: StepKind = "action"): Promise<void> {
-    if ("saga-replay" in command.headers) return;
-    const barrier = new Barrier(command, kind, this.#trace(command.headers));
-    if (!(await this.run(tx, (sql) => barrier.enter(sql)))) return;
-    let reply: Reply;
-    try {
-      reply = { answer: "ok", payload: toJson(await handler()) };
-    } catch (error) {
-      if (!(error instanceof Refused)) throw error;
-      reply = { answer: "refused", code: error.code };
-    }
-    await this.run(tx, (sql) => barrier.leave(sql, reply));
+    await drive(this.#answer(tx, command, () => handler(), kind));
   }
 
-  /** Wraps a handler in a transaction with a receipt, so that its changes happen once per job or message. */
+  /**
+   * Wraps a handler in a transaction with a receipt, so that its changes happen once per job or message.
+   * The handler's own commits and its checkpoints take effect when that transaction commits.
+   */
   inbox<Tx extends Transaction, Payload = unknown>(
     database: Database<Tx>,
     handler: TransactionalHandler<Payload, Tx>,
   ): Handler<Payload> {
     return (attempt) =>
-      inTransaction(database, async (tx) => {
-        const { receipt } = attempt;
-        if (!(await this.run(tx, (sql) => sql.claim(receipt)))) return;
-        await handler(attempt, tx);
-        // If the handler has swallowed an error that ended the transaction, COMMIT would not tell.
-        await this.run(tx, (sql) => sql.checkReceipt(receipt));
-      });
+      this.#transactions.run(database, attempt, (tx) => this.#once(tx, attempt, (given) => handler(attempt, given)));
   }
 
   /** Wraps the handler of a saga command, so that {@link answer} runs it in a transaction. */
@@ -152,12 +152,38 @@ export class Client {
     handler: TransactionalHandler<Payload, Tx>,
     kind: StepKind = "action",
   ): Handler<Payload> {
-    return (attempt) => inTransaction(database, (tx) => this.answer(tx, attempt, () => handler(attempt, tx), kind));
+    return (attempt) => this.#transactions.run(database, attempt, (tx) =>
+      this.#answer(tx, attempt, (given) => handler(attempt, given), kind));
   }
 
   /** @internal */
   run<Tx extends Transaction, T>(tx: Tx, operation: (sql: Statements) => Steps<T>): Result<Tx, T> {
     return run(tx, (dialect) => operation(new Statements(dialect, this.#tables)));
+  }
+
+  *#once<Tx extends Transaction>(tx: Tx, attempt: Attempt, handler: (tx: Tx) => unknown): Flow<void> {
+    const connection = connectionOf(tx);
+    const sql = new Statements(connection.dialect, this.#tables);
+    const inbox = new Inbox(attempt.receipt);
+    if (!(yield* perform(connection, inbox.enter(sql)))) return;
+    yield* deferringCommits(tx, handler);
+    yield* perform(connection, inbox.leave(sql), true);
+  }
+
+  *#answer<Tx extends Transaction>(tx: Tx, command: Event, handler: (tx: Tx) => unknown, kind: StepKind): Flow<void> {
+    if ("saga-replay" in command.headers) return;
+    const barrier = new Barrier(command, kind, this.#trace(command.headers));
+    const connection = connectionOf(tx);
+    const sql = new Statements(connection.dialect, this.#tables);
+    if (!(yield* perform(connection, barrier.enter(sql)))) return;
+    let reply: Reply;
+    try {
+      reply = { answer: "ok", payload: toJson(yield* deferringCommits(tx, handler)) };
+    } catch (error) {
+      if (!(error instanceof Refused)) throw error;
+      reply = { answer: "refused", code: error.code };
+    }
+    yield* perform(connection, barrier.leave(sql, reply), true);
   }
 
   #trace(cause: Record<string, string>): Record<string, string> {
@@ -176,6 +202,15 @@ const within = (value: number, low: number, high: number) => Number.isInteger(va
 
 const toJson = (payload: unknown) => JSON.stringify(payload ?? {});
 
+function aggregateOf({ aggregate }: EventOptions): Aggregate | undefined {
+  if (aggregate === undefined || aggregate === null) return undefined;
+  const id = String(aggregate.id ?? "");
+  if (id === "" || Number.isNaN(aggregate.id) || (typeof aggregate.id === "object" && id.startsWith("[object "))) {
+    throw new RangeError("aggregate.id must be a string or a number. If it is generated, save the row first.");
+  }
+  return { type: aggregate.type ?? "", id };
+}
+
 function headersOf({ headers = {} }: WriteOptions): Record<string, string> {
   if (Object.values(headers).some((value) => typeof value !== "string")) {
     throw new RangeError("The values of headers must be strings.");
@@ -187,7 +222,7 @@ function dueOf({ at, delayMs }: WriteOptions): Due {
   if (delayMs !== undefined && (at || !(delayMs >= 0 && delayMs <= MAX_DELAY_MS))) {
     throw new RangeError("Give either `at`, or a delayMs between 0 and 10 years.");
   }
-  if (at && !(at instanceof Date && at.getTime() >= 0)) throw new RangeError("`at` must be a valid Date.");
+  if (at && !(types.isDate(at) && at.getTime() >= 0)) throw new RangeError("`at` must be a valid Date.");
   return at ?? delayMs;
 }
 

@@ -6,6 +6,12 @@ export class PostriderError extends Error {
 /** The connection has no open transaction, so the write would not commit together with your data. */
 export class NoTransaction extends PostriderError {}
 
+/** The transaction of `inbox` or `sagaStep` has ended or failed while its handler ran. */
+export class TransactionEnded extends PostriderError {}
+
+/** The database lacks a table or function that the call needs. Run `postrider migrate`. */
+export class SchemaOutdated extends PostriderError {}
+
 /** The idempotency key was used before, for different content. */
 export class KeyReused extends PostriderError {}
 

@@ -4,7 +4,9 @@ import { Client } from "./client.js";
 
 export { Client };
 export type { ClientOptions, EventOptions, JobOptions, TransactionalHandler, WriteOptions } from "./client.js";
-export type { Database, Dialect, Queryable, Result, Transaction } from "./drivers.js";
+export type { Queryable, Result, Transaction } from "./drivers.js";
+export type { Dialect } from "./steps.js";
+export type { Database } from "./transactions.js";
 export * from "./errors.js";
 export { Event, verifyWebhook } from "./event.js";
 export type { Aggregate, Verifier } from "./event.js";

@@ -1,19 +1,13 @@
 /** Finds and starts the `postrider` program. */
 
 import { spawn } from "node:child_process";
-import { existsSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { ProgramError } from "./errors.js";
+import { findProgram } from "./locate.js";
 
 /** Where Postrider's tables are, if not in the default schema without a prefix. */
 export interface Names {
   schema?: string;
   prefix?: string;
-}
-
-function findProgram(): string {
-  const bundled = fileURLToPath(new URL("../program/bin/postrider", import.meta.url));
-  return process.env.POSTRIDER || (existsSync(bundled) ? bundled : "postrider");
 }
 
 /**

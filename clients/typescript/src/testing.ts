@@ -2,9 +2,10 @@
 
 import { deepStrictEqual } from "node:assert";
 import { Client } from "./client.js";
-import type { Steps, Transaction } from "./drivers.js";
+import type { Transaction } from "./drivers.js";
 import { Event } from "./event.js";
 import { type Statements, textOf } from "./statements.js";
+import type { Steps } from "./steps.js";
 
 /**
  * Asserts that `body` writes events of exactly these types, in this order, in the open transaction, and returns them.

@@ -4,6 +4,7 @@ import { inspect } from "node:util";
 import { ContentConflict, Fail, PostriderError, ProgramError, Retry, Snooze } from "./errors.js";
 import { contentHash, currentTrace, Event } from "./event.js";
 import { type Names, start } from "./program.js";
+import type { HeldProgress } from "./progress.js";
 import type { Receipt } from "./statements.js";
 
 const JOBS_WERE_RELEASED = 75;
@@ -19,6 +20,7 @@ interface RunFrame {
   delivery_id?: string;
   attempt: number;
   last_attempt: boolean;
+  timeout_ms: number;
   checkpoint?: string | null;
   receipt?: { consumer: string; source: string; message_id: string; content_hash: string };
   event: {
@@ -58,6 +60,8 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   readonly jobId: string | undefined;
   /** What an earlier attempt has saved with {@link update}. */
   readonly checkpoint: string | undefined;
+  /** @internal */
+  held: HeldProgress | undefined;
   readonly #run: RunFrame;
   readonly #session: Session;
   #controller: AbortController | undefined;
@@ -90,12 +94,19 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
     if (Buffer.byteLength(checkpoint ?? "") > MAX_CHECKPOINT_BYTES) {
       throw new RangeError("A checkpoint can have at most 64 KiB.");
     }
+    if (this.held?.keep({ percent, note, checkpoint, extendMs })) return !this.signal.aborted;
+    if (this.held) checkpoint = undefined;
     const fields = { percent: whole(percent), note: clip(note, 200), checkpoint, extend_ms: whole(extendMs) };
     const asked = Promise.resolve(this.#lastUpdate).then(() => this.#session.ask(this.#run.id, fields));
     this.#lastUpdate = asked;
     const state = await asked;
     if (state.error) throw new PostriderError(state.error);
     return Boolean(state.current && !state.cancel_requested);
+  }
+
+  /** @internal */
+  get timeoutMs(): number {
+    return this.#run.timeout_ms;
   }
 
   /** @internal */

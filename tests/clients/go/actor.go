@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"os"
 	"os/signal"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -30,6 +31,8 @@ import (
 
 type request struct {
 	Op, Name, Trace, Secret, Body, ID, Queue string
+	Write                                    string
+	Queries                                  int
 	Payload                                  json.RawMessage
 	Hex                                      *string
 	Aggregate                                [2]string
@@ -103,6 +106,8 @@ func (a actor[Tx]) perform(ctx context.Context, tx Tx, r request) (any, error) {
 		return a.client.Enqueue(ctx, tx, postrider.NewJob{Name: r.Name, Payload: payload, Queue: r.Queue,
 			Priority: r.Priority, MaxAttempts: r.MaxAttempts, UniqueKey: r.UniqueKey, SerialKey: r.SerialKey,
 			Headers: r.Headers, Delay: delay, At: r.At, IdempotencyKey: r.IdempotencyKey})
+	case "beside":
+		return nil, a.beside(ctx, tx, r)
 	case "webhook":
 		verifier, _ := standardwebhooks.NewWebhook(r.Secret)
 		header := http.Header{}
@@ -135,7 +140,8 @@ func respond(result any, err error) {
 		response = map[string]any{"error": err.Error()}
 	}
 	for name, known := range map[string]error{"no_transaction": postrider.ErrNoTransaction, "invalid": postrider.ErrInvalid,
-		"key_reused": postrider.ErrKeyReused, "content_conflict": postrider.ErrContentConflict} {
+		"key_reused": postrider.ErrKeyReused, "content_conflict": postrider.ErrContentConflict,
+		"schema_outdated": postrider.ErrSchemaOutdated} {
 		if errors.Is(err, known) {
 			response["error"] = name
 		}
@@ -145,7 +151,10 @@ func respond(result any, err error) {
 	}
 }
 
-type order struct{ Name, Then string }
+type order struct {
+	Name, Then string
+	Steps      []string
+}
 
 func (a actor[Tx]) effect(ctx context.Context, tx Tx, attempt *postrider.Attempt) (any, error) {
 	var given order
@@ -156,6 +165,9 @@ func (a actor[Tx]) effect(ctx context.Context, tx Tx, attempt *postrider.Attempt
 		return nil, err
 	}
 	_, err := a.client.Emit(ctx, tx, postrider.NewEvent{Type: "effect.done", Payload: map[string]string{"name": given.Name}})
+	if err == nil {
+		err = a.takeSteps(ctx, tx, attempt, given)
+	}
 	switch {
 	case given.Then == "refuse":
 		return nil, postrider.Refuse("sold_out")
@@ -216,7 +228,7 @@ func run(ctx context.Context, mode string) error {
 		return err
 	}
 	if os.Args[2] == "pgx" {
-		pool, err := pgxpool.New(ctx, store.String())
+		pool, err := pgxpool.New(ctx, store.String()+"?pool_max_conns="+strconv.Itoa(poolSize()))
 		if err != nil {
 			return err
 		}
@@ -232,6 +244,7 @@ func run(ctx context.Context, mode string) error {
 	if err != nil {
 		return err
 	}
+	db.SetMaxOpenConns(poolSize())
 	return serve(ctx, mode, postrider.SQL(db, dialect))
 }
 

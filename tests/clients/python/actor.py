@@ -41,6 +41,9 @@ class Sqlite3:
     def add_effect(self, tx, name):
         return self.execute(tx, f"INSERT INTO effects (name) VALUES ('{name}')")
 
+    def begin_again(self, tx):
+        """Most drivers begin the next transaction by themselves."""
+
 
 class Psycopg(Sqlite3):
     def connect(self):
@@ -49,6 +52,14 @@ class Psycopg(Sqlite3):
 
     def begin(self, connection):
         return connection.transaction()
+
+
+class PsycopgPipeline(Psycopg):
+    @contextlib.contextmanager
+    def connect(self):
+        import psycopg
+        with psycopg.connect(STORE, autocommit=True) as connection, connection.pipeline():
+            yield connection
 
 
 class PsycopgAsync(Psycopg):
@@ -76,6 +87,9 @@ class Pymysql(Sqlite3):
 
     def execute(self, tx, statement):
         tx.cursor().execute(statement)
+
+    def begin_again(self, tx):
+        tx.begin()
 
 
 class Django(Pymysql):
@@ -114,6 +128,8 @@ class Sqlalchemy(Sqlite3):
         self.effect, self.text = Effect, sqlalchemy.text
         url = {"postgres": f"postgresql+psycopg://{URL.netloc}{URL.path}", "sqlite": f"sqlite:///{URL.path}?timeout=60",
                "mysql": f"mysql+pymysql://{URL.netloc}{URL.path}"}[DIALECT]
+        if DRIVER == "sqlalchemy_connector":
+            url = url.replace("pymysql", "mysqlconnector")
         if IS_ASYNC:
             self.connect = ext.async_sessionmaker(ext.create_async_engine(url))
         else:
@@ -132,7 +148,12 @@ class Sqlalchemy(Sqlite3):
 
 
 driver = {"sqlite3": Sqlite3, "psycopg": Psycopg, "psycopg_async": PsycopgAsync, "pymysql": Pymysql, "django": Django,
-          "sqlalchemy": Sqlalchemy, "sqlalchemy_async": Sqlalchemy}[DRIVER]()
+          "sqlalchemy": Sqlalchemy, "sqlalchemy_async": Sqlalchemy, "sqlalchemy_connector": Sqlalchemy,
+          "psycopg_pipeline": PsycopgPipeline}[DRIVER]()
+if DRIVER == "psycopg" and "ACTOR_POOL_SIZE" in os.environ:
+    import psycopg_pool
+    pool = psycopg_pool.ConnectionPool(STORE, min_size=int(os.environ["ACTOR_POOL_SIZE"]), open=True)
+    driver.connect = pool.connection
 
 
 def method(owner, name):
@@ -177,7 +198,24 @@ class Requests:
     def enqueue(self, **fields):
         return self.write("enqueue", **fields)
 
+    def beside(self, write, name, queries, end, **options):
+        async def others():
+            for _ in range(queries):
+                await driver.add_effect(self.tx, name)
+            if end == "rollback":
+                raise LookupError
+
+        async def both():
+            writing = asyncio.ensure_future(method(client, write)(self.tx, name, **options))
+            with contextlib.suppress(LookupError):
+                await asyncio.gather(writing, others())
+
+        self.wait(both())
+
     def emit_in_autocommit_mode(self):
+        if DRIVER == "psycopg_pipeline":
+            driver.execute(self.tx, "SELECT 1")
+            return client.emit(self.tx, "a")
         with driver.engine.execution_options(isolation_level="AUTOCOMMIT").begin() as connection:
             return client.emit(connection, "a")
 
@@ -198,7 +236,8 @@ class Requests:
 
 
 ERRORS = {postrider.NoTransaction: "no_transaction", postrider.KeyReused: "key_reused", ValueError: "invalid",
-          postrider.ContentConflict: "content_conflict", AssertionError: "assertion"}
+          postrider.ContentConflict: "content_conflict", AssertionError: "assertion",
+          postrider.SchemaOutdated: "schema_outdated"}
 
 
 def serve_requests():
@@ -212,11 +251,58 @@ def serve_requests():
         print(json.dumps(response), flush=True)
 
 
+def take_step(attempt, tx, verb, text=""):
+    """transactions_test.py describes the steps."""
+    async def ignoring(statement):
+        with contextlib.suppress(Exception):
+            await statement
+
+    match verb:
+        case "write":
+            return driver.add_effect(tx, attempt.payload["name"] + text)
+        case "resume":
+            return attempt.checkpoint and take_step(attempt, tx, "write", f"from {attempt.checkpoint}")
+        case "begin":
+            return driver.begin_again(tx)
+        case "commit" | "rollback":
+            return getattr(tx, verb)()
+        case "sql":
+            return driver.execute(tx, text)
+        case "ignore":
+            with contextlib.suppress(Exception):
+                return ignoring(driver.execute(tx, text)) if IS_ASYNC else driver.execute(tx, text)
+        case "pool":
+            with driver.connect() as other:
+                return driver.execute(other, "SELECT 1") and None
+        case "checkpoint":
+            return method(attempt, "update")(checkpoint="saved")
+        case "progress":
+            return method(attempt, "update")(percent=50)
+        case _:
+            raise postrider.Retry("again", delay=0.01) if verb == "retry" else postrider.Refused("sold_out")
+
+
+def disconnect(_attempt):
+    from django.db import connection
+    driver.execute(connection, "SELECT 1")
+    with contextlib.suppress(Exception):
+        driver.execute(connection, "KILL connection_id()" if DIALECT == "mysql"
+                       else "SELECT pg_terminate_backend(pg_backend_pid())")
+
+
+async def async_disconnect(attempt):
+    from asgiref.sync import sync_to_async
+    await sync_to_async(disconnect)(attempt)
+
+
 def steps_of(attempt, tx):
     """Yields what an async handler awaits."""
     name, then = attempt.payload["name"], attempt.payload.get("then")
     yield driver.add_effect(tx, name)
     yield method(client, "emit")(tx, "effect.done", {"name": name})
+    for step in attempt.payload.get("steps", []):
+        if attempt.number == 1 or not step.startswith("once "):
+            yield take_step(attempt, tx, *step.removeprefix("once ").split(" ", 1))
     if then == "refuse":
         raise postrider.Refused("sold_out")
     if then == "throw":
@@ -254,6 +340,8 @@ def serve_handlers():
         register(async_once if IS_ASYNC else lambda attempt: lose_first_result(once(attempt) or attempt))
     for kind in ("action", "undo", "question"):
         worker.job(kind)(client.saga_step(driver.connect, kind)(handler))
+    worker.job("disconnect")(disconnect)
+    worker.job("async_disconnect")(async_disconnect)
     if MODE == "work":
         worker.work(STORE)
     else:

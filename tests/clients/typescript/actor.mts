@@ -16,14 +16,49 @@ const dialect = store.startsWith("postgres") ? "postgres" : store.startsWith("sq
 let injected: string | undefined;
 const client = new postrider.Client({ ...names, inject: (headers) => injected && (headers.traceparent = injected) });
 
-type Order = { name: string; then?: string };
+type Order = { name: string; then?: string; steps?: string[] };
 type Execute = (sql: string) => unknown;
 type Wrap = (kind?: postrider.StepKind) => postrider.Handler<Order>;
 type Backend = { connect(): Promise<[postrider.Transaction, Execute]>; pool?: postrider.Transaction; wrap: Wrap };
 
-async function effect({ payload: { name, then } }: postrider.Attempt<Order>, tx: postrider.Transaction, run: Execute) {
+const poolSize = Number(process.env.ACTOR_POOL_SIZE ?? 10);
+
+/** transactions_test.py describes the steps. */
+async function takeStep(attempt: postrider.Attempt<Order>, tx: postrider.Transaction, run: Execute, step: string) {
+  const [, verb = "", text = ""] = /^(\w+) ?(.*)/.exec(step)!;
+  const write = (suffix: string) => run(`INSERT INTO effects (name) VALUES ('${attempt.payload.name}${suffix}')`);
+  const methods = tx as unknown as Record<string, () => Promise<void>>;
+  switch (verb) {
+    case "write":
+      return write(text);
+    case "resume":
+      return attempt.checkpoint && write(`from ${attempt.checkpoint}`);
+    case "begin":
+    case "commit":
+    case "rollback":
+      return driver === "mysql2" ? methods[verb === "begin" ? "beginTransaction" : verb]() : run(verb);
+    case "sql":
+      return run(text);
+    case "ignore":
+      return Promise.allSettled([(async () => run(text))()]);
+    case "pool":
+      return (backend.pool as pg.Pool).query("SELECT 1");
+    case "checkpoint":
+      return attempt.update({ checkpoint: "saved" });
+    case "progress":
+      return attempt.update({ percent: 50 });
+    default:
+      throw verb === "retry" ? new postrider.Retry("again", { delayMs: 10 }) : new postrider.Refused("sold_out");
+  }
+}
+
+async function effect(attempt: postrider.Attempt<Order>, tx: postrider.Transaction, run: Execute) {
+  const { name, then, steps = [] } = attempt.payload;
   await run(`INSERT INTO effects (name) VALUES ('${name}')`);
   await client.emit(tx, "effect.done", { name });
+  for (const step of steps) {
+    if (attempt.number === 1 || !step.startsWith("once ")) await takeStep(attempt, tx, run, step.replace("once ", ""));
+  }
   if (then === "refuse") throw new postrider.Refused("sold_out");
   if (then === "throw") throw new RangeError("thrown on purpose");
   if (then === "swallow") await Promise.allSettled([run(dialect === "postgres" ? "SELECT 1 / 0" : "ROLLBACK")]);
@@ -32,7 +67,7 @@ async function effect({ payload: { name, then } }: postrider.Attempt<Order>, tx:
 
 // Each handler uses a method that only its own driver has, so the compiler checks that the type is inferred.
 function postgresBackend(): Backend {
-  const pool = new pg.Pool({ connectionString: store, allowExitOnIdle: true });
+  const pool = new pg.Pool({ connectionString: store, allowExitOnIdle: true, max: poolSize });
   return {
     pool,
     connect: () => pool.connect().then((tx) => [tx, (sql) => tx.query(sql)]),
@@ -44,7 +79,7 @@ function postgresBackend(): Backend {
 }
 
 function mysqlBackend(): Backend {
-  const pool = mysql.createPool(store);
+  const pool = mysql.createPool({ uri: store, connectionLimit: poolSize });
   return {
     pool,
     connect: () => pool.getConnection().then((tx) => [tx, (sql) => tx.query(sql)]),
@@ -100,7 +135,7 @@ function queryFunctionBackend(): Backend {
   };
 }
 
-const backend = {
+const backend: Backend = {
   pg: postgresBackend,
   mysql2: mysqlBackend,
   better_sqlite3: sqliteBackend,
@@ -118,11 +153,22 @@ type Request = postrider.JobOptions & {
   body: string;
   expected: string[];
   written: string[];
+  write: string;
+  queries: number;
+  end: string;
+  shape?: "pair" | "object" | "nothing";
 };
 
 const pair = (aggregate?: postrider.Aggregate) => (aggregate ? [aggregate.type, aggregate.id] : null);
 
-async function perform(request: Request, tx: postrider.Transaction, run: Execute): Promise<unknown> {
+/** Returns an adapter that wraps the rows as some ORMs do, or forgets to return them. */
+function reshaped(tx: postrider.Queryable, shape: string): postrider.Queryable {
+  const wrap = (rows: unknown) => ({ pair: [rows, { rowCount: 1 }], object: { rows } })[shape];
+  return { dialect, query: async (sql, values) => wrap(await tx.query(sql, values)) };
+}
+
+async function perform(request: Request, given: postrider.Transaction, run: Execute): Promise<unknown> {
+  const tx = request.shape ? reshaped(given as postrider.Queryable, request.shape) : given;
   const { op, name, payload, hex, aggregate, at } = request;
   const options = { ...request, at: at && new Date(at), aggregate: aggregate && { type: aggregate[0], id: aggregate[1] } };
   injected = request.trace;
@@ -131,6 +177,15 @@ async function perform(request: Request, tx: postrider.Transaction, run: Execute
       return client.emit(tx, name, hex === undefined ? payload : Buffer.from(hex, "hex"), options);
     case "enqueue":
       return client.enqueue(tx, name, payload, options);
+    case "beside": {
+      const others = async () => {
+        for (let count = 0; count < request.queries; count++) await run("INSERT INTO effects (name) VALUES ('a')");
+        if (request.end === "rollback") throw new Error("out of stock");
+      };
+      const both = [others(), perform({ ...request, op: request.write }, tx, run)];
+      await Promise.all(both).then(() => run("commit"), () => run("rollback"));
+      return void (await Promise.allSettled(both));
+    }
     case "emit_in_autocommit_mode":
       return client.emit(backend.pool!, "a");
     case "webhook": {
@@ -157,6 +212,7 @@ function responseTo(error: unknown): object {
     [postrider.NoTransaction, "no_transaction"],
     [postrider.KeyReused, "key_reused"],
     [postrider.ContentConflict, "content_conflict"],
+    [postrider.SchemaOutdated, "schema_outdated"],
     [RangeError, "invalid"],
     [AssertionError, "assertion"],
   ] as const;

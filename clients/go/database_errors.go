@@ -1,0 +1,55 @@
+package postrider
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// The drivers are no dependencies, so their errors are recognised by their text.
+var (
+	deniedPattern  = regexp.MustCompile(`\bError 114[23]\b`)
+	missingPattern = regexp.MustCompile(
+		`\b(SQLSTATE (42P01|42703|42883|3F000)|Error (1146|1054)|no such (table|column)|has no column)\b`)
+)
+
+var schemaSteps = []struct {
+	object string
+	step   int
+}{{"postrider_enqueue", 13}, {"saga_barrier", 7}, {"outbox_deliveries", 4}, {"inbox_receipts", 3},
+	{"outbox_keys", 2}, {"outbox_", 1}}
+
+// causedError is one of this package's errors that also wraps the driver's.
+type causedError struct {
+	kind, cause error
+	advice      string
+}
+
+func (e *causedError) Error() string        { return fmt.Sprintf("%v; %s: %v", e.kind, e.advice, e.cause) }
+func (e *causedError) Is(target error) bool { return target == e.kind }
+func (e *causedError) Unwrap() error        { return e.cause }
+
+func isDenied(err error) bool {
+	return err != nil && deniedPattern.MatchString(err.Error())
+}
+
+// explained returns ErrSchemaOutdated if the statement has failed for lack of a table or function,
+// and otherwise err.
+func explained(err error, statement string) error {
+	if err == nil {
+		return nil
+	}
+	text := err.Error()
+	var coded interface{ SQLState() string }
+	if errors.As(err, &coded) {
+		text = "SQLSTATE " + coded.SQLState()
+	}
+	for _, needed := range schemaSteps {
+		if strings.Contains(statement, needed.object) && missingPattern.MatchString(text) {
+			return &causedError{ErrSchemaOutdated, err, fmt.Sprintf(
+				"this call needs step %d, so run `postrider migrate`, or check Schema and Prefix", needed.step)}
+		}
+	}
+	return err
+}

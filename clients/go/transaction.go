@@ -1,0 +1,129 @@
+package postrider
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+// defaultMaxTransactions applies to a pool without a limit, which would otherwise open a connection
+// for each running handler.
+const defaultMaxTransactions = 10
+
+// slots limits the transactions of a client's handlers. If they held all connections of the pool,
+// none of them could query it.
+type slots struct {
+	once  sync.Once
+	taken chan struct{}
+}
+
+func (c *Client[Tx]) maxTransactions() int {
+	size := 0
+	if c.driver.PoolSize != nil {
+		size = c.driver.PoolSize()
+	}
+	switch {
+	case c.MaxTransactions > 0:
+		return c.MaxTransactions
+	case c.driver.Dialect == SQLite || size == 1:
+		return 1
+	case size > 1:
+		return size - 1
+	}
+	return defaultMaxTransactions
+}
+
+// takeSlot waits until a transaction may begin. The wait does not count towards the attempt's
+// timeout, except on SQLite, where the running transaction keeps Postrider from storing that.
+func (c *Client[Tx]) takeSlot(ctx context.Context, attempt *Attempt) error {
+	c.slots.once.Do(func() { c.slots.taken = make(chan struct{}, c.maxTransactions()) })
+	select {
+	case c.slots.taken <- struct{}{}:
+		return nil
+	default:
+	}
+	timeout, since := time.Duration(attempt.run.TimeoutMs)*time.Millisecond, time.Now()
+	extend := func() {
+		if c.driver.Dialect != SQLite || attempt.JobID == "" {
+			_ = attempt.Update(Update{Extend: timeout}) // A cancellation also ends ctx.
+		}
+	}
+	ticker := time.NewTicker(timeout/3 + 100*time.Millisecond)
+	defer ticker.Stop()
+	for {
+		select {
+		case c.slots.taken <- struct{}{}:
+			if time.Since(since) > timeout/20 {
+				extend()
+			}
+			return nil
+		case <-ticker.C:
+			extend()
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// inTransaction runs the body of Inbox or SagaStep in a new transaction.
+func (c *Client[Tx]) inTransaction(ctx context.Context, attempt *Attempt, body func(Tx) error) error {
+	if err := c.takeSlot(ctx, attempt); err != nil {
+		return err
+	}
+	held := &heldProgress{holdsAll: c.driver.Dialect == SQLite && attempt.JobID != "", stopped: ctx.Err}
+	err := func() error {
+		defer func() { <-c.slots.taken }()
+		defer attempt.held.Store(attempt.held.Swap(held))
+		return c.driver.InTransaction(ctx, body)
+	}()
+	if update := held.take(); err == nil && update != (Update{}) {
+		_ = attempt.Update(update) // The work is committed, whatever becomes of its progress.
+	}
+	return err
+}
+
+// deferringCommits calls a handler with a transaction whose Commit waits for ours, if the driver
+// has one.
+func (c *Client[Tx]) deferringCommits(tx Tx, handler func(Tx) error) error {
+	if c.driver.DeferCommits == nil {
+		return handler(tx)
+	}
+	return c.driver.DeferCommits(tx, handler)
+}
+
+// heldProgress keeps the updates that have to wait for the commit of a handler's transaction. A
+// checkpoint waits, so that it cannot outlive a rollback of the work that it describes. On SQLite
+// every update of a job waits, because the transaction holds the lock that is needed to store it.
+type heldProgress struct {
+	holdsAll bool
+	stopped  func() error
+
+	mutex  sync.Mutex
+	update Update
+}
+
+// keep removes from update what has to wait, and returns true if nothing is left to send.
+func (h *heldProgress) keep(update *Update) bool {
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	move(&update.Checkpoint, &h.update.Checkpoint)
+	if h.holdsAll {
+		move(&update.Percent, &h.update.Percent)
+		move(&update.Note, &h.update.Note)
+		move(&update.Extend, &h.update.Extend)
+	}
+	return h.holdsAll
+}
+
+func (h *heldProgress) take() Update {
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	return h.update
+}
+
+func move[T comparable](from, to *T) {
+	var zero T
+	if *from != zero {
+		*to, *from = *from, zero
+	}
+}

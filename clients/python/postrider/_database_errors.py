@@ -1,0 +1,39 @@
+"""Recognises the few database errors that the client handles, whichever driver or ORM has raised them."""
+
+import re
+
+from ._errors import SchemaOutdated
+
+MISSING_OBJECT = {"42P01", "42703", "42883", "3F000", "1146", "1054"}
+MYSQL_ACCESS_DENIED = {"1142", "1143"}
+SCHEMA_STEPS = {"postrider_enqueue": 13, "saga_barrier": 7, "outbox_deliveries": 4, "inbox_receipts": 3,
+                "outbox_keys": 2, "outbox_": 1}
+
+
+def codes_of(error: BaseException | None) -> set[str]:
+    """The SQLSTATEs and MySQL error numbers of an error and its causes."""
+    codes = set[str]()
+    while error is not None:
+        first = error.args[0] if error.args else None
+        found = [getattr(error, name, None) for name in ("sqlstate", "pgcode", "errno")]
+        found.append(first.get("C") if isinstance(first, dict) else first if isinstance(first, int) else None)
+        codes.update(str(code) for code in found if code)
+        error = error.__cause__
+    return codes
+
+
+def is_denied(error: Exception) -> bool:
+    return bool(codes_of(error) & MYSQL_ACCESS_DENIED)
+
+
+def explained(error: Exception, sql: str) -> Exception:
+    """Returns SchemaOutdated if the statement has failed for lack of a table or function, and otherwise the error."""
+    needed = next(((name, step) for name, step in SCHEMA_STEPS.items() if name in sql), None)
+    is_missing = codes_of(error) & MISSING_OBJECT or re.match(
+        r"(\(sqlite3\.\w+\) )?(no such (table|column)|table \S+ has no column)", str(error))
+    if not needed or not is_missing:
+        return error
+    outdated = SchemaOutdated(f"This call needs step {needed[1]} of Postrider's schema, which the database lacks."
+                              " Run `postrider migrate`, or check the client's schema and prefix.")
+    outdated.__cause__ = error
+    return outdated

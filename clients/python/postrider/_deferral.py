@@ -1,0 +1,156 @@
+"""Defers a handler's own commits to the commit of the transaction that holds its receipt.
+
+While the handler runs, `commit` sets a savepoint, `rollback` returns to it, and `close` does nothing.
+"""
+
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
+from contextlib import asynccontextmanager, contextmanager, suppress
+from typing import Any
+
+from ._errors import TransactionEnded
+
+SET, RELEASE, ROLL_BACK = (f"{verb}SAVEPOINT postrider_commit" for verb in ("", "RELEASE ", "ROLLBACK TO "))
+
+
+class Calls:
+    """Records which of the two methods the handler has called."""
+
+    def __init__(self) -> None:
+        self.committed = self.rolled_back = False
+
+    def check(self) -> None:
+        """A handler that never commits relies on our commit, so its rollback has discarded work that it expects."""
+        if self.rolled_back and not self.committed:
+            raise TransactionEnded("The handler has rolled back its work and returned. Let the error propagate, or"
+                                   " use a savepoint to undo only a part.")
+
+
+@contextmanager
+def replaced(target: Any, **methods: Callable[..., object]) -> Iterator[None]:
+    """Overrides methods on the object itself, so that code with its own reference to it is covered too."""
+    earlier = {name: vars(target)[name] for name in methods if name in vars(target)}
+    vars(target).update(methods)
+    try:
+        yield
+    finally:
+        for name in methods:
+            del vars(target)[name]
+        vars(target).update(earlier)
+
+
+def nothing(*_: object, **__: object) -> None:
+    pass
+
+
+@contextmanager
+def savepoint_methods(execute: Callable[[str], object]) -> Iterator[dict[str, Callable[..., None]]]:
+    calls = Calls()
+
+    def commit() -> None:
+        calls.committed = True
+        execute(RELEASE)
+        execute(SET)
+
+    def rollback() -> None:
+        calls.rolled_back = True
+        execute(ROLL_BACK)
+
+    execute(SET)
+    yield {"commit": commit, "rollback": rollback, "close": nothing}
+    calls.check()
+
+
+@asynccontextmanager
+async def deferred_in_psycopg(connection: Any) -> AsyncIterator[object]:
+    calls = Calls()
+    execute: Callable[[str], Awaitable[object]] = connection.execute
+
+    async def commit() -> None:
+        calls.committed = True
+        await execute(RELEASE)
+        await execute(SET)
+
+    async def rollback() -> None:
+        calls.rolled_back = True
+        await execute(ROLL_BACK)
+
+    async def close() -> None:
+        pass
+
+    await execute(SET)
+    with replaced(connection, commit=commit, rollback=rollback, close=close):
+        yield connection
+    calls.check()
+
+
+@contextmanager
+def deferred_in_sqlalchemy(target: Any) -> Iterator[object]:
+    """Uses nested transactions, because a failed flush rolls back the innermost one that SQLAlchemy knows of."""
+    is_session, calls, real_begin = hasattr(target, "flush"), Calls(), target.begin
+
+    def begin(nested: bool = True) -> Any:
+        return real_begin(nested=True) if is_session else target.begin_nested()
+
+    current = begin()
+
+    def commit() -> None:
+        nonlocal current
+        calls.committed = True
+        if target.get_nested_transaction() is current:
+            current.commit()
+            current = begin()
+        elif is_session:  # The handler's own block is still open, and ends its savepoint itself.
+            target.flush()
+        if is_session and target.expire_on_commit:
+            target.expire_all()
+
+    def rollback() -> None:
+        nonlocal current
+        calls.rolled_back = True
+        current.rollback()
+        current = begin()
+
+    try:
+        with replaced(target, begin=begin, commit=commit, rollback=rollback, close=nothing):
+            yield target
+        calls.check()
+        current.commit()
+    except Exception:
+        with suppress(Exception):  # A deadlock has already removed the savepoint.
+            current.rollback()
+        raise
+
+
+class SqliteProxy:
+    """Stands for a connection of sqlite3, whose methods cannot be overridden on the object."""
+
+    def __init__(self, connection: Any, methods: dict[str, Callable[..., None]]) -> None:
+        vars(self).update(methods, _connection=connection)
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> type:  # Libraries such as pandas ask isinstance.
+        return type(self._connection)
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._connection, name)
+
+    def __setattr__(self, name: str, value: object) -> None:
+        setattr(self._connection, name, value)
+
+    def __enter__(self) -> "SqliteProxy":
+        return self
+
+    def __exit__(self, error_type: type | None, *_: object) -> None:
+        (self.rollback if error_type else self.commit)()
+
+    def executescript(self, script: str) -> Any:
+        """The original commits first."""
+        import sqlite3  # Some builds of Python lack it.
+
+        cursor, statement = self.cursor(), ""
+        for part in script.split(";"):
+            statement += part + ";"
+            if sqlite3.complete_statement(statement):
+                cursor.execute(statement)
+                statement = ""
+        return cursor.execute(statement)

@@ -1,0 +1,73 @@
+"""Opens the transaction of a handler under `inbox` or `saga_step`."""
+
+import asyncio
+import functools
+import inspect
+import threading
+import weakref
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import AsyncExitStack, ExitStack, contextmanager, suppress
+from typing import Any
+
+from ._drivers import ASYNC, SYNC, adapt
+from ._errors import Error
+from ._progress import HeldProgress
+from ._worker import Attempt, Handler
+
+_slots: "weakref.WeakKeyDictionary[object, Any]" = weakref.WeakKeyDictionary()
+_sqlite_turn = threading.RLock()
+"""SQLite has one writer. Handlers wait here, because its own wait ends with "database is locked" after 5 s."""
+
+
+def slots_of(connect: Callable[[], Any], semaphore: Callable[[int], Any]) -> Any:
+    """Leaves one connection of a psycopg pool free, or handlers that also query the pool would wait for each other."""
+    pool = getattr(connect, "__self__", None)
+    size = getattr(pool, "max_size", None)
+    return _slots.setdefault(pool, semaphore(max(size - 1, 1))) if isinstance(size, int) and size > 0 else None
+
+
+@contextmanager
+def holding_progress(attempt: Attempt, held: HeldProgress) -> Iterator[None]:
+    outer, attempt._held = attempt._held, held
+    try:
+        yield
+    finally:
+        attempt._held = outer
+
+
+def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., None],
+                   arun: Callable[..., Awaitable[None]], handler: Callable[[Attempt, Any], Any]) -> Handler:
+    """`run` and `arun` take the attempt, the connection, and a function that calls the handler with a connection."""
+    is_async = inspect.iscoroutinefunction(handler)
+    slots = slots_of(connect, asyncio.Semaphore if is_async else threading.Semaphore)
+
+    def wrapper(attempt: Attempt) -> None:
+        with ExitStack() as stack:
+            if slots:
+                stack.enter_context(slots)
+            tx = stack.enter_context(connect())
+            driver = adapt(SYNC, tx, tables)
+            if driver.dialect == "sqlite":
+                stack.enter_context(_sqlite_turn)
+            held = HeldProgress(attempt, driver.dialect)
+            with holding_progress(attempt, held), driver.transaction():
+                run(attempt, tx, functools.partial(handler, attempt))
+        if held.fields:
+            with suppress(Error):  # The work is committed, whatever becomes of its progress.
+                attempt.update(**held.fields)
+
+    async def async_wrapper(attempt: Attempt) -> None:
+        async with AsyncExitStack() as stack:
+            if slots:
+                await stack.enter_async_context(slots)
+            tx = await stack.enter_async_context(connect())
+            driver = adapt(ASYNC, tx, tables)
+            held = HeldProgress(attempt, driver.dialect)
+            with holding_progress(attempt, held):
+                async with driver.transaction():
+                    await arun(attempt, tx, functools.partial(handler, attempt))
+        if held.fields:
+            with suppress(Error):
+                await attempt.aupdate(**held.fields)
+
+    return functools.wraps(handler)(async_wrapper if is_async else wrapper)

@@ -1,0 +1,270 @@
+/** Runs statements on a connection that other code of the application may be using at the same time. */
+
+import { types } from "node:util";
+import { explained, isInsideTransaction, isOutsideTransaction, noTransaction } from "./database_errors.js";
+import { type Dialect, type Flow, PROCEED, isRead, type Rows, type Statement, wait, type Write } from "./steps.js";
+
+type Query = (sql: string, values: unknown[]) => unknown;
+type Unwrap = (result: unknown) => unknown;
+type Settled = PromiseSettledResult<unknown>;
+
+/** Where drivers and ORMs put the rows: in the result itself, in `{ rows }`, or in `[rows, metadata]`. */
+const SHAPES: Unwrap[] = [
+  (result) => result,
+  (result) => (result as { rows?: unknown } | undefined)?.rows,
+  (result) => (result as unknown[] | undefined)?.[0],
+];
+
+const isValue = (value: unknown) => typeof value !== "object" || value === null || types.isUint8Array(value);
+
+function toRows(result: unknown): Rows | undefined {
+  if (!Array.isArray(result)) return undefined;
+  const rows = result.map((row: unknown) => (isValue(row) ? [] : Object.values(row as object)));
+  return rows.every((row) => row.length > 0 && row.every(isValue)) ? rows : undefined;
+}
+
+function badShape(): never {
+  throw new TypeError("The adapter's query must return the rows of a SELECT as an array of objects or arrays.");
+}
+
+function valueOf(result: Settled | undefined): unknown {
+  if (result?.status === "rejected") throw result.reason;
+  return result?.value;
+}
+
+/** One call of the client on one connection. */
+export abstract class Connection {
+  abstract readonly dialect: Dialect;
+  private unwrap = SHAPES[0] as Unwrap;
+
+  constructor(private readonly query: Query) {}
+
+  /** Throws NoTransaction unless one is open. Few drivers know that, so the database is asked. */
+  abstract check(): Flow<void>;
+
+  /** Includes the check. */
+  abstract write(write: Write): Flow<Rows>;
+
+  *execute([sql, values]: Statement): Flow<Rows> {
+    try {
+      const result = yield* wait(this.send(sql, values));
+      return isRead(sql) ? this.rowsOf(result) : [];
+    } catch (error) {
+      throw explained(error, sql);
+    }
+  }
+
+  protected send(sql: string, values: unknown[] = []): unknown {
+    return this.query(sql, values);
+  }
+
+  /** Drivers run queries in the order of the calls, so nothing can come between these. */
+  protected *sendTogether(statements: Statement[]): Flow<Settled[]> {
+    return yield* wait(Promise.allSettled(statements.map(async ([sql, values]) => this.send(sql, values))));
+  }
+
+  protected rowsOf(result: unknown): Rows {
+    return toRows(this.unwrap(result)) ?? badShape();
+  }
+
+  /** Learns where the rows are from a result that is known to be a single number, and returns that. */
+  protected learnShape(result: unknown): string {
+    const fits = (rows?: Rows) => rows?.length === 1 && rows[0]?.length === 1 && /^\d+$/.test(String(rows[0][0]));
+    this.unwrap = SHAPES.find((unwrap) => fits(toRows(unwrap(result)))) ?? badShape();
+    return String(this.rowsOf(result)[0]?.[0]);
+  }
+
+  /**
+   * Takes each statement's number of rows or its error, and removes the rows of a write that has stopped halfway.
+   * A savepoint cannot do that, because returning to it would also undo the application's statements since then.
+   */
+  protected *conclude(write: Write, results: Settled[]): Flow<Rows> {
+    const counts = results.map((result) => (result.status === "fulfilled" ? Number(result.value) : 0));
+    if (counts.includes(0)) {
+      // A role without the privilege DELETE leaves the row behind.
+      for (const statement of (write.undo ?? []).filter((_, at) => counts[at] === 1).reverse()) {
+        yield* this.tryToExecute(statement);
+      }
+    }
+    results.forEach((result, at) => {
+      if (result.status === "rejected") throw explained(result.reason, write.statements[at]?.[0] ?? "");
+    });
+    return [counts];
+  }
+
+  private *tryToExecute(statement: Statement): Flow<void> {
+    try {
+      yield* this.execute(statement);
+    } catch {
+      // The caller reports why the write has stopped.
+    }
+  }
+
+  /** `count` is the result of asking the database for the number of rows that `insert` has added. */
+  protected counted(insert: Settled | undefined, count: Settled | undefined): Settled {
+    if (insert?.status === "rejected") return insert;
+    const reported = (this.unwrap(insert?.value) as { affectedRows?: number } | undefined)?.affectedRows;
+    return { status: "fulfilled", value: reported ?? this.rowsOf(valueOf(count))[0]?.[0] ?? badShape() };
+  }
+}
+
+const when = (condition: string, [sql, values]: Statement): Statement =>
+  [sql.replaceAll(PROCEED, condition), values];
+
+export class Postgres extends Connection {
+  readonly dialect = "postgres";
+
+  /** `isIdleInTransaction` is true if the driver knows that its next statement will run in a transaction. */
+  constructor(query: Query, private readonly isIdleInTransaction = () => false) {
+    super(query);
+  }
+
+  *check(): Flow<void> {
+    if (this.isIdleInTransaction()) return;
+    if ((yield* this.transactionId()) !== (yield* this.transactionId())) throw noTransaction();
+  }
+
+  /** The transaction's id stays the same only in a transaction, and only until that ends. */
+  *write({ statements: [[sql, values = []] = [""]] }: Write): Flow<Rows> {
+    const id = this.isIdleInTransaction() ? null : yield* this.transactionId();
+    // The id is a value, so that drivers which prepare statements see the same text each time.
+    const isSame = `CAST(pg_current_xact_id() AS text) = CAST($${values.length + 1} AS text)`;
+    const checked = when(id === null ? "true" : isSame, [`${sql}, CAST(${PROCEED} AS integer) AS is_open`]);
+    const [row] = yield* this.execute([checked[0], id === null ? values : [...values, id]]);
+    if (Number((row ?? badShape()).pop()) !== 1) throw noTransaction();
+    return [row ?? []];
+  }
+
+  protected override send(sql: string, values?: unknown[]): unknown {
+    let count = 0;
+    return super.send(sql.replaceAll("?", () => `$${++count}`), values);
+  }
+
+  private *transactionId(): Flow<string> {
+    return this.learnShape(yield* wait(this.send("SELECT CAST(pg_current_xact_id() AS text) AS id")));
+  }
+}
+
+const PROBE: Statement[] = [["SAVEPOINT postrider_probe"], ["RELEASE SAVEPOINT postrider_probe"]];
+const COUNT: Statement = ["SET @postrider_proceed = (row_count() = 1)"];
+const READ_COUNT: Statement = ["SELECT @postrider_proceed AS n"];
+
+export class Mysql extends Connection {
+  readonly dialect = "mysql";
+
+  /** `isMysql2` is true for a connection of that driver. Anything else may be a pool, or have its own shapes. */
+  constructor(query: Query, private readonly isMysql2 = false) {
+    super(query);
+  }
+
+  *check(): Flow<void> {
+    yield* this.checkAndRead();
+  }
+
+  /** The query travels with the check, so that a rollback cannot slip between them. */
+  private *checkAndRead(query?: Statement): Flow<Rows> {
+    const counting: Statement[] = this.isMysql2 ? [] : [["SELECT 1 INTO @postrider_proceed"], COUNT, READ_COUNT];
+    // The first time, an adapter that prepares its statements loses the count.
+    for (let tries = 0; tries < 2; tries++) {
+      const results = yield* this.sendTogether([...PROBE, ...counting, ...(query ? [query] : [])]);
+      requireSavepoint(results[0], results[1]);
+      if (!this.isMysql2 && this.learnShape(valueOf(results[4])) !== "1") continue;
+      const found = results.at(-1);
+      if (query && found?.status === "rejected") throw explained(found.reason, query[0]);
+      return query ? this.rowsOf(valueOf(found)) : [];
+    }
+    throw new TypeError(
+      "The adapter must send statements in the order of the calls, with nothing between them that resets row_count().");
+  }
+
+  *write(write: Write): Flow<Rows> {
+    const [found] = this.isMysql2 && !write.unless ? [] : yield* this.checkAndRead(write.unless);
+    if (found) return [[], found];
+    // MySQL has no function that tells whether a transaction is open, but RELEASE fails outside of one.
+    const batch: Statement[] = [...PROBE, ["SET @postrider_proceed = (/*M! @@in_transaction OR */ @@error_count = 0)"]];
+    let lockAt = -1;
+    const positions = write.statements.map((statement, at) => {
+      const isLast = at === write.statements.length - 1;
+      if (write.lock && isLast) {
+        lockAt = batch.push([write.lock]) - 1;
+        batch.push(["/*!80000 SET @postrider_proceed = @postrider_proceed AND @@error_count = 0 */"]);
+      }
+      const position = batch.push(when("@postrider_proceed", statement)) - 1;
+      if (!isLast || !this.isMysql2) batch.push(COUNT);
+      if (!this.isMysql2) batch.push(READ_COUNT);
+      return position;
+    });
+    const results = yield* this.sendTogether(batch);
+    requireSavepoint(results[0], results[1]);
+    const counts = positions.map((at) => this.counted(results[at], results[at + 2]));
+    const lock = results[lockAt];
+    if (lock?.status === "rejected") counts[counts.length - 1] = lock;
+    return yield* this.conclude(write, counts);
+  }
+}
+
+function requireSavepoint(...results: (Settled | undefined)[]): void {
+  for (const result of results) {
+    if (result?.status === "rejected") throw isOutsideTransaction(result.reason) ? noTransaction() : result.reason;
+  }
+}
+
+/** Keeps a statement from being deferred like one of the handler's. */
+const OWN = "/* postrider */";
+
+/** SQLite through an adapter. BEGIN fails exactly if a transaction is open. */
+export class Sqlite extends Connection {
+  readonly dialect = "sqlite";
+
+  *check(): Flow<void> {
+    const [begun, one] = yield* this.sendTogether([[`BEGIN ${OWN}`], ["SELECT 1 AS one"]]);
+    yield* this.requireRefusal(begun, "COMMIT");
+    this.learnShape(valueOf(one));
+  }
+
+  *write(write: Write): Flow<Rows> {
+    yield* this.check();
+    const batch = write.statements.flatMap((statement, at): Statement[] =>
+      [when(at === 0 ? "1" : "changes() = 1", statement), ["SELECT changes() AS n"]]);
+    const [begun, ...results] = yield* this.sendTogether([[`BEGIN ${OWN}`], ...batch]);
+    yield* this.requireRefusal(begun, "ROLLBACK");
+    const counts = write.statements.map((_, at) => this.counted(results[2 * at], results[2 * at + 1]));
+    return yield* this.conclude(write, counts);
+  }
+
+  private *requireRefusal(begun: Settled | undefined, end: string): Flow<void> {
+    if (begun?.status === "rejected") {
+      if (isInsideTransaction(begun.reason)) return;
+      throw begun.reason;
+    }
+    yield* this.execute([`${end} ${OWN}`]);
+    throw noTransaction();
+  }
+}
+
+/** better-sqlite3, whose calls are synchronous. `query` returns the number of rows that an insert has added. */
+export class SynchronousSqlite extends Connection {
+  readonly dialect = "sqlite";
+
+  constructor(query: Query, private readonly inTransaction: () => boolean) {
+    super(query);
+  }
+
+  *check(): Flow<void> {
+    if (!(yield* wait(this.inTransaction()))) throw noTransaction();
+  }
+
+  *write(write: Write): Flow<Rows> {
+    yield* this.check();
+    const results: Settled[] = [];
+    try {
+      for (const statement of write.statements) {
+        const condition = results.length === 0 ? "1" : "changes() = 1";
+        results.push({ status: "fulfilled", value: this.send(...when(condition, statement)) });
+      }
+    } catch (reason) {
+      results.push({ status: "rejected", reason });
+    }
+    return yield* this.conclude(write, results);
+  }
+}

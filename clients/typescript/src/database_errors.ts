@@ -1,0 +1,40 @@
+/** Recognises the few database errors that the client handles, whichever driver or ORM has thrown them. */
+
+import { NoTransaction, SchemaOutdated } from "./errors.js";
+
+const SCHEMA_STEPS = { postrider_enqueue: 13, saga_barrier: 7, outbox_deliveries: 4, inbox_receipts: 3, outbox_keys: 2,
+  outbox_: 1 };
+const MISSING_OBJECT =
+  /^(42P01|42703|42883|3F000|1146|1054)$|^(SQLITE_ERROR: )?(no such (table|column)|table \S+ has no column)/m;
+
+/** The codes and messages of an error and of those that it wraps, each on a line of its own. */
+function describe(error: unknown, depth = 0): string {
+  if (typeof error !== "object" || error === null || depth > 4) return "";
+  const { code, errno, message, cause, parent, driverError, meta } = error as Record<string, unknown>;
+  const wrapped = [cause, parent, driverError, meta].map((inner) => describe(inner, depth + 1));
+  return [code, errno, message, ...wrapped].filter(Boolean).join("\n");
+}
+
+export const isDenied = (error: unknown) => /^114[23]$/m.test(describe(error));
+
+export const isOutsideTransaction = (error: unknown) =>
+  /^(25P01|1305)$|ER_SP_DOES_NOT_EXIST|used in transaction|postrider_probe does not exist/m.test(describe(error));
+
+/** What SQLite answers to BEGIN in a transaction. */
+export const isInsideTransaction = (error: unknown) => /within a transaction/.test(describe(error));
+
+/** Returns SchemaOutdated if the statement has failed for lack of a table or function, and otherwise the error. */
+export function explained(error: unknown, sql: string): unknown {
+  const step = Object.entries(SCHEMA_STEPS).find(([name]) => sql.includes(name))?.[1];
+  if (!step || !MISSING_OBJECT.test(describe(error))) return error;
+  const advice = "Run `postrider migrate`, or check the client's schema and prefix.";
+  return new SchemaOutdated(`This call needs step ${step} of Postrider's schema, which the database lacks. ${advice}`,
+    { cause: error });
+}
+
+export function noTransaction(): NoTransaction {
+  return new NoTransaction(
+    "No transaction is open, so this write would not commit together with your data. " +
+      "Pass the connection on which you have begun one, and not a pool, and await the call before you commit.",
+  );
+}

@@ -1,0 +1,37 @@
+import { isDenied } from "./database_errors.js";
+import { partlyCommitted, type Receipt, type Statements, UNFINISHED_HASH } from "./statements.js";
+import type { Steps } from "./steps.js";
+
+/**
+ * One attempt on its way through the inbox: `enter`, and if that returns true, the handler and `leave`.
+ * MySQL and SQLite cannot refuse a handler's commit, so there the receipt is marked as unfinished until `leave`.
+ */
+export class Inbox {
+  private isMarked = false;
+
+  constructor(private readonly receipt: Receipt) {}
+
+  *enter(sql: Statements): Steps<boolean> {
+    if (!(yield* sql.claim(this.receipt))) return false;
+    if (sql.dialect !== "postgres") {
+      try {
+        yield* sql.storeHash(this.receipt, UNFINISHED_HASH);
+        this.isMarked = true;
+      } catch (error) {
+        if (!isDenied(error)) throw error;
+      }
+    }
+    yield* sql.guard("postrider_inbox");
+    return true;
+  }
+
+  *leave(sql: Statements): Steps<void> {
+    try {
+      yield* sql.unguard("postrider_inbox");
+    } catch (error) {
+      // Without the mark, a retry could not tell this receipt from a finished one.
+      throw sql.dialect === "postgres" || this.isMarked ? error : partlyCommitted("delete its row in inbox_receipts");
+    }
+    if (this.isMarked) yield* sql.storeHash(this.receipt, this.receipt[3]);
+  }
+}

@@ -1,0 +1,146 @@
+/** Opens the transaction of a handler under `inbox` or `sagaStep`. */
+
+import { isAdapter, isSqlite, type SqliteDatabase, type Transaction } from "./drivers.js";
+import { HeldProgress } from "./progress.js";
+import { takeTurn } from "./sqlite_turns.js";
+import { drive, type Flow } from "./steps.js";
+import type { Attempt } from "./worker.js";
+
+/**
+ * Where a handler gets its transaction from: a pool of pg or mysql2/promise, a database of better-sqlite3, or a
+ * function that calls `body` in a transaction, and commits unless it rejects.
+ */
+export type Database<Tx> =
+  | { connect(): Promise<Tx>; connect(callback: never): void; totalCount: number }
+  | { getConnection(): Promise<Tx> }
+  | (Tx & SqliteDatabase)
+  | ((body: (tx: Tx) => Promise<void>) => PromiseLike<unknown>);
+
+/** One less than the smallest default pool of the common ORMs, which is Sequelize's. */
+const TRANSACTIONS_OF_UNKNOWN_POOL = 4;
+
+/** Limits the transactions on a pool. If handlers held all its connections, none of them could query it. */
+class Slots {
+  private readonly waiting: (() => void)[] = [];
+
+  constructor(private free: number) {}
+
+  /** Waiting does not count towards the attempt's timeout. */
+  async take(attempt: Attempt): Promise<void> {
+    if (this.free > 0) return void this.free--;
+    const since = Date.now();
+    const extend = () => attempt.update({ extendMs: attempt.timeoutMs }).catch(() => false);
+    const timer = setInterval(extend, Math.min(Math.max(attempt.timeoutMs / 3, 100), 60_000));
+    await new Promise<void>((resolve) => this.waiting.push(resolve));
+    clearInterval(timer);
+    if (Date.now() - since > attempt.timeoutMs / 20) await extend();
+  }
+
+  give(): void {
+    const next = this.waiting.shift();
+    if (next) next();
+    else this.free++;
+  }
+}
+
+/** Where pg and mysql2 keep the size of a pool. */
+interface PoolSettings {
+  options?: { max?: number };
+  pool?: { config?: { connectionLimit?: number } };
+}
+
+const slotsByPool = new WeakMap<object, Slots>();
+
+/** The transactions of one client's handlers. */
+export class Transactions {
+  constructor(private readonly limit: number | undefined) {}
+
+  /** Runs `body` in a new transaction, and commits unless it throws. */
+  async run<Tx extends Transaction>(database: Database<Tx>, attempt: Attempt, body: (tx: Tx) => Flow<void>) {
+    let held: HeldProgress | undefined;
+    function* holdingProgress(tx: Tx): Flow<void> {
+      const outer = attempt.held;
+      const onSqlite = isSqlite(tx) || (isAdapter(tx) && tx.dialect === "sqlite");
+      attempt.held = held = new HeldProgress(onSqlite && attempt.jobId !== undefined);
+      try {
+        yield* body(tx);
+      } finally {
+        attempt.held = outer;
+      }
+    }
+    if (isSqlite(database)) {
+      await takeTurn(database, () => drive(inSqliteTransaction(database, holdingProgress(database as Tx))));
+    } else {
+      const slots = this.slotsOf(database);
+      const start = async (tx: Tx) => drive(holdingProgress(tx));
+      await slots.take(attempt);
+      try {
+        attempt.signal.throwIfAborted();
+        await (typeof database === "function" ? database(start) : inPooledTransaction(database, start));
+      } finally {
+        slots.give();
+      }
+    }
+    // The work is committed, whatever becomes of its progress.
+    if (held?.update) await attempt.update(held.update).catch(() => false);
+  }
+
+  /** Functions are usually written in place around one pool, so all of them share a limit. */
+  private slotsOf(database: object): Slots {
+    const { options, pool } = database as PoolSettings;
+    const size = options?.max ?? pool?.config?.connectionLimit;
+    const byDefault = size === undefined ? TRANSACTIONS_OF_UNKNOWN_POOL : size > 0 ? Math.max(size - 1, 1) : Infinity;
+    const key = typeof database === "function" || this.limit ? this : database;
+    const slots = slotsByPool.get(key) ?? new Slots(this.limit ?? byDefault);
+    slotsByPool.set(key, slots);
+    return slots;
+  }
+}
+
+function* inSqliteTransaction(db: SqliteDatabase, body: Flow<void>): Flow<void> {
+  db.exec("BEGIN IMMEDIATE");
+  try {
+    yield* body;
+    db.exec("COMMIT");
+  } finally {
+    if (db.inTransaction) db.exec("ROLLBACK");
+  }
+}
+
+interface Pooled {
+  query(sql: string): Promise<unknown>;
+  release(destroy?: boolean): void;
+  destroy?(): void;
+  on(event: "error", listener: () => void): void;
+  removeListener(event: "error", listener: () => void): void;
+}
+
+async function inPooledTransaction<Tx>(
+  pool: { connect(): Promise<Tx> } | { getConnection(): Promise<Tx> },
+  body: (tx: Tx) => Promise<void>,
+): Promise<void> {
+  const isMysql = "getConnection" in pool;
+  const tx = await (isMysql ? pool.getConnection() : pool.connect());
+  const connection = tx as Pooled;
+  // pg emits an error when a connection breaks between two queries. Without a listener that ends the process.
+  const ignore = () => undefined;
+  connection.on("error", ignore);
+  let broken = false;
+  try {
+    // In autocommit mode, a handler that ignores a deadlock would commit each later statement by itself.
+    if (isMysql) await connection.query("SET @postrider_autocommit = @@autocommit, autocommit = 0");
+    await connection.query("BEGIN");
+    await body(tx);
+    await connection.query("COMMIT");
+  } catch (error) {
+    await connection.query("ROLLBACK").catch(() => (broken = true));
+    throw error;
+  } finally {
+    if (isMysql && !broken) {
+      await connection.query("SET autocommit = @postrider_autocommit").catch(() => (broken = true));
+    }
+    if (!broken) connection.removeListener("error", ignore);
+    if (broken && connection.destroy) connection.destroy();
+    else connection.release(broken);
+  }
+}

@@ -1,0 +1,183 @@
+"""What ordinary application code can do to a transaction, with the actors and drivers of contract_test.py.
+
+After its first effect, a handler runs the `steps` of its payload. `once STEP` applies only to the first attempt.
+
+    write NAME    inserts another effect         sql TEXT     runs a statement
+    begin         as the driver's users do       ignore TEXT  runs a statement, and swallows its error
+    commit        as the driver's users do       pool         queries the pool on another connection
+    rollback      as the driver's users do       checkpoint   saves the checkpoint `saved`
+    progress      reports 50 percent             resume       inserts the effect `from CHECKPOINT`, if there is one
+    retry         asks for a retry at once       refuse       refuses the saga step
+"""
+
+import unittest
+
+import contract_test
+from contract_test import DIALECT, DRIVERS, KIND, LANGUAGE, Actor, Fixture, Refusal
+
+
+def setUpModule():
+    global db
+    contract_test.setUpModule()
+    db = contract_test.db
+
+
+class Transactions(Fixture):
+    @classmethod
+    def setUpClass(cls):
+        cls.actor = Actor(cls.driver)
+        cls.addClassCleanup(cls.actor.close)
+
+    def enqueue(self, job, name, steps, max_attempts=2):
+        saga = {"saga-id": name, "saga-step": "s", "saga-command-id": name, "saga-round": "0", "saga-reply-type": "r"}
+        return self.actor("enqueue", job, payload={"name": name, "steps": steps}, max_attempts=max_attempts,
+                          headers=saga if job == "action" else {})
+
+    def state_of(self, job_id):
+        [(status, code)] = db.sql(f"SELECT status, failure_code FROM @outbox_deliveries WHERE id = '{job_id}'")
+        return code if status == "failed" else status
+
+    def count(self, *tables):
+        return [db.sql(f"SELECT count(*) FROM {table}")[0][0] for table in tables]
+
+    def test_a_receipt_or_a_step_stands_for_all_of_its_work_or_for_none(self):
+        # A case is its steps, and then the job's state and its effects. The first effect is written as "".
+        completed, failed = "completed", "exception"
+        refused_commit = (failed, []) if DIALECT == "postgres" else ("partly_committed", [""])
+        hidden_commit = "sql COMMIT -- which no client recognises"
+        cases = {
+            "hidden": ([hidden_commit, "once retry", "write b"], *refused_commit),
+            "resumed": (["resume", "checkpoint", "progress", "once retry"], completed, [""]),
+            "discarded": (["rollback"], failed, []),
+        }
+        if self.driver == "sql":  # Go's *sql.Tx cannot be wrapped.
+            cases["committed"] = (["commit"], *refused_commit)
+        else:
+            cases["twice"] = (["commit", "write b", "commit"], completed, ["", "b"])
+            cases["halfway"] = (["commit", "once retry", "write b"], completed, ["", "b"])
+        if LANGUAGE != "go" and self.driver != "django":
+            cases["recovered"] = (["commit", "begin", "write b", "ignore SELECT * FROM missing", "rollback", "write c"],
+                                  completed, ["", "c"])
+        if DIALECT == "mysql":
+            cases["ddl"] = (["sql DROP TABLE IF EXISTS missing", "write b"], *refused_commit)
+            if self.driver == "query_function":  # Its connection is in autocommit mode.
+                cases["ddl"] = (cases["ddl"][0], "partly_committed", ["", "b"])
+        with self.actor.transaction():
+            jobs = {f"{job}.{name}": (self.enqueue(job, f"{job}.{name}", steps), state, effects)
+                    for job in ("effect", "action") for name, (steps, state, effects) in cases.items()}
+            if self.driver != "sql":
+                jobs["refused"] = self.enqueue("action", "refused", ["commit", "refuse"]), completed, []
+        self.run_jobs()
+        for name, (job_id, state, effects) in jobs.items():
+            with self.subTest(name):
+                written = [effect.removeprefix(name) for effect in self.effects() if effect.startswith(name)]
+                self.assertEqual((self.state_of(job_id), written), (state, effects))
+        [(percent,)] = db.sql(f"SELECT percent FROM @outbox_deliveries WHERE id = '{jobs['effect.resumed'][0]}'")
+        self.assertEqual(percent, 50)
+
+    def test_a_failed_write_leaves_nothing_in_a_transaction_that_commits(self):
+        request = {"aggregate": ["order", "1"], "version": 1}
+        self.actor.write("emit", "first", **request)
+        self.actor("begin")
+        with self.assertRaises(Refusal):
+            self.actor("emit", "second", idempotency_key="k", **request)
+        self.actor("rollback" if DIALECT == "postgres" else "commit")
+        self.assertEqual(self.count("@outbox_events", "@outbox_keys"), [1, 0])
+
+    def test_an_aggregate_needs_a_type_and_an_id(self):
+        with self.actor.transaction():
+            for aggregate in (["order", None], [None, "1"]):
+                with self.subTest(aggregate), self.refused("invalid"):
+                    self.actor("emit", "a", aggregate=aggregate)
+
+    def test_a_missing_step_of_the_schema_is_named(self):
+        def rename(old, new):
+            prefix = contract_test.PREFIX
+            db.sql(f"ALTER FUNCTION @{old} RENAME TO {prefix}{new}" if DIALECT == "postgres"
+                   else f"ALTER TABLE @{old} RENAME TO {prefix}{new}")
+
+        name = "postrider_enqueue" if DIALECT == "postgres" else "outbox_keys"
+        rename(name, "absent")
+        self.addCleanup(rename, "absent", name)
+        with self.refused("schema_outdated"):
+            self.actor.write("enqueue", "a", idempotency_key="k")
+
+    def test_a_write_beside_other_queries_follows_the_transaction(self):
+        """`beside` writes while as many other statements run on the connection, and then ends the transaction."""
+        if LANGUAGE == "python" and self.driver != "psycopg_async" or LANGUAGE == "go" and KIND != "sqlite":
+            return  # These drivers refuse a statement while the rows of another are read.
+        writes = [{"write": "emit", "aggregate": ["order", "1"]}, {"write": "emit", "idempotency_key": "e"},
+                  {"write": "enqueue", "idempotency_key": "j"}, {"write": "enqueue", "unique_key": "u"}]
+        tables = "@outbox_events", "@outbox_deliveries", "@outbox_keys", "effects"
+        counts = 0, 1, 2, 8
+        for end, expected in (("rollback", [0, 0, 0, 0]), ("commit", [len(counts) + 3, 2, 2, 4 * sum(counts)])):
+            for write in writes:
+                for queries in counts:
+                    self.actor("begin")
+                    self.actor("beside", "a", queries=queries, end=end, **write)
+                    if LANGUAGE != "typescript":
+                        self.actor(end)
+            self.assertEqual(self.count(*tables), expected)
+
+
+class FirstDriver(Transactions):
+    def test_a_repeated_unique_key_does_not_block_the_writers_of_other_jobs(self):
+        rival = Actor(self.driver)
+        self.addCleanup(rival.close)
+        first = self.actor.write("enqueue", "a", unique_key="k")
+        with self.actor.transaction():
+            self.actor("emit", "earlier")
+            self.assertEqual(self.actor("enqueue", "a", unique_key="k"), first)
+            self.actor("enqueue", "a", unique_key="l")
+            rival.write("enqueue", "a", unique_key="m")
+
+    def test_handlers_that_also_query_their_pool_do_not_wait_for_each_other(self):
+        with self.actor.transaction():
+            jobs = [self.enqueue("effect", "a", ["pool"], max_attempts=1) for _ in range(12)]
+        self.run_jobs(ACTOR_POOL_SIZE="3")
+        self.assertEqual({self.state_of(job) for job in jobs}, {"completed"})
+
+
+@unittest.skipUnless(LANGUAGE == "python" and KIND != "sqlite", "it is about Python's drivers for servers")
+class PythonDrivers(Fixture, unittest.TestCase):
+    driver = "django"
+
+    def actor_with(self, driver):
+        actor = Actor(driver)
+        self.addCleanup(actor.close)
+        return actor
+
+    def test_a_write_works_in_pipeline_mode_and_with_connector_python(self):
+        actor = self.actor_with("psycopg_pipeline" if KIND == "postgres" else "sqlalchemy_connector")
+        first, again = (actor.write("enqueue", "a", idempotency_key="k") for _ in range(2))
+        actor.write("emit", "b", aggregate=["order", "1"])
+        with self.refused("no_transaction"):
+            actor("emit_in_autocommit_mode")
+        self.assertEqual((again, self.events("type")), (first, [("a",), ("b",)]))
+
+    def test_each_django_job_gets_a_working_connection(self):
+        """The job `disconnect` runs a query, and then has the server close its connection."""
+        actor = self.actor_with("django")
+        with actor.transaction():
+            for job in ("disconnect", "async_disconnect") * 6:
+                actor("enqueue", job, max_attempts=1)
+        self.run_jobs()
+        self.assertEqual(db.sql("SELECT DISTINCT status FROM @outbox_deliveries"), [("completed",)])
+
+
+@unittest.skipUnless(LANGUAGE == "typescript", "only this client has adapters")
+class Adapters(Fixture, unittest.TestCase):
+    def test_the_rows_are_found_in_a_result_or_the_adapter_is_refused(self):
+        actor = Actor("query_function")
+        self.addCleanup(actor.close)
+        for shape in ("pair", "object"):
+            request = contract_test.signed(shape, "[1]", "1") | {"shape": shape}
+            self.assertEqual([actor.write("webhook", **request)[3] for _ in range(2)], [True, False])
+        with actor.transaction(), self.refused("TypeError: The adapter.*"):
+            actor("emit", "a", shape="nothing")
+        self.assertEqual(self.events(), [])
+
+
+for each in DRIVERS:
+    base = FirstDriver if each == DRIVERS[0] and KIND != "sqlite" else Transactions
+    globals()[f"With_{each}"] = type(f"With_{each}", (base, unittest.TestCase), {"driver": each})
