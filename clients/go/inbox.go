@@ -11,8 +11,8 @@ var unfinishedHash = make([]byte, 32)
 // commit to Inbox: with pgx its own Commit is deferred, and with database/sql the attempt fails.
 func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Attempt) error) Handler {
 	return func(ctx context.Context, attempt *Attempt) error {
-		receipt := attempt.receipt()
-		return c.inTransaction(ctx, attempt, func(tx Tx) error {
+		receipt, mayLookFinished := attempt.receipt(), false
+		err := c.inTransaction(ctx, attempt, func(tx Tx) error {
 			sql := c.statements(ctx, tx)
 			if !sql.claim(receipt) {
 				return sql.err
@@ -21,18 +21,29 @@ func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Att
 			if sql.guard("postrider_inbox"); sql.err != nil {
 				return sql.err
 			}
-			if err := c.deferringCommits(tx, func(tx Tx) error { return handler(ctx, tx, attempt) }); err != nil {
-				return err
-			}
+			sql.fail(c.deferringCommits(tx, func(tx Tx) error { return handler(ctx, tx, attempt) }))
 			if sql.unguard("postrider_inbox"); isMarked {
 				sql.storeHash(receipt, receipt.contentHash)
-			} else if sql.err != nil && sql.dialect != Postgres && ctx.Err() == nil {
-				// A retry could not tell this receipt from a finished one.
-				return partlyCommitted("delete its row in inbox_receipts")
 			}
+			mayLookFinished = sql.err != nil && sql.dialect != Postgres && !isMarked
 			return sql.err
 		})
+		// If the handler has committed a receipt without the mark, a retry would skip the rest of its work.
+		if mayLookFinished && c.hasReceipt(ctx, receipt) {
+			return partlyCommitted("delete its row in inbox_receipts")
+		}
+		return err
 	}
+}
+
+func (c *Client[Tx]) hasReceipt(ctx context.Context, r receipt) (isStored bool) {
+	_ = c.driver.InTransaction(ctx, func(tx Tx) error { // The handler's own error says more.
+		isStored = len(c.statements(ctx, tx).query(
+			"SELECT 1 FROM @inbox_receipts WHERE consumer = ? AND source = ? AND message_id = ?",
+			r.consumer, r.source, r.messageID)) > 0
+		return nil
+	})
+	return isStored
 }
 
 // markReceipt returns false if the role lacks the privilege UPDATE.

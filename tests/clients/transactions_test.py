@@ -10,10 +10,12 @@ After its first effect, a handler runs the `steps` of its payload. `once STEP` a
     retry         asks for a retry at once       refuse       refuses the saga step
 """
 
+import os
+import subprocess
 import unittest
 
 import contract_test
-from contract_test import DIALECT, DRIVERS, KIND, LANGUAGE, Actor, Fixture, Refusal
+from contract_test import DIALECT, DRIVERS, KIND, LANGUAGE, PATIENCE, WORK, Actor, Fixture, Refusal
 
 
 def setUpModule():
@@ -22,7 +24,7 @@ def setUpModule():
     db = contract_test.db
 
 
-class Transactions(Fixture):
+class WithActor(Fixture):
     @classmethod
     def setUpClass(cls):
         cls.actor = Actor(cls.driver)
@@ -40,6 +42,8 @@ class Transactions(Fixture):
     def count(self, *tables):
         return [db.sql(f"SELECT count(*) FROM {table}")[0][0] for table in tables]
 
+
+class Transactions(WithActor):
     def test_a_receipt_or_a_step_stands_for_all_of_its_work_or_for_none(self):
         # A case is its steps, and then the job's state and its effects. The first effect is written as "".
         completed, failed = "completed", "exception"
@@ -136,6 +140,50 @@ class FirstDriver(Transactions):
             jobs = [self.enqueue("effect", "a", ["pool"], max_attempts=1) for _ in range(12)]
         self.run_jobs(ACTOR_POOL_SIZE="3")
         self.assertEqual({self.state_of(job) for job in jobs}, {"completed"})
+
+
+@unittest.skipUnless(DIALECT == "mysql", "only there a receipt's mark needs a privilege")
+class WithoutUpdate(WithActor, unittest.TestCase):
+    driver = DRIVERS[0]
+
+    def test_the_inbox_works_with_the_privileges_of_its_role_and_reports_a_commit(self):
+        user = f"inbox_{os.getpid()}"
+        account = f"{user}@'127.0.0.1'"
+        db.sql(f"CREATE USER {account}")
+        self.addCleanup(db.sql, f"DROP USER {account}")
+        for table, in db.sql("SHOW TABLES"):
+            privileges = "" if table.endswith("inbox_receipts") else ", UPDATE, DELETE"
+            db.sql(f"GRANT SELECT, INSERT{privileges} ON {table} TO {account}")
+        commit = "sql COMMIT -- which no client recognises"
+        with self.actor.transaction():
+            jobs = [self.enqueue("effect", "a", steps) for steps in (["once retry"], [commit], [commit, "once retry"])]
+        self.run_jobs(ACTOR_STORE=db.url.replace("tester", user))
+        self.assertEqual([self.state_of(job) for job in jobs], ["completed", "partly_committed", "partly_committed"])
+
+
+@unittest.skipUnless(LANGUAGE == "typescript" and KIND == "sqlite", "only this driver shares one connection")
+class SharedSqlite(Fixture, unittest.TestCase):
+    def test_other_code_cannot_write_in_the_transaction_of_a_waiting_handler(self):
+        script = """
+            import Sqlite from "better-sqlite3";
+            import { enqueue, inbox, Worker } from "postrider";
+            const store = process.argv[1], db = new Sqlite(store.slice(7)), stop = new AbortController();
+            const write = db.transaction((name) => enqueue(db, name));
+            let entered, leave;
+            const isInside = new Promise((resolve) => (entered = resolve));
+            write("wait");
+            const working = new Worker()
+              .job("wait", inbox(db, () => new Promise((resolve) => entered((leave = resolve)))))
+              .work({ store, signal: stop.signal });
+            await isInside;
+            try { write("outsider"); } catch (error) { console.log(error.message); }
+            leave();
+            stop.abort();
+            await working;"""
+        said = subprocess.check_output(["node", "--input-type=module", "-e", script, db.url], cwd=WORK, text=True,
+                                       timeout=PATIENCE)
+        self.assertIn("An async handler has a transaction open", said)
+        self.assertEqual(db.sql("SELECT job, status FROM @outbox_deliveries"), [("wait", "completed")])
 
 
 @unittest.skipUnless(LANGUAGE == "python" and KIND != "sqlite", "it is about Python's drivers for servers")

@@ -132,16 +132,24 @@ class Client:
     def _once(self, attempt: Attempt, tx: object, handler: Callable[[Any], object]) -> None:
         driver, inbox = adapt(SYNC, tx, self._tables), Inbox(attempt.receipt)
         if driver.run(inbox.enter):
-            with driver.deferring_commits() as given:
-                _not_awaitable(handler(given))
-            driver.drive(inbox.leave)
+            try:
+                with driver.deferring_commits() as given:
+                    _not_awaitable(handler(given))
+                driver.drive(inbox.leave)
+            except Exception:
+                driver.drive(inbox.after_failure)
+                raise
 
     async def _aonce(self, attempt: Attempt, tx: object, handler: Callable[[Any], Awaitable[object]]) -> None:
         driver, inbox = adapt(ASYNC, tx, self._tables), Inbox(attempt.receipt)
         if await driver.run(inbox.enter):
-            async with driver.deferring_commits():
-                await handler(tx)
-            await driver.drive(inbox.leave)
+            try:
+                async with driver.deferring_commits():
+                    await handler(tx)
+                await driver.drive(inbox.leave)
+            except Exception:
+                await driver.drive(inbox.after_failure)
+                raise
 
     def _answer(self, command: Event, tx: object, handler: Callable[[Any], object], kind: StepKind) -> None:
         if "saga-replay" in command.headers:

@@ -1,5 +1,7 @@
 """The receipt of a handler under `inbox`, which must never stand for work that was not done."""
 
+from contextlib import suppress
+
 from ._database_errors import is_denied
 from ._errors import TransactionEnded
 from ._statements import UNFINISHED_HASH, Receipt, Statements, Steps, partly_committed
@@ -28,12 +30,19 @@ class Inbox:
         return True
 
     def leave(self, sql: Statements) -> Steps[None]:
-        try:
-            yield from sql.unguard("postrider_inbox")
-        except TransactionEnded as error:
-            if sql.dialect == "postgres" or self.is_marked:
-                raise
-            # A retry could not tell this receipt from a finished one.
-            raise partly_committed("delete its row in inbox_receipts") from error
+        yield from sql.unguard("postrider_inbox")
         if self.is_marked:
             yield from sql.store_hash(self.receipt, self.receipt.content_hash)
+
+    def after_failure(self, sql: Statements) -> Steps[None]:
+        """Prevents a retry if the handler has committed a receipt without the mark, which would look finished."""
+        if sql.dialect == "postgres" or self.is_marked:
+            return
+        is_stored = False
+        with suppress(Exception):  # The handler's own error says more.
+            try:
+                yield from sql.unguard("postrider_inbox")
+            except TransactionEnded:
+                is_stored = yield from sql.has_receipt(self.receipt)
+        if is_stored:
+            raise partly_committed("delete its row in inbox_receipts")

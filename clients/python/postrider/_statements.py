@@ -268,6 +268,10 @@ class Statements:
             raise ContentConflict("A message with this id was processed before with different content.")
         return False
 
+    def has_receipt(self, receipt: Receipt) -> Steps[bool]:
+        return bool((yield f"SELECT 1 FROM {self.tables}inbox_receipts"
+                     " WHERE consumer = ? AND source = ? AND message_id = ?", receipt[:3]))
+
     def store_hash(self, receipt: Receipt, content_hash: bytes) -> Steps[None]:
         yield (f"UPDATE {self.tables}inbox_receipts SET content_hash = ?"
                " WHERE consumer = ? AND source = ? AND message_id = ?", (content_hash, *receipt[:3]))

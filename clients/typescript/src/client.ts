@@ -166,8 +166,13 @@ export class Client {
     const sql = new Statements(connection.dialect, this.#tables);
     const inbox = new Inbox(attempt.receipt);
     if (!(yield* perform(connection, inbox.enter(sql)))) return;
-    yield* deferringCommits(tx, handler);
-    yield* perform(connection, inbox.leave(sql), true);
+    try {
+      yield* deferringCommits(tx, handler);
+      yield* perform(connection, inbox.leave(sql), true);
+    } catch (error) {
+      yield* perform(connection, inbox.afterFailure(sql), true);
+      throw error;
+    }
   }
 
   *#answer<Tx extends Transaction>(tx: Tx, command: Event, handler: (tx: Tx) => unknown, kind: StepKind): Flow<void> {

@@ -26,12 +26,18 @@ export class Inbox {
   }
 
   *leave(sql: Statements): Steps<void> {
-    try {
-      yield* sql.unguard("postrider_inbox");
-    } catch (error) {
-      // Without the mark, a retry could not tell this receipt from a finished one.
-      throw sql.dialect === "postgres" || this.isMarked ? error : partlyCommitted("delete its row in inbox_receipts");
-    }
+    yield* sql.unguard("postrider_inbox");
     if (this.isMarked) yield* sql.storeHash(this.receipt, this.receipt[3]);
+  }
+
+  /** Prevents a retry if the handler has committed a receipt without the mark, which would look finished. */
+  *afterFailure(sql: Statements): Steps<void> {
+    if (sql.dialect === "postgres" || this.isMarked) return;
+    try {
+      return yield* sql.unguard("postrider_inbox");
+    } catch {
+      // The transaction has ended, by a commit or by a rollback.
+    }
+    if (yield* sql.hasReceipt(this.receipt)) throw partlyCommitted("delete its row in inbox_receipts");
   }
 }

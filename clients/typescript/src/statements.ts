@@ -128,6 +128,11 @@ export class Statements {
     return false;
   }
 
+  *hasReceipt(receipt: Receipt): Steps<boolean> {
+    const sql = `SELECT 1 FROM ${this.tables}inbox_receipts WHERE consumer = ? AND source = ? AND message_id = ?`;
+    return (yield [sql, receipt.slice(0, 3)]).length > 0;
+  }
+
   *storeHash(receipt: Receipt, hash: Uint8Array): Steps<void> {
     yield [
       `UPDATE ${this.tables}inbox_receipts SET content_hash = ? WHERE consumer = ? AND source = ? AND message_id = ?`,
