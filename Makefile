@@ -67,6 +67,7 @@ test-deps: ## Install the packages, servers and drivers that the tests need
 	$(call if_testing,sagas,scripts/fetch-mermaid)
 	$(call if_testing,cli,scripts/fetch-recipes)
 	$(call if_testing,package,scripts/fetch-kafka 4)
+	$(call if_testing,package,scripts/fetch-kubernetes)
 	$(call if_testing,package browser,scripts/fetch-librdkafka)
 	$(call if_testing,package browser,scripts/fetch-debian-root)
 

@@ -45,6 +45,7 @@ if(POSTRIDER_INSTALL)
 endif()
 postrider_python_tests(manual_test Manual cli)
 postrider_python_tests(container_test Containers package)
+postrider_python_tests(helm_test Chart package)
 
 foreach(class Sqlite Postgres Mariadb)
   string(TOLOWER ${class} store)
