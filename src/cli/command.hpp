@@ -9,13 +9,12 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "cli/api_endpoints.hpp"
 #include "cli/options.hpp"
 
-namespace CLI {
+namespace CLI {  // NOLINT(readability-identifier-naming): the name is CLI11's.
 class App;
 class Option;
 }  // namespace CLI
@@ -118,14 +117,14 @@ class Command {
   Command post(std::string path, admin::Role role, Parameters parameters = {});
   /// The endpoint runs `function` instead of the command's own.
   template <class Flags>
-  Command post(std::string path, admin::Role role, Parameters parameters, Function<Flags> function,
-               std::string summary = {}) {
+  Command post(const std::string& path, admin::Role role, const Parameters& parameters,
+               Function<Flags> function, const std::string& summary = {}) {
     return add_endpoint({.method = "POST",
-                         .path = std::move(path),
+                         .path = path,
                          .role = role,
                          .run = bind(function),
-                         .parameters = std::move(parameters),
-                         .summary = std::move(summary)});
+                         .parameters = parameters,
+                         .summary = summary});
   }
   /// For an endpoint of the kind `command`, this fills in the command and its function.
   Command add_endpoint(Endpoint endpoint);
