@@ -34,7 +34,7 @@ ELSEWHERE = {
     },
 }
 # The tests have no container engine, and the page says so.
-NEED_CONTAINERS = ("export COMPOSE_FILE", "kubectl create secret")
+NEED_CONTAINERS = ("export COMPOSE_FILE",)
 
 
 def blocks_to_follow(page):

@@ -20,7 +20,7 @@ class PythonRecipes(Recipes):
         self.follow("django", self.url("postgres"), "postrider migrate --print > shop/")
 
     def test_sqlalchemy_with_alembic(self):
-        self.follow("sqlalchemy", self.url("postgresql+psycopg"), ALEMBIC)
+        self.follow("sqlalchemy", self.url("postgresql+psycopg"), "postrider migrate --print > migrations/versions/")
 
 
 class OnSqlite(PythonRecipes, application.Sqlite):
