@@ -64,6 +64,7 @@ endforeach()
 list(REMOVE_DUPLICATES postrider_folders)
 if(POSTRIDER_BUILD_PROGRAM)
   list(APPEND postrider_folders
+       src/service
        src/checker
        src/simulation
        src/config/spec

@@ -113,3 +113,10 @@ if(TARGET postrider_schedule)
     SOURCES cron_test.cpp schedule_test.cpp slots_test.cpp
     DEPENDS schedule)
 endif()
+
+if(TARGET postrider_service)
+  postrider_test(service_unit_test
+    LABEL unit
+    SOURCES service_runner_test.cpp
+    DEPENDS service)
+endif()
