@@ -4,6 +4,7 @@ postrider_library(core
     adaptive_concurrency.hpp
     arrival.hpp arrival.cpp
     backoff.hpp backoff.cpp
+    batch_isolator.hpp batch_isolator.cpp
     byte_budget.hpp byte_budget.cpp
     circuit.hpp circuit.cpp
     crash_watch.hpp crash_watch.cpp
@@ -18,7 +19,9 @@ postrider_library(core
     job_verdict.hpp job_verdict.cpp
     keeper_steps.hpp
     message_blame.hpp message_blame.cpp
+    ordered_sender.hpp ordered_sender.cpp
     outage.hpp
+    outcome_rules.hpp
     poll_pace.hpp poll_pace.cpp
     purge_plan.hpp purge_plan.cpp
     reading.hpp reading.cpp

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "core/outcome_rules.hpp"
 #include "core/relay_core.hpp"
 
 namespace postrider::core {
@@ -26,10 +27,7 @@ void RelayCore::on_outcome(MessageOutcome& arrived) {
   --routes_[item.route].in_flight;
   bytes_.remove_in_flight(item.route, item.bytes);
   if (arrived.outcome.kind != OutcomeKind::confirmed) record_error(item, arrived.outcome);
-  // A gateway says that the destination is down, and may have passed the message on before. That is
-  // an outage, unless the route limits how often such a message is repeated.
-  if (arrived.outcome.answered && arrived.outcome.connection_lost &&
-      routes_[item.route].route.on_unknown == OnUnknown::retry) {
+  if (is_gateway_outage(arrived.outcome, routes_[item.route].route)) {
     item.ambiguous = true;
     arrived.outcome = Outcome::unavailable(arrived.outcome.code, arrived.outcome.detail);
   }
@@ -77,32 +75,12 @@ void RelayCore::on_answer(ItemId id, AttemptId attempt, const Outcome& outcome) 
   decide(id, outcome, outage);
 }
 
-// What an outcome says about the destination as a whole.
 void RelayCore::tell_circuit(RouteState& state, const Outcome& outcome) {
-  if (outcome.target_only || (outcome.kind == OutcomeKind::gone && !state.route.one_address)) {
-    return note_circuit(state, state.circuit.on_target_failed());
-  }
-  switch (outcome.kind) {
-    case OutcomeKind::confirmed:
-      state.send_ahead.on_confirmed(now_);
-      note_circuit(state, state.circuit.on_confirmed());
-      break;
-    case OutcomeKind::refused:
-    case OutcomeKind::rejected:
-    case OutcomeKind::gone:
-      note_circuit(state, state.circuit.on_failed(now_));
-      break;
-    case OutcomeKind::unavailable:
-      note_circuit(state, state.circuit.on_outage(now_, outcome.code), outcome.detail);
-      break;
-    case OutcomeKind::throttled:
-      note_circuit(state, state.circuit.on_throttled(now_, outcome.after));
-      draft_.throttle({state.route.name, outcome.after});
-      break;
-    case OutcomeKind::unknown:  // without an answer nobody can say yet
-      if (outcome.answered) note_circuit(state, state.circuit.on_failed(now_));
-      break;
-  }
+  if (outcome.kind == OutcomeKind::confirmed) state.send_ahead.on_confirmed(now_);
+  note_circuit(state, inform_circuit(state.circuit, outcome, state.route, now_),
+               outcome.kind == OutcomeKind::unavailable ? outcome.detail : std::string_view());
+  if (outcome.kind == OutcomeKind::throttled && !outcome.target_only)
+    draft_.throttle({state.route.name, outcome.after});
 }
 
 // Was it the message, or the destination? A message that stays unanswered while one that left after
@@ -122,14 +100,10 @@ void RelayCore::resolve_doubts(RouteState& state) {
     state.doubtful = std::move(open);
     return;
   }
-  const bool alone = open.size() == 1;
-  const bool lost = std::exchange(state.lost_connection, false);
-  const bool was_probe = state.circuit.paused();
-  if (lost || !alone || was_probe) {
-    note_circuit(state, state.circuit.on_outage(now_, open.front().outcome.code));
-  }
-  const bool outage = !alone || (was_probe && !lost);
-  if (lost && !alone) note_lost_window(state, open);
+  const auto [pauses, outage, lost_window] =
+      rule_on_silence(open.size(), std::exchange(state.lost_connection, false), state.circuit);
+  if (pauses) note_circuit(state, state.circuit.on_outage(now_, open.front().outcome.code));
+  if (lost_window) note_lost_window(state, open);
   for (const auto& doubtful : open) {
     const auto& item = items_.at(doubtful.item);
     if (outage) state.blame.on_unanswered({*item.event, doubtful.attempt, item.row.get()});

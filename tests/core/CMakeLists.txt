@@ -23,3 +23,8 @@ postrider_test(relay_core_jobs_test
   LABEL unit
   SOURCES script.hpp relay_core_jobs_test.cpp
   DEPENDS core)
+
+postrider_test(core_failure_rule_test
+  LABEL unit
+  SOURCES batch_isolator_test.cpp ordered_sender_test.cpp
+  DEPENDS core)
