@@ -48,7 +48,39 @@ function(postrider_embed_migrations name)
   set_source_files_properties(${store}_schema.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()
 
-# Adds files to the target's generated header. Both functions above feed the same header, in either
+# postrider_embed_mysql_migrations(<target> DIR <folder> FROM <number>)
+#
+# Gives the folder's migrations as the table `migrations` of "store_mysql_sql.hpp". Each of the
+# target's own migrations from that number on must have a file of the same name in the folder.
+function(postrider_embed_mysql_migrations name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "DIR;FROM" "")
+  set(source "${CMAKE_CURRENT_SOURCE_DIR}/${arg_DIR}")
+  get_target_property(steps postrider_${name} POSTRIDER_MIGRATION_FILES)
+  set(files "")
+  foreach(step IN LISTS steps)
+    cmake_path(GET step FILENAME file)
+    if(file STRGREATER arg_FROM)
+      if(NOT EXISTS "${source}/${file}")
+        message(FATAL_ERROR "${source}/${file} is missing. Write this step for MySQL too.")
+      endif()
+      list(APPEND files "${source}/${file}")
+    endif()
+  endforeach()
+
+  set(header "${PROJECT_BINARY_DIR}/generated/${name}/store_mysql_sql.hpp")
+  set(script "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/embed_sql_script.cmake")
+  add_custom_command(
+    OUTPUT "${header}"
+    COMMAND "${CMAKE_COMMAND}" -DNAME=store_mysql "-DOUTPUT=${header}" "-DMIGRATIONS=${files}"
+            -P "${script}"
+    DEPENDS "${script}" ${files}
+    COMMENT "Embedding the migrations of MySQL"
+    VERBATIM)
+  add_custom_target(postrider_store_mysql_sql DEPENDS "${header}")
+  add_dependencies(postrider_${name}_sql postrider_store_mysql_sql)
+endfunction()
+
+# Adds files to the target's generated header. The first two functions feed the same header, in either
 # order, so the command reads its file lists from target properties, which are complete only when
 # the whole tree has been read.
 function(postrider_generate_sql_header name property)

@@ -9,6 +9,7 @@ postrider_library(store_common
     job_without_event.hpp
     usable_schema.hpp
     outbox_writing.cpp
+    schema_change.hpp schema_change.cpp
     serial_backlog.hpp
     sql_names.cpp
     storable_text.hpp

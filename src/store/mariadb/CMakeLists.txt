@@ -40,3 +40,6 @@ postrider_embed_sql(store_mariadb
     sql/schema.sql
     sql/sweep.sql)
 postrider_embed_migrations(store_mariadb DIR migrations)
+
+# From step 013 on, MySQL has files of its own, with the same names as MariaDB's.
+postrider_embed_mysql_migrations(store_mariadb DIR mysql_migrations FROM 013)

@@ -137,9 +137,11 @@ std::string_view broken_rule(unsigned native, std::string_view message) {
   if (at == std::string_view::npos) return {};
   auto rule = message.substr(at + before.size());
   rule = rule.substr(0, rule.find(before.back()));
-  // MySQL puts the table before a key, and `for_mysql` puts a suffix behind a check.
+  // MySQL puts the table before a key, and the checks of derived steps end in a hash.
   if (const auto dot = rule.find('.'); dot != std::string_view::npos) rule.remove_prefix(dot + 1);
-  if (native == 3819) rule = rule.substr(0, rule.rfind('_'));
+  const auto suffix = rule.find_last_not_of("0123456789abcdef");
+  if (native == 3819 && suffix != std::string_view::npos && rule.size() - suffix == 9)
+    rule = rule.substr(0, suffix);
   return is_name(rule) ? rule : std::string_view();
 }
 

@@ -1,10 +1,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
 #include <utility>
 
 #include <postrider/store/mariadb.hpp>
 
+#include "store/common/schema_change.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/mariadb/mariadb_connection.hpp"
 #include "store/mariadb/mariadb_script.hpp"
@@ -75,10 +77,14 @@ class MariadbMigrator final : public SqlMigrator {
     return row.result();
   }
 
+  [[nodiscard]] StepScripts scripts_for(const Migration& step) const override {
+    if (connection_.mysql()) return mysql_scripts(step, connection_.names().prefix);
+    return {std::string(step.up), std::string(step.down)};
+  }
+
   [[nodiscard]] std::string render(std::string_view sql) const override {
     const auto& options = connection_.options();
-    const auto own = connection_.mysql() ? for_mysql(sql, options.names.prefix) : std::string(sql);
-    const auto text = with_partitions(substitute_names(own, options.names), options.partitions);
+    const auto text = with_partitions(substitute_names(sql, options.names), options.partitions);
     return galera_ ? without_sequence_cache(text) : text;
   }
 
@@ -95,7 +101,8 @@ class MariadbMigrator final : public SqlMigrator {
             "another migration of this database is running. Try again when it is done.");
       }
     }
-    auto result = work();
+    auto result = connection_.run_text(std::string(mariadb_lock_wait_limit), "session settings");
+    if (result) result = work();
     // A session that is gone has given the lock back by that.
     auto unlock = connection_.query(statements::schema_unlock);
     if (auto unlocked = unlock.run(); !unlocked && result) return unlocked.error();
@@ -145,11 +152,14 @@ Result<MigrationScripts> mariadb_migration_scripts(const MariadbOptions& options
   const auto render = [&](std::string_view text) {
     return with_partitions(store::substitute_names(text, options.names), options.partitions);
   };
-  const auto adapt = [&](std::string_view up) {
-    return for_other_tools(mysql ? for_mysql(up, options.names.prefix) : std::string(up), mysql);
-  };
-  scripts.steps = store::scripts_of(connection.migrations(), with_view, statements::schema_create,
-                                    render, adapt);
+  const auto adapt = [&](std::string_view up) { return for_other_tools(up, mysql); };
+  std::vector<store::Migration> steps(connection.migrations().begin(),
+                                      connection.migrations().end());
+  std::deque<std::string> texts;  // `steps` only refers to them.
+  for (auto& step : steps) {
+    if (mysql) step.up = texts.emplace_back(mysql_scripts(step, options.names.prefix).up);
+  }
+  scripts.steps = store::scripts_of(steps, with_view, statements::schema_create, render, adapt);
   return scripts;
 }
 

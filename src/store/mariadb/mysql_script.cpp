@@ -7,6 +7,7 @@
 
 #include "base/digest.hpp"
 #include "store/mariadb/mariadb_script.hpp"
+#include "store_mysql_sql.hpp"
 
 namespace postrider::store::mariadb {
 namespace {
@@ -78,8 +79,6 @@ bool is_only_for_mariadb(std::string_view statement) {
          first_line.find(" SEQUENCE ") != std::string_view::npos;
 }
 
-}  // namespace
-
 std::string for_mysql(std::string_view script, std::string_view prefix) {
   std::string translated;
   for (auto statement : statements_of(script)) {
@@ -95,6 +94,15 @@ std::string for_mysql(std::string_view script, std::string_view prefix) {
     translated.append(statement).append(";\n\n");
   }
   return translated.empty() ? "-- MySQL needs no change in this step.\n" : translated;
+}
+
+}  // namespace
+
+StepScripts mysql_scripts(const Migration& step, std::string_view prefix) {
+  for (const auto& own : sql::store_mysql::migrations) {
+    if (own.number == step.number) return {std::string(own.up), std::string(own.down)};
+  }
+  return {for_mysql(step.up, prefix), for_mysql(step.down, prefix)};
 }
 
 bool was_executed_before(std::string_view statement, const Error& error) {

@@ -1,10 +1,10 @@
 #pragma once
 /// \file
-/// MySQL's migrations, which are derived from MariaDB's so that both servers have the same tables.
+/// MySQL's migrations. From step 013 on they are the files of mysql_migrations.
 ///
-/// The result has no sequence and no triggers: AUTO_INCREMENT numbers the events, and their hash
-/// slot is a generated column. tests/golden/mysql_schema.txt pins it, because a released step must
-/// never change. Where a new migration needs more than these rules, it uses executable comments.
+/// The earlier steps are derived from MariaDB's. They have no sequence and no triggers:
+/// AUTO_INCREMENT numbers the events, and their hash slot is a generated column.
+/// tests/golden/mysql_schema.txt pins the result, because a released step must never change.
 ///
 /// Thread safety: functions without state.
 
@@ -13,10 +13,13 @@
 
 #include <postrider/result.hpp>
 
+#include "store/sql/migrator.hpp"
+
 namespace postrider::store::mariadb {
 
-/// Translates a migration script, which still has its placeholders. `prefix` is that of the tables.
-[[nodiscard]] std::string for_mysql(std::string_view script, std::string_view prefix);
+/// Returns MySQL's scripts for a step of MariaDB, still with their placeholders. `prefix` is that
+/// of the tables.
+[[nodiscard]] StepScripts mysql_scripts(const Migration& step, std::string_view prefix);
 
 /// Whether MySQL refused `statement` of a migration only because an interrupted run has executed it
 /// already. Its DDL is atomic, so this replaces IF [NOT] EXISTS on columns and indexes.

@@ -5,6 +5,7 @@
 
 #include <postrider/store/postgres.hpp>
 
+#include "store/common/schema_change.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/postgres/postgres_adoption.hpp"
 #include "store/postgres/postgres_session.hpp"
@@ -16,9 +17,6 @@ namespace store::postgres {
 namespace {
 
 namespace statements = sql::store_postgres;
-
-/// A migration that waits for a table makes every writer behind it wait as well.
-constexpr milliseconds most_lock_wait{3000};
 
 constexpr std::string_view partitions_placeholder = "{partitions}";
 
@@ -67,7 +65,7 @@ class PostgresMigrator final : public SqlMigrator {
       if (auto locked = session_.send({"schema_lock"}); !locked) return locked.error();
       Call limits{"session_limits"};
       limits.parameters.text(
-          std::to_string(std::min(most_lock_wait, deadline.remaining()).count() + 1));
+          std::to_string(std::min(max_schema_lock_wait, deadline.remaining()).count() + 1));
       limits.parameters.text(std::to_string(deadline.remaining().count() + 1));
       if (auto set = session_.send(limits); !set) return set.error();
       return work();

@@ -7,7 +7,7 @@
 namespace postrider::store {
 namespace {
 
-/// Unfinished work that rolling one step back would lose, besides events and deliveries.
+/// Unfinished work that rolling one step back would lose. A step without an entry loses none.
 struct RowsAtRisk {
   int step;                    ///< which creates their table
   std::string_view statement;  ///< which counts them
@@ -16,14 +16,22 @@ struct RowsAtRisk {
 };
 
 constexpr std::array rows_at_risk = {
+    RowsAtRisk{12, "schema_replays_at_risk", "unfinished replays",
+               "Let them finish, or run `postrider replay cancel`"},
+    RowsAtRisk{7, "schema_sagas_at_risk", "unfinished sagas", "Let them finish"},
     RowsAtRisk{6, "schema_messages_at_risk", "stored messages of receivers",
                "Resolve them with `postrider inbox`"},
-    RowsAtRisk{7, "schema_sagas_at_risk", "unfinished sagas", "Let them finish"}};
+    RowsAtRisk{4, "schema_jobs_at_risk", "waiting, running or failed jobs",
+               "Let the workers finish, resolve dead letters with `postrider dead`"},
+    RowsAtRisk{1, "schema_events_at_risk", "unsent events", "Let the relay finish"},
+    RowsAtRisk{1, "schema_deliveries_at_risk", "open or failed deliveries",
+               "Let the relay finish, resolve dead letters with `postrider dead`"}};
 
-/// Without transactional DDL, a rollback that was killed may have dropped the table already. 1146
-/// is that error in MariaDB and MySQL.
+/// Without transactional DDL, a rollback that was killed may have dropped the table or the column
+/// already. 1146 and 1054 are those errors in MariaDB and MySQL.
 Result<void> unless_table_is_gone(Result<void> read) {
-  if (!read && read.error().native_code == "1146") return {};
+  if (!read && (read.error().native_code == "1146" || read.error().native_code == "1054"))
+    return {};
   return read;
 }
 
@@ -34,7 +42,8 @@ Result<std::vector<MigrationStep>> SqlMigrator::steps(Deadline deadline) {
   if (!applied && applied.error().code != ErrorCode::not_found) return applied.error();
   std::vector<MigrationStep> all;
   for (const auto& step : database_->migrations()) {
-    all.push_back({step.number, std::string(step.name), render(step.up), render(step.down),
+    const auto scripts = scripts_for(step);
+    all.push_back({step.number, std::string(step.name), render(scripts.up), render(scripts.down),
                    applied.ok() && applied->contains(step.number)});
   }
   return all;
@@ -61,7 +70,8 @@ Result<std::vector<int>> SqlMigrator::down(int target, bool even_with_rows, Dead
   const auto ran = around_all(deadline, [&]() -> Result<void> {
     const auto all = database_->migrations();
     for (auto step = all.rbegin(); step != all.rend() && step->number > target; ++step) {
-      auto undone = around_step(deadline, [&] { return roll_back(*step, even_with_rows, done); });
+      auto undone =
+          around_step(deadline, [&] { return roll_back(*step, target, even_with_rows, done); });
       if (!undone) return undone;
     }
     return {};
@@ -99,49 +109,43 @@ Result<void> SqlMigrator::apply(const Migration& step, std::optional<int> target
   if (!objects) return objects.error();
   if (auto free = objects->check_names(*applied, target, database_->origin()); !free) return free;
 
-  auto ran = run_up(step, *objects, fmt::format("migration {} up", step.number));
+  const auto scripts = scripts_for(step);
+  auto ran = run_up({step.number, step.name, scripts.up, scripts.down}, *objects,
+                    fmt::format("migration {} up", step.number));
   if (!ran) return ran;
   done.push_back(step.number);
   auto record = database_->named("schema_insert");
   return record.bind(":number", std::int64_t{step.number}).bind(":name", step.name).run();
 }
 
-Result<void> SqlMigrator::roll_back(const Migration& step, bool even_with_rows,
+Result<void> SqlMigrator::roll_back(const Migration& step, int target, bool even_with_rows,
                                     std::vector<int>& done) {
   const auto applied = known_steps();
   if (!applied) return applied.error();
   if (!applied->contains(step.number)) return {};
   if (!even_with_rows) {
-    if (auto checked = check_nothing_lost(step.number); !checked) return checked;
+    if (auto checked = check_nothing_lost(*applied, target); !checked) return checked;
   }
   const auto objects = find_objects(*database_);
   if (!objects) return objects.error();
 
   const auto doing = fmt::format("migration {} down", step.number);
-  if (auto ran = run_script(objects->down_script(step.down), doing); !ran) return ran;
+  if (auto ran = run_script(objects->down_script(scripts_for(step).down), doing); !ran) return ran;
   done.push_back(step.number);
   if (applied->size() == 1) return database_->named("schema_drop").run();
   return database_->named("schema_delete").bind(":number", std::int64_t{step.number}).run();
 }
 
-Result<void> SqlMigrator::check_nothing_lost(int step) {
-  const auto refuse = [&](std::string_view loss, std::string_view remedy) {
-    return database_->error(ErrorCode::conflict, Disposition::reject,
-                            fmt::format("{}. {}, or pass --even-with-rows.", loss, remedy));
-  };
-  auto open = database_->named("schema_rows_at_risk");
-  if (open.next() && open.integer(0) + open.integer(1) > 0) {
-    return refuse(
-        fmt::format("{} events have not been sent and {} deliveries are open; they would be lost",
-                    open.integer(0), open.integer(1)),
-        "Let the relay finish");
-  }
-  if (auto read = unless_table_is_gone(open.result()); !read) return read;
+/// Looks at every step that is still to be rolled back, so that a refusal comes before the first.
+Result<void> SqlMigrator::check_nothing_lost(const AppliedSteps& applied, int target) {
   for (const auto& risk : rows_at_risk) {
-    if (risk.step != step) continue;
+    if (risk.step <= target || !applied.contains(risk.step)) continue;
     auto count = database_->named(risk.statement);
     if (count.next() && count.integer(0) > 0) {
-      return refuse(fmt::format("{} would be lost: {}", risk.rows, count.integer(0)), risk.remedy);
+      return database_->error(
+          ErrorCode::conflict, Disposition::reject,
+          fmt::format("{} would be lost: {}. Step {:03} holds them. {}, or pass --even-with-rows.",
+                      risk.rows, count.integer(0), risk.step, risk.remedy));
     }
     if (auto read = unless_table_is_gone(count.result()); !read) return read;
   }

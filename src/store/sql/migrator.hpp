@@ -13,6 +13,11 @@
 
 namespace postrider::store {
 
+/// The SQL of one step, with its placeholders.
+struct StepScripts {
+  std::string up, down;
+};
+
 class SqlMigrator : public Migrator {
  public:
   /// The connection is not used before the first call, so it may be a member of the derived class.
@@ -25,6 +30,10 @@ class SqlMigrator : public Migrator {
  private:
   /// Reads the steps without creating anything. `not_found` means that there is no database yet.
   virtual Result<AppliedSteps> read_steps(Deadline deadline) = 0;
+  /// Returns the step as the connected server runs it.
+  [[nodiscard]] virtual StepScripts scripts_for(const Migration& step) const {
+    return {std::string(step.up), std::string(step.down)};
+  }
   /// Fills in the placeholders of a script.
   [[nodiscard]] virtual std::string render(std::string_view sql) const = 0;
   /// Runs all steps of a call. A database without transactional DDL takes its lock here.
@@ -43,8 +52,9 @@ class SqlMigrator : public Migrator {
   Result<AppliedSteps> known_steps();
   /// These two add the step to `done` unless there was nothing to do.
   Result<void> apply(const Migration& step, std::optional<int> target, std::vector<int>& done);
-  Result<void> roll_back(const Migration& step, bool even_with_rows, std::vector<int>& done);
-  Result<void> check_nothing_lost(int step);
+  Result<void> roll_back(const Migration& step, int target, bool even_with_rows,
+                         std::vector<int>& done);
+  Result<void> check_nothing_lost(const AppliedSteps& applied, int target);
 
   Connection* database_;
 };

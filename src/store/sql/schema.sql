@@ -31,12 +31,28 @@ SELECT count(*)
 FROM {schema}{prefix}saga_instances
 WHERE finished_at IS NULL;
 
--- name: schema_rows_at_risk
--- How much would be lost: events that have not left, and deliveries that are open. Indexes:
--- outbox_events_unrouted; the deliveries are read once.
-SELECT
-  (SELECT count(*) FROM {unrouted_events}),
-  (
-    SELECT count(*)
-    FROM {schema}{prefix}outbox_deliveries
-    WHERE status IN ('held', 'pending', 'dispatched'));
+-- name: schema_replays_at_risk
+-- Replays that have events left to send. Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}outbox_replays
+WHERE state = 'running';
+
+-- name: schema_jobs_at_risk
+-- Jobs that are open or are dead letters. Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.kind = 'job'
+  AND d.current = {true}
+  AND d.status IN ('pending', 'dispatched', 'failed');
+
+-- name: schema_events_at_risk
+-- Events that have not left. Index: outbox_events_unrouted.
+SELECT count(*)
+FROM {unrouted_events};
+
+-- name: schema_deliveries_at_risk
+-- Deliveries that are open or are dead letters. Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.current = {true}
+  AND d.status IN ('held', 'pending', 'dispatched', 'failed');

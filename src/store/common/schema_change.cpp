@@ -1,0 +1,55 @@
+#include "store/common/schema_change.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <thread>
+
+#include <postrider/saga/store.hpp>
+
+namespace postrider::store {
+namespace {
+
+/// Writers that queued behind an attempt need time to catch up before the next one.
+constexpr milliseconds first_schema_pause{2000};
+constexpr milliseconds longest_schema_pause{8000};
+
+bool gave_way(const Error& error) {
+  return error.disposition == Disposition::retry &&
+         (error.code == ErrorCode::busy || error.code == ErrorCode::conflict);
+}
+
+}  // namespace
+
+Result<void> limit_lock_wait(SqlSession& session) {
+  if (session.dialect() == SqlDialect::sqlite) return {};
+  const std::string_view statement = session.dialect() == SqlDialect::postgres
+                                         ? "SET LOCAL lock_timeout = '2s'"
+                                         : mariadb_lock_wait_limit;
+  const auto done = session.run({"schema_limit_lock_wait", statement, {}, {}});
+  if (!done) return done.error();
+  return {};
+}
+
+Result<void> retry_schema_change(const std::function<Result<void>()>& attempt,
+                                 const SchemaRetry& retry) {
+  const auto deadline = Deadline::after(retry.timeout);
+  for (auto pause = first_schema_pause;; pause = std::min(2 * pause, longest_schema_pause)) {
+    auto done = attempt();
+    if (done || !gave_way(done.error()) || deadline.remaining() < pause) return done;
+    if (retry.report) {
+      retry.report(fmt::format(
+          "an open transaction is using a table that has to be changed. Writers go first; trying "
+          "again in {} s.",
+          pause.count() / 1000));
+    }
+    if (retry.pause) {
+      retry.pause(pause);
+    } else {
+      std::this_thread::sleep_for(pause);
+    }
+  }
+}
+
+}  // namespace postrider::store
