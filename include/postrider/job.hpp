@@ -90,6 +90,7 @@ struct JobPolicy {
   std::string queue;
   OnWorkerDeath on_worker_death = OnWorkerDeath::fail;
   /// With `OnWorkerDeath::retry`: the death after so many others is final. 0 to `most_max_deaths`.
+  /// With either policy, 0 also fails a job that only shared the crashed process with others.
   int max_deaths = 2;
   /// Lower goes first; within one priority the due time decides, then the id.
   int priority = 0;
@@ -141,6 +142,8 @@ struct Job {
   int interruptions = 0;
   bool cancel_requested = false;
   std::shared_ptr<const HookContext> hooks;  ///< null when it has none
+  std::string last_code = {};  ///< the reason code with which the previous dispatch ended
+  bool serial = false;         ///< it has a serial key
 
   /// A failure of this attempt would be final: no retry delay is left.
   [[nodiscard]] bool last_attempt() const noexcept {
@@ -257,6 +260,9 @@ inline constexpr std::string_view cancelled = "cancelled";
 inline constexpr std::string_view no_handler = "no_handler";
 inline constexpr std::string_view undecodable = "undecodable";
 inline constexpr std::string_view key_too_long = "key_too_long";
+/// The job shared a process with others when that process crashed or froze, once or repeatedly.
+inline constexpr std::string_view crash_suspect = "crash_suspect";
+inline constexpr std::string_view crash_suspect_again = "crash_suspect_again";
 }  // namespace job_code
 
 }  // namespace postrider

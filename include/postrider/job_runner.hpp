@@ -24,6 +24,11 @@ struct JobRunnerTraits {
   /// the worker is noticed by its missing heartbeats.
   bool crash_kills_worker = false;
   bool can_kill = false;  ///< `kill` ends an attempt that does not stop
+  /// Attempts run in one process, so one of them can crash or freeze the others.
+  bool shares_process = false;
+  /// `close` ends the process in which attempts are stuck, although `kill` cannot. The worker then
+  /// stops with an error when stuck attempts keep it from working, so that both are restarted.
+  bool restarts_when_stuck = false;
 };
 
 /// How one attempt ended.
@@ -62,6 +67,10 @@ class JobRunner {
 
   /// Kills what still runs, where it can, and waits for the rest. Idempotent.
   virtual void close() = 0;
+
+  /// Returns false while the process that runs the attempts does not answer. The worker then
+  /// fetches nothing. Blocking: never.
+  [[nodiscard]] virtual bool responsive() const noexcept { return true; }
 };
 
 }  // namespace postrider

@@ -69,6 +69,10 @@ enum class NoticeKind : std::uint8_t {
   jobs_rerouted,         ///< info: open jobs were moved to the transport that their route has now
   position_corrected,    ///< warning: the database contradicts the read position, which moves back
   probe_scheduled,       ///< debug: a route is still paused; `wait` is the time to its next probe
+  job_isolated,          ///< info: a job that is suspected of a crash starts alone
+  handler_missing,       ///< warning: the worker has no handler for this job, and has snoozed it
+  handler_stuck,         ///< error: a handler ignores the request to stop, and keeps its slot
+  handler_unresponsive,  ///< warning: the handlers' process does not answer; nothing is fetched
 };
 
 [[nodiscard]] std::string_view to_string(NoticeKind kind) noexcept;

@@ -106,6 +106,14 @@ std::string_view to_string(NoticeKind kind) noexcept {
       return "handler_recovered";
     case NoticeKind::jobs_rerouted:
       return "jobs_rerouted";
+    case NoticeKind::job_isolated:
+      return "job_isolated";
+    case NoticeKind::handler_missing:
+      return "handler_missing";
+    case NoticeKind::handler_stuck:
+      return "handler_stuck";
+    case NoticeKind::handler_unresponsive:
+      return "handler_unresponsive";
   }
   return "delivery_completed";
 }
@@ -143,6 +151,7 @@ Severity severity_of(NoticeKind kind) noexcept {
     case NoticeKind::rows_purged:
     case NoticeKind::job_cancelled:
     case NoticeKind::job_released:
+    case NoticeKind::job_isolated:
     case NoticeKind::heartbeat_recovered:
     case NoticeKind::handler_recovered:
     case NoticeKind::jobs_rerouted:
@@ -171,7 +180,10 @@ Severity severity_of(NoticeKind kind) noexcept {
     case NoticeKind::schedule_missed:
     case NoticeKind::schedule_failed:
     case NoticeKind::handler_unavailable:
+    case NoticeKind::handler_missing:
+    case NoticeKind::handler_unresponsive:
       return Severity::warning;
+    case NoticeKind::handler_stuck:
     case NoticeKind::delivery_failed:
     case NoticeKind::slot_lost:
     case NoticeKind::outbox_truncated:
