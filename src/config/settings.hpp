@@ -142,6 +142,7 @@ struct Settings {
   WorkerHttpSettings worker_http;
   ReceiveSettings receive;
   bool worker_keep_excerpts = false;
+  bool worker_housekeeping = true;
   std::vector<RouteSettings> routes;
   std::vector<ScheduleSettings> schedules;
   LogFormat log_format = LogFormat::automatic;
