@@ -14,7 +14,10 @@
 /// while it is open, also while handlers run, so a consumer needs no thread of its own.
 
 #include <cstddef>
+#include <cstdint>
+#include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include <postrider/clock.hpp>
@@ -27,6 +30,9 @@ struct ConsumerTraits {
   std::string_view name;  ///< "amqp", "kafka", "nats", "redis"
   /// How often `report_progress` is due. Zero: the broker waits as long as the connection stands.
   milliseconds progress_interval{0};
+  std::string queue = {};  ///< what it reads, such as "kafka:orders"; see `ReceiverOptions::queue`
+  /// A sender waits for each acknowledgement, so messages are stored before they are handled.
+  bool store_first = false;
 };
 
 class Consumer {
@@ -62,6 +68,20 @@ class Consumer {
   ///
   /// Errors: the connection is gone.
   virtual Result<void> report_progress(Deadline deadline) = 0;
+
+  /// From now on, a broker that announces a revocation sets `ConsumerBatch::handover` once, and
+  /// delivers nothing until `finish_handover`. Requires: it is called before `open`.
+  virtual void enable_handover() {}
+  /// Lets the announced revocation happen. The next `poll` reports it.
+  virtual void finish_handover() {}
+
+  /// Returns about how many messages the broker has not delivered yet, if that is known. The answer
+  /// may be that to the previous call.
+  ///
+  /// Errors: the connection is gone.
+  virtual Result<std::optional<std::int64_t>> lag(Deadline /*deadline*/) {
+    return std::optional<std::int64_t>();
+  }
 
   /// Leaves the group after the acknowledgements have reached the broker. Idempotent.
   virtual void close(Deadline deadline) noexcept = 0;

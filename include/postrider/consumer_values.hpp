@@ -29,11 +29,18 @@ struct IncomingMessage {
   std::string key;             ///< the partition key, where the broker has one
   bool redelivered = false;    ///< it may have been delivered before, and killed its receiver
   bool last_delivery = false;  ///< the broker will not deliver it again, acknowledged or not
+  std::string topic = {};      ///< the topic, subject, routing key, stream or queue
+  /// Where the broker keeps it: the same for every delivery, and for no other message. It is empty
+  /// if the broker has no such thing.
+  std::string position = {};
+  Headers properties = {};  ///< what the broker itself knows, such as a partition or a timestamp
 
   /// What it counts for in `Room::bytes`.
   [[nodiscard]] std::size_t bytes() const noexcept {
-    std::size_t sum = body.size() + key.size();
+    std::size_t sum = body.size() + key.size() + topic.size() + position.size();
     for (const auto& [name, value] : headers)
+      sum += name.size() + value.size();
+    for (const auto& [name, value] : properties)
       sum += name.size() + value.size();
     return sum;
   }
@@ -60,9 +67,11 @@ struct ConsumerBatch {
   std::vector<IncomingMessage> messages;  ///< in the broker's order
   /// How many messages were deleted at the broker before anybody had acknowledged them.
   std::size_t vanished = 0;
+  /// The broker is about to revoke messages, and waits for `Consumer::finish_handover`.
+  bool handover = false;
 
   [[nodiscard]] bool empty() const noexcept {
-    return revoked.empty() && messages.empty() && vanished == 0;
+    return revoked.empty() && messages.empty() && vanished == 0 && !handover;
   }
 };
 

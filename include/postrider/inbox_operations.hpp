@@ -20,13 +20,14 @@
 
 namespace postrider {
 
-/// What one consumer has stored of one source.
+/// What one consumer has stored of one source and queue.
 struct InboxBacklog {
   std::string consumer;
   std::string source;
   std::int64_t pending = 0;
   std::int64_t failed = 0;
   Timestamp oldest_received_at;
+  std::string queue = {};  ///< empty for messages that any receiver of the consumer may process
 };
 
 struct InboxFilter {

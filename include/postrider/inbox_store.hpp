@@ -15,6 +15,7 @@
 #include <memory>
 #include <optional>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <postrider/inbox.hpp>
@@ -35,6 +36,8 @@ class InboxStore {
 
   /// Writes the receipt; see inbox.hpp.
   virtual Result<InboxResult> claim(const InboxMessage& identity) = 0;
+  /// Returns whether the message has a receipt with the same hash. Takes no lock.
+  virtual Result<bool> has_equal_receipt(const InboxMessage& /*identity*/) { return false; }
   /// Calls the application's handler, which may throw.
   virtual Result<void> handle(const ReceivedEvent& event) = 0;
   /// The receiver calls this. A store overrides it if its handler has failure codes of its own.
@@ -49,8 +52,17 @@ class InboxStore {
   /// Due messages that are first in their lines, the longest due first.
   virtual Result<std::vector<InboxEntry>> due(std::string_view consumer, std::string_view source,
                                               bool halt, std::size_t limit) = 0;
+  /// The receiver calls this. It is `due` for one queue, and its cost does not depend on how many
+  /// messages wait behind others.
+  virtual Result<InboxScanResult> scan(const InboxScan& request) {
+    auto entries = due(request.consumer, request.source, request.halt, request.limit);
+    if (!entries) return entries.error();
+    const bool more = entries->size() >= request.limit;
+    return InboxScanResult{std::move(entries).value(), more};
+  }
 
-  /// Stores a message; does nothing when it is stored already.
+  /// Stores a message; does nothing when it is stored already. A store may park one whose code is
+  /// `behind`, here and in `update`: it is then not due until `wake`.
   virtual Result<void> insert(const InboxMessage& identity, std::string_view type,
                               const InboxPlace& place, const IncomingMessage& message,
                               const InboxVerdict& verdict) = 0;
@@ -62,7 +74,7 @@ class InboxStore {
   virtual Result<void> update(std::int64_t id, int expected_attempts,
                               const InboxVerdict& verdict) = 0;
   virtual Result<void> remove(std::int64_t id) = 0;
-  /// Makes a message due, with all its attempts, if it waits for a missing version.
+  /// Makes a message due if it is parked, or with all its attempts if it waits for a version.
   virtual Result<void> wake(std::int64_t id) = 0;
 
   /// The highest version of the aggregate that was processed.

@@ -18,7 +18,9 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <stop_token>
+#include <string>
 
 #include <postrider/clock.hpp>
 #include <postrider/consumer.hpp>
@@ -36,6 +38,13 @@ struct ReceiverCounts {
   std::uint64_t deferred = 0;    ///< times that a message was stored for later
   std::uint64_t failed = 0;      ///< dead letters made
   std::uint64_t vanished = 0;    ///< messages that the broker had deleted unacknowledged
+};
+
+/// What a receiver knows about its broker.
+struct SourceState {
+  bool connected = false;
+  std::optional<Error> failure = {};     ///< why it is not connected
+  std::optional<std::int64_t> lag = {};  ///< messages that the broker has not delivered yet
 };
 
 class Receiver {
@@ -58,6 +67,8 @@ class Receiver {
 
   /// Thread safety: any thread.
   [[nodiscard]] ReceiverCounts counts() const;
+  /// Thread safety: any thread.
+  [[nodiscard]] SourceState source_state() const;
 
  private:
   class Impl;

@@ -28,14 +28,34 @@ struct ReceivedEvent {
   std::string content_type;
   Headers headers;  ///< all that the message came with, the broker's own included
   std::string payload;
+  std::string topic = {};   ///< the topic, subject, routing key, stream or queue
+  Headers properties = {};  ///< the broker's own, such as a partition or a correlation id
+  /// Within what `id` is unique, such as the source of a CloudEvent. Empty: the receiver's source.
+  std::string id_scope = {};
 };
 
-/// Reads the event of a message by its headers: Postrider's, those of CloudEvents in binary mode,
-/// or Debezium's `id`. Where no header names an aggregate, the partition key stands for one of the
-/// type "key". The body is never parsed.
+/// Reads the event of a message by its headers: Postrider's, those of CloudEvents, Debezium's `id`
+/// or `Nats-Msg-Id`. A message with none of them is known by its position at the broker. Where no
+/// header names an aggregate, the partition key stands for one of the type "key". The body is
+/// parsed only if it is a structured CloudEvent, and stays the payload as a whole.
 ///
 /// Errors: `invalid_argument` when there is no id, or the version is not a number.
 [[nodiscard]] Result<ReceivedEvent> decode_message(const IncomingMessage& message);
+
+/// Where a producer puts the parts of an event. Each list names places, of which the first that a
+/// message has is used: "header:NAME", "json:POINTER", "property:NAME", "key", "topic", "position",
+/// or "none". An empty list means the rules of `decode_message`, which also apply to a type or key
+/// that is in none of its places.
+struct MessageLayout {
+  std::vector<std::string> id_from = {};
+  std::vector<std::string> type_from = {};
+  std::vector<std::string> key_from = {};
+};
+
+using MessageDecoder = std::function<Result<ReceivedEvent>(const IncomingMessage&)>;
+
+/// Returns a function for `ReceiverOptions::decode`. Errors: `config_invalid` for an unknown place.
+[[nodiscard]] Result<MessageDecoder> make_decoder(const MessageLayout& layout);
 
 /// What becomes of an event whose version is not the next one of its aggregate.
 enum class VersionPolicy : std::uint8_t {
@@ -72,6 +92,10 @@ struct ReceiverOptions {
   /// For senders with another layout. An error or exception makes the message a dead letter.
   /// Thread safety: called by several threads at once.
   std::function<Result<ReceivedEvent>(const IncomingMessage&)> decode = decode_message;
+
+  /// The name under which it stores messages. Only receivers of the same queue process those.
+  /// Empty: the consumer's own name for what it reads. At most 255 bytes.
+  std::string queue = {};
 };
 
 /// Every fault of `options` at once, one sentence each.
@@ -104,6 +128,8 @@ struct InboxPlace {
 
   std::string ordering_key;  ///< empty: in no line
   std::int64_t version = unchecked;
+  std::string queue = {};           ///< whose receivers process it. Empty: any of its consumer
+  std::string receipt_source = {};  ///< the source of its receipt, if that is not the receiver's
 };
 
 /// What a receiver decides about a message that it could not process.
@@ -113,6 +139,7 @@ struct InboxVerdict {
   std::string failure_code;
   milliseconds delay{0};     ///< until it is due
   bool leaves_line = false;  ///< nothing has to wait for it
+  std::string detail = {};   ///< why, for an operator
 };
 
 /// A row of `inbox_messages`, without the message itself.
@@ -128,6 +155,7 @@ struct InboxEntry {
   std::string failure_code;
   Timestamp available_at;
   Timestamp received_at;
+  std::string failure_detail = {};  ///< only in what `InboxOperations` returns
 };
 
 struct StoredMessage {
@@ -141,6 +169,23 @@ struct InboxLine {
   std::optional<std::int64_t> own_id;
   std::optional<std::int64_t> head_id;
   std::int64_t head_version = InboxPlace::unchecked;
+  bool head_parked = false;  ///< the head waited behind another, and is not due until it is woken
+};
+
+/// A search for the stored messages that a receiver should process now.
+struct InboxScan {
+  std::string consumer;
+  std::string source;
+  std::string queue;
+  bool halt = true;
+  std::size_t limit = 0;
+  std::string cursor;  ///< that of the previous result
+};
+
+struct InboxScanResult {
+  std::vector<InboxEntry> due;
+  bool more = false;  ///< another scan should follow at once
+  std::string cursor = {};
 };
 
 }  // namespace postrider

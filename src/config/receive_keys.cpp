@@ -61,6 +61,23 @@ std::vector<Key> receive_keys() {
           K::durations, 0, 100, MEMBER(settings->receive.retry_delays)),
       key(receive("halt_on_failure", "Whether a dead letter blocks its aggregate."), K::boolean, 0,
           0, MEMBER(settings->receive.halt_on_failure)),
+      key(receive("id_from",
+                  "Where a message has its id: header:NAME, json:POINTER, property:NAME, key or "
+                  "position. The first of them that the message has is used."),
+          K::texts, 0, 8, MEMBER(settings->receive.layout.id_from)),
+      key(receive("type_from", "Where a message has its type: as in `id_from`, or topic."),
+          K::texts, 0, 8, MEMBER(settings->receive.layout.type_from)),
+      key(receive("key_from",
+                  "Where a message has the key that orders it: as in `id_from`, topic or none."),
+          K::texts, 0, 8, MEMBER(settings->receive.layout.key_from)),
+      key(receive("inbox_queue",
+                  "The name under which retries and dead letters are stored. Only receivers with "
+                  "the same name process them. The default is like kafka:orders, or webhook."),
+          K::text, 1, 255, MEMBER(settings->receive.inbox_queue)),
+      key(receive("prefetch", "The maximum number of unacknowledged messages."), K::integer, 1,
+          10'000, MEMBER(settings->receive.prefetch)),
+      key(receive("prefetch_bytes", "The maximum size of all unacknowledged messages, in bytes."),
+          K::integer, 1, 1 << 30, MEMBER(settings->receive.prefetch_bytes)),
   };
 }
 

@@ -120,6 +120,10 @@ struct ReceiveSettings {
   milliseconds timeout{600'000};
   std::vector<milliseconds> retry_delays = ReceiverOptions().retry_delays;
   bool halt_on_failure = true;
+  MessageLayout layout;
+  std::string inbox_queue;  ///< empty: named after the broker and `queue`
+  std::size_t prefetch = ReceiverOptions().prefetch;
+  std::size_t prefetch_bytes = ReceiverOptions().prefetch_bytes;
 };
 
 struct SecuritySettings {

@@ -63,9 +63,10 @@ Obstacle check_version(std::int64_t version, std::optional<std::int64_t> last,
   return std::nullopt;
 }
 
-InboxVerdict judge_message(const InboxOutcome& outcome, int attempts,
-                           const ReceiverOptions& options) {
-  POSTRIDER_ASSERT(!outcome.settled());
+namespace {
+
+InboxVerdict verdict_for(const InboxOutcome& outcome, int attempts,
+                         const ReceiverOptions& options) {
   switch (outcome.kind) {
     case Kind::behind:
       return pending(inbox_code::behind, attempts);
@@ -91,6 +92,17 @@ InboxVerdict judge_message(const InboxOutcome& outcome, int attempts,
       break;
   }
   return failed(outcome.code, attempts + 1);
+}
+
+}  // namespace
+
+InboxVerdict judge_message(const InboxOutcome& outcome, int attempts,
+                           const ReceiverOptions& options) {
+  POSTRIDER_ASSERT(!outcome.settled());
+  auto verdict = verdict_for(outcome, attempts, options);
+  verdict.detail = outcome.detail;
+  verdict.leaves_line = verdict.leaves_line || outcome.early;
+  return verdict;
 }
 
 InboxVerdict presume_crash(const InboxEntry& entry, const ReceiverOptions& options) {

@@ -30,6 +30,8 @@ struct InboxOutcome {
   Kind kind = Kind::processed;
   std::string code = {};                   ///< the handler's
   std::optional<milliseconds> delay = {};  ///< the handler's, in place of the next retry delay
+  std::string detail = {};
+  bool early = false;  ///< it waits for a message that may be behind it in its line
 
   [[nodiscard]] bool settled() const { return kind == Kind::processed || kind == Kind::duplicate; }
 };

@@ -11,6 +11,8 @@ namespace {
 
 // After a full scan there is more, but its rows may all be locked by other receivers.
 constexpr milliseconds backlog_scan_interval{10};
+// Further due messages are left in the database, where a scan finds them.
+constexpr std::size_t max_due_in_memory = 2 * Scan::limit;
 
 }  // namespace
 
@@ -31,11 +33,14 @@ Room ReceiverCore::room() const {
   return {options_->prefetch - held_, options_->prefetch_bytes - held_bytes_};
 }
 
-void ReceiverCore::deliver(Arrival arrival) {
+void ReceiverCore::deliver(Arrival arrival, bool store_only) {
   ++held_;
   held_bytes_ += arrival.message.bytes();
   auto& item = items_.emplace_back();
   item.key = arrival.place.ordering_key;
+  item.store_only = store_only;
+  // Messages of one key are stored in order, but beside a running handler of that key.
+  if (store_only && !item.key.empty()) item.key.insert(0, 1, '\n');
   item.work.subject = std::make_shared<const Arrival>(std::move(arrival));
 }
 
@@ -56,24 +61,56 @@ void ReceiverCore::revoke(std::span<const MessageTag> tags) {
 }
 
 void ReceiverCore::revoke_all() {
+  handing_over_ = false;
   revoke_if([](const MessageTag&) { return true; });
 }
 
+bool ReceiverCore::finish_handover() {
+  const auto is_unfinished = [](const Item& item) {
+    return item.running && item.message() != nullptr;
+  };
+  if (!handing_over_ || std::any_of(items_.begin(), items_.end(), is_unfinished)) return false;
+  handing_over_ = false;
+  return true;
+}
+
 std::optional<Work> ReceiverCore::start(Instant now) {
-  if (stopping_ || running_alone_) return std::nullopt;
-  const bool may_probe = running_ == 0 && now >= database_.retry_at();
-  if (!database_.healthy() && !may_probe) return std::nullopt;
+  if (running_alone_ || !may_use_database(running_ + storing_, now)) return std::nullopt;
   plan_scan(now);
   const auto next = std::find_if(items_.begin(), items_.end(), [&](const Item& item) {
-    return !item.running && !running_keys_.contains(item.key);
+    return !item.running && !running_keys_.contains(item.key) &&
+           !(handing_over_ && item.message() != nullptr);
   });
   if (next == items_.end() || (next->alone && running_ > 0)) return std::nullopt;
-  next->running = true;
-  next->work.number = ++last_number_;
-  ++running_;
-  running_alone_ = next->alone;
-  if (!next->key.empty()) running_keys_.insert(next->key);
-  return next->work;
+  return run(*next);
+}
+
+std::optional<Work> ReceiverCore::start_storing(Instant now) {
+  if (!may_use_database(storing_, now)) return std::nullopt;
+  const auto next = std::find_if(items_.begin(), items_.end(), [&](const Item& item) {
+    return item.store_only && !item.running && !running_keys_.contains(item.key);
+  });
+  if (next != items_.end()) return run(*next);
+  if (database_.healthy() || running_ == 0 || !scan_at_) return std::nullopt;
+  // The end of an outage must be noticed even if running handlers take an hour.
+  scan_at_.reset();
+  auto& probe = items_.emplace_front();
+  probe.work.subject = Scan{scan_cursor_};
+  probe.store_only = true;
+  return run(probe);
+}
+
+bool ReceiverCore::may_use_database(std::size_t running, Instant now) const {
+  return !stopping_ && (database_.healthy() || (running == 0 && now >= database_.retry_at()));
+}
+
+Work ReceiverCore::run(Item& item) {
+  item.running = true;
+  item.work.number = ++last_number_;
+  ++(item.store_only ? storing_ : running_);
+  if (item.alone) running_alone_ = true;
+  if (!item.key.empty()) running_keys_.insert(item.key);
+  return item.work;
 }
 
 void ReceiverCore::plan_scan(Instant now) {
@@ -83,26 +120,33 @@ void ReceiverCore::plan_scan(Instant now) {
       database_.healthy() ? now >= *scan_at_ && due_ids_.size() < Scan::limit / 2 : items_.empty();
   if (!wanted) return;
   scan_at_.reset();
-  items_.emplace_front().work.subject = Scan{};
+  items_.emplace_front().work.subject = Scan{scan_cursor_};
 }
 
-bool ReceiverCore::finish(std::uint64_t number, const std::vector<DueMessage>& due, Instant now) {
+bool ReceiverCore::finish(std::uint64_t number, const std::vector<DueMessage>& due, Instant now,
+                          const ScanProgress& progress) {
   const auto item = end_run(number);
   if (const auto* message = item->message(); message != nullptr && !item->revoked) {
     acknowledgements_.push_back(message->tag);
   }
   if (std::holds_alternative<Scan>(item->work.subject)) {
-    scan_at_ = now + (due.size() < Scan::limit ? options_->poll_interval : backlog_scan_interval);
+    scan_at_ = now + (progress.more ? backlog_scan_interval : options_->poll_interval);
+    scan_cursor_ = progress.cursor;
   }
   erase(item);
-  add_due(due);
+  add_due(due, now);
   return database_.succeed();
 }
 
-void ReceiverCore::add_due(const std::vector<DueMessage>& due) {
+void ReceiverCore::add_due(const std::vector<DueMessage>& due, Instant now) {
+  if (due.empty()) return;
   const auto first_delivered = std::find_if(
       items_.begin(), items_.end(), [](const Item& item) { return item.message() != nullptr; });
   for (const auto& message : due) {
+    if (due_ids_.size() >= max_due_in_memory) {
+      if (scan_at_) scan_at_ = now;
+      return;
+    }
     if (!due_ids_.insert(message.id).second) continue;
     const auto item = items_.emplace(first_delivered);
     item->work.subject = message;
@@ -121,8 +165,8 @@ ReceiverCore::Items::iterator ReceiverCore::end_run(std::uint64_t number) {
                                  [&](const Item& each) { return each.work.number == number; });
   POSTRIDER_ASSERT(item != items_.end() && item->running);
   item->running = false;
-  --running_;
-  running_alone_ = false;
+  --(item->store_only ? storing_ : running_);
+  if (item->alone) running_alone_ = false;
   running_keys_.erase(item->key);
   return item;
 }

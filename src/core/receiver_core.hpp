@@ -34,6 +34,14 @@ struct DueMessage {
 /// A look for due messages. It also shows whether the database works.
 struct Scan {
   static constexpr std::size_t limit = 256;
+
+  std::string cursor = {};  ///< that of the previous scan
+};
+
+/// How scanning goes on.
+struct ScanProgress {
+  bool more = false;  ///< at once
+  std::string cursor = {};
 };
 
 struct Work {
@@ -51,22 +59,31 @@ class ReceiverCore {
 
   /// None before the database has answered, while it is down, and after `stop`.
   [[nodiscard]] Room room() const;
-  void deliver(Arrival arrival);
+  /// With `store_only`, the work for it calls no handler, and does not wait for one.
+  void deliver(Arrival arrival, bool store_only = false);
   /// These messages are another consumer's now. Those that run go on, but are not acknowledged.
   void revoke(std::span<const MessageTag> tags);
   void revoke_all();
 
   /// The next work, if any may begin. Requires: a handler's thread is free.
   [[nodiscard]] std::optional<Work> start(Instant now);
+  /// The same for a thread that must not call a handler.
+  [[nodiscard]] std::optional<Work> start_storing(Instant now);
   /// The work has committed, and has found `due`. True when this ends an outage of the database.
-  bool finish(std::uint64_t number, const std::vector<DueMessage>& due, Instant now);
+  bool finish(std::uint64_t number, const std::vector<DueMessage>& due, Instant now,
+              const ScanProgress& progress = {});
   /// The database failed; the work keeps its place. True when this begins an outage.
   bool fail(std::uint64_t number, Instant now);
   [[nodiscard]] std::vector<MessageTag> take_acknowledgements();
 
+  /// The broker waits to give messages to another consumer. No delivered message starts meanwhile.
+  void begin_handover() { handing_over_ = true; }
+  /// True once, when no delivered message runs any more.
+  [[nodiscard]] bool finish_handover();
+
   void stop() { stopping_ = true; }
   [[nodiscard]] bool stopping() const { return stopping_; }
-  [[nodiscard]] bool stopped() const { return stopping_ && running_ == 0; }
+  [[nodiscard]] bool stopped() const { return stopping_ && running_ + storing_ == 0; }
 
   /// When `start` has to be asked again, if nothing else happens.
   [[nodiscard]] Instant next_look(Instant now) const;
@@ -77,6 +94,7 @@ class ReceiverCore {
     Work work;
     std::string key;
     bool alone = false;
+    bool store_only = false;
     bool running = false;
     bool revoked = false;
 
@@ -87,7 +105,9 @@ class ReceiverCore {
   using Items = std::list<Item>;
 
   void plan_scan(Instant now);
-  void add_due(const std::vector<DueMessage>& due);
+  [[nodiscard]] bool may_use_database(std::size_t running, Instant now) const;
+  [[nodiscard]] Work run(Item& item);
+  void add_due(const std::vector<DueMessage>& due, Instant now);
   [[nodiscard]] Items::iterator end_run(std::uint64_t number);
   Items::iterator erase(Items::iterator item);
   template <class Predicate>
@@ -101,10 +121,13 @@ class ReceiverCore {
   std::vector<MessageTag> acknowledgements_;
   std::optional<Instant> scan_at_ = Instant();  // nothing while a scan is among the items
   std::uint64_t last_number_ = 0;
-  std::size_t running_ = 0;
+  std::string scan_cursor_;
+  std::size_t running_ = 0;  // without those that are only stored
+  std::size_t storing_ = 0;
   std::size_t held_ = 0;
   std::size_t held_bytes_ = 0;
   bool running_alone_ = false;
+  bool handing_over_ = false;
   bool stopping_ = false;
 };
 

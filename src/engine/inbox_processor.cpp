@@ -6,6 +6,8 @@
 
 #include <postrider/handlers.hpp>
 
+#include "base/utf8.hpp"
+
 namespace postrider::engine {
 namespace {
 
@@ -27,7 +29,20 @@ bool is_other_content(const Error& error) {
 InboxOutcome outcome_of(const JobOutcome& handled) {
   if (handled.kind == JobOutcome::Kind::done) return {Kind::processed};
   return {handled.kind == JobOutcome::Kind::retry ? Kind::refused : Kind::rejected, handled.code,
-          handled.delay};
+          handled.delay, handled.detail};
+}
+
+InboxOutcome outcome_of_error(const Error& error) {
+  if (is_contention(error)) return {Kind::contention};
+  auto outcome = outcome_of(job_outcome_of(Result<void>(error)));
+  // A signal for a saga that has not started must not hold back the event that starts it.
+  outcome.early = error.origin == "saga" && error.code == ErrorCode::not_found &&
+                  error.disposition == Disposition::retry;
+  return outcome;
+}
+
+InboxOutcome explained(Kind kind, std::string_view detail, std::string code = {}) {
+  return {kind, std::move(code), std::nullopt, clean_text(detail, JobOutcome::detail_bytes)};
 }
 
 /// Calls the application's code. What it throws is not quoted, as it may hold a payload.
@@ -50,8 +65,7 @@ Error callback_threw() {
 
 core::Arrival arrival_of(IncomingMessage message, const ReceiverOptions& options) {
   auto decoded = guarded([&] { return options.decode(message); }, callback_threw);
-  if (!decoded) return core::identify(std::move(message), std::nullopt, options);
-  return core::identify(std::move(message), std::move(decoded).value(), options);
+  return core::identify(std::move(message), std::move(decoded), options);
 }
 
 template <class Body>
@@ -77,14 +91,15 @@ Result<WorkReport> InboxProcessor::run(const core::Work& work) {
   return report;
 }
 
-Result<WorkReport> InboxProcessor::process(const core::Scan& /*scan*/) {
-  const auto entries = in_transaction([&] {
-    return store_->due(options_->consumer, options_->source, options_->halt_on_failure,
-                       core::Scan::limit);
+Result<WorkReport> InboxProcessor::process(const core::Scan& scan) {
+  const auto found = in_transaction([&] {
+    return store_->scan({options_->consumer, options_->source, options_->queue,
+                         options_->halt_on_failure, core::Scan::limit, scan.cursor});
   });
-  if (!entries) return entries.error();
+  if (!found) return found.error();
   WorkReport report;
-  for (const auto& entry : *entries) {
+  report.scan = {found->more, found->cursor};
+  for (const auto& entry : found->due) {
     report.due.push_back(
         {entry.id, entry.place.ordering_key, entry.failure_code == inbox_code::unfinished});
   }
@@ -113,8 +128,11 @@ Result<WorkReport> InboxProcessor::process(const core::DueMessage& due) {
   if (presumed.status == InboxStatus::failed) {
     return WorkReport{stored.entry.message_id, stored.entry.type, {}, presumed, {}};
   }
+  // The row gives an id to a message that had none, so an operator can retry such a dead letter.
+  if (stored.message.position.empty()) stored.message.position = stored.entry.message_id;
   auto arrival = arrival_of(std::move(stored.message), *options_);
-  arrival.place = stored.entry.place;
+  arrival.place.ordering_key = stored.entry.place.ordering_key;
+  arrival.place.version = stored.entry.place.version;
   return settle({arrival, &stored});
 }
 
@@ -139,7 +157,7 @@ Result<WorkReport> InboxProcessor::settle(Subject subject) {
 }
 
 Result<InboxOutcome> InboxProcessor::attempt(Subject& subject) {
-  if (!subject.arrival.event) return InboxOutcome{Kind::undecodable};
+  if (!subject.arrival.event) return explained(Kind::undecodable, subject.arrival.fault);
   for (int repeats = 0; repeats <= most_repeats; ++repeats) {
     auto outcome = attempt_once(subject);
     store_->roll_back();
@@ -166,14 +184,24 @@ Result<InboxOutcome> InboxProcessor::attempt_once(Subject& subject) {
   if (ended) return outcome;
   if (ended.error().disposition != Disposition::reject) return ended.error();
   // The handler has ignored a failed statement, or broken a deferred constraint.
-  return InboxOutcome{Kind::refused, std::string(to_string(ended.error().code))};
+  return explained(Kind::refused, ended.error().message,
+                   std::string(to_string(ended.error().code)));
 }
 
 Result<InboxOutcome> InboxProcessor::admit_and_handle(Subject& subject) {
   const auto& arrival = subject.arrival;
-  // First, as it waits for another receiver that has the same message in an open transaction.
-  const auto claimed = store_->claim(arrival.identity);
-  if (!claimed && is_other_content(claimed.error())) return InboxOutcome{Kind::content_conflict};
+  if (arrival.former_receipt) {
+    const auto known = store_->has_equal_receipt(*arrival.former_receipt);
+    if (!known) return known.error();
+    if (*known) return InboxOutcome{Kind::duplicate};
+  }
+  // Before the checks, as it waits for another receiver that has the message in a transaction.
+  const auto claimed = store_->claim(arrival.receipt());
+  if (!claimed && is_other_content(claimed.error())) {
+    return explained(Kind::content_conflict,
+                     "Another message with this id was processed before. Make the sender's ids "
+                     "unique, or set id_from.");
+  }
   if (!claimed) return claimed.error();
   if (*claimed == InboxResult::duplicate) return InboxOutcome{Kind::duplicate};
   const auto obstacle = find_obstacle(subject);
@@ -206,8 +234,7 @@ InboxOutcome InboxProcessor::handle(const ReceivedEvent& event) {
   return guarded(
       [&] {
         const auto handled = store_->run_handler(event);
-        if (!handled && is_contention(handled.error())) return InboxOutcome{Kind::contention};
-        return outcome_of(handled ? *handled : job_outcome_of(Result<void>(handled.error())));
+        return handled ? outcome_of(*handled) : outcome_of_error(handled.error());
       },
       [] { return outcome_of(job_outcome_of(std::current_exception())); });
 }
@@ -221,23 +248,35 @@ Result<void> InboxProcessor::advance_line(Subject& subject) {
   const auto line = line_of(subject);
   if (!line) return line.error();
   subject.next = line->head_id;
-  if (!line->head_id || line->head_version == InboxPlace::unchecked) return {};
+  if (!line->head_id) return {};
+  if (line->head_version == InboxPlace::unchecked) return wake_head(subject, *line);
   return store_->wake(*line->head_id);
+}
+
+Result<void> InboxProcessor::wake_head(Subject& subject, const InboxLine& line) {
+  if (!line.head_id || !line.head_parked) return {};
+  subject.next = line.head_id;
+  return store_->wake(*line.head_id);
 }
 
 Result<void> InboxProcessor::defer(Subject& subject, const InboxVerdict& verdict) {
   subject.next.reset();
-  if (const auto* stored = subject.stored) {
-    return store_->update(stored->entry.id, stored->entry.attempts + 1, verdict);
-  }
   const auto& arrival = subject.arrival;
-  auto inserted = store_->insert(arrival.identity, arrival.event ? arrival.event->type : "",
-                                 arrival.place, arrival.message, verdict);
-  if (!inserted || verdict.failure_code != inbox_code::redelivered) return inserted;
+  const auto* const stored = subject.stored;
+  auto written = stored != nullptr
+                     ? store_->update(stored->entry.id, stored->entry.attempts + 1, verdict)
+                     : store_->insert(arrival.identity, arrival.event ? arrival.event->type : "",
+                                      arrival.place, arrival.message, verdict);
+  const bool runs_next = stored == nullptr && verdict.failure_code == inbox_code::redelivered;
+  // A message that was just parked may have lost its predecessor meanwhile.
+  const bool may_have_new_head =
+      verdict.failure_code == inbox_code::behind || verdict.leaves_line ||
+      (verdict.status == InboxStatus::failed && !options_->halt_on_failure);
+  if (!written || !(runs_next || may_have_new_head)) return written;
   const auto line = line_of(subject);
   if (!line) return line.error();
-  subject.next = line->own_id;
-  return {};
+  if (runs_next) subject.next = line->own_id;
+  return wake_head(subject, *line);
 }
 
 Result<InboxLine> InboxProcessor::line_of(const Subject& subject) {

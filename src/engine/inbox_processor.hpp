@@ -33,6 +33,7 @@ struct WorkReport {
   std::optional<InboxResult> result;    ///< the message is done with
   std::optional<InboxVerdict> verdict;  ///< the message is stored
   std::vector<core::DueMessage> due;
+  core::ScanProgress scan = {};
 };
 
 class InboxProcessor {
@@ -64,6 +65,7 @@ class InboxProcessor {
   Result<core::Obstacle> find_obstacle(Subject& subject);
   core::InboxOutcome handle(const ReceivedEvent& event);
   Result<void> advance_line(Subject& subject);
+  Result<void> wake_head(Subject& subject, const InboxLine& line);
   Result<void> defer(Subject& subject, const InboxVerdict& verdict);
   Result<InboxLine> line_of(const Subject& subject);
 

@@ -15,11 +15,14 @@
 #include "core/receiver_core.hpp"
 #include "engine/call_lane.hpp"
 #include "engine/inbox_processor.hpp"
+#include "values/message_decoding.hpp"
 
 namespace postrider {
 namespace {
 
 using engine::WorkReport;
+
+constexpr milliseconds lag_interval{5'000};
 
 struct HandlerLane {
   HandlerLane(const ReceiverOptions& options, const InboxStoreFactory& stores,
@@ -60,8 +63,17 @@ Notice notice_of(const WorkReport& report, const InboxVerdict& verdict) {
   notice.event_type = report.type;
   notice.attempts = verdict.attempts;
   notice.code = verdict.failure_code;
+  // Without the handler's detail, which may quote the payload.
+  notice.detail = "message " + report.message_id;
+  if (failed) notice.detail += " is a dead letter. `postrider inbox list` shows why.";
   if (!failed) notice.wait = verdict.delay;
   return notice;
+}
+
+ReceiverOptions with_queue(ReceiverOptions options, const Consumer& consumer) {
+  if (const auto traits = consumer.traits(); options.queue.empty() && !traits.queue.empty())
+    options.queue = name_for(traits.queue);
+  return options;
 }
 
 }  // namespace
@@ -70,7 +82,7 @@ class Receiver::Impl {
  public:
   Impl(ReceiverOptions options, std::unique_ptr<Consumer> consumer, InboxStoreFactory stores,
        Observer& observer, const Clock& clock)
-      : options_(std::move(options)),
+      : options_(with_queue(std::move(options), *consumer)),
         consumer_(std::move(consumer)),
         stores_(std::move(stores)),
         observer_(&observer),
@@ -82,6 +94,10 @@ class Receiver::Impl {
     const MutexLock lock(mutex_);
     return counts_;
   }
+  SourceState source_state() const {
+    const MutexLock lock(mutex_);
+    return source_;
+  }
 
  private:
   void collect_answers();
@@ -89,7 +105,9 @@ class Receiver::Impl {
   void start_work(Instant now);
   void acknowledge();
   void connect(Instant until, const std::stop_token& stop);
+  void hand_over();
   Result<void> receive(Instant until);
+  Result<void> measure_lag();
   void admit(ConsumerBatch batch);
   void lose_broker(const Error& error);
   void give_up(const Error& error);
@@ -106,26 +124,32 @@ class Receiver::Impl {
 
   const ReceiverOptions options_;
   const std::unique_ptr<Consumer> consumer_;
+  const bool store_first_ = consumer_->traits().store_first;
   const InboxStoreFactory stores_;
   Observer* observer_;
   const Clock* clock_;
   const std::unique_ptr<Random> random_ = system_random();
+  IdGenerator delivery_ids_{*clock_, *random_};
   core::ReceiverCore core_{options_, *random_};
   core::Outage broker_{*random_};
   std::optional<ErrorCode> database_failure_cause_;
   std::optional<ErrorCode> broker_failure_cause_;
   bool open_ = false;
   Instant progress_at_;
+  Instant lag_at_;
   Result<void> result_;
   BoundedQueue<std::monostate> idle_{0};  // waited on while there is no consumer to poll
   mutable Mutex mutex_;
   ReceiverCounts counts_ POSTRIDER_GUARDED_BY(mutex_);
+  SourceState source_ POSTRIDER_GUARDED_BY(mutex_);
+  // With `store_first_`, the first lane never calls a handler.
   std::deque<HandlerLane> lanes_;  // last, as their threads use the rest
 };
 
 Result<void> Receiver::Impl::run(const std::stop_token& stop) {
   if (auto checked = check(options_); !checked) return checked;
-  while (lanes_.size() < options_.concurrency)
+  consumer_->enable_handover();
+  while (lanes_.size() < options_.concurrency + (store_first_ ? 1 : 0))
     lanes_.emplace_back(options_, stores_, [this] { wake(); });
   const std::stop_callback on_stop(stop, [this] { wake(); });
   for (;;) {
@@ -135,6 +159,7 @@ Result<void> Receiver::Impl::run(const std::stop_token& stop) {
     start_work(now);
     acknowledge();
     if (core_.stopped()) break;
+    hand_over();
     if (!open_) {
       connect(core_.next_look(now), stop);
     } else if (auto received = receive(core_.next_look(now)); !received) {
@@ -151,7 +176,7 @@ void Receiver::Impl::collect_answers() {
     const auto answer = lane.calls.take_answer();
     if (!answer) continue;
     if (const auto& report = *answer) {
-      const bool recovered = core_.finish(lane.work, report->due, clock_->steady());
+      const bool recovered = core_.finish(lane.work, report->due, clock_->steady(), report->scan);
       if (recovered) tell(notice_of(NoticeKind::store_recovered));
       record(*report);
     } else {
@@ -178,7 +203,9 @@ void Receiver::Impl::record(const WorkReport& report) {
 void Receiver::Impl::start_work(Instant now) {
   for (auto& lane : lanes_) {
     if (lane.calls.open()) continue;
-    const auto work = core_.start(now);
+    const bool only_stores = store_first_ && &lane == &lanes_.front();
+    const auto work = only_stores ? core_.start_storing(now) : core_.start(now);
+    if (!work && only_stores) continue;
     if (!work) return;
     lane.work = work->number;
     lane.calls.ask([&lane, started = *work] { return lane.processor.run(started); });
@@ -189,6 +216,12 @@ void Receiver::Impl::acknowledge() {
   const auto tags = core_.take_acknowledgements();
   if (tags.empty()) return;
   if (auto sent = consumer_->acknowledge(tags, broker_deadline()); !sent) lose_broker(sent.error());
+}
+
+void Receiver::Impl::hand_over() {
+  if (!core_.finish_handover()) return;
+  consumer_->finish_handover();
+  consumer_->wake();  // The next poll reports what is revoked, and the rest can start.
 }
 
 void Receiver::Impl::connect(Instant until, const std::stop_token& stop) {
@@ -217,17 +250,34 @@ Result<void> Receiver::Impl::receive(Instant until) {
   if (!batch) return batch.error();
   if (broker_.succeed()) tell(notice_of(NoticeKind::source_recovered));
   admit(std::move(batch).value());
+  return measure_lag();
+}
+
+Result<void> Receiver::Impl::measure_lag() {
+  if (clock_->steady() < lag_at_) return {};
+  lag_at_ = clock_->steady() + lag_interval;
+  const auto lag = consumer_->lag(broker_deadline());
+  if (!lag) return lag.error();
+  const MutexLock lock(mutex_);
+  source_ = {true, std::nullopt, *lag};
   return {};
 }
 
 void Receiver::Impl::admit(ConsumerBatch batch) {
   core_.revoke(batch.revoked);
-  for (auto& message : batch.messages)
-    core_.deliver(engine::arrival_of(std::move(message), options_));
+  if (batch.handover) core_.begin_handover();
+  for (auto& message : batch.messages) {
+    // Nothing else may tell two equal messages apart.
+    if (message.position.empty())
+      message.properties.emplace("delivery_id", delivery_ids_.next().to_string());
+    // A message that may have been delivered before is always stored first.
+    message.redelivered = message.redelivered || store_first_;
+    core_.deliver(engine::arrival_of(std::move(message), options_), store_first_);
+  }
   if (batch.vanished == 0) return;
   auto notice = notice_of(NoticeKind::delivery_failed);
   notice.code = "vanished";
-  notice.detail = "the broker has deleted unacknowledged messages. Check how it is trimmed.";
+  notice.detail = "the broker has deleted messages before they were handled. Check its retention.";
   notice.rows = static_cast<std::int64_t>(batch.vanished);
   tell(std::move(notice));
   count(&ReceiverCounts::vanished, batch.vanished);
@@ -236,6 +286,11 @@ void Receiver::Impl::admit(ConsumerBatch batch) {
 void Receiver::Impl::lose_broker(const Error& error) {
   open_ = false;
   core_.revoke_all();
+  lag_at_ = {};
+  {
+    const MutexLock lock(mutex_);
+    source_ = {false, error, std::nullopt};
+  }
   const bool first = broker_.fail(clock_->steady());
   const auto cause_before = std::exchange(broker_failure_cause_, error.code);
   if (first || cause_before != error.code) tell(notice_of(NoticeKind::source_failed, error));
@@ -275,6 +330,10 @@ Result<void> Receiver::run(const std::stop_token& stop) {
 
 ReceiverCounts Receiver::counts() const {
   return impl_->counts();
+}
+
+SourceState Receiver::source_state() const {
+  return impl_->source_state();
 }
 
 }  // namespace postrider

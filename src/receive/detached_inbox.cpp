@@ -6,8 +6,10 @@
 #include <string>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 #include "base/mutex.hpp"
+#include "receive/kept_results.hpp"
 
 namespace postrider::receive {
 namespace {
@@ -19,27 +21,29 @@ constexpr milliseconds lease{5'000};
 /// only this keeps two copies of a message from running at once.
 class RunningMessages {
  public:
-  [[nodiscard]] bool enter(const std::string& id) {
+  [[nodiscard]] bool enter(const InboxMessage& message) {
     const MutexLock lock(mutex_);
-    return ids_.insert(id).second;
+    return ids_.emplace(message.source, message.message_id).second;
   }
-  void leave(const std::string& id) {
+  void leave(const InboxMessage& message) {
     const MutexLock lock(mutex_);
-    ids_.erase(id);
+    ids_.erase({message.source, message.message_id});
   }
 
  private:
   Mutex mutex_;
-  std::set<std::string> ids_ POSTRIDER_GUARDED_BY(mutex_);
+  std::set<std::pair<std::string, std::string>> ids_ POSTRIDER_GUARDED_BY(mutex_);
 };
 
 class DetachedInbox final : public InboxStore {
  public:
   DetachedInbox(std::unique_ptr<InboxOperations> database, DeliveryHandler handler,
-                std::shared_ptr<RunningMessages> running, milliseconds timeout)
+                std::shared_ptr<RunningMessages> running, std::shared_ptr<KeptResults> kept,
+                milliseconds timeout)
       : database_(std::move(database)),
         handler_(std::move(handler)),
         running_(std::move(running)),
+        kept_(std::move(kept)),
         timeout_(timeout) {}
   ~DetachedInbox() override { end_attempt(); }
   DetachedInbox(const DetachedInbox&) = delete;
@@ -53,14 +57,23 @@ class DetachedInbox final : public InboxStore {
   void roll_back() noexcept override { end_attempt(); }
 
   Result<InboxResult> claim(const InboxMessage& identity) override {
-    if (!running_->enter(identity.message_id)) return try_again();
+    if (!running_->enter(identity)) return try_again();
     claimed_ = identity;
+    if (auto written = write_kept_results(); !written) return written.error();
     const auto known = database_->has_receipt(identity, Deadline::after(timeout_));
     if (!known) return known.error();
     return *known ? InboxResult::duplicate : InboxResult::processed;
   }
 
+  Result<bool> has_equal_receipt(const InboxMessage& identity) override {
+    return in_transaction([&](InboxStore& tables) { return tables.has_equal_receipt(identity); });
+  }
+
   Result<JobOutcome> run_handler(const ReceivedEvent& event) override {
+    if (kept_->has_succeeded(claimed_.value())) {
+      handled_ = true;
+      return JobOutcome::done();
+    }
     // The attempt of a stored message has been counted already.
     const int failed = locked_ ? std::max(locked_->attempts - 1, 0) : 0;
     auto outcome = handler_({event, claimed_.value(), failed, [this] { renew_lease(); }});
@@ -100,6 +113,9 @@ class DetachedInbox final : public InboxStore {
     return in_transaction(
         [&](InboxStore& tables) { return tables.due(consumer, source, halt, limit); });
   }
+  Result<InboxScanResult> scan(const InboxScan& request) override {
+    return in_transaction([&](InboxStore& tables) { return tables.scan(request); });
+  }
   Result<void> insert(const InboxMessage& identity, std::string_view type, const InboxPlace& place,
                       const IncomingMessage& message, const InboxVerdict& verdict) override {
     return in_transaction(
@@ -129,22 +145,52 @@ class DetachedInbox final : public InboxStore {
   /// The first transaction after the handler's success also writes the receipt.
   template <class Body>
   std::invoke_result_t<Body, InboxStore&> in_transaction(const Body& body) {
+    if (auto written = handled_ ? Result<void>() : write_kept_results(); !written)
+      return written.error();
     std::optional<std::invoke_result_t<Body, InboxStore&>> result;
     const auto ended =
         database_->transact(Deadline::after(timeout_), [&](InboxStore& tables) -> Result<void> {
-          if (auto written = write_receipt(tables); !written) return written;
+          if (handled_) {
+            if (auto written = write_receipt(tables, claimed_.value()); !written) return written;
+          }
           result.emplace(body(tables));
           if (!*result) return result->error();
           return {};
         });
+    if (handled_) note_result(own_result(), ended);
     if (!ended) return ended.error();
     handled_ = false;
     return *std::move(result);
   }
 
-  Result<void> write_receipt(InboxStore& tables) const {
-    if (!handled_) return {};
-    const auto written = tables.claim(claimed_.value());
+  [[nodiscard]] KeptResult own_result() const {
+    return {claimed_.value(), locked_ ? std::optional(locked_->id) : std::nullopt};
+  }
+
+  void note_result(const KeptResult& result, const Result<void>& written) {
+    if (written) {
+      kept_->written(result);
+    } else if (written.error().disposition == Disposition::reject) {
+      kept_->refused(result);
+    } else {
+      kept_->keep(result);
+    }
+  }
+
+  Result<void> write_kept_results() {
+    for (const auto& result : kept_->unwritten()) {
+      auto written = database_->transact(Deadline::after(timeout_), [&](InboxStore& tables) {
+        auto done = write_receipt(tables, result.receipt);
+        return done && result.stored_id ? tables.remove(*result.stored_id) : done;
+      });
+      if (!written && written.error().disposition != Disposition::reject) return written;
+      note_result(result, written);
+    }
+    return {};
+  }
+
+  static Result<void> write_receipt(InboxStore& tables, const InboxMessage& receipt) {
+    const auto written = tables.claim(receipt);
     // The handler may have written the receipt with a hash of its own.
     if (written || (written.error().code == ErrorCode::conflict &&
                     written.error().disposition == Disposition::reject)) {
@@ -165,7 +211,7 @@ class DetachedInbox final : public InboxStore {
   }
 
   void end_attempt() noexcept {
-    if (claimed_) running_->leave(claimed_->message_id);
+    if (claimed_) running_->leave(*claimed_);
     claimed_.reset();
     locked_.reset();
     handled_ = false;
@@ -174,6 +220,7 @@ class DetachedInbox final : public InboxStore {
   const std::unique_ptr<InboxOperations> database_;
   const DeliveryHandler handler_;
   const std::shared_ptr<RunningMessages> running_;
+  const std::shared_ptr<KeptResults> kept_;
   const milliseconds timeout_;
   std::optional<InboxMessage> claimed_;
   std::optional<InboxEntry> locked_;
@@ -191,8 +238,10 @@ InboxStoreFactory detached_inbox(std::function<std::unique_ptr<InboxOperations>(
                                  std::function<DeliveryHandler()> make_handler,
                                  milliseconds store_timeout) {
   return [connect = std::move(connect), make_handler = std::move(make_handler), store_timeout,
-          running = std::make_shared<RunningMessages>()]() -> Result<std::unique_ptr<InboxStore>> {
-    return {std::make_unique<DetachedInbox>(connect(), make_handler(), running, store_timeout)};
+          running = std::make_shared<RunningMessages>(),
+          kept = std::make_shared<KeptResults>()]() -> Result<std::unique_ptr<InboxStore>> {
+    return {
+        std::make_unique<DetachedInbox>(connect(), make_handler(), running, kept, store_timeout)};
   };
 }
 

@@ -6,6 +6,7 @@
 /// no lock while it runs. Each call is therefore a short transaction of its own:
 ///
 /// - `claim` only looks for the receipt, which is written after the handler has succeeded.
+///   If that fails, the result is kept in memory and the handler does not run again.
 /// - `take` leases a stored message by moving its due time, and the lease is renewed while the
 ///   handler runs. Other receivers leave the message alone meanwhile.
 ///

@@ -9,6 +9,7 @@
 
 #include "base/digest.hpp"
 #include "base/utf8.hpp"
+#include "values/message_origin.hpp"
 
 namespace postrider::receive {
 namespace {
@@ -25,7 +26,7 @@ std::shared_ptr<const Event> event_of(const ReceivedEvent& received) {
   auto event = std::make_shared<Event>();
   event->aggregate = received.aggregate;
   event->type = received.type;
-  event->content_type = received.content_type;
+  event->content_type = clean_text(received.content_type, received.content_type.size());
   event->payload = received.payload;
   for (const auto& [name, value] : received.headers) {
     if (std::int64_t seq = 0; name == "postrider-seq") {
@@ -34,8 +35,13 @@ std::shared_ptr<const Event> event_of(const ReceivedEvent& received) {
     }
     // JSON cannot hold a binary header, and such a header is no reason to refuse the message.
     const bool is_text = !first_invalid_utf8(name) && !first_invalid_utf8(value);
-    if (is_text && std::ranges::count(envelope_headers, name) == 0)
+    if (is_text && !is_pseudo_header(name) && std::ranges::count(envelope_headers, name) == 0)
       event->headers.emplace(name, value);
+  }
+  event->headers.emplace(topic_pseudo_header, clean_text(received.topic, received.topic.size()));
+  for (const auto& [name, value] : received.properties) {
+    if (!first_invalid_utf8(value))
+      event->headers.emplace(std::string(property_pseudo_header) + name, value);
   }
   return event;
 }

@@ -19,9 +19,10 @@ constexpr std::size_t request_threads = 16;
 constexpr milliseconds store_timeout{10'000};
 
 /// Credentials must reach neither the inbox nor the handler. The others describe the connection.
-constexpr std::array<std::string_view, 9> request_headers{
-    "authorization", "proxy-authorization", "cookie", "webhook-signature", "host",
-    "connection",    "content-length",      "accept", "accept-encoding"};
+constexpr std::array<std::string_view, 11> request_headers{
+    "authorization",    "proxy-authorization", "cookie", "webhook-signature", "host",
+    "connection",       "content-length",      "accept", "accept-encoding",   "svix-signature",
+    "transfer-encoding"};
 
 /// Standard Webhooks puts the type into the body.
 std::string type_in_body(const std::string& body) {
@@ -31,8 +32,17 @@ std::string type_in_body(const std::string& body) {
   return type != document.end() && type->is_string() ? type->get<std::string>() : "";
 }
 
+/// Svix, on which Standard Webhooks is based, has its own names for the same three headers.
+WebhookHeaders signature_of(const admin::Request& request) {
+  const std::string prefix = request.headers.contains("webhook-id") ? "webhook-" : "svix-";
+  const auto header = [&](const char* name) { return std::string(request.header(prefix + name)); };
+  return {header("id"), header("timestamp"), header("signature")};
+}
+
 IncomingMessage message_of(admin::Request request) {
   IncomingMessage message;
+  message.topic = request.path;
+  message.properties["broker"] = "webhook";
   // Only an HTTP route of Postrider sets this header, and it percent-encodes values.
   const bool encoded = request.headers.contains("postrider-type");
   for (const auto& [name, value] : request.headers) {
@@ -40,12 +50,11 @@ IncomingMessage message_of(admin::Request request) {
     const bool decode = encoded && name != "baggage" && name != "tracestate";
     message.headers[name] = decode ? admin::percent_decoded(value).value_or(value) : value;
   }
-  message.headers["postrider-id"] = request.header("webhook-id");  // the id that is signed
+  message.headers["postrider-id"] = signature_of(request).id;  // the id that is signed
+  message.position = message.headers["postrider-id"];
   if (!encoded && !message.headers.contains("ce-type"))
     message.headers["postrider-type"] = type_in_body(request.body);
   message.body = std::move(request.body);
-  // The receiver stores such a message first, so the sender does not wait for its handler.
-  message.redelivered = true;
   return message;
 }
 
@@ -63,7 +72,9 @@ class WebhookConsumer final : public Consumer {
     return server_->url();
   }
 
-  [[nodiscard]] ConsumerTraits traits() const override { return {"webhook"}; }
+  [[nodiscard]] ConsumerTraits traits() const override {
+    return {.name = "webhook", .queue = "webhook", .store_first = true};
+  }
   Result<void> open(std::size_t /*prefetch*/, Deadline /*deadline*/) override { return {}; }
   Result<void> report_progress(Deadline /*deadline*/) override { return {}; }
   void close(Deadline /*deadline*/) noexcept override { release_requests(); }
@@ -98,9 +109,7 @@ class WebhookConsumer final : public Consumer {
  private:
   admin::Reply reply(const admin::Request& request) {
     if (request.method != "POST") return admin::problem(405, "Send webhooks with POST.");
-    const auto header = [&](const char* name) { return std::string(request.header(name)); };
-    const WebhookHeaders signature{header("webhook-id"), header("webhook-timestamp"),
-                                   header("webhook-signature")};
+    const auto signature = signature_of(request);
     if (signature.id.empty())
       return admin::problem(400, "The request has no id. Set the header webhook-id, and sign it.");
     if (!keys_.verify(signature, request.body, system_clock().wall()))
@@ -146,6 +155,7 @@ class WebhookConsumer final : public Consumer {
 Result<WebhookListener> listen_for_webhooks(admin::ServerOptions options, WebhookKeys keys) {
   options.max_body_bytes = max_webhook_bytes;
   options.command_threads = request_threads;
+  options.accept_chunked = true;
   auto consumer = std::make_unique<WebhookConsumer>(std::move(keys));
   auto url = consumer->listen(options);
   if (!url) return url.error();

@@ -9,8 +9,8 @@ namespace postrider {
 Event saga_message(const ReceivedEvent& received) {
   const auto id = Uuid::parse(received.id);
   Event event;
-  event.id =
-      EventId(id ? *id : *Uuid::parse(core::derived_id(received.id, received.type, "event")));
+  const auto kind = received.id_scope.empty() ? "event" : "event/" + received.id_scope;
+  event.id = EventId(id ? *id : *Uuid::parse(core::derived_id(received.id, received.type, kind)));
   event.aggregate = received.aggregate;
   event.type = received.type;
   event.payload = received.payload;

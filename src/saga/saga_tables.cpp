@@ -116,6 +116,22 @@ Result<SagaInstance> SagaTables::lock_by_key(const std::string& saga, const std:
   return lock(as_text(rows->front()[0]));
 }
 
+Result<void> SagaTables::check_unchanged(const SagaGraph& graph, const std::string& print) {
+  const auto rows = query(session_, "saga_definition_fingerprints",
+                          {{":saga", graph.name}, {":version", graph.version}}, {SqlType::text});
+  if (!rows) return rows.error();
+  for (const auto& row : *rows) {
+    if (as_text(row[0]) == print) return {};
+  }
+  if (rows->empty()) return {};
+  // The fault is the orchestrator's and not the event's, so the event waits as in an outage.
+  return Error{ErrorCode::unavailable, Disposition::retry,
+               "version " + std::to_string(graph.version) + " of saga '" + graph.name +
+                   "' has changed since it was first used. Restore it, and give the changed "
+                   "definition a new version.",
+               "saga", ""};
+}
+
 Result<void> SagaTables::add_graph(const SagaGraph& graph, const std::string& print,
                                    const std::string& json) {
   const auto added = try_write(session_, "saga_definition_insert",

@@ -35,6 +35,8 @@ class SagaTables {
   Result<SagaInstance> lock(const std::string& id) { return one("saga_lock", id); }
   Result<SagaInstance> lock_by_key(const std::string& saga, const std::string& key);
 
+  /// Errors: `unavailable` if instances of this version were started only with other definitions.
+  Result<void> check_unchanged(const SagaGraph& graph, const std::string& print);
   Result<void> add_graph(const SagaGraph& graph, const std::string& print, const std::string& json);
   Result<SagaGraph> graph_of(const SagaInstance& instance);
 

@@ -79,6 +79,7 @@ std::optional<std::string> trace_header(const Headers& headers, std::string_view
 Result<SagaResult> create(SagaTables& tables, const Registered& registered,
                           const core::SagaStart& start, const Headers& cause = {}) {
   const auto& graph = registered.definition.graph;
+  if (auto same = tables.check_unchanged(graph, registered.fingerprint); !same) return same.error();
   const auto now = tables.now();
   if (!now) return now.error();
   auto change = core::start_saga(registered.definition, start, *now);

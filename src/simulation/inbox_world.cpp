@@ -301,7 +301,7 @@ bool InboxWorld::run_handler(Process& receiver, std::size_t index) {
 void InboxWorld::finish(Process& receiver, std::uint64_t number,
                         const Result<engine::WorkReport>& report) {
   if (!report) return (void)receiver.core->fail(number, run_.now());
-  receiver.core->finish(number, report->due, run_.now());
+  receiver.core->finish(number, report->due, run_.now(), report->scan);
   if (!report->verdict) return;
   const auto& code = report->verdict->failure_code;
   history_.note("{} stores {} as {}: {}", receiver.name, report->message_id,

@@ -14,6 +14,7 @@ postrider_library(values
     handlers.cpp
     idempotency_key.cpp
     inbox_message.cpp
+    inbox_source.hpp
     job.cpp
     job_check.hpp job_check.cpp
     job_diagnosis.cpp
@@ -21,7 +22,9 @@ postrider_library(values
     job_operations.cpp
     json_codec.cpp
     listing.cpp
+    message_decoding.hpp message_decoding.cpp
     message_format.cpp
+    message_origin.hpp
     name_check.cpp
     notice.cpp
     outcome.cpp

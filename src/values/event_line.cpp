@@ -5,6 +5,7 @@
 #include "base/base64.hpp"
 #include "base/timestamp_text.hpp"
 #include "base/utf8.hpp"
+#include "values/message_origin.hpp"
 
 namespace postrider {
 namespace {
@@ -76,11 +77,23 @@ void write_aggregate(RecordWriter& record, const std::optional<Aggregate>& aggre
   }
 }
 
-void write_headers(std::string& out, const Headers& headers) {
+void write_headers(std::string& out, const Headers& headers, bool received) {
   RecordWriter object(out);
-  for (const auto& [name, value] : headers)
-    object.text(name, value);
+  for (const auto& [name, value] : headers) {
+    if (!received || !is_pseudo_header(name)) object.text(name, value);
+  }
   object.end();
+}
+
+void write_origin(RecordWriter& record, const Headers& headers) {
+  const auto topic = headers.find(topic_pseudo_header);
+  record.text("topic", topic == headers.end() ? std::string_view() : topic->second);
+  RecordWriter properties(record.field("properties"));
+  for (const auto& [name, value] : headers) {
+    if (name.starts_with(property_pseudo_header))
+      properties.text(std::string_view(name).substr(property_pseudo_header.size()), value);
+  }
+  properties.end();
 }
 
 /// A received message has no creation time, and may have no `seq`.
@@ -104,8 +117,9 @@ Result<std::string> line_with_id(const Event& event, std::string_view id, bool r
   write_aggregate(record, event.aggregate);
   record.text("type", event.type);
   record.text("content_type", event.content_type);
-  write_headers(record.field("headers"), event.headers);
+  write_headers(record.field("headers"), event.headers, received);
   if (received) {
+    write_origin(record, event.headers);
     record.null("created_at");
   } else {
     record.text("created_at", timestamp_text(event.created_at));

@@ -25,7 +25,7 @@ class ReceiverCoreTest : public ::testing::Test {
     auto message = testing::message_named(name);
     message.tag = {1, ++tags_};
     message.last_delivery = last_delivery;
-    core_.deliver(identify(message, decode_message(message).value(), options_));
+    core_.deliver(identify(message, decode_message(message), options_));
     return message.tag;
   }
   std::vector<std::string> start_all() {
@@ -124,6 +124,39 @@ TEST_F(ReceiverCoreTest, A_message_that_may_have_killed_a_process_runs_alone) {
   EXPECT_THAT(start_all(), ElementsAre("7"));
   finish("7");
   EXPECT_THAT(start_all(), ElementsAre("A2"));
+}
+
+TEST_F(ReceiverCoreTest, A_handover_waits_for_running_messages_and_starts_no_others) {
+  const auto first = deliver("A1");
+  deliver("A2");
+  start_all();
+
+  core_.begin_handover();
+  EXPECT_FALSE(core_.finish_handover());
+  finish("A1", {{7, "order/C", false}});
+
+  EXPECT_THAT(start_all(), ElementsAre("7"));
+  EXPECT_THAT(core_.take_acknowledgements(), ElementsAre(first));
+  EXPECT_TRUE(core_.finish_handover());
+  EXPECT_FALSE(core_.finish_handover());
+}
+
+TEST_F(ReceiverCoreTest, Storing_goes_on_beside_a_handler_that_runs_alone_and_after_an_outage) {
+  deliver("B1");
+  start_all();
+  finish("B1", {{7, "order/A", true}});
+  EXPECT_THAT(start_all(), ElementsAre("7"));
+  const auto message = testing::message_named("A2");
+  core_.deliver(identify(message, decode_message(message), options_), /*store_only=*/true);
+
+  core_.fail(core_.start_storing(now_).value().number, now_);
+  EXPECT_FALSE(core_.start_storing(now_).has_value());
+  now_ = core_.next_look(now_);
+  core_.finish(core_.start_storing(now_).value().number, {}, now_);
+
+  EXPECT_TRUE(core_.room().any());
+  deliver("C1");
+  EXPECT_THAT(start_all(), IsEmpty()) << "7 still runs alone";
 }
 
 TEST(DecodeMessage, It_reads_the_ids_of_CloudEvents_and_Debezium_and_orders_by_the_key) {

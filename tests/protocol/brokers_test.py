@@ -67,9 +67,9 @@ class Redis(EveryBroker, ReceiveTest):
         run("redis-cli", "-u", self.url, "XGROUP", "CREATE", QUEUE, "billing", "0", "MKSTREAM")
         return self.url, f'redis.stream = "{QUEUE}"'
 
-    def test_a_message_without_an_id_is_a_dead_letter_and_the_next_one_is_handled(self):
+    def test_an_undecodable_message_is_a_dead_letter_and_the_next_one_is_handled(self):
         self.prepare()
-        run("redis-cli", "-u", self.url, "XADD", QUEUE, "*", "payload", "{}")
+        run("redis-cli", "-u", self.url, "XADD", QUEUE, "*", "postrider-aggregate-version", "x", "payload", "{}")
         run("redis-cli", "-u", self.url, "XADD", QUEUE, "*", "postrider-id", "m", "payload", "{}")
         self.spawn(PROGRAM, "receive", "--from", self.url, "--from-queue", QUEUE, "--consumer", "billing", *STDIO)
 

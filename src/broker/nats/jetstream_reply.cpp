@@ -90,12 +90,21 @@ Result<ConsumerState> consumer_state_of(const Packet& reply) {
   const auto& config = member(document, "config");
   if (!config.is_object()) return failure_of(reply, document).error("nats");
   const std::chrono::nanoseconds ack_wait(integer(config, "ack_wait"));
+  const std::chrono::nanoseconds max_expires(integer(config, "max_expires"));
+  const auto& delivered = member(document, "delivered");
   return ConsumerState{.explicit_pull = text(config, "ack_policy") == "explicit" &&
                                         text(config, "deliver_subject").empty(),
                        .ack_wait = std::chrono::ceil<milliseconds>(ack_wait),
                        .max_deliver = integer(config, "max_deliver"),
                        .max_ack_pending = integer(config, "max_ack_pending"),
-                       .ack_pending = integer(document, "num_ack_pending")};
+                       .ack_pending = integer(document, "num_ack_pending"),
+                       .max_batch = integer(config, "max_batch"),
+                       .max_expires = std::chrono::floor<milliseconds>(max_expires),
+                       .filtered = !text(config, "filter_subject").empty() ||
+                                   !member(config, "filter_subjects").empty(),
+                       .undelivered = integer(document, "num_pending"),
+                       .deliveries = integer(delivered, "consumer_seq"),
+                       .last_sequence = integer(delivered, "stream_seq")};
 }
 
 std::string pull_request(std::size_t batch, milliseconds expiry) {

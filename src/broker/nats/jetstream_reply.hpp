@@ -29,6 +29,12 @@ struct ConsumerState {
   std::int64_t max_deliver = 0;  ///< not positive: no limit
   std::int64_t max_ack_pending = 0;
   std::int64_t ack_pending = 0;
+  std::int64_t max_batch = 0;   ///< of a pull request; 0: no limit
+  milliseconds max_expires{0};  ///< likewise
+  bool filtered = false;        ///< it skips some subjects of its stream
+  std::int64_t undelivered = 0;
+  std::int64_t deliveries = 0;     ///< so far, with redeliveries
+  std::int64_t last_sequence = 0;  ///< the highest of the stream that was delivered
 };
 
 /// Of the reply to CONSUMER.INFO.

@@ -109,6 +109,13 @@ Result<void> AmqpConsumer::acknowledge(std::span<const MessageTag> tags, Deadlin
   return {};
 }
 
+Result<std::optional<std::int64_t>> AmqpConsumer::lag(Deadline /*deadline*/) {
+  if (!subscription_) return not_open();
+  if (auto asked = checked(subscription_->ask_for_count(options_.queue)); !asked)
+    return asked.error();
+  return subscription_->ready_count();
+}
+
 Result<void> AmqpConsumer::reject(const MessageTag& tag) {
   if (!subscription_) return not_open();
   unacknowledged_.erase(tag);

@@ -24,11 +24,14 @@ class AmqpConsumer final : public Consumer {
   /// Bodies are cut off after `kept_bytes`. Requires: `options` is valid.
   AmqpConsumer(AmqpSourceOptions options, std::size_t kept_bytes);
 
-  [[nodiscard]] ConsumerTraits traits() const override { return {"amqp", {}}; }
+  [[nodiscard]] ConsumerTraits traits() const override {
+    return {"amqp", {}, "amqp:" + options_.queue};
+  }
   Result<void> open(std::size_t prefetch, Deadline deadline) override;
   Result<ConsumerBatch> poll(Room room, Deadline deadline) override;
   Result<void> acknowledge(std::span<const MessageTag> tags, Deadline deadline) override;
   Result<void> report_progress(Deadline /*deadline*/) override { return {}; }
+  Result<std::optional<std::int64_t>> lag(Deadline deadline) override;
   void close(Deadline deadline) noexcept override;
   void wake() noexcept override { bell_.ring(); }
   void cut() noexcept override;

@@ -25,6 +25,15 @@ std::optional<std::string> header_text(const amqp_field_value_t& field) {
       return std::to_string(field.value.i32);
     case AMQP_FIELD_KIND_I64:
       return std::to_string(field.value.i64);
+    case AMQP_FIELD_KIND_U8:
+      return std::to_string(field.value.u8);
+    case AMQP_FIELD_KIND_U16:
+      return std::to_string(field.value.u16);
+    case AMQP_FIELD_KIND_U32:
+      return std::to_string(field.value.u32);
+    case AMQP_FIELD_KIND_U64:
+    case AMQP_FIELD_KIND_TIMESTAMP:
+      return std::to_string(field.value.u64);
     default:
       return std::nullopt;
   }
@@ -41,6 +50,27 @@ Headers headers_of(const amqp_basic_properties_t& properties) {
   if (has(AMQP_BASIC_TYPE_FLAG)) headers["postrider-type"] = text_of(properties.type);
   if (has(AMQP_BASIC_CONTENT_TYPE_FLAG)) headers["content-type"] = text_of(properties.content_type);
   return headers;
+}
+
+void add_properties(const amqp_basic_properties_t& given, Headers& properties) {
+  const auto add = [&](amqp_flags_t flag, const char* name, auto make_value) {
+    if ((given._flags & flag) != 0) properties[name] = make_value();
+  };
+  const auto add_text = [&](amqp_flags_t flag, const char* name, const amqp_bytes_t& bytes) {
+    add(flag, name, [&] { return text_of(bytes); });
+  };
+  add_text(AMQP_BASIC_MESSAGE_ID_FLAG, "message_id", given.message_id);
+  add_text(AMQP_BASIC_CORRELATION_ID_FLAG, "correlation_id", given.correlation_id);
+  add_text(AMQP_BASIC_CONTENT_ENCODING_FLAG, "content_encoding", given.content_encoding);
+  add_text(AMQP_BASIC_REPLY_TO_FLAG, "reply_to", given.reply_to);
+  add_text(AMQP_BASIC_EXPIRATION_FLAG, "expiration", given.expiration);
+  add_text(AMQP_BASIC_USER_ID_FLAG, "user_id", given.user_id);
+  add_text(AMQP_BASIC_APP_ID_FLAG, "app_id", given.app_id);
+  add(AMQP_BASIC_PRIORITY_FLAG, "priority", [&] { return std::to_string(given.priority); });
+  add(AMQP_BASIC_DELIVERY_MODE_FLAG, "delivery_mode",
+      [&] { return std::to_string(given.delivery_mode); });
+  add(AMQP_BASIC_TIMESTAMP_FLAG, "timestamp",
+      [&] { return std::to_string(given.timestamp * 1000); });
 }
 
 /// RabbitMQ refuses a second consumer beside an exclusive one with the code of a missing
@@ -113,11 +143,17 @@ Result<void> Subscription::understand_method(const amqp_method_t& method) {
   if (method.id == AMQP_BASIC_CANCEL_METHOD) {  // the queue was deleted, or has moved
     return native_error(ErrorSource::consumer, AMQP_NOT_FOUND);
   }
+  if (method.id == AMQP_QUEUE_DECLARE_OK_METHOD) {
+    ready_count_ = static_cast<const amqp_queue_declare_ok_t*>(method.decoded)->message_count;
+    count_asked_ = false;
+  }
   if (method.id != AMQP_BASIC_DELIVER_METHOD) return {};
   const auto* deliver = static_cast<amqp_basic_deliver_t*>(method.decoded);
   message_ = {};
   message_.tag.number = deliver->delivery_tag;
   message_.redelivered = deliver->redelivered != 0;
+  message_.topic = text_of(deliver->routing_key);
+  message_.properties = {{"broker", "amqp"}, {"exchange", std::string(text_of(deliver->exchange))}};
   announced_ = true;
   return {};
 }
@@ -127,7 +163,9 @@ void Subscription::begin_body(const amqp_frame_t& frame) {
   has_header_ = true;
   missing_ = header.body_size;
   if (header.class_id != AMQP_BASIC_CLASS) return;
-  message_.headers = headers_of(*static_cast<const amqp_basic_properties_t*>(header.decoded));
+  const auto& properties = *static_cast<const amqp_basic_properties_t*>(header.decoded);
+  message_.headers = headers_of(properties);
+  add_properties(properties, message_.properties);
 }
 
 void Subscription::add_to_body(const amqp_bytes_t& fragment) {
@@ -148,6 +186,14 @@ Result<void> Subscription::cancel(milliseconds patience) {
   amqp_set_rpc_timeout(link_->state(), &limit);
   amqp_basic_cancel(link_->state(), channel, bytes_of(consumer_tag));
   return link_->last_answer(ErrorSource::consumer);
+}
+
+Result<void> Subscription::ask_for_count(const std::string& queue) {
+  if (std::exchange(count_asked_, true)) return {};
+  amqp_queue_declare_t request{};
+  request.queue = bytes_of(queue);
+  request.passive = 1;
+  return sent(amqp_send_method(link_->state(), channel, AMQP_QUEUE_DECLARE_METHOD, &request));
 }
 
 Result<void> Subscription::send_heartbeat() {

@@ -39,6 +39,10 @@ class Subscription {
   /// Asks for no more messages.
   [[nodiscard]] Result<void> cancel(milliseconds patience);
   [[nodiscard]] Result<void> send_heartbeat();
+  /// Asks how many messages are ready. It does not wait, because the answer comes behind all
+  /// prefetched messages; `next` reads it.
+  [[nodiscard]] Result<void> ask_for_count(const std::string& queue);
+  [[nodiscard]] std::optional<std::int64_t> ready_count() const { return ready_count_; }
   void say_goodbye(milliseconds patience) { link_->say_goodbye(patience); }
 
   void release_buffers() { link_->release_buffers(); }
@@ -59,6 +63,8 @@ class Subscription {
   std::unique_ptr<Link> link_;
   std::size_t kept_bytes_ = 0;
   IncomingMessage message_;  // as far as it is read
+  std::optional<std::int64_t> ready_count_;
+  bool count_asked_ = false;
   bool announced_ = false;
   bool has_header_ = false;
   std::uint64_t missing_ = 0;  // bytes of its body that have not come

@@ -4,6 +4,7 @@
 #include <postrider/consumer/sqs.hpp>
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <optional>
 #include <utility>
@@ -29,6 +30,7 @@ constexpr std::size_t max_entries = 10;
 constexpr seconds long_poll{20};
 constexpr seconds answer_timeout{10};
 constexpr seconds max_visibility_timeout = std::chrono::hours(12);
+constexpr seconds count_interval{30};  // Each request is billed.
 constexpr int reports_per_timeout = 4;
 constexpr AttemptId receive_id(1);
 
@@ -51,15 +53,33 @@ void unwrap_notification(IncomingMessage& message) {
   if (json_string(notification, "Type") != "Notification") return;
   message.headers = attributes_of(notification, "Value");
   message.body = json_string(notification, "Message");
+  message.topic = json_string(notification, "TopicArn");
+  // This id also stays the same when SNS sends a notification to the queue twice.
+  if (auto id = json_string(notification, "MessageId"); !id.empty())
+    message.position = std::move(id);
+  if (auto subject = json_string(notification, "Subject"); !subject.empty())
+    message.properties["subject"] = std::move(subject);
 }
 
-IncomingMessage incoming_message(const Json& received) {
+IncomingMessage incoming_message(const Json& received, const std::string& queue) {
   const auto& system_attributes = json_field(received, "Attributes");
   IncomingMessage message;
   message.headers = attributes_of(received, "StringValue");
   message.body = json_string(received, "Body");
   message.key = json_string(system_attributes, "MessageGroupId");
   message.redelivered = json_string(system_attributes, "ApproximateReceiveCount") != "1";
+  message.topic = queue;
+  message.position = json_string(received, "MessageId");
+  message.properties = {{"broker", "sqs"}, {"message_id", message.position}};
+  for (const auto& [name, attribute] : {std::pair{"timestamp", "SentTimestamp"},
+                                        {"delivery_count", "ApproximateReceiveCount"},
+                                        {"sender_id", "SenderId"},
+                                        {"sequence", "SequenceNumber"},
+                                        {"deduplication_id", "MessageDeduplicationId"},
+                                        {"trace_header", "AWSTraceHeader"}}) {
+    if (auto value = json_string(system_attributes, attribute); !value.empty())
+      message.properties[name] = std::move(value);
+  }
   unwrap_notification(message);
   decode_content(message.body, message.headers);
   return message;
@@ -103,6 +123,22 @@ class QueueReader final : public pull::Subscription {
     return lost;
   }
 
+  // A failure only leaves the lag unknown: the credentials need not allow this request.
+  Result<std::optional<std::int64_t>> lag(Deadline deadline) override {
+    if (!count_at_.passed()) return visible_;
+    count_at_ = Deadline::after(count_interval);
+    visible_.reset();
+    const auto body = client_.call("GetQueueAttributes",
+                                   R"("AttributeNames":["ApproximateNumberOfMessages"])", deadline);
+    if (!body) return visible_;
+    const auto json = parse_json(*body);
+    const auto text = json_string(json_field(json, "Attributes"), "ApproximateNumberOfMessages");
+    std::int64_t count = 0;
+    if (std::from_chars(text.data(), text.data() + text.size(), count).ec == std::errc())
+      visible_ = count;
+    return visible_;
+  }
+
   // If this fails, the messages become visible after their timeout.
   void leave(Deadline deadline) override {
     if (is_receiving_) (void)fetch({}, Bell(), milliseconds(0));
@@ -137,7 +173,7 @@ class QueueReader final : public pull::Subscription {
     for (const auto& received : json_field(json, "Messages")) {
       const auto id = json_string(received, "MessageId");
       receipts_[id] = json_string(received, "ReceiptHandle");
-      fetched.entries.push_back({id, id, incoming_message(received)});
+      fetched.entries.push_back({id, id, incoming_message(received, client_.address().name)});
     }
     return fetched;
   }
@@ -173,6 +209,8 @@ class QueueReader final : public pull::Subscription {
   Client client_;
   std::map<pull::Handle, std::string> receipts_;  ///< of the unacknowledged messages
   bool is_receiving_ = false;
+  std::optional<std::int64_t> visible_;
+  Deadline count_at_ = Deadline::after({});
 };
 
 Result<std::unique_ptr<pull::Subscription>> open_queue(const SqsConsumerOptions& options,
@@ -202,8 +240,10 @@ std::vector<std::string> validate(const SqsConsumerOptions& options) {
 }
 
 std::unique_ptr<Consumer> make_sqs_consumer(SqsConsumerOptions options) {
+  const auto address = aws::parse_address(options.url);
   const ConsumerTraits traits{"sqs",
-                              milliseconds(options.visibility_timeout) / aws::reports_per_timeout};
+                              milliseconds(options.visibility_timeout) / aws::reports_per_timeout,
+                              "sqs:" + (address ? address->name : "")};
   return pull::make_consumer(traits, std::bind_front(aws::open_queue, std::move(options)));
 }
 

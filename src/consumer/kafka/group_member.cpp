@@ -1,8 +1,10 @@
 #include "consumer/kafka/group_member.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <map>
 #include <string_view>
+#include <utility>
 
 #include "broker/kafka/kafka_errors.hpp"
 
@@ -18,6 +20,7 @@ constexpr milliseconds commit_interval{1000};
 /// Heartbeats also bring the news of a rebalance.
 constexpr int heartbeats_per_session = 10;
 constexpr int leave_turn_ms = 10;
+constexpr int committed_timeout_ms = 2'000;
 
 /// A publisher waits for a topic or a grant message by message; a consumer can do nothing at all.
 Result<void> checked(rd_kafka_resp_err_t native) {
@@ -46,6 +49,23 @@ Headers headers_of(const rd_kafka_message_t& record) {
   for (std::size_t i = 0; rd_kafka_header_get_all(list, i, &name, &value, &size) == 0; ++i)
     headers[name] = bytes_of(value, size);
   return headers;
+}
+
+IncomingMessage message_of(const rd_kafka_message_t& record, const std::string& topic) {
+  const auto partition = std::to_string(record.partition);
+  const auto offset = std::to_string(record.offset);
+  const auto timestamp = std::to_string(rd_kafka_message_timestamp(&record, nullptr));
+  IncomingMessage message;
+  message.headers = headers_of(record);
+  message.body = bytes_of(record.payload, record.len);
+  message.key = bytes_of(record.key, record.key_len);
+  message.topic = topic;
+  // With the time, because offsets are used again after a topic was created again or truncated.
+  message.position = topic + ':' + partition + ':' + offset + ':' + timestamp;
+  message.properties = {
+      {"broker", "kafka"}, {"partition", partition}, {"offset", offset}, {"timestamp", timestamp}};
+  if (record.payload == nullptr) message.properties["tombstone"] = "true";
+  return message;
 }
 
 Result<void> change_assignment(rd_kafka_t* handle, const PartitionList* partitions, bool assigned) {
@@ -77,11 +97,13 @@ Properties consumer_properties(const KafkaConsumerOptions& options) {
   };
 }
 
-GroupMember::GroupMember(Client client, std::string topic, std::uint64_t connection, Wakeup& wakeup)
+GroupMember::GroupMember(Client client, std::string topic, std::uint64_t connection, Wakeup& wakeup,
+                         bool with_handover)
     : client_(std::move(client)),
       records_(rd_kafka_queue_new(client_.handle())),
       topic_(std::move(topic)),
-      connection_(connection) {
+      connection_(connection),
+      with_handover_(with_handover) {
   wakeup.watch(records_.get());
 }
 
@@ -109,15 +131,30 @@ Result<ConsumerBatch> GroupMember::collect(Room room) {
   ConsumerBatch batch;
   // In this order, so that no message of a batch is revoked by the same batch.
   if (auto served = serve_group(batch); !served) return served.error();
+  if (revocation_) return batch;
   if (auto taken = take_records(room, batch); !taken) return taken.error();
   return batch;
 }
 
 Result<void> GroupMember::serve_group(ConsumerBatch& batch) {
-  while (const auto event = client_.next_event()) {
+  if (std::exchange(may_hand_over_, false) && revocation_) {
+    if (auto done = rebalance(std::exchange(revocation_, {}).get(), batch); !done) return done;
+  }
+  while (auto event = client_.next_event()) {
     if (client_.failure()) return *client_.failure();
     if (rd_kafka_event_type(event.get()) == RD_KAFKA_EVENT_REBALANCE) {
-      if (auto done = rebalance(event.get(), batch); !done) return done;
+      if (revocation_) {
+        if (auto done = rebalance(std::exchange(revocation_, {}).get(), batch); !done) return done;
+      }
+      // Lost partitions may have a new owner already, so there is nothing to wait for.
+      if (with_handover_ &&
+          rd_kafka_event_error(event.get()) == RD_KAFKA_RESP_ERR__REVOKE_PARTITIONS &&
+          rd_kafka_assignment_lost(client_.handle()) == 0) {
+        revocation_ = std::move(event);
+        batch.handover = true;
+      } else if (auto done = rebalance(event.get(), batch); !done) {
+        return done;
+      }
       continue;
     }
     // librdkafka recovers from the others by itself, such as the loss of one broker.
@@ -139,9 +176,44 @@ Result<void> GroupMember::rebalance(rd_kafka_event_t* event, ConsumerBatch& batc
     } else {
       for (const auto delivery : ledger_.revoke(entry.partition))
         batch.revoked.push_back({connection_, delivery});
+      next_offsets_.erase(entry.partition);
     }
   }
+  if (assigned) note_committed(*list);
   return change_assignment(client_.handle(), list, assigned);
+}
+
+void GroupMember::note_committed(const PartitionList& assigned) {
+  if (assigned.cnt == 0) return;
+  const Owned<PartitionList> list(rd_kafka_topic_partition_list_copy(&assigned));
+  // If this fails, the offsets stay negative, and records that were deleted go unnoticed.
+  (void)rd_kafka_committed(client_.handle(), list.get(), committed_timeout_ms);
+  for (const auto& entry : std::span(list->elems, static_cast<std::size_t>(list->cnt)))
+    next_offsets_[entry.partition] = entry.offset;
+}
+
+std::size_t GroupMember::advance_to(const rd_kafka_message_t& record) {
+  auto& next = next_offsets_.try_emplace(record.partition, -1).first->second;
+  const auto expected = std::exchange(next, record.offset + 1);
+  if (expected < 0 || record.offset <= expected) return 0;
+  // Compaction and transactions also leave gaps, but they do not move the start of the log.
+  std::int64_t low = -1;
+  std::int64_t high = -1;
+  (void)rd_kafka_get_watermark_offsets(client_.handle(), topic_.c_str(), record.partition, &low,
+                                       &high);
+  return low > expected ? static_cast<std::size_t>(std::min(low, record.offset) - expected) : 0;
+}
+
+std::optional<std::int64_t> GroupMember::lag() const {
+  std::optional<std::int64_t> sum;
+  for (const auto& [partition, next] : next_offsets_) {
+    std::int64_t low = -1;
+    std::int64_t high = -1;
+    (void)rd_kafka_get_watermark_offsets(client_.handle(), topic_.c_str(), partition, &low, &high);
+    const auto start = std::max({next, low, std::int64_t{0}});
+    if (high >= 0) sum = sum.value_or(0) + std::max<std::int64_t>(high - start, 0);
+  }
+  return sum;
 }
 
 Result<void> GroupMember::take_records(Room room, ConsumerBatch& batch) {
@@ -154,12 +226,11 @@ Result<void> GroupMember::take_records(Room room, ConsumerBatch& batch) {
     if (record == nullptr) continue;
     // Kafka does not count deliveries. If a record killed the last owner, it ends up being first.
     const bool first = !ledger_.knows(record->partition);
-    batch.messages.push_back({{connection_, ledger_.deliver({record->partition, record->offset})},
-                              headers_of(*record),
-                              bytes_of(record->payload, record->len),
-                              bytes_of(record->key, record->key_len),
-                              /*redelivered=*/first});
-    room.take(batch.messages.back());
+    auto& message = batch.messages.emplace_back(message_of(*record, topic_));
+    message.tag = {connection_, ledger_.deliver({record->partition, record->offset})};
+    message.redelivered = first;
+    batch.vanished += advance_to(*record);
+    room.take(message);
   }
   return {};
 }
@@ -181,10 +252,11 @@ void GroupMember::acknowledge(std::span<const MessageTag> tags) {
 }
 
 void GroupMember::leave(Deadline deadline) {
+  ConsumerBatch unreported;
+  if (revocation_) (void)rebalance(std::exchange(revocation_, {}).get(), unreported);
   const Owned<rd_kafka_queue_t> events(rd_kafka_queue_new(client_.handle()));
   const Owned<rd_kafka_error_t> error(
       rd_kafka_consumer_close_queue(client_.handle(), events.get()));
-  ConsumerBatch unreported;
   while (!error && rd_kafka_consumer_closed(client_.handle()) == 0 && !deadline.passed()) {
     const Owned<rd_kafka_event_t> event(rd_kafka_queue_poll(events.get(), leave_turn_ms));
     if (rd_kafka_event_type(event.get()) != RD_KAFKA_EVENT_REBALANCE) continue;

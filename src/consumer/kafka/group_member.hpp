@@ -7,6 +7,8 @@
 /// the database is down, and librdkafka stops fetching when the queue of records is full.
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -23,7 +25,8 @@ namespace postrider::kafka {
 class GroupMember {
  public:
   /// `connection` becomes part of every tag. Ownership: `wakeup` must outlive the member.
-  GroupMember(Client client, std::string topic, std::uint64_t connection, Wakeup& wakeup);
+  GroupMember(Client client, std::string topic, std::uint64_t connection, Wakeup& wakeup,
+              bool with_handover);
 
   /// Checks that the topic exists and asks to join; partitions arrive later, in `collect`.
   Result<void> join(Deadline deadline);
@@ -31,6 +34,10 @@ class GroupMember {
   [[nodiscard]] Result<ConsumerBatch> collect(Room room);
   /// Stores offsets. librdkafka commits them periodically, and before it gives up a partition.
   void acknowledge(std::span<const MessageTag> tags);
+  /// The next `collect` gives up the partitions that the group has asked for.
+  void finish_handover() { may_hand_over_ = true; }
+  /// Of this member's partitions, as of their last fetch.
+  [[nodiscard]] std::optional<std::int64_t> lag() const;
   /// Commits and tells the group, which then need not wait for the session to time out.
   void leave(Deadline deadline);
 
@@ -39,12 +46,19 @@ class GroupMember {
   Result<void> serve_group(ConsumerBatch& batch);
   Result<void> take_records(Room room, ConsumerBatch& batch);
   Result<void> rebalance(rd_kafka_event_t* event, ConsumerBatch& batch);
+  void note_committed(const rd_kafka_topic_partition_list_t& assigned);
+  /// Returns how many records before this one were deleted unread.
+  [[nodiscard]] std::size_t advance_to(const rd_kafka_message_t& record);
 
   Client client_;
   Owned<rd_kafka_queue_t> records_;
   std::string topic_;
   std::uint64_t connection_;
   OffsetLedger ledger_;
+  std::map<std::int32_t, std::int64_t> next_offsets_;  ///< to be read; negative if unknown
+  const bool with_handover_;
+  Owned<rd_kafka_event_t> revocation_;  ///< The group waits until this event is answered.
+  bool may_hand_over_ = false;
   std::uint64_t stores_ = 0;  ///< of offsets; the 1st, 2nd, 4th, 8th, … is committed at once
 };
 

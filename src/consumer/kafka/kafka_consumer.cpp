@@ -24,7 +24,9 @@ class KafkaConsumer final : public Consumer {
  public:
   explicit KafkaConsumer(KafkaConsumerOptions options) : options_(std::move(options)) {}
 
-  [[nodiscard]] ConsumerTraits traits() const override { return {.name = "kafka"}; }
+  [[nodiscard]] ConsumerTraits traits() const override {
+    return {.name = "kafka", .queue = "kafka:" + options_.topic};
+  }
 
   Result<void> open(std::size_t /*prefetch*/, Deadline deadline) override {
     close(deadline);
@@ -36,7 +38,7 @@ class KafkaConsumer final : public Consumer {
                                   consumer_properties(options_), wakeup_, deadline);
     if (!client) return std::move(client).error();
     auto member = std::make_unique<GroupMember>(std::move(client).value(), options_.topic,
-                                                connections_ + 1, wakeup_);
+                                                connections_ + 1, wakeup_, with_handover_);
     if (auto joined = member->join(deadline); !joined) return joined;
     member_ = std::move(member);
     ++connections_;
@@ -63,6 +65,16 @@ class KafkaConsumer final : public Consumer {
     return is_open() ? Result<void>() : closed();
   }
 
+  void enable_handover() override { with_handover_ = true; }
+  void finish_handover() override {
+    if (is_open()) member_->finish_handover();
+  }
+
+  Result<std::optional<std::int64_t>> lag(Deadline /*deadline*/) override {
+    if (!is_open()) return closed();
+    return member_->lag();
+  }
+
   void close(Deadline deadline) noexcept override {
     if (is_open()) member_->leave(deadline);
     member_.reset();
@@ -82,6 +94,7 @@ class KafkaConsumer final : public Consumer {
   Wakeup wakeup_;
   std::unique_ptr<GroupMember> member_;
   std::uint64_t connections_ = 0;
+  bool with_handover_ = false;
 };
 
 }  // namespace

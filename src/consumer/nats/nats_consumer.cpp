@@ -43,28 +43,76 @@ Headers unescaped_headers(const Packet& packet) {
   return headers;
 }
 
-/// The reply subject is $JS.ACK.[domain.account.]stream.consumer.deliveries.sequence and three or
-/// more further tokens.
-Result<pull::Entry> entry_of(const Packet& packet, const ConsumerState& consumer) {
+/// What the reply subject of a message says about it.
+struct DeliveryInfo {
+  std::int64_t count = 0;     ///< of this message's deliveries
+  std::int64_t sequence = 0;  ///< in the stream
+  std::int64_t number = 0;    ///< among all deliveries of the consumer
+  std::int64_t stored_at_ns = 0;
+};
+
+/// The subject is $JS.ACK.[domain.account.]stream.consumer, these four numbers, and further tokens.
+Result<DeliveryInfo> delivery_info_of(const std::string& subject) {
   constexpr std::size_t short_form = 9;
-  const std::string handle(packet.reply());
   std::vector<std::string> tokens;
-  std::istringstream text(handle);
+  std::istringstream text(subject);
   for (std::string token; std::getline(text, token, '.');)
     tokens.push_back(token);
-  if (tokens.size() < short_form || !handle.starts_with("$JS.ACK."))
+  if (tokens.size() < short_form || !subject.starts_with("$JS.ACK."))
     return error_of(NATS_PROTOCOL_ERROR);
-  const std::size_t at = tokens.size() == short_form ? 4 : 6;
-  std::int64_t deliveries = 0;
-  std::from_chars(tokens[at].data(), tokens[at].data() + tokens[at].size(), deliveries);
+  std::size_t at = tokens.size() == short_form ? 4 : 6;
+  DeliveryInfo info;
+  for (auto* value : {&info.count, &info.sequence, &info.number, &info.stored_at_ns}) {
+    const auto& token = tokens[at++];
+    std::from_chars(token.data(), token.data() + token.size(), *value);
+  }
+  return info;
+}
 
+pull::Entry entry_of(const Packet& packet, const DeliveryInfo& info, const std::string& stream,
+                     const ConsumerState& consumer) {
+  const auto sequence = std::to_string(info.sequence);
   IncomingMessage message;
   message.headers = unescaped_headers(packet);
   message.body = packet.body();
-  message.redelivered = deliveries > 1;
-  message.last_delivery = consumer.max_deliver > 0 && deliveries >= consumer.max_deliver;
-  return pull::Entry{tokens[at + 1], handle, std::move(message)};
+  message.redelivered = info.count > 1;
+  message.last_delivery = consumer.max_deliver > 0 && info.count >= consumer.max_deliver;
+  message.topic = packet.subject();
+  // With the time, because a stream that is created again starts again at 1.
+  message.position = stream + ':' + sequence + ':' + std::to_string(info.stored_at_ns);
+  message.properties = {{"broker", "nats"},
+                        {"stream", stream},
+                        {"sequence", sequence},
+                        {"timestamp", std::to_string(info.stored_at_ns / 1'000'000)},
+                        {"delivery_count", std::to_string(info.count)}};
+  return {sequence, std::string(packet.reply()), std::move(message)};
 }
+
+/// Counts the messages that the stream has deleted before their first delivery. They show as a gap
+/// in the stream's sequence between two deliveries that follow each other.
+class GapCounter {
+ public:
+  explicit GapCounter(const ConsumerState& consumer)
+      : filtered_(consumer.filtered),
+        // What was deleted before a new consumer's first message was never meant for it.
+        known_(consumer.deliveries > 0),
+        number_(consumer.deliveries),
+        sequence_(consumer.last_sequence) {}
+
+  /// Returns how many are missing before this delivery.
+  std::size_t observe(const DeliveryInfo& delivery) {
+    if (std::exchange(number_, delivery.number) + 1 != delivery.number) known_ = false;
+    if (delivery.count > 1 || filtered_) return 0;
+    const auto gap = delivery.sequence - std::exchange(sequence_, delivery.sequence) - 1;
+    return std::exchange(known_, true) && gap > 0 ? static_cast<std::size_t>(gap) : 0;
+  }
+
+ private:
+  bool filtered_;
+  bool known_;  // no other client has had a delivery since `sequence_`
+  std::int64_t number_;
+  std::int64_t sequence_;
+};
 
 /// JetStream hands out new messages while those of a dead client wait for their ack_wait to pass.
 milliseconds wait_for_redeliveries(const ConsumerState& consumer) {
@@ -107,14 +155,22 @@ class PullSubscription final : public pull::Subscription {
     return std::set<pull::Handle>();
   }
 
+  Result<std::optional<std::int64_t>> lag(Deadline /*deadline*/) override {
+    if (auto asked = ask_for_state(connection_, options_); !asked) return asked.error();
+    return std::optional(undelivered_);
+  }
+
   // What is left comes again after ack_wait. A -NAK could hand it to our own outstanding request.
   void leave(Deadline /*deadline*/) override {}
 
  private:
   Result<void> ask(std::size_t count) {
+    if (consumer_.max_batch > 0)
+      count = std::min(count, static_cast<std::size_t>(consumer_.max_batch));
     awaited_ = count;
     // The request of a dead client must be gone before its messages are due again.
-    const auto expiry = options_.progress_interval;
+    auto expiry = options_.progress_interval;
+    if (consumer_.max_expires > milliseconds(0)) expiry = std::min(expiry, consumer_.max_expires);
     answered_by_ = Deadline::after(expiry + status_patience);
     return connection_.publish(Packet(api_subject("MSG.NEXT", options_),
                                       connection_.reply_subject(++request_),
@@ -123,16 +179,19 @@ class PullSubscription final : public pull::Subscription {
 
   Result<void> take(const Packet& packet, pull::Fetched& fetched) {
     if (connection_.request_of(packet) == state_request) {
-      if (const auto state = consumer_state_of(packet); !state) return state.error();
+      const auto state = consumer_state_of(packet);
+      if (!state) return state.error();
+      undelivered_ = state->undelivered;
       return {};
     }
     if (packet.reply().empty()) {
       if (connection_.request_of(packet) == request_) awaited_ = 0;
       return check_pull_status(packet);
     }
-    auto entry = entry_of(packet, consumer_);
-    if (!entry) return entry.error();
-    fetched.entries.push_back(std::move(entry).value());
+    const auto info = delivery_info_of(std::string(packet.reply()));
+    if (!info) return info.error();
+    fetched.vanished += gaps_.observe(*info);
+    fetched.entries.push_back(entry_of(packet, *info, options_.stream, consumer_));
     if (awaited_ > 0) --awaited_;
     return {};
   }
@@ -149,6 +208,8 @@ class PullSubscription final : public pull::Subscription {
   const ConsumerState consumer_;
   const Deadline first_pull_ = Deadline::after(wait_for_redeliveries(consumer_));
   Connection connection_;
+  GapCounter gaps_{consumer_};
+  std::int64_t undelivered_ = consumer_.undelivered;
   std::uint64_t request_ = 0;
   std::size_t awaited_ = 0;  // messages of the outstanding request
   Deadline answered_by_ = Deadline::after({});
@@ -204,7 +265,9 @@ std::vector<std::string> validate(const NatsConsumerOptions& options) {
 }
 
 std::unique_ptr<Consumer> make_nats_consumer(NatsConsumerOptions options) {
-  const ConsumerTraits traits{"nats", options.progress_interval};
+  // With the durable consumer, as two of them may filter different subjects of one stream.
+  const ConsumerTraits traits{"nats", options.progress_interval,
+                              "nats:" + options.stream + '/' + options.consumer};
   return pull::make_consumer(traits, std::bind_front(nats::subscribe, std::move(options)));
 }
 

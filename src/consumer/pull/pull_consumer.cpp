@@ -35,13 +35,19 @@ class FetchSize {
 class PullConsumer final : public Consumer {
  public:
   PullConsumer(ConsumerTraits traits, SubscriptionFactory subscribe)
-      : traits_(traits), subscribe_(std::move(subscribe)) {}
+      : traits_(std::move(traits)), subscribe_(std::move(subscribe)) {}
 
   ConsumerTraits traits() const override { return traits_; }
   Result<void> open(std::size_t prefetch, Deadline deadline) override;
   Result<ConsumerBatch> poll(Room room, Deadline deadline) override;
   Result<void> acknowledge(std::span<const MessageTag> tags, Deadline deadline) override;
   Result<void> report_progress(Deadline deadline) override;
+  Result<std::optional<std::int64_t>> lag(Deadline deadline) override {
+    if (!is_open()) return fail(not_connected());
+    auto waiting = subscription_->lag(deadline);
+    if (!waiting) return fail(waiting.error());
+    return waiting;
+  }
   void close(Deadline deadline) noexcept override {
     if (is_open()) subscription_->leave(deadline);
     forget();
@@ -195,7 +201,7 @@ void PullConsumer::forget() {
 }  // namespace
 
 std::unique_ptr<Consumer> make_consumer(ConsumerTraits traits, SubscriptionFactory subscribe) {
-  return std::make_unique<PullConsumer>(traits, std::move(subscribe));
+  return std::make_unique<PullConsumer>(std::move(traits), std::move(subscribe));
 }
 
 }  // namespace postrider::pull

@@ -4,8 +4,10 @@
 /// progress. A backend supplies the `Subscription`; tags, room, waking and closing are kept here.
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -47,6 +49,8 @@ class Subscription {
   virtual Result<void> acknowledge(const std::vector<Handle>& handles, Deadline deadline) = 0;
   /// Reports progress, and returns those that are known to be no longer ours.
   virtual Result<std::set<Handle>> keep(const std::vector<Handle>& handles, Deadline deadline) = 0;
+  /// As `Consumer::lag`.
+  virtual Result<std::optional<std::int64_t>> lag(Deadline deadline) = 0;
   /// Before an orderly end.
   virtual void leave(Deadline deadline) = 0;
 };

@@ -10,11 +10,48 @@
 namespace postrider::redis {
 
 /// Takes up to ARGV[4] entries: those that were idle for the given time before any new one.
-/// Returns {entries, 1 if they are redeliveries, number of pending entries that were deleted}.
+/// Returns {entries, 1 if they are redeliveries, number of entries that were deleted unhandled}.
+///
+/// Once all that the group has read is gone, the stream has lost as many unread entries as it has
+/// lost more than the group has read. The group's counter is then corrected, so that they are
+/// reported once and its lag is right again.
 inline constexpr std::string_view fetch_script = R"lua(
 local stream, group, me, idle, count = KEYS[1], ARGV[1], ARGV[2], ARGV[3], ARGV[4]
 local function idle_entries(most, ...)
   return redis.call('XPENDING', stream, group, 'IDLE', idle, '-', '+', most, ...)
+end
+local function named(list)
+  local fields = {}
+  for i = 1, #list, 2 do fields[list[i]] = list[i + 1] end
+  return fields
+end
+local function has_entries_up_to(id)
+  local first = redis.call('XREAD', 'COUNT', 1, 'STREAMS', stream, '0')
+  if not first then return false end
+  local time, number = first[1][2][1][1]:match('(%d+)-(%d+)')
+  local last_time, last_number = id:match('(%d+)-(%d+)')
+  if time ~= last_time then return tonumber(time) < tonumber(last_time) end
+  return tonumber(number) <= tonumber(last_number)
+end
+local function count_missed()
+  local state
+  for _, each in ipairs(redis.call('XINFO', 'GROUPS', stream)) do
+    if each[2] == group then state = named(each) end
+  end
+  local read, last = state['entries-read'], state['last-delivered-id']
+  if read and (state['lag'] == 0 or has_entries_up_to(last)) then return 0 end
+  local info = named(redis.call('XINFO', 'STREAM', stream))
+  local added = info['entries-added']
+  if not added then return 0 end
+  local passed = added - info['length']
+  if last == info['last-generated-id'] then
+    passed = added
+  elseif not read and has_entries_up_to(last) then
+    return 0
+  end
+  if read and read >= passed then return 0 end
+  redis.call('XGROUP', 'SETID', stream, group, last, 'ENTRIESREAD', string.format('%d', passed))
+  return read and passed - read or 0
 end
 
 if ARGV[5] == 'ordered' then
@@ -28,8 +65,9 @@ if first then
   local claimed = redis.call('XAUTOCLAIM', stream, group, me, idle, first[1], 'COUNT', count)
   return {claimed[2], 1, #claimed[3]}
 end
+local missed = count_missed()
 local read = redis.call('XREADGROUP', 'GROUP', group, me, 'COUNT', count, 'STREAMS', stream, '>')
-return read and {read[1][2], 0, 0} or {}
+return {read and read[1][2] or {}, 0, missed}
 )lua";
 
 /// Sets the idle time of the member's entries, and returns their ids. A bare XCLAIM would steal

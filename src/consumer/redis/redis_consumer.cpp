@@ -26,16 +26,42 @@ std::string take_field(Headers& fields, const std::string& name) {
   return field ? std::move(field.mapped()) : std::string();
 }
 
-pull::Entry entry_of(const Reply& reply, bool redelivered) {
+/// Whether the fields are those of an outbox event in the extended format of Debezium Server.
+bool is_debezium_event(const Headers& fields) {
+  if (!fields.contains("value")) return false;
+  const auto id = fields.find("id");
+  const bool has_uuid = id != fields.end() && Uuid::parse(id->second).ok();
+  return fields.contains("key") ? fields.contains("ID") || has_uuid
+                                : fields.contains("ID") && has_uuid;
+}
+
+void take_body_and_key(IncomingMessage& message) {
+  auto& fields = message.headers;
+  if (fields.contains("payload")) {
+    message.body = take_field(fields, "payload");
+  } else if (fields.size() == 1 && fields.begin()->first.starts_with('{')) {
+    // In the compact format of Debezium Server, the only field is named after the key.
+    message.key = fields.begin()->first;
+    message.body = take_field(fields, message.key);
+  } else {
+    if (is_debezium_event(fields)) message.properties["format"] = "debezium";
+    message.body = take_field(fields, "value");
+    message.key = take_field(fields, "key");
+  }
+}
+
+pull::Entry entry_of(const Reply& reply, const std::string& stream, bool redelivered) {
+  const auto& id = reply[0].text;
   IncomingMessage message;
   message.redelivered = redelivered;
+  message.topic = stream;
+  message.position = stream + ':' + id;
+  message.properties = {{"broker", "redis"}, {"entry_id", id}};
   const auto& fields = reply[1];
   for (std::size_t i = 0; i < fields.elements.size(); i += 2)
     message.headers.emplace(fields[i].text, fields[i + 1].text);
-  const bool debezium = !message.headers.contains("payload");
-  message.body = take_field(message.headers, debezium ? "value" : "payload");
-  if (debezium) message.key = take_field(message.headers, "key");
-  return {reply[0].text, reply[0].text, std::move(message)};
+  take_body_and_key(message);
+  return {id, id, std::move(message)};
 }
 
 class GroupMember final : public pull::Subscription {
@@ -62,7 +88,7 @@ class GroupMember final : public pull::Subscription {
         block();
       }
     }
-    if (auto waited = wait(bell, patience); !waited) return waited.error();
+    if (auto waited = wait(&bell, patience); !waited) return waited.error();
     return pull::Fetched{};
   }
 
@@ -82,6 +108,20 @@ class GroupMember final : public pull::Subscription {
     for (const auto& id : ours->elements)
       lost.erase(id.text);
     return lost;
+  }
+
+  Result<std::optional<std::int64_t>> lag(Deadline deadline) override {
+    while (blocked_) {
+      if (auto waited = wait(nullptr, idle_block); !waited) return waited.error();
+    }
+    const auto groups = connection_.call({"XINFO", "GROUPS", options_.stream}, deadline);
+    if (!groups) return groups.error();
+    for (const auto& group : groups->elements) {
+      if (group.field("name").text == options_.group &&
+          group.field("lag").kind == Reply::Kind::integer)
+        return std::optional(group.field("lag").integer);
+    }
+    return std::optional<std::int64_t>();
   }
 
   // If this fails, the entries are claimed after `claim_after`.
@@ -105,7 +145,7 @@ class GroupMember final : public pull::Subscription {
     const auto& reply = *answer;
     pull::Fetched fetched{{}, static_cast<std::size_t>(reply[2].integer)};
     for (const auto& entry : reply[0].elements)
-      fetched.entries.push_back(entry_of(entry, reply[1].integer == 1));
+      fetched.entries.push_back(entry_of(entry, options_.stream, reply[1].integer == 1));
     return fetched;
   }
 
@@ -116,9 +156,9 @@ class GroupMember final : public pull::Subscription {
     unblocked_by_ = Deadline::after(2 * idle_block + options_.connect_timeout);
   }
 
-  Result<void> wait(const Bell& bell, milliseconds patience) {
+  Result<void> wait(const Bell* bell, milliseconds patience) {
     std::vector<Reply> replies;
-    if (auto alive = connection_.exchange(replies, &bell, patience); !alive) return alive;
+    if (auto alive = connection_.exchange(replies, bell, patience); !alive) return alive;
     if (replies.empty())
       return blocked_ && unblocked_by_.passed() ? timeout_error() : Result<void>();
     blocked_ = false;
@@ -156,7 +196,8 @@ std::vector<std::string> validate(const RedisConsumerOptions& options) {
 }
 
 std::unique_ptr<Consumer> make_redis_consumer(RedisConsumerOptions options) {
-  const ConsumerTraits traits{"redis", options.claim_after / redis::reports_per_claim};
+  const ConsumerTraits traits{"redis", options.claim_after / redis::reports_per_claim,
+                              "redis:" + options.stream};
   const auto name = "postrider-" + std::to_string(system_random()->next());
   return pull::make_consumer(traits, std::bind_front(redis::join, std::move(options), name));
 }

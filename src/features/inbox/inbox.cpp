@@ -25,7 +25,8 @@ Json json_of(const InboxBacklog& backlog) {
 }
 
 Json json_of(const InboxEntry& entry) {
-  const auto& [key, version] = entry.place;
+  const auto& key = entry.place.ordering_key;
+  const auto version = entry.place.version;
   const bool pending = entry.status == InboxStatus::pending;
   return {{"id", std::to_string(entry.id)},
           {"consumer", entry.consumer},

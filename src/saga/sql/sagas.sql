@@ -23,6 +23,13 @@ SELECT graph
 FROM {schema}{prefix}saga_definitions
 WHERE fingerprint = :fingerprint;
 
+-- name: saga_definition_fingerprints
+-- Reads the table, which has one row for each definition.
+SELECT fingerprint
+FROM {schema}{prefix}saga_definitions
+WHERE saga = :saga
+  AND version = :version;
+
 -- name: saga_versions
 -- For operators. Reads all instances.
 SELECT d.graph, coalesce(i.total - i.finished, 0), coalesce(i.finished, 0)

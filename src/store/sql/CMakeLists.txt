@@ -5,6 +5,8 @@ postrider_library(store_sql
     connection.hpp connection.cpp
     doctor_checks.hpp doctor_checks.cpp
     factories.hpp
+    inbox/inbox_envelope.hpp inbox/inbox_envelope.cpp
+    inbox/inbox_lines.hpp inbox/inbox_lines.cpp
     inbox/inbox_operations.cpp
     inbox/inbox_rows.hpp inbox/inbox_rows.cpp
     inbox/inbox_store.hpp inbox/inbox_store.cpp

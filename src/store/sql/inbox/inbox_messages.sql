@@ -1,19 +1,34 @@
 -- Messages that receivers have stored, and the versions of aggregates that they have processed.
 
+-- The column `source` includes the queue; see values/inbox_source.hpp. A message that waits
+-- behind another is parked: it is due in a century, so that no scan reads it, until it is woken.
+
 -- name: inbox_messages_line
--- Whether this message is stored ('own'), and the first row of its line ('head'). Indexes:
--- inbox_messages_identity, inbox_messages_line.
-SELECT 'own', m.id, m.version
+-- Whether this message is stored ('own'), and the first row of its line ('head'), in its queue and
+-- among the rows without a queue. Indexes: inbox_messages_identity, inbox_messages_line.
+SELECT 'own', m.id, m.version, m.available_at, m.received_at
 FROM {schema}{prefix}inbox_messages AS m
 WHERE m.consumer = :consumer
-  AND m.source = :source
+  AND m.source IN (:source, :queue_source)
   AND m.message_id = :message_id
   AND m.content_hash = :content_hash
 UNION ALL
-SELECT 'head', h.id, h.version
+SELECT 'head', h.id, h.version, h.available_at, h.received_at
 FROM (
-  SELECT m.id, m.version
-  FROM {schema}{prefix}inbox_messages AS m
+  SELECT m.id, m.version, m.available_at, m.received_at
+  FROM {schema}{prefix}inbox_messages AS m {by_index inbox_messages_line_idx}
+  WHERE m.consumer = :consumer
+    AND m.source = :queue_source
+    AND m.ordering_key = :ordering_key
+    AND length(:ordering_key) > 0
+    AND (m.status = 'pending' OR :halt = 1)
+  ORDER BY m.version, m.id
+  LIMIT 1) AS h
+UNION ALL
+SELECT 'head', h.id, h.version, h.available_at, h.received_at
+FROM (
+  SELECT m.id, m.version, m.available_at, m.received_at
+  FROM {schema}{prefix}inbox_messages AS m {by_index inbox_messages_line_idx}
   WHERE m.consumer = :consumer
     AND m.source = :source
     AND m.ordering_key = :ordering_key
@@ -21,6 +36,15 @@ FROM (
     AND (m.status = 'pending' OR :halt = 1)
   ORDER BY m.version, m.id
   LIMIT 1) AS h;
+
+-- name: inbox_messages_equal_receipt
+-- Primary key.
+SELECT 1
+FROM {schema}{prefix}inbox_receipts AS r
+WHERE r.consumer = :consumer
+  AND r.source = :source
+  AND r.message_id = :message_id
+  AND r.content_hash = :content_hash;
 
 -- name: inbox_messages_insert
 -- Stores a message, unless it is there. Index: inbox_messages_identity.
@@ -35,23 +59,43 @@ VALUES (
 {or_keep attempts};
 
 -- name: inbox_messages_due
--- Due rows that are first in their line. Indexes: inbox_messages_due, inbox_messages_line.
-SELECT {inbox_entry}
-FROM {schema}{prefix}inbox_messages AS m
+-- The longest due rows, each with the first row of its line. Indexes: inbox_messages_due,
+-- inbox_messages_line.
+SELECT {inbox_entry}, CASE WHEN m.ordering_key = '' THEN m.id ELSE (
+  SELECT h.id
+  FROM {schema}{prefix}inbox_messages AS h {by_index inbox_messages_line_idx}
+  WHERE h.consumer = m.consumer
+    AND h.source = m.source
+    AND h.ordering_key = m.ordering_key
+    AND (h.status = 'pending' OR :halt = 1)
+  ORDER BY h.version, h.id
+  LIMIT 1) END
+FROM (
+  SELECT {inbox_entry}
+  FROM {schema}{prefix}inbox_messages AS m {by_index inbox_messages_due_idx}
+  WHERE m.consumer = :consumer
+    AND m.source = :source
+    AND m.status = 'pending'
+    AND m.available_at <= {statement_time}
+  ORDER BY m.available_at
+  LIMIT :limit) AS m
+ORDER BY m.available_at;
+
+-- name: inbox_messages_park
+-- For due rows that are not first in their lines. Primary key.
+UPDATE {schema}{prefix}inbox_messages {by_primary_key}
+SET available_at = {now_plus_ms :delay_ms}
+WHERE id {in :ids}
+  AND available_at <= {now};
+
+-- name: inbox_messages_lines
+-- The rows of the lines that follow a key, in order. Index: inbox_messages_line.
+SELECT m.ordering_key, m.status, m.available_at, m.received_at
+FROM {schema}{prefix}inbox_messages AS m {by_index inbox_messages_line_idx}
 WHERE m.consumer = :consumer
   AND m.source = :source
-  AND m.status = 'pending'
-  AND m.available_at <= {statement_time}
-  AND (m.ordering_key = '' OR m.id = (
-    SELECT h.id
-    FROM {schema}{prefix}inbox_messages AS h
-    WHERE h.consumer = m.consumer
-      AND h.source = m.source
-      AND h.ordering_key = m.ordering_key
-      AND (h.status = 'pending' OR :halt = 1)
-    ORDER BY h.version, h.id
-    LIMIT 1))
-ORDER BY m.available_at
+  AND m.ordering_key > :after
+ORDER BY m.ordering_key, m.version, m.id
 LIMIT :limit;
 
 -- name: inbox_messages_take
@@ -71,8 +115,20 @@ SET status = :status, attempts = :attempts, failure_code = :failure_code,
 WHERE id = :id
   AND attempts = :expected_attempts;
 
+-- name: inbox_messages_get_envelope
+-- Primary key.
+SELECT m.headers
+FROM {schema}{prefix}inbox_messages AS m
+WHERE m.id = :id;
+
+-- name: inbox_messages_set_envelope
+-- Primary key.
+UPDATE {schema}{prefix}inbox_messages
+SET headers = :headers
+WHERE id = :id;
+
 -- name: inbox_messages_leave_line
--- For a dead letter that must not halt its aggregate. Primary key.
+-- For a message that must not halt its aggregate. Primary key.
 UPDATE {schema}{prefix}inbox_messages
 SET ordering_key = '', version = -1
 WHERE id = :id;
@@ -83,12 +139,13 @@ DELETE FROM {schema}{prefix}inbox_messages
 WHERE id = :id;
 
 -- name: inbox_messages_wake
--- Makes a row due that has waited for a missing version. Primary key.
+-- Makes a row due that is parked, or has waited for a missing version. Primary key.
 UPDATE {schema}{prefix}inbox_messages
-SET available_at = {statement_time}, attempts = 0
+SET available_at = {statement_time},
+  attempts = CASE failure_code WHEN 'version_gap' THEN 0 ELSE attempts END
 WHERE id = :id
   AND status = 'pending'
-  AND failure_code = 'version_gap';
+  AND (failure_code = 'version_gap' OR available_at > {now_plus_ms :parked_after_ms});
 
 -- name: inbox_versions_get
 -- Primary key.
@@ -117,7 +174,7 @@ ORDER BY m.consumer, m.source;
 
 -- name: inbox_messages_list
 -- One page for people; an empty filter matches all. Primary key.
-SELECT {inbox_entry}
+SELECT {inbox_entry}, m.headers
 FROM {schema}{prefix}inbox_messages AS m
 WHERE m.id > :after
   AND (:consumer = '' OR m.consumer = :consumer)
@@ -148,7 +205,7 @@ WHERE id = :id;
 -- name: inbox_messages_write_receipt
 -- For a discarded message, so that a later copy of it is a duplicate. Primary keys.
 INSERT INTO {schema}{prefix}inbox_receipts (consumer, source, message_id, content_hash)
-SELECT m.consumer, m.source, m.message_id, m.content_hash
+SELECT m.consumer, :source, m.message_id, m.content_hash
 FROM {schema}{prefix}inbox_messages AS m
 WHERE m.id = :id
 {if_absent};

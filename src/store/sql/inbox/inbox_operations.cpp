@@ -5,8 +5,10 @@
 
 #include "store/sql/audit.hpp"
 #include "store/sql/factories.hpp"
+#include "store/sql/inbox/inbox_lines.hpp"
 #include "store/sql/inbox/inbox_rows.hpp"
 #include "store/sql/inbox/inbox_store.hpp"
+#include "values/inbox_source.hpp"
 
 namespace postrider::store {
 namespace inbox {
@@ -35,14 +37,23 @@ Result<void> write_off(Session& session, const InboxEntry& entry) {
                              entry.id),
                  "inbox", ""};
   }
+  const auto stored = found(read_message(session, "inbox_messages_get", entry.id), entry.id);
+  if (!stored) return stored.error();
+  const auto& scoped = stored->entry.place.receipt_source;
   const auto receipt =
-      session.inserted_by(session.named("inbox_messages_write_receipt").bind(":id", entry.id));
+      session.inserted_by(session.named("inbox_messages_write_receipt")
+                              .bind(":id", entry.id)
+                              .bind(":source", scoped.empty() ? entry.source : scoped));
   if (!receipt) return receipt.error();
   if (entry.place.version != InboxPlace::unchecked) {
     auto advanced = advance_version(session, entry.consumer, entry.source, entry.place);
     if (!advanced) return advanced;
   }
-  return session.named("inbox_messages_delete").bind(":id", entry.id).run();
+  auto deleted = session.named("inbox_messages_delete").bind(":id", entry.id).run();
+  if (!deleted) return deleted;
+  const auto woken = wake_line(session, {entry.consumer, entry.source, {}, {}}, entry.place, true);
+  if (!woken) return woken.error();
+  return {};
 }
 
 /// The inbox tables inside a transaction of `InboxOperations::transact`.
@@ -72,8 +83,13 @@ class SqlInboxOperations final : public InboxOperations {
   Result<std::vector<InboxBacklog>> backlog(Deadline deadline) override {
     return connection_->read(deadline, [&] {
       return connection_->named("inbox_messages_count").all([](const Query& row) {
-        return InboxBacklog{row.text(0), row.text(1), row.integer(2), row.integer(3),
-                            row.time(4).value_or(Timestamp())};
+        const auto stored_under = split_inbox_source(row.text(1));
+        return InboxBacklog{row.text(0),
+                            stored_under.source,
+                            row.integer(2),
+                            row.integer(3),
+                            row.time(4).value_or(Timestamp()),
+                            stored_under.queue};
       });
     });
   }
@@ -84,7 +100,7 @@ class SqlInboxOperations final : public InboxOperations {
     return connection_->read(deadline, [&] {
       auto rows = connection_->named("inbox_messages_list");
       rows.bind(":after", filter.after).bind(":consumer", filter.consumer);
-      return rows.bind(":status", status).bind(":limit", limit).all(read_entry);
+      return rows.bind(":status", status).bind(":limit", limit).all(read_explained_entry);
     });
   }
 

@@ -1,46 +1,41 @@
 #include "store/sql/inbox/inbox_rows.hpp"
 
-#include <charconv>
 #include <utility>
+
+#include "store/sql/inbox/inbox_envelope.hpp"
+#include "store/sql/inbox/inbox_lines.hpp"
+#include "values/inbox_source.hpp"
 
 namespace postrider::store::inbox {
 namespace {
 
-constexpr int entry_columns = 12;
-
-std::string take_field(std::string_view& packed) {
-  std::size_t length = 0;
-  std::from_chars(packed.data(), packed.data() + packed.size(), length);
-  const auto colon = packed.find(':');
-  packed.remove_prefix(colon == std::string_view::npos ? packed.size() : colon + 1);
-  std::string field(packed.substr(0, length));
-  packed.remove_prefix(field.size());
-  return field;
-}
-
-Headers unpack_headers(std::string_view packed) {
-  Headers headers;
-  while (!packed.empty()) {
-    auto name = take_field(packed);
-    headers.emplace(std::move(name), take_field(packed));
-  }
-  return headers;
+InboxEntry with_envelope(InboxEntry entry, const StoredEnvelope& envelope) {
+  entry.place.receipt_source = envelope.receipt_source;
+  if (envelope.detail_code == entry.failure_code) entry.failure_detail = envelope.detail;
+  return entry;
 }
 
 }  // namespace
 
 InboxEntry read_entry(const Query& row) {
+  const auto stored_under = split_inbox_source(row.text(2));
+  const auto available_at = row.time(10).value_or(Timestamp());
+  const auto received_at = row.time(11).value_or(Timestamp());
   return {.id = row.integer(0),
           .consumer = row.text(1),
-          .source = row.text(2),
+          .source = stored_under.source,
           .message_id = row.text(3),
           .type = row.text(4),
-          .place = {row.text(5), row.integer(6)},
+          .place = {row.text(5), row.integer(6), stored_under.queue},
           .status = row.text(7) == "failed" ? InboxStatus::failed : InboxStatus::pending,
           .attempts = static_cast<int>(row.integer(8)),
           .failure_code = row.text(9),
-          .available_at = row.time(10).value_or(Timestamp()),
-          .received_at = row.time(11).value_or(Timestamp())};
+          .available_at = is_parked(available_at, received_at) ? received_at : available_at,
+          .received_at = received_at};
+}
+
+InboxEntry read_explained_entry(const Query& row) {
+  return with_envelope(read_entry(row), unpack_envelope(row.text(entry_columns)));
 }
 
 Result<std::optional<InboxEntry>> lock_entry(Session& session, std::int64_t id) {
@@ -51,10 +46,14 @@ Result<std::optional<StoredMessage>> read_message(Session& session, std::string_
                                                   std::int64_t id) {
   return session.named(statement).bind(":id", id).first([](const Query& row) {
     StoredMessage stored;
-    stored.entry = read_entry(row);
+    auto envelope = unpack_envelope(row.text(entry_columns + 2));
+    stored.entry = with_envelope(read_entry(row), envelope);
     stored.version_waived = row.integer(entry_columns) != 0;
     stored.message.key = row.text(entry_columns + 1);
-    stored.message.headers = unpack_headers(row.text(entry_columns + 2));
+    stored.message.headers = std::move(envelope.headers);
+    stored.message.topic = std::move(envelope.topic);
+    stored.message.position = std::move(envelope.position);
+    stored.message.properties = std::move(envelope.properties);
     stored.message.body = row.text(entry_columns + 3);
     return stored;
   });
@@ -65,15 +64,6 @@ Result<void> advance_version(Session& session, std::string_view consumer, std::s
   auto row = session.named("inbox_versions_advance");
   row.bind(":consumer", consumer).bind(":source", source);
   return row.bind(":ordering_key", place.ordering_key).bind(":version", place.version).run();
-}
-
-std::string pack_headers(const Headers& headers) {
-  std::string packed;
-  for (const auto& [name, value] : headers) {
-    packed.append(std::to_string(name.size())).append(":").append(name);
-    packed.append(std::to_string(value.size())).append(":").append(value);
-  }
-  return packed;
 }
 
 }  // namespace postrider::store::inbox

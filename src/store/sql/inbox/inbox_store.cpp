@@ -1,21 +1,37 @@
 #include "store/sql/inbox/inbox_store.hpp"
 
+#include "store/sql/inbox/inbox_envelope.hpp"
+#include "store/sql/inbox/inbox_lines.hpp"
 #include "store/sql/inbox/inbox_rows.hpp"
 #include "store/sql/rows.hpp"
+#include "values/inbox_source.hpp"
 
 namespace postrider::store::inbox {
 namespace {
 
 /// `identity` must outlive the query.
 Query& bind_identity(Query& row, const InboxMessage& identity) {
-  row.bind(":consumer", identity.consumer).bind(":source", identity.source);
-  row.bind(":message_id", identity.message_id);
-  return row.bind_bytes(":content_hash", bytes_of(identity.content_hash));
+  return bind_message(row, identity).bind(":source", identity.source);
 }
 
 Query& bind_verdict(Query& row, const InboxVerdict& verdict) {
+  // With a delay, the verdict is a lease on a message whose turn has come.
+  const bool parks = verdict.failure_code == inbox_code::behind && verdict.delay.count() == 0;
   row.bind(":status", to_string(verdict.status)).bind(":attempts", verdict.attempts);
-  return row.bind(":failure_code", verdict.failure_code).bind(":delay_ms", verdict.delay.count());
+  row.bind(":failure_code", verdict.failure_code);
+  return row.bind(":delay_ms", (parks ? parking_time : verdict.delay).count());
+}
+
+Result<void> write_detail(Session& session, std::int64_t id, const InboxVerdict& verdict) {
+  const auto stored = texts_of(session.named("inbox_messages_get_envelope").bind(":id", id));
+  if (!stored) return stored.error();
+  if (stored->empty()) return {};
+  auto envelope = unpack_envelope(stored->front());
+  envelope.detail = verdict.detail;
+  envelope.detail_code = verdict.failure_code;
+  const auto packed = pack_envelope(envelope);
+  auto row = session.named("inbox_messages_set_envelope");
+  return row.bind(":id", id).bind_bytes(":headers", packed).run();
 }
 
 }  // namespace
@@ -49,39 +65,47 @@ Result<InboxResult> claim_receipt(Borrowed&& connection, const InboxMessage& mes
 Result<InboxLine> SqlInboxStore::line(const InboxMessage& identity, const InboxPlace& place,
                                       bool halt) {
   if (auto open = check_transaction(); !open) return open.error();
-  auto rows = session().named("inbox_messages_line");
-  bind_identity(rows, identity).bind(":ordering_key", place.ordering_key);
-  rows.bind(":halt", std::int64_t{halt});
-  InboxLine found;
-  while (rows.next()) {
-    if (rows.text(0) == "own") {
-      found.own_id = rows.integer(1);
-    } else {
-      found.head_id = rows.integer(1);
-      found.head_version = rows.integer(2);
-    }
-  }
-  if (auto read = rows.result(); !read) return read.error();
-  return found;
+  return read_line(session(), identity, place, halt);
+}
+
+Result<bool> SqlInboxStore::has_equal_receipt(const InboxMessage& identity) {
+  if (auto open = check_transaction(); !open) return open.error();
+  auto row = session().named("inbox_messages_equal_receipt");
+  const auto found = first_integer(bind_identity(row, identity));
+  if (!found) return found.error();
+  return found->has_value();
 }
 
 Result<std::vector<InboxEntry>> SqlInboxStore::due(std::string_view consumer,
                                                    std::string_view source, bool halt,
                                                    std::size_t limit) {
+  const auto found = scan({std::string(consumer), std::string(source), {}, halt, limit, {}});
+  if (!found) return found.error();
+  return found->due;
+}
+
+Result<InboxScanResult> SqlInboxStore::scan(const InboxScan& request) {
   if (auto open = check_transaction(); !open) return open.error();
-  auto rows = session().named("inbox_messages_due");
-  rows.bind(":consumer", consumer).bind(":source", source).bind(":halt", std::int64_t{halt});
-  return rows.bind(":limit", static_cast<std::int64_t>(limit)).all(read_entry);
+  return scan_lines(session(), request);
+}
+
+Result<void> SqlInboxStore::wake(std::int64_t id) {
+  if (auto open = check_transaction(); !open) return open;
+  return wake_message(session(), id);
 }
 
 Result<void> SqlInboxStore::insert(const InboxMessage& identity, std::string_view type,
                                    const InboxPlace& place, const IncomingMessage& message,
                                    const InboxVerdict& verdict) {
   if (auto open = check_transaction(); !open) return open;
-  const auto headers = pack_headers(message.headers);
+  const auto headers =
+      pack_envelope({message.headers, message.topic, message.position, message.properties,
+                     place.receipt_source, verdict.detail, verdict.failure_code});
+  const auto source = join_inbox_source(identity.source, place.queue);
   const auto kept_place = verdict.leaves_line ? InboxPlace() : place;
   auto row = session().named("inbox_messages_insert");
-  bind_identity(row, identity).bind(":type", type).bind_bytes(":partition_key", message.key);
+  bind_message(row, identity).bind(":source", source);
+  row.bind(":type", type).bind_bytes(":partition_key", message.key);
   row.bind(":ordering_key", kept_place.ordering_key).bind(":version", kept_place.version);
   row.bind_bytes(":headers", headers).bind_bytes(":body", message.body);
   return bind_verdict(row, verdict).run();
@@ -102,9 +126,12 @@ Result<void> SqlInboxStore::update(std::int64_t id, int expected_attempts,
   if (auto open = check_transaction(); !open) return open;
   auto row = session().named("inbox_messages_update");
   row.bind(":id", id).bind(":expected_attempts", expected_attempts);
-  auto updated = bind_verdict(row, verdict).run();
-  if (!updated || !verdict.leaves_line) return updated;
-  return change("inbox_messages_leave_line", id);
+  const auto updated = session().changed_by(bind_verdict(row, verdict));
+  if (!updated) return updated.error();
+  if (*updated && (!verdict.detail.empty() || verdict.status == InboxStatus::failed)) {
+    if (auto written = write_detail(session(), id, verdict); !written) return written;
+  }
+  return verdict.leaves_line ? change("inbox_messages_leave_line", id) : Result<void>();
 }
 
 Result<std::optional<std::int64_t>> SqlInboxStore::version(const InboxMessage& identity,

@@ -24,6 +24,8 @@ Result<InboxResult> claim_receipt(Borrowed&& connection, const InboxMessage& mes
 /// The calls that are statements. Each checks the transaction, as a handler might have ended it.
 class SqlInboxStore : public InboxStore {
  public:
+  Result<bool> has_equal_receipt(const InboxMessage& identity) final;
+  Result<InboxScanResult> scan(const InboxScan& request) final;
   Result<InboxLine> line(const InboxMessage& identity, const InboxPlace& place, bool halt) final;
   Result<std::vector<InboxEntry>> due(std::string_view consumer, std::string_view source, bool halt,
                                       std::size_t limit) final;
@@ -33,7 +35,7 @@ class SqlInboxStore : public InboxStore {
   Result<std::optional<InboxEntry>> lock(std::int64_t id) final;
   Result<void> update(std::int64_t id, int expected_attempts, const InboxVerdict& verdict) final;
   Result<void> remove(std::int64_t id) final { return change("inbox_messages_delete", id); }
-  Result<void> wake(std::int64_t id) final { return change("inbox_messages_wake", id); }
+  Result<void> wake(std::int64_t id) final;
   Result<std::optional<std::int64_t>> version(const InboxMessage& identity,
                                               const InboxPlace& place) final;
   Result<void> advance_version(const InboxMessage& identity, const InboxPlace& place) final;
