@@ -3,6 +3,7 @@
 /// Everything that postrider.toml can say, as values. The keys are listed in keys.cpp.
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -40,6 +41,15 @@ enum class LogFormat : std::uint8_t {
   return route;
 }
 
+struct Key;
+
+/// A value that names a file or is read from files, so that it can change while a daemon runs.
+struct FileValue {
+  const Key* key = nullptr;
+  std::vector<std::string> paths;
+  std::function<Result<Checked>()> read;  ///< gives the value as it is now
+};
+
 struct RouteSettings {
   /// `destination` may hold a secret; show it through `registry::redacted` only.
   Route route = default_route();
@@ -48,6 +58,7 @@ struct RouteSettings {
   /// The destination without what references have put into its path. It may hold a password.
   std::string masked_destination = {};
   bool keep_excerpts = false;
+  std::vector<FileValue> file_values = {};  ///< see secret_files.hpp
 };
 
 struct ScheduleSettings {
@@ -158,6 +169,7 @@ struct Settings {
   SecuritySettings security;
   AdminSettings admin;
   MetricsSettings metrics;
+  std::vector<FileValue> file_values;  ///< of the keys outside routes; see secret_files.hpp
 };
 
 }  // namespace postrider::config

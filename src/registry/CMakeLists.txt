@@ -47,6 +47,7 @@ postrider_library(registry
     key_binder.hpp key_binder.cpp
     redact.cpp
     registry.hpp registry.cpp
+    rotation.hpp rotation.cpp
     runners.hpp runners.cpp
     ${declarations} "${CMAKE_CURRENT_BINARY_DIR}/declarations.cpp"
   DEPENDS config_spec

@@ -16,6 +16,7 @@
 #include <postrider/store/table_readers.hpp>
 
 #include "registry/declaration.hpp"
+#include "registry/rotation.hpp"
 
 // Set by CMake for what this build holds.
 #ifndef POSTRIDER_REGISTRY_SQLITE
@@ -31,7 +32,13 @@
 namespace postrider::registry {
 namespace {
 
-Result<Backend> sqlite_backend(const std::string& url, const SchemaNames& names) {
+struct StoreOptions {
+  SchemaNames names;
+  std::function<Result<std::string>(Deadline)> url_source;
+};
+
+Result<Backend> sqlite_backend(const std::string& url, const StoreOptions& given) {
+  const auto& names = given.names;
   const auto path = path_of(url, "sqlite:app.db or sqlite:/var/lib/app.db");
   if (!path) return path.error();
   if (!names.schema.empty()) {
@@ -64,11 +71,12 @@ Result<Backend> sqlite_backend(const std::string& url, const SchemaNames& names)
 }
 
 Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
-                                 [[maybe_unused]] const SchemaNames& names) {
+                                 [[maybe_unused]] const StoreOptions& given) {
 #if POSTRIDER_REGISTRY_POSTGRES
   PostgresOptions options;
   options.conninfo = url;
-  options.names = names;
+  options.names = given.names;
+  options.conninfo_source = given.url_source;
   Backend backend{redacted(url),
                   [options] { return make_postgres_store(options); },
                   [options] { return make_postgres_target_store(options); },
@@ -95,8 +103,9 @@ Result<Backend> postgres_backend([[maybe_unused]] const std::string& url,
 #endif
 }
 
-Result<Backend> mariadb_backend([[maybe_unused]] const std::string& url, const SchemaNames& names) {
-  if (!names.schema.empty()) {
+Result<Backend> mariadb_backend([[maybe_unused]] const std::string& url,
+                                const StoreOptions& given) {
+  if (!given.names.schema.empty()) {
     return unusable(
         "MariaDB calls a schema a database, and so does MySQL: name it in the URL. Leave 'schema' "
         "out, or set 'prefix' instead.");
@@ -104,7 +113,8 @@ Result<Backend> mariadb_backend([[maybe_unused]] const std::string& url, const S
 #if POSTRIDER_REGISTRY_MARIADB
   MariadbOptions options;
   options.url = url;
-  options.names = names;
+  options.names = given.names;
+  options.url_source = given.url_source;
   Backend backend{redacted(url),
                   [options] { return make_mariadb_store(options); },
                   [options] { return make_mariadb_target_store(options); },
@@ -137,14 +147,14 @@ struct Scheme {
 };
 
 constexpr std::array stores{
-    Scheme<Backend, SchemaNames>{"sqlite", "sqlite:PATH", "POSTRIDER_WITH_SQLITE",
-                                 POSTRIDER_REGISTRY_SQLITE, sqlite_backend},
-    Scheme<Backend, SchemaNames>{"postgresql", "postgresql://…", "POSTRIDER_WITH_POSTGRES",
-                                 POSTRIDER_REGISTRY_POSTGRES, postgres_backend},
-    Scheme<Backend, SchemaNames>{"postgres", "postgres://…", "POSTRIDER_WITH_POSTGRES",
-                                 POSTRIDER_REGISTRY_POSTGRES, postgres_backend},
-    Scheme<Backend, SchemaNames>{"mariadb", "mariadb://…", "POSTRIDER_WITH_MARIADB",
-                                 POSTRIDER_REGISTRY_MARIADB, mariadb_backend},
+    Scheme<Backend, StoreOptions>{"sqlite", "sqlite:PATH", "POSTRIDER_WITH_SQLITE",
+                                  POSTRIDER_REGISTRY_SQLITE, sqlite_backend},
+    Scheme<Backend, StoreOptions>{"postgresql", "postgresql://…", "POSTRIDER_WITH_POSTGRES",
+                                  POSTRIDER_REGISTRY_POSTGRES, postgres_backend},
+    Scheme<Backend, StoreOptions>{"postgres", "postgres://…", "POSTRIDER_WITH_POSTGRES",
+                                  POSTRIDER_REGISTRY_POSTGRES, postgres_backend},
+    Scheme<Backend, StoreOptions>{"mariadb", "mariadb://…", "POSTRIDER_WITH_MARIADB",
+                                  POSTRIDER_REGISTRY_MARIADB, mariadb_backend},
 };
 
 /// Lists the schemes of one kind of factory in all declarations.
@@ -205,12 +215,30 @@ auto make(std::string_view kind, const Table& table, const std::string& url, con
 
 }  // namespace
 
-Result<Backend> open_backend(const std::string& url, const SchemaNames& names) {
-  return make("store", stores, url, names);
+Result<Backend> open_backend(const std::string& url, const SchemaNames& names,
+                             const std::function<std::string()>& current_url) {
+  StoreOptions options{names, {}};
+  if (current_url) options.url_source = [current_url](Deadline) { return current_url(); };
+  return make("store", stores, url, options);
 }
 
 Result<Destination> find_destination(const std::string& url, const DestinationOptions& options) {
-  return make("destination", schemes_of(&Declaration::destination), url, options);
+  auto found = make("destination", schemes_of(&Declaration::destination), url, options);
+  if (!found || options.secret_files.empty()) return found;
+  const auto remake = [options]() -> Result<std::unique_ptr<Publisher>> {
+    auto now = options.reread();
+    if (!now) return now.error();
+    auto changed = options;
+    changed.values = std::move(now->second);
+    const auto next =
+        make("destination", schemes_of(&Declaration::destination), now->first, changed);
+    if (!next) return next.error();
+    return next->publisher();
+  };
+  found->publisher = [first = std::move(found->publisher), files = options.secret_files, remake] {
+    return with_rotation(first(), files, remake);
+  };
+  return found;
 }
 
 std::vector<config::KeySpec> destination_keys() {

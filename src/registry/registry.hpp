@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <postrider/adoption.hpp>
@@ -71,9 +72,12 @@ struct Backend {
 /// The database that `url` names: sqlite:PATH (relative to the working directory), postgresql://…,
 /// postgres://… or mariadb://….
 ///
+/// `current_url` may be empty. Otherwise it is asked before each connection to a server.
+///
 /// Errors: `config_invalid` for a URL that cannot be used, `unsupported` when this build lacks the
 ///   backend. No message holds a password.
-[[nodiscard]] Result<Backend> open_backend(const std::string& url, const SchemaNames& names);
+[[nodiscard]] Result<Backend> open_backend(const std::string& url, const SchemaNames& names,
+                                           const std::function<std::string()>& current_url = {});
 
 /// What a route says about its destination in addition to the URL.
 struct DestinationOptions {
@@ -86,6 +90,10 @@ struct DestinationOptions {
   std::function<std::unique_ptr<TargetStore>()> target_store = {};
   /// The URL with the secrets in its path masked, to be shown in its place. It may be empty.
   std::string masked_url = {};
+  /// When one of these files changes, a publisher is made anew from the URL and the values that
+  /// `reread` returns.
+  std::vector<std::string> secret_files = {};
+  std::function<Result<std::pair<std::string, config::KeyValues>>()> reread = {};
 };
 
 struct Destination {

@@ -4,6 +4,7 @@
 /// connection, which opens when it is needed, asks which server it is, and never blocks beyond a
 /// deadline.
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -23,13 +24,17 @@ namespace postrider {
 struct MariadbOptions {
   /// mariadb://USER[:PASSWORD]@HOST[:PORT]/DATABASE[?NAME=VALUE[&…]], percent-encoded where a
   /// character has a meaning. Names: `socket`, the path of a Unix socket in place of host and port;
-  /// `tls`, `verify` (the default for hosts that are not this machine) or `off`; `tls_ca`, a file
-  /// of certificates that are trusted in place of the system's.
+  /// `tls`, which is `verify` (the default for hosts that are not this machine), `verify_ca`,
+  /// `required`, `preferred` or `off`; `tls_ca`, a file of certificates that are trusted in place
+  /// of the system's.
   std::string url;
   /// The prefix alone: what others call a schema is a database here, and stands in the URL.
   SchemaNames names;
   /// Decided before the first migration: how many partitions relays may share. 1 to 1024.
   int partitions = 64;
+  /// If set, it is asked before each connection for a URL that replaces `url`, so that a password
+  /// can change. Its error fails that connection. Several threads may call it at once.
+  std::function<Result<std::string>(Deadline)> url_source = {};
 };
 
 /// Nothing is connected before the first call.

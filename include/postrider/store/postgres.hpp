@@ -6,6 +6,7 @@
 /// Store and migrator need the primary and a database in UTF-8. Behind a pooler, they leave neither
 /// prepared statements nor settings in the server's session.
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -30,6 +31,9 @@ struct PostgresOptions {
   SchemaNames names;
   /// Decided before the first migration: how many partitions relays may share. 1 to 1024.
   int partitions = 64;
+  /// If set, it is asked before each connection for a string that replaces `conninfo`, so that a
+  /// password can change. Its error fails that connection. Several threads may call it at once.
+  std::function<Result<std::string>(Deadline)> conninfo_source = {};
 };
 
 /// Nothing is connected before the first call.
@@ -49,7 +53,7 @@ struct PostgresOptions {
 
 /// Adopts a table, in one transaction. Repeating it changes nothing.
 ///
-/// Blocking: waits up to 3 s for open transactions that wrote to the table, and keeps writers out
+/// Blocking: waits up to 2 s for open transactions that wrote to the table, and keeps writers out
 ///   until it is done.
 /// Errors: `not_found` or `invalid_argument` for a table that cannot be adopted, with the reason.
 [[nodiscard]] Result<AdoptionReport> adopt_postgres_table(PostgresOptions options,
