@@ -18,6 +18,7 @@ postrider_library(base
     mutex.hpp
     random.cpp
     result.cpp
+    shortage.hpp shortage.cpp
     sigpipe_guard.hpp
     timestamp_text.hpp timestamp_text.cpp
     utf8.hpp utf8.cpp

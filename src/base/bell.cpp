@@ -3,15 +3,12 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include <cerrno>
-#include <system_error>
+#include "base/shortage.hpp"
 
 namespace postrider {
 
-Bell::Bell() : descriptor_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  // Out of descriptors, like out of memory: there is no publisher then.
-  if (descriptor_ < 0) throw std::system_error(errno, std::generic_category(), "eventfd");
-}
+Bell::Bell()
+    : descriptor_(required_descriptor(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd")) {}
 
 Bell::~Bell() {
   close(descriptor_);

@@ -24,8 +24,9 @@ class DetachedCall {
   [[nodiscard]] std::optional<T> await(Call call, Deadline deadline) {
     if (!result_.valid()) {
       std::packaged_task<T()> task(std::move(call));
-      result_ = task.get_future();
+      auto result = task.get_future();
       std::thread(std::move(task)).detach();
+      result_ = std::move(result);  // only now, because starting the thread may throw
     }
     if (result_.wait_for(deadline.remaining()) != std::future_status::ready) return std::nullopt;
     return result_.get();

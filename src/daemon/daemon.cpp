@@ -86,6 +86,7 @@ Result<void> Daemon::configure(const Session& session) {
   const auto& settings = session.settings().admin;
   admin::AccessControl access(settings.hosts, tokens_of(settings).value());
   monitor_->control_access(access);
+  monitor_->follow(session);
   const MutexLock lock(mutex_);
   site_ = std::make_shared<AdminSite>(session, std::move(access), *monitor_);
   return {};

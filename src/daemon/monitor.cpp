@@ -1,5 +1,6 @@
 #include "daemon/monitor.hpp"
 
+#include <functional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,25 +14,37 @@ admin::Response probe_response(std::optional<std::string_view> trouble) {
   return {trouble ? 503U : 200U, "text/plain", std::string(trouble.value_or("ok")) + "\n"};
 }
 
-void add_feature_figures(const std::shared_ptr<TableReader>& tables, Deadline deadline,
-                         observe::Sample& sample) {
-  for (const auto& feature : features()) {
-    if (feature.add_to_sample != nullptr) feature.add_to_sample(tables, deadline, sample);
-  }
-}
-
 }  // namespace
 
 void Monitor::sample(const Session& session, bool decides_readiness) {
+  follow(session);
   const auto& settings = session.settings();
   const observe::SamplerOptions options{settings.metrics.sample_interval,
                                         settings.relay.store_timeout,
                                         decides_readiness ? &health_ : nullptr,
                                         session.backend().table_reader(),
                                         &metrics_,
-                                        add_feature_figures};
+                                        std::bind_front(&Monitor::add_feature_figures, this)};
   sampler_ = std::make_unique<observe::Sampler>(session.backend().operations(),
                                                 session.backend().job_operations(), options);
+}
+
+void Monitor::follow(const Session& session) {
+  auto sampled = std::make_shared<const Sampled>(Sampled{session.settings(), session.backend()});
+  const MutexLock lock(mutex_);
+  sampled_ = std::move(sampled);
+}
+
+void Monitor::add_feature_figures(const std::shared_ptr<TableReader>& tables, Deadline deadline,
+                                  observe::Sample& sample) {
+  const auto sampled = [this] {
+    const MutexLock lock(mutex_);
+    return sampled_;
+  }();
+  for (const auto& feature : features()) {
+    if (feature.add_to_sample != nullptr)
+      feature.add_to_sample({sampled->settings, sampled->backend, tables, deadline}, sample);
+  }
 }
 
 Result<void> Monitor::start(const std::string& listen, const config::Settings& settings) {

@@ -28,6 +28,8 @@ class Monitor {
 
   /// Adds the gauges of the database. Requires: before `start`.
   void sample(const Session& session, bool decides_readiness);
+  /// Later samples use the settings of `session`, as after a reload.
+  void follow(const Session& session);
   /// Starts to notify systemd and, unless `listen` is "off", to serve metrics and health there.
   /// Beyond loopback that address has the tokens and the certificate of [admin].
   [[nodiscard]] Result<void> start(const std::string& listen, const config::Settings& settings);
@@ -50,11 +52,19 @@ class Monitor {
   [[nodiscard]] std::string url() const { return server_ ? server_->url() : "off"; }
 
  private:
+  struct Sampled {
+    config::Settings settings;
+    registry::Backend backend;
+  };
+
+  void add_feature_figures(const std::shared_ptr<TableReader>& tables, Deadline deadline,
+                           observe::Sample& sample);
   Result<void> serve(const admin::ListenAddress& address, const config::Settings& settings);
   admin::Reply reply(const admin::Request& request, bool needs_token);
 
   Mutex mutex_;
   std::optional<admin::AccessControl> access_ POSTRIDER_GUARDED_BY(mutex_);
+  std::shared_ptr<const Sampled> sampled_ POSTRIDER_GUARDED_BY(mutex_);
   observe::Metrics metrics_;
   observe::Health health_;
   std::atomic<bool> reload_refused_ = false;

@@ -1,6 +1,7 @@
 # What people and machines get to see of a running relay or worker.
 postrider_library(observe
   SOURCES
+    backlog.hpp
     census.hpp census.cpp
     exporter.hpp exporter.cpp
     health.hpp health.cpp

@@ -21,6 +21,7 @@
 #include <postrider/table_reader.hpp>
 
 #include "base/mutex.hpp"
+#include "observe/backlog.hpp"
 #include "observe/health.hpp"
 #include "observe/route_health.hpp"
 
@@ -45,6 +46,7 @@ struct Sample {
   std::map<std::int64_t, std::int64_t> partition_backlog = {};  ///< of those that have one
   std::vector<RouteHealth> route_health = {};
   std::map<std::string, double> confirmed = {};  ///< Messages per route, in this process.
+  std::vector<Backlog> backlogs = {};
 };
 
 [[nodiscard]] Result<Sample> take_sample(Operations& operations, JobOperations& jobs,

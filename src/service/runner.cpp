@@ -133,6 +133,7 @@ void Runner::run(Service& service, const Context& context) const {
     return {};
   });
   if (!finished) report(finished.error());
+  if (reporter_.ended) reporter_.ended(service.name());
 }
 
 }  // namespace postrider::service

@@ -17,12 +17,14 @@ namespace postrider::service {
 
 using Services = std::vector<std::shared_ptr<Service>>;
 
-/// How a runner reports failures. Both functions are optional, and run on the service's thread.
+/// How a runner reports failures. The functions are optional, and run on the service's thread.
 struct Reporter {
   /// Called for the first failure of a series, and again when the error code changes.
   std::function<void(const std::string& service, const Error&)> failed = {};
   /// Called for the first step that succeeds after a failure.
   std::function<void(const std::string& service)> recovered = {};
+  /// Called when a service has finished, whether or not it was failing.
+  std::function<void(const std::string& service)> ended = {};
 };
 
 /// Each service gets a thread, so one that blocks or fails delays no other. An exception that

@@ -114,9 +114,8 @@ void declare_routes_commands(Command program) {
   add_target(program);
 }
 
-void sample_route_health(const std::shared_ptr<TableReader>& reader, Deadline deadline,
-                         observe::Sample& sample) {
-  inspect::Tables tables(reader, deadline.remaining());
+void sample_route_health(const SampleSource& source, observe::Sample& sample) {
+  inspect::Tables tables(source.tables, source.deadline.remaining());
   if (auto routes = inspect::read_route_health(tables)) sample.route_health = *routes;
 }
 

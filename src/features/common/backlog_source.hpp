@@ -1,0 +1,34 @@
+#pragma once
+/// \file
+/// What a feature gets in order to report its backlogs. See `Feature::read_backlogs`.
+
+#include <algorithm>
+#include <chrono>
+#include <vector>
+
+#include <postrider/job_operations.hpp>
+
+#include "config/settings.hpp"
+#include "features/common/tables.hpp"
+#include "observe/backlog.hpp"
+#include "registry/registry.hpp"
+
+namespace postrider::cli {
+
+using Backlogs = std::vector<observe::Backlog>;
+
+struct BacklogSource {
+  const config::Settings& settings;
+  const registry::Backend& backend;
+  /// Prefer this to a connection from `backend`, because a daemon asks every few seconds.
+  inspect::Tables& tables;
+  Timestamp now;  ///< It is the database's time.
+  /// Counting jobs reads a whole table, so this is null where nobody has needed the counts.
+  const JobStatus* jobs = nullptr;
+
+  [[nodiscard]] milliseconds age_of(Timestamp time) const {
+    return std::max(std::chrono::floor<milliseconds>(now - time), milliseconds(0));
+  }
+};
+
+}  // namespace postrider::cli
