@@ -2,7 +2,6 @@
 
 #include <arpa/inet.h>
 
-#include <cctype>
 #include <charconv>
 #include <utility>
 
@@ -41,20 +40,6 @@ Response problem(unsigned status, std::string_view detail) {
           body.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n"};
 }
 
-std::optional<std::string> percent_decoded(std::string_view text) {
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    auto byte = static_cast<std::uint8_t>(text[i]);
-    if (text[i] == '%') {
-      const auto digits = text.substr(i + 1, 2);
-      if (digits.size() != 2 || !parse_whole(digits, byte, 16)) return std::nullopt;
-      i += 2;
-    }
-    decoded += static_cast<char>(byte);
-  }
-  return decoded;
-}
-
 std::vector<std::string> split(std::string_view text, char separator) {
   std::vector<std::string> parts;
   for (auto end = text.find(separator); end != text.npos; end = text.find(separator)) {
@@ -63,13 +48,6 @@ std::vector<std::string> split(std::string_view text, char separator) {
   }
   parts.emplace_back(text);
   return parts;
-}
-
-std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  for (auto& c : lower)
-    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return lower;
 }
 
 Result<ListenAddress> parse_listen_address(std::string_view text) {

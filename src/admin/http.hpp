@@ -11,6 +11,8 @@
 
 #include <postrider/result.hpp>
 
+#include "base/text.hpp"
+
 namespace postrider::admin {
 
 struct Request {
@@ -35,11 +37,11 @@ struct Response {
 /// An error as RFC 9457 describes it.
 [[nodiscard]] Response problem(unsigned status, std::string_view detail);
 
-/// Nothing when an escape is malformed.
-[[nodiscard]] std::optional<std::string> percent_decoded(std::string_view text);
+using postrider::lower_case;
+using postrider::percent_decoded;
+
 /// Empty parts are kept.
 [[nodiscard]] std::vector<std::string> split(std::string_view text, char separator);
-[[nodiscard]] std::string lower_case(std::string_view text);
 
 struct ListenAddress {
   std::string ip;

@@ -20,6 +20,7 @@ postrider_library(base
     result.cpp
     shortage.hpp shortage.cpp
     sigpipe_guard.hpp
+    text.hpp text.cpp
     timestamp_text.hpp timestamp_text.cpp
     utf8.hpp utf8.cpp
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_openssl)

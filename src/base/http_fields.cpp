@@ -47,14 +47,6 @@ bool is_http_field_value(std::string_view value) noexcept {
   });
 }
 
-std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  std::transform(lower.begin(), lower.end(), lower.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
-  return lower;
-}
-
 std::optional<Timestamp> parse_http_date(std::string_view text) {
   const std::string whole(text);
   for (const auto& form : date_forms) {

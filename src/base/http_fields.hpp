@@ -9,15 +9,14 @@
 
 #include <postrider/clock.hpp>
 
+#include "base/text.hpp"
+
 namespace postrider {
 
 /// Whether `name` can be a field's name.
 [[nodiscard]] bool is_http_token(std::string_view name) noexcept;
 /// Whether `value` can be sent as it is: no controls, so that nothing can end the line.
 [[nodiscard]] bool is_http_field_value(std::string_view value) noexcept;
-
-/// ASCII letters only: what names are compared by.
-[[nodiscard]] std::string lower_case(std::string_view text);
 
 /// Reads a date in one of the three forms that a recipient has to know: "Sun, 06 Nov 1994 08:49:37
 /// GMT", "Sunday, 06-Nov-94 08:49:37 GMT", "Sun Nov  6 08:49:37 1994".

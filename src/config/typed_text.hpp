@@ -7,6 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/text.hpp"
+
 namespace postrider::config {
 
 inline constexpr std::string_view utf8_byte_order_mark = "\xEF\xBB\xBF";
@@ -17,8 +19,7 @@ inline constexpr std::string_view utf8_byte_order_mark = "\xEF\xBB\xBF";
 /// Returns `text` without the line breaks at its end, which editors and `echo` add to a value.
 [[nodiscard]] std::string_view without_final_line_breaks(std::string_view text);
 
-/// Converts the ASCII letters of `text` to lower case.
-[[nodiscard]] std::string lower_case(std::string_view text);
+using postrider::lower_case;
 
 /// Whether `text` consists of one or more decimal digits.
 [[nodiscard]] bool is_digits(std::string_view text);

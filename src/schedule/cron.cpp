@@ -9,6 +9,8 @@
 
 #include <fmt/format.h>
 
+#include "base/text.hpp"
+
 namespace postrider::schedule {
 namespace {
 
@@ -68,13 +70,6 @@ std::vector<std::string_view> words(std::string_view text) {
   return parts;
 }
 
-std::string lower(std::string_view text) {
-  std::string made(text);
-  std::transform(made.begin(), made.end(), made.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return made;
-}
-
 std::optional<int> number_of(std::string_view text) {
   int number = 0;
   const auto* const end = text.data() + text.size();
@@ -87,7 +82,7 @@ std::optional<int> number_of(std::string_view text) {
 
 std::optional<int> named_value(const Field& field, std::string_view text) {
   if (text.size() != name_size) return std::nullopt;
-  const auto name = lower(text);
+  const auto name = lower_case(text);
   for (std::size_t at = 0; at < field.names.size(); at += name_size) {
     if (field.names.substr(at, name_size) == name)
       return field.least + static_cast<int>(at / name_size);
@@ -216,7 +211,7 @@ Result<Cron> Cron::parse(std::string_view text) {
   }
   if (text[begin] == '@') {
     const auto end = text.find_last_not_of(blanks);
-    const auto name = lower(text.substr(begin, end - begin + 1));
+    const auto name = lower_case(text.substr(begin, end - begin + 1));
     const auto* const known =
         std::find_if(nicknames.begin(), nicknames.end(),
                      [&](const Nickname& nickname) { return nickname.name == name; });

@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "base/base64.hpp"
+#include "base/text.hpp"
 #include "base/timestamp_text.hpp"
 #include "base/utf8.hpp"
 #include "values/message_origin.hpp"
@@ -21,29 +22,6 @@ std::string_view member_without_utf8(const Event& event) {
     if (broken(name) || broken(value)) return "headers";
   }
   return {};
-}
-
-void append_escape(std::string& out, char c) {
-  constexpr std::string_view escaped = "\"\\\b\f\n\r\t";
-  constexpr std::string_view letters = "\"\\bfnrt";
-  constexpr std::string_view digits = "0123456789abcdef";
-  out.push_back('\\');
-  if (const auto at = escaped.find(c); at != std::string_view::npos)
-    return out.push_back(letters[at]);
-  const auto code = static_cast<std::size_t>(c);
-  out.append({'u', '0', '0', digits[code / 16], digits[code % 16]});
-}
-
-void append_json_string(std::string& out, std::string_view text) {
-  out.push_back('"');
-  std::size_t copied = 0;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const char c = text[at];
-    if (static_cast<unsigned char>(c) >= 0x20 && c != '"' && c != '\\') continue;
-    append_escape(out.append(text.substr(copied, at - copied)), c);
-    copied = at + 1;
-  }
-  out.append(text.substr(copied)).push_back('"');
 }
 
 /// Writes one JSON object. Building a document first would cost a short job more than running it.

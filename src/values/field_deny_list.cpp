@@ -5,18 +5,10 @@
 #include <postrider/codec.hpp>
 #include <postrider/typed_event.hpp>
 
+#include "base/text.hpp"
+
 namespace postrider {
 namespace {
-
-char lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
-
-std::string lower(std::string text) {
-  for (auto& c : text)
-    c = lower(c);
-  return text;
-}
 
 std::optional<Error> find_denied(const FieldValue& value, const std::vector<std::string>& names) {
   if (const auto* items = std::get_if<FieldItems>(&value.content)) {
@@ -25,7 +17,7 @@ std::optional<Error> find_denied(const FieldValue& value, const std::vector<std:
     }
   } else if (const auto* members = std::get_if<FieldMembers>(&value.content)) {
     for (const auto& [name, member] : *members) {
-      if (std::binary_search(names.begin(), names.end(), lower(name))) {
+      if (std::binary_search(names.begin(), names.end(), lower_case(name))) {
         return in_field(name, field_error("is not allowed in an event. Send a reference instead."));
       }
       if (auto denied = find_denied(member, names)) return in_field(name, *std::move(denied));
@@ -38,7 +30,7 @@ std::optional<Error> find_denied(const FieldValue& value, const std::vector<std:
 
 FieldDenyList::FieldDenyList(const Codec& inner, std::vector<std::string> names) : inner_(&inner) {
   for (auto& name : names)
-    names_.push_back(lower(std::move(name)));
+    names_.push_back(lower_case(name));
   std::sort(names_.begin(), names_.end());
 }
 

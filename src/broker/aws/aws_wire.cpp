@@ -20,22 +20,6 @@ void append_form_field(std::string& form, std::string_view name, std::string_vie
   });
 }
 
-void append_json_string(std::string& json, std::string_view text) {
-  const auto needs_escape = [](char c) {
-    return c == '"' || c == '\\' || static_cast<unsigned char>(c) < ' ';
-  };
-  json += '"';
-  for (auto rest = text.begin(); rest != text.end();) {
-    const auto special = std::find_if(rest, text.end(), needs_escape);
-    json.append(rest, special);
-    if (special == text.end()) break;
-    json += '\\';
-    json += *special == '\n' ? 'n' : *special == '\r' ? 'r' : *special == '\t' ? 't' : *special;
-    rest = special + 1;
-  }
-  json += '"';
-}
-
 bool is_allowed_text(std::string_view text) noexcept {
   const auto is_printable_ascii = [](char c) { return c >= ' ' && c < '\x7f'; };
   if (std::ranges::all_of(text, is_printable_ascii)) return !text.empty();

@@ -9,6 +9,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "base/text.hpp"
+
 namespace postrider::aws {
 
 inline constexpr std::string_view form_header = "Content-Type: application/x-www-form-urlencoded";
@@ -16,8 +18,7 @@ inline constexpr std::string_view form_header = "Content-Type: application/x-www
 /// Appends NAME=VALUE to a form, after an ampersand unless the form is empty.
 void append_form_field(std::string& form, std::string_view name, std::string_view value);
 
-/// Appends `text` in quotes. Requires: `is_allowed_text(text)`.
-void append_json_string(std::string& json, std::string_view text);
+using postrider::append_json_string;
 
 /// Whether `text` is not empty and has only characters that SQS and SNS accept: those of XML 1.0.
 [[nodiscard]] bool is_allowed_text(std::string_view text) noexcept;

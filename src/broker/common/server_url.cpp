@@ -54,18 +54,6 @@ std::optional<ServerAddress> parse_address(std::string_view text, std::uint16_t 
 
 }  // namespace
 
-std::optional<std::string> percent_decoded(std::string_view text) {
-  std::string decoded;
-  while (text.find('%') != npos) {
-    decoded += take_until(text, "%");
-    const auto byte = number_of(text.substr(0, 2), 16);
-    if (text.size() < 2 || byte == 0) return std::nullopt;
-    decoded += static_cast<char>(byte);
-    text.remove_prefix(2);
-  }
-  return decoded.append(text);
-}
-
 Error bad_url(std::string message) {
   return {ErrorCode::config_invalid, Disposition::stop, std::move(message), "config", ""};
 }

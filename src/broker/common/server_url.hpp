@@ -10,6 +10,8 @@
 
 #include <postrider/result.hpp>
 
+#include "base/text.hpp"
+
 namespace postrider::broker {
 
 struct ServerAddress {
@@ -29,8 +31,7 @@ struct ServerUrl {
 /// Errors: `config_invalid`; the URL is not quoted, as it may hold a secret.
 [[nodiscard]] Result<ServerUrl> parse_server_url(std::string_view text, std::uint16_t default_port);
 
-/// Nothing when a % is not followed by two hexadecimal digits, or encodes NUL.
-[[nodiscard]] std::optional<std::string> percent_decoded(std::string_view text);
+using postrider::percent_decoded;
 
 /// For what a broker demands of its URL beyond the grammar.
 [[nodiscard]] Error bad_url(std::string message);

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/text.hpp"
+
 namespace postrider::store::mariadb {
 namespace {
 
@@ -14,31 +16,6 @@ Error unusable(const std::string& what) {
               ". Write mariadb://USER[:PASSWORD]@HOST[:PORT]/DATABASE and percent-encode special "
               "characters as %XX.",
           "mariadb", ""};
-}
-
-std::optional<unsigned> hex_digit(char c) {
-  if (c >= '0' && c <= '9') return static_cast<unsigned>(c - '0');
-  if (c >= 'a' && c <= 'f') return static_cast<unsigned>(c - 'a') + 10;
-  if (c >= 'A' && c <= 'F') return static_cast<unsigned>(c - 'A') + 10;
-  return std::nullopt;
-}
-
-/// Nothing for a broken escape, and for NUL, which would cut the value in the client library.
-std::optional<std::string> decoded(std::string_view text) {
-  std::string plain;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      plain += text[i];
-      continue;
-    }
-    if (i + 2 >= text.size()) return std::nullopt;
-    const auto high = hex_digit(text[i + 1]);
-    const auto low = hex_digit(text[i + 2]);
-    if (!high || !low || (*high == 0 && *low == 0)) return std::nullopt;
-    plain += static_cast<char>(*high << 4U | *low);
-    i += 2;
-  }
-  return plain;
 }
 
 /// Cuts what stands before `separator` off `rest`; all of it when there is none.
@@ -78,7 +55,7 @@ class Parser {
 
  private:
   static bool decode(std::string_view text, std::string& into) {
-    auto plain = decoded(text);
+    auto plain = percent_decoded(text);
     if (!plain) return false;
     into = std::move(*plain);
     return true;
