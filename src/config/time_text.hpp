@@ -15,7 +15,7 @@ inline constexpr std::string_view time_advice =
 
 /// Reads RFC 3339 and its common variants: a space in place of the T, no seconds, any number of
 /// fractional digits (cut to microseconds), and the zones Z, UTC, GMT, +02, +0200 and +02:00.
-/// A time without a zone is refused, and so is a time that does not exist.
+/// A time without a zone is refused, and so is a time or an offset that does not exist.
 [[nodiscard]] std::optional<Timestamp> parse_time(std::string_view text);
 
 }  // namespace postrider::config

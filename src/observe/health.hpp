@@ -30,6 +30,8 @@ class Health {
   void expect_calls(milliseconds period);
   void call_finished(bool succeeded);
   void notice(const Notice& notice);
+  /// A receiver that cannot read from its broker is not ready.
+  void set_source_failing(bool failing);
   void stopping();
 
   [[nodiscard]] bool live() const;
@@ -47,6 +49,7 @@ class Health {
   std::optional<bool> last_call_succeeded_ POSTRIDER_GUARDED_BY(mutex_);
   // Outlasts single successes: a database with a full disk still grants leases.
   bool store_failing_ POSTRIDER_GUARDED_BY(mutex_) = false;
+  bool source_failing_ POSTRIDER_GUARDED_BY(mutex_) = false;
   bool stopping_ POSTRIDER_GUARDED_BY(mutex_) = false;
   std::map<std::string, std::string> open_circuits_ POSTRIDER_GUARDED_BY(mutex_);
 };

@@ -15,7 +15,7 @@ struct KafkaCluster {
   std::string url;
   std::string username;  ///< not empty: log in with SASL
   std::string password;
-  std::string sasl_mechanism = "SCRAM-SHA-512";  ///< or SCRAM-SHA-256, PLAIN, OAUTHBEARER
+  std::string sasl_mechanism = "SCRAM-SHA-512";  ///< or SCRAM-SHA-256, PLAIN, and two below
   std::string ca_file;                           ///< trusted authorities; empty: the system's
   std::string certificate_file;                  ///< our own certificate, with `key_file`
   std::string key_file;
@@ -25,9 +25,14 @@ struct KafkaCluster {
   /// For connection, TLS, login and the first metadata together. 100 ms to 10 min.
   milliseconds connect_timeout{10'000};
   /// With OAUTHBEARER: the OIDC token endpoint, to which `username` and `password` are sent as
-  /// client id and client secret. It needs a librdkafka that was built with libcurl.
+  /// client id and client secret.
   std::string oauth_token_url = {};
   std::string oauth_scope = {};
+  /// With AWS_MSK_IAM, which logs in with AWS credentials instead of `username`: the cluster's
+  /// region. If it is empty, that in the brokers' names or in AWS_REGION applies.
+  std::string aws_region = {};
+  std::string aws_profile = {};    ///< as `AwsConnectionOptions::profile`
+  bool aws_instance_role = false;  ///< as `AwsConnectionOptions::instance_role`
 };
 
 }  // namespace postrider
