@@ -110,3 +110,12 @@ groups:
         annotations:
           summary: "{{ $labels.route }} waits for somebody to resume it."
           runbook: docs/operate/runbooks.md#a-route-is-paused
+
+      - alert: PostriderStuckWork
+        expr: max by (job, feature, name) (postrider_work_needs_attention) == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.feature }} {{ $labels.name }} is stuck or has set items aside."
+          runbook: docs/operate/runbooks.md#background-work-is-stuck

@@ -1,12 +1,16 @@
 // The first view: whether anything is wrong, and where.
 
 import { timeChart } from './charts.js';
-import { badge, card, countColumn, counted, duration, h, number, patch, routeLink, table } from './dom.js';
+import { badge, card, countColumn, counted, duration, h, number, patch, prose, routeLink, table } from './dom.js';
 import { healthInWords, healthOf, routesCard } from './routes.js';
 
 const LAG_LIMIT_MS = 5 * 60e3; // as the alert rule and `postrider check`
 
 const isLeased = (partition) => partition.owner != null && partition.remaining_ms != null;
+
+// Failed jobs and sagas have findings of their own, with links.
+const isTroubled = ({ feature, state }) =>
+  state === 'stuck' || (state === 'failing' && !['jobs', 'sagas'].includes(feature));
 
 function findings(overview) {
   const { status, reload_refused: refused } = overview;
@@ -17,6 +21,10 @@ function findings(overview) {
   if (status.lag_ms > LAG_LIMIT_MS) add('bad', `Delivery is ${duration(status.lag_ms)} behind.`);
   for (const health of status.routes.map(({ route }) => healthOf(overview, route)).filter(Boolean)) {
     add('bad', healthInWords(health));
+  }
+  for (const work of status.backlogs.filter(isTroubled)) {
+    add(work.state === 'stuck' ? 'bad' : 'warn', `${work.feature} ${work.name} is ${work.state}. `,
+      prose([work.last_failure, work.advice].filter(Boolean).join(' ')));
   }
   if (refused) add('warn', 'The last reload was refused; the log says why. The old configuration is in use.');
   if (failed) add('warn', h('a', { href: '#dead' }, counted(failed, 'dead letter')), ' to retry or discard.');
@@ -32,7 +40,8 @@ function findings(overview) {
     add('warn', `The queue ${queue} is paused.`);
   }
   if (found.length === 0) add('good', 'Nothing needs attention.');
-  return h('ul', { class: `banner ${found[0].tone}` }, found.map(({ text }) => h('li', {}, text)));
+  const worst = found.find((each) => each.tone === 'bad') ?? found[0];
+  return h('ul', { class: `banner ${worst.tone}` }, found.map(({ text }) => h('li', {}, text)));
 }
 
 function tiles({ status, history }) {
@@ -69,6 +78,18 @@ function relays({ status: { partitions } }) {
   ], rows, 'No relay holds a lease.'));
 }
 
+function backgroundWork({ status: { backlogs } }) {
+  return backlogs.length > 0 && card('Background work', table('Background work', [
+    ['Feature', 'feature'],
+    ['Name', 'name'],
+    ['State', (row) => badge(row.state)],
+    countColumn('Waiting', 'waiting'),
+    countColumn('Failed', 'failed', 'bad'),
+    ['Oldest', (row) => duration(row.oldest_age_ms), 'end'],
+    ['Last failure', 'last_failure'],
+  ], backlogs));
+}
+
 export function overviewView() {
   const charts = [
     timeChart('Throughput', [
@@ -86,7 +107,7 @@ export function overviewView() {
       charts.forEach((chart) => chart.update(overview.history));
       if (!overview.status) return;
       patch(summary, findings(overview), tiles(overview));
-      patch(tables, routesCard(overview), relays(overview));
+      patch(tables, routesCard(overview), backgroundWork(overview), relays(overview));
     },
     destroy: () => charts.forEach((chart) => chart.destroy()),
   };

@@ -19,6 +19,8 @@
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http.hpp>
 
+#include "base/shortage.hpp"
+
 namespace postrider::admin {
 namespace {
 
@@ -98,7 +100,9 @@ template <class Make>
 auto guarded(const Make& make) -> decltype(make()) {
   try {
     return make();
-  } catch (const std::exception&) {
+  } catch (const std::exception& thrown) {
+    if (const auto shortage = describe_shortage(thrown); !shortage.empty())
+      return problem(503, "The request failed: " + std::string(shortage));
     return problem(500, "Internal error. Please report this.");
   }
 }

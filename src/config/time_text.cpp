@@ -23,6 +23,7 @@ std::optional<std::chrono::minutes> offset_of(std::string_view zone) {
   if (digits.size() == 5 && digits[2] == ':') digits.erase(2, 1);
   if (digits.size() != 4 || !is_digits(digits)) return std::nullopt;
   const auto hhmm = parse_integer(digits).value_or(0);
+  if (hhmm / 100 > 23 || hhmm % 100 > 59) return std::nullopt;
   const std::chrono::minutes ahead(hhmm / 100 * 60 + hhmm % 100);
   return zone.front() == '-' ? -ahead : ahead;
 }
@@ -52,7 +53,8 @@ std::optional<Timestamp> parse_time(std::string_view text) {
   const auto local = parse_timestamp(fmt::format("{}{}.{}Z", minute, seconds, fraction));
   const auto offset = offset_of(trimmed(rest));
   if (!local || !offset) return std::nullopt;
-  return *local - *offset;
+  // An offset can move a time out of the years that have four digits.
+  return parse_timestamp(timestamp_text(*local - *offset));
 }
 
 }  // namespace postrider::config

@@ -11,7 +11,8 @@ postrider_library(daemon
     monitor.hpp monitor.cpp
     pooler_warning.hpp pooler_warning.cpp
     secret_files.hpp secret_files.cpp
+    service_reporter.hpp service_reporter.cpp
     stop_signals.hpp stop_signals.cpp
     telemetry.hpp telemetry.cpp
-  DEPENDS cli
+  DEPENDS cli service
   PRIVATE_DEPENDS base values postrider_dep_fmt postrider_dep_json Threads::Threads)

@@ -13,6 +13,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/shortage.hpp"
 #include "cli/exit_code.hpp"
 
 namespace postrider::cli {
@@ -34,8 +35,8 @@ class StopSignals::Watcher {
     sigaddset(&signals, SIGQUIT);  // the stop signal of php-fpm and nginx container images
     if (reloads) sigaddset(&signals, SIGHUP);
     pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-    signals_ = ::signalfd(-1, &signals, SFD_CLOEXEC);
-    end_ = ::eventfd(0, EFD_CLOEXEC);
+    signals_ = required_descriptor(::signalfd(-1, &signals, SFD_CLOEXEC), "signalfd");
+    end_ = required_descriptor(::eventfd(0, EFD_CLOEXEC), "eventfd");
     thread_ = std::thread([this] { watch(); });
   }
 

@@ -6,6 +6,8 @@
 #include <iterator>
 #include <utility>
 
+#include "base/shortage.hpp"
+
 namespace postrider::engine {
 namespace {
 
@@ -28,7 +30,9 @@ std::optional<Error> caught(Function&& function) {
   try {
     function();
     return std::nullopt;
-  } catch (const std::exception&) {
+  } catch (const std::exception& thrown) {
+    if (const auto shortage = describe_shortage(thrown); !shortage.empty())
+      return Error{ErrorCode::busy, Disposition::stop, std::string(shortage), "system", ""};
     return Error{ErrorCode::internal, Disposition::stop,
                  "a publisher threw an exception. Change it to report failures as outcomes.",
                  "engine", ""};

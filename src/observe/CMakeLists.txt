@@ -12,6 +12,7 @@ postrider_library(observe
     route_health.hpp
     sample_metrics.cpp
     sampler.hpp sampler.cpp
+    service_failures.hpp service_failures.cpp
     systemd.hpp systemd.cpp
     tracing.hpp tracing.cpp
   DEPENDS base values

@@ -1,4 +1,5 @@
 #include "observe/health.hpp"
+#include "base/shortage.hpp"
 
 namespace postrider::observe {
 
@@ -16,6 +17,7 @@ void Health::expect_calls(milliseconds period) {
 
 void Health::call_finished(bool succeeded) {
   const MutexLock lock(mutex_);
+  if (succeeded) note_process_works();
   last_call_ = clock_.steady();
   last_call_succeeded_ = succeeded;
 }

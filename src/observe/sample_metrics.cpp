@@ -45,6 +45,13 @@ constexpr Metric inbox_age{"postrider_oldest_inbox_message_age_seconds",
 constexpr Metric stored_sagas{"postrider_sagas", "Stored sagas by state."};
 constexpr Metric stuck_sagas{"postrider_stuck_sagas",
                              "Sagas that need an operator's attention, by reason."};
+constexpr Metric work_items{"postrider_work_items",
+                            "Items of background work that are waiting or were set aside."};
+constexpr Metric work_age{"postrider_oldest_work_age_seconds",
+                          "How long the oldest item of background work has been held up."};
+constexpr Metric work_attention{
+    "postrider_work_needs_attention",
+    "1 if background work is stuck or has set items aside. Jobs and sagas have their own metrics."};
 
 class Gauges {
  public:
@@ -136,6 +143,19 @@ void add_sagas(Gauges& gauges, const std::vector<SagaCount>& counts) {
   }
 }
 
+void add_work(Gauges& gauges, const std::vector<Backlog>& backlogs) {
+  for (const auto& backlog : backlogs) {
+    Labels labels{{"feature", backlog.feature}, {"name", backlog.name}};
+    gauges.set(work_age, backlog.oldest_age, labels);
+    if (!backlog.has_own_checks)
+      gauges.set(work_attention, backlog.needs_attention() ? 1 : 0, labels);
+    labels["state"] = "waiting";
+    gauges.set(work_items, backlog.waiting, labels);
+    labels["state"] = "failed";
+    gauges.set(work_items, backlog.failed, labels);
+  }
+}
+
 }  // namespace
 
 std::string metrics_text(const std::optional<Sample>& sample) {
@@ -150,6 +170,7 @@ std::string metrics_text(const std::optional<Sample>& sample) {
     add_jobs(gauges, sample->jobs);
     add_inbox(gauges, *sample);
     add_sagas(gauges, sample->sagas);
+    add_work(gauges, sample->backlogs);
   }
   return gauges.text();
 }

@@ -1,6 +1,7 @@
 #include <variant>
 
 #include "base/allocator.hpp"
+#include "base/shortage.hpp"
 #include "cli/command_line.hpp"
 #include "daemon/hardening.hpp"
 #include "program/all_features.hpp"
@@ -29,6 +30,7 @@ ExitCode run(int count, char** arguments) {
 }  // namespace postrider::cli
 
 int main(int count, char** arguments) {
+  postrider::exit_on_shortage();
   postrider::keep_freed_memory();
   return static_cast<int>(postrider::cli::run(count, arguments));
 }

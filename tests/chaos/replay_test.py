@@ -311,7 +311,7 @@ class Webhook(http.server.ThreadingHTTPServer):
 
 
 class Policies(Replays):
-    def use_webhook(self) -> Webhook:
+    def use_webhook(self, more: str = "", retry_delays: str = '["50ms", "50ms"]') -> Webhook:
         hook = Webhook()
         self.addCleanup(hook.server_close)
         self.addCleanup(hook.shutdown)
@@ -319,7 +319,8 @@ class Policies(Replays):
             [[routes]]
             name = "search"
             to = "http://127.0.0.1:{hook.server_port}"
-            retry_delays = ["50ms", "50ms"]
+            retry_delays = {retry_delays}
+            {more}
             [routes.http]
             plain_http = true
             allow = ["127.0.0.1"]
@@ -346,6 +347,48 @@ class Policies(Replays):
         self.assertEqual((done["state"], done["sent"], done["failed"]), ("completed", 99, 1))
         self.assertEqual(set(hook.accepted), set(range(100)) - {60})
         self.assertEqual(self.sql.count("outbox_deliveries"), 0)
+
+    def test_a_last_event_that_draws_a_502_fails_and_is_skipped_after_a_resume(self) -> None:
+        self.write(3)
+        self.cli("relay", "--drain")
+        hook = self.use_webhook()
+        hook.statuses = {2: 502}
+        with self.relay():
+            self.replay("--route", "search", "--yes")
+            self.await_replay(state="failed", sent=2, detail="Other messages were accepted")
+            self.replay("resume", "1", "--skip-failed")
+            self.await_replay(state="completed", sent=2, failed=1)
+
+    def test_with_outage_counts_an_outage_uses_up_the_retries(self) -> None:
+        self.write(3)
+        self.cli("relay", "--drain")
+        self.use_webhook("outage_counts = true").status = 503
+        with self.relay():
+            self.replay("--route", "search", "--skip-failed", "--yes")
+            self.await_replay(state="completed", sent=0, failed=3)
+
+    def test_other_aggregates_go_on_while_an_event_that_may_be_skipped_waits(self) -> None:
+        self.write(30)
+        self.cli("relay", "--drain")
+        hook = self.use_webhook(retry_delays='["1h"]')
+        hook.statuses = {1: 500}
+        with self.relay():
+            self.replay("--route", "search", "--rate", "50", "--skip-failed", "--yes")
+            eventually(lambda: len(hook.accepted) == 29)
+            self.await_replay(state="running", sent=1, detail="will be retried")
+
+    def test_every_line_of_the_archive_that_is_no_event_is_counted(self) -> None:
+        self.write(2)
+        self.cli("relay", "--drain")
+        time.sleep(0.01)
+        self.cli("purge", "--events", "--older-than", "1ms")
+        archive = self.folder / "archive.jsonl"
+        first, second = archive.read_bytes().splitlines()
+        archive.write_bytes(b"\n".join([b"\x1f\x8b\x08", b"", first, b"{}", second[:40]]))
+
+        plan = self.replay("--route", "billing", "--archive", "--dry-run")
+        self.assertEqual((plan["total"], plan["left_out"]["unreadable"]), (1, 3))
+        self.assertIn("cannot be read", self.cli("replay", "--route", "billing", "--archive", "--dry-run"))
 
     def test_undelivered_discarded_and_erased_events_are_left_out(self) -> None:
         hook = self.use_webhook()

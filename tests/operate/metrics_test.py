@@ -65,6 +65,10 @@ class Metrics(Deployment):
         self.sql("UPDATE saga_instances SET next_timer_at = ?", LONG_AGO)
         self.store_failed_message("m1")
         self.configure(JOB_ROUTE + '[[routes]]\nname = "log"\nevents = ["log"]\nto = "file:log"\n')
+        self.emit()
+        self.cli("relay")
+        self.cli("replay", "--route", "orders", "--yes")
+        self.sql("UPDATE outbox_replays SET state = 'failed'")
         self.make_dead_letters(1)
         self.cli("route", "pause", "log")
         self.cli("queue", "pause", "mail")
@@ -129,7 +133,7 @@ class Metrics(Deployment):
 
         self.promtool_test(inputs, {f"group({query})": ["{}"] for query in grafana_queries()})
         self.assert_firing(inputs, ["Lag", "DeliveryLag", "DestinationDown", "DeadLetters",
-                                    "HeldEvents", "RoutePaused", "InboxDeadLetters", "StuckSagas"])
+                                    "HeldEvents", "RoutePaused", "InboxDeadLetters", "StuckSagas", "StuckWork"])
 
     def test_the_lag_alert_fires_while_the_relay_is_stopped_and_not_while_it_runs(self):
         self.emit(created_at=LONG_AGO)

@@ -104,3 +104,17 @@ class TypedInput(Deployment):
             shown = self.on_terminal(answer, "purge", "--events", "--older-than", "30")
             self.assertIn("older than 30 seconds?", shown)
             self.assertEqual(self.sql("SELECT count(*) FROM outbox_events"), [(left,)])
+
+    def test_a_time_with_an_impossible_offset_is_refused(self):
+        for time in ["10:00+99:99", "10:00+24:00", "10:00-0260", "10:00+25"]:
+            for words in (["emit", "--type", "a", "--available-at"], ["events", "--since"],
+                          ["job", "enqueue", "send", "--queue", "mail", "--available-at"]):
+                self.assertIn("time", self.cli(*words, f"2026-12-01T{time}", code=65))
+        self.cli("emit", "--type", "a", "--available-at", "9999-12-31T23:00-02:00", code=65)
+        self.cli("emit", "--type", "a", "--available-at", "2026-12-01T10:00+14:00")
+        self.assertEqual(self.sql("SELECT available_at FROM outbox_events"), [("2026-11-30T20:00:00.000000Z",)])
+
+    def test_a_number_with_a_leading_zero_is_decimal(self):
+        for given in ["010", "09", "0"]:
+            self.cli("emit", "--type", "a", "--aggregate", "order/1", "--aggregate-version", given)
+        self.assertEqual(self.sql("SELECT aggregate_version FROM outbox_events ORDER BY seq"), [(10,), (9,), (0,)])

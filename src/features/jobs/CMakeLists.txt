@@ -2,10 +2,12 @@
 postrider_feature(jobs
   SOURCES
     attempt.cpp
+    backlog.cpp
     commands.hpp commands.cpp
     job.cpp
     job_detail_view.cpp
     job_view.hpp job_view.cpp
     queue.cpp
     worker.cpp
-    worker_list.cpp)
+    worker_list.cpp
+  SQL sql/job_backlog.sql)

@@ -301,7 +301,9 @@ void declare_jobs_commands(Command program) {
 }  // namespace
 
 Feature jobs_feature() {
-  return {.name = "jobs", .declare_commands = declare_jobs_commands};
+  return {.name = "jobs",
+          .declare_commands = declare_jobs_commands,
+          .read_backlogs = read_job_backlogs};
 }
 
 }  // namespace postrider::cli

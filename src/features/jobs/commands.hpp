@@ -88,6 +88,7 @@ ExitCode run_attempt_extend(const Call<AttemptOptions>& options, Console& consol
 ExitCode run_attempt_progress(const Call<AttemptOptions>& options, Console& console);
 ExitCode run_attempt_checkpoint(const Call<AttemptOptions>& options, Console& console);
 
+[[nodiscard]] Result<std::vector<observe::Backlog>> read_job_backlogs(BacklogSource& source);
 [[nodiscard]] Feature jobs_feature();
 
 }  // namespace postrider::cli

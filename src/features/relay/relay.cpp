@@ -10,6 +10,7 @@
 #include "daemon/daemon.hpp"
 #include "daemon/hardening.hpp"
 #include "daemon/pooler_warning.hpp"
+#include "daemon/service_reporter.hpp"
 #include "daemon/stop_signals.hpp"
 #include "daemon/telemetry.hpp"
 #include "features/adoption/adopted_rows.hpp"
@@ -18,12 +19,13 @@
 #include "features/relay/commands.hpp"
 #include "features/relay/relay_backlog.hpp"
 #include "features/relay/relay_summary.hpp"
-#include "features/replay/replay_sending.hpp"
+#include "features/replay/replay_service.hpp"
 #include "features/retention/purger.hpp"
 #include "features/routes/destinations.hpp"
 #include "features/routes/route_recorder.hpp"
 #include "features/sagas/saga.hpp"
 #include "features/status/backlog_watch.hpp"
+#include "features/status/stored_failures.hpp"
 #include "observe/log.hpp"
 #include "observe/metered.hpp"
 
@@ -178,6 +180,10 @@ class RelayRun {
     store.store = observe::metered(std::move(store.store), monitor.metrics(), monitor.health());
     inspect::RouteRecorder recorder(recorder_options(destinations), observer);
     auto relay = make_relay(std::move(store), std::move(destinations), recorder);
+    service::Runner runner(system_clock(), service_reporter(log_));
+    const auto started =
+        runner.start(service::Services{failure_recorder(session_), replay_service(session_, log_)});
+    if (!started) return console_.fail("relay", started.error());
     signals_.on_stop([&] {
       monitor.stopping();
       relay.request_stop();
@@ -188,7 +194,6 @@ class RelayRun {
       }
     });
     const auto watch = watch_backlog(session_.settings(), monitor.sampler(), telemetry_);
-    const auto replays = send_replays(session_, log_);
     const auto mover = keep_moving_adopted_rows(session_, log_);
     return close(relay, loop(relay, daemon));
   }
@@ -216,11 +221,12 @@ class RelayRun {
     // Jobs come from elsewhere, too, and every daemon ends those that are lost.
     const bool keeps_jobs = options_.loop || destinations.jobs;
     RelayScaling scaling{std::move(store.waker), backend.roster ? backend.roster() : nullptr};
-    return Relay(
-        std::move(store.store), std::move(destinations.bindings), relay_options(), system_clock(),
-        *random_, observer,
-        options_.loop ? with_saga_retention(purger_of(session_), backend.saga_store) : nullptr,
-        keeps_jobs ? backend.job_store() : nullptr, schedules(), std::move(scaling));
+    return Relay(std::move(store.store), std::move(destinations.bindings), relay_options(),
+                 system_clock(), *random_, observer,
+                 options_.loop ? reporting_failures(
+                                     with_saga_retention(purger_of(session_), backend.saga_store))
+                               : nullptr,
+                 keeps_jobs ? backend.job_store() : nullptr, schedules(), std::move(scaling));
   }
 
   /// Requires: there is one binding for each configured route, in their order.

@@ -2,12 +2,12 @@
 postrider_feature(replay
   SOURCES
     archive_file.hpp archive_file.cpp
-    batch_sender.hpp batch_sender.cpp
+    backlog.cpp
     commands.hpp commands.cpp
     event_reader.hpp event_reader.cpp
     replay.hpp replay.cpp
+    replay_cursor.hpp replay_cursor.cpp
     replay_run.hpp replay_run.cpp
-    replay_sending.hpp
     replay_service.hpp replay_service.cpp
     replay_table.hpp replay_table.cpp
     replay_view.hpp replay_view.cpp

@@ -45,7 +45,7 @@ Result<bool> ArchiveFile::update_index(std::int64_t after) {
   if (after >= indexed_until_) {
     index_.clear();
     indexed_until_ = unbounded;
-    scanned_ = line_offset_ = 0;
+    scanned_ = line_offset_ = unindexed_lines_ = 0;
     line_head_.clear();
   }
   file_.clear();
@@ -76,6 +76,7 @@ void ArchiveFile::scan(std::string_view chunk, std::int64_t after) {
                     static_cast<std::size_t>(scanned_ - line_offset_ - 1)};
     line_offset_ = scanned_;
     line_head_.clear();
+    if (line.size > 0 && (line.seq <= 0 || line.size > max_line_bytes)) ++unindexed_lines_;
     if (line.seq <= after || line.seq > indexed_until_ || line.size > max_line_bytes) continue;
     sorted_ = sorted_ && (index_.empty() || index_.back().seq <= line.seq);
     index_.push_back(line);

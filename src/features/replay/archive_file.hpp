@@ -49,6 +49,12 @@ class ArchiveFile {
   [[nodiscard]] Result<std::vector<std::shared_ptr<const Event>>> read(std::int64_t after,
                                                                        std::int64_t last);
 
+  /// Counts the scanned lines that `read` never returns: those without a seq, those that are too
+  /// long, and a last one that does not end. Empty lines are ignored.
+  [[nodiscard]] std::int64_t unindexed_lines() const {
+    return unindexed_lines_ + (line_head_.empty() ? 0 : 1);
+  }
+
  private:
   struct Line {
     std::int64_t seq = 0;
@@ -71,6 +77,7 @@ class ArchiveFile {
   std::int64_t scanned_ = 0;
   std::int64_t line_offset_ = 0;
   std::string line_head_;
+  std::int64_t unindexed_lines_ = 0;
 };
 
 }  // namespace postrider::replay

@@ -74,7 +74,9 @@ void add_replay_commands(Command app) {
 }  // namespace
 
 Feature replay_feature() {
-  return {.name = "replay", .declare_commands = add_replay_commands};
+  return {.name = "replay",
+          .declare_commands = add_replay_commands,
+          .read_backlogs = read_replay_backlogs};
 }
 
 }  // namespace postrider::cli

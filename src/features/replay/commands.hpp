@@ -39,6 +39,7 @@ ExitCode run_replay_show(const Call<ReplayOptions>& options, Console& console);
 ExitCode run_replay_cancel(const Call<ReplayOptions>& options, Console& console);
 ExitCode run_replay_resume(const Call<ReplayOptions>& options, Console& console);
 
+[[nodiscard]] Result<std::vector<observe::Backlog>> read_replay_backlogs(BacklogSource& source);
 [[nodiscard]] Feature replay_feature();
 
 }  // namespace postrider::cli

@@ -79,6 +79,12 @@ Result<Batch> EventReader::next(std::int64_t after, std::int64_t last, std::size
   return batch;
 }
 
+LeftOut EventReader::left_out() const {
+  auto counts = left_out_;
+  if (archive_) counts.unreadable_lines += archive_->unindexed_lines();
+  return counts;
+}
+
 std::vector<SqlParameter> EventReader::range(std::int64_t after, std::int64_t last,
                                              const std::vector<SqlParameter>& more) const {
   // The database compares exact types. `is_selected` applies patterns.
@@ -162,7 +168,7 @@ Result<void> EventReader::add_archived(std::int64_t after, Batch& batch) {
   if (!archived) return archived.error();
   for (auto& event : *archived) {
     if (event == nullptr) {
-      ++left_out_.unreadable;
+      ++left_out_.unreadable_lines;
     } else if (!is_selected(*event)) {
       continue;
     } else if (event->payload.empty() && event->headers.empty() && !selection_.with_empty) {

@@ -25,6 +25,7 @@ struct LeftOut {
   std::int64_t discarded = 0;
   std::int64_t empty = 0;
   std::int64_t unreadable = 0;
+  std::int64_t unreadable_lines = 0;  ///< They are in the archive, and may hold any events.
 };
 
 struct Batch {
@@ -45,7 +46,7 @@ class EventReader {
   [[nodiscard]] Result<Batch> next(std::int64_t after, std::int64_t last, std::size_t max_events,
                                    Deadline deadline);
 
-  [[nodiscard]] const LeftOut& left_out() const { return left_out_; }
+  [[nodiscard]] LeftOut left_out() const;
 
  private:
   struct Extent {

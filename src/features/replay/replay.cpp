@@ -1,7 +1,6 @@
-#include "features/replay/replay_sending.hpp"
-
 #include <algorithm>
 #include <limits>
+#include <thread>
 
 #include <fmt/format.h>
 
@@ -9,34 +8,16 @@
 #include "cli/table.hpp"
 #include "config/suggestion.hpp"
 #include "features/common/time_window.hpp"
-#include "features/events/event_record.hpp"
 #include "features/replay/commands.hpp"
 #include "features/replay/replay_service.hpp"
 #include "features/replay/replay_table.hpp"
 #include "features/replay/replay_view.hpp"
-#include "features/routes/destinations.hpp"
-#include "observe/log.hpp"
 
 namespace postrider::cli {
 namespace {
 
 Error replay_refused(std::string message) {
   return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "replay", ""};
-}
-
-replay::ArchiveSource archive_source_of(const config::Settings& settings) {
-  return {settings.archive_file, parse_event_record};
-}
-
-/// Returns why `route` cannot have a replay, or an empty string.
-std::string_view replay_obstacle(const Route& route) {
-  if (route.job)
-    return "creates jobs, and a replay never runs a job again. Use `postrider job enqueue`";
-  if (route.destination.starts_with("sagas:"))
-    return "runs sagas, and a replay would start finished ones again";
-  if (route.destination.starts_with("stdout:"))
-    return "writes to standard output, which a replay cannot share. Use a file: destination";
-  return {};
 }
 
 Result<const Route*> find_replay_route(const config::Settings& settings, const std::string& name) {
@@ -235,12 +216,6 @@ class ReplayCommand {
   replay::LeftOut left_out_;
 };
 
-observe::Fields replay_log_fields(const replay::Replay& row) {
-  return {{"replay", row.id},          {"route", row.route},
-          {"sent", row.progress.sent}, {"failed", row.progress.failed},
-          {"total", row.total},        {"detail", row.progress.detail}};
-}
-
 }  // namespace
 
 ExitCode run_replay(const Call<ReplayOptions>& options, Console& console) {
@@ -265,38 +240,6 @@ ExitCode run_replay_cancel(const Call<ReplayOptions>& options, Console& console)
 
 ExitCode run_replay_resume(const Call<ReplayOptions>& options, Console& console) {
   return ReplayCommand(options, console).run(&ReplayCommand::resume);
-}
-
-std::jthread send_replays(const Session& session, observe::Log& log) {
-  const auto& settings = session.settings();
-  replay::ServiceOptions service;
-  for (const auto& each : settings.routes) {
-    if (!replay_obstacle(each.route).empty()) continue;
-    auto options = options_of(each);
-    options.target_store = session.backend().target_store;
-    // The relay has refused to start with a destination that cannot be found.
-    if (const auto found = registry::find_destination(each.route.destination, options))
-      service.routes.push_back({each.route, found->publisher});
-  }
-  if (service.routes.empty()) return {};
-  service.relay_name = settings.relay.name;
-  service.poll_interval = std::clamp(settings.relay.sleep, milliseconds(250), milliseconds(2000));
-  service.run = {std::clamp(settings.relay.lease_time, milliseconds(1000), milliseconds(10'000)),
-                 settings.relay.store_timeout, archive_source_of(settings)};
-  service.make_table_reader = session.backend().table_reader;
-  service.make_database = session.backend().saga_store;
-  service.on_start = [&log](const replay::Replay& row) {
-    log.write(Severity::info, "replay_started", replay_log_fields(row));
-  };
-  service.on_end = [&log](const replay::Replay& row) {
-    const bool ended = row.state != replay::state::running;
-    log.write(row.state == replay::state::failed ? Severity::error : Severity::info,
-              "replay_" + (ended ? row.state : std::string("stopped")), replay_log_fields(row));
-  };
-  service.on_error = [&log](const Error& error) {
-    log.write(Severity::warning, "replay_error", {{"detail", error.message}});
-  };
-  return replay::start_replay_service(std::move(service));
 }
 
 }  // namespace postrider::cli

@@ -19,6 +19,9 @@ inline constexpr const char* failed = "failed";
 inline constexpr const char* cancelled = "cancelled";
 }  // namespace state
 
+/// The detail of a replay begins with this after a relay has had to give it up.
+inline constexpr const char* obstacle_opening = "The relay cannot continue: ";
+
 /// Which of the route's events a replay sends.
 struct Selection {
   Timestamp since;      ///< The epoch means that there is no lower bound.

@@ -2,16 +2,18 @@
 /// \file
 /// Sends one replay for as long as this relay has its lease.
 
+#include <functional>
 #include <memory>
-#include <stop_token>
 
 #include <postrider/publisher.hpp>
 #include <postrider/route.hpp>
 #include <postrider/saga/store.hpp>
 #include <postrider/table_reader.hpp>
 
+#include "core/ordered_sender.hpp"
 #include "features/replay/archive_file.hpp"
 #include "features/replay/replay.hpp"
+#include "service/service.hpp"
 
 namespace postrider::replay {
 
@@ -19,6 +21,11 @@ struct RunOptions {
   milliseconds lease_time{0};
   milliseconds store_timeout{0};
   ArchiveSource archive;
+  /// These are called from the threads of the runs.
+  std::function<void(const Replay&)> on_start = {};
+  std::function<void(const Replay&)> on_end = {};
+  std::function<void(const Replay&, const core::OrderedSender::Decision&)> on_skip = {};
+  std::function<void(const Error&)> on_error = {};
 };
 
 /// A run has connections of its own, so live events never queue behind replayed ones.
@@ -28,12 +35,15 @@ struct RunConnections {
   std::unique_ptr<Publisher> publisher;
 };
 
-/// Sends events until the replay ends, is cancelled or paused, loses its lease, or `stop` is
-/// requested. Then it releases the lease and returns the replay as it left it.
+/// Returns the name of the service that sends this replay.
+[[nodiscard]] std::string run_name(const Replay& replay);
+
+/// Returns a service that sends events until the replay ends, is cancelled or paused, or loses its
+/// lease. When it is done or stopped, it has stored its progress and released the lease.
 ///
-/// Requires: this relay has just taken the lease. Errors: those of the database and the archive.
-[[nodiscard]] Result<Replay> send_replay(Replay replay, const Route& route,
-                                         const RunConnections& connections,
-                                         const RunOptions& options, const std::stop_token& stop);
+/// Requires: this relay has just taken the lease. Ownership: borrows `route` and `options`.
+[[nodiscard]] std::shared_ptr<service::Service> make_run(Replay replay, const Route& route,
+                                                         RunConnections connections,
+                                                         const RunOptions& options);
 
 }  // namespace postrider::replay

@@ -1,117 +1,165 @@
 #include "features/replay/replay_service.hpp"
 
 #include <algorithm>
-#include <atomic>
-#include <condition_variable>
-#include <map>
-#include <mutex>
+#include <functional>
+#include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
+#include "features/events/event_record.hpp"
+#include "features/replay/replay_run.hpp"
 #include "features/replay/replay_table.hpp"
+#include "features/routes/destinations.hpp"
+#include "observe/log.hpp"
+#include "service/runner.hpp"
 
-namespace postrider::replay {
+namespace postrider::cli {
 namespace {
 
 constexpr std::size_t max_concurrent_replays = 4;
-constexpr milliseconds delay_after_error{5000};
 constexpr milliseconds max_poll_timeout{2000};  // A relay that stops waits for a running poll.
 
-void sleep_unless_stopped(const std::stop_token& stop, milliseconds duration) {
-  std::mutex mutex;
-  std::condition_variable_any never_notified;
-  std::unique_lock lock(mutex);
-  never_notified.wait_for(lock, stop, duration, [] { return false; });
+struct ReplayRoute {
+  Route route;
+  std::function<std::unique_ptr<Publisher>()> make_publisher;
+};
+
+observe::Fields replay_log_fields(const replay::Replay& row) {
+  return {{"replay", row.id},          {"route", row.route},
+          {"sent", row.progress.sent}, {"failed", row.progress.failed},
+          {"total", row.total},        {"detail", row.progress.detail}};
 }
 
-class ReplayService {
- public:
-  explicit ReplayService(ServiceOptions options)
-      : options_(std::move(options)), tables_(options_.make_table_reader()) {}
+replay::RunOptions run_options_of(const config::Settings& settings, observe::Log& log) {
+  replay::RunOptions options{
+      std::clamp(settings.relay.lease_time, milliseconds(1000), milliseconds(10'000)),
+      settings.relay.store_timeout, archive_source_of(settings)};
+  options.on_start = [&log](const replay::Replay& row) {
+    log.write(Severity::info, "replay_started", replay_log_fields(row));
+  };
+  options.on_end = [&log](const replay::Replay& row) {
+    const bool ended = row.state != replay::state::running;
+    log.write(row.state == replay::state::failed ? Severity::error : Severity::info,
+              "replay_" + (ended ? row.state : std::string("stopped")), replay_log_fields(row));
+  };
+  options.on_skip = [&log](const replay::Replay& row, const core::OrderedSender::Decision& end) {
+    log.write(Severity::warning, "replay_event_skipped",
+              {{"replay", row.id},
+               {"route", row.route},
+               {"event_id", end.event_id.value().to_string()},
+               {"code", end.verdict.code},
+               {"detail", end.verdict.detail}});
+  };
+  options.on_error = [&log](const Error& error) {
+    log.write(Severity::warning, "replay_error", {{"detail", error.message}});
+  };
+  return options;
+}
 
-  void run(const std::stop_token& stop) {
-    bool denied = false;
-    while (!stop.stop_requested()) {
-      const auto polled = poll();
-      // The relay itself reports an unavailable database, but it needs no privilege on replays.
-      const bool now_denied = !polled && polled.error().code == ErrorCode::permission_denied;
-      if (now_denied && !denied) options_.on_error(polled.error());
-      denied = now_denied;
-      sleep_unless_stopped(stop, polled ? options_.poll_interval : delay_after_error);
+class ReplayService final : public service::Service {
+ public:
+  ReplayService(const Session& session, std::vector<ReplayRoute> routes, observe::Log& log)
+      : Service("replay"),
+        relay_name_(session.settings().relay.name),
+        poll_interval_(
+            std::clamp(session.settings().relay.sleep, milliseconds(250), milliseconds(2000))),
+        options_(run_options_of(session.settings(), log)),
+        routes_(std::move(routes)),
+        backend_(session.backend()),
+        tables_(backend_.table_reader()) {}
+
+  Result<service::Next> step(const service::Context& context) override {
+    if (!runs_) {
+      runs_.emplace(context.clock, service::Reporter{[this](const auto&, const Error& error) {
+                      options_.on_error(error);
+                    }});
     }
-    for (auto& [id, worker] : workers_)
-      worker.thread.request_stop();
+    if (auto polled = poll(); !polled) return polled.error();
+    return service::Next::at(context.now() + poll_interval_);
+  }
+
+  void finish(const service::Context& /*context*/) override { runs_.reset(); }
+
+  [[nodiscard]] service::Backoff backoff(const Error& /*error*/) const override {
+    return {milliseconds(1000), milliseconds(5000)};
   }
 
  private:
-  struct Worker {
-    std::atomic<bool> ended = false;
-    RunConnections connections;
-    std::jthread thread;
-  };
-
   [[nodiscard]] Deadline deadline() const {
-    return Deadline::after(std::min(options_.run.store_timeout, max_poll_timeout));
+    return Deadline::after(std::min(options_.store_timeout, max_poll_timeout));
   }
 
   Result<void> poll() {
-    std::erase_if(workers_, [](const auto& entry) { return entry.second.ended.load(); });
     if (!has_table_) {
-      const auto found = has_replay_table(*tables_, deadline());
+      const auto found = replay::has_replay_table(*tables_, deadline());
       if (!found) return found.error();
       if (!*found) return {};
     }
-    ReplayFilter filter;
-    filter.state = state::running;
-    const auto replays = list_replays(*tables_, filter, deadline());
+    replay::ReplayFilter filter;
+    filter.state = replay::state::running;
+    const auto replays = replay::list_replays(*tables_, filter, deadline());
     has_table_ = replays.ok();
     if (!replays) return replays.error();
     for (auto each = replays->rbegin(); each != replays->rend(); ++each) {
-      if (workers_.size() >= max_concurrent_replays) break;
-      if (!each->may_send() || each->is_leased() || workers_.contains(each->id)) continue;
+      if (runs_->size() >= max_concurrent_replays) break;
+      if (!each->may_send() || each->is_leased() || runs_->is_running(run_name(*each))) continue;
       if (auto started = start(*each); !started) return started;
     }
     return {};
   }
 
-  Result<void> start(const Replay& seen) {
+  Result<void> start(const replay::Replay& seen) {
     const auto target = std::ranges::find_if(
-        options_.routes, [&](const ReplayRoute& each) { return each.route.name == seen.route; });
-    if (target == options_.routes.end()) return {};  // Another relay may have this route.
-    auto database = options_.make_database();
-    const auto taken =
-        take_lease(*database, seen, options_.relay_name, options_.run.lease_time, deadline());
+        routes_, [&](const ReplayRoute& each) { return each.route.name == seen.route; });
+    if (target == routes_.end()) return {};  // Another relay may have this route.
+    auto database = backend_.saga_store();
+    const auto taken = take_lease(*database, seen, relay_name_, options_.lease_time, deadline());
     if (!taken) return taken.error();
     if (!taken->has_value()) return {};
-    auto& worker = workers_[seen.id];
-    worker.connections = {options_.make_table_reader(), std::move(database),
-                          target->make_publisher()};
-    worker.thread = std::jthread(
-        [this, &worker, route = &target->route, leased = **taken](const std::stop_token& stop) {
-          options_.on_start(leased);
-          const auto ended = send_replay(leased, *route, worker.connections, options_.run, stop);
-          if (ended) {
-            options_.on_end(*ended);
-          } else {
-            options_.on_error(ended.error());
-            sleep_unless_stopped(stop, delay_after_error);  // Other relays may try meanwhile.
-          }
-          worker.ended = true;
-        });
-    return {};
+    return runs_->start(make_run(
+        **taken, target->route,
+        {backend_.table_reader(), std::move(database), target->make_publisher()}, options_));
   }
 
-  const ServiceOptions options_;
+  const std::string relay_name_;
+  const milliseconds poll_interval_;
+  const replay::RunOptions options_;
+  const std::vector<ReplayRoute> routes_;
+  const registry::Backend backend_;
   const std::unique_ptr<TableReader> tables_;
   bool has_table_ = false;
-  std::map<std::int64_t, Worker> workers_;
+  std::optional<service::Runner> runs_;
 };
 
 }  // namespace
 
-std::jthread start_replay_service(ServiceOptions options) {
-  return std::jthread([own = std::move(options)](const std::stop_token& stop) mutable {
-    ReplayService(std::move(own)).run(stop);
-  });
+replay::ArchiveSource archive_source_of(const config::Settings& settings) {
+  return {settings.archive_file, parse_event_record};
 }
 
-}  // namespace postrider::replay
+std::string_view replay_obstacle(const Route& route) {
+  if (route.job)
+    return "creates jobs, and a replay never runs a job again. Use `postrider job enqueue`";
+  if (route.destination.starts_with("sagas:"))
+    return "runs sagas, and a replay would start finished ones again";
+  if (route.destination.starts_with("stdout:"))
+    return "writes to standard output, which a replay cannot share. Use a file: destination";
+  return {};
+}
+
+std::shared_ptr<service::Service> replay_service(const Session& session, observe::Log& log) {
+  std::vector<ReplayRoute> routes;
+  for (const auto& each : session.settings().routes) {
+    if (!replay_obstacle(each.route).empty()) continue;
+    auto options = options_of(each);
+    options.target_store = session.backend().target_store;
+    // The relay has refused to start with a destination that cannot be found.
+    if (const auto found = registry::find_destination(each.route.destination, options))
+      routes.push_back({each.route, found->publisher});
+  }
+  if (routes.empty()) return nullptr;
+  return std::make_shared<ReplayService>(session, std::move(routes), log);
+}
+
+}  // namespace postrider::cli

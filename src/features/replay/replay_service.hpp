@@ -1,38 +1,29 @@
 #pragma once
 /// \file
-/// The part of a relay process that finds replays and sends them, beside the relay itself.
+/// The part of `relay --loop` that finds replays and sends them, beside the relay itself.
 
-#include <functional>
 #include <memory>
-#include <string>
-#include <thread>
-#include <vector>
+#include <string_view>
 
-#include "features/replay/replay_run.hpp"
+#include "cli/session.hpp"
+#include "features/replay/archive_file.hpp"
+#include "service/service.hpp"
 
-namespace postrider::replay {
+namespace postrider::observe {
+class Log;
+}
 
-struct ReplayRoute {
-  Route route;
-  std::function<std::unique_ptr<Publisher>()> make_publisher;
-};
+namespace postrider::cli {
 
-struct ServiceOptions {
-  std::string relay_name;
-  milliseconds poll_interval{0};
-  RunOptions run;
-  std::vector<ReplayRoute> routes;
-  /// All factories are called from one thread.
-  std::function<std::unique_ptr<TableReader>()> make_table_reader;
-  std::function<std::unique_ptr<SagaStore>()> make_database;
-  /// These are called from several threads: when a run starts, when it ends, and after an error.
-  std::function<void(const Replay&)> on_start;
-  std::function<void(const Replay&)> on_end;
-  std::function<void(const Error&)> on_error;
-};
+/// Returns why `route` cannot have a replay, or an empty string.
+[[nodiscard]] std::string_view replay_obstacle(const Route& route);
+[[nodiscard]] replay::ArchiveSource archive_source_of(const config::Settings& settings);
 
-/// Starts a thread that polls for replays and sends up to four at a time, each on a thread of its
-/// own. Destroying the thread stops them, stores their progress and releases their leases.
-[[nodiscard]] std::jthread start_replay_service(ServiceOptions options);
+/// Returns a service that polls for replays and sends up to four at a time, or null if no route can
+/// have a replay. Stopping it stores their progress and releases their leases.
+///
+/// Ownership: borrows `log`. Requires: `session` has the secrets of the routes.
+[[nodiscard]] std::shared_ptr<service::Service> replay_service(const Session& session,
+                                                               observe::Log& log);
 
-}  // namespace postrider::replay
+}  // namespace postrider::cli

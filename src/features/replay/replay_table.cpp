@@ -97,7 +97,8 @@ Result<SqlAnswer> store_state(SqlSession& session, const Replay& changed,
 Result<Replay> change_state(SqlSession& session, Replay row, const char* new_state,
                             const Operator& who, const char* action) {
   const auto old_state = std::exchange(row.state, new_state);
-  row.progress.detail.clear();
+  // The next run reads from the detail that the event was at fault, and not the destination.
+  if (old_state != state::failed || row.state != state::running) row.progress.detail.clear();
   const auto changed = store_state(session, row, old_state);
   if (!changed) return changed.error();
   if (changed->affected == 0) {

@@ -35,7 +35,8 @@ std::string replay_explanation(const replay::Replay& row) {
     return fmt::format("The route is paused. Run `postrider route resume {}`.", row.route);
   if (row.first_in_line != row.id)
     return fmt::format("It starts when replay {} of this route has ended.", row.first_in_line);
-  if (row.is_leased() || !progress.detail.empty()) return progress.detail;
+  if (row.is_leased() || progress.detail.starts_with(replay::obstacle_opening))
+    return progress.detail;
   return "It starts when a relay with this route picks it up. Relays do that with --loop.";
 }
 
@@ -99,7 +100,13 @@ std::string replay_left_out_text(const replay::LeftOut& left_out) {
       "not yet delivered to this route (the relay sends those; dead letters need `dead retry`)");
   add(left_out.discarded, "discarded on this route (add --include-discarded)");
   add(left_out.empty, "without payload and headers, as after `erase` (add --include-empty)");
-  add(left_out.unreadable, "whose row or archive line is damaged");
+  add(left_out.unreadable, "whose row is damaged");
+  if (left_out.unreadable_lines > 0) {
+    text += fmt::format(
+        "Left out: {} of the archive that cannot be read. If a part of the file is compressed, "
+        "decompress it.\n",
+        counted(left_out.unreadable_lines, "line"));
+  }
   return text;
 }
 
@@ -162,7 +169,7 @@ std::string replay_start_json(const replay::Replay& row, const replay::LeftOut& 
   json["left_out"] = {{"undelivered", left_out.undelivered},
                       {"discarded", left_out.discarded},
                       {"empty", left_out.empty},
-                      {"unreadable", left_out.unreadable}};
+                      {"unreadable", left_out.unreadable + left_out.unreadable_lines}};
   return printed(json);
 }
 

@@ -6,5 +6,6 @@ postrider_feature(retention
     erase.cpp
     erasure.hpp erasure.cpp
     purge.cpp
+    purge_failures.cpp
     purger.hpp
   SQL sql/retention.sql)

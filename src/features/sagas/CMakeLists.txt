@@ -1,7 +1,9 @@
 # `saga` and `flow`.
 postrider_feature(sagas
   SOURCES
+    backlog.cpp
     commands.hpp commands.cpp
     saga.hpp saga.cpp
     saga_flow.cpp
-    saga_view.hpp saga_view.cpp)
+    saga_view.hpp saga_view.cpp
+  SQL sql/saga_backlog.sql)

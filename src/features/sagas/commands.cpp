@@ -193,7 +193,9 @@ void declare_sagas_commands(Command program) {
 }  // namespace
 
 Feature sagas_feature() {
-  return {.name = "sagas", .declare_commands = declare_sagas_commands};
+  return {.name = "sagas",
+          .declare_commands = declare_sagas_commands,
+          .read_backlogs = read_saga_backlogs};
 }
 
 }  // namespace postrider::cli

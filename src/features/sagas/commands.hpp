@@ -45,6 +45,7 @@ ExitCode run_saga(const Call<SagaOptions>& options, Console& console);
 /// For the admin API, which records these calls in the audit log.
 ExitCode run_saga_purge_for_api(const Call<SagaOptions>& options, Console& console);
 
+[[nodiscard]] Result<std::vector<observe::Backlog>> read_saga_backlogs(BacklogSource& source);
 [[nodiscard]] Feature sagas_feature();
 
 }  // namespace postrider::cli

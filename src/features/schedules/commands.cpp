@@ -49,7 +49,9 @@ void add_schedule_commands(Command app) {
 }  // namespace
 
 Feature schedules_feature() {
-  return {.name = "schedules", .declare_commands = add_schedule_commands};
+  return {.name = "schedules",
+          .declare_commands = add_schedule_commands,
+          .read_backlogs = read_schedule_backlogs};
 }
 
 }  // namespace postrider::cli

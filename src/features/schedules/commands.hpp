@@ -24,6 +24,7 @@ ExitCode run_schedule_pause(const Call<ScheduleOptions>& options, Console& conso
 ExitCode run_schedule_resume(const Call<ScheduleOptions>& options, Console& console);
 ExitCode run_schedule_forget(const Call<ScheduleOptions>& options, Console& console);
 
+[[nodiscard]] Result<std::vector<observe::Backlog>> read_schedule_backlogs(BacklogSource& source);
 [[nodiscard]] Feature schedules_feature();
 
 }  // namespace postrider::cli

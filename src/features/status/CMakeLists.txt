@@ -2,6 +2,7 @@
 postrider_feature(status
   SOURCES
     backlog_watch.hpp backlog_watch.cpp
+    backlogs.hpp backlogs.cpp
     check.cpp
     commands.hpp commands.cpp
     doctor.cpp
@@ -9,4 +10,6 @@ postrider_feature(status
     serve.cpp
     status.cpp
     status_view.hpp status_view.cpp
-    top.cpp)
+    stored_failures.hpp stored_failures.cpp
+    top.cpp
+  SQL sql/service_failures.sql)

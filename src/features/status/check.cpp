@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -11,6 +12,7 @@
 #include "features/events/inspection.hpp"
 #include "features/schedules/schedule_view.hpp"
 #include "features/status/backlog_watch.hpp"
+#include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
 #include "features/status/status_view.hpp"
 
@@ -53,6 +55,29 @@ void add_health_limits(const inspect::HealthReport& health, milliseconds max_dow
   findings.push_back(count_finding("down_routes", down, 0));
   if (!health.sagas) return;
   findings.push_back(count_finding("stuck_sagas", count_stuck(*health.sagas), max_stuck_sagas));
+}
+
+// A feature gets rows only while it has a backlog, so that the list stays short.
+void add_feature_limits(const Backlogs& backlogs, milliseconds max_age, std::int64_t max_failed,
+                        std::vector<Threshold>& findings) {
+  struct Total {
+    std::optional<milliseconds> age;
+    std::int64_t failed = 0;
+    std::int64_t blocked = 0;
+  };
+  std::map<std::string, Total> totals;
+  for (const auto& backlog : backlogs) {
+    if (backlog.has_own_checks) continue;
+    auto& total = totals[backlog.feature];
+    if (!backlog.paused) total.age = std::max(total.age, backlog.oldest_age);
+    total.failed += backlog.failed;
+    total.blocked += backlog.blocked ? 1 : 0;
+  }
+  for (const auto& [feature, total] : totals) {
+    findings.push_back(age_finding(feature + "_age", total.age, max_age));
+    findings.push_back(count_finding(feature + "_failed", total.failed, max_failed));
+    findings.push_back(count_finding(feature + "_blocked", total.blocked, 0));
+  }
 }
 
 std::string text_of(const std::vector<Threshold>& findings, const Console& console) {
@@ -129,12 +154,16 @@ ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
   const auto health = inspect::read_health(tables);
   if (!health) return console.fail("check", health.error());
   add_health_limits(*health, *down_age, options.flags.max_stuck_sagas, findings);
+  const auto backlogs =
+      collect_backlogs(session.settings(), session.backend(), tables, nullptr).backlogs;
+  add_feature_limits(backlogs, *due_age, options.flags.max_failed, findings);
   bool exceeded = false;
   for (const auto& finding : findings)
     exceeded |= finding.exceeded;
   console.print(options.flags.json
                     ? json_of(findings, exceeded)
-                    : text_of(findings, console) + health_report_text(*health, console));
+                    : text_of(findings, console) + health_report_text(*health, console) +
+                          backlog_problems_text(backlogs, *due_age, console));
   return exceeded ? ExitCode::exceeded : ExitCode::ok;
 }
 

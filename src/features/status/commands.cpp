@@ -1,6 +1,7 @@
 #include "features/status/commands.hpp"
 
 #include "cli/command.hpp"
+#include "features/status/backlogs.hpp"
 #include "features/status/overview.hpp"
 
 namespace postrider::cli {
@@ -120,7 +121,9 @@ void declare_status_commands(Command program) {
 }  // namespace
 
 Feature status_feature() {
-  return {.name = "status", .declare_commands = declare_status_commands};
+  return {.name = "status",
+          .declare_commands = declare_status_commands,
+          .add_to_sample = sample_backlogs};
 }
 
 }  // namespace postrider::cli

@@ -13,6 +13,7 @@
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
 #include "features/routes/route_probe.hpp"
+#include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
 
 namespace postrider::cli {
@@ -58,6 +59,8 @@ void examine_work(const Session& session, std::vector<Finding>& findings) {
   }
   auto tables = tables_of(session);
   if (const auto health = inspect::read_health(tables)) append(findings, health_findings(*health));
+  append(findings, backlog_findings(
+                       collect_backlogs(session.settings(), session.backend(), tables, nullptr)));
   EventFilter latest;
   latest.limit = sample;
   const auto page = operations->events(latest, std::nullopt, session.deadline());

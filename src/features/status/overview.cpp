@@ -6,6 +6,7 @@
 
 #include "cli/json_text.hpp"
 #include "features/events/incident_view.hpp"
+#include "features/status/backlogs.hpp"
 #include "features/status/status_view.hpp"
 
 namespace postrider::cli {
@@ -31,6 +32,7 @@ Json sampled_status(const observe::Sample& sample, const config::Settings& setti
     stuck_sagas += count.stuck_reason.empty() ? 0 : count.instances;
   json["stuck_sagas"] = stuck_sagas;
   json["route_health"] = route_health_json(sample.route_health);
+  json["backlogs"] = backlogs_json(sample.backlogs);
   return json;
 }
 

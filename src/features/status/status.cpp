@@ -4,6 +4,7 @@
 #include "cli/session.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
+#include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
 #include "features/status/status_view.hpp"
 
@@ -23,15 +24,18 @@ ExitCode run_status(const Call<StatusOptions>& options, Console& console) {
   auto tables = tables_of(session);
   const auto health = inspect::read_health(tables);
   if (!health) return console.fail("status", health.error());
+  const auto backlogs =
+      collect_backlogs(session.settings(), session.backend(), tables, &*jobs).backlogs;
   if (!options.flags.json) {
     console.print(status_text(*status, *jobs, routes, schedules, console) +
-                  health_report_text(*health, console));
+                  health_report_text(*health, console) + backlogs_text(backlogs, console));
     return ExitCode::ok;
   }
   auto json = nlohmann::ordered_json::parse(status_json(*status, *jobs, routes, schedules));
   json["route_health"] = route_health_json(health->routes);
   json["stuck_sagas"] = nullptr;
   if (health->sagas) json["stuck_sagas"] = count_stuck(*health->sagas);
+  json["backlogs"] = backlogs_json(backlogs);
   console.print(printed(json));
   return ExitCode::ok;
 }

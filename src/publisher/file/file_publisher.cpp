@@ -11,6 +11,7 @@
 #include <filesystem>
 
 #include "base/descriptor.hpp"
+#include "base/shortage.hpp"
 #include "publisher/common/run_tally.hpp"
 #include "publisher/file/file_errors.hpp"
 #include "values/event_line.hpp"
@@ -33,7 +34,7 @@ class FilePublisher final : public Publisher {
         regular_(!path_.empty()),
         sink_(regular_ ? make_path_sink(path_, calls)
                        : make_stream_sink(STDOUT_FILENO, "standard output", calls)),
-        wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
+        wake_(required_descriptor(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd")) {}
 
   PublisherTraits traits() const override {
     PublisherTraits traits;

@@ -1,7 +1,9 @@
 #include "publisher/http/http_client.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <limits>
+#include <system_error>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -34,7 +36,7 @@ Client::Multi Client::make_multi() {
   static const CURLcode initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
   POSTRIDER_ASSERT(initialized == CURLE_OK);
   Multi multi(curl_multi_init());
-  POSTRIDER_ASSERT(multi != nullptr);
+  if (multi == nullptr) throw std::system_error(errno, std::generic_category(), "curl_multi_init");
   const auto connections = static_cast<long>(settings_.options.connections);
   curl_multi_setopt(multi.get(), CURLMOPT_MAXCONNECTS, connections);
   curl_multi_setopt(multi.get(), CURLMOPT_PIPELINING, static_cast<long>(CURLPIPE_NOTHING));

@@ -9,7 +9,7 @@
 #include <thread>
 #include <utility>
 
-#include "base/assert.hpp"
+#include "base/shortage.hpp"
 
 namespace postrider::store::postgres {
 namespace {
@@ -29,9 +29,8 @@ bool concerns(const std::vector<std::string>& said, const std::vector<std::strin
 }  // namespace
 
 PostgresJobListener::PostgresJobListener(PostgresOptions options)
-    : connection_(std::move(options), Use::relay), wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  POSTRIDER_ASSERT(wake_ >= 0);
-}
+    : connection_(std::move(options), Use::relay),
+      wake_(required_descriptor(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), "eventfd")) {}
 
 PostgresJobListener::~PostgresJobListener() {
   ::close(wake_);

@@ -28,6 +28,26 @@ WHERE r.id >= :first_id
 ORDER BY r.id DESC
 LIMIT :limit;
 
+-- name: replays_backlog
+-- The replays that run or have failed. The time is that of the last progress, or of the end of the
+-- replay for which it has waited.
+SELECT
+  r.id, r.route, r.state, r.total - r.sent - r.failed, r.detail,
+  (
+    SELECT max(o.updated_at)
+    FROM {schema}{prefix}outbox_replays AS o
+    WHERE o.route = r.route
+      AND (o.id = r.id OR o.state <> 'running')),
+  (SELECT count(*) FROM {schema}{prefix}outbox_routes AS p WHERE p.route = r.route),
+  (
+    SELECT min(o.id)
+    FROM {schema}{prefix}outbox_replays AS o
+    WHERE o.route = r.route
+      AND o.state = 'running')
+FROM {schema}{prefix}outbox_replays AS r
+WHERE r.state IN ('running', 'failed')
+ORDER BY r.id;
+
 -- name: replays_last_id
 -- Primary key.
 SELECT max(id)
@@ -67,10 +87,11 @@ WHERE id = :id
   AND leased_until <= {now};
 
 -- name: replays_save_progress
--- Primary key.
+-- Renewing the lease is no progress. MySQL assigns from left to right. Primary key.
 UPDATE {schema}{prefix}outbox_replays
-SET done_seq = :done_seq, sent = :sent, failed = :failed, detail = :detail,
-  leased_until = :leased_until, updated_at = {now}
+SET updated_at = CASE WHEN done_seq = :done_seq THEN updated_at ELSE {now} END,
+  done_seq = :done_seq, sent = :sent, failed = :failed, detail = :detail,
+  leased_until = :leased_until
 WHERE id = :id
   AND token = :token;
 

@@ -1,0 +1,157 @@
+#include "features/status/backlogs.hpp"
+
+#include <iterator>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/table.hpp"
+#include "features/status/stored_failures.hpp"
+#include "observe/sampler.hpp"
+
+namespace postrider::cli {
+namespace {
+
+using observe::Backlog;
+
+Backlog unreadable_backlog(std::string_view feature, const Error& error) {
+  return {.feature = std::string(feature),
+          .name = "state",
+          .blocked = true,
+          .last_failure = "It cannot be read: " + error.message};
+}
+
+std::string backlog_state(const Backlog& backlog) {
+  if (backlog.is_stuck()) return "stuck";
+  if (backlog.paused) return "paused";
+  return backlog.failed > 0 || !backlog.last_failure.empty() ? "failing" : "ok";
+}
+
+/// Returns nothing if all is well.
+std::string backlog_problem(const Backlog& backlog, milliseconds max_age) {
+  std::string problem;
+  if (backlog.blocked) {
+    problem = "needs an operator.";
+  } else if (backlog.is_stuck(max_age)) {
+    problem = fmt::format("has been held up for {}.", age_text(backlog.oldest_age));
+  } else if (backlog.failed > 0) {
+    problem = fmt::format("has set {} aside.", counted(backlog.failed, "item"));
+  } else if (!backlog.last_failure.empty()) {
+    problem = "is failing.";
+  }
+  if (problem.empty() || backlog.has_own_checks) return {};
+  return fmt::format("{} {} {}{}{}", backlog.feature, backlog.name, problem,
+                     backlog.last_failure.empty() ? "" : " ", backlog.last_failure);
+}
+
+}  // namespace
+
+BacklogReport collect_backlogs(const config::Settings& settings, const registry::Backend& backend,
+                               inspect::Tables& tables, const JobStatus* jobs) {
+  const auto now = tables.now();
+  if (!now) return {{unreadable_backlog("database", now.error())}, {}};
+  BacklogSource source{settings, backend, tables, *now, jobs};
+  BacklogReport report;
+  const auto note = [&report](std::string_view feature, const Error& error) {
+    if (error.code == ErrorCode::permission_denied) {
+      report.denied.emplace_back(feature);
+    } else if (error.code != ErrorCode::schema_mismatch) {
+      report.backlogs.push_back(unreadable_backlog(feature, error));
+    }
+  };
+  for (const auto& feature : features()) {
+    if (feature.read_backlogs == nullptr) continue;
+    if (auto read = feature.read_backlogs(source)) {
+      std::ranges::move(*read, std::back_inserter(report.backlogs));
+    } else {
+      note(feature.name, read.error());
+    }
+  }
+  if (const auto added = add_stored_failures(source, report.backlogs); !added)
+    note("services", added.error());
+  return report;
+}
+
+void sample_backlogs(const SampleSource& source, observe::Sample& sample) {
+  inspect::Tables tables(source.tables, source.settings.relay.store_timeout);
+  sample.backlogs =
+      collect_backlogs(source.settings, source.backend, tables, &sample.jobs).backlogs;
+}
+
+std::string backlogs_text(const Backlogs& backlogs, const Console& console) {
+  Table table(
+      {{"feature"}, {"name"}, {"state"}, {"waiting", true}, {"failed", true}, {"oldest", true}});
+  for (const auto& backlog : backlogs) {
+    if (backlog.has_own_checks) continue;
+    const auto state = backlog_state(backlog);
+    const auto alarm = state == "stuck" ? Style::red : Style::yellow;
+    table.add({{backlog.feature},
+               {backlog.name},
+               {state, state == "ok" ? Style::plain : alarm},
+               {std::to_string(backlog.waiting)},
+               {std::to_string(backlog.failed), backlog.failed > 0 ? Style::red : Style::plain},
+               {age_text(backlog.oldest_age)}});
+  }
+  if (table.empty()) return {};
+  return "\n" + table.text(console) +
+         backlog_problems_text(backlogs, observe::max_backlog_age, console);
+}
+
+std::string backlog_problems_text(const Backlogs& backlogs, milliseconds max_age,
+                                  const Console& console) {
+  std::string text;
+  for (const auto& backlog : backlogs) {
+    const auto problem = backlog_problem(backlog, max_age);
+    if (problem.empty()) continue;
+    const auto style = backlog.needs_attention(max_age) ? Style::red : Style::yellow;
+    text += fmt::format("{}{}{}\n", console.styled(style, harmless(problem)),
+                        backlog.advice.empty() ? "" : " ", harmless(backlog.advice));
+  }
+  return text;
+}
+
+nlohmann::ordered_json backlogs_json(const Backlogs& backlogs) {
+  using Document = nlohmann::ordered_json;
+  const auto text_or_null = [](const std::string& text) {
+    return text.empty() ? Document() : Document(text);
+  };
+  auto json = Document::array();
+  for (const auto& backlog : backlogs) {
+    json.push_back(
+        {{"feature", backlog.feature},
+         {"name", backlog.name},
+         {"state", backlog_state(backlog)},
+         {"waiting", backlog.waiting},
+         {"failed", backlog.failed},
+         {"oldest_age_ms", backlog.oldest_age ? Document(backlog.oldest_age->count()) : Document()},
+         {"last_failure", text_or_null(backlog.last_failure)},
+         {"advice", text_or_null(backlog.advice)}});
+  }
+  return json;
+}
+
+std::vector<Finding> backlog_findings(const BacklogReport& report) {
+  std::vector<Finding> findings;
+  for (const auto& backlog : report.backlogs) {
+    auto problem = backlog_problem(backlog, observe::max_backlog_age);
+    if (problem.empty() || backlog.has_own_findings) continue;
+    const bool stuck = backlog.is_stuck();
+    findings.push_back(
+        {stuck ? "work_stuck" : "work_failing",
+         backlog.blocked ? FindingSeverity::error : FindingSeverity::warning,
+         backlog.feature + " " + backlog.name, std::move(problem),
+         stuck ? "Its work is not being done." : "A part of its work is late or is not being done.",
+         backlog.advice.empty() ? "See the log of the process that runs it." : backlog.advice});
+  }
+  for (const auto& feature : report.denied) {
+    findings.push_back({"not_examined", FindingSeverity::note, feature,
+                        "This role may not read its tables.",
+                        "Problems in this area, if there are any, are not reported.",
+                        "Run `postrider migrate --grants`, or use a role that can read them."});
+  }
+  return findings;
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,37 @@
+#pragma once
+/// \file
+/// Collects the backlogs that the features report, and shows them.
+
+#include <string>
+#include <vector>
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <postrider/diagnosis.hpp>
+
+#include "cli/console.hpp"
+#include "cli/feature.hpp"
+#include "features/common/backlog_source.hpp"
+
+namespace postrider::cli {
+
+struct BacklogReport {
+  Backlogs backlogs;
+  std::vector<std::string> denied;  ///< The database role may not read these features' tables.
+};
+
+/// A feature whose tables do not exist yet reports nothing. One that cannot be read for another
+/// reason is reported as blocked.
+[[nodiscard]] BacklogReport collect_backlogs(const config::Settings& settings,
+                                             const registry::Backend& backend,
+                                             inspect::Tables& tables, const JobStatus* jobs);
+void sample_backlogs(const SampleSource& source, observe::Sample& sample);
+
+/// Both leave out the backlogs that have checks of their own, and are empty if none is left.
+[[nodiscard]] std::string backlogs_text(const Backlogs& backlogs, const Console& console);
+[[nodiscard]] std::string backlog_problems_text(const Backlogs& backlogs, milliseconds max_age,
+                                                const Console& console);
+[[nodiscard]] nlohmann::ordered_json backlogs_json(const Backlogs& backlogs);
+[[nodiscard]] std::vector<Finding> backlog_findings(const BacklogReport& report);
+
+}  // namespace postrider::cli
