@@ -55,4 +55,5 @@ postrider_library(core
     worker_core_plan.cpp
     worker_core_tickets.cpp
     worker_steps.hpp
+    housekeeping_plan.hpp housekeeping_plan.cpp
   DEPENDS base values schedule postrider_dep_boost)

@@ -72,18 +72,43 @@ void ScheduleEngine::request_stop() noexcept {
   stopped_.notify_all();
 }
 
+void ScheduleEngine::replace_only_if(std::function<bool(const ScheduleState&)> may_replace) {
+  may_replace_ = std::move(may_replace);
+}
+
 milliseconds ScheduleEngine::look() {
+  const auto wait = poll();
+  if (!wait) return note_store_failed(wait.error());
+  note_store_works();
+  return *wait;
+}
+
+Result<milliseconds> ScheduleEngine::poll() {
   if (!registered_) {
-    if (auto done = register_all(core_.schedules()); !done) return note_store_failed(done.error());
+    if (auto done = register_at_start(); !done) return done.error();
     registered_ = true;
   }
   const auto states = store_->states(clock_.database_override(), deadline());
-  if (!states) return note_store_failed(states.error());
-  if (auto done = register_unknown(*states); !done) return note_store_failed(done.error());
+  if (!states) return states.error();
+  if (auto done = register_unknown(*states); !done) return done.error();
   const auto plan = core_.plan(*states);
-  if (auto done = fire_all(plan); !done) return note_store_failed(done.error());
-  note_store_works();
+  if (auto done = fire_all(plan); !done) return done.error();
   return wait_until(plan.next, states->now, period_);
+}
+
+Result<void> ScheduleEngine::register_at_start() {
+  auto schedules = core_.schedules();
+  if (may_replace_) {
+    const auto states = store_->states(clock_.database_override(), deadline());
+    if (!states) return states.error();
+    std::erase_if(schedules, [&](const Schedule& schedule) {
+      const auto stored = std::ranges::find(states->schedules, schedule.name, &ScheduleState::name);
+      if (stored == states->schedules.end()) return false;
+      return stored->definition_hash == definition_hash(schedule) || !may_replace_(*stored);
+    });
+  }
+  if (schedules.empty()) return {};
+  return register_all(std::move(schedules));
 }
 
 // Another database has taken over that never heard of them, or somebody forgot one that is

@@ -4,6 +4,7 @@
 /// A thread and a connection of its own; nothing that fails here ends a relay.
 
 #include <atomic>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -39,6 +40,13 @@ class ScheduleEngine {
   void run();
   void request_stop() noexcept;
 
+  /// Runs what is due, and returns the time until the next poll, for a caller with its own loop.
+  /// Errors: those of the store. The failure of one schedule is a notice.
+  [[nodiscard]] Result<milliseconds> poll();
+  /// A stored definition that differs from ours is normally replaced at the first poll. It stays
+  /// if `may_replace` returns false for it. Requires: before the first poll.
+  void replace_only_if(std::function<bool(const ScheduleState&)> may_replace);
+
  private:
   struct Trouble {
     core::Backoff backoff;
@@ -48,6 +56,7 @@ class ScheduleEngine {
   [[nodiscard]] bool stops_within(milliseconds patience);
   /// How long until the next look.
   [[nodiscard]] milliseconds look();
+  Result<void> register_at_start();
   Result<void> register_unknown(const ScheduleStates& states);
   Result<void> register_all(std::vector<Schedule> schedules);
   Result<void> fire_all(const core::SchedulePlan& plan);
@@ -69,6 +78,7 @@ class ScheduleEngine {
   core::Backoff store_backoff_;
   std::map<std::string, Trouble> troubles_;  // of schedules whose last run has failed
   bool registered_ = false;
+  std::function<bool(const ScheduleState&)> may_replace_;
   Mutex mutex_;
   Condition stopped_;
   bool stop_requested_ POSTRIDER_GUARDED_BY(mutex_) = false;

@@ -47,6 +47,8 @@ enum class Situation : std::uint8_t {
   attempt_killed,
   running_job_cancelled,
   ticket_repeated,
+  worker_recovers_alone,
+  worker_replaces_relay,
   // inbox
   copy_of_processed_message,
   receipt_awaited,
@@ -103,6 +105,8 @@ inline constexpr auto situation_names =
                                      "attempt_killed",
                                      "running_job_cancelled",
                                      "ticket_repeated",
+                                     "worker_recovers_alone",
+                                     "worker_replaces_relay",
                                      "copy_of_processed_message",
                                      "receipt_awaited",
                                      "effect_after_revocation",

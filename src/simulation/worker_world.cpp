@@ -20,8 +20,20 @@ WorkerWorld::WorkerWorld(Run& run)
   draw_options();
   draw_route();
   actors_.resize(workers_);
-  for (auto keepers = choices_.one_of({1, 2}); keepers > 0; --keepers)
+  draw_keepers();
+}
+
+void WorkerWorld::draw_keepers() {
+  const auto [relays, workers_reap] =
+      choices_.one_of<std::pair<int, bool>>({{1, false}, {2, false}, {0, true}, {1, true}});
+  workers_reap_ = workers_reap;
+  history_.note("{} relays; workers {}recover jobs", relays, workers_reap_ ? "" : "do not ");
+  for (std::size_t host = 0; workers_reap_ && host < workers_; ++host)
+    std::get<KeeperProcess>(actors_.emplace_back(std::in_place_type<KeeperProcess>)).host = host;
+  for (int relay = 0; relay < relays; ++relay)
     actors_.emplace_back(std::in_place_type<KeeperProcess>);
+  keepers_loop_ |= workers_reap_;
+  if (relays == 0) broker_percent_ = 0;  // Only a relay hands jobs to a broker.
 }
 
 void WorkerWorld::draw_options() {
@@ -114,9 +126,13 @@ std::optional<Instant> WorkerWorld::ready_at(const Actor& actor) const {
     return busy ? run_.now() : worker->core->wake_at();
   }
   const auto& keeper = std::get<KeeperProcess>(actor);
-  if (keeper.next_pass) return keeper.next_pass;
-  const bool busy = keeper.call || keeper.answer || !keeper.in_flight.empty();
-  return busy ? run_.now() : keeper.core->wake_at();
+  auto at = keeper.next_pass;
+  if (keeper.core && !at) {
+    const bool busy = keeper.call || keeper.answer || !keeper.in_flight.empty();
+    at = busy ? run_.now() : keeper.core->wake_at();
+  }
+  if (!keeper.host) return at;
+  return std::min(keeper.next_plan, at.value_or(keeper.next_plan));
 }
 
 bool WorkerWorld::is_ready(const Actor& actor) const {
@@ -177,12 +193,11 @@ void WorkerWorld::execute_late_call() {
 }
 
 void WorkerWorld::kill_actor() {
-  std::visit(
-      [&](auto& process) {
-        history_.note("{} dies", process.name);
-        start(process);
-      },
-      choose_actor());
+  auto& actor = choose_actor();
+  if (auto* const keeper = std::get_if<KeeperProcess>(&actor)) return kill(*keeper);
+  auto& worker = std::get<WorkerProcess>(actor);
+  history_.note("{} dies", worker.name);
+  start(worker);
 }
 
 void WorkerWorld::stop_actor() {
@@ -245,6 +260,9 @@ void WorkerWorld::cut_broker_connection() {
 
 void WorkerWorld::play_healed() {
   history_.note("faults end");
+  // A relay that has gone away stays away, unless jobs need its broker.
+  auto* const relay = relay_beside_workers();
+  if (relay != nullptr && !relay->core && broker_percent_ > 0) start(*relay);
   const auto deadline = run_.now() + time_to_recover;
   const auto is_stopping = [](const Actor& actor) {
     return std::visit([](const auto& process) { return process.stopping; }, actor);

@@ -3,6 +3,9 @@
 /// Worker cores and job keepers as they are shipped, on a store in memory, with handlers that fail,
 /// hang and die, and a broker that loses and repeats tickets.
 ///
+/// A job reaper belongs to a relay or to a worker. That of a worker ends with it, and works only
+/// when `core::plan_housekeeping` says so.
+///
 /// A call is asked for, executed and answered at three moments, with anything in between.
 
 #include <cstddef>
@@ -53,7 +56,9 @@ class WorkerWorld {
   };
   struct KeeperProcess {
     std::string name;
-    std::unique_ptr<core::JobKeeper> core;
+    std::unique_ptr<core::JobKeeper> core;  // none while it stands by, or its relay is away
+    std::optional<std::size_t> host;        // the index of its worker; none: it is a relay's
+    Instant next_plan{};                    // with a host
     std::optional<core::KeeperAction> call;
     std::optional<core::KeeperInput> answer;
     std::vector<Message> in_flight;
@@ -70,6 +75,7 @@ class WorkerWorld {
   // worker_world.cpp: setup, moves, healing.
   void draw_options();
   void draw_route();
+  void draw_keepers();
   void play_healed();
   void run_until_idle(Actor& actor);
   [[nodiscard]] std::optional<Instant> ready_at(const Actor& actor) const;
@@ -126,6 +132,11 @@ class WorkerWorld {
   // worker_world_keepers.cpp: the same for a keeper.
   void start(KeeperProcess& keeper);
   void stop(KeeperProcess& keeper);
+  void kill(KeeperProcess& keeper);
+  void begin_reaping(KeeperProcess& keeper);
+  void follow_plan(KeeperProcess& keeper);
+  void restart_keeper_of(const WorkerProcess& worker);
+  [[nodiscard]] KeeperProcess* relay_beside_workers();
   void take_turn(KeeperProcess& keeper);
   void step(KeeperProcess& keeper, core::KeeperInput input);
   void serve(KeeperProcess& keeper);
@@ -147,6 +158,8 @@ class WorkerWorld {
   Route route_;
   std::size_t workers_ = 1;
   bool keepers_loop_ = true;
+  bool workers_reap_ = false;
+  Timestamp relay_left_at_{};    // when the relay beside reaping workers has gone away
   unsigned broker_percent_ = 0;  // of jobs
   unsigned serial_percent_ = 0;
   unsigned call_fault_percent_ = 0;

@@ -1,6 +1,7 @@
 // What the engine, the store and the publisher are to a simulated keeper.
 #include <algorithm>
 
+#include "core/housekeeping_plan.hpp"
 #include "simulation/worker_world.hpp"
 
 namespace postrider::simulation {
@@ -8,11 +9,75 @@ namespace postrider::simulation {
 namespace keeper_action = core::keeper_action;
 namespace keeper_input = core::keeper_input;
 
+namespace {
+
+constexpr milliseconds simulated_plan_interval{1500};
+constexpr milliseconds simulated_lease_time{1000};
+
+}  // namespace
+
 void WorkerWorld::start(KeeperProcess& keeper) {
   for (const auto& message : keeper.in_flight) {
     if (choices_.chance(50)) queue_ticket(message);
   }
+  const auto host = keeper.host;
   keeper = {};
+  keeper.host = host;
+  if (!host) begin_reaping(keeper);
+}
+
+// A relay beside reaping workers may stay away, until this move chooses it again.
+void WorkerWorld::kill(KeeperProcess& keeper) {
+  if (keeper.host) {
+    auto& worker = std::get<WorkerProcess>(actors_[*keeper.host]);
+    history_.note("{} dies", worker.name);
+    return start(worker);
+  }
+  const bool was_running = keeper.core != nullptr;
+  if (was_running) history_.note("{} dies", keeper.name);
+  start(keeper);
+  if (!workers_reap_ || !was_running || choices_.chance(30)) return;
+  history_.note("the relay stays away");
+  keeper = {};
+  relay_left_at_ = run_.clock.wall();
+}
+
+void WorkerWorld::restart_keeper_of(const WorkerProcess& worker) {
+  for (std::size_t host = 0; workers_reap_ && host < workers_; ++host) {
+    if (&std::get<WorkerProcess>(actors_[host]) == &worker)
+      start(std::get<KeeperProcess>(actors_[workers_ + host]));
+  }
+}
+
+WorkerWorld::KeeperProcess* WorkerWorld::relay_beside_workers() {
+  auto& last = std::get<KeeperProcess>(actors_.back());
+  return workers_reap_ && !last.host ? &last : nullptr;
+}
+
+// A relay that has crashed leaves a lease that soon ends, and a registration that lasts longer.
+void WorkerWorld::follow_plan(KeeperProcess& keeper) {
+  keeper.next_plan = run_.now() + simulated_plan_interval;
+  core::HousekeepingState state{run_.clock.wall()};
+  const auto* const relay = relay_beside_workers();
+  if (relay != nullptr && !database_is_down() && !choices_.chance(call_fault_percent_)) {
+    const bool runs = relay->core || run_.planted("absent_relay_trusted");
+    const auto renewed_at = runs ? state.now : relay_left_at_;
+    core::Registration registration{core::ProcessKind::relay};
+    registration.live_until = renewed_at + 3 * simulated_plan_interval;
+    state.relay_has_lease = renewed_at + simulated_lease_time > state.now;
+    state.registrations = {registration};
+  }
+  const bool reaps = core::plan_housekeeping({}, state).recovers_jobs;
+  if (reaps == (keeper.core != nullptr)) return;
+  if (reaps) return begin_reaping(keeper);
+  history_.note("{} leaves the work to the relay", keeper.name);
+  keeper.core.reset();
+  keeper.call.reset();
+  keeper.answer.reset();
+  keeper.next_pass.reset();
+}
+
+void WorkerWorld::begin_reaping(KeeperProcess& keeper) {
   keeper.name = "keeper-" + std::to_string(++starts_);
   const core::KeeperOptions options{options_.poll, options_.dead_after, milliseconds(100),
                                     milliseconds(2000)};
@@ -23,13 +88,15 @@ void WorkerWorld::start(KeeperProcess& keeper) {
 
 // A second stop stands for the end of `drain_timeout`. A single pass is never stopped.
 void WorkerWorld::stop(KeeperProcess& keeper) {
-  if (!keepers_loop_ || keeper.next_pass) return;
+  if (!keepers_loop_ || keeper.next_pass || keeper.host || !keeper.core) return;
   history_.note("{} is asked to stop", keeper.name);
   std::exchange(keeper.stopping, true) ? step(keeper, keeper_input::GiveUp{})
                                        : step(keeper, keeper_input::Stop{});
 }
 
 void WorkerWorld::take_turn(KeeperProcess& keeper) {
+  if (keeper.host && keeper.next_plan <= run_.now()) return follow_plan(keeper);
+  if (!keeper.core) return;
   if (std::exchange(keeper.next_pass, std::nullopt)) {
     step(keeper, keeper_input::Begin{keepers_loop_});
   } else if (!keeper.in_flight.empty() && !choices_.chance(50)) {
@@ -71,6 +138,11 @@ void WorkerWorld::serve(KeeperProcess& keeper) {
     keeper.answer = keeper_input::StoreFailed{no_answer()};
   } else {
     keeper.answer = execute(*keeper.call);
+    const auto* const found = std::get_if<keeper_input::Found>(&*keeper.answer);
+    if (keeper.host && found != nullptr && !found->batch.attempts.empty()) {
+      history_.reach(relay_beside_workers() != nullptr ? Situation::worker_replaces_relay
+                                                       : Situation::worker_recovers_alone);
+    }
   }
   keeper.call.reset();
 }

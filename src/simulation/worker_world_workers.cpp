@@ -38,6 +38,7 @@ core::WorkerInput failure_of(const core::WorkerAction& call) {
 void WorkerWorld::start(WorkerProcess& worker) {
   late_calls_.insert(late_calls_.end(), worker.calls.begin(), worker.calls.end());
   disconnect(worker);
+  restart_keeper_of(worker);
   worker = {};
   worker.name = "worker-" + std::to_string(++starts_);
   WorkerInfo identity;

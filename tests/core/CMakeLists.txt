@@ -16,7 +16,7 @@ postrider_test(core_jobs_test
 
 postrider_test(core_schedules_test
   LABEL unit
-  SOURCES schedule_plan_test.cpp
+  SOURCES housekeeping_plan_test.cpp schedule_plan_test.cpp
   DEPENDS core)
 
 postrider_test(relay_core_jobs_test
