@@ -25,8 +25,8 @@ void Monitor::sample(const Session& session, bool decides_readiness) {
                                         session.backend().table_reader(),
                                         &metrics_,
                                         std::bind_front(&Monitor::add_feature_figures, this)};
-  sampler_ = std::make_unique<observe::Sampler>(session.backend().operations(),
-                                                session.backend().job_operations(), options);
+  sampler_ = std::make_shared<observe::Sampler>(
+      session.backend().operations(), session.backend().job_operations(), options, system_clock());
 }
 
 void Monitor::follow(const Session& session) {
@@ -53,8 +53,8 @@ Result<void> Monitor::start(const std::string& listen, const config::Settings& s
     if (auto done = serve(admin::parse_listen_address(listen).value(), settings); !done)
       return done;
   }
-  systemd_ = std::make_unique<observe::SystemdNotifier>(health_);
-  return {};
+  systemd_ = std::make_shared<observe::SystemdNotifier>(health_);
+  return services_.start(service::Services{sampler_, systemd_});
 }
 
 Result<void> Monitor::serve(const admin::ListenAddress& address, const config::Settings& settings) {

@@ -17,6 +17,7 @@
 #include "observe/metrics.hpp"
 #include "observe/sampler.hpp"
 #include "observe/systemd.hpp"
+#include "service/runner.hpp"
 
 namespace postrider::cli {
 
@@ -68,8 +69,9 @@ class Monitor {
   observe::Metrics metrics_;
   observe::Health health_;
   std::atomic<bool> reload_refused_ = false;
-  std::unique_ptr<observe::Sampler> sampler_;
-  std::unique_ptr<observe::SystemdNotifier> systemd_;
+  std::shared_ptr<observe::Sampler> sampler_;
+  std::shared_ptr<observe::SystemdNotifier> systemd_;
+  service::Runner services_{system_clock()};  ///< They outlive a reload.
   std::unique_ptr<admin::HttpServer> server_;
 };
 

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "daemon/service_reporter.hpp"
 #include "observe/tracing.hpp"
 #include "registry/registry.hpp"
 
@@ -48,12 +49,12 @@ Result<void> check_collector(std::string_view section, const config::CollectorSe
                "config", ""};
 }
 
-std::unique_ptr<observe::Exporter> exporter_to(const config::CollectorSettings& settings,
+std::shared_ptr<observe::Exporter> exporter_to(const config::CollectorSettings& settings,
                                                std::vector<std::string> statuses,
                                                observe::ExporterOptions options,
                                                observe::Log& log) {
   if (settings.url.empty()) return nullptr;
-  return std::make_unique<observe::Exporter>(
+  return std::make_shared<observe::Exporter>(
       collector_of(settings, std::move(statuses)).value().publisher(), std::move(options), log);
 }
 
@@ -69,7 +70,8 @@ Telemetry::Telemetry(const config::Settings& settings, observe::Log& log)
       all_events_(settings.tracing.all_events),
       alerts_(exporter_to(settings.alerts.hook, alert_statuses(), {.name = "alerts"}, log)),
       spans_(exporter_to(settings.tracing.collector, otlp_statuses(),
-                         observe::otlp_options(settings.tracing.service_name), log)) {}
+                         observe::otlp_options(settings.tracing.service_name), log)),
+      exporters_(system_clock(), service_reporter(log)) {}
 
 void Telemetry::notice(const Notice& notice) {
   if (notice.kind != NoticeKind::delivery_failed) return observe::LogObserver(log_).notice(notice);

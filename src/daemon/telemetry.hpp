@@ -9,6 +9,7 @@
 #include "config/settings.hpp"
 #include "observe/exporter.hpp"
 #include "observe/log.hpp"
+#include "service/runner.hpp"
 
 namespace postrider::cli {
 
@@ -23,6 +24,12 @@ class Telemetry final : public Observer {
   /// Requires: `check_telemetry(settings)` has passed.
   Telemetry(const config::Settings& settings, observe::Log& log);
 
+  /// Starts the exporters. They have a runner of their own, so that they stop last and send what
+  /// other services report as they stop.
+  [[nodiscard]] Result<void> start() {
+    return exporters_.start(service::Services{alerts_, spans_});
+  }
+
   void notice(const Notice& notice) override;
   /// Logs a record and sends it to the hook.
   void alert(Severity severity, std::string_view kind, observe::Fields fields);
@@ -33,8 +40,9 @@ class Telemetry final : public Observer {
  private:
   observe::Log& log_;
   const bool all_events_;
-  const std::unique_ptr<observe::Exporter> alerts_;  // null when off
-  const std::unique_ptr<observe::Exporter> spans_;   // the same
+  const std::shared_ptr<observe::Exporter> alerts_;  // null when off
+  const std::shared_ptr<observe::Exporter> spans_;   // the same
+  service::Runner exporters_;
 };
 
 }  // namespace postrider::cli

@@ -15,7 +15,7 @@ postrider_library(observe
     service_failures.hpp service_failures.cpp
     systemd.hpp systemd.cpp
     tracing.hpp tracing.cpp
-  DEPENDS base values
+  DEPENDS base service values
   PRIVATE_DEPENDS
     postrider_dep_fmt postrider_dep_json postrider_dep_prometheus postrider_dep_spdlog
     Threads::Threads)

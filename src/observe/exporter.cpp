@@ -10,26 +10,15 @@ namespace postrider::observe {
 namespace {
 
 constexpr milliseconds export_timeout{10'000};  // OpenTelemetry's default
-constexpr milliseconds first_export_pause{250};
-constexpr milliseconds longest_export_pause{30'000};
+constexpr service::Backoff export_backoff{milliseconds(250), milliseconds(30'000)};
 
 }  // namespace
 
 Exporter::Exporter(std::unique_ptr<Publisher> publisher, ExporterOptions options, Log& log)
-    : publisher_(std::move(publisher)),
+    : Service(options.name),
+      publisher_(std::move(publisher)),
       options_(std::move(options)),
-      log_(log),
-      thread_([this] { run(); }) {}
-
-Exporter::~Exporter() {
-  {
-    const MutexLock lock(mutex_);
-    stop_ = Deadline::after(flush_patience);
-    changed_.notify_all();
-  }
-  thread_.join();
-  report_dropped(items_.size());
-}
+      log_(log) {}
 
 void Exporter::add(std::string item) {
   const MutexLock lock(mutex_);
@@ -38,51 +27,77 @@ void Exporter::add(std::string item) {
     return;
   }
   items_.push_back(std::move(item));
-  if (items_.size() == 1 || items_.size() == options_.batch) changed_.notify_all();
+  if (items_.size() == 1 || items_.size() == options_.batch) wake();
 }
 
-void Exporter::run() {
-  for (auto batch = next_batch(); !batch.empty(); batch = next_batch()) {
-    const auto kind = deliver(batch).kind;
-    report_dropped(kind == OutcomeKind::confirmed ? 0 : batch.size());
-    if (kind != OutcomeKind::confirmed && kind != OutcomeKind::rejected) break;  // stopping
-  }
+Result<service::Next> Exporter::step(const service::Context& context) {
+  const auto now = context.now();
+  const auto next = request_ ? service::Next::at(retry_at_) : next_batch_at(now);
+  if (next.due > now) return next;
+  if (request_ || take_batch(context.clock)) send_request(context.clock);
+  return service::Next::at_once();
+}
+
+// A stop does not wait for a collector that has just failed.
+void Exporter::finish(const service::Context& context) {
+  const auto until = context.now() + flush_patience;
+  while (!request_ && context.now() < until && take_batch(context.clock))
+    send_request(context.clock);
   publisher_->close(Deadline::after(export_timeout));
+  auto unsent = request_ ? request_items_ : 0;
+  {
+    const MutexLock lock(mutex_);
+    unsent += items_.size();
+  }
+  report_dropped(unsent);
 }
 
-std::vector<std::string> Exporter::next_batch() {
+service::Next Exporter::next_batch_at(Instant now) {
   const MutexLock lock(mutex_);
-  while (items_.empty() && !stop_)
-    changed_.wait(mutex_);
-  if (items_.size() < options_.batch && !stop_) changed_.wait_for(mutex_, options_.linger);
-  std::vector<std::string> batch;
-  if (stop_ && stop_->passed()) return batch;
-  for (; !items_.empty() && batch.size() < options_.batch; items_.pop_front())
-    batch.push_back(std::move(items_.front()));
-  return batch;
+  if (items_.empty()) return service::Next::when_woken();
+  if (items_.size() >= options_.batch) return service::Next::at_once();
+  if (!lingers_until_) lingers_until_ = now + options_.linger;
+  return service::Next::at(*lingers_until_);
 }
 
-Outcome Exporter::deliver(const std::vector<std::string>& batch) {
+bool Exporter::take_batch(const Clock& clock) {
+  std::vector<std::string> batch;
+  {
+    const MutexLock lock(mutex_);
+    for (; !items_.empty() && batch.size() < options_.batch; items_.pop_front())
+      batch.push_back(std::move(items_.front()));
+  }
+  if (batch.empty()) return false;
   const auto request = std::make_shared<Event>();
   request->id = EventId(ids_.next());
   request->type = "postrider." + options_.name;
   request->content_type = "application/json";
-  request->created_at = system_clock().wall();
+  request->created_at = clock.wall();
   request->payload =
       fmt::format("{}{}{}", options_.opening, fmt::join(batch, ","), options_.closing);
-  for (auto pause = first_export_pause;; pause = std::min(2 * pause, longest_export_pause)) {
-    auto outcome = attempt(request);
-    const bool failed = outcome.kind != OutcomeKind::confirmed;
-    if (failed && !failing_) {
-      log_.write(Severity::warning, "export_failed",
-                 {{"exporter", options_.name}, {"code", outcome.code}});
-    } else if (!failed && failing_) {
-      log_.write(Severity::info, "export_recovered", {{"exporter", options_.name}});
-    }
-    failing_ = failed;
-    if (!failed || outcome.kind == OutcomeKind::rejected) return outcome;
-    if (!rest(std::max(pause, outcome.after))) return outcome;
+  request_ = request;
+  request_items_ = batch.size();
+  request_failures_ = 0;
+  lingers_until_.reset();
+  return true;
+}
+
+void Exporter::send_request(const Clock& clock) {
+  const auto outcome = attempt(request_);
+  const bool failed = outcome.kind != OutcomeKind::confirmed;
+  if (failed && !failing_) {
+    log_.write(Severity::warning, "export_failed",
+               {{"exporter", options_.name}, {"code", outcome.code}});
+  } else if (!failed && failing_) {
+    log_.write(Severity::info, "export_recovered", {{"exporter", options_.name}});
   }
+  failing_ = failed;
+  if (failed && outcome.kind != OutcomeKind::rejected) {
+    retry_at_ = clock.steady() + std::max(export_backoff.after(++request_failures_), outcome.after);
+    return;
+  }
+  request_.reset();
+  report_dropped(failed ? request_items_ : 0);
 }
 
 Outcome Exporter::attempt(const std::shared_ptr<const Event>& request) {
@@ -93,14 +108,6 @@ Outcome Exporter::attempt(const std::shared_ptr<const Event>& request) {
     auto outcomes = publisher_->poll(Deadline::after(export_timeout));
     if (!outcomes.empty()) return std::move(outcomes.front().outcome);
   }
-}
-
-bool Exporter::rest(milliseconds pause) {
-  const auto until = Deadline::after(pause);
-  const MutexLock lock(mutex_);
-  while (!stop_ && !until.passed())
-    changed_.wait_for(mutex_, until.remaining());
-  return !stop_;
 }
 
 void Exporter::report_dropped(std::size_t more) {

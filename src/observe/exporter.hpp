@@ -8,13 +8,13 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include <postrider/publisher.hpp>
 
 #include "base/mutex.hpp"
 #include "observe/log.hpp"
+#include "service/service.hpp"
 
 namespace postrider::observe {
 
@@ -31,26 +31,28 @@ struct ExporterOptions {
 /// items wait in memory; those beyond `capacity` are dropped, and counted in the log.
 ///
 /// Ownership: borrows the log. Thread safety: any thread.
-/// Blocking: the destructor sends what is left, for `flush_patience` and one request at most.
-class Exporter {
+/// Blocking: `finish` sends what is left, for `flush_patience` and one request at most.
+class Exporter final : public service::Service {
  public:
   static constexpr std::size_t capacity = 10'000;
   static constexpr milliseconds flush_patience{5000};
 
   Exporter(std::unique_ptr<Publisher> publisher, ExporterOptions options, Log& log);
-  ~Exporter();
+
+  Result<service::Next> step(const service::Context& context) override;
+  void finish(const service::Context& context) override;
 
   /// `item` is JSON. Never waits.
   void add(std::string item);
 
  private:
-  void run();
-  /// Empty: the end.
-  std::vector<std::string> next_batch();
-  Outcome deliver(const std::vector<std::string>& batch);
+  /// Returns when a batch is due, which may be now.
+  service::Next next_batch_at(Instant now);
+  /// Makes `request_` of the next items. Returns false if there are none.
+  bool take_batch(const Clock& clock);
+  /// Sends `request_` once. It keeps the request, and sets `retry_at_`, if it has to be repeated.
+  void send_request(const Clock& clock);
   Outcome attempt(const std::shared_ptr<const Event>& request);
-  /// False once it is stopping.
-  bool rest(milliseconds pause);
   void report_dropped(std::size_t more);
 
   const std::unique_ptr<Publisher> publisher_;
@@ -60,12 +62,14 @@ class Exporter {
   IdGenerator ids_{system_clock(), *random_};
   std::uint64_t attempts_ = 0;
   bool failing_ = false;
+  std::shared_ptr<const Event> request_;
+  std::size_t request_items_ = 0;
+  std::uint32_t request_failures_ = 0;
+  Instant retry_at_;
+  std::optional<Instant> lingers_until_;
   Mutex mutex_;
-  Condition changed_;
   std::deque<std::string> items_ POSTRIDER_GUARDED_BY(mutex_);
   std::size_t dropped_ POSTRIDER_GUARDED_BY(mutex_) = 0;
-  std::optional<Deadline> stop_ POSTRIDER_GUARDED_BY(mutex_);
-  std::thread thread_;
 };
 
 }  // namespace postrider::observe

@@ -17,14 +17,6 @@ constexpr int unwatched_rest_factor = 100;
 constexpr std::chrono::minutes longest_unwatched_rest{15};
 constexpr std::size_t most_history = 720;  // an hour at the default interval
 
-milliseconds time_until(Instant instant) {
-  return std::chrono::ceil<milliseconds>(instant - system_clock().steady());
-}
-
-bool has_passed(Instant instant) {
-  return system_clock().steady() >= instant;
-}
-
 }  // namespace
 
 Result<Sample> take_sample(Operations& operations, JobOperations& jobs, Deadline deadline) {
@@ -72,22 +64,18 @@ Trend trend_between(const Sample& earlier, const Sample& later) {
 }
 
 Sampler::Sampler(std::unique_ptr<Operations> operations, std::unique_ptr<JobOperations> jobs,
-                 SamplerOptions options)
-    : operations_(std::move(operations)), jobs_(std::move(jobs)), options_(std::move(options)) {
+                 SamplerOptions options, const Clock& clock)
+    : Service("sampler"),
+      operations_(std::move(operations)),
+      jobs_(std::move(jobs)),
+      options_(std::move(options)),
+      clock_(clock),
+      // The first count that nobody has asked for does not compete with the start of the process.
+      due_{{}, clock.steady() + options_.interval} {
   if (options_.health != nullptr) {
     wanted_until_ = Instant::max();
     invalidate();
   }
-  thread_ = std::thread([this] { run(); });
-}
-
-Sampler::~Sampler() {
-  {
-    const MutexLock lock(mutex_);
-    stopped_ = true;
-  }
-  changed_.notify_all();
-  thread_.join();
 }
 
 Sampler::Snapshot Sampler::snapshot() {
@@ -101,9 +89,10 @@ Sampler::Snapshot Sampler::snapshot() {
     }
     request_count();
   }
-  wanted_until_ = std::max(wanted_until_, system_clock().steady() + idle_after);
+  wanted_until_ = std::max(wanted_until_, clock_.steady() + idle_after);
   while (!has_passed(readers_wait_until_))
-    changed_.wait_for(mutex_, time_until(readers_wait_until_));
+    changed_.wait_for(mutex_,
+                      std::chrono::ceil<milliseconds>(readers_wait_until_ - clock_.steady()));
   return snapshot_;
 }
 
@@ -115,53 +104,50 @@ void Sampler::invalidate() {
 void Sampler::keep_history() {
   const MutexLock lock(mutex_);
   keeps_history_ = true;
-  changed_.notify_all();
+  wake();
 }
 
 void Sampler::request_count() {
   requested_ = true;
-  readers_wait_until_ = system_clock().steady() + scrape_patience;
-  changed_.notify_all();
+  readers_wait_until_ = clock_.steady() + scrape_patience;
+  wake();
 }
 
-void Sampler::run() {
-  // The first count that nobody has asked for does not compete with the start of the process.
-  Due due{{}, system_clock().steady() + options_.interval};
-  for (auto turn = await_turn(due); turn != Turn::stop; turn = await_turn(due)) {
-    const auto begun = system_clock().steady();
-    const auto deadline = Deadline::after(options_.store_timeout);
-    auto sample = take_sample(*operations_, *jobs_, deadline);
-    if (sample && options_.metrics != nullptr)
-      sample->confirmed = options_.metrics->confirmed_by_route();
-    if (sample && options_.tables && turn == Turn::full_count) {
-      add_census(*options_.tables, *sample, deadline);
-      if (options_.add_figures) options_.add_figures(options_.tables, deadline, *sample);
-    }
-    const auto ended = system_clock().steady();
-    const auto rest = [&](int factor, std::chrono::minutes longest) {
-      return std::clamp<Instant::duration>((ended - begun) * factor, options_.interval, longest);
-    };
-    due = {ended + rest(rest_factor, longest_rest),
-           ended + rest(unwatched_rest_factor, longest_unwatched_rest)};
-    if (options_.health != nullptr) options_.health->call_finished(sample.ok());
-    publish(std::move(sample), turn);
-  }
+Result<service::Next> Sampler::step(const service::Context& /*context*/) {
+  const auto turn = take_turn();
+  if (const auto* next = std::get_if<service::Next>(&turn)) return *next;
+  count(std::get<Turn>(turn));
+  return service::Next::at_once();
 }
 
-Sampler::Turn Sampler::await_turn(Due due) {
+std::variant<Sampler::Turn, service::Next> Sampler::take_turn() {
   const MutexLock lock(mutex_);
-  while (!stopped_ && !std::exchange(requested_, false)) {
-    const bool watched = !has_passed(wanted_until_);
-    const auto next = watched ? due.watched : due.unwatched;
-    if (!watched && !keeps_history_) {
-      changed_.wait(mutex_);
-    } else if (has_passed(next)) {
-      return watched ? Turn::full_count : Turn::history_only;
-    } else {
-      changed_.wait_for(mutex_, time_until(next));
-    }
+  if (std::exchange(requested_, false)) return Turn::full_count;
+  const bool watched = !has_passed(wanted_until_);
+  if (!watched && !keeps_history_) return service::Next::when_woken();
+  const auto next = watched ? due_.watched : due_.unwatched;
+  if (!has_passed(next)) return service::Next::at(next);
+  return watched ? Turn::full_count : Turn::history_only;
+}
+
+void Sampler::count(Turn turn) {
+  const auto begun = clock_.steady();
+  const auto deadline = Deadline::after(options_.store_timeout);
+  auto sample = take_sample(*operations_, *jobs_, deadline);
+  if (sample && options_.metrics != nullptr)
+    sample->confirmed = options_.metrics->confirmed_by_route();
+  if (sample && options_.tables && turn == Turn::full_count) {
+    add_census(*options_.tables, *sample, deadline);
+    if (options_.add_figures) options_.add_figures(options_.tables, deadline, *sample);
   }
-  return stopped_ ? Turn::stop : Turn::full_count;
+  const auto ended = clock_.steady();
+  const auto rest = [&](int factor, std::chrono::minutes longest) {
+    return std::clamp<Instant::duration>((ended - begun) * factor, options_.interval, longest);
+  };
+  due_ = {ended + rest(rest_factor, longest_rest),
+          ended + rest(unwatched_rest_factor, longest_unwatched_rest)};
+  if (options_.health != nullptr) options_.health->call_finished(sample.ok());
+  publish(std::move(sample), turn);
 }
 
 void Sampler::publish(Result<Sample> sample, Turn turn) {

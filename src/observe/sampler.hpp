@@ -12,7 +12,7 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <thread>
+#include <variant>
 #include <vector>
 
 #include <postrider/inbox_operations.hpp>
@@ -24,6 +24,7 @@
 #include "observe/backlog.hpp"
 #include "observe/health.hpp"
 #include "observe/route_health.hpp"
+#include "service/service.hpp"
 
 namespace postrider::observe {
 
@@ -90,8 +91,8 @@ struct SamplerOptions {
   std::function<void(const std::shared_ptr<TableReader>&, Deadline, Sample&)> add_figures = {};
 };
 
-/// Thread safety: any thread. The destructor waits for a running count, at most `store_timeout`.
-class Sampler {
+/// Ownership: borrows the clock. Thread safety: any thread.
+class Sampler final : public service::Service {
  public:
   struct Snapshot {
     std::optional<Sample> sample;  ///< nothing when the last count failed or the first still runs
@@ -100,8 +101,9 @@ class Sampler {
   };
 
   Sampler(std::unique_ptr<Operations> operations, std::unique_ptr<JobOperations> jobs,
-          SamplerOptions options);
-  ~Sampler();
+          SamplerOptions options, const Clock& clock);
+
+  Result<service::Next> step(const service::Context& context) override;
 
   /// Blocking: only while the first count, or the one after `invalidate`, runs; at most 2 s.
   [[nodiscard]] Snapshot snapshot();
@@ -111,21 +113,25 @@ class Sampler {
   void keep_history();
 
  private:
-  void run();
   /// The time of the next count while somebody asks, and while nobody does.
   struct Due {
     Instant watched;
     Instant unwatched;
   };
-  enum class Turn { stop, full_count, history_only };
+  enum class Turn { full_count, history_only };
 
-  [[nodiscard]] Turn await_turn(Due due);
+  /// Returns the count that is due, or else when to ask again.
+  [[nodiscard]] std::variant<Turn, service::Next> take_turn();
+  void count(Turn turn);
+  [[nodiscard]] bool has_passed(Instant instant) const { return clock_.steady() >= instant; }
   void publish(Result<Sample> sample, Turn turn);
   void request_count() POSTRIDER_REQUIRES(mutex_);
 
   const std::unique_ptr<Operations> operations_;
   const std::unique_ptr<JobOperations> jobs_;
   const SamplerOptions options_;
+  const Clock& clock_;
+  Due due_;
   Mutex mutex_;
   Condition changed_;
   Snapshot snapshot_ POSTRIDER_GUARDED_BY(mutex_);
@@ -134,8 +140,6 @@ class Sampler {
   Instant readers_wait_until_ POSTRIDER_GUARDED_BY(mutex_);
   bool keeps_history_ POSTRIDER_GUARDED_BY(mutex_) = false;
   bool requested_ POSTRIDER_GUARDED_BY(mutex_) = false;
-  bool stopped_ POSTRIDER_GUARDED_BY(mutex_) = false;
-  std::thread thread_;
 };
 
 }  // namespace postrider::observe

@@ -5,10 +5,8 @@
 
 #include <algorithm>
 #include <charconv>
-#include <condition_variable>
 #include <cstddef>
 #include <cstdlib>
-#include <mutex>
 
 #include "base/descriptor.hpp"
 
@@ -36,28 +34,22 @@ milliseconds watchdog_timeout() {
 }  // namespace
 
 SystemdNotifier::SystemdNotifier(const Health& health)
-    : health_(health), socket_path_(variable("NOTIFY_SOCKET")) {
-  if (socket_path_.empty()) return;
-  thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
-}
+    : Service("systemd"),
+      health_(health),
+      socket_path_(variable("NOTIFY_SOCKET")),
+      watchdog_timeout_(watchdog_timeout()) {}
 
-void SystemdNotifier::run(const std::stop_token& stop) const {
-  const auto timeout = watchdog_timeout();
-  const bool watched = timeout.count() > 0;
-  const auto tick = watched ? std::clamp(timeout / 3, starting_tick, running_tick) : running_tick;
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any sleep;
-  bool announced = false;
-  std::string reported;
-  while (!stop.stop_requested()) {
-    const auto trouble = health_.not_ready();
-    const auto status = std::string("STATUS=").append(trouble.value_or("ready"));
-    if (!announced && !trouble) announced = send("READY=1");
-    if (status != reported && send(status)) reported = status;
-    if (watched && health_.live()) send("WATCHDOG=1");
-    sleep.wait_for(lock, stop, announced ? tick : starting_tick, [] { return false; });
-  }
+Result<service::Next> SystemdNotifier::step(const service::Context& context) {
+  if (socket_path_.empty()) return service::Next::done();
+  const bool watched = watchdog_timeout_.count() > 0;
+  const auto tick =
+      watched ? std::clamp(watchdog_timeout_ / 3, starting_tick, running_tick) : running_tick;
+  const auto trouble = health_.not_ready();
+  const auto status = std::string("STATUS=").append(trouble.value_or("ready"));
+  if (!announced_ && !trouble) announced_ = send("READY=1");
+  if (status != reported_ && send(status)) reported_ = status;
+  if (watched && health_.live()) send("WATCHDOG=1");
+  return service::Next::at(context.now() + (announced_ ? tick : starting_tick));
 }
 
 bool SystemdNotifier::send(std::string_view message) const {

@@ -2,12 +2,11 @@
 /// \file
 /// Tells systemd how the process is, by the protocol of sd_notify(3).
 
-#include <stop_token>
 #include <string>
 #include <string_view>
-#include <thread>
 
 #include "observe/health.hpp"
+#include "service/service.hpp"
 
 namespace postrider::observe {
 
@@ -15,19 +14,21 @@ namespace postrider::observe {
 /// it is live. Does nothing without NOTIFY_SOCKET in the environment.
 ///
 /// Ownership: borrows `health`. Thread safety: any thread.
-class SystemdNotifier {
+class SystemdNotifier final : public service::Service {
  public:
   explicit SystemdNotifier(const Health& health);
 
+  Result<service::Next> step(const service::Context& context) override;
   void stopping() const { send("STOPPING=1"); }
 
  private:
-  void run(const std::stop_token& stop) const;
   bool send(std::string_view message) const;
 
   const Health& health_;
   const std::string socket_path_;
-  std::jthread thread_;
+  const milliseconds watchdog_timeout_;
+  bool announced_ = false;
+  std::string reported_;
 };
 
 }  // namespace postrider::observe

@@ -81,6 +81,12 @@ Result<void> Runner::start(Services services) {
   return {};
 }
 
+void Runner::request_stop() {
+  const MutexLock lock(mutex_);
+  for (const auto& slot : slots_)
+    slot->thread.request_stop();
+}
+
 void Runner::stop() {
   const MutexLock stopping(stop_mutex_);
   std::list<std::unique_ptr<Slot>> taken;
@@ -113,9 +119,9 @@ void Runner::run(Service& service, const Context& context) const {
   auto next = Next::at_once();
   std::uint32_t failures = 0;
   std::optional<ErrorCode> reported;
-  while (!next.is_done) {
+  for (bool is_first = true; !next.is_done; is_first = false) {
     service.await_turn(context, next.due, failures == 0);
-    if (context.stop.stop_requested()) break;
+    if (!is_first && context.stop.stop_requested()) break;
     const auto stepped = without_exceptions(service, [&] { return service.step(context); });
     if (stepped) {
       if (failures > 0 && reporter_.recovered) reporter_.recovered(service.name());

@@ -51,6 +51,8 @@ class Runner {
   /// Starts several in order. After an error, the earlier ones keep running.
   [[nodiscard]] Result<void> start(Services services);
 
+  /// Asks all services to stop, without waiting for them.
+  void request_stop();
   /// Asks all services to stop at the same time, and waits until each has finished.
   void stop();
 

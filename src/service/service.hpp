@@ -62,14 +62,13 @@ class Service {
   Service(const Service&) = delete;
   Service& operator=(const Service&) = delete;
 
-  /// Does one piece of work. The first step runs as soon as the service is started.
+  /// Does one piece of work. The first step always runs, even if a stop comes right away.
   ///
   /// Blocking: every call in it has a deadline, because a stop waits for the running step.
   /// Errors: the runner reports the error, and repeats the step after `backoff`.
   [[nodiscard]] virtual Result<Next> step(const Context& context) = 0;
 
-  /// Called once after the last step, to store what is left and to release leases. A stop that
-  /// comes right after the start can lead here without any step.
+  /// Called once after the last step, to store what is left and to release leases.
   virtual void finish(const Context& /*context*/) {}
 
   [[nodiscard]] virtual Backoff backoff(const Error& /*error*/) const { return {}; }

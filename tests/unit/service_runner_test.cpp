@@ -92,6 +92,16 @@ TEST(ServiceRunner, StepsAtTheStartAndAtEachWakeUpAndFinishesOnce) {
   EXPECT_EQ(service->finishes, 1);
 }
 
+TEST(ServiceRunner, TheFirstStepRunsEvenIfTheStopComesAtOnce) {
+  const auto service = always(Next::when_woken());
+  Runner runner(system_clock());
+  ASSERT_TRUE(runner.start(service));
+  runner.request_stop();
+  ASSERT_TRUE(becomes_true([&] { return runner.size() == 0; }));
+  EXPECT_EQ(service->steps, 1);
+  EXPECT_EQ(service->finishes, 1);
+}
+
 TEST(ServiceRunner, AWakeUpDuringAStepLeadsToAnother) {
   std::shared_ptr<Scripted> service;
   service = std::make_shared<Scripted>([&](const Context&) {

@@ -1,78 +1,16 @@
 #include "features/excerpts/excerpt_recorder.hpp"
 
 #include <map>
-#include <thread>
 #include <unordered_map>
 #include <utility>
 #include <vector>
 
-#include "base/mutex.hpp"
-#include "features/excerpts/excerpts.hpp"
-
 namespace postrider::cli {
-
-/// Thread safety: any thread.
-class ExcerptRecorder {
- public:
-  ExcerptRecorder(std::unique_ptr<SagaStore> database, observe::Log& log)
-      : database_(std::move(database)), log_(log), thread_([this] { run(); }) {}
-  ~ExcerptRecorder() {
-    {
-      const MutexLock lock(mutex_);
-      is_closed_ = true;
-    }
-    has_work_.notify_one();
-    thread_.join();
-  }
-  ExcerptRecorder(const ExcerptRecorder&) = delete;
-  ExcerptRecorder& operator=(const ExcerptRecorder&) = delete;
-
-  void add(maintenance::Excerpt excerpt) {
-    const MutexLock lock(mutex_);
-    if (waiting_.size() < max_waiting) waiting_.push_back(std::move(excerpt));
-    has_work_.notify_one();
-  }
-
- private:
-  static constexpr std::size_t max_waiting = 1024;  // 4 MiB
-  static constexpr milliseconds write_timeout{5'000};
-  static constexpr milliseconds orphan_interval = std::chrono::minutes(10);
-
-  /// Returns nothing only when the recorder has been closed.
-  std::vector<maintenance::Excerpt> take() {
-    const MutexLock lock(mutex_);
-    while (waiting_.empty() && !is_closed_)
-      has_work_.wait(mutex_);
-    return std::exchange(waiting_, {});
-  }
-
-  void run() {
-    bool was_failing = false;
-    auto orphans_due = Deadline::after(orphan_interval);
-    for (auto batch = take(); !batch.empty(); batch = take()) {
-      auto done = maintenance::store_excerpts(*database_, batch, Deadline::after(write_timeout));
-      // With mark = "delete", events disappear without a purge.
-      if (done && orphans_due.passed()) {
-        orphans_due = Deadline::after(orphan_interval);
-        done = maintenance::delete_orphaned_excerpts(*database_, Deadline::after(write_timeout));
-      }
-      if (!done && !was_failing) {
-        log_.write(Severity::warning, "excerpts_failed", {{"detail", done.error().message}});
-      }
-      was_failing = !done;
-    }
-  }
-
-  const std::unique_ptr<SagaStore> database_;
-  observe::Log& log_;
-  Mutex mutex_;
-  Condition has_work_;
-  std::vector<maintenance::Excerpt> waiting_ POSTRIDER_GUARDED_BY(mutex_);
-  bool is_closed_ POSTRIDER_GUARDED_BY(mutex_) = false;
-  std::thread thread_;  ///< last, because it uses the others
-};
-
 namespace {
+
+constexpr std::size_t max_waiting_excerpts = 1024;  // 4 MiB
+constexpr milliseconds excerpt_write_timeout{5'000};
+constexpr milliseconds orphan_interval = std::chrono::minutes(10);
 
 class ExcerptPublisher final : public Publisher {
  public:
@@ -157,15 +95,47 @@ class ExcerptRunner final : public JobRunner {
 
 }  // namespace
 
+ExcerptRecorder::ExcerptRecorder(const Session& session, observe::Log& log)
+    : Service("excerpts"), database_(session.backend().saga_store()), log_(log) {}
+
+void ExcerptRecorder::add(maintenance::Excerpt excerpt) {
+  const MutexLock lock(mutex_);
+  if (waiting_.size() < max_waiting_excerpts) waiting_.push_back(std::move(excerpt));
+  wake();
+}
+
+Result<service::Next> ExcerptRecorder::step(const service::Context& context) {
+  write_waiting(context.now());
+  return service::Next::when_woken();
+}
+
+void ExcerptRecorder::write_waiting(Instant now) {
+  if (!orphans_due_) orphans_due_ = now + orphan_interval;
+  std::vector<maintenance::Excerpt> batch;
+  {
+    const MutexLock lock(mutex_);
+    batch.swap(waiting_);
+  }
+  if (batch.empty()) return;
+  auto done =
+      maintenance::store_excerpts(*database_, batch, Deadline::after(excerpt_write_timeout));
+  // With mark = "delete", events disappear without a purge.
+  if (done && now >= *orphans_due_) {
+    orphans_due_ = now + orphan_interval;
+    done =
+        maintenance::delete_orphaned_excerpts(*database_, Deadline::after(excerpt_write_timeout));
+  }
+  if (!done && !was_failing_) {
+    log_.write(Severity::warning, "excerpts_failed", {{"detail", done.error().message}});
+  }
+  was_failing_ = !done;
+}
+
 Result<void> check_excerpt_table(const Session& session) {
   const auto found = maintenance::read_excerpts(*session.backend().saga_store(), Seq(), EventId(),
                                                 session.deadline());
   if (!found) return found.error();
   return {};
-}
-
-std::shared_ptr<ExcerptRecorder> make_excerpt_recorder(const Session& session, observe::Log& log) {
-  return std::make_shared<ExcerptRecorder>(session.backend().saga_store(), log);
 }
 
 std::unique_ptr<Publisher> keeping_excerpts(std::unique_ptr<Publisher> publisher, std::string route,

@@ -140,6 +140,7 @@ class ReceiveRun {
     if (!source) return source.error();
     auto ready = options_.flags.sagas.empty() ? start_handler(receiver.concurrency) : load_sagas();
     if (ready) ready = monitor_.start(settings_.metrics.worker_listen, settings_);
+    if (ready) ready = telemetry_.start();
     if (!ready) return ready;
     return receive_until_stopped(receiver, std::move(source).value());
   }

@@ -11,6 +11,7 @@
 #include "daemon/hardening.hpp"
 #include "daemon/monitor.hpp"
 #include "daemon/pooler_warning.hpp"
+#include "daemon/service_reporter.hpp"
 #include "daemon/stop_signals.hpp"
 #include "daemon/telemetry.hpp"
 #include "features/excerpts/excerpt_recorder.hpp"
@@ -104,7 +105,8 @@ class WorkerRun {
       if (const auto usable = check_excerpt_table(session_); !usable) {
         return console_.fail("worker.keep_excerpts", usable.error());
       }
-      *runner = keeping_excerpts(*runner, make_excerpt_recorder(session_, log_));
+      excerpts_ = std::make_shared<ExcerptRecorder>(session_, log_);
+      *runner = keeping_excerpts(*runner, excerpts_);
     }
     runner_ = registry::runner_name(*choice);
     return work(*runner, options);
@@ -130,6 +132,8 @@ class WorkerRun {
     if (const auto started = monitor_.start(settings.metrics.worker_listen, settings); !started) {
       return console_.fail("metrics.worker_listen", started.error());
     }
+    if (const auto started = start_services(); !started)
+      return console_.fail("worker", started.error());
     const auto stop = [&] {
       monitor_.stopping();
       worker.request_stop();
@@ -141,7 +145,6 @@ class WorkerRun {
     });
     say_started(options, *slots);
     log_exposure(session_, log_);
-    const auto pooler_warning = warn_of_transaction_pooler(session_, log_);
     if (!command_.exec.empty()) attempts_.start(*desk);
     const auto report = worker.run();
     attempts_.stop();
@@ -150,6 +153,11 @@ class WorkerRun {
     if (!report) return console_.fail("worker", report.error());
     say_stopped(*report);
     return report->clean() ? ExitCode::ok : ExitCode::temporary;
+  }
+
+  Result<void> start_services() {
+    if (auto started = telemetry_.start(); !started) return started;
+    return services_.start(service::Services{excerpts_, pooler_warning_service(session_, log_)});
   }
 
   void say_started(const WorkerOptions& options, std::size_t slots) {
@@ -209,6 +217,8 @@ class WorkerRun {
   std::string runner_;
   AttemptServer attempts_;
   registry::Source source_;  // empty without `from`
+  std::shared_ptr<ExcerptRecorder> excerpts_;
+  service::Runner services_{system_clock(), service_reporter(log_)};
 };
 
 }  // namespace

@@ -157,11 +157,13 @@ class RelayRun {
   /// One pass, or a drain.
   ExitCode run_once(RelayStore store, Destinations destinations) {
     log_configuration_warnings(session_, log_);
-    inspect::RouteRecorder recorder(recorder_options(destinations), observer_);
-    auto relay = make_relay(std::move(store), std::move(destinations), recorder);
-    signals_.on_stop([&relay] { relay.request_stop(); });
+    service::Runner runner(system_clock(), service_reporter(log_));
     constexpr milliseconds count_timeout{1000};  // A short run must not wait for a large table.
-    const auto warning = warn_of_removed_routes(session_, log_, count_timeout);
+    service::Services services{removed_routes_service(session_, log_, count_timeout)};
+    auto relay = make_relay(std::move(store), std::move(destinations), observer_, services);
+    if (const auto started = start(runner, services); !started)
+      return console_.fail("relay", started.error());
+    signals_.on_stop([&relay] { relay.request_stop(); });
     const auto moved = move_adopted_rows(session_, signals_, log_);
     const auto code = close(relay, options_.drain ? drain(relay) : pass(relay));
     return moved || code != ExitCode::ok ? code : console_.fail("relay", moved.error());
@@ -178,12 +180,14 @@ class RelayRun {
     }
     observe::MeteredObserver observer(observer_, monitor.metrics(), monitor.health());
     store.store = observe::metered(std::move(store.store), monitor.metrics(), monitor.health());
-    inspect::RouteRecorder recorder(recorder_options(destinations), observer);
-    auto relay = make_relay(std::move(store), std::move(destinations), recorder);
+    // The services stop after the relay, whose last results they record, and before a reload starts
+    // those of the next configuration.
     service::Runner runner(system_clock(), service_reporter(log_));
-    const auto started =
-        runner.start(service::Services{failure_recorder(session_), replay_service(session_, log_)});
-    if (!started) return console_.fail("relay", started.error());
+    auto services = loop_services(monitor);
+    auto relay = make_relay(std::move(store), std::move(destinations), observer, services);
+    log_start(daemon);
+    if (const auto started = start(runner, services); !started)
+      return console_.fail("relay", started.error());
     signals_.on_stop([&] {
       monitor.stopping();
       relay.request_stop();
@@ -193,14 +197,29 @@ class RelayRun {
         relay.request_stop();
       }
     });
-    const auto watch = watch_backlog(session_.settings(), monitor.sampler(), telemetry_);
     const auto mover = keep_moving_adopted_rows(session_, log_);
-    return close(relay, loop(relay, daemon));
+    return close(relay, loop(relay));
   }
 
   [[nodiscard]] std::optional<Setup>& successor() { return successor_; }
 
  private:
+  /// The background work of a loop, apart from what observes the relay itself.
+  service::Services loop_services(Monitor& monitor) {
+    return {
+        backlog_watch_service(session_.settings(), monitor.sampler(), telemetry_),
+        failure_recorder(session_),
+        replay_service(session_, log_),
+        pooler_warning_service(session_, log_),
+        removed_routes_service(session_, log_, session_.settings().relay.store_timeout),
+    };
+  }
+
+  Result<void> start(service::Runner& runner, service::Services& services) {
+    if (auto started = telemetry_.start(); !started) return started;
+    return runner.start(std::exchange(services, {}));
+  }
+
   inspect::RouteRecorderOptions recorder_options(const Destinations& destinations) {
     // A database that has not been migrated yet is supported, so that case is no warning.
     const auto log_unavailable = [this](const Error& error) {
@@ -211,8 +230,13 @@ class RelayRun {
             log_unavailable};
   }
 
-  Relay make_relay(RelayStore store, Destinations destinations, Observer& observer) {
-    keep_excerpts(destinations.bindings);
+  /// Adds the services that record what the relay does to `services`.
+  Relay make_relay(RelayStore store, Destinations destinations, Observer& observer,
+                   service::Services& services) {
+    recorder_ = std::make_shared<inspect::RouteRecorder>(recorder_options(destinations), observer,
+                                                         system_clock());
+    services.push_back(recorder_);
+    services.push_back(keep_excerpts(destinations.bindings));
     for (auto& [route, publisher] : destinations.bindings)
       publisher = telemetry_.traced(std::move(publisher), route.name);
     shown_ = destinations.shown;
@@ -221,23 +245,23 @@ class RelayRun {
     // Jobs come from elsewhere, too, and every daemon ends those that are lost.
     const bool keeps_jobs = options_.loop || destinations.jobs;
     RelayScaling scaling{std::move(store.waker), backend.roster ? backend.roster() : nullptr};
-    return Relay(std::move(store.store), std::move(destinations.bindings), relay_options(),
-                 system_clock(), *random_, observer,
-                 options_.loop ? reporting_failures(
-                                     with_saga_retention(purger_of(session_), backend.saga_store))
-                               : nullptr,
-                 keeps_jobs ? backend.job_store() : nullptr, schedules(), std::move(scaling));
+    return Relay(
+        std::move(store.store), std::move(destinations.bindings), relay_options(), system_clock(),
+        *random_, *recorder_,
+        options_.loop ? reporting_failures(with_saga_retention(purger_of(session_), backend.saga_store)) : nullptr,
+        keeps_jobs ? backend.job_store() : nullptr, schedules(), std::move(scaling));
   }
 
   /// Requires: there is one binding for each configured route, in their order.
-  void keep_excerpts(std::vector<RouteBinding>& bindings) {
+  std::shared_ptr<ExcerptRecorder> keep_excerpts(std::vector<RouteBinding>& bindings) {
     std::shared_ptr<ExcerptRecorder> recorder;
     for (std::size_t i = 0; i < bindings.size(); ++i) {
       if (!session_.settings().routes.at(i).keep_excerpts) continue;
-      if (!recorder) recorder = make_excerpt_recorder(session_, log_);
+      if (!recorder) recorder = std::make_shared<ExcerptRecorder>(session_, log_);
       auto& [route, publisher] = bindings[i];
       publisher = keeping_excerpts(std::move(publisher), route.name, recorder);
     }
+    return recorder;
   }
 
   ExitCode close(Relay& relay, ExitCode code) {
@@ -312,7 +336,7 @@ class RelayRun {
     return *work_left || !report->total.foreign.empty() ? ExitCode::temporary : ExitCode::ok;
   }
 
-  ExitCode loop(Relay& relay, const Daemon& daemon) {
+  void log_start(const Daemon& daemon) {
     log_.write(Severity::info, "relay_started",
                {{"name", session_.settings().relay.name},
                 {"store", session_.backend().shown_url},
@@ -320,9 +344,9 @@ class RelayRun {
                 {"admin", daemon.url()},
                 {"metrics", daemon.metrics_url()}});
     log_exposure(session_, log_);
-    const auto pooler_warning = warn_of_transaction_pooler(session_, log_);
-    const auto warning =
-        warn_of_removed_routes(session_, log_, session_.settings().relay.store_timeout);
+  }
+
+  ExitCode loop(Relay& relay) {
     const auto report = relay.run();
     if (!report) return console_.fail("relay", report.error());
     log_.write(report->clean ? Severity::info : Severity::warning, "relay_stopped",
@@ -350,6 +374,7 @@ class RelayRun {
   Telemetry telemetry_;
   PauseObserver observer_;
   std::unique_ptr<Random> random_;
+  std::shared_ptr<inspect::RouteRecorder> recorder_;
   ShownRoutes shown_;
   bool summary_to_errors_ = false;
   std::optional<Setup> successor_;  // written by the signal thread until `forget`

@@ -7,17 +7,18 @@
 
 namespace postrider::cli {
 
-std::jthread warn_of_removed_routes(const Session& session, observe::Log& log,
-                                    milliseconds timeout) {
-  return std::jthread(
-      [&session, &log, timeout, operations = session.backend().operations()]() mutable {
-        const auto status = operations->status(std::nullopt, Deadline::after(timeout));
-        operations.reset();
-        if (!status) return;  // The relay itself reports a database that fails.
-        for (const auto& finding : diagnose_removed_routes(session.settings(), *status))
-          log.write(Severity::warning, finding.code,
-                    {{"detail", finding.subject + ": " + finding.what + " " + finding.fix}});
-      });
+std::shared_ptr<service::Service> removed_routes_service(const Session& session, observe::Log& log,
+                                                         milliseconds timeout) {
+  const auto step = [&session, &log, timeout](const service::Context&) {
+    const auto status =
+        session.backend().operations()->status(std::nullopt, Deadline::after(timeout));
+    if (!status) return service::Next::done();  // The relay itself reports a database that fails.
+    for (const auto& finding : diagnose_removed_routes(session.settings(), *status))
+      log.write(Severity::warning, finding.code,
+                {{"detail", finding.subject + ": " + finding.what + " " + finding.fix}});
+    return service::Next::done();
+  };
+  return service::make_service("removed_routes", step);
 }
 
 Result<bool> is_work_left(const Session& session, const DrainReport& drain,

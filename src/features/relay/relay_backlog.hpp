@@ -2,21 +2,23 @@
 /// \file
 /// What `postrider relay` asks the database about deliveries that it does not send itself.
 
-#include <thread>
+#include <memory>
 
 #include <postrider/relay.hpp>
 
 #include "cli/session.hpp"
 #include "features/relay/relay_summary.hpp"
 #include "observe/log.hpp"
+#include "service/service.hpp"
 
 namespace postrider::cli {
 
 /// Logs a warning for each route that has open deliveries and is no longer configured. Counting
 /// reads the whole table, so it runs beside the relay, for at most `timeout`.
-/// Ownership: borrows `session` and `log` until the thread is destroyed.
-[[nodiscard]] std::jthread warn_of_removed_routes(const Session& session, observe::Log& log,
-                                                  milliseconds timeout);
+/// Ownership: borrows `session` and `log`.
+[[nodiscard]] std::shared_ptr<service::Service> removed_routes_service(const Session& session,
+                                                                       observe::Log& log,
+                                                                       milliseconds timeout);
 
 /// Tells whether events or deliveries are still due after a drain, either because it was stopped
 /// or because a route is paused.

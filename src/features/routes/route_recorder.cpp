@@ -28,12 +28,12 @@ Timestamp on_database_clock(Timestamp steady_epoch, Instant instant) {
 
 /// Returns the database's time at the epoch of the steady clock. Each measurement errs towards the
 /// past, so a lease is never dated after the first event that was routed under it.
-Result<Timestamp> measure_steady_epoch(SqlSession& session) {
+Result<Timestamp> measure_steady_epoch(SqlSession& session, const Clock& clock) {
   auto best = Timestamp::min();
   for (int measurement = 0; measurement < 3; ++measurement) {
     const auto now = current_time(session);
     if (!now) return now.error();
-    const auto elapsed = system_clock().steady().time_since_epoch();
+    const auto elapsed = clock.steady().time_since_epoch();
     best = std::max(best, Timestamp(*now - std::chrono::ceil<std::chrono::microseconds>(elapsed)));
   }
   return best;
@@ -41,17 +41,8 @@ Result<Timestamp> measure_steady_epoch(SqlSession& session) {
 
 }  // namespace
 
-RouteRecorder::RouteRecorder(RouteRecorderOptions options, Observer& next)
-    : options_(std::move(options)), next_(next), thread_([this] { run(); }) {}
-
-RouteRecorder::~RouteRecorder() {
-  {
-    const MutexLock lock(mutex_);
-    stopping_ = true;
-  }
-  changed_.notify_all();
-  thread_.join();
-}
+RouteRecorder::RouteRecorder(RouteRecorderOptions options, Observer& next, const Clock& clock)
+    : Service("route_health"), options_(std::move(options)), next_(next), clock_(clock) {}
 
 void RouteRecorder::notice(const Notice& notice) {
   next_.notice(notice);
@@ -66,15 +57,15 @@ void RouteRecorder::notice(const Notice& notice) {
   } else if (resumed) {
     if (outages_.erase(notice.route) > 0) changes_.routes.insert(notice.route);
   } else {
-    const auto now = system_clock().steady();
+    const auto now = clock_.steady();
     if (!changes_.lease_gained_at) changes_.lease_gained_at = now;
     changes_.cleanup_at = now + cleanup_delay;
   }
-  changed_.notify_all();
+  wake();
 }
 
 void RouteRecorder::note_outage(const Notice& notice) {
-  const auto now = system_clock().steady();
+  const auto now = clock_.steady();
   auto& outage = outages_.try_emplace(notice.route, Outage{"", "", now, {}}).first->second;
   if (notice.code != outage.code || !notice.detail.empty()) outage.detail = notice.detail;
   outage.code = notice.code;
@@ -82,50 +73,47 @@ void RouteRecorder::note_outage(const Notice& notice) {
   changes_.routes.insert(notice.route);
 }
 
-void RouteRecorder::run() {
-  Instant earliest;
-  bool failed = false;
-  bool reported = false;
-  // A stop does not wait for a database that has just failed.
-  while (const auto batch = await_batch(earliest, !failed)) {
-    const auto written = options_.connect()->transact(
-        Deadline::after(write_timeout),
-        [&](const SagaTransaction& open) { return write(open.session(), *batch); });
-    failed = !written;
-    auto pause = write_interval;
-    if (failed) {
-      put_back(batch->changes);
-      const bool unavailable = is_table_unavailable(written.error());
-      if (unavailable && !std::exchange(reported, true)) options_.on_unavailable(written.error());
-      pause = unavailable ? unavailable_interval : retry_interval;
-    }
-    earliest = system_clock().steady() + pause;
-  }
+Result<service::Next> RouteRecorder::step(const service::Context& context) {
+  const auto due = write_due_at();
+  if (!due) return service::Next::when_woken();
+  if (*due > context.now()) return service::Next::at(*due);
+  write_changes(false);
+  return service::Next::at_once();
 }
 
-std::optional<RouteRecorder::Batch> RouteRecorder::await_batch(Instant earliest,
-                                                               bool write_at_stop) {
+// A stop does not wait for a database that has just failed.
+void RouteRecorder::finish(const service::Context& /*context*/) {
+  if (!has_failed_ && write_due_at()) write_changes(true);
+}
+
+std::optional<Instant> RouteRecorder::write_due_at() {
   const MutexLock lock(mutex_);
-  while (true) {
-    const auto now = system_clock().steady();
-    const bool urgent = !changes_.routes.empty() || changes_.lease_gained_at.has_value();
-    const bool any = urgent || changes_.cleanup_at.has_value();
-    if (stopping_ && !(any && write_at_stop)) return std::nullopt;
-    if (!any) {
-      changed_.wait(mutex_);
-      continue;
-    }
-    const auto due = urgent ? earliest : std::max(earliest, changes_.cleanup_at.value_or(now));
-    if (!stopping_ && due > now) {
-      changed_.wait_for(mutex_, std::chrono::ceil<milliseconds>(due - now));
-      continue;
-    }
-    Batch batch{std::exchange(changes_, {}), outages_};
-    if (!stopping_ && batch.changes.cleanup_at > now) {
+  if (!changes_.routes.empty() || changes_.lease_gained_at) return earliest_write_;
+  if (!changes_.cleanup_at) return std::nullopt;
+  return std::max(earliest_write_, *changes_.cleanup_at);
+}
+
+void RouteRecorder::write_changes(bool is_last) {
+  Batch batch;
+  {
+    const MutexLock lock(mutex_);
+    batch = {std::exchange(changes_, {}), outages_};
+    if (!is_last && batch.changes.cleanup_at > clock_.steady())
       std::swap(changes_.cleanup_at, batch.changes.cleanup_at);
-    }
-    return batch;
   }
+  const auto written = options_.connect()->transact(
+      Deadline::after(write_timeout),
+      [&](const SagaTransaction& open) { return write(open.session(), batch); });
+  has_failed_ = !written;
+  auto pause = write_interval;
+  if (has_failed_) {
+    put_back(batch.changes);
+    const bool unavailable = is_table_unavailable(written.error());
+    if (unavailable && !std::exchange(has_reported_, true))
+      options_.on_unavailable(written.error());
+    pause = unavailable ? unavailable_interval : retry_interval;
+  }
+  earliest_write_ = clock_.steady() + pause;
 }
 
 void RouteRecorder::put_back(const Changes& changes) {
@@ -137,7 +125,7 @@ void RouteRecorder::put_back(const Changes& changes) {
 
 Result<void> RouteRecorder::write(SqlSession& session, const Batch& batch) const {
   const auto& changes = batch.changes;
-  const auto epoch = measure_steady_epoch(session);
+  const auto epoch = measure_steady_epoch(session, clock_);
   if (!epoch) return epoch.error();
   if (changes.lease_gained_at) {
     // SQLite stores routed_at in whole milliseconds.
@@ -180,7 +168,7 @@ Result<void> RouteRecorder::write_outage(SqlSession& session, const std::string&
       {":address", configured == options_.routes.end() ? std::string() : configured->address},
       {":relay", options_.relay},
       {":next_probe_at", next_probe_at},
-      {":reported_at", on_database_clock(steady_epoch, system_clock().steady())}};
+      {":reported_at", on_database_clock(steady_epoch, clock_.steady())}};
   if (!exists) parameters.push_back({":since", on_database_clock(steady_epoch, outage.since)});
   const auto written =
       execute(session, exists ? "health_update" : "health_insert", std::move(parameters));

@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Stores a relay's routes and their health, from a thread and a connection of its own. The relay
+/// Stores a relay's routes and their health, on a connection of its own. The relay
 /// never waits for it, and it has no connection open while nothing changes.
 
 #include <functional>
@@ -9,12 +9,12 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <thread>
 
 #include <postrider/observer.hpp>
 
 #include "base/mutex.hpp"
 #include "features/routes/route_history.hpp"
+#include "service/service.hpp"
 
 namespace postrider::inspect {
 
@@ -26,15 +26,14 @@ struct RouteRecorderOptions {
   std::function<void(const Error&)> on_unavailable;
 };
 
-/// Passes every notice on to `next`, which it borrows. The destructor writes what is left, and
-/// takes a few seconds at most.
-class RouteRecorder final : public Observer {
+/// Passes every notice on to `next`. It borrows that and the clock. `finish` writes what is left,
+/// and takes a few seconds at most.
+class RouteRecorder final : public Observer, public service::Service {
  public:
-  RouteRecorder(RouteRecorderOptions options, Observer& next);
-  ~RouteRecorder() override;
-  RouteRecorder(const RouteRecorder&) = delete;
-  RouteRecorder& operator=(const RouteRecorder&) = delete;
+  RouteRecorder(RouteRecorderOptions options, Observer& next, const Clock& clock);
 
+  Result<service::Next> step(const service::Context& context) override;
+  void finish(const service::Context& context) override;
   void notice(const Notice& notice) override;
 
  private:
@@ -57,9 +56,10 @@ class RouteRecorder final : public Observer {
   };
 
   void note_outage(const Notice& notice) POSTRIDER_REQUIRES(mutex_);
-  void run();
-  /// Waits until a write is due, but not before `earliest`. Returns nothing after the last write.
-  std::optional<Batch> await_batch(Instant earliest, bool write_at_stop);
+  /// Returns when the next write is due, or nothing if all is written.
+  [[nodiscard]] std::optional<Instant> write_due_at();
+  /// The last write includes a cleanup that is not due yet.
+  void write_changes(bool is_last);
   void put_back(const Changes& changes);
   Result<void> write(SqlSession& session, const Batch& batch) const;
   Result<void> write_outage(SqlSession& session, const std::string& route, const Outage& outage,
@@ -67,12 +67,13 @@ class RouteRecorder final : public Observer {
 
   const RouteRecorderOptions options_;
   Observer& next_;
+  const Clock& clock_;
+  Instant earliest_write_;
+  bool has_failed_ = false;
+  bool has_reported_ = false;
   Mutex mutex_;
-  Condition changed_;
   std::map<std::string, Outage> outages_ POSTRIDER_GUARDED_BY(mutex_);
   Changes changes_ POSTRIDER_GUARDED_BY(mutex_);
-  bool stopping_ POSTRIDER_GUARDED_BY(mutex_) = false;
-  std::thread thread_;
 };
 
 }  // namespace postrider::inspect

@@ -1,7 +1,6 @@
 #include "features/status/backlog_watch.hpp"
 
-#include <condition_variable>
-#include <mutex>
+#include <optional>
 #include <utility>
 
 #include "features/status/status_view.hpp"
@@ -26,32 +25,28 @@ std::string_view backlog_alert(Severity level) {
   return level == Severity::warning ? "backlog_warning" : "backlog_recovered";
 }
 
-bool stops_within(const std::stop_token& stop, milliseconds time) {
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any().wait_for(lock, stop, time, [] { return false; });
-  return stop.stop_requested();
-}
-
 }  // namespace
 
 std::int64_t backlog_of(const Status& status) {
   return status.events.unrouted + total_of(status).due;
 }
 
-std::jthread watch_backlog(const config::Settings& settings, observe::Sampler& sampler,
-                           Telemetry& telemetry) {
-  if (!settings.alerts.backlog_warning && !settings.alerts.backlog_critical) return {};
-  return std::jthread([&](const std::stop_token& stop) {
-    auto level = Severity::info;
-    while (!stops_within(stop, settings.metrics.sample_interval)) {
-      const auto sample = sampler.snapshot().sample;
-      if (!sample) continue;
+std::shared_ptr<service::Service> backlog_watch_service(const config::Settings& settings,
+                                                        observe::Sampler& sampler,
+                                                        Telemetry& telemetry) {
+  if (!settings.alerts.backlog_warning && !settings.alerts.backlog_critical) return nullptr;
+  auto step = [&settings, &sampler, &telemetry, level = Severity::info,
+               is_first = true](const service::Context& context) mutable {
+    // The first count does not compete with the start of the process.
+    const auto sample = std::exchange(is_first, false) ? std::nullopt : sampler.snapshot().sample;
+    if (sample) {
       const auto backlog = backlog_of(sample->status);
       const auto before = std::exchange(level, backlog_level(backlog, level, settings.alerts));
       if (level != before) telemetry.alert(level, backlog_alert(level), {{"backlog", backlog}});
     }
-  });
+    return service::Next::at(context.now() + settings.metrics.sample_interval);
+  };
+  return service::make_service("backlog_watch", step);
 }
 
 }  // namespace postrider::cli

@@ -8,6 +8,7 @@
 #include "features/status/status_view.hpp"
 #include "observe/log.hpp"
 #include "observe/sampler.hpp"
+#include "service/runner.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -47,11 +48,16 @@ ExitCode run_top(const Call<TopOptions>& options, Console& console) {
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto& settings = session.settings();
   const auto interval = settings.metrics.sample_interval;
-  observe::Sampler sampler(
+  const auto sampler = std::make_shared<observe::Sampler>(
       session.backend().operations(), session.backend().job_operations(),
-      {interval, settings.relay.store_timeout, nullptr, session.backend().table_reader()});
+      observe::SamplerOptions{interval, settings.relay.store_timeout, nullptr,
+                              session.backend().table_reader()},
+      system_clock());
+  service::Runner runner(system_clock());
+  if (const auto started = runner.start(sampler); !started)
+    return console.fail("top", started.error());
   for (std::int64_t shown = 1;; ++shown) {
-    const auto snapshot = sampler.snapshot();
+    const auto snapshot = sampler->snapshot();
     console.print(fmt::format("{}{}\n", console.width() ? clear_screen : "",
                               screen_of(snapshot, settings, console)));
     if (shown == options.flags.iterations || signals.wait_for(interval)) {
