@@ -87,6 +87,8 @@ type Worker struct {
 	Concurrency int
 	// Args holds further options for the command that Work or Receive starts.
 	Args []string
+	// Relay makes that command also deliver events to the routes of its configuration.
+	Relay bool
 
 	jobs, messages map[string]Handler
 }
@@ -130,6 +132,9 @@ func (w *Worker) serve(ctx context.Context, words []string, variables ...string)
 			return err
 		}
 		return runSession(ctx, w, os.Stdin, output)
+	}
+	if w.Relay {
+		words = append(words, "--relay")
 	}
 	words = append(append(words, w.Args...), "--stdio", "-")
 	command := programCommand(context.Background(), words, w.Schema, w.Prefix, w.Store)

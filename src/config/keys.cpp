@@ -113,6 +113,10 @@ std::vector<Key> worker_keys() {
                  "Whether 4 KiB of a failed attempt's output (--exec) or response (--http) are "
                  "stored for `events excerpts`."),
           K::boolean, 0, 0, MEMBER(settings->worker_keep_excerpts)),
+      key(worker("housekeeping",
+                 "Whether a worker or a receiver fires schedules and, while no relay is active, "
+                 "recovers the jobs of crashed workers and applies retention."),
+          K::boolean, 0, 0, MEMBER(settings->worker_housekeeping)),
       key(worker(
               "concurrency",
               "The maximum number of jobs that run at the same time. If it is not set, a --stdio "

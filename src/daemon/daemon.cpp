@@ -56,6 +56,7 @@ std::optional<ExitCode> Daemon::start(Kind kind, Console& console) {
   monitor_ = std::make_unique<Monitor>(settings.metrics);
   if (const auto done = configure(session); !done)
     return console.fail("configuration", done.error());
+  if (kind == Kind::hosted_relay) monitor_->leave_systemd_to_host();
   monitor_->sample(session, kind == Kind::serve);
   if (const auto done = listen(kind, settings.admin); !done) {
     return console.fail("admin.listen", done.error());
@@ -104,7 +105,7 @@ Result<void> Daemon::listen(Kind kind, const config::AdminSettings& settings) {
     return {};
   }
   // Several relays share a host, and a port that nobody asked for must not stop one.
-  const bool optional = kind == Kind::relay && settings.listen == "auto";
+  const bool optional = kind != Kind::serve && settings.listen == "auto";
   if (!optional || server.error().code != ErrorCode::unavailable) return server.error();
   url_ = fmt::format("off ({} is in use)", default_address);
   return {};

@@ -19,7 +19,7 @@ namespace postrider::cli {
 /// Ownership: borrows `database`. Thread safety: after `start`, any thread.
 class Daemon {
  public:
-  enum class Kind { relay, serve };
+  enum class Kind { relay, hosted_relay, serve };
 
   Daemon(const DatabaseOptions& database, std::vector<config::Override> overrides)
       : database_(database), overrides_(std::move(overrides)) {}

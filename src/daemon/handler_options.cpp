@@ -31,6 +31,8 @@ void add_handler_options(Command app, HandlerOptions& chosen) {
                    "Handler command that keeps running and communicates over standard input and "
                    "output, or - for the parent process")
       .excludes(http);
+  app.flag("--relay", chosen.relay,
+           "Also deliver events from this process, as `postrider relay --loop` does");
   app.option("--log-level", "debug|info|warning|error", chosen.log_level,
              "Minimum log level [default: info]");
   app.option("--log-format", "auto|json|text", chosen.log_format,

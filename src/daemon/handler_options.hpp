@@ -20,6 +20,7 @@ struct HandlerOptions {
   std::string http_connect_timeout;
   std::string log_format;
   std::string log_level;
+  bool relay = false;
 };
 
 /// Adds `--exec`, `--http` and `--stdio` with their options, and those of the log.

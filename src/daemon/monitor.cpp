@@ -53,7 +53,6 @@ Result<void> Monitor::start(const std::string& listen, const config::Settings& s
     if (auto done = serve(admin::parse_listen_address(listen).value(), settings); !done)
       return done;
   }
-  systemd_ = std::make_shared<observe::SystemdNotifier>(health_);
   return services_.start(service::Services{sampler_, systemd_});
 }
 
@@ -92,7 +91,7 @@ admin::Reply Monitor::reply(const admin::Request& request, bool needs_token) {
 
 void Monitor::stopping() {
   health_.stopping();
-  systemd_->stopping();
+  if (systemd_) systemd_->stopping();
 }
 
 std::optional<admin::Response> Monitor::probe(const admin::Request& request) const {

@@ -31,6 +31,8 @@ class Monitor {
   void sample(const Session& session, bool decides_readiness);
   /// Later samples use the settings of `session`, as after a reload.
   void follow(const Session& session);
+  /// For the second monitor of a process. Requires: before `start`.
+  void leave_systemd_to_host() { systemd_.reset(); }
   /// Starts to notify systemd and, unless `listen` is "off", to serve metrics and health there.
   /// Beyond loopback that address has the tokens and the certificate of [admin].
   [[nodiscard]] Result<void> start(const std::string& listen, const config::Settings& settings);
@@ -70,7 +72,8 @@ class Monitor {
   observe::Health health_;
   std::atomic<bool> reload_refused_ = false;
   std::shared_ptr<observe::Sampler> sampler_;
-  std::shared_ptr<observe::SystemdNotifier> systemd_;
+  std::shared_ptr<observe::SystemdNotifier> systemd_ =
+      std::make_shared<observe::SystemdNotifier>(health_);
   service::Runner services_{system_clock()};  ///< They outlive a reload.
   std::unique_ptr<admin::HttpServer> server_;
 };

@@ -27,6 +27,7 @@ constexpr std::chrono::seconds one_wish{1};
 
 class StopSignals::Watcher {
  public:
+  Watcher() = default;
   explicit Watcher(bool reloads) {
     sigset_t signals;
     sigemptyset(&signals);
@@ -41,6 +42,7 @@ class StopSignals::Watcher {
   }
 
   ~Watcher() {
+    if (!thread_.joinable()) return;
     ::eventfd_write(end_, 1);
     thread_.join();
     ::close(signals_);
@@ -68,22 +70,6 @@ class StopSignals::Watcher {
     return changed_.wait_for(lock, patience, [this] { return stopped_; });
   }
 
- private:
-  void watch() {
-    while (true) {
-      std::array<pollfd, 2> watched{{{signals_, POLLIN, 0}, {end_, POLLIN, 0}}};
-      if (::poll(watched.data(), watched.size(), -1) < 0) continue;
-      if (watched[1].revents != 0) return;
-      signalfd_siginfo signal{};
-      if (::read(signals_, &signal, sizeof(signal)) != sizeof(signal)) continue;
-      if (signal.ssi_signo == SIGHUP) {
-        reload();
-      } else {
-        stop();
-      }
-    }
-  }
-
   void reload() {
     const std::lock_guard lock(mutex_);
     reload_pending_ = !reload_;
@@ -99,6 +85,22 @@ class StopSignals::Watcher {
     stopped_ = true;
     if (request_) request_();
     changed_.notify_all();
+  }
+
+ private:
+  void watch() {
+    while (true) {
+      std::array<pollfd, 2> watched{{{signals_, POLLIN, 0}, {end_, POLLIN, 0}}};
+      if (::poll(watched.data(), watched.size(), -1) < 0) continue;
+      if (watched[1].revents != 0) return;
+      signalfd_siginfo signal{};
+      if (::read(signals_, &signal, sizeof(signal)) != sizeof(signal)) continue;
+      if (signal.ssi_signo == SIGHUP) {
+        reload();
+      } else {
+        stop();
+      }
+    }
   }
 
   // Whoever sends a second one does not want to wait for what is in flight.
@@ -123,6 +125,7 @@ class StopSignals::Watcher {
 };
 
 StopSignals::StopSignals(bool reloads) : watcher_(std::make_unique<Watcher>(reloads)) {}
+StopSignals::StopSignals(Forwarded /*unused*/) : watcher_(std::make_unique<Watcher>()) {}
 StopSignals::~StopSignals() = default;
 void StopSignals::on_stop(std::function<void()> request, std::function<void()> hurry) {
   watcher_->on_stop(std::move(request), std::move(hurry));
@@ -133,6 +136,12 @@ void StopSignals::on_reload(std::function<void()> reload) {
 void StopSignals::forget() {
   watcher_->on_reload({});
   watcher_->on_stop({}, {});
+}
+void StopSignals::forward_stop() {
+  if (!wait_for(milliseconds(0))) watcher_->stop();
+}
+void StopSignals::forward_reload() {
+  watcher_->reload();
 }
 bool StopSignals::wait_for(milliseconds patience) {
   return watcher_->wait_for(patience);

@@ -14,6 +14,9 @@ class StopSignals {
  public:
   /// With `reloads`, SIGHUP is a request to reload instead of the end of the process.
   explicit StopSignals(bool reloads = false);
+  /// For a part of the process. It receives no signal, only what its host forwards.
+  struct Forwarded {};
+  explicit StopSignals(Forwarded /*unused*/);
   ~StopSignals();
   StopSignals(const StopSignals&) = delete;
   StopSignals& operator=(const StopSignals&) = delete;
@@ -28,6 +31,10 @@ class StopSignals {
 
   /// Waits for `patience` or for a signal; tells whether one has come.
   bool wait_for(milliseconds patience);
+
+  /// These act like the first stop signal and like SIGHUP.
+  void forward_stop();
+  void forward_reload();
 
  private:
   class Watcher;

@@ -95,9 +95,9 @@ void add_silent(const ListedWorker& worker, std::vector<Finding>& findings) {
                    worker.info.pid),
        fmt::format("its last heartbeat is {} old, and it has {} running jobs.",
                    seconds_text(worker.last_seen_age), worker.running),
-       "No relay has declared it dead, so its jobs wait for their deadlines.",
-       "Start `postrider relay --loop`, which declares it dead after `dead_after`; if the worker "
-       "runs, look at its log."});
+       "No other process has declared it dead, so its jobs wait for their deadlines.",
+       "Start a worker or `postrider relay --loop`, which declares it dead after `dead_after`; if "
+       "the worker runs, look at its log."});
 }
 
 }  // namespace

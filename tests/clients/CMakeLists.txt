@@ -52,6 +52,7 @@ foreach(language python typescript go)
               "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py" ${${language}_handler})
 endforeach()
 client_test(bundles typescript_client "" -m unittest -v bundles_test.Tools)
+client_test(first_program "" "" -m unittest -v first_program_test.FirstProgram)
 client_test(examples "go_client;typescript_client" "" -m unittest -v examples_test.Examples)
 
 if(TARGET postrider-launcher AND POSTRIDER_INSTALL AND TARGET postrider_publisher_redis)

@@ -431,6 +431,13 @@ class FirstDriver(Contract):
             db.sql("UPDATE @inbox_receipts SET consumer = 'hook'")
             self.assertFalse(self.actor.write("webhook", **request)[3])
 
+    def test_a_worker_runs_the_relay_in_its_child(self):
+        events = db.folder / "relayed.jsonl"
+        self.actor.write("emit", "order.relayed")
+        with self.handlers("work", ACTOR_RELAY="1", POSTRIDER_TO=f"file:{events}", POSTRIDER_ADMIN_LISTEN="off") as process:
+            eventually(lambda: process.poll() is not None or (events.exists() and events.read_text()))
+        self.assertIn("order.relayed", events.read_text())
+
     def test_the_inbox_commits_the_effect_of_a_received_message_once(self):
         folder = db.folder / "redis"
         url = subprocess.check_output([SOURCE / "scripts/servers/redis", "start", folder], text=True).strip()

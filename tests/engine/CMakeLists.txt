@@ -36,3 +36,10 @@ if(TARGET postrider_store_sqlite)
     SOURCES jobs_end_to_end_test.cpp
     DEPENDS engine runner_process runner_thread store_memory store_sqlite)
 endif()
+
+if(TARGET postrider_features AND TARGET postrider_store_sqlite)
+  postrider_test(services_stress_test
+    LABEL process
+    SOURCES services_stress_test.cpp
+    DEPENDS features service test_servers)
+endif()

@@ -4,7 +4,7 @@ import json
 import re
 
 import servers
-from harness import SOURCE, eventually
+from harness import SCHEDULE, SOURCE, eventually
 
 
 def documented_rights():
@@ -81,6 +81,27 @@ class Grants:
         self.assertEqual(relay.stop(), 0)
         self.assertEqual(self.receiver.accepted, ["canary"])
         self.assertNotIn("denied", relay.log.read_text())
+
+    def test_a_worker_recovers_jobs_with_its_own_role_and_says_what_it_may_not_do(self):
+        self.configure(SCHEDULE + '[worker]\nheartbeat = "200ms"\ndead_after = "3s"')
+        self.cli("job", "enqueue", "ship", "--queue", "parcels", "--on-worker-death", "retry")
+        self.act_as(self.login("worker"))
+        handler = "[ -e started ] || { touch started; exec sleep 600; }"
+        words = "worker", "--queue", "parcels", "--exec", "sh", "-c", handler
+        crashing = self.start(*words)
+        eventually((self.folder / "started").exists)
+        crashing.process.kill()
+        worker = self.start(*words)
+
+        eventually(lambda: self.sql("SELECT 1 FROM outbox_deliveries WHERE status = 'completed'"))
+        self.assertIn("lacks the privileges to apply retention", worker.await_record("purge_failed")["detail"])
+        self.assertIn("lacks the privileges to fire schedules", worker.await_record("service_failed")["detail"])
+        self.act_as(self.OWNER)
+
+        def undone():
+            return re.findall(r"no_(?:job_recovery|scheduler|retention)", self.cli("doctor", "--format", "json"))
+        eventually(lambda: undone() == ["no_scheduler", "no_retention"])
+        self.assertEqual(worker.stop(), 0)
 
     def test_S4_every_get_works_under_a_role_that_can_only_read(self):
         letter = self.make_dead_letters(1)[0]

@@ -111,28 +111,33 @@ class Worker:
         return lambda handler: self._register("message", type, handler)
 
     def work(self, store: str | None = None, *, queues: Sequence[str] = ("default",), args: Sequence[str] = (),
-             idle_timeout: Duration | None = None) -> None:
+             idle_timeout: Duration | None = None, relay: bool = False) -> None:
         """Starts `postrider worker` and runs jobs until SIGINT, SIGTERM or `stop`.
 
         `store` is the database URL, and `args` holds further options for the command. With `idle_timeout`, the call
         also returns when no job has run for that long; it waits at least 10 seconds for the first job. If Postrider
         has started this process with --stdio, all arguments are ignored.
+
+        With `relay`, the same child also delivers events to the routes of its configuration.
         """
-        self._run_until_signal(self.awork(store, queues=queues, args=args, idle_timeout=idle_timeout))
+        self._run_until_signal(self.awork(store, queues=queues, args=args, idle_timeout=idle_timeout, relay=relay))
 
     async def awork(self, store: str | None = None, *, queues: Sequence[str] = ("default",), args: Sequence[str] = (),
-                    idle_timeout: Duration | None = None) -> None:
+                    idle_timeout: Duration | None = None, relay: bool = False) -> None:
         """Like `work`, on the running loop and without signal handlers. Cancelling it stops gracefully."""
         names = [queues] if isinstance(queues, str) else queues
+        args = [*args, "--relay"] if relay else args
         await self._serve(["worker", *(f"--queue={name}" for name in names), *args], store, None, idle_timeout)
 
     def receive(self, store: str | None = None, *, broker: str, queue: str, consumer: str,
-                args: Sequence[str] = ()) -> None:
+                args: Sequence[str] = (), relay: bool = False) -> None:
         """Starts `postrider receive` and handles the messages of a broker's queue. See `work`."""
-        self._run_until_signal(self.areceive(store, broker=broker, queue=queue, consumer=consumer, args=args))
+        self._run_until_signal(
+            self.areceive(store, broker=broker, queue=queue, consumer=consumer, args=args, relay=relay))
 
     async def areceive(self, store: str | None = None, *, broker: str, queue: str, consumer: str,
-                       args: Sequence[str] = ()) -> None:
+                       args: Sequence[str] = (), relay: bool = False) -> None:
+        args = [*args, "--relay"] if relay else args
         await self._serve(["receive", f"--from-queue={queue}", f"--consumer={consumer}", *args], store, broker, None)
 
     def stop(self) -> None:

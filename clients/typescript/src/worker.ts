@@ -138,6 +138,8 @@ interface ServeOptions {
   store?: string;
   /** Further options for the command. */
   args?: string[];
+  /** Makes the same child also deliver events to the routes of its configuration. */
+  relay?: boolean;
   /** Stops gracefully when it aborts. Without it, SIGINT and SIGTERM do so. */
   signal?: AbortSignal;
 }
@@ -196,7 +198,7 @@ export class Worker {
     const variables = { POSTRIDER_STORE: store, POSTRIDER_RECEIVE_FROM: broker };
     const program = process.env.POSTRIDER_STDIO
       ? undefined
-      : start([...words, ...args, "--stdio", "-"], this.#options, variables);
+      : start([...words, ...(options.relay ? ["--relay"] : []), ...args, "--stdio", "-"], this.#options, variables);
     const find = ({ job, event }: RunFrame) =>
       job ? this.#jobs.get(job) : (this.#messages.get(event.type) ?? this.#messages.get("*"));
     const session = new Session(program?.child.stdin ?? process.stdout, find, program && options.idleTimeoutMs);

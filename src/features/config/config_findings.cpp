@@ -85,7 +85,7 @@ std::vector<Finding> diagnose_config(const config::Loaded& loaded,
   if (settings.routes.empty()) {
     findings.push_back({"no_route", FindingSeverity::warning, path.value_or("configuration"),
                         "no route is configured.",
-                        "The relay will not start with this configuration.",
+                        "A relay with this configuration delivers no events.",
                         "Set POSTRIDER_TO, or add a [[routes]] table with name and to, or with "
                         "name, job and queue."});
   }

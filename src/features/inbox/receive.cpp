@@ -12,8 +12,11 @@
 #include "daemon/handler_choice.hpp"
 #include "daemon/hardening.hpp"
 #include "daemon/monitor.hpp"
+#include "daemon/service_reporter.hpp"
 #include "daemon/telemetry.hpp"
+#include "features/housekeeping/housekeeping.hpp"
 #include "features/inbox/commands.hpp"
+#include "features/relay/hosted_relay.hpp"
 #include "features/sagas/saga.hpp"
 #include "observe/metered.hpp"
 #include "receive/message_dispatcher.hpp"
@@ -112,11 +115,12 @@ receive::DeliveryHandler saga_feeder(const std::shared_ptr<const Sagas>& sagas,
 class ReceiveRun {
  public:
   ReceiveRun(const Call<ReceiveCommandOptions>& options, const Session& session,
-             StopSignals& signals, const Console& console)
+             StopSignals& signals, HostedRelay& relay, const Console& console)
       : options_(options),
         session_(session),
         settings_(session.settings()),
         signals_(signals),
+        relay_(relay),
         log_(log_options(settings_, settings_.log_level, console), system_clock()),
         monitor_(settings_.metrics),
         telemetry_(settings_, log_),
@@ -184,6 +188,12 @@ class ReceiveRun {
     return {};
   }
 
+  Result<void> start_services() {
+    if (relay_.is_wanted()) return relay_.start();
+    return services_.start(
+        housekeeping::services(session_, core::ProcessKind::receiver, log_, observer_));
+  }
+
   Result<void> receive_until_stopped(const ReceiverOptions& options, MessageSource source) {
     Receiver receiver(options, std::move(source.consumer),
                       receive::detached_inbox(session_.backend().inbox_operations, make_handler_,
@@ -197,6 +207,7 @@ class ReceiveRun {
     };
     signals_.on_stop(stop, stop);
     signals_.on_reload([&] {
+      if (relay_.is_wanted()) return relay_.reload();
       log_.write(
           Severity::info, "reload_ignored",
           {{"detail", "a receiver does not reload; restart it to apply a new configuration"}});
@@ -210,7 +221,8 @@ class ReceiveRun {
                 {"runner", handler_name_},
                 {"metrics", monitor_.url()}});
     log_exposure(session_, log_);
-    auto ended = receiver.run(stopping.get_token());
+    auto ended = start_services();
+    if (ended) ended = receiver.run(stopping.get_token());
     signals_.forget();
     const auto counts = receiver.counts();
     log_.write(Severity::info, "receiver_stopped",
@@ -224,6 +236,7 @@ class ReceiveRun {
   const Session& session_;
   const config::Settings& settings_;
   StopSignals& signals_;
+  HostedRelay& relay_;
   observe::Log log_;
   Monitor monitor_;
   Telemetry telemetry_;
@@ -232,6 +245,7 @@ class ReceiveRun {
   AttemptServer attempts_;  // ends before the dispatcher that it calls
   std::function<receive::DeliveryHandler()> make_handler_;
   std::string handler_name_;
+  service::Runner services_{system_clock(), service_reporter(log_)};
 };
 
 }  // namespace
@@ -249,8 +263,10 @@ ExitCode run_receive(const Call<ReceiveCommandOptions>& options, Console& consol
                              harden_process(session), check_telemetry(session.settings())}) {
     if (!usable) return console.fail("configuration", usable.error());
   }
-  const auto ended = ReceiveRun(options, session, signals, console).run();
-  return ended ? ExitCode::ok : console.fail("receive", ended.error());
+  HostedRelay relay;
+  if (const auto failed = relay.open(options.database, options.flags, console)) return *failed;
+  const auto ended = ReceiveRun(options, session, signals, relay, console).run();
+  return relay.stop(ended ? ExitCode::ok : console.fail("receive", ended.error()));
 }
 
 }  // namespace postrider::cli

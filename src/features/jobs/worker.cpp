@@ -15,7 +15,9 @@
 #include "daemon/stop_signals.hpp"
 #include "daemon/telemetry.hpp"
 #include "features/excerpts/excerpt_recorder.hpp"
+#include "features/housekeeping/housekeeping.hpp"
 #include "features/jobs/commands.hpp"
+#include "features/relay/hosted_relay.hpp"
 #include "observe/log.hpp"
 #include "observe/metered.hpp"
 #include "registry/registry.hpp"
@@ -53,11 +55,12 @@ std::vector<std::string> queue_names(const WorkerOptions& options) {
 class WorkerRun {
  public:
   WorkerRun(const WorkerCommandOptions& command, const Session& session, Console& console,
-            StopSignals& signals)
+            StopSignals& signals, HostedRelay& relay)
       : command_(command),
         session_(session),
         console_(console),
         signals_(signals),
+        relay_(relay),
         log_(log_options(session.settings(), session.settings().log_level, console),
              system_clock()),
         monitor_(session.settings().metrics),
@@ -132,6 +135,8 @@ class WorkerRun {
     if (const auto started = monitor_.start(settings.metrics.worker_listen, settings); !started) {
       return console_.fail("metrics.worker_listen", started.error());
     }
+    say_started(options, *slots);
+    log_exposure(session_, log_);
     if (const auto started = start_services(); !started)
       return console_.fail("worker", started.error());
     const auto stop = [&] {
@@ -140,15 +145,15 @@ class WorkerRun {
     };
     signals_.on_stop(stop, stop);
     signals_.on_reload([&] {
+      if (relay_.is_wanted()) return relay_.reload();
       log_.write(Severity::info, "reload_ignored",
                  {{"detail", "a worker does not reload; restart it to apply a new configuration"}});
     });
-    say_started(options, *slots);
-    log_exposure(session_, log_);
     if (!command_.exec.empty()) attempts_.start(*desk);
     const auto report = worker.run();
     attempts_.stop();
     signals_.forget();
+    services_.request_stop();
     worker.close();
     if (!report) return console_.fail("worker", report.error());
     say_stopped(*report);
@@ -157,7 +162,11 @@ class WorkerRun {
 
   Result<void> start_services() {
     if (auto started = telemetry_.start(); !started) return started;
-    return services_.start(service::Services{excerpts_, pooler_warning_service(session_, log_)});
+    if (auto started = services_.start(excerpts_); !started) return started;
+    if (relay_.is_wanted()) return relay_.start();
+    auto all = housekeeping::services(session_, core::ProcessKind::worker, log_, observer_);
+    all.push_back(pooler_warning_service(session_, log_));
+    return services_.start(std::move(all));
   }
 
   void say_started(const WorkerOptions& options, std::size_t slots) {
@@ -209,6 +218,7 @@ class WorkerRun {
   const Session& session_;
   Console& console_;
   StopSignals& signals_;
+  HostedRelay& relay_;
   observe::Log log_;
   Monitor monitor_;
   Telemetry telemetry_;
@@ -236,7 +246,9 @@ ExitCode run_worker(const Call<WorkerCommandOptions>& options, Console& console)
   for (const auto& usable : {harden_process(session), check_telemetry(session.settings())}) {
     if (!usable) return console.fail("configuration", usable.error());
   }
-  return WorkerRun(options.flags, session, console, signals).run();
+  HostedRelay relay;
+  if (const auto failed = relay.open(options.database, options.flags, console)) return *failed;
+  return relay.stop(WorkerRun(options.flags, session, console, signals, relay).run());
 }
 
 }  // namespace postrider::cli

@@ -2,6 +2,7 @@
 postrider_feature(relay
   SOURCES
     commands.hpp commands.cpp
-    relay.cpp
+    hosted_relay.hpp hosted_relay.cpp
+    relay.cpp relay_loop.hpp
     relay_backlog.hpp relay_backlog.cpp
     relay_summary.hpp relay_summary.cpp)

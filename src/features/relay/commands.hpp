@@ -21,6 +21,9 @@ struct RelayCommandOptions {
   bool json = false;
   std::string log_format;
   std::string log_level;
+  /// These two are not flags. They are set for the relay of a worker or a receiver.
+  bool is_hosted = false;
+  bool stdout_is_taken = false;
 };
 
 ExitCode run_relay(const Call<RelayCommandOptions>& options, Console& console);

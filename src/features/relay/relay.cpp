@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <atomic>
+#include <iterator>
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -16,8 +18,10 @@
 #include "features/adoption/adopted_rows.hpp"
 #include "features/events/inspection.hpp"
 #include "features/excerpts/excerpt_recorder.hpp"
+#include "features/housekeeping/housekeeping.hpp"
 #include "features/relay/commands.hpp"
 #include "features/relay/relay_backlog.hpp"
+#include "features/relay/relay_loop.hpp"
 #include "features/relay/relay_summary.hpp"
 #include "features/replay/replay_service.hpp"
 #include "features/retention/purger.hpp"
@@ -82,10 +86,11 @@ struct Destinations {
   bool jobs = false;             ///< a route makes jobs
 };
 
-std::optional<ExitCode> open_destinations(const Session& session, Console& console,
+std::optional<ExitCode> open_destinations(const Session& session, bool needs_route,
+                                          bool stdout_is_taken, Console& console,
                                           Destinations& destinations) {
   const auto& settings = session.settings();
-  if (settings.routes.empty()) {
+  if (needs_route && settings.routes.empty()) {
     console.complain("configuration",
                      "no route is configured. Use --to or POSTRIDER_TO, or add a [[routes]] table "
                      "with name and to, or with name, job and queue.");
@@ -113,6 +118,12 @@ std::optional<ExitCode> open_destinations(const Session& session, Console& conso
       console.complain("route " + route.name, found.error().message);
       failed = true;
       continue;
+    }
+    if (found->standard_output && stdout_is_taken) {
+      console.complain("route " + route.name,
+                       "with --stdio -, standard output carries the handler protocol. Send this "
+                       "route to a file instead.");
+      failed = true;
     }
     destinations.standard_output |= found->standard_output;
     if (!route.job) destinations.shown.emplace_back(route.name, found->shown_url);
@@ -171,6 +182,10 @@ class RelayRun {
 
   /// Until a stop, or a reload; after a reload `successor` is set.
   ExitCode run_loop(RelayStore store, Destinations destinations, Daemon& daemon) {
+    if (destinations.bindings.empty()) {
+      store = {};
+      return run_without_routes(daemon);
+    }
     auto& monitor = daemon.monitor();
     const auto& options = session_.settings().relay;
     monitor.health().expect_calls(options.lease_renewal + options.store_timeout);
@@ -183,20 +198,13 @@ class RelayRun {
     // The services stop after the relay, whose last results they record, and before a reload starts
     // those of the next configuration.
     service::Runner runner(system_clock(), service_reporter(log_));
-    auto services = loop_services(monitor);
+    auto services = housekeeping::services(session_, core::ProcessKind::relay, log_, observer);
+    std::ranges::move(loop_services(monitor), std::back_inserter(services));
     auto relay = make_relay(std::move(store), std::move(destinations), observer, services);
     log_start(daemon);
     if (const auto started = start(runner, services); !started)
       return console_.fail("relay", started.error());
-    signals_.on_stop([&] {
-      monitor.stopping();
-      relay.request_stop();
-    });
-    signals_.on_reload([&] {
-      if (daemon.logged_reload(log_, [&](Console& console) { return reload(daemon, console); })) {
-        relay.request_stop();
-      }
-    });
+    end_at_signal(daemon, [&relay] { relay.request_stop(); });
     const auto mover = keep_moving_adopted_rows(session_, log_);
     return close(relay, loop(relay));
   }
@@ -204,6 +212,44 @@ class RelayRun {
   [[nodiscard]] std::optional<Setup>& successor() { return successor_; }
 
  private:
+  /// It takes no lease and reads no event, so events wait for a relay that has routes.
+  ExitCode run_without_routes(Daemon& daemon) {
+    auto& monitor = daemon.monitor();
+    observe::MeteredObserver observer(telemetry_, monitor.metrics(), monitor.health());
+    service::Runner runner(system_clock(), service_reporter(log_));
+    auto services = housekeeping::services(session_, core::ProcessKind::relay_without_routes, log_,
+                                           observer, &monitor.health());
+    services.push_back(backlog_watch_service(session_.settings(), monitor.sampler(), telemetry_));
+    log_start(daemon);
+    log_.write(Severity::warning, "no_route",
+               {{"detail",
+                 "no route is configured, so this relay delivers no events. It recovers jobs, "
+                 "fires schedules and applies retention."}});
+    if (const auto started = start(runner, services); !started)
+      return console_.fail("relay", started.error());
+    std::atomic<bool> has_ended = false;
+    end_at_signal(daemon, [&has_ended] {
+      has_ended = true;
+      has_ended.notify_all();
+    });
+    has_ended.wait(false);
+    signals_.forget();
+    runner.stop();
+    return log_stop({});
+  }
+
+  /// `end` is called at a stop, and at a reload that has been accepted.
+  void end_at_signal(Daemon& daemon, const std::function<void()>& end) {
+    signals_.on_stop([&daemon, end] {
+      daemon.monitor().stopping();
+      end();
+    });
+    signals_.on_reload([this, &daemon, end] {
+      if (daemon.logged_reload(log_, [&](Console& console) { return reload(daemon, console); }))
+        end();
+    });
+  }
+
   /// The background work of a loop, apart from what observes the relay itself.
   service::Services loop_services(Monitor& monitor) {
     return {
@@ -276,7 +322,12 @@ class RelayRun {
   std::optional<ExitCode> reload(Daemon& daemon, Console& console) {
     Setup next{Session(database_), {}};
     auto failed = next.session.open(Needs::store_and_routes, console, overrides_of(options_));
-    if (!failed) failed = open_destinations(next.session, console, next.destinations);
+    // A file that has lost its routes by accident must not stop the deliveries.
+    const bool needs_route = !session_.settings().routes.empty();
+    if (!failed) {
+      failed = open_destinations(next.session, needs_route, options_.stdout_is_taken, console,
+                                 next.destinations);
+    }
     if (!failed) failed = daemon.reload(console);
     if (!failed) successor_ = std::move(next);
     return failed;
@@ -349,10 +400,14 @@ class RelayRun {
   ExitCode loop(Relay& relay) {
     const auto report = relay.run();
     if (!report) return console_.fail("relay", report.error());
-    log_.write(report->clean ? Severity::info : Severity::warning, "relay_stopped",
-               {{"clean", report->clean ? "yes" : "no"},
-                {"left_in_flight", static_cast<std::int64_t>(report->left_in_flight)}});
-    return report->clean ? ExitCode::ok : ExitCode::temporary;
+    return log_stop(*report);
+  }
+
+  ExitCode log_stop(const LoopReport& report) {
+    log_.write(report.clean ? Severity::info : Severity::warning, "relay_stopped",
+               {{"clean", report.clean ? "yes" : "no"},
+                {"left_in_flight", static_cast<std::int64_t>(report.left_in_flight)}});
+    return report.clean ? ExitCode::ok : ExitCode::temporary;
   }
 
   void print_summary(const PassReport& report) {
@@ -382,9 +437,7 @@ class RelayRun {
 
 // A reload replaces the relay; listeners, metrics and history stay.
 ExitCode run_daemon(const Call<RelayCommandOptions>& options, Setup setup, RelayStore store,
-                    Console& console, StopSignals& signals) {
-  Daemon daemon(options.database, overrides_of(options.flags));
-  if (const auto failed = daemon.start(Daemon::Kind::relay, console)) return *failed;
+                    Daemon& daemon, Console& console, StopSignals& signals) {
   while (true) {
     RelayRun run(options, setup.session, console, signals);
     const auto code = run.run_loop(std::move(store), std::move(setup.destinations), daemon);
@@ -394,26 +447,47 @@ ExitCode run_daemon(const Call<RelayCommandOptions>& options, Setup setup, Relay
   }
 }
 
-}  // namespace
-
-ExitCode run_relay(const Call<RelayCommandOptions>& options, Console& console) {
-  StopSignals signals(options.flags.loop);
-  Setup setup{Session(options.database), {}};
+std::optional<ExitCode> open_relay(const RelayCommandOptions& flags, Console& console, Setup& setup,
+                                   RelayStore& store) {
   auto& session = setup.session;
-  if (const auto failed =
-          session.open(Needs::store_and_routes, console, overrides_of(options.flags))) {
-    return *failed;
-  }
+  if (const auto failed = session.open(Needs::store_and_routes, console, overrides_of(flags)))
+    return failed;
   if (const auto hardened = harden_process(session); !hardened)
     return console.fail("configuration", hardened.error());
-  auto store = open_relay_store(session);
+  store = open_relay_store(session);
   if (const auto usable = store.store->check_schema(session.deadline()); !usable) {
     return console.fail("relay", usable.error());
   }
-  if (const auto failed = open_destinations(session, console, setup.destinations)) return *failed;
-  if (options.flags.loop)
-    return run_daemon(options, std::move(setup), std::move(store), console, signals);
-  return RelayRun(options, session, console, signals)
+  return open_destinations(session, !flags.loop, flags.stdout_is_taken, console,
+                           setup.destinations);
+}
+
+}  // namespace
+
+std::variant<RelayLoop, ExitCode> prepare_relay_loop(const Call<RelayCommandOptions>& options,
+                                                     Console& console) {
+  const auto setup = std::make_shared<Setup>(Setup{Session(options.database), {}});
+  const auto store = std::make_shared<RelayStore>();
+  if (const auto failed = open_relay(options.flags, console, *setup, *store)) return *failed;
+  const auto daemon = std::make_shared<Daemon>(options.database, overrides_of(options.flags));
+  const auto kind = options.flags.is_hosted ? Daemon::Kind::hosted_relay : Daemon::Kind::relay;
+  if (const auto failed = daemon->start(kind, console)) return *failed;
+  return [&options, setup, store, daemon](Console& output, StopSignals& signals) {
+    return run_daemon(options, std::move(*setup), std::move(*store), *daemon, output, signals);
+  };
+}
+
+ExitCode run_relay(const Call<RelayCommandOptions>& options, Console& console) {
+  StopSignals signals(options.flags.loop);
+  if (options.flags.loop) {
+    const auto prepared = prepare_relay_loop(options, console);
+    if (const auto* failed = std::get_if<ExitCode>(&prepared)) return *failed;
+    return std::get<RelayLoop>(prepared)(console, signals);
+  }
+  Setup setup{Session(options.database), {}};
+  RelayStore store;
+  if (const auto failed = open_relay(options.flags, console, setup, store)) return *failed;
+  return RelayRun(options, setup.session, console, signals)
       .run_once(std::move(store), std::move(setup.destinations));
 }
 

@@ -12,6 +12,7 @@
 #include "features/config/config_findings.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
+#include "features/housekeeping/findings.hpp"
 #include "features/routes/route_probe.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
@@ -77,6 +78,12 @@ void examine_jobs(const Session& session, std::vector<Finding>& findings) {
   } else {
     findings.push_back(not_examined("jobs", status ? workers.error() : status.error()));
   }
+}
+
+void examine_housekeeping(const Session& session, std::vector<Finding>& findings) {
+  const auto found = housekeeping::examine(session);
+  if (!found) return findings.push_back(not_examined("housekeeping", found.error()));
+  append(findings, *found);
 }
 
 /// The slot or trigger of the configured source, and those that no relay uses.
@@ -160,6 +167,7 @@ ExitCode run_doctor(const Call<DoctorOptions>& options, Console& console) {
   if (has_tables(*diagnosis) && examination.purpose != Purpose::writer) {
     if (examination.purpose != Purpose::worker) examine_work(session, diagnosis->findings);
     examine_jobs(session, diagnosis->findings);
+    examine_housekeeping(session, diagnosis->findings);
     if (relays) examine_source(session, *diagnosis);
     if (relays) examine_adopted_tables(session, *diagnosis);
   }

@@ -199,6 +199,7 @@ func (a actor[Tx]) serveHandlers(ctx context.Context, mode string) error {
 	worker.Job("action", a.client.SagaStep(postrider.Action, a.effect))
 	worker.Job("undo", a.client.SagaStep(postrider.Undo, a.effect))
 	worker.Job("question", a.client.SagaStep(postrider.Question, nil))
+	worker.Relay = os.Getenv("ACTOR_RELAY") != ""
 	if mode == "work" {
 		return worker.Work(ctx)
 	}

@@ -343,7 +343,7 @@ def serve_handlers():
     worker.job("disconnect")(disconnect)
     worker.job("async_disconnect")(async_disconnect)
     if MODE == "work":
-        worker.work(STORE)
+        worker.work(STORE, relay="ACTOR_RELAY" in os.environ)
     else:
         worker.receive(STORE, broker=os.environ["ACTOR_BROKER"], queue=os.environ["ACTOR_QUEUE"], consumer="billing")
 

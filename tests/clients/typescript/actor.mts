@@ -239,6 +239,7 @@ if (mode === "requests") {
   worker.job("effect", loseFirstResult).message("*", loseFirstResult);
   for (const kind of ["action", "undo", "question"] as const) worker.job(kind, backend.wrap(kind));
   const { ACTOR_BROKER: broker = "", ACTOR_QUEUE: queue = "" } = process.env;
-  await (mode === "work" ? worker.work({ store }) : worker.receive({ store, broker, queue, consumer: "billing" }));
+  if (mode === "work") await worker.work({ store, relay: "ACTOR_RELAY" in process.env });
+  else await worker.receive({ store, broker, queue, consumer: "billing" });
 }
 process.exit(0);

@@ -1,0 +1,25 @@
+#pragma once
+/// \file
+/// Lets any daemon recover the jobs of crashed workers, fire schedules and apply retention, so that
+/// an application with only jobs or only an inbox needs no relay.
+
+#include <postrider/observer.hpp>
+
+#include "cli/session.hpp"
+#include "core/housekeeping_plan.hpp"
+#include "observe/health.hpp"
+#include "observe/log.hpp"
+#include "service/runner.hpp"
+
+namespace postrider::housekeeping {
+
+/// Returns the services of a daemon of this kind. A relay with routes does the work in its engine,
+/// so it only registers its settings, as does a process with `worker.housekeeping = false`.
+///
+/// `health` is for a daemon that makes no other calls of the database by which it could be judged.
+/// Ownership: the services borrow all arguments. `observer` is called from several threads.
+[[nodiscard]] service::Services services(const cli::Session& session, core::ProcessKind kind,
+                                         observe::Log& log, Observer& observer,
+                                         observe::Health* health = nullptr);
+
+}  // namespace postrider::housekeeping

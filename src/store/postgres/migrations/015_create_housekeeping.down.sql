@@ -1,0 +1,4 @@
+-- Removes the registered settings. Workers and receivers then apply no retention.
+--
+-- Locks: this table only.
+DROP TABLE {schema}{prefix}outbox_housekeeping;
