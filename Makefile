@@ -64,6 +64,7 @@ test-deps: ## Install the packages, servers and drivers that the tests need
 	$(call if_testing,conformance process chaos jobs consumers sagas cli security clients,scripts/fetch-mysql)
 	$(call if_testing,clients package,scripts/fetch-clients)
 	$(call if_testing,conformance scenarios consumers cli,scripts/fetch-moto)
+	$(call if_testing,consumers chaos process,scripts/fetch-venv producers)
 	$(call if_testing,sagas,scripts/fetch-mermaid)
 	$(call if_testing,cli,scripts/fetch-recipes)
 	$(call if_testing,package,scripts/fetch-kafka 4)
@@ -104,6 +105,7 @@ bench: ## Measure against pollers and bare clients, in nine minutes; B="--only w
 	scripts/install-deps run build test
 	scripts/fetch-kafka
 	scripts/fetch-mysql
+	scripts/fetch-venv producers
 	$(configure_tests)
 	$(build_targets) bench
 	build/$(PRESET)/bench/bench --out build/$(PRESET)/bench/results.json $(B)

@@ -43,11 +43,17 @@ postrider_bench(bench
     drain_block.cpp rewind.hpp
     mysql_block.cpp
     publishers_block.cpp
+    receive_block.cpp
     rounds.hpp rounds.cpp
     sagas_block.cpp
     writer_block.cpp
   DEPENDS store_postgres test_postgres postrider_dep_cli11 postrider_dep_json)
 add_dependencies(bench bench-drain bench-sagas bench-writer postrider)
+file(GENERATE OUTPUT "${PROJECT_BINARY_DIR}/bench/bench-receive"
+     CONTENT "#!/bin/sh
+exec \"$('${PROJECT_SOURCE_DIR}/scripts/fetch-venv' producers --where)\" -B '${CMAKE_CURRENT_SOURCE_DIR}/receive.py' \"$@\"
+"
+     FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
 target_compile_options(bench PRIVATE -O0)  # It only starts the others.
 
 if(POSTRIDER_HAS_HTTP AND POSTRIDER_HAS_KAFKA AND POSTRIDER_HAS_NATS AND POSTRIDER_HAS_REDIS

@@ -107,6 +107,7 @@ std::vector<Run::Block> Run::blocks() {
           {"replay", &Run::measure_replay},
           {"takeover", &Run::measure_takeovers},
           {"sagas", &Run::measure_sagas},
+          {"receive", &Run::measure_receive},
           {"sqlite", &Run::measure_sqlite},
           {"mysql", &Run::measure_mysql},
           {"destinations", &Run::measure_publishers},

@@ -95,6 +95,7 @@ class Run {
   // Each of these has a file of its own.
   void measure_mysql();
   void measure_publishers();
+  void measure_receive();
   void measure_sagas();
   void measure_writer();
 

@@ -84,6 +84,27 @@ groups:
           summary: "{{ $labels.consumer }} has given up {{ $value }} received messages."
           runbook: docs/operate/runbooks.md#a-receiver-has-dead-letters
 
+      - alert: PostriderReceiverDown
+        expr: >-
+          max by (job, consumer, queue) (postrider_receiver_source_up * postrider_receiver_handler_up) == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.consumer }} cannot reach {{ $labels.queue }} or its handler."
+          runbook: docs/operate/runbooks.md#a-receiver-is-down
+
+      - alert: PostriderReceiverMissedMessages
+        expr: >-
+          sum by (job, consumer, queue) (
+            postrider_receiver_vanished_total
+            - (postrider_receiver_vanished_total offset 1h or 0 * postrider_receiver_vanished_total)) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.queue }} deleted {{ $value }} messages before {{ $labels.consumer }} handled them."
+          runbook: docs/operate/runbooks.md#a-receiver-has-missed-messages
+
       - alert: PostriderStuckSagas
         expr: max by (job, saga, reason) (postrider_stuck_sagas) > 0
         for: 5m

@@ -30,10 +30,11 @@ export const inboxView = pagedView({
     ...timeFields('Received')],
   columns: [
     ['Consumer', 'consumer'],
+    ['Queue', (row) => row.queue || null],
     ['Type', 'type'],
     ['Status', (row) => badge(row.status)],
     ['Aggregate', 'ordering_key'],
-    ['Failure', (row) => row.failure_code || null],
+    ['Failure', (row) => [row.failure_code, row.failure_detail].filter(Boolean).join(': ') || null],
     countColumn('Attempts', 'attempts'),
     timeColumn('Received', 'received_at'),
     ['Actions', ({ id, status }) => [

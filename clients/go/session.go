@@ -41,6 +41,8 @@ type frame struct {
 		Headers       map[string]string `json:"headers"`
 		Payload       string            `json:"payload"`
 		PayloadBase64 []byte            `json:"payload_base64"`
+		Topic         string            `json:"topic"`
+		Properties    map[string]string `json:"properties"`
 	} `json:"event"`
 	Current         bool   `json:"current"`
 	CancelRequested bool   `json:"cancel_requested"`
@@ -202,6 +204,7 @@ func (s *session) start(run *frame) {
 	attempt := &Attempt{
 		Event:  Event{event.ID, event.Type, aggregate, event.ContentType, event.Headers, body},
 		Number: run.Attempt, IsLast: run.LastAttempt, JobID: run.DeliveryID, Checkpoint: run.Checkpoint,
+		Topic: event.Topic, Properties: event.Properties,
 		run: run, session: s,
 	}
 	var ctx context.Context

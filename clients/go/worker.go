@@ -27,6 +27,10 @@ type Attempt struct {
 	JobID string
 	// Checkpoint is what an earlier attempt has saved with Update.
 	Checkpoint string
+	// Topic is a message's topic, subject, routing key, stream or queue. It is empty for a job.
+	Topic string
+	// Properties is what the broker says about a message, such as its partition or correlation_id.
+	Properties map[string]string
 
 	run       *frame
 	session   *session

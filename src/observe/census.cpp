@@ -1,5 +1,6 @@
 #include "observe/census.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <string>
 #include <variant>
@@ -7,6 +8,7 @@
 #include <postrider/saga/operations.hpp>
 
 #include "observe_sql.hpp"
+#include "values/inbox_source.hpp"
 
 namespace postrider::observe {
 namespace {
@@ -21,9 +23,17 @@ void count_inbox(TableReader& tables, Sample& sample, Deadline deadline) {
   if (!answer) return;
   for (const auto& row : answer->rows) {
     const auto* oldest = std::get_if<Timestamp>(&row[4]);  // SQLite stores any text
-    sample.inbox.push_back({std::get<std::string>(row[0]), std::get<std::string>(row[1]),
-                            std::get<std::int64_t>(row[2]), std::get<std::int64_t>(row[3]),
-                            oldest != nullptr ? *oldest : sample.at});
+    const auto& consumer = std::get<std::string>(row[0]);
+    const auto source = split_inbox_source(std::get<std::string>(row[1])).source;
+    // The queues of one source share their series.
+    auto sum = std::ranges::find_if(sample.inbox, [&](const InboxBacklog& each) {
+      return each.consumer == consumer && each.source == source;
+    });
+    if (sum == sample.inbox.end())
+      sum = sample.inbox.insert(sum, {consumer, source, 0, 0, sample.at});
+    sum->pending += std::get<std::int64_t>(row[2]);
+    sum->failed += std::get<std::int64_t>(row[3]);
+    if (oldest != nullptr) sum->oldest_received_at = std::min(sum->oldest_received_at, *oldest);
   }
 }
 

@@ -30,6 +30,11 @@ void Health::notice(const Notice& notice) {
   if (opens_circuit(notice)) open_circuits_[notice.route] = notice.code;
 }
 
+void Health::set_source_failing(bool failing) {
+  const MutexLock lock(mutex_);
+  source_failing_ = failing;
+}
+
 void Health::stopping() {
   const MutexLock lock(mutex_);
   stopping_ = true;
@@ -46,6 +51,7 @@ std::optional<std::string_view> Health::not_ready() const {
   if (stopping_) return "stopping";
   if (!last_call_succeeded_.has_value()) return "starting";
   if (!*last_call_succeeded_ || store_failing_) return "database unavailable";
+  if (source_failing_) return "source unavailable";
   return std::nullopt;
 }
 

@@ -42,6 +42,9 @@ class MessageDispatcher final : public AttemptDesk {
   /// Runs one attempt. While the handler is unavailable it waits, and uses no attempt.
   [[nodiscard]] Result<JobOutcome> handle(const Delivery& delivery);
 
+  /// Whether the last attempt found the handler unavailable.
+  [[nodiscard]] bool is_unavailable() const { return unavailable_; }
+
   /// The first call starts the grace period, and the second ends it.
   void shut_down();
 

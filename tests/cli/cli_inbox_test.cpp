@@ -73,6 +73,19 @@ TEST_F(CliInbox, changes_are_audited_and_stop_at_the_first_that_is_refused) {
             "inbox_discard|e1|a test\ninbox_retry|e2|\n");
 }
 
+TEST_F(CliInbox, filters_select_only_dead_letters_and_need_a_confirmation) {
+  EXPECT_EQ(shop_.run({"inbox", "retry"}).code, 64);
+  EXPECT_EQ(shop_.run({"inbox", "retry", "1", "--all"}).code, 64);
+  EXPECT_EQ(shop_.run({"inbox", "discard", "--all"}).code, 64);
+  EXPECT_EQ(json({"inbox", "discard", "--all", "--dry-run"})["matched"], 1);
+  for (const auto* filter : {"--code", "--type", "--queue", "--consumer"})
+    EXPECT_EQ(json({"inbox", "discard", filter, "other", "--yes"})["matched"], 0);
+
+  EXPECT_EQ(json({"inbox", "discard", "--code", "timeout", "--yes"})["changed"], 1);
+
+  EXPECT_EQ(sql("SELECT id FROM inbox_messages"), "2\n");
+}
+
 TEST_F(CliInbox, receipts_are_never_purged_within_the_redelivery_horizon) {
   configure("redelivery_horizon = \"31d\"\n");
   EXPECT_THAT(shop_.run({"purge"}).err, HasSubstr("shorter than retention.redelivery_horizon"));

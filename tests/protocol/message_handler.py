@@ -22,10 +22,14 @@ def write_own_receipt(receipt):
                           bytes.fromhex(receipt["content_hash"])))
 
 
+def wish_in(payload):
+    return json.loads(payload) if payload.startswith("{") else {}
+
+
 def handle(run):
     with (FOLDER / "attempts").open("a") as file:
         file.write(json.dumps(run) + "\n")
-    wish = json.loads(run["event"]["payload"])
+    wish = wish_in(run["event"].get("payload", ""))
     result = {"outcome": "done"}
     while "until" in wish and not (FOLDER / wish["until"]).exists():
         time.sleep(0.02)
@@ -36,7 +40,7 @@ def handle(run):
     if run["attempt"] <= wish.get("retries", 0):
         result = {"outcome": "retry", "code": "later"}
     if "fail_without" in wish and not (FOLDER / wish["fail_without"]).exists():
-        result = {"outcome": "fail", "code": "refused"}
+        result = {"outcome": "fail", "code": "refused", "detail": "the file is missing"}
     send({"type": "result", "id": run["id"]} | result)
 
 

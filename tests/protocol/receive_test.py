@@ -25,6 +25,14 @@ class ReceiveTest(ProgramTest):
     def stored(self, status=None):
         return self.cli_json("inbox", "list", *(["--status", status] if status else []))["messages"]
 
+    def execute(self, statement):
+        """Returns the first value of the result, if there is one."""
+        rows = self.sql(statement)
+        return rows[0][0] if rows else None
+
+    def count(self, rows):
+        return int(self.execute(f"SELECT count(*) FROM {rows}"))
+
     def await_empty_inbox(self):
         self.eventually(lambda: not self.stored())
 
@@ -58,6 +66,75 @@ class EveryStore:
         self.assertEqual(receiver.stop(), 0)
         self.assertEqual(receiver.records("receiver_stopped")[0]["processed"], 4)
 
+    def test_a_dead_letter_says_why_and_its_line_goes_on_after_a_discard_or_a_manual_delete(self):
+        receiver, url = self.listen(*STDIO)
+        for aggregate in "ab":
+            self.post(url, f"{aggregate}1", aggregate, fail_without="fix")
+            self.post(url, f"{aggregate}2", aggregate)
+            self.post(url, f"{aggregate}3", aggregate)
+        self.assertRegex(self.await_record(receiver, "delivery_failed", 2)["detail"], "message [ab]1 ")
+        first = self.stored("failed")[0]
+        self.assertEqual(self.cli_json("inbox", "show", first["id"])["failure_detail"], "the file is missing")
+        self.eventually(lambda: self.count("inbox_messages WHERE available_at > '2100-01-01'") == 4)
+        self.cli("check", code=1)
+        (backlog,) = [each for each in self.cli_json("status")["backlogs"] if each["feature"] == "inbox"]
+        self.assertEqual((backlog["name"], backlog["failed"], backlog["waiting"]), ("billing/webhook", 2, 4))
+        self.assertEqual(self.cli_json("inbox", "status")["consumers"][0]["behind"], 4)
+
+        self.cli("inbox", "discard", first["id"])
+        self.execute("DELETE FROM inbox_messages WHERE message_id = 'b1'")
+
+        self.await_empty_inbox()
+        self.assertEqual(sorted(self.attempted(), key=lambda each: each[0]), ["a1", "a2", "a3", "b1", "b2", "b3"])
+        self.eventually(lambda: [each["processed"] for each in self.cli_json("inbox", "status")["receivers"]] == [4])
+
+    def test_a_stored_message_belongs_to_its_queue(self):
+        self.environment["POSTRIDER_RECEIVE_INBOX_QUEUE"] = "payments"
+        payments, url = self.listen(*STDIO)
+        self.post(url, "payment", "7", fail_without="fix")
+        dead = self.eventually(lambda: self.stored("failed"))[0]
+        self.assertEqual((dead["source"], dead["queue"]), ("default", "payments"))
+        payments.stop()
+        self.environment["POSTRIDER_RECEIVE_INBOX_QUEUE"] = "parcels"
+        self.cli("inbox", "retry", dead["id"])
+
+        _, url = self.listen(*STDIO)
+        self.post(url, "parcel", "7")
+
+        self.eventually(lambda: len(self.stored()) == 1)
+        self.assertEqual(self.attempted(), ["payment", "parcel"])
+
+    def test_messages_that_were_stored_without_a_queue_keep_their_place(self):
+        receiver, url = self.listen(*STDIO)
+        self.post(url, "a1", "a", fail_without="fix")
+        self.post(url, "a2", "a")
+        dead = self.eventually(lambda: self.stored("failed"))[0]
+        receiver.stop()
+        self.execute("UPDATE inbox_messages SET source = 'default', available_at = received_at")
+
+        _, url = self.listen(*STDIO)
+        self.post(url, "a3", "a")
+        self.eventually(lambda: self.count("inbox_messages WHERE available_at > '2100-01-01'") == 2)
+        (self.folder / "fix").touch()
+        self.cli("inbox", "retry", dead["id"])
+
+        self.await_empty_inbox()
+        self.assertEqual(self.attempted(), ["a1", "a1", "a2", "a3"])
+
+    def test_a_success_is_not_repeated_while_its_receipt_cannot_be_written(self):
+        receiver, url = self.listen("--retry-delays", "none", *STDIO)
+        self.post(url, "a1", "a", until="go")
+        self.post(url, "a2", "a")
+        self.eventually(self.attempts)
+        self.execute("ALTER TABLE inbox_receipts RENAME TO away")
+        (self.folder / "go").touch()
+        self.await_record(receiver, "store_failed")
+
+        self.execute("ALTER TABLE away RENAME TO inbox_receipts")
+
+        self.await_empty_inbox()
+        self.assertEqual(self.attempted(), ["a1", "a2"])
+
 
 class OnServer(EveryStore):
     """A subclass has `SERVER`, and `client`, which returns the start of a command line and of a URL."""
@@ -70,22 +147,26 @@ class OnServer(EveryStore):
         name = f"receive_{os.getpid()}"
         subprocess.run([*shell, f"CREATE DATABASE {name}"], check=True, capture_output=True)
         self.addCleanup(subprocess.run, [*shell, f"DROP DATABASE {name}"], check=True, capture_output=True)
+        self.shell = self.client(address.read_text().split()[-1], name)[0]
         return f"{url}/{name}"
+
+    def execute(self, statement):
+        return subprocess.run([*self.shell, statement], check=True, capture_output=True, text=True).stdout
 
 
 class Postgres(OnServer, ReceiveTest):
     SERVER = "postgres"
 
-    def client(self, port):
+    def client(self, port, database="postgres"):
         url = f"postgresql://postgres@127.0.0.1:{port}"
-        return ["psql", url, "-XAtc"], url
+        return ["psql", f"{url}/{database}", "-XAtc"], url
 
 
 class Mariadb(OnServer, ReceiveTest):
     SERVER = "mariadb"
 
-    def client(self, port):
-        return (["mariadb", "--no-defaults", "-utester", "-h127.0.0.1", f"-P{port}", "-e"],
+    def client(self, port, database="information_schema"):
+        return (["mariadb", "--no-defaults", "-utester", "-h127.0.0.1", f"-P{port}", database, "-Ne"],
                 f"{self.SERVER}://tester@127.0.0.1:{port}")
 
 
@@ -106,6 +187,82 @@ class Sqlite(EveryStore, ReceiveTest):
         (event,) = [each["event"] for each in self.attempts()]
         self.assertEqual((event["id"], event["type"], event["payload"].encode()), ("m", "invoice.paid", body))
         self.assertEqual(sorted(event["headers"]), ["webhook-id", "webhook-timestamp"])
+
+    def test_the_header_names_of_svix_and_chunked_bodies_are_accepted(self):
+        _, url = self.listen(*STDIO)
+        self.assertEqual(post_webhook(url, "m", b"{}", prefix="svix", key=b"another key"), 401)
+        self.assertEqual(post_webhook(url, "m", b"0\r\n\r\n", {"Transfer-Encoding": "gzip, chunked"}), 400)
+        self.assertEqual(post_webhook(url, "m", b'{"type":"invoice.paid"}', prefix="svix", chunked=True), 200)
+
+        event = self.eventually(self.attempts)[0]["event"]
+        self.assertEqual((event["id"], event["type"], event["topic"]), ("m", "invoice.paid", "/hooks"))
+        self.assertEqual(sorted(event["headers"]), ["svix-id", "svix-timestamp"])
+
+    def test_webhooks_are_stored_while_every_handler_is_busy(self):
+        _, url = self.listen("--concurrency", "1", *STDIO)
+        self.post(url, "0", "a", until="go")
+        self.eventually(self.attempts)
+        for number in range(1, 12):
+            self.post(url, str(number), "a" if number % 2 else None)
+        self.assertEqual((len(self.stored()), self.attempted()), (12, ["0"]))
+        (self.folder / "go").touch()
+
+        self.await_empty_inbox()
+        self.assertEqual([each for each in map(int, self.attempted()) if each % 2], [1, 3, 5, 7, 9, 11])
+
+    def test_a_crashed_receiver_is_missed_until_another_replaces_it_and_a_stopped_one_is_not(self):
+        def states():
+            return [each["state"] for each in self.cli_json("inbox", "status")["receivers"]]
+
+        receiver, _ = self.listen(*STDIO)
+        self.eventually(lambda: states() == ["up"])
+        receiver.kill()
+        self.execute("UPDATE inbox_receivers SET reported_at = strftime('%Y-%m-%dT%H:%M:%f000Z', 'now', '-1 hour')")
+        self.assertEqual(states(), ["silent"])
+        self.cli("check", code=1)
+
+        receiver, _ = self.listen(*STDIO)
+        self.eventually(lambda: states() == ["up"])
+        self.assertEqual(receiver.stop(), 0)
+        self.assertEqual(states(), [])
+        self.cli("check")
+
+    def test_a_receipt_that_the_database_refuses_stops_nothing_else_and_repeats_nothing(self):
+        self.execute("CREATE TRIGGER refuse BEFORE INSERT ON inbox_receipts WHEN new.message_id = 'bad' "
+                     "BEGIN SELECT raise(ABORT, 'refused'); END")
+        _, url = self.listen("--retry-delays", "10ms,10ms", *STDIO)
+        self.post(url, "bad")
+        self.eventually(lambda: self.stored("failed"))
+        self.post(url, "good")
+
+        self.eventually(lambda: self.count("inbox_receipts") == 1)
+        self.assertEqual(self.attempted(), ["bad", "good"])
+
+    def test_an_early_signal_lets_its_start_pass_and_an_edited_saga_needs_a_new_version(self):
+        def orchestrate(version, timeout):
+            (self.folder / "sagas.toml").write_text(
+                f'[[sagas]]\nname = "ship"\nversion = {version}\nstarted_by = "order.placed"\nkey = "order"\n'
+                f'[[sagas.steps]]\nname = "packing"\nsignal = "parcel.packed"\ntimeout = "{timeout}"\n')
+            return self.listen("--retry-delays", ",".join(["200ms"] * 100), "--sagas", self.folder / "sagas.toml")
+
+        def post(kind, order):
+            headers = {"postrider-type": kind, "postrider-aggregate-type": "order", "postrider-aggregate-id": order}
+            self.assertEqual(post_webhook(url, kind + order, json.dumps({"order": order}).encode(), headers), 200)
+
+        receiver, url = orchestrate(1, "1h")
+        post("parcel.packed", "7")
+        post("order.placed", "7")
+        self.eventually(lambda: self.count("saga_instances WHERE state = 'completed'"))
+        receiver.stop()
+
+        receiver, url = orchestrate(1, "2h")
+        post("order.placed", "8")
+        self.eventually(lambda: any("new version" in each["failure_detail"] for each in self.stored()))
+        receiver.stop()
+        self.assertEqual(self.count("saga_instances"), 1)
+
+        orchestrate(2, "2h")
+        self.eventually(lambda: self.count("saga_instances WHERE version = 2"))
 
     def test_a_relay_delivers_the_record_of_a_job(self):
         _, url = self.listen(*STDIO)
@@ -225,6 +382,7 @@ class Sqlite(EveryStore, ReceiveTest):
             for words, code, message in [
                     ("--consumer c --listen 127.0.0.1:0", 64, "--stdio CMD or --sagas FILE"),
                     ("--listen 127.0.0.1:0 --exec true", 78, "--consumer NAME"),
+                    ("--consumer c --listen 127.0.0.1:0 --id-from json:id --exec true", 78, "json:/POINTER"),
                     ("--consumer c --exec true", 78, "either --from URL or --listen"),
                     ("--consumer c --from ftp://127.0.0.1 --exec true", 78, "kafka://"),
                     ("--consumer c --from amqp://127.0.0.1 --exec true", 78, "--from-queue"),

@@ -62,14 +62,14 @@ def is_running(pid):
         return False
 
 
-def post_webhook(url, message_id, body, headers=None, key=WEBHOOK_KEY, age=0):
+def post_webhook(url, message_id, body, headers=None, key=WEBHOOK_KEY, age=0, prefix="webhook", chunked=False):
     """Signs as Standard Webhooks describes it, and returns the status."""
     at = str(int(time.time()) - age)
     signature = base64.b64encode(hmac.digest(key, f"{message_id}.{at}.".encode() + body, "sha256")).decode()
-    signed = {"webhook-id": message_id, "webhook-timestamp": at, "webhook-signature": f"v1,{signature}",
+    signed = {f"{prefix}-id": message_id, f"{prefix}-timestamp": at, f"{prefix}-signature": f"v1,{signature}",
               "content-type": "application/json"}
     with contextlib.closing(http.client.HTTPConnection(urllib.parse.urlsplit(url).netloc, timeout=TIMEOUT)) as line:
-        line.request("POST", "/hooks", body, signed | (headers or {}))
+        line.request("POST", "/hooks", iter([body[:3], body[3:]]) if chunked else body, signed | (headers or {}))
         return line.getresponse().status
 
 

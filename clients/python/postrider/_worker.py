@@ -45,6 +45,10 @@ class Attempt(Event):
         """The same in every attempt of a job, and None for a message."""
         self.checkpoint: str | None = run.get("checkpoint")
         """What an earlier attempt has saved with `update`."""
+        self.topic: str | None = event.get("topic")
+        """A message's topic, subject, routing key, stream or queue. It is None for a job."""
+        self.properties: dict[str, str] = event.get("properties") or {}
+        """What the broker says about a message, such as its `partition` or `correlation_id`."""
         self.cancelled = threading.Event()
         """Set when the handler should stop and raise Cancelled. An `async` handler's task is cancelled, too."""
         self._run, self._session = run, session

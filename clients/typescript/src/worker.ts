@@ -32,6 +32,8 @@ interface RunFrame {
     headers: Record<string, string>;
     payload?: string;
     payload_base64?: string;
+    topic?: string;
+    properties?: Record<string, string>;
   };
 }
 
@@ -62,6 +64,10 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   readonly checkpoint: string | undefined;
   /** @internal */
   held: HeldProgress | undefined;
+  /** A message's topic, subject, routing key, stream or queue. It is undefined for a job. */
+  readonly topic: string | undefined;
+  /** What the broker says about a message, such as its `partition` or `correlation_id`. */
+  readonly properties: Readonly<Record<string, string>>;
   readonly #run: RunFrame;
   readonly #session: Session;
   #controller: AbortController | undefined;
@@ -76,6 +82,8 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
     this.isLast = run.last_attempt;
     this.jobId = run.delivery_id ?? undefined;
     this.checkpoint = run.checkpoint ?? undefined;
+    this.topic = run.event.topic;
+    this.properties = run.event.properties ?? {};
     this.#run = run;
     this.#session = session;
   }

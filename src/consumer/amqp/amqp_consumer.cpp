@@ -30,7 +30,11 @@ AmqpConsumer::AmqpConsumer(AmqpSourceOptions options, std::size_t kept_bytes)
 
 template <class T>
 Result<T> AmqpConsumer::checked(Result<T> result) {
-  if (!result) subscription_.reset();
+  if (result) return result;
+  // A broker that refuses the count closes the channel, and would do so on every connection.
+  if (result.error().code == ErrorCode::permission_denied && subscription_->awaits_count())
+    may_count_ = false;
+  subscription_.reset();
   return result;
 }
 
@@ -111,6 +115,7 @@ Result<void> AmqpConsumer::acknowledge(std::span<const MessageTag> tags, Deadlin
 
 Result<std::optional<std::int64_t>> AmqpConsumer::lag(Deadline /*deadline*/) {
   if (!subscription_) return not_open();
+  if (!may_count_) return std::optional<std::int64_t>();
   if (auto asked = checked(subscription_->ask_for_count(options_.queue)); !asked)
     return asked.error();
   return subscription_->ready_count();

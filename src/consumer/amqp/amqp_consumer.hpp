@@ -58,6 +58,7 @@ class AmqpConsumer final : public Consumer {
   std::uint64_t connections_ = 0;  // opened so far; the number of the present one
   std::optional<IncomingMessage> read_ahead_;
   std::set<MessageTag> unacknowledged_;  // RabbitMQ closes the channel for any other tag
+  bool may_count_ = true;
   Deadline heartbeat_due_ = Deadline::after({});
 };
 

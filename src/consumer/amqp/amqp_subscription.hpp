@@ -43,6 +43,7 @@ class Subscription {
   /// prefetched messages; `next` reads it.
   [[nodiscard]] Result<void> ask_for_count(const std::string& queue);
   [[nodiscard]] std::optional<std::int64_t> ready_count() const { return ready_count_; }
+  [[nodiscard]] bool awaits_count() const { return count_asked_; }
   void say_goodbye(milliseconds patience) { link_->say_goodbye(patience); }
 
   void release_buffers() { link_->release_buffers(); }

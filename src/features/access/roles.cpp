@@ -45,7 +45,8 @@ constexpr TableRights rights_by_table[] = {
     {"outbox_housekeeping",   {"",     "SIUD", "SIUD", "SIUD", "",     "S",    "S",    "SD"}},
     {"outbox_wal",            {"",     "SIU",  "",     "",     "",     "S",    "S",    "S"}},
     {"inbox_receipts",        {"",     "SUD",  "",     "SI",   "SI",   "",     "S",    "SIUD"}},
-    {"inbox_messages",        {"",     "S",    "",     "SIUD", "",     "",     "S",    "SUD"}},
+    {"inbox_messages",        {"",     "S",    "",     "SIUD", "",     "s",    "S",    "SUD"}},
+    {"inbox_receivers",       {"",     "S",    "",     "SIUD", "",     "S",    "S",    "SD"}},
     {"inbox_versions",        {"",     "",     "",     "SIU",  "",     "",     "S",    "SIU"}},
     {"saga_definitions",      {"",     "S",    "",     "",     "SI",   "",     "S",    "SI"}},
     {"saga_instances",        {"",     "SUD",  "",     "",     "SIUD", "s",    "S",    "SIUD"}},
@@ -77,6 +78,9 @@ std::vector<std::string> columns_of(char letter, std::string_view table) {
   switch (letter) {
     case 's':
       if (table == "saga_instances") return {"saga", "state", "stuck_reason", "next_timer_at"};
+      if (table == "inbox_messages")
+        return {"id",           "consumer",     "source",     "status",
+                "failure_code", "available_at", "received_at"};
       return {"seq", "id", "slot", "content_type", "created_at", "available_at", "routed_at"};
     case 'i':  // Neither seq nor routed_at: a writer can neither reorder events nor hide them.
       if (table == "outbox") return {"event_type", "payload"};

@@ -3,4 +3,8 @@ postrider_feature(inbox
   SOURCES
     commands.hpp commands.cpp
     inbox.cpp
-    receive.cpp)
+    inbox_backlog.hpp inbox_backlog.cpp
+    receive.cpp
+    receiver_reports.hpp receiver_reports.cpp
+    receiver_watch.hpp receiver_watch.cpp
+  SQL sql/inbox.sql)

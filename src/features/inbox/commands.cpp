@@ -3,17 +3,43 @@
 #include <postrider/inbox_operations.hpp>
 
 #include "cli/command.hpp"
+#include "features/inbox/inbox_backlog.hpp"
 
 namespace postrider::cli {
 namespace {
 
 using admin::Role;
 
+void add_message_filter(Command command, InboxOptions& chosen) {
+  command.option("--consumer", "NAME", chosen.consumer, "Filter by consumer");
+  command.option("--queue", "NAME", chosen.queue, "Filter by queue, as shown by `inbox status`");
+  command.option("--type", "TYPE", chosen.type, "Filter by message type");
+  command.option("--code", "CODE", chosen.code, "Filter by failure code");
+  command.add_time_window(chosen.since, chosen.until, "Received");
+}
+
+void add_selection(Command change, InboxOptions& chosen) {
+  change.option("ids", "ID", chosen.ids, "Message ids, as shown by `inbox list`");
+  add_message_filter(change, chosen);
+  change.number("--limit", chosen.change_limit, {1, most_count},
+                "Maximum number of dead letters, oldest first [default: no limit]");
+  change.flag("--all", chosen.all, "Select all dead letters; required if no id or filter is given");
+  change.flag("--dry-run", chosen.dry_run,
+              "Show the first matches and the total, and change nothing");
+  change.flag("--yes", chosen.yes, "Do not ask for confirmation");
+  change.add_operator(chosen.reason, chosen.operator_name);
+  change.refuses([&chosen] {
+    const bool searches = chosen.all || chosen.has_filter();
+    if (chosen.ids.empty()) return searches ? "" : "give message ids, a filter, or --all";
+    return searches || chosen.change_limit ? "give either message ids or filters, but not both"
+                                           : "";
+  });
+}
+
 void add_filter(Command list, InboxOptions& chosen) {
-  list.option("--consumer", "NAME", chosen.consumer, "Filter by consumer");
+  add_message_filter(list, chosen);
   list.option("--status", "STATUS", chosen.status, "Filter by status: pending or failed")
       .one_of({"pending", "failed"});
-  list.add_time_window(chosen.since, chosen.until, "Received");
   list.option("--after", "ID", chosen.after,
               "Continue after this position, which the previous page printed");
   list.number("--limit", chosen.limit, {1, InboxFilter::most_limit},
@@ -51,6 +77,13 @@ void add_receive(Command app) {
       "Name of the sender, within which message ids must be unique [default: default]");
   receive.number("--concurrency", chosen.concurrency, {1, 64},
                  "Maximum number of concurrent messages, 1 to 64 [default: 8]");
+  receive.number("--prefetch", chosen.prefetch, {1, 10'000},
+                 "Maximum number of unacknowledged messages, 1 to 10000 [default: 256]");
+  add("--id-from", chosen.id_from, "LIST",
+      "Where a message has its id: header:NAME, json:POINTER, property:NAME, key or position");
+  add("--type-from", chosen.type_from, "LIST", "Where it has its type: as for --id-from, or topic");
+  add("--key-from", chosen.key_from, "LIST",
+      "Where it has the key that orders it: as for --id-from, topic or none");
   add("--timeout", chosen.timeout, "DURATION", "Timeout of one attempt [default: 10m]");
   add("--retry-delays", chosen.retry_delays, "LIST",
       "Delay before each retry, or none [default: 1s,5s,30s,2m,10m]");
@@ -80,27 +113,28 @@ void add_inbox_commands(Command app) {
     made.add_database();
     return made;
   };
-  add("status", "Count pending messages and dead letters by consumer", "--format json")
+  add("status", "Count stored messages, and show the running receivers", "--format json")
       .runs(run_inbox_status)
       .get("/api/v1/inbox/status", Role::view);
   auto list = add("list", "List stored messages, oldest first", "--status failed");
   list.runs(run_inbox_list)
-      .get("/api/v1/inbox", Role::view, {"consumer", "status", "since", "until", "after", "limit"});
+      .get("/api/v1/inbox", Role::view,
+           {"consumer", "status", "queue", "type", "code", "since", "until", "after", "limit"});
   add_filter(list, chosen);
   auto show = add("show", "Show one stored message", "17 --payload");
   show.runs(run_inbox_show).get("/api/v1/inbox/{id}", Role::view);
   show.option("id", "ID", chosen.id, "The message's id, as shown by `inbox list`").required();
   show.flag("--payload", chosen.payload, "Include the payload");
-  for (auto change : {add("retry", "Retry messages now, with a new set of attempts", "17 18")
-                          .runs(run_inbox_retry)
-                          .post("/api/v1/inbox/retry", Role::operate, {"ids", "reason"}),
-                      add("discard", "Delete dead letters permanently and unblock their aggregates",
-                          "17 --reason 'a test order'")
-                          .runs(run_inbox_discard)
-                          .post("/api/v1/inbox/discard", Role::operate, {"ids", "reason"})}) {
-    change.option("ids", "ID", chosen.ids, "Message ids, as shown by `inbox list`").required();
-    change.add_operator(chosen.reason, chosen.operator_name);
-  }
+  const Command::Parameters selection{"ids",   "reason", "consumer", "queue", "type",    "code",
+                                      "since", "until",  "limit",    "all",   "dry_run", "yes"};
+  auto retry = add("retry", "Retry messages now, with a new set of attempts",
+                   "17 18\n  postrider inbox retry --consumer billing --code timed_out --dry-run");
+  retry.runs(run_inbox_retry).post("/api/v1/inbox/retry", Role::operate, selection);
+  add_selection(retry, chosen);
+  auto discard = add("discard", "Delete dead letters permanently and unblock their aggregates",
+                     "17 --reason 'a test order'");
+  discard.runs(run_inbox_discard).post("/api/v1/inbox/discard", Role::operate, selection);
+  add_selection(discard, chosen);
 }
 
 void declare_inbox_commands(Command program) {
@@ -111,7 +145,9 @@ void declare_inbox_commands(Command program) {
 }  // namespace
 
 Feature inbox_feature() {
-  return {.name = "inbox", .declare_commands = declare_inbox_commands};
+  return {.name = "inbox",
+          .declare_commands = declare_inbox_commands,
+          .read_backlogs = read_inbox_backlogs};
 }
 
 }  // namespace postrider::cli

@@ -25,7 +25,11 @@ struct ReceiveCommandOptions : HandlerOptions {
   std::string timeout;
   std::string retry_delays;
   std::string sagas;  ///< a file of declared sagas
+  std::string id_from;
+  std::string type_from;
+  std::string key_from;
   std::optional<std::int64_t> concurrency;
+  std::optional<std::int64_t> prefetch;
 };
 
 /// All that begin with `inbox`.
@@ -34,14 +38,26 @@ struct InboxOptions {
   std::string until;
   std::string consumer;
   std::string status;
+  std::string queue;
+  std::optional<std::string> type;
+  std::string code;
   std::int64_t after = 0;
   std::size_t limit = 50;
   std::int64_t id = 0;
   std::vector<std::int64_t> ids;
+  std::optional<std::int64_t> change_limit;
+  bool all = false;
+  bool dry_run = false;
+  bool yes = false;
   bool payload = false;
   bool json = false;
   std::string reason;
   std::string operator_name;
+
+  [[nodiscard]] bool has_filter() const {
+    return !consumer.empty() || !queue.empty() || type || !code.empty() || !since.empty() ||
+           !until.empty();
+  }
 };
 
 ExitCode run_inbox_status(const Call<InboxOptions>& options, Console& console);

@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -10,18 +12,41 @@
 #include "cli/table.hpp"
 #include "features/common/time_window.hpp"
 #include "features/inbox/commands.hpp"
+#include "features/inbox/inbox_backlog.hpp"
+#include "features/inbox/receiver_reports.hpp"
 
 namespace postrider::cli {
 namespace {
 
 using Json = nlohmann::ordered_json;
 
-Json json_of(const InboxBacklog& backlog) {
+constexpr std::size_t search_page = 1'000;
+constexpr std::size_t max_selected = 1'000'000;  // This bounds the memory of one command.
+constexpr std::size_t shown_matches = 20;
+
+Json json_of(const ReceiverReport& report) {
+  const auto number = [](const auto& value) { return value ? Json(*value) : Json(); };
+  return {{"consumer", report.consumer},
+          {"queue", report.queue},
+          {"process", report.process},
+          {"state", report.state},
+          {"state_age_ms", report.state_age.count()},
+          {"lag", number(report.lag)},
+          {"processed", report.processed},
+          {"duplicates", report.duplicates},
+          {"failed", report.failed},
+          {"mean_duration_ms", number(report.mean_duration_ms)},
+          {"detail", report.detail}};
+}
+
+Json json_of(const StoredCounts& backlog) {
   return {{"consumer", backlog.consumer},
           {"source", backlog.source},
           {"pending", backlog.pending},
           {"failed", backlog.failed},
-          {"oldest_received_at", json_if(backlog.oldest_received_at)}};
+          {"oldest_received_at", json_if(backlog.oldest_received_at)},
+          {"queue", backlog.queue},
+          {"behind", backlog.behind}};
 }
 
 Json json_of(const InboxEntry& entry) {
@@ -39,12 +64,15 @@ Json json_of(const InboxEntry& entry) {
           {"attempts", entry.attempts},
           {"failure_code", entry.failure_code},
           {"available_at", pending ? json_if(entry.available_at) : Json()},
-          {"received_at", json_if(entry.received_at)}};
+          {"received_at", json_if(entry.received_at)},
+          {"queue", entry.place.queue},
+          {"failure_detail", entry.failure_detail}};
 }
 
 /// Never the value of a header, which may be a secret.
 Json json_of(const StoredMessage& stored, bool with_payload) {
   auto json = json_of(stored.entry);
+  json["topic"] = harmless(stored.message.topic);
   json["header_names"] = Json::array();
   for (const auto& header : stored.message.headers)
     json["header_names"].push_back(harmless(header.first));
@@ -86,25 +114,160 @@ std::string table_of(const Json& rows, const std::vector<Table::Column>& columns
   return table.text(console);
 }
 
+std::string messages_table(const std::vector<InboxEntry>& entries, const Console& console) {
+  return table_of(array_of(entries),
+                  {{"id", true},
+                   {"consumer"},
+                   {"type"},
+                   {"ordering_key"},
+                   {"status"},
+                   {"attempts", true},
+                   {"failure_code"},
+                   {"failure_detail"}},
+                  console);
+}
+
+/// Finds the messages that the filters of a command select.
+class MessageSearch {
+ public:
+  MessageSearch(const InboxOptions& chosen, std::optional<InboxStatus> status,
+                inspect::TimeWindow window, InboxOperations& inbox, const Session& session)
+      : chosen_(chosen), status_(status), window_(window), inbox_(inbox), session_(session) {}
+
+  /// Returns early after some seconds, with the id at which to continue.
+  Result<NumberedPage<InboxEntry>> page(std::int64_t after, std::size_t limit) {
+    const auto deadline = Deadline::after(std::chrono::seconds(10));
+    const auto step = chosen_.has_filter() ? std::max(limit, search_page) : limit;
+    NumberedPage<InboxEntry> found{{}, after};
+    while (found.next && !deadline.passed()) {
+      auto rows = inbox_.list({chosen_.consumer, status_, *found.next, step}, session_.deadline());
+      if (!rows) return rows.error();
+      for (auto& row : *rows) {
+        found.next = row.id;
+        if (matches(row)) found.rows.push_back(std::move(row));
+        if (found.rows.size() == limit) return found;
+      }
+      if (rows->size() < step) found.next.reset();
+    }
+    return found;
+  }
+
+ private:
+  [[nodiscard]] bool matches(const InboxEntry& entry) const {
+    return window_.contains(entry.received_at) && (!chosen_.type || entry.type == *chosen_.type) &&
+           (chosen_.queue.empty() || entry.place.queue == chosen_.queue) &&
+           (chosen_.code.empty() || entry.failure_code == chosen_.code);
+  }
+
+  const InboxOptions& chosen_;
+  const std::optional<InboxStatus> status_;
+  const inspect::TimeWindow window_;
+  InboxOperations& inbox_;
+  const Session& session_;
+};
+
+struct Selection {
+  std::vector<std::int64_t> ids;
+  std::vector<InboxEntry> first;
+};
+
+Result<Selection> select_messages(const InboxOptions& chosen, InboxOperations& inbox,
+                                  const Session& session) {
+  Selection selection;
+  const auto add = [&](const InboxEntry& entry) {
+    selection.ids.push_back(entry.id);
+    if (selection.first.size() < shown_matches) selection.first.push_back(entry);
+  };
+  for (const auto id : chosen.ids) {
+    const auto stored = inbox.get(id, session.deadline());
+    if (!stored) return stored.error();
+    add(stored->entry);
+  }
+  if (!chosen.ids.empty()) return selection;
+  auto tables = tables_of(session);
+  const auto window = time_window_of(chosen.since, chosen.until, tables);
+  if (!window) return window.error();
+  MessageSearch search(chosen, InboxStatus::failed, *window, inbox, session);
+  const auto wanted =
+      std::min(max_selected, static_cast<std::size_t>(chosen.change_limit.value_or(max_selected)));
+  for (std::optional<std::int64_t> after = 0; after && selection.ids.size() < wanted;) {
+    const auto page = search.page(*after, std::min(search_page, wanted - selection.ids.size()));
+    if (!page) return page.error();
+    std::ranges::for_each(page->rows, add);
+    after = page->next;
+  }
+  return selection;
+}
+
+/// What tells `inbox retry` from `inbox discard`.
+struct MessageChange {
+  std::string command;
+  std::string verb;
+  std::string done;
+  decltype(&InboxOperations::retry) apply;
+};
+
 /// Stops at the first id that fails, and has then printed those that were changed.
-ExitCode change_messages(const std::string& command, const std::string& done,
-                         decltype(&InboxOperations::retry) change,
-                         const Call<InboxOptions>& options, Console& console) {
+ExitCode change_messages(const MessageChange& change, const std::vector<std::int64_t>& ids,
+                         const InboxOptions& chosen, InboxOperations& inbox, const Session& session,
+                         Console& console) {
+  const Operator who{operator_name(chosen.operator_name), chosen.reason};
+  const bool named = !chosen.ids.empty();
+  auto changed = Json::array();
+  Result<void> last;
+  for (const auto id : ids) {
+    last = (inbox.*change.apply)(id, who, session.deadline());
+    if (last) {
+      changed.push_back(std::to_string(id));
+      if (named && !chosen.json) console.print(fmt::format("Message {} is {}.\n", id, change.done));
+    } else if (!named && last.error().code == ErrorCode::not_found) {
+      last = {};  // Another command has resolved it since the search.
+    } else {
+      break;
+    }
+  }
+  if (chosen.json) {
+    Json json{{change.done, changed}};
+    if (!named) json.update({{"matched", ids.size()}, {"changed", changed.size()}});
+    console.print(printed(json));
+  } else if (!named) {
+    console.print(fmt::format("Dead letters that are {} now: {}.\n", change.done, changed.size()));
+  }
+  return last ? ExitCode::ok : console.fail(change.command, last.error());
+}
+
+ExitCode select_and_change(const MessageChange& change, const Call<InboxOptions>& options,
+                           Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto& chosen = options.flags;
-  const Operator who{operator_name(chosen.operator_name), chosen.reason};
   const auto inbox = session.backend().inbox_operations();
-  auto changed = Json::array();
-  Result<void> last;
-  for (const auto id : chosen.ids) {
-    last = (*inbox.*change)(id, who, session.deadline());
-    if (!last) break;
-    changed.push_back(std::to_string(id));
-    if (!chosen.json) console.print(fmt::format("Message {} is {}.\n", id, done));
+  if (!chosen.ids.empty() && !chosen.dry_run)
+    return change_messages(change, chosen.ids, chosen, *inbox, session, console);
+  const auto selection = select_messages(chosen, *inbox, session);
+  if (!selection) return console.fail(change.command, selection.error());
+  const auto count = selection->ids.size();
+  if (!chosen.json && count > 0 && (chosen.dry_run || !chosen.yes))
+    console.print(messages_table(selection->first, console) + fmt::format("{} in total.\n", count));
+  if (chosen.dry_run || count == 0) {
+    if (chosen.json) {
+      console.print(printed({{change.done, Json::array()}, {"matched", count}, {"changed", 0}}));
+    } else if (count == 0) {
+      console.print("No dead letters match.\n");
+    }
+    return ExitCode::ok;
   }
-  if (chosen.json) console.print(printed(Json::object({{done, changed}})));
-  return last ? ExitCode::ok : console.fail(command, last.error());
+  const auto agreed = chosen.yes ? std::optional(true)
+                                 : console.confirm(fmt::format("{} {} dead letter{}?", change.verb,
+                                                               count, count == 1 ? "" : "s"));
+  if (!agreed) {
+    console.complain(change.command,
+                     "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
+    return ExitCode::usage;
+  }
+  if (*agreed) return change_messages(change, selection->ids, chosen, *inbox, session, console);
+  console.note("Nothing was changed.\n");
+  return ExitCode::ok;
 }
 
 }  // namespace
@@ -112,13 +275,37 @@ ExitCode change_messages(const std::string& command, const std::string& done,
 ExitCode run_inbox_status(const Call<InboxOptions>& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto backlog = session.backend().inbox_operations()->backlog(session.deadline());
-  if (!backlog) return console.fail("inbox status", backlog.error());
-  const auto rows = array_of(*backlog);
-  const std::vector<Table::Column> columns{
-      {"consumer"}, {"source"}, {"pending", true}, {"failed", true}, {"oldest_received_at"}};
-  console.print(options.flags.json ? printed(Json::object({{"consumers", rows}}))
-                                   : table_of(rows, columns, console));
+  auto tables = tables_of(session);
+  const auto stored = count_stored_messages(tables);
+  if (!stored) return console.fail("inbox status", stored.error());
+  const auto reports = read_receiver_reports(tables);
+  if (!reports) return console.fail("inbox status", reports.error());
+  const auto consumers = array_of(*stored);
+  const auto receivers = array_of(*reports);
+  if (options.flags.json) {
+    console.print(printed({{"consumers", consumers}, {"receivers", receivers}}));
+    return ExitCode::ok;
+  }
+  console.print(table_of(consumers,
+                         {{"consumer"},
+                          {"source"},
+                          {"queue"},
+                          {"pending", true},
+                          {"behind", true},
+                          {"failed", true},
+                          {"oldest_received_at"}},
+                         console));
+  if (receivers.empty()) return ExitCode::ok;
+  console.print("\n" + table_of(receivers,
+                                {{"consumer"},
+                                 {"queue"},
+                                 {"process"},
+                                 {"state"},
+                                 {"lag", true},
+                                 {"processed", true},
+                                 {"mean_duration_ms", true},
+                                 {"detail"}},
+                                console));
   return ExitCode::ok;
 }
 
@@ -126,32 +313,22 @@ ExitCode run_inbox_list(const Call<InboxOptions>& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto& chosen = options.flags;
-  InboxFilter filter{chosen.consumer, std::nullopt, chosen.after, chosen.limit};
-  if (!chosen.status.empty()) {
-    filter.status = chosen.status == "failed" ? InboxStatus::failed : InboxStatus::pending;
-  }
+  std::optional<InboxStatus> status;
+  if (!chosen.status.empty())
+    status = chosen.status == "failed" ? InboxStatus::failed : InboxStatus::pending;
   auto tables = tables_of(session);
   const auto window = time_window_of(chosen.since, chosen.until, tables);
   if (!window) return console.fail("inbox list", window.error());
-  const auto operations = session.backend().inbox_operations();
-  const auto fetch = [&](std::int64_t after, std::size_t limit) {
-    filter.after = after;
-    filter.limit = limit;
-    return operations->list(filter, session.deadline());
-  };
+  const auto inbox = session.backend().inbox_operations();
   const auto page =
-      numbered_page_in_window(*window, &InboxEntry::received_at, chosen.after, chosen.limit, fetch);
+      MessageSearch(chosen, status, *window, *inbox, session).page(chosen.after, chosen.limit);
   if (!page) return console.fail("inbox list", page.error());
-  const auto rows = array_of(page->rows);
   if (chosen.json) {
-    console.print(printed(
-        {{"messages", rows}, {"next", page->next ? Json(std::to_string(*page->next)) : Json()}}));
+    console.print(printed({{"messages", array_of(page->rows)},
+                           {"next", page->next ? Json(std::to_string(*page->next)) : Json()}}));
     return ExitCode::ok;
   }
-  const std::vector<Table::Column> columns{{"id", true},     {"consumer"}, {"type"},
-                                           {"ordering_key"}, {"status"},   {"attempts", true},
-                                           {"failure_code"}};
-  console.print(table_of(rows, columns, console));
+  console.print(messages_table(page->rows, console));
   if (page->next)
     console.note(fmt::format("There may be more messages. For the next page, use --after {}.\n",
                              *page->next));
@@ -173,11 +350,13 @@ ExitCode run_inbox_show(const Call<InboxOptions>& options, Console& console) {
 }
 
 ExitCode run_inbox_retry(const Call<InboxOptions>& options, Console& console) {
-  return change_messages("inbox retry", "due", &InboxOperations::retry, options, console);
+  return select_and_change({"inbox retry", "retry", "due", &InboxOperations::retry}, options,
+                           console);
 }
 
 ExitCode run_inbox_discard(const Call<InboxOptions>& options, Console& console) {
-  return change_messages("inbox discard", "discarded", &InboxOperations::discard, options, console);
+  return select_and_change({"inbox discard", "discard", "discarded", &InboxOperations::discard},
+                           options, console);
 }
 
 }  // namespace postrider::cli

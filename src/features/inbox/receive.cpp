@@ -1,6 +1,7 @@
 // `postrider receive`: a `Receiver` whose handler is a command, an endpoint, a long-lived process
 // or the orchestrator of declared sagas.
 
+#include <algorithm>
 #include <csignal>
 #include <stop_token>
 
@@ -17,10 +18,12 @@
 #include "features/housekeeping/housekeeping.hpp"
 #include "features/inbox/commands.hpp"
 #include "features/relay/hosted_relay.hpp"
+#include "features/inbox/receiver_watch.hpp"
 #include "features/sagas/saga.hpp"
 #include "observe/metered.hpp"
 #include "receive/message_dispatcher.hpp"
 #include "receive/webhook_consumer.hpp"
+#include "values/message_decoding.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -41,6 +44,10 @@ std::vector<config::Override> receive_overrides(const Call<ReceiveCommandOptions
   add("receive.source", given.source, "--source");
   add("receive.timeout", given.timeout, "--timeout");
   add("receive.retry_delays", given.retry_delays, "--retry-delays");
+  add("receive.id_from", given.id_from, "--id-from");
+  add("receive.type_from", given.type_from, "--type-from");
+  add("receive.key_from", given.key_from, "--key-from");
+  if (given.prefetch) add("receive.prefetch", std::to_string(*given.prefetch), "--prefetch");
   if (given.concurrency)
     add("receive.concurrency", std::to_string(*given.concurrency), "--concurrency");
   return overrides;
@@ -90,6 +97,11 @@ Result<MessageSource> open_message_source(const config::ReceiveSettings& setting
   options.key_file = settings.key_file;
   options.nats_credentials_file = settings.nats_credentials_file;
   options.kafka = settings.kafka;
+  // A rebalance waits this long for running handlers. The user's own properties come later, and win.
+  const auto handover = std::clamp<milliseconds>(settings.timeout + std::chrono::minutes(1),
+                                                 std::chrono::minutes(5), std::chrono::hours(24));
+  options.kafka.properties.insert(options.kafka.properties.begin(),
+                                  fmt::format("max.poll.interval.ms: {}", handover.count()));
   const auto found = registry::find_consumer(settings.from, options);
   if (!found) return found.error();
   return MessageSource{found->shown_url, found->consumer()};
@@ -137,11 +149,18 @@ class ReceiveRun {
     receiver.retry_delays = given.retry_delays;
     receiver.halt_on_failure = given.halt_on_failure;
     receiver.concurrency = given.concurrency.value_or(default_receive_concurrency);
+    receiver.prefetch = given.prefetch;
+    receiver.prefetch_bytes = given.prefetch_bytes;
+    receiver.queue = given.inbox_queue;
+    auto decoder = make_decoder(given.layout);
+    if (!decoder) return decoder.error();
+    receiver.decode = std::move(decoder).value();
     if (const auto faults = validate(receiver); !faults.empty())
       return admin::config_error(faults.front());
     if (auto usable = check_inbox(); !usable) return usable;
     auto source = open_message_source(given);
     if (!source) return source.error();
+    if (receiver.queue.empty()) receiver.queue = name_for(source->consumer->traits().queue);
     auto ready = options_.flags.sagas.empty() ? start_handler(receiver.concurrency) : load_sagas();
     if (ready) ready = monitor_.start(settings_.metrics.worker_listen, settings_);
     if (ready) ready = telemetry_.start();
@@ -195,10 +214,16 @@ class ReceiveRun {
   }
 
   Result<void> receive_until_stopped(const ReceiverOptions& options, MessageSource source) {
+    ReceiverWatch watch(options.consumer, options.queue, monitor_);
+    const auto make_handler = [&] { return watch.timed(make_handler_()); };
     Receiver receiver(options, std::move(source.consumer),
-                      receive::detached_inbox(session_.backend().inbox_operations, make_handler_,
+                      receive::detached_inbox(session_.backend().inbox_operations, make_handler,
                                               settings_.relay.store_timeout),
                       observer_);
+    service::Runner watching(system_clock());
+    auto watched = watching.start(watch.services(
+        receiver, [this] { return dispatcher_.is_unavailable(); }, session_));
+    if (!watched) return watched;
     std::stop_source stopping;
     const auto stop = [&] {
       monitor_.stopping();

@@ -1,0 +1,169 @@
+#include "features/inbox/receiver_watch.hpp"
+
+#include <unistd.h>
+
+#include <array>
+#include <chrono>
+#include <limits>
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+#include <prometheus/counter.h>
+#include <prometheus/gauge.h>
+#include <prometheus/histogram.h>
+
+#include "base/utf8.hpp"
+
+namespace postrider::cli {
+namespace {
+
+using observe::Metric;
+
+constexpr milliseconds observe_interval{500};
+constexpr milliseconds last_report_timeout{2'000};
+constexpr std::size_t max_detail_bytes = 1'000;
+
+constexpr Metric source_up_metric{"postrider_receiver_source_up",
+                                  "1 while the receiver can read from its broker."};
+constexpr Metric handler_up_metric{"postrider_receiver_handler_up",
+                                   "0 while the receiver's handler cannot be started or reached."};
+constexpr Metric lag_metric{
+    "postrider_receiver_lag_messages",
+    "Messages that the broker has not delivered yet. NaN if it is unknown."};
+constexpr Metric messages_metric{"postrider_receiver_messages_total",
+                                 "Received messages and their retries, by outcome."};
+constexpr Metric vanished_metric{"postrider_receiver_vanished_total",
+                                 "Messages that the broker deleted before they were handled."};
+constexpr Metric duration_metric{"postrider_receiver_handler_duration_seconds",
+                                 "Duration of the handler's attempts."};
+
+void raise_to(prometheus::Counter& counter, std::uint64_t value) {
+  counter.Increment(static_cast<double>(value) - counter.Value());
+}
+
+std::string process_name() {
+  std::array<char, 200> host{};
+  (void)gethostname(host.data(), host.size() - 1);
+  return fmt::format("{}:{}", clean_text(host.data(), host.size()), getpid());
+}
+
+class ReceiverReporter final : public service::Service {
+ public:
+  ReceiverReporter(const ReceiverWatch& watch, const Session& session)
+      : Service("receiver_report"), watch_(watch), session_(session) {}
+
+  Result<service::Next> step(const service::Context& context) override {
+    const auto report = watch_.latest();
+    if (report.state.empty()) return service::Next::when_woken();
+    const auto written = store_->transact(session_.deadline(), [&](const SagaTransaction& open) {
+      return write_receiver_report(open.session(), report);
+    });
+    has_row_ = has_row_ || written.ok();
+    // The receiver works without this table, which a later migration or grant may add.
+    if (!written && inspect::is_table_unavailable(written.error()))
+      return service::Next::at(context.now() + std::chrono::minutes(1));
+    if (!written) return written.error();
+    return service::Next::at(context.now() + receiver_report_interval);
+  }
+
+  void finish(const service::Context& /*context*/) override {
+    if (!has_row_) return;
+    (void)store_->transact(Deadline::after(last_report_timeout), [&](const SagaTransaction& open) {
+      return delete_receiver_report(open.session(), watch_.latest().id);
+    });
+  }
+
+ private:
+  const ReceiverWatch& watch_;
+  const Session& session_;
+  const std::unique_ptr<SagaStore> store_ = session_.backend().saga_store();
+  bool has_row_ = false;
+};
+
+}  // namespace
+
+ReceiverWatch::ReceiverWatch(std::string consumer, std::string queue, Monitor& monitor)
+    : monitor_(monitor), labels_{{"consumer", consumer}, {"queue", queue}} {
+  report_.id = IdGenerator(system_clock(), *system_random()).next().to_string();
+  report_.consumer = std::move(consumer);
+  report_.queue = std::move(queue);
+  report_.process = process_name();
+}
+
+receive::DeliveryHandler ReceiverWatch::timed(receive::DeliveryHandler handler) {
+  auto& histogram = monitor_.metrics().histogram(duration_metric, labels_);
+  return [this, &histogram, handler = std::move(handler)](const receive::Delivery& delivery) {
+    const auto begun = system_clock().steady();
+    auto outcome = handler(delivery);
+    const auto duration = system_clock().steady() - begun;
+    histogram.Observe(observe::in_seconds(duration));
+    duration_us_ += std::chrono::floor<std::chrono::microseconds>(duration).count();
+    ++attempts_;
+    return outcome;
+  };
+}
+
+service::Services ReceiverWatch::services(const Receiver& receiver,
+                                          std::function<bool()> is_handler_down,
+                                          const Session& session) {
+  const auto reporter = std::make_shared<ReceiverReporter>(*this, session);
+  auto step = [this, &receiver, reporter, is_handler_down = std::move(is_handler_down)](
+                  const service::Context& context) -> Result<service::Next> {
+    const auto state_before = latest().state;
+    observe(receiver, is_handler_down(), context.now());
+    if (latest().state != state_before) reporter->wake();
+    return service::Next::at(context.now() + observe_interval);
+  };
+  return {service::make_service("receiver_metrics", std::move(step)), reporter};
+}
+
+ReceiverReport ReceiverWatch::latest() const {
+  const MutexLock lock(mutex_);
+  return report_;
+}
+
+void ReceiverWatch::observe(const Receiver& receiver, bool handler_down, Instant now) {
+  const auto source = receiver.source_state();
+  const auto counts = receiver.counts();
+  auto& metrics = monitor_.metrics();
+  monitor_.health().set_source_failing(source.failure.has_value());
+  metrics.gauge(source_up_metric, labels_).Set(source.connected ? 1 : 0);
+  metrics.gauge(handler_up_metric, labels_).Set(handler_down ? 0 : 1);
+  metrics.gauge(lag_metric, labels_)
+      .Set(source.lag ? static_cast<double>(*source.lag)
+                      : std::numeric_limits<double>::quiet_NaN());
+  raise_to(metrics.counter(vanished_metric, labels_), counts.vanished);
+  auto labels = labels_;
+  for (const auto& [outcome, count] : {std::pair{"processed", counts.processed},
+                                       {"duplicate", counts.duplicates},
+                                       {"stored", counts.deferred},
+                                       {"failed", counts.failed}}) {
+    labels["outcome"] = outcome;
+    raise_to(metrics.counter(messages_metric, labels), count);
+  }
+
+  if (!source.connected && !source.failure) return;  // It is starting.
+  auto state = receiver_state::up;
+  std::string detail;
+  if (source.failure) {
+    state = receiver_state::down;
+    detail = clean_text(source.failure->message, max_detail_bytes);
+  } else if (handler_down) {
+    state = receiver_state::handler_down;
+    detail = "The handler cannot be started or reached. The receiver's log says why.";
+  }
+  const MutexLock lock(mutex_);
+  if (report_.state != state) state_since_ = now;
+  report_.state = state;
+  report_.detail = std::move(detail);
+  report_.state_age = std::chrono::floor<milliseconds>(now - state_since_);
+  report_.lag = source.lag;
+  report_.processed = static_cast<std::int64_t>(counts.processed);
+  report_.duplicates = static_cast<std::int64_t>(counts.duplicates);
+  report_.failed = static_cast<std::int64_t>(counts.failed);
+  if (const auto attempts = attempts_.load(); attempts > 0)
+    report_.mean_duration_ms = duration_us_ / attempts / 1000;
+}
+
+}  // namespace postrider::cli

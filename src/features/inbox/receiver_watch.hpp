@@ -1,0 +1,50 @@
+#pragma once
+/// \file
+/// Shows a running receiver in its process's metrics and readiness, and in `inbox_receivers`.
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include <postrider/receiver.hpp>
+
+#include "base/mutex.hpp"
+#include "cli/session.hpp"
+#include "daemon/monitor.hpp"
+#include "features/inbox/receiver_reports.hpp"
+#include "receive/detached_inbox.hpp"
+#include "service/runner.hpp"
+
+namespace postrider::cli {
+
+/// Thread safety: any thread.
+class ReceiverWatch {
+ public:
+  /// Ownership: borrows `monitor`.
+  ReceiverWatch(std::string consumer, std::string queue, Monitor& monitor);
+
+  /// Returns a handler that measures the duration of `handler`, and borrows this object.
+  [[nodiscard]] receive::DeliveryHandler timed(receive::DeliveryHandler handler);
+
+  /// The metrics have a service of their own, so that they stay fresh while the database hangs.
+  /// Ownership: the services borrow this object, `receiver` and `session`.
+  [[nodiscard]] service::Services services(const Receiver& receiver,
+                                           std::function<bool()> is_handler_down,
+                                           const Session& session);
+
+  [[nodiscard]] ReceiverReport latest() const;
+
+ private:
+  void observe(const Receiver& receiver, bool handler_down, Instant now);
+
+  Monitor& monitor_;
+  const observe::Labels labels_;
+  std::atomic<std::int64_t> attempts_ = 0;
+  std::atomic<std::int64_t> duration_us_ = 0;
+  mutable Mutex mutex_;
+  ReceiverReport report_ POSTRIDER_GUARDED_BY(mutex_);
+  Instant state_since_ POSTRIDER_GUARDED_BY(mutex_);
+};
+
+}  // namespace postrider::cli
