@@ -40,6 +40,7 @@ set(postrider_folders
     src/store/common
     src/saga
     src/store/sql
+    src/store/adoption
     src/store/memory
     src/store/sqlite
     src/store/postgres

@@ -15,7 +15,7 @@ postrider_component(sqlite
   LIBRARIES store_sqlite)
 postrider_component(postgres
   DESCRIPTION "Postrider on PostgreSQL: store, outbox, inbox"
-  LIBRARIES store_postgres)
+  LIBRARIES store_postgres store_adoption)
 postrider_component(mariadb
   DESCRIPTION "Postrider on MariaDB: store, outbox, inbox"
   LIBRARIES store_mariadb)

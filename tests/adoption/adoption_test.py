@@ -16,9 +16,6 @@ class Adoption:
     def unsent(self):
         return [row[0] for row in self.sql("SELECT id FROM app_outbox WHERE published_at IS NULL ORDER BY id")]
 
-    def adopt(self, *words, table="app_outbox", code=0):
-        return self.cli("migrate", "--adopt", table, *words, code=code)
-
     def test_the_usual_table_is_relayed_in_order_and_marked(self):
         self.cli("migrate", "--down-to", "0")
         self.create_outbox()
@@ -77,7 +74,8 @@ class Adoption:
         self.assertIn("aggregate_type", self.adopt("--map", "colour=kind", code=65))
         self.assertIn("no column sort", self.adopt("--map", "type=sort", code=65))
         self.assertIn("unsent_value", self.adopt("--map", "type=kind,payload=doc,sent=state", code=65))
-        self.adopt("--map", "type=kind,payload=doc", "--map", "sent=state,unsent_value=NEW,sent_value=DONE")
+        self.adopt("--map", "type=kind,payload=doc", "--map", "sent=state,unsent_value=NEW,sent_value=DONE",
+                   "--yes")  # MySQL and MariaDB cannot keep the order of these rows.
         self.sql("INSERT INTO app_outbox VALUES (?, 'order.paid', ?, 7, ?, NULL, 'NEW')",
                  ID.upper(), b"\x00\xff", '{"tenant": "a"}')
         self.sql("""INSERT INTO app_outbox (id, kind, available_at, state)

@@ -40,12 +40,19 @@ class Application:
         self.cli("relay", "--drain")
         return self.delivered(field)[before:]
 
-    def findings(self, about="adopt"):
-        """The doctor's findings whose codes begin with `about`, by code."""
-        done = subprocess.run([BUILD / "bin/postrider", "doctor", "--format", "json"], cwd=self.folder,
+    def adopt(self, *words, table="app_outbox", code=0):
+        return self.cli("migrate", "--adopt", table, *words, code=code)
+
+    def cli_either(self, *words):
+        """Runs a command that exits with 1 if it has found something."""
+        done = subprocess.run([BUILD / "bin/postrider", *words], cwd=self.folder,
                               env=self.environment, capture_output=True, timeout=PATIENCE, check=False)
         self.assertIn(done.returncode, (0, 1), done.stderr)
-        findings = json.loads(done.stdout)["findings"]
+        return done.stdout
+
+    def findings(self, about="adopt"):
+        """The doctor's findings whose codes begin with `about`, by code."""
+        findings = json.loads(self.cli_either("doctor", "--format", "json"))["findings"]
         self.assertNotIn("not_examined", [each["code"] for each in findings], findings)
         return {each["code"]: each for each in findings if each["code"].startswith(about)}
 
@@ -57,6 +64,7 @@ class Application:
 
 class Sqlite(Application, Deployment):
     SERIAL, JSON, TIME, BYTES, UUID_BYTES = "integer", "text", "datetime", "blob", "blob"
+    LOCAL_TIME, SET_ZONE = "datetime", None
 
     def writer(self):
         connection = sqlite3.connect(self.folder / "app.db", PATIENCE, isolation_level=None,
@@ -72,10 +80,14 @@ class OnServer(Application):
 
 class Postgres(OnServer, servers.Postgres):
     SERIAL, JSON, TIME, BYTES, UUID_BYTES = "bigserial", "jsonb", "timestamptz", "bytea", "bytea"
+    LOCAL_TIME, SET_ZONE = "timestamp", "SET TIME ZONE 'America/New_York'"
+    SHORT_LOCK_WAIT = "SET lock_timeout = 100"
 
 
 class MariadbTypes(OnServer):
     SERIAL, JSON, TIME, BYTES, UUID_BYTES = "bigint AUTO_INCREMENT", "json", "timestamp", "blob", "binary(16)"
+    LOCAL_TIME, SET_ZONE = "datetime", "SET time_zone = '-05:00'"
+    SHORT_LOCK_WAIT = "SET innodb_lock_wait_timeout = 1"
 
 
 class Mariadb(MariadbTypes, servers.Mariadb):

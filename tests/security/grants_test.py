@@ -141,4 +141,4 @@ class OnMariadb(Grants, servers.Mariadb):
 class OnMysql(Grants, servers.Mysql):
     AGGREGATE_LOCK = {("outbox_aggregates", letter) for letter in "SIU"}
     FETCH_LOCK = {("postrider_schema", "U")}
-    ALSO_ALLOWED = {"relay": AGGREGATE_LOCK | FETCH_LOCK, "saga": AGGREGATE_LOCK, "worker": FETCH_LOCK}
+    ALSO_ALLOWED = {"relay": FETCH_LOCK, "saga": AGGREGATE_LOCK, "worker": FETCH_LOCK}

@@ -23,7 +23,7 @@ constexpr TableRights rights_by_table[] = {
     {"outbox_unrouted",       {"",     "S",    "",     "",     "",     "s",    "S",    "S"}},
     {"outbox_routed_ranges",  {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
     {"outbox_events_seq",     {"N",    "SN",   "N",    "",     "N",    "S",    "S",    "SN"}},
-    {"outbox_aggregates",     {"SIU",  "",     "",     "",     "",     "",     "",     "SIU"}},
+    {"outbox_aggregates",     {"SIU",  "SIU",  "",     "",     "",     "",     "",     "SIU"}},
     {"outbox_keys",           {"SI",   "SUD",  "",     "",     "",     "",     "S",    "SIUD"}},
     {"outbox_deliveries",     {"",     "SIUD", "SU",   "",     "",     "S",    "S",    "SIUD"}},
     {"outbox_partitions",     {"",     "SU",   "S",    "S",    "",     "S",    "S",    "SU"}},
@@ -39,7 +39,7 @@ constexpr TableRights rights_by_table[] = {
     {"outbox_schedules",      {"",     "SIU",  "",     "",     "",     "S",    "S",    "SIUD"}},
     {"outbox_schedule_slots", {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
     {"outbox_adoptions",      {"",     "SU",   "",     "",     "",     "S",    "S",    "SU"}},
-    {"outbox_adoption_skips", {"",     "SID",  "",     "",     "",     "",     "S",    "SID"}},
+    {"outbox_adoption_skips", {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
     {"outbox_replays",        {"",     "SU",   "",     "",     "",     "S",    "S",    "SIUD"}},
     {"outbox_service_failures", {"",   "SID",  "",     "",     "",     "S",    "S",    "S"}},
     {"outbox_housekeeping",   {"",     "SIUD", "SIUD", "SIUD", "",     "S",    "S",    "SD"}},
@@ -113,8 +113,8 @@ Rights rights_needed(std::string_view role, SqlDialect dialect) {
 
 Rights rights_needed_on_mysql(std::string_view role) {
   Rights rights;
-  // No trigger locks aggregates for them.
-  if (role == "relay" || role == "saga") {
+  // No trigger locks aggregates for it.
+  if (role == "saga") {
     for (const char letter : {'S', 'I', 'U'})
       rights.insert({"outbox_aggregates", privilege_of(letter), ""});
   }

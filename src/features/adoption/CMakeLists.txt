@@ -1,12 +1,16 @@
-# Relays an outbox table that the application already has.
+# Relays an outbox table that the application already has. What the library shares with the
+# program, the planning of an adoption, is in src/store/adoption.
 postrider_feature(adoption
   SOURCES
     adopt.hpp adopt.cpp
     adopted_rows.hpp adopted_rows.cpp
-    adopted_table.hpp adopted_table.cpp
-    adoption.hpp adoption.cpp
-    adoption_trigger.hpp adoption_trigger.cpp
-    built_statements.hpp built_statements.cpp
+    adoption_view.hpp adoption_view.cpp
+    backlogs.cpp
     commands.hpp
+    history_check.hpp history_check.cpp
+    preview.hpp preview.cpp
+    reading_session.hpp
+    row_event.hpp row_event.cpp
     row_mover.hpp row_mover.cpp
-  SQL sql/adoption.sql)
+    unsent_rows.hpp unsent_rows.cpp
+    watch.hpp watch.cpp)

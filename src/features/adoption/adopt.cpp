@@ -1,11 +1,20 @@
 #include "features/adoption/adopt.hpp"
 
+#include <chrono>
+#include <string>
+#include <string_view>
+#include <vector>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "cli/table.hpp"
-#include "features/adoption/adoption.hpp"
-#include "features/common/statements.hpp"
+#include "features/adoption/adoption_view.hpp"
+#include "features/adoption/preview.hpp"
+#include "features/adoption/reading_session.hpp"
+#include "features/common/time_window.hpp"
+#include "features/events/inspection.hpp"
+#include "store/common/schema_change.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -15,123 +24,125 @@ Deadline adoption_deadline() {
   return Deadline::after(std::chrono::minutes(10));
 }
 
-void print_adoption_sql(const std::vector<std::string>& statements, Console& console) {
-  console.print("-- After the migrations.\nBEGIN;\n");
-  for (const auto& statement : statements)
-    console.print(statement + ";\n");
-  console.print("COMMIT;\n");
+Operator adoption_operator(const MigrateOptions& options) {
+  return {operator_name(options.operator_name), options.reason};
 }
 
-/// Adopts a table in Debezium's layout on PostgreSQL, as the library's `adopt_postgres_table` does.
-ExitCode adopt_debezium_table(Adoption adoption, const AdoptionReport& plan, bool print,
-                              const Session& session, const std::function<ExitCode()>& migrate_up,
-                              Console& console) {
-  if (print) {
-    console.print(fmt::format("-- After the migrations.\nBEGIN;\n{}COMMIT;\n", plan.sql));
-    return ExitCode::ok;
-  }
-  if (const auto code = migrate_up(); code != ExitCode::ok) return code;
-  adoption.dry_run = false;
-  const auto done = session.backend().adopt(adoption, adoption_deadline());
-  if (!done) return console.fail("migrate", done.error());
-  const auto* adopted = adoption.with_rows
-                            ? "was adopted, including its existing rows."
-                            : "was adopted. New rows become events, but existing rows do not.";
-  console.print(
-      fmt::format("{} {}\n", harmless(done->table),
-                  done->was_adopted ? "was already adopted. No rows were copied." : adopted));
-  return ExitCode::ok;
+Result<adoption::AdoptionRequest> adoption_request_of(const MigrateOptions& options,
+                                                      const Session& session) {
+  auto tables = tables_of(session);
+  const auto window = time_window_of(options.since, "", tables);
+  if (!window) return window.error();
+  return adoption::AdoptionRequest{.table = options.adopt.value_or(""),
+                                   .mapping = fmt::format("{}", fmt::join(options.map, ",")),
+                                   .with_rows = options.with_rows,
+                                   .delete_rows = options.delete_rows,
+                                   .since = window->since,
+                                   .renamed_from = options.renamed_from};
 }
 
-void describe_adoption(const maintenance::AdoptionPlan& plan, bool with_rows, Console& console) {
-  using maintenance::AdoptionMethod;
-  const auto table = harmless(plan.record.table);
-  console.print(fmt::format("{} {}. Its columns: {}\n", table,
-                            plan.was_adopted ? "was already adopted" : "was adopted",
-                            harmless(plan.record.mapping)));
-  if (plan.record.method == AdoptionMethod::trigger) {
-    console.print(
-        fmt::format("A trigger turns each new row into an event. Old rows were {}copied.\n",
-                    with_rows && !plan.was_adopted ? "" : "not "));
-    return;
-  }
-  const bool marks = plan.record.method == AdoptionMethod::mark;
-  console.print(fmt::format(
-      "The relay turns each unsent row into an event and {} it. It needs the privileges SELECT{} "
-      "on the table.\nA running relay starts within 10 seconds.\n",
-      marks ? "marks" : "deletes", marks ? " and UPDATE" : ", UPDATE and DELETE"));
-  if (plan.rows_left_alone > 0) {
-    console.print(
-        fmt::format("Existing unsent rows that will not be sent: {}. To send them, run this "
-                    "command again with --with-rows.\n",
-                    plan.rows_left_alone));
-  }
-  if (plan.missing_index) {
-    console.print(fmt::format("Each poll reads the whole table until you add an index:\n  {};\n",
-                              harmless(*plan.missing_index)));
-  }
+/// Runs `change` in a transaction that gives way to writers. Each attempt must plan anew, because
+/// MySQL and MariaDB may have committed a part of the one before.
+Result<void> change_adoption(const Session& session, Console& console,
+                             const std::function<Result<void>(SqlSession&)>& change) {
+  const auto attempt = [&] {
+    // A new connection also drops a table lock that the attempt before has left.
+    return session.backend().saga_store()->transact(
+        adoption_deadline(), [&](const SagaTransaction& open) {
+          const auto limited = store::limit_lock_wait(open.session());
+          return limited ? change(open.session()) : limited;
+        });
+  };
+  return store::retry_schema_change(attempt, {.report = [&](std::string_view text) {
+                                      console.note(fmt::format("postrider: note: {}\n", text));
+                                    }});
+}
+
+/// Returns whether to go on in spite of the concerns.
+bool accepts_concerns(const MigrateOptions& options, const std::vector<std::string>& concerns,
+                      Console& console) {
+  for (const auto& concern : concerns)
+    console.note(fmt::format("postrider: warning: {}\n", harmless(concern)));
+  if (concerns.empty() || options.yes || options.print) return true;
+  if (!options.dry_run && console.confirm("Adopt the table anyway?").value_or(false)) return true;
+  console.complain("migrate", fmt::format("{} Follow the advice above, or add --yes to accept it.",
+                                          options.dry_run ? "this adoption would be refused."
+                                                          : "nothing was changed."));
+  return false;
 }
 
 }  // namespace
 
 ExitCode adopt_table(const MigrateOptions& options, const Session& session,
                      const std::function<ExitCode()>& migrate_up, Console& console) {
-  const maintenance::AdoptionRequest request{options.adopt.value_or(""),
-                                             fmt::format("{}", fmt::join(options.map, ",")),
-                                             options.with_rows, options.delete_rows};
-  const auto database = session.backend().saga_store();
-  const auto plan =
-      maintenance::plan_adoption(*database, session.settings().names, request, adoption_deadline());
-
-  // The general plan is preferred if it is recorded already, or if it needs no trigger.
-  const bool general =
-      plan && (plan->was_adopted || plan->record.method != maintenance::AdoptionMethod::trigger);
-  if (session.backend().adopt && !general && options.map.empty() && !options.delete_rows) {
-    const Adoption adoption{
-        .table = request.table, .with_rows = request.with_rows, .dry_run = true};
-    if (const auto debezium = session.backend().adopt(adoption, adoption_deadline())) {
-      return adopt_debezium_table(adoption, *debezium, options.print, session, migrate_up, console);
-    }
-  }
+  const auto& names = session.settings().names;
+  const auto request = adoption_request_of(options, session);
+  if (!request) return console.fail("migrate", request.error());
+  const auto reader = session.backend().table_reader();
+  adoption::ReadingSession reading(*reader, adoption_deadline());
+  const auto plan = adoption::plan_adoption(reading, names, *request);
   if (!plan) return console.fail("migrate", plan.error());
+  const auto preview = adoption::preview_adoption(reading, *request, *plan);
+  if (!preview) return console.fail("migrate", preview.error());
+
+  if (!options.print) console.print(adoption_preview_text(*plan, *preview));
+  if (!accepts_concerns(options, preview->concerns, console)) return ExitCode::data;
   if (options.print) {
-    print_adoption_sql(plan->statements, console);
+    auto statements = plan->statements;
+    statements.insert(statements.end(), plan->bookkeeping.begin(), plan->bookkeeping.end());
+    console.print(adoption_script(reading.dialect(), statements));
+    return ExitCode::ok;
+  }
+  if (options.dry_run) {
+    console.print("Nothing was changed.\n" + adoption_index_text(*plan));
     return ExitCode::ok;
   }
   if (const auto code = migrate_up(); code != ExitCode::ok) return code;
-  const auto done = maintenance::apply_statements(*database, plan->statements, adoption_deadline());
+  const auto done = change_adoption(session, console, [&](SqlSession& open) -> Result<void> {
+    const auto current = adoption::plan_adoption(open, names, *request);
+    if (!current) return current.error();
+    return adoption::apply_adoption(open, *current, adoption_operator(options));
+  });
   if (!done) return console.fail("migrate", done.error());
-  describe_adoption(*plan, options.with_rows, console);
+  console.print(adoption_result_text(*plan) + adoption_index_text(*plan));
   return ExitCode::ok;
 }
 
 ExitCode release_table(const MigrateOptions& options, const Session& session, Console& console) {
   const auto table = options.release.value_or("");
-  const auto database = session.backend().saga_store();
-  const auto statements =
-      maintenance::plan_release(*database, session.settings().names, table, session.deadline());
-  if (!statements) return console.fail("migrate", statements.error());
-  if (options.print) {
-    print_adoption_sql(*statements, console);
-    return ExitCode::ok;
-  }
-  const auto done = maintenance::apply_statements(*database, *statements, adoption_deadline());
+  const auto& names = session.settings().names;
+  const auto done = change_adoption(session, console, [&](SqlSession& open) -> Result<void> {
+    const auto plan = adoption::plan_release(open, names, table);
+    if (!plan) return plan.error();
+    if (!options.print) return adoption::apply_release(open, *plan, adoption_operator(options));
+    console.print(adoption_script(open.dialect(), plan->statements));
+    return {};
+  });
   if (!done) return console.fail("migrate", done.error());
-  console.print(
-      fmt::format("{} was released. Its rows no longer become events.\n", harmless(table)));
+  if (!options.print) {
+    console.print(
+        fmt::format("{} was released. Its rows no longer become events.\n", harmless(table)));
+  }
   return ExitCode::ok;
 }
 
 std::optional<ExitCode> check_nothing_adopted(const Session& session, Console& console) {
-  const auto records = maintenance::in_transaction<std::vector<maintenance::AdoptionRecord>>(
-      *session.backend().saga_store(), session.deadline(), maintenance::list_adoptions);
+  const auto reader = session.backend().table_reader();
+  adoption::ReadingSession reading(*reader, session.deadline());
+  const auto records = adoption::list_adoptions(reading);
   if (!records) return console.fail("migrate", records.error());
-  if (records->empty()) return std::nullopt;
-  return console.fail(
-      "migrate", maintenance::adoption_refused(
-                     fmt::format("{0} is adopted. Run `postrider migrate --release {0}` first.",
-                                 records->front().table),
-                     ErrorCode::conflict));
+  const auto triggers = adoption::list_forwarding_triggers(reading);
+  if (!triggers) return console.fail("migrate", triggers.error());
+  for (const auto& record : *records) {
+    const auto* trigger = adoption::trigger_on(*triggers, record.table);
+    if (trigger != nullptr && trigger->needs_no_record()) continue;
+    return console.fail(
+        "migrate", adoption::adoption_refused(
+                       fmt::format("{0} is adopted. Run `postrider migrate --release {0}` first.",
+                                   record.table),
+                       ErrorCode::conflict));
+  }
+  return std::nullopt;
 }
 
 }  // namespace postrider::cli

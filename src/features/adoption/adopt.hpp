@@ -18,7 +18,8 @@ namespace postrider::cli {
 [[nodiscard]] ExitCode release_table(const MigrateOptions& options, const Session& session,
                                      Console& console);
 
-/// Refuses a rollback that would forget adopted tables, whose triggers would then fail.
+/// Refuses a rollback that would forget adopted tables, whose rows would then not be sent, or whose
+/// triggers would fail.
 [[nodiscard]] std::optional<ExitCode> check_nothing_adopted(const Session& session,
                                                             Console& console);
 

@@ -1,140 +1,232 @@
 #include "features/adoption/adopted_rows.hpp"
 
 #include <algorithm>
-#include <condition_variable>
-#include <mutex>
-#include <stop_token>
+#include <atomic>
+#include <chrono>
+#include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
+#include "daemon/service_reporter.hpp"
+#include "features/adoption/reading_session.hpp"
 #include "features/adoption/row_mover.hpp"
-#include "features/common/statements.hpp"
 
 namespace postrider::cli {
 namespace {
 
-using MoverClock = std::chrono::steady_clock;
+using adoption::AdoptionRecord;
+using adoption::MovedBatch;
+using service::Next;
 
 constexpr milliseconds adoptions_refresh_interval{10'000};
-/// It also bounds how long a relay without adopted tables waits for this thread when it stops.
+/// It also bounds how long a relay without adopted tables waits for this service when it stops.
 constexpr milliseconds adoptions_read_timeout{2000};
-constexpr milliseconds mover_retry_interval{1000};
 constexpr milliseconds mover_minimum_pause{10};
 constexpr milliseconds mover_maximum_pause{200};
 /// An idle mover pauses this many times as long as its poll took, which matters without an index.
 constexpr int mover_idle_factor = 10;
+/// Rows that stay locked for this long are reported, because their table may have no time column.
+constexpr milliseconds max_blocked_time{60'000};
+/// How long a single pass waits for progress while a row is suspected of causing failures.
+constexpr milliseconds max_pass_stall{15'000};
 
-/// The movers of all adopted tables, and their connection.
-class AdoptedTables {
+/// Returns the tables whose rows the relay moves.
+Result<std::vector<AdoptionRecord>> list_moved_tables(const Session& session, Deadline deadline) {
+  const auto reader = session.backend().table_reader();
+  adoption::ReadingSession reading(*reader, deadline);
+  auto records = adoption::list_adoptions(reading);
+  if (records) {
+    std::erase_if(*records, [](const auto& record) {
+      return record.method == adoption::AdoptionMethod::trigger;
+    });
+  }
+  return records;
+}
+
+/// A role from before this table existed must still be able to run a relay.
+bool may_not_list_adoptions(const Error& error) {
+  return error.code == ErrorCode::permission_denied;
+}
+
+void warn_of_unreadable_adoptions(observe::Log& log) {
+  log.write(Severity::warning, "adoptions_unreadable",
+            {{"detail",
+              "this role may not read outbox_adoptions, so no adopted table is relayed. Run "
+              "`postrider migrate --grants`."}});
+}
+
+/// Moves the rows of one table, and logs what goes wrong.
+class TableMover final : public service::Service {
  public:
-  AdoptedTables(const Session& session, observe::Log& log) : session_(session), log_(log) {}
+  TableMover(const Session& session, observe::Log& log, const AdoptionRecord& record)
+      : Service("adoption:" + record.table),
+        session_(session),
+        log_(log),
+        database_(session.backend().saga_store()),
+        mover_(record, *random_) {}
 
-  [[nodiscard]] bool empty() const { return movers_.empty(); }
-
-  /// Reads which tables are adopted.
-  Result<void> refresh(Deadline deadline) {
-    if (!database_) database_ = session_.backend().saga_store();
-    const auto records = maintenance::in_transaction<std::vector<maintenance::AdoptionRecord>>(
-        *database_, deadline, maintenance::list_adoptions);
-    if (records) {
-      movers_.clear();
-      for (const auto& record : *records) {
-        if (record.method != maintenance::AdoptionMethod::trigger) movers_.emplace_back(record);
-      }
-    }
-    if (movers_.empty()) database_.reset();
-    if (records) return {};
-    // A role from before this table existed must still be able to run a relay.
-    if (records.error().code != ErrorCode::permission_denied) return records.error();
-    if (!std::exchange(warned_of_privileges_, true)) {
-      log_.write(Severity::warning, "adoptions_unreadable",
-                 {{"detail",
-                   "this role may not read outbox_adoptions, so no adopted table is relayed. Run "
-                   "`postrider migrate --grants`."}});
-    }
-    return {};
+  [[nodiscard]] const AdoptionRecord& record() const { return mover_.record(); }
+  /// Thread safety: any thread.
+  void retire() {
+    is_retired_ = true;
+    wake();
   }
 
-  struct Round {
-    bool moved = false;
-    bool more = false;
-    Result<void> result;
-  };
-
-  /// Moves one batch of each table.
-  Round move() {
-    Round round;
-    for (auto& mover : movers_) {
-      const auto batch = mover.move(*database_, session_.deadline());
-      if (!batch) {
-        log_.write(Severity::error, "adopted_table_failed",
-                   {{"table", mover.table_name()}, {"detail", batch.error().message}});
-        if (round.result) round.result = batch.error();
-        continue;
-      }
-      for (const auto& row : batch->invalid) {
-        log_.write(Severity::error, "adopted_row_invalid",
-                   {{"table", mover.table_name()}, {"key", row.key}, {"detail", row.problem}});
-      }
-      round.moved |= batch->moved > 0;
-      round.more |= batch->more;
+  Result<Next> step(const service::Context& context) override {
+    if (is_retired_) return Next::done();
+    const auto start = context.now();
+    if (start >= next_refresh_) {
+      mover_.forget_table();
+      next_refresh_ = start + adoptions_refresh_interval;
     }
-    return round;
+    const auto batch = move_batch(context.clock);
+    const auto end = context.now();
+    pause_ = std::max(pause_after(batch, std::chrono::ceil<milliseconds>(end - start)),
+                      time_until_retry(end));
+    if (failure_) return *failure_;
+    return Next::at(end + pause_);
+  }
+
+  /// The mover has decided how long to wait.
+  [[nodiscard]] service::Backoff backoff(const Error& /*error*/) const override {
+    return {pause_, pause_};
+  }
+
+  /// Moves what is unsent now.
+  Result<void> drain(const Clock& clock, StopSignals& signals) {
+    for (auto last_progress = clock.steady();;) {
+      const auto batch = move_batch(clock);
+      const auto now = clock.steady();
+      if (batch.moved > 0 || !batch.invalid.empty()) last_progress = now;
+      // A row may be the cause, and the others must not wait for it at every run.
+      const bool probes = failure_ && now - last_progress < max_pass_stall &&
+                          core::failure_cause(*failure_) == core::FailureCause::unclear;
+      const auto pause = batch.more ? milliseconds(0) : mover_maximum_pause;
+      if ((!batch.more && !probes) || signals.wait_for(std::max(pause, time_until_retry(now))))
+        return failure_ ? Result<void>(*failure_) : Result<void>();
+    }
+  }
+
+ private:
+  MovedBatch move_batch(const Clock& clock) {
+    auto batch = mover_.move(*database_, clock, session_.deadline());
+    for (const auto& row : batch.invalid) {
+      log_.write(Severity::error, "adopted_row_invalid",
+                 {{"table", record().table}, {"key", row.key}, {"detail", row.problem}});
+    }
+    if (!batch.is_blocked || !blocked_since_)
+      blocked_since_ = batch.is_blocked ? std::optional(clock.steady()) : std::nullopt;
+    auto failure = batch.failure;
+    // Rows that wait for their next try have not recovered.
+    if (!failure && batch.is_blocked) failure = failure_;
+    if (!failure && blocked_since_ && clock.steady() - *blocked_since_ > max_blocked_time) {
+      failure = adoption::adoption_refused(
+          "unsent rows have been locked for over a minute. End the transaction that holds them, "
+          "such as that of the application's own poller.",
+          ErrorCode::busy);
+    }
+    if (failure && (!failure_ || failure_->code != failure->code)) {
+      log_.write(Severity::error, "adopted_table_failed",
+                 {{"table", record().table}, {"detail", failure->message}});
+    }
+    failure_ = std::move(failure);
+    return batch;
+  }
+
+  [[nodiscard]] milliseconds time_until_retry(Instant now) const {
+    return std::chrono::ceil<milliseconds>(std::max(mover_.retry_at(), now) - now);
+  }
+
+  milliseconds pause_after(const MovedBatch& batch, milliseconds spent) {
+    const auto longest = std::min(mover_maximum_pause, session_.settings().relay.sleep);
+    idle_pause_ = batch.moved > 0
+                      ? mover_minimum_pause
+                      : std::max(std::min(2 * idle_pause_, longest), mover_minimum_pause);
+    if (batch.more) return milliseconds(0);
+    if (batch.moved > 0 || batch.failure) return idle_pause_;
+    return std::clamp(mover_idle_factor * spent, idle_pause_, adoptions_refresh_interval);
+  }
+
+  const Session& session_;
+  observe::Log& log_;
+  std::unique_ptr<SagaStore> database_;
+  std::unique_ptr<Random> random_ = system_random();
+  adoption::RowMover mover_;
+  std::atomic<bool> is_retired_ = false;
+  Instant next_refresh_;
+  milliseconds idle_pause_ = mover_minimum_pause;
+  milliseconds pause_{0};
+  std::optional<Instant> blocked_since_;
+  std::optional<Error> failure_;
+};
+
+/// Starts and retires movers as tables are adopted and released.
+class AdoptedTables final : public service::Service {
+ public:
+  AdoptedTables(const Session& session, observe::Log& log)
+      : Service("adopted_tables"), session_(session), log_(log) {}
+
+  Result<Next> step(const service::Context& context) override {
+    const auto next = Next::at(context.now() + adoptions_refresh_interval);
+    const auto records = list_moved_tables(session_, Deadline::after(adoptions_read_timeout));
+    if (!records && !may_not_list_adoptions(records.error())) return records.error();
+    if (!records) {
+      if (!std::exchange(warned_of_privileges_, true)) warn_of_unreadable_adoptions(log_);
+      return next;
+    }
+    std::erase_if(movers_, [&](const auto& mover) {
+      const bool is_wanted = std::ranges::find(*records, mover->record()) != records->end();
+      if (!is_wanted) mover->retire();
+      return !is_wanted;
+    });
+    if (!runner_) runner_.emplace(context.clock, service_reporter(log_));
+    for (const auto& record : *records) {
+      if (std::ranges::find(movers_, record, &TableMover::record) != movers_.end()) continue;
+      auto mover = std::make_shared<TableMover>(session_, log_, record);
+      if (auto started = runner_->start(mover); !started) return started.error();
+      movers_.push_back(std::move(mover));
+    }
+    return next;
+  }
+
+  void finish(const service::Context& /*context*/) override {
+    runner_.reset();
+    movers_.clear();
+  }
+
+  [[nodiscard]] service::Backoff backoff(const Error& /*error*/) const override {
+    return {milliseconds(1000), adoptions_refresh_interval};
   }
 
  private:
   const Session& session_;
   observe::Log& log_;
-  std::unique_ptr<SagaStore> database_;
-  std::vector<maintenance::RowMover> movers_;
+  std::vector<std::shared_ptr<TableMover>> movers_;
+  std::optional<service::Runner> runner_;
   bool warned_of_privileges_ = false;
 };
-
-void run_movers(const Session& session, observe::Log& log, const std::stop_token& stop) {
-  AdoptedTables tables(session, log);
-  const auto longest_pause = std::min(mover_maximum_pause, session.settings().relay.sleep);
-  auto next_refresh = MoverClock::now();
-  auto idle_pause = mover_minimum_pause;
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any sleeper;
-  while (!stop.stop_requested()) {
-    if (MoverClock::now() >= next_refresh) {
-      // The relay itself reports a database that fails.
-      const bool refreshed = tables.refresh(Deadline::after(adoptions_read_timeout)).ok();
-      next_refresh =
-          MoverClock::now() + (refreshed ? adoptions_refresh_interval : mover_retry_interval);
-    }
-    const auto start = MoverClock::now();
-    const auto round = tables.move();
-    if (round.more) continue;
-    const auto end = MoverClock::now();
-    idle_pause = round.moved
-                     ? mover_minimum_pause
-                     : std::max(std::min(2 * idle_pause, longest_pause), mover_minimum_pause);
-    auto wake = end + idle_pause;
-    if (!round.moved) {
-      wake = std::max(wake, end + mover_idle_factor * (end - start));
-      if (!round.result) wake = end + mover_retry_interval;
-    }
-    if (tables.empty() || wake > next_refresh) wake = next_refresh;
-    sleeper.wait_until(lock, stop, wake, [] { return false; });
-  }
-}
 
 }  // namespace
 
 Result<void> move_adopted_rows(const Session& session, StopSignals& signals, observe::Log& log) {
-  AdoptedTables tables(session, log);
-  if (auto read = tables.refresh(session.deadline()); !read) return read;
-  for (;;) {
-    const auto round = tables.move();
-    if (!round.more || signals.wait_for(milliseconds(0))) return round.result;
+  const auto records = list_moved_tables(session, session.deadline());
+  if (!records && !may_not_list_adoptions(records.error())) return records.error();
+  if (!records) {
+    warn_of_unreadable_adoptions(log);
+    return {};
   }
+  Result<void> first;
+  for (const auto& record : *records) {
+    if (signals.wait_for(milliseconds(0))) break;
+    auto drained = TableMover(session, log, record).drain(system_clock(), signals);
+    if (first) first = std::move(drained);
+  }
+  return first;
 }
 
-std::jthread keep_moving_adopted_rows(const Session& session, observe::Log& log) {
-  return std::jthread(
-      [&session, &log](const std::stop_token& stop) { run_movers(session, log, stop); });
+std::shared_ptr<service::Service> adopted_rows_service(const Session& session, observe::Log& log) {
+  return std::make_shared<AdoptedTables>(session, log);
 }
 
 }  // namespace postrider::cli

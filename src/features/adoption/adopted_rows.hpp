@@ -2,11 +2,12 @@
 /// \file
 /// Moves the rows of adopted tables into the outbox while a relay runs.
 
-#include <thread>
+#include <memory>
 
 #include "cli/session.hpp"
 #include "daemon/stop_signals.hpp"
 #include "observe/log.hpp"
+#include "service/runner.hpp"
 
 namespace postrider::cli {
 
@@ -15,8 +16,9 @@ namespace postrider::cli {
 [[nodiscard]] Result<void> move_adopted_rows(const Session& session, StopSignals& signals,
                                              observe::Log& log);
 
-/// For `relay --loop`: moves rows until the thread is destroyed, and logs errors. It holds a
-/// connection only if a table is adopted. Ownership: borrows both.
-[[nodiscard]] std::jthread keep_moving_adopted_rows(const Session& session, observe::Log& log);
+/// For `relay --loop`: runs a service named `adoption:TABLE`, with its own connection, for each
+/// table whose rows the relay moves. Ownership: borrows `session` and `log`.
+[[nodiscard]] std::shared_ptr<service::Service> adopted_rows_service(const Session& session,
+                                                                     observe::Log& log);
 
 }  // namespace postrider::cli

@@ -4,19 +4,25 @@
 ///
 /// One transaction writes the events and marks or deletes their rows, so a crash neither loses nor
 /// repeats a row. There is no position to get ahead of a late commit: each batch asks for whatever
-/// is unsent. The mover never waits for a row that the application has locked.
+/// is unsent. The mover never waits for a row that the application has locked, and
+/// `core::BatchIsolator` decides what follows a failure.
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "features/adoption/adoption.hpp"
+#include <postrider/clock.hpp>
 
-namespace postrider::maintenance {
+#include "core/batch_isolator.hpp"
+#include "features/adoption/unsent_rows.hpp"
 
-/// A row that is not a valid event. It stays unsent, and is listed in `outbox_adoption_skips`.
+namespace postrider::adoption {
+
+/// A row that cannot be moved. It stays unsent, and is listed in `outbox_adoption_skips`.
 struct InvalidRow {
   std::string key;
   std::string problem;
@@ -25,25 +31,50 @@ struct InvalidRow {
 struct MovedBatch {
   std::int64_t moved = 0;
   std::vector<InvalidRow> invalid;
-  bool more = false;  ///< The batch was full, and it made progress.
+  bool more = false;        ///< Another batch may follow at once.
+  bool is_blocked = false;  ///< Rows wait, but all are locked or are behind one that must wait.
+  /// What keeps rows from being moved. With row level security, others may have been moved.
+  std::optional<Error> failure;
 };
 
 /// Thread safety: one thread at a time.
 class RowMover {
  public:
-  /// Requires: the method of `record` is not `trigger`.
-  explicit RowMover(AdoptionRecord record) : record_(std::move(record)) {}
+  /// Requires: the method of `record` is not `trigger`. Ownership: `random` must outlive the mover.
+  RowMover(AdoptionRecord record, Random& random);
 
-  [[nodiscard]] const std::string& table_name() const { return record_.table; }
+  [[nodiscard]] const AdoptionRecord& record() const { return record_; }
 
   /// Moves one batch. It moves nothing while another relay is moving rows of this table.
-  Result<MovedBatch> move(SagaStore& database, Deadline deadline);
+  MovedBatch move(SagaStore& database, const Clock& clock, Deadline deadline);
+  /// During an outage, `move` is not to be called before this time.
+  [[nodiscard]] Instant retry_at() const { return isolator_.retry_at(); }
+  /// Makes the next batch read the table's columns and policies again.
+  void forget_table() { table_.reset(); }
 
  private:
-  Result<MovedBatch> move_in(SqlSession& session);
+  /// What one transaction has done so far. It is still known after a failure.
+  struct Attempt {
+    Instant now;
+    MovedBatch batch = {};
+    std::vector<UnsentRow> chosen = {};
+    std::vector<std::string> moved = {};
+    std::set<std::string> held_aggregates = {};
+    bool is_idle = false;
+  };
+
+  Result<void> move_in(SqlSession& session, Attempt& attempt);
+  /// Returns false if another relay has its turn.
+  Result<bool> take_turn(SqlSession& session);
+  void choose_among(std::span<const UnsentRow> rows, Attempt& attempt) const;
+  Result<void> move_chosen(SqlSession& session, UnsentRows& unsent, Attempt& attempt);
+  MovedBatch after_failure(SagaStore& database, const Attempt& attempt, Error error, Instant now);
+  Result<void> set_aside(SqlSession& session, const UnsentRow& row, const std::string& problem);
 
   AdoptionRecord record_;
+  core::BatchIsolator isolator_;
   std::optional<AdoptedTable> table_;  // read again after an error, as its columns may have changed
+  bool looks_far_ = false;
 };
 
-}  // namespace postrider::maintenance
+}  // namespace postrider::adoption

@@ -205,7 +205,6 @@ class RelayRun {
     if (const auto started = start(runner, services); !started)
       return console_.fail("relay", started.error());
     end_at_signal(daemon, [&relay] { relay.request_stop(); });
-    const auto mover = keep_moving_adopted_rows(session_, log_);
     return close(relay, loop(relay));
   }
 
@@ -254,6 +253,7 @@ class RelayRun {
   service::Services loop_services(Monitor& monitor) {
     return {
         backlog_watch_service(session_.settings(), monitor.sampler(), telemetry_),
+        adopted_rows_service(session_, log_),
         failure_recorder(session_),
         replay_service(session_, log_),
         pooler_warning_service(session_, log_),

@@ -13,6 +13,7 @@ void add_migrate(Command app) {
                              "  postrider migrate --status\n"
                              "  postrider migrate --print > postrider.sql\n"
                              "  postrider migrate --write db/migration --from-step 5\n"
+                             "  postrider migrate --adopt outbox --with-rows --dry-run\n"
                              "  postrider migrate --adopt outbox --with-rows --map type=kind\n"
                              "  postrider migrate --down-to 0\n");
   migrate.runs(run_migrate)
@@ -30,18 +31,32 @@ void add_migrate(Command app) {
   auto adopt = migrate.option("--adopt", "TABLE", chosen.adopt,
                               "Also relay the rows of an existing outbox table");
   adopt.excludes(status).excludes(down);
+  auto with_rows = migrate
+                       .flag("--with-rows", chosen.with_rows,
+                             "With --adopt, also send the unsent rows that the table already has")
+                       .needs(adopt);
   migrate
-      .flag("--with-rows", chosen.with_rows,
-            "With --adopt, also send the unsent rows that the table already has")
-      .needs(adopt);
+      .option("--since", "TIME", chosen.since,
+              "With --with-rows, send only the rows written since this time, or this long ago")
+      .needs(with_rows);
   migrate
       .option("--map", "FIELD=COLUMN", chosen.map,
-              "With --adopt, map fields to columns, as in type=kind,sent=done")
+              "With --adopt, map a field to a COLUMN, header:NAME or const:TEXT, as in type=kind")
       .needs(adopt);
   migrate
       .flag("--delete-rows", chosen.delete_rows,
             "With --adopt, make the relay delete each row that it has processed")
       .needs(adopt);
+  migrate
+      .option("--renamed-from", "TABLE", chosen.renamed_from,
+              "With --adopt, continue the adoption of a table that had this name")
+      .needs(adopt);
+  migrate
+      .flag("--dry-run", chosen.dry_run,
+            "With --adopt, show the next event and the number of rows, and change nothing")
+      .needs(adopt)
+      .excludes(print);
+  migrate.flag("--yes", chosen.yes, "With --adopt, go on in spite of warnings").needs(adopt);
   auto grants = migrate
                     .flag("--grants", chosen.grants,
                           "Also create database roles, each with only the privileges it needs")
@@ -63,6 +78,7 @@ void add_migrate(Command app) {
       .excludes({adopt, grants});
   migrate.option("--release", "TABLE", chosen.release, "Stop relaying an adopted table")
       .excludes({status, down, adopt, grants, write});
+  migrate.add_operator(chosen.reason, chosen.operator_name);
   migrate.add_database();
 }
 

@@ -27,6 +27,12 @@ struct MigrateOptions {
   std::vector<std::string> map;  ///< FIELD=COLUMN pairs for `adopt`
   bool delete_rows = false;
   std::optional<std::string> release;
+  std::string since;
+  std::string renamed_from;
+  bool dry_run = false;
+  bool yes = false;
+  std::string reason;
+  std::string operator_name;
 };
 
 struct SourceCommandOptions {

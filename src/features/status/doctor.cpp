@@ -8,7 +8,8 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "features/access/grants.hpp"
-#include "features/adoption/adoption.hpp"
+#include "features/adoption/reading_session.hpp"
+#include "features/adoption/watch.hpp"
 #include "features/config/config_findings.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
@@ -97,8 +98,9 @@ void examine_source(const Session& session, Diagnosis& diagnosis) {
 }
 
 void examine_adopted_tables(const Session& session, Diagnosis& diagnosis) {
-  const auto found =
-      maintenance::examine_adoptions(*session.backend().saga_store(), session.deadline());
+  const auto reader = session.backend().table_reader();
+  adoption::ReadingSession reading(*reader, session.deadline());
+  const auto found = adoption::examine_adoptions(reading);
   if (!found) return diagnosis.findings.push_back(not_examined("adopted tables", found.error()));
   diagnosis.facts.insert(diagnosis.facts.end(), found->facts.begin(), found->facts.end());
   append(diagnosis.findings, found->findings);

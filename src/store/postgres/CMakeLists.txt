@@ -2,7 +2,7 @@ postrider_library(store_postgres
   SOURCES
     libpq_driver.cpp
     pgoutput.hpp pgoutput.cpp
-    postgres_adoption.hpp postgres_adoption.cpp
+    postgres_adoption.cpp
     postgres_claim.cpp
     postgres_connection.cpp
     postgres_doctor.cpp
@@ -41,11 +41,10 @@ postrider_library(store_postgres
     wal_store.cpp
     wal_stream.hpp wal_stream.cpp
   DEPENDS base values store_common store_sql
-  PRIVATE_DEPENDS postrider_dep_libpq postrider_dep_fmt Threads::Threads)
+  PRIVATE_DEPENDS store_adoption postrider_dep_libpq postrider_dep_fmt Threads::Threads)
 
 postrider_embed_sql(store_postgres
   FILES
-    sql/adoption.sql
     sql/audit.sql
     sql/claim.sql
     sql/cursor_mark.sql

@@ -7,7 +7,6 @@
 
 #include "store/common/schema_change.hpp"
 #include "store/common/sql_names.hpp"
-#include "store/postgres/postgres_adoption.hpp"
 #include "store/postgres/postgres_session.hpp"
 #include "store/sql/migrator.hpp"
 #include "store_postgres_sql.hpp"
@@ -34,19 +33,6 @@ class PostgresMigrator final : public SqlMigrator {
  public:
   explicit PostgresMigrator(PostgresOptions options)
       : SqlMigrator(&session_), session_(std::move(options), Use::schema) {}
-
-  Result<AdoptionReport> adopt(const Adoption& adoption, Deadline deadline) {
-    AdoptionReport report;
-    const auto done = around_step(deadline, [&]() -> Result<void> {
-      auto planned = plan_adoption(session_.native(), adoption, deadline);
-      if (!planned) return planned.error();
-      report = std::move(planned).value();
-      if (adoption.dry_run || report.was_adopted) return {};
-      return session_.run_script(report.sql, "adopting a table");
-    });
-    if (!done) return done.error();
-    return report;
-  }
 
  private:
   Result<AppliedSteps> read_steps(Deadline deadline) override {
@@ -147,11 +133,6 @@ Result<MigrationScripts> postgres_migration_scripts(const PostgresOptions& optio
 
 std::unique_ptr<Migrator> make_postgres_migrator(PostgresOptions options) {
   return std::make_unique<store::postgres::PostgresMigrator>(std::move(options));
-}
-
-Result<AdoptionReport> adopt_postgres_table(PostgresOptions options, const Adoption& adoption,
-                                            Deadline deadline) {
-  return store::postgres::PostgresMigrator(std::move(options)).adopt(adoption, deadline);
 }
 
 }  // namespace postrider

@@ -25,7 +25,8 @@ SELECT table_name, method, mapping FROM {schema}{prefix}outbox_adoptions ORDER B
 SELECT CAST(current_schema() AS text);
 
 -- name: adoption_columns_postgres
--- One row per column of a table, as read_table expects it. The catalog.
+-- One row per column of a table, as AdoptedTable::read expects it. Row level security shows all
+-- rows only if a policy of this role is plainly `true`, and no restrictive one applies. The catalog.
 SELECT
   format('%I.%I', n.nspname, c.relname) AS table_name,
   CAST(a.attname AS text) AS column_name,
@@ -33,6 +34,8 @@ SELECT
     WHEN t.typcategory = 'B' THEN 'boolean'
     WHEN t.typcategory = 'D' THEN 'timestamp'
     WHEN t.typname IN ('int2', 'int4', 'int8', 'bytea') THEN format_type(t.oid, NULL)
+    WHEN t.typname IN ('oid', 'lo') THEN 'large object'
+    WHEN t.typname IN ('numeric', 'float4', 'float8') THEN 'numeric'
     ELSE 'text'
   END AS plain_type,
   format_type(a.atttypid, a.atttypmod) AS exact_type,
@@ -51,8 +54,37 @@ SELECT
     WHERE i.indrelid = c.oid
       AND (i.indkey[0] = a.attnum
         OR strpos(pg_get_expr(i.indpred, c.oid), CAST(a.attname AS text)) > 0)) AS index_name,
-  'ctid' AS storage
+  CASE
+    WHEN CAST('timestamptz' AS regtype) IN (t.oid, t.typbasetype) THEN 'instant'
+    WHEN a.attidentity <> '' OR EXISTS (
+      SELECT
+      FROM pg_attrdef AS d
+      WHERE d.adrelid = c.oid
+        AND d.adnum = a.attnum
+        AND pg_get_expr(d.adbin, c.oid) LIKE 'nextval(%') THEN 'counter'
+  END AS column_trait,
+  'ctid' AS storage,
+  CASE
+    WHEN NOT c.relrowsecurity THEN NULL
+    WHEN NOT row_security_active(c.oid) OR (policies.reads AND policies.updates) THEN 'sees all'
+    WHEN policies.reads THEN 'read only'
+    ELSE 'hides rows'
+  END AS table_trait
 FROM pg_class AS c
+  CROSS JOIN LATERAL (
+    SELECT
+      bool_or(p.polpermissive AND p.is_true) FILTER (WHERE p.polcmd IN ('*', 'r'))
+        AND bool_and(p.polpermissive OR p.is_true) FILTER (WHERE p.polcmd IN ('*', 'r')) AS reads,
+      bool_or(p.polpermissive AND p.is_true) FILTER (WHERE p.polcmd IN ('*', 'w'))
+        AND bool_and(p.polpermissive OR p.is_true) FILTER (WHERE p.polcmd IN ('*', 'w')) AS updates
+    FROM (
+      SELECT polcmd, polpermissive, pg_get_expr(polqual, polrelid) = 'true' AS is_true
+      FROM pg_policy
+      WHERE polrelid = c.oid
+        AND EXISTS (
+          SELECT
+          FROM unnest(polroles) AS r
+          WHERE CASE WHEN r = 0 THEN true ELSE pg_has_role(r, 'USAGE') END)) AS p) AS policies
   INNER JOIN pg_namespace AS n ON n.oid = c.relnamespace
   INNER JOIN pg_attribute AS a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
   INNER JOIN pg_type AS t ON t.oid = a.atttypid
@@ -61,7 +93,7 @@ WHERE c.oid = to_regclass(CAST(:table AS text))
 ORDER BY a.attnum;
 
 -- name: adoption_columns_mariadb
--- The same. The last column is the storage engine.
+-- The same, with the storage engine and the kind of server.
 SELECT
   c.table_name,
   c.column_name,
@@ -78,7 +110,12 @@ SELECT
       AND s.seq_in_index = 1
     ORDER BY s.non_unique
     LIMIT 1),
-  t.engine
+  CASE
+    WHEN c.data_type = 'timestamp' THEN 'instant'
+    WHEN c.extra LIKE '%auto_increment%' THEN 'counter'
+  END,
+  t.engine,
+  CASE WHEN version() NOT LIKE '%MariaDB%' THEN 'mysql' END
 FROM information_schema.columns AS c
   CROSS JOIN information_schema.tables AS t
 WHERE c.table_schema = database()
@@ -112,7 +149,10 @@ SELECT
     WHERE i.type = 'index'
       AND i.tbl_name = t.name
       AND instr(substr(i.sql, instr(i.sql, '(')), c.name) > 0),
-  CASE WHEN NOT t.wr THEN 'rowid' END
+  CASE WHEN c.pk = 1 AND NOT t.wr AND lower(c.type) = 'integer' AND NOT EXISTS (
+    SELECT 1 FROM pragma_table_info(t.name) AS k WHERE k.pk > 1) THEN 'counter' END,
+  CASE WHEN NOT t.wr THEN 'rowid' END,
+  NULL
 FROM pragma_table_list AS t
   CROSS JOIN pragma_table_info(t.name) AS c
 WHERE t.schema = 'main'
@@ -122,30 +162,89 @@ ORDER BY c.cid;
 
 -- name: adoption_triggers_postgres
 -- The tables that have a forwarding trigger of this outbox, and whether it fires: A is always, O is
--- except in replica sessions. The catalog.
-SELECT format('%I.%I', n.nspname, c.relname), CAST(t.tgenabled AS text), CAST(t.tgname AS text)
+-- except in replica sessions. A partitioned table has the worst state of its partitions. The catalog.
+SELECT
+  format('%I.%I', n.nspname, c.relname),
+  (
+    SELECT CAST(own.tgenabled AS text)
+    FROM pg_trigger AS own
+    WHERE own.tgname = t.tgname
+      AND (own.oid = t.oid OR own.tgrelid IN (SELECT relid FROM pg_partition_tree(c.oid)))
+    ORDER BY strpos('DROA', CAST(own.tgenabled AS text))
+    LIMIT 1),
+  CAST(t.tgname AS text),
+  CAST(p.proname AS text),
+  p.prosrc
 FROM pg_trigger AS t
   INNER JOIN pg_class AS c ON c.oid = t.tgrelid
   INNER JOIN pg_namespace AS n ON n.oid = c.relnamespace
   INNER JOIN pg_proc AS p ON p.oid = t.tgfoid
   INNER JOIN pg_class AS events ON events.relnamespace = p.pronamespace
 WHERE t.tgname = '{prefix}postrider_forward'
+  AND t.tgparentid = 0
   AND events.oid = to_regclass('{schema}{prefix}outbox_events')
 ORDER BY 1;
 
 -- name: adoption_triggers_mariadb
 -- The same. A trigger cannot be disabled here.
-SELECT event_object_table, 'A', trigger_name
+SELECT event_object_table, 'A', trigger_name, trigger_name, action_statement
 FROM information_schema.triggers
 WHERE event_object_schema = database()
   AND locate('{prefix}postrider_forward_', trigger_name) = 1;
 
 -- name: adoption_triggers_sqlite
 -- The same.
-SELECT tbl_name, 'A', name
+SELECT tbl_name, 'A', name, name, sql
 FROM sqlite_master
 WHERE type = 'trigger'
   AND instr(name, '{prefix}postrider_forward_') = 1;
+
+-- name: adoption_similar_tables_postgres
+-- Tables that are not adopted, and whose name contains that of one that is. The catalog.
+SELECT name
+FROM (
+  SELECT format('%I.%I', n.nspname, c.relname) AS name
+  FROM pg_class AS c
+    INNER JOIN pg_namespace AS n ON n.oid = c.relnamespace
+  WHERE c.relkind IN ('r', 'p')
+    AND NOT c.relispartition
+    AND c.relname <> CAST(:name AS text)
+    AND strpos(c.relname, CAST(:name AS text)) > 0) AS tables
+WHERE name NOT IN (SELECT table_name FROM {schema}{prefix}outbox_adoptions)
+ORDER BY 1
+LIMIT 100;
+
+-- name: adoption_similar_tables_mariadb
+-- The same.
+SELECT table_name
+FROM information_schema.tables
+WHERE table_schema = database()
+  AND locate(:name, table_name) > 0
+  AND CAST(table_name AS BINARY) NOT IN (
+    SELECT CAST(a.table_name AS BINARY) FROM {prefix}outbox_adoptions AS a)
+ORDER BY 1
+LIMIT 100;
+
+-- name: adoption_similar_tables_sqlite
+-- The same.
+SELECT name
+FROM sqlite_master
+WHERE type = 'table'
+  AND instr(name, :name) > 0
+  AND name NOT IN (SELECT table_name FROM {prefix}outbox_adoptions)
+ORDER BY 1
+LIMIT 100;
+
+-- name: adoption_attended
+-- A row if a relay holds a lease, or if an event was written within five minutes, as by a relay
+-- that cron starts. All partitions, and the primary key of the events.
+SELECT 1
+FROM {schema}{prefix}outbox_partitions
+WHERE leased_until > {now}
+UNION ALL
+SELECT 1
+FROM (SELECT created_at FROM {schema}{prefix}outbox_events ORDER BY seq DESC LIMIT 1) AS newest
+WHERE created_at > {now_plus_ms -300000};
 
 -- name: adoption_lock_postgres
 -- Makes this relay the only one that moves rows of the table, which keeps their order. So the locks
@@ -180,4 +279,10 @@ SET @postrider_ordering = 'off';
 -- name: adoption_skip_row
 -- Records a row that is not a valid event. Primary key.
 INSERT INTO {schema}{prefix}outbox_adoption_skips (table_name, row_key, problem)
-VALUES (:table, :key, :problem);
+VALUES (:table, :key, :problem)
+{if_absent};
+
+-- name: adoption_audit
+-- In the transaction of the change. No index.
+INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)
+VALUES ({now}, :who, :action, :object, :reason, :detail);

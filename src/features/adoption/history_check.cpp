@@ -1,0 +1,158 @@
+#include "features/adoption/history_check.hpp"
+
+#include <algorithm>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/utf8.hpp"
+#include "store/adoption/layouts.hpp"
+#include "store/adoption/row_sql.hpp"
+#include "store/adoption/statements.hpp"
+
+namespace postrider::adoption {
+namespace {
+
+using Sign = Result<std::optional<std::string>>;
+
+/// A table without times is taken for a log of old events if it has more rows than this.
+constexpr std::int64_t max_plausible_backlog = 1000;
+
+bool means_sent(const std::string& status) {
+  static const auto words = split_words(
+      "sent published processed done complete completed succeeded success successful delivered "
+      "dispatched acked acknowledged relayed finished handled ok",
+      ' ');
+  return std::ranges::find(words, simplified_name(status)) != words.end();
+}
+
+class HistoryCheck {
+ public:
+  HistoryCheck(SqlSession& session, const AdoptionPlan& plan, std::int64_t count)
+      : session_(session), plan_(plan), table_(plan.table), row_(plan.table), count_(count) {}
+
+  /// A column that the adoption does not use may tell the sent rows from the others.
+  Sign in_column(const TableColumn& column) {
+    const auto is_mapped = [&](const auto& pair) { return pair.second == column.name; };
+    if (std::ranges::any_of(table_.mapping(), is_mapped) ||
+        column.name.find_first_of(":{}'`\"\\$") != std::string::npos) {
+      return std::optional<std::string>();
+    }
+    const auto name = simplified_name(column.name);
+    if (name.find("status") != std::string::npos || name.ends_with("state"))
+      return in_status(column);
+    const bool is_marker = column.kind == ColumnKind::boolean || column.type == "tinyint(1)" ||
+                           (column.kind == ColumnKind::time && !column.required);
+    if (is_usual_name("sent", column.name) || (is_marker && !table_.has("sent")))
+      return in_marker(column);
+    return std::optional<std::string>();
+  }
+
+  /// A reader that keeps its position elsewhere, as Debezium does, leaves old rows unmarked.
+  Sign in_age() {
+    std::optional<std::string> sign;
+    if (table_.has("sent")) {
+      const auto marked = count_rows(
+          session_,
+          fmt::format("(SELECT 1 AS one FROM {} WHERE NOT coalesce({}, false) LIMIT 1) AS m",
+                      row_.from(), row_.unsent()));
+      if (!marked) return marked.error();
+      if (*marked > 0) return sign;
+    }
+    if (!table_.has_time("created_at")) {
+      if (count_ <= max_plausible_backlog) return sign;
+      return std::optional(fmt::format(
+          "Nothing in the table shows which of its {} rows have been sent before, so all would be "
+          "sent. Leave out --with-rows, or delete the old rows first.",
+          count_));
+    }
+    const auto old =
+        count_where(fmt::format("{} < {} - 86400", row_.seconds("created_at"), row_.seconds_now()));
+    if (!old) return old.error();
+    if (*old == 0) return sign;
+    return std::optional(fmt::format(
+        "{} of the {} rows are older than a day, and no row is marked as sent, so they may have "
+        "been sent before. Add --since TIME, or leave out --with-rows.",
+        *old, count_));
+  }
+
+ private:
+  Result<std::int64_t> count_where(const std::string& condition) {
+    return count_rows(
+        session_, fmt::format("{} WHERE {} AND {}", row_.from(), plan_.rows_to_send, condition));
+  }
+
+  Sign in_status(const TableColumn& column) {
+    const auto found = run_built(
+        session_, "adopted_statuses",
+        fmt::format(
+            "SELECT substr({}, 1, 40), count(*) FROM {} WHERE {} GROUP BY 1 ORDER BY 2 DESC, "
+            "1 LIMIT 8",
+            row_.text(column), row_.from(), plan_.rows_to_send),
+        {}, {SqlType::text, SqlType::integer});
+    if (!found) return found.error();
+    std::vector<std::string> counts;
+    std::string sent;
+    std::string unsent;
+    for (const auto& each : found->rows) {
+      const auto status = clean_text(string_in(each[0]), 40);
+      counts.push_back(fmt::format("{} \"{}\"", std::get<std::int64_t>(each[1]), status));
+      if (auto& kept = means_sent(status) ? sent : unsent; kept.empty()) kept = status;
+    }
+    if (sent.empty() && (table_.has("sent") || counts.size() < 2))
+      return std::optional<std::string>();
+    return std::optional(fmt::format(
+        "The column {0} suggests that some of the rows have been sent before: it has {1}. To send "
+        "only the others, add --map sent={0},unsent_value={2},sent_value={3}.",
+        column.name, fmt::join(counts, ", "), sent.empty() || unsent.empty() ? "VALUE" : unsent,
+        sent.empty() ? "VALUE" : sent));
+  }
+
+  Sign in_marker(const TableColumn& column) {
+    auto is_set = row_.value(column) + " IS NOT NULL";
+    if (column.kind == ColumnKind::boolean) is_set = row_.value(column) + " <> false";
+    if (column.kind == ColumnKind::integer) is_set = row_.value(column) + " <> 0";
+    const auto set = count_where(is_set);
+    if (!set) return set.error();
+    // A column that is set in all rows, such as updated_at, tells nothing unless its name does.
+    if (*set == 0 || (*set == count_ && !is_usual_name("sent", column.name)))
+      return std::optional<std::string>();
+    return std::optional(fmt::format(
+        "The column {0} is set in {1} of the {2} rows, which may have been sent before. To send "
+        "only the others, add --map sent={0}.",
+        column.name, *set, count_));
+  }
+
+  SqlSession& session_;
+  const AdoptionPlan& plan_;
+  const AdoptedTable& table_;
+  RowSql row_;
+  std::int64_t count_;
+};
+
+}  // namespace
+
+Sign find_sent_history(SqlSession& session, const AdoptionRequest& request,
+                       const AdoptionPlan& plan, std::int64_t count) {
+  const bool by_trigger = plan.record.method == AdoptionMethod::trigger;
+  if (by_trigger && plan.earlier && !request.since) {
+    return std::optional(fmt::format(
+        "The trigger may have forwarded some of these {} rows before: a row without a UUID, or "
+        "whose event has been purged, would be sent again. Add --since with the time at which the "
+        "trigger stopped.",
+        count));
+  }
+  HistoryCheck check(session, plan, count);
+  for (const auto& column : plan.table.columns()) {
+    if (auto sign = check.in_column(column); !sign || *sign) return sign;
+  }
+  // Where rows are deleted once they are sent, an old row is simply late.
+  if (request.since || plan.earlier || plan.record.method == AdoptionMethod::delete_rows)
+    return std::optional<std::string>();
+  return check.in_age();
+}
+
+}  // namespace postrider::adoption

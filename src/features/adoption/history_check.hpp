@@ -1,0 +1,19 @@
+#pragma once
+/// \file
+/// Looks for signs that an adoption would send rows that have been sent before.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "store/adoption/plan.hpp"
+
+namespace postrider::adoption {
+
+/// Returns the first sign, with what to do instead. `count` is the number of `plan.rows_to_send`.
+[[nodiscard]] Result<std::optional<std::string>> find_sent_history(SqlSession& session,
+                                                                   const AdoptionRequest& request,
+                                                                   const AdoptionPlan& plan,
+                                                                   std::int64_t count);
+
+}  // namespace postrider::adoption

@@ -1,0 +1,312 @@
+#include "features/adoption/preview.hpp"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/utf8.hpp"
+#include "core/batch_isolator.hpp"
+#include "features/adoption/history_check.hpp"
+#include "features/adoption/row_event.hpp"
+#include "store/adoption/layouts.hpp"
+#include "store/adoption/row_sql.hpp"
+#include "store/adoption/statements.hpp"
+
+namespace postrider::adoption {
+namespace {
+
+/// PostgreSQL and SQLite keep writers out while a trigger's old rows are copied.
+constexpr std::int64_t max_quickly_copied_rows = 50'000;
+
+class Previewer {
+ public:
+  Previewer(SqlSession& session, const AdoptionRequest& request, const AdoptionPlan& plan)
+      : session_(session), request_(request), plan_(plan), table_(plan.table), row_(plan.table) {}
+
+  Result<AdoptionPreview> run() {
+    for (const auto step : {&Previewer::check_zone_name, &Previewer::count, &Previewer::read_event,
+                            &Previewer::check_history, &Previewer::check_lost_skips,
+                            &Previewer::check_audience, &Previewer::check_times}) {
+      if (auto done = (this->*step)(); !done) return done.error();
+    }
+    check_row_security();
+    check_order();
+    check_trigger();
+    return std::move(preview_);
+  }
+
+ private:
+  [[nodiscard]] bool by_trigger() const { return plan_.record.method == AdoptionMethod::trigger; }
+
+  /// What the operator has accepted once does not stop a deployment that repeats the command.
+  void object_once(std::string text) {
+    (plan_.earlier ? preview_.notes : preview_.concerns).push_back(std::move(text));
+  }
+
+  Result<std::int64_t> count_where(const std::string& condition) {
+    if (condition.empty()) return std::int64_t{0};
+    return count_rows(session_, fmt::format("{} WHERE {}", row_.from(), condition));
+  }
+
+  Result<void> count() {
+    const auto sent = count_where(plan_.rows_to_send);
+    if (!sent) return sent.error();
+    const auto left = count_where(plan_.rows_left_alone);
+    if (!left) return left.error();
+    preview_.rows_to_send = *sent;
+    preview_.rows_left_alone = *left;
+    return {};
+  }
+
+  Result<void> read_event() {
+    const bool is_next = preview_.rows_to_send > 0;
+    if (is_next && table_.is_on_mysql()) {
+      const auto set = run_built(session_, "adopted_sort", std::string(mysql_large_sort));
+      if (!set) return set.error();
+    }
+    auto rows =
+        is_next ? fmt::format("WHERE {} ORDER BY {}", plan_.rows_to_send, row_.order()) : "";
+    if (!is_next && table_.has("filter")) rows = "WHERE " + row_.unsent();
+    auto found = run_built(
+        session_, "adopted_preview",
+        fmt::format("SELECT {} FROM {} {} LIMIT 1", event_columns(table_, true), row_.from(), rows),
+        {}, event_column_types());
+    // A trigger that copies no old row needs no privilege to read the table.
+    if (!found && !is_next && found.error().code == ErrorCode::permission_denied) return {};
+    if (!found && core::failure_cause(found.error()) != core::FailureCause::item)
+      return found.error();
+    if (found && found->rows.empty()) return {};
+    auto event = found ? event_of_row(table_, std::move(found->rows.front())) : found.error();
+    if (!event) {
+      object_once(fmt::format("{} is not a valid event: {} {} If a column is wrong, use --map.",
+                              is_next ? "The next row" : "A row of the table",
+                              event.error().message,
+                              by_trigger() ? "The insert of such a row may fail."
+                                           : "The relay sets such a row aside."));
+      return {};
+    }
+    preview_.event = std::move(event).value();
+    return check_large_object(preview_.event->payload);
+  }
+
+  // Hibernate writes a @Lob field as a large object even if its column has the type text.
+  Result<void> check_large_object(const std::string& payload) {
+    if (table_.dialect() != SqlDialect::postgres || table_.column("payload") == nullptr ||
+        payload.size() < 5 || payload.size() > 10 ||
+        payload.find_first_not_of("0123456789") != std::string::npos) {
+      return {};
+    }
+    const auto found = count_rows(
+        session_, "pg_catalog.pg_largeobject_metadata WHERE CAST(oid AS bigint) = " + payload);
+    if (!found) return found.error();
+    if (*found == 0) return {};
+    object_once(
+        fmt::format("The payload is the number of a large object. To send its content, add --map "
+                    "payload=lob:{}.",
+                    table_.column("payload")->name));
+    return {};
+  }
+
+  Result<std::int64_t> count_earlier_skips() {
+    if (!plan_.earlier || by_trigger()) return std::int64_t{0};
+    return count_rows(session_, fmt::format("{} WHERE table_name = {} AND problem IS NULL",
+                                            skips_table, row_.literal(plan_.earlier->table)));
+  }
+
+  Result<void> check_history() {
+    if (!request_.with_rows || preview_.rows_to_send == 0) return {};
+    const auto skipped = count_earlier_skips();
+    if (!skipped) return skipped.error();
+    if (plan_.earlier && !by_trigger() && *skipped == 0) return {};
+    const auto sign = find_sent_history(session_, request_, plan_, preview_.rows_to_send);
+    if (!sign) return sign.error();
+    if (*sign) preview_.concerns.push_back(**sign);
+    return {};
+  }
+
+  /// The rows that are left alone are known by key and time, so another column may not find them.
+  Result<void> check_lost_skips() {
+    if (request_.with_rows || plan_.earlier == plan_.record) return {};
+    const auto skipped = count_earlier_skips();
+    if (!skipped) return skipped.error();
+    if (*skipped == 0 || preview_.rows_to_send == 0) return {};
+    const auto unsent = count_where(row_.unsent());
+    if (!unsent) return unsent.error();
+    if (*unsent > preview_.rows_to_send) return {};
+    preview_.concerns.push_back(fmt::format(
+        "None of the {} rows that the relay has left alone is recognized with these columns, so "
+        "those that are still unsent would be sent. Mark or delete them first.",
+        *skipped));
+    return {};
+  }
+
+  Result<void> check_audience() {
+    const auto* layout = plan_.earlier ? nullptr : find_layout(table_);
+    if (layout == nullptr) return {};
+    preview_.notes.push_back(
+        fmt::format("This is a table of {}. {}", layout->framework, layout->advice));
+    const auto shared = std::ranges::find_if(table_.columns(), [&](const auto& each) {
+      return simplified_name(each.name) == layout->audience;
+    });
+    if (shared == table_.columns().end() || table_.has("filter")) return {};
+    const auto found = run_built(session_, "adopted_audiences",
+                                 fmt::format("SELECT DISTINCT {} FROM {} ORDER BY 1 LIMIT 5",
+                                             row_.text(*shared), row_.from()),
+                                 {}, {SqlType::text});
+    if (!found) return found.error();
+    if (found->rows.size() < 2) return {};
+    std::vector<std::string> names;
+    for (const auto& each : found->rows)
+      names.push_back(clean_text(string_in(each[0]), 200));
+    preview_.concerns.push_back(fmt::format(
+        "The rows are for different consumers, and the relay would take all of them: {0} has {1}. "
+        "Choose one with --map filter={0},filter_value=VALUE.",
+        shared->name, fmt::join(names, ", ")));
+    return {};
+  }
+
+  // MySQL answers NULL for a zone that it does not know, which would make every row due at once.
+  Result<void> check_zone_name() {
+    const auto zone = table_.setting("time_zone");
+    if (zone.empty() || utc_offset_of(zone)) return {};
+    const auto known = count_rows(
+        session_,
+        fmt::format(table_.dialect() == SqlDialect::postgres
+                        ? fmt::runtime("pg_catalog.pg_timezone_names WHERE name = {0}")
+                        : fmt::runtime("DUAL WHERE convert_tz(now(), {0}, {0}) IS NOT NULL"),
+                    row_.literal(zone)));
+    if (!known) return known.error();
+    if (*known > 0) return {};
+    return adoption_refused(fmt::format(
+        "the database does not know the time zone {}. Correct the name, load the server's time "
+        "zone tables, or write an offset such as +09:00.",
+        zone));
+  }
+
+  Result<void> check_times() {
+    if (table_.has("available_at") && !table_.has_time("available_at")) {
+      object_once(fmt::format(
+          "The column {} cannot be read as a time, so rows would be sent before they are due. "
+          "Change its type, or ignore it with --map available_at=.",
+          table_.setting("available_at")));
+    }
+    std::vector<std::string> local;
+    for (const auto* field : {"created_at", "available_at", "sent"}) {
+      const auto* column = table_.column(field);
+      if (column != nullptr && column->kind == ColumnKind::time && !column->has_zone)
+        local.push_back(column->name);
+    }
+    if (local.empty() || table_.has("time_zone") || plan_.earlier) return {};
+    constexpr std::string_view remedy =
+        "If the application writes local times, add --map time_zone=ZONE.";
+    Result<std::int64_t> ahead = std::int64_t{0};
+    if (table_.has_time("created_at") && table_.has("available_at")) {
+      ahead = count_where(
+          fmt::format("{} > {} + 1800", row_.seconds("created_at"), row_.seconds_now()));
+    }
+    if (!ahead) return ahead.error();
+    if (*ahead > 0) {
+      preview_.concerns.push_back(fmt::format(
+          "Read as UTC, {} rows were written in the future, so rows would be sent late. {}", *ahead,
+          remedy));
+    } else {
+      preview_.notes.push_back(
+          fmt::format("Times without a zone are UTC: {}. {}", fmt::join(local, ", "), remedy));
+    }
+    return {};
+  }
+
+  void check_row_security() {
+    const auto security = table_.row_security();
+    if (security == RowSecurity::off || (by_trigger() && plan_.rows_to_send.empty())) return;
+    if (security == RowSecurity::hides_rows ||
+        (security == RowSecurity::read_only && !by_trigger())) {
+      preview_.concerns.push_back(
+          "Row level security may keep rows from this user, and they would not be sent. " +
+          row_security_remedy(table_));
+    } else if (!by_trigger()) {
+      preview_.notes.emplace_back(
+          "The table has row level security. The relay's role needs BYPASSRLS, or a policy with "
+          "USING (true).");
+    }
+  }
+
+  [[nodiscard]] std::string trigger_order() const {
+    if (table_.dialect() != SqlDialect::postgres)
+      return "The rows of one aggregate are sent in the order of their commits.";
+    return "The rows of one aggregate are sent in the order of their commits, unless the insert "
+           "mode is direct.";
+  }
+
+  void check_order() {
+    if (!table_.has("aggregate_id")) {
+      preview_.order =
+          "Rows are delivered in any order, because no column names their aggregate. Add --map "
+          "aggregate_id=COLUMN if that matters.";
+      return;
+    }
+    const auto* column = table_.column(row_.order_field());
+    const bool is_counted =
+        column != nullptr && column->kind != ColumnKind::time && row_.order_field() != "created_at";
+    std::string sorting = "in the order of writing";
+    if (column != nullptr) sorting = "in the order of " + column->name;
+    if (!is_counted && !table_.has_storage_order()) {
+      sorting = column == nullptr ? "in any order"
+                                  : sorting + ", and in any order where that column is equal";
+    }
+    preview_.order = by_trigger() ? trigger_order()
+                                  : fmt::format(
+                                        "The rows of one aggregate are sent {}, as long as "
+                                        "their transactions do not overlap.",
+                                        sorting);
+    if (by_trigger() && preview_.rows_to_send < 2) return;
+    if (by_trigger()) preview_.order += fmt::format(" Existing rows are sent {}.", sorting);
+    if (is_counted || table_.has_storage_order()) return;
+    object_once(
+        "Nothing in the table records the order of rows that are written at the same time, so the "
+        "events of one aggregate could change places. " +
+        std::string(table_.dialect() == SqlDialect::sqlite
+                        ? "Name a column that counts the rows with --map order=COLUMN."
+                        : fmt::format("Add a counter first: ALTER TABLE {} ADD seq BIGINT NOT NULL "
+                                      "AUTO_INCREMENT UNIQUE.",
+                                      row_.table_name())));
+  }
+
+  void check_trigger() {
+    if (!plan_.trigger_taken_from.empty()) {
+      preview_.notes.push_back(
+          fmt::format("The trigger is taken from {}, whose new rows no longer become events.",
+                      plan_.trigger_taken_from));
+    }
+    if (!by_trigger() || preview_.rows_to_send == 0) return;
+    if (table_.dialect() == SqlDialect::mariadb) {
+      preview_.notes.emplace_back(
+          "Pause the writers while existing rows are copied. A row that is written meanwhile may "
+          "overtake them, or be sent twice.");
+    } else if (preview_.rows_to_send > max_quickly_copied_rows) {
+      preview_.concerns.push_back(
+          fmt::format("The application cannot write to the table while {} rows are copied. Copy "
+                      "fewer with --since TIME, or choose a quiet moment.",
+                      preview_.rows_to_send));
+    }
+  }
+
+  SqlSession& session_;
+  const AdoptionRequest& request_;
+  const AdoptionPlan& plan_;
+  const AdoptedTable& table_;
+  RowSql row_;
+  AdoptionPreview preview_;
+};
+
+}  // namespace
+
+Result<AdoptionPreview> preview_adoption(SqlSession& session, const AdoptionRequest& request,
+                                         const AdoptionPlan& plan) {
+  return Previewer(session, request, plan).run();
+}
+
+}  // namespace postrider::adoption

@@ -1,0 +1,32 @@
+#pragma once
+/// \file
+/// What an adoption would do with the rows that the table has, and what speaks against it.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <postrider/event.hpp>
+
+#include "store/adoption/plan.hpp"
+
+namespace postrider::adoption {
+
+struct AdoptionPreview {
+  std::int64_t rows_to_send = 0;
+  std::int64_t rows_left_alone = 0;
+  /// The next row that will be sent, or if there is none, another row as an example.
+  std::optional<NewEvent> event;
+  std::string order;               ///< the order that the adoption keeps, as a sentence
+  std::vector<std::string> notes;  ///< what is good to know
+  /// Reasons to go on only if the operator agrees. Each says what to do instead.
+  std::vector<std::string> concerns;
+};
+
+/// Changes nothing. Requires: a statement that fails leaves `session` usable.
+[[nodiscard]] Result<AdoptionPreview> preview_adoption(SqlSession& session,
+                                                       const AdoptionRequest& request,
+                                                       const AdoptionPlan& plan);
+
+}  // namespace postrider::adoption

@@ -1,0 +1,118 @@
+#include "features/adoption/row_event.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+#include <variant>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/digest.hpp"
+#include "store/adoption/row_sql.hpp"
+#include "store/common/headers_codec.hpp"
+
+namespace postrider::adoption {
+namespace {
+
+struct RowContent {
+  std::string key;
+  std::string id;
+  std::string created_at;
+  std::string type;
+  std::string payload;
+  std::string aggregate_type;
+  std::string aggregate_id;
+  std::string content_type;
+  std::string headers;
+  std::string oversized;
+};
+constexpr std::size_t row_content_columns = 10;
+
+RowContent content_in(SqlRow row) {
+  const auto take = [&](std::size_t at) {
+    auto* text = std::get_if<std::string>(&row[at]);
+    return text == nullptr ? std::string() : std::move(*text);
+  };
+  return {take(0), take(1), take(2), take(3), take(4), take(5), take(6), take(7), take(8), take(9)};
+}
+
+/// Returns the row's own UUID, or a version 8 UUID that is derived from the row. The content is
+/// part of it because a table may use a key again after it was emptied.
+EventId event_id_of(const AdoptedTable& table, const RowContent& row) {
+  auto text = row.id;
+  if (text.size() == 32) {
+    for (const std::size_t at : {8U, 13U, 18U, 23U})
+      text.insert(at, 1, '-');
+  }
+  if (const auto own = Uuid::parse(text)) return EventId(*own);
+  const auto hash = sha256(
+      {table.name(), "\n", row.key, "\n", row.created_at, "\n", row.type, "\n", row.payload});
+  std::array<std::uint8_t, 16> bytes{};
+  std::copy_n(hash.begin(), bytes.size(), bytes.begin());
+  bytes[6] = static_cast<std::uint8_t>((bytes[6] & 0x0fU) | 0x80U);
+  bytes[8] = static_cast<std::uint8_t>((bytes[8] & 0x3fU) | 0x80U);
+  return EventId(Uuid(bytes));
+}
+
+}  // namespace
+
+std::string event_columns(const AdoptedTable& table, bool may_be_oversized) {
+  const RowSql row(table);
+  const auto fits = may_be_oversized ? fmt::format("{} <= {}", row.content_size(true),
+                                                   EventLimits::most_payload_bytes)
+                                     : "1 = 1";
+  const auto content = [&](const char* field) {
+    return fmt::format("CASE WHEN {} THEN {} END", fits, row.text(field));
+  };
+  // A name that is cut here is still too long to be valid.
+  const auto name = [](const std::string& text) {
+    return fmt::format("substr({}, 1, 4096)", text);
+  };
+  const std::array<std::string, row_content_columns> columns{
+      row.printable("key"),
+      name(row.printable("id")),
+      row.creation_time(),
+      name(row.text("type")),
+      content("payload"),
+      name(row.text("aggregate_type")),
+      name(row.printable("aggregate_id")),
+      name(row.text("content_type")),
+      content("headers"),
+      fmt::format("CASE WHEN NOT ({}) THEN 'oversized' END", fits)};
+  return fmt::format("{}", fmt::join(columns, ", "));
+}
+
+std::vector<SqlType> event_column_types() {
+  return std::vector(row_content_columns, SqlType::text);
+}
+
+Result<NewEvent> event_of_row(const AdoptedTable& table, SqlRow columns) {
+  auto row = content_in(std::move(columns));
+  if (!row.oversized.empty())
+    return adoption_refused("the row is larger than 64 MiB. Make it smaller.");
+  NewEvent event;
+  event.id = event_id_of(table, row);
+  event.type = std::move(row.type);
+  event.payload = std::move(row.payload);
+  event.content_type = row.content_type.empty() ? table.default_content_type() : row.content_type;
+  if (!row.aggregate_id.empty()) {
+    event.aggregate =
+        Aggregate{row.aggregate_type.empty() ? short_table_name(table.name()) : row.aggregate_type,
+                  row.aggregate_id};
+  }
+  // PHP encodes an empty map as [].
+  if (!row.headers.empty() && row.headers != "null" && row.headers != "[]") {
+    auto headers = store::decode_headers(row.headers);
+    if (!headers) return headers.error();
+    event.headers = std::move(headers).value();
+  }
+  EventLimits limits;
+  limits.payload_bytes = EventLimits::most_payload_bytes;
+  if (auto valid = check(event, limits); !valid) return valid.error();
+  return event;
+}
+
+}  // namespace postrider::adoption

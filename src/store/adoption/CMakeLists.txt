@@ -1,0 +1,15 @@
+# What adopts a table of the application. The program and `adopt_postgres_table` both use it.
+postrider_library(store_adoption
+  OPTIMIZE -Og
+  SOURCES
+    adopted_table.hpp adopted_table.cpp
+    layouts.hpp layouts.cpp
+    mapping.hpp mapping.cpp
+    plan.hpp plan.cpp
+    row_sql.hpp row_sql.cpp
+    statements.hpp statements.cpp
+    trigger.hpp trigger.cpp
+  DEPENDS base values
+  PRIVATE_DEPENDS store_common postrider_dep_fmt)
+
+postrider_embed_sql(store_adoption FILES sql/adoption.sql)

@@ -1,0 +1,112 @@
+#pragma once
+/// \file
+/// An outbox table of the application: its columns, and where it has each field of an event.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <postrider/saga/store.hpp>
+
+#include "store/adoption/mapping.hpp"
+
+namespace postrider::adoption {
+
+enum class ColumnKind : std::uint8_t {
+  text,
+  integer,
+  number,  ///< with a fraction
+  boolean,
+  time,
+  bytes,
+  large_object,
+  untyped
+};
+
+struct TableColumn {
+  std::string name;
+  ColumnKind kind = ColumnKind::text;
+  std::string type;  ///< as SQL spells it
+  bool required = false;
+  bool primary = false;
+  bool unique = false;
+  bool counter = false;   ///< The database numbers the rows in this column.
+  bool has_zone = false;  ///< The time is an instant, and not the reading of a local clock.
+  std::string index;      ///< an index that helps to search by this column; may be empty
+};
+
+/// What PostgreSQL's row level security means for the connected role.
+enum class RowSecurity : std::uint8_t {
+  off,
+  sees_all,   ///< It is on, but this role may read and update every row.
+  read_only,  ///< This role may read every row, but perhaps not update it.
+  hides_rows
+};
+
+class AdoptedTable {
+ public:
+  /// Reads the table's columns from the catalog. `name` is spelled as in SQL.
+  ///
+  /// Errors: `not_found`; `invalid_argument` for a table that cannot be adopted.
+  [[nodiscard]] static Result<AdoptedTable> read(SqlSession& session, const std::string& name);
+
+  /// Checks a complete mapping and uses it from now on.
+  [[nodiscard]] Result<void> map(ColumnMapping mapping);
+  /// Checks what moving rows needs beyond that.
+  [[nodiscard]] Result<void> check_movable() const;
+  /// The fields of `mapping` that name a column which the table does not have.
+  [[nodiscard]] std::vector<std::string> lost_fields(const ColumnMapping& mapping) const;
+
+  [[nodiscard]] SqlDialect dialect() const { return dialect_; }
+  /// MySQL has the dialect of MariaDB, but no trigger on `outbox_events`.
+  [[nodiscard]] bool is_on_mysql() const { return is_on_mysql_; }
+  [[nodiscard]] RowSecurity row_security() const { return row_security_; }
+  /// Tells whether hidden columns record the order in which the rows were written.
+  [[nodiscard]] bool has_storage_order() const { return has_storage_order_; }
+  /// The name in `outbox_adoptions` and in messages. On PostgreSQL it includes the schema.
+  [[nodiscard]] const std::string& name() const { return name_; }
+  [[nodiscard]] const std::vector<TableColumn>& columns() const { return columns_; }
+  [[nodiscard]] const TableColumn* find_column(std::string_view name) const;
+
+  [[nodiscard]] const ColumnMapping& mapping() const { return mapping_; }
+  [[nodiscard]] bool has(std::string_view field) const { return mapping_.contains(field); }
+  /// The value of a field such as `sent_value`, or an empty string.
+  [[nodiscard]] std::string setting(std::string_view field) const;
+  [[nodiscard]] std::span<const ValueSource> sources(std::string_view field) const;
+  /// Returns null unless `field` is simply the value of one column.
+  [[nodiscard]] const TableColumn* column(std::string_view field) const;
+  /// Tells whether `field` is mapped to a column that can be read as a time.
+  [[nodiscard]] bool has_time(std::string_view field) const;
+  [[nodiscard]] bool has_large_objects() const;
+  /// An integer column is a flag unless its name suggests a time. Requires: `sent` is mapped.
+  [[nodiscard]] bool sent_is_flag() const;
+
+  [[nodiscard]] std::string default_content_type() const;
+
+ private:
+  [[nodiscard]] Result<std::vector<ValueSource>> sources_in(const ColumnMapping& mapping,
+                                                            const std::string& field) const;
+  [[nodiscard]] Result<void> check_sent_column() const;
+  [[nodiscard]] Result<void> check_settings() const;
+
+  SqlDialect dialect_ = SqlDialect::sqlite;
+  bool is_on_mysql_ = false;
+  bool has_storage_order_ = false;
+  RowSecurity row_security_ = RowSecurity::off;
+  std::string name_;
+  std::vector<TableColumn> columns_;
+  ColumnMapping mapping_;
+  std::map<std::string, std::vector<ValueSource>, std::less<>> sources_;
+};
+
+/// A table's name without schema and quotes. It is the default of `aggregate_type`.
+[[nodiscard]] std::string short_table_name(const std::string& name);
+
+/// Says what to do if the table's policies keep rows from the connected role.
+[[nodiscard]] std::string row_security_remedy(const AdoptedTable& table);
+
+}  // namespace postrider::adoption
