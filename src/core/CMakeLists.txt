@@ -56,4 +56,5 @@ postrider_library(core
     worker_core_tickets.cpp
     worker_steps.hpp
     housekeeping_plan.hpp housekeeping_plan.cpp
+    settle_trouble.hpp settle_trouble.cpp
   DEPENDS base values schedule postrider_dep_boost)

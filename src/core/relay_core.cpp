@@ -56,7 +56,7 @@ void RelayCore::on(input::Begin& begin) {
   stopping_ = false;
   error_.reset();
   report_ = {};
-  settle_failures_ = 0;
+  trouble_.on_begin();
   round_until_.reset();
   wants_ = {true, wants_.held, true, true};
   claim_at_ = now_;
@@ -87,7 +87,7 @@ void RelayCore::on(input::Leased& leased) {
   renew_at_ = next_renewal(leased);
   if (leased.membership) follow_group(*leased.membership);
   look_for_namesake(leased);
-  if (holdings_.empty()) settle_in_question_ = false;  // others settle now
+  if (holdings_.empty()) trouble_.on_standing_by();
   const auto& paused = leased.grant.paused_routes;
   for (auto& state : routes_) {
     if (state.job) continue;  // nothing leaves on it; workers are held back by their queues
@@ -277,7 +277,11 @@ void RelayCore::on(input::Settled& settled) {
   POSTRIDER_ASSERT(call_ == StoreCall::settle && settling_);
   call_ = StoreCall::none;
   claim_before_settle_ = continuous_;
-  settle_failures_ = 0;
+  if (trouble_.on_answer()) {
+    Notice notice;
+    notice.kind = NoticeKind::store_recovered;
+    notify(std::move(notice));
+  }
   auto draft = std::move(*settling_);
   settling_.reset();
   if (!settled.result.lost.empty()) {
@@ -298,7 +302,7 @@ void RelayCore::on(input::Settled& settled) {
 }
 
 void RelayCore::on_committed(const SettleDraft& draft, const SettleResult& result) {
-  if (draft.size() > 0) settle_in_question_ = false;
+  if (draft.size() > 0) trouble_.on_committed(more_events_ || more_due_);
   for (const auto& event : draft.events)
     reading_.on_settled(event.batch);
   for (const auto& row : draft.lane_rows)
@@ -326,10 +330,18 @@ void RelayCore::on_committed(const SettleDraft& draft, const SettleResult& resul
 
 void RelayCore::on(input::StoreFailed& failed) {
   const auto call = std::exchange(call_, StoreCall::none);
-  const bool repeatable = failed.error.disposition != Disposition::stop;
-  if (call == StoreCall::settle && repeatable && ++settle_failures_ < most_settle_failures) return;
   if (call == StoreCall::settle) {
-    settle_in_question_ = true;
+    const bool may_wait = continuous_ && !stopping_ && !error_;
+    const auto ruling = trouble_.on_failure(*settling_, failed.error, may_wait, now_);
+    if (ruling == SettleTrouble::Ruling::begin_wait) {
+      Notice notice;
+      notice.kind = NoticeKind::store_failed;
+      notice.code = to_string(failed.error.code);
+      notice.detail = failed.error.message;
+      notice.wait = std::chrono::ceil<milliseconds>(*trouble_.retry_at() - now_);
+      notify(std::move(notice));
+    }
+    if (ruling != SettleTrouble::Ruling::give_up) return;
     settling_.reset();
   }
   error_ = std::move(failed.error);

@@ -50,6 +50,7 @@
 #include "core/route_queue.hpp"
 #include "core/send_ahead.hpp"
 #include "core/settle_draft.hpp"
+#include "core/settle_trouble.hpp"
 #include "core/starvation_watch.hpp"
 #include "core/verdict.hpp"
 
@@ -73,7 +74,9 @@ class RelayCore {
 
   /// True from a settle that failed for good until one succeeds: not all is well with the store,
   /// whatever else it answers.
-  [[nodiscard]] bool settle_in_question() const noexcept { return settle_in_question_; }
+  [[nodiscard]] bool settle_in_question() const noexcept {
+    return trouble_.given_up() || trouble_.retry_at();
+  }
 
   /// Messages of this pass that were given to publishers and have no outcome yet.
   [[nodiscard]] std::size_t in_flight() const noexcept { return attempts_.size(); }
@@ -85,8 +88,6 @@ class RelayCore {
   static constexpr std::size_t all_partitions = 1U << 20U;
   /// Events of the first claim of a loop.
   static constexpr std::size_t first_batch = 50;
-  /// A settle whose answer was lost or refused is given again so often, then the pass fails.
-  static constexpr unsigned most_settle_failures = 3;
   /// How long a result waits for company before it is settled: so long that a broker which confirms
   /// some ten thousand a second fills a batch, as a settle costs more than the rows in it.
   static constexpr milliseconds settle_delay{25};
@@ -378,6 +379,7 @@ class RelayCore {
   void give_settle();
   void ask_purge();
   [[nodiscard]] bool settle_is_due() const;
+  [[nodiscard]] bool settle_waits() const;
   [[nodiscard]] bool gathers_marks() const;
   [[nodiscard]] bool has_room() const;
   [[nodiscard]] std::size_t read_limit() const;
@@ -442,10 +444,7 @@ class RelayCore {
   SettleDraft draft_;                    // what the next settle will hold
   std::optional<SettleDraft> settling_;  // what the store was given
   std::optional<Instant> drafted_at_;    // when the draft began
-  unsigned settle_failures_ = 0;
-  // The last settle failed for good, so what it held will be sent again; until one succeeds, one
-  // event at a time is, and not a batch for each try.
-  bool settle_in_question_ = false;
+  SettleTrouble trouble_;
   std::optional<Instant> mark_stored_at_;
   Instant mark_overdue_at_{};
 

@@ -9,7 +9,7 @@
 namespace postrider::core {
 
 void RelayCore::watch_for_starvation() {
-  const bool reads = continuous_ && may_read() && !settle_in_question_;
+  const bool reads = continuous_ && may_read() && trouble_.limit() > 1;
   claim_watch_.set_blocked(reads && !crash_watch_.alone() && !has_room(), now_);
   const bool starved = claim_watch_.expires(now_);
   const auto has_failed = [&](ItemId id) { return rank_of(id) == MessageBlame::Rank::tried; };

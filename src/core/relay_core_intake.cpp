@@ -113,6 +113,7 @@ void RelayCore::add_job(EntryId id, const RouteState& state, const ClaimedEvent&
   row.partition = entry.partition;
   row.available_in = claimed.delay.value_or(milliseconds(0));
   if (!claimed.malformed.empty()) fail(row, undecodable, claimed.malformed);
+  if (trouble_.blames(row.event_seq)) fail(row, SettleTrouble::refused_code, trouble_.reason());
   if (row.status == DeliveryStatus::failed) {
     ++report_.failed;
     draft_.notices.push_back(failure_notice(notice_about(NoticeKind::delivery_failed, entry), row));
@@ -177,6 +178,9 @@ void RelayCore::enter_queue(ItemId id, const ClaimedEvent& claimed, const OpenHe
   auto& state = routes_[item.route];
   if (!claimed.malformed.empty()) {
     item.row_instead = instead({Outcome::rejected(undecodable, claimed.malformed), {}});
+  } else if (trouble_.blames(item.event->seq)) {
+    item.row_instead =
+        instead({Outcome::rejected(SettleTrouble::refused_code, trouble_.reason()), {}});
   } else if (crash_watch_.blames(item.partition, item.event->seq)) {
     item.row_instead = instead({std::nullopt, {}, true});
   } else if (claimed.delay) {
@@ -213,6 +217,9 @@ void RelayCore::take_delivery(DueDelivery& due, bool more) {
   if (!due.malformed.empty()) {
     const std::string_view code = due.event_missing ? "event_missing" : undecodable;
     item.row_instead = instead({Outcome::rejected(code, due.malformed), {}});
+  } else if (trouble_.blames(item.row->id)) {
+    item.row_instead =
+        instead({Outcome::rejected(SettleTrouble::refused_code, trouble_.reason()), {}});
   } else if (crash_watch_.blames(item.partition, item.event->seq)) {
     item.row_instead = instead({std::nullopt, {}, true});
   } else if (due.overdue) {

@@ -16,7 +16,7 @@ void RelayCore::plan() {
   watch_for_starvation();
   follow_round();
   // Nothing is written behind a settle that was given up: rows would lack their predecessors.
-  if (error_ && settle_in_question_) draft_ = {};
+  if (error_ && trouble_.given_up()) draft_ = {};
   if (draft_.empty()) {
     drafted_at_.reset();
   } else if (!drafted_at_) {
@@ -301,6 +301,10 @@ std::optional<Instant> RelayCore::wake_at() const {
   std::optional<Instant> wake;
   const auto consider = [&](Instant at) { wake = std::min(at, wake.value_or(at)); };
   if (!error_ && (continuous_ || !holdings_.empty())) consider(renew_at_);
+  if (settle_waits()) {
+    consider(*trouble_.retry_at());
+    return wake;
+  }
   if (drafted_at_) consider(*drafted_at_ + settle_delay);
   if (!partly_decided_.empty()) consider(partly_decided_.front().first);
   if (!continuous_ || !may_read()) return wake;

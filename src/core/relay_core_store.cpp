@@ -8,9 +8,9 @@ namespace postrider::core {
 
 void RelayCore::call_store() {
   if (call_ != StoreCall::none) return;
-  (void)(ask_lease() || ask_overdue_mark() || ask_overdue_rows() || ask_past_busy_lanes() ||
-         ask_claim_in_turn() || ask_settle() || ask_held() || ask_due() || ask_claim() ||
-         ask_mark());
+  (void)(ask_lease() || settle_waits() || ask_overdue_mark() || ask_overdue_rows() ||
+         ask_past_busy_lanes() || ask_claim_in_turn() || ask_settle() || ask_held() || ask_due() ||
+         ask_claim() || ask_mark());
 }
 
 bool RelayCore::ask_lease() {
@@ -27,6 +27,11 @@ bool RelayCore::ask_lease() {
   auto release = handing_over ? hand_over() : std::vector<Lease>();
   actions_.emplace_back(action::Lease{std::move(request), std::move(release), is_sharing()});
   return true;
+}
+
+// Meanwhile the leases are renewed, and nothing more is read.
+bool RelayCore::settle_waits() const {
+  return !error_ && !stopping_ && now_ < trouble_.retry_at().value_or(now_);
 }
 
 bool RelayCore::ask_settle() {
@@ -186,7 +191,7 @@ bool RelayCore::ask_claim() {
 }
 
 std::size_t RelayCore::read_limit() const {
-  return settle_in_question_ ? 1 : bytes_.row_limit(options_.batch);
+  return std::min(trouble_.limit(), bytes_.row_limit(options_.batch));
 }
 
 // The first event of a loop leaves without waiting for a whole batch to be read and encoded. Not
@@ -213,7 +218,11 @@ bool RelayCore::claim_is_wanted() const {
 // Behind a full window a loop keeps one more batch waiting: a claim and the settle before it take
 // as long as a fast broker needs for a window.
 bool RelayCore::has_room() const {
-  if (settle_in_question_) return entries_.empty();
+  if (trouble_.searching()) {
+    const auto unsettled = entries_.size() + draft_.size() + (settling_ ? settling_->size() : 0);
+    if (unsettled >= trouble_.limit()) return false;
+  }
+  if (trouble_.given_up()) return entries_.empty();
   if (!bytes_.has_room_for_events()) return false;
   const auto is_full = [](const RouteState& state) {
     return state.in_flight >= state.route.window;

@@ -106,6 +106,34 @@ TEST(RelayCore, F34_after_a_settle_that_failed_one_event_at_a_time_is_sent_until
   EXPECT_EQ(script.take<action::Claim>().request.limit, RelayOptions().batch);
 }
 
+TEST(RelayCore, On_a_full_disk_a_loop_keeps_its_settle_and_its_lease_until_it_is_stopped) {
+  const Error full{ErrorCode::storage_failed, Disposition::retry, "The disk is full.", "test", ""};
+  Script script;
+  script.begin(true);
+  script.read({1, 2});
+  script.give(Script::confirmed(script.take<action::Submit>()));
+  script.clock_.advance(milliseconds(100));
+  script.give(input::Tick{});
+  for (int i = 0; i < 3; ++i) {
+    (void)script.take<action::Settle>();
+    script.give(input::StoreFailed{full});
+  }
+  EXPECT_FALSE(script.wants<action::Done>() || script.wants<action::Settle>() ||
+               script.wants<action::Claim>());
+
+  script.clock_.advance(std::chrono::seconds(1));
+  script.give(input::Tick{});
+  (void)script.take<action::Lease>();
+  script.give(script.leased());
+  EXPECT_EQ(script.take<action::Settle>().request.routed.size(), 2U);
+  script.give(input::StoreFailed{full});
+
+  script.give(input::Stop{});
+  (void)script.take<action::Settle>();
+  script.give(input::StoreFailed{full});
+  EXPECT_TRUE(script.take<action::Done>().error);
+}
+
 TEST(RelayCore, A_settle_that_will_never_be_accepted_is_not_repeated) {
   Script script;
   script.begin();
