@@ -31,6 +31,20 @@ using ::testing::Not;
 
 // Read marks.
 
+TEST(MariadbReadMark, The_short_form_of_a_long_mark_ends_at_its_first_gap) {
+  ReadPosition position;
+  go_on_to(position, 1, 7);
+  go_on_to(position, 5, 7);
+  EXPECT_EQ(short_form(encode_mark(position)), encode_mark(position));
+  for (std::int64_t seq = 7; seq < 100; seq += 2)
+    go_on_to(position, seq, 7);
+  const auto short_mark = short_form(encode_mark(position));
+  EXPECT_THAT(short_mark.text(), ::testing::StartsWith("2;2@"));
+  EXPECT_TRUE(decode_mark(short_mark).ok());
+  go_on_to(position, 100, 7);
+  EXPECT_NE(short_form(encode_mark(position)), short_mark);
+}
+
 TEST(MariadbReadMark, Numbers_that_are_passed_over_are_missing_until_they_are_found) {
   ReadPosition position;
   go_on_to(position, 1, 7);

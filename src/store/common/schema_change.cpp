@@ -15,8 +15,9 @@ namespace {
 constexpr milliseconds first_schema_pause{2000};
 constexpr milliseconds longest_schema_pause{8000};
 
+/// PostgreSQL's 55006 is a replication slot that a relay is reading, which does not end by itself.
 bool gave_way(const Error& error) {
-  return error.disposition == Disposition::retry &&
+  return error.disposition == Disposition::retry && error.native_code != "55006" &&
          (error.code == ErrorCode::busy || error.code == ErrorCode::conflict);
 }
 

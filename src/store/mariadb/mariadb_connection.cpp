@@ -48,6 +48,15 @@ MYSQL* new_handle() {
   return mysql_init(nullptr);
 }
 
+/// Before version 3.4, the library checks the chain whenever it has a CA file, and its option adds
+/// the host's name. From then on it checks nothing without the option, so verify_ca has to set it.
+bool needs_verify_option(const Address& address) {
+  if (!address.tls || address.tls_mode < TlsMode::verify_ca) return false;
+  const std::string_view package = mysql_get_client_info();
+  const bool checks_chain_alone = package.starts_with("3.1.") || package.starts_with("3.3.");
+  return address.tls_mode == TlsMode::verify || !checks_chain_alone;
+}
+
 void set_options(MYSQL* handle, const Address& address) {
   mysql_optionsv(handle, MYSQL_OPT_NONBLOCK, nullptr);
   mysql_optionsv(handle, MYSQL_SET_CHARSET_NAME, "utf8mb4");
@@ -67,7 +76,8 @@ void set_options(MYSQL* handle, const Address& address) {
   }
   my_bool tls = address.tls ? 1 : 0;
   mysql_optionsv(handle, MYSQL_OPT_SSL_ENFORCE, &tls);
-  mysql_optionsv(handle, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &tls);
+  my_bool verify = needs_verify_option(address) ? 1 : 0;
+  mysql_optionsv(handle, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verify);
   if (address.tls) mysql_optionsv(handle, MARIADB_OPT_TLS_VERSION, "TLSv1.2,TLSv1.3");
   if (!address.tls_ca.empty()) mysql_optionsv(handle, MYSQL_OPT_SSL_CA, address.tls_ca.c_str());
 }
@@ -186,7 +196,9 @@ Result<ResultRows> MariadbConnection::execute(const std::string& sql, std::strin
 Result<void> MariadbConnection::connect() {
   if (auto checked = validate(options_.names, SchemaSupport::none); !checked) return checked;
   if (auto checked = check_partition_option(options_.partitions); !checked) return checked;
-  const auto address = parse_url(options_.url);
+  const auto url = options_.url_source ? options_.url_source(deadline_) : options_.url;
+  if (!url) return url.error();
+  const auto address = parse_url(*url);
   if (!address) return address.error();
   handle_.reset(new_handle());
   auto* const handle = handle_.get();
@@ -204,6 +216,13 @@ Result<void> MariadbConnection::connect() {
     wanted = mysql_real_connect_cont(&connected, handle, *came);
   }
   if (connected == nullptr) return failed("connect", Phase::ordinary);
+  // Unless it verifies the server, the library falls back to plain text without a word.
+  if (address->tls && address->tls_mode != TlsMode::preferred &&
+      mysql_get_ssl_cipher(handle) == nullptr) {
+    return refused(
+        ErrorCode::unavailable,
+        "connect: the server does not offer TLS. Enable it there, or add tls=off to the URL.");
+  }
   statement_limit_ms_ = 0;
   ++session_;
   if (auto checked = check_server(); !checked) return checked;

@@ -96,7 +96,8 @@ constexpr std::array error_table = {
     ErrorRow{2020, "the statement is larger than max_allowed_packet", limit_exceeded, reject,
              "Make the payload smaller, or raise max_allowed_packet on the server."},
     ErrorRow{2026, "the TLS handshake failed", unavailable, stop,
-             "Check the server's certificate and tls_ca of the URL."},
+             "Check the server's certificate and tls_ca of the URL. A certificate that MySQL has "
+             "generated needs tls=verify_ca and its ca.pem."},
     ErrorRow{2055, "the connection was lost", unavailable, retry, reach_server},
     ErrorRow{2059, "the client library lacks the server's authentication plug-in", auth_failed,
              stop,
@@ -106,7 +107,9 @@ constexpr std::array error_table = {
     ErrorRow{3101, "the replication group rolled the transaction back", conflict, retry,
              repeat_transaction, true},
     ErrorRow{3157, "a JSON document is nested too deeply", invalid_argument, reject, keep_rule},
-    ErrorRow{3159, "the server requires TLS", unavailable, stop, "Add tls=verify to the URL."},
+    ErrorRow{
+        3159, "the server requires TLS", unavailable, stop,
+        "Add tls=verify to the URL, or tls=verify_ca for a certificate that MySQL has generated."},
     ErrorRow{3572, "a lock is held by another session", busy, retry, wait_and_repeat},
     ErrorRow{3819, "a constraint of the table is violated", invalid_argument, reject, keep_rule},
     ErrorRow{4025, "a constraint of the table is violated", invalid_argument, reject, keep_rule},

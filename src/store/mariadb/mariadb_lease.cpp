@@ -1,8 +1,10 @@
 #include "store/mariadb/mariadb_lease.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
+#include "store/mariadb/mariadb_read_mark.hpp"
 #include "store/mariadb/mariadb_rows.hpp"
 #include "store_mariadb_sql.hpp"
 #include "values/lease_bounds.hpp"
@@ -45,8 +47,11 @@ bool contains(const std::vector<std::int64_t>& numbers, Partition partition) {
 class Leasing {
  public:
   Leasing(MariadbConnection& connection, const LeaseRequest& request,
-          std::optional<std::int32_t> session_lock)
-      : connection_(connection), request_(request), session_lock_(session_lock) {}
+          std::optional<std::int32_t> session_lock, Renewal renewal)
+      : connection_(connection),
+        request_(request),
+        session_lock_(session_lock),
+        renewal_(renewal) {}
 
   Result<LeaseGrant> run() {
     const auto now = connection_.now(request_.now);
@@ -69,20 +74,35 @@ class Leasing {
 
   Result<void> renew() {
     std::vector<std::int64_t> own;
+    Timestamp end;
     for (const auto& row : rows_) {
-      if (row.owner == request_.owner) own.push_back(row.partition.value());
+      if (row.owner != request_.owner) continue;
+      own.push_back(row.partition.value());
+      end = row.leased_until.value_or(now_);
     }
     if (own.empty()) return {};
+    const auto needed = now_ + request_.lease_time;
+    const auto wanted = renewal_ == Renewal::seldom
+                            ? now_ + std::min(request_.lease_time * 3 / 2, most_lease_time)
+                            : needed;
+    // Others may be taking a lease that has run out. One that ends too late is from before the
+    // clock was set back, or has the extra time of `seldom`.
+    const bool all_rows = renewal_ == Renewal::all_rows || end <= now_ || end > wanted;
+    if (!all_rows && end >= needed) {
+      held_ = own.size();
+      return {};
+    }
     auto renewal = connection_.query(statements::partitions_renew);
     renewal.bind_list(":partitions", own).bind(":owner", request_.owner);
-    bind_lease(renewal);
+    renewal.bind(":up_to", all_rows ? own.back() : own.front());
+    bind_lease(renewal, wanted);
     if (auto renewed = renewal.run(); !renewed) return renewed;
     held_ = static_cast<std::size_t>(connection_.changes());
     return {};
   }
 
-  void bind_lease(MariadbQuery& row) const {
-    row.bind(":leased_until", now_ + request_.lease_time);
+  void bind_lease(MariadbQuery& row, Timestamp end) const {
+    row.bind(":leased_until", end);
     if (session_lock_) row.bind(":session_lock", std::int64_t{*session_lock_});
   }
 
@@ -105,15 +125,33 @@ class Leasing {
     free.bind(":limit", static_cast<std::int64_t>(wanted));
     auto found = integers_of(free);
     if (!found) return found.error();
-    gained_ = std::move(found).value();
+    // Their owner may have renewed another of its rows since the list was read.
+    if (auto listed = list(); !listed) return listed;
+    for (const auto& row : rows_) {
+      if (contains(*found, row.partition) && looks_free(row))
+        gained_.push_back(row.partition.value());
+    }
     if (gained_.empty()) return {};
     auto taking = connection_.query(statements::partitions_take);
     taking.bind_list(":partitions", gained_).bind(":owner", request_.owner);
-    bind_lease(taking);
+    bind_lease(taking, now_ + request_.lease_time);
     return taking.run();
   }
 
+  void restore_whole_marks() {
+    std::map<std::string, ReadMark> whole;
+    for (const auto& row : rows_) {
+      const auto short_mark = short_form(row.mark);
+      if (short_mark.text() != row.mark.text()) whole.emplace(short_mark.text(), row.mark);
+    }
+    for (auto& row : rows_) {
+      if (const auto found = whole.find(row.mark.text()); found != whole.end())
+        row.mark = found->second;
+    }
+  }
+
   Result<LeaseGrant> grant() {
+    if (!gained_.empty()) restore_whole_marks();  // A relay reads a mark only when it gains it.
     LeaseGrant grant;
     for (auto& row : rows_) {
       if (!row.owner || !row.leased_until || *row.leased_until <= now_) continue;
@@ -135,6 +173,7 @@ class Leasing {
   MariadbConnection& connection_;
   const LeaseRequest& request_;
   std::optional<std::int32_t> session_lock_;
+  Renewal renewal_;
   Timestamp now_;
   std::vector<PartitionRow> rows_;
   std::size_t held_ = 0;
@@ -144,8 +183,8 @@ class Leasing {
 }  // namespace
 
 Result<LeaseGrant> take_leases(MariadbConnection& connection, const LeaseRequest& request,
-                               std::optional<std::int32_t> session_lock) {
-  return Leasing(connection, request, session_lock).run();
+                               std::optional<std::int32_t> session_lock, Renewal renewal) {
+  return Leasing(connection, request, session_lock, renewal).run();
 }
 
 }  // namespace postrider::store::mariadb

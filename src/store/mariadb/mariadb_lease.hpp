@@ -11,9 +11,18 @@
 
 namespace postrider::store::mariadb {
 
+/// How much a renewal writes. Each changed row goes into the binary log twice.
+enum class Renewal : std::uint8_t {
+  all_rows,
+  one_row,  ///< Requires: this session has renewed all rows before.
+  /// As `one_row`, but the lease is made half as long again, and left alone while that suffices.
+  seldom
+};
+
 /// `session_lock` is the key of the lock that this session holds, if it holds one.
 [[nodiscard]] Result<LeaseGrant> take_leases(MariadbConnection& connection,
                                              const LeaseRequest& request,
-                                             std::optional<std::int32_t> session_lock);
+                                             std::optional<std::int32_t> session_lock,
+                                             Renewal renewal);
 
 }  // namespace postrider::store::mariadb

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/digest.hpp"
+
 namespace postrider::store::mariadb {
 namespace {
 
@@ -104,6 +106,20 @@ ReadMark encode_mark(const ReadPosition& position) {
     separator = ',';
   }
   return ReadMark(std::move(text));
+}
+
+ReadMark short_form(const ReadMark& mark) {
+  constexpr std::size_t longest_copied_mark = 100;
+  if (mark.text().size() <= longest_copied_mark) return mark;
+  const auto position = decode_mark(mark);
+  if (!position || position->missing.empty()) return mark;
+  // As a time, 40 bits lie before the year 2005.
+  const auto hash = md5({mark.text()});
+  std::int64_t digest = 0;
+  for (std::size_t i = 0; i < 5; ++i)
+    digest = digest * 256 + hash[i];
+  const auto first = position->missing.front().first;
+  return encode_mark({first, {{first, first, digest}}});
 }
 
 ReadPosition earlier(const ReadPosition& a, const ReadPosition& b) {

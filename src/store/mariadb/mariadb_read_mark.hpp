@@ -35,7 +35,7 @@ inline constexpr milliseconds gap_grace{std::chrono::minutes(10)};
 /// With more ranges than `crowded` the patience is this, as every claim looks for each of them.
 inline constexpr milliseconds crowded_gap_grace{std::chrono::minutes(1)};
 inline constexpr std::size_t crowded = 256;
-/// Beyond this many the oldest are given up unasked: the mark stands on every partition row. Only
+/// Beyond this many the oldest are given up unasked, to bound the size of the mark. Only
 /// rolled back transactions leave gaps for long; this is 10,000 of them within a minute.
 inline constexpr std::size_t most_ranges = 10'000;
 
@@ -56,6 +56,12 @@ struct ReadPosition {
 /// Errors: `invalid_argument` for a text that is not one of ours.
 [[nodiscard]] Result<ReadPosition> decode_mark(const ReadMark& mark);
 [[nodiscard]] ReadMark encode_mark(const ReadPosition& position);
+
+/// Returns what stands for a long mark in all partition rows but one, so that its gaps are written
+/// once. It is a valid mark that ends at the first gap, with a digest of `mark` in the place of the
+/// time. By that digest a reader finds the whole mark, and without it the reader only repeats work.
+/// A mark with few gaps is returned unchanged.
+[[nodiscard]] ReadMark short_form(const ReadMark& mark);
 
 /// From which everything is read that is unread after any of the two.
 [[nodiscard]] ReadPosition earlier(const ReadPosition& a, const ReadPosition& b);

@@ -7,6 +7,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "store/mariadb/mariadb_read_mark.hpp"
 #include "store/mariadb/mariadb_rows.hpp"
 #include "store/sql/outbox/settling.hpp"
 #include "store_mariadb_sql.hpp"
@@ -180,7 +181,10 @@ class Settling {
   Result<void> store_mark() {
     if (!request_.mark || request_.leases.empty()) return {};
     auto row = connection_.query(statements::partitions_store_mark);
-    row.bind_list(":partitions", leased_partitions()).bind(":mark", request_.mark->text());
+    const auto partitions = leased_partitions();
+    const auto short_mark = short_form(*request_.mark);
+    row.bind_list(":partitions", partitions).bind(":holder", std::ranges::max(partitions));
+    row.bind(":mark", request_.mark->text()).bind(":short_mark", short_mark.text());
     return row.run();
   }
 

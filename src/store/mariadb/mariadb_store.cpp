@@ -1,3 +1,4 @@
+#include <optional>
 #include <utility>
 
 #include <postrider/store/mariadb.hpp>
@@ -46,16 +47,29 @@ class MariadbStore final : public Store {
   }
 
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
-    return connection_.write(deadline, [&]() -> Result<LeaseGrant> {
+    auto grant = connection_.write(deadline, [&]() -> Result<LeaseGrant> {
       if (auto asked = hold_session(); !asked) return asked.error();
-      const bool held = held_session_ == connection_.session();
-      return take_leases(connection_, request, held ? std::optional(session_lock_) : std::nullopt);
+      return take_leases(connection_, request, held_lock(), renewal_for(request));
     });
+    const bool continues = grant && renewed_in_ == session_state();
+    idle_renewals_ = continues ? idle_renewals_ + 1 : 0;
+    renewed_in_ = grant ? std::optional(session_state()) : std::nullopt;
+    if (grant) last_lease_ = request;
+    return grant;
   }
 
   Result<void> release(std::span<const Lease> leases, Deadline deadline) override {
     if (leases.empty()) return {};
-    return connection_.write(deadline, [&] { return release_leases(connection_, leases); });
+    renewed_in_.reset();
+    return connection_.write(deadline, [&]() -> Result<void> {
+      // The one row that was renewed may be among those that are given up.
+      if (idle_renewals_ > 0) {
+        last_lease_.at_most = 0;
+        const auto renewed = take_leases(connection_, last_lease_, held_lock(), Renewal::all_rows);
+        if (!renewed) return renewed.error();
+      }
+      return release_leases(connection_, leases);
+    });
   }
 
   Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {
@@ -77,10 +91,29 @@ class MariadbStore final : public Store {
   }
 
   Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
+    renewed_in_.reset();
     return connection_.write(deadline, [&] { return apply_settle(connection_, request); });
   }
 
  private:
+  /// The session's number, and whether it holds the lock.
+  using SessionState = std::pair<std::int64_t, bool>;
+
+  [[nodiscard]] SessionState session_state() const {
+    return {connection_.session(), held_session_ == connection_.session()};
+  }
+
+  [[nodiscard]] std::optional<std::int32_t> held_lock() const {
+    return session_state().second ? std::optional(session_lock_) : std::nullopt;
+  }
+
+  /// While events flow, all rows are renewed, because an older relay judges each row by itself. A
+  /// caller that supplies the time gets leases that end exactly when it has asked.
+  [[nodiscard]] Renewal renewal_for(const LeaseRequest& request) const {
+    if (renewed_in_ != session_state()) return Renewal::all_rows;
+    return idle_renewals_ >= 3 && !request.now ? Renewal::seldom : Renewal::one_row;
+  }
+
   /// Others see at once when this session is gone. While an earlier one of ours is not gone yet,
   /// the lease goes by its time alone.
   Result<void> hold_session() {
@@ -94,7 +127,10 @@ class MariadbStore final : public Store {
   MariadbConnection connection_;
   std::int32_t session_lock_;
   Sweep sweep_;
-  std::int64_t held_session_ = 0;  ///< the one that holds the lock
+  std::int64_t held_session_ = 0;           ///< the one that holds the lock
+  std::optional<SessionState> renewed_in_;  ///< none after a settle, a release or an error
+  std::int64_t idle_renewals_ = 0;
+  LeaseRequest last_lease_;
   OutboxIds ids_;
 };
 

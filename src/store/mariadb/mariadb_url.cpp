@@ -30,6 +30,13 @@ bool is_this_machine(std::string_view host) {
   return host == "localhost" || host == "::1" || host.starts_with("127.");
 }
 
+std::optional<TlsMode> tls_mode_named(std::string_view name) {
+  if (name == "verify") return TlsMode::verify;
+  if (name == "verify_ca") return TlsMode::verify_ca;
+  if (name == "required") return TlsMode::required;
+  return name == "preferred" ? std::optional(TlsMode::preferred) : std::nullopt;
+}
+
 class Parser {
  public:
   Result<Address> parse(std::string_view url) {
@@ -50,6 +57,9 @@ class Parser {
       if (auto done = take_option(name, option); !done) return done.error();
     }
     if (address_.host.empty() && address_.socket.empty()) return unusable("has no host");
+    // Anybody can get a certificate from one of the system's authorities, for another name.
+    if (address_.tls_mode == TlsMode::verify_ca && address_.tls_ca.empty())
+      address_.tls_mode = TlsMode::verify;
     return std::move(address_);
   }
 
@@ -103,10 +113,12 @@ class Parser {
       address_.tls = false;
     } else if (name == "tls_ca") {
       address_.tls_ca = plain;
-    } else if (name == "tls" && (plain == "verify" || plain == "off")) {
-      address_.tls = plain == "verify";
     } else if (name == "tls") {
-      return unusable("has a tls that is neither verify nor off");
+      const auto mode = tls_mode_named(plain);
+      if (!mode && plain != "off")
+        return unusable("has a tls that is none of verify, verify_ca, required, preferred and off");
+      address_.tls = mode.has_value();
+      address_.tls_mode = mode.value_or(TlsMode::verify);
     } else {
       return unusable("has a parameter other than socket, tls and tls_ca");
     }

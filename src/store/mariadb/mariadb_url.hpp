@@ -4,11 +4,20 @@
 ///
 /// Thread safety: functions without state.
 
+#include <cstdint>
 #include <string>
 
 #include <postrider/result.hpp>
 
 namespace postrider::store::mariadb {
+
+/// How much a connection with TLS insists on, in ascending order.
+enum class TlsMode : std::uint8_t {
+  preferred,  ///< nothing: without TLS on the server, the connection is plain
+  required,   ///< encryption
+  verify_ca,  ///< a certificate that `tls_ca` has signed
+  verify      ///< a trusted certificate with the host's name
+};
 
 struct Address {
   std::string user;
@@ -17,9 +26,10 @@ struct Address {
   unsigned port = 3306;
   std::string database;
   std::string socket;  ///< empty: over TCP
-  bool tls = false;    ///< with a certificate that is verified
+  bool tls = false;
   std::string tls_ca;
   bool port_given = false;
+  TlsMode tls_mode = TlsMode::verify;
   friend bool operator==(const Address&, const Address&) = default;
 };
 

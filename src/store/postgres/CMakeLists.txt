@@ -40,6 +40,7 @@ postrider_library(store_postgres
     wal_slot.hpp wal_slot.cpp
     wal_store.cpp
     wal_stream.hpp wal_stream.cpp
+    postgres_range_check.hpp postgres_range_check.cpp
   DEPENDS base values store_common store_sql
   PRIVATE_DEPENDS store_adoption postrider_dep_libpq postrider_dep_fmt Threads::Threads)
 

@@ -126,7 +126,9 @@ bool PostgresConnection::closed_by_server() {
 }
 
 Result<void> PostgresConnection::connect(Deadline deadline) {
-  auto made = connect_to(options_.conninfo, Protocol::sql, deadline);
+  const auto conninfo = current_conninfo(options_, deadline);
+  if (!conninfo) return conninfo.error();
+  auto made = connect_to(*conninfo, Protocol::sql, deadline);
   if (!made) return made.error();
   connection_ = std::move(made).value();
   ++session_;

@@ -54,6 +54,17 @@ bool is_malformed(const std::string& conninfo) {
   return end != std::string::npos && conninfo.find('@', end + 1) < conninfo.find('?', end);
 }
 
+Result<std::string> current_conninfo(const PostgresOptions& options, Deadline deadline) {
+  if (!options.conninfo_source) return options.conninfo;
+  auto conninfo = options.conninfo_source(deadline);
+  if (!conninfo || !is_malformed(*conninfo)) return conninfo;
+  return Error{
+      ErrorCode::config_invalid, Disposition::stop,
+      "the connection string has changed and cannot be read. In a URL, write @, / and % of "
+      "a password as %40, %2F and %25.",
+      "postgres", ""};
+}
+
 const char* default_ssl_mode(const std::string& conninfo) {
   auto options = parse_conninfo(conninfo);
   if (!options) options = parse_conninfo("");  // a bare name of a database

@@ -7,12 +7,19 @@
 #include <vector>
 
 #include <postrider/clock.hpp>
+#include <postrider/store/postgres.hpp>
 
 namespace postrider::store::postgres {
 
 /// Whether libpq would refuse it, or take part of a password for a host or port. Its message would
 /// then quote that part.
 [[nodiscard]] bool is_malformed(const std::string& conninfo);
+
+/// Returns the string for the next connection.
+///
+/// Errors: those of `conninfo_source`; `config_invalid` if its string is malformed.
+[[nodiscard]] Result<std::string> current_conninfo(const PostgresOptions& options,
+                                                   Deadline deadline);
 
 /// The `sslmode` for a connection string that has none: "verify-full" when it names a server
 /// that is not this machine. libpq's own default verifies nothing and falls back to plain text.

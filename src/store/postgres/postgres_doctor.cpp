@@ -11,6 +11,7 @@
 
 #include "store/postgres/postgres_connection.hpp"
 #include "store/postgres/postgres_doctor_checks.hpp"
+#include "store/postgres/postgres_range_check.hpp"
 #include "store/postgres/postgres_session.hpp"
 #include "store/postgres/postgres_sweep.hpp"
 #include "store/sql/doctor_checks.hpp"
@@ -181,7 +182,8 @@ class PostgresDoctor final : public Doctor {
     const auto table_for = [&](SweepScope scope) {
       return PostgresSweptTable(connection_, scope, deadline);
     };
-    return diagnose_passed_over(marks, examination.deep, table_for, findings);
+    auto done = diagnose_passed_over(marks, examination.deep, table_for, findings);
+    return done ? diagnose_ranges(connection_, examination.deep, deadline, findings) : done;
   }
 
   /// A right that is missing, or a table, keeps us from one look and not from the others.

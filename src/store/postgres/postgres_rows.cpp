@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/utf8.hpp"
 #include "store/common/durations_codec.hpp"
 #include "store/common/headers_codec.hpp"
 
@@ -32,6 +33,18 @@ std::string_view broken_rule(const Event& event, const RawColumns& raw) {
                                                                 : "";
 }
 
+/// The aggregate becomes the ordering key of the event's dead letter, and has to fit into an index.
+/// What is left is still too long to be the name of a valid aggregate.
+void shorten_aggregate(EventColumns& read) {
+  const auto kept = EventLimits{}.name_bytes + 8;
+  const auto& whole = read.event->aggregate;
+  if (!whole || std::max(whole->type.size(), whole->id.size()) <= kept) return;
+  auto event = std::make_shared<Event>(*read.event);
+  event->aggregate = Aggregate{std::string(utf8_prefix(whole->type, kept)),
+                               std::string(utf8_prefix(whole->id, kept))};
+  read.event = std::move(event);
+}
+
 }  // namespace
 
 void check_event_columns(EventColumns& read, const RawColumns& raw) {
@@ -43,6 +56,7 @@ void check_event_columns(EventColumns& read, const RawColumns& raw) {
   }
   if (const auto rule = broken_rule(event, raw); !rule.empty()) {
     read.malformed = "The event is invalid: " + std::string(rule);
+    shorten_aggregate(read);
   }
 }
 

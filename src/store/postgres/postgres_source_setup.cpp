@@ -5,6 +5,7 @@
 
 #include <postrider/store/postgres_scaling.hpp>
 
+#include "store/common/schema_change.hpp"
 #include "store/common/sql_names.hpp"
 #include "store/postgres/postgres_connection.hpp"
 #include "store/postgres/wal_slot.hpp"
@@ -139,7 +140,9 @@ class PostgresSourceSetup final : public SourceSetup {
   Result<void> run_script(const std::string& script, std::span<const Call> calls,
                           Deadline deadline) {
     if (auto begun = connection_.begin(deadline); !begun) return begun;
-    if (auto ran = connection_.run_script(script, "the change", deadline); !ran) return ran;
+    const auto limited =
+        fmt::format("SET LOCAL lock_timeout = {};\n{}", max_schema_lock_wait.count(), script);
+    if (auto ran = connection_.run_script(limited, "the change", deadline); !ran) return ran;
     if (!calls.empty()) {
       if (auto ran = connection_.run(calls, deadline); !ran) return ran.error();
     }

@@ -13,6 +13,7 @@
 #include "store/postgres/postgres_connection.hpp"
 #include "store/postgres/postgres_due.hpp"
 #include "store/postgres/postgres_event_columns.hpp"
+#include "store/postgres/postgres_range_check.hpp"
 #include "store/postgres/postgres_read_mark.hpp"
 #include "store/postgres/postgres_rows.hpp"
 #include "store/postgres/postgres_session.hpp"
@@ -139,6 +140,10 @@ class PostgresStore final : public Store {
 
   Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {
     if (auto opened = connection_->open(deadline); !opened) return opened.error();
+    const auto repaired =
+        ranges_.run(*connection_, request.now.value_or(system_clock().wall()), deadline);
+    if (!repaired) return repaired.error();
+    if (*repaired) sweep_ = Sweep();  // The events may be anywhere behind the position.
     PostgresSweptTable table(*connection_, {request.settled, request.partitions}, deadline);
     return sweep_.claim(request, table, [&](const ClaimRequest& asked) {
       return ClaimReader(*connection_, asked, claim_weighed_).read(deadline);
@@ -223,6 +228,7 @@ class PostgresStore final : public Store {
   std::unique_ptr<Random> random_;
   IdGenerator ids_{system_clock(), *random_};
   bool claim_weighed_ = false;
+  RangeCheck ranges_;
   Sweep sweep_;
 };
 

@@ -19,6 +19,7 @@
 #include <utility>
 
 #include "base/mutex.hpp"
+#include "store/postgres/postgres_conninfo.hpp"
 #include "store/postgres/postgres_store.hpp"
 #include "store/postgres/wal_claim.hpp"
 #include "store/postgres/wal_slot.hpp"
@@ -224,7 +225,11 @@ class WalStore final : public Store {
     if (state->slot->active) {
       return report(NoticeKind::wal_polling, "slot_active", "another session reads the slot");
     }
-    stream_.emplace(WalStream::Options{connection_->options().conninfo, connection_->names(),
+    auto conninfo = current_conninfo(connection_->options(), deadline);
+    if (!conninfo)
+      return report(NoticeKind::wal_polling, to_string(conninfo.error().code),
+                    conninfo.error().message);
+    stream_.emplace(WalStream::Options{std::move(conninfo).value(), connection_->names(),
                                        state->name, options_.wal_timeout},
                     [waker = waker_] { waker->wake_relay(); });
   }

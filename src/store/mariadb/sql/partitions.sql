@@ -1,10 +1,14 @@
 -- The rows of partitions: lease, token, mark, generation, suspicion.
+--
+-- A relay's leases all end at the latest leased_until among its rows. An idle relay therefore renews
+-- only one row, which keeps the binary log small.
 
 -- name: partitions_list
 -- All rows, and whether the session of an owner is gone: the lock that it held is free. Primary key.
 -- Only here: PostgreSQL leases all partitions in one statement.
-SELECT p.`partition`, p.owner, p.token, p.leased_until, p.mark, p.generation, p.crashes,
-  p.probe_seq,
+SELECT p.`partition`, p.owner, p.token,
+  max(p.leased_until) OVER (PARTITION BY p.owner) AS leased_until,
+  p.mark, p.generation, p.crashes, p.probe_seq,
   p.session_lock IS NOT NULL AND is_free_lock(concat('postrider_lease_', p.session_lock)) = 1
     AS gone
 FROM {prefix}outbox_partitions AS p
@@ -12,10 +16,10 @@ ORDER BY p.`partition`;
 
 -- name: partitions_renew
 -- Moves the ends of leases, also of those that ran out and that nobody took; the session may be
--- another one now. Primary key.
+-- another one now. Rows above :up_to are only locked, which is not logged. Primary key.
 -- Only here: PostgreSQL leases all partitions in one statement.
 UPDATE {prefix}outbox_partitions FORCE INDEX (PRIMARY)
-SET leased_until = :leased_until,
+SET leased_until = if(`partition` <= :up_to, :leased_until, leased_until),
   session_lock = :session_lock
 WHERE `partition` IN :partitions
   AND owner = :owner;
@@ -23,7 +27,8 @@ WHERE `partition` IN :partitions
 -- name: partitions_free
 -- Of these partitions, those that may be taken: no owner, a lease that ran out, or an owner whose
 -- session is gone. A lease that ends later than any may last was written before the clock was set
--- back. Rows that another relay is taking at this moment are passed over. Primary key.
+-- back. Rows that another relay is taking or renewing at this moment are passed over. The caller
+-- then compares with the owner's other rows. Primary key.
 -- Only here: PostgreSQL leases all partitions in one statement.
 SELECT p.`partition`
 FROM {prefix}outbox_partitions AS p FORCE INDEX (PRIMARY)
@@ -80,9 +85,10 @@ ORDER BY p.`partition`
 :lock;
 
 -- name: partitions_store_mark
--- How far everything is settled. The fence holds these rows already. Primary key.
+-- How far everything is settled. The row :holder gets the whole mark, and the others its short form.
+-- The fence holds these rows already. Primary key.
 UPDATE {prefix}outbox_partitions FORCE INDEX (PRIMARY)
-SET mark = :mark
+SET mark = if(`partition` = :holder, :mark, :short_mark)
 WHERE `partition` IN :partitions;
 
 -- name: partitions_bump

@@ -48,6 +48,12 @@ SELECT p.partition, p.owner, p.leased_until, p.crashes, p.probe_seq
 FROM {schema}{prefix}outbox_partitions AS p
 ORDER BY p.partition;
 
+-- name: partitions_status_mariadb
+-- An idle relay renews only one of its rows, which counts for all of them. Primary key.
+SELECT p.partition, p.owner, max(p.leased_until) OVER (PARTITION BY p.owner), p.crashes, p.probe_seq
+FROM {schema}{prefix}outbox_partitions AS p
+ORDER BY p.partition;
+
 -- name: partitions_lock
 -- Locks all rows in their order: what a person's change of deliveries begins with, as a settle
 -- locks these rows before deliveries too. Primary key.
