@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "cli/table.hpp"
+#include "config/secret_files.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -106,7 +107,8 @@ std::optional<ExitCode> Session::open(Needs needs, Console& console,
                 "`postrider init`, set DATABASE_URL, or use --config or --store.");
     return ExitCode::config;
   }
-  auto backend = registry::open_backend(settings().store, settings().names);
+  auto backend = registry::open_backend(settings().store, settings().names,
+                                        config::store_url_source(settings()));
   if (!backend) return console.fail("store", backend.error());
   if (const auto key = unsupported_key(settings(), *backend); !key.empty()) {
     console.complain("configuration",

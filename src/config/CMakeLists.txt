@@ -25,5 +25,6 @@ postrider_library(config
     typed_text.hpp typed_text.cpp
     unknown_key.hpp unknown_key.cpp
     warnings.hpp warnings.cpp
+    secret_files.hpp secret_files.cpp
   DEPENDS base config_spec values
   PRIVATE_DEPENDS registry schedule postrider_dep_fmt postrider_dep_toml)

@@ -14,6 +14,7 @@
 #include "config/document.hpp"
 #include "config/keys.hpp"
 #include "config/schedule_check.hpp"
+#include "config/secret_files.hpp"
 #include "config/settings_check.hpp"
 #include "config/store_url.hpp"
 #include "config/toml_file.hpp"
@@ -191,6 +192,9 @@ class Loader {
     // A URL that cannot be used is an error of the configuration, even when a flag gives it.
     if (!store) return problem(origin == "--store" ? "store" : origin, store.error().message);
     settings.store = store->url;
+    for (auto& value : settings.file_values) {
+      if (value.key == &key) translate_when_read(value, reader);
+    }
     if (!store->schema.empty() && settings.names.schema.empty()) {
       set(*find_key("", "schema"), {store->schema}, -1, origin);
     }
@@ -253,8 +257,19 @@ class Loader {
       const auto text = number ? std::to_string(*number) : std::get<std::string>(value.content);
       warn(check_retention_unit(origin, full_name(key), trimmed(text)));
     }
+    remember_files(key, *checked, element);
     if (key.expands && !expand_in_place(key, *checked, element, origin)) return;
     key.set(target_of(key, element), *checked);
+  }
+
+  void remember_files(const Key& key, const Checked& written, int element) {
+    const auto target = target_of(key, element);
+    auto& values =
+        target.route != nullptr ? target.route->file_values : loaded_.settings.file_values;
+    std::erase_if(values, [&](const FileValue& earlier) { return earlier.key == &key; });
+    if (!is_used(key, element)) return;
+    if (auto value = file_value_of(key, written, request_->environment))
+      values.push_back(std::move(*value));
   }
 
   /// Replaces the references in `value` if this command uses the key. Returns false on a problem.

@@ -69,6 +69,16 @@ Error unusable_url(std::string message) {
   return {ErrorCode::config_invalid, Disposition::stop, std::move(message), "config", ""};
 }
 
+/// Translates the modes of the mysql client and of the drivers. Other words give an empty result.
+std::string mariadb_tls_mode(std::string_view value) {
+  const auto word = folded(value);
+  if (is_one_of(word, "disable disabled")) return "off";
+  if (is_one_of(word, "prefer preferred")) return "preferred";
+  if (is_one_of(word, "require required trust skipverify")) return "required";
+  if (word == "verifyca") return "verify_ca";
+  return is_one_of(word, "verifyfull verifyidentity") ? "verify" : "";
+}
+
 /// Translates the URL of a database server, parameter by parameter.
 class ServerUrl {
  public:
@@ -148,6 +158,12 @@ class ServerUrl {
     return true;
   }
 
+  [[nodiscard]] bool has_ssl_mode() const {
+    return std::ranges::any_of(split_at(query_, '&'), [](const std::string& parameter) {
+      return folded(parameter).starts_with("sslmode=");
+    });
+  }
+
   bool read_for_mariadb(const std::string& name, const std::string& value) {
     const auto word = folded(name);
     const auto on = parse_boolean(value);
@@ -158,14 +174,11 @@ class ServerUrl {
     } else if (is_one_of(word, "tlsca sslca serversslcert")) {
       keep("tls_ca", value);
     } else if (is_one_of(word, "tls ssl usessl") && on) {
+      if (word != "tls" && has_ssl_mode()) return true;  // As in JDBC, the mode decides.
       keep("tls", *on ? "verify" : "off");
-    } else if (word == "tls") {
-      keep("tls", value);
-    } else if (word == "sslmode" && is_one_of(folded(value), "disable disabled")) {
-      keep("tls", "off");
-    } else if (word == "sslmode" &&
-               is_one_of(folded(value), "required require verifyca verifyfull verifyidentity")) {
-      keep("tls", "verify");
+    } else if (word == "tls" || (word == "sslmode" && !mariadb_tls_mode(value).empty())) {
+      const auto mode = mariadb_tls_mode(value);
+      keep("tls", mode.empty() ? value : mode);
     } else {
       return false;
     }

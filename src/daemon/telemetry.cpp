@@ -4,9 +4,11 @@
 
 #include <fmt/format.h>
 
+#include "config/secret_files.hpp"
 #include "daemon/service_reporter.hpp"
 #include "observe/tracing.hpp"
 #include "registry/registry.hpp"
+#include "registry/rotation.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -49,13 +51,27 @@ Result<void> check_collector(std::string_view section, const config::CollectorSe
                "config", ""};
 }
 
-std::shared_ptr<observe::Exporter> exporter_to(const config::CollectorSettings& settings,
-                                               std::vector<std::string> statuses,
+/// `section` is "alerts" or "tracing". Its secret files are read again when they change.
+std::shared_ptr<observe::Exporter> exporter_to(const config::Settings& settings,
+                                               const std::string& section,
+                                               const std::vector<std::string>& statuses,
                                                observe::ExporterOptions options,
                                                observe::Log& log) {
-  if (settings.url.empty()) return nullptr;
+  const auto collector_in = [section](const config::Settings& from) {
+    return section == "alerts" ? from.alerts.hook : from.tracing.collector;
+  };
+  if (collector_in(settings).url.empty()) return nullptr;
+  const auto remake = [=]() -> Result<std::unique_ptr<Publisher>> {
+    const auto now = config::reread(settings, section);
+    if (!now) return now.error();
+    const auto found = collector_of(collector_in(*now), statuses);
+    if (!found) return found.error();
+    return found->publisher();
+  };
+  auto publisher = collector_of(collector_in(settings), statuses).value().publisher();
   return std::make_shared<observe::Exporter>(
-      collector_of(settings, std::move(statuses)).value().publisher(), std::move(options), log);
+      registry::with_rotation(std::move(publisher), config::files_of(settings, section), remake),
+      std::move(options), log);
 }
 
 }  // namespace
@@ -68,8 +84,8 @@ Result<void> check_telemetry(const config::Settings& settings) {
 Telemetry::Telemetry(const config::Settings& settings, observe::Log& log)
     : log_(log),
       all_events_(settings.tracing.all_events),
-      alerts_(exporter_to(settings.alerts.hook, alert_statuses(), {.name = "alerts"}, log)),
-      spans_(exporter_to(settings.tracing.collector, otlp_statuses(),
+      alerts_(exporter_to(settings, "alerts", alert_statuses(), {.name = "alerts"}, log)),
+      spans_(exporter_to(settings, "tracing", otlp_statuses(),
                          observe::otlp_options(settings.tracing.service_name), log)),
       exporters_(system_clock(), service_reporter(log)) {}
 

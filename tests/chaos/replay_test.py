@@ -161,7 +161,7 @@ class OnSqlite(Replays):
         self.assertEqual({record["id"]: record for record in self.records("search")}, originals)
         self.assertEqual(len(self.numbers("billing")), 3000)
         self.assertEqual(self.sql.count("outbox_deliveries"), 10)
-        audit = self.sql.run("SELECT action, object FROM postrider_audit")
+        audit = self.sql.run("SELECT action, object FROM postrider_audit WHERE action <> 'migrate'")
         self.assertEqual(audit, [("replay", "search")])
 
     def test_filters_select_and_the_archive_is_merged_with_the_table(self) -> None:

@@ -594,8 +594,8 @@ TEST_F(DeadTest, a_bulk_change_takes_more_than_one_transaction_and_is_audited) {
             "bob|dead_discard|all||1000 dead letters\n"
             "bob|dead_discard|all||200 dead letters\n");
   EXPECT_EQ(shop_.run_program({"sqlite3", "app.db", "SELECT count(*) FROM postrider_audit"}).out,
-            "2304\n")
-      << "one line for each letter beside these";
+            "2305\n")
+      << "one line for each letter beside these, and one for the migration";
 }
 
 TEST_F(DeadTest, an_empty_filter_fits_nothing_rather_than_everything) {
@@ -744,7 +744,8 @@ TEST_F(CliTest, purge_by_a_person_is_in_the_audit) {
   shop_.run({"relay"});
   shop_.run({"purge", "--events", "--older-than", "0s", "--operator", "ann", "--reason", "disk"});
   const auto audit = shop_.run_program(
-      {"sqlite3", "app.db", "SELECT who, action, object, reason, detail FROM postrider_audit"});
+      {"sqlite3", "app.db",
+       "SELECT who, action, object, reason, detail FROM postrider_audit WHERE id > 1"});
   if (lacks_sqlite_shell(audit)) return;
   EXPECT_EQ(audit.out, "ann|purge|events|disk|1 events\n");
 }

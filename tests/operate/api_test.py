@@ -124,7 +124,7 @@ class Api(Deployment):
         rest = api.get(f"audit?until=2020-06-01T00:00:00Z&limit=2&after={first['next']}").json
         self.assertEqual([each["object"] for each in first["records"] + rest["records"]], ["3", "2", "1"])
         self.assertIsNone(rest["next"])
-        self.assertEqual(api.get("audit?since=1h").json, {"records": [], "next": None})
+        self.assertEqual([each["action"] for each in api.get("audit?since=1h").json["records"]], ["migrate"])
         self.assertEqual([len(api.get(f"inbox?{bound}=1h").json["messages"]) for bound in ("since", "until")], [0, 1])
         self.assertEqual([len(api.get(f"sagas?{bound}=1h").json) for bound in ("since", "until")], [1, 0])
 

@@ -281,4 +281,6 @@ class Deployment(unittest.TestCase):
                       x'', x'', 'failed', 3, 'unknown_customer', ?2, ?2)""", message_id, LONG_AGO)
 
     def audit(self):
-        return self.sql("SELECT who, action, object, reason FROM postrider_audit ORDER BY id")
+        """Without the records that `postrider migrate` has written in a shell."""
+        return self.sql("SELECT who, action, object, reason FROM postrider_audit"
+                        " WHERE NOT (action = 'migrate' AND detail <> '') ORDER BY id")

@@ -46,7 +46,8 @@ class StoredData:
         return set(re.findall(r"(?m)^CREATE TABLE (?:IF NOT EXISTS )?(?:public\.)?\W?(\w+)", dump))
 
     def rows(self, table, columns):
-        return sorted(self.query(f"SELECT {', '.join(map(self.as_text, columns))} FROM {table}"))
+        old = " WHERE action <> 'migrate'" if table == "postrider_audit" else ""
+        return sorted(self.query(f"SELECT {', '.join(map(self.as_text, columns))} FROM {table}{old}"))
 
     def lines_of(self, name):
         return list(map(json.loads, (self.folder / f"{name}.jsonl").read_text().splitlines()))
@@ -64,6 +65,8 @@ class StoredData:
     def compare_the_json_output(self):
         for command in self.listings:
             now = self.cli_json(*shlex.split(command))
+            if command == "audit":  # The releases did not record migrations.
+                now["records"] = [each for each in now["records"] if each["action"] != "migrate"]
             self.assertEqual(list(differences(self.recorded[command], now, command)), [], command)
 
     def relay_until(self, condition):

@@ -10,7 +10,7 @@ endif()
 if(TARGET postrider_registry)
   postrider_test(registry_unit_test
     LABEL unit
-    SOURCES registry_test.cpp
+    SOURCES registry_test.cpp rotation_test.cpp
     DEPENDS registry)
 endif()
 

@@ -10,6 +10,7 @@
 #include <postrider/receiver.hpp>
 #include <postrider/saga/received.hpp>
 
+#include "config/secret_files.hpp"
 #include "daemon/handler_choice.hpp"
 #include "daemon/hardening.hpp"
 #include "daemon/monitor.hpp"
@@ -24,6 +25,7 @@
 #include "receive/message_dispatcher.hpp"
 #include "receive/webhook_consumer.hpp"
 #include "values/message_decoding.hpp"
+#include "registry/rotation.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -107,6 +109,22 @@ Result<MessageSource> open_message_source(const config::ReceiveSettings& setting
   return MessageSource{found->shown_url, found->consumer()};
 }
 
+/// A broker's consumer reads the files of [receive] again before each connection.
+Result<MessageSource> open_rotating_source(const config::Settings& settings) {
+  auto source = open_message_source(settings.receive);
+  if (!source || !settings.receive.listen.empty()) return source;
+  const auto remake = [settings]() -> Result<std::unique_ptr<Consumer>> {
+    const auto now = config::reread(settings, "receive");
+    if (!now) return now.error();
+    auto next = open_message_source(now->receive);
+    if (!next) return next.error();
+    return std::move(next->consumer);
+  };
+  source->consumer = registry::with_rotation(std::move(source->consumer),
+                                             config::files_of(settings, "receive"), remake);
+  return source;
+}
+
 /// The orchestrator has receipts of its own, so a repeated message changes nothing.
 receive::DeliveryHandler saga_feeder(const std::shared_ptr<const Sagas>& sagas,
                                      const Session& session) {
@@ -158,7 +176,7 @@ class ReceiveRun {
     if (const auto faults = validate(receiver); !faults.empty())
       return admin::config_error(faults.front());
     if (auto usable = check_inbox(); !usable) return usable;
-    auto source = open_message_source(given);
+    auto source = open_rotating_source(session_.settings());
     if (!source) return source.error();
     if (receiver.queue.empty()) receiver.queue = name_for(source->consumer->traits().queue);
     auto ready = options_.flags.sagas.empty() ? start_handler(receiver.concurrency) : load_sagas();

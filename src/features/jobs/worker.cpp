@@ -6,6 +6,7 @@
 #include <postrider/worker.hpp>
 
 #include "cli/session.hpp"
+#include "config/secret_files.hpp"
 #include "daemon/attempt_socket.hpp"
 #include "daemon/handler_choice.hpp"
 #include "daemon/hardening.hpp"
@@ -21,10 +22,24 @@
 #include "observe/log.hpp"
 #include "observe/metered.hpp"
 #include "registry/registry.hpp"
+#include "registry/rotation.hpp"
 #include "registry/runners.hpp"
 
 namespace postrider::cli {
 namespace {
+
+/// Makes the source read the files of [worker] again before each connection.
+void follow_secret_files(registry::Source& source, const config::Settings& settings) {
+  const auto remake = [settings]() -> Result<std::unique_ptr<TaskSource>> {
+    const auto now = config::reread(settings, "worker");
+    if (!now) return now.error();
+    const auto found = registry::find_source(now->worker_source.url, {now->worker_source});
+    if (!found) return found.error();
+    return found->source();
+  };
+  source.source = [first = std::move(source.source), files = config::files_of(settings, "worker"),
+                   remake] { return registry::with_rotation(first(), files, remake); };
+}
 
 /// A web application that suddenly becomes slow can get this many requests at once.
 constexpr std::size_t max_default_http_concurrency = 50;
@@ -82,6 +97,7 @@ class WorkerRun {
       auto source = registry::find_source(from.url, {from});
       if (!source) return console_.fail("worker", source.error());
       source_ = std::move(source).value();
+      follow_secret_files(source_, session_.settings());
     }
     if (const auto usable = session_.backend().job_store()->check_schema(session_.deadline());
         !usable) {

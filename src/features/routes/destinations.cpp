@@ -1,5 +1,10 @@
 #include "features/routes/destinations.hpp"
 
+#include <string>
+#include <utility>
+
+#include "config/secret_files.hpp"
+
 namespace postrider::cli {
 
 registry::DestinationOptions options_of(const config::RouteSettings& settings) {
@@ -8,6 +13,12 @@ registry::DestinationOptions options_of(const config::RouteSettings& settings) {
   options.values = settings.destination_values;
   options.masked_url = settings.masked_destination;
   if (settings.route.job) options.job_queue = settings.route.job->queue;
+  options.secret_files = config::files_of(settings);
+  options.reread = [settings]() -> Result<std::pair<std::string, config::KeyValues>> {
+    const auto now = config::reread(settings);
+    if (!now) return now.error();
+    return std::pair(now->route.destination, now->destination_values);
+  };
   return options;
 }
 

@@ -2,6 +2,7 @@
 postrider_feature(schema
   SOURCES
     commands.hpp commands.cpp
+    giving_way.hpp
     insert_mode.cpp
     migrate.cpp
     source.cpp)

@@ -9,6 +9,7 @@
 
 #include "cli/session.hpp"
 #include "features/schema/commands.hpp"
+#include "features/schema/giving_way.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -46,6 +47,7 @@ Result<std::string> apply_insert_mode(SqlSession& session, const SourceCommandOp
   if (std::holds_alternative<std::monostate>(row[1])) {
     return insert_mode_refused("This schema has no insert modes yet. Run `postrider migrate`.");
   }
+  if (auto limited = store::limit_lock_wait(session); !limited) return limited.error();
   const auto changed = session.run({"insert_mode_set",
                                     set_insert_mode,
                                     {{":who", operator_name(wanted.operator_name)},
@@ -62,13 +64,15 @@ ExitCode run_insert_mode(const Call<SourceCommandOptions>& options, Console& con
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   std::string mode;
-  const auto done = session.backend().saga_store()->transact(
-      session.deadline(), [&](const SagaTransaction& transaction) -> Result<void> {
-        auto applied = apply_insert_mode(transaction.session(), options.flags);
-        if (!applied) return applied.error();
-        mode = std::move(applied).value();
-        return {};
-      });
+  const auto done = giving_way(console, [&] {
+    return session.backend().saga_store()->transact(
+        session.deadline(), [&](const SagaTransaction& transaction) -> Result<void> {
+          auto applied = apply_insert_mode(transaction.session(), options.flags);
+          if (!applied) return applied.error();
+          mode = std::move(applied).value();
+          return {};
+        });
+  });
   if (!done) return console.fail(options.command, done.error());
   console.print(fmt::format("The insert mode is {}.\n", mode));
   return ExitCode::ok;

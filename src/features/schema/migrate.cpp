@@ -14,7 +14,9 @@
 #include "cli/table.hpp"
 #include "features/access/grants.hpp"
 #include "features/adoption/adopt.hpp"
+#include "features/common/statements.hpp"
 #include "features/schema/commands.hpp"
+#include "features/schema/giving_way.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -106,14 +108,69 @@ void print_status(const Steps& steps, Console& console) {
   console.print(table.text(console));
 }
 
-ExitCode migrate_down(const MigrateOptions& options, Migrator& migrator, const Steps& steps,
-                      Console& console) {
-  const auto undone =
-      migrator.down(*options.down_to, options.even_with_rows, Deadline::after(migration_patience));
+int schema_of(const Steps& steps) {
+  int schema = 0;
+  for (const auto& step : steps)
+    schema = step.applied ? step.number : schema;
+  return schema;
+}
+
+/// Returns the steps that differ, in the order in which they ran.
+std::vector<int> steps_between(const Steps& before, const Steps& after) {
+  std::vector<int> numbers;
+  for (std::size_t i = 0; i < before.size(); ++i) {
+    if (before[i].applied != after[i].applied) numbers.push_back(before[i].number);
+  }
+  if (schema_of(after) < schema_of(before)) std::ranges::reverse(numbers);
+  return numbers;
+}
+
+/// Schema 0 has no audit log, and the admin API writes a record of its own.
+Result<void> record_migration(const Call<MigrateOptions>& options, const Session& session, int from,
+                              int to) {
+  if (to == 0 || !options.api_caller.empty()) return {};
+  const Operator who{operator_name(options.flags.operator_name), options.flags.reason};
+  return session.backend().saga_store()->transact(
+      Deadline::after(migration_patience), [&](const SagaTransaction& transaction) {
+        return maintenance::write_audit(transaction.session(), who, "migrate", "schema",
+                                        fmt::format("from {} to {}", from, to));
+      });
+}
+
+/// Migrates up, or down with --down-to, and returns whether a step has run. The steps that have run
+/// are printed and recorded even if a later one fails.
+Result<bool> run_steps(const Call<MigrateOptions>& options, const Session& session,
+                       Migrator& migrator, const Steps& before, Console& console) {
+  const auto& chosen = options.flags;
+  std::vector<int> numbers;
+  bool interrupted = false;
+  const auto done = giving_way(console, [&]() -> Result<void> {
+    const auto deadline = Deadline::after(migration_patience);
+    auto ran = chosen.down_to ? migrator.down(*chosen.down_to, chosen.even_with_rows, deadline)
+                              : migrator.up(std::nullopt, deadline);
+    interrupted = interrupted || !ran;
+    if (!ran) return ran.error();
+    numbers = std::move(ran).value();
+    return {};
+  });
+  const auto after = migrator.steps(session.deadline());
+  if (!after) return done ? after.error() : done.error();
+  if (interrupted) numbers = steps_between(before, *after);
+  for (const int number : numbers)
+    console.print((chosen.down_to ? "rolled back " : "applied ") + named(before, number) + "\n");
+  const auto recorded =
+      numbers.empty() ? Result<void>()
+                      : record_migration(options, session, schema_of(before), schema_of(*after));
+  if (!done) return done.error();
+  if (!recorded) return recorded.error();
+  return !numbers.empty();
+}
+
+ExitCode migrate_down(const Call<MigrateOptions>& options, const Session& session,
+                      Migrator& migrator, const Steps& steps, Console& console) {
+  const auto undone = run_steps(options, session, migrator, steps, console);
   if (!undone) return console.fail("migrate", undone.error());
-  for (const int number : *undone)
-    console.print("rolled back " + named(steps, number) + "\n");
-  if (undone->empty()) console.print("Nothing to roll back.\n");
+  if (!*undone) console.print("Nothing to roll back.\n");
   return ExitCode::ok;
 }
 
@@ -137,19 +194,16 @@ $$)";
       });
 }
 
-ExitCode migrate_up(const Session& session, Migrator& migrator, const Steps& steps,
-                    Console& console) {
-  const auto applied = migrator.up(std::nullopt, Deadline::after(migration_patience));
+ExitCode migrate_up(const Call<MigrateOptions>& options, const Session& session, Migrator& migrator,
+                    const Steps& steps, Console& console) {
+  const auto applied = run_steps(options, session, migrator, steps, console);
   if (!applied) return console.fail("migrate", applied.error());
-  for (const int number : *applied)
-    console.print("applied " + named(steps, number) + "\n");
-  if (!applied->empty() && session.settings().read.mark != Mark::row) {
+  if (*applied && session.settings().read.mark != Mark::row) {
     if (const auto packed = pack_event_pages(session); !packed)
       return console.fail("migrate", packed.error());
   }
-  console.print(applied->empty()
-                    ? "The tables are up to date.\n"
-                    : "The tables are ready. Next: write events, then postrider relay\n");
+  console.print(!*applied ? "The tables are up to date.\n"
+                          : "The tables are ready. Next: write events, then postrider relay\n");
   return ExitCode::ok;
 }
 
@@ -198,12 +252,14 @@ ExitCode run_migrate(const Call<MigrateOptions>& options, Console& console) {
 
   if (options.flags.adopt) {
     return adopt_table(
-        chosen, session, [&] { return migrate_up(session, *migrator, *steps, console); }, console);
+        chosen, session, [&] { return migrate_up(options, session, *migrator, *steps, console); },
+        console);
   }
   if (chosen.release) return release_table(chosen, session, console);
   if (options.flags.grants) {
-    const auto code =
-        options.flags.print ? ExitCode::ok : migrate_up(session, *migrator, *steps, console);
+    const auto code = options.flags.print
+                          ? ExitCode::ok
+                          : migrate_up(options, session, *migrator, *steps, console);
     return code == ExitCode::ok ? grant_roles(session, options.flags.print, console) : code;
   }
   if (options.flags.status) {
@@ -213,8 +269,8 @@ ExitCode run_migrate(const Call<MigrateOptions>& options, Console& console) {
   if (chosen.down_to && rolls_back_adoptions(*steps, *chosen.down_to)) {
     if (const auto refused = check_nothing_adopted(session, console)) return *refused;
   }
-  if (options.flags.down_to) return migrate_down(options.flags, *migrator, *steps, console);
-  return migrate_up(session, *migrator, *steps, console);
+  if (options.flags.down_to) return migrate_down(options, session, *migrator, *steps, console);
+  return migrate_up(options, session, *migrator, *steps, console);
 }
 
 // Before a migration there may be no table for its record.

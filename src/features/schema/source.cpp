@@ -2,6 +2,7 @@
 
 #include "cli/session.hpp"
 #include "features/schema/commands.hpp"
+#include "features/schema/giving_way.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -28,13 +29,19 @@ ExitCode change_source(const Call<SourceCommandOptions>& options, Console& conso
   }
   const auto source = parse_event_source(chosen.name).value();
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
-  const auto deadline =
-      source == EventSource::wal ? Deadline::after(slot_patience) : session.deadline();
   const auto setup = session.backend().source_setup();
-  const auto changed = (*setup.*change.apply)(source, who, deadline);
-  if (!changed) return console.fail(options.command, changed.error());
+  bool changed = false;
+  const auto done = giving_way(console, [&]() -> Result<void> {
+    const auto deadline =
+        source == EventSource::wal ? Deadline::after(slot_patience) : session.deadline();
+    const auto applied = (*setup.*change.apply)(source, who, deadline);
+    if (!applied) return applied.error();
+    changed = *applied;
+    return {};
+  });
+  if (!done) return console.fail(options.command, done.error());
   console.print(
-      fmt::format("Source {} {}.\n", chosen.name, *changed ? change.changed : change.unchanged));
+      fmt::format("Source {} {}.\n", chosen.name, changed ? change.changed : change.unchanged));
   return ExitCode::ok;
 }
 
