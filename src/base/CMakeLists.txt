@@ -6,6 +6,7 @@ postrider_library(base
     base64.hpp base64.cpp
     bell.hpp bell.cpp
     bounded_queue.hpp
+    check_warning.hpp
     clock.cpp
     descriptor.hpp
     detached_call.hpp

@@ -231,9 +231,24 @@ TEST_P(AwsService, An_error_of_the_request_is_the_outcome_of_its_messages) {
 
     EXPECT_THAT(kinds_of(outcomes), Each(kind)) << status << " " << code;
     EXPECT_EQ(outcomes[1].code, reason) << code;
-    EXPECT_EQ(outcomes[1].connection_lost, status == 503) << code;
+    EXPECT_EQ(outcomes[1].connection_lost, status >= 500) << code;
     EXPECT_THAT(outcomes[1].detail, Not(HasSubstr("c4n4ry")));
   }
+}
+
+TEST_P(AwsService, A_parameter_that_all_messages_share_is_no_fault_of_a_message) {
+  const std::string text = "It needs ContentBasedDeduplication or a MessageDeduplicationId.";
+  answer_next(400, is_sqs() ? R"({"__type":"InvalidParameterValue","message":")" + text + R"("})"
+                            : "<Code>InvalidParameter</Code><Message>" + text + "</Message>");
+
+  EXPECT_THAT(kinds_of(send(sendables(2))), Each(OutcomeKind::unavailable));
+}
+
+TEST_P(AwsService, An_internal_error_for_every_entry_is_an_outage) {
+  answer_next(200, is_sqs() ? R"({"Failed":[{"Id":"0","Code":"InternalError"}]})"
+                            : "<Failed><member><Id>0</Id><Code>InternalError</Code></member></Failed>");
+
+  EXPECT_TRUE(send({sendable()}).at(0).connection_lost);
 }
 
 TEST_P(AwsService, Throttling_gives_back_the_messages_that_have_not_left) {

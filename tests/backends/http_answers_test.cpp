@@ -123,7 +123,9 @@ TEST(HttpAnswers, F107_other_answers_are_retried_or_rejected_by_the_table_of_the
     options.statuses = statuses;
     return words_of(HttpSender(options).send(http_event(1)));
   };
-  EXPECT_EQ(outcome_of(401), "refused http_401");
+  EXPECT_EQ(outcome_of(401), "unavailable http_401");
+  EXPECT_EQ(outcome_of(402), "unavailable http_402");
+  EXPECT_EQ(outcome_of(403), "unavailable http_403");
   EXPECT_EQ(outcome_of(404), "refused http_404");
   EXPECT_EQ(outcome_of(400), "rejected http_400");
   EXPECT_EQ(outcome_of(500), "unknown http_500");

@@ -1,3 +1,8 @@
+#include <algorithm>
+#include <array>
+#include <optional>
+
+#include "broker/redis/redis_replication.hpp"
 #include "brokers/broker_faults.hpp"
 #include "brokers/redis_harness.hpp"
 
@@ -41,6 +46,78 @@ TEST_F(RedisSentinel, The_publisher_follows_a_failover_past_a_Sentinel_that_is_d
 
   EXPECT_TRUE(comes_true([&] { return relay.result() == "confirmed"; }));
   EXPECT_THAT(replica.entries("events"), SizeIs(2));
+}
+
+/// A primary with two replicas. The tests promote one as Sentinel does, which tells nobody at first.
+class RedisPromotion : public RedisSentinel {
+ protected:
+  void SetUp() override {
+    RedisSentinel::SetUp();
+    if (IsSkipped() || HasFatalFailure()) return;
+    for (auto& replica : replicas_) {
+      replica.emplace(RedisHarness::user() + "replicaof 127.0.0.1 " +
+                      std::to_string(broker_->server.port()));
+      ASSERT_TRUE(comes_true([&] { return replica->call({"ROLE"}).at(3) == "connected"; }));
+    }
+    sentinel_.emplace(monitoring(broker_->server.port()));
+    ASSERT_TRUE(comes_true([&] {
+      return std::ranges::count(sentinel_->call({"SENTINEL", "REPLICAS", "shop"}), "runid") == 2;
+    }));
+  }
+  OwningSender through_sentinel() { return sender(sentinel_->address() + "/shop"); }
+  std::string check(const std::string& url) {
+    broker_->options.url = url;
+    return make_redis_publisher(broker_->options)->check_destination(nullptr, soon()).value();
+  }
+
+  std::array<std::optional<RedisServer>, 2> replicas_;
+  std::optional<RedisServer> sentinel_;
+};
+
+TEST_F(RedisPromotion, The_old_primary_confirms_nothing_although_it_still_has_a_replica) {
+  auto relay = through_sentinel();
+  ASSERT_THAT(relay.results(sendables(50)), ::testing::Each("confirmed"));
+
+  replicas_[0]->call({"REPLICAOF", "NO", "ONE"});
+
+  EXPECT_EQ(relay.result(), "unknown failover");
+  EXPECT_EQ(relay.result(), "unavailable primary_not_writable");
+  EXPECT_EQ(through_sentinel().result(), "unavailable primary_not_writable");
+  EXPECT_THAT(replicas_[0]->entries("events"), SizeIs(50));
+}
+
+TEST_F(RedisPromotion, A_replica_that_dies_does_not_stop_the_route) {
+  auto relay = through_sentinel();
+  ASSERT_EQ(relay.result(), "confirmed");
+
+  replicas_[0]->kill();
+
+  EXPECT_EQ(relay.result(), "unknown failover");
+  EXPECT_EQ(relay.result(), "confirmed");
+}
+
+TEST_F(RedisPromotion, The_check_warns_where_a_failover_can_lose_events) {
+  const auto url = "redis+sentinel://relay:s3cret@" + sentinel_->address() + "/shop";
+  EXPECT_THAT(check(url), ::testing::Not(HasSubstr("Warning")));
+  EXPECT_THAT(check(broker_->server.url()), HasSubstr("Set replicas = 2"));
+
+  broker_->server.call({"ACL", "SETUSER", "relay", "-wait"});
+
+  EXPECT_THAT(check(url), HasSubstr("Warning: A failover can lose"));
+  EXPECT_EQ(through_sentinel().result(), "confirmed");
+}
+
+TEST(RedisReplication, A_replica_that_came_and_went_or_that_lags_counts_as_lost) {
+  const auto state = [](int syncs, const std::string& replicas) {
+    return redis::parse_replication("#\r\nsync_full:" + std::to_string(syncs) +
+                                    "\r\nrole:master\r\n" + replicas);
+  };
+  const std::string online = "slave0:ip=::1,port=1,state=online,offset=7,lag=0\r\n";
+  const std::string lagging = "slave0:ip=::1,port=1,state=online,offset=7,lag=9\r\n";
+
+  EXPECT_FALSE(state(1, online).has_lost_since(state(0, "")));
+  EXPECT_TRUE(state(1, "").has_lost_since(state(0, "")));
+  EXPECT_TRUE(state(1, lagging).has_lost_since(state(1, online)));
 }
 
 TEST_F(RedisSentinel, A_Sentinel_gets_its_own_login_or_else_that_of_the_URL) {

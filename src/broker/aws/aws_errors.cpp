@@ -35,6 +35,8 @@ constexpr Meaning bad_kms_key{ErrorCode::permission_denied, Disposition::stop,
                               "Check the state and the policy of the KMS key."};
 constexpr Meaning bad_message{ErrorCode::invalid_argument, Disposition::reject,
                               "Check the message against the maximum size of the queue or topic."};
+constexpr Meaning bad_route{ErrorCode::config_invalid, Disposition::stop,
+                            "Check the name and type of the queue or topic, and the route's keys."};
 constexpr Meaning server_fault{ErrorCode::unavailable, Disposition::in_doubt,
                                "The fault is on the service's side."};
 constexpr Meaning unexpected{ErrorCode::protocol, Disposition::stop,
@@ -78,6 +80,11 @@ constexpr auto known_codes = std::to_array<KnownCode>({
     {"InternalFailure", &server_fault},
 });
 
+/// An invalid parameter is the fault of the route if AWS's message has one of these phrases.
+constexpr auto route_phrases = std::to_array<std::string_view>(
+    {"Invalid parameter: TopicArn", "Invalid parameter: Topic Name", "ContentBasedDeduplication",
+     "not valid for this queue type", "not valid for this topic type"});
+
 /// Removes what differs between the protocols. Returns an empty string for what is no code.
 std::string_view plain_code(std::string_view code) {
   constexpr std::string_view legacy_prefix = "AWS.SimpleQueueService.";
@@ -91,9 +98,14 @@ std::string_view plain_code(std::string_view code) {
   return is_code ? code : std::string_view();
 }
 
-const Meaning& meaning_of(std::string_view code, const Meaning& otherwise) {
+const Meaning& meaning_of(std::string_view code, std::string_view message,
+                          const Meaning& otherwise) {
   if (code.find("Throttl") != code.npos) return throttling;  // There are seven spellings.
   if (code.starts_with("Kms") || code.starts_with("KMS")) return bad_kms_key;
+  const auto is_said = [&](std::string_view phrase) { return message.find(phrase) != message.npos; };
+  if (code.starts_with("InvalidParameter") && std::ranges::any_of(route_phrases, is_said)) {
+    return bad_route;
+  }
   const auto known = std::ranges::find(known_codes, code, &KnownCode::code);
   return known == known_codes.end() ? otherwise : *known->meaning;
 }
@@ -127,22 +139,22 @@ Error error_of(const http::Response& response) {
   auto given = json_string(parse_json(body), "__type");
   if (given.empty()) given = xml_element(body, "Code");
   const auto code = plain_code(given);
-  return make_error(meaning_of(code, meaning_of_status(response.status)),
+  return make_error(meaning_of(code, body, meaning_of_status(response.status)),
                     code.empty() ? std::to_string(response.status) : std::string(code));
 }
 
 Outcome outcome_of_failed_request(const http::Response& response) {
   if (response.fault) return *response.fault;
   auto outcome = outcome_of_error(error_of(response));
-  // Above 500, the service or a gateway says that the service as a whole is in trouble.
-  outcome.connection_lost = outcome.kind == OutcomeKind::unknown && response.status > 500;
+  // This is an outage. If one message causes it, the relay finds that out from the others.
+  outcome.connection_lost = outcome.kind == OutcomeKind::unknown;
   outcome.excerpt = response.answer.excerpt();
   return outcome;
 }
 
-Outcome outcome_of_failed_entry(std::string_view code, bool sender_fault) {
+Outcome outcome_of_failed_entry(std::string_view code, bool sender_fault, std::string_view message) {
   code = plain_code(code);
-  return outcome_of_error(make_error(meaning_of(code, sender_fault ? bad_message : server_fault),
+  return outcome_of_error(make_error(meaning_of(code, message, sender_fault ? bad_message : server_fault),
                                      code.empty() ? "with an error" : std::string(code)));
 }
 

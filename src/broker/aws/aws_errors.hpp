@@ -24,6 +24,7 @@ namespace postrider::aws {
 [[nodiscard]] Outcome outcome_of_failed_request(const http::Response& response);
 
 /// What it means that one entry of a successful batch request has failed.
-[[nodiscard]] Outcome outcome_of_failed_entry(std::string_view code, bool sender_fault);
+[[nodiscard]] Outcome outcome_of_failed_entry(std::string_view code, bool sender_fault,
+                                              std::string_view message);
 
 }  // namespace postrider::aws

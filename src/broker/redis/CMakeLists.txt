@@ -8,6 +8,7 @@ postrider_library(broker_redis
     redis_connection.hpp redis_connection.cpp
     redis_errors.hpp redis_errors.cpp
     redis_login.hpp redis_login.cpp
+    redis_replication.hpp redis_replication.cpp
     redis_tls.hpp redis_tls.cpp
   DEPENDS base broker_common
   PRIVATE_DEPENDS postrider_dep_hiredis postrider_dep_openssl)

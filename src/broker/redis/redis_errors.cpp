@@ -15,6 +15,8 @@ constexpr ErrorRow not_ready{unavailable, retry, "not_ready",
                              "Redis is loading, busy or failing over; wait, or see its log."};
 constexpr ErrorRow moved{primary_not_writable, retry, "moved",
                          "Another node of the cluster has this stream; list all nodes in the URL."};
+constexpr ErrorRow over_quota{unavailable, retry, "quota_exceeded",
+                              "The account has used up a quota of its provider; raise it, or wait."};
 constexpr ErrorRow unlisted{protocol, in_doubt, "broker_error",
                             "Redis answered with an unexpected error; see its INFO errorstats."};
 
@@ -51,6 +53,9 @@ constexpr std::array table{
     Row{"MASTERDOWN ", not_ready},
     Row{"UNBLOCKED ", not_ready},
     Row{"ERR max number of clients", not_ready},
+    Row{"ERR max requests limit", over_quota},
+    Row{"ERR max daily request limit", over_quota},
+    Row{"ERR DB capacity quota", over_quota},
     Row{"WRONGTYPE ",
         {config_invalid, stop, "not_a_stream",
          "The key holds something other than a stream; choose another key."}},
@@ -70,10 +75,19 @@ constexpr std::array table{
 }  // namespace
 
 const ErrorRow& find_error(std::string_view reply) {
+  constexpr std::string_view aborted = "EXECABORT Transaction discarded because of: ";
+  if (reply.starts_with(aborted)) reply.remove_prefix(aborted.size());
+  if (reply.starts_with('-')) reply.remove_prefix(1);
   for (const auto& row : table) {
     if (reply.starts_with(row.prefix)) return row.meaning;
   }
   return unlisted;
+}
+
+Error failover_error() {
+  return {primary_not_writable, retry,
+          "A replica has been promoted or does not answer; wait for Sentinel, or see its log.",
+          "redis", ""};
 }
 
 Error connection_ended() {

@@ -1,5 +1,6 @@
 #include "broker/redis/redis_login.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -47,6 +48,12 @@ Error misconfigured(std::string message) {
   return {ErrorCode::config_invalid, Disposition::stop, std::move(message), "redis", ""};
 }
 
+broker::ServerAddress address_from(const Reply& host, const Reply& port) {
+  broker::ServerAddress address{host.text};
+  std::from_chars(port.text.data(), port.text.data() + port.text.size(), address.port);
+  return address;
+}
+
 /// Connects to the servers of one URL.
 class Connector {
  public:
@@ -61,6 +68,12 @@ class Connector {
     if (!primary) return primary.error();
     return log_in(*primary);
   }
+
+  /// The servers that `sentinel` has promoted or could promote.
+  Result<std::vector<broker::ServerAddress>> candidates(
+      const broker::ServerAddress& sentinel) const;
+  /// Whether `server` continues the history of `primary` as a primary itself.
+  bool may_have_replaced(const broker::ServerAddress& server, const Replication& primary) const;
 
  private:
   Result<Connection> open(const broker::ServerAddress& server) const {
@@ -147,13 +160,44 @@ Result<broker::ServerAddress> Connector::ask_sentinel(const broker::ServerAddres
     error.message.insert(0, "Asking Sentinel: ");
     return error;
   }
-  broker::ServerAddress primary{(*reply)[0].text};
-  const auto& port = (*reply)[1].text;
-  std::from_chars(port.data(), port.data() + port.size(), primary.port);
+  auto primary = address_from((*reply)[0], (*reply)[1]);
   if (primary.host.empty() || primary.port == 0) {
     return misconfigured("Sentinel has no primary of the name in the URL; see SENTINEL MASTERS.");
   }
   return primary;
+}
+
+Result<std::vector<broker::ServerAddress>> Connector::candidates(
+    const broker::ServerAddress& sentinel) const {
+  const auto deadline = Deadline::after(options_.connect_timeout);
+  auto connection = open(sentinel);
+  if (!connection) return connection.error();
+  const auto replicas =
+      call_sentinel(*connection, {"SENTINEL", "REPLICAS", url_.primary_name}, deadline);
+  if (!replicas) return replicas.error();
+  // If the failover has just ended, the promoted server is no longer among the replicas.
+  const auto named =
+      connection->call({"SENTINEL", "GET-MASTER-ADDR-BY-NAME", url_.primary_name}, deadline);
+  if (!named) return named.error();
+  std::vector servers{address_from((*named)[0], (*named)[1])};
+  for (const auto& replica : replicas->elements) {
+    const bool is_down = replica.field("flags").text.find("s_down") != std::string::npos;
+    if (is_down || replica.field("slave-priority").text == "0") continue;
+    servers.push_back(address_from(replica.field("ip"), replica.field("port")));
+  }
+  return servers;
+}
+
+bool Connector::may_have_replaced(const broker::ServerAddress& server,
+                                  const Replication& primary) const {
+  auto connection = log_in(server);
+  const auto info =
+      connection
+          ? connection->call(replication_command(), Deadline::after(options_.connect_timeout))
+          : Result<Reply>(connection.error());
+  // A silent server may be busy with its promotion. Otherwise Sentinel soon declares it down.
+  if (!info) return info.error().code == ErrorCode::timeout;
+  return parse_replication(info->text).previous_id == primary.id;
 }
 
 void check_security(const RedisConnectionOptions& options, const RedisUrl& url,
@@ -199,6 +243,31 @@ Result<Connection> connect_to_primary(const RedisConnectionOptions& options, std
   // No message was sent, so none is in doubt or at fault.
   if (failure.disposition != Disposition::stop) failure.disposition = Disposition::retry;
   return failure;
+}
+
+bool uses_sentinel(const RedisConnectionOptions& options) {
+  const auto url = parse_url(options.url);
+  return url && !url->primary_name.empty();
+}
+
+Result<void> check_not_replaced(const RedisConnectionOptions& options, std::size_t turn,
+                                const Replication& primary) {
+  const auto url = parse_url(options.url);
+  if (!url) return url.error();
+  const Connector connector(options, *url);
+  const auto ask = [&](std::size_t i) {
+    return connector.candidates(url->servers[(turn + i) % url->servers.size()]);
+  };
+  auto servers = ask(0);
+  for (std::size_t i = 1; !servers && i < url->servers.size(); ++i)
+    servers = ask(i);
+  if (!servers) return servers.error();
+  const auto is_successor = [&](const broker::ServerAddress& server) {
+    return std::ranges::find(primary.attached, server) == primary.attached.end() &&
+           connector.may_have_replaced(server, primary);
+  };
+  if (std::ranges::any_of(*servers, is_successor)) return failover_error();
+  return {};
 }
 
 }  // namespace postrider::redis

@@ -9,6 +9,7 @@
 #include <postrider/broker/redis.hpp>
 
 #include "broker/redis/redis_connection.hpp"
+#include "broker/redis/redis_replication.hpp"
 
 namespace postrider::redis {
 
@@ -21,5 +22,16 @@ namespace postrider::redis {
 /// Errors: one that needs a person if any server gave one, else that of the last.
 [[nodiscard]] Result<Connection> connect_to_primary(const RedisConnectionOptions& options,
                                                     std::size_t turn);
+
+/// Whether the servers of the URL are Sentinels.
+[[nodiscard]] bool uses_sentinel(const RedisConnectionOptions& options);
+
+/// Makes sure that no replica of `primary` has been promoted, which Sentinels are late to announce.
+/// It asks each server that a Sentinel knows and that is not attached to `primary`.
+///
+/// Errors: `primary_not_writable` during a failover. One that `is_withheld` if Sentinel does not
+///   list the replicas.
+[[nodiscard]] Result<void> check_not_replaced(const RedisConnectionOptions& options,
+                                              std::size_t turn, const Replication& primary);
 
 }  // namespace postrider::redis

@@ -59,7 +59,7 @@ class EntryResults {
   void succeeded(std::string_view id) { set(id, Outcome::confirmed()); }
   void failed(std::string_view id, std::string_view code, bool sender_fault,
               std::string_view message) {
-    auto outcome = outcome_of_failed_entry(code, sender_fault);
+    auto outcome = outcome_of_failed_entry(code, sender_fault, message);
     outcome.excerpt = message.substr(0, max_excerpt_bytes);
     set(id, std::move(outcome));
   }
@@ -73,6 +73,11 @@ class EntryResults {
                         : Outcome::answered_unknown(
                               "protocol_error",
                               "The response does not mention the message. Check the endpoint."));
+    }
+    // An internal error for every entry says as much as one for the whole request.
+    if (std::ranges::all_of(all, [](const Outcome& one) { return one.code == "server_error"; })) {
+      for (auto& outcome : all)
+        outcome.connection_lost = true;
     }
     return all;
   }

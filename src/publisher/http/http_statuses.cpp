@@ -20,6 +20,10 @@ struct Row {
 };
 constexpr std::array special{
     Row{400, rejected},   // this message, and it does not get better
+    Row{401, unavailable},  // the route's credentials, which all messages share
+    Row{402, unavailable},  // the account's bill or quota
+    Row{403, unavailable},  // the account's permissions
+    Row{407, unavailable},  // the proxy's login
     Row{408, unknown},    // it has read some of the request, and may have acted
     Row{410, gone},       //
     Row{413, rejected},   // too large

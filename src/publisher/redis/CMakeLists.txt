@@ -3,5 +3,5 @@ if(NOT POSTRIDER_HAS_REDIS)
 endif()
 
 postrider_library(publisher_redis
-  SOURCES redis_publisher.cpp
+  SOURCES redis_publisher.cpp replica_gate.hpp replica_gate.cpp
   DEPENDS base values broker_redis publisher_common)

@@ -1,5 +1,5 @@
-// Redis answers in the order of commands, so a queue matches replies to attempts. With `replicas`,
-// a WAIT follows the entries that were sent together, and its reply decides about all of them. A
+// Redis answers in the order of commands, so a queue matches replies to attempts. Where replicas
+// matter, a WAIT follows the entries that were sent together, and decides about all of them. A
 // run is a transaction on one stream, so Redis adds either all of its entries or none.
 
 #include <postrider/publisher/redis.hpp>
@@ -10,12 +10,14 @@
 
 #include <postrider/route.hpp>
 
+#include "base/check_warning.hpp"
 #include "broker/common/option_checks.hpp"
 #include "broker/redis/redis_errors.hpp"
 #include "broker/redis/redis_login.hpp"
 #include "publisher/common/address_check.hpp"
 #include "publisher/common/envelope.hpp"
 #include "publisher/common/pipeline.hpp"
+#include "publisher/redis/replica_gate.hpp"
 #include "values/event_template.hpp"
 
 namespace postrider {
@@ -54,10 +56,12 @@ Result<void> add_fields(const Event& event, const publisher::Envelope& envelope,
 
 class RedisPipeline final : public publisher::Pipeline {
  public:
-  RedisPipeline(const RedisOptions& options, Connection connection)
+  RedisPipeline(const RedisOptions& options, Connection connection,
+                std::optional<Replication> watched)
       : options_(options),
         stream_(parse_stream(options).value()),
-        connection_(std::move(connection)) {}
+        connection_(std::move(connection)),
+        gate_(options.replicas, std::move(watched)) {}
 
   Result<void> send(const Message& message) override;
   bool begin_run() override;
@@ -67,7 +71,7 @@ class RedisPipeline final : public publisher::Pipeline {
   Result<std::string> check(const Event* event, Deadline deadline) override;
 
  private:
-  enum class Sent : std::uint8_t { add, wait, multi, queued_add, exec, trial_exec };
+  enum class Sent : std::uint8_t { add, wait, info, multi, queued_add, exec, trial_exec };
   struct Unanswered {
     Sent command = Sent::add;
     AttemptId attempt = {};
@@ -75,7 +79,8 @@ class RedisPipeline final : public publisher::Pipeline {
 
   void ask_for_replicas();
   Outcome outcome_of_add(const Reply& reply);
-  Outcome outcome_of_wait(const Reply& reply) const;
+  std::string failover_risk(Deadline deadline);
+  void take_exec(const Reply& reply, std::vector<MessageOutcome>& answers);
   void take(const Reply& reply, std::vector<MessageOutcome>& answers);
   void take_add(AttemptId attempt, const Reply& reply, std::vector<MessageOutcome>& answers);
 
@@ -83,6 +88,7 @@ class RedisPipeline final : public publisher::Pipeline {
   const EventTemplate stream_;
   const std::string max_length_ = std::to_string(options_.max_length);
   Connection connection_;
+  ReplicaGate gate_;
   Command command_;  // a member for its memory only
   std::deque<Unanswered> unanswered_;
   bool tried_transaction_ = false;
@@ -90,7 +96,7 @@ class RedisPipeline final : public publisher::Pipeline {
   bool in_run_ = false;
   std::optional<std::string> stream_of_run_;
   std::vector<AttemptId> queued_;  // answered by the next EXEC
-  std::vector<AttemptId> unreplicated_;
+  std::optional<Outcome> run_refusal_;  // why Redis did not queue an entry of that transaction
   std::optional<Error> wrong_server_;
 };
 
@@ -148,8 +154,9 @@ Result<void> RedisPipeline::exchange(std::vector<MessageOutcome>& answers, const
   auto alive = connection_.exchange(replies, &bell, patience);
   for (const auto& reply : replies)
     take(reply, answers);
+  if (gate_.suspects_failover()) wrong_server_ = failover_error();
   // Only after the last reply: leaving earlier would turn clear refusals into doubts.
-  if (wrong_server_ && unanswered_.empty()) return *wrong_server_;
+  if (wrong_server_ && unanswered_.empty() && !gate_.holds_entries()) return *wrong_server_;
   return alive;
 }
 
@@ -166,15 +173,37 @@ Result<std::string> RedisPipeline::check(const Event* event, Deadline deadline) 
                      "create_stream.",
                  "redis", ""};
   };
-  return publisher::check_address("stream", stream_, event, look_up);
+  const auto report = publisher::check_address("stream", stream_, event, look_up);
+  if (!report) return report.error();
+  return with_check_warning(*report, failover_risk(deadline));
+}
+
+std::string RedisPipeline::failover_risk(Deadline deadline) {
+  if (gate_.watches() && connection_.call({"WAIT", "0", "1"}, deadline)) return {};
+  if (uses_sentinel(options_)) {
+    return options_.wait_for_all_replicas
+               ? "A failover can lose confirmed events. Allow the user INFO and WAIT on Redis, and "
+                 "SENTINEL REPLICAS on Sentinel."
+               : "A failover can lose confirmed events. Remove wait_for_all_replicas = false.";
+  }
+  const auto info = connection_.call(replication_command(), deadline);
+  const auto replicas = info ? parse_replication(info->text).attached.size() : 0;
+  if (replicas <= options_.replicas) return {};
+  return "A failover can lose confirmed events. Set replicas = " + std::to_string(replicas) +
+         ", or connect through Sentinel.";
 }
 
 void RedisPipeline::ask_for_replicas() {
-  if (options_.replicas == 0 || unanswered_.empty()) return;
-  if (unanswered_.back().command == Sent::wait) return;
-  connection_.append({"WAIT", std::to_string(options_.replicas),
+  const auto last = gate_.watches() ? Sent::info : Sent::wait;
+  const bool is_covered =
+      unanswered_.empty() ? !gate_.holds_entries() : unanswered_.back().command == last;
+  if (!gate_.is_needed() || is_covered) return;
+  connection_.append({"WAIT", std::to_string(gate_.wanted()),
                       std::to_string(options_.replica_timeout.count())});
   unanswered_.push_back({Sent::wait});
+  if (!gate_.watches()) return;
+  connection_.append(replication_command());
+  unanswered_.push_back({Sent::info});
 }
 
 Outcome RedisPipeline::outcome_of_add(const Reply& reply) {
@@ -189,44 +218,47 @@ Outcome RedisPipeline::outcome_of_add(const Reply& reply) {
   return row.outcome();
 }
 
-Outcome RedisPipeline::outcome_of_wait(const Reply& reply) const {
-  if (std::cmp_greater_equal(reply.integer, options_.replicas)) return Outcome::confirmed();
-  return Outcome::unknown("not_replicated",
-                          reply.kind == Reply::Kind::error
-                              ? find_error(reply.text).sentence
-                              : "Too few replicas acknowledged the entry; see INFO replication.");
-}
-
 void RedisPipeline::take(const Reply& reply, std::vector<MessageOutcome>& answers) {
   const auto [command, attempt] = unanswered_.front();
   unanswered_.pop_front();
   if (command == Sent::wait) {
-    for (const auto waiting : std::exchange(unreplicated_, {}))
-      answers.push_back({waiting, outcome_of_wait(reply)});
+    gate_.on_wait(reply, answers);
+  } else if (command == Sent::info) {
+    gate_.on_info(reply, answers);
   } else if (command == Sent::trial_exec) {
     has_transactions_ = reply.kind == Reply::Kind::array;
   } else if (command == Sent::exec) {
-    for (std::size_t place = 0; place < queued_.size(); ++place) {
-      if (reply.kind == Reply::Kind::array) {
-        take_add(queued_[place], reply[place], answers);
-      } else {  // Redis has run none of it, and the reason may be another entry.
-        answers.push_back({queued_[place], Outcome::unavailable("transaction_aborted",
-                                                                find_error(reply.text).sentence)});
-      }
-    }
-    queued_.clear();
+    take_exec(reply, answers);
   } else if (command == Sent::queued_add && reply.text == "QUEUED") {
     queued_.push_back(attempt);
   } else if (command != Sent::multi) {
+    if (command == Sent::queued_add) run_refusal_ = find_error(reply.text).outcome();
     take_add(attempt, reply, answers);
   }
+}
+
+void RedisPipeline::take_exec(const Reply& reply, std::vector<MessageOutcome>& answers) {
+  const auto queued = std::exchange(queued_, {});
+  const auto refusal = std::exchange(run_refusal_, std::nullopt);
+  if (reply.kind == Reply::Kind::array) {
+    for (std::size_t place = 0; place < queued.size(); ++place)
+      take_add(queued[place], reply[place], answers);
+    return;
+  }
+  // Redis has run none of it. Unless the cause is the server's state, it is another entry.
+  auto outcome = refusal ? *refusal : outcome_of_add(reply);
+  if (outcome.kind != OutcomeKind::unavailable) {
+    outcome = Outcome::unavailable("transaction_aborted", outcome.detail);
+  }
+  for (const auto attempt : queued)
+    answers.push_back({attempt, outcome});
 }
 
 void RedisPipeline::take_add(AttemptId attempt, const Reply& reply,
                              std::vector<MessageOutcome>& answers) {
   auto outcome = outcome_of_add(reply);
-  if (outcome.kind == OutcomeKind::confirmed && options_.replicas > 0) {
-    unreplicated_.push_back(attempt);
+  if (outcome.kind == OutcomeKind::confirmed && gate_.is_needed()) {
+    gate_.hold(attempt);
   } else {
     answers.push_back({attempt, std::move(outcome)});
   }
@@ -243,13 +275,32 @@ Result<void> refuse_eviction(Connection& connection, milliseconds patience) {
                "redis", ""};
 }
 
+/// Returns the state of a primary that Sentinel has not replaced, or nothing if it is not watched.
+/// `check` warns where that is for lack of a permission.
+Result<std::optional<Replication>> watch_primary(const RedisOptions& options, std::size_t turn,
+                                                 Connection& connection) {
+  const std::optional<Replication> unwatched;
+  if (!options.wait_for_all_replicas || !uses_sentinel(options)) return unwatched;
+  const auto info = connection.call(replication_command(), Deadline::after(options.connect_timeout));
+  auto state = parse_replication(info ? info->text : "");
+  const auto checked = info ? check_not_replaced(options, turn, state) : Result<void>(info.error());
+  if (checked) return std::optional(std::move(state));
+  if (is_withheld(checked.error().code)) return unwatched;
+  auto error = checked.error();
+  error.disposition = Disposition::retry;  // No message was sent, so none is in doubt.
+  return error;
+}
+
 Result<std::unique_ptr<publisher::Pipeline>> open_pipeline(const RedisOptions& options,
                                                            std::size_t turn) {
   if (auto valid = broker::require_none(validate(options)); !valid) return valid.error();
   auto connection = connect_to_primary(options, turn);
   if (!connection) return connection.error();
   if (auto safe = refuse_eviction(*connection, options.connect_timeout); !safe) return safe.error();
-  return {std::make_unique<RedisPipeline>(options, std::move(connection).value())};
+  auto watched = watch_primary(options, turn, *connection);
+  if (!watched) return watched.error();
+  return {std::make_unique<RedisPipeline>(options, std::move(connection).value(),
+                                          std::move(watched).value())};
 }
 
 }  // namespace
