@@ -65,6 +65,7 @@ test-deps: ## Install the packages, servers and drivers that the tests need
 	$(call if_testing,clients package,scripts/fetch-clients)
 	$(call if_testing,conformance scenarios consumers cli,scripts/fetch-moto)
 	$(call if_testing,consumers chaos process,scripts/fetch-venv producers)
+	$(call if_testing,chaos,scripts/fetch-postfix)
 	$(call if_testing,sagas,scripts/fetch-mermaid)
 	$(call if_testing,cli,scripts/fetch-recipes)
 	$(call if_testing,package,scripts/fetch-kafka 4)

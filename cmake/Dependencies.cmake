@@ -107,6 +107,9 @@ postrider_backend_option(RABBITMQ rabbitmq "${PROJECT_SOURCE_DIR}/src/broker/amq
                          "amqp_ssl_socket_get_context(nullptr)")
 postrider_backend_option(HTTP curl curl/curl.h "curl_easy_setopt(nullptr, CURLOPT_QUICK_EXIT, 1L)")
 
+# Without it, a mail address with an international domain needs a server with SMTPUTF8.
+postrider_find_linked_library(idn2)
+
 postrider_linked_dependency(fmt)
 postrider_linked_dependency(openssl)
 postrider_linked_dependency(date)

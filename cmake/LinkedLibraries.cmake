@@ -16,6 +16,7 @@ set(postrider_linked_libraries
     "libnats   pkg-config    libnats      -                libnats      libnats-dev"
     "hiredis   pkg-config    hiredis      -                hiredis      libhiredis-dev"
     "rabbitmq  pkg-config    librabbitmq  -                librabbitmq  librabbitmq-dev"
+    "idn2      pkg-config    libidn2      -                libidn2      libidn2-dev"
     "curl      pkg-config    libcurl      -                libcurl      libcurl4-openssl-dev")
 
 # postrider_linked_library(<name> <prefix>)

@@ -9,7 +9,7 @@ postrider_test_library(test_aws
 
 postrider_test(aws_test
   LABEL conformance
-  SOURCES aws_parts_test.cpp aws_publisher_test.cpp
+  SOURCES aws_identity_test.cpp aws_parts_test.cpp aws_publisher_test.cpp
   DEPENDS test_aws publisher_conformance
   ONE_PROCESS ON)
 if(NOT POSTRIDER_FULL_TESTS)

@@ -16,6 +16,8 @@ using Variables = std::map<std::string, std::string, std::less<>>;
 
 template <class Options = AwsConnectionOptions>
 [[nodiscard]] Options aws_options_with(Variables variables) {
+  // Port 1 of loopback is closed.
+  variables.insert({"AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://127.0.0.1:1"});
   Options options;
   options.environment = [known = std::move(variables)](std::string_view name) {
     const auto found = known.find(name);

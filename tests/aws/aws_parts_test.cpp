@@ -111,13 +111,13 @@ TEST(AwsCredentials, A_profile_is_read_from_both_shared_files) {
       {"AWS_ENDPOINT_URL", "http://127.0.0.1:1"},
       {"AWS_CONFIG_FILE",
        folder.write("config",
-                    "[profile shop]\r\naws_access_key_id = OLD\r\naws_session_token = t=\r\n"
-                    "[profile sso]\nsso_session = x\n")},
+                    "[profile shop]\r\naws_access_key_id = OLD\r\naws_session_token = old\r\n"
+                    "[profile sso]\nsso_role_name = x\n")},
       {"AWS_SHARED_CREDENTIALS_FILE",
        folder.write("credentials",
                     "[default]\naws_access_key_id=DEFAULT\naws_secret_access_key=d\n"
                     "[shop]\n# aws_session_token = no\nAWS_ACCESS_KEY_ID = SHOP\n"
-                    "aws_secret_access_key = s\n")}};
+                    "aws_secret_access_key = s\naws_session_token = t=\n")}};
   const auto fetch = [&](const std::string& profile) {
     auto options = aws_options_with(variables);
     options.profile = profile;

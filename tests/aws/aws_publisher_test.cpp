@@ -245,8 +245,9 @@ TEST_P(AwsService, A_parameter_that_all_messages_share_is_no_fault_of_a_message)
 }
 
 TEST_P(AwsService, An_internal_error_for_every_entry_is_an_outage) {
-  answer_next(200, is_sqs() ? R"({"Failed":[{"Id":"0","Code":"InternalError"}]})"
-                            : "<Failed><member><Id>0</Id><Code>InternalError</Code></member></Failed>");
+  answer_next(200, is_sqs()
+                       ? R"({"Failed":[{"Id":"0","Code":"InternalError"}]})"
+                       : "<Failed><member><Id>0</Id><Code>InternalError</Code></member></Failed>");
 
   EXPECT_TRUE(send({sendable()}).at(0).connection_lost);
 }

@@ -48,7 +48,7 @@ TEST_F(RedisSentinel, The_publisher_follows_a_failover_past_a_Sentinel_that_is_d
   EXPECT_THAT(replica.entries("events"), SizeIs(2));
 }
 
-/// A primary with two replicas. The tests promote one as Sentinel does, which tells nobody at first.
+/// A primary with two replicas. The tests promote one without telling anybody.
 class RedisPromotion : public RedisSentinel {
  protected:
   void SetUp() override {

@@ -34,6 +34,11 @@ class BrokerCluster:
     def addresses(self):
         return [address(node) for node in self.processes]
 
+    def shut_down(self, node):
+        process = self.processes.pop(node)
+        process.terminate()
+        process.wait(2 * PATIENCE)
+
     def lose(self, node):
         """As by a power cut: the cable goes first, so that no connection is closed."""
         unplug(f"broker{node}")

@@ -119,6 +119,17 @@ TEST(KafkaParts, A_failed_SCRAM_login_names_librdkafka_only_when_that_is_too_old
   EXPECT_THAT(detail("PLAIN", 0x020002ff), Not(HasSubstr("librdkafka")));
 }
 
+TEST(KafkaParts, The_IAM_login_needs_TLS_and_finds_its_region_in_the_names_of_the_brokers) {
+  auto options = options_of();
+  options.cluster.sasl_mechanism = "AWS_MSK_IAM";
+  options.cluster.url = "kafkas://b-1.shop.a1.c2.kafka.eu-west-1.amazonaws.com:9098";
+  EXPECT_THAT(validate(options), ElementsAre());
+
+  options.cluster.url = "kafka://127.0.0.1:1";
+  options.cluster.aws_region = "eu/west";
+  EXPECT_THAT(validate(options), ElementsAre(HasSubstr("kafkas://"), HasSubstr("region")));
+}
+
 TEST(KafkaParts, Options_that_would_have_no_effect_are_refused) {
   auto options = options_of();
   options.cluster.oauth_scope = "kafka";

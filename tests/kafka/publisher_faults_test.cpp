@@ -348,26 +348,25 @@ TEST_F(KafkaBrokerFaults, Each_SASL_mechanism_logs_in_over_mutual_TLS) {
   EXPECT_EQ(told(send()), "confirmed");
 }
 
-TEST_F(KafkaBrokerFaults, OAUTHBEARER_logs_in_with_a_token_or_names_the_missing_OIDC_support) {
+TEST_F(KafkaBrokerFaults, OAUTHBEARER_logs_in_with_a_token_and_refreshes_it) {
   // An unsigned JWT, which this broker accepts: {"alg":"none"}.{"sub":"relay","exp":4102444800}.
   auto token = Reply::of(200, "Content-Type", "application/json");
   token.body =
-      R"({"access_token":"eyJhbGciOiJub25lIn0.eyJzdWIiOiJyZWxheSIsImV4cCI6NDEwMjQ0NDgwMH0."})";
+      R"({"access_token":"eyJhbGciOiJub25lIn0.eyJzdWIiOiJyZWxheSIsImV4cCI6NDEwMjQ0NDgwMH0.",)"
+      R"("expires_in":5})";
   HttpEndpoint provider({token});
   options_.cluster = broker_->secured();
   options_.cluster.sasl_mechanism = "OAUTHBEARER";
   options_.cluster.oauth_token_url = provider.url("/token");
   options_.cluster.oauth_scope = "kafka";
-  if (const auto faults = validate(options_); !faults.empty()) {
-    EXPECT_THAT(faults, ElementsAre(HasSubstr("was built without OIDC")));
-    return;
-  }
+  options_.cluster.properties = {"sasl.oauthbearer.extensions: pool=7"};
 
   warm_up();
 
   const auto request = provider.requests().at(0);
   EXPECT_EQ(request.header("Authorization"), "Basic " + encode_base64("relay:sesame"));
   EXPECT_THAT(request.body, HasSubstr("scope=kafka"));
+  EXPECT_THAT(provider.await_requests(2), SizeIs(::testing::Ge(2U)));
 }
 
 TEST_F(KafkaBrokerFaults, An_empty_payload_is_a_tombstone_only_on_request) {

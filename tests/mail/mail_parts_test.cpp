@@ -52,7 +52,10 @@ TEST(MailPayload, A_fault_names_the_field_and_does_not_quote_it) {
   for (const auto& [payload, expected] : std::vector<std::pair<std::string, std::string>>{
            {"c4n4ry", "must be a JSON object"},
            {"[]", "must be a JSON object"},
-           {start + R"("from":"c4n4ry@x"})", "no other fields than to, cc"},
+           {start + R"("sender":"c4n4ry@x"})", "no other fields than to, cc"},
+           {start + R"("from":"c4n4ry@x"})", "allowed_senders"},
+           {start + R"("headers":{"c4n4ry":"1"}})", "allowed_headers"},
+           {start + R"("cc":"a@x\uff1e.example"})", "Entry 1 of cc"},
            {R"({"to":[],"subject":"","text":""})", "to is missing"},
            {R"({"to":"a@x","text":""})", "subject is missing"},
            {R"({"to":"a@x","subject":"s"})", "text is missing"},
@@ -97,6 +100,25 @@ TEST(MailSettings, Plain_text_is_allowed_on_request_but_not_for_a_password) {
 
   EXPECT_THAT(validate(options),
               ElementsAre(AllOf(HasSubstr("unencrypted"), Not(HasSubstr("c4n4ry")))));
+}
+
+TEST(MailSettings, A_payload_cannot_be_allowed_to_set_recipients_or_structure) {
+  auto options = options_for("smtp://mail.example");
+  options.allowed_headers = {"List-Id", "BCC", "Content-Type", "a: b"};
+  options.allowed_senders = {"@shop.example", "shop.example"};
+  options.ehlo_name = "a\r\nQUIT";
+
+  EXPECT_THAT(validate(options), SizeIs(5));
+}
+
+TEST(MailSettings, A_token_and_its_secrets_need_TLS) {
+  auto options = options_for("smtp://mail.example");
+  options.plain_text = true;
+  options.oauth_token_url = "http://login.example/token";
+  options.oauth_client_id = "id";
+  options.oauth_client_secret = "c4n4ry";
+
+  EXPECT_THAT(validate(options), ElementsAre(HasSubstr("unencrypted"), HasSubstr("https://")));
 }
 
 TEST(MailSettings, All_faults_are_reported_at_once) {

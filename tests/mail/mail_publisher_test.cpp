@@ -7,9 +7,11 @@
 
 #include <postrider/publisher/mail.hpp>
 
+#include "base/base64.hpp"
 #include "conformance/publisher_builders.hpp"
 #include "mail/mail_harness.hpp"
 #include "mail/smtp_server.hpp"
+#include "servers/http_endpoint.hpp"
 #include "servers/need_server.hpp"
 #include "servers/test_authority.hpp"
 
@@ -136,6 +138,102 @@ TEST_F(MailPublishing, A_long_subject_an_empty_text_and_an_international_address
   EXPECT_EQ(mail["recipients"], Json::array({"иван@customer.example"}));
   EXPECT_EQ(mail["subject"], sent["subject"]);
   EXPECT_EQ(mail["bodies"]["plain"], "");
+}
+
+TEST_F(MailPublishing, Without_SMTPUTF8_only_the_domain_may_be_international) {
+  serve({"ascii=1"});
+
+  EXPECT_EQ(deliver(mail_to("ann@Bücher.example"))["recipients"][0], "ann@xn--bcher-kva.example");
+  EXPECT_EQ(send(mail_to("иван@customer.example")), "rejected smtputf8_missing");
+  EXPECT_EQ(send(), "confirmed");
+}
+
+TEST_F(MailPublishing, An_attached_message_is_readable_as_a_message_or_else_as_a_file) {
+  const std::string saved = "Subject: a\n\n.\n--=_postrider_mixed--\n";
+  auto sent = mail_to("ann@customer.example");
+  for (const auto& content : {saved, saved + "ü"}) {
+    sent["attachments"].push_back({{"filename", "a.eml"},
+                                   {"content_type", "message/rfc822"},
+                                   {"content_base64", encode_base64(content)}});
+  }
+
+  auto mail = deliver(sent);
+
+  ASSERT_THAT(mail["attachments"], SizeIs(2));
+  EXPECT_EQ(mail["attachments"][0][1], "message/rfc822");
+  EXPECT_THAT(mail["raw"].get<std::string>(),
+              HasSubstr("Subject: a\r\n\r\n.\r\n--=_postrider_mixed--\r\n"));
+  EXPECT_EQ(mail["attachments"][1][1], "application/octet-stream");
+}
+
+TEST_F(MailPublishing, A_payload_chooses_the_sender_and_the_headers_that_the_route_allows) {
+  serve();
+  options_.allowed_senders = {"@news.example"};
+  options_.allowed_headers = {"list-unsubscribe", "X-Note"};
+  const auto links = "<https://news.example/" + std::string(800, 'x') +
+                     ">, <mailto:" + std::string(300, 'y') + "@news.example>";
+  auto sent = mail_to("ann@customer.example");
+  sent["from"] = "News <weekly@News.example>";
+  sent["headers"] = {{"List-Unsubscribe", links}, {"X-Note", "Grüße"}};
+
+  auto mail = deliver(sent);
+
+  EXPECT_EQ(mail["sender"], "weekly@News.example");
+  EXPECT_EQ(mail["addresses"]["From"][0][0], "News");
+  EXPECT_EQ(mail["headers"]["List-Unsubscribe"], links);
+  EXPECT_EQ(mail["headers"]["X-Note"], "Grüße");
+  sent["headers"]["X-Note"] = "a\r\nBcc: eve@x";
+  EXPECT_EQ(send(sent), "rejected invalid_argument");
+  sent["headers"] = nullptr;
+  sent["from"] = "a@othernews.example";
+  EXPECT_EQ(send(sent), "rejected invalid_argument");
+}
+
+TEST_F(MailPublishing, EHLO_has_a_full_name_or_the_one_of_the_route) {
+  EXPECT_THAT(deliver(mail_to("ann@customer.example"))["ehlo"].get<std::string>(), HasSubstr("."));
+
+  options_.ehlo_name = "[IPv6:2001:db8::1]";
+  open();
+
+  EXPECT_EQ(deliver(mail_to("ann@customer.example"))["ehlo"], options_.ehlo_name);
+}
+
+TEST_F(MailPublishing, The_password_is_used_beside_Kerberos_and_the_check_tells_whether_it_was) {
+  const auto check = [&](std::vector<std::string> settings) {
+    serve(std::move(settings));
+    options_.url = "smtp://relay@shop.example:c4n4ry@" + server_->address();
+    return make_mail_publisher(options_)->check_destination(nullptr, soon()).value();
+  };
+
+  EXPECT_THAT(check({"password=c4n4ry", "token=t"}), HasSubstr("accepted the login"));
+  EXPECT_EQ(send(), "confirmed");
+  EXPECT_THAT(check({}), HasSubstr("offers no login"));
+}
+
+TEST_F(MailPublishing, A_refused_token_is_replaced_by_means_of_the_newest_refresh_token) {
+  const auto answer = [](int status, const std::string& body) {
+    auto reply = Reply::of(status);
+    reply.body = body;
+    return reply;
+  };
+  HttpEndpoint provider({answer(400, R"({"error":"invalid_grant","error_description":"c4n4ry"})"),
+                         answer(200, R"({"access_token":"revoked","refresh_token":"second"})"),
+                         answer(200, R"({"access_token":"c4n4ry","expires_in":3600})")});
+  serve({"password=other", "token=c4n4ry"});
+  options_.oauth_token_url = provider.url("/token");
+  options_.oauth_client_id = "id";
+  options_.oauth_refresh_token = "first";
+  options_.oauth_user = "relay@shop.example";
+
+  EXPECT_EQ(send(), "unavailable auth_failed");
+  EXPECT_THAT(detail_, HasSubstr("invalid_grant"));
+  EXPECT_EQ(send(), "unavailable auth_failed");
+  EXPECT_EQ(send(), "confirmed");
+  EXPECT_EQ(send(), "confirmed");
+
+  ASSERT_THAT(provider.requests(), SizeIs(3));
+  EXPECT_EQ(provider.requests()[2].body,
+            "grant_type=refresh_token&refresh_token=second&client_id=id");
 }
 
 TEST_F(MailPublishing, A_lost_answer_is_unknown_and_the_retry_has_the_same_Message_ID) {

@@ -6,6 +6,8 @@ It appends each accepted mail to FOLDER/mails as a line of JSON. The settings:
 
     starttls=1, smtps=1   require TLS, with certificate=FILE and key=FILE
     password=SECRET       require the login of the user relay@shop.example
+    token=TOKEN           with password: also offer XOAUTH2, and GSSAPI and NTLM, which never succeed
+    ascii=1               do not offer SMTPUTF8
     size=BYTES            refuse larger mails
     per_connection=N      answer 421 after N mails on one connection
     brief=1               record only subject and text, which is quicker
@@ -16,6 +18,7 @@ While the file FOLDER/frozen exists, a mail is stored and not confirmed.
 """
 
 import asyncio
+import base64
 import email
 import email.policy
 import json
@@ -39,6 +42,10 @@ def scripted(stage, address):
     return None
 
 
+def bytes_of(part):
+    return part.get_payload(0).as_bytes() if part.is_multipart() else part.get_payload(decode=True)
+
+
 def describe(content):
     if "brief" in SETTINGS:
         mail = email.message_from_bytes(content)
@@ -47,6 +54,7 @@ def describe(content):
     bodies = {kind: mail.get_body((kind,)) for kind in ("plain", "html")}
     return {
         "raw": content.decode(),
+        "headers": {name: str(value) for name, value in mail.items()},
         "header_names": mail.keys(),
         "subject": mail["Subject"],
         "message_id": mail["Message-ID"],
@@ -58,7 +66,7 @@ def describe(content):
         },
         "bodies": {kind: part.get_content() for kind, part in bodies.items() if part},
         "attachments": [
-            [part.get_filename(), part.get_content_type(), part.get_payload(decode=True).hex()]
+            [part.get_filename(), part.get_content_type(), bytes_of(part).hex()]
             for part in mail.iter_attachments()
         ],
         "defects": [repr(defect) for part in mail.walk() for defect in part.defects],
@@ -84,6 +92,7 @@ class Handler:
         record = describe(envelope.content) | {
             "sender": envelope.mail_from,
             "recipients": envelope.rcpt_tos,
+            "ehlo": session.host_name,
             "client_port": session.peer[1],
             "tls": server.transport.get_extra_info("ssl_object") is not None,
         }
@@ -104,6 +113,18 @@ class Server(SMTP):
         super().data_received(data)
 
 
+class ProviderServer(Server):
+    async def auth_XOAUTH2(self, _, arguments):
+        given = base64.b64decode(arguments[1]) if arguments[1:] else await self.challenge_auth("")
+        expected = f"user=relay@shop.example\1auth=Bearer {SETTINGS['token']}\1\1"
+        return AuthResult(success=given == expected.encode(), handled=False)
+
+    async def auth_GSSAPI(self, *_):
+        return AuthResult(success=False, handled=False)
+
+    auth_NTLM = auth_GSSAPI
+
+
 def authenticate(server, session, envelope, mechanism, login):
     expected = (b"relay@shop.example", SETTINGS["password"].encode())
     return AuthResult(success=(login.login, login.password) == expected, handled=False)
@@ -117,15 +138,15 @@ async def main():
         tls.load_cert_chain(SETTINGS["certificate"], SETTINGS["key"])
     starttls, login = "starttls" in SETTINGS, "password" in SETTINGS
     server = await asyncio.get_running_loop().create_server(
-        lambda: Server(
+        lambda: (ProviderServer if "token" in SETTINGS else Server)(
             Handler(),
             hostname="mail.test",
-            enable_SMTPUTF8=True,
+            enable_SMTPUTF8="ascii" not in SETTINGS,
             data_size_limit=int(SETTINGS.get("size", 100_000_000)),
             tls_context=tls if starttls else None,
             require_starttls=starttls,
             auth_required=login,
-            auth_require_tls=starttls,
+            auth_require_tls=starttls or not login,  # Without a password it offers no AUTH.
             authenticator=authenticate if login else None,
         ),
         "127.0.0.1",

@@ -30,7 +30,8 @@ class Aws(Deployment):
     def setUp(self):
         super().setUp()
         self.environment = {name: value for name, value in self.environment.items() if not name.startswith("AWS_")}
-        self.environment |= {"HOME": str(self.folder), "AWS_ENDPOINT_URL": self.moto.url}
+        self.environment |= {"HOME": str(self.folder), "AWS_ENDPOINT_URL": self.moto.url,
+                             "AWS_EC2_METADATA_SERVICE_ENDPOINT": self.moto.url}
         self.name = self._testMethodName[5:70] + ".fifo"
 
     def control(self, method, **arguments):
@@ -101,6 +102,18 @@ class Aws(Deployment):
         file.write_text(f"[shop]\naws_access_key_id = AKIASENDONLY\naws_secret_access_key = {SECRET}\n")
 
         eventually(lambda: self.arrived() == ["{}"])
+        self.assertEqual(self.cli_json("dead", "list"), [])
+
+    def test_an_internal_error_for_every_request_is_an_outage(self):
+        self.route_to("sqs", "retry_delays = []")
+        self.use_key()
+        self.control("set", scripted=[[500, '{"__type":"InternalError"}']] * 6)
+        for number in range(3):
+            self.emit(type="cloud.changed", payload=str(number))
+
+        self.start("relay", "--loop")
+
+        eventually(lambda: sorted(self.arrived()) == ["0", "1", "2"])
         self.assertEqual(self.cli_json("dead", "list"), [])
 
     def test_a_web_identity_token_is_exchanged_and_refreshed(self):

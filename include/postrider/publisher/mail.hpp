@@ -30,6 +30,20 @@ struct MailOptions {
   /// For name, connection, greeting, TLS and login together. 100 ms to 10 min.
   milliseconds connect_timeout{30'000};
   std::size_t window = 1000;  ///< `traits().window` is at most this and at most `connections`
+  /// The name in EHLO. If it is empty, the host's name is used if that is fully qualified, and
+  /// otherwise the domain of `from`.
+  std::string ehlo_name = {};
+  /// The addresses that a payload may give as `from`. "@example.com" allows a whole domain.
+  std::vector<std::string> allowed_senders = {};
+  /// The names that a payload may use in `headers`, such as "List-Unsubscribe".
+  std::vector<std::string> allowed_headers = {};
+  /// Turns on the XOAUTH2 login, with tokens from this endpoint. The URL then has no login.
+  std::string oauth_token_url = {};
+  std::string oauth_client_id = {};
+  std::string oauth_client_secret = {};
+  std::string oauth_refresh_token = {};  ///< Without it, the client credentials grant is used.
+  std::string oauth_scope = {};
+  std::string oauth_user = {};  ///< The mailbox that logs in. If it is empty, that of `from`.
 };
 
 /// Every fault of `options` at once, one sentence each. The password is in none of them.

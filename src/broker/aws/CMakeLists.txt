@@ -7,10 +7,13 @@ postrider_library(broker_aws
   SOURCES
     aws_address.hpp aws_address.cpp
     aws_client.hpp aws_client.cpp
-    aws_credential_cache.hpp aws_credential_cache.cpp
+    aws_credential_cache.hpp
+    aws_credential_sources.hpp aws_credential_sources.cpp
     aws_credentials.hpp aws_credentials.cpp
     aws_errors.hpp aws_errors.cpp
     aws_message.hpp aws_message.cpp
+    aws_partition.hpp aws_partition.cpp
+    aws_presign.hpp aws_presign.cpp
     aws_profile.hpp aws_profile.cpp
     aws_wire.hpp aws_wire.cpp
   DEPENDS base values broker_common publisher_http postrider_dep_json

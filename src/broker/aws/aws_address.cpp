@@ -6,7 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "base/http_fields.hpp"
 #include "base/http_url.hpp"
+#include "broker/aws/aws_partition.hpp"
+#include "broker/aws/aws_profile.hpp"
 #include "broker/common/option_checks.hpp"
 #include "publisher/http/http_options.hpp"
 
@@ -48,18 +51,13 @@ bool is_well_formed(const Address& address) {
          address.account.find_first_not_of("0123456789") == std::string::npos;
 }
 
-std::string partition_of(std::string_view region) {
-  if (region.starts_with("cn-")) return "aws-cn";
-  return region.starts_with("us-gov-") ? "aws-us-gov" : "aws";
-}
-
 /// The fields of the ARN that `url` is or stands for.
 std::vector<std::string> arn_fields(std::string_view url) {
   const auto scheme_end = url.find("://");
   if (scheme_end == std::string_view::npos) return split(url, ':');
   auto fields = split(url.substr(scheme_end + 3), '/');
-  fields.insert(fields.begin(),
-                {"arn", partition_of(fields.front()), std::string(url.substr(0, scheme_end))});
+  fields.insert(fields.begin(), {"arn", std::string(partition_of(fields.front())),
+                                 std::string(url.substr(0, scheme_end))});
   return fields;
 }
 
@@ -104,12 +102,23 @@ std::string variable(const AwsConnectionOptions& options, std::string_view name)
 
 std::string endpoint_of(const AwsConnectionOptions& options, const Address& address,
                         std::string_view service) {
+  const SharedFiles files(options);
+  const auto is_on = [&](const std::string& key) {
+    return lower_case(setting_of(options, files, "AWS_" + upper_case(key), key)) == "true";
+  };
   auto url = service == name_of(address.service) ? options.endpoint : std::string();
-  if (url.empty()) url = variable(options, "AWS_ENDPOINT_URL_" + upper_case(service));
-  if (url.empty()) url = variable(options, "AWS_ENDPOINT_URL");
+  if (!is_on("ignore_configured_endpoint_urls")) {
+    auto profile = files.profile(files.chosen());
+    if (url.empty()) url = variable(options, "AWS_ENDPOINT_URL_" + upper_case(service));
+    if (url.empty()) url = variable(options, "AWS_ENDPOINT_URL");
+    if (url.empty())
+      url = files.services(profile["services"])[std::string(service) + ".endpoint_url"];
+    if (url.empty()) url = profile["endpoint_url"];
+  }
   if (url.empty()) {
-    url = fmt::format("https://{}.{}.amazonaws.com{}", service, address.region,
-                      address.partition == "aws-cn" ? ".cn" : "");
+    url = "https://" +
+          host_of(service, address.region,
+                  {options.fips || is_on("use_fips_endpoint"), is_on("use_dualstack_endpoint")});
   }
   return url.ends_with('/') ? url : url + '/';
 }
@@ -122,8 +131,9 @@ Result<http::RequestSettings> http_settings(const AwsConnectionOptions& options,
   transport.url = url;
   transport.connections = connections;
   transport.connect_timeout = options.connect_timeout;
-  transport.ca_file =
-      options.ca_file.empty() ? variable(options, "AWS_CA_BUNDLE") : options.ca_file;
+  transport.ca_file = options.ca_file.empty()
+                          ? setting_of(options, SharedFiles(options), "AWS_CA_BUNDLE", "ca_bundle")
+                          : options.ca_file;
   return http::trusted_endpoint_settings(std::move(transport), parsed->authority());
 }
 
@@ -135,11 +145,18 @@ std::vector<std::string> faults_of(const AwsConnectionOptions& options) {
     faults.push_back(address.error().message);
     return faults;
   }
+  const SharedFiles files(options);
+  const auto section = files.profile(files.chosen())["services"];
+  if (!section.empty() && files.services(section).empty()) {
+    faults.push_back(fmt::format("The AWS profile {} names the section [services {}]. Add it.",
+                                 files.chosen(), section));
+  }
   // Older versions of libcurl sign paths and queries incorrectly.
   const auto url = parse_http_url(endpoint_of(options, *address, name_of(address->service)));
   if (!url || url->target != "/") {
     faults.emplace_back(
-        "The endpoint (or AWS_ENDPOINT_URL) must be https://HOST or http://HOST:PORT, without a "
+        "The endpoint (or AWS_ENDPOINT_URL, or endpoint_url) must be https://HOST or "
+        "http://HOST:PORT, without a "
         "path.");
   }
   return faults;

@@ -21,7 +21,7 @@ enum class Service : std::uint8_t { sqs, sns };
 
 struct Address {
   Service service = Service::sqs;
-  std::string partition;  ///< "aws", "aws-cn" or "aws-us-gov"
+  std::string partition;  ///< such as "aws" or "aws-cn"
   std::string region;
   std::string account;
   std::string name;

@@ -1,147 +1,168 @@
 #include "broker/aws/aws_credentials.hpp"
 
 #include <algorithm>
-#include <memory>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include "base/http_fields.hpp"
 #include "base/http_url.hpp"
-#include "base/timestamp_text.hpp"
-#include "broker/aws/aws_errors.hpp"
+#include "broker/aws/aws_credential_sources.hpp"
 #include "broker/aws/aws_profile.hpp"
-#include "broker/aws/aws_wire.hpp"
-#include "publisher/http/http_client.hpp"
 
 namespace postrider::aws {
 namespace {
 
-constexpr milliseconds response_timeout{5'000};
+/// Holds nothing if a source is not configured, so that the next one is tried.
+using Found = std::optional<Result<Credentials>>;
 
-Error no_credentials(std::string message) {
-  return {ErrorCode::auth_failed, Disposition::stop, std::move(message), "aws", ""};
+bool assumes_role(const Profile& profile) {
+  return profile.contains("role_arn") && !profile.contains("web_identity_token_file");
 }
 
-/// Reads the seconds of a time in UTC, such as 2026-01-01T00:00:00.123Z.
-std::optional<Timestamp> parse_expiration(std::string_view text) {
-  constexpr std::size_t up_to_seconds = 19;
-  return parse_timestamp(std::string(text.substr(0, up_to_seconds)) + ".000000Z");
+bool has_keys(const Profile& profile) {
+  return profile.contains("aws_access_key_id") || profile.contains("aws_secret_access_key");
 }
 
-/// The key's id and the token become parts of headers.
-Result<Credentials> checked(Credentials found) {
-  if (is_http_token(found.access_key_id) && !found.secret_access_key.empty() &&
-      (found.session_token.empty() || is_http_field_value(found.session_token))) {
-    return found;
-  }
-  return no_credentials(fmt::format(
-      "The AWS credentials from {} are incomplete or malformed. Correct them.", found.source));
+Found keys_in(Profile section, const std::string& name) {
+  if (!section.contains("aws_access_key_id")) return std::nullopt;
+  const auto* const token =
+      section.contains("aws_security_token") ? "aws_security_token" : "aws_session_token";
+  return checked({section["aws_access_key_id"], section["aws_secret_access_key"], section[token],
+                  "the profile " + name});
 }
 
-/// Returns the body of the response.
-Result<std::string> ask_for_credentials(const AwsConnectionOptions& options, std::string_view whom,
-                                        http::Request request) {
-  auto settings = http_settings(options, request.url, 1);
-  if (!settings) return no_credentials(fmt::format("The URL of {} is invalid. Correct it.", whom));
-  request.timeout = options.connect_timeout + response_timeout;
-  const auto response = http::Client(std::move(settings).value()).perform(std::move(request));
-  if (has_succeeded(response)) return response.answer.body();
-  const auto cause = error_of(response);
-  if (response.fault || cause.disposition == Disposition::in_doubt ||
-      cause.code == ErrorCode::busy) {
-    return Error{ErrorCode::unavailable, Disposition::retry,
-                 fmt::format("No AWS credentials came from {}. {}", whom, cause.message), "aws",
-                 cause.native_code};
-  }
-  return no_credentials(
-      fmt::format("The request for AWS credentials was refused by {} with {}. Check the token and "
-                  "the role's trust policy.",
-                  whom, cause.native_code));
+Error profile_error(const std::string& name, std::string_view rest) {
+  return no_credentials(fmt::format("The AWS profile {} {}", name, rest));
 }
 
-struct WebIdentity {
-  std::string token_file;
-  std::string role_arn;
-  std::string session_name;
+Error unsupported_profile(const std::string& name, std::string_view what) {
+  return profile_error(
+      name, fmt::format("uses {}, which is not supported. Use `aws configure export-credentials`.",
+                        what));
+}
+
+/// One search for credentials. Where botocore would use a source that Postrider lacks, the search
+/// fails, because the next source would be another identity.
+class CredentialChain {
+ public:
+  CredentialChain(const AwsConnectionOptions& options, const Address& address)
+      : options_(options), address_(address), files_(options) {}
+
+  Result<Credentials> resolve();
+
+ private:
+  [[nodiscard]] Found from_environment() const;
+  [[nodiscard]] Found from_profile(const std::string& name, bool with_variables) const;
+  [[nodiscard]] Found from_container() const;
+  Result<Credentials> from_role(const std::string& name);
+  Result<Credentials> source_of_role(const std::string& name, Profile role);
+  [[nodiscard]] Found from_named_source(const std::string& source) const;
+
+  const AwsConnectionOptions& options_;
+  const Address& address_;
+  const SharedFiles files_;
+  std::set<std::string> visited_;
 };
 
-Result<Credentials> assume_role(const AwsConnectionOptions& options, const Address& address,
-                                const WebIdentity& identity) {
-  if (identity.role_arn.empty()) {
-    return no_credentials("The web identity token has no role. Set AWS_ROLE_ARN or role_arn.");
+Result<Credentials> CredentialChain::resolve() {
+  const bool with_variables = options_.profile.empty();
+  if (const auto found = with_variables ? from_environment() : Found()) return *found;
+  const auto& name = files_.chosen();
+  if (!files_.has_profile(name) && (name != "default" || !with_variables)) {
+    return profile_error(name, "is missing. Check its name and the shared files.");
   }
-  const auto token = read_small_file(identity.token_file);  // Kubernetes rotates it.
-  if (!token) {
-    return no_credentials("The web identity token file cannot be read. Check path and mode.");
-  }
-  std::string form = "Action=AssumeRoleWithWebIdentity&Version=2011-06-15";
-  append_form_field(form, "RoleArn", identity.role_arn);
-  append_form_field(form, "RoleSessionName",
-                    identity.session_name.empty() ? "postrider" : identity.session_name);
-  append_form_field(form, "WebIdentityToken", *token);
-  const auto xml = ask_for_credentials(options, "STS",
-                                       {AttemptId(),
-                                        endpoint_of(options, address, "sts"),
-                                        {std::string(form_header)},
-                                        std::make_shared<const std::string>(std::move(form)),
-                                        std::nullopt});
-  if (!xml) return xml.error();
-  const auto field = [&](std::string_view name) { return std::string(xml_element(*xml, name)); };
-  return checked({field("AccessKeyId"), field("SecretAccessKey"), field("SessionToken"),
-                  "the web identity token", parse_expiration(field("Expiration"))});
-}
-
-Result<Credentials> ask_container(const AwsConnectionOptions& options, const std::string& url) {
-  const auto file = variable(options, "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE");
-  const auto token = file.empty()
-                         ? std::optional(variable(options, "AWS_CONTAINER_AUTHORIZATION_TOKEN"))
-                         : read_small_file(file);
-  if (!token || (!token->empty() && !is_http_field_value(*token))) {
+  auto profile = files_.profile(name);
+  // Alone, credential_source selects nothing in botocore. Here it allows the instance's role.
+  const bool wants_instance = lower_case(profile["credential_source"]) == "ec2instancemetadata";
+  if (assumes_role(profile)) return from_role(name);
+  if (const auto found = from_profile(name, with_variables)) return *found;
+  if (has_legacy_keys(options_)) {
     return no_credentials(
-        "The container's authorization token is unreadable or has a line break. Check "
-        "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE.");
+        "AWS keys in ~/.boto, BOTO_CONFIG or AWS_CREDENTIAL_FILE are not supported. Move them to "
+        "~/.aws/credentials.");
   }
-  http::HeaderLines lines;
-  if (!token->empty()) lines.push_back("Authorization: " + *token);
-  const std::string source = "the container's endpoint";
-  const auto body = ask_for_credentials(
-      options, source, {AttemptId(), url, std::move(lines), nullptr, std::nullopt});
-  if (!body) return body.error();
-  const auto json = parse_json(*body);
-  return checked({json_string(json, "AccessKeyId"), json_string(json, "SecretAccessKey"),
-                  json_string(json, "Token"), source,
-                  parse_expiration(json_string(json, "Expiration"))});
-}
-
-bool has_credentials(const Profile& profile) {
-  return std::ranges::any_of(profile, [](const auto& setting) {
-    const auto& name = setting.first;
-    return name == "aws_access_key_id" || name == "role_arn" || name == "credential_process" ||
-           name.starts_with("sso_");
-  });
-}
-
-Result<Credentials> use_profile(const AwsConnectionOptions& options, const Address& address,
-                                const std::string& name, Profile profile) {
-  if (profile.contains("web_identity_token_file")) {
-    return assume_role(
-        options, address,
-        {profile["web_identity_token_file"], profile["role_arn"], profile["role_session_name"]});
-  }
-  if (profile.contains("aws_access_key_id") && !profile.contains("role_arn")) {
-    return checked({profile["aws_access_key_id"], profile["aws_secret_access_key"],
-                    profile["aws_session_token"], "the profile " + name});
-  }
+  if (const auto found = from_container()) return *found;
+  if (options_.instance_role || wants_instance) return ask_instance(options_, files_);
   return no_credentials(
-      has_credentials(profile)
-          ? fmt::format("The AWS profile {} uses SSO, a source profile or a process, which are "
-                        "not supported. Use `aws configure export-credentials`.",
-                        name)
-          : fmt::format("The AWS profile {} is missing or has no credentials. Check its name and "
-                        "the shared files.",
-                        name));
+      "No AWS credentials were found. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile, "
+      "a web identity token or a container role. On EC2, set instance_role.");
+}
+
+Found CredentialChain::from_environment() const {
+  const auto get = [&](std::string_view name) { return variable(options_, name); };
+  if (get("AWS_ACCESS_KEY_ID").empty()) return std::nullopt;
+  const auto older_token = get("AWS_SECURITY_TOKEN");
+  return checked({get("AWS_ACCESS_KEY_ID"), get("AWS_SECRET_ACCESS_KEY"),
+                  older_token.empty() ? get("AWS_SESSION_TOKEN") : older_token, "the environment"});
+}
+
+Found CredentialChain::from_profile(const std::string& name, bool with_variables) const {
+  auto profile = files_.profile(name);
+  for (const auto& [key, variable_name] :
+       {std::pair("web_identity_token_file", "AWS_WEB_IDENTITY_TOKEN_FILE"),
+        std::pair("role_arn", "AWS_ROLE_ARN"),
+        std::pair("role_session_name", "AWS_ROLE_SESSION_NAME")}) {
+    const auto value = with_variables ? variable(options_, variable_name) : "";
+    if (!value.empty()) profile[key] = value;
+  }
+  if (!profile["web_identity_token_file"].empty()) {
+    return assume_role_with_token(options_, address_, profile);
+  }
+  if (profile.contains("sso_role_name") || profile.contains("sso_account_id")) {
+    return unsupported_profile(name, "SSO");
+  }
+  if (auto found = keys_in(files_.in_credentials(name), name)) return found;
+  for (const auto* const key : {"login_session", "credential_process"}) {
+    if (profile.contains(key)) return unsupported_profile(name, key);
+  }
+  return keys_in(files_.in_config(name), name);
+}
+
+Found CredentialChain::from_container() const {
+  const auto url = container_endpoint(options_);
+  if (!url) return url.error();
+  if (url->empty()) return std::nullopt;
+  return ask_container(options_, *url);
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): each profile is visited once
+Result<Credentials> CredentialChain::from_role(const std::string& name) {
+  const auto role = files_.profile(name);
+  if (role.contains("mfa_serial")) return unsupported_profile(name, "mfa_serial");
+  if (role.contains("source_profile") == role.contains("credential_source")) {
+    return profile_error(name, "has role_arn. Give it either source_profile or credential_source.");
+  }
+  visited_.insert(name);
+  const auto source = source_of_role(name, role);
+  if (!source) return source.error();
+  return assume_role(options_, address_, role, *source);
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): each profile is visited once
+Result<Credentials> CredentialChain::source_of_role(const std::string& name, Profile role) {
+  if (role.contains("credential_source")) {
+    return from_named_source(lower_case(role["credential_source"]))
+        .value_or(
+            profile_error(name, "has a credential_source that gives no credentials. Check it."));
+  }
+  const auto& source = role["source_profile"];
+  const auto settings = files_.profile(source);
+  // A profile with keys may be its own source.
+  if (visited_.contains(source) && (source != name || !has_keys(settings))) {
+    return profile_error(name, "is in a loop of source_profile settings. Correct them.");
+  }
+  if (assumes_role(settings) && !has_keys(settings)) return from_role(source);
+  return from_profile(source, false)
+      .value_or(profile_error(source, "is missing or has no credentials. Check source_profile."));
+}
+
+Found CredentialChain::from_named_source(const std::string& source) const {
+  if (source == "environment") return from_environment();
+  if (source == "ecscontainer") return from_container();
+  if (source == "ec2instancemetadata") return ask_instance(options_, files_);
+  return std::nullopt;
 }
 
 /// Source: "Container credential provider" in the AWS SDKs and Tools Reference Guide.
@@ -170,29 +191,7 @@ Result<std::string> container_endpoint(const AwsConnectionOptions& options) {
 }
 
 Result<Credentials> fetch_credentials(const AwsConnectionOptions& options, const Address& address) {
-  const auto get = [&](std::string_view name) { return variable(options, name); };
-  if (!options.profile.empty()) {
-    return use_profile(options, address, options.profile, read_profile(options, options.profile));
-  }
-  if (!get("AWS_ACCESS_KEY_ID").empty()) {
-    return checked({get("AWS_ACCESS_KEY_ID"), get("AWS_SECRET_ACCESS_KEY"),
-                    get("AWS_SESSION_TOKEN"), "the environment"});
-  }
-  if (const auto file = get("AWS_WEB_IDENTITY_TOKEN_FILE"); !file.empty()) {
-    return assume_role(options, address, {file, get("AWS_ROLE_ARN"), get("AWS_ROLE_SESSION_NAME")});
-  }
-  const auto chosen = get("AWS_PROFILE");
-  const auto name = chosen.empty() ? std::string("default") : chosen;
-  auto profile = read_profile(options, name);
-  if (has_credentials(profile) || (!chosen.empty() && profile.empty())) {
-    return use_profile(options, address, name, std::move(profile));
-  }
-  const auto url = container_endpoint(options);
-  if (!url) return url.error();
-  if (!url->empty()) return ask_container(options, *url);
-  return no_credentials(
-      "No AWS credentials were found. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile, "
-      "a web identity token or a container role. EC2 instance roles are not supported.");
+  return CredentialChain(options, address).resolve();
 }
 
 }  // namespace postrider::aws

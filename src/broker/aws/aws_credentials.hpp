@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// Finds credentials, in the order of the AWS CLI: the environment, a web identity token, the
-/// shared files, and the container's endpoint. The EC2 instance metadata service is never asked.
+/// Finds credentials, in the order of botocore: the environment, the profile's role, a web identity
+/// token, the profile's keys, the container's endpoint and, only on request, the EC2 instance.
 
 #include <optional>
 #include <string>
@@ -24,7 +24,7 @@ struct Credentials {
 
 /// Uses the first source that is configured. Its failure is not hidden by trying the next one.
 ///
-/// Blocking: for at most one request, which has `connect_timeout` and five more seconds.
+/// Blocking: each request has `connect_timeout` and five more seconds.
 /// Errors: never with `Disposition::reject` or `in_doubt`, because no message is at fault or sent.
 [[nodiscard]] Result<Credentials> fetch_credentials(const AwsConnectionOptions& options,
                                                     const Address& address);

@@ -102,7 +102,9 @@ const Meaning& meaning_of(std::string_view code, std::string_view message,
                           const Meaning& otherwise) {
   if (code.find("Throttl") != code.npos) return throttling;  // There are seven spellings.
   if (code.starts_with("Kms") || code.starts_with("KMS")) return bad_kms_key;
-  const auto is_said = [&](std::string_view phrase) { return message.find(phrase) != message.npos; };
+  const auto is_said = [&](std::string_view phrase) {
+    return message.find(phrase) != message.npos;
+  };
   if (code.starts_with("InvalidParameter") && std::ranges::any_of(route_phrases, is_said)) {
     return bad_route;
   }
@@ -152,10 +154,12 @@ Outcome outcome_of_failed_request(const http::Response& response) {
   return outcome;
 }
 
-Outcome outcome_of_failed_entry(std::string_view code, bool sender_fault, std::string_view message) {
+Outcome outcome_of_failed_entry(std::string_view code, bool sender_fault,
+                                std::string_view message) {
   code = plain_code(code);
-  return outcome_of_error(make_error(meaning_of(code, message, sender_fault ? bad_message : server_fault),
-                                     code.empty() ? "with an error" : std::string(code)));
+  return outcome_of_error(
+      make_error(meaning_of(code, message, sender_fault ? bad_message : server_fault),
+                 code.empty() ? "with an error" : std::string(code)));
 }
 
 }  // namespace postrider::aws

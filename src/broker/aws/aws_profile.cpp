@@ -1,8 +1,12 @@
 #include "broker/aws/aws_profile.hpp"
 
+#include <algorithm>
+#include <cctype>
 #include <fstream>
 #include <sstream>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "base/http_fields.hpp"
 #include "broker/aws/aws_address.hpp"
@@ -19,37 +23,134 @@ std::string stripped(std::string_view text) {
   return std::string(text.substr(first, text.find_last_not_of(blank) - first + 1));
 }
 
-std::string shared_file(const AwsConnectionOptions& options, std::string_view path_variable,
-                        const std::string& name) {
-  auto path = variable(options, path_variable);
-  if (path.empty()) path = "~/.aws/" + name;
-  if (path.starts_with("~/")) path = variable(options, "HOME") + path.substr(1);
-  return read_small_file(path).value_or("");
+/// Replaces $NAME and ${NAME} where that variable is set, and a leading ~.
+std::string expanded_path(const AwsConnectionOptions& options, std::string path) {
+  for (auto at = path.find('$'); at != std::string::npos; at = path.find('$', at + 1)) {
+    const std::size_t brace = path[at + 1] == '{' ? 1 : 0;
+    auto end = at + 1 + brace;
+    while (std::isalnum(static_cast<unsigned char>(path[end])) != 0 || path[end] == '_')
+      ++end;
+    const auto value = variable(options, path.substr(at + 1 + brace, end - at - 1 - brace));
+    if (value.empty()) continue;
+    path.replace(at, end + brace - at, value);
+    at += value.size() - 1;
+  }
+  return path.starts_with("~/") ? variable(options, "HOME") + path.substr(1) : path;
 }
 
-void read_section(const std::string& file, const std::string& section, Profile& profile) {
+std::string shared_file(const AwsConnectionOptions& options, std::string_view path_variable,
+                        const std::string& usual_path) {
+  const auto path = variable(options, path_variable);
+  return read_small_file(expanded_path(options, path.empty() ? usual_path : path)).value_or("");
+}
+
+using Sections = std::vector<std::pair<std::string, Profile>>;
+
+/// Reads the format of Python's configparser, in which a deeper indentation continues a value.
+Sections parse_sections(const std::string& file) {
+  Sections sections;
   std::istringstream lines(file);
-  bool is_inside = false;
-  for (std::string line; std::getline(lines, line);) {
-    line = stripped(line);
-    if (line.starts_with('#') || line.starts_with(';')) continue;
-    if (line.starts_with('[')) {
-      is_inside = stripped(line.substr(1, line.find(']') - 1)) == section;
-    } else if (const auto equals = line.find('='); is_inside && equals != std::string::npos) {
-      profile[lower_case(stripped(line.substr(0, equals)))] = stripped(line.substr(equals + 1));
+  std::string key;
+  std::size_t key_indent = 0;
+  for (std::string raw; std::getline(lines, raw);) {
+    const auto line = stripped(raw);
+    if (line.empty() || line.starts_with('#') || line.starts_with(';')) continue;
+    const auto indent = raw.find_first_not_of(" \t");
+    const bool is_nested = !key.empty() && indent > key_indent;
+    const auto separator = line.find_first_of("=:");
+    if (!is_nested && line.starts_with('[')) {
+      sections.emplace_back(stripped(line.substr(1, line.find(']') - 1)), Profile());
+      key.clear();
+    } else if (!sections.empty() && separator != std::string::npos) {
+      auto name = lower_case(stripped(line.substr(0, separator)));
+      if (is_nested) {
+        name.insert(0, key + '.');
+      } else {
+        key = name;
+        key_indent = indent;
+      }
+      sections.back().second[name] = stripped(line.substr(separator + 1));
     }
   }
+  // Every section inherits from [DEFAULT], which is not the profile [default].
+  const auto common =
+      std::ranges::find(sections, std::string("DEFAULT"), &Sections::value_type::first);
+  const auto inherited = common == sections.end() ? Profile() : common->second;
+  for (auto& section : sections)
+    section.second.insert(inherited.begin(), inherited.end());
+  return sections;
+}
+
+/// Turns `default` and `profile  "a b"` into `profile default` and `profile a b`.
+std::string config_title(const std::string& title) {
+  if (title == "default") return "profile default";
+  const auto space = title.find_first_of(" \t");
+  if (space == std::string::npos) return title;
+  auto name = stripped(title.substr(space));
+  std::erase_if(name, [](char c) { return c == '"' || c == '\''; });
+  return title.substr(0, space) + ' ' + name;
+}
+
+Profile section_of(const std::map<std::string, Profile>& file, const std::string& title) {
+  const auto found = file.find(title);
+  return found == file.end() ? Profile() : found->second;
 }
 
 }  // namespace
 
-Profile read_profile(const AwsConnectionOptions& options, const std::string& name) {
-  Profile profile;
-  const auto config = shared_file(options, "AWS_CONFIG_FILE", "config");
-  if (name == "default") read_section(config, name, profile);
-  read_section(config, "profile " + name, profile);
-  read_section(shared_file(options, "AWS_SHARED_CREDENTIALS_FILE", "credentials"), name, profile);
-  return profile;
+SharedFiles::SharedFiles(const AwsConnectionOptions& options) : chosen_(options.profile) {
+  if (chosen_.empty()) chosen_ = variable(options, "AWS_DEFAULT_PROFILE");
+  if (chosen_.empty()) chosen_ = variable(options, "AWS_PROFILE");
+  if (chosen_.empty()) chosen_ = "default";
+  for (auto& [title, settings] :
+       parse_sections(shared_file(options, "AWS_CONFIG_FILE", "~/.aws/config"))) {
+    config_[config_title(title)] = std::move(settings);
+  }
+  for (auto& [title, settings] :
+       parse_sections(shared_file(options, "AWS_SHARED_CREDENTIALS_FILE", "~/.aws/credentials"))) {
+    credentials_[title] = std::move(settings);
+  }
+}
+
+bool SharedFiles::has_profile(const std::string& name) const {
+  return config_.contains("profile " + name) || credentials_.contains(name);
+}
+
+Profile SharedFiles::profile(const std::string& name) const {
+  auto settings = in_credentials(name);
+  settings.merge(in_config(name));
+  return settings;
+}
+
+Profile SharedFiles::in_config(const std::string& name) const {
+  return section_of(config_, "profile " + name);
+}
+
+Profile SharedFiles::in_credentials(const std::string& name) const {
+  return section_of(credentials_, name);
+}
+
+Profile SharedFiles::services(const std::string& name) const {
+  return section_of(config_, "services " + name);
+}
+
+std::string setting_of(const AwsConnectionOptions& options, const SharedFiles& files,
+                       std::string_view variable_name, const std::string& key) {
+  const auto value = variable(options, variable_name);
+  return value.empty() ? files.profile(files.chosen())[key] : value;
+}
+
+bool has_legacy_keys(const AwsConnectionOptions& options) {
+  const auto has_keys = [](const Sections::value_type& section) {
+    return section.first == "Credentials" && section.second.contains("aws_access_key_id");
+  };
+  for (const auto* const path : {"/etc/boto.cfg", "~/.boto"}) {
+    if (std::ranges::any_of(parse_sections(shared_file(options, "BOTO_CONFIG", path)), has_keys)) {
+      return true;
+    }
+  }
+  return shared_file(options, "AWS_CREDENTIAL_FILE", "").find("AWSAccessKeyId") !=
+         std::string::npos;
 }
 
 std::optional<std::string> read_small_file(const std::string& path) {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "broker/kafka/kafka_errors.hpp"
+#include "broker/kafka/kafka_token.hpp"
 
 namespace postrider::kafka {
 namespace {
@@ -22,6 +23,11 @@ rd_kafka_queue_t* event_queue(rd_kafka_t* handle) {
   if (rd_kafka_type(handle) == RD_KAFKA_PRODUCER) return rd_kafka_queue_get_main(handle);
   rd_kafka_poll_set_consumer(handle);
   return rd_kafka_queue_get_consumer(handle);
+}
+
+std::optional<Error> token_failure(const rd_kafka_t* handle) {
+  auto* const login = TokenLogin::of(handle);
+  return login == nullptr ? std::nullopt : login->failure();
 }
 
 bool has_metadata(rd_kafka_t* handle) {
@@ -66,6 +72,8 @@ Result<Client> Client::connect(rd_kafka_type_t type, const KafkaCluster& cluster
   if (!conf) return std::move(conf).error();
   const int events = type == RD_KAFKA_PRODUCER ? RD_KAFKA_EVENT_DR : RD_KAFKA_EVENT_REBALANCE;
   rd_kafka_conf_set_events(conf->get(), events | RD_KAFKA_EVENT_ERROR);
+  auto login = uses_token(cluster) ? std::make_unique<TokenLogin>(cluster) : nullptr;
+  if (login) login->install(conf->get());
 
   std::array<char, 256> reason{};  // names properties and files, never their content
   Owned<rd_kafka_t> handle(rd_kafka_new(type, conf->get(), reason.data(), reason.size()));
@@ -73,6 +81,10 @@ Result<Client> Client::connect(rd_kafka_type_t type, const KafkaCluster& cluster
     return invalid_settings(fmt::format("librdkafka: {}. Correct the setting.", reason.data()));
   }
   (void)conf->release();  // The handle owns it, but only on success.
+  if (login.release() != nullptr) {
+    const Owned<rd_kafka_error_t> error(rd_kafka_sasl_background_callbacks_enable(handle.get()));
+    if (error) return error_of(rd_kafka_error_code(error.get()));
+  }
 
   Client client(std::move(handle), wakeup, cluster.sasl_mechanism);
   const auto patience = std::min(deadline.remaining(), cluster.connect_timeout);
@@ -93,6 +105,7 @@ Result<void> Client::await_metadata(const Wakeup& wakeup, Deadline insistence, D
   while (!has_metadata(handle())) {
     const Owned<rd_kafka_event_t> event(rd_kafka_queue_poll(queue(), connect_turn_ms));
     note_error(event.get());
+    if (auto no_token = token_failure(handle())) return *no_token;
     const bool hopeless = failure_ && (cause_ || insistence.passed());
     if (!hopeless && !deadline.passed() && !wakeup.cancelled()) continue;
     return cause_ ? explain(*cause_) : failure_.value_or(error_of(RD_KAFKA_RESP_ERR__TIMED_OUT));
@@ -113,7 +126,7 @@ Owned<rd_kafka_event_t> Client::next_event() {
 
 Error Client::explain(rd_kafka_resp_err_t native) const {
   if (native != RD_KAFKA_RESP_ERR__AUTHENTICATION) return error_of(native);
-  return login_error(sasl_mechanism_, rd_kafka_version());
+  return token_failure(handle()).value_or(login_error(sasl_mechanism_, rd_kafka_version()));
 }
 
 void Client::note_error(rd_kafka_event_t* event) {

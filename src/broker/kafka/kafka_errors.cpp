@@ -108,8 +108,12 @@ Error login_error(std::string_view mechanism, int library_version) {
   auto error = error_of(RD_KAFKA_RESP_ERR__AUTHENTICATION);
   if (mechanism == "OAUTHBEARER") {
     error.message =
-        "No OAuth token was obtained, or Kafka refused the login with it. Check oauth_token_url, "
-        "oauth_scope, username and password.";
+        "Kafka refused the login with the OAuth token. Check oauth_token_url, oauth_scope and the "
+        "brokers' logs.";
+  } else if (mechanism == "AWS_MSK_IAM") {
+    error.message =
+        "Kafka refused the IAM login. Check the region, the port, and that the identity has "
+        "kafka-cluster:Connect.";
   } else if (mechanism.starts_with("SCRAM") && library_version < first_correct_scram) {
     error.message =
         "Kafka refused the login. Check username and password. If it is Kafka 4: SCRAM needs "

@@ -3,7 +3,10 @@
 #include <atomic>
 #include <chrono>
 #include <future>
+#include <memory>
 #include <thread>
+
+#include "broker/kafka/kafka_token.hpp"
 
 namespace postrider::kafka {
 namespace {
@@ -19,6 +22,7 @@ void Destroy::operator()(rd_kafka_t* client) const noexcept {
   static std::atomic<int> ending{0};
   const bool may_detach = ++ending <= most_ending_clients;
   std::packaged_task<void()> destroy([client] {
+    const std::unique_ptr<TokenLogin> login(TokenLogin::of(client));
     rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
     --ending;
   });

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "broker/kafka/kafka_errors.hpp"
+#include "broker/kafka/kafka_token.hpp"
 #include "values/range_check.hpp"
 
 namespace postrider::kafka {
@@ -98,34 +99,11 @@ void check_properties(const KafkaCluster& cluster, std::vector<std::string>& fau
     } else if (is_reserved(property->first)) {
       faults.push_back(
           fmt::format("properties has {}, which Postrider sets; remove it.", property->first));
+    } else if (is_token_property(property->first)) {
+      continue;
     } else if (auto accepted = set(trial.get(), property->first, property->second); !accepted) {
       faults.push_back(accepted.error().message);
     }
-  }
-}
-
-bool uses_oauth(const KafkaCluster& cluster) {
-  return cluster.sasl_mechanism == "OAUTHBEARER";
-}
-
-void check_oauth(const KafkaCluster& cluster, std::vector<std::string>& faults) {
-  const auto& url = cluster.oauth_token_url;
-  if (!uses_oauth(cluster)) {
-    if (url.empty() && cluster.oauth_scope.empty()) return;
-    faults.emplace_back("oauth_token_url and oauth_scope need sasl_mechanism = \"OAUTHBEARER\".");
-    return;
-  }
-  if (cluster.username.empty() || !(url.starts_with("https://") || url.starts_with("http://"))) {
-    faults.emplace_back(
-        "OAUTHBEARER needs oauth_token_url = \"https://…\", the client id as username and the "
-        "client secret as password.");
-  }
-  const Owned<rd_kafka_conf_t> trial(rd_kafka_conf_new());
-  if (!set(trial.get(), "sasl.oauthbearer.token.endpoint.url", "https://localhost")) {
-    faults.push_back(fmt::format(
-        "This librdkafka {} was built without OIDC, which OAUTHBEARER needs; install one that was "
-        "built with libcurl.",
-        rd_kafka_version_str()));
   }
 }
 
@@ -135,11 +113,11 @@ void check_security(const KafkaCluster& cluster, std::vector<std::string>& fault
   }
   const auto& mechanism = cluster.sasl_mechanism;
   if (mechanism != "SCRAM-SHA-512" && mechanism != "SCRAM-SHA-256" && mechanism != "PLAIN" &&
-      !uses_oauth(cluster)) {
+      !uses_token(cluster)) {
     faults.emplace_back(
-        "sasl_mechanism must be SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER.");
+        "sasl_mechanism must be SCRAM-SHA-512, SCRAM-SHA-256, PLAIN, OAUTHBEARER or AWS_MSK_IAM.");
   }
-  check_oauth(cluster, faults);
+  check_token_login(cluster, faults);
   if (cluster.certificate_file.empty() != cluster.key_file.empty()) {
     faults.emplace_back(
         "certificate_file and key_file must be used together; give both or neither.");
@@ -152,8 +130,8 @@ void check_security(const KafkaCluster& cluster, std::vector<std::string>& fault
 
 Properties connection_properties(const KafkaCluster& cluster) {
   const bool tls = cluster.url.starts_with(tls_scheme);
-  const bool sasl = !cluster.username.empty();
-  const bool oauth = uses_oauth(cluster);
+  const bool token = uses_token(cluster);
+  const bool sasl = token || !cluster.username.empty();
   Properties properties{
       {"bootstrap.servers", std::string(servers_of(cluster.url))},
       {"client.id", "postrider"},
@@ -162,12 +140,10 @@ Properties connection_properties(const KafkaCluster& cluster) {
       {"ssl.ca.location", cluster.ca_file},
       {"ssl.certificate.location", cluster.certificate_file},
       {"ssl.key.location", cluster.key_file},
-      {"sasl.mechanism", sasl ? cluster.sasl_mechanism : ""},
-      {oauth ? "sasl.oauthbearer.client.id" : "sasl.username", cluster.username},
-      {oauth ? "sasl.oauthbearer.client.secret" : "sasl.password", cluster.password},
-      {"sasl.oauthbearer.method", oauth ? "oidc" : ""},
-      {"sasl.oauthbearer.token.endpoint.url", cluster.oauth_token_url},
-      {"sasl.oauthbearer.scope", cluster.oauth_scope},
+      {"sasl.mechanism", sasl && !token ? cluster.sasl_mechanism : ""},
+      {"sasl.mechanism", token ? "OAUTHBEARER" : ""},
+      {"sasl.username", token ? "" : cluster.username},
+      {"sasl.password", token ? "" : cluster.password},
       {"socket.keepalive.enable", "true"},
       {"socket.nagle.disable", "true"},
       // An outage is reported once every broker has failed, and one that is never dialled cannot.
@@ -199,6 +175,7 @@ Result<Owned<rd_kafka_conf_t>> configure(const KafkaCluster& cluster, Properties
     properties.push_back(std::move(property));
   for (const auto& text : cluster.properties)
     properties.push_back(parse_property(text).value());
+  std::erase_if(properties, [](const auto& one) { return is_token_property(one.first); });
 
   Owned<rd_kafka_conf_t> conf(rd_kafka_conf_new());
   for (const auto& [name, value] : properties) {
@@ -209,6 +186,15 @@ Result<Owned<rd_kafka_conf_t>> configure(const KafkaCluster& cluster, Properties
     rd_kafka_conf_set_log_cb(conf.get(), nullptr);
   }
   return conf;
+}
+
+std::optional<std::string> property_of(const KafkaCluster& cluster, std::string_view name) {
+  std::optional<std::string> value;
+  for (const auto& text : cluster.properties) {
+    const auto property = parse_property(text);
+    if (property && property->first == name) value = property->second;
+  }
+  return value;
 }
 
 bool has_host_names(const KafkaCluster& cluster) noexcept {

@@ -2,6 +2,7 @@
 /// \file
 /// From our options to librdkafka's configuration.
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -26,6 +27,10 @@ using Properties = std::vector<std::pair<std::string, std::string>>;
 /// Errors: `config_invalid` when librdkafka was built without a feature, such as TLS.
 [[nodiscard]] Result<Owned<rd_kafka_conf_t>> configure(const KafkaCluster& cluster,
                                                        Properties role);
+
+/// The last value that `cluster.properties` gives the property `name`.
+[[nodiscard]] std::optional<std::string> property_of(const KafkaCluster& cluster,
+                                                     std::string_view name);
 
 /// False when every bootstrap server is given by its IPv4 address.
 [[nodiscard]] bool has_host_names(const KafkaCluster& cluster) noexcept;

@@ -70,6 +70,12 @@ Outcome outcome_of_ack(const Packet& reply, std::string_view stream) {
   return outcome_of_failure(failure_of(reply, ack));
 }
 
+bool is_single_copy_in_memory(const Packet& reply) {
+  const auto document = parse(reply);
+  const auto& config = member(document, "config");
+  return text(config, "storage") == "memory" && integer(config, "num_replicas") <= 1;
+}
+
 std::string stream_names_request(const std::string& subject) {
   return Json{{"subject", subject}}.dump(-1, ' ', false, Json::error_handler_t::replace);
 }

@@ -18,6 +18,9 @@ namespace postrider::nats {
 /// `stream`, unless that is empty.
 [[nodiscard]] Outcome outcome_of_ack(const Packet& reply, std::string_view stream);
 
+/// Whether the reply to STREAM.INFO describes a stream that a restart of one server empties.
+[[nodiscard]] bool is_single_copy_in_memory(const Packet& reply);
+
 /// The body of STREAM.NAMES that asks for the stream of `subject`.
 [[nodiscard]] std::string stream_names_request(const std::string& subject);
 /// The first name in the reply to it. It is empty if there is none.

@@ -15,8 +15,9 @@ constexpr ErrorRow not_ready{unavailable, retry, "not_ready",
                              "Redis is loading, busy or failing over; wait, or see its log."};
 constexpr ErrorRow moved{primary_not_writable, retry, "moved",
                          "Another node of the cluster has this stream; list all nodes in the URL."};
-constexpr ErrorRow over_quota{unavailable, retry, "quota_exceeded",
-                              "The account has used up a quota of its provider; raise it, or wait."};
+constexpr ErrorRow over_quota{
+    unavailable, retry, "quota_exceeded",
+    "The account has used up a quota of its provider; raise it, or wait."};
 constexpr ErrorRow unlisted{protocol, in_doubt, "broker_error",
                             "Redis answered with an unexpected error; see its INFO errorstats."};
 

@@ -191,10 +191,9 @@ Result<std::vector<broker::ServerAddress>> Connector::candidates(
 bool Connector::may_have_replaced(const broker::ServerAddress& server,
                                   const Replication& primary) const {
   auto connection = log_in(server);
-  const auto info =
-      connection
-          ? connection->call(replication_command(), Deadline::after(options_.connect_timeout))
-          : Result<Reply>(connection.error());
+  const auto info = connection ? connection->call(replication_command(),
+                                                  Deadline::after(options_.connect_timeout))
+                               : Result<Reply>(connection.error());
   // A silent server may be busy with its promotion. Otherwise Sentinel soon declares it down.
   if (!info) return info.error().code == ErrorCode::timeout;
   return parse_replication(info->text).previous_id == primary.id;

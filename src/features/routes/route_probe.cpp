@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/check_warning.hpp"
 #include "features/routes/destinations.hpp"
 #include "features/sagas/saga.hpp"
 
@@ -101,6 +102,12 @@ void examine_routes(const Session& session, Diagnosis& diagnosis) {
     const auto probe = probe_route(session, route, nullptr, doctor_probe_timeout);
     if (probe.status != RouteProbe::Status::failed) {
       diagnosis.facts.push_back({"route " + probe.route, probe.detail});
+      if (const auto warning = check_warning_of(probe.detail); !warning.empty()) {
+        diagnosis.findings.push_back(
+            {"route_can_lose_events", FindingSeverity::warning, "route " + probe.route, warning,
+             "The relay does not send an event again after it was confirmed.",
+             fmt::format("Change the setting, and run `postrider route test {}`.", probe.route)});
+      }
     } else if (!probe.destination.empty()) {  // Otherwise it is `destination_unusable` already.
       diagnosis.findings.push_back(
           {"route_test_failed", FindingSeverity::error, "route " + probe.route, probe.detail,

@@ -16,6 +16,9 @@ void bind_aws_keys(KeyBinder& keys, AwsOptions& aws) {
   keys.text("profile", aws.profile, 255,
             "A profile in the shared AWS configuration files. It takes precedence over credentials "
             "in the environment.");
+  keys.boolean("instance_role", aws.instance_role,
+               "Whether the role of the EC2 instance is used if there are no other credentials.");
+  keys.boolean("fips", aws.fips, "Whether the region's FIPS endpoints are used.");
   keys.integer("connections", aws.connections, 1, AwsOptions::max_connections,
                "The maximum number of concurrent requests, each with up to ten messages.");
   keys.boolean("deduplicate", aws.deduplicate,

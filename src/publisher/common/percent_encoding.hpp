@@ -24,4 +24,12 @@ template <class Plain>
   return encoded;
 }
 
+/// Leaves only the unreserved characters of RFC 3986 as they are.
+[[nodiscard]] inline std::string uri_encoded(std::string_view text) {
+  return percent_encoded(text, [](char c, std::size_t /*position*/) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
+           c == '_' || c == '.' || c == '~';
+  });
+}
+
 }  // namespace postrider::publisher

@@ -64,10 +64,11 @@ void Transfer::set_up() {
   set(CURLOPT_PATH_AS_IS, 1L);
   set(CURLOPT_PROTOCOLS_STR, "http,https");
   set(CURLOPT_FOLLOWLOCATION, 0L);
-  set(CURLOPT_PROXY,
-      options.proxy.c_str());  // also when it is empty: then the environment's is not
-  set(CURLOPT_NOPROXY, "");
-  set(CURLOPT_HTTPPROXYTUNNEL, 1L);
+  if (!settings_.uses_proxy_variables) {
+    set(CURLOPT_PROXY, options.proxy.c_str());  // An empty one turns off that of the environment.
+    set(CURLOPT_NOPROXY, "");
+    set(CURLOPT_HTTPPROXYTUNNEL, 1L);
+  }
   set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
   set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
   set(CURLOPT_USERAGENT, "postrider/" POSTRIDER_VERSION);
@@ -149,6 +150,7 @@ void Transfer::begin(Request request) {
   set_url(std::move(request.url));
   set_lines(std::move(request.lines));
   set_body(std::move(request.body));
+  set(CURLOPT_CUSTOMREQUEST, request.method);
   if (const auto& key = request.signing_key) {
     set(CURLOPT_AWS_SIGV4, key->scope.c_str());
     set(CURLOPT_USERNAME, key->access_key_id.c_str());

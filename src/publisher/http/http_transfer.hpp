@@ -41,6 +41,7 @@ struct RequestSettings {
   /// A connection that was idle for longer is not reused, because it may have died silently.
   std::chrono::seconds max_idle{30};
   std::size_t max_body_bytes = Answer::most_body_bytes;  ///< of a response
+  bool uses_proxy_variables = false;  ///< https_proxy and no_proxy apply instead of the options
 };
 
 /// What libcurl needs to sign a request with AWS Signature Version 4.
@@ -62,6 +63,7 @@ struct Request {
   /// Ends the request before its first byte, so that a response with `connected` shows only that
   /// the endpoint is reachable.
   bool connect_only = false;
+  const char* method = nullptr;  ///< a literal that replaces POST or GET
 };
 
 /// What became of a request: a fault, or a status with its answer.

@@ -5,6 +5,7 @@ endif()
 
 postrider_library(publisher_kafka
   SOURCES
+    kafka_durability.hpp kafka_durability.cpp
     kafka_outcome.hpp kafka_outcome.cpp
     kafka_producer.hpp kafka_producer.cpp
     kafka_publisher.cpp

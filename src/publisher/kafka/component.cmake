@@ -1,4 +1,9 @@
 # What applications link. packaging/CMakeLists.txt reads this file.
+set(kafka_requires "")
+if(TARGET postrider_broker_aws)
+  set(kafka_requires REQUIRES aws http)
+endif()
 postrider_component(kafka
   DESCRIPTION "Postrider on Apache Kafka: destination and consumer"
-  LIBRARIES publisher_kafka consumer_kafka broker_kafka)
+  LIBRARIES publisher_kafka consumer_kafka broker_kafka
+  ${kafka_requires})

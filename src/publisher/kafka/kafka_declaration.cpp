@@ -26,10 +26,18 @@ void bind_kafka_keys(KeyBinder& keys, KafkaOptions& kafka) {
   keys.text("password", cluster.password, 4096,
             "The SASL password, or the client secret with OAUTHBEARER.", Secrecy::secret);
   keys.text("sasl_mechanism", cluster.sasl_mechanism, 64,
-            "The SASL mechanism: SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER.");
+            "The SASL mechanism: SCRAM-SHA-512, SCRAM-SHA-256, PLAIN, OAUTHBEARER or AWS_MSK_IAM.");
   keys.text("oauth_token_url", cluster.oauth_token_url, 4096,
             "The OIDC token endpoint for OAUTHBEARER.", Secrecy::expands);
   keys.text("oauth_scope", cluster.oauth_scope, 1024, "The scope to request with OAUTHBEARER.");
+  keys.text("aws_region", cluster.aws_region, 32,
+            "The region for AWS_MSK_IAM. The default is that in the brokers' names.",
+            Secrecy::expands);
+  keys.text("aws_profile", cluster.aws_profile, 255,
+            "A profile in the shared AWS configuration files, for AWS_MSK_IAM.");
+  keys.boolean("aws_instance_role", cluster.aws_instance_role,
+               "Whether AWS_MSK_IAM uses the role of the EC2 instance if there are no other "
+               "credentials.");
   keys.ca_file(cluster.ca_file);
   keys.client_certificate(cluster.certificate_file, cluster.key_file);
   keys.list("properties", cluster.properties, 100,

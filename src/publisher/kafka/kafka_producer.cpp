@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <bit>
 
+#include "base/check_warning.hpp"
 #include "broker/kafka/kafka_errors.hpp"
 #include "publisher/common/envelope.hpp"
+#include "publisher/kafka/kafka_durability.hpp"
 #include "publisher/kafka/kafka_outcome.hpp"
 
 namespace postrider::kafka {
@@ -171,7 +173,9 @@ Result<std::string> Producer::describe_topic(const std::string& topic, Deadline 
     if (known.err != RD_KAFKA_RESP_ERR_NO_ERROR) return error_of(known.err);
     const auto count = std::to_string(known.partition_cnt);
     if (known.partition_cnt >= options_.pin_partitions) {
-      return "The topic " + topic + " exists. Its number of partitions is " + count + ".";
+      return with_check_warning(
+          "The topic " + topic + " exists. Its number of partitions is " + count + ".",
+          failover_risk(client_, known, deadline));
     }
     return Error{ErrorCode::config_invalid, Disposition::stop,
                  "The topic has fewer partitions than pin_partitions, namely " + count +

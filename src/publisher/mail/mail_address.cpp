@@ -1,6 +1,11 @@
 #include "publisher/mail/mail_address.hpp"
 
 #include <algorithm>
+#include <memory>
+
+#ifdef POSTRIDER_HAS_IDN2
+#include <idn2.h>
+#endif
 
 #include "base/utf8.hpp"
 
@@ -53,15 +58,37 @@ bool is_address(std::string_view text) {
          is_dotted(text.substr(at + 1), "-");
 }
 
+bool is_ascii(std::string_view text) noexcept {
+  return std::ranges::all_of(text, [](unsigned char c) { return c < 0x80; });
+}
+
+std::optional<std::string> parse_address(std::string_view text) {
+  if (!is_address(text)) return std::nullopt;
+#ifdef POSTRIDER_HAS_IDN2
+  const std::string domain(text.substr(text.find('@') + 1));
+  if (is_ascii(domain)) return std::string(text);
+  char* converted = nullptr;
+  const int result =
+      idn2_to_ascii_8z(domain.c_str(), &converted, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
+  const std::unique_ptr<char, void (*)(void*)> owner(converted, idn2_free);
+  if (result != IDN2_OK) return std::nullopt;
+  // The conversion maps wide characters to ASCII ones, which may be special.
+  auto address = std::string(text.substr(0, text.find('@') + 1)) + converted;
+  return is_address(address) ? std::optional(address) : std::nullopt;
+#else
+  return std::string(text);
+#endif
+}
+
 std::optional<Mailbox> parse_mailbox(std::string_view text) {
   text = without_spaces(text);
-  if (is_address(text)) return Mailbox{"", std::string(text)};
+  if (const auto bare = parse_address(text)) return Mailbox{"", *bare};
   const auto open = text.rfind('<');
   if (open == std::string_view::npos || !text.ends_with('>')) return std::nullopt;
-  const auto address = text.substr(open + 1, text.size() - open - 2);
+  const auto address = parse_address(text.substr(open + 1, text.size() - open - 2));
   const auto name = parse_name(without_spaces(text.substr(0, open)));
-  if (!name || !is_address(address)) return std::nullopt;
-  return Mailbox{*name, std::string(address)};
+  if (!name || !address) return std::nullopt;
+  return Mailbox{*name, *address};
 }
 
 }  // namespace postrider::mail

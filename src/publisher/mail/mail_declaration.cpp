@@ -15,6 +15,28 @@ void bind_mail_keys(KeyBinder& keys, MailOptions& mail) {
                "The maximum number of mails that are sent at the same time.");
   keys.duration("interval", mail.interval, 0ms, MailOptions::max_interval,
                 "The minimum time between two mails. 0s means no limit.");
+  keys.text("ehlo_name", mail.ehlo_name, 255,
+            "The name that is sent in EHLO. The default is the host's name if that is fully "
+            "qualified, and otherwise the domain of the sender.",
+            Secrecy::expands);
+  keys.list("allowed_senders", mail.allowed_senders, 1000,
+            "The addresses that a payload may give as its sender. An entry such as "
+            "\"@example.com\" allows a whole domain.");
+  keys.list("allowed_headers", mail.allowed_headers, 100,
+            "The names of the headers that a payload may add, such as \"List-Unsubscribe\".");
+  keys.text("oauth_token_url", mail.oauth_token_url, 4096,
+            "The OAuth token endpoint. Setting it turns on the XOAUTH2 login.", Secrecy::expands);
+  keys.text("oauth_client_id", mail.oauth_client_id, 1024, "The OAuth client's id.",
+            Secrecy::expands);
+  keys.text("oauth_client_secret", mail.oauth_client_secret, 4096, "The OAuth client's secret.",
+            Secrecy::secret);
+  keys.text("oauth_refresh_token", mail.oauth_refresh_token, 16384,
+            "The mailbox's refresh token. Without it, the client credentials grant is used.",
+            Secrecy::secret);
+  keys.text("oauth_scope", mail.oauth_scope, 1024, "The scope to request with the token.");
+  keys.text("oauth_user", mail.oauth_user, 1024,
+            "The mailbox that logs in with the token. The default is the sender's address.",
+            Secrecy::expands);
   keys.ca_file(mail.ca_file);
   keys.boolean("plain_text", mail.plain_text,
                "Whether smtp:// is used without STARTTLS, as for a test server.");

@@ -3,13 +3,16 @@
 #include <algorithm>
 #include <array>
 #include <ctime>
+#include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/base64.hpp"
+#include "base/digest.hpp"
 #include "base/http_fields.hpp"
 #include "base/utf8.hpp"
 #include "publisher/common/percent_encoding.hpp"
@@ -58,6 +61,30 @@ std::string address_header(std::string_view name, const std::vector<Mailbox>& ma
   for (const auto& mailbox : mailboxes)
     header += (header.empty() ? fmt::format("{}: ", name) : ",\r\n ") + mailbox_text(mailbox);
   return header.empty() ? header : header + "\r\n";
+}
+
+/// An ASCII value stays as it is, because it may have a structure, as a list of URLs does.
+std::string extra_header(const std::string& name, std::string_view value) {
+  if (!is_ascii(value)) return fmt::format("{}: {}\r\n", name, encoded_words(value));
+  auto header = name + ": ";
+  for (std::size_t i = 0, column = header.size(); i < value.size(); ++i, ++column) {
+    if (column >= line_bytes && can_fold_at(value, i)) {
+      header += "\r\n";
+      column = 0;
+    }
+    header += value[i];
+  }
+  return header + "\r\n";
+}
+
+std::string extra_headers(const Mail& mail) {
+  std::string headers;
+  bool is_marked = false;
+  for (const auto& [name, value] : mail.headers) {
+    headers += extra_header(name, value);
+    is_marked = is_marked || lower_case(name) == "auto-submitted";
+  }
+  return is_marked ? headers : headers + "Auto-Submitted: auto-generated\r\n";
 }
 
 // strftime would use the names of the application's locale.
@@ -124,20 +151,59 @@ std::string filename_parameter(std::string_view filename) {
          });
 }
 
+/// Returns `text` with CRLF after each line, or nothing if SMTP cannot carry it unencoded.
+std::optional<std::string> seven_bit_lines(std::string_view text) {
+  constexpr std::size_t max_line_bytes = 998;
+  constexpr std::string_view forbidden("\r\0", 2);
+  if (!is_ascii(text)) return std::nullopt;
+  std::string lines;
+  while (!text.empty()) {
+    auto line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    if (line.size() > max_line_bytes || line.find_first_of(forbidden) != std::string_view::npos) {
+      return std::nullopt;
+    }
+    lines.append(line).append("\r\n");
+  }
+  return lines;
+}
+
 std::string attachment_part(const Attachment& attachment) {
-  auto part = fmt::format(
-      "Content-Type: {}\r\nContent-Transfer-Encoding: base64\r\n"
-      "Content-Disposition: attachment;\r\n {}\r\n\r\n",
-      attachment.content_type, filename_parameter(attachment.filename));
+  const auto headers = [&](std::string_view type, std::string_view encoding) {
+    return fmt::format(
+        "Content-Type: {}\r\nContent-Transfer-Encoding: {}\r\n"
+        "Content-Disposition: attachment;\r\n {}\r\n\r\n",
+        type, encoding, filename_parameter(attachment.filename));
+  };
+  // RFC 2046 forbids base64 for a message. One that needs it is attached as a file.
+  const bool is_message = lower_case(attachment.content_type).starts_with("message/");
+  if (is_message) {
+    const auto lines = seven_bit_lines(decode_base64(attachment.base64).value_or(""));
+    if (lines) return headers(attachment.content_type, "7bit") + *lines;
+  }
+  auto part = headers(is_message ? "application/octet-stream" : attachment.content_type, "base64");
   for (std::size_t at = 0; at < attachment.base64.size(); at += line_bytes)
     part.append(attachment.base64, at, line_bytes).append("\r\n");
   return part;
 }
 
-/// Neither quoted-printable nor base64 can hold "=_", so no content can hold the boundary.
+/// Neither quoted-printable nor base64 can hold "=_". An attached message can, but it cannot hold
+/// its own hash.
+std::string boundary_for(std::string_view subtype, const std::vector<std::string>& parts) {
+  auto boundary = fmt::format("=_postrider_{}", subtype);
+  const auto holds_it = [&](const std::string& part) {
+    return part.find(boundary) != std::string::npos;
+  };
+  if (std::ranges::none_of(parts, holds_it)) return boundary;
+  for (const auto& part : parts)
+    boundary = fmt::format("=_{:02x}", fmt::join(sha256({boundary, part}), ""));
+  return boundary;
+}
+
 std::string multipart(std::string_view subtype, std::vector<std::string> parts) {
   if (parts.size() == 1) return std::move(parts.front());
-  const auto boundary = fmt::format("=_postrider_{}", subtype);
+  const auto boundary = boundary_for(subtype, parts);
   auto whole = fmt::format("Content-Type: multipart/{}; boundary=\"{}\"\r\n", subtype, boundary);
   for (auto& part : parts)
     whole.append("\r\n--").append(boundary).append("\r\n").append(std::exchange(part, {}));
@@ -162,12 +228,11 @@ std::string body_of(const Mail& mail) {
 std::string mime_message(const Mail& mail, const Mailbox& from, const EventId& id, Timestamp date) {
   const auto subject = one_line(mail.subject);
   const auto headers = fmt::format(
-      "Date: {}\r\nMessage-ID: <{}{}>\r\n{}{}{}{}Subject: {}\r\n"
-      "Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\n",
+      "Date: {}\r\nMessage-ID: <{}{}>\r\n{}{}{}{}Subject: {}\r\n{}MIME-Version: 1.0\r\n",
       date_text(date), id.value().to_string(), from.address.substr(from.address.find('@')),
-      address_header("From", {from}), address_header("To", mail.to), address_header("Cc", mail.cc),
-      address_header("Reply-To", mail.reply_to),
-      needs_no_encoding(subject) ? subject : encoded_words(subject));
+      address_header("From", {mail.from.value_or(from)}), address_header("To", mail.to),
+      address_header("Cc", mail.cc), address_header("Reply-To", mail.reply_to),
+      needs_no_encoding(subject) ? subject : encoded_words(subject), extra_headers(mail));
   return headers + body_of(mail);
 }
 

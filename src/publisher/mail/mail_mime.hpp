@@ -15,7 +15,7 @@
 namespace postrider::mail {
 
 /// Lines end with CRLF. The result is ASCII unless an address is not. `Message-ID` is `id` at the
-/// domain of `from`.
+/// domain of `from`, which is also the sender unless the mail has its own.
 [[nodiscard]] std::string mime_message(const Mail& mail, const Mailbox& from, const EventId& id,
                                        Timestamp date);
 

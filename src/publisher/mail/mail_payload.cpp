@@ -12,6 +12,7 @@
 
 #include "base/base64.hpp"
 #include "base/http_fields.hpp"
+#include "base/utf8.hpp"
 #include "publisher/common/message_limits.hpp"
 
 namespace postrider::mail {
@@ -23,11 +24,14 @@ constexpr std::size_t max_recipients = 100;  // what RFC 5321 requires a server 
 constexpr std::size_t max_header_text_bytes = 2000;
 /// Percent-encoded it still fits into one header line of 998 bytes.
 constexpr std::size_t max_label_bytes = 255;
+constexpr std::size_t max_extra_header_bytes = 8000;
+/// A header is folded only at spaces, and a line may have 998 bytes with the header's name.
+constexpr std::size_t max_header_word_bytes = 900;
 /// Bounds the parsed document, which can be many times the size of its text.
 constexpr std::size_t max_json_tokens = 10'000;
 
 constexpr auto mail_fields = std::to_array<std::string_view>(
-    {"to", "cc", "bcc", "reply_to", "subject", "text", "html", "attachments"});
+    {"to", "cc", "bcc", "reply_to", "subject", "text", "html", "attachments", "from", "headers"});
 constexpr auto attachment_fields =
     std::to_array<std::string_view>({"filename", "content_type", "content_base64"});
 constexpr auto mailbox_fields = std::to_array<std::string_view>({"name", "address"});
@@ -46,9 +50,24 @@ bool is_media_type(std::string_view text) {
          std::ranges::all_of(text, [](char c) { return c >= ' ' && c < '\x7f'; });
 }
 
+bool is_header_value(std::string_view text) {
+  if (first_control(text) || text.size() > max_extra_header_bytes) return false;
+  // The longest stretch in which `mime_message` finds no place to fold.
+  std::size_t word = 0;
+  for (std::size_t i = 0; i < text.size() && word <= max_header_word_bytes; ++i)
+    word = can_fold_at(text, i) ? 0 : word + 1;
+  return word <= max_header_word_bytes;
+}
+
+bool is_listed(const std::vector<std::string>& list, std::string_view entry) {
+  return std::ranges::find(list, lower_case(entry)) != list.end();
+}
+
 /// Reads a whole payload, and remembers its first fault.
 class PayloadReader {
  public:
+  explicit PayloadReader(const Allowances& allowed) : allowed_(allowed) {}
+
   Result<Mail> read(const Json& payload) {
     check_fields(payload, "The payload", mail_fields);
     Mail mail{mailboxes(payload, "to"),
@@ -58,7 +77,9 @@ class PayloadReader {
               string(payload, "subject", max_header_text_bytes),
               string(payload, "text", max_payload_bytes),
               string(payload, "html", max_payload_bytes),
-              attachments(payload)};
+              attachments(payload),
+              sender(payload),
+              headers(payload)};
     if (mail.to.empty()) fail("to is missing. Give an address, or a list of them.");
     if (field_of(payload, "subject") == nullptr) fail("subject is missing. Give a string.");
     if (field_of(payload, "text") == nullptr && mail.html.empty()) {
@@ -100,9 +121,41 @@ class PayloadReader {
     if (value.is_string()) return parse_mailbox(value.get_ref<const std::string&>());
     if (!value.is_object()) return std::nullopt;
     check_fields(value, "An address with a name", mailbox_fields);
-    Mailbox read{string(value, "name", max_header_text_bytes),
-                 string(value, "address", max_header_text_bytes)};
-    return is_address(read.address) ? std::optional(std::move(read)) : std::nullopt;
+    const auto name = string(value, "name", max_header_text_bytes);
+    const auto address = parse_address(string(value, "address", max_header_text_bytes));
+    return address ? std::optional(Mailbox{name, *address}) : std::nullopt;
+  }
+
+  std::optional<Mailbox> sender(const Json& payload) {
+    const auto given = mailboxes(payload, "from");
+    if (given.empty()) return std::nullopt;
+    const auto& address = given.front().address;
+    if (given.size() > 1 || !(is_listed(allowed_.senders, address) ||
+                              is_listed(allowed_.senders, address.substr(address.find('@'))))) {
+      fail("from must be one address that the route allows. Add it to allowed_senders.");
+    }
+    return given.front();
+  }
+
+  std::vector<std::pair<std::string, std::string>> headers(const Json& payload) {
+    std::vector<std::pair<std::string, std::string>> all;
+    const auto* const object = field_of(payload, "headers");
+    if (object == nullptr) return all;
+    if (!object->is_object()) fail("headers must be a JSON object of names and strings.");
+    for (const auto& [name, value] : object->items()) {
+      if (value.is_null()) continue;
+      if (!is_listed(allowed_.headers, name)) {
+        fail("headers has a name that the route does not allow. Add it to allowed_headers.");
+      } else if (!value.is_string() || !is_header_value(value.get_ref<const std::string&>())) {
+        fail(
+            fmt::format("The header {} must be a string of one line, with at most {} bytes and no "
+                        "word of more than {}.",
+                        name, max_extra_header_bytes, max_header_word_bytes));
+      } else {
+        all.emplace_back(name, value.get<std::string>());
+      }
+    }
+    return all;
   }
 
   std::vector<Mailbox> mailboxes(const Json& payload, const char* name) {
@@ -150,6 +203,7 @@ class PayloadReader {
     return all;
   }
 
+  const Allowances& allowed_;
   std::string fault_;
 };
 
@@ -177,7 +231,7 @@ std::vector<std::string> Mail::recipients() const {
   return addresses;
 }
 
-Result<Mail> parse_payload(std::string_view payload) {
+Result<Mail> parse_payload(std::string_view payload, const Allowances& allowed) {
   const auto fits = publisher::check_bytes("The payload", payload.size(), max_payload_bytes);
   if (!fits) return fits.error();
   if (tokens_in(payload) > max_json_tokens) {
@@ -186,7 +240,7 @@ Result<Mail> parse_payload(std::string_view payload) {
                              max_json_tokens),
                  "mail", ""};
   }
-  return PayloadReader().read(Json::parse(payload, nullptr, /*allow_exceptions=*/false));
+  return PayloadReader(allowed).read(Json::parse(payload, nullptr, /*allow_exceptions=*/false));
 }
 
 }  // namespace postrider::mail

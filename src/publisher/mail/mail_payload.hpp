@@ -3,8 +3,10 @@
 /// Reads and checks the JSON payload of a mail.
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <postrider/result.hpp>
@@ -32,12 +34,25 @@ struct Mail {
   std::string text;
   std::string html;
   std::vector<Attachment> attachments;
+  std::optional<Mailbox> from;
+  std::vector<std::pair<std::string, std::string>> headers;  ///< values without control characters
 
   /// The addresses of `to`, `cc` and `bcc`, in that order.
   [[nodiscard]] std::vector<std::string> recipients() const;
 };
 
+/// Whether a header's value may be continued on a new line before the byte at `position`.
+[[nodiscard]] inline bool can_fold_at(std::string_view value, std::size_t position) noexcept {
+  return value[position] == ' ' && position + 1 < value.size() && value[position + 1] != ' ';
+}
+
+/// What a route allows its payloads to choose. Every entry is in lower case.
+struct Allowances {
+  std::vector<std::string> senders;  ///< addresses, and domains that begin with @
+  std::vector<std::string> headers;
+};
+
 /// Errors: `reject`, with the name of the field and never its value.
-[[nodiscard]] Result<Mail> parse_payload(std::string_view payload);
+[[nodiscard]] Result<Mail> parse_payload(std::string_view payload, const Allowances& allowed = {});
 
 }  // namespace postrider::mail

@@ -6,9 +6,12 @@
 
 #include <fmt/format.h>
 
+#include "base/http_fields.hpp"
+
 namespace postrider::mail {
 namespace {
 
+constexpr int login_accepted = 235;
 constexpr int service_closing = 421;
 constexpr int first_permanent_failure = 500;
 constexpr int login_required = 530;
@@ -32,7 +35,8 @@ constexpr auto outages = std::to_array<EndingRow>({
     {Ending::tls_ca_file, "tls_ca_file", "the CA certificates cannot be read. Check ca_file."},
     {Ending::tls_failed, "tls_failed",
      "the TLS handshake failed. Check the port: 465 needs smtps://, and 25 and 587 smtp://."},
-    {Ending::login_failed, "auth_failed", "it refused the login. Check user and password."},
+    {Ending::login_failed, "auth_failed",
+     "it refused the login. Check user and password, or the oauth_ keys."},
 });
 
 }  // namespace
@@ -42,6 +46,7 @@ void Dialogue::on_command(std::string_view line) {
   if (has_quit_) return;
   reply_ = 0;
   refusal_.clear();
+  tried_login_ = tried_login_ || line.starts_with("AUTH ");
   if (line.starts_with("MAIL FROM:")) stage_ = Stage::sender;
   if (line.starts_with("RCPT TO:")) {
     stage_ = Stage::recipient;
@@ -55,6 +60,10 @@ void Dialogue::on_reply(std::string_view line) {
   constexpr std::size_t max_status_bytes = 9;
   if (has_quit_ || line.size() <= code_bytes) return;
   std::from_chars(line.data(), line.data() + code_bytes, reply_);
+  if (stage_ == Stage::connecting) {
+    logged_in_ = logged_in_ || reply_ == login_accepted;
+    offers_utf8_ = offers_utf8_ || lower_case(line.substr(code_bytes + 1)).starts_with("smtputf8");
+  }
   if (was_refused()) refusal_ += line.substr(0, max_excerpt_bytes - refusal_.size());
   auto status = line.substr(code_bytes + 1, max_status_bytes);
   status = status.substr(0, status.find_first_not_of("0123456789."));
@@ -68,10 +77,24 @@ void Dialogue::on_content(bool is_last) {
   reply_ = 0;
 }
 
-Outcome Dialogue::outcome(Ending ending, std::string_view authority) const {
-  if (ending == Ending::success) return Outcome::confirmed();
-  if (was_refused() && (ending == Ending::other || stage_ != Stage::connecting)) {
-    return outcome_of_refusal(authority);
+SendResult Dialogue::result(Ending ending, std::string_view authority) const {
+  if (ending == Ending::success) return {Outcome::confirmed()};
+  if (!was_refused()) return {outcome_of_ending(ending, authority)};
+  auto result = result_of_refusal(authority);
+  const bool is_throttled = result.outcome.kind == OutcomeKind::throttled;
+  if (ending != Ending::other && stage_ == Stage::connecting && !is_throttled) {
+    result.outcome = outcome_of_ending(ending, authority);
+  }
+  result.outcome.excerpt = refusal_;
+  return result;
+}
+
+Outcome Dialogue::outcome_of_ending(Ending ending, std::string_view authority) const {
+  if (ending == Ending::utf8_missing) {
+    return Outcome::rejected("smtputf8_missing",
+                             fmt::format("{} does not offer SMTPUTF8, which an address needs that "
+                                         "has a non-ASCII local part. Use another address.",
+                                         authority));
   }
   if (stage_ == Stage::content_sent) {
     const auto detail =
@@ -89,31 +112,39 @@ Outcome Dialogue::outcome(Ending ending, std::string_view authority) const {
                   authority));
 }
 
-Outcome Dialogue::outcome_of_refusal(std::string_view authority) const {
+SendResult Dialogue::result_of_refusal(std::string_view authority) const {
   const auto code = fmt::format("smtp_{}", reply_);
+  const auto codes = fmt::format("{}{}{}", reply_, status_.empty() ? "" : " ", status_);
   const auto detail = [&](std::string_view rest) {
-    return fmt::format("{} answered {}{}{} {}", authority, reply_, status_.empty() ? "" : " ",
-                       status_, rest);
+    return fmt::format("{} answered {}{}", authority, codes, rest);
   };
+  const auto outage = [](std::string_view reason, const std::string& text) {
+    return SendResult{Outcome::unavailable(reason, text), Cause::account};
+  };
+  const auto [cause, advice] = meaning_of_reply(status_, refusal_);
+  const auto advised = detail(fmt::format(". {}", advice));
   if (reply_ == login_required) {
-    return Outcome::unavailable("auth_failed",
-                                detail("and requires a login or TLS. Check the URL."));
+    return outage("auth_failed", detail(" and requires a login or TLS. Check the URL."));
   }
+  if (cause == Cause::rate || cause == Cause::connections) {
+    return {Outcome::throttled(milliseconds(0), advised), cause};
+  }
+  if (cause == Cause::account) return outage(code, advised);
   if (stage_ == Stage::connecting || reply_ == service_closing) {
-    return Outcome::unavailable(
-        code, detail("and is not accepting mail now. See its log if this persists."));
+    return outage(code, detail(" and is not accepting mail now. See its log if this persists."));
   }
-  // Every mail has the same sender, so only its size is the fault of this one.
+  // Mails share their sender, so only its size is the fault of this one.
   if (stage_ == Stage::sender && reply_ != too_large) {
-    return Outcome::unavailable(code,
-                                detail("to the sender. Check from and the account's limits."));
+    return outage(code, detail(" to the sender. Check from and the account's limits."));
   }
+  const auto recipient = stage_ == Stage::recipient ? recipient_ : 0;
   const auto refusal =
-      stage_ == Stage::recipient
-          ? detail(fmt::format("to recipient {}. Nobody got the mail.", recipient_))
-          : detail("to the mail. Check its size and content.");
-  return reply_ >= first_permanent_failure ? Outcome::rejected(code, refusal)
-                                           : Outcome::refused(code, refusal);
+      recipient > 0 ? detail(fmt::format(" to recipient {}. Nobody got the mail.", recipient))
+                    : detail(" to the mail. Check its size and content.");
+  return {reply_ >= first_permanent_failure ? Outcome::rejected(code, refusal)
+                                            : Outcome::refused(code, refusal),
+          stage_ == Stage::sender ? Cause::mail : cause,
+          fmt::format("{} to {}", codes, recipient > 0 ? "RCPT" : "DATA"), recipient};
 }
 
 }  // namespace postrider::mail

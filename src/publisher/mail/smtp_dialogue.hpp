@@ -1,8 +1,8 @@
 #pragma once
 /// \file
 /// What an SMTP exchange means for its mail. libcurl has one error code for very different replies,
-/// so the command that failed and the reply's code decide. A reply's text can quote an address and
-/// is passed on only as an excerpt.
+/// so the command that failed and the reply decide. A reply's text can quote an address and is
+/// passed on only as an excerpt.
 
 #include <cstddef>
 #include <cstdint>
@@ -10,6 +10,8 @@
 #include <string_view>
 
 #include <postrider/outcome.hpp>
+
+#include "publisher/mail/smtp_replies.hpp"
 
 namespace postrider::mail {
 
@@ -24,7 +26,17 @@ enum class Ending : std::uint8_t {
   tls_ca_file,
   tls_failed,
   login_failed,
+  utf8_missing,
   other,  ///< a reply that is no success, or a lost connection
+};
+
+/// What one attempt came to, before earlier attempts are considered.
+struct SendResult {
+  Outcome outcome;
+  Cause cause = Cause::mail;
+  /// With `Cause::unlisted`: the command and the reply's codes, by which refusals are compared.
+  std::string signature = {};
+  std::size_t refused_recipient = 0;  ///< counts from 1; 0 if the refusal came at another command
 };
 
 /// Follows the exchange of one mail.
@@ -42,13 +54,19 @@ class Dialogue {
   /// The beginning of that reply.
   [[nodiscard]] const std::string& refusal() const noexcept { return refusal_; }
 
+  /// The following three are known only if the exchange began with a new connection.
+  [[nodiscard]] bool offers_utf8() const noexcept { return offers_utf8_; }
+  [[nodiscard]] bool tried_login() const noexcept { return tried_login_; }
+  [[nodiscard]] bool logged_in() const noexcept { return logged_in_; }
+
   /// `authority` is the server's host and port.
-  [[nodiscard]] Outcome outcome(Ending ending, std::string_view authority) const;
+  [[nodiscard]] SendResult result(Ending ending, std::string_view authority) const;
 
  private:
   enum class Stage : std::uint8_t { connecting, sender, recipient, content, content_sent };
 
-  [[nodiscard]] Outcome outcome_of_refusal(std::string_view authority) const;
+  [[nodiscard]] Outcome outcome_of_ending(Ending ending, std::string_view authority) const;
+  [[nodiscard]] SendResult result_of_refusal(std::string_view authority) const;
 
   Stage stage_ = Stage::connecting;
   std::size_t recipient_ = 0;  ///< counts from 1
@@ -56,6 +74,9 @@ class Dialogue {
   std::string status_;         ///< its enhanced status code, such as 5.1.1
   std::string refusal_;
   bool has_quit_ = false;
+  bool offers_utf8_ = false;
+  bool tried_login_ = false;
+  bool logged_in_ = false;
 };
 
 }  // namespace postrider::mail

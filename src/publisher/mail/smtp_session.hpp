@@ -6,14 +6,16 @@
 #include <string>
 #include <vector>
 
-#include <postrider/outcome.hpp>
+#include <postrider/result.hpp>
 
 #include "publisher/mail/mail_options.hpp"
+#include "publisher/mail/smtp_dialogue.hpp"
 
 namespace postrider::mail {
 
 /// A mail as SMTP carries it.
 struct Letter {
+  std::string sender;
   std::vector<std::string> recipients;
   std::string content;
 };
@@ -25,10 +27,15 @@ class SmtpSession {
   explicit SmtpSession(const SmtpSettings& settings);
   ~SmtpSession();
 
+  /// Sets the access token for the XOAUTH2 login. A connection with another token is closed.
+  void use_token(const std::string& token);
   /// Connects if necessary. Blocking: for about `timeout`, or until `cut`.
-  [[nodiscard]] Outcome send(const Letter& letter, milliseconds timeout);
-  /// Logs in and names the sender, but no recipient. `confirmed` means that both were accepted.
-  [[nodiscard]] Outcome check(milliseconds timeout);
+  [[nodiscard]] SendResult send(const Letter& letter, milliseconds timeout);
+  /// Logs in and begins a mail without sending it. Returns a sentence about what was accepted.
+  [[nodiscard]] Result<std::string> check(milliseconds timeout);
+  [[nodiscard]] bool is_connected() const;
+  /// Closes the connection without waiting for the server.
+  void drop_connection();
   /// Says QUIT. Blocking: until the server answers, or until `cut`.
   void disconnect();
   /// Makes the running call and all later ones end promptly.

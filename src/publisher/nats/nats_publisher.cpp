@@ -7,6 +7,7 @@
 
 #include <postrider/route.hpp>
 
+#include "base/check_warning.hpp"
 #include "broker/common/option_checks.hpp"
 #include "broker/nats/jetstream_reply.hpp"
 #include "broker/nats/nats_connection.hpp"
@@ -73,23 +74,42 @@ class NatsPipeline final : public publisher::Pipeline {
   }
 
   Result<std::string> check(const Event* event, Deadline deadline) override {
-    return publisher::check_address("subject", subject_, event, [&](const std::string& subject) {
-      return find_stream(subject, deadline);
-    });
+    auto found = options_.stream;
+    const auto report = publisher::check_address(
+        "subject", subject_, event,
+        [&](const std::string& subject) { return find_stream(subject, found, deadline); });
+    if (!report) return report.error();
+    return with_check_warning(*report, found.empty() ? "" : restart_risk(found, deadline));
   }
 
  private:
-  Result<std::string> find_stream(const std::string& subject, Deadline deadline) {
-    if (auto valid = check_subject(subject); !valid) return valid.error();
-    auto alive = connection_.publish(Packet("$JS.API.STREAM.NAMES", connection_.reply_subject(0),
-                                            stream_names_request(subject)));
+  Result<Packet> ask(const std::string& api, const std::string& request, Deadline deadline) {
+    auto alive =
+        connection_.publish(Packet("$JS.API." + api, connection_.reply_subject(0), request));
     std::vector<Packet> replies;
     while (alive && replies.empty() && !deadline.passed())
       alive = connection_.receive(replies, nullptr, deadline.remaining());
     if (replies.empty()) return alive ? error_of(NATS_TIMEOUT) : alive.error();
-    const auto stream = first_stream_name(replies.front());
+    return std::move(replies.front());
+  }
+
+  /// Returns an empty string too if the user may not see the stream's settings.
+  std::string restart_risk(const std::string& stream, Deadline deadline) {
+    const auto info = ask("STREAM.INFO." + stream, "{}", deadline);
+    if (!info || !is_single_copy_in_memory(*info)) return {};
+    return "A restart of the server loses confirmed events. Give the stream file storage and three "
+           "replicas.";
+  }
+
+  Result<std::string> find_stream(const std::string& subject, std::string& found,
+                                  Deadline deadline) {
+    if (auto valid = check_subject(subject); !valid) return valid.error();
+    const auto reply = ask("STREAM.NAMES", stream_names_request(subject), deadline);
+    if (!reply) return reply.error();
+    const auto stream = first_stream_name(*reply);
     if (!stream) return stream.error();
     if (!stream->empty() && (options_.stream.empty() || *stream == options_.stream)) {
+      found = *stream;
       return "The stream " + *stream + " takes the subject " + subject + ".";
     }
     return Error{ErrorCode::not_found, Disposition::stop,

@@ -95,7 +95,7 @@ class RedisPipeline final : public publisher::Pipeline {
   bool has_transactions_ = false;
   bool in_run_ = false;
   std::optional<std::string> stream_of_run_;
-  std::vector<AttemptId> queued_;  // answered by the next EXEC
+  std::vector<AttemptId> queued_;       // answered by the next EXEC
   std::optional<Outcome> run_refusal_;  // why Redis did not queue an entry of that transaction
   std::optional<Error> wrong_server_;
 };
@@ -198,8 +198,8 @@ void RedisPipeline::ask_for_replicas() {
   const bool is_covered =
       unanswered_.empty() ? !gate_.holds_entries() : unanswered_.back().command == last;
   if (!gate_.is_needed() || is_covered) return;
-  connection_.append({"WAIT", std::to_string(gate_.wanted()),
-                      std::to_string(options_.replica_timeout.count())});
+  connection_.append(
+      {"WAIT", std::to_string(gate_.wanted()), std::to_string(options_.replica_timeout.count())});
   unanswered_.push_back({Sent::wait});
   if (!gate_.watches()) return;
   connection_.append(replication_command());
@@ -281,7 +281,8 @@ Result<std::optional<Replication>> watch_primary(const RedisOptions& options, st
                                                  Connection& connection) {
   const std::optional<Replication> unwatched;
   if (!options.wait_for_all_replicas || !uses_sentinel(options)) return unwatched;
-  const auto info = connection.call(replication_command(), Deadline::after(options.connect_timeout));
+  const auto info =
+      connection.call(replication_command(), Deadline::after(options.connect_timeout));
   auto state = parse_replication(info ? info->text : "");
   const auto checked = info ? check_not_replaced(options, turn, state) : Result<void>(info.error());
   if (checked) return std::optional(std::move(state));
