@@ -363,6 +363,10 @@ class Loader {
         problem(origin, job ? without_job(name) : with_job(name));
       }
     }
+    // Whoever writes "fail" wants no second run, not even of a job that may be innocent.
+    if (auto& policy = loaded_.settings.routes[route].job;
+        job && names.count("on_worker_death") != 0 && policy.on_worker_death == OnWorkerDeath::fail)
+      policy.max_deaths = 0;
     if (job && names.count("max_deaths") != 0 &&
         loaded_.settings.routes[route].job.on_worker_death == OnWorkerDeath::fail) {
       problem(names.at("max_deaths"),

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <postrider/job.hpp>
+
 #include "base/assert.hpp"
 
 namespace postrider::core {
@@ -85,8 +87,13 @@ InboxVerdict verdict_for(const InboxOutcome& outcome, int attempts,
     case Kind::undecodable:
       return failed(inbox_code::undecodable, attempts);
     case Kind::refused:
+      // Other messages ran in the process that failed, so this one is not charged, and runs alone.
+      if (outcome.code == job_code::crash_suspect) return pending(inbox_code::unfinished, attempts);
       return retried(outcome.code, outcome.delay, attempts, options);
     case Kind::rejected:
+      // A consumer seldom handles every type of its stream, and the others must not block it.
+      if (outcome.code == job_code::no_handler) return set_aside(outcome.code, attempts + 1);
+      break;
     case Kind::processed:
     case Kind::duplicate:
       break;

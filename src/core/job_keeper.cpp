@@ -71,8 +71,12 @@ void JobKeeper::on(keeper_input::Stop&) {
 void JobKeeper::on(keeper_input::Found& found) {
   call_ = StoreCall::none;
   store_backoff_.reset();
+  shared_crashes_.on_found(found.batch);
   for (const auto& lost : found.batch.attempts) {
-    if (lost.worker_died) {
+    if (shared_crashes_.includes(lost)) {
+      ends_.push_back({judge_suspect(lost.job, lost.dispatch_id, WorkerDeath{}, lost.worker),
+                       notice_about(lost.job, lost.dispatch_id), true});
+    } else if (lost.worker_died) {
       decide(lost.job, lost.dispatch_id, WorkerDeath{}, lost.worker);
     } else {
       decide(lost.job, lost.dispatch_id, TimedOut{}, lost.worker);

@@ -27,6 +27,7 @@
 #include "core/backoff.hpp"
 #include "core/circuit.hpp"
 #include "core/database_watch.hpp"
+#include "core/job_isolation.hpp"
 #include "core/keeper_steps.hpp"
 
 namespace postrider::core {
@@ -124,6 +125,7 @@ class JobKeeper {
   std::vector<BrokerRoute> routes_;
   std::map<AttemptId, Attempt> attempts_;  // in flight
   std::uint64_t last_attempt_ = 0;
+  SharedCrashes shared_crashes_;
   std::vector<End> ends_;       // to be recorded
   std::vector<End> recording_;  // what the store was given
 

@@ -7,11 +7,14 @@
 #include "base/assert.hpp"
 #include "base/utf8.hpp"
 #include "core/job_hooks.hpp"
+#include "core/job_isolation.hpp"
 
 namespace postrider::core {
 namespace {
 
 constexpr milliseconds least_delay{1};
+constexpr std::string_view suspect_detail =
+    "its process crashed or froze, so it runs alone next; no attempt was used";
 
 // What went wrong, in words that are safe to store.
 struct Failure {
@@ -90,6 +93,8 @@ class Judgement {
     update_.result = job_code::interrupted;
     if (job_->cancel_requested) return cancel();
     ++update_.interruptions;
+    if (const auto suspicion = suspicion_of(*job_); suspicion != Suspicion::none)
+      return wait(milliseconds::zero(), {code_of(suspicion), std::string(suspect_detail)});
     wait(milliseconds::zero(),
          {job_code::interrupted, "interrupted and returned to the queue by its worker"});
   }
@@ -167,6 +172,16 @@ JobUpdate judge_job(const Job& job, const DispatchId& dispatch, const AttemptEnd
   update.worker = worker;
   update.events = hook_events(job, update, end);
   return update;
+}
+
+JobUpdate judge_suspect(const Job& job, const DispatchId& dispatch, const AttemptEnd& end,
+                        const std::optional<WorkerId>& worker) {
+  if (job.max_deaths == 0 && std::holds_alternative<WorkerDeath>(end))
+    return judge_job(job, dispatch, end, worker);
+  auto suspect = job;
+  suspect.last_code =
+      code_of(suspicion_of(job) == Suspicion::none ? Suspicion::once : Suspicion::strong);
+  return judge_job(suspect, dispatch, Interrupted{}, worker);
 }
 
 JobUpdate cancelled_instead(JobUpdate update) {

@@ -24,6 +24,13 @@ namespace postrider::core {
 [[nodiscard]] JobUpdate judge_job(const Job& job, const DispatchId& dispatch, const AttemptEnd& end,
                                   const std::optional<WorkerId>& worker = std::nullopt);
 
+/// Judges an attempt whose process crashed or froze while it ran other jobs, too. Nobody knows
+/// which one was at fault, so the job is due at once and is charged nothing. Its code makes it run
+/// alone; see job_isolation.hpp. A job whose `max_deaths` is 0 must not run again after any crash,
+/// and fails.
+[[nodiscard]] JobUpdate judge_suspect(const Job& job, const DispatchId& dispatch,
+                                      const AttemptEnd& end, const std::optional<WorkerId>& worker);
+
 /// The same end of a job that a person wants cancelled, which the judge could not know.
 [[nodiscard]] JobUpdate cancelled_instead(JobUpdate update);
 

@@ -16,8 +16,10 @@ WorkerCore::WorkerCore(WorkerInfo info, WorkerOptions options, Abilities abiliti
       slots_(std::min(abilities.slots, options_.concurrency)),
       can_kill_(abilities.can_kill),
       calls_overlap_(abilities.calls_overlap),
+      shares_process_(abilities.shares_process),
       ids_(&ids),
       handler_(random),
+      watch_(options_, slots_, abilities.restarts_when_stuck),
       concurrency_(options_.base_concurrency, slots_),
       take_plan_(options_.queues, options_.poll),
       takes_{{least_backoff, most_store_backoff, random}},
@@ -26,6 +28,7 @@ WorkerCore::WorkerCore(WorkerInfo info, WorkerOptions options, Abilities abiliti
       starts_{{least_backoff, most_store_backoff, random}},
       beat_backoff_(std::min(least_backoff, options_.heartbeat), options_.heartbeat, random) {
   POSTRIDER_ASSERT(slots_ > 0);
+  if (shares_process_) info_.id = as_shared_process(info_.id);
 }
 
 std::vector<WorkerAction> WorkerCore::step(WorkerInput input, Instant now) {
@@ -77,6 +80,7 @@ void WorkerCore::on(worker_input::Taken& taken) {
   take_plan_.on_taken(taken.batch, now_);
   more_is_due_ = taken.batch.more;
   if (!more_is_due_) concurrency_.reset();
+  suspects_.on_fetched();
   if (!taken.batch.tasks.empty()) holds_slots_ = taken.batch.holds_slots;
   const bool ours = taking_as_ == info_.id && last_beat_ && now_ < isolated_at();
   const bool start = ours && phase_ <= Phase::quiet;
@@ -189,6 +193,7 @@ void WorkerCore::on_declared_dead() {
   last_beat_.reset();
   isolated_ = false;
   info_.id = WorkerId(ids_->next());
+  if (shares_process_) info_.id = as_shared_process(info_.id);
   beat_at_ = at_once ? now_ : now_ + options_.heartbeat;
 }
 
@@ -207,6 +212,7 @@ void WorkerCore::on(worker_input::Extended& extended) {
   const auto found = attempts_.find(extended.dispatch_id);
   if (found == attempts_.end()) return;
   found->second.deadline = extended.asked_at + extended.until_timeout;
+  if (!found->second.overdue) plan_hold(found->second);
   set_timer(found);
 }
 

@@ -11,7 +11,10 @@
 ///
 /// An attempt is asked to stop at its deadline, when a person cancels it, when it is lost, and when
 /// the worker stops or is cut off. At its deadline its end is decided at once, whatever it reports
-/// later. What dies because we asked it to is no dead worker.
+/// later; a job with a serial key gets that verdict only when it has ended, and so keeps its key.
+/// What dies because we asked it to is no dead worker. An attempt that neither stops nor can be
+/// killed is *stuck*, and keeps its slot; see handler_watch.hpp. Where attempts share a process, a
+/// job that is suspected of a crash runs alone; see job_isolation.hpp.
 ///
 /// The life of a worker: running ─▶ quiet ─▶ stopping ─▶ killing ─▶ done. Whenever nothing runs any
 /// more it is done as soon as all ends are recorded and it has signed off.
@@ -45,6 +48,8 @@
 #include "core/adaptive_concurrency.hpp"
 #include "core/backoff.hpp"
 #include "core/handler_circuit.hpp"
+#include "core/handler_watch.hpp"
+#include "core/job_isolation.hpp"
 #include "core/take_plan.hpp"
 #include "core/ticket_desk.hpp"
 #include "core/worker_steps.hpp"
@@ -55,9 +60,11 @@ class WorkerCore {
  public:
   /// What the runner and the store can do.
   struct Abilities {
-    std::size_t slots = 1;       ///< attempts that the runner can run at once, at least 1
-    bool can_kill = true;        ///< the runner can end what does not stop
-    bool calls_overlap = false;  ///< a take and a record may be open together
+    std::size_t slots = 1;             ///< attempts that the runner can run at once, at least 1
+    bool can_kill = true;              ///< the runner can end what does not stop
+    bool calls_overlap = false;        ///< a take and a record may be open together
+    bool shares_process = false;       ///< as in `JobRunnerTraits`
+    bool restarts_when_stuck = false;  ///< as in `JobRunnerTraits`
   };
 
   /// Requires: options pass `validate`.
@@ -147,9 +154,14 @@ class WorkerCore {
     std::optional<Instant> timer;    // as it stands in `timers_`
     bool stop_asked = false;
     bool killed = false;
-    bool decided = false;  // its end is recorded, or about to be
-    bool lost = false;     // others have it: only a reported result is worth recording
-    bool told = false;     // that a result of it changed nothing
+    bool decided = false;            // its end is recorded, or about to be
+    bool lost = false;               // others have it: only a reported result is worth recording
+    bool told = false;               // that a result of it changed nothing
+    bool overdue = false;            // its deadline has passed, and the verdict waits for its end
+    bool suspected = false;          // its process failed while it ran others, too
+    bool stuck = false;              // it has not stopped, and cannot be killed
+    std::optional<Instant> hold_at;  // when heartbeats begin to extend its stored deadline
+    bool held = false;               // they do
   };
   using Attempts = std::map<DispatchId, Attempt>;
 
@@ -169,6 +181,7 @@ class WorkerCore {
     Notice about;
     AttemptEnd end;
     Instant until{};
+    bool suspected = false;
   };
 
   // --- worker_core.cpp: inputs
@@ -220,6 +233,22 @@ class WorkerCore {
   [[nodiscard]] std::vector<DispatchId> current_attempts() const;
   void tell(NoticeKind kind, std::string detail, std::string_view code = {});
   void notify(Notice notice) { actions_.emplace_back(worker_action::Notify{std::move(notice)}); }
+
+  // --- worker_core_faults.cpp: attempts that crash or freeze their process, or do not stop
+  void on(worker_input::Responsive& responsive);
+  void suspect_all();
+  void decide_unfinished(const Attempt& attempt, const AttemptEnd& end);
+  void decide_suspect(const Job& job, const Notice& about, const AttemptEnd& end);
+  void time_out(Attempts::iterator attempt);
+  void plan_hold(Attempt& attempt) const;
+  [[nodiscard]] std::vector<AttemptUpdate> holds() const;
+  void mark_stuck(Attempts::iterator attempt);
+  void watch_handler();
+  void advance_suspect();
+  void start_suspect(Attempts::iterator attempt);
+  [[nodiscard]] std::optional<Instant> suspect_start_at() const;
+  [[nodiscard]] std::optional<Instant> faults_wake_at() const;
+  void tell_about(Notice about, NoticeKind kind, std::string detail);
 
   // --- worker_core_tickets.cpp: what comes by a source of tasks
   void on(worker_input::SourceOpened&);
@@ -280,6 +309,7 @@ class WorkerCore {
   const std::size_t slots_;
   const bool can_kill_;
   const bool calls_overlap_;
+  const bool shares_process_;
   IdGenerator* ids_;
 
   Attempts attempts_;                                // with the runner
@@ -289,6 +319,8 @@ class WorkerCore {
   std::deque<Signalled> signalled_;                  // oldest first
   std::size_t running_bytes_ = 0;                    // of `attempts_`
   HandlerCircuit handler_;
+  HandlerWatch watch_;
+  JobIsolation suspects_;
   AdaptiveConcurrency concurrency_;
 
   TakePlan take_plan_;

@@ -15,6 +15,8 @@ constexpr int kill_signal = 9;
 constexpr int terminate_signal = 15;
 // What a shell makes of a command that ended by a signal.
 constexpr int shell_signal_base = 128;
+// A job without a handler is snoozed for 15 seconds, so its warning comes every five minutes.
+constexpr int snoozes_per_warning = 20;
 
 }  // namespace
 
@@ -33,8 +35,15 @@ void WorkerCore::take_up(Task task, Instant asked_at, bool start) {
   attempt.deadline = deadline;
   attempt.bytes = task_bytes(task);
   running_bytes_ += attempt.bytes;
-  handler_.on_started(now_);
+  const bool waits = shares_process_ && suspicion_of(task.job) != Suspicion::none;
+  plan_hold(attempt);
+  if (waits) {
+    attempt.hold_at = now_ + std::min(options_.heartbeat, task.until_timeout / 2);
+    attempt.deadline = Instant::max();
+  }
   set_timer(attempts_.emplace(dispatch, std::move(attempt)).first);
+  if (waits) return suspects_.admit(std::move(task), asked_at);
+  handler_.on_started(now_);
   actions_.emplace_back(worker_action::Start{std::move(task)});
 }
 
@@ -42,6 +51,7 @@ std::optional<AttemptEnd> WorkerCore::end_before_start(const Task& task, Instant
                                                        bool start) const {
   const bool no_room = attempts_.size() >= slots_;
   if (!start || no_room || task.job.cancel_requested) return Interrupted{};
+  if (suspects_.turns_away(task.job)) return Interrupted{};
   if (deadline <= now_) return TimedOut{};
   if (!task.malformed.empty()) {
     return JobOutcome{JobOutcome::Kind::fail, std::string(job_code::undecodable), task.malformed,
@@ -53,7 +63,10 @@ std::optional<AttemptEnd> WorkerCore::end_before_start(const Task& task, Instant
 void WorkerCore::on(worker_input::Ended& ended) {
   const auto found = attempts_.find(ended.dispatch_id);
   if (found == attempts_.end()) return;
+  if (std::holds_alternative<WorkerDeath>(ended.end)) suspect_all();
   const auto attempt = std::move(found->second);
+  if (attempt.stuck) watch_.on_stuck_ended();
+  suspects_.on_ended(ended.dispatch_id);
   if (attempt.timer) timers_.erase({*attempt.timer, ended.dispatch_id});
   attempts_.erase(found);
   running_bytes_ -= attempt.bytes;
@@ -61,6 +74,9 @@ void WorkerCore::on(worker_input::Ended& ended) {
   adapt_concurrency(attempt, end);
   const bool reported = std::holds_alternative<JobOutcome>(end);
   if (attempt.decided) {
+    if (reported) on_late_end(attempt);
+  } else if (attempt.overdue && !attempt.lost) {
+    decide_unfinished(attempt, TimedOut{});
     if (reported) on_late_end(attempt);
   } else if (reported || !attempt.lost) {
     decide_by_cause(attempt, end, ended.cause);
@@ -94,12 +110,14 @@ void WorkerCore::decide_by_cause(const Attempt& attempt, const AttemptEnd& end, 
         break;
       return give_back_for_handler(attempt, end, HandlerCircuit::suspect_delay(attempt.job));
     case EndCause::stop_signal:
-      return signalled_.push_back({attempt.job, attempt.about, end, now_ + stop_signal_window});
+      return signalled_.push_back(
+          {attempt.job, attempt.about, end, now_ + stop_signal_window, attempt.suspected});
     case EndCause::job:
       if (!std::holds_alternative<Interrupted>(end) && handler_.on_result(id)) {
         tell(NoticeKind::handler_recovered, "worker " + info_.name);
       }
   }
+  if (!std::holds_alternative<JobOutcome>(end)) return decide_unfinished(attempt, end);
   decide(attempt.job, attempt.about, end);
 }
 
@@ -110,7 +128,8 @@ void WorkerCore::give_back_for_handler(const Attempt& attempt, const AttemptEnd&
   decide(attempt.job, attempt.about, Interrupted{});
   if (auto& update = ends_.back().update; update.status == DeliveryStatus::pending) {
     update.available_in = delay;
-    update.failure_code = failure.failure_code;
+    if (!shares_process_ || suspicion_of(attempt.job) == Suspicion::none)
+      update.failure_code = failure.failure_code;
     update.failure_detail = failure.failure_detail;
   }
   if (handler_.on_failure(now_)) {
@@ -121,7 +140,11 @@ void WorkerCore::give_back_for_handler(const Attempt& attempt, const AttemptEnd&
 void WorkerCore::decide_signalled() {
   while (!signalled_.empty() && (is_stopping() || signalled_.front().until <= now_)) {
     const auto& oldest = signalled_.front();
-    decide(oldest.job, oldest.about, is_stopping() ? AttemptEnd(Interrupted{}) : oldest.end);
+    if (oldest.suspected && !is_stopping()) {
+      decide_suspect(oldest.job, oldest.about, oldest.end);
+    } else {
+      decide(oldest.job, oldest.about, is_stopping() ? AttemptEnd(Interrupted{}) : oldest.end);
+    }
     signalled_.pop_front();
   }
 }
@@ -154,6 +177,11 @@ void WorkerCore::decide(const Job& job, const Notice& about, const AttemptEnd& e
   const auto* outcome = std::get_if<JobOutcome>(&end);
   if (outcome != nullptr && outcome->kind == JobOutcome::Kind::snooze) {
     decided.kind = EndKind::snoozed;
+    if (outcome->code == job_code::no_handler && job.snoozes % snoozes_per_warning == 0) {
+      tell_about(about, NoticeKind::handler_missing,
+                 "this worker has no handler for the job, which waits for one that has; check the "
+                 "job's name, and that its handler is registered");
+    }
   } else if (std::holds_alternative<WorkerDeath>(end)) {
     decided.kind = EndKind::died;
   } else if (std::holds_alternative<Interrupted>(end)) {
@@ -163,7 +191,7 @@ void WorkerCore::decide(const Job& job, const Notice& about, const AttemptEnd& e
 }
 
 void WorkerCore::decide_running(Attempts::iterator attempt, const AttemptEnd& end) {
-  decide(attempt->second.job, attempt->second.about, end);
+  decide_unfinished(attempt->second, end);
   attempt->second.decided = true;
   set_timer(attempt);
 }
@@ -187,7 +215,7 @@ void WorkerCore::ask_to_stop(Attempts::iterator attempt, milliseconds kill_after
   if (!std::exchange(asked.stop_asked, true)) {
     actions_.emplace_back(worker_action::RequestStop{attempt->first});
   }
-  if (can_kill_ && !asked.killed) {
+  if (!asked.killed && !asked.stuck) {
     asked.kill_at = std::min(now_ + kill_after, asked.kill_at.value_or(Instant::max()));
   }
   set_timer(attempt);
@@ -218,18 +246,24 @@ void WorkerCore::enforce_times() {
 void WorkerCore::enforce(Attempts::iterator attempt) {
   auto& timed = attempt->second;
   const bool current = !timed.decided && !timed.lost;
-  if (current && timed.deadline <= now_) {
-    decide_running(attempt, TimedOut{});
-    ask_to_stop(attempt, options_.kill_grace);
+  if (current && timed.hold_at && *timed.hold_at <= now_) {
+    timed.hold_at.reset();
+    timed.held = true;
+    beat_at_ = std::min(beat_at_, now_);
   }
-  if (timed.kill_at && *timed.kill_at <= now_) kill(attempt);
+  if (current && !timed.overdue && timed.deadline <= now_) time_out(attempt);
+  if (timed.kill_at && *timed.kill_at <= now_) can_kill_ ? kill(attempt) : mark_stuck(attempt);
+  set_timer(attempt);
 }
 
 void WorkerCore::set_timer(Attempts::iterator attempt) {
   auto& timed = attempt->second;
   std::optional<Instant> timer = timed.kill_at;
   if (!timed.decided && !timed.lost) {
-    timer = std::min(timed.deadline, timed.kill_at.value_or(Instant::max()));
+    const auto next =
+        std::min({timed.overdue ? Instant::max() : timed.deadline,
+                  timed.hold_at.value_or(Instant::max()), timed.kill_at.value_or(Instant::max())});
+    if (next != Instant::max()) timer = next;
   }
   if (timer == timed.timer) return;
   if (timed.timer) timers_.erase({*timed.timer, attempt->first});

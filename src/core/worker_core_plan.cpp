@@ -12,6 +12,8 @@ void WorkerCore::plan() {
   decide_signalled();
   watch_isolation();
   watch_slow_attempts();
+  watch_handler();
+  advance_suspect();
   progress_stop();
   open_source();
   if (starts_first_) ask_starts();
@@ -74,8 +76,9 @@ void WorkerCore::become_stopping() {
 
 void WorkerCore::progress_stop() {
   if (attempts_.empty()) return;
-  if (phase_ == Phase::quiet && now_ >= phase_until_) become_stopping();
-  if (phase_ == Phase::stopping && now_ >= phase_until_) become_killing();
+  const bool hopeless = watch_.is_hopeless(attempts_.size(), now_);
+  if (phase_ == Phase::quiet && (hopeless || now_ >= phase_until_)) become_stopping();
+  if (phase_ == Phase::stopping && (hopeless || now_ >= phase_until_)) become_killing();
   if (kill_patience_is_over()) release_undecided();
 }
 
@@ -170,8 +173,9 @@ Instant WorkerCore::takes_until() const {
 }
 
 std::size_t WorkerCore::free_slots() const {
-  if (running_bytes_ >= options_.batch_bytes) return 0;
-  return handler_.allowance(empty_slots(), taking_ + tickets_.asked(), now_);
+  if (running_bytes_ >= options_.batch_bytes || !watch_.responsive()) return 0;
+  const auto fetching = taking_ + tickets_.asked();
+  return handler_.allowance(suspects_.allowance(empty_slots(), fetching, now_), fetching, now_);
 }
 
 std::size_t WorkerCore::empty_slots() const {
@@ -215,7 +219,7 @@ void WorkerCore::beat() {
   HeartbeatRequest request;
   request.worker = info_;
   request.running = current_attempts();
-  actions_.emplace_back(worker_action::Beat{std::move(request)});
+  actions_.emplace_back(worker_action::Beat{std::move(request), holds()});
 }
 
 // ---- the end
@@ -243,6 +247,7 @@ std::optional<Instant> WorkerCore::wake_at() const {
   if (!timers_.empty()) consider(timers_.begin()->first);
   if (!signalled_.empty()) consider(signalled_.front().until);
   if (const auto paused = handler_.paused_until(now_)) consider(*paused);
+  if (const auto faults = faults_wake_at()) consider(*faults);
   if (const auto tickets = tickets_wake_at()) consider(*tickets);
   if (!beat_open_ && !signed_off_) consider(beat_at_);
   if (last_beat_ && !isolated_ && !attempts_.empty()) consider(isolated_at());

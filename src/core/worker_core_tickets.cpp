@@ -127,6 +127,7 @@ void WorkerCore::ask_starts() {
 
 void WorkerCore::on(worker_input::TicketsStarted& started) {
   POSTRIDER_ASSERT(starts_.open && started.answers.size() <= tickets_.asked());
+  suspects_.on_fetched();
   for (auto& answer : started.answers)
     take_up_ticket(tickets_.next_answered(), answer);
   if (started.failure) {

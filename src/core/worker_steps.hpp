@@ -74,6 +74,10 @@ struct Ended {
   AttemptEnd end;
   EndCause cause = EndCause::job;
 };
+/// The process that runs the attempts has stopped answering, or answers again.
+struct Responsive {
+  bool responsive = true;
+};
 
 struct SourceOpened {};
 /// It could not be opened, or its connection is lost.
@@ -101,7 +105,8 @@ using WorkerInput =
                  worker_input::Taken, worker_input::Recorded, worker_input::TakeFailed,
                  worker_input::RecordFailed, worker_input::Beaten, worker_input::BeatFailed,
                  worker_input::Extended, worker_input::Ended, worker_input::SourceOpened,
-                 worker_input::SourceFailed, worker_input::Offered, worker_input::TicketsStarted>;
+                 worker_input::SourceFailed, worker_input::Offered, worker_input::TicketsStarted,
+                 worker_input::Responsive>;
 
 namespace worker_action {
 
@@ -113,6 +118,9 @@ struct Record {
 };
 struct Beat {
   HeartbeatRequest request;
+  /// Extensions that keep others from timing out attempts which this worker will end itself. Their
+  /// answers are not needed, because the next heartbeat repeats them.
+  std::vector<AttemptUpdate> holds = {};
 };
 /// Run an attempt. Its end comes as `Ended`.
 struct Start {

@@ -20,7 +20,10 @@ using AttemptMessage = nlohmann::ordered_json;
 
 constexpr std::size_t max_attempt_message_bytes = AttemptUpdate::most_checkpoint_bytes + 8192;
 // The worker's own call of the database ends earlier, unless its timeout has been raised.
-constexpr timeval attempt_answer_timeout{60, 0};
+constexpr milliseconds attempt_answer_timeout{60'000};
+// How long a command waits before it checks that the worker is alive, and then for the echo.
+constexpr timeval attempt_socket_timeout{1, 0};
+constexpr std::string_view echo_socket_suffix = "-echo";
 
 struct AbstractAddress {
   sockaddr_un address{};
@@ -46,6 +49,22 @@ Descriptor bound_datagram_socket(std::string_view name) {
   AbstractAddress own(name);
   if (opened && ::bind(opened.get(), own.get(), own.size) != 0) opened.reset();
   return opened;
+}
+
+Descriptor connected_datagram_socket(std::string_view name) {
+  auto own = bound_datagram_socket("");
+  AbstractAddress peer(name);
+  if (!own || ::connect(own.get(), peer.get(), peer.size) != 0) return {};
+  for (const int option : {SO_SNDTIMEO, SO_RCVTIMEO})
+    ::setsockopt(own.get(), SOL_SOCKET, option, &attempt_socket_timeout, sizeof(timeval));
+  return own;
+}
+
+bool worker_echoes(std::string_view name) {
+  const auto own = connected_datagram_socket(std::string(name).append(echo_socket_suffix));
+  char byte = 0;
+  return own && ::send(own.get(), &byte, 1, MSG_NOSIGNAL) == 1 &&
+         (::recv(own.get(), &byte, 1, 0) == 1 || errno == EINTR);
 }
 
 std::string attempt_line(const AttemptMessage& message) {
@@ -116,7 +135,8 @@ Result<AttemptState> decode_attempt_state(std::string_view answer) try {
 AttemptServer::AttemptServer()
     : name_("postrider-attempts-" + random_hex_128()),
       token_(random_hex_128()),
-      socket_(bound_datagram_socket(name_)) {}
+      socket_(bound_datagram_socket(name_)),
+      echo_socket_(bound_datagram_socket(name_ + std::string(echo_socket_suffix))) {}
 
 std::string AttemptServer::address() const {
   return socket_ ? name_ + ":" + token_ : std::string();
@@ -124,18 +144,29 @@ std::string AttemptServer::address() const {
 
 void AttemptServer::start(AttemptDesk& desk) {
   if (!socket_) return;
-  thread_ = std::thread([this, &desk] {
-    while (!stopping_) {
-      std::array<pollfd, 2> watched{{{socket_.get(), POLLIN, 0}, {bell_.descriptor(), POLLIN, 0}}};
-      if (::poll(watched.data(), watched.size(), -1) > 0 && !stopping_) answer_one(desk);
-    }
-  });
+  thread_ = std::thread([this, &desk] { serve(socket_, [&] { answer_one(desk); }); });
+  echo_thread_ = std::thread([this] { serve(echo_socket_, [this] { echo_one(); }); });
+}
+
+void AttemptServer::serve(const Descriptor& socket, const std::function<void()>& answer) const {
+  while (!stopping_) {
+    std::array<pollfd, 2> watched{{{socket.get(), POLLIN, 0}, {bell_.descriptor(), POLLIN, 0}}};
+    if (::poll(watched.data(), watched.size(), -1) > 0 && !stopping_) answer();
+  }
+}
+
+void AttemptServer::echo_one() const {
+  char byte = 0;
+  AbstractAddress sender;
+  if (::recvfrom(echo_socket_.get(), &byte, 1, MSG_DONTWAIT, sender.get(), &sender.size) == 1)
+    ::sendto(echo_socket_.get(), &byte, 1, MSG_DONTWAIT | MSG_NOSIGNAL, sender.get(), sender.size);
 }
 
 void AttemptServer::stop() {
   stopping_ = true;
   bell_.ring();
   if (thread_.joinable()) thread_.join();
+  if (echo_thread_.joinable()) echo_thread_.join();
 }
 
 void AttemptServer::answer_one(AttemptDesk& desk) const {
@@ -157,11 +188,9 @@ std::optional<Result<AttemptState>> ask_worker(std::string_view address,
                                                const AttemptUpdate& update) {
   const auto colon = address.find(':');
   if (colon == std::string_view::npos) return std::nullopt;
-  const auto own = bound_datagram_socket("");
-  AbstractAddress worker(address.substr(0, colon));
-  if (!own || ::connect(own.get(), worker.get(), worker.size) != 0) return std::nullopt;
-  for (const int option : {SO_SNDTIMEO, SO_RCVTIMEO})
-    ::setsockopt(own.get(), SOL_SOCKET, option, &attempt_answer_timeout, sizeof(timeval));
+  const auto name = address.substr(0, colon);
+  const auto own = connected_datagram_socket(name);
+  if (!own) return std::nullopt;
   auto message = std::string(address.substr(colon + 1)) + encode_attempt_update(update);
   if (message.size() > max_attempt_message_bytes) {
     return Result<AttemptState>(Error{
@@ -171,13 +200,18 @@ std::optional<Result<AttemptState>> ask_worker(std::string_view address,
             AttemptUpdate::most_checkpoint_bytes, AttemptUpdate::most_note_bytes),
         "cli", ""});
   }
-  if (::send(own.get(), message.data(), message.size(), MSG_NOSIGNAL) < 0) return std::nullopt;
+  const auto deadline = Deadline::after(attempt_answer_timeout);
+  const auto is_only_slow = [&] {
+    return (errno == EAGAIN || errno == EINTR) && worker_echoes(name);
+  };
+  while (::send(own.get(), message.data(), message.size(), MSG_NOSIGNAL) < 0)
+    if (!is_only_slow() || deadline.passed()) return std::nullopt;
   message.resize(max_attempt_message_bytes);
   ssize_t size = -1;
-  do {
-    size = ::recv(own.get(), message.data(), message.size(), 0);
-  } while (size < 0 && errno == EINTR);
-  if (size < 0) return Result<AttemptState>(no_answer_from_worker());
+  while ((size = ::recv(own.get(), message.data(), message.size(), 0)) < 0) {
+    if (!is_only_slow()) return std::nullopt;
+    if (deadline.passed()) return Result<AttemptState>(no_answer_from_worker());
+  }
   return decode_attempt_state({message.data(), static_cast<std::size_t>(size)});
 }
 

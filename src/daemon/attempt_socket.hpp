@@ -4,9 +4,11 @@
 ///
 /// The command then needs neither the configuration nor the database's password, and the worker
 /// learns when a deadline is extended. The socket is a Unix datagram socket in the abstract
-/// namespace. Any local process can reach it, so each request carries a random token.
+/// namespace. Any local process can reach it, so each request carries a random token. A second
+/// socket only echoes, so that a command can tell a frozen worker from a slow database.
 
 #include <atomic>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -38,18 +40,22 @@ class AttemptServer {
   void stop();
 
  private:
+  void serve(const Descriptor& socket, const std::function<void()>& answer) const;
   void answer_one(AttemptDesk& desk) const;
+  void echo_one() const;
 
   const std::string name_;
   const std::string token_;
   Descriptor socket_;
+  Descriptor echo_socket_;
   Bell bell_;
   std::atomic<bool> stopping_ = false;
   std::thread thread_;
+  std::thread echo_thread_;
 };
 
 /// Sends `update` to the worker at `address` and waits for the answer. Returns nothing if that
-/// worker cannot be reached, for example from another network namespace.
+/// worker is frozen or cannot be reached, for example from another network namespace.
 [[nodiscard]] std::optional<Result<AttemptState>> ask_worker(std::string_view address,
                                                              const AttemptUpdate& update);
 

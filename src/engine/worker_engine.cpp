@@ -13,6 +13,8 @@ constexpr milliseconds least_start_backoff{100};
 constexpr milliseconds most_start_backoff{5000};
 // Nothing has to happen before this; it bounds a wait that a fake clock would make endless.
 constexpr milliseconds longest_worker_patience{1000};
+// Nothing wakes the engine when the handlers' process answers again.
+constexpr milliseconds unresponsive_poll{50};
 // The most that `WorkerOptions::concurrency` may be; every attempt has one report.
 constexpr std::size_t most_attempts = 1000;
 
@@ -137,7 +139,8 @@ WorkerInfo WorkerEngine::info_of_start() {
 Result<WorkerReport> WorkerEngine::work() {
   const auto traits = runner().traits();
   const core::WorkerCore::Abilities abilities{traits.slots, traits.can_kill,
-                                              record_store_ != nullptr};
+                                              record_store_ != nullptr, traits.shares_process,
+                                              traits.restarts_when_stuck};
   core_.emplace(info_of_start(), options_, abilities, ids_, random_);
   open_lanes();
   take_step({core::worker_input::Begin{source_ != nullptr}});
@@ -164,6 +167,10 @@ void WorkerEngine::open_lanes() {
 void WorkerEngine::await_inputs(milliseconds patience) {
   auto reports = reports_.pop_all(patience);
   std::vector<core::WorkerInput> inputs;
+  if (const bool responsive = runner().responsive(); responsive != responsive_) {
+    responsive_ = responsive;
+    inputs.emplace_back(core::worker_input::Responsive{responsive});
+  }
   add_answers(inputs);
   for (auto& report : reports)
     inputs.emplace_back(
@@ -224,11 +231,15 @@ void WorkerEngine::execute(core::worker_action::Record& record) {
 void WorkerEngine::execute(core::worker_action::Beat& beat) {
   own_start_.set(beat.request.worker.id);  // before anybody can read it in the table
   beat.request.now = clock_.database_override();
+  for (auto& hold : beat.holds)
+    hold.now = beat.request.now;
   lanes_->beats.ask([&store = *beat_store_, request = std::move(beat.request),
-                     deadline = store_deadline(),
+                     holds = std::move(beat.holds), deadline = store_deadline(),
                      asked_at = clock_.steady()]() -> core::WorkerInput {
     auto answer = store.heartbeat(request, deadline);
     if (!answer) return core::worker_input::BeatFailed{std::move(answer).error()};
+    for (const auto& hold : holds)
+      if (!store.touch(hold, deadline)) break;
     return core::worker_input::Beaten{std::move(answer).value(), asked_at};
   });
 }
@@ -255,9 +266,10 @@ void WorkerEngine::execute(core::worker_action::Done& done) {
 
 milliseconds WorkerEngine::patience() const {
   const auto wake = core_->wake_at();
-  if (!wake) return longest_worker_patience;
+  const auto longest = responsive_ ? longest_worker_patience : unresponsive_poll;
+  if (!wake) return longest;
   const auto wait = std::chrono::ceil<milliseconds>(*wake - clock_.steady());
-  return std::clamp(wait, milliseconds(0), longest_worker_patience);
+  return std::clamp(wait, milliseconds(0), longest);
 }
 
 Deadline WorkerEngine::store_deadline() const {

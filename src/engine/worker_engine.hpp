@@ -98,6 +98,7 @@ class WorkerEngine {
   std::optional<core::worker_action::Done> done_;
   std::atomic<int> stops_asked_ = 0;
   int stops_told_ = 0;
+  bool responsive_ = true;  // what the core was last told
   bool ran_ = false;
 };
 

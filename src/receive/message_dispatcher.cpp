@@ -9,6 +9,7 @@
 
 #include "base/digest.hpp"
 #include "base/utf8.hpp"
+#include "values/handler_faults.hpp"
 #include "values/message_origin.hpp"
 
 namespace postrider::receive {
@@ -88,6 +89,12 @@ Result<JobOutcome> message_outcome(const RunnerReport& report, bool last_attempt
   return result;
 }
 
+RunnerReport frozen_report() {
+  return {{},
+          JobOutcome::retry("unresponsive", "the process that runs the handlers does not answer"),
+          EndCause::handler_unavailable};
+}
+
 bool has_stopped_early(const RunnerReport& report) {
   const auto* const outcome = std::get_if<JobOutcome>(&report.end);
   return outcome == nullptr || outcome->kind == JobOutcome::Kind::cancelled;
@@ -115,7 +122,7 @@ Result<JobOutcome> MessageDispatcher::handle(const Delivery& delivery) {
   const auto task = task_of(delivery, options_);
   for (auto wait = milliseconds(0); pause(wait);
        wait = std::clamp(wait * 2, min_pause, keep_alive_interval)) {
-    const auto report = run_attempt(task, delivery);
+    const auto report = runner_->responsive() ? run_attempt(task, delivery) : frozen_report();
     note_availability(report, delivery);
     if (report.cause != EndCause::handler_unavailable)
       return message_outcome(report, task.job.last_attempt(), !pause(milliseconds(0)));
@@ -128,6 +135,11 @@ void MessageDispatcher::shut_down() {
   const MutexLock lock(mutex_);
   stop_at_ = system_clock().steady() + (stop_at_ ? milliseconds(0) : options_.grace);
   changed_.notify_all();
+}
+
+std::optional<Error> MessageDispatcher::failure() {
+  const MutexLock lock(mutex_);
+  return failure_;
 }
 
 Result<AttemptState> MessageDispatcher::touch(AttemptUpdate update) {
@@ -146,8 +158,10 @@ void MessageDispatcher::collect_reports() {
     auto reports = runner_->poll(Deadline::after(std::chrono::minutes(1)));
     const MutexLock lock(mutex_);
     for (auto& report : reports) {
-      auto& attempt = running_.at(report.dispatch_id);
-      attempt.report = std::move(report);
+      const auto attempt = running_.find(report.dispatch_id);
+      if (attempt == running_.end()) continue;  // It was stuck, and has been given up.
+      if (std::holds_alternative<WorkerDeath>(report.end)) suspect_all();
+      attempt->second.report = std::move(report);
     }
     changed_.notify_all();
   }
@@ -162,17 +176,22 @@ RunnerReport MessageDispatcher::run_attempt(Task task, const Delivery& delivery)
   }
   runner_->start(std::move(task));
   while (true) {
-    if (auto report = await_report(id)) return *std::move(report);
+    if (auto report = await_report(id, delivery)) return *std::move(report);
     delivery.keep_alive();
   }
 }
 
-std::optional<RunnerReport> MessageDispatcher::await_report(const DispatchId& id) {
+std::optional<RunnerReport> MessageDispatcher::await_report(const DispatchId& id,
+                                                            const Delivery& delivery) {
   const auto until = system_clock().steady() + keep_alive_interval;
   const MutexLock lock(mutex_);
   auto& attempt = running_.at(id);
   while (!attempt.report) {
     const auto now = system_clock().steady();
+    if (gives_up() && (attempt.stuck || failure_)) {
+      attempt.report = RunnerReport{id, Interrupted{}};
+      break;
+    }
     if (now >= until) return std::nullopt;
     const auto due =
         attempt.kill_at.value_or(std::min(attempt.deadline, stop_at_.value_or(Instant::max())));
@@ -180,9 +199,11 @@ std::optional<RunnerReport> MessageDispatcher::await_report(const DispatchId& id
       changed_.wait_for(mutex_, std::chrono::ceil<milliseconds>(std::min(due, until) - now));
     } else if (attempt.kill_at) {
       attempt.kill_at = Instant::max();
-      runner_->kill(id);
+      attempt.stuck = runner_->traits().restarts_when_stuck;
+      attempt.stuck ? note_stuck(delivery) : runner_->kill(id);
     } else {
       attempt.timed_out = now >= attempt.deadline;
+      if (attempt.timed_out && !runner_->responsive()) suspect_all();
       attempt.kill_at = now + options_.kill_grace;
       runner_->request_stop(id);
     }
@@ -192,14 +213,56 @@ std::optional<RunnerReport> MessageDispatcher::await_report(const DispatchId& id
     report.end = attempt.timed_out ? AttemptEnd(TimedOut{}) : AttemptEnd(Interrupted{});
     report.cause = EndCause::job;
   }
+  if (attempt.suspected && !std::holds_alternative<JobOutcome>(report.end))
+    report.end = JobOutcome::retry(job_code::crash_suspect);
   running_.erase(id);
   return report;
+}
+
+void MessageDispatcher::suspect_all() {
+  const auto runs = [](const auto& each) { return !each.second.report && !each.second.stuck; };
+  if (!runner_->traits().shares_process || std::ranges::count_if(running_, runs) < 2) return;
+  for (auto& each : running_) {
+    const bool timed_out_earlier = each.second.timed_out && each.second.kill_at;
+    if (runs(each) && !timed_out_earlier) each.second.suspected = true;
+  }
+}
+
+void MessageDispatcher::note_stuck(const Delivery& delivery) {
+  Notice notice;
+  notice.kind = NoticeKind::handler_stuck;
+  notice.route = delivery.identity.consumer;
+  notice.event_type = delivery.event.type;
+  notice.detail =
+      "the handler was asked to stop but is still running, and keeps its slot and its aggregate "
+      "until it ends";
+  observer_.notice(notice);
+}
+
+bool MessageDispatcher::gives_up() {
+  const auto now = system_clock().steady();
+  silent_since_ = runner_->responsive() ? std::nullopt : std::optional(silent_since_.value_or(now));
+  if (stop_at_ || failure_) return true;
+  const auto stuck = static_cast<std::size_t>(
+      std::ranges::count_if(running_, [](const auto& each) { return each.second.stuck; }));
+  const auto silence_limit = running_.empty() ? idle_silence_limit : options_.kill_grace;
+  if ((stuck > 0 || running_.empty()) && silent_since_ && now >= *silent_since_ + silence_limit) {
+    failure_ = frozen_handler_error();
+  } else if (stuck >= runner_->traits().slots) {
+    failure_ = stuck_handlers_error();
+  } else {
+    return false;
+  }
+  stop_at_ = now;
+  changed_.notify_all();
+  if (options_.request_shutdown) options_.request_shutdown();
+  return true;
 }
 
 bool MessageDispatcher::pause(milliseconds duration) {
   const auto until = Deadline::after(duration);
   const MutexLock lock(mutex_);
-  while (!stop_at_ && !until.passed())
+  while (!gives_up() && !until.passed())
     changed_.wait_for(mutex_, until.remaining());
   return !stop_at_;
 }

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -24,6 +25,8 @@ struct DispatchOptions {
   milliseconds timeout{0};
   milliseconds kill_grace{0};  ///< from asking an attempt to stop until it is killed
   milliseconds grace{0};       ///< from a shutdown until running attempts are asked to stop
+  /// Called once, from any thread, when the handlers' process can do no more work. Must not block.
+  std::function<void()> request_shutdown = {};
 };
 
 /// Thread safety: after `open`, any thread.
@@ -48,6 +51,9 @@ class MessageDispatcher final : public AttemptDesk {
   /// The first call starts the grace period, and the second ends it.
   void shut_down();
 
+  /// Why the dispatcher has requested a shutdown, if it has.
+  [[nodiscard]] std::optional<Error> failure();
+
   /// Only an extension has an effect, because a message has no progress or checkpoint.
   Result<AttemptState> touch(AttemptUpdate update) override;
 
@@ -56,13 +62,20 @@ class MessageDispatcher final : public AttemptDesk {
     Instant deadline;
     std::optional<Instant> kill_at = {};  ///< set once it was asked to stop
     bool timed_out = false;
+    bool suspected = false;  ///< its process failed while it ran other messages, too
+    bool stuck = false;      ///< it has not stopped and cannot be killed, so it keeps its slot
     std::optional<RunnerReport> report = {};
   };
 
   void collect_reports();
   [[nodiscard]] RunnerReport run_attempt(Task task, const Delivery& delivery);
   /// Waits for about a second at most, and stops or kills the attempt when that is due.
-  [[nodiscard]] std::optional<RunnerReport> await_report(const DispatchId& id);
+  [[nodiscard]] std::optional<RunnerReport> await_report(const DispatchId& id,
+                                                         const Delivery& delivery);
+  void suspect_all() POSTRIDER_REQUIRES(mutex_);
+  void note_stuck(const Delivery& delivery) POSTRIDER_REQUIRES(mutex_);
+  /// Whether the receiver is shutting down, which this begins if the handlers can do no more work.
+  [[nodiscard]] bool gives_up() POSTRIDER_REQUIRES(mutex_);
   /// Returns false if the receiver is shutting down.
   [[nodiscard]] bool pause(milliseconds duration);
   void note_availability(const RunnerReport& report, const Delivery& delivery);
@@ -75,6 +88,8 @@ class MessageDispatcher final : public AttemptDesk {
   IdGenerator ids_ POSTRIDER_GUARDED_BY(mutex_){system_clock(), *random_};
   std::map<DispatchId, Running> running_ POSTRIDER_GUARDED_BY(mutex_);
   std::optional<Instant> stop_at_ POSTRIDER_GUARDED_BY(mutex_);
+  std::optional<Error> failure_ POSTRIDER_GUARDED_BY(mutex_);
+  std::optional<Instant> silent_since_ POSTRIDER_GUARDED_BY(mutex_);
   std::atomic<bool> unavailable_ = false;
   std::atomic<bool> closing_ = false;
   std::unique_ptr<JobRunner> runner_;

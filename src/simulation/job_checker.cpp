@@ -98,6 +98,8 @@ void JobChecker::check_death(SeenJob& job, bool handler_died) {
       job.worker && tables_.workers().at(*job.worker).info.state == WorkerState::dead;
   if (!handler_died && !worker_died)
     violate("G14", job, "is charged with a crash that never happened");
+  if (!worker_died && shared_crashes_.contains(job.dispatch.value()))
+    violate("G14", job, "is charged with a crash that another job may have caused");
   if (job.row->status != DeliveryStatus::pending) return;
   history_.reach(Situation::death_retried);
   const auto& policy = job.columns->policy;

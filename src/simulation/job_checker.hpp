@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -28,6 +29,8 @@ class JobChecker {
   void on_started(const Task& task);
   /// The handler has reported, or has died without its worker's doing.
   void on_ended(const DispatchId& dispatch, const AttemptEnd& end) { attempts_[dispatch] = end; }
+  /// The attempt's process has crashed while it ran another one, too.
+  void on_shared_crash(const DispatchId& dispatch) { shared_crashes_.insert(dispatch); }
 
   /// The event of the first job that has not ended.
   [[nodiscard]] std::optional<Seq> unfinished() const;
@@ -54,6 +57,7 @@ class JobChecker {
   History& history_;
   std::vector<SeenJob> jobs_;
   std::map<DispatchId, std::optional<AttemptEnd>> attempts_;  // that were started
+  std::set<DispatchId> shared_crashes_;
   std::size_t hook_events_ = 0;
 };
 

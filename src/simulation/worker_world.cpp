@@ -46,6 +46,9 @@ void WorkerWorld::draw_options() {
   abilities_.slots = choices_.one_of({1U, 2U, 4U});
   abilities_.can_kill = !choices_.chance(30);
   abilities_.calls_overlap = choices_.chance(50);
+  // As with --stdio, where only a handler in the parent cannot be killed.
+  abilities_.shares_process = abilities_.slots > 1 && abilities_.calls_overlap;
+  abilities_.restarts_when_stuck = abilities_.shares_process && !abilities_.can_kill;
   call_fault_percent_ = choices_.one_of({0U, 5U, 25U});
   handler_fault_percent_ = choices_.one_of({0U, 30U, 70U});
 }

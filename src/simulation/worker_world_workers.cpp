@@ -133,6 +133,11 @@ void WorkerWorld::start_attempt(WorkerProcess& worker, Task task) {
         history_.reach(Situation::attempts_overlap);
     }
   }
+  if (abilities_.shares_process && core::suspicion_of(task.job) == core::Suspicion::strong &&
+      !std::ranges::all_of(worker.attempts, &Attempt::stop_asked)) {
+    history_.violate("G14", "job {} is a suspect, and does not run alone",
+                     task.job.event_seq.value());
+  }
   worker.attempts.push_back({std::move(task), choices_.chance(handler_fault_percent_ / 5)});
   if (worker.attempts.size() > abilities_.slots) {
     history_.violate("G25", "{} runs more jobs than it has slots", worker.name);
@@ -149,7 +154,19 @@ void WorkerWorld::end_attempt(WorkerProcess& worker, std::size_t index) {
   history_.note("job {} ends on {}: {}", attempt.task.job.event_seq.value(), worker.name,
                 reported != nullptr ? to_string(reported->kind) : unreported);
   const auto cause = simulated_cause(end);
-  step(worker, worker_input::Ended{attempt.task.dispatch_id, std::move(end), cause});
+  const bool crashed = reported == nullptr && !attempt.killed && abilities_.shares_process;
+  const auto others = crashed ? std::exchange(worker.attempts, {}) : decltype(worker.attempts)();
+  const auto name = worker.name;
+  for (const auto& other : others) {
+    checker_.on_ended(other.task.dispatch_id, end);
+    if (attempt.stop_asked || other.stop_asked) continue;
+    checker_.on_shared_crash(attempt.task.dispatch_id);
+    checker_.on_shared_crash(other.task.dispatch_id);
+  }
+  step(worker, worker_input::Ended{attempt.task.dispatch_id, end, cause});
+  for (const auto& other : others) {
+    if (worker.name == name) step(worker, worker_input::Ended{other.task.dispatch_id, end, cause});
+  }
 }
 
 AttemptEnd WorkerWorld::draw_end(const Attempt& attempt) {
@@ -191,8 +208,11 @@ core::WorkerInput WorkerWorld::execute(const WorkerCall& call) {
     return worker_input::Taken{ask(&JobStore::take, take->request), call.asked_at};
   if (const auto* ends = std::get_if<worker_action::Record>(&call.action))
     return worker_input::Recorded{record(ends->request)};
-  if (const auto* beat = std::get_if<worker_action::Beat>(&call.action))
+  if (const auto* beat = std::get_if<worker_action::Beat>(&call.action)) {
+    for (const auto& hold : beat->holds)
+      (void)ask(&JobStore::touch, hold);
     return worker_input::Beaten{ask(&JobStore::heartbeat, beat->request), call.asked_at};
+  }
   worker_input::TicketsStarted started;
   if (const auto* tickets = std::get_if<worker_action::StartTickets>(&call.action)) {
     for (const auto& request : tickets->requests)

@@ -11,6 +11,7 @@ postrider_library(values
     event_bytes.hpp
     event_template.hpp event_template.cpp
     field_deny_list.cpp
+    handler_faults.hpp handler_faults.cpp
     handlers.cpp
     idempotency_key.cpp
     inbox_message.cpp

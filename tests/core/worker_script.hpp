@@ -62,10 +62,11 @@ inline const WorkerDeath terminated{15, std::nullopt, false};
 class WorkerScript {
  public:
   explicit WorkerScript(WorkerOptions options = four_slots(), bool can_kill = true,
-                        bool calls_overlap = false)
+                        bool calls_overlap = false, bool shares_process = false)
       : options_(options),
         core_({WorkerId(numbered_uuid(0xF0, 1)), "worker", "", 0, "", {}, WorkerState::running},
-              options, {100, can_kill, calls_overlap}, ids_, *random_) {}
+              options, {100, can_kill, calls_overlap, shares_process, shares_process && !can_kill},
+              ids_, *random_) {}
 
   template <class Wanted>
   Wanted take() {

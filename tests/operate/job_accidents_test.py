@@ -143,6 +143,18 @@ class JobAccidents(Deployment):
             time.sleep(4)
         self.await_completed(2)
 
+    def test_attempt_opens_the_database_itself_when_its_worker_is_frozen(self):
+        self.make_jobs(1)
+        script = f"{WAIT_FOR_GO}; {BUILD}/bin/postrider attempt current > said; mv said answer"
+        worker = self.worker("--exec", self.handler(script))
+        self.await_pids(1)
+        worker.process.send_signal(signal.SIGSTOP)
+        self.addCleanup(worker.process.send_signal, signal.SIGCONT)
+        (self.folder / "go").touch()
+
+        eventually((self.folder / "answer").exists)
+        self.assertIn("current", (self.folder / "answer").read_text())
+
     def test_attempt_reaches_its_worker_without_configuration_and_moves_its_deadline(self):
         self.make_jobs(1, NO_RETRIES + 'timeout = "3s"')
         program = BUILD / "bin/postrider"

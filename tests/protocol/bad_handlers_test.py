@@ -5,7 +5,7 @@ import signal
 import subprocess
 import sys
 
-from support import PROGRAM, REFERENCE_HANDLER, ProgramTest, is_running
+from support import PROGRAM, REFERENCE_HANDLER, ProgramTest, is_running, post_webhook
 
 WORKER = [PROGRAM, "worker", "--queue", "conformance"]
 HELLO = r"""printf '\036{"type":"hello","protocol":1}\n'"""
@@ -57,14 +57,23 @@ class BadHandlers(ProgramTest):
         self.assertEqual(len(self.worker.records("handler_protocol_error")), 10)
         self.assertNotIn("secret", self.worker.output())
 
-    def test_an_invalid_result_fails_its_job(self):
+    def test_an_unknown_outcome_fails_its_job(self):
         self.connect()
-        for fields in [{"outcome": "ok"}, {"outcome": "retry", "code": "No Word"}, {"outcome": "snooze"},
-                       {"outcome": "retry", "delay_ms": "soon"}]:
-            job, attempt = self.run_job()
-            self.send({"type": "result", "id": attempt} | fields)
-            self.assertEqual(self.read()["code"], "bad_result")
-            self.await_job(job, status="failed", failure_code="bad_result")
+        job, attempt = self.run_job()
+        self.send({"type": "result", "id": attempt, "outcome": "ok"})
+        self.assertEqual(self.read()["code"], "bad_result")
+        self.await_job(job, status="failed", failure_code="bad_result")
+
+    def test_a_retry_stays_one_whatever_its_fields_hold(self):
+        self.connect()
+        for fields, code, detail in [({"code": "No Word"}, "handler_error", "No Word"), ({"code": 503}, "503", None),
+                                     ({"code": "E-Busy", "delay_ms": "soon"}, "e_busy", None),
+                                     ({"code": {"to": "ada"}, "detail": []}, "handler_error", None),
+                                     ({"outcome": "snooze"}, "bad_result", "snooze needs a number as its delay.")]:
+            job, attempt = self.run_job("--retry-delays", "1h")
+            self.send({"type": "result", "id": attempt, "outcome": "retry"} | fields)
+            row = self.await_job(job, status="pending", attempts=1)
+            self.assertEqual((row["failure_code"], row["failure_detail"] or None), (code, detail))
 
     def test_broken_characters_do_not_lose_a_result(self):
         self.connect()
@@ -86,15 +95,35 @@ class BadHandlers(ProgramTest):
         again = self.read()
         self.assertEqual((again["delivery_id"], again["attempt"], again["checkpoint"]), (job, 2, "page-2"))
 
-    def test_a_parent_that_never_answers_does_not_keep_its_slot(self):
+    def test_a_parent_that_sent_no_pid_is_left_alive_when_its_slots_are_stuck(self):
         self.environment["POSTRIDER_WORKER_KILL_GRACE"] = "50ms"
         self.connect(concurrency=1)
         job, attempt = self.run_job("--timeout", "1s", "--retry-delays", "1ms")
 
         self.assertEqual(self.read(), {"type": "cancel", "id": attempt})
-        self.send({"type": "result", "id": self.read()["id"], "outcome": "done"})
 
-        self.await_job(job, status="completed", attempts=1)
+        self.assertEqual(self.worker.wait(), 69)
+        self.assertEqual(self.worker.popen.stdout.read(), b"")
+        self.await_job(job, status="pending", attempts=1)
+
+    def test_a_stuck_message_keeps_its_slot_and_the_receiver_exits_when_none_is_left(self):
+        self.environment["POSTRIDER_WORKER_KILL_GRACE"] = "50ms"
+        self.worker = self.spawn(PROGRAM, "receive", "--listen", "127.0.0.1:0", "--consumer", "billing", "--timeout",
+                                 "300ms", "--retry-delays", "1ms", "--stdio", "-", stdin=subprocess.PIPE,
+                                 stdout=subprocess.PIPE)
+        self.enterContext(self.worker.popen.stdout)
+        self.enterContext(self.worker.popen.stdin)
+        self.send({"type": "hello", "protocol": 1, "concurrency": 2})
+        url = self.await_record(self.worker, "receiver_started")["from"]
+        post_webhook(url, "first", b'{"type": "a"}')
+        self.await_record(self.worker, "handler_stuck")
+        post_webhook(url, "second", b'{"type": "a"}')
+
+        self.assertEqual(self.worker.wait(), 69)
+        runs = [frame["event"]["id"] for frame in map(json.loads, self.worker.popen.stdout) if frame["type"] == "run"]
+        self.assertEqual(runs, ["first", "second"])
+        self.assertEqual([tuple(row) for row in self.sql("SELECT status, failure_code FROM inbox_messages")],
+                         [("pending", "timed_out")] * 2)
 
     def test_a_child_that_never_answers_is_killed_and_its_other_jobs_are_given_back(self):
         self.environment["POSTRIDER_WORKER_KILL_GRACE"] = "50ms"

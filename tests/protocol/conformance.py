@@ -55,7 +55,7 @@ class BothDirections:
 
         self.assertEqual(logged["delivery_id"], job)
         self.assertTrue(logged["type"])
-        self.assertIn("conformance boom", logged["traceback"])
+        self.assertIn("conformance boom", process.output())
         self.assertNotIn("conformance boom", row["failure_detail"])
         self.await_job(self.enqueue("noop"), status="completed")
 
@@ -116,8 +116,8 @@ class BothDirections:
 
     def test_a_crash_is_recorded_at_once_and_only_once(self):
         process = self.start()
-        waiting = self.start_waiting_job()
-        crashing = self.enqueue("crash")
+        waiting = self.start_waiting_job("--on-worker-death", "fail")
+        crashing = self.enqueue("crash", "--on-worker-death", "fail")
 
         for job in (waiting, crashing):
             self.await_job(job, status="failed", deaths=1)

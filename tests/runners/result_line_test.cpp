@@ -59,8 +59,6 @@ TEST(ResultLine, everything_else_is_refused_with_a_reason) {
       {R"({"outcome":"done","secret_canary":"x"})", "A field is unknown"},
       {R"({"outcome":"done","code":"x"})", "no other fields"},
       {R"({"outcome":"cancelled","delay":"1s"})", "no other fields"},
-      {R"({"outcome":"fail","code":"Not A Word"})", "code is invalid"},
-      {R"({"outcome":"fail","code":""})", "code is invalid"},
       {R"({"outcome":"fail","delay":"1s"})", "fail does not take a delay"},
       {R"({"outcome":"retry","delay":"soon"})", "delay must be a duration"},
       {R"({"outcome":"snooze"})", "snooze takes only a delay"},
@@ -76,6 +74,13 @@ TEST(ResultLine, everything_else_is_refused_with_a_reason) {
     EXPECT_THAT(read.error().message, HasSubstr(reason)) << line;
     EXPECT_THAT(read.error().message, Not(HasSubstr("canary")));
   }
+}
+
+TEST(ResultLine, a_retry_stays_one_whatever_its_code) {
+  EXPECT_EQ(parse_result_line(R"({"outcome":"retry","code":"ECONNRESET"})").value(),
+            JobOutcome::retry("econnreset"));
+  EXPECT_EQ(parse_result_line(R"({"outcome":"retry","code":"Not now","detail":"503"})").value(),
+            JobOutcome::retry("handler_error", "Not now: 503"));
 }
 
 TEST(ResultLine, texts_are_cleaned_and_cut) {

@@ -83,6 +83,7 @@ class ExcerptRunner final : public JobRunner {
   Result<void> check_job(std::string_view job) const override { return inner_->check_job(job); }
   void request_stop(const DispatchId& dispatch) override { inner_->request_stop(dispatch); }
   void kill(const DispatchId& dispatch) override { inner_->kill(dispatch); }
+  bool responsive() const noexcept override { return inner_->responsive(); }
   void wake() noexcept override { inner_->wake(); }
   void close() override { inner_->close(); }
 

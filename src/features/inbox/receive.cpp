@@ -2,6 +2,8 @@
 // or the orchestrator of declared sagas.
 
 #include <algorithm>
+#include <unistd.h>
+
 #include <csignal>
 #include <stop_token>
 
@@ -155,9 +157,10 @@ class ReceiveRun {
         monitor_(settings_.metrics),
         telemetry_(settings_, log_),
         observer_(telemetry_, monitor_.metrics(), monitor_.health()),
-        dispatcher_({settings_.receive.retry_delays, settings_.receive.timeout,
-                     settings_.worker.kill_grace, settings_.worker.grace},
-                    observer_) {}
+        dispatcher_(
+            {settings_.receive.retry_delays, settings_.receive.timeout, settings_.worker.kill_grace,
+             settings_.worker.grace, [] { ::kill(::getpid(), SIGTERM); }},
+            observer_) {}
 
   Result<void> run() {
     const auto& given = settings_.receive;
@@ -272,6 +275,7 @@ class ReceiveRun {
                {{"processed", static_cast<std::int64_t>(counts.processed)},
                 {"duplicates", static_cast<std::int64_t>(counts.duplicates)},
                 {"failed", static_cast<std::int64_t>(counts.failed)}});
+    if (auto failure = dispatcher_.failure(); failure && ended) return *std::move(failure);
     return ended;
   }
 

@@ -54,6 +54,7 @@ Result<void> read_policy(const JobOptions& options, EnqueueRequest& request) {
   policy.hooks = options.hooks;
   if (const auto word = parse_on_worker_death(options.on_worker_death)) {
     policy.on_worker_death = *word;
+    if (*word == OnWorkerDeath::fail) policy.max_deaths = options.max_deaths.value_or(0);
   }
   request.timeout = JobPolicy::default_timeout;
   if (auto read = read_duration(options.timeout, "--timeout", request.timeout); !read) return read;

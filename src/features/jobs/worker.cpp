@@ -170,7 +170,7 @@ class WorkerRun {
     attempts_.stop();
     signals_.forget();
     services_.request_stop();
-    worker.close();
+    // Closing may end the parent, and its container with it, so the log comes first.
     if (!report) return console_.fail("worker", report.error());
     say_stopped(*report);
     return report->clean() ? ExitCode::ok : ExitCode::temporary;

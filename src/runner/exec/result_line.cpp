@@ -13,6 +13,7 @@
 
 #include "base/duration.hpp"
 #include "base/utf8.hpp"
+#include "values/handler_faults.hpp"
 
 namespace postrider::runner {
 namespace {
@@ -89,12 +90,6 @@ std::optional<milliseconds> parse_delay(std::string_view text) {
   return delay;
 }
 
-// A code is a word that dashboards and alerts compare, so it is refused and not cleaned.
-bool is_code(std::string_view text) {
-  return !text.empty() && text.size() <= JobOutcome::code_bytes &&
-         text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == std::string_view::npos;
-}
-
 class Words {
  public:
   explicit Words(const Members& members) : members_(members) {}
@@ -113,12 +108,9 @@ class Words {
 };
 
 Result<JobOutcome> failure_of(const Words& words) {
-  const auto code = words.has("code") ? words.of("code") : job_code::handler_error;
-  if (!is_code(code)) {
-    return bad_line("code is invalid; use 1 to 64 characters of a-z, 0-9 and '_'.");
-  }
-  auto outcome = words.of("outcome") == "retry" ? JobOutcome::retry(code, words.of("detail"))
-                                                : JobOutcome::fail(code, words.of("detail"));
+  const auto [code, detail] = failure_words(words.of("code"), words.of("detail"));
+  auto outcome = words.of("outcome") == "retry" ? JobOutcome::retry(code, detail)
+                                                : JobOutcome::fail(code, detail);
   if (!words.has("delay")) return outcome;
   if (outcome.kind == JobOutcome::Kind::fail) {
     return bad_line("fail does not take a delay; use retry, or remove the delay.");

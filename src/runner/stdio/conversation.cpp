@@ -26,16 +26,10 @@ void Conversation::start(Task task) {
 }
 
 void Conversation::cancel(const DispatchId& dispatch) {
-  const auto attempt = find(dispatch);
-  if (attempt == attempts_.end()) return abandon(dispatch);
-  outgoing_ += cancel_frame(attempt->first);
-}
-
-void Conversation::abandon(const DispatchId& dispatch) {
+  if (const auto attempt = find(dispatch); attempt != attempts_.end())
+    outgoing_ += cancel_frame(attempt->first);
   if (std::erase_if(waiting_, [&](const Task& task) { return task.dispatch_id == dispatch; }) > 0)
     effects_.reports.push_back({dispatch, Interrupted{}});
-  if (const auto attempt = find(dispatch); attempt != attempts_.end())
-    finish(attempt, Interrupted{});
 }
 
 void Conversation::receive(std::string_view bytes) {
@@ -78,6 +72,7 @@ void Conversation::disconnect(const AttemptEnd& end, EndCause cause, std::size_t
   for (const auto& task : std::exchange(waiting_, {}))
     give_back(task);
   phase_ = Phase::awaiting_hello;
+  hello_ = {};
   outgoing_.clear();
   sent_ = reply_bytes_ = 0;
   sent_total_ = 0;
@@ -95,6 +90,7 @@ void Conversation::log(Severity severity, std::string_view kind,
 void Conversation::on_piece(FrameSplitter::Piece piece, std::string_view text) {
   switch (piece) {
     case FrameSplitter::Piece::frame:
+      effects_.heard = true;
       return std::visit([this](const auto& frame) { this->on(frame); }, parse_frame(text));
     case FrameSplitter::Piece::output:
       return effects_.output.append(text).push_back('\n');
@@ -121,6 +117,7 @@ void Conversation::on(const Hello& frame) {
         std::min(frame.concurrency.value_or(options_.default_slots), options_.max_requested_slots));
   }
   phase_ = Phase::ready;
+  hello_ = frame;
   outgoing_ += ready_frame(slots_);
   for (auto& task : std::exchange(waiting_, {}))
     start(std::move(task));
@@ -139,7 +136,7 @@ void Conversation::on(const AttemptResult& frame) {
 
 void Conversation::on(const Update& frame) {
   const auto attempt = find_running(frame.id);
-  // The handler waits for a state, also if its attempt was abandoned.
+  // The handler waits for a state, also if its attempt is over.
   if (attempt == attempts_.end()) return reply(state_frame(frame.id, AttemptState{}));
   if (attempt->second.updating)
     return on(Malformed{"This attempt has an update in flight. Wait for its state first."});
@@ -185,7 +182,7 @@ void Conversation::log_exception(const Task& task, const HandlerException& excep
     fields.emplace_back("event_id", task.job.event_id.value().to_string());
   }
   fields.emplace_back("type", exception.type);
-  fields.emplace_back("traceback", exception.traceback);
+  if (!exception.traceback.empty()) fields.emplace_back("traceback", exception.traceback);
   log(Severity::warning, "handler_exception", fields);
 }
 

@@ -29,6 +29,7 @@ struct Effects {
   std::vector<PendingUpdate> updates;
   std::string output;  ///< lines that the handler has printed
   bool stop = false;   ///< the handler has asked for a shutdown
+  bool heard = false;  ///< the handler has sent a frame
 };
 
 class Conversation {
@@ -41,6 +42,8 @@ class Conversation {
   [[nodiscard]] Phase phase() const { return phase_; }
   /// Zero before the first `hello`. A restarted handler cannot change it.
   [[nodiscard]] std::size_t slots() const { return slots_; }
+  /// What the current handler has said of itself.
+  [[nodiscard]] const Hello& hello() const { return hello_; }
   [[nodiscard]] bool has_waiting_tasks() const { return !waiting_.empty(); }
   [[nodiscard]] std::size_t open_attempts() const { return attempts_.size(); }
   [[nodiscard]] bool is_open(const DispatchId& dispatch) {
@@ -50,8 +53,8 @@ class Conversation {
   /// The task waits if the handler is not ready.
   void start(Task task);
   void cancel(const DispatchId& dispatch);
-  /// Reports the attempt as interrupted without waiting for the handler.
-  void abandon(const DispatchId& dispatch);
+  void ping() { outgoing_ += ping_frame; }
+  void ask_to_exit() { outgoing_ += exit_frame; }
   void receive(std::string_view bytes);
   void answer_update(AttemptId id, const Result<AttemptState>& state);
 
@@ -83,6 +86,7 @@ class Conversation {
   void on(const AttemptResult& frame);
   void on(const Update& frame);
   void on(const Stop& frame);
+  void on(const Pong& /*frame*/) {}
 
   [[nodiscard]] Attempts::iterator find(const DispatchId& dispatch);
   /// Complains and returns the end if the attempt is unknown or has its result.
@@ -94,6 +98,7 @@ class Conversation {
 
   const StdioOptions& options_;
   Phase phase_ = Phase::awaiting_hello;
+  Hello hello_;
   std::size_t slots_ = 0;
   FrameSplitter splitter_;
   std::vector<Task> waiting_;

@@ -10,6 +10,7 @@
 
 #include "base/utf8.hpp"
 #include "values/event_line.hpp"
+#include "values/handler_faults.hpp"
 #include "values/name_check.hpp"
 
 namespace postrider::runner::stdio {
@@ -71,6 +72,21 @@ class FrameFields {
     return std::nullopt;
   }
 
+  /// A string, or a number as text. Anything else is empty.
+  [[nodiscard]] std::string text_or_number(const char* name) const {
+    const auto* const value = find(name);
+    if (value != nullptr && value->is_string()) return value->get<std::string>();
+    return value != nullptr && value->is_number() ? value->dump() : std::string();
+  }
+
+  /// Any number, within the bounds of a delay.
+  [[nodiscard]] std::optional<milliseconds> delay() const {
+    const auto* const value = find("delay_ms");
+    if (value == nullptr || !value->is_number()) return std::nullopt;
+    const auto most = static_cast<double>(JobOutcome::most_delay.count());
+    return milliseconds(static_cast<std::int64_t>(std::clamp(value->get<double>(), 1.0, most)));
+  }
+
   void refuse(std::string reason) {
     if (fault_.empty()) fault_ = std::move(reason);
   }
@@ -87,21 +103,21 @@ HandlerFrame hello_of(FrameFields& fields) {
   if (const auto wish = fields.integer("concurrency"))
     hello.concurrency =
         static_cast<std::size_t>(std::clamp<std::int64_t>(*wish, 1, max_concurrency));
+  const auto* const pings = fields.find("ping");
+  hello.answers_pings = pings != nullptr && *pings == true;
+  hello.pid = fields.integer("pid").value_or(0);
   if (!fields.fault().empty()) return Malformed{fields.fault()};
   return hello;
 }
 
-JobOutcome failure_of(FrameFields& fields, bool retry) {
-  const auto code = fields.text("code").value_or(std::string(job_code::handler_error));
-  if (code.empty() || code.size() > JobOutcome::code_bytes ||
-      code.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != std::string::npos) {
-    fields.refuse("code must have 1 to 64 characters of a-z, 0-9 and '_'.");
-  }
-  const auto detail = fields.text("detail").value_or("");
+/// The fields come from a handler's error path, which is seldom tested. The outcome counts whatever
+/// they hold.
+JobOutcome failure_of(const FrameFields& fields, bool retry) {
+  const auto [code, detail] =
+      failure_words(fields.text_or_number("code"), fields.text_or_number("detail"));
   if (!retry) return JobOutcome::fail(code, detail);
-  const auto delay = fields.integer("delay_ms");
-  return delay ? JobOutcome::retry_in(milliseconds(*delay), code, detail)
-               : JobOutcome::retry(code, detail);
+  const auto delay = fields.delay();
+  return delay ? JobOutcome::retry_in(*delay, code, detail) : JobOutcome::retry(code, detail);
 }
 
 Result<JobOutcome> outcome_of(FrameFields& fields) {
@@ -110,9 +126,9 @@ Result<JobOutcome> outcome_of(FrameFields& fields) {
   if (word == "retry" || word == "fail") {
     outcome = failure_of(fields, word == "retry");
   } else if (word == "snooze") {
-    const auto delay = fields.integer("delay_ms");
-    if (!delay) fields.refuse("snooze needs delay_ms.");
-    outcome = JobOutcome::snooze(milliseconds(delay.value_or(1)));
+    const auto delay = fields.delay();
+    if (!delay) return JobOutcome::retry("bad_result", "snooze needs a number as its delay.");
+    outcome = JobOutcome::snooze(*delay);
     if (fields.find("code") != nullptr) {
       auto reason = failure_of(fields, false);
       outcome.code = std::move(reason.code);
@@ -195,8 +211,9 @@ HandlerFrame parse_frame(std::string_view text) {
   const auto type = fields.text("type").value_or("");
   if (type == "hello") return hello_of(fields);
   if (type == "stop") return Stop{};
+  if (type == "pong") return Pong{};
   if (type != "result" && type != "update")
-    return Malformed{"The frame's type must be hello, result, update or stop."};
+    return Malformed{"The frame's type must be hello, result, update, pong or stop."};
   const auto id = fields.integer("id");
   if (!id) return Malformed{fmt::format("The {} lacks the integer id of its run frame.", type)};
   if (type == "update") return Update{*id, update_of(fields)};

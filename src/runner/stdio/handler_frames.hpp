@@ -17,11 +17,15 @@
 namespace postrider::runner::stdio {
 
 inline constexpr std::int64_t protocol_version = 1;
+inline constexpr std::string_view ping_frame = "{\"type\":\"ping\"}\n";
+inline constexpr std::string_view exit_frame = "{\"type\":\"exit\"}\n";
 using AttemptId = std::int64_t;
 
 struct Hello {
   std::int64_t protocol = 0;
   std::optional<std::size_t> concurrency;
+  bool answers_pings = false;
+  std::int64_t pid = 0;  ///< of a parent that may be ended if its attempts do not stop
 };
 struct HandlerException {
   std::string type;
@@ -37,10 +41,11 @@ struct Update {
   Result<AttemptUpdate> change;  ///< without the ids of the job and the dispatch
 };
 struct Stop {};
+struct Pong {};
 struct Malformed {
   std::string reason;
 };
-using HandlerFrame = std::variant<Malformed, Hello, AttemptResult, Update, Stop>;
+using HandlerFrame = std::variant<Malformed, Hello, AttemptResult, Update, Stop, Pong>;
 
 [[nodiscard]] HandlerFrame parse_frame(std::string_view text);
 

@@ -92,6 +92,10 @@ std::size_t HandlerLink::unread() const {
   return is_pipe && ioctl(frames, FIONREAD, &bytes) == 0 ? static_cast<std::size_t>(bytes) : 0;
 }
 
+void HandlerLink::kill_parent(std::int64_t pid) const {
+  if (!is_child() && pid == getppid()) signal_pidfd(ends_.exit, SIGKILL);
+}
+
 void HandlerLink::kill_child() const {
   signal_group(ends_, SIGKILL);
   signal_pidfd(ends_.exit, SIGKILL);  // It may have left its group.

@@ -3,6 +3,7 @@
 /// The pipes to one handler process, which is either a child or the parent of this process.
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <span>
@@ -43,6 +44,8 @@ class HandlerLink {
   /// Tells the handler that no more frames will come.
   void close_input() { ends_.input.reset(); }
 
+  /// Kills the parent, provided that it is the process `pid` and not a wrapper around it.
+  void kill_parent(std::int64_t pid) const;
   /// Kills the child with its process group. Requires: `is_child()`.
   void kill_child() const;
   /// Kills what is left of the child's process group, and waits for the child.

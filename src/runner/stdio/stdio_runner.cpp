@@ -26,6 +26,7 @@
 #include "runner/common/orphan_guard.hpp"
 #include "runner/stdio/conversation.hpp"
 #include "runner/stdio/handler_link.hpp"
+#include "values/handler_faults.hpp"
 
 namespace postrider::runner::stdio {
 namespace {
@@ -33,6 +34,10 @@ namespace {
 constexpr std::size_t read_buffer_bytes = 256U << 10U;
 // How long a handler may take to exit once one of its pipes is closed.
 constexpr milliseconds exit_timeout{5'000};
+// A handler is pinged after it has been silent for this long, and has as long again to answer.
+constexpr milliseconds ping_interval{500};
+// How long a parent may take to exit when it is asked to.
+constexpr milliseconds parent_exit_timeout{2'000};
 // Bounds the last reads, in case something that the handler has started keeps writing.
 constexpr int max_final_reads = 16;
 
@@ -73,7 +78,16 @@ class StdioRunner final : public JobRunner {
     return greeting_.value_or(Result<void>());
   }
 
-  JobRunnerTraits traits() const override { return {"stdio", slots_, false, true}; }
+  JobRunnerTraits traits() const override {
+    const bool in_parent = options_.command.empty();
+    return {.name = "stdio",
+            .slots = slots_,
+            .crash_kills_worker = false,
+            .can_kill = !in_parent,
+            .shares_process = true,
+            .restarts_when_stuck = in_parent};
+  }
+  bool responsive() const noexcept override { return responsive_; }
   /// The handler gets the name of the job, and answers `no_handler` if it does not know it.
   Result<void> check_job(std::string_view /*job*/) const override { return {}; }
 
@@ -173,7 +187,8 @@ class StdioRunner final : public JobRunner {
                                    {link_ ? link_->read_descriptor() : -1, POLLIN, 0},
                                    {has_output ? link_->write_descriptor() : -1, POLLOUT, 0},
                                    {link_ ? link_->exit_descriptor() : -1, POLLIN, 0}}};
-    const auto limit = exit_by_ ? exit_by_ : hello_by_;
+    auto limit = exit_by_ ? exit_by_ : hello_by_;
+    if (!limit) limit = ping_at_;
     ::poll(watched.data(), watched.size(),
            limit ? static_cast<int>(limit->remaining().count()) : -1);
     if (link_ && watched[1].revents != 0) conversation_.receive(link_->read(buffer_));
@@ -197,7 +212,6 @@ class StdioRunner final : public JobRunner {
         killed_ = true;
         end_link("The handler was killed, because an attempt did not stop when it was cancelled.");
       }
-      conversation_.abandon(dispatch);
     }
     closing_ = closing_ || asked.close;
   }
@@ -217,12 +231,50 @@ class StdioRunner final : public JobRunner {
           "newline, and flush it.");
     }
     if (!closing_ && !link_->is_broken()) return;
-    const bool busy = closing_ && (conversation_.open_attempts() > 0 || hello_by_);
+    const bool busy = closing_ && (conversation_.open_attempts() > 0 || hello_by_ || !responsive_);
+    if (busy && !link_->is_child() && !link_->is_broken() && !end_parent()) return;
     if (!link_->is_child() || busy) return end_link("");
     if (closing_) link_->close_input();
     if (!exit_by_) exit_by_ = Deadline::after(exit_timeout);
     if (exit_by_->passed())
       end_link("The handler was killed, because it closed a pipe but kept running.");
+  }
+
+  /// Other workers may now start the jobs that the parent still runs, so it must not go on. Returns
+  /// false while the parent has time to exit by itself.
+  bool end_parent() {
+    const auto pid = conversation_.hello().pid;
+    const bool frozen = !responsive_ && frozen_by_.passed();
+    if (pid == 0 || (conversation_.open_attempts() == 0 && !frozen)) return true;
+    if (!exit_by_) {
+      conversation_.ask_to_exit();
+      exit_by_ = Deadline::after(responsive_ ? parent_exit_timeout : ping_interval);
+    }
+    if (!exit_by_->passed()) return false;
+    conversation_.log(Severity::error, "handler_killed",
+                      {{"detail", "The application did not exit when it was asked to."}});
+    link_->kill_parent(pid);
+    return true;
+  }
+
+  /// Only one ping is ever unanswered, so a frozen handler costs no memory.
+  void watch_silence(bool heard) {
+    const bool pings = link_ && conversation_.hello().answers_pings;
+    if (heard || !pings) {
+      responsive_ = true;
+      pinged_ = false;
+      ping_at_ = pings ? std::optional(Deadline::after(ping_interval)) : std::nullopt;
+      return;
+    }
+    if (!ping_at_ || !ping_at_->passed()) return;
+    if (std::exchange(pinged_, true)) {
+      responsive_ = false;
+      ping_at_.reset();
+    } else {
+      conversation_.ping();
+      frozen_by_ = Deadline::after(idle_silence_limit);
+      ping_at_ = Deadline::after(ping_interval);
+    }
   }
 
   /// `reason` is empty if the handler has ended by itself.
@@ -288,6 +340,7 @@ class StdioRunner final : public JobRunner {
 
   void pass_on_effects() {
     auto effects = conversation_.take_effects();
+    watch_silence(effects.heard);
     write_to_standard_error(effects.output);
     reports_.push(std::move(effects.reports));
     if (!effects.updates.empty()) {
@@ -305,6 +358,7 @@ class StdioRunner final : public JobRunner {
   const StdioOptions options_;
   AttemptDesk& desk_;
   std::atomic<std::size_t> slots_ = 1;
+  std::atomic<bool> responsive_ = true;
   BoundedQueue<RunnerReport> reports_{StdioOptions::max_slots};
   Bell bell_;
 
@@ -325,6 +379,9 @@ class StdioRunner final : public JobRunner {
   OomWatch::Mark oom_mark_;
   std::optional<Deadline> hello_by_;
   std::optional<Deadline> exit_by_;
+  std::optional<Deadline> ping_at_;  // when the next ping, or the answer to the last, is due
+  Deadline frozen_by_ = Deadline::after(idle_silence_limit);
+  bool pinged_ = false;
   bool killed_ = false;
   bool closing_ = false;
   bool parent_gone_ = false;

@@ -73,6 +73,8 @@ Job to_job(const Tables& tables, const JobEntry& entry) {
   job.snoozes = columns->snoozes;
   job.interruptions = columns->interruptions;
   job.cancel_requested = columns->cancel_requested_at.has_value();
+  job.last_code = delivery->failure_code;
+  job.serial = !columns->policy.serial_key.empty();
   job.hooks = hook_context(columns->policy.hooks, *tables.event_of(*delivery).event);
   return job;
 }

@@ -50,6 +50,8 @@ JobColumns read_job_columns(const Rows& rows, int row) {
   job.cancel_requested = rows.boolean(row, 15);
   if (!rows.is_null(row, 16)) read_hooks(rows.text(row, 16), read);
   read.dispatch_id = DispatchId(rows.uuid(row, 17));
+  job.last_code = rows.text(row, 18);
+  job.serial = rows.boolean(row, 19);
   auto delays = decode_durations(rows.text(row, 7));
   if (delays) {
     job.retry_delays = std::move(delays).value();

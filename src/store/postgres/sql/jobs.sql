@@ -320,6 +320,7 @@ taken AS (
     d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
     d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
     d.interruptions, d.cancel_requested_at IS NOT NULL AS cancel_requested, d.hooks, d.dispatch_id,
+    d.failure_code, d.serial_key IS NOT NULL AS has_serial_key,
     c.now, d.delivery_timeout_at, d.checkpoint, s.place, s.serial),
 charged AS (
   UPDATE {schema}{prefix}outbox_queues AS q
@@ -335,7 +336,8 @@ charged AS (
 SELECT
   t.id, t.event_seq, t.event_id, t.route, t.job, t.queue, t.attempts, t.retry_delays,
   t.timeout_ms, t.timeout_limit_ms, t.on_worker_death, t.max_deaths, t.deaths, t.snoozes,
-  t.interruptions, t.cancel_requested, t.hooks, t.dispatch_id, t.now, t.delivery_timeout_at,
+  t.interruptions, t.cancel_requested, t.hooks, t.dispatch_id, t.failure_code, t.has_serial_key,
+  t.now, t.delivery_timeout_at,
   t.checkpoint, e.seq, e.id AS event_uuid, e.aggregate_type, e.aggregate_id, e.aggregate_version,
   e.type, e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot,
   t.serial, (SELECT count(*) FROM fitting) < (SELECT count(*) FROM picked) AS cut
@@ -406,11 +408,13 @@ taken AS (
     d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
     d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
     d.interruptions, d.cancel_requested_at IS NOT NULL AS cancel_requested, d.hooks, d.dispatch_id,
+    d.failure_code, d.serial_key IS NOT NULL AS has_serial_key,
     p.now, d.delivery_timeout_at, d.checkpoint, p.place)
 SELECT
   t.id, t.event_seq, t.event_id, t.route, t.job, t.queue, t.attempts, t.retry_delays,
   t.timeout_ms, t.timeout_limit_ms, t.on_worker_death, t.max_deaths, t.deaths, t.snoozes,
-  t.interruptions, t.cancel_requested, t.hooks, t.dispatch_id, t.now, t.delivery_timeout_at,
+  t.interruptions, t.cancel_requested, t.hooks, t.dispatch_id, t.failure_code, t.has_serial_key,
+  t.now, t.delivery_timeout_at,
   t.checkpoint, e.seq, e.id AS event_uuid, e.aggregate_type, e.aggregate_id, e.aggregate_version,
   e.type, e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot,
   false AS serial, (SELECT count(*) FROM taken) < (SELECT count(*) FROM picked) AS cut, a.*
@@ -560,6 +564,7 @@ SELECT
   d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
   d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
   d.interruptions, d.cancel_requested_at IS NOT NULL AS cancel_requested, d.hooks, d.dispatch_id,
+  d.failure_code, d.serial_key IS NOT NULL AS has_serial_key,
   c.now, d.delivery_timeout_at, d.checkpoint,
   e.seq, e.id AS event_uuid, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type,
   e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot
@@ -868,6 +873,7 @@ taken AS (
     d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
     d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
     d.interruptions, d.cancel_requested_at IS NOT NULL AS cancel_requested, d.hooks, d.dispatch_id,
+    d.failure_code, d.serial_key IS NOT NULL AS has_serial_key,
     c.now, d.delivery_timeout_at, d.checkpoint, s.place, s.serial),
 charged AS (
   UPDATE {schema}{prefix}outbox_queues AS q
@@ -883,7 +889,8 @@ charged AS (
 SELECT
   t.id, t.event_seq, t.event_id, t.route, t.job, t.queue, t.attempts, t.retry_delays,
   t.timeout_ms, t.timeout_limit_ms, t.on_worker_death, t.max_deaths, t.deaths, t.snoozes,
-  t.interruptions, t.cancel_requested, t.hooks, t.dispatch_id, t.now, t.delivery_timeout_at,
+  t.interruptions, t.cancel_requested, t.hooks, t.dispatch_id, t.failure_code, t.has_serial_key,
+  t.now, t.delivery_timeout_at,
   t.checkpoint, e.seq, e.id AS event_uuid, e.aggregate_type, e.aggregate_id, e.aggregate_version,
   e.type, e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot,
   t.serial, (SELECT count(*) FROM fitting) < (SELECT count(*) FROM picked) AS cut
@@ -1019,11 +1026,13 @@ WITH started AS (
     d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
     d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
     d.interruptions, d.cancel_requested_at IS NOT NULL AS cancel_requested, d.hooks, d.dispatch_id,
+    d.failure_code, d.serial_key IS NOT NULL AS has_serial_key,
     c.now, d.delivery_timeout_at, d.checkpoint)
 SELECT
   t.id, t.event_seq, t.event_id, t.route, t.job, t.queue, t.attempts, t.retry_delays,
   t.timeout_ms, t.timeout_limit_ms, t.on_worker_death, t.max_deaths, t.deaths, t.snoozes,
-  t.interruptions, t.cancel_requested, t.hooks, t.dispatch_id, t.now, t.delivery_timeout_at,
+  t.interruptions, t.cancel_requested, t.hooks, t.dispatch_id, t.failure_code, t.has_serial_key,
+  t.now, t.delivery_timeout_at,
   t.checkpoint, e.seq, e.id AS event_uuid, e.aggregate_type, e.aggregate_id, e.aggregate_version,
   e.type, e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot
 FROM started AS t
@@ -1201,6 +1210,7 @@ SELECT
   d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
   d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
   d.interruptions, d.cancel_requested_at IS NOT NULL AS cancel_requested, d.hooks, d.dispatch_id,
+  d.failure_code, d.serial_key IS NOT NULL AS has_serial_key,
   d.worker, l.worker_died, e.type, e.aggregate_type, e.aggregate_id, e.headers
 FROM lost AS l
   INNER JOIN {schema}{prefix}outbox_deliveries AS d ON d.id = l.id

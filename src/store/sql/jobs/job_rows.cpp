@@ -93,6 +93,8 @@ DispatchedJob read_dispatched_job(const Query& row) {
   if (!row.is_null(18)) read.worker = reader.id<WorkerId>(18);
   read.checkpoint = row.text(19);
   read.hooks = reader.hooks(20);
+  read.job.last_code = row.text(21);
+  read.job.serial = !row.is_null(22);
   read.malformed = reader.take_fault();
   return read;
 }

@@ -115,7 +115,7 @@ WHERE id = :id
 SELECT d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
   d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
   d.interruptions, d.cancel_requested_at, d.dispatch_id, d.delivery_timeout_at, d.worker,
-  d.checkpoint, d.hooks
+  d.checkpoint, d.hooks, d.failure_code, d.serial_key
 FROM {prefix}outbox_deliveries AS d
 WHERE d.id = :id
   AND d.status = 'dispatched'
@@ -218,7 +218,7 @@ WHERE d.status = 'dispatched'
 SELECT d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
   d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
   d.interruptions, d.cancel_requested_at, d.dispatch_id, d.delivery_timeout_at, d.worker,
-  d.checkpoint, d.hooks
+  d.checkpoint, d.hooks, d.failure_code, d.serial_key
 FROM {prefix}outbox_deliveries AS d
 WHERE d.status = 'dispatched'
   AND d.worker IS NOT NULL
@@ -231,7 +231,7 @@ LIMIT :limit;
 SELECT d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
   d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
   d.interruptions, d.cancel_requested_at, d.dispatch_id, d.delivery_timeout_at, d.worker,
-  d.checkpoint, d.hooks
+  d.checkpoint, d.hooks, d.failure_code, d.serial_key
 FROM {prefix}outbox_deliveries AS d
 WHERE d.status = 'dispatched'
   AND d.kind = 'job'
