@@ -33,8 +33,9 @@ type outcome struct {
 func (o *outcome) Error() string { return "postrider: " + o.kind + " " + o.code }
 
 // Retry returns an error that uses an attempt and runs the handler again after delay, or after the
-// next retry delay if delay is 0. The code has 1 to 64 characters of a-z, 0-9 and _. It is stored
-// and logged together with the detail, so keep personal data out of both.
+// next retry delay if delay is 0. The code is a short word such as "smtp_busy"; longer text counts
+// as detail. Both are stored and logged, so keep personal data out of them. To log a cause without
+// storing it, wrap the outcome: fmt.Errorf("%w: %v", postrider.Retry("smtp_busy", "", 0), err).
 func Retry(code, detail string, delay time.Duration) error {
 	return &outcome{"retry", code, detail, delay}
 }

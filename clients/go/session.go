@@ -5,15 +5,21 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
+	"os"
 	"runtime/debug"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
-const maxTraceback = 16 << 10
+const (
+	// How long cancelled handlers may take to return once Postrider has gone.
+	cancelTimeout    = 5 * time.Second
+	maxReportedNames = 1000
+)
 
 // frame has the fields of all frames that Postrider sends; see docs/reference/handler-protocol.md.
 type frame struct {
@@ -55,6 +61,8 @@ type outgoing struct {
 	ID          *int64     `json:"id,omitempty"`
 	Protocol    int        `json:"protocol,omitempty"`
 	Concurrency int        `json:"concurrency,omitempty"`
+	Ping        bool       `json:"ping,omitempty"`
+	Pid         int        `json:"pid,omitempty"`
 	Outcome     string     `json:"outcome,omitempty"`
 	Code        string     `json:"code,omitempty"`
 	Detail      string     `json:"detail,omitempty"`
@@ -67,8 +75,7 @@ type outgoing struct {
 }
 
 type exception struct {
-	Type      string `json:"type"`
-	Traceback string `json:"traceback"`
+	Type string `json:"type"`
 }
 
 // session is one connection to Postrider.
@@ -77,10 +84,12 @@ type session struct {
 	values context.Context
 	wake   chan struct{} // tells the writer that unsent is not empty
 	closed chan struct{}
+	ready  atomic.Bool
 
 	mutex   sync.Mutex
 	running map[int64]*Attempt
 	unsent  []*outgoing
+	missing map[string]bool // the names that were logged as having no handler
 }
 
 // valuesOnly keeps a context's values, but not its cancellation: a graceful stop lets handlers finish.
@@ -90,12 +99,18 @@ func (valuesOnly) Deadline() (time.Time, bool) { return time.Time{}, false }
 func (valuesOnly) Done() <-chan struct{}       { return nil }
 func (valuesOnly) Err() error                  { return nil }
 
-// runSession returns when the input ends, after cancelling the handlers that still run.
-func runSession(ctx context.Context, worker *Worker, input io.Reader, output io.Writer) error {
+// runSession returns when the input has ended, and so have the handlers that still ran. The program
+// is nil if it has started this process.
+func runSession(ctx context.Context, worker *Worker, program *os.Process, input io.Reader, output io.Writer) error {
 	s := &session{worker: worker, values: valuesOnly{ctx}, wake: make(chan struct{}, 1),
-		closed: make(chan struct{}), running: map[int64]*Attempt{}}
-	s.send(&outgoing{Type: "hello", Protocol: 1, Concurrency: worker.Concurrency})
-	go s.write(ctx.Done(), output)
+		closed: make(chan struct{}), running: map[int64]*Attempt{}, missing: map[string]bool{}}
+	hello := &outgoing{Type: "hello", Protocol: 1, Concurrency: worker.Concurrency, Ping: true}
+	if !worker.KeepProcess {
+		hello.Pid = os.Getpid()
+	}
+	s.send(hello)
+	go s.write(output)
+	go s.stopWhenDone(ctx, program)
 	defer s.close()
 	reader := bufio.NewReaderSize(input, 1<<16)
 	for {
@@ -115,7 +130,7 @@ func runSession(ctx context.Context, worker *Worker, input io.Reader, output io.
 
 // write sends all frames that have accumulated with one call. It also encodes them, because that
 // would make the stack of each handler's new goroutine grow.
-func (s *session) write(stop <-chan struct{}, output io.Writer) {
+func (s *session) write(output io.Writer) {
 	var batch []*outgoing
 	var encoded bytes.Buffer
 	encoder := json.NewEncoder(&encoded)
@@ -123,9 +138,6 @@ func (s *session) write(stop <-chan struct{}, output io.Writer) {
 		select {
 		case <-s.closed:
 			return
-		case <-stop:
-			stop = nil
-			s.send(&outgoing{Type: "stop"})
 		case <-s.wake:
 			s.mutex.Lock()
 			batch, s.unsent = s.unsent, batch[:0]
@@ -153,18 +165,57 @@ func (s *session) send(message *outgoing) {
 
 func (s *session) close() {
 	close(s.closed)
+	for _, attempt := range s.attempts() {
+		attempt.cancel()
+	}
+	for giveUpAt := time.Now().Add(cancelTimeout); len(s.attempts()) > 0 && time.Now().Before(giveUpAt); {
+		time.Sleep(20 * time.Millisecond)
+	}
+	s.exitIfBusy()
+}
+
+func (s *session) attempts() []*Attempt {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
+	var all []*Attempt
 	for _, attempt := range s.running {
-		attempt.cancel()
+		all = append(all, attempt)
+	}
+	return all
+}
+
+// exitIfBusy ends the process if handlers still run, because other workers may now start their jobs.
+func (s *session) exitIfBusy() {
+	var names []string
+	for _, attempt := range s.attempts() {
+		if len(names) < 10 {
+			names = append(names, attempt.describe())
+		}
+	}
+	if len(names) > 0 && !s.worker.KeepProcess {
+		s.worker.logf("The process exits, because the worker has stopped and these handlers have not: %s.",
+			strings.Join(names, ", "))
+		os.Exit(exitJobsWereReleased)
 	}
 }
 
 func (s *session) dispatch(received *frame) {
-	if received.Type == "run" {
+	switch received.Type {
+	case "run":
 		s.start(received)
-		return
+	case "ready":
+		s.ready.Store(true)
+	case "ping":
+		s.send(&outgoing{Type: "pong"})
+	case "exit":
+		s.exitIfBusy()
+	default:
+		s.notify(received)
 	}
+}
+
+// notify passes a frame to the attempt that it names.
+func (s *session) notify(received *frame) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	attempt := s.running[received.ID]
@@ -219,17 +270,31 @@ func (s *session) call(ctx context.Context, attempt *Attempt) {
 	var result *outgoing
 	defer func() {
 		if result == nil { // This also covers runtime.Goexit.
-			value := recover()
-			result = exceptionResult("panic", fmt.Sprintf("panic: %v\n\n%s", value, debug.Stack()))
+			s.worker.logf("%s failed: panic: %v\n\n%s", attempt.describe(), recover(), debug.Stack())
+			result = exceptionResult("panic")
 		}
 		s.finish(attempt, result)
 	}()
 	if handler := s.worker.find(attempt.run); handler != nil {
-		result = resultOf(ctx, handler(ctx, attempt))
-	} else if attempt.run.Job != "" { // During a rolling deployment, a newer worker may have the handler.
-		result = resultOf(ctx, &outcome{kind: "snooze", code: "no_handler", delay: 15 * time.Second})
+		result = s.worker.resultOf(ctx, attempt, handler(ctx, attempt))
+	} else if job := attempt.run.Job; job != "" { // During a rolling deployment, a newer worker may have the handler.
+		s.reportMissing("The job %q has no handler, so it waits for a worker that has one.", job)
+		result = &outgoing{Outcome: "snooze", Code: "no_handler", DelayMs: 15_000}
 	} else {
-		result = resultOf(ctx, Fail("no_handler", ""))
+		s.reportMissing("The message type %q has no handler, so its messages are set aside as dead letters.", attempt.Type)
+		result = &outgoing{Outcome: "fail", Code: "no_handler"}
+	}
+}
+
+func (s *session) reportMissing(format, name string) {
+	s.mutex.Lock()
+	isNew := !s.missing[name] && len(s.missing) < maxReportedNames
+	if isNew {
+		s.missing[name] = true
+	}
+	s.mutex.Unlock()
+	if isNew {
+		s.worker.logf(format, name)
 	}
 }
 
@@ -243,31 +308,6 @@ func (s *session) finish(attempt *Attempt, result *outgoing) {
 	s.mutex.Unlock()
 	result.Type, result.ID = "result", &attempt.run.ID
 	s.send(result)
-}
-
-func resultOf(ctx context.Context, err error) *outgoing {
-	var chosen *outcome
-	switch {
-	case err == nil:
-		return &outgoing{Outcome: "done"}
-	case errors.As(err, &chosen):
-		return &outgoing{Outcome: chosen.kind, Code: chosen.code, Detail: clip(chosen.detail, 200),
-			DelayMs: chosen.delay.Milliseconds()}
-	case errors.Is(err, ErrContentConflict):
-		return &outgoing{Outcome: "fail", Code: "content_conflict"}
-	case errors.Is(err, context.Canceled) && ctx.Err() != nil:
-		return &outgoing{Outcome: "cancelled"}
-	}
-	cause := err
-	for errors.Unwrap(cause) != nil {
-		cause = errors.Unwrap(cause)
-	}
-	return exceptionResult(fmt.Sprintf("%T", cause), fmt.Sprintf("%+v", err))
-}
-
-func exceptionResult(kind, traceback string) *outgoing {
-	return &outgoing{Outcome: "retry", Code: "exception", Detail: kind,
-		Exception: &exception{kind, clip(traceback, maxTraceback)}}
 }
 
 func clip(text string, length int) string {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"log"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -93,6 +94,11 @@ type Worker struct {
 	Args []string
 	// Relay makes that command also deliver events to the routes of its configuration.
 	Relay bool
+	// ErrorLog receives the errors and panics of handlers. If it is nil, the standard logger does.
+	ErrorLog *log.Logger
+	// A handler that still runs when the worker has stopped could overlap its job's next attempt, so
+	// the worker then ends the process with exit code 75. KeepProcess prevents that.
+	KeepProcess bool
 
 	jobs, messages map[string]Handler
 }
@@ -109,7 +115,8 @@ func (w *Worker) Message(eventType string, handler Handler) {
 }
 
 // Work starts `postrider worker`, and runs the jobs of the queues, or of the queue "default". When
-// ctx is done, it lets running handlers finish and returns nil.
+// ctx is done, it lets running handlers finish and returns nil. SIGINT or SIGTERM then cancels
+// the handlers, and a further signal ends the process.
 //
 // If Postrider has started this process with --stdio, its command line replaces the arguments.
 func (w *Worker) Work(ctx context.Context, queues ...string) error {
@@ -135,7 +142,7 @@ func (w *Worker) serve(ctx context.Context, words []string, variables ...string)
 		if err != nil {
 			return err
 		}
-		return runSession(ctx, w, os.Stdin, output)
+		return runSession(ctx, w, nil, os.Stdin, output)
 	}
 	if w.Relay {
 		words = append(words, "--relay")
@@ -155,7 +162,7 @@ func (w *Worker) serve(ctx context.Context, words []string, variables ...string)
 	if err := command.Start(); err != nil {
 		return programError(words[0], err)
 	}
-	sessionErr := runSession(ctx, w, input, output)
+	sessionErr := runSession(ctx, w, command.Process, input, output)
 	output.Close()
 	if err := programError(words[0], command.Wait()); err != nil {
 		return err

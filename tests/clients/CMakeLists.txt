@@ -53,6 +53,16 @@ foreach(language python typescript go)
 endforeach()
 client_test(bundles typescript_client "" -m unittest -v bundles_test.Tools)
 client_test(first_program "" "" -m unittest -v first_program_test.FirstProgram)
+foreach(language python typescript go)
+  client_test(${language}.faults ${language}_client "CLIENT_LANGUAGE=${language}"
+              -m unittest -v faults_test.Sqlite)
+endforeach()
+foreach(store IN LISTS stores)
+  if(NOT store STREQUAL sqlite)
+    client_test(faults.${store} ${store} "CLIENT_LANGUAGE=python;CLIENT_STORE=${store}"
+                -m unittest -v faults_test.Server)
+  endif()
+endforeach()
 client_test(examples "go_client;typescript_client" "" -m unittest -v examples_test.Examples)
 
 if(TARGET postrider-launcher AND POSTRIDER_INSTALL AND TARGET postrider_publisher_redis)

@@ -1,6 +1,7 @@
 """The exceptions that the client raises, and those that a handler raises to choose its outcome."""
 
 from datetime import timedelta
+from enum import Enum
 
 Duration = timedelta | float
 """A number is in seconds."""
@@ -38,29 +39,55 @@ class ProgramError(Error):
     """The `postrider` program is missing or has failed. It has written the reason to standard error."""
 
 
+Reason = str | int | Enum | BaseException | None
+
+
+def text_of(reason: object) -> str | None:
+    """Exceptions and other objects can quote the payload, so only the name of their type is stored."""
+    value = reason.value if isinstance(reason, Enum) else reason
+    if value is None:
+        return None
+    return str(value)[:200] if isinstance(value, str | int | float) else type(value).__name__
+
+
 class Outcome(Exception):
-    def __init__(self, outcome: str, code: str | None = None, detail: str | None = None,
-                 delay: Duration | None = None) -> None:
+    result: dict[str, object] = {"outcome": "retry"}  # for a subclass that does not call __init__
+
+    def __init__(self, outcome: str, code: Reason = None, detail: Reason = None, delay: Duration | None = None) -> None:
         super().__init__(code or outcome)
-        self.result: dict[str, object] = {
-            "outcome": outcome, "code": code, "detail": detail and detail[:200],
-            "delay_ms": None if delay is None else milliseconds(delay)}
+        if isinstance(detail, BaseException):
+            self.__cause__ = detail
+        if isinstance(code, BaseException):
+            self.__cause__, code, detail = code, "exception", code if detail is None else detail
+        self.result = {"outcome": outcome, "code": text_of(code), "detail": text_of(detail),
+                       "delay_ms": None if delay is None else milliseconds(delay)}
+
+    def __reduce__(self) -> tuple[object, ...]:
+        """Lets an outcome come back from a child of multiprocessing, whatever its constructor takes."""
+        return restore_outcome, (type(self),), {"result": self.result}
+
+
+def restore_outcome(kind: type[Outcome]) -> Outcome:
+    return kind.__new__(kind)
 
 
 class Retry(Outcome):
     """Uses an attempt and runs the handler again, after `delay` or the next retry delay.
 
-    `code` has 1 to 64 characters of a-z, 0-9 and _. It is stored and logged together with `detail`.
+    `code` is a short word such as "smtp_busy", or a number. Longer text counts as `detail`. Both are stored, and
+    Postrider logs them. An exception goes to the logger "postrider", and only its type is stored.
     """
 
-    def __init__(self, code: str, detail: str | None = None, *, delay: Duration | None = None) -> None:
+    def __init__(self, code: Reason = None, detail: Reason = None, *, delay: Duration | None = None) -> None:
         super().__init__("retry", code, detail, delay)
 
 
 class Fail(Outcome):
     """Makes the job or message a dead letter without further attempts. The arguments are those of Retry."""
 
-    def __init__(self, code: str, detail: str | None = None) -> None:
+    result = {"outcome": "fail"}
+
+    def __init__(self, code: Reason = None, detail: Reason = None) -> None:
         super().__init__("fail", code, detail)
 
 

@@ -1,3 +1,5 @@
+import { delayOf, isScalar, OUTCOME, textOf, typeName } from "./reasons.js";
+
 /** The base class of the client's errors. Errors of the database driver pass through unchanged. */
 export class PostriderError extends Error {
   override name = this.constructor.name;
@@ -21,20 +23,40 @@ export class ContentConflict extends PostriderError {}
 /** The `postrider` program is missing or has failed. It has written the reason to standard error. */
 export class ProgramError extends PostriderError {}
 
+/** What {@link Retry} and {@link Fail} share. */
+class Failure<Options extends { detail?: string; cause?: unknown }> extends Error {
+  readonly code: string;
+  readonly options: Options;
+
+  constructor(reason?: unknown, options?: Options) {
+    const isCause = reason != null && !isScalar(reason);
+    const code = isCause ? "exception" : (textOf(reason) ?? "handler_error");
+    const cause = isCause ? reason : options?.cause;
+    super(code, cause === undefined ? undefined : { cause });
+    this.code = code;
+    const given = typeof options === "string" ? { detail: options } : options;
+    this.options = { ...(isCause && { detail: typeName(reason) }), ...given } as Options;
+  }
+}
+
 /**
  * Throw this to use an attempt and run the handler again, after `delayMs` or the next retry delay.
- * `code` has 1 to 64 characters of a-z, 0-9 and _. It is stored and logged together with `detail`.
+ * The first argument is a short code such as "smtp_busy", or a number. Longer text counts as `detail`. Both are stored,
+ * and Postrider logs them. An error, there or as `cause`, goes to the worker's logger, and only its type is stored.
  */
-export class Retry extends Error {
-  constructor(readonly code: string, readonly options: { detail?: string; delayMs?: number } = {}) {
-    super(code);
+export class Retry extends Failure<{ detail?: string; delayMs?: number; cause?: unknown }> {
+  /** @internal */
+  [OUTCOME](): object {
+    const { detail, delayMs } = this.options;
+    return { outcome: "retry", code: textOf(this.code), detail: textOf(detail), delay_ms: delayOf(delayMs) };
   }
 }
 
 /** Throw this to make the job or message a dead letter without further attempts. See {@link Retry}. */
-export class Fail extends Error {
-  constructor(readonly code: string, readonly options: { detail?: string } = {}) {
-    super(code);
+export class Fail extends Failure<{ detail?: string; cause?: unknown }> {
+  /** @internal */
+  [OUTCOME](): object {
+    return { outcome: "fail", code: textOf(this.code), detail: textOf(this.options.detail) };
   }
 }
 
@@ -42,6 +64,11 @@ export class Fail extends Error {
 export class Snooze extends Error {
   constructor(readonly delayMs: number) {
     super("snooze");
+  }
+
+  /** @internal */
+  [OUTCOME](): object {
+    return { outcome: "snooze", delay_ms: delayOf(this.delayMs) };
   }
 }
 

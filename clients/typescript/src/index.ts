@@ -11,6 +11,7 @@ export * from "./errors.js";
 export { Event, verifyWebhook } from "./event.js";
 export type { Aggregate, Verifier } from "./event.js";
 export type { StepKind } from "./barrier.js";
+export type { Logger } from "./results.js";
 export { Attempt, Worker } from "./worker.js";
 export type { Handler, ReceiveOptions, Update, WorkerOptions, WorkOptions } from "./worker.js";
 

@@ -1,49 +1,15 @@
-/** Runs handlers for the `postrider` program, by the protocol of docs/reference/handler-protocol.md. */
+/** Runs handlers for the `postrider` program. */
 
-import { inspect } from "node:util";
-import { ContentConflict, Fail, PostriderError, ProgramError, Retry, Snooze } from "./errors.js";
-import { contentHash, currentTrace, Event } from "./event.js";
+import { PostriderError, ProgramError } from "./errors.js";
+import { contentHash, Event } from "./event.js";
+import { JOBS_WERE_RELEASED, StopSignals } from "./process.js";
 import { type Names, start } from "./program.js";
 import type { HeldProgress } from "./progress.js";
+import { clip, guarded, type Logger } from "./results.js";
+import { type RunFrame, Session } from "./session.js";
 import type { Receipt } from "./statements.js";
 
-const JOBS_WERE_RELEASED = 75;
-const FIRST_FETCH_MS = 10_000;
-const MAX_TRACEBACK = 16 * 1024;
 const MAX_CHECKPOINT_BYTES = 64 * 1024;
-
-interface RunFrame {
-  type: "run";
-  id: number;
-  job?: string;
-  queue?: string;
-  delivery_id?: string;
-  attempt: number;
-  last_attempt: boolean;
-  timeout_ms: number;
-  checkpoint?: string | null;
-  receipt?: { consumer: string; source: string; message_id: string; content_hash: string };
-  event: {
-    id: string;
-    type: string;
-    aggregate_type: string | null;
-    aggregate_id: string | null;
-    content_type: string;
-    headers: Record<string, string>;
-    payload?: string;
-    payload_base64?: string;
-    topic?: string;
-    properties?: Record<string, string>;
-  };
-}
-
-interface State {
-  current?: boolean;
-  cancel_requested?: boolean;
-  error?: string;
-}
-
-type Frame = RunFrame | { type: "ready" } | { type: "cancel"; id: number } | ({ type: "state"; id: number } & State);
 
 export interface Update {
   percent?: number;
@@ -125,6 +91,14 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   }
 
   /** @internal */
+  describe(): string {
+    const { job } = this.#run;
+    const quoted = JSON.stringify;
+    const subject = job ? `Job ${job} ${this.jobId}` : `Message ${quoted(this.type)} ${quoted(this.id)}`;
+    return `${subject} (attempt ${this.number})`;
+  }
+
+  /** @internal */
   cancel(): void {
     (this.#controller ??= new AbortController()).abort();
   }
@@ -132,13 +106,20 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
 
 /**
  * A handler succeeds by returning. It can throw {@link Retry}, {@link Fail} or {@link Snooze}. Any other error is
- * logged with its stack, and the handler is retried.
+ * logged with its stack and its causes, and the handler is retried.
  */
 export type Handler<Payload = unknown> = (attempt: Attempt<Payload>) => unknown;
 
 export interface WorkerOptions extends Names {
   /** The number of handlers that run at once, by default 100. */
   concurrency?: number;
+  /** Receives the errors of handlers, by default `console`. */
+  logger?: Logger;
+  /**
+   * A handler that still runs when the worker has stopped could overlap its job's next attempt, so the worker then
+   * ends the process with exit code 75. This option prevents that.
+   */
+  keepProcess?: boolean;
 }
 
 interface ServeOptions {
@@ -148,7 +129,7 @@ interface ServeOptions {
   args?: string[];
   /** Makes the same child also deliver events to the routes of its configuration. */
   relay?: boolean;
-  /** Stops gracefully when it aborts. Without it, SIGINT and SIGTERM do so. */
+  /** Stops gracefully when it aborts. Without it, SIGINT and SIGTERM do so. Later signals stop sooner. */
   signal?: AbortSignal;
 }
 
@@ -209,135 +190,35 @@ export class Worker {
       : start([...words, ...(options.relay ? ["--relay"] : []), ...args, "--stdio", "-"], this.#options, variables);
     const find = ({ job, event }: RunFrame) =>
       job ? this.#jobs.get(job) : (this.#messages.get(event.type) ?? this.#messages.get("*"));
-    const session = new Session(program?.child.stdin ?? process.stdout, find, program && options.idleTimeoutMs);
-    const stop = () => session.send({ type: "stop" });
-    session.send({ type: "hello", protocol: 1, concurrency: this.#options.concurrency });
-    if (signal?.aborted) stop();
-    if (signal) signal.addEventListener("abort", stop);
-    else process.on("SIGINT", stop).on("SIGTERM", stop);
+    const { concurrency, logger = console, keepProcess = false } = this.#options;
+    const session: Session = new Session(program?.child.stdin ?? process.stdout, {
+      prepare: (run) => [new Attempt(run, session), find(run)],
+      logger: guarded(logger),
+      idleTimeoutMs: program && options.idleTimeoutMs,
+      keepProcess,
+    });
+    session.send({ type: "hello", protocol: 1, concurrency, ping: true, pid: keepProcess ? undefined : process.pid });
+    const signals = new StopSignals(() => {
+      session.send({ type: "stop" });
+      if (session.ready) program?.child.kill("SIGTERM"); // The second one shortens the shutdown.
+    });
+    const onAbort = () => {
+      signals.request();
+      signals.listen();
+    };
+    if (!signal) signals.listen();
+    else if (signal.aborted) onAbort();
+    else signal.addEventListener("abort", onAbort);
     try {
       const [code = 0] = await Promise.all([program?.exitCode, session.read(program?.child.stdout ?? process.stdin)]);
       if (code !== 0 && code !== JOBS_WERE_RELEASED) {
         throw new ProgramError(`postrider ${words[0]} failed with ${code}.`);
       }
     } finally {
-      signal?.removeEventListener("abort", stop);
-      process.off("SIGINT", stop).off("SIGTERM", stop);
-    }
-  }
-}
-
-/** One connection to Postrider. */
-class Session {
-  private readonly running = new Map<number, Attempt>();
-  private readonly states = new Map<number, (state: State) => void>();
-  private unsent = "";
-  private closed = false;
-  private idleTimer: NodeJS.Timeout | undefined;
-
-  constructor(
-    private output: NodeJS.WritableStream,
-    private find: (run: RunFrame) => Handler | undefined,
-    private idleTimeoutMs: number | undefined,
-  ) {
-    // A write fails when Postrider has gone, which the end of the input reports.
-    output.on("error", () => undefined);
-  }
-
-  async read(input: NodeJS.ReadableStream): Promise<void> {
-    let partial = "";
-    try {
-      for await (const chunk of input.setEncoding("utf8")) {
-        const lines = (chunk as string).split("\n");
-        lines[0] = partial + lines[0];
-        partial = lines.pop() ?? "";
-        for (const line of lines) this.dispatch(JSON.parse(line) as Frame);
-      }
-    } finally {
-      this.closed = true;
-      clearTimeout(this.idleTimer);
-      for (const attempt of this.running.values()) attempt.cancel();
-      for (const resolve of this.states.values()) resolve({});
-    }
-  }
-
-  ask(id: number, fields: object): Promise<State> {
-    if (this.closed || !this.running.has(id)) return Promise.resolve({});
-    this.send({ type: "update", id, ...fields });
-    return new Promise((resolve) => this.states.set(id, resolve));
-  }
-
-  /** Frames that are sent in one turn of the event loop share a write. */
-  send(frame: object): void {
-    if (this.unsent === "") setImmediate(() => this.flush());
-    this.unsent += `\x1e${JSON.stringify(frame)}\n`;
-  }
-
-  private flush(): void {
-    if (!this.closed) this.output.write(this.unsent);
-    this.unsent = "";
-  }
-
-  private dispatch(frame: Frame): void {
-    if (frame.type === "run") {
-      void this.start(frame);
-    } else if (frame.type === "ready") {
-      this.watchIdleness(FIRST_FETCH_MS);
-    } else if (frame.type === "cancel") {
-      this.running.get(frame.id)?.cancel();
-    } else if (frame.type === "state") {
-      this.states.get(frame.id)?.(frame);
-      this.states.delete(frame.id);
-    }
-  }
-
-  private async start(run: RunFrame): Promise<void> {
-    const { id } = run;
-    const attempt = new Attempt(run, this);
-    this.running.set(id, attempt);
-    this.watchIdleness();
-    try {
-      const handler = this.find(run);
-      if (!handler) throw run.job ? new NoJobHandler() : new Fail("no_handler");
-      // Once it is in use, AsyncLocalStorage slows down every promise, so untraced events leave it alone.
-      await (attempt.headers.traceparent ? currentTrace.run(attempt.headers, handler, attempt) : handler(attempt));
-      this.send({ type: "result", id, outcome: "done" });
-    } catch (error) {
-      this.send({ type: "result", id, ...resultOf(error, attempt) });
-    }
-    this.running.delete(id);
-    this.watchIdleness();
-  }
-
-  private watchIdleness(minimumMs = 0): void {
-    if (this.idleTimeoutMs === undefined) return;
-    clearTimeout(this.idleTimer);
-    if (this.running.size === 0 && !this.closed) {
-      this.idleTimer = setTimeout(() => this.send({ type: "stop" }), Math.max(this.idleTimeoutMs, minimumMs));
+      signal?.removeEventListener("abort", onAbort);
+      signals.close();
     }
   }
 }
 
 const whole = (value: number | undefined) => value && Math.round(value);
-
-/** Postrider refuses JSON with half of a surrogate pair, which slicing can leave behind. */
-const clip = (text: string | undefined, length: number) => text && Buffer.from(text.slice(0, length)).toString();
-
-/** During a rolling deployment, a newer worker may have the handler, so the job is snoozed. */
-class NoJobHandler extends Error {}
-
-function resultOf(error: unknown, attempt: Attempt): object {
-  if (error instanceof NoJobHandler) return { outcome: "snooze", code: "no_handler", delay_ms: 15_000 };
-  if (error instanceof Retry) {
-    const { detail, delayMs } = error.options;
-    return { outcome: "retry", code: error.code, detail: clip(detail, 200), delay_ms: whole(delayMs) };
-  }
-  if (error instanceof Fail) return { outcome: "fail", code: error.code, detail: clip(error.options.detail, 200) };
-  if (error instanceof Snooze) return { outcome: "snooze", delay_ms: whole(error.delayMs) };
-  if (error instanceof ContentConflict) return { outcome: "fail", code: "content_conflict" };
-  if (error instanceof Error && error.name === "AbortError" && attempt.signal.aborted) return { outcome: "cancelled" };
-  const type = error instanceof Error ? error.constructor.name : typeof error;
-  // Unlike inspect, the stack leaves out an error's own fields, where drivers keep the values of a query.
-  const traceback = clip(error instanceof Error ? error.stack : inspect(error), MAX_TRACEBACK);
-  return { outcome: "retry", code: "exception", detail: type, exception: { type, traceback } };
-}

@@ -223,6 +223,8 @@ func serve[Tx any](ctx context.Context, mode string, driver postrider.Driver[Tx]
 func run(ctx context.Context, mode string) error {
 	if mode == "conformance" {
 		return serveConformance(ctx)
+	} else if mode == "faults" {
+		return serveFaults(ctx)
 	}
 	store, err := url.Parse(os.Getenv("ACTOR_STORE"))
 	if err != nil {

@@ -1,0 +1,97 @@
+"""Calls a handler, and turns whatever it does into a result."""
+
+import asyncio
+import inspect
+import logging
+import queue
+import threading
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
+
+from . import _django
+from ._errors import ContentConflict, Fail, Outcome
+
+if TYPE_CHECKING:
+    from ._worker import Attempt
+
+Frame = dict[str, Any]
+log = logging.getLogger("postrider")
+
+
+class Threads:
+    """Runs plain handlers. ThreadPoolExecutor will not do, because it joins its threads at exit: a process that a
+    handler has forked then fails, and a stuck handler keeps the application alive."""
+
+    def __init__(self) -> None:
+        self._calls: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
+        self._count = 0
+
+    def submit(self, call: Callable[[], None], busy: int) -> None:
+        """`busy` is the number of earlier calls that have not ended."""
+        if busy >= self._count:
+            threading.Thread(target=self._serve, name=f"postrider_{self._count}", daemon=True).start()
+            self._count += 1
+        self._calls.put(call)
+
+    def close(self) -> None:
+        for _ in range(self._count):
+            self._calls.put(None)
+
+    def _serve(self) -> None:
+        while call := self._calls.get():
+            call()
+            del call  # It holds the payload.
+
+
+def is_async(handler: Callable[..., object]) -> bool:
+    return inspect.iscoroutinefunction(handler) or inspect.iscoroutinefunction(type(handler).__call__)
+
+
+def call_sync(handler: Callable[["Attempt"], object], attempt: "Attempt") -> Frame:
+    try:
+        with _django.job_scope():
+            result = handler(attempt)
+        if inspect.isawaitable(result):
+            raise TypeError("The handler returned an awaitable. Define it with `async def`.")
+        if inspect.isgenerator(result) or inspect.isasyncgen(result):
+            raise TypeError("The handler is a generator, so its code has not run. Remove `yield` from it.")
+    except BaseException as error:  # Even sys.exit() in a handler ends only its attempt.
+        return result_of(error, attempt)
+    return {"outcome": "done"}
+
+
+async def call_async(handler: Callable[["Attempt"], Any], attempt: "Attempt") -> Frame:
+    try:
+        async with _django.async_job_scope():
+            await handler(attempt)
+    except (KeyboardInterrupt, GeneratorExit):
+        raise
+    except BaseException as error:
+        return result_of(error, attempt)
+    return {"outcome": "done"}
+
+
+def result_of(error: BaseException, attempt: "Attempt") -> Frame:
+    """An exception's message can quote the payload, so Postrider gets only its type."""
+    error = chosen_outcome(error) or error
+    if isinstance(error, Outcome):
+        if error.__cause__:
+            log.warning("%s raised %s.", attempt._describe(), type(error).__name__, exc_info=error)
+        return error.result
+    if isinstance(error, asyncio.CancelledError) and attempt.cancelled.is_set():
+        return {"outcome": "cancelled"}
+    log.error("%s failed.", attempt._describe(), exc_info=error)
+    if isinstance(error, ContentConflict):
+        return Fail("content_conflict").result
+    name = type(error).__name__
+    return {"outcome": "retry", "code": "exception", "detail": name, "exception": {"type": name}}
+
+
+def chosen_outcome(error: BaseException) -> Outcome | None:
+    """A task group wraps an outcome in an exception group. It counts if the group holds nothing but outcomes."""
+    if isinstance(error, Outcome):
+        return error
+    if not any(kind.__name__ == "BaseExceptionGroup" for kind in type(error).__mro__):  # Python 3.10 lacks the class.
+        return None
+    outcomes = [chosen_outcome(each) for each in getattr(error, "exceptions", ())]
+    return outcomes[0] if outcomes and None not in outcomes else None

@@ -1,0 +1,200 @@
+"""One connection to the `postrider` program, by the protocol of docs/reference/handler-protocol.md."""
+
+import asyncio
+import contextlib
+import contextvars
+import json
+import os
+import signal
+import subprocess
+import sys
+import threading
+from collections.abc import Callable
+from typing import IO, TYPE_CHECKING
+
+from ._calls import Frame, Threads, call_async, call_sync, is_async, log, result_of
+from ._errors import Duration, Fail, milliseconds
+from ._event import current_event
+from ._process import StopRequests, end_process, flush_output
+
+if TYPE_CHECKING:
+    from ._worker import Attempt, Handler
+
+FIRST_FETCH_SECONDS = 10
+CANCEL_SECONDS = 5
+MAX_REPORTED_NAMES = 1000
+# During a rolling deployment, a newer worker may have the handler.
+NO_JOB_HANDLER: Frame = {"outcome": "snooze", "code": "no_handler", "delay_ms": 15_000}
+
+
+class Session:
+    """All methods but `forward_signal` run on the event loop."""
+
+    def __init__(self, prepare: "Callable[[Frame, Session], tuple[Attempt, Handler | None]]",
+                 child: "subprocess.Popen[bytes] | None", idle_timeout: Duration | None, keep_process: bool) -> None:
+        self.loop, self.thread = asyncio.get_running_loop(), threading.current_thread()
+        self.prepare, self.child, self.idle_timeout, self.keep_process = prepare, child, idle_timeout, keep_process
+        self.idle_timer: asyncio.TimerHandle | None = None
+        self.running: dict[int, Attempt] = {}
+        self.tasks: dict[int, asyncio.Task[Frame]] = {}
+        self.states: dict[int, asyncio.Future[Frame]] = {}
+        self.output: list[str] = []
+        self.writer: asyncio.WriteTransport | None = None
+        self.threads = Threads()
+        self.cancellations = StopRequests()
+        self.missing: set[str] = set()
+        self.ready = self.closed = False
+
+    async def serve(self, input: IO[bytes], output: IO[bytes], concurrency: int) -> None:
+        reader = asyncio.StreamReader(limit=sys.maxsize // 4)
+        reading, _ = await self.loop.connect_read_pipe(lambda: asyncio.StreamReaderProtocol(reader), input)
+        self.writer, _ = await self.loop.connect_write_pipe(asyncio.Protocol, output)
+        self.output.insert(0, encode({"type": "hello", "protocol": 1, "concurrency": concurrency, "ping": True,
+                                      "pid": None if self.keep_process else os.getpid()}))
+        self.flush()
+        try:
+            while (line := await self.read_line(reader)).endswith(b"\n"):
+                self.dispatch(json.loads(line))
+        finally:
+            self.closed = True
+            for attempt_id in list(self.running):
+                self.cancel(attempt_id)
+            for state in self.states.values():
+                if not state.done():
+                    state.set_result({})
+            self.threads.close()
+            reading.close()
+            self.writer.close()
+        give_up_at = self.loop.time() + CANCEL_SECONDS
+        while self.running and self.loop.time() < give_up_at:
+            await asyncio.sleep(0.02)
+        self.exit_if_busy()
+
+    async def read_line(self, reader: asyncio.StreamReader) -> bytes:
+        """A loop that closes cancels all tasks. Closing the pipes then would count as a crash of the running jobs."""
+        while True:
+            try:
+                return await reader.readline()
+            except asyncio.CancelledError:
+                self.on_cancelled()
+
+    def dispatch(self, frame: Frame) -> None:
+        match frame["type"]:
+            case "run":
+                self.start(frame)
+            case "cancel":
+                self.cancel(frame["id"])
+            case "state":
+                if (state := self.states.pop(frame["id"], None)) and not state.done():
+                    state.set_result(frame)
+            case "ping":
+                self.send({"type": "pong"})
+            case "exit":
+                self.exit_if_busy()
+            case "ready":
+                self.ready = True
+                self.watch_idleness(FIRST_FETCH_SECONDS)
+
+    def start(self, run: Frame) -> None:
+        attempt_id = run["id"]
+        attempt, handler = self.prepare(run, self)
+        if handler is None:
+            self.report_missing(run)
+            return
+        busy_threads = len(self.running) - len(self.tasks)
+        self.running[attempt_id] = attempt
+        self.watch_idleness()
+        context = contextvars.copy_context()
+        context.run(current_event.set, attempt)
+        if is_async(handler):
+            task = self.tasks[attempt_id] = context.run(self.loop.create_task, call_async(handler, attempt))
+            task.add_done_callback(lambda _: self.finish_task(attempt_id))
+            return
+
+        def call() -> None:
+            result = context.run(call_sync, handler, attempt)
+            with contextlib.suppress(RuntimeError):  # The loop is closed.
+                self.loop.call_soon_threadsafe(self.finish, attempt_id, result)
+
+        try:
+            self.threads.submit(call, busy_threads)
+        except RuntimeError as no_thread:
+            self.finish(attempt_id, result_of(no_thread, attempt))
+
+    def report_missing(self, run: Frame) -> None:
+        name = run.get("job") or run["event"]["type"]
+        if name not in self.missing and len(self.missing) < MAX_REPORTED_NAMES:
+            self.missing.add(name)
+            log.warning("The job %r has no handler, so it waits for a worker that has one." if run.get("job") else
+                        "The message type %r has no handler, so its messages are set aside as dead letters.", name)
+        result = NO_JOB_HANDLER if run.get("job") else Fail("no_handler").result
+        self.send({"type": "result", "id": run["id"], **result})
+
+    def finish_task(self, attempt_id: int) -> None:
+        try:
+            result = self.tasks.pop(attempt_id).result()
+        except BaseException as error:  # It was cancelled before it began, or interrupted.
+            result = result_of(error, self.running[attempt_id])
+        self.finish(attempt_id, result)
+
+    def finish(self, attempt_id: int, result: Frame) -> None:
+        del self.running[attempt_id]
+        self.send({"type": "result", "id": attempt_id, **result})
+        self.watch_idleness()
+
+    def cancel(self, attempt_id: int) -> None:
+        if attempt := self.running.get(attempt_id):
+            attempt.cancelled.set()
+        if task := self.tasks.get(attempt_id):
+            task.cancel()
+
+    def exit_if_busy(self) -> None:
+        if self.running and not self.keep_process:
+            names = ", ".join(attempt._describe() for attempt in list(self.running.values())[:10])
+            log.critical("The process exits, because the worker has stopped and these handlers have not: %s.", names)
+            flush_output()
+            end_process()
+
+    def watch_idleness(self, minimum: float = 0) -> None:
+        if self.idle_timer:
+            self.idle_timer.cancel()
+        if self.idle_timeout is not None and not self.running:
+            self.idle_timer = self.loop.call_later(max(milliseconds(self.idle_timeout) / 1000, minimum), self.stop)
+
+    def stop(self) -> None:
+        self.send({"type": "stop"})
+
+    def on_cancelled(self) -> None:
+        if self.cancellations.add() in (1, 2):
+            self.stop()
+            self.forward_signal()
+
+    def forward_signal(self) -> None:
+        """Unlike `stop`, this works while the loop is blocked, and a second call shortens the shutdown."""
+        if self.child and self.ready:
+            self.child.send_signal(signal.SIGTERM)
+
+    async def ask(self, update: Frame) -> Frame:
+        if self.closed or update["id"] not in self.running:
+            return {}
+        self.send(update)
+        self.states[update["id"]] = self.loop.create_future()
+        return await self.states[update["id"]]
+
+    def send(self, frame: Frame) -> None:
+        """Frames that are sent in one turn of the loop share a write."""
+        self.output.append(encode(frame))
+        if len(self.output) == 1:
+            self.loop.call_soon(self.flush)
+
+    def flush(self) -> None:
+        if self.writer and not self.writer.is_closing():
+            self.writer.write("".join(self.output).encode(errors="replace"))
+            self.output.clear()
+
+
+ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False)
+
+
+def encode(frame: Frame) -> str:
+    return f"\x1e{ENCODER.encode(frame)}\n"

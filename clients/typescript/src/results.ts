@@ -1,0 +1,78 @@
+/** Turns whatever a handler throws into a result. An error can quote the payload, so Postrider gets only its type. */
+
+import { inspect, types } from "node:util";
+import { ContentConflict } from "./errors.js";
+import { OUTCOME, typeName } from "./reasons.js";
+import type { Attempt } from "./worker.js";
+
+const MAX_CAUSES = 10;
+
+/** Receives the client's log. `console` and the loggers of NestJS and winston fit. */
+export interface Logger {
+  warn(message: string): void;
+  error(message: string): void;
+}
+
+const isError = (value: unknown): value is Error => value instanceof Error || types.isNativeError(value);
+
+/**
+ * Postrider refuses JSON with half of a surrogate pair, which slicing can leave behind.
+ * @internal
+ */
+export const clip = (text: string | undefined, length: number) => text && Buffer.from(text.slice(0, length)).toString();
+
+/** Unlike inspect, the stacks leave out an error's own fields, where drivers keep the values of a query. */
+function describe(error: unknown, seen = new Set<unknown>()): string {
+  if (!isError(error)) return inspect(error);
+  seen.add(error);
+  const causes = [error.cause, ...(error instanceof AggregateError ? (error.errors as unknown[]) : [])];
+  // Sequelize replaces the stack with one that lacks the message.
+  let text = error.stack?.includes(error.message) ? error.stack : `${String(error)}\n${error.stack ?? ""}`;
+  for (const cause of causes) {
+    if (cause === undefined || seen.has(cause) || seen.size >= MAX_CAUSES) continue;
+    text += `\nCaused by: ${describe(cause, seen)}`;
+  }
+  return text;
+}
+
+function judge(error: unknown, attempt: Attempt, logger: Logger): object {
+  const outcome = isError(error) && (error as { [OUTCOME]?: () => object })[OUTCOME]?.();
+  if (outcome) {
+    const { cause } = error;
+    if (cause !== undefined) logger.warn(`${attempt.describe()} threw ${typeName(error)}: ${describe(cause)}`);
+    return outcome;
+  }
+  if (isError(error) && error.name === "AbortError" && attempt.signal.aborted) return { outcome: "cancelled" };
+  logger.error(`${attempt.describe()} failed: ${describe(error)}`);
+  if (error instanceof ContentConflict) return { outcome: "fail", code: "content_conflict" };
+  const type = typeName(error);
+  return { outcome: "retry", code: "exception", detail: type, exception: { type } };
+}
+
+/**
+ * Never throws, even if the error's getters do.
+ * @internal
+ */
+export function resultOf(error: unknown, attempt: Attempt, logger: Logger): object {
+  try {
+    return judge(error, attempt, logger);
+  } catch {
+    logger.error(`${attempt.describe()} failed with an error that cannot be described.`);
+    return { outcome: "retry", code: "exception", detail: "unknown", exception: { type: "unknown" } };
+  }
+}
+
+/**
+ * A logger that throws must not lose a result.
+ * @internal
+ */
+export function guarded(logger: Logger): Logger {
+  const write = (level: keyof Logger) => (message: string) => {
+    try {
+      logger[level](`postrider: ${message}`);
+    } catch {
+      console[level](`postrider: ${message}`);
+    }
+  };
+  return { warn: write("warn"), error: write("error") };
+}

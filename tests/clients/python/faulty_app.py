@@ -1,0 +1,68 @@
+"""The application of faults_test.py, which describes its handlers."""
+
+import asyncio
+import http.server
+import multiprocessing
+import os
+import threading
+import time
+from pathlib import Path
+
+import postrider
+
+FOLDER = Path(os.environ["CONFORMANCE_DIR"])
+worker = postrider.Worker(concurrency=int(os.environ["FAULTS_CONCURRENCY"]))
+
+
+@worker.job("block")
+@worker.message("block")
+def block(attempt):
+    with (FOLDER / "started").open("a") as started:
+        started.write(attempt.id + "\n")
+    while not (FOLDER / attempt.payload["until"]).exists():
+        time.sleep(0.02)
+
+
+@worker.job("crash")
+@worker.message("crash")
+def crash(attempt):
+    block(attempt)
+    os._exit(3)
+
+
+@worker.job("freeze")
+async def freeze(job):
+    await asyncio.to_thread(block, job)
+    time.sleep(3600)
+
+
+@worker.job("retry")
+def retry(job):
+    raise postrider.Retry(ConnectionError(job.payload["error"]) if "error" in job.payload else job.payload["reason"])
+
+
+@worker.job("throw")
+def throw(job):
+    raise RuntimeError("the query failed") from KeyError(job.payload["error"])
+
+
+def snooze(_):
+    raise postrider.Snooze(3600)
+
+
+@worker.job("children")
+def children(job):
+    context = multiprocessing.get_context(job.payload["method"])
+    child = context.Process(target=abs, args=[1])
+    child.start()
+    child.join()
+    assert child.exitcode == 0
+    with context.Pool(2) as pool:  # Its end sends SIGTERM to the child that still sleeps.
+        pool.apply_async(time.sleep, [3600])
+        pool.apply(snooze, [None])
+
+
+if os.environ.get("FAULTS_SERVER"):
+    server = http.server.HTTPServer(("127.0.0.1", 0), http.server.BaseHTTPRequestHandler)
+    threading.Thread(target=server.serve_forever).start()
+worker.work(queues=["conformance"])
