@@ -24,4 +24,5 @@ postrider_library(base
     text.hpp text.cpp
     timestamp_text.hpp timestamp_text.cpp
     utf8.hpp utf8.cpp
+    worker_version.hpp
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_openssl)

@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/worker_version.hpp"
 #include "core/worker_core.hpp"
 
 namespace postrider::core {
@@ -218,6 +219,7 @@ void WorkerCore::beat() {
   beat_at_ = now_ + options_.heartbeat;
   HeartbeatRequest request;
   request.worker = info_;
+  request.worker.version = WorkerVersion{info_.version, watch_.stuck()}.text();
   request.running = current_attempts();
   actions_.emplace_back(worker_action::Beat{std::move(request), holds()});
 }

@@ -97,6 +97,7 @@ class EveryStore:
         app = self.start()
         self.await_record(app, "handler_stuck")
         self.eventually(lambda: "still running" in self.job(first)["note"])
+        self.eventually(lambda: [each["stuck"] for each in self.cli_json("worker", "list")] == [1])
         self.await_job(self.add("block"), status="completed")
         self.assertEqual(self.starts_of(second), 0)
 

@@ -165,8 +165,10 @@ class Session:
         self.send({"type": "stop"})
 
     def on_cancelled(self) -> None:
-        if self.cancellations.add() in (1, 2):
+        request = self.cancellations.add()
+        if request == 1:
             self.stop()
+        elif request == 2:
             self.forward_signal()
 
     def forward_signal(self) -> None:

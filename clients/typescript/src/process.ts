@@ -22,7 +22,7 @@ export class StopSignals {
   private countedAt = 0;
   private unhandled: NodeJS.Signals | undefined;
 
-  constructor(private stop: () => void) {}
+  constructor(private stop: (hurry: boolean) => void) {}
 
   listen(): void {
     // The listener goes first, because one that was added with `once` is gone after it has run.
@@ -37,7 +37,7 @@ export class StopSignals {
     if (this.count > 0 && performance.now() - this.countedAt < 1000) return;
     this.countedAt = performance.now();
     if (++this.count >= 3) process.exit(JOBS_WERE_RELEASED);
-    this.stop();
+    this.stop(this.count === 2);
   }
 
   /** If something else, such as a web server, keeps the process alive, the signal now takes its usual effect. */

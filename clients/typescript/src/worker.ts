@@ -198,9 +198,9 @@ export class Worker {
       keepProcess,
     });
     session.send({ type: "hello", protocol: 1, concurrency, ping: true, pid: keepProcess ? undefined : process.pid });
-    const signals = new StopSignals(() => {
-      session.send({ type: "stop" });
-      if (session.ready) program?.child.kill("SIGTERM"); // The second one shortens the shutdown.
+    const signals = new StopSignals((hurry) => {
+      if (hurry && session.ready) program?.child.kill("SIGTERM");
+      else session.send({ type: "stop" });
     });
     const onAbort = () => {
       signals.request();

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "base/worker_version.hpp"
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
 #include "config/duration.hpp"
@@ -195,6 +196,7 @@ std::string workers_text(const std::vector<ListedWorker>& workers, const Console
                {"state"},
                {"queues"},
                {"running", true},
+               {"stuck", true},
                {"last seen", true},
                {"started_at"},
                {"host"},
@@ -202,17 +204,19 @@ std::string workers_text(const std::vector<ListedWorker>& workers, const Console
                {"version"}});
   for (const auto& worker : workers) {
     const auto& info = worker.info;
+    const auto [version, stuck] = WorkerVersion::parse(info.version);
     table.add({{info.id.value().to_string()},
                {info.name},
                {std::string(to_string(info.state)),
                 info.state == WorkerState::dead ? Style::red : Style::plain},
                {fmt::format("{}", fmt::join(info.queues, ", "))},
                {std::to_string(worker.running)},
+               {std::to_string(stuck), stuck > 0 ? Style::red : Style::plain},
                {age_text(worker.last_seen_age)},
                {observe::time_text(worker.started_at)},
                {info.host},
                {std::to_string(info.pid)},
-               {info.version}});
+               {version}});
   }
   return table.text(console);
 }
@@ -221,6 +225,7 @@ Json workers_json(const std::vector<ListedWorker>& workers) {
   auto json = Json::array();
   for (const auto& worker : workers) {
     const auto& info = worker.info;
+    const auto [version, stuck] = WorkerVersion::parse(info.version);
     json.push_back({{"id", info.id.value().to_string()},
                     {"name", info.name},
                     {"state", to_string(info.state)},
@@ -230,7 +235,8 @@ Json workers_json(const std::vector<ListedWorker>& workers) {
                     {"started_at", observe::time_text(worker.started_at)},
                     {"host", info.host},
                     {"pid", info.pid},
-                    {"version", info.version}});
+                    {"version", version},
+                    {"stuck", stuck}});
   }
   return json;
 }

@@ -460,6 +460,7 @@ Result<HeartbeatAnswer> MemoryJobStore::heartbeat(const HeartbeatRequest& reques
   const auto [row, fresh] =
       tables.workers().try_emplace(request.worker.id, WorkerRow{request.worker, now, now});
   if (!fresh && is_alive(row->second)) {
+    row->second.info.version = request.worker.version;
     row->second.info.queues = request.worker.queues;
     row->second.info.state = request.worker.state;
     row->second.last_seen_at = now;

@@ -1241,7 +1241,8 @@ SELECT $2::uuid, $3::text, $4::text, $5::bigint, $6::text, to_json($7::text[])::
   c.now, c.now
 FROM (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now OFFSET 0) AS c
 ON CONFLICT (id) DO UPDATE
-SET queues = excluded.queues,
+SET version = excluded.version,
+  queues = excluded.queues,
   state = excluded.state,
   last_seen_at = greatest(w.last_seen_at, excluded.last_seen_at)
 WHERE w.state IN ('running', 'quiet', 'stopping')

@@ -305,6 +305,7 @@ INSERT INTO {prefix}outbox_workers (
   id, name, host, pid, version, queues, state, started_at, last_seen_at)
 VALUES (:id, :name, :host, :pid, :version, :queues, :state, :now, :now)
 {or_update id}
+  version = CASE WHEN state IN ('stopped', 'dead') THEN version ELSE :version END,
   queues = CASE WHEN state IN ('stopped', 'dead') THEN queues ELSE :queues END,
   last_seen_at = CASE WHEN state IN ('stopped', 'dead') THEN last_seen_at ELSE :now END,
   state = CASE WHEN state IN ('stopped', 'dead') THEN state ELSE :state END;
