@@ -12,9 +12,7 @@ postrider_library(core
     inbox_verdict.hpp inbox_verdict.cpp
     database_watch.hpp database_watch.cpp
     handler_circuit.hpp handler_circuit.cpp
-    handler_watch.hpp handler_watch.cpp
     job_hooks.hpp job_hooks.cpp
-    job_isolation.hpp job_isolation.cpp
     job_keeper.hpp job_keeper.cpp
     job_notices.hpp job_notices.cpp
     job_route.hpp job_route.cpp
@@ -54,10 +52,12 @@ postrider_library(core
     verdict.hpp verdict.cpp
     worker_core.hpp worker_core.cpp
     worker_core_attempts.cpp
-    worker_core_faults.cpp
     worker_core_plan.cpp
     worker_core_tickets.cpp
     worker_steps.hpp
     housekeeping_plan.hpp housekeeping_plan.cpp
     settle_trouble.hpp settle_trouble.cpp
+    handler_watch.hpp handler_watch.cpp
+    job_isolation.hpp job_isolation.cpp
+    worker_core_faults.cpp
   DEPENDS base values schedule postrider_dep_boost)

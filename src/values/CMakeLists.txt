@@ -11,7 +11,6 @@ postrider_library(values
     event_bytes.hpp
     event_template.hpp event_template.cpp
     field_deny_list.cpp
-    handler_faults.hpp handler_faults.cpp
     handlers.cpp
     idempotency_key.cpp
     inbox_message.cpp
@@ -45,5 +44,6 @@ postrider_library(values
     webhook.cpp
     task_bytes.hpp
     worker_options.cpp
+    handler_faults.hpp handler_faults.cpp
   DEPENDS base
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_json)
