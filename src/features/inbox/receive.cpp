@@ -1,8 +1,8 @@
 // `postrider receive`: a `Receiver` whose handler is a command, an endpoint, a long-lived process
 // or the orchestrator of declared sagas.
 
-#include <algorithm>
 #include <unistd.h>
+#include <algorithm>
 
 #include <csignal>
 #include <stop_token>
@@ -20,14 +20,14 @@
 #include "daemon/telemetry.hpp"
 #include "features/housekeeping/housekeeping.hpp"
 #include "features/inbox/commands.hpp"
-#include "features/relay/hosted_relay.hpp"
 #include "features/inbox/receiver_watch.hpp"
+#include "features/relay/hosted_relay.hpp"
 #include "features/sagas/saga.hpp"
 #include "observe/metered.hpp"
 #include "receive/message_dispatcher.hpp"
 #include "receive/webhook_consumer.hpp"
-#include "values/message_decoding.hpp"
 #include "registry/rotation.hpp"
+#include "values/message_decoding.hpp"
 
 namespace postrider::cli {
 namespace {

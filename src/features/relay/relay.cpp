@@ -291,11 +291,12 @@ class RelayRun {
     // Jobs come from elsewhere, too, and every daemon ends those that are lost.
     const bool keeps_jobs = options_.loop || destinations.jobs;
     RelayScaling scaling{std::move(store.waker), backend.roster ? backend.roster() : nullptr};
-    return Relay(
-        std::move(store.store), std::move(destinations.bindings), relay_options(), system_clock(),
-        *random_, *recorder_,
-        options_.loop ? reporting_failures(with_saga_retention(purger_of(session_), backend.saga_store)) : nullptr,
-        keeps_jobs ? backend.job_store() : nullptr, schedules(), std::move(scaling));
+    return Relay(std::move(store.store), std::move(destinations.bindings), relay_options(),
+                 system_clock(), *random_, *recorder_,
+                 options_.loop ? reporting_failures(
+                                     with_saga_retention(purger_of(session_), backend.saga_store))
+                               : nullptr,
+                 keeps_jobs ? backend.job_store() : nullptr, schedules(), std::move(scaling));
   }
 
   /// Requires: there is one binding for each configured route, in their order.
