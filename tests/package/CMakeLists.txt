@@ -112,6 +112,9 @@ package_wish(an_unknown_component_is_named
   "there is no component 'sqlight'.*: outbox, relay, .*testing" -DWISH=sqlight)
 package_wish(an_unknown_optional_component_stops_nobody
   "sqlight: FALSE, relay: TRUE" -DOPTIONAL_WISH=sqlight)
+if("kafka" IN_LIST components)
+  package_wish(a_component_brings_those_that_it_requires "kafka: TRUE" -DWISH=kafka)
+endif()
 package_wish(a_later_version_does_not_fit
   "compatible with requested version .0\\.99" -DVERSION=0.99)
 package_wish(a_missing_client_library_is_named_with_its_package
