@@ -124,7 +124,7 @@ Result<void> SagaTables::check_unchanged(const SagaGraph& graph, const std::stri
     if (as_text(row[0]) == print) return {};
   }
   if (rows->empty()) return {};
-  // The fault is the orchestrator's and not the event's, so the event waits as in an outage.
+  // The fault is the orchestrator's and not the event's, so the event is retried.
   return Error{ErrorCode::unavailable, Disposition::retry,
                "version " + std::to_string(graph.version) + " of saga '" + graph.name +
                    "' has changed since it was first used. Restore it, and give the changed "

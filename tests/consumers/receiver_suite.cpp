@@ -263,7 +263,7 @@ TEST_F(Receiving, F137_two_receivers_with_the_same_messages_make_each_effect_onc
 }
 
 TEST_F(Receiving, Bad_options_and_a_missing_table_end_the_start) {
-  database_->column("DROP TABLE inbox_messages");
+  database_->column("ALTER TABLE inbox_messages RENAME TO away");
   const auto failure_with = [&](const ReceiverOptions& options) {
     NoticeLog notices;
     return Receiver(options, broker_.consumer(), database_->stores({}), notices)

@@ -2,29 +2,18 @@
 
 import json
 import socket
-import subprocess
 import urllib.parse
 
-from receive_test import STDIO, ReceiveTest
-from support import BUILD, PROGRAM, SOURCE, TIMEOUT
+from receive_test import STDIO, ReceiveTest, run
+from support import BUILD, PROGRAM, TIMEOUT
 
 QUEUE = "receive_orders"
-
-
-def run(*words):
-    return subprocess.run(words, check=True, stdout=subprocess.PIPE, text=True, timeout=3 * TIMEOUT).stdout
 
 
 class EveryBroker:
     """A subclass has `prepare`, which returns the broker's URL and the further keys of its route."""
 
     TAKEOVER = "1s"
-
-    def start_server(self, name):
-        script, folder = SOURCE / "scripts/servers" / name, self.folder / name
-        url = run(script, "start", folder).split()[0]
-        self.addCleanup(run, script, "stop", folder)
-        return url
 
     def send(self, numbers):
         events = [{"type": "order.placed", "aggregate_type": "order", "aggregate_id": str(number % 3),

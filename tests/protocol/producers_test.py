@@ -9,8 +9,7 @@ import subprocess
 import textwrap
 import urllib.request
 
-from brokers_test import EveryBroker, run
-from receive_test import STDIO, ReceiveTest
+from receive_test import STDIO, ReceiveTest, run
 from support import BUILD, PROGRAM, SOURCE, TIMEOUT
 
 
@@ -31,8 +30,6 @@ def former_hash(kind, payload):
 
 class ProducerTest(ReceiveTest):
     """A subclass sets `url`, and has `PRELUDE`, the code that connects its client."""
-
-    start_server = EveryBroker.start_server
 
     def setUp(self):
         self.python = python_of("producers")

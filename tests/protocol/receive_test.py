@@ -9,12 +9,22 @@ import subprocess
 import sys
 import threading
 
-from support import BUILD, HERE, PROGRAM, SOURCE, ProgramTest, post_webhook
+from support import BUILD, HERE, PROGRAM, SOURCE, TIMEOUT, ProgramTest, post_webhook
 
 STDIO = ["--stdio", sys.executable, "-B", str(HERE / "message_handler.py")]
 
 
+def run(*words):
+    return subprocess.run(words, check=True, stdout=subprocess.PIPE, text=True, timeout=3 * TIMEOUT).stdout
+
+
 class ReceiveTest(ProgramTest):
+    def start_server(self, name):
+        script, folder = SOURCE / "scripts/servers" / name, self.folder / name
+        url = run(script, "start", folder).split()[0]
+        self.addCleanup(run, script, "stop", folder)
+        return url
+
     def attempts(self):
         path = self.folder / "attempts"
         return [json.loads(line) for line in path.read_text().split("\n")[:-1]] if path.exists() else []
@@ -121,6 +131,28 @@ class EveryStore:
         self.await_empty_inbox()
         self.assertEqual(self.attempted(), ["a1", "a1", "a2", "a3"])
 
+    def check_rollback(self):
+        for number, queue in enumerate(("payments", "parcels"), 1):
+            self.environment["POSTRIDER_RECEIVE_INBOX_QUEUE"] = queue
+            receiver, url = self.listen(*STDIO)
+            self.post(url, "in both queues", "a", fail_without="fix")
+            self.post(url, queue, "a")
+            self.eventually(lambda number=number: len(self.stored("failed")) == number
+                            == self.count("inbox_messages WHERE available_at > '2100-01-01'"))
+            self.assertEqual(receiver.stop(), 0)
+
+        self.cli("migrate", "--down-to", "13")
+
+        self.assertEqual([each["message_id"] for each in self.stored()], ["in both queues", "payments", "parcels"])
+        self.assertEqual(self.count("inbox_messages WHERE source = 'default' AND available_at < '2100-01-01'"), 3)
+
+    def test_a_rollback_leaves_stored_messages_as_version_0_1_reads_them(self):
+        self.check_rollback()
+
+    def test_a_rollback_does_so_too_if_the_schema_was_never_migrated(self):
+        self.cli("migrate", "--down-to", "13")
+        self.check_rollback()
+
     def test_a_success_is_not_repeated_while_its_receipt_cannot_be_written(self):
         receiver, url = self.listen("--retry-delays", "none", *STDIO)
         self.post(url, "a1", "a", until="go")
@@ -136,7 +168,7 @@ class EveryStore:
         self.assertEqual(self.attempted(), ["a1", "a2"])
 
 
-class OnServer(EveryStore):
+class OnServer:
     """A subclass has `SERVER`, and `client`, which returns the start of a command line and of a URL."""
 
     def create_store(self):
@@ -154,7 +186,7 @@ class OnServer(EveryStore):
         return subprocess.run([*self.shell, statement], check=True, capture_output=True, text=True).stdout
 
 
-class Postgres(OnServer, ReceiveTest):
+class Postgres(EveryStore, OnServer, ReceiveTest):
     SERVER = "postgres"
 
     def client(self, port, database="postgres"):
@@ -162,7 +194,7 @@ class Postgres(OnServer, ReceiveTest):
         return ["psql", f"{url}/{database}", "-XAtc"], url
 
 
-class Mariadb(OnServer, ReceiveTest):
+class OnMariadb(OnServer):
     SERVER = "mariadb"
 
     def client(self, port, database="information_schema"):
@@ -170,7 +202,44 @@ class Mariadb(OnServer, ReceiveTest):
                 f"{self.SERVER}://tester@127.0.0.1:{port}")
 
 
+class Mariadb(EveryStore, OnMariadb, ReceiveTest):
+    pass
+
+
 class Mysql(Mariadb):
+    SERVER = "mysql"
+
+
+class LargeOnMariadb(OnMariadb, ReceiveTest):
+    def test_a_message_above_max_allowed_packet_is_stored_whole_and_stops_nothing_else(self):
+        fill = "0123456" * (int(self.execute("SELECT @@max_allowed_packet")) // 7)
+        large = json.dumps({"fail_without": "fix", "fill": fill})
+        url = self.start_server("redis")
+
+        def redis(*words, last=None):
+            subprocess.run(["redis-cli", "-u", url, *(["-x"] if last else []), *words], input=last, text=True,
+                           check=True, capture_output=True)
+
+        redis("XGROUP", "CREATE", "orders", "billing", "0", "MKSTREAM")
+        for name, key, payload in [("large", "a", large), ("behind", "a", "{}"), ("other", "b", "{}")]:
+            redis("XADD", "orders", "*", "postrider-id", name, "ce_partitionkey", key, "payload", last=payload)
+        self.spawn(PROGRAM, "receive", "--from", url, "--from-queue", "orders", "--consumer", "billing", *STDIO)
+
+        self.eventually(lambda: (self.count("inbox_receipts"), self.count("inbox_messages")) == (1, 2))
+        (dead,) = self.stored("failed")
+        self.assertEqual((dead["message_id"], dead["failure_detail"]), ("large", "the file is missing"))
+        self.assertIn("max_allowed_packet", self.cli("migrate", "--down-to", "13", code=75))
+        (self.folder / "fix").touch()
+        (self.folder / "attempts").unlink()
+        self.cli("inbox", "retry", dead["id"])
+
+        self.await_empty_inbox()
+        first, second = (each["event"] for each in self.attempts())
+        self.assertTrue(first["payload"] == large)
+        self.assertEqual((first["topic"], second["id"], self.count("inbox_parts")), ("orders", "behind", 0))
+
+
+class LargeOnMysql(LargeOnMariadb):
     SERVER = "mysql"
 
 

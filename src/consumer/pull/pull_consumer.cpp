@@ -139,7 +139,11 @@ Result<void> PullConsumer::fetch(Room room, milliseconds patience) {
   }
   auto fetched = subscription_->fetch(demand, bell_, patience);
   bell_.silence();
-  if (!fetched) return fetched.error();
+  if (!fetched) {
+    // Large messages may have exceeded a timeout together, so the next fetch asks for one.
+    fetch_size_.observe(room.bytes);
+    return fetched.error();
+  }
   batch_.vanished += fetched->vanished;
   for (auto& [position, handle, message] : fetched->entries) {
     // A report of progress came late, and the broker repeats what we still hold.

@@ -8,6 +8,7 @@ postrider_library(store_sql
     inbox/inbox_envelope.hpp inbox/inbox_envelope.cpp
     inbox/inbox_lines.hpp inbox/inbox_lines.cpp
     inbox/inbox_operations.cpp
+    inbox/inbox_parts.hpp inbox/inbox_parts.cpp
     inbox/inbox_rows.hpp inbox/inbox_rows.cpp
     inbox/inbox_store.hpp inbox/inbox_store.cpp
     jobs/due_jobs.hpp jobs/due_jobs.cpp

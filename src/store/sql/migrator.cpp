@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <utility>
 
 namespace postrider::store {
 namespace {
@@ -16,6 +17,8 @@ struct RowsAtRisk {
 };
 
 constexpr std::array rows_at_risk = {
+    RowsAtRisk{16, "schema_parts_at_risk", "stored messages that exceed max_allowed_packet",
+               "Resolve them with `postrider inbox`"},
     RowsAtRisk{12, "schema_replays_at_risk", "unfinished replays",
                "Let them finish, or run `postrider replay cancel`"},
     RowsAtRisk{7, "schema_sagas_at_risk", "unfinished sagas", "Let them finish"},
@@ -26,6 +29,12 @@ constexpr std::array rows_at_risk = {
     RowsAtRisk{1, "schema_events_at_risk", "unsent events", "Let the relay finish"},
     RowsAtRisk{1, "schema_deliveries_at_risk", "open or failed deliveries",
                "Let the relay finish, resolve dead letters with `postrider dead`"}};
+
+/// Receivers store messages in the form of step 16 as soon as their table exists. So the script
+/// that converts them back runs even if that step was never applied.
+bool converts_stored_messages(const Migration& step, const AppliedSteps& applied) {
+  return step.number == 16 && applied.contains(6);
+}
 
 /// Without transactional DDL, a rollback that was killed may have dropped the table or the column
 /// already. 1146 and 1054 are those errors in MariaDB and MySQL.
@@ -122,7 +131,8 @@ Result<void> SqlMigrator::roll_back(const Migration& step, int target, bool even
                                     std::vector<int>& done) {
   const auto applied = known_steps();
   if (!applied) return applied.error();
-  if (!applied->contains(step.number)) return {};
+  const bool is_applied = applied->contains(step.number);
+  if (!is_applied && !converts_stored_messages(step, *applied)) return {};
   if (!even_with_rows) {
     if (auto checked = check_nothing_lost(*applied, target); !checked) return checked;
   }
@@ -130,7 +140,9 @@ Result<void> SqlMigrator::roll_back(const Migration& step, int target, bool even
   if (!objects) return objects.error();
 
   const auto doing = fmt::format("migration {} down", step.number);
-  if (auto ran = run_script(objects->down_script(scripts_for(step).down), doing); !ran) return ran;
+  auto ran = run_script(objects->down_script(scripts_for(step).down), doing);
+  if (!is_applied) return unless_table_is_gone(std::move(ran));
+  if (!ran) return ran;
   done.push_back(step.number);
   if (applied->size() == 1) return database_->named("schema_drop").run();
   return database_->named("schema_delete").bind(":number", std::int64_t{step.number}).run();

@@ -25,6 +25,15 @@ WHERE number = :number;
 SELECT count(*)
 FROM {schema}{prefix}inbox_messages;
 
+-- name: schema_parts_at_risk
+-- Only MySQL and MariaDB store messages in parts.
+SELECT 0;
+
+-- name: schema_parts_at_risk_mariadb
+-- Primary key.
+SELECT count(DISTINCT inbox_id)
+FROM {schema}{prefix}inbox_parts;
+
 -- name: schema_sagas_at_risk
 -- Sagas that have not finished. Reads the whole table.
 SELECT count(*)

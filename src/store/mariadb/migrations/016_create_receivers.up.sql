@@ -1,6 +1,6 @@
 -- What each running `postrider receive` reports about itself. It deletes its row when it stops.
 --
--- Locks: creates a new table only.
+-- Locks: creates new tables, and locks inbox_messages for a moment to add the foreign key.
 CREATE TABLE IF NOT EXISTS {prefix}inbox_receivers (
   id VARCHAR(36) CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
   consumer VARCHAR(255) CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin NOT NULL,
@@ -16,4 +16,15 @@ CREATE TABLE IF NOT EXISTS {prefix}inbox_receivers (
   mean_duration_ms BIGINT,
   reported_at DATETIME(6) NOT NULL,
   PRIMARY KEY (id)
+) ENGINE = InnoDB;
+
+-- The content of stored messages that are too large for max_allowed_packet.
+CREATE TABLE IF NOT EXISTS {prefix}inbox_parts (
+  inbox_id BIGINT NOT NULL,
+  number INT NOT NULL,
+  field VARBINARY(16) NOT NULL,
+  bytes MEDIUMBLOB NOT NULL,
+  PRIMARY KEY (inbox_id, number),
+  CONSTRAINT {prefix}inbox_parts_inbox_id_fkey FOREIGN KEY (inbox_id)
+    REFERENCES {prefix}inbox_messages (id) ON DELETE CASCADE
 ) ENGINE = InnoDB;

@@ -10,8 +10,10 @@ namespace {
 
 constexpr std::string_view end_of_headers = "|0:0:";
 constexpr std::string_view property_prefix = "property:";
-constexpr std::array<std::pair<std::string_view, std::string StoredEnvelope::*>, 5> named_fields{
-    {{"topic", &StoredEnvelope::topic},
+// The rollback of migration 016 expects `in_parts` to come first.
+constexpr std::array<std::pair<std::string_view, std::string StoredEnvelope::*>, 6> named_fields{
+    {{"in_parts", &StoredEnvelope::in_parts},
+     {"topic", &StoredEnvelope::topic},
      {"position", &StoredEnvelope::position},
      {"receipt_source", &StoredEnvelope::receipt_source},
      {"detail", &StoredEnvelope::detail},

@@ -21,6 +21,7 @@ struct StoredEnvelope {
   std::string receipt_source = {};
   std::string detail = {};
   std::string detail_code = {};  ///< the failure code that `detail` explains
+  std::string in_parts = {};     ///< not empty: the message itself is in `inbox_parts`
 };
 
 [[nodiscard]] std::string pack_envelope(const StoredEnvelope& envelope);

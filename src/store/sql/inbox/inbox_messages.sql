@@ -147,6 +147,29 @@ WHERE id = :id
   AND status = 'pending'
   AND (failure_code = 'version_gap' OR available_at > {now_plus_ms :parked_after_ms});
 
+-- name: inbox_parts_owner_mariadb
+-- The row of a message that has no parts yet. Index: inbox_messages_identity.
+SELECT m.id
+FROM {schema}{prefix}inbox_messages AS m
+WHERE m.consumer = :consumer
+  AND m.source = :source
+  AND m.message_id = :message_id
+  AND m.content_hash = :content_hash
+  AND NOT EXISTS (SELECT 1 FROM {schema}{prefix}inbox_parts AS p WHERE p.inbox_id = m.id)
+FOR UPDATE;
+
+-- name: inbox_parts_insert_mariadb
+-- Primary key.
+INSERT INTO {schema}{prefix}inbox_parts (inbox_id, number, field, bytes)
+VALUES (:id, :number, :field, :bytes);
+
+-- name: inbox_parts_get_mariadb
+-- Primary key.
+SELECT p.field, p.bytes
+FROM {schema}{prefix}inbox_parts AS p
+WHERE p.inbox_id = :id
+ORDER BY p.number;
+
 -- name: inbox_versions_get
 -- Primary key.
 SELECT v.version

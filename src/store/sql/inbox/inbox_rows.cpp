@@ -4,6 +4,7 @@
 
 #include "store/sql/inbox/inbox_envelope.hpp"
 #include "store/sql/inbox/inbox_lines.hpp"
+#include "store/sql/inbox/inbox_parts.hpp"
 #include "values/inbox_source.hpp"
 
 namespace postrider::store::inbox {
@@ -13,6 +14,17 @@ InboxEntry with_envelope(InboxEntry entry, const StoredEnvelope& envelope) {
   entry.place.receipt_source = envelope.receipt_source;
   if (envelope.detail_code == entry.failure_code) entry.failure_detail = envelope.detail;
   return entry;
+}
+
+IncomingMessage message_from(std::string key, StoredEnvelope envelope, std::string body) {
+  IncomingMessage message;
+  message.key = std::move(key);
+  message.headers = std::move(envelope.headers);
+  message.topic = std::move(envelope.topic);
+  message.position = std::move(envelope.position);
+  message.properties = std::move(envelope.properties);
+  message.body = std::move(body);
+  return message;
 }
 
 }  // namespace
@@ -44,19 +56,23 @@ Result<std::optional<InboxEntry>> lock_entry(Session& session, std::int64_t id) 
 
 Result<std::optional<StoredMessage>> read_message(Session& session, std::string_view statement,
                                                   std::int64_t id) {
-  return session.named(statement).bind(":id", id).first([](const Query& row) {
+  bool in_parts = false;
+  auto found = session.named(statement).bind(":id", id).first([&](const Query& row) {
     StoredMessage stored;
     auto envelope = unpack_envelope(row.text(entry_columns + 2));
+    in_parts = !envelope.in_parts.empty();
     stored.entry = with_envelope(read_entry(row), envelope);
     stored.version_waived = row.integer(entry_columns) != 0;
-    stored.message.key = row.text(entry_columns + 1);
-    stored.message.headers = std::move(envelope.headers);
-    stored.message.topic = std::move(envelope.topic);
-    stored.message.position = std::move(envelope.position);
-    stored.message.properties = std::move(envelope.properties);
-    stored.message.body = row.text(entry_columns + 3);
+    stored.message =
+        message_from(row.text(entry_columns + 1), std::move(envelope), row.text(entry_columns + 3));
     return stored;
   });
+  if (!found || !*found || !in_parts) return found;
+  auto parts = read_parts(session, id);
+  if (!parts) return parts.error();
+  (*found)->message =
+      message_from(std::move(parts->key), unpack_envelope(parts->envelope), std::move(parts->body));
+  return found;
 }
 
 Result<void> advance_version(Session& session, std::string_view consumer, std::string_view source,

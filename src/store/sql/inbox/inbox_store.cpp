@@ -2,6 +2,7 @@
 
 #include "store/sql/inbox/inbox_envelope.hpp"
 #include "store/sql/inbox/inbox_lines.hpp"
+#include "store/sql/inbox/inbox_parts.hpp"
 #include "store/sql/inbox/inbox_rows.hpp"
 #include "store/sql/rows.hpp"
 #include "values/inbox_source.hpp"
@@ -31,7 +32,9 @@ Result<void> write_detail(Session& session, std::int64_t id, const InboxVerdict&
   envelope.detail_code = verdict.failure_code;
   const auto packed = pack_envelope(envelope);
   auto row = session.named("inbox_messages_set_envelope");
-  return row.bind(":id", id).bind_bytes(":headers", packed).run();
+  auto written = row.bind(":id", id).bind_bytes(":headers", packed).run();
+  // If the headers leave no room for the detail, the failure code has to do.
+  return written || needs_parts(session, written.error()) ? Result<void>() : written;
 }
 
 }  // namespace
@@ -103,12 +106,23 @@ Result<void> SqlInboxStore::insert(const InboxMessage& identity, std::string_vie
                      place.receipt_source, verdict.detail, verdict.failure_code});
   const auto source = join_inbox_source(identity.source, place.queue);
   const auto kept_place = verdict.leaves_line ? InboxPlace() : place;
-  auto row = session().named("inbox_messages_insert");
-  bind_message(row, identity).bind(":source", source);
-  row.bind(":type", type).bind_bytes(":partition_key", message.key);
-  row.bind(":ordering_key", kept_place.ordering_key).bind(":version", kept_place.version);
-  row.bind_bytes(":headers", headers).bind_bytes(":body", message.body);
-  return bind_verdict(row, verdict).run();
+  const auto insert_row = [&](const MessageBytes<std::string_view>& bytes) {
+    auto row = session().named("inbox_messages_insert");
+    bind_message(row, identity).bind(":source", source);
+    row.bind(":type", type).bind_bytes(":partition_key", bytes.key);
+    row.bind(":ordering_key", kept_place.ordering_key).bind(":version", kept_place.version);
+    row.bind_bytes(":headers", bytes.envelope).bind_bytes(":body", bytes.body);
+    return bind_verdict(row, verdict).run();
+  };
+  const MessageBytes<std::string_view> whole{message.key, headers, message.body};
+  if (auto written = insert_row(whole); written || !needs_parts(session(), written.error()))
+    return written;
+  const auto brief = pack_envelope({.receipt_source = place.receipt_source,
+                                    .detail = verdict.detail,
+                                    .detail_code = verdict.failure_code,
+                                    .in_parts = "1"});
+  if (auto written = insert_row({"", brief, ""}); !written) return written;
+  return write_parts(session(), identity, source, whole);
 }
 
 Result<std::optional<StoredMessage>> SqlInboxStore::take(std::int64_t id) {
