@@ -9,6 +9,7 @@ postrider_library(observe
     lossy_sink.hpp lossy_sink.cpp
     metered.hpp metered.cpp
     metrics.hpp metrics.cpp
+    receiver_metrics.hpp receiver_metrics.cpp
     route_health.hpp
     sample_metrics.cpp
     sampler.hpp sampler.cpp

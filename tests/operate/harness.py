@@ -241,7 +241,7 @@ class Deployment(unittest.TestCase):
             process = self.spawn(program, command, *words, stderr=log)
         self.addCleanup(lambda: keep_log(self, pathlib.Path(log.name).read_text(errors="replace")))
         token = self.tokens["admin"] if self.entries else None
-        return Daemon(process, pathlib.Path(log.name), command, token)
+        return Daemon(process, pathlib.Path(log.name), "receiver" if command == "receive" else command, token)
 
     def database(self):
         connection = sqlite3.connect(self.folder / "app.db", PATIENCE, isolation_level=None)

@@ -86,6 +86,12 @@ class Metrics(Deployment):
         relay.await_metric("held_events", 1)
         return relay, worker
 
+    def start_consumer(self):
+        self.environment["POSTRIDER_RECEIVE_WEBHOOK_SECRETS"] = self.environment["HOOK_SECRET"]
+        consumer = self.start("receive", "--listen", "127.0.0.1:0", "--consumer", "shipping", "--exec", "true")
+        consumer.await_metric('receiver_source_up{consumer="shipping",queue="webhook"}', 1)
+        return consumer
+
     def test_outcomes_dead_letters_latency_and_the_circuit_follow_what_happens(self):
         relay = self.start("relay", "--loop")
         self.emit()
@@ -129,7 +135,7 @@ class Metrics(Deployment):
 
     def test_every_grafana_query_has_data_and_each_trouble_fires_its_alert(self):
         relay, worker = self.make_every_trouble()
-        inputs = replayed(relay=relay.metrics(), worker=worker.metrics())
+        inputs = replayed(relay=relay.metrics(), worker=worker.metrics(), consumer=self.start_consumer().metrics())
 
         self.promtool_test(inputs, {f"group({query})": ["{}"] for query in grafana_queries()})
         self.assert_firing(inputs, ["Lag", "DeliveryLag", "DestinationDown", "DeadLetters",
@@ -164,8 +170,8 @@ class Metrics(Deployment):
 
     def test_a_live_prometheus_evaluates_every_expression_and_sees_the_relay_stop(self):
         relay, worker = self.make_every_trouble()
-        evaluate = self.start_prometheus(relay, worker, self.start("serve"))
-        alerts = dict(re.findall(r"alert: (\w+)\n +expr: (.*)", RULES.read_text()))
+        evaluate = self.start_prometheus(relay, worker, self.start_consumer(), self.start("serve"))
+        alerts = dict(re.findall(r"alert: (\w+)\n +expr: (?:>-)?(.*(?:\n {10}.*)*)", RULES.read_text()))
         for query in grafana_queries() + [alerts["PostriderStuckSagas"], alerts["PostriderInboxDeadLetters"]]:
             eventually(lambda: evaluate(query), interval=0.3)
         for expression in alerts.values():

@@ -2,8 +2,8 @@
 // or the orchestrator of declared sagas.
 
 #include <unistd.h>
-#include <algorithm>
 
+#include <algorithm>
 #include <csignal>
 #include <stop_token>
 
@@ -23,6 +23,7 @@
 #include "features/inbox/receiver_watch.hpp"
 #include "features/relay/hosted_relay.hpp"
 #include "features/sagas/saga.hpp"
+#include "features/status/stored_failures.hpp"
 #include "observe/metered.hpp"
 #include "receive/message_dispatcher.hpp"
 #include "receive/webhook_consumer.hpp"
@@ -101,7 +102,7 @@ Result<MessageSource> open_message_source(const config::ReceiveSettings& setting
   options.key_file = settings.key_file;
   options.nats_credentials_file = settings.nats_credentials_file;
   options.kafka = settings.kafka;
-  // A rebalance waits this long for running handlers. The user's own properties come later, and win.
+  // A rebalance waits this long for running handlers. The user's properties come later, and win.
   const auto handover = std::clamp<milliseconds>(settings.timeout + std::chrono::minutes(1),
                                                  std::chrono::minutes(5), std::chrono::hours(24));
   options.kafka.properties.insert(options.kafka.properties.begin(),
@@ -230,8 +231,9 @@ class ReceiveRun {
 
   Result<void> start_services() {
     if (relay_.is_wanted()) return relay_.start();
-    return services_.start(
-        housekeeping::services(session_, core::ProcessKind::receiver, log_, observer_));
+    auto all = housekeeping::services(session_, core::ProcessKind::receiver, log_, observer_);
+    all.push_back(failure_recorder(session_, name_for("receiver " + settings_.receive.consumer)));
+    return services_.start(std::move(all));
   }
 
   Result<void> receive_until_stopped(const ReceiverOptions& options, MessageSource source) {
@@ -292,7 +294,7 @@ class ReceiveRun {
   AttemptServer attempts_;  // ends before the dispatcher that it calls
   std::function<receive::DeliveryHandler()> make_handler_;
   std::string handler_name_;
-  service::Runner services_{system_clock(), service_reporter(log_)};
+  service::Runner services_{system_clock(), service_reporter(log_, housekeeping::lacks_role)};
 };
 
 }  // namespace

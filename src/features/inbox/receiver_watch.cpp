@@ -4,43 +4,19 @@
 
 #include <array>
 #include <chrono>
-#include <limits>
 #include <memory>
 #include <utility>
 
 #include <fmt/format.h>
-#include <prometheus/counter.h>
-#include <prometheus/gauge.h>
-#include <prometheus/histogram.h>
 
 #include "base/utf8.hpp"
 
 namespace postrider::cli {
 namespace {
 
-using observe::Metric;
-
 constexpr milliseconds observe_interval{500};
 constexpr milliseconds last_report_timeout{2'000};
 constexpr std::size_t max_detail_bytes = 1'000;
-
-constexpr Metric source_up_metric{"postrider_receiver_source_up",
-                                  "1 while the receiver can read from its broker."};
-constexpr Metric handler_up_metric{"postrider_receiver_handler_up",
-                                   "0 while the receiver's handler cannot be started or reached."};
-constexpr Metric lag_metric{
-    "postrider_receiver_lag_messages",
-    "Messages that the broker has not delivered yet. NaN if it is unknown."};
-constexpr Metric messages_metric{"postrider_receiver_messages_total",
-                                 "Received messages and their retries, by outcome."};
-constexpr Metric vanished_metric{"postrider_receiver_vanished_total",
-                                 "Messages that the broker deleted before they were handled."};
-constexpr Metric duration_metric{"postrider_receiver_handler_duration_seconds",
-                                 "Duration of the handler's attempts."};
-
-void raise_to(prometheus::Counter& counter, std::uint64_t value) {
-  counter.Increment(static_cast<double>(value) - counter.Value());
-}
 
 std::string process_name() {
   std::array<char, 200> host{};
@@ -84,7 +60,7 @@ class ReceiverReporter final : public service::Service {
 }  // namespace
 
 ReceiverWatch::ReceiverWatch(std::string consumer, std::string queue, Monitor& monitor)
-    : monitor_(monitor), labels_{{"consumer", consumer}, {"queue", queue}} {
+    : monitor_(monitor), metrics_(monitor.metrics(), {{"consumer", consumer}, {"queue", queue}}) {
   report_.id = IdGenerator(system_clock(), *system_random()).next().to_string();
   report_.consumer = std::move(consumer);
   report_.queue = std::move(queue);
@@ -92,12 +68,11 @@ ReceiverWatch::ReceiverWatch(std::string consumer, std::string queue, Monitor& m
 }
 
 receive::DeliveryHandler ReceiverWatch::timed(receive::DeliveryHandler handler) {
-  auto& histogram = monitor_.metrics().histogram(duration_metric, labels_);
-  return [this, &histogram, handler = std::move(handler)](const receive::Delivery& delivery) {
+  return [this, handler = std::move(handler)](const receive::Delivery& delivery) {
     const auto begun = system_clock().steady();
     auto outcome = handler(delivery);
     const auto duration = system_clock().steady() - begun;
-    histogram.Observe(observe::in_seconds(duration));
+    metrics_.observe_attempt(duration);
     duration_us_ += std::chrono::floor<std::chrono::microseconds>(duration).count();
     ++attempts_;
     return outcome;
@@ -126,22 +101,9 @@ ReceiverReport ReceiverWatch::latest() const {
 void ReceiverWatch::observe(const Receiver& receiver, bool handler_down, Instant now) {
   const auto source = receiver.source_state();
   const auto counts = receiver.counts();
-  auto& metrics = monitor_.metrics();
   monitor_.health().set_source_failing(source.failure.has_value());
-  metrics.gauge(source_up_metric, labels_).Set(source.connected ? 1 : 0);
-  metrics.gauge(handler_up_metric, labels_).Set(handler_down ? 0 : 1);
-  metrics.gauge(lag_metric, labels_)
-      .Set(source.lag ? static_cast<double>(*source.lag)
-                      : std::numeric_limits<double>::quiet_NaN());
-  raise_to(metrics.counter(vanished_metric, labels_), counts.vanished);
-  auto labels = labels_;
-  for (const auto& [outcome, count] : {std::pair{"processed", counts.processed},
-                                       {"duplicate", counts.duplicates},
-                                       {"stored", counts.deferred},
-                                       {"failed", counts.failed}}) {
-    labels["outcome"] = outcome;
-    raise_to(metrics.counter(messages_metric, labels), count);
-  }
+  metrics_.update({source.connected, !handler_down, source.lag, counts.processed, counts.duplicates,
+                   counts.deferred, counts.failed, counts.vanished});
 
   if (!source.connected && !source.failure) return;  // It is starting.
   auto state = receiver_state::up;

@@ -13,6 +13,7 @@
 #include "cli/session.hpp"
 #include "daemon/monitor.hpp"
 #include "features/inbox/receiver_reports.hpp"
+#include "observe/receiver_metrics.hpp"
 #include "receive/detached_inbox.hpp"
 #include "service/runner.hpp"
 
@@ -39,7 +40,7 @@ class ReceiverWatch {
   void observe(const Receiver& receiver, bool handler_down, Instant now);
 
   Monitor& monitor_;
-  const observe::Labels labels_;
+  observe::ReceiverMetrics metrics_;
   std::atomic<std::int64_t> attempts_ = 0;
   std::atomic<std::int64_t> duration_us_ = 0;
   mutable Mutex mutex_;
