@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 import psycopg
-import redis
+import redis  # type: ignore[import-not-found]
 
 SOURCE = Path(__file__).resolve().parents[1]
 CONCURRENCY = 8

@@ -63,7 +63,7 @@ TEST_F(WebhookReceiver, What_another_secret_has_signed_is_not_even_looked_at) {
   HttpSender sender(options({new_secret}));
   (void)sender.send(http_event(1));
 
-  EXPECT_EQ(words_of(sender.send(http_event(2))), "unavailable http_401");
+  EXPECT_EQ(words_of(sender.send(http_event(2))), "refused http_401");
 
   EXPECT_EQ(shop_.orders(), "0");
 }
