@@ -123,14 +123,52 @@ TEST(HttpAnswers, F107_other_answers_are_retried_or_rejected_by_the_table_of_the
     options.statuses = statuses;
     return words_of(HttpSender(options).send(http_event(1)));
   };
-  EXPECT_EQ(outcome_of(401), "unavailable http_401");
-  EXPECT_EQ(outcome_of(402), "unavailable http_402");
-  EXPECT_EQ(outcome_of(403), "unavailable http_403");
+  EXPECT_EQ(outcome_of(401), "refused http_401");
   EXPECT_EQ(outcome_of(404), "refused http_404");
   EXPECT_EQ(outcome_of(400), "rejected http_400");
   EXPECT_EQ(outcome_of(500), "unknown http_500");
   EXPECT_EQ(outcome_of(404, {"404=rejected"}), "rejected http_404");
   EXPECT_EQ(outcome_of(503, {"5xx=unavailable"}), "unavailable http_503");
+}
+
+TEST(HttpAnswers, A_refusal_of_the_account_is_an_outage_from_the_second_aggregate_on) {
+  for (const int status : {401, 407}) {
+    const auto refusal = Reply::of(status);
+    const auto code = " http_" + std::to_string(status);
+    HttpEndpoint endpoint({refusal, refusal, refusal, refusal, Reply::of(204), refusal});
+    HttpSender sender(loopback_options(endpoint.url()));
+
+    EXPECT_EQ(words_of(sender.send(http_event(1, "a"))), "refused" + code);
+    EXPECT_EQ(words_of(sender.send(http_event(2, "a"))), "refused" + code);
+    EXPECT_EQ(words_of(sender.send(http_event(3, "b"))), "unavailable" + code);
+    EXPECT_EQ(words_of(sender.send(http_event(1, "a"))), "unavailable" + code);
+    EXPECT_EQ(words_of(sender.send(http_event(3, "b"))), "confirmed");
+    EXPECT_EQ(words_of(sender.send(http_event(1, "a"))), "refused" + code);
+  }
+}
+
+TEST(HttpAnswers, A_status_that_may_be_about_one_tenant_is_never_an_outage) {
+  for (const int status : {402, 403}) {
+    HttpEndpoint endpoint([status](const SeenRequest&, std::size_t) { return Reply::of(status); });
+    HttpSender sender(loopback_options(endpoint.url()));
+
+    for (const auto* aggregate : {"a", "b", "c", "d"}) {
+      EXPECT_EQ(words_of(sender.send(http_event(1, aggregate))),
+                "refused http_" + std::to_string(status));
+    }
+  }
+}
+
+TEST(HttpAnswers, A_route_can_say_that_a_status_is_never_about_the_account) {
+  HttpEndpoint endpoint([](const SeenRequest&, std::size_t) { return Reply::of(401); });
+  for (const auto* entry : {"401=refused", "4xx=refused"}) {
+    auto options = loopback_options(endpoint.url());
+    options.statuses = {entry};
+    HttpSender sender(options);
+
+    EXPECT_EQ(words_of(sender.send(http_event(1, "a"))), "refused http_401");
+    EXPECT_EQ(words_of(sender.send(http_event(2, "b"))), "refused http_401");
+  }
 }
 
 TEST(HttpAnswers, WT_15_a_key_in_use_is_retried_and_one_with_another_payload_is_not) {

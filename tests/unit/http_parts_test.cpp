@@ -125,10 +125,8 @@ TEST(HttpStatuses, Every_status_has_its_outcome) {
 
   for (const int status : {200, 201, 202, 204, 299})
     EXPECT_EQ(kind(status), "confirmed") << status;
-  for (const int status : {300, 301, 302, 307, 308, 399, 404, 405, 409, 425, 499})
+  for (const int status : {300, 301, 302, 307, 308, 399, 401, 403, 404, 405, 409, 425, 499})
     EXPECT_EQ(kind(status), "refused") << status;
-  for (const int status : {401, 402, 403, 407})
-    EXPECT_EQ(kind(status), "unavailable") << status;
   for (const int status : {400, 413, 415, 422, 431})
     EXPECT_EQ(kind(status), "rejected") << status;
   for (const int status : {408, 500, 501, 502, 503, 504, 599, 0, 100, 199, 600, 999})

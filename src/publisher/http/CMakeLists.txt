@@ -5,6 +5,7 @@ endif()
 
 postrider_library(publisher_http
   SOURCES
+    account_refusals.hpp
     http_addresses.hpp http_addresses.cpp
     http_answer.hpp http_answer.cpp
     http_client.hpp http_client.cpp

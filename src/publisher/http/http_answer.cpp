@@ -34,6 +34,8 @@ std::string_view advice(int status) {
     case 401:
     case 403:
       return "Check the secret and the headers of the route.";
+    case 402:
+      return "Check the plan and the bills of the account at the endpoint.";
     case 404:
       return "Check the path of the route's URL.";
     case 410:

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "publisher/common/message_limits.hpp"
+#include "publisher/http/account_refusals.hpp"
 #include "publisher/http/http_client.hpp"
 #include "publisher/http/http_options.hpp"
 #include "publisher/http/http_pace.hpp"
@@ -34,6 +35,12 @@ struct Waiting {
   HeaderLines lines;
   std::optional<std::string> key;  ///< requests of one aggregate are made one after the other
   Instant expires_at;
+};
+
+/// A message whose request has begun.
+struct Running {
+  EventId event;
+  std::optional<std::string> key;
 };
 
 class HttpPublisher final : public Publisher {
@@ -74,11 +81,12 @@ class HttpPublisher final : public Publisher {
   std::optional<Client> client_;  ///< there when the options are valid
   std::deque<Waiting> queue_;
   Instant next_expiry_ = Instant::max();  ///< nothing in the queue expires before this
-  std::map<AttemptId, std::optional<std::string>> running_;  ///< with their keys
+  std::map<AttemptId, Running> running_;
   std::set<std::string> busy_keys_;
   Pace pace_;
   const milliseconds gone_after_;
   std::optional<Instant> gone_since_;
+  AccountRefusals account_refusals_;
   std::vector<MessageOutcome> outcomes_;
 };
 
@@ -148,7 +156,7 @@ void HttpPublisher::begin(Waiting& waiting) {
                   waiting.message.timeout});
   pace_.on_begin(now());
   if (waiting.key) busy_keys_.insert(*waiting.key);
-  running_.emplace(attempt, std::move(waiting.key));
+  running_.emplace(attempt, Running{event->id, std::move(waiting.key)});
 }
 
 std::vector<MessageOutcome> HttpPublisher::poll(Deadline deadline) {
@@ -172,14 +180,21 @@ Outcome HttpPublisher::judge(const Response& response) const {
 }
 
 void HttpPublisher::end(const Response& response) {
-  if (const auto& key = running_.at(response.attempt)) busy_keys_.erase(*key);
+  const auto sent = std::move(running_.at(response.attempt));
+  if (sent.key) busy_keys_.erase(*sent.key);
   running_.erase(response.attempt);
   const auto outcome = patient_with_gone(judge(response));
   report(response.attempt, outcome);
-  if (outcome.kind != OutcomeKind::confirmed) {
-    outcomes_.back().outcome.excerpt = response.answer.excerpt();
-  }
   const auto kind = outcome.kind;
+  if (kind == OutcomeKind::confirmed) return account_refusals_.on_confirmed();
+  auto& reported = outcomes_.back().outcome;
+  reported.excerpt = response.answer.excerpt();
+  if (kind == OutcomeKind::refused &&
+      AccountRefusals::applies_to(response.status, client_->settings().options.statuses)) {
+    account_refusals_.on_refused(sent.key.value_or(sent.event.value().to_string()));
+    // The queue is still sent, or the relay could blame its messages for this status.
+    if (account_refusals_.is_outage()) reported.kind = OutcomeKind::unavailable;
+  }
   if (kind == OutcomeKind::unavailable || kind == OutcomeKind::throttled ||
       kind == OutcomeKind::gone || (outcome.answered && outcome.connection_lost)) {
     give_back_queue(outcome);
@@ -262,7 +277,7 @@ void HttpPublisher::wake() noexcept {
 std::vector<MessageOutcome> HttpPublisher::close(Deadline /*deadline*/) {
   const auto closed =
       Outcome::unknown("closed", "The destination was closed before the endpoint answered.");
-  for (const auto& [attempt, key] : running_)
+  for (const auto& [attempt, sent] : running_)
     report(attempt, closed);
   for (const auto& waiting : queue_)
     report(waiting.message.attempt, closed);

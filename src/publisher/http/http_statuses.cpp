@@ -19,18 +19,14 @@ struct Row {
   OutcomeKind kind;
 };
 constexpr std::array special{
-    Row{400, rejected},     // this message, and it does not get better
-    Row{401, unavailable},  // the route's credentials, which all messages share
-    Row{402, unavailable},  // the account's bill or quota
-    Row{403, unavailable},  // the account's permissions
-    Row{407, unavailable},  // the proxy's login
-    Row{408, unknown},      // it has read some of the request, and may have acted
-    Row{410, gone},         //
-    Row{413, rejected},     // too large
-    Row{415, rejected},     // a content type that it does not take
-    Row{422, rejected},     // also: an idempotency key with another payload
-    Row{429, throttled},    //
-    Row{431, rejected},     // headers too large
+    Row{400, rejected},   // this message, and it does not get better
+    Row{408, unknown},    // it has read some of the request, and may have acted
+    Row{410, gone},       //
+    Row{413, rejected},   // too large
+    Row{415, rejected},   // a content type that it does not take
+    Row{422, rejected},   // also: an idempotency key with another payload
+    Row{429, throttled},  //
+    Row{431, rejected},   // headers too large
 };
 
 OutcomeKind usual_kind(int status) {
