@@ -16,8 +16,9 @@ using Variables = std::map<std::string, std::string, std::less<>>;
 
 template <class Options = AwsConnectionOptions>
 [[nodiscard]] Options aws_options_with(Variables variables) {
-  // Port 1 of loopback is closed.
-  variables.insert({"AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://127.0.0.1:1"});
+  if (!variables.contains("AWS_EC2_METADATA_SERVICE_ENDPOINT")) {
+    variables.insert({"AWS_EC2_METADATA_DISABLED", "true"});
+  }
   Options options;
   options.environment = [known = std::move(variables)](std::string_view name) {
     const auto found = known.find(name);
@@ -29,10 +30,11 @@ template <class Options = AwsConnectionOptions>
 /// Every endpoint is the loopback `port`, and the credentials are those of aws_server.py.
 template <class Options>
 [[nodiscard]] Options aws_options(const std::string& url, int port) {
-  auto options =
-      aws_options_with<Options>({{"AWS_ENDPOINT_URL", "http://127.0.0.1:" + std::to_string(port)},
-                                 {"AWS_ACCESS_KEY_ID", "AKIAEVERYTHING"},
-                                 {"AWS_SECRET_ACCESS_KEY", "c4n4ry/secret+key"}});
+  const auto endpoint = "http://127.0.0.1:" + std::to_string(port);
+  auto options = aws_options_with<Options>({{"AWS_ENDPOINT_URL", endpoint},
+                                            {"AWS_EC2_METADATA_SERVICE_ENDPOINT", endpoint},
+                                            {"AWS_ACCESS_KEY_ID", "AKIAEVERYTHING"},
+                                            {"AWS_SECRET_ACCESS_KEY", "c4n4ry/secret+key"}});
   options.url = url;
   options.connect_timeout = std::chrono::minutes(1);
   return options;

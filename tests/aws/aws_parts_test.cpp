@@ -13,6 +13,7 @@
 #include "broker/aws/aws_message.hpp"
 #include "broker/aws/aws_wire.hpp"
 #include "conformance/common_builders.hpp"
+#include "servers/http_endpoint.hpp"
 #include "servers/loopback.hpp"
 
 namespace postrider::testing {
@@ -107,8 +108,9 @@ TEST(AwsCredentials, The_container_endpoint_is_https_loopback_or_an_agent) {
 
 TEST(AwsCredentials, A_profile_is_read_from_both_shared_files) {
   const TemporaryFolder folder("aws");
+  HttpEndpoint endpoint;
   Variables variables{
-      {"AWS_ENDPOINT_URL", "http://127.0.0.1:1"},
+      {"AWS_ENDPOINT_URL", endpoint.url("")},
       {"AWS_CONFIG_FILE",
        folder.write("config",
                     "[profile shop]\r\naws_access_key_id = OLD\r\naws_session_token = old\r\n"
@@ -137,6 +139,7 @@ TEST(AwsCredentials, A_profile_is_read_from_both_shared_files) {
   EXPECT_EQ(fetch("shop").value().access_key_id, "SHOP");
   variables["AWS_SESSION_TOKEN"] = "t\r\nHost: other";
   EXPECT_THAT(fetch("").error().message, HasSubstr("malformed"));
+  EXPECT_EQ(endpoint.connections(), 0);
 }
 
 /// A source of numbered credentials that are valid for an hour.

@@ -4,6 +4,8 @@ import base64
 import contextlib
 import http.server
 import os
+import select
+import socket
 import socketserver
 import ssl
 import struct
@@ -73,13 +75,15 @@ class KafkaLogin(ProgramTest):
         self.configure(f'store = "sqlite:shop.db"\n[[routes]]\nname = "orders"\n'
                        f'to = "kafkas://localhost:{self.broker.server_address[1]}"\n'
                        f'[routes.kafka]\nca_file = "{self.certificate}"\n{keys}')
-        closed = "http://127.0.0.1:1"
+        aws = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        aws_url = f"http://127.0.0.1:{aws.getsockname()[1]}"
         environment = {name: value for name, value in os.environ.items() if name.startswith("POSTRIDER_TEST")}
-        environment |= {"HOME": str(self.folder), "AWS_ENDPOINT_URL": closed,
-                        "AWS_EC2_METADATA_SERVICE_ENDPOINT": closed, **variables}
+        environment |= {"HOME": str(self.folder), "AWS_ENDPOINT_URL": aws_url,
+                        "AWS_EC2_METADATA_SERVICE_ENDPOINT": aws_url, **variables}
         with unittest.mock.patch.dict(os.environ, environment, clear=True):
             said = " ".join(self.cli("route", "test", "orders", code=1).split())
         self.assertNotIn("c4n4ry", said)
+        self.assertEqual(select.select([aws], [], [], 0)[0], [], "STS or the instance was asked")
         return said
 
     def test_the_token_endpoint_is_trusted_by_ssl_cert_file(self):
