@@ -434,7 +434,8 @@ class FirstDriver(Contract):
     def test_a_worker_runs_the_relay_in_its_child(self):
         events = db.folder / "relayed.jsonl"
         self.actor.write("emit", "order.relayed")
-        with self.handlers("work", ACTOR_RELAY="1", POSTRIDER_TO=f"file:{events}", POSTRIDER_ADMIN_LISTEN="off") as process:
+        variables = {"ACTOR_RELAY": "1", "POSTRIDER_TO": f"file:{events}", "POSTRIDER_ADMIN_LISTEN": "off"}
+        with self.handlers("work", **variables) as process:
             eventually(lambda: process.poll() is not None or (events.exists() and events.read_text()))
         self.assertIn("order.relayed", events.read_text())
 

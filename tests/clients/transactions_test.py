@@ -226,6 +226,34 @@ class Adapters(Fixture, unittest.TestCase):
         self.assertEqual(self.events(), [])
 
 
+@unittest.skipUnless(LANGUAGE == "typescript" and DIALECT == "mysql", "only MySQL cannot prepare a savepoint")
+class PreparingAdapter(Transactions, unittest.TestCase):
+    driver = "preparing"
+
+    def test_a_receipt_or_a_step_stands_for_all_of_its_work_or_for_none(self):
+        on_mysql = KIND == "mysql"
+        cases = [("effect", ["commit", "once retry"], "completed", 1),
+                 ("effect", ["sql COMMIT -- hidden", "once retry"], "partly_committed", 1),
+                 ("effect", ["sql ROLLBACK -- hidden"], "exception", 0),
+                 ("action", [], "exception" if on_mysql else "completed", 0 if on_mysql else 1)]
+        with self.actor.transaction():
+            jobs = [self.enqueue(job, str(at), steps) for at, (job, steps, *_) in enumerate(cases)]
+        self.run_jobs()
+        self.assertEqual([(self.state_of(job), self.effects().count(str(at))) for at, job in enumerate(jobs)],
+                         [case[2:] for case in cases])
+
+    def test_a_write_needs_a_transaction_and_the_first_one_of_a_connection_works(self):
+        for begin in ("begin", "SET autocommit = 0"):
+            actor = Actor(self.driver)
+            self.addCleanup(actor.close)
+            actor(begin)
+            actor("emit", "a", aggregate=["order", "1"])
+            actor("commit")
+        with self.refused("no_transaction"):
+            self.actor("emit", "b")
+        self.assertEqual(self.events("type"), [("a",), ("a",)])
+
+
 for each in DRIVERS:
     base = FirstDriver if each == DRIVERS[0] and KIND != "sqlite" else Transactions
     globals()[f"With_{each}"] = type(f"With_{each}", (base, unittest.TestCase), {"driver": each})

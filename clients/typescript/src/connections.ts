@@ -1,7 +1,9 @@
 /** Runs statements on a connection that other code of the application may be using at the same time. */
 
 import { types } from "node:util";
-import { explained, isInsideTransaction, isOutsideTransaction, noTransaction } from "./database_errors.js";
+import {
+  explained, isInsideTransaction, isOutsideTransaction, isUnpreparable, noTransaction,
+} from "./database_errors.js";
 import { type Dialect, type Flow, PROCEED, isRead, type Rows, type Statement, wait, type Write } from "./steps.js";
 
 type Query = (sql: string, values: unknown[]) => unknown;
@@ -145,12 +147,49 @@ export class Postgres extends Connection {
   }
 }
 
-const PROBE: Statement[] = [["SAVEPOINT postrider_probe"], ["RELEASE SAVEPOINT postrider_probe"]];
+/** MySQL has no function that tells whether a transaction is open, but some statements fail in only one case. */
+interface Probe {
+  /** The last one sets the variable to whether a transaction is open. */
+  statements: [Statement, Statement, Statement];
+  /** Throws unless the results of the first two say that one is. */
+  require(first: Settled | undefined, second: Settled | undefined): void;
+}
+
+const BY_SAVEPOINT: Probe = {
+  statements: [["SAVEPOINT postrider_probe"], ["RELEASE SAVEPOINT postrider_probe"],
+    ["SET @postrider_proceed = (/*M! @@in_transaction OR */ @@error_count = 0)"]],
+  require(...results) {
+    for (const result of results) {
+      if (result?.status === "rejected") throw isOutsideTransaction(result.reason) ? noTransaction() : result.reason;
+    }
+  },
+};
+
+/** MySQL cannot prepare a statement that reads error_count, but row_count() is -1 after an error. */
+const AFTER_REFUSAL: Statement = ["SET @postrider_proceed = (row_count() < 0 OR NOT @@autocommit)"];
+
+/**
+ * For adapters that prepare every statement. The first statement only gets the last one prepared.
+ * Without autocommit, the write's own statements begin a transaction.
+ */
+const BY_REFUSAL: Probe = {
+  statements: [AFTER_REFUSAL, ["SET TRANSACTION READ WRITE"], AFTER_REFUSAL],
+  require(_, second) {
+    if (second?.status === "rejected" && !isInsideTransaction(second.reason)) throw second.reason;
+  },
+};
+
 const COUNT: Statement = ["SET @postrider_proceed = (row_count() = 1)"];
 const READ_COUNT: Statement = ["SELECT @postrider_proceed AS n"];
+const AFTER_LOCK = "SET @postrider_proceed = @postrider_proceed AND row_count() >= 0";
+/** Its last result is 1 on MySQL and 2 on MariaDB, or 0 if the adapter has lost the count. */
+const TRY_COUNTING: Statement[] =
+  [["SELECT 1 INTO @postrider_proceed"], COUNT, ["SELECT @postrider_proceed /*M! * 2 */ AS n"]];
 
 export class Mysql extends Connection {
   readonly dialect = "mysql";
+  private probe = BY_SAVEPOINT;
+  private isMariadb = false;
 
   /** `isMysql2` is true for a connection of that driver. Anything else may be a pool, or have its own shapes. */
   constructor(query: Query, private readonly isMysql2 = false) {
@@ -163,12 +202,27 @@ export class Mysql extends Connection {
 
   /** The query travels with the check, so that a rollback cannot slip between them. */
   private *checkAndRead(query?: Statement): Flow<Rows> {
-    const counting: Statement[] = this.isMysql2 ? [] : [["SELECT 1 INTO @postrider_proceed"], COUNT, READ_COUNT];
-    // The first time, an adapter that prepares its statements loses the count.
-    for (let tries = 0; tries < 2; tries++) {
-      const results = yield* this.sendTogether([...PROBE, ...counting, ...(query ? [query] : [])]);
-      requireSavepoint(results[0], results[1]);
-      if (!this.isMysql2 && this.learnShape(valueOf(results[4])) !== "1") continue;
+    const counting = this.isMysql2 ? [] : TRY_COUNTING;
+    // Preparing a statement resets row_count(), so each statement that reads it must have run before.
+    for (let tries = 0; tries < 3; tries++) {
+      const isByRefusal = this.probe === BY_REFUSAL;
+      const probing: Statement[] =
+        isByRefusal ? [...this.probe.statements, READ_COUNT, [AFTER_LOCK]] : this.probe.statements.slice(0, 2);
+      const results = yield* this.sendTogether([...probing, ...counting, ...(query ? [query] : [])]);
+      if (results[0]?.status === "rejected" && isUnpreparable(results[0].reason)) {
+        this.probe = BY_REFUSAL;
+        continue;
+      }
+      this.probe.require(results[0], results[1]);
+      if (!this.isMysql2) {
+        const count = this.learnShape(valueOf(results[probing.length + counting.length - 1]));
+        if (count === "0") continue;
+        this.isMariadb = count === "2";
+      }
+      if (isByRefusal && this.learnShape(valueOf(results[3])) !== "1") {
+        if (results[1]?.status === "fulfilled") throw noTransaction();
+        continue;
+      }
       const found = results.at(-1);
       if (query && found?.status === "rejected") throw explained(found.reason, query[0]);
       return query ? this.rowsOf(valueOf(found)) : [];
@@ -180,32 +234,28 @@ export class Mysql extends Connection {
   *write(write: Write): Flow<Rows> {
     const [found] = this.isMysql2 && !write.unless ? [] : yield* this.checkAndRead(write.unless);
     if (found) return [[], found];
-    // MySQL has no function that tells whether a transaction is open, but RELEASE fails outside of one.
-    const batch: Statement[] = [...PROBE, ["SET @postrider_proceed = (/*M! @@in_transaction OR */ @@error_count = 0)"]];
+    const batch: Statement[] = [...this.probe.statements];
     let lockAt = -1;
     const positions = write.statements.map((statement, at) => {
       const isLast = at === write.statements.length - 1;
-      if (write.lock && isLast) {
-        lockAt = batch.push([write.lock]) - 1;
-        batch.push(["/*!80000 SET @postrider_proceed = @postrider_proceed AND @@error_count = 0 */"]);
-      }
+      if (write.lock && isLast && !this.isMariadb) lockAt = batch.push(...this.locking(write.lock)) - 2;
       const position = batch.push(when("@postrider_proceed", statement)) - 1;
       if (!isLast || !this.isMysql2) batch.push(COUNT);
       if (!this.isMysql2) batch.push(READ_COUNT);
       return position;
     });
     const results = yield* this.sendTogether(batch);
-    requireSavepoint(results[0], results[1]);
+    this.probe.require(results[0], results[1]);
     const counts = positions.map((at) => this.counted(results[at], results[at + 2]));
     const lock = results[lockAt];
     if (lock?.status === "rejected") counts[counts.length - 1] = lock;
     return yield* this.conclude(write, counts);
   }
-}
 
-function requireSavepoint(...results: (Settled | undefined)[]): void {
-  for (const result of results) {
-    if (result?.status === "rejected") throw isOutsideTransaction(result.reason) ? noTransaction() : result.reason;
+  /** With mysql2 the server's kind is unknown, so the lock goes into comments that MariaDB skips. */
+  private locking([sql, values]: NonNullable<Write["lock"]>): [Statement, Statement] {
+    if (!this.isMysql2) return [[sql, values], [AFTER_LOCK]];
+    return [[`/*!80000 ${sql.replace("?", `'${values[0]}'`)} */`], [`/*!80000 ${AFTER_LOCK} */`]];
   }
 }
 

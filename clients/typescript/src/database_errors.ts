@@ -20,11 +20,21 @@ export const isDenied = (error: unknown) => /^114[23]$/m.test(describe(error));
 export const isOutsideTransaction = (error: unknown) =>
   /^(25P01|1305)$|ER_SP_DOES_NOT_EXIST|used in transaction|postrider_probe does not exist/m.test(describe(error));
 
-/** What SQLite answers to BEGIN in a transaction. */
-export const isInsideTransaction = (error: unknown) => /within a transaction/.test(describe(error));
+/** What SQLite answers to BEGIN in a transaction, and MySQL to SET TRANSACTION. */
+export const isInsideTransaction = (error: unknown) =>
+  /^1568$|within a transaction|while a transaction is in progress/m.test(describe(error));
 
-/** Returns SchemaOutdated if the statement has failed for lack of a table or function, and otherwise the error. */
+/** MySQL has no savepoints for a driver that prepares every statement. */
+export const isUnpreparable = (error: unknown) =>
+  /^1295$|not supported in the prepared statement protocol/m.test(describe(error));
+
+/** Returns an error with advice if the statement has failed for a known reason, and otherwise the error itself. */
 export function explained(error: unknown, sql: string): unknown {
+  if (isUnpreparable(error)) {
+    return new TypeError(
+      "This call needs a savepoint, which MySQL cannot prepare. Let the adapter send statements without values as text.",
+      { cause: error });
+  }
   const step = Object.entries(SCHEMA_STEPS).find(([name]) => sql.includes(name))?.[1];
   if (!step || !MISSING_OBJECT.test(describe(error))) return error;
   const advice = "Run `postrider migrate`, or check the client's schema and prefix.";

@@ -1,4 +1,4 @@
-import { isDenied } from "./database_errors.js";
+import { isDenied, isUnpreparable } from "./database_errors.js";
 import { partlyCommitted, type Receipt, type Statements, UNFINISHED_HASH } from "./statements.js";
 import type { Steps } from "./steps.js";
 
@@ -8,6 +8,7 @@ import type { Steps } from "./steps.js";
  */
 export class Inbox {
   private isMarked = false;
+  private isGuarded = false;
 
   constructor(private readonly receipt: Receipt) {}
 
@@ -21,12 +22,17 @@ export class Inbox {
         if (!isDenied(error)) throw error;
       }
     }
-    yield* sql.guard("postrider_inbox");
+    try {
+      yield* sql.guard("postrider_inbox");
+      this.isGuarded = true;
+    } catch (error) {
+      if (!this.isMarked || !isUnpreparable(error)) throw error;
+    }
     return true;
   }
 
   *leave(sql: Statements): Steps<void> {
-    yield* sql.unguard("postrider_inbox");
+    yield* this.isGuarded ? sql.unguard("postrider_inbox") : sql.requireMark(this.receipt);
     if (this.isMarked) yield* sql.storeHash(this.receipt, this.receipt[3]);
   }
 

@@ -133,6 +133,16 @@ export class Statements {
     return (yield [sql, receipt.slice(0, 3)]).length > 0;
   }
 
+  /** Takes the place of {@link unguard} without savepoints: a rollback has removed the receipt's mark. */
+  *requireMark(receipt: Receipt): Steps<void> {
+    const rows = yield [
+      `SELECT 1 FROM ${this.tables}inbox_receipts
+       WHERE consumer = ? AND source = ? AND message_id = ? AND content_hash = ?`,
+      [...receipt.slice(0, 3), UNFINISHED_HASH],
+    ];
+    if (rows.length === 0) throw transactionEnded();
+  }
+
   *storeHash(receipt: Receipt, hash: Uint8Array): Steps<void> {
     yield [
       `UPDATE ${this.tables}inbox_receipts SET content_hash = ? WHERE consumer = ? AND source = ? AND message_id = ?`,
@@ -155,11 +165,7 @@ export class Statements {
     try {
       yield [`${this.dialect === "postgres" ? "CLOSE" : "RELEASE SAVEPOINT"} ${name}`];
     } catch (cause) {
-      throw new TransactionEnded(
-        "The transaction has ended or failed while the handler ran. A handler must not catch a database error " +
-          "outside of a savepoint, or end the transaction, which DDL also does on MySQL.",
-        { cause },
-      );
+      throw transactionEnded({ cause });
     }
   }
 
@@ -260,11 +266,11 @@ export class Statements {
     return row ? textOf(row[0]) : earlier;
   }
 
-  /** MariaDB skips this comment, because its insert trigger takes the lock. */
-  private lock(aggregate: string): string {
+  /** MariaDB does not need this, because its insert trigger takes the lock. */
+  private lock(aggregate: string): Write["lock"] {
     const digest = createHash("sha256").update(aggregate).digest("hex").slice(0, 32);
-    return `/*!80000 INSERT INTO ${this.tables}outbox_aggregates (aggregate_hash) VALUES (x'${digest}')
-      ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash */`;
+    return [`INSERT INTO ${this.tables}outbox_aggregates (aggregate_hash) VALUES (unhex(?))
+      ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash`, [digest]];
   }
 
   /** It waits for an open transaction that has inserted the same key. */
@@ -317,6 +323,14 @@ function oneStatement(key: Statement | undefined, [main, values = []]: Statement
 export function partlyCommitted(repair: string): Fail {
   const detail = `An earlier attempt committed in the middle of its handler. Check its work, ${repair}, and retry.`;
   return new Fail("partly_committed", { detail });
+}
+
+function transactionEnded(options?: ErrorOptions): TransactionEnded {
+  return new TransactionEnded(
+    "The transaction has ended or failed while the handler ran. A handler must not catch a database error " +
+      "outside of a savepoint, or end the transaction, which DDL also does on MySQL.",
+    options,
+  );
 }
 
 function disappeared(): never {

@@ -19,8 +19,8 @@ export interface Write {
   statements: Statement[];
   /** On MySQL, a query that runs first. If it finds a row, nothing is written, and the result is `[[], row]`. */
   unless?: Statement;
-  /** On MySQL, a statement that takes a lock before the last one runs. */
-  lock?: string;
+  /** On MySQL, a statement that takes a lock before the last one runs. Its value has only hexadecimal digits. */
+  lock?: [sql: string, values: [string]];
   /** Removes the row of the statement at the same position, if a later one fails or inserts nothing. */
   undo?: Statement[];
 }

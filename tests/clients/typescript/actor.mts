@@ -111,7 +111,9 @@ function queryFunctionBackend(): Backend {
     }
     if (dialect === "mysql") {
       const db = await mysql.createConnection({ uri: store, rowsAsArray: true });
-      return { dialect, end: () => db.end(), query: async (sql, values) => (await db.query(sql, values as []))[0] };
+      // As in Prisma, everything but the transaction's own begin and end is then a prepared statement.
+      const send = (sql: string) => (driver === "preparing" && !/^(begin|commit|rollback)$/i.test(sql) ? "execute" : "query");
+      return { dialect, end: () => db.end(), query: async (sql, values) => (await db[send(sql) as "query"](sql, values as []))[0] };
     }
     const db = new Sqlite(store.slice("sqlite:".length), { timeout: 60_000 });
     const query = async (sql: string, values: unknown[]) => db.prepare(sql)[db.prepare(sql).reader ? "all" : "run"](values);
@@ -140,6 +142,7 @@ const backend: Backend = {
   mysql2: mysqlBackend,
   better_sqlite3: sqliteBackend,
   query_function: queryFunctionBackend,
+  preparing: queryFunctionBackend,
 }[driver]!();
 
 type Request = postrider.JobOptions & {
