@@ -6,9 +6,13 @@
 
 namespace postrider::cli {
 
-service::Reporter service_reporter(observe::Log& log) {
-  const auto failed = [&log](const std::string& name, const Error& error) {
-    observe::service_failures().report(name, error);
+service::Reporter service_reporter(observe::Log& log, FailureFilter is_expected) {
+  const auto failed = [&log, is_expected](const std::string& name, const Error& error) {
+    if (is_expected != nullptr && is_expected(name, error)) {
+      observe::service_failures().clear(name);
+    } else {
+      observe::service_failures().report(name, error);
+    }
     log.write(Severity::warning, "service_failed",
               {{"service", name},
                {"code", std::string(to_string(error.code))},

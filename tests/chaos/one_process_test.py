@@ -172,6 +172,21 @@ class OnSqlite(EveryDatabase):
         self.relay(schedule("@yearly"))
         eventually(lambda: not self.findings() & undone)
 
+    def test_check_sees_a_purge_that_fails_in_any_daemon_until_it_stops(self):
+        def failures():
+            backlogs = json.loads(self.cli("status", "--format", "json"))["backlogs"]
+            return [each["name"] for each in backlogs if each["feature"] == "retention"]
+
+        (self.folder / "gone").write_text("This is not a folder.")
+        settings = f'retention.archive_file = "{self.folder}/gone/archive.jsonl"'
+        self.add_old_rows()
+        for start, name in ((self.worker, "worker"), (self.receiver, "receiver billing"), (self.relay, "relay")):
+            daemon = start(settings=settings)
+            self.assertEqual(eventually(failures, interval=0.2), [f"on {name}"])
+            self.assertIn("retention_age", self.cli("check", "--max-due-age", "1ms", code=1))
+            self.assertEqual(daemon.stop(), 0)
+            self.assertEqual(failures(), [])
+
     def test_jobs_are_recovered_before_the_migration_and_nothing_is_purged(self):
         self.cli("migrate", "--down-to", "13")
         self.add_old_rows()

@@ -134,11 +134,17 @@ class OnPostgres(Grants, servers.Postgres):
     pass
 
 
-class OnMariadb(Grants, servers.Mariadb):
+class MysqlFamilyGrants(Grants):
+    def test_the_role_inbox_may_mark_a_receipt_as_unfinished(self):
+        cursor = self.connect(self.login("inbox"))
+        self.assertTrue(self.may(cursor, "UPDATE inbox_receipts SET content_hash = NULL WHERE false"))
+
+
+class OnMariadb(MysqlFamilyGrants, servers.Mariadb):
     pass
 
 
-class OnMysql(Grants, servers.Mysql):
+class OnMysql(MysqlFamilyGrants, servers.Mysql):
     AGGREGATE_LOCK = {("outbox_aggregates", letter) for letter in "SIU"}
     FETCH_LOCK = {("postrider_schema", "U")}
     ALSO_ALLOWED = {"relay": FETCH_LOCK, "saga": AGGREGATE_LOCK, "worker": FETCH_LOCK}

@@ -41,11 +41,12 @@ constexpr TableRights rights_by_table[] = {
     {"outbox_adoptions",      {"",     "SU",   "",     "",     "",     "S",    "S",    "SU"}},
     {"outbox_adoption_skips", {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
     {"outbox_replays",        {"",     "SU",   "",     "",     "",     "S",    "S",    "SIUD"}},
-    {"outbox_service_failures", {"",   "SID",  "",     "",     "",     "S",    "S",    "S"}},
+    {"outbox_service_failures", {"",   "SID",  "SID",  "SID",  "",     "S",    "S",    "S"}},
     {"outbox_housekeeping",   {"",     "SIUD", "SIUD", "SIUD", "",     "S",    "S",    "SD"}},
     {"outbox_wal",            {"",     "SIU",  "",     "",     "",     "S",    "S",    "S"}},
     {"inbox_receipts",        {"",     "SUD",  "",     "SI",   "SI",   "",     "S",    "SIUD"}},
     {"inbox_messages",        {"",     "S",    "",     "SIUD", "",     "s",    "S",    "SUD"}},
+    {"inbox_parts",           {"",     "S",    "",     "SI",   "",     "",     "S",    "S"}},
     {"inbox_receivers",       {"",     "S",    "",     "SIUD", "",     "S",    "S",    "SD"}},
     {"inbox_versions",        {"",     "",     "",     "SIU",  "",     "",     "S",    "SIU"}},
     {"saga_definitions",      {"",     "S",    "",     "",     "SI",   "",     "S",    "SI"}},
@@ -108,6 +109,9 @@ Rights rights_needed(std::string_view role, SqlDialect dialect) {
         rights.insert({std::string(table), privilege_of(letter), column});
     }
   }
+  // These servers cannot refuse a handler's commit, so a client marks its receipt as unfinished.
+  if (role == "inbox" && dialect == SqlDialect::mariadb)
+    rights.insert({"inbox_receipts", "UPDATE", "content_hash"});
   return rights;
 }
 

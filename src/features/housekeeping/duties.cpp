@@ -10,7 +10,9 @@
 #include "core/job_keeper.hpp"
 #include "core/purge_plan.hpp"
 #include "engine/schedule_engine.hpp"
+#include "features/housekeeping/housekeeping.hpp"
 #include "features/retention/purger.hpp"
+#include "observe/service_failures.hpp"
 
 namespace postrider::housekeeping {
 namespace {
@@ -167,6 +169,7 @@ class RetentionSweeps final : public service::Service {
     const bool sweep_has_ended = sweeps_->due_at() > context.now() + core::PurgePlan::slice_pause;
     if (sweep_has_ended) {
       purger_.reset();
+      if (!has_failed_) observe::service_failures().clear(name());
       host_.duties->report(Duty::retention, !std::exchange(has_failed_, false), context.now());
     }
     return Next::at_once();
@@ -190,6 +193,11 @@ class RetentionSweeps final : public service::Service {
     request.now = context.clock.database_override();
     const auto slice = purger_->purge(request, std::nullopt, session.deadline());
     has_failed_ |= !slice;
+    if (!slice && !lacks_role(name(), slice.error())) {
+      // The report expires, because another process may take over the purging.
+      observe::service_failures().report(name(), slice.error(),
+                                         3 * core::PurgePlan::sweep_interval);
+    }
     const auto notice =
         slice ? sweeps_->on_slice(*slice, context.now())
               : sweeps_->on_failure(with_advice(slice.error(), "apply retention", "relay"),

@@ -236,4 +236,10 @@ service::Services services(const cli::Session& session, core::ProcessKind kind, 
   return all;
 }
 
+bool lacks_role(const std::string& service, const Error& error) {
+  return error.code == ErrorCode::permission_denied &&
+         (service == "housekeeping" || service == "job_recovery" || service == "schedules" ||
+          service == "retention");
+}
+
 }  // namespace postrider::housekeeping

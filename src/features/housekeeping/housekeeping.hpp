@@ -3,6 +3,8 @@
 /// Lets any daemon recover the jobs of crashed workers, fire schedules and apply retention, so that
 /// an application with only jobs or only an inbox needs no relay.
 
+#include <string>
+
 #include <postrider/observer.hpp>
 
 #include "cli/session.hpp"
@@ -21,5 +23,9 @@ namespace postrider::housekeeping {
 [[nodiscard]] service::Services services(const cli::Session& session, core::ProcessKind kind,
                                          observe::Log& log, Observer& observer,
                                          observe::Health* health = nullptr);
+
+/// Whether one of these services has failed because the process's role is not meant for it. Another
+/// process may do that work, and `doctor` reports it if none does.
+[[nodiscard]] bool lacks_role(const std::string& service, const Error& error);
 
 }  // namespace postrider::housekeeping

@@ -19,6 +19,7 @@
 #include "features/housekeeping/housekeeping.hpp"
 #include "features/jobs/commands.hpp"
 #include "features/relay/hosted_relay.hpp"
+#include "features/status/stored_failures.hpp"
 #include "observe/log.hpp"
 #include "observe/metered.hpp"
 #include "registry/registry.hpp"
@@ -182,6 +183,7 @@ class WorkerRun {
     if (relay_.is_wanted()) return relay_.start();
     auto all = housekeeping::services(session_, core::ProcessKind::worker, log_, observer_);
     all.push_back(pooler_warning_service(session_, log_));
+    all.push_back(failure_recorder(session_, session_.settings().worker.name));
     return services_.start(std::move(all));
   }
 
@@ -244,7 +246,7 @@ class WorkerRun {
   AttemptServer attempts_;
   registry::Source source_;  // empty without `from`
   std::shared_ptr<ExcerptRecorder> excerpts_;
-  service::Runner services_{system_clock(), service_reporter(log_)};
+  service::Runner services_{system_clock(), service_reporter(log_, housekeeping::lacks_role)};
 };
 
 }  // namespace

@@ -219,6 +219,7 @@ class RelayRun {
     auto services = housekeeping::services(session_, core::ProcessKind::relay_without_routes, log_,
                                            observer, &monitor.health());
     services.push_back(backlog_watch_service(session_.settings(), monitor.sampler(), telemetry_));
+    services.push_back(failure_recorder(session_, session_.settings().relay.name));
     log_start(daemon);
     log_.write(Severity::warning, "no_route",
                {{"detail",
@@ -254,7 +255,7 @@ class RelayRun {
     return {
         backlog_watch_service(session_.settings(), monitor.sampler(), telemetry_),
         adopted_rows_service(session_, log_),
-        failure_recorder(session_),
+        failure_recorder(session_, session_.settings().relay.name),
         replay_service(session_, log_),
         pooler_warning_service(session_, log_),
         removed_routes_service(session_, log_, session_.settings().relay.store_timeout),

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,19 +17,19 @@ namespace {
 using Failures = std::vector<observe::ServiceFailures::Failure>;
 
 constexpr milliseconds failure_poll_interval{500};
-constexpr milliseconds failure_write_timeout{2000};  // A relay that stops waits for a write.
+constexpr milliseconds failure_write_timeout{2000};  // A stop waits for a write.
 constexpr milliseconds failure_refresh_interval{20'000};
-// The rows of a relay that has crashed count for so long.
+// The rows of a process that has crashed count for so long.
 constexpr milliseconds failure_lifetime{60'000};
 
 class FailureRecorder final : public service::Service {
  public:
-  explicit FailureRecorder(const Session& session)
+  FailureRecorder(const Session& session, std::string process)
       : Service("failure_recorder"),
-        relay_(session.settings().relay.name),
+        process_(std::move(process)),
         connect_(session.backend().saga_store) {}
 
-  /// Its own failures are not reported: the relay logs those of the database, and the table is
+  /// Its own failures are not reported: the daemon logs those of the database, and the table is
   /// optional.
   Result<service::Next> step(const service::Context& context) override {
     const auto now = context.now();
@@ -55,16 +56,25 @@ class FailureRecorder final : public service::Service {
     const auto replace = [&](const SagaTransaction& open) -> Result<void> {
       const auto time = inspect::current_time(open.session());
       if (!time) return time.error();
-      const auto deleted =
-          inspect::execute(open.session(), "service_failures_delete",
-                           {{":relay", relay_}, {":expired", Timestamp(*time - failure_lifetime)}});
-      if (!deleted) return deleted.error();
+      // A replica of the same name may have stored the failures of other services.
+      std::set<std::string> services;
+      for (const auto* const list : {&written_, &failures}) {
+        for (const auto& failure : *list)
+          services.insert(failure.service);
+      }
+      for (const auto& each : services) {
+        const auto deleted = inspect::execute(open.session(), "service_failures_delete",
+                                              {{":service", each},
+                                               {":relay", process_},
+                                               {":expired", Timestamp(*time - failure_lifetime)}});
+        if (!deleted) return deleted.error();
+      }
       for (const auto& failure : failures) {
         const auto age = std::chrono::floor<milliseconds>(now - failure.since);
         const auto inserted =
             inspect::execute(open.session(), "service_failures_insert",
                              {{":service", failure.service},
-                              {":relay", relay_},
+                              {":relay", process_},
                               {":detail", failure.detail},
                               {":needs_operator", std::int64_t{failure.needs_operator ? 1 : 0}},
                               {":since", Timestamp(*time - age)},
@@ -76,7 +86,7 @@ class FailureRecorder final : public service::Service {
     return connect_()->transact(Deadline::after(failure_write_timeout), replace);
   }
 
-  const std::string relay_;
+  const std::string process_;
   const std::function<std::unique_ptr<SagaStore>()> connect_;
   Failures written_;
   Instant refresh_at_;
@@ -84,8 +94,8 @@ class FailureRecorder final : public service::Service {
 
 }  // namespace
 
-std::shared_ptr<service::Service> failure_recorder(const Session& session) {
-  return std::make_shared<FailureRecorder>(session);
+std::shared_ptr<service::Service> failure_recorder(const Session& session, std::string process) {
+  return std::make_shared<FailureRecorder>(session, std::move(process));
 }
 
 Result<void> add_stored_failures(BacklogSource& source, Backlogs& backlogs) {

@@ -1,4 +1,4 @@
--- The background work that is failing in the relays. The table is empty while all is well.
+-- The background work that is failing in the daemons. The table is empty while all is well.
 
 -- name: service_failures_list
 -- The newest failure comes last. Reads the table.
@@ -8,9 +8,9 @@ WHERE reported_at > :expired
 ORDER BY since, service, relay;
 
 -- name: service_failures_delete
--- The rows of one relay, and those that crashed relays have left. Reads the table.
+-- One row of a process, and those that crashed processes have left. Reads the table.
 DELETE FROM {schema}{prefix}outbox_service_failures
-WHERE relay = :relay
+WHERE (service = :service AND relay = :relay)
   OR reported_at <= :expired;
 
 -- name: service_failures_insert
