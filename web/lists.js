@@ -62,6 +62,7 @@ const WORKER_COLUMNS = [
   ['Queues', (row) => row.queues.join(', ')],
   ['Host', 'host'],
   countColumn('Running', 'running'),
+  countColumn('Stuck', 'stuck', 'bad'),
   ['Last seen', (row) => `${duration(row.last_seen_age_ms)} ago`, 'end'],
 ];
 const SCHEDULE_COLUMNS = [
