@@ -262,7 +262,8 @@ class Kafka(ProducerTest):
             for _ in range(6):
                 producer.produce("orders", b'{"until": "go"}', b"key")
             producer.flush()
-            admin.delete_records([TopicPartition("orders", 0, 10)]).popitem()[1].result()""")
+            for deleted in admin.delete_records([TopicPartition("orders", 0, 10)]).values():
+                deleted.result()""")
         receiver = self.receive("orders")
         self.await_vanished(receiver, 3)
         (self.folder / "go").touch()
