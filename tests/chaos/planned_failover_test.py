@@ -5,6 +5,7 @@ Each test has its own network namespace, so its servers can use their usual port
 
 import contextlib
 import itertools
+import json
 import os
 import subprocess
 import threading
@@ -27,15 +28,17 @@ class PlannedFailover(ProgramTest):
 
     def write(self, stop):
         with self.database.session() as sql:
-            for number in itertools.count():
-                sql.run("INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) "
-                        f"VALUES ('order', '{number % 20}', 'order.changed', '{number}')")
+            for first in itertools.count(step=5):
+                rows = ", ".join(f"('order', '{number % 20}', 'order.changed', '{number}')"
+                                 for number in range(first, first + 5))
+                sql.run(f"INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) VALUES {rows}")
                 if stop.wait(0.02):
                     return
 
-    def await_more_events(self):
-        before = self.sql.count("outbox_events")
-        eventually(lambda: self.sql.count("outbox_events") >= before + 50)
+    def await_confirmations(self):
+        """Waits until 200 events have been confirmed that were not written yet."""
+        wanted = self.sql.count("outbox_events") + 200
+        eventually(lambda: self.sql.count("outbox_events") - self.waiting() >= wanted, interval=0.1)
 
     def waiting(self):
         return (self.sql.count("outbox_events WHERE routed_at IS NULL")
@@ -55,15 +58,16 @@ class PlannedFailover(ProgramTest):
         writer = threading.Thread(target=self.write, args=[stop])
         writer.start()
         try:
-            eventually(lambda: self.sql.count("outbox_events") - self.waiting() >= 50)
+            self.await_confirmations()
             fail_over()
-            self.await_more_events()
+            self.await_confirmations()
         finally:
             stop.set()
             writer.join()
         eventually(lambda: not self.waiting(), interval=0.2)
         written = {str(number) for number in range(self.sql.count("outbox_events"))}
-        self.assertEqual(written - set(payloads()), set())
+        lost = written - set(payloads())
+        self.assertEqual(len(lost), 0, f"of {len(written)} events")
 
 
 class OnSentinel(PlannedFailover):
@@ -123,10 +127,17 @@ class OnNats(PlannedFailover):
     def test_nothing_is_lost_when_the_leader_steps_down_and_the_next_one_shuts_down(self):
         brokers = NatsCluster(self)
 
+        def step_down():
+            """The same server can be elected again, so this may have to be repeated."""
+            brokers.ask("STREAM.LEADER.STEPDOWN", {})
+
         def fail_over():
-            eventually(lambda: brokers.ask("STREAM.LEADER.STEPDOWN", {}).get("success"), interval=0.3)
-            self.await_more_events()
-            brokers.shut_down(eventually(brokers.leader, interval=0.3))
+            first = eventually(brokers.leader, interval=0.3)
+            eventually(lambda: brokers.leader() not in (0, first) or step_down(), interval=0.5)
+            self.await_confirmations()
+            second = eventually(brokers.leader, interval=0.3)
+            brokers.shut_down(second)
+            eventually(lambda: brokers.leader() not in (0, second), interval=0.3)
 
         self.expect_no_loss(brokers.route(), fail_over, brokers.payloads)
 
@@ -135,8 +146,15 @@ class OnKafka(PlannedFailover):
     def test_nothing_is_lost_when_a_leader_shuts_down(self):
         brokers = KafkaCluster(self)
 
-        self.expect_no_loss(brokers.route(), lambda: brokers.shut_down(eventually(brokers.leader, interval=0.3)),
-                            brokers.payloads)
+        def leaders():
+            (topic,) = json.loads(brokers.kcat("-L", "-J", check=True))["topics"]
+            return {partition["leader"] for partition in topic["partitions"]}
+
+        def fail_over():
+            brokers.shut_down(eventually(brokers.leader, interval=0.3))
+            eventually(lambda: leaders() <= set(brokers.processes), interval=0.3)
+
+        self.expect_no_loss(brokers.route(), fail_over, brokers.payloads)
         self.assertNotIn("Warning", self.cli("route", "test", "orders"))
 
 
@@ -155,8 +173,12 @@ class OnRabbitmq(PlannedFailover):
             "RABBITMQ_ENABLED_PLUGINS_FILE": str(folder / "missing")}
 
     def control(self, node, *words):
-        subprocess.run([f"{self.SCRIPTS}/rabbitmqctl", *words], env=self.environment(node), check=True,
-                       stdout=subprocess.DEVNULL, timeout=4 * PATIENCE)
+        return subprocess.check_output([f"{self.SCRIPTS}/rabbitmqctl", *words], env=self.environment(node),
+                                       text=True, timeout=4 * PATIENCE)
+
+    def queue(self):
+        (queue,) = json.loads(self.control(3, "list_queues", "leader", "members", "--formatter", "json"))
+        return queue
 
     @staticmethod
     def connect(node):
@@ -167,8 +189,9 @@ class OnRabbitmq(PlannedFailover):
     def payloads(self):
         with eventually(lambda: self.connect(2)) as connection:
             channel = connection.channel()
-            while (body := channel.basic_get("orders", auto_ack=True)[2]) is not None:
-                yield body.decode()
+            count = channel.queue_declare("orders", passive=True).method.message_count
+            messages = channel.consume("orders", auto_ack=True, inactivity_timeout=PATIENCE)
+            return [body.decode() for _, _, body in itertools.islice(messages, count)]
 
     def test_nothing_is_lost_when_the_leader_of_a_quorum_queue_restarts(self):
         server = need(f"{self.SCRIPTS}/rabbitmq-server")
@@ -182,8 +205,13 @@ class OnRabbitmq(PlannedFailover):
         with self.connect(1) as connection:  # The node that declares a queue is its first leader.
             connection.channel().queue_declare("orders", durable=True, arguments={"x-queue-type": "quorum"})
 
+        before = self.queue()
+        self.assertEqual((before["leader"], len(before["members"])), ("rabbit1@localhost", len(NODES)))
+
         def fail_over():
             self.control(1, "stop_app")
+            self.await_confirmations()
             self.control(1, "start_app")
+            self.assertNotEqual(self.queue()["leader"], before["leader"])
 
         self.expect_no_loss('to = "amqp://127.0.0.1:5672"\namqp.routing_key = "orders"', fail_over, self.payloads)
