@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "base/text.hpp"
+#include "config/generated_ca.hpp"
 #include "config/suggestion.hpp"
 #include "config/typed_text.hpp"
 
@@ -21,6 +23,7 @@ constexpr std::string_view libpq_parameters =
     "ssl_max_protocol_version min_protocol_version max_protocol_version krbsrvname gsslib "
     "gssdelegation scram_client_key scram_server_key service target_session_attrs "
     "load_balance_hosts oauth_issuer oauth_client_id oauth_client_secret oauth_scope";
+constexpr std::string_view mariadb_ca_parameters = "tlsca sslca serversslcert";
 constexpr std::string_view driver_parameters =
     // Character sets and time zones: the stores set their own.
     "charset encoding characterencoding useunicode collation timezone servertimezone "
@@ -99,6 +102,7 @@ class ServerUrl {
       if (equals == std::string::npos) return unknown_parameter("");
       const auto name = at->substr(0, equals);
       const auto value = at->substr(equals + 1);
+      if (read_for_aws(name, value)) continue;
       if (postgres_ ? read_for_postgres(name, value) : read_for_mariadb(name, value)) continue;
       if (!is_one_of(folded(name), driver_parameters)) {
         // Before an @, this may be a piece of a password that was not encoded.
@@ -116,6 +120,19 @@ class ServerUrl {
  private:
   void keep(std::string_view name, std::string_view value) {
     kept_ += fmt::format("{}{}={}", kept_.empty() ? '?' : '&', name, value);
+  }
+
+  /// The registry reads these parameters.
+  bool read_for_aws(const std::string& name, const std::string& value) {
+    const auto on = parse_boolean(value);
+    if (is_one_of(name, "aws_region aws_profile")) {
+      keep(name, value);
+    } else if (on && is_one_of(name, "aws_iam aws_instance_role")) {
+      keep(name, *on ? "true" : "false");
+    } else {
+      return false;
+    }
+    return true;
   }
 
   bool read_for_postgres(const std::string& name, std::string value) {
@@ -158,10 +175,23 @@ class ServerUrl {
     return true;
   }
 
-  [[nodiscard]] bool has_ssl_mode() const {
-    return std::ranges::any_of(split_at(query_, '&'), [](const std::string& parameter) {
-      return folded(parameter).starts_with("sslmode=");
-    });
+  /// Returns the value of the last parameter that has one of these folded names.
+  [[nodiscard]] std::string value_of(std::string_view names) const {
+    std::string value;
+    for (const auto& parameter : split_at(query_, '&')) {
+      const auto equals = parameter.find('=');
+      if (equals != std::string::npos && is_one_of(folded(parameter.substr(0, equals)), names))
+        value = parameter.substr(equals + 1);
+    }
+    return value;
+  }
+
+  /// REQUIRED and VERIFY_CA have always verified the host's name here, and a URL must not become
+  /// weaker by an upgrade. The exception is a CA whose certificates cannot name a host.
+  [[nodiscard]] std::string tls_of_ssl_mode(const std::string& value) const {
+    if (!is_one_of(folded(value), "require required verifyca")) return mariadb_tls_mode(value);
+    const auto ca_file = percent_decoded(value_of(mariadb_ca_parameters));
+    return ca_file && is_generated_mysql_ca(*ca_file) ? "verify_ca" : "verify";
   }
 
   bool read_for_mariadb(const std::string& name, const std::string& value) {
@@ -171,14 +201,17 @@ class ServerUrl {
       (word == "user" ? user_ : password_) = escape_characters(value, "@:/?");
     } else if (is_one_of(word, "socket unixsocket socketpath localsocket")) {
       keep("socket", value);
-    } else if (is_one_of(word, "tlsca sslca serversslcert")) {
+    } else if (is_one_of(word, mariadb_ca_parameters)) {
       keep("tls_ca", value);
     } else if (is_one_of(word, "tls ssl usessl") && on) {
-      if (word != "tls" && has_ssl_mode()) return true;  // As in JDBC, the mode decides.
-      keep("tls", *on ? "verify" : "off");
-    } else if (word == "tls" || (word == "sslmode" && !mariadb_tls_mode(value).empty())) {
+      // As in JDBC, a mode that asks for TLS takes precedence over the older switch.
+      const auto mode = mariadb_tls_mode(value_of("sslmode"));
+      if (word == "tls" || mode.empty() || mode == "off") keep("tls", *on ? "verify" : "off");
+    } else if (word == "tls") {
       const auto mode = mariadb_tls_mode(value);
       keep("tls", mode.empty() ? value : mode);
+    } else if (word == "sslmode" && !mariadb_tls_mode(value).empty()) {
+      keep("tls", tls_of_ssl_mode(value));
     } else {
       return false;
     }

@@ -71,16 +71,28 @@ class Mysql(Administered):
         self.cli("relay", "--drain")
         self.assertEqual(sorted(self.delivered()), [*range(21), 99])
 
-    def test_each_tls_mode_checks_what_the_mysql_client_checks(self):
+    def test_a_generated_certificate_is_accepted_only_on_request(self):
         folder = pathlib.Path(self.sql.run("SELECT @@datadir")[0][0])
-        self.sql.run("CREATE USER IF NOT EXISTS encrypted IDENTIFIED BY 'c4n4ry' REQUIRE SSL")
+        self.sql.run("CREATE USER encrypted IDENTIFIED BY 'c4n4ry' REQUIRE SSL")
+        self.addCleanup(self.sql.run, "DROP USER encrypted")
         self.sql.run(f"GRANT SELECT ON {self.database.name}.* TO encrypted")
         ca, other = f"&ssl_ca={folder}/ca.pem", "&ssl_ca=/etc/ssl/certs/ca-certificates.crt"
-        for parameters, code in ((f"VERIFY_CA{ca}", 0), ("REQUIRED", 0), ("PREFERRED", 0), ("DISABLED", 77),
-                                 (f"VERIFY_CA{other}", 69), ("VERIFY_CA", 69), (f"VERIFY_IDENTITY{ca}", 69)):
-            with self.subTest(parameters):
-                self.cli("migrate", "--status", "--store",
-                         f"{self.database.url('encrypted:c4n4ry')}?sslMode={parameters}", code=code)
+        # With a second CA in the file, a certificate for another host could be trusted.
+        (self.folder / "both.pem").write_text(
+            (folder / "ca.pem").read_text() + pathlib.Path("/etc/ssl/certs/ca-certificates.crt").read_text())
+        both = f"&ssl_ca={self.folder}/both.pem"
+        outcomes = {
+            0: [f"tls=verify_ca{ca}", f"tls=verify_ca{both}", "tls=required", "tls=preferred",
+                f"sslMode=VERIFY_CA{ca}", f"sslMode=REQUIRED{ca}&useSSL=true", "sslMode=PREFERRED"],
+            69: [f"tls=verify_ca{other}", "tls=verify_ca", f"tls=verify{ca}", f"tls=required{other}",
+                 "sslMode=REQUIRED", "sslMode=VERIFY_CA", f"sslMode=VERIFY_CA{both}", f"sslMode=VERIFY_IDENTITY{ca}"],
+            77: ["sslMode=DISABLED"],
+        }
+        for code, queries in outcomes.items():
+            for query in queries:
+                with self.subTest(query):
+                    self.cli("migrate", "--status", "--store", f"{self.database.url('encrypted:c4n4ry')}?{query}",
+                             code=code)
 
 
 class MariadbWithoutTls(Administered):
