@@ -22,6 +22,11 @@ postrider_register_backend(runner_exec POSTRIDER_REGISTRY_EXEC)
 postrider_register_backend(runner_stdio POSTRIDER_REGISTRY_EXEC)
 postrider_register_backend(runner_http POSTRIDER_REGISTRY_HTTP)
 
+# For the IAM tokens of Amazon RDS.
+if(TARGET postrider_broker_aws)
+  list(APPEND backends broker_aws)
+endif()
+
 # The declaration of a destination is compiled even if the destination is not, so that the program
 # knows its keys and can say that it is not built in.
 set(declarations "")
@@ -45,6 +50,7 @@ postrider_library(registry
     client_versions.cpp
     declaration.hpp declaration.cpp
     key_binder.hpp key_binder.cpp
+    rds_login.hpp rds_login.cpp
     redact.cpp
     registry.hpp registry.cpp
     rotation.hpp rotation.cpp

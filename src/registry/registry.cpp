@@ -16,6 +16,7 @@
 #include <postrider/store/table_readers.hpp>
 
 #include "registry/declaration.hpp"
+#include "registry/rds_login.hpp"
 #include "registry/rotation.hpp"
 
 // Set by CMake for what this build holds.
@@ -217,9 +218,9 @@ auto make(std::string_view kind, const Table& table, const std::string& url, con
 
 Result<Backend> open_backend(const std::string& url, const SchemaNames& names,
                              const std::function<std::string()>& current_url) {
-  StoreOptions options{names, {}};
-  if (current_url) options.url_source = [current_url](Deadline) { return current_url(); };
-  return make("store", stores, url, options);
+  const auto login = store_login(url, current_url);
+  if (!login) return login.error();
+  return make("store", stores, login->url, StoreOptions{names, login->url_source});
 }
 
 Result<Destination> find_destination(const std::string& url, const DestinationOptions& options) {
