@@ -8,6 +8,15 @@
 #include "base/assert.hpp"
 
 namespace postrider::core {
+namespace {
+
+// The worker has logged in before it began, so a refused login means that the password is being
+// rotated. That is an outage.
+bool ends_the_worker(const Error& error) {
+  return error.disposition == Disposition::stop && error.code != ErrorCode::auth_failed;
+}
+
+}  // namespace
 
 WorkerCore::WorkerCore(WorkerInfo info, WorkerOptions options, Abilities abilities,
                        IdGenerator& ids, Random& random)
@@ -205,7 +214,7 @@ void WorkerCore::on(worker_input::BeatFailed& failed) {
     tell(NoticeKind::heartbeat_failed, failed.error.message, to_string(failed.error.code));
   }
   beat_at_ = std::min(beat_at_, now_ + beat_backoff_.next());
-  if (failed.error.disposition == Disposition::stop) give_up(failed.error);
+  if (ends_the_worker(failed.error)) give_up(failed.error);
 }
 
 void WorkerCore::on(worker_input::Extended& extended) {
@@ -231,7 +240,7 @@ void WorkerCore::call_failed(Calls& calls, const Error& error) {
   calls.open = false;
   calls.at = now_ + calls.backoff.next();
   if (is_stopping()) calls.at = std::min(calls.at, std::max(now_, record_until_));
-  if (error.disposition == Disposition::stop) give_up(error);
+  if (ends_the_worker(error)) give_up(error);
 }
 
 bool WorkerCore::store_fails() const noexcept {

@@ -22,11 +22,18 @@ class Rotation:
         (self.folder / "new").write_text(f"{password}\n")
         (self.folder / "new").rename(self.folder / "password")
 
+    def await_a_job(self, daemons, number):
+        self.cli("job", "enqueue", "ship", "--queue", "parcels", "--payload", str(number))
+        if any("worker" in daemon.args for daemon in daemons):
+            eventually(lambda: number in self.delivered("jobs.jsonl"))
+
     def test_a_password_is_rotated_under_load_without_a_restart(self):
         self.save_password(PASSWORDS[0])
         daemons = [self.start(*words) for words in self.prepare()]
         with self.writing():
+            # A process whose first login is refused exits, so each must be at work before the change.
             self.await_a_new_event()
+            self.await_a_job(daemons, 1)
             self.change_password(PASSWORDS[1])
             self.save_password(PASSWORDS[1])
             self.end_sessions()
@@ -41,9 +48,7 @@ class Rotation:
             (self.folder / "password").write_text(PASSWORDS[2])
             self.await_a_new_event()
         self.assert_all_arrive_in_order(self.written)
-        self.cli("job", "enqueue", "ship", "--queue", "parcels", "--payload", "7")
-        if any("worker" in daemon.args for daemon in daemons):
-            eventually(lambda: self.delivered("jobs.jsonl") == [7])
+        self.await_a_job(daemons, 2)
         self.assertEqual(self.sql.count("outbox_deliveries WHERE status = 'failed'"), 0)
         for daemon in daemons:
             self.assertIsNone(daemon.poll(), daemon.log())
@@ -80,7 +85,7 @@ class Mysql(Rotation, administered.OnMysql):
         self.sql.run(f"CREATE USER {self.USER} IDENTIFIED BY '{PASSWORDS[0]}'")
         self.addCleanup(self.sql.run, f"DROP USER {self.USER}")
         self.sql.run(f"GRANT ALL ON {self.database.name}.* TO {self.USER}")
-        self.set_up(self.database.url(f"{self.USER}:{SECRET}") + "?sslMode=REQUIRED")
+        self.set_up(self.database.url(f"{self.USER}:{SECRET}") + "?tls=required")
         return [RELAY, WORKER]
 
     def change_password(self, password):

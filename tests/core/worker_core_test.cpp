@@ -238,6 +238,21 @@ TEST(WorkerCore, A_failure_for_which_a_person_has_to_act_ends_the_worker_with_it
   EXPECT_EQ(done.report.completed, 1U);
 }
 
+TEST(WorkerCore, A_refused_login_is_an_outage_because_the_password_may_be_rotating) {
+  const Error refused{ErrorCode::auth_failed, Disposition::stop, "planted", "test", ""};
+  WorkerScript script;
+  script.begin();
+  (void)script.take<Take>();
+  script.give(worker_input::TakeFailed{refused});
+  script.advance(seconds(10));
+  (void)script.take<worker_action::Beat>();
+  script.give(worker_input::BeatFailed{refused});
+  script.advance(seconds(10));
+  script.settle_beats();
+  EXPECT_FALSE(script.wants<Done>());
+  EXPECT_TRUE(script.wants<Take>());
+}
+
 TEST(WorkerCore, What_cannot_be_run_ends_without_a_start) {
   WorkerScript script;
   script.begin();
