@@ -1,6 +1,7 @@
 """The outbox tables of frameworks are recognized.
 
-No framework runs here. The tables have the columns and types that each one documents or generates.
+No framework runs here. The tables have the columns of those that Spring Modulith 2.1, Eventuate 0.19, watermill-sql 4.1,
+Symfony Messenger 5.4 and Prisma's schema engine create. MassTransit's and CAP's follow their published sources.
 """
 
 import json
@@ -26,7 +27,7 @@ class Frameworks:
 
     def test_each_table_is_adopted_without_naming_its_columns(self):
         for check in (self.spring_modulith, self.masstransit, self.cap, self.prisma, self.symfony, self.watermill,
-                      self.eventuate):
+                      self.watermill_queue, self.eventuate):
             with self.subTest(check.__name__):
                 check()
 
@@ -34,9 +35,10 @@ class Frameworks:
         self.ddl(f"""CREATE TABLE event_publication (id {self.UUID} PRIMARY KEY, listener_id varchar(512) NOT NULL,
                        event_type varchar(512) NOT NULL, serialized_event text NOT NULL,
                        publication_date {self.TIME} NOT NULL DEFAULT CURRENT_TIMESTAMP,
-                       completion_date {self.TIME} NULL)""")
-        insert = """INSERT INTO event_publication (id, listener_id, event_type, serialized_event)
-                    VALUES (?, ?, 'shop.OrderPlaced', '[1]')"""
+                       completion_date {self.TIME} NULL, status varchar(20), completion_attempts integer,
+                       last_resubmission_date {self.TIME} NULL)""")
+        insert = """INSERT INTO event_publication (id, listener_id, event_type, serialized_event, status)
+                    VALUES (?, ?, 'shop.OrderPlaced', '[1]', 'PUBLISHED')"""
         self.sql(insert, ID, "shop.Export.on(shop.OrderPlaced)")
         self.sql(insert, ID.replace("1", "2"), "shop.Mail.on(shop.OrderPlaced)")
         self.assertIn("filter=listener_id", self.adopt("--with-rows", table="event_publication", code=65))
@@ -102,6 +104,15 @@ class Frameworks:
         self.expect(id=ID.replace("1", "4"), type="OrderPlaced", payload=[6])
         self.sql(insert, ID.replace("1", "5"), "{}")
         self.expect(type="orders", payload=[6])
+
+    def watermill_queue(self):
+        self.ddl(f"""CREATE TABLE watermill_jobs ("offset" {self.SERIAL} PRIMARY KEY, "uuid" varchar(36) NOT NULL,
+                       payload json, metadata json, acked boolean NOT NULL DEFAULT false,
+                       created_at {self.TIME} NOT NULL DEFAULT CURRENT_TIMESTAMP)""")
+        self.adopt(table="watermill_jobs")
+        self.sql("INSERT INTO watermill_jobs (uuid, payload, metadata) VALUES (?, '[8]', '{}')", ID.replace("1", "6"))
+        self.expect(type="jobs", payload=[8])
+        self.assertEqual(self.sql("SELECT count(*) FROM watermill_jobs WHERE acked"), [(1,)])
 
     def eventuate(self):
         self.ddl("""CREATE TABLE message (id varchar(255) PRIMARY KEY, destination text NOT NULL, headers text NOT NULL,

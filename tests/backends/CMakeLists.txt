@@ -153,6 +153,7 @@ if(TARGET postrider_store_postgres AND TARGET postrider_store_conformance)
   postrider_test(postgres_process_test
     LABEL process
     SOURCES
+      postgres_adoption_test.cpp
       postgres_doctor_test.cpp
       postgres_faults_test.cpp
       postgres_reading_test.cpp

@@ -86,6 +86,10 @@ class HistoryCheck {
   }
 
   Sign in_status(const TableColumn& column) {
+    // Spring Modulith gives a row the status PUBLISHED before it is completed.
+    const auto* marker = table_.column("sent");
+    if (marker != nullptr && simplified_name(marker->name) == "completiondate")
+      return std::optional<std::string>();
     const auto found = run_built(
         session_, "adopted_statuses",
         fmt::format(

@@ -234,20 +234,20 @@ std::vector<std::string> install_forwarding(const AdoptedTable& table,
 
 std::vector<std::string> copy_rows(const AdoptedTable& table, const std::string& condition) {
   const RowSql row(table);
-  const bool sqlite = table.dialect() == SqlDialect::sqlite;
-  auto copy =
-      fmt::format("{}\nFROM {}\nWHERE {}{}\nORDER BY {}", forwarding_insert(table, false),
-                  row.from(), condition, sqlite ? " AND " + not_forwarded(table) : "", row.order());
-  if (sqlite) return {copy};
+  // On MariaDB, the trigger that keeps events immutable refuses ON DUPLICATE KEY UPDATE.
+  const bool filters = table.dialect() != SqlDialect::postgres && !table.is_on_mysql();
+  const auto copy = fmt::format("{}\nFROM {}\nWHERE {}{}\nORDER BY {}",
+                                forwarding_insert(table, false), row.from(), condition,
+                                filters ? " AND " + not_forwarded(table) : "", row.order());
+  if (filters) return {copy};
   if (table.dialect() == SqlDialect::postgres) {
     // Under the lock, the copied rows come before all that the trigger forwards from now on.
     return {std::string(postgres_lock_timeout),
             fmt::format("LOCK TABLE {} IN SHARE ROW EXCLUSIVE MODE", row.table_name()),
             copy + "\nON CONFLICT (id) DO NOTHING"};
   }
-  copy += "\nON DUPLICATE KEY UPDATE id = {prefix}outbox_events.id";
-  if (!table.is_on_mysql()) return {copy};
-  return {std::string(mysql_large_sort), copy};
+  return {std::string(mysql_large_sort),
+          copy + "\nON DUPLICATE KEY UPDATE id = {prefix}outbox_events.id"};
 }
 
 std::string not_forwarded(const AdoptedTable& table) {
