@@ -23,7 +23,7 @@ class Postgres(administered.OnPostgres):
         valid = {"aggregate_type": "'bad'", "aggregate_id": "gen_random_uuid()", "type": "'a.b'", "payload": "'-1'"}
         rows = [{"aggregate_id": long}, {"aggregate_type": long}, {"aggregate_id": f"repeat('é', 131) || {long}"},
                 {"aggregate_id": long, "aggregate_type": "NULL"}, {"type": f"'a.' || {long}"}, {"content_type": long},
-                {"headers": "'[1'"}, {"available_at": "'infinity'", "aggregate_id": long}]
+                {"headers": "'[1'"}, {"available_at": "'infinity'", "aggregate_id": f"'x' || {long}"}]
         for number, row in enumerate(rows):
             row = valid | row  # noqa: PLW2901
             self.sql.run(f"INSERT INTO outbox_events ({', '.join(row)}) VALUES ({', '.join(row.values())})")
@@ -49,9 +49,15 @@ class Postgres(administered.OnPostgres):
         self.assertEqual([relay.log().count(f'"{kind}"') for kind in ("store_failed", "store_recovered")], [1, 1])
 
     def test_an_event_whose_result_is_refused_becomes_a_dead_letter(self):
+        self.assert_refusal_is_isolated("22000")
+
+    def test_so_does_one_for_which_a_trigger_raises_a_plain_exception(self):
+        self.assert_refusal_is_isolated("P0001")
+
+    def assert_refusal_is_isolated(self, state):
         self.set_up(self.database.url(), 'record = "all"\non_failed = "skip"')
         self.write(*range(200))
-        self.refuse("INSERT ON outbox_deliveries", "NEW.event_seq = 30 AND NEW.status = 'completed'", "22000")
+        self.refuse("INSERT ON outbox_deliveries", "NEW.event_seq = 30 AND NEW.status = 'completed'", state)
         self.start("relay", "--loop")
         eventually(lambda: self.sql.count("outbox_unrouted") == 0)
         self.assertEqual([(each["event_seq"], each["failure_code"]) for each in self.dead_letters()],

@@ -19,6 +19,10 @@ class EveryDatabase:
         lines = json.loads(self.cli("audit", "--format", "json"))["records"]
         return [(line["who"], line["reason"], line["detail"]) for line in lines if line["action"] == "migrate"]
 
+    def run_old(self, *words):
+        process = self.start(*words, program=OLD)
+        self.assertEqual(process.wait(PATIENCE), 0, process.log())
+
     def hand_over(self, relay, program):
         successor = self.start("relay", "--loop", program=program)
         eventually(lambda: "relay_started" in successor.log())
@@ -27,9 +31,13 @@ class EveryDatabase:
         return successor
 
     def test_an_upgrade_and_its_rollback_lose_nothing_and_block_no_writer(self):
-        self.cli("migrate", "--down-to", OLD_SCHEMA)
+        if OLD == PROGRAM:
+            self.cli("migrate", "--down-to", OLD_SCHEMA)
+        else:
+            self.cli("migrate", "--down-to", "0")
+            self.run_old("migrate")
         for number in range(3):
-            self.cli("job", "enqueue", "ship", "--queue", "parcels", "--payload", str(number))
+            self.run_old("job", "enqueue", "ship", "--queue", "parcels", "--payload", str(number))
         with self.writing():
             relay = self.start("relay", "--loop", program=OLD)
             self.await_a_new_event()

@@ -159,7 +159,12 @@ class PostgresStore final : public Store {
   }
 
   Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
-    return apply_settle(*connection_, request, mark_, deadline);
+    auto settled = apply_settle(*connection_, request, mark_, deadline);
+    // A plain RAISE EXCEPTION in somebody's trigger refuses a row, as a constraint does.
+    if (settled || settled.error().native_code != "P0001") return settled;
+    auto refusal = settled.error();
+    if (refusal.disposition == Disposition::retry) refusal.disposition = Disposition::reject;
+    return refusal;
   }
 
  private:
