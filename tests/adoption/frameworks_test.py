@@ -1,7 +1,8 @@
 """The outbox tables of frameworks are recognized.
 
-No framework runs here. The tables have the columns of those that Spring Modulith 2.1, Eventuate 0.19, watermill-sql 4.1,
-Symfony Messenger 5.4 and Prisma's schema engine create. MassTransit's and CAP's follow their published sources.
+No framework runs here. The tables have the columns of those that Spring Modulith 2.1, Eventuate 0.19,
+watermill-sql 4.1, Symfony Messenger 5.4 and Prisma's schema engine create. MassTransit's and CAP's follow their
+published sources.
 """
 
 import json

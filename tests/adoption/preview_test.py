@@ -9,7 +9,8 @@ from harness import eventually
 
 def clock_reading(hours):
     """What a clock shows that is so many hours ahead of UTC."""
-    return (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=hours)).strftime("%Y-%m-%d %H:%M:%S")
+    reading = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=hours)
+    return reading.strftime("%Y-%m-%d %H:%M:%S")
 
 
 class Preview:
@@ -166,7 +167,8 @@ class OnPostgres(OnServer, application.Postgres):
         self.sql("""INSERT INTO "Outbox" (type, payload, due) VALUES ('order.a', '1', ?), ('order.a', '2', ?)""",
                  clock_reading(8.9), clock_reading(10))
         self.assertEqual(self.relay(), ["1"])
-        self.assertEqual(self.sql("""SELECT sent_at - due BETWEEN '0' AND '1h' FROM "Outbox" WHERE id = 1"""), [(True,)])
+        self.assertEqual(self.sql("""SELECT sent_at - due BETWEEN '0' AND '1h' FROM "Outbox" WHERE id = 1"""),
+                         [(True,)])
 
 
 class OnMysqlOrMariadb(OnServer):

@@ -58,7 +58,8 @@ class Administered(ProgramTest):
 
     def write(self, *numbers, session=None):
         rows = ", ".join(f"('k', '{number % AGGREGATES}', 'a.b', '{number}')" for number in numbers)
-        (session or self.sql).run(f"INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) VALUES {rows}")
+        (session or self.sql).run(
+            f"INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) VALUES {rows}")
 
     def delivered(self, name="out.jsonl"):
         path = self.folder / name

@@ -20,7 +20,8 @@ import datetime, sys, unittest.mock
 import botocore.session
 port, user, region, time = sys.argv[1:]
 client = botocore.session.get_session().create_client("rds", region_name=region)
-with unittest.mock.patch("botocore.auth.get_current_datetime", lambda: datetime.datetime.strptime(time, "%Y%m%dT%H%M%SZ")):
+now = datetime.datetime.strptime(time, "%Y%m%dT%H%M%SZ")
+with unittest.mock.patch("botocore.auth.get_current_datetime", lambda: now):
     print(client.generate_db_auth_token("127.0.0.1", int(port), user))
 """
 
