@@ -53,6 +53,7 @@ foreach(language python typescript go)
 endforeach()
 client_test(bundles typescript_client "" -m unittest -v bundles_test.Tools)
 client_test(first_program "" "" -m unittest -v first_program_test.FirstProgram)
+client_test(fifty_kills "" "" -m unittest -v first_program_test.FiftyKills)
 foreach(language python typescript go)
   client_test(${language}.faults ${language}_client "CLIENT_LANGUAGE=${language}"
               -m unittest -v faults_test.Sqlite)

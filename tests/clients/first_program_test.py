@@ -15,7 +15,6 @@ import postrider
 from examples_test import EmptyFolder, first_program_of
 from harness import PATIENCE, eventually, keep_log
 
-KILLS = 50
 HANDLER = 'def welcome(job: postrider.Attempt) -> None:\n    print("Welcome,", job.payload["name"])\n'
 HANDLER_WITH_INBOX = '''@postrider.inbox(lambda: sqlite3.connect("app.db", 60))
 def welcome(job, db):
@@ -24,6 +23,8 @@ def welcome(job, db):
 
 
 class FirstProgram(EmptyFolder):
+    KILLS = 8
+
     def write_program(self):
         program = first_program_of("python")
         self.assertIn(HANDLER, program)
@@ -38,9 +39,17 @@ class FirstProgram(EmptyFolder):
         with self.connect() as db:
             return db.execute(f"SELECT count(*) FROM {rows}").fetchone()[0]
 
+    def print_jobs(self):
+        with self.connect() as db:
+            print("status, code, crashes, jobs:", *db.execute(
+                "SELECT status, failure_code, deaths, count(*) FROM outbox_deliveries GROUP BY 1, 2, 3"), sep="\n")
+
     def write_jobs(self, stop):
         with self.connect() as db:
             while not stop.wait(0.05):
+                # Recovered jobs go to the end of the queue, where a long backlog would hide them from the next kills.
+                if self.count("outbox_deliveries WHERE status = 'pending' AND interruptions + deaths = 0") > 30:
+                    continue
                 with db:
                     db.execute("BEGIN IMMEDIATE")
                     for _ in range(3):
@@ -65,26 +74,30 @@ class FirstProgram(EmptyFolder):
         application.kill()
         application.wait()
 
-    def test_killed_fifty_times_it_has_every_effect_once_and_needs_no_operator(self):
+    def test_killed_at_random_it_has_every_effect_once_and_needs_no_operator(self):
         self.write_program()
         postrider.migrate(f"sqlite:{self.folder}/app.db")
         with self.connect() as db:
             db.execute("CREATE TABLE welcomed (event_id TEXT)")
         self.addCleanup(lambda: keep_log(self, (self.folder / "log").read_text()))
+        self.addCleanup(self.print_jobs)
         stop = threading.Event()
         writer = threading.Thread(target=self.write_jobs, args=[stop])
         writer.start()
         self.addCleanup(writer.join)
         self.addCleanup(stop.set)
 
-        kills_during_jobs = 0
-        for kill in range(KILLS):
+        kills = kills_during_jobs = 0
+        while kills < self.KILLS or not kills_during_jobs:
             welcomed = self.count("welcomed")
             application = self.start()
-            if kill % 5:  # The other kills come while it starts.
+            if kills % 5:  # The other kills come while it starts.
                 eventually(lambda before=welcomed: self.count("welcomed") > before, interval=0.005)
+            # A job that is alone at three crashes looks like their cause, and max_deaths makes it a dead letter.
+            eventually(lambda: not self.count("outbox_deliveries WHERE deaths > 1 AND status <> 'completed'"))
             time.sleep(random.uniform(0, random.choice([0.02, 0.3])))
             self.kill(application)
+            kills += 1
             kills_during_jobs += self.count("outbox_deliveries WHERE status = 'dispatched'") > 0
         stop.set()
         writer.join()
@@ -97,8 +110,11 @@ class FirstProgram(EmptyFolder):
         self.assertEqual(application.wait(PATIENCE), 0)
 
         jobs = self.count("outbox_deliveries")
-        print(f"{jobs} jobs, {kills_during_jobs} of {KILLS} kills left jobs dispatched")
-        self.assertGreater(kills_during_jobs, 0)
+        print(f"{jobs} jobs, {kills_during_jobs} of {kills} kills left jobs dispatched")
         self.assertEqual(self.count("outbox_deliveries WHERE status = 'completed'"), jobs)
         self.assertEqual(self.count("welcomed"), jobs)
         self.assertEqual(self.count("(SELECT DISTINCT event_id FROM welcomed)"), jobs)
+
+
+class FiftyKills(FirstProgram):
+    KILLS = 50

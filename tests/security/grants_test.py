@@ -27,7 +27,8 @@ class Grants:
         last_columns = dict(self.sql(f"""
             SELECT table_name, column_name
             FROM information_schema.columns NATURAL JOIN information_schema.tables
-            WHERE table_schema = {self.SCHEMA} AND table_type = 'BASE TABLE' AND coalesce(generation_expression, '') = ''
+            WHERE table_schema = {self.SCHEMA} AND table_type = 'BASE TABLE'
+              AND coalesce(generation_expression, '') = ''
             ORDER BY ordinal_position""")) | {"outbox_events": "seq"}
         statements = {table: {"S": f"SELECT * FROM {table}",
                               "I": f"INSERT INTO {table} ({column}) SELECT NULL WHERE false",
@@ -129,22 +130,21 @@ class Grants:
         self.sql(f"GRANT {self.name}_reader TO {self.name}_writer")
         self.assertIn(f"writer has the role {self.name}_reader", self.cli("doctor", "--grants", "--strict", code=1))
 
+    def test_the_role_inbox_may_mark_a_receipt_as_unfinished(self):
+        cursor = self.connect(self.login("inbox"))
+        allowed = self.may(cursor, "UPDATE inbox_receipts SET content_hash = NULL WHERE false")
+        self.assertEqual(allowed, not isinstance(self, servers.Postgres))
+
 
 class OnPostgres(Grants, servers.Postgres):
     pass
 
 
-class MysqlFamilyGrants(Grants):
-    def test_the_role_inbox_may_mark_a_receipt_as_unfinished(self):
-        cursor = self.connect(self.login("inbox"))
-        self.assertTrue(self.may(cursor, "UPDATE inbox_receipts SET content_hash = NULL WHERE false"))
-
-
-class OnMariadb(MysqlFamilyGrants, servers.Mariadb):
+class OnMariadb(Grants, servers.Mariadb):
     pass
 
 
-class OnMysql(MysqlFamilyGrants, servers.Mysql):
+class OnMysql(Grants, servers.Mysql):
     AGGREGATE_LOCK = {("outbox_aggregates", letter) for letter in "SIU"}
     FETCH_LOCK = {("postrider_schema", "U")}
     ALSO_ALLOWED = {"relay": FETCH_LOCK, "saga": AGGREGATE_LOCK, "worker": FETCH_LOCK}

@@ -11,8 +11,8 @@
 
 namespace postrider::cli {
 
-/// Returns a service that keeps this process's rows equal to `observe::service_failures()`. It opens
-/// no connection while nothing fails. Operators see the name `process`, which replicas may share.
+/// Returns a service that keeps this process's rows equal to `observe::service_failures()`. It
+/// connects only when something fails. Operators see the name `process`, which replicas may share.
 [[nodiscard]] std::shared_ptr<service::Service> failure_recorder(const Session& session,
                                                                  std::string process);
 
