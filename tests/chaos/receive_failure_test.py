@@ -12,7 +12,7 @@ import unittest.mock
 import uuid
 
 from failure_suite import FailureSuite, Loop
-from servers import SOURCE, eventually, free_port, need, running
+from servers import BUILD, SOURCE, eventually, free_port, need, running
 
 
 def python_of(name):
@@ -73,8 +73,9 @@ class ReceiveLoop(Loop):
         script = SOURCE / "scripts/servers" / cls.SERVER
         parent = cls.enterClassContext(tempfile.TemporaryDirectory())
         os.chmod(parent, 0o755)
-        url = subprocess.check_output([script, "start", f"{parent}/broker"], text=True).split()[0]
-        cls.addClassCleanup(subprocess.run, [script, "stop", f"{parent}/broker"], check=True)
+        environment = os.environ | {"POSTRIDER_BUILD_DIR": str(BUILD)}
+        url = subprocess.check_output([script, "start", f"{parent}/broker"], env=environment, text=True).split()[0]
+        cls.addClassCleanup(subprocess.run, [script, "stop", f"{parent}/broker"], env=environment, check=True)
         return url
 
     def source(self):
@@ -128,6 +129,13 @@ class Rabbitmq(FailureSuite, ReceiveLoop):
     SERVER = "rabbitmq"
     KEY_FROM = "property:correlation_id"
 
+    def offer(self, items):
+        super().offer(items)
+        # The server's script fails at its stop if a queue is left behind.
+        code = "import pika, sys; pika.BlockingConnection(pika.URLParameters(sys.argv[1])).channel()"
+        self.addCleanup(subprocess.run, [self.python, "-c", f"{code}.queue_delete(sys.argv[2])", self.broker,
+                                         self.queue], check=True)
+
 
 class Kafka(FailureSuite, ReceiveLoop):
     SERVER = "kafka"
@@ -139,7 +147,7 @@ class Sqs(FailureSuite, ReceiveLoop):
 
     @classmethod
     def start_broker(cls):
-        port = free_port()
+        port = cls.enterClassContext(free_port())
         environment = {name: value for name, value in os.environ.items() if not name.startswith("AWS_")} | {
             "AWS_ENDPOINT_URL": f"http://127.0.0.1:{port}", "AWS_EC2_METADATA_DISABLED": "true",
             "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_DEFAULT_REGION": "eu-west-1",
