@@ -17,6 +17,7 @@ class Administered(ProgramTest):
     """A subclass calls `use`. The route `all` writes the events of type a.* to out.jsonl."""
 
     ROUTE = 'to = "file:out.jsonl"'
+    WRITE_INTERVAL = 0.03
 
     def use(self, database):
         self.database = database
@@ -78,7 +79,7 @@ class Administered(ProgramTest):
 
         def keep_writing():
             with self.impatient(self.database.session()) as session:
-                for number in itertools.takewhile(lambda _: not done.wait(0.03), itertools.count()):
+                for number in itertools.takewhile(lambda _: not done.wait(self.WRITE_INTERVAL), itertools.count()):
                     self.write(number, session=session)
                     self.written = number + 1
         with concurrent.futures.ThreadPoolExecutor() as pool:

@@ -58,6 +58,7 @@ RELAY = ["relay", "--loop"]
 WORKER = ["worker", "--queue", "parcels", "--exec", "sh", "-c", "cat >> jobs.jsonl"]
 RECEIVER = ["receive", "--consumer", "c", "--from-queue", "rotation", "--concurrency", "1",
             "--exec", "sh", "-c", "cat >> out.jsonl"]
+RECEIVER_PACE = 0.3  # It starts a shell for each message, and has to keep up on a busy machine.
 
 
 class Postgres(Rotation, administered.Administered):
@@ -98,6 +99,8 @@ class Mysql(Rotation, administered.OnMysql):
 
 
 class Rabbitmq(Rotation, administered.OnSqlite):
+    WRITE_INTERVAL = RECEIVER_PACE
+
     def ask(self, *words):
         return subprocess.run([BUILD / "tests/rabbitmq-supervisor", "ask", BUILD / "tests/servers/rabbitmq", *words],
                               capture_output=True, text=True, timeout=PATIENCE, check=True).stdout
@@ -125,7 +128,12 @@ class Rabbitmq(Rotation, administered.OnSqlite):
 
 
 class Kafka(Rotation, administered.OnSqlite):
-    """The broker ends each session after six seconds, unless its client logs in again."""
+    """The broker ends each session after ten seconds, unless its client logs in again.
+
+    A receiver that is cut off stays in its group until `takeover_after`, so that has to be shorter.
+    """
+
+    WRITE_INTERVAL = RECEIVER_PACE
 
     def java(self, *words):
         jars = subprocess.check_output([SOURCE / "scripts/fetch-kafka", "--where"], text=True).strip()
@@ -147,7 +155,8 @@ class Kafka(Rotation, administered.OnSqlite):
             sasl.enabled.mechanisms=SCRAM-SHA-512
             listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config=\\
               org.apache.kafka.common.security.scram.ScramLoginModule required;
-            connections.max.reauth.ms=6000
+            connections.max.reauth.ms=10000
+            group.min.session.timeout.ms=1000
             offsets.topic.replication.factor=1
             offsets.topic.num.partitions=1
             group.initial.rebalance.delay.ms=0
@@ -163,7 +172,8 @@ class Kafka(Rotation, administered.OnSqlite):
         self.ROUTE = (f'to = "{url}"\ntimeout = "10s"\n'
                       f'kafka = {{topic = "rotation", username = "rotated", password = "{SECRET}"}}')
         self.set_up(self.database.url(),
-                    f'[receive]\nfrom = "{url}"\nkafka_username = "rotated"\nkafka_password = "{SECRET}"')
+                    f'[receive]\nfrom = "{url}"\ntakeover_after = "3s"\n'
+                    f'kafka_username = "rotated"\nkafka_password = "{SECRET}"')
         return [RELAY, RECEIVER]
 
     def change_password(self, password):
