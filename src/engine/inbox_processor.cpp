@@ -7,12 +7,26 @@
 #include <postrider/handlers.hpp>
 
 #include "base/utf8.hpp"
+#include "values/inbox_source.hpp"
 
 namespace postrider::engine {
 namespace {
 
 using core::InboxOutcome;
 using Kind = InboxOutcome::Kind;
+
+/// An application's wrapper around one of our stores may forward `due` but not `scan`, and then
+/// returns no cursor. `due` finds a queue's messages only under the source that includes the queue.
+Result<InboxScanResult> scan_queue(InboxStore& store, const InboxScan& request) {
+  auto found = store.scan(request);
+  const auto source = join_inbox_source(request.source, request.queue);
+  if (!found || !found->cursor.empty() || source == request.source) return found;
+  const auto of_queue = store.due(request.consumer, source, request.halt, request.limit);
+  if (!of_queue) return of_queue.error();
+  found->more = found->more || of_queue->size() >= request.limit;
+  found->due.insert(found->due.end(), of_queue->begin(), of_queue->end());
+  return found;
+}
 
 // A conflict usually has a winner, so repeating at once helps. After so many the message waits.
 constexpr int most_repeats = 3;
@@ -93,8 +107,8 @@ Result<WorkReport> InboxProcessor::run(const core::Work& work) {
 
 Result<WorkReport> InboxProcessor::process(const core::Scan& scan) {
   const auto found = in_transaction([&] {
-    return store_->scan({options_->consumer, options_->source, options_->queue,
-                         options_->halt_on_failure, core::Scan::limit, scan.cursor});
+    return scan_queue(*store_, {options_->consumer, options_->source, options_->queue,
+                                options_->halt_on_failure, core::Scan::limit, scan.cursor});
   });
   if (!found) return found.error();
   WorkReport report;
