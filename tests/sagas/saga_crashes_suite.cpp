@@ -120,7 +120,7 @@ TEST_F(SagaCrashes, the_undo_of_a_child_that_overtakes_its_start_bars_that_start
 
 TEST_F(SagaCrashes, ST33_after_a_kill_in_any_state_the_saga_goes_on_without_an_operator) {
   const auto definition =
-      cart_saga().then(undoable("a")).then(funded("f")).pivot(action("p").retry({})).build();
+      cart_saga(2).then(undoable("a")).then(funded("f")).pivot(action("p").retry({})).build();
   const auto leads_to = [&](const Event& message, std::string_view expected) {
     EXPECT_GT(crash_through(message), 0);
     EXPECT_EQ(state(), expected);

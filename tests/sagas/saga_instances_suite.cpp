@@ -38,6 +38,7 @@ TEST_F(SagaSuite, ST13_a_key_is_taken_again_only_with_reuse_key_and_after_the_en
   for (const bool reuse : {false, true}) {
     const std::string key = reuse ? "reused" : "refused";
     auto definition = four_steps();
+    definition.graph.version = reuse ? 2 : 1;
     definition.graph.reuse_key = reuse;
     start(definition, key);
     const auto early = event(Cart{key});
