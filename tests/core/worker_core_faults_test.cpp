@@ -60,8 +60,9 @@ TEST(WorkerFaults, Suspects_run_one_at_a_time_and_one_that_crashes_alone_is_char
   EXPECT_FALSE(worker.wants<worker_action::Take>());
 
   worker.end(1, exit_code_3);
-  EXPECT_EQ(worker.recorded_codes(), Codes{"exited_without_result/1"});
   EXPECT_EQ(worker.take<worker_action::Take>().request.limit, 1U);
+  worker.give(worker.taken({}, false));
+  EXPECT_EQ(worker.recorded_codes(), Codes{"exited_without_result/1"});
 }
 
 TEST(WorkerFaults, A_long_suspect_keeps_the_worker_to_itself_only_for_its_probation) {

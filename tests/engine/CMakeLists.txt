@@ -37,9 +37,10 @@ if(TARGET postrider_store_sqlite)
     DEPENDS engine runner_process runner_thread store_memory store_sqlite)
 endif()
 
-if(TARGET postrider_features AND TARGET postrider_store_sqlite)
+if(TARGET postrider AND TARGET postrider_store_sqlite)
   postrider_test(services_stress_test
     LABEL process
     SOURCES services_stress_test.cpp
-    DEPENDS features service test_servers)
+    DEPENDS core features service test_program test_servers postrider_dep_json)
+  add_dependencies(services_stress_test postrider)
 endif()
