@@ -165,3 +165,8 @@ class Sqs(FailureSuite, ReceiveLoop):
 
     def source(self):
         return "--from", f"{self.broker}/{self.queue}.fifo"
+
+    def test_memory_is_bounded_in_bytes(self):
+        # moto needs seconds to return a batch of large messages, which must not become visible again meanwhile.
+        self.configure(f'store = "{self.database.url()}"\nreceive.takeover_after = "2m"\n')
+        super().test_memory_is_bounded_in_bytes()
