@@ -40,7 +40,13 @@ void RelayCore::store_the_late() {
     const auto is_paused = [&](ItemId item) {
       return routes_[items_.at(item).route].circuit.down();
     };
-    const bool urgent = entry->has_jobs ||
+    // A stored delivery is never late itself, so what stands behind one would wait for its timeout.
+    const auto is_behind_row = [&](ItemId item_id) {
+      const auto& item = items_.at(item_id);
+      const auto head = item.key ? routes_[item.route].queue.head(*item.key) : std::nullopt;
+      return head && *head != item_id && items_.at(*head).row != nullptr;
+    };
+    const bool urgent = entry->has_jobs || std::ranges::any_of(entry->undecided, is_behind_row) ||
                         (!entry->rows.empty() && std::ranges::all_of(entry->undecided, is_paused));
     const bool stored = urgent ? store_late_with_heads(id) : store_late_alone(id, false);
     if (!stored) partly_decided_.emplace_back(now_ + options_.settle_patience, id);

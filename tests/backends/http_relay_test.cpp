@@ -117,7 +117,11 @@ TEST_F(HttpRelay, WT_06_and_F106_a_route_whose_endpoint_is_gone_holds_everything
 
 TEST_F(HttpRelay, WT_14_and_F109_a_dead_endpoint_with_a_backlog_does_not_hold_up_another) {
   HttpEndpoint dead([](const SeenRequest&, std::size_t) { return Reply::holding(); });
-  HttpEndpoint good;
+  // An answer after settle_patience gives the good route stored deliveries too.
+  HttpEndpoint good([](const SeenRequest&, std::size_t before) {
+    if (before % 40 == 39) std::this_thread::sleep_for(milliseconds(120));
+    return Reply::of(204);
+  });
   std::vector<std::pair<std::string, std::string>> events;
   for (int i = 0; i < 600; ++i)
     events.emplace_back(std::to_string(i % 100), std::to_string(i));
