@@ -28,7 +28,7 @@ configure_tests = cmake --preset $(PRESET) -DPOSTRIDER_BUILD_TESTS=ON -DPOSTRIDE
 build_targets := cmake --build --preset $(PRESET) --target
 
 .DEFAULT_GOAL := build
-.PHONY: build demo dist deb reference check test test-full soak bench
+.PHONY: build demo dist deb reference docs check test test-full soak bench
 .PHONY: test-deps bench-peers analyze lint format asan tsan clean help
 
 build: ## Build the program: build/release/bin/postrider (the default)
@@ -101,6 +101,10 @@ reference: ## Generate docs/reference and the tables of metrics from the source
 	$(build_targets) postrider postrider-manual
 	POSTRIDER_UPDATE_GOLDEN=1 ctest --test-dir build/$(PRESET)/tests/operate --output-on-failure \
 	  -R 'the_reference_is_current|lists_exactly_the_exported'
+
+docs: ## Build the documentation site, with search and the clients' reference: build/docs/site
+	scripts/install-deps run build test lint
+	scripts/build-docs
 
 bench: ## Measure against pollers and bare clients, in nine minutes; B="--only writer" for one block
 	scripts/install-deps run build test
