@@ -37,7 +37,7 @@ postrider_library(features
   DEPENDS cli daemon
   PRIVATE_DEPENDS
     base checker core engine receive saga service simulation store_adoption store_common values
-    postrider_dep_fmt postrider_dep_json postrider_dep_prometheus Threads::Threads)
+    postrider_dep_fmt postrider_dep_json Threads::Threads)
 set_target_properties(postrider_features PROPERTIES UNITY_BUILD_MODE GROUP)
 
 get_property(statements GLOBAL PROPERTY POSTRIDER_FEATURE_SQL)
