@@ -86,6 +86,18 @@ TEST_F(RedisPromotion, The_old_primary_confirms_nothing_although_it_still_has_a_
   EXPECT_THAT(replicas_[0]->entries("events"), SizeIs(50));
 }
 
+TEST_F(RedisPromotion, A_replaced_primary_that_restarts_confirms_nothing) {
+  broker_->server.kill();
+  replicas_[0]->call({"REPLICAOF", "NO", "ONE"});
+  broker_->server.restart();
+
+  EXPECT_EQ(through_sentinel().result(), "unavailable primary_not_writable");
+
+  replicas_[0]->call({"REPLICAOF", "127.0.0.1", std::to_string(broker_->server.port())});
+
+  EXPECT_TRUE(comes_true([&] { return through_sentinel().result() == "confirmed"; }));
+}
+
 TEST_F(RedisPromotion, A_replica_that_dies_does_not_stop_the_route) {
   auto relay = through_sentinel();
   ASSERT_EQ(relay.result(), "confirmed");

@@ -87,7 +87,7 @@ const ErrorRow& find_error(std::string_view reply) {
 
 Error failover_error() {
   return {primary_not_writable, retry,
-          "A replica has been promoted or does not answer; wait for Sentinel, or see its log.",
+          "Another server is a primary too, or does not answer; wait for Sentinel, or see its log.",
           "redis", ""};
 }
 

@@ -72,7 +72,7 @@ class Connector {
   /// The servers that `sentinel` has promoted or could promote.
   Result<std::vector<broker::ServerAddress>> candidates(
       const broker::ServerAddress& sentinel) const;
-  /// Whether `server` continues the history of `primary` as a primary itself.
+  /// Whether `server` is a second primary, other than the one that `primary` has replaced.
   bool may_have_replaced(const broker::ServerAddress& server, const Replication& primary) const;
 
  private:
@@ -196,7 +196,9 @@ bool Connector::may_have_replaced(const broker::ServerAddress& server,
                                : Result<Reply>(connection.error());
   // A silent server may be busy with its promotion. Otherwise Sentinel soon declares it down.
   if (!info) return info.error().code == ErrorCode::timeout;
-  return parse_replication(info->text).previous_id == primary.id;
+  // A restart gives a replaced primary a new id, so its successor cannot be recognised by descent.
+  const auto other = parse_replication(info->text);
+  return other.is_primary && other.id != primary.id && other.id != primary.previous_id;
 }
 
 void check_security(const RedisConnectionOptions& options, const RedisUrl& url,
