@@ -41,7 +41,8 @@ Reply issue_credentials(const SeenRequest& request, std::size_t /*before*/) {
   } else {
     reply.body = request.line.find("/security-credentials/relay ") == std::string::npos
                      ? "relay"
-                     : R"({"AccessKeyId":"instance","SecretAccessKey":"c4n4ry"})";
+                     : R"({"AccessKeyId":"instance","SecretAccessKey":"c4n4ry",)"
+                       R"("Expiration":"2020-01-01T00:00:00Z"})";
   }
   return reply;
 }
@@ -120,6 +121,35 @@ TEST_F(AwsIdentity, The_instance_is_asked_only_on_request_and_last) {
   instance_role_ = true;
   EXPECT_EQ(signer(""), "instance");
   EXPECT_EQ(signer("[default]\n" + keys_), "key");
+}
+
+TEST_F(AwsIdentity, Expired_credentials_of_the_instance_are_kept_like_those_of_a_file) {
+  instance_role_ = true;
+  EXPECT_FALSE(aws::fetch_credentials(options(""), queue_).value().expires_at.has_value());
+}
+
+TEST_F(AwsIdentity, A_section_that_botocore_ignores_is_ignored) {
+  const auto found = [&](const std::string& title, const std::string& name) {
+    return signer(title + "\n" + keys_, {{"AWS_PROFILE", name}});
+  };
+  EXPECT_EQ(found("[profile 'a b'] # note", "a b"), "key");
+  EXPECT_EQ(found("[profile a\\ b]", "a b"), "key");
+  EXPECT_EQ(found("[profile \"a's\"]", "a's"), "key");
+  EXPECT_THAT(found("[profile a b]", "a b"), HasSubstr("is missing"));
+  EXPECT_THAT(found("[profile a's]", "as"), HasSubstr("is missing"));
+  EXPECT_THAT(found("[ profile a ]", "a"), HasSubstr("is missing"));
+}
+
+TEST_F(AwsIdentity, A_file_that_botocore_refuses_is_never_passed_over) {
+  instance_role_ = true;
+  const auto valid = "[default]\n" + keys_;
+  EXPECT_THAT(signer("\xEF\xBB\xBF" + valid), HasSubstr("byte order mark"));
+  EXPECT_THAT(signer(valid + valid), HasSubstr("section [default] twice"));
+  EXPECT_THAT(signer(valid + keys_), HasSubstr("setting twice in [default]"));
+  folder_.write("credentials", "[default]\nc4n4ry\n");
+  EXPECT_EQ(signer("", {{"AWS_SHARED_CREDENTIALS_FILE", folder_.file("credentials")}}),
+            "The AWS credentials file has a line without = in [default]. Correct it.");
+  EXPECT_THAT(server_.requests(), IsEmpty());
 }
 
 TEST_F(AwsIdentity, The_profile_names_endpoints_unless_they_are_to_be_ignored) {

@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <postrider/clock.hpp>
+
 #include "base/http_fields.hpp"
 #include "base/timestamp_text.hpp"
 #include "broker/aws/aws_errors.hpp"
@@ -184,7 +186,13 @@ Result<Credentials> ask_instance(const AwsConnectionOptions& options, const Shar
   if (!roles) return roles.error();
   const auto role = roles->substr(0, roles->find_first_of("\r\n"));
   if (role.empty() || role.find_first_of(" /?#") != std::string::npos) return malformed();
-  return credentials_in(get(role), "the instance's role");
+  auto found = credentials_in(get(role), "the instance's role");
+  // While AWS cannot issue new credentials, the service repeats expired ones, which AWS accepts.
+  // Without an expiry they are read again every minute, and not before each request.
+  if (found && found->expires_at && *found->expires_at <= system_clock().wall()) {
+    found->expires_at.reset();
+  }
+  return found;
 }
 
 }  // namespace postrider::aws

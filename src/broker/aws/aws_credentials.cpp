@@ -69,6 +69,7 @@ class CredentialChain {
 Result<Credentials> CredentialChain::resolve() {
   const bool with_variables = options_.profile.empty();
   if (const auto found = with_variables ? from_environment() : Found()) return *found;
+  if (!files_.fault().empty()) return no_credentials(files_.fault());
   const auto& name = files_.chosen();
   if (!files_.has_profile(name) && (name != "default" || !with_variables)) {
     return profile_error(name, "is missing. Check its name and the shared files.");

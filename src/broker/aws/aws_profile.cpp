@@ -46,9 +46,30 @@ std::string shared_file(const AwsConnectionOptions& options, std::string_view pa
 
 using Sections = std::vector<std::pair<std::string, Profile>>;
 
-/// Reads the format of Python's configparser, in which a deeper indentation continues a value.
-Sections parse_sections(const std::string& file) {
+struct ParsedFile {
   Sections sections;
+  std::string fault;  ///< the first that configparser refuses; it quotes no setting
+
+  void fail(std::string what) {
+    if (fault.empty()) fault = std::move(what);
+  }
+  void begin_section(const std::string& title) {
+    const bool is_new =
+        std::ranges::find(sections, title, &Sections::value_type::first) == sections.end();
+    if (!is_new && title != "DEFAULT") fail("has the section [" + title + "] twice");
+    sections.emplace_back(title, Profile());
+  }
+  void set(const std::string& name, const std::string& value, bool is_nested) {
+    auto& [title, settings] = sections.back();
+    const bool is_new = settings.insert_or_assign(name, value).second;
+    if (!is_new && !is_nested) fail("has a setting twice in [" + title + "]");
+  }
+};
+
+/// Reads the format of Python's configparser, in which a deeper indentation continues a value.
+ParsedFile parse_file(const std::string& file) {
+  ParsedFile parsed;
+  auto& sections = parsed.sections;
   std::istringstream lines(file);
   std::string key;
   std::size_t key_indent = 0;
@@ -58,10 +79,13 @@ Sections parse_sections(const std::string& file) {
     const auto indent = raw.find_first_not_of(" \t");
     const bool is_nested = !key.empty() && indent > key_indent;
     const auto separator = line.find_first_of("=:");
-    if (!is_nested && line.starts_with('[')) {
-      sections.emplace_back(stripped(line.substr(1, line.find(']') - 1)), Profile());
+    const auto title_end = line.rfind(']');
+    if (!is_nested && line.starts_with('[') && title_end != std::string::npos) {
+      parsed.begin_section(line.substr(1, title_end - 1));
       key.clear();
-    } else if (!sections.empty() && separator != std::string::npos) {
+    } else if (sections.empty()) {
+      parsed.fail("has text or a byte order mark before its first section");
+    } else if (separator != std::string::npos) {
       auto name = lower_case(stripped(line.substr(0, separator)));
       if (is_nested) {
         name.insert(0, key + '.');
@@ -69,7 +93,9 @@ Sections parse_sections(const std::string& file) {
         key = name;
         key_indent = indent;
       }
-      sections.back().second[name] = stripped(line.substr(separator + 1));
+      parsed.set(name, stripped(line.substr(separator + 1)), is_nested);
+    } else if (!is_nested) {
+      parsed.fail("has a line without = in [" + sections.back().first + "]");
     }
   }
   // Every section inherits from [DEFAULT], which is not the profile [default].
@@ -78,17 +104,46 @@ Sections parse_sections(const std::string& file) {
   const auto inherited = common == sections.end() ? Profile() : common->second;
   for (auto& section : sections)
     section.second.insert(inherited.begin(), inherited.end());
-  return sections;
+  return parsed;
 }
 
-/// Turns `default` and `profile  "a b"` into `profile default` and `profile a b`.
+/// Splits at white space as a shell does. An open quote gives no words.
+std::vector<std::string> shell_words(std::string_view text) {
+  std::vector<std::string> words;
+  bool in_word = false;
+  char quote = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const char c = text[i];
+    if (quote == 0 && (c == ' ' || c == '\t')) {
+      in_word = false;
+      continue;
+    }
+    if (!std::exchange(in_word, true)) words.emplace_back();
+    const char next = i + 1 < text.size() ? text[i + 1] : '\0';
+    if (c == '\\' && (quote == 0 || (quote == '"' && (next == '"' || next == '\\')))) {
+      words.back() += next;
+      ++i;
+    } else if (quote == 0 && (c == '"' || c == '\'')) {
+      quote = c;
+    } else if (c == quote) {
+      quote = 0;
+    } else {
+      words.back() += c;
+    }
+  }
+  if (quote != 0) words.clear();
+  return words;
+}
+
+/// Turns `default` and `profile  "a b"` into `profile default` and `profile a b`. The result is
+/// empty for a title that botocore ignores, such as `profile a b`.
 std::string config_title(const std::string& title) {
   if (title == "default") return "profile default";
-  const auto space = title.find_first_of(" \t");
-  if (space == std::string::npos) return title;
-  auto name = stripped(title.substr(space));
-  std::erase_if(name, [](char c) { return c == '"' || c == '\''; });
-  return title.substr(0, space) + ' ' + name;
+  const auto words = shell_words(title);
+  for (const std::string kind : {"profile", "services"}) {
+    if (words.size() == 2 && title.starts_with(kind)) return kind + ' ' + words[1];
+  }
+  return {};
 }
 
 Profile section_of(const std::map<std::string, Profile>& file, const std::string& title) {
@@ -102,14 +157,14 @@ SharedFiles::SharedFiles(const AwsConnectionOptions& options) : chosen_(options.
   if (chosen_.empty()) chosen_ = variable(options, "AWS_DEFAULT_PROFILE");
   if (chosen_.empty()) chosen_ = variable(options, "AWS_PROFILE");
   if (chosen_.empty()) chosen_ = "default";
-  for (auto& [title, settings] :
-       parse_sections(shared_file(options, "AWS_CONFIG_FILE", "~/.aws/config"))) {
+  auto config = parse_file(shared_file(options, "AWS_CONFIG_FILE", "~/.aws/config"));
+  for (auto& [title, settings] : config.sections)
     config_[config_title(title)] = std::move(settings);
-  }
-  for (auto& [title, settings] :
-       parse_sections(shared_file(options, "AWS_SHARED_CREDENTIALS_FILE", "~/.aws/credentials"))) {
+  auto keys = parse_file(shared_file(options, "AWS_SHARED_CREDENTIALS_FILE", "~/.aws/credentials"));
+  for (auto& [title, settings] : keys.sections)
     credentials_[title] = std::move(settings);
-  }
+  if (!keys.fault.empty()) fault_ = "The AWS credentials file " + keys.fault + ". Correct it.";
+  if (!config.fault.empty()) fault_ = "The AWS config file " + config.fault + ". Correct it.";
 }
 
 bool SharedFiles::has_profile(const std::string& name) const {
@@ -145,9 +200,8 @@ bool has_legacy_keys(const AwsConnectionOptions& options) {
     return section.first == "Credentials" && section.second.contains("aws_access_key_id");
   };
   for (const auto* const path : {"/etc/boto.cfg", "~/.boto"}) {
-    if (std::ranges::any_of(parse_sections(shared_file(options, "BOTO_CONFIG", path)), has_keys)) {
-      return true;
-    }
+    const auto file = parse_file(shared_file(options, "BOTO_CONFIG", path));
+    if (std::ranges::any_of(file.sections, has_keys)) return true;
   }
   return shared_file(options, "AWS_CREDENTIAL_FILE", "").find("AWSAccessKeyId") !=
          std::string::npos;

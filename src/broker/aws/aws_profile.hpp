@@ -21,6 +21,8 @@ class SharedFiles {
 
   /// The profile that the options or the environment name, or else "default".
   [[nodiscard]] const std::string& chosen() const noexcept { return chosen_; }
+  /// Why botocore would refuse one of the files, or else empty.
+  [[nodiscard]] const std::string& fault() const noexcept { return fault_; }
   [[nodiscard]] bool has_profile(const std::string& name) const;
   /// The settings of both files. Those of the credentials file take precedence.
   [[nodiscard]] Profile profile(const std::string& name) const;
@@ -31,6 +33,7 @@ class SharedFiles {
 
  private:
   std::string chosen_;
+  std::string fault_;
   std::map<std::string, Profile> config_;  ///< by "profile NAME" or "services NAME"
   std::map<std::string, Profile> credentials_;
 };
