@@ -189,6 +189,21 @@ TEST_F(MailPublishing, A_payload_chooses_the_sender_and_the_headers_that_the_rou
   EXPECT_EQ(send(sent), "rejected invalid_argument");
 }
 
+TEST_F(MailPublishing, List_headers_keep_their_structure_when_they_are_not_ASCII) {
+  serve();
+  options_.allowed_headers = {"List-Id", "List-Unsubscribe"};
+  auto sent = mail_to("ann@customer.example");
+  sent["headers"] = {{"List-Id", "Grüße <news.example>"},
+                     {"List-Unsubscribe", "<https://news.example/ü>"}};
+
+  auto mail = deliver(sent);
+
+  EXPECT_EQ(mail["headers"]["List-Id"], "Grüße <news.example>");
+  const auto raw = mail["raw"].get<std::string>();
+  EXPECT_THAT(raw, HasSubstr(" <news.example>\r\n"));
+  EXPECT_THAT(raw, HasSubstr("List-Unsubscribe: <https://news.example/%C3%BC>\r\n"));
+}
+
 TEST_F(MailPublishing, EHLO_has_a_full_name_or_the_one_of_the_route) {
   EXPECT_THAT(deliver(mail_to("ann@customer.example"))["ehlo"].get<std::string>(), HasSubstr("."));
 

@@ -63,9 +63,19 @@ std::string address_header(std::string_view name, const std::vector<Mailbox>& ma
   return header.empty() ? header : header + "\r\n";
 }
 
+/// A final address or id in angle brackets stays readable, as in List-Id or Sender.
+std::string encoded_value(std::string_view value) {
+  const auto at = value.rfind(" <");
+  if (at == std::string_view::npos || !value.ends_with('>') ||
+      !needs_no_encoding(value.substr(at))) {
+    return encoded_words(value);
+  }
+  return fmt::format("{}\r\n{}", encoded_words(value.substr(0, at)), value.substr(at));
+}
+
 /// An ASCII value stays as it is, because it may have a structure, as a list of URLs does.
 std::string extra_header(const std::string& name, std::string_view value) {
-  if (!is_ascii(value)) return fmt::format("{}: {}\r\n", name, encoded_words(value));
+  if (!is_ascii(value)) return fmt::format("{}: {}\r\n", name, encoded_value(value));
   auto header = name + ": ";
   for (std::size_t i = 0, column = header.size(); i < value.size(); ++i, ++column) {
     if (column >= line_bytes && can_fold_at(value, i)) {

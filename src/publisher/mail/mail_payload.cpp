@@ -14,6 +14,7 @@
 #include "base/http_fields.hpp"
 #include "base/utf8.hpp"
 #include "publisher/common/message_limits.hpp"
+#include "publisher/common/percent_encoding.hpp"
 
 namespace postrider::mail {
 namespace {
@@ -57,6 +58,13 @@ bool is_header_value(std::string_view text) {
   for (std::size_t i = 0; i < text.size() && word <= max_header_word_bytes; ++i)
     word = can_fold_at(text, i) ? 0 : word + 1;
   return word <= max_header_word_bytes;
+}
+
+/// The URLs of RFC 2369's List- headers must be ASCII, and no reader decodes encoded words there.
+std::string with_ascii_urls(std::string_view name, const std::string& value) {
+  const auto lower = lower_case(name);
+  if (!lower.starts_with("list-") || lower == "list-id") return value;
+  return publisher::percent_encoded(value, [](char c, std::size_t) { return is_ascii({&c, 1}); });
 }
 
 bool is_listed(const std::vector<std::string>& list, std::string_view entry) {
@@ -144,15 +152,16 @@ class PayloadReader {
     if (!object->is_object()) fail("headers must be a JSON object of names and strings.");
     for (const auto& [name, value] : object->items()) {
       if (value.is_null()) continue;
+      auto text = value.is_string() ? with_ascii_urls(name, value.get<std::string>()) : "";
       if (!is_listed(allowed_.headers, name)) {
         fail("headers has a name that the route does not allow. Add it to allowed_headers.");
-      } else if (!value.is_string() || !is_header_value(value.get_ref<const std::string&>())) {
+      } else if (!value.is_string() || !is_header_value(text)) {
         fail(
             fmt::format("The header {} must be a string of one line, with at most {} bytes and no "
                         "word of more than {}.",
                         name, max_extra_header_bytes, max_header_word_bytes));
       } else {
-        all.emplace_back(name, value.get<std::string>());
+        all.emplace_back(name, std::move(text));
       }
     }
     return all;
