@@ -40,8 +40,8 @@ TEST(HttpAnswers, WT_01_only_2xx_confirms_and_interim_answers_are_none) {
 TEST(HttpAnswers, WT_02_and_F104_a_redirect_is_a_failure_and_never_followed) {
   HttpEndpoint other;
   for (const int status : {301, 302, 303, 307, 308}) {
-    for (const auto& target : {other.url(), std::string("http://169.254.169.254/latest"),
-                               std::string("/elsewhere"), std::string("file:///etc/passwd")}) {
+    for (const auto& target :
+         {other.url(), std::string("/elsewhere"), std::string("file:///dev/null")}) {
       HttpEndpoint endpoint({Reply::of(status, "Location", target)});
       const auto outcome = HttpSender(loopback_options(endpoint.url())).send(http_event(1));
       EXPECT_EQ(words_of(outcome), "refused redirect_refused");

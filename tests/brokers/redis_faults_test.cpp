@@ -143,7 +143,9 @@ TEST_F(RedisFaults, F94_READONLY_after_a_failover_leads_to_the_new_primary) {
 }
 
 TEST_F(RedisFaults, F94_MOVED_leads_to_the_next_server_of_the_URL) {
-  const auto peer = primary_answering("-MOVED 1 203.0.113.1:6379\r\n");
+  const auto elsewhere = primary_answering("-ERR the redirect was followed\r\n");
+  const auto peer =
+      primary_answering("-MOVED 1 127.0.0.1:" + std::to_string(elsewhere.port()) + "\r\n");
   broker_->url_end = "," + broker_->server.address();
   OwningSender relay(broker_->open_publisher_at(peer.port(), std::chrono::minutes(1)));
 

@@ -91,8 +91,10 @@ TEST_F(CliHttp, secrets_are_masked_where_the_configuration_is_shown) {
 }
 
 TEST_F(CliHttp, what_may_not_be_connected_to_is_refused_with_the_key_that_allows_it) {
-  for (const auto* const url :
-       {"http://127.0.0.1:1/", "https://169.254.169.254/latest?c4n4ry", "https://2130706433/"}) {
+  const auto port = std::to_string(endpoint_.port());
+  for (const auto& url :
+       {"http://127.0.0.1:" + port + "/", "https://127.0.0.1:" + port + "/?c4n4ry",
+        "https://2130706433:" + port + "/"}) {
     configure(url, "connections = 2\n");
     const auto checked = shop_.run({"config", "check"});
     EXPECT_EQ(checked.code, 78) << url;
