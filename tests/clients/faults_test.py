@@ -6,10 +6,12 @@ freeze the process. `retry` asks for a retry with the payload's `reason`, or wit
 `throw` fails with an error whose cause has that message. With FAULTS_SERVER, the application also serves HTTP.
 """
 
+import contextlib
 import json
 import os
 import pathlib
 import signal
+import sqlite3
 import subprocess
 import sys
 import time
@@ -240,6 +242,20 @@ class Sqlite(EveryStore, FaultsTest):
 
         self.assertEqual(app.wait(), -signal.SIGTERM)
         self.await_job(job, status="completed")
+
+    @unittest.skipIf(LANGUAGE == "go", "the compiler refuses such handlers")
+    def test_a_handler_whose_code_has_not_run_fails_and_says_why(self):
+        reasons = dict.fromkeys(["generator", "generator_in_inbox"], "The handler is a generator")
+        if LANGUAGE == "python":
+            reasons |= {"unawaited": "Add the missing `await`", "bad_checkpoint": "A checkpoint must be a string"}
+        jobs = {self.add(name, "--retry-delays", "none"): reason for name, reason in reasons.items()}
+        app = self.start()
+
+        for job, reason in jobs.items():
+            self.await_job(job, status="failed", failure_code="exception")
+            self.assertIn(reason, app.output())
+        with contextlib.closing(sqlite3.connect(self.folder / "app.db")) as db:
+            self.assertEqual(db.execute("SELECT * FROM inbox_receipts").fetchall(), [])
 
     @unittest.skipIf(LANGUAGE != "python", "only Python forks")
     def test_multiprocessing_works_in_a_handler(self):

@@ -47,14 +47,22 @@ def is_async(handler: Callable[..., object]) -> bool:
     return inspect.iscoroutinefunction(handler) or inspect.iscoroutinefunction(type(handler).__call__)
 
 
+def finished(result: object, *, awaited: bool = False) -> object:
+    """Returns a handler's result, unless it is code that has yet to run and must not count as done."""
+    if inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise TypeError("The handler is a generator, so its code has not run. Remove `yield` from it.")
+    if awaited and inspect.iscoroutine(result):
+        raise TypeError("The handler returned a coroutine, whose code has not run. Add the missing `await`.")
+    if not awaited and inspect.isawaitable(result):
+        raise TypeError("The handler returned an awaitable. Define it, and the wrapper of each of its decorators, "
+                        "with `async def`.")
+    return result
+
+
 def call_sync(handler: Callable[["Attempt"], object], attempt: "Attempt") -> Frame:
     try:
         with _django.job_scope():
-            result = handler(attempt)
-        if inspect.isawaitable(result):
-            raise TypeError("The handler returned an awaitable. Define it with `async def`.")
-        if inspect.isgenerator(result) or inspect.isasyncgen(result):
-            raise TypeError("The handler is a generator, so its code has not run. Remove `yield` from it.")
+            finished(handler(attempt))
     except BaseException as error:  # Even sys.exit() in a handler ends only its attempt.
         return result_of(error, attempt)
     return {"outcome": "done"}
@@ -63,7 +71,7 @@ def call_sync(handler: Callable[["Attempt"], object], attempt: "Attempt") -> Fra
 async def call_async(handler: Callable[["Attempt"], Any], attempt: "Attempt") -> Frame:
     try:
         async with _django.async_job_scope():
-            await handler(attempt)
+            finished(await handler(attempt), awaited=True)
     except (KeyboardInterrupt, GeneratorExit):
         raise
     except BaseException as error:

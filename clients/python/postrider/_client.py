@@ -1,7 +1,6 @@
 """Everything that runs on the application's own database connection."""
 
 import functools
-import inspect
 import re
 import subprocess
 import uuid
@@ -12,6 +11,7 @@ from typing import TYPE_CHECKING, Any, TypedDict, TypeVar
 
 from . import _program
 from ._barrier import Barrier
+from ._calls import finished
 from ._drivers import ASYNC, SYNC, Operation, adapt
 from ._errors import Duration, ProgramError, Refused
 from ._event import JSON, Event, content_hash, current_event, new_id, to_json, trace_headers
@@ -134,7 +134,7 @@ class Client:
         if driver.run(inbox.enter):
             try:
                 with driver.deferring_commits() as given:
-                    _not_awaitable(handler(given))
+                    finished(handler(given))
                 driver.drive(inbox.leave)
             except Exception:
                 driver.drive(inbox.after_failure)
@@ -145,7 +145,7 @@ class Client:
         if await driver.run(inbox.enter):
             try:
                 async with driver.deferring_commits():
-                    await handler(tx)
+                    finished(await handler(tx), awaited=True)
                 await driver.drive(inbox.leave)
             except Exception:
                 await driver.drive(inbox.after_failure)
@@ -160,7 +160,7 @@ class Client:
                 with driver.savepoint():
                     driver.drive(barrier.guard)
                     with driver.deferring_commits() as given:
-                        barrier.succeed(_not_awaitable(handler(given)))
+                        barrier.succeed(finished(handler(given)))
                     driver.drive(barrier.unguard)
             except Refused as refusal:
                 barrier.refuse(refusal.code)
@@ -176,7 +176,7 @@ class Client:
                 async with driver.savepoint():
                     await driver.drive(barrier.guard)
                     async with driver.deferring_commits():
-                        barrier.succeed(await handler(tx))
+                        barrier.succeed(finished(await handler(tx), awaited=True))
                     await driver.drive(barrier.unguard)
             except Refused as refusal:
                 barrier.refuse(refusal.code)
@@ -251,10 +251,3 @@ def _key_of(event: Event, options: WriteOptions) -> Key | None:
     scope, key = options.get("idempotency_scope", "default"), options.get("idempotency_key")
     check_names(idempotency_scope=scope, idempotency_key=key)
     return None if key is None else Key(scope, key, content_hash(event, with_headers=True))
-
-
-def _not_awaitable(result: object) -> object:
-    """Without this check the receipt would commit although the handler's body has never run."""
-    if inspect.isawaitable(result):
-        raise TypeError("The handler returned an awaitable. Define it with `async def`.")
-    return result

@@ -65,6 +65,8 @@ class Attempt(Event):
 
     async def aupdate(self, *, percent: int | None = None, note: str | None = None, checkpoint: str | None = None,
                       extend: Duration | None = None) -> bool:
+        if checkpoint and not isinstance(checkpoint, str):
+            raise TypeError("A checkpoint must be a string. Encode other values with json.dumps.")
         if checkpoint and len(checkpoint.encode()) > MAX_CHECKPOINT_BYTES:
             raise ValueError("A checkpoint can have at most 64 KiB.")
         if held := self._held:

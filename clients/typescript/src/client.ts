@@ -8,6 +8,7 @@ import { ProgramError, Refused } from "./errors.js";
 import { type Aggregate, contentHash, currentTrace, Event, JSON_TYPE, newId, traceHeaders } from "./event.js";
 import { Inbox } from "./inbox.js";
 import { type Names, start } from "./program.js";
+import { finished } from "./results.js";
 import { checkNames, type Due, type Key, type NewJob, Statements } from "./statements.js";
 import { drive, type Flow, type Steps } from "./steps.js";
 import { type Database, Transactions } from "./transactions.js";
@@ -167,7 +168,7 @@ export class Client {
     const inbox = new Inbox(attempt.receipt);
     if (!(yield* perform(connection, inbox.enter(sql)))) return;
     try {
-      yield* deferringCommits(tx, handler);
+      finished(yield* deferringCommits(tx, handler));
       yield* perform(connection, inbox.leave(sql), true);
     } catch (error) {
       yield* perform(connection, inbox.afterFailure(sql), true);
@@ -183,7 +184,7 @@ export class Client {
     if (!(yield* perform(connection, barrier.enter(sql)))) return;
     let reply: Reply;
     try {
-      reply = { answer: "ok", payload: toJson(yield* deferringCommits(tx, handler)) };
+      reply = { answer: "ok", payload: toJson(finished(yield* deferringCommits(tx, handler))) };
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
       reply = { answer: "refused", code: error.code };

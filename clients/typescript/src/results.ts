@@ -7,6 +7,14 @@ import type { Attempt } from "./worker.js";
 
 const MAX_CAUSES = 10;
 
+/** Returns a handler's result, unless it is code that has yet to run and must not count as done. */
+export function finished<T>(result: T): T {
+  if (types.isGeneratorObject(result)) {
+    throw new TypeError("The handler is a generator, so its code has not run. Use `async` and `await` instead.");
+  }
+  return result;
+}
+
 /** Receives the client's log. `console` and the loggers of NestJS and winston fit. */
 export interface Logger {
   warn(message: string): void;

@@ -3,7 +3,7 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { currentTrace } from "./event.js";
 import { JOBS_WERE_RELEASED } from "./process.js";
-import { type Logger, resultOf } from "./results.js";
+import { finished, type Logger, resultOf } from "./results.js";
 import type { Attempt, Handler } from "./worker.js";
 
 const FIRST_FETCH_MS = 10_000;
@@ -146,7 +146,8 @@ export class Session {
     this.watchIdleness();
     try {
       // Once it is in use, AsyncLocalStorage slows down every promise, so untraced events leave it alone.
-      await (attempt.headers.traceparent ? currentTrace.run(attempt.headers, handler, attempt) : handler(attempt));
+      const { headers } = attempt;
+      finished(await (headers.traceparent ? currentTrace.run(headers, handler, attempt) : handler(attempt)));
       this.send({ type: "result", id, outcome: "done" });
     } catch (error) {
       this.send({ type: "result", id, ...resultOf(error, attempt, this.options.logger) });

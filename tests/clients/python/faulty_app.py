@@ -4,6 +4,7 @@ import asyncio
 import http.server
 import multiprocessing
 import os
+import sqlite3
 import threading
 import time
 from pathlib import Path
@@ -44,6 +45,24 @@ def retry(job):
 @worker.job("throw")
 def throw(job):
     raise RuntimeError("the query failed") from KeyError(job.payload["error"])
+
+
+@worker.job("generator")
+def generator(*_):
+    yield
+
+
+worker.job("generator_in_inbox")(postrider.inbox(lambda: sqlite3.connect(FOLDER / "app.db"))(generator))
+
+
+@worker.job("unawaited")
+async def unawaited(_):
+    return asyncio.sleep(0)
+
+
+@worker.job("bad_checkpoint")
+def bad_checkpoint(job):
+    job.update(checkpoint={"row": 1})
 
 
 def snooze(_):

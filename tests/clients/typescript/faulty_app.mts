@@ -3,7 +3,8 @@
 import { appendFileSync, existsSync } from "node:fs";
 import { createServer } from "node:http";
 import { setTimeout } from "node:timers/promises";
-import { type Attempt, Retry, Worker } from "postrider";
+import Database from "better-sqlite3";
+import { type Attempt, inbox, Retry, Worker } from "postrider";
 
 type Job = Attempt<{ until: string; error?: string; reason?: string | number }>;
 const folder = process.env.CONFORMANCE_DIR;
@@ -35,4 +36,6 @@ await new Worker({ concurrency: Number(process.env.FAULTS_CONCURRENCY) })
   .job("throw", ({ payload }: Job) => {
     throw new Error("the query failed", { cause: new RangeError(payload.error) });
   })
+  .job("generator", function* () {})
+  .job("generator_in_inbox", (job) => inbox(new Database(`${folder}/app.db`), async function* () {})(job))
   .work({ queues: ["conformance"] });
