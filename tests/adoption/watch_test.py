@@ -116,6 +116,19 @@ class Watch:
         self.assertCountEqual(self.relay(), "012346789")
         self.assertIn("the key 5", self.findings()["adopted_rows_invalid"]["what"])
 
+    def test_a_row_whose_mark_a_trigger_undoes_is_not_sent_again_and_again(self):
+        self.sql("CREATE TABLE app_outbox (id integer PRIMARY KEY, type text, payload text, sent boolean)")
+        self.sql(self.KEEP_ROW_2_UNSENT)
+        self.adopt()
+        self.sql("INSERT INTO app_outbox VALUES " + ", ".join(f"({n}, 'order.a', '{n}', false)" for n in range(4)))
+        self.assertCountEqual(self.relay() + self.relay(), "013")
+        self.assertIn("the key 2", self.findings()["adopted_rows_invalid"]["what"])
+
+    def test_a_part_of_a_composite_key_is_not_taken_for_unique(self):
+        self.sql("""CREATE TABLE app_outbox (id integer NOT NULL, tenant integer NOT NULL, type text,
+                      payload text, sent boolean, PRIMARY KEY (id, tenant))""")
+        self.assertIn("id is not unique", self.adopt(code=65))
+
 
 class OnServer(Watch):
     def test_a_locked_row_holds_back_only_its_aggregate(self):
@@ -132,10 +145,47 @@ class OnServer(Watch):
 
 
 class OnSqlite(Watch, application.Sqlite):
-    pass
+    KEEP_ROW_2_UNSENT = """CREATE TRIGGER keep AFTER UPDATE ON app_outbox WHEN NEW.id = 2
+                           BEGIN UPDATE app_outbox SET sent = false WHERE id = 2; END"""
 
 
 class OnPostgres(OnServer, application.Postgres):
+    KEEP_ROW_2_UNSENT = """
+        CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN OLD; END';
+        CREATE TRIGGER keep BEFORE UPDATE ON app_outbox FOR EACH ROW WHEN (OLD.id = 2) EXECUTE FUNCTION keep()"""
+
+    def test_a_table_that_inherits_no_trigger_is_reported(self):
+        self.sql("CREATE TABLE app_outbox (id serial PRIMARY KEY, aggregate_id text, type text, payload text)")
+        self.adopt()
+        self.sql("""CREATE TABLE january () INHERITS (app_outbox);
+                    INSERT INTO january VALUES (1, '7', 'order.a', '1')""")
+        self.assertEqual(self.exceeded(), ["adoption_blocked"])
+        self.follow(self.findings()["adoption_trigger_missing"]["fix"], january="january --with-rows --yes")
+        self.sql("INSERT INTO january VALUES (2, '7', 'order.a', '2')")
+        self.assertEqual([(each["payload"], each["aggregate_type"]) for each in self.relay(None)],
+                         [("1", "app_outbox"), ("2", "app_outbox")])
+        self.assertEqual(self.findings(), {})
+
+        self.sql("CREATE TABLE other (type text, payload text); CREATE TABLE child () INHERITS (other)")
+        self.assertIn("child inherits", self.adopt(table="other", code=65))
+
+    def test_partitions_between_which_rows_may_move_draw_a_warning(self):
+        columns = "(id serial, type text, payload text, created_at timestamptz, archived boolean)"
+        self.sql(f"""CREATE TABLE app_outbox {columns} PARTITION BY RANGE (created_at);
+                     CREATE TABLE plain PARTITION OF app_outbox FOR VALUES FROM (MINVALUE) TO ('2020-01-01')""")
+        self.adopt("--dry-run")
+        self.sql("CREATE TABLE split PARTITION OF app_outbox DEFAULT PARTITION BY LIST ((NOT archived))")
+        self.assertIn("partitioned by archived", self.adopt(code=65))
+
+    def test_rows_that_could_not_be_marked_draw_a_warning(self):
+        self.sql("""CREATE TYPE state AS ENUM ('new', 'sent');
+                    CREATE TABLE app_outbox (id serial, type text, payload text, status state)""")
+        mapping = "sent=status,unsent_value=new,sent_value="
+        self.assertIn("could not mark", self.adopt("--map", mapping + "done", code=65))
+        self.adopt("--map", mapping + "sent", "--dry-run")
+        self.sql("CREATE PUBLICATION changes FOR TABLE app_outbox")
+        self.assertIn("REPLICA IDENTITY", self.adopt("--delete-rows", code=65))
+
     def test_row_level_security_is_reported_until_a_policy_shows_all_rows(self):
         self.create_outbox(", tenant text")
         self.cli("migrate", "--grants")
@@ -166,6 +216,14 @@ class OnPostgres(OnServer, application.Postgres):
 
 
 class OnMysqlOrMariadb(OnServer):
+    KEEP_ROW_2_UNSENT = """CREATE TRIGGER keep BEFORE UPDATE ON app_outbox FOR EACH ROW
+                           SET NEW.sent = NEW.id <> 2, NEW.payload = concat(NEW.payload, ' ')"""
+
+    def test_a_status_that_the_enum_lacks_draws_a_warning(self):
+        self.sql("CREATE TABLE app_outbox (id int PRIMARY KEY, type text, payload text, status enum('NEW', 'SENT'))")
+        self.assertIn("lacks done", self.adopt("--map", "sent=status,unsent_value=new,sent_value=done", code=65))
+        self.adopt("--map", "sent=status,unsent_value=new,sent_value=sent", "--dry-run")
+
     def test_a_user_who_cannot_see_the_table_is_told_so(self):
         self.sql("CREATE TABLE app_outbox (id integer PRIMARY KEY, type text, payload text)")
         self.adopt()

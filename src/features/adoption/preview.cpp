@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "core/batch_isolator.hpp"
 #include "features/adoption/history_check.hpp"
@@ -27,11 +28,15 @@ class Previewer {
       : session_(session), request_(request), plan_(plan), table_(plan.table), row_(plan.table) {}
 
   Result<AdoptionPreview> run() {
-    for (const auto step : {&Previewer::check_zone_name, &Previewer::count, &Previewer::read_event,
-                            &Previewer::check_history, &Previewer::check_lost_skips,
-                            &Previewer::check_audience, &Previewer::check_times}) {
+    for (const auto step :
+         {&Previewer::check_zone_name, &Previewer::count, &Previewer::read_event,
+          &Previewer::check_history, &Previewer::check_lost_skips, &Previewer::check_audience,
+          &Previewer::check_times, &Previewer::check_children, &Previewer::check_partitions,
+          &Previewer::check_finishing}) {
       if (auto done = (this->*step)(); !done) return done.error();
     }
+    check_enum_values();
+    check_key();
     check_row_security();
     check_order();
     check_trigger();
@@ -217,6 +222,94 @@ class Previewer {
           fmt::format("Times without a zone are UTC: {}. {}", fmt::join(local, ", "), remedy));
     }
     return {};
+  }
+
+  Result<void> check_children() {
+    if (table_.dialect() != SqlDialect::postgres || !by_trigger()) return {};
+    const auto found = run_named(session_, "adoption_unforwarded_children",
+                                 {{":table", table_.name()}}, {SqlType::text});
+    if (!found) return found.error();
+    if (found->rows.empty()) return {};
+    object_once(fmt::format(
+        "{} inherits from this table and does not get its trigger, so rows that are written to it "
+        "would not be sent. Adopt each such table too, or let the relay copy the rows with "
+        "--delete-rows or --map sent=COLUMN.",
+        string_in(found->rows.front()[0])));
+    return {};
+  }
+
+  // PostgreSQL moves a row by deleting and inserting it, which fires the trigger. The columns that
+  // make up the event are taken to be constant.
+  Result<void> check_partitions() {
+    if (table_.dialect() != SqlDialect::postgres || !by_trigger()) return {};
+    const auto found = run_named(session_, "adoption_partition_columns",
+                                 {{":table", table_.name()}}, {SqlType::text});
+    if (!found) return found.error();
+    for (const auto& each : found->rows) {
+      const auto name = string_in(each[0]);
+      const auto is_column = [&](const auto& field) { return field.second == name; };
+      if (std::ranges::any_of(table_.mapping(), is_column)) continue;
+      object_once(fmt::format(
+          "The table is partitioned by {0}. An update that moves a row to another partition sends "
+          "it again, or fails if the row has a UUID. If {0} ever changes, let the relay copy the "
+          "rows with --delete-rows or --map sent=COLUMN.",
+          name));
+    }
+    return {};
+  }
+
+  /// Lets PostgreSQL plan the statement that marks or deletes rows, without running it.
+  Result<void> check_finishing() {
+    if (table_.dialect() != SqlDialect::postgres || by_trigger()) return {};
+    const bool marks = plan_.record.method == AdoptionMethod::mark;
+    const auto planned =
+        run_built(session_, "adopted_rehearsal",
+                  marks ? fmt::format("EXPLAIN UPDATE {} SET {}", row_.from(), row_.mark_as_sent())
+                        : "EXPLAIN DELETE FROM " + row_.from(),
+                  {}, {SqlType::text});
+    // The relay may have other privileges than this user.
+    if (planned || planned.error().code == ErrorCode::permission_denied) return {};
+    const auto& code = planned.error().native_code;
+    const bool lacks_identity = code == "55000";
+    if (!lacks_identity && !code.starts_with("22") && !code.starts_with("42"))
+      return planned.error();
+    preview_.concerns.push_back(fmt::format(
+        "The relay could not {} rows, so it would send none. {}", marks ? "mark" : "delete",
+        lacks_identity ? "A table in a publication needs a primary key or a REPLICA IDENTITY."
+                       : "Check that the column `sent` can be updated and accepts `sent_value`."));
+    return {};
+  }
+
+  // MySQL and MariaDB compare an ENUM with any string, and refuse it only when a row is marked.
+  void check_enum_values() {
+    if (table_.dialect() != SqlDialect::mariadb) return;
+    for (const auto& [setting, field] :
+         {std::pair{"unsent_value", "sent"}, {"sent_value", "sent"}, {"filter_value", "filter"}}) {
+      const auto* column = table_.column(field);
+      const auto value = table_.setting(setting);
+      if (column == nullptr || value.empty() || !column->type.starts_with("enum(") ||
+          lower_case(column->type).find("'" + lower_case(value) + "'") != std::string::npos) {
+        continue;
+      }
+      preview_.concerns.push_back(fmt::format(
+          "The column {} is {}, which lacks {}, so no row would be sent. Correct --map {}=VALUE.",
+          column->name, clean_text(column->type, 200), value, setting));
+    }
+  }
+
+  /// A part of a composite key may repeat, unless the database counts it or it holds UUIDs.
+  void check_key() {
+    if (by_trigger()) return;
+    const auto& key = *table_.column("key");
+    const auto type = lower_case(key.type);
+    if (key.unique || key.counter || type == "uuid" || type == "binary(16)" ||
+        type.ends_with("(32)") || type.ends_with("(36)")) {
+      return;
+    }
+    object_once(fmt::format(
+        "The column {} is not unique by itself, and the relay sets unsent rows with the same value "
+        "aside. Add a counter column, and name it with --map key=COLUMN.",
+        key.name));
   }
 
   void check_row_security() {

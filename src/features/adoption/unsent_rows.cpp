@@ -190,11 +190,19 @@ Result<void> UnsentRows::finish(AdoptionMethod method, const std::vector<std::st
                         table_by_key());
   const auto done = run_by_key("adopted_finish", change, keys, "AND " + row_.unsent(), {});
   if (!done) return done.error();
-  if (done->affected == std::ssize(keys)) return {};
+  auto changed = done->affected;
+  // A row counts as updated even if a trigger has kept its old value. It would be sent for ever.
+  if (method == AdoptionMethod::mark && changed == std::ssize(keys)) {
+    const auto left = run_by_key("adopted_unmarked", "SELECT count(*) FROM " + table_by_key(), keys,
+                                 "AND " + row_.unsent(), {SqlType::integer});
+    if (!left) return left.error();
+    changed -= std::get<std::int64_t>(left->rows.at(0).at(0));
+  }
+  if (changed == std::ssize(keys)) return {};
   return adoption_refused(fmt::format(
       "marking {} rows of {} changed {}, so nothing was moved. Check that the key is unique, and "
       "that no trigger or row security policy is in the way.",
-      keys.size(), table_.name(), done->affected));
+      keys.size(), table_.name(), changed));
 }
 
 Result<void> UnsentRows::forget_finished_skips() {

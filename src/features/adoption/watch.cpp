@@ -165,6 +165,28 @@ class TableWatch {
            "It may lose the order of an aggregate, or misread a time or a large object.",
            fmt::format("Run {}.", adopt_command(name_))});
     }
+    return examine_children(table, catch_up);
+  }
+
+  Result<void> examine_children(const AdoptedTable& table, const std::string& catch_up) {
+    if (table.dialect() != SqlDialect::postgres || health_.obstacle) return {};
+    const auto found =
+        run_named(session_, "adoption_unforwarded_children", {{":table", name_}}, {SqlType::text});
+    if (!found) return found.error();
+    if (found->rows.empty()) return {};
+    const auto child = string_in(found->rows.front()[0]);
+    auto mapping = table.mapping();
+    // An aggregate has one name, and so one order, in all of these tables.
+    if (table.has("aggregate_id"))
+      mapping.emplace("aggregate_type", "const:" + short_table_name(name_));
+    health_.obstacle = {
+        "adoption_trigger_missing",
+        FindingSeverity::error,
+        name_,
+        fmt::format("{} inherits from this table, and has no forwarding trigger.", child),
+        "Rows that are written to it do not become events.",
+        fmt::format("Run {}. To also send the rows that it missed, add{}.",
+                    adopt_command(child, " --map " + shell_word(mapping_text(mapping))), catch_up)};
     return {};
   }
 

@@ -61,6 +61,8 @@ constexpr std::array error_table = {
     ErrorRow{1227, "the user lacks a global privilege", permission_denied, stop,
              "Grant it, or set log_bin_trust_function_creators = 1 where triggers are refused."},
     ErrorRow{1264, "a number is out of its range", invalid_argument, reject, keep_rule},
+    ErrorRow{1265, "a column does not accept a value", invalid_argument, reject,
+             "Check the type of the column, such as the values of an ENUM."},
     ErrorRow{1290, "the server runs read-only", primary_not_writable, retry,
              "Connect to the primary."},
     ErrorRow{1292, "a time or number cannot be read", invalid_argument, reject, keep_rule},

@@ -199,6 +199,35 @@ FROM sqlite_master
 WHERE type = 'trigger'
   AND instr(name, '{prefix}postrider_forward_') = 1;
 
+-- name: adoption_unforwarded_children
+-- For PostgreSQL. The tables that inherit from this one and have no forwarding trigger. Unlike
+-- partitions, they do not get the trigger of their parent. The catalog.
+WITH RECURSIVE children AS (
+  SELECT inhrelid FROM pg_inherits WHERE inhparent = to_regclass(CAST(:table AS text))
+  UNION
+  SELECT i.inhrelid FROM pg_inherits AS i INNER JOIN children ON i.inhparent = children.inhrelid)
+SELECT format('%I.%I', n.nspname, c.relname)
+FROM children
+  INNER JOIN pg_class AS c ON c.oid = children.inhrelid
+  INNER JOIN pg_namespace AS n ON n.oid = c.relnamespace
+WHERE NOT c.relispartition
+  AND NOT EXISTS (
+    SELECT FROM pg_trigger AS t WHERE t.tgrelid = c.oid AND t.tgname = '{prefix}postrider_forward')
+ORDER BY 1
+LIMIT 1;
+
+-- name: adoption_partition_columns
+-- For PostgreSQL. The columns that choose a row's partition, at any level and also within an
+-- expression. Each of them depends internally on its own table. The catalog.
+SELECT DISTINCT CAST(a.attname AS text)
+FROM pg_partition_tree(to_regclass(CAST(:table AS text))) AS tree
+  INNER JOIN pg_depend AS d ON d.objid = tree.relid AND d.refobjid = tree.relid
+  INNER JOIN pg_attribute AS a ON a.attrelid = d.objid AND a.attnum = d.objsubid
+WHERE d.classid = CAST('pg_class' AS regclass)
+  AND d.refclassid = d.classid
+  AND d.deptype = 'i'
+ORDER BY 1;
+
 -- name: adoption_similar_tables_postgres
 -- Tables that are not adopted, and whose name contains that of one that is. The catalog.
 SELECT name
