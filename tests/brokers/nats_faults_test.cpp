@@ -96,6 +96,21 @@ TEST_F(NatsFaults, Too_many_requests_is_a_pause_and_a_message_that_never_fits_is
   }
 }
 
+TEST_F(NatsFaults, An_account_without_a_free_connection_is_an_outage_that_names_the_limit) {
+  const NatsServer server(
+      "no_auth_user: test\nauthorization { timeout: 60 }\n"
+      "accounts { shop { limits { max_connections: 1 }, users: [{user: test, password: test}] } "
+      "}\n");
+  const auto other_client = server.respond("other", {});
+  auto options = broker_->options;
+  options.url = server.url();
+
+  const auto outcome = OwningSender(make_nats_publisher(options)).try_send(sendables(1)).at(0);
+
+  EXPECT_EQ(outcome.kind, OutcomeKind::unavailable);
+  EXPECT_THAT(outcome.detail, ::testing::HasSubstr("max_connections"));
+}
+
 TEST_F(NatsFaults, F91_a_stream_other_than_the_expected_one_stores_nothing) {
   broker_->options.stream = "orders";
 

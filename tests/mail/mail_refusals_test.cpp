@@ -22,6 +22,25 @@ SendResult result_of(const std::string& command, const std::string& reply) {
   return dialogue.result(Ending::other, "mail.example:25");
 }
 
+TEST(SmtpReplies, A_refused_login_blames_the_password_only_without_another_cause) {
+  const std::vector<std::pair<std::string, std::string>> table{
+      {"451 Authentication failed: Maximum credits exceeded", "quota is used up"},
+      {"554 Sending suspended for this account", "may not send now"},
+      {"454 4.7.0 Temporary authentication failure", "not accepting mail now"},
+      {"535 5.7.8 Authentication failed", "Check user and password"}};
+  for (const auto& [reply, advice] : table) {
+    Dialogue dialogue;
+    dialogue.on_command("AUTH PLAIN\r\n");
+    dialogue.on_reply(reply + "\r\n");
+
+    const auto outcome = dialogue.result(Ending::login_failed, "mail.example:25").outcome;
+
+    EXPECT_EQ(outcome.kind, unavailable) << reply;
+    EXPECT_EQ(outcome.code, "auth_failed") << reply;
+    EXPECT_THAT(outcome.detail, ::testing::HasSubstr(advice)) << reply;
+  }
+}
+
 TEST(SmtpReplies, The_account_is_told_from_the_mail_at_every_command) {
   const std::vector<std::pair<std::string, OutcomeKind>> table{
       {"550 5.4.5 Daily user sending limit exceeded.", unavailable},

@@ -62,6 +62,15 @@ TEST(TelegramAnswer, Each_error_has_its_meaning) {
     EXPECT_EQ(meaning(code, BotApi::error(code, description).body), expected) << description;
 }
 
+TEST(TelegramAnswer, A_restricted_bot_is_an_outage_that_does_not_blame_the_token) {
+  for (const auto* said : {"Bad Request: PEER_FLOOD", "Bad Request: FROZEN_METHOD_INVALID"}) {
+    const auto body = BotApi::error(400, said).body;
+
+    EXPECT_EQ(meaning(400, body), "unavailable bot_refused");
+    EXPECT_THAT(judge_answer(400, body, {}, {}).outcome.detail, HasSubstr("limited or frozen"));
+  }
+}
+
 TEST(TelegramAnswer, What_is_not_in_the_form_of_the_api_confirms_nothing_and_kills_no_chat) {
   const auto deep = std::string(30'000, '[') + std::string(30'000, ']');
   for (const auto* body :

@@ -14,6 +14,9 @@ using enum ErrorCode;
 constexpr ErrorRow unreachable{
     unavailable, retry, "unavailable",
     "NATS cannot be reached or closed the connection; check the server and the network."};
+constexpr ErrorRow account_busy{
+    unavailable, retry, "unavailable",
+    "The NATS account has reached its max_connections; raise the limit or close other clients."};
 constexpr ErrorRow no_stream{
     not_found, retry, "stream_missing",
     "No JetStream stream answers for this subject or name; create it, or wait for its leader."};
@@ -47,7 +50,8 @@ constexpr std::array client_table{
          "NATS did not answer in time; check the server and the network."}},
     Row{NATS_PROTOCOL_ERROR,
         {protocol, retry, "protocol",
-         "The server does not answer like NATS; check host and port."}},
+         "The server does not answer like NATS, or is full; check host and port, and its "
+         "max_connections."}},
     Row{NATS_CONNECTION_AUTH_FAILED,
         {auth_failed, stop, "auth_failed", "NATS refused the login; check the credentials."}},
     Row{NATS_NOT_PERMITTED,
@@ -107,6 +111,13 @@ const ErrorRow& find(std::span<const Row> table, std::int64_t code, const ErrorR
   return otherwise;
 }
 
+/// libnats has no code for this refusal, and keeps the server's words as the thread's last error.
+bool is_account_busy(natsStatus status) {
+  const char* const text = status == NATS_ERR ? nats_GetLastError(nullptr) : nullptr;
+  return text != nullptr && std::string_view(text).find("maximum account active connections") !=
+                                std::string_view::npos;
+}
+
 }  // namespace
 
 const ErrorRow& find_error(natsStatus status) {
@@ -114,7 +125,8 @@ const ErrorRow& find_error(natsStatus status) {
 }
 
 Error error_of(natsStatus status) {
-  return find_error(status).error("nats", std::to_string(status));
+  const auto& row = is_account_busy(status) ? account_busy : find_error(status);
+  return row.error("nats", std::to_string(status));
 }
 
 const ErrorRow& find_jetstream_error(std::int64_t code, std::string_view description) {

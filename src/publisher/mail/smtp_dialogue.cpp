@@ -15,6 +15,7 @@ constexpr int login_accepted = 235;
 constexpr int service_closing = 421;
 constexpr int first_permanent_failure = 500;
 constexpr int login_required = 530;
+constexpr int wrong_login = 535;
 constexpr int too_large = 552;
 
 struct EndingRow {
@@ -83,7 +84,13 @@ SendResult Dialogue::result(Ending ending, std::string_view authority) const {
   auto result = result_of_refusal(authority);
   const bool is_throttled = result.outcome.kind == OutcomeKind::throttled;
   if (ending != Ending::other && stage_ == Stage::connecting && !is_throttled) {
-    result.outcome = outcome_of_ending(ending, authority);
+    auto outcome = outcome_of_ending(ending, authority);
+    // A right password is refused too when the server has a fault or the account may not send.
+    const bool has_other_cause =
+        reply_ < first_permanent_failure ||
+        (reply_ != wrong_login && meaning_of_reply(status_, refusal_).cause == Cause::account);
+    if (ending == Ending::login_failed && has_other_cause) outcome.detail = result.outcome.detail;
+    result.outcome = outcome;
   }
   result.outcome.excerpt = refusal_;
   return result;

@@ -96,10 +96,11 @@ Verdict judge_refusal(std::int64_t code, const Json& answer,
   const auto description = said.is_string() ? lower_case(said.get<std::string>()) : std::string();
   if (const auto pause = pause_in(description)) return {flood_wait(*pause)};
   if (description == "logged out") return {bot_refused(code)};  // It moves to a local server.
-  // Telegram has restricted the bot itself.
   if (description == "bad request: peer_flood" ||
       description == "bad request: frozen_method_invalid") {
-    return {bot_refused(code)};
+    return {Outcome::unavailable("bot_refused",
+                                 "Telegram has limited or frozen the bot. Wait, or ask Telegram's "
+                                 "support to lift the restriction.")};
   }
   const auto begins = [&](const std::string& text) {
     return description.starts_with(lower_case(text));
