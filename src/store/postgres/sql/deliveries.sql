@@ -100,7 +100,8 @@ WHERE d.id = ANY ($1::uuid[]);
 
 -- name: deliveries_update
 -- Changes the rows that the relay believes to see, and no others (compare-and-set). Pending again, a
--- row forgets its dispatch; a final one keeps its time as history. Primary key.
+-- row forgets its dispatch; a final one keeps its time as history. ANY and coalesce keep the planner
+-- from reading the whole batch for each row of a table that was analysed nearly empty. Primary key.
 UPDATE {schema}{prefix}outbox_deliveries AS d
 SET status = n.status,
   attempts = n.attempts,
@@ -129,8 +130,8 @@ FROM unnest(
     id, expected_status, expected_dispatch_id, status, attempts, dispatch_id, available_in_ms,
     failure_code, failure_detail, ambiguous)
   CROSS JOIN (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now) AS c
-WHERE d.id = n.id
-  AND d.current
+WHERE d.id = ANY (ARRAY[n.id])
+  AND coalesce(d.current, false)
   AND d.status = n.expected_status
   AND d.dispatch_id IS NOT DISTINCT FROM n.expected_dispatch_id
 RETURNING d.id;
