@@ -153,7 +153,7 @@ class Sqs(FailureSuite, ReceiveLoop):
             "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_DEFAULT_REGION": "eu-west-1",
             "AWS_CONFIG_FILE": os.devnull, "AWS_SHARED_CREDENTIALS_FILE": os.devnull}
         cls.enterClassContext(unittest.mock.patch.dict(os.environ, environment, clear=True))
-        cls.enterClassContext(running(python_of("moto"), "-m", "moto.server", "-H", "127.0.0.1", "-p", str(port),
+        cls.enterClassContext(running(python_of("moto"), "-B", SOURCE / "tests/chaos/sqs_server.py", str(port),
                                       stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
 
         def listens():
