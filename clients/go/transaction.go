@@ -74,7 +74,16 @@ func (c *Client[Tx]) inTransaction(ctx context.Context, attempt *Attempt, body f
 	err := func() error {
 		defer func() { <-c.slots.taken }()
 		defer attempt.held.Store(attempt.held.Swap(held))
-		return c.driver.InTransaction(ctx, body)
+		// An application's own driver may swallow the body's error or panic, after a rollback.
+		failure := ErrTransactionEnded
+		if err := c.driver.InTransaction(ctx, func(tx Tx) error {
+			failure = ErrTransactionEnded
+			failure = body(tx)
+			return failure
+		}); err != nil {
+			return err
+		}
+		return failure
 	}()
 	if update := held.take(); err == nil && update != (Update{}) {
 		_ = attempt.Update(update) // The work is committed, whatever becomes of its progress.

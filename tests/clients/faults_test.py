@@ -171,6 +171,8 @@ class Sqlite(EveryStore, FaultsTest):
                  self.add("retry", *later, reason=503): "503", self.add("retry", *later, reason="EPIPE"): "epipe",
                  self.add("retry", *later, error=f"refused {PERSONAL}"): "exception",
                  self.add("throw", *later, error=f"no table for {PERSONAL}"): "exception"}
+        if LANGUAGE == "python":
+            codes[self.add("endless_delay", *later)] = "later"
         self.add("wellcome")
         app = self.start()
 
@@ -247,7 +249,8 @@ class Sqlite(EveryStore, FaultsTest):
     def test_a_handler_whose_code_has_not_run_fails_and_says_why(self):
         reasons = dict.fromkeys(["generator", "generator_in_inbox"], "The handler is a generator")
         if LANGUAGE == "python":
-            reasons |= {"unawaited": "Add the missing `await`", "bad_checkpoint": "A checkpoint must be a string"}
+            reasons |= {"unawaited": "Add the missing `await`", "bad_checkpoint": "A checkpoint must be a string",
+                        "bad_delay": "a number of seconds, not str", "bad_time": "with a time zone, not str"}
         jobs = {self.add(name, "--retry-delays", "none"): reason for name, reason in reasons.items()}
         app = self.start()
 

@@ -8,6 +8,7 @@ After its first effect, a handler runs the `steps` of its payload. `once STEP` a
     rollback      as the driver's users do       checkpoint   saves the checkpoint `saved`
     progress      reports 50 percent             resume       inserts the effect `from CHECKPOINT`, if there is one
     retry         asks for a retry at once       refuse       refuses the saga step
+    abort         raises psycopg.Rollback
 """
 
 import os
@@ -78,6 +79,18 @@ class Transactions(WithActor):
                 self.assertEqual((self.state_of(job_id), written), (state, effects))
         [(percent,)] = db.sql(f"SELECT percent FROM @outbox_deliveries WHERE id = '{jobs['effect.resumed'][0]}'")
         self.assertEqual(percent, 50)
+
+    def test_an_attempt_fails_even_if_the_code_around_its_transaction_swallows_the_error(self):
+        cases = {"again": (["once retry"], "completed", 1), "undone": (["sql ROLLBACK -- hidden"], "exception", 0)}
+        if self.driver.startswith("psycopg"):
+            cases["aborted"] = (["abort"], "exception", 0)
+        wrappers = ("effect",) if self.driver == "preparing" else ("effect", "action")  # A saga step needs a savepoint.
+        with self.actor.transaction():
+            jobs = {f"{job}.{name}": (self.enqueue(job, f"{job}.{name}", steps, max_attempts=1 + count), state, count)
+                    for job in wrappers for name, (steps, state, count) in cases.items()}
+        self.run_jobs(ACTOR_SWALLOWS="1")
+        self.assertEqual({name: (job, self.state_of(job), self.effects().count(name))
+                          for name, (job, *_) in jobs.items()}, jobs)
 
     def test_a_failed_write_leaves_nothing_in_a_transaction_that_commits(self):
         request = {"aggregate": ["order", "1"], "version": 1}

@@ -28,6 +28,33 @@ PSYCOPG_IDLE = 0
 MYSQL_IN_TRANSACTION = 1
 
 
+@contextmanager
+def unsuppressed(manager: AbstractContextManager[T]) -> Iterator[T]:
+    """Raises the block's exception even if `manager` swallows it, or work that was rolled back would count as done."""
+    swallowed: BaseException | None = None
+    with manager as value:
+        try:
+            yield value
+        except BaseException as error:
+            swallowed = error
+            raise
+    if swallowed is not None:
+        raise swallowed
+
+
+@asynccontextmanager
+async def aunsuppressed(manager: AbstractAsyncContextManager[T]) -> AsyncIterator[T]:
+    swallowed: BaseException | None = None
+    async with manager as value:
+        try:
+            yield value
+        except BaseException as error:
+            swallowed = error
+            raise
+    if swallowed is not None:
+        raise swallowed
+
+
 def no_transaction(advice: str) -> NoTransaction:
     return NoTransaction(f"No transaction is open, so this write would not commit together with your data. {advice}")
 
@@ -192,7 +219,7 @@ class Psycopg(Driver):
             return cast(Rows, cursor.fetchall() if cursor.description else [])
 
     def begin(self) -> AbstractContextManager[object]:
-        return cast(AbstractContextManager[object], self.connection.transaction())
+        return unsuppressed(self.connection.transaction())  # It swallows psycopg.Rollback.
 
     savepoint = begin
 
@@ -313,7 +340,7 @@ class AsyncPsycopg:
         return self.savepoint()
 
     def savepoint(self) -> AbstractAsyncContextManager[object]:
-        return cast(AbstractAsyncContextManager[object], self.connection.transaction())
+        return aunsuppressed(self.connection.transaction())
 
 
 class AsyncSqlAlchemy:

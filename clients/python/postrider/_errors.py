@@ -1,14 +1,26 @@
 """The exceptions that the client raises, and those that a handler raises to choose its outcome."""
 
+import math
 from datetime import timedelta
 from enum import Enum
 
 Duration = timedelta | float
 """A number is in seconds."""
 
+MAX_SECONDS = 10**12
+
 
 def milliseconds(duration: Duration) -> int:
-    return round(1000 * (duration.total_seconds() if isinstance(duration, timedelta) else duration))
+    """JSON has no infinity, so the result is at most about 30,000 years."""
+    seconds = duration.total_seconds() if isinstance(duration, timedelta) else duration
+    try:
+        is_nan = math.isnan(seconds)
+    except TypeError:
+        kind = type(duration).__name__
+        raise TypeError(f"A duration must be a timedelta or a number of seconds, not {kind}.") from None
+    if is_nan:
+        raise ValueError("A duration must not be NaN.")
+    return round(1000 * max(-MAX_SECONDS, min(seconds, MAX_SECONDS)))
 
 
 class Error(Exception):

@@ -47,6 +47,8 @@ class Due(NamedTuple):
 
     @classmethod
     def of(cls, at: datetime | None, delay: Duration | None) -> "Due | None":
+        if not isinstance(at, datetime | None):
+            raise TypeError(f"`at` must be a datetime with a time zone, not {type(at).__name__}.")
         if at is not None and (delay is not None or at.utcoffset() is None):
             raise ValueError("Give either a delay or a datetime with a time zone.")
         if delay is not None and not 0 <= milliseconds(delay) <= MAX_DELAY_MS:

@@ -9,7 +9,7 @@ from collections.abc import Awaitable, Callable, Iterator
 from contextlib import AsyncExitStack, ExitStack, contextmanager, suppress
 from typing import Any
 
-from ._drivers import ASYNC, SYNC, adapt
+from ._drivers import ASYNC, SYNC, adapt, aunsuppressed, unsuppressed
 from ._errors import Error
 from ._progress import HeldProgress
 from ._worker import Attempt, Handler
@@ -45,7 +45,7 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
         with ExitStack() as stack:
             if slots:
                 stack.enter_context(slots)
-            tx = stack.enter_context(connect())
+            tx = stack.enter_context(unsuppressed(connect()))
             driver = adapt(SYNC, tx, tables)
             if driver.dialect == "sqlite":
                 stack.enter_context(_sqlite_turn)
@@ -60,7 +60,7 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
         async with AsyncExitStack() as stack:
             if slots:
                 await stack.enter_async_context(slots)
-            tx = await stack.enter_async_context(connect())
+            tx = await stack.enter_async_context(aunsuppressed(connect()))
             driver = adapt(ASYNC, tx, tables)
             held = HeldProgress(attempt, driver.dialect)
             with holding_progress(attempt, held):

@@ -1,6 +1,7 @@
 /** Opens the transaction of a handler under `inbox` or `sagaStep`. */
 
 import { isAdapter, isSqlite, type SqliteDatabase, type Transaction } from "./drivers.js";
+import { TransactionEnded } from "./errors.js";
 import { HeldProgress } from "./progress.js";
 import { takeTurn } from "./sqlite_turns.js";
 import { drive, type Flow } from "./steps.js";
@@ -76,7 +77,8 @@ export class Transactions {
       await slots.take(attempt);
       try {
         attempt.signal.throwIfAborted();
-        await (typeof database === "function" ? database(start) : inPooledTransaction(database, start));
+        if (typeof database === "function") await inOwnTransaction(database, start);
+        else await inPooledTransaction(database, start);
       } finally {
         slots.give();
       }
@@ -104,6 +106,35 @@ function* inSqliteTransaction(db: SqliteDatabase, body: Flow<void>): Flow<void> 
     db.exec("COMMIT");
   } finally {
     if (db.inTransaction) db.exec("ROLLBACK");
+  }
+}
+
+/**
+ * The application's function can resolve although nothing was committed: it may swallow the body's error, and Knex
+ * resolves as soon as the handler rolls back. So the body's last run must have succeeded before that, too.
+ */
+async function inOwnTransaction<Tx>(
+  transaction: (body: (tx: Tx) => Promise<void>) => PromiseLike<unknown>,
+  body: (tx: Tx) => Promise<void>,
+): Promise<void> {
+  let running: Promise<void> | undefined;
+  let hasSucceeded = false;
+  let isComplete: boolean;
+  try {
+    await transaction((tx) => {
+      hasSucceeded = false;
+      running = body(tx).then(() => void (hasSucceeded = true));
+      running.catch(() => undefined);
+      return running;
+    });
+    isComplete = hasSucceeded;
+  } finally {
+    // The handler keeps its slot until it ends, even if its transaction has timed out.
+    await running?.catch(() => undefined);
+  }
+  await running;
+  if (!isComplete) {
+    throw new TransactionEnded("The transaction function has returned before the handler ended. It must await its argument.");
   }
 }
 

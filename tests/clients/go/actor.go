@@ -207,6 +207,12 @@ func (a actor[Tx]) serveHandlers(ctx context.Context, mode string) error {
 }
 
 func serve[Tx any](ctx context.Context, mode string, driver postrider.Driver[Tx]) error {
+	if inTransaction := driver.InTransaction; os.Getenv("ACTOR_SWALLOWS") != "" {
+		driver.InTransaction = func(ctx context.Context, body func(Tx) error) error {
+			_ = inTransaction(ctx, body)
+			return nil
+		}
+	}
 	a := actor[Tx]{driver, postrider.NewClient(driver), json.NewDecoder(os.Stdin)}
 	a.client.Schema, a.client.Prefix = os.Getenv("ACTOR_SCHEMA"), os.Getenv("ACTOR_PREFIX")
 	a.client.Inject = func(ctx context.Context, headers map[string]string) {

@@ -154,6 +154,21 @@ if DRIVER == "psycopg" and "ACTOR_POOL_SIZE" in os.environ:
     import psycopg_pool
     pool = psycopg_pool.ConnectionPool(STORE, min_size=int(os.environ["ACTOR_POOL_SIZE"]), open=True)
     driver.connect = pool.connection
+if "ACTOR_SWALLOWS" in os.environ:
+    careful = driver.connect
+
+    @contextlib.contextmanager
+    def swallowing():
+        with contextlib.suppress(Exception), careful() as tx:
+            yield tx
+
+    @contextlib.asynccontextmanager
+    async def async_swallowing():
+        with contextlib.suppress(Exception):
+            async with careful() as tx:
+                yield tx
+
+    driver.connect = async_swallowing if IS_ASYNC else swallowing
 
 
 def method(owner, name):
@@ -274,6 +289,9 @@ def take_step(attempt, tx, verb, text=""):
         case "pool":
             with driver.connect() as other:
                 return driver.execute(other, "SELECT 1") and None
+        case "abort":
+            import psycopg
+            raise psycopg.Rollback
         case "checkpoint":
             return method(attempt, "update")(checkpoint="saved")
         case "progress":

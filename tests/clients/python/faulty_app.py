@@ -60,6 +60,22 @@ async def unawaited(_):
     return asyncio.sleep(0)
 
 
+@worker.job("endless_delay")
+def endless_delay(job):
+    job.update(extend=float("inf"))
+    raise postrider.Retry("later", delay=float("inf"))
+
+
+@worker.job("bad_delay")
+def bad_delay(_job):
+    raise postrider.Retry(delay="1")
+
+
+@worker.job("bad_time")
+def bad_time(_job):
+    postrider.enqueue(sqlite3.connect(":memory:"), "a", at="tomorrow")
+
+
 @worker.job("bad_checkpoint")
 def bad_checkpoint(job):
     job.update(checkpoint={"row": 1})

@@ -119,7 +119,8 @@ function queryFunctionBackend(): Backend {
     const query = async (sql: string, values: unknown[]) => db.prepare(sql)[db.prepare(sql).reader ? "all" : "run"](values);
     return { dialect, end: () => db.close(), query };
   };
-  const transaction = async (body: (tx: postrider.Queryable) => Promise<void>) => {
+  type Body = (tx: postrider.Queryable) => Promise<void>;
+  const careful = async (body: Body) => {
     const tx = await open();
     try {
       await tx.query("BEGIN", []);
@@ -129,6 +130,20 @@ function queryFunctionBackend(): Backend {
       await tx.end();
     }
   };
+  /** Swallows errors and, as Knex does, resolves as soon as the handler has rolled back. */
+  const swallowing = (body: Body) =>
+    new Promise<void>((resolve) => {
+      const watched = (tx: postrider.Queryable): postrider.Queryable => ({
+        dialect,
+        async query(sql, values) {
+          const rows = await tx.query(sql, values);
+          if (sql.startsWith("ROLLBACK --")) resolve();
+          return rows;
+        },
+      });
+      careful((tx) => body(watched(tx))).then(resolve, () => resolve());
+    });
+  const transaction = process.env.ACTOR_SWALLOWS ? swallowing : careful;
   const handler: postrider.TransactionalHandler<Order, postrider.Queryable> = (job, tx) =>
     effect(job, tx, (sql) => tx.query(sql, []));
   return {
