@@ -189,6 +189,26 @@ class OnPostgres(ConcurrentAdoption, application.Postgres):
         self.sql("INSERT INTO debezium VALUES (gen_random_uuid(), 'order', '1', 'order.a', '3')")
         self.assertEqual((self.relay(), self.findings()), ([], {}))
 
+    def test_the_doctor_repairs_the_triggers_that_a_restore_has_enabled(self):
+        self.sql("CREATE TABLE app_outbox (id serial, event_type text, payload jsonb)")
+        self.adopt()
+        self.sql("ALTER TABLE app_outbox ENABLE TRIGGER ALL; ALTER TABLE outbox_events ENABLE TRIGGER ALL")
+        for finding in self.findings().values():
+            self.sql(finding["fix"])
+        replica = self.writer()
+        replica.execute("SET session_replication_role = replica")
+        self.insert(1, cursor=replica)
+        self.assertEqual((self.relay(), self.findings()), (["1"], {}))
+        self.cli("insert-mode", "direct")
+        self.assertEqual(self.findings(), {})
+
+    def test_a_table_is_found_in_the_schema_of_the_store(self):
+        self.sql('CREATE SCHEMA app; CREATE TABLE app."Outbox" (id serial, type text, payload jsonb)')
+        self.adopt("--schema", "app", table="Outbox")
+        self.assertEqual(self.sql("SELECT table_name FROM app.outbox_adoptions"), [('app."Outbox"',)])
+        self.cli("migrate", "--schema", "app", "--release", "Outbox")
+        self.assertEqual(self.sql("SELECT table_name FROM app.outbox_adoptions"), [])
+
     def test_the_relay_role_needs_only_privileges_on_the_table(self):
         self.create_outbox()
         self.cli("migrate", "--grants")

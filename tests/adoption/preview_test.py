@@ -35,6 +35,13 @@ class Preview:
                                      WHERE object LIKE '%app_outbox' ORDER BY id"""),
                          [("adopt", "retire the poller"), ("release", "")])
 
+    def test_the_advice_takes_no_other_status_for_that_of_new_rows(self):
+        self.sql("CREATE TABLE by_status (id integer PRIMARY KEY, type text, payload text, status varchar(9))")
+        for key, status, advised in ((1, "SENT", "VALUE"), (2, "FAILED", "VALUE"), (3, "PENDING", "PENDING"),
+                                     (4, "NEW", "VALUE")):
+            self.sql(f"INSERT INTO by_status VALUES ({key}, 'order.a', '1', '{status}')")
+            self.assertIn(f"unsent_value={advised},", self.adopt("--with-rows", table="by_status", code=65))
+
     def test_rows_that_may_have_been_sent_need_consent(self):
         self.sql("CREATE TABLE by_status (id integer PRIMARY KEY, type text, payload text, status varchar(9))")
         self.sql("INSERT INTO by_status VALUES (1, 'order.a', '1', 'SENT'), (2, 'order.a', '2', 'NEW')")

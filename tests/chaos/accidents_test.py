@@ -381,6 +381,40 @@ class OnPostgres(OnServer, ProgramTest):
 
         self.assertCountEqual(self.receiver.accepted[3:], waiting)
 
+    def test_a_data_only_dump_does_not_send_the_rows_of_an_adopted_table_again(self):
+        table = "CREATE TABLE app_outbox (id serial PRIMARY KEY, type text, payload text)"
+        insert = "INSERT INTO app_outbox (type, payload) VALUES ('order.placed', '{}')"
+        self.sql.run(table)
+        self.cli("migrate", "--adopt", "app_outbox")
+        self.sql.run(insert.format("sent"))
+        self.cli("relay")
+        dump = [need("pg_dump"), "--data-only", self.database.url()]
+
+        for name, follows_the_runbook in (("careless", False), ("careful", True)):
+            self.sql.run(insert.format(name))
+            data = subprocess.check_output(dump, stderr=subprocess.DEVNULL)
+            copy = self.open_database()
+            self.use(copy.url())
+            with copy.session() as sql:
+                sql.run(table)
+                self.cli("migrate", "--adopt", "app_outbox")
+                if follows_the_runbook:
+                    self.cli("migrate", "--release", "app_outbox")
+                    sql.run("DELETE FROM postrider_audit")
+                errors = subprocess.run(
+                    [need("psql"), "-X", copy.url()], input=data, capture_output=True, check=True
+                ).stderr
+                if follows_the_runbook:
+                    self.assertEqual(errors.count(b"ERROR"), 2, errors)
+                    self.cli("migrate", "--adopt", "app_outbox")
+                    sql.run(insert.format("new"))
+                else:
+                    self.assertIn(b"would be sent again", errors)
+            before = len(self.receiver.accepted)
+            self.cli("relay", "--drain")
+            expected = ["careless", "careful", "new"] if follows_the_runbook else ["careless"]
+            self.assertCountEqual(self.receiver.accepted[before:], expected)
+
     def test_a_silent_host_does_not_keep_the_next_one_from_being_tried(self):
         silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         hosts = f"@127.0.0.1:{silent.getsockname()[1]},"

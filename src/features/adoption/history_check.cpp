@@ -29,6 +29,12 @@ bool means_sent(const std::string& status) {
   return std::ranges::find(words, simplified_name(status)) != words.end();
 }
 
+bool means_waiting(const std::string& status) {
+  static const auto words = split_words(
+      "new pending created queued ready waiting scheduled unsent unpublished unprocessed", ' ');
+  return std::ranges::find(words, simplified_name(status)) != words.end();
+}
+
 class HistoryCheck {
  public:
   HistoryCheck(SqlSession& session, const AdoptionPlan& plan, std::int64_t count)
@@ -100,18 +106,21 @@ class HistoryCheck {
     if (!found) return found.error();
     std::vector<std::string> counts;
     std::string sent;
-    std::string unsent;
+    std::vector<std::string> waiting;
     for (const auto& each : found->rows) {
       const auto status = clean_text(string_in(each[0]), 40);
       counts.push_back(fmt::format("{} \"{}\"", std::get<std::int64_t>(each[1]), status));
-      if (auto& kept = means_sent(status) ? sent : unsent; kept.empty()) kept = status;
+      if (means_sent(status) && sent.empty()) sent = status;
+      if (means_waiting(status)) waiting.push_back(status);
     }
     if (sent.empty() && (table_.has("sent") || counts.size() < 2))
       return std::optional<std::string>();
+    // A wrong guess, such as FAILED, would leave every new row unsent.
     return std::optional(fmt::format(
         "The column {0} suggests that some of the rows have been sent before: it has {1}. To send "
-        "only the others, add --map sent={0},unsent_value={2},sent_value={3}.",
-        column.name, fmt::join(counts, ", "), sent.empty() || unsent.empty() ? "VALUE" : unsent,
+        "only the others, add --map sent={0},unsent_value={2},sent_value={3}. Only rows with "
+        "unsent_value are sent, so it must be the status that the application gives a new row.",
+        column.name, fmt::join(counts, ", "), waiting.size() == 1 ? waiting.front() : "VALUE",
         sent.empty() ? "VALUE" : sent));
   }
 

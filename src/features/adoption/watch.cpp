@@ -165,7 +165,20 @@ class TableWatch {
            "It may lose the order of an aggregate, or misread a time or a large object.",
            fmt::format("Run {}.", adopt_command(name_))});
     }
+    if (auto examined = examine_numbering(); !examined) return examined;
     return examine_children(table, catch_up);
+  }
+
+  Result<void> examine_numbering() {
+    if (session_.dialect() != SqlDialect::postgres) return {};
+    const auto repair = run_named(session_, "adoption_numbering_repair", {}, {SqlType::text});
+    if (!repair) return repair.error();
+    if (repair->rows.empty()) return {};
+    health_.other_findings.push_back(
+        {"adoption_refuses_replicas", FindingSeverity::warning, name_,
+         "forwarded events get no number where session_replication_role is replica.",
+         "Inserts from an import or a subscription fail.", string_in(repair->rows.front()[0])});
+    return {};
   }
 
   Result<void> examine_children(const AdoptedTable& table, const std::string& catch_up) {

@@ -122,6 +122,19 @@ std::string mysql_aggregate_lock(const AdoptedTable& table) {
       aggregate_id_of(row), aggregate_type_of(table, row, true));
 }
 
+/// A data-only dump has the events of its rows already. Forwarding the rows would send them again,
+/// and take the numbers of the dump's events, so that none of those is restored. The settings and
+/// the statement are those of pg_dump. They are only a sign, so rows are refused and never skipped.
+constexpr std::string_view postgres_restore_guard =
+    "IF current_setting('check_function_bodies') = 'off' THEN\n"
+    "  IF current_setting('row_security') = 'off' AND strpos(current_query(), 'FROM stdin') > 0\n"
+    "    AND current_setting('postrider.import', true) IS DISTINCT FROM 'on' THEN\n"
+    "    RAISE EXCEPTION 'the rows of a dump would be sent again as new events'\n"
+    "    USING HINT = 'Run postrider migrate --release on this table, load the dump, and adopt the "
+    "table again. To send these rows, SET postrider.import = on first.';\n"
+    "  END IF;\n"
+    "END IF;\n";
+
 std::string trigger_body(const AdoptedTable& table) {
   auto body = forwarding_insert(table, true);
   const auto wanted = RowSql(table, "NEW").unsent();
@@ -132,8 +145,9 @@ std::string trigger_body(const AdoptedTable& table) {
   if (table.dialect() == SqlDialect::mariadb && !locks && !filtered) return body;
   body = (locks ? mysql_aggregate_lock(table) : "") + body + ";\n";
   if (filtered) body = fmt::format("IF {} THEN\n{}END IF;\n", wanted, body);
-  return fmt::format("BEGIN\n{}{}END", body,
-                     table.dialect() == SqlDialect::postgres ? "RETURN NULL;\n" : "");
+  if (table.dialect() == SqlDialect::postgres)
+    return fmt::format("BEGIN\n{}{}RETURN NULL;\nEND", postgres_restore_guard, body);
+  return fmt::format("BEGIN\n{}END", body);
 }
 
 // Every writer queues behind the lock that CREATE TRIGGER waits for, so that wait is short.

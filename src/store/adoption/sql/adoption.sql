@@ -88,7 +88,11 @@ FROM pg_class AS c
   INNER JOIN pg_namespace AS n ON n.oid = c.relnamespace
   INNER JOIN pg_attribute AS a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
   INNER JOIN pg_type AS t ON t.oid = a.atttypid
-WHERE c.oid = to_regclass(CAST(:table AS text))
+WHERE c.oid = coalesce(
+    to_regclass(CAST(:table AS text)),
+    CASE
+      WHEN strpos(CAST(:table AS text), '.') = 0 THEN to_regclass('{schema}' || CAST(:table AS text))
+    END)
   AND c.relkind IN ('r', 'p')
 ORDER BY a.attnum;
 
@@ -198,6 +202,18 @@ SELECT tbl_name, 'A', name, name, sql
 FROM sqlite_master
 WHERE type = 'trigger'
   AND instr(name, '{prefix}postrider_forward_') = 1;
+
+-- name: adoption_numbering_repair
+-- For PostgreSQL. The statement that lets replica sessions number forwarded events again, if they
+-- cannot. ENABLE TRIGGER ALL, as in a restore, makes that trigger an ordinary one. In the insert
+-- mode `direct`, seq has a default in its place. The catalog.
+SELECT format('ALTER TABLE %s ENABLE REPLICA TRIGGER %I', CAST(t.tgrelid AS regclass), t.tgname)
+FROM pg_trigger AS t
+  INNER JOIN pg_attribute AS a ON a.attrelid = t.tgrelid AND a.attname = 'seq'
+WHERE t.tgrelid = to_regclass('{schema}{prefix}outbox_events')
+  AND t.tgname = '{prefix}outbox_events_before_forward'
+  AND t.tgenabled NOT IN ('R', 'A')
+  AND NOT a.atthasdef;
 
 -- name: adoption_unforwarded_children
 -- For PostgreSQL. The tables that inherit from this one and have no forwarding trigger. Unlike
