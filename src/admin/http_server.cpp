@@ -172,6 +172,25 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void read() {
     auto done = [self = shared_from_this()](error_code error, std::size_t) {
       if (error) return self->write(refusal_of(error, self->shared_.max_body_bytes));
+      self->invite_body();
+    };
+    if (tls_) return http::async_read_header(*tls_, input_, parser_, std::move(done));
+    http::async_read_header(socket_, input_, parser_, std::move(done));
+  }
+
+  // A client that sends `Expect: 100-continue` holds its body back until it is asked for it.
+  void invite_body() {
+    constexpr unsigned http_1_1 = 11;
+    if (parser_.is_done()) return handle();
+    const auto& header = parser_.get();
+    if (header.version() < http_1_1 || lower_case(header[http::field::expect]) != "100-continue")
+      return read_body();
+    send("HTTP/1.1 100 Continue\r\n\r\n", &Connection::read_body);
+  }
+
+  void read_body() {
+    auto done = [self = shared_from_this()](error_code error, std::size_t) {
+      if (error) return self->write(refusal_of(error, self->shared_.max_body_bytes));
       self->handle();
     };
     if (tls_) return http::async_read(*tls_, input_, parser_, std::move(done));

@@ -267,6 +267,17 @@ class Sqlite(EveryStore, ReceiveTest):
         self.assertEqual((event["id"], event["type"], event["topic"]), ("m", "invoice.paid", "/hooks"))
         self.assertEqual(sorted(event["headers"]), ["svix-id", "svix-timestamp"])
 
+    def test_a_sender_that_expects_100_continue_is_asked_for_its_body(self):
+        _, url = self.listen(*STDIO)
+        port = int(url.split(":")[2].split("/")[0])
+        for length, status in [(2, b"100"), (5 << 20, b"413")]:
+            with socket.create_connection(("127.0.0.1", port), TIMEOUT) as line, line.makefile("rb") as answer:
+                line.sendall(b"POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: %d\r\n\r\n" % length)
+                self.assertEqual(answer.readline().split()[1], status)
+
+        self.assertEqual(post_webhook(url, "m", b"[1]", {"Expect": "100-continue"}), 200)
+        self.assertEqual(self.eventually(self.attempts)[0]["event"]["payload"], "[1]")
+
     def test_webhooks_are_stored_while_every_handler_is_busy(self):
         _, url = self.listen("--concurrency", "1", *STDIO)
         self.post(url, "0", "a", until="go")
