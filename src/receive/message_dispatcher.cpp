@@ -7,9 +7,11 @@
 #include <utility>
 #include <variant>
 
+#include "base/base64.hpp"
 #include "base/digest.hpp"
 #include "base/utf8.hpp"
 #include "values/handler_faults.hpp"
+#include "values/message_decoding.hpp"
 #include "values/message_origin.hpp"
 
 namespace postrider::receive {
@@ -35,9 +37,14 @@ std::shared_ptr<const Event> event_of(const ReceivedEvent& received) {
       event->seq = Seq(seq);
     }
     // JSON cannot hold a binary header, and such a header is no reason to refuse the message.
-    const bool is_text = !first_invalid_utf8(name) && !first_invalid_utf8(value);
-    if (is_text && !is_pseudo_header(name) && std::ranges::count(envelope_headers, name) == 0)
+    // It may hold all the data of a Redis entry, so it becomes a property.
+    if (first_invalid_utf8(name) || first_invalid_utf8(value)) {
+      event->headers.emplace(
+          std::string(property_pseudo_header) + "header_base64." + name_for(name),
+          encode_base64(value));
+    } else if (!is_pseudo_header(name) && std::ranges::count(envelope_headers, name) == 0) {
       event->headers.emplace(name, value);
+    }
   }
   event->headers.emplace(topic_pseudo_header, clean_text(received.topic, received.topic.size()));
   for (const auto& [name, value] : received.properties) {

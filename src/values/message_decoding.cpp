@@ -162,6 +162,24 @@ std::optional<std::string> value_at(const PartLocations& locations, const Incomi
   return std::nullopt;
 }
 
+/// Returns the header in which Debezium sends an event's id. Other producers use the same name for
+/// what a message is about, and then two different messages would be taken for one.
+std::string debezium_id_of(const IncomingMessage& message) {
+  const auto& headers = message.headers;
+  if (headers_are_data(message)) {
+    const bool is_debezium = first_of(message.properties, {"format"}) == "debezium";
+    return is_debezium ? first_of(headers, {"id", "ID"}) : std::string();
+  }
+  auto id = first_of(headers, {"id"});
+  // On Kafka, Debezium's topics and ids can be anything. RabbitMQ has no id to use instead.
+  const auto broker = first_of(message.properties, {"broker"});
+  if (broker != "nats" && broker != "sqs") return id;
+  // A route in Debezium's format sends a Nats-Msg-Id that starts with the event's id.
+  const auto nats_id = first_of(headers, {"Nats-Msg-Id"});
+  if (!nats_id.empty() && nats_id != id && !nats_id.starts_with(id + ':')) return {};
+  return Uuid::parse(id).ok() || message.topic.starts_with("outbox.event.") ? id : std::string();
+}
+
 void read_usual_id(const IncomingMessage& message, const CloudEventAttributes& cloud_event,
                    ReceivedEvent& event) {
   const auto& headers = message.headers;
@@ -171,12 +189,7 @@ void read_usual_id(const IncomingMessage& message, const CloudEventAttributes& c
     if (event.id == cloud_event.id) event.id_scope = cloud_event.source;
     return;
   }
-  // A field `id` of an ordinary Redis entry names what the entry is about, and not the entry.
-  if (!headers_are_data(message)) {
-    event.id = first_of(headers, {"id"});
-  } else if (first_of(message.properties, {"format"}) == "debezium") {
-    event.id = first_of(headers, {"id", "ID"});
-  }
+  event.id = debezium_id_of(message);
   if (!event.id.empty()) return;
   event.id = first_of(headers, {"Nats-Msg-Id"});
   if (!event.id.empty()) event.id_scope = first_of(message.properties, {"stream"});

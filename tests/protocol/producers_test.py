@@ -100,6 +100,17 @@ class Redis(ProducerTest):
                          [("orders", "7", "[]"), ("orders", '{"id":7}', "[1]")])
         self.assertEqual([each["failure_code"] for each in self.stored()], ["content_conflict"])
 
+    def test_binary_and_repeated_fields_reach_the_handler_also_in_a_retry(self):
+        self.produce(r"""
+            r.execute_command("XADD", "orders", "*", "payload", '{"retries": 1}', "data", b"\x89\0", b"\xff", "x",
+                              "item", "a", "item", "b", "item#2", "c", "item", "d")""")
+        self.receive("orders", "--retry-delays", "10ms")
+
+        for event in self.events(2):
+            self.assertEqual(event["headers"], {"item": "a", "item#2": "c", "item#3": "b", "item#4": "d"})
+            self.assertEqual([event["properties"][f"header_base64.{name}"] for name in ("data", "hex:ff")],
+                             ["iQA=", "eA=="])
+
     def test_the_receipts_of_version_0_1_stop_their_duplicates_and_nothing_else(self):
         for message_id, kind, payload in [("1", "door.opened", "open"), ("e-1", "", "paid"), ("4711", "", "")]:
             self.sql("INSERT INTO inbox_receipts (consumer, source, message_id, content_hash) "
@@ -173,6 +184,28 @@ class Nats(ProducerTest):
         events = self.events(21)
         self.assertEqual((events[0]["id"], events[0]["type"]), ("paid-1", "shop.order.paid"))
         self.assertEqual((events[-1]["topic"], events[-1]["properties"]["stream"]), ("shop.stock.taken", "SHOP"))
+
+    def test_only_the_header_id_of_debezium_is_the_id_of_a_message(self):
+        self.produce("""
+            wait(js.update_stream(name="SHOP", subjects=["shop.>", "outbox.event.>"], duplicate_window=0.1))
+            user, event, routed = (f"0199c3a0-52a0-7b3e-9c55-0d4e8a7b6c2{digit}" for digit in "123")
+            for n in "12":
+                wait(js.publish("shop.x", b"plain", headers={"id": "7"}))
+                wait(js.publish("shop.x", b"own id", headers={"id": user, "Nats-Msg-Id": n}))
+                wait(js.publish("shop.x", b"uuid", headers={"id": event}))
+                wait(js.publish("shop.x", b"routed", headers={"id": routed, "Nats-Msg-Id": f"{routed}:{n}:shop.x"}))
+                wait(js.publish("outbox.event.order", b"number", headers={"id": "8"}))
+            wait(js.publish("shop.x", b"z"))""")
+        self.receive("SHOP", "--concurrency", "1")
+
+        self.assertEqual(sorted(each["payload"] for each in self.events(8)),
+                         ["number", "own id", "own id", "plain", "plain", "routed", "uuid", "z"])
+
+    def test_too_short_an_ack_wait_is_explained(self):
+        self.produce("wait(js.add_consumer('SHOP', durable_name='hasty', ack_policy='explicit', ack_wait=2))")
+        receiver = self.receive("SHOP", "--group", "hasty")
+
+        self.assertIn("at least 3000 ms", self.await_record(receiver, "source_failed")["detail"])
 
     def test_lag_and_deleted_messages_are_seen(self):
         self.produce("for _ in range(5): wait(js.publish('shop.x', b'{\"until\": \"go\"}'))")
@@ -317,7 +350,9 @@ class Sqs(ProducerTest):
         self.url = "sqs://eu-west-1/123456789012/uploads"
         self.produce("""
             for _ in range(2):
-                sqs.send_message(QueueUrl=queue, MessageBody="equal")
+                sqs.send_message(QueueUrl=queue, MessageBody="equal", MessageAttributes={
+                    "id": {"DataType": "String", "StringValue": "7"},
+                    "scan": {"DataType": "Binary", "BinaryValue": bytes([255])}})
             topic = sns.create_topic(Name="orders")["TopicArn"]
             sns.subscribe(TopicArn=topic, Protocol="sqs", Endpoint="arn:aws:sqs:eu-west-1:123456789012:uploads")
             sns.publish(TopicArn=topic, Message="paid", Subject="order 7")""")
@@ -327,5 +362,6 @@ class Sqs(ProducerTest):
         self.assertEqual([(each["payload"], each["topic"].split(":")[-1]) for each in events],
                          [("equal", "uploads"), ("equal", "uploads"), ("paid", "orders")])
         self.assertEqual(events[0]["id"], events[0]["properties"]["message_id"])
+        self.assertEqual(events[0]["properties"]["header_base64.scan"], "/w==")
         self.assertEqual(events[2]["properties"]["subject"], "order 7")
         self.eventually(lambda: self.metric("receiver_lag_messages") is not None)

@@ -34,7 +34,7 @@ constexpr seconds count_interval{30};  // Each request is billed.
 constexpr int reports_per_timeout = 4;
 constexpr AttemptId receive_id(1);
 
-/// Attributes without a string, which are the binary ones, are left out.
+/// Returns the attributes that have `value_field`.
 Headers attributes_of(const Json& message, const char* value_field) {
   Headers headers;
   const auto& attributes = json_field(message, "MessageAttributes");
@@ -80,6 +80,8 @@ IncomingMessage incoming_message(const Json& received, const std::string& queue)
     if (auto value = json_string(system_attributes, attribute); !value.empty())
       message.properties[name] = std::move(value);
   }
+  for (auto& [name, base64] : attributes_of(received, "BinaryValue"))
+    message.properties["header_base64." + name] = std::move(base64);
   unwrap_notification(message);
   decode_content(message.body, message.headers);
   return message;

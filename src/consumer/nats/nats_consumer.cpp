@@ -233,9 +233,11 @@ std::vector<std::string> mismatches(const ConsumerState& consumer,
     faults.emplace_back(
         "The consumer could lose messages; create it as a pull consumer with ack_policy explicit.");
   }
-  if (consumer.ack_wait < reports_per_ack_wait * options.progress_interval) {
-    faults.emplace_back(
-        "The consumer's ack_wait is below three times progress_interval; raise it.");
+  if (const milliseconds least = reports_per_ack_wait * options.progress_interval;
+      consumer.ack_wait < least) {
+    faults.push_back("The consumer's ack_wait is too short. Raise it to at least " +
+                     std::to_string(least.count()) +
+                     " ms, and also its first backoff if it has one.");
   }
   return faults;
 }

@@ -5,7 +5,9 @@
 #include <postrider/consumer/redis.hpp>
 
 #include <algorithm>
+#include <map>
 #include <utility>
+#include <vector>
 
 #include "broker/common/option_checks.hpp"
 #include "broker/redis/redis_errors.hpp"
@@ -50,6 +52,23 @@ void take_body_and_key(IncomingMessage& message) {
   }
 }
 
+/// An entry may repeat a field. The later values get the names NAME#2, NAME#3 and so on.
+Headers fields_of(const Reply& list) {
+  Headers fields;
+  std::vector<std::size_t> repeated;
+  for (std::size_t i = 0; i < list.elements.size(); i += 2) {
+    if (!fields.emplace(list[i].text, list[i + 1].text).second) repeated.push_back(i);
+  }
+  std::map<std::string, int> repeats;
+  for (const auto i : repeated) {
+    auto name = list[i].text;
+    while (fields.contains(name))
+      name = list[i].text + '#' + std::to_string(++repeats[list[i].text] + 1);
+    fields.emplace(std::move(name), list[i + 1].text);
+  }
+  return fields;
+}
+
 pull::Entry entry_of(const Reply& reply, const std::string& stream, bool redelivered) {
   const auto& id = reply[0].text;
   IncomingMessage message;
@@ -57,9 +76,7 @@ pull::Entry entry_of(const Reply& reply, const std::string& stream, bool redeliv
   message.topic = stream;
   message.position = stream + ':' + id;
   message.properties = {{"broker", "redis"}, {"entry_id", id}};
-  const auto& fields = reply[1];
-  for (std::size_t i = 0; i < fields.elements.size(); i += 2)
-    message.headers.emplace(fields[i].text, fields[i + 1].text);
+  message.headers = fields_of(reply[1]);
   take_body_and_key(message);
   return {id, id, std::move(message)};
 }
