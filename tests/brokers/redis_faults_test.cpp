@@ -142,6 +142,26 @@ TEST_F(RedisFaults, F94_READONLY_after_a_failover_leads_to_the_new_primary) {
   EXPECT_THAT(replica->entries("events"), SizeIs(4));
 }
 
+TEST_F(RedisFaults, A_demoted_primary_that_accepts_writes_confirms_nothing) {
+  const auto replica = start_replica();
+  broker_->url_end = "," + replica->address();
+  set("replica-read-only", "no");
+  auto relay = sender();
+  ASSERT_EQ(relay.result(), "confirmed");
+  broker_->options.replicas = 1;
+  broker_->options.replica_timeout = std::chrono::minutes(1);
+  auto waiting = sender();
+  ASSERT_EQ(waiting.result(), "confirmed");
+
+  replica->call({"REPLICAOF", "NO", "ONE"});
+  broker_->server.call({"REPLICAOF", "127.0.0.1", std::to_string(replica->port())});
+
+  EXPECT_EQ(relay.result(), "unknown failover");
+  EXPECT_EQ(waiting.result(), "unknown failover");
+  EXPECT_EQ(relay.result(), "confirmed");
+  EXPECT_THAT(replica->entries("events"), SizeIs(3));
+}
+
 TEST_F(RedisFaults, F94_MOVED_leads_to_the_next_server_of_the_URL) {
   const auto elsewhere = primary_answering("-ERR the redirect was followed\r\n");
   const auto peer =

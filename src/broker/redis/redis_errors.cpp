@@ -44,7 +44,7 @@ constexpr std::array table{
          "Redis has fewer replicas than min-replicas-to-write; bring them back."}},
     Row{"READONLY ",
         {primary_not_writable, retry, "read_only",
-         "This Redis is a replica; list the primary in the URL."}},
+         "This Redis is a replica; wait for Sentinel, or list the primary in a redis:// URL."}},
     Row{"MOVED ", moved},
     Row{"ASK ", moved},
     Row{"LOADING ", not_ready},

@@ -251,6 +251,11 @@ bool uses_sentinel(const RedisConnectionOptions& options) {
   return url && !url->primary_name.empty();
 }
 
+bool lists_several_servers(const RedisConnectionOptions& options) {
+  const auto url = parse_url(options.url);
+  return url && url->servers.size() > 1;
+}
+
 Result<void> check_not_replaced(const RedisConnectionOptions& options, std::size_t turn,
                                 const Replication& primary) {
   const auto url = parse_url(options.url);

@@ -26,6 +26,8 @@ namespace postrider::redis {
 /// Whether the servers of the URL are Sentinels.
 [[nodiscard]] bool uses_sentinel(const RedisConnectionOptions& options);
 
+[[nodiscard]] bool lists_several_servers(const RedisConnectionOptions& options);
+
 /// Makes sure that no replica of `primary` has been promoted, which Sentinels are late to announce.
 /// It asks each server that a Sentinel knows and that is not attached to `primary`.
 ///

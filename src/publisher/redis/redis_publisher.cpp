@@ -56,12 +56,11 @@ Result<void> add_fields(const Event& event, const publisher::Envelope& envelope,
 
 class RedisPipeline final : public publisher::Pipeline {
  public:
-  RedisPipeline(const RedisOptions& options, Connection connection,
-                std::optional<Replication> watched)
+  RedisPipeline(const RedisOptions& options, Connection connection, ReplicaGate gate)
       : options_(options),
         stream_(parse_stream(options).value()),
         connection_(std::move(connection)),
-        gate_(options.replicas, std::move(watched)) {}
+        gate_(std::move(gate)) {}
 
   Result<void> send(const Message& message) override;
   bool begin_run() override;
@@ -71,7 +70,7 @@ class RedisPipeline final : public publisher::Pipeline {
   Result<std::string> check(const Event* event, Deadline deadline) override;
 
  private:
-  enum class Sent : std::uint8_t { add, wait, info, multi, queued_add, exec, trial_exec };
+  enum class Sent : std::uint8_t { add, wait, info, hello, multi, queued_add, exec, trial_exec };
   struct Unanswered {
     Sent command = Sent::add;
     AttemptId attempt = {};
@@ -194,16 +193,19 @@ std::string RedisPipeline::failover_risk(Deadline deadline) {
 }
 
 void RedisPipeline::ask_for_replicas() {
-  const auto last = gate_.watches() ? Sent::info : Sent::wait;
+  auto last = gate_.watches() ? Sent::info : Sent::wait;
+  if (gate_.checks_role()) last = Sent::hello;
   const bool is_covered =
       unanswered_.empty() ? !gate_.holds_entries() : unanswered_.back().command == last;
   if (!gate_.is_needed() || is_covered) return;
-  connection_.append(
-      {"WAIT", std::to_string(gate_.wanted()), std::to_string(options_.replica_timeout.count())});
-  unanswered_.push_back({Sent::wait});
-  if (!gate_.watches()) return;
-  connection_.append(replication_command());
-  unanswered_.push_back({Sent::info});
+  if (gate_.waits()) {
+    connection_.append(
+        {"WAIT", std::to_string(gate_.wanted()), std::to_string(options_.replica_timeout.count())});
+    unanswered_.push_back({Sent::wait});
+  }
+  if (last == Sent::wait) return;
+  connection_.append(last == Sent::info ? replication_command() : Command{"HELLO", "2"});
+  unanswered_.push_back({last});
 }
 
 Outcome RedisPipeline::outcome_of_add(const Reply& reply) {
@@ -225,6 +227,8 @@ void RedisPipeline::take(const Reply& reply, std::vector<MessageOutcome>& answer
     gate_.on_wait(reply, answers);
   } else if (command == Sent::info) {
     gate_.on_info(reply, answers);
+  } else if (command == Sent::hello) {
+    if (gate_.on_hello(reply, answers)) wrong_server_ = find_error("READONLY ").error("redis");
   } else if (command == Sent::trial_exec) {
     has_transactions_ = reply.kind == Reply::Kind::array;
   } else if (command == Sent::exec) {
@@ -265,14 +269,19 @@ void RedisPipeline::take_add(AttemptId attempt, const Reply& reply,
 }
 
 /// A cache evicts a whole stream without telling anybody. Where INFO is withheld, nobody can know.
-Result<void> refuse_eviction(Connection& connection, milliseconds patience) {
-  const auto memory = connection.call({"INFO", "memory"}, Deadline::after(patience));
-  if (!memory && memory.error().disposition == Disposition::retry) return memory.error();
-  if (!memory || memory->text.find("maxmemory_policy:allkeys") == std::string::npos) return {};
+Result<void> refuse_eviction(std::string_view info) {
+  if (info.find("maxmemory_policy:allkeys") == std::string_view::npos) return {};
   return Error{ErrorCode::config_invalid, Disposition::stop,
                "Redis may evict the stream with all unread events; set its maxmemory-policy to "
                "noeviction.",
                "redis", ""};
+}
+
+/// A server keeps a backlog while it has replicas, and for an hour after it had one or was one.
+bool may_be_demoted(const RedisOptions& options, std::string_view info) {
+  return parse_replication(info).is_primary &&
+         (lists_several_servers(options) ||
+          info.find("repl_backlog_active:1") != std::string_view::npos);
 }
 
 /// Returns the state of a primary that Sentinel has not replaced, or nothing if it is not watched.
@@ -297,11 +306,14 @@ Result<std::unique_ptr<publisher::Pipeline>> open_pipeline(const RedisOptions& o
   if (auto valid = broker::require_none(validate(options)); !valid) return valid.error();
   auto connection = connect_to_primary(options, turn);
   if (!connection) return connection.error();
-  if (auto safe = refuse_eviction(*connection, options.connect_timeout); !safe) return safe.error();
+  const auto reply = connection->call({"INFO"}, Deadline::after(options.connect_timeout));
+  if (!reply && reply.error().disposition == Disposition::retry) return reply.error();
+  const auto info = reply ? std::string_view(reply->text) : std::string_view();
+  if (auto safe = refuse_eviction(info); !safe) return safe.error();
   auto watched = watch_primary(options, turn, *connection);
   if (!watched) return watched.error();
-  return {std::make_unique<RedisPipeline>(options, std::move(connection).value(),
-                                          std::move(watched).value())};
+  ReplicaGate gate(options.replicas, std::move(watched).value(), may_be_demoted(options, info));
+  return {std::make_unique<RedisPipeline>(options, std::move(connection).value(), std::move(gate))};
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ std::int64_t ReplicaGate::wanted() const noexcept {
 
 void ReplicaGate::on_wait(const Reply& reply, std::vector<MessageOutcome>& answers) {
   wait_ = reply;
-  if (!watched_) release(outcome_by_minimum(), answers);
+  if (!watched_ && !checks_role_) release(outcome_by_minimum(), answers);
 }
 
 void ReplicaGate::on_info(const Reply& reply, std::vector<MessageOutcome>& answers) {
@@ -32,6 +32,18 @@ void ReplicaGate::on_info(const Reply& reply, std::vector<MessageOutcome>& answe
     release(outcome_by_minimum(), answers);
   }
   watched_ = std::move(now);
+}
+
+bool ReplicaGate::on_hello(const Reply& reply, std::vector<MessageOutcome>& answers) {
+  if (reply.field("role").text != "replica") {
+    release(outcome_by_minimum(), answers);
+    return false;
+  }
+  auto outcome = Outcome::answered_unknown(
+      "failover", "The primary has become a replica, so its successor may lack the entry.");
+  outcome.connection_lost = true;
+  release(outcome, answers);
+  return true;
 }
 
 Outcome ReplicaGate::outcome_by_minimum() const {

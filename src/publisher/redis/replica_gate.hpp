@@ -7,6 +7,9 @@
 /// confirmed only if every replica has it and none has left:
 ///
 ///   XADD … ──▶ WAIT ──▶ INFO ──▶ confirmed, in doubt, or another WAIT
+///
+/// A demoted primary with `replica-read-only no` accepts writes too, and passes them on to nobody.
+/// Where INFO does not follow the entries, a HELLO therefore asks for the server's role.
 
 #include <cstddef>
 #include <cstdint>
@@ -24,11 +27,17 @@ namespace postrider::redis {
 class ReplicaGate {
  public:
   /// `minimum` replicas must have each entry. `watched` is the state of a primary behind Sentinel
-  /// that is known not to have been replaced.
-  ReplicaGate(std::size_t minimum, std::optional<Replication> watched)
-      : minimum_(static_cast<std::int64_t>(minimum)), watched_(std::move(watched)) {}
+  /// that is known not to have been replaced. `may_be_demoted` says that a failover is possible.
+  ReplicaGate(std::size_t minimum, std::optional<Replication> watched, bool may_be_demoted)
+      : minimum_(static_cast<std::int64_t>(minimum)),
+        watched_(std::move(watched)),
+        checks_role_(may_be_demoted && !watched_) {}
 
-  [[nodiscard]] bool is_needed() const noexcept { return minimum_ > 0 || watched_; }
+  [[nodiscard]] bool is_needed() const noexcept { return waits() || checks_role_; }
+  /// Whether `on_wait` has to follow the entries.
+  [[nodiscard]] bool waits() const noexcept { return minimum_ > 0 || watched_; }
+  /// Whether `on_hello` has to come last.
+  [[nodiscard]] bool checks_role() const noexcept { return checks_role_; }
   /// Whether `on_info` has to follow each `on_wait`.
   [[nodiscard]] bool watches() const noexcept { return watched_.has_value(); }
   /// The argument of the next WAIT.
@@ -41,6 +50,8 @@ class ReplicaGate {
   void hold(AttemptId attempt) { held_.push_back(attempt); }
   void on_wait(const Reply& reply, std::vector<MessageOutcome>& answers);
   void on_info(const Reply& reply, std::vector<MessageOutcome>& answers);
+  /// Returns whether the server has become a replica.
+  [[nodiscard]] bool on_hello(const Reply& reply, std::vector<MessageOutcome>& answers);
 
  private:
   void release(const Outcome& outcome, std::vector<MessageOutcome>& answers);
@@ -48,6 +59,7 @@ class ReplicaGate {
 
   std::int64_t minimum_;
   std::optional<Replication> watched_;
+  bool checks_role_;
   std::vector<AttemptId> held_;
   Reply wait_;  ///< to the last WAIT
   bool suspects_failover_ = false;
