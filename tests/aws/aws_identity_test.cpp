@@ -128,6 +128,19 @@ TEST_F(AwsIdentity, Expired_credentials_of_the_instance_are_kept_like_those_of_a
   EXPECT_FALSE(aws::fetch_credentials(options(""), queue_).value().expires_at.has_value());
 }
 
+TEST_F(AwsIdentity, An_expiration_may_have_an_offset) {
+  for (const std::string time : {"12:00:00Z", "07:00:00-05:00", "17:30:00.123+0530"}) {
+    auto reply = Reply::of(200);
+    reply.body =
+        R"({"AccessKeyId":"a","SecretAccessKey":"c4n4ry","Expiration":"2100-01-01T)" + time + "\"}";
+    const HttpEndpoint container(std::vector<Reply>{reply});
+    const auto found = aws::fetch_credentials(
+        options("", {{"AWS_CONTAINER_CREDENTIALS_FULL_URI", container.url("/keys")}}), queue_);
+
+    EXPECT_EQ(found.value().expires_at, parse_timestamp("2100-01-01T12:00:00.000000Z")) << time;
+  }
+}
+
 TEST_F(AwsIdentity, A_section_that_botocore_ignores_is_ignored) {
   const auto found = [&](const std::string& title, const std::string& name) {
     return signer(title + "\n" + keys_, {{"AWS_PROFILE", name}});

@@ -1,5 +1,7 @@
 #include "broker/aws/aws_credential_sources.hpp"
 
+#include <charconv>
+#include <chrono>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -21,10 +23,19 @@ namespace {
 
 constexpr milliseconds response_timeout{5'000};
 
-/// Reads the seconds of a time in UTC, such as 2026-01-01T00:00:00.123Z.
+/// Reads the seconds of a time such as 2026-01-01T00:00:00.123Z or 2026-01-01T09:00:00+09:00.
 std::optional<Timestamp> parse_expiration(std::string_view text) {
   constexpr std::size_t up_to_seconds = 19;
-  return parse_timestamp(std::string(text.substr(0, up_to_seconds)) + ".000000Z");
+  const auto local = parse_timestamp(std::string(text.substr(0, up_to_seconds)) + ".000000Z");
+  const auto sign = text.find_first_of("+-", up_to_seconds);
+  if (!local || sign == std::string_view::npos) return local;
+  std::string digits(text.substr(sign + 1));
+  std::erase(digits, ':');
+  digits.resize(4, '0');
+  int hhmm = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), hhmm);
+  const std::chrono::minutes ahead(hhmm / 100 * 60 + hhmm % 100);
+  return text[sign] == '+' ? *local - ahead : *local + ahead;
 }
 
 /// Returns the body of the response.
