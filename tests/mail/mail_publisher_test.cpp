@@ -109,6 +109,14 @@ TEST_F(MailPublishing, Every_field_arrives_and_blind_copies_are_in_no_header) {
   EXPECT_NEAR(mail["date"].get<double>(), static_cast<double>(std::time(nullptr)), 600);
 }
 
+TEST_F(MailPublishing, A_long_name_is_not_cut_inside_a_word) {
+  const std::string name = "Société Générale de Dépannage Technical Support, Inc. & Co";
+
+  auto mail = deliver(mail_to({{"name", name}, {"address", "ann@customer.example"}}));
+
+  EXPECT_EQ(mail["addresses"]["To"][0][0], name);
+}
+
 TEST_F(MailPublishing, Text_adds_no_header_recipient_part_or_command) {
   const std::string text =
       "a\r\n.\r\nMAIL FROM:<eve@x>\r\n--=_postrider_alternative--\r\n=41 \r\n\r" +

@@ -21,6 +21,7 @@ namespace postrider::mail {
 namespace {
 
 constexpr std::size_t line_bytes = 76;
+constexpr std::size_t word_bytes = 39;  // 52 in base64, so that the first line fits too
 
 /// Whether a header can hold `text` as it is. "=?" would begin an encoded word.
 bool needs_no_encoding(std::string_view text) {
@@ -34,11 +35,14 @@ std::string one_line(std::string_view text) {
   return clean_text(text, text.size());
 }
 
+/// Cuts after a space where it can, because some readers show a space between two encoded words.
 std::string encoded_words(std::string_view text) {
-  constexpr std::size_t word_bytes = 39;  // 52 in base64, so that the first line fits too
   std::string words;
   while (!text.empty()) {
-    const auto word = utf8_prefix(text, word_bytes);
+    auto word = utf8_prefix(text, word_bytes);
+    const auto space = word.rfind(' ');
+    if (word.size() < text.size() && space != std::string_view::npos)
+      word = word.substr(0, space + 1);
     text.remove_prefix(word.size());
     words += fmt::format("=?UTF-8?B?{}?={}", encode_base64(word), text.empty() ? "" : "\r\n ");
   }
@@ -49,11 +53,37 @@ bool can_be_quoted(std::string_view text) {
   return needs_no_encoding(text) && text.find_first_of("\"\\") == std::string_view::npos;
 }
 
+/// Leaves the plain words of a long name as they are. Every reader shows exactly one space between
+/// such a word and an encoded one.
+std::string encoded_name(std::string_view name) {
+  const bool has_stray_space =
+      name.starts_with(' ') || name.ends_with(' ') || name.find("  ") != std::string_view::npos;
+  if (name.size() <= word_bytes || has_stray_space) return encoded_words(name);
+  const auto is_plain = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
+           c == '&' || c == '\'';
+  };
+  std::vector<std::string> lines;
+  std::size_t written = 0;
+  for (std::size_t at = 0; at < name.size();) {
+    const auto word = name.substr(at, name.find(' ', at) - at);
+    const auto next = at + word.size() + 1;
+    if (word.size() <= word_bytes && std::ranges::all_of(word, is_plain)) {
+      if (written < at) lines.push_back(encoded_words(name.substr(written, at - 1 - written)));
+      lines.emplace_back(word);
+      written = next;
+    }
+    at = next;
+  }
+  if (written < name.size()) lines.push_back(encoded_words(name.substr(written)));
+  return fmt::format("{}", fmt::join(lines, "\r\n "));
+}
+
 std::string mailbox_text(const Mailbox& mailbox) {
   if (mailbox.name.empty()) return mailbox.address;
   const auto name = one_line(mailbox.name);
   if (can_be_quoted(name)) return fmt::format("\"{}\" <{}>", name, mailbox.address);
-  return fmt::format("{}\r\n <{}>", encoded_words(name), mailbox.address);
+  return fmt::format("{}\r\n <{}>", encoded_name(name), mailbox.address);
 }
 
 std::string address_header(std::string_view name, const std::vector<Mailbox>& mailboxes) {
