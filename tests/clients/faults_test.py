@@ -260,6 +260,39 @@ class Sqlite(EveryStore, FaultsTest):
         with contextlib.closing(sqlite3.connect(self.folder / "app.db")) as db:
             self.assertEqual(db.execute("SELECT * FROM inbox_receipts").fetchall(), [])
 
+    @unittest.skipIf(LANGUAGE == "go", "its handlers always return their outcome")
+    def test_an_outcome_that_is_returned_counts_as_raised(self):
+        jobs = [self.add(name) for name in ("returned_fail", "returned_fail_in_inbox")]
+        self.start()
+
+        for job in jobs:
+            self.await_job(job, status="failed", failure_code="returned")
+        with contextlib.closing(sqlite3.connect(self.folder / "app.db")) as db:
+            self.assertEqual(db.execute("SELECT * FROM inbox_receipts").fetchall(), [])
+
+    @unittest.skipIf(LANGUAGE == "go", "its percentage is an integer")
+    def test_a_fractional_percentage_is_accepted(self):
+        job = self.add("third", "--retry-delays", "none")
+        self.start()
+
+        self.await_job(job, status="completed")
+
+    @unittest.skipIf(LANGUAGE != "typescript", "the other clients know the database before a transaction begins")
+    def test_transaction_functions_take_turns(self):
+        jobs = [self.add("shared_connection", "--retry-delays", "none") for _ in range(3)]
+
+        self.assertEqual(self.supervise(self.start(), jobs), [("completed", 0, 0)] * 3)
+
+    @unittest.skipIf(LANGUAGE != "typescript", "only JSON.stringify writes these as an empty object")
+    def test_a_payload_whose_content_would_be_dropped_is_refused(self):
+        reasons = {"promise_payload": "The payload is a promise", "map_payload": "A Map or a Set cannot"}
+        jobs = {self.add(name, "--retry-delays", "none"): reason for name, reason in reasons.items()}
+        app = self.start()
+
+        for job, reason in jobs.items():
+            self.await_job(job, status="failed", failure_code="exception")
+            self.assertIn(reason, app.output())
+
     @unittest.skipIf(LANGUAGE != "python", "only Python forks")
     def test_multiprocessing_works_in_a_handler(self):
         jobs = [self.add("children", method=method) for method in ("fork", "fork", "spawn")]

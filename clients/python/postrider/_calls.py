@@ -9,7 +9,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from . import _django
-from ._errors import ContentConflict, Fail, Outcome
+from ._errors import ContentConflict, Fail, Outcome, Refused
 
 if TYPE_CHECKING:
     from ._worker import Attempt
@@ -48,7 +48,9 @@ def is_async(handler: Callable[..., object]) -> bool:
 
 
 def finished(result: object, *, awaited: bool = False) -> object:
-    """Returns a handler's result, unless it is code that has yet to run and must not count as done."""
+    """Returns a handler's result, unless it must not count as done: code that has yet to run, or another outcome."""
+    if isinstance(result, Outcome | Refused):
+        raise result
     if inspect.isgenerator(result) or inspect.isasyncgen(result):
         raise TypeError("The handler is a generator, so its code has not run. Remove `yield` from it.")
     if awaited and inspect.iscoroutine(result):

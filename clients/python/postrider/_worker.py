@@ -52,7 +52,7 @@ class Attempt(Event):
                            bytes.fromhex(given["content_hash"]))
         return Receipt(self._run["job"], "queue:" + self._run["queue"], self.id, content_hash(self, with_headers=False))
 
-    def update(self, *, percent: int | None = None, note: str | None = None, checkpoint: str | None = None,
+    def update(self, *, percent: float | None = None, note: str | None = None, checkpoint: str | None = None,
                extend: Duration | None = None) -> bool:
         """Reports progress, saves a checkpoint, or moves the deadline to `extend` from now.
 
@@ -63,12 +63,13 @@ class Attempt(Event):
         update = self.aupdate(percent=percent, note=note, checkpoint=checkpoint, extend=extend)
         return asyncio.run_coroutine_threadsafe(update, self._session.loop).result()
 
-    async def aupdate(self, *, percent: int | None = None, note: str | None = None, checkpoint: str | None = None,
+    async def aupdate(self, *, percent: float | None = None, note: str | None = None, checkpoint: str | None = None,
                       extend: Duration | None = None) -> bool:
         if checkpoint and not isinstance(checkpoint, str):
             raise TypeError("A checkpoint must be a string. Encode other values with json.dumps.")
         if checkpoint and len(checkpoint.encode()) > MAX_CHECKPOINT_BYTES:
             raise ValueError("A checkpoint can have at most 64 KiB.")
+        percent = None if percent is None else round(percent)
         if held := self._held:
             if held.keep(percent=percent, note=note, checkpoint=checkpoint, extend=extend):
                 return not self.cancelled.is_set()

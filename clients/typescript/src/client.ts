@@ -91,7 +91,7 @@ export class Client {
       const aggregate = aggregateOf(options);
       const contentType = options.contentType ?? (isBinary ? "application/octet-stream" : JSON_TYPE);
       const id = options.id?.toLowerCase() ?? newId();
-      const body = isBinary ? payload : toJson(payload);
+      const body = isBinary ? payload : payloadOf(payload);
       const event = new Event(id, type, body, headersOf(options), aggregate, contentType);
       checkNames({ type: type ?? "", "aggregate.type": aggregate?.type, "aggregate.id": aggregate?.id, contentType });
       if (!/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(id)) throw new RangeError("id must be a UUID.");
@@ -113,7 +113,7 @@ export class Client {
         throw new RangeError("priority must be from -100 to 100, and maxAttempts from 1 to 65.");
       }
       checkNames({ uniqueKey, serialKey });
-      const event = new Event(newId(), name, toJson(payload), headersOf(options));
+      const event = new Event(newId(), name, payloadOf(payload), headersOf(options));
       const job: NewJob = { event, queue, due: dueOf(options), uniqueKey, serialKey, priority, maxAttempts };
       const key = keyOf(event, options);
       if (key && uniqueKey) throw new RangeError("Give either an idempotency key or a unique key.");
@@ -207,6 +207,16 @@ export class Client {
 const within = (value: number, low: number, high: number) => Number.isInteger(value) && value >= low && value <= high;
 
 const toJson = (payload: unknown) => JSON.stringify(payload ?? {});
+
+/** Refuses the values whose whole content JSON.stringify would drop. */
+function payloadOf(payload: unknown): string {
+  if (types.isPromise(payload)) throw new TypeError("The payload is a promise. Add the missing `await`.");
+  const json = toJson(payload);
+  if (json === "{}" && (types.isMap(payload) || types.isSet(payload)) && payload.size > 0) {
+    throw new TypeError("A Map or a Set cannot be written as JSON. Convert it to an object or an array.");
+  }
+  return json;
+}
 
 function aggregateOf({ aggregate }: EventOptions): Aggregate | undefined {
   if (aggregate === undefined || aggregate === null) return undefined;

@@ -1,14 +1,15 @@
 /** Turns whatever a handler throws into a result. An error can quote the payload, so Postrider gets only its type. */
 
 import { inspect, types } from "node:util";
-import { ContentConflict } from "./errors.js";
+import { ContentConflict, Refused } from "./errors.js";
 import { OUTCOME, typeName } from "./reasons.js";
 import type { Attempt } from "./worker.js";
 
 const MAX_CAUSES = 10;
 
-/** Returns a handler's result, unless it is code that has yet to run and must not count as done. */
+/** Returns a handler's result, unless it must not count as done: code that has yet to run, or another outcome. */
 export function finished<T>(result: T): T {
+  if (isError(result) && (OUTCOME in result || result instanceof Refused)) throw result;
   if (types.isGeneratorObject(result)) {
     throw new TypeError("The handler is a generator, so its code has not run. Use `async` and `await` instead.");
   }

@@ -61,8 +61,7 @@ export class Transactions {
     let held: HeldProgress | undefined;
     function* holdingProgress(tx: Tx): Flow<void> {
       const outer = attempt.held;
-      const onSqlite = isSqlite(tx) || (isAdapter(tx) && tx.dialect === "sqlite");
-      attempt.held = held = new HeldProgress(onSqlite && attempt.jobId !== undefined);
+      attempt.held = held = new HeldProgress(isOnSqlite(tx) && attempt.jobId !== undefined);
       try {
         yield* body(tx);
       } finally {
@@ -77,7 +76,7 @@ export class Transactions {
       await slots.take(attempt);
       try {
         attempt.signal.throwIfAborted();
-        if (typeof database === "function") await inOwnTransaction(database, start);
+        if (typeof database === "function") await inTurn(database, attempt, start);
         else await inPooledTransaction(database, start);
       } finally {
         slots.give();
@@ -106,6 +105,45 @@ function* inSqliteTransaction(db: SqliteDatabase, body: Flow<void>): Flow<void> 
     db.exec("COMMIT");
   } finally {
     if (db.inTransaction) db.exec("ROLLBACK");
+  }
+}
+
+const isOnSqlite = (tx: Transaction) => isSqlite(tx) || (isAdapter(tx) && tx.dialect === "sqlite");
+
+const turn = new Slots(1);
+let turnHolder: Attempt | undefined;
+/** The transaction functions that are known to use PostgreSQL or MySQL. */
+const concurrentFunctions = new WeakSet<object>();
+
+/**
+ * Runs transaction functions on SQLite one at a time. An ORM may have a single connection there, on which it nests a
+ * second transaction in the first, so that one handler's rollback undoes another's completed work.
+ * A function shows its database only when it calls `body`, so an unknown one holds the turn until then.
+ */
+async function inTurn<Tx extends Transaction>(
+  transaction: (body: (tx: Tx) => Promise<void>) => PromiseLike<unknown>,
+  attempt: Attempt,
+  body: (tx: Tx) => Promise<void>,
+): Promise<void> {
+  if (concurrentFunctions.has(transaction) || turnHolder === attempt) return inOwnTransaction(transaction, body);
+  await turn.take(attempt);
+  turnHolder = attempt;
+  const endTurn = () => {
+    if (turnHolder !== attempt) return;
+    turnHolder = undefined;
+    turn.give();
+  };
+  try {
+    attempt.signal.throwIfAborted();
+    await inOwnTransaction(transaction, async (tx) => {
+      if (!isOnSqlite(tx)) {
+        concurrentFunctions.add(transaction);
+        endTurn();
+      }
+      await body(tx);
+    });
+  } finally {
+    endTurn();
   }
 }
 

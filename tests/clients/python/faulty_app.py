@@ -55,6 +55,19 @@ def generator(*_):
 worker.job("generator_in_inbox")(postrider.inbox(lambda: sqlite3.connect(FOLDER / "app.db"))(generator))
 
 
+@worker.job("returned_fail")
+def returned_fail(*_):
+    return postrider.Fail("returned")
+
+
+worker.job("returned_fail_in_inbox")(postrider.inbox(lambda: sqlite3.connect(FOLDER / "app.db"))(returned_fail))
+
+
+@worker.job("third")
+def third(job):
+    job.update(percent=100 / 3)
+
+
 @worker.job("unawaited")
 async def unawaited(_):
     return asyncio.sleep(0)

@@ -4,7 +4,7 @@ import { appendFileSync, existsSync } from "node:fs";
 import { createServer } from "node:http";
 import { setTimeout } from "node:timers/promises";
 import Database from "better-sqlite3";
-import { type Attempt, inbox, Retry, Worker } from "postrider";
+import { type Attempt, enqueue, Fail, inbox, type Queryable, Retry, Worker } from "postrider";
 
 type Job = Attempt<{ until: string; error?: string; reason?: string | number }>;
 const folder = process.env.CONFORMANCE_DIR;
@@ -18,6 +18,23 @@ async function crash(attempt: Job): Promise<void> {
   await block(attempt);
   void Promise.reject(new Error("nobody awaits this"));
   await setTimeout(3_600_000);
+}
+
+let shared: Database.Database | undefined;
+
+/** Like TypeORM on SQLite, this runs all transactions on one connection. */
+async function onSharedConnection(body: (tx: Queryable) => Promise<void>): Promise<void> {
+  const db = (shared ??= new Database(`${folder}/app.db`, { timeout: 60_000 }));
+  db.exec("BEGIN IMMEDIATE");
+  try {
+    await body({ dialect: "sqlite", query(sql, values) {
+      const statement = db.prepare(sql);
+      return statement.reader ? statement.all(values) : statement.run(values);
+    } });
+    db.exec("COMMIT");
+  } finally {
+    if (db.inTransaction) db.exec("ROLLBACK");
+  }
 }
 
 if (process.env.FAULTS_SERVER) createServer().listen(0, "127.0.0.1");
@@ -38,4 +55,10 @@ await new Worker({ concurrency: Number(process.env.FAULTS_CONCURRENCY) })
   })
   .job("generator", function* () {})
   .job("generator_in_inbox", (job) => inbox(new Database(`${folder}/app.db`), async function* () {})(job))
+  .job("returned_fail", () => new Fail("returned"))
+  .job("returned_fail_in_inbox", inbox(onSharedConnection, () => new Fail("returned")))
+  .job("third", (job) => job.update({ percent: 100 / 3 }))
+  .job("shared_connection", inbox(onSharedConnection, () => setTimeout(100)))
+  .job("promise_payload", inbox(onSharedConnection, (_, tx) => enqueue(tx, "next", Promise.resolve({ id: 1 }))))
+  .job("map_payload", inbox(onSharedConnection, (_, tx) => enqueue(tx, "next", new Map([["id", 1]]))))
   .work({ queues: ["conformance"] });
