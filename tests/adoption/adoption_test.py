@@ -1,5 +1,6 @@
 """`migrate --adopt` on the outbox tables that applications have."""
 
+import sqlite3
 import uuid
 
 import application
@@ -165,7 +166,21 @@ class ConcurrentAdoption(Adoption):
 
 
 class OnSqlite(Adoption, application.Sqlite):
-    pass
+    def test_a_conflict_clause_neither_drops_nor_replaces_an_event(self):
+        self.sql("CREATE TABLE app_outbox (id text PRIMARY KEY, type text, payload text, queue text)")
+        self.sql("INSERT INTO app_outbox VALUES ('a', 'order.a', '1', 'q'), ('b', 'order.a', '2', 'q')")
+        self.adopt("--map", "filter=queue,filter_value=q", "--with-rows")
+        writer = self.writer()
+        writer.execute(f"""INSERT OR IGNORE INTO app_outbox VALUES ('{ID}', 'order.a', '3', 'q'),
+            ('{ID}', 'order.a', '0', 'q'), ('c', 'order.a', '4', 'q'), ('d', NULL, '0', 'other')""")
+        with self.assertRaisesRegex(sqlite3.IntegrityError, "not a valid event"):
+            writer.execute("INSERT OR IGNORE INTO app_outbox VALUES ('e', 'order.a', '0', 'q'), ('f', NULL, '0', 'q')")
+        with self.assertRaisesRegex(sqlite3.IntegrityError, "already has an event"):
+            writer.execute(f"INSERT OR REPLACE INTO app_outbox VALUES ('{ID}', 'order.a', '0', 'q')")
+        self.assertEqual(self.sql("SELECT count(*) FROM app_outbox"), [(5,)])
+        self.assertCountEqual(self.relay(), "1234")
+        self.assertEqual({uuid.UUID(each).version for each in self.delivered("id")}, {7})
+        self.assertEqual(self.findings(), {})
 
 
 class OnPostgres(ConcurrentAdoption, application.Postgres):
@@ -200,6 +215,26 @@ class OnPostgres(ConcurrentAdoption, application.Postgres):
         self.insert(1, cursor=replica)
         self.assertEqual((self.relay(), self.findings()), (["1"], {}))
         self.cli("insert-mode", "direct")
+        self.assertEqual(self.findings(), {})
+
+    def test_a_payload_in_a_domain_over_bytea_is_binary(self):
+        self.sql("""CREATE DOMAIN bytes AS bytea; CREATE DOMAIN body AS bytes;
+                    CREATE TABLE app_outbox (id serial PRIMARY KEY, type text, payload body, sent boolean);
+                    CREATE TABLE forwarded (type text, payload body)""")
+        for table in ("app_outbox", "forwarded"):
+            self.adopt(table=table)
+            self.sql(f"INSERT INTO {table} (type, payload) VALUES ('order.a', decode('00ff', 'hex'))")
+        self.assertEqual([(each["content_type"], each.get("payload_base64")) for each in self.relay(None)],
+                         [("application/octet-stream", "AP8=")] * 2)
+
+    def test_repeating_the_adoption_replaces_a_trigger_that_accepts_dumps(self):
+        self.sql("CREATE TABLE app_outbox (id serial, event_type text, payload jsonb)")
+        self.adopt()
+        ((function,),) = self.sql(
+            "SELECT pg_get_functiondef(tgfoid) FROM pg_trigger WHERE tgname = 'postrider_forward'")
+        self.writer().execute(function.replace("postrider.import", "other.setting"))
+        self.assertEqual(list(self.findings()), ["adoption_trigger_outdated"])
+        self.adopt()
         self.assertEqual(self.findings(), {})
 
     def test_a_table_is_found_in_the_schema_of_the_store(self):

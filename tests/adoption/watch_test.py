@@ -224,6 +224,28 @@ class OnMysqlOrMariadb(OnServer):
         self.assertIn("lacks done", self.adopt("--map", "sent=status,unsent_value=new,sent_value=done", code=65))
         self.adopt("--map", "sent=status,unsent_value=new,sent_value=sent", "--dry-run")
 
+    def test_an_enum_is_refused_as_a_key(self):
+        self.sql("CREATE TABLE app_outbox (id enum('b', 'a') PRIMARY KEY, type text, payload text, sent boolean)")
+        self.assertIn("--map key=COLUMN", self.adopt(code=65))
+
+    def test_a_trigger_whose_definer_was_dropped_is_reported_and_replaced(self):
+        self.sql("CREATE TABLE app_outbox (id integer PRIMARY KEY, type text, payload text)")
+        account = f"{self.name}_admin@'127.0.0.1'"
+        self.sql(f"CREATE USER {account}")
+        self.sql(f"GRANT ALL ON {self.name}.* TO {account}")
+        self.sql(f"GRANT SUPER ON *.* TO {account}")
+        self.act_as(f"{self.name}_admin")
+        self.adopt()
+        self.act_as(self.OWNER)
+        self.sql("INSERT INTO app_outbox VALUES (1, 'order.a', '1')")
+        self.assertEqual(self.findings(), {})
+        self.sql(f"DROP USER {account}")
+        self.assertEqual(self.exceeded(), ["adoption_blocked"])
+        self.follow(self.findings()["adoption_definer_missing"]["fix"], app_outbox="app_outbox --with-rows")
+        self.sql("INSERT INTO app_outbox VALUES (2, 'order.a', '2')")
+        self.assertCountEqual(self.relay(), "12")
+        self.assertEqual(self.findings(), {})
+
     def test_a_user_who_cannot_see_the_table_is_told_so(self):
         self.sql("CREATE TABLE app_outbox (id integer PRIMARY KEY, type text, payload text)")
         self.adopt()

@@ -147,6 +147,14 @@ class TableWatch {
           {"adoption_skips_replicas", FindingSeverity::warning, name_,
            "the forwarding trigger does not fire where session_replication_role is replica.",
            "Rows from an import or a subscription do not become events.", enable});
+    } else if (trigger->state == "N") {
+      health_.obstacle = {
+          "adoption_definer_missing",
+          FindingSeverity::error,
+          name_,
+          "the account that created the forwarding trigger no longer exists.",
+          "Every insert into the table fails.",
+          fmt::format("Run {} as an account that will stay.", adopt_command(name_))};
     } else if (trigger->state != "A") {
       health_.obstacle = {
           "adoption_trigger_disabled",
@@ -162,7 +170,8 @@ class TableWatch {
       health_.other_findings.push_back(
           {"adoption_trigger_outdated", FindingSeverity::warning, name_,
            "an earlier version of Postrider made the forwarding trigger.",
-           "It may lose the order of an aggregate, or misread a time or a large object.",
+           "It may lose the order of an aggregate, misread a column, or mishandle a restore or an "
+           "insert with a conflict clause.",
            fmt::format("Run {}.", adopt_command(name_))});
     }
     if (auto examined = examine_numbering(); !examined) return examined;

@@ -221,6 +221,13 @@ Result<void> AdoptedTable::check_movable() const {
         "column that is NOT NULL with --map key=COLUMN.",
         name_));
   }
+  if (dialect_ == SqlDialect::mariadb &&
+      (key->type.starts_with("enum(") || key->type.starts_with("set("))) {
+    return adoption_refused(
+        fmt::format("the key {} of {} is an ENUM or a SET, which Postrider cannot use. Name "
+                    "another unique column with --map key=COLUMN.",
+                    key->name, name_));
+  }
   if (auto plain = check_plain_name(key->index, ""); !plain) return plain;
   return check_plain_name(key->type, "");
 }

@@ -219,8 +219,10 @@ void plan_forwarding(const Adoptions& adoptions, const AdoptionRequest& request,
                      AdoptionPlan& plan) {
   const auto& table = plan.table;
   const auto* present = trigger_on(adoptions.triggers, table.name());
-  const bool had_gap = present == nullptr || present->state != "A";
-  plan.installs_trigger = had_gap || plan.earlier != plan.record || present->is_outdated(table);
+  // A trigger without its definer has refused every insert, so it has missed no row.
+  const bool had_gap = present == nullptr || (present->state != "A" && present->state != "N");
+  plan.installs_trigger = had_gap || present->state == "N" || plan.earlier != plan.record ||
+                          present->is_outdated(table);
   if (plan.installs_trigger) plan.statements = install_forwarding(table, adoptions.triggers);
   for (const auto& each : adoptions.triggers) {
     if (plan.installs_trigger && &each != present && each.was_made_for(table.name()))

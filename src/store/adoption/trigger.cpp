@@ -57,12 +57,23 @@ std::string forwarded_id(const AdoptedTable& table, const RowSql& row, std::stri
         "'-'), 17, 0, '-'), 13, 0, '-'), 9, 0, '-') ELSE {1} END",
         digits, fallback);
   }
-  // The trigger on outbox_events replaces NULL with a new id.
   return fmt::format(
-      "(SELECT printf('%s-%s-%s-%s-%s', substr(d, 1, 8), substr(d, 9, 4), substr(d, 13, 4), "
+      "coalesce((SELECT printf('%s-%s-%s-%s-%s', substr(d, 1, 8), substr(d, 9, 4), substr(d, 13, "
+      "4), "
       "substr(d, 17, 4), substr(d, 21)) FROM (SELECT {} AS d) "
-      "WHERE length(d) = 32 AND d NOT GLOB '*[^0-9a-f]*')",
-      digits);
+      "WHERE length(d) = 32 AND d NOT GLOB '*[^0-9a-f]*'), {})",
+      digits, fallback);
+}
+
+/// SQLite gets a UUID of version 7. Given NULL, the trigger on `outbox_events` would make one too,
+/// but the insert would then count as having changed no row.
+std::string_view new_event_id(SqlDialect dialect) {
+  if (dialect == SqlDialect::postgres) return "gen_random_uuid()";
+  if (dialect == SqlDialect::mariadb) return "concat(uuid())";
+  return "printf('%08x-%04x-7%03x-%04x-%012x', "
+         "CAST((julianday('now') - 2440587.5) * 86400000 AS INTEGER) >> 16, "
+         "CAST((julianday('now') - 2440587.5) * 86400000 AS INTEGER) & 65535, "
+         "random() & 4095, 32768 + (random() & 16383), random() & 281474976710655)";
 }
 
 /// The SQL that converts seconds since 1970 to the type of `available_at` contains this word.
@@ -94,8 +105,7 @@ std::string aggregate_type_of(const AdoptedTable& table, const RowSql& row, bool
 
 std::string forwarding_insert(const AdoptedTable& table, bool in_trigger) {
   const RowSql row(table, in_trigger ? "NEW" : "t");
-  const auto* new_id =
-      table.dialect() == SqlDialect::postgres ? "gen_random_uuid()" : "concat(uuid())";
+  const auto new_id = new_event_id(table.dialect());
   // PHP encodes an empty map as [].
   return fmt::format(
       "INSERT INTO {{schema}}{{prefix}}outbox_events\n"
@@ -135,12 +145,25 @@ constexpr std::string_view postgres_restore_guard =
     "  END IF;\n"
     "END IF;\n";
 
+/// The conflict clause of the application's statement also governs the trigger's. OR REPLACE would
+/// delete a stored event with the row's id, and OR IGNORE would keep a row that has no event.
+std::string sqlite_trigger_body(const AdoptedTable& table) {
+  const auto wanted = RowSql(table, "NEW").unsent();
+  return fmt::format(
+      "BEGIN\n"
+      "SELECT RAISE(ABORT, 'outbox_events already has an event with the id of this row')\n"
+      "FROM {{prefix}}outbox_events AS e WHERE e.id = {0} AND {1};\n"
+      "{2}\nWHERE {1};\n"
+      "SELECT RAISE(ABORT, 'this row is not a valid event. Insert it without OR IGNORE to see why')"
+      "\nWHERE changes() = 0 AND {1};\nEND",
+      forwarded_id(table, RowSql(table, "NEW"), "NULL"), wanted, forwarding_insert(table, true));
+}
+
 std::string trigger_body(const AdoptedTable& table) {
+  if (table.dialect() == SqlDialect::sqlite) return sqlite_trigger_body(table);
   auto body = forwarding_insert(table, true);
   const auto wanted = RowSql(table, "NEW").unsent();
   const bool filtered = table.has("filter");
-  if (table.dialect() == SqlDialect::sqlite)
-    return fmt::format("BEGIN\n{}{};\nEND", body, filtered ? "\nWHERE " + wanted : "");
   const bool locks = table.is_on_mysql() && table.has("aggregate_id");
   if (table.dialect() == SqlDialect::mariadb && !locks && !filtered) return body;
   body = (locks ? mysql_aggregate_lock(table) : "") + body + ";\n";
@@ -204,7 +227,10 @@ bool ForwardingTrigger::is_outdated(const AdoptedTable& adopted) const {
   };
   return (adopted.is_on_mysql() && adopted.has("aggregate_id") && lacks("outbox_aggregates")) ||
          (adopted.has_time("available_at") && lacks(time_conversion_word(adopted.dialect()))) ||
-         (adopted.has_large_objects() && lacks("lo_get"));
+         (adopted.has_large_objects() && lacks("lo_get")) ||
+         (has_binary_payload(adopted) && lacks("payload_bytes")) ||
+         (adopted.dialect() == SqlDialect::postgres && lacks("postrider.import")) ||
+         (adopted.dialect() == SqlDialect::sqlite && lacks("changes()"));
 }
 
 Result<std::vector<ForwardingTrigger>> list_forwarding_triggers(SqlSession& session) {

@@ -26,7 +26,9 @@ SELECT CAST(current_schema() AS text);
 
 -- name: adoption_columns_postgres
 -- One row per column of a table, as AdoptedTable::read expects it. Row level security shows all
--- rows only if a policy of this role is plainly `true`, and no restrictive one applies. The catalog.
+-- rows only if a policy of this role is plainly `true`, and no restrictive one applies. A domain over
+-- oid or bytea counts as that type, except in a binary key, which outbox_adoption_skips has as text.
+-- The catalog.
 SELECT
   format('%I.%I', n.nspname, c.relname) AS table_name,
   CAST(a.attname AS text) AS column_name,
@@ -36,6 +38,9 @@ SELECT
     WHEN t.typname IN ('int2', 'int4', 'int8', 'bytea') THEN format_type(t.oid, NULL)
     WHEN t.typname IN ('oid', 'lo') THEN 'large object'
     WHEN t.typname IN ('numeric', 'float4', 'float8') THEN 'numeric'
+    WHEN t.typoutput = CAST('oidout' AS regproc) THEN 'large object'
+    WHEN t.typoutput = CAST('byteaout' AS regproc) AND NOT EXISTS (
+      SELECT FROM pg_index AS i WHERE i.indrelid = c.oid AND a.attnum = ANY (i.indkey)) THEN 'bytea'
     ELSE 'text'
   END AS plain_type,
   format_type(a.atttypid, a.atttypmod) AS exact_type,
@@ -190,9 +195,22 @@ WHERE t.tgname = '{prefix}postrider_forward'
 ORDER BY 1;
 
 -- name: adoption_triggers_mariadb
--- The same. A trigger cannot be disabled here.
-SELECT event_object_table, 'A', trigger_name, trigger_name, action_statement
-FROM information_schema.triggers
+-- The same. A trigger cannot be disabled here, but it fails once its definer has been dropped: that
+-- is N. A user who may not read the database mysql sees no account but its own, and so cannot tell.
+SELECT
+  event_object_table,
+  CASE
+    WHEN t.definer LIKE '%@_%' AND (
+      SELECT count(DISTINCT p.grantee) > 1 AND NOT max(
+        CAST(lower(replace(p.grantee, char(39 USING ascii), '')) AS BINARY)
+          = CAST(lower(t.definer) AS BINARY))
+      FROM information_schema.user_privileges AS p) THEN 'N'
+    ELSE 'A'
+  END,
+  trigger_name,
+  trigger_name,
+  action_statement
+FROM information_schema.triggers AS t
 WHERE event_object_schema = database()
   AND locate('{prefix}postrider_forward_', trigger_name) = 1;
 
