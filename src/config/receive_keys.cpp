@@ -64,12 +64,12 @@ std::vector<Key> receive_keys() {
       key(receive("id_from",
                   "Where a message has its id: header:NAME, json:POINTER, property:NAME, key or "
                   "position. The first of them that the message has is used."),
-          K::texts, 0, 8, MEMBER(settings->receive.layout.id_from)),
+          K::texts, 1, 8, MEMBER(settings->receive.layout.id_from)),
       key(receive("type_from", "Where a message has its type: as in `id_from`, or topic."),
-          K::texts, 0, 8, MEMBER(settings->receive.layout.type_from)),
+          K::texts, 1, 8, MEMBER(settings->receive.layout.type_from)),
       key(receive("key_from",
                   "Where a message has the key that orders it: as in `id_from`, topic or none."),
-          K::texts, 0, 8, MEMBER(settings->receive.layout.key_from)),
+          K::texts, 1, 8, MEMBER(settings->receive.layout.key_from)),
       key(receive("inbox_queue",
                   "The name under which retries and dead letters are stored. Only receivers with "
                   "the same name process them. The default is like kafka:orders, or webhook."),

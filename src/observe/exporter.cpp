@@ -44,12 +44,13 @@ void Exporter::finish(const service::Context& context) {
   while (!request_ && context.now() < until && take_batch(context.clock))
     send_request(context.clock);
   publisher_->close(Deadline::after(export_timeout));
-  auto unsent = request_ ? request_items_ : 0;
+  report_dropped(request_ ? request_items_ : 0);
+  std::size_t waiting = 0;
   {
     const MutexLock lock(mutex_);
-    unsent += items_.size();
+    waiting = items_.size();
   }
-  report_dropped(unsent);
+  report_dropped(waiting);
 }
 
 service::Next Exporter::next_batch_at(Instant now) {

@@ -487,6 +487,8 @@ TEST(SqliteMigrator, Down_with_settled_rows_leaves_the_applications_tables_alone
   relay.lease();
   store_delivery(*store, relay, order_event("1"), dead());
   const auto migrator = make_sqlite_migrator(database.options());
+  EXPECT_FALSE(migrator->down(0, false, soon()).ok()) << "a dead letter is unfinished work";
+  raw.must("DELETE FROM outbox_deliveries");
 
   auto taken = value_of(migrator->down(0, false, soon()));
 
@@ -507,7 +509,7 @@ TEST(SqliteMigrator, Down_refuses_to_lose_what_has_not_left) {
   const auto refused = migrator->down(0, false, soon());
   ASSERT_FALSE(refused.ok());
   EXPECT_EQ(refused.error().code, ErrorCode::conflict);
-  EXPECT_THAT(refused.error().message, HasSubstr("1 events have not been sent"));
+  EXPECT_THAT(refused.error().message, HasSubstr("unsent events would be lost: 1."));
 
   const ManualClock clock;
   Claimant relay(*store, clock);
@@ -517,7 +519,7 @@ TEST(SqliteMigrator, Down_refuses_to_lose_what_has_not_left) {
       routing(relay.settle_request(), batch.events.at(0), {delivery_of(batch.events.at(0))}));
   const auto still = migrator->down(0, false, soon());
   ASSERT_FALSE(still.ok());
-  EXPECT_THAT(still.error().message, HasSubstr("1 deliveries are open"));
+  EXPECT_THAT(still.error().message, HasSubstr("open or failed deliveries would be lost: 1."));
 
   EXPECT_FALSE(value_of(migrator->down(0, true, soon())).empty());
 }

@@ -435,10 +435,8 @@ TEST_F(RelayTest, F34_while_no_result_can_be_stored_little_is_sent_again_and_one
       std::make_unique<FullStore>(testing::make_memory_store(database_), full, refused), memory());
   add(200);
   std::thread thread([&] { EXPECT_TRUE(running->run()); });
-  constexpr std::size_t refusals_of_a_pass = 3;
-  constexpr std::size_t passes = 5;
-  EXPECT_TRUE(eventually([&] { return refused >= passes * refusals_of_a_pass; }));
-  EXPECT_LE(journal_->accepted().size(), 200 + 1 + refused / refusals_of_a_pass);
+  EXPECT_TRUE(eventually([&] { return refused >= 7; }));  // The pauses between them grow.
+  EXPECT_LE(journal_->accepted().size(), 200U);
   full = false;
   const auto settled = [&] {
     const auto status =

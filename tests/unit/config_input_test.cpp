@@ -210,7 +210,7 @@ TEST_F(ConfigTest, a_parameter_that_cannot_be_used_is_named_unless_it_may_be_a_p
   for (const auto& [url, message] :
        Pairs{{"postgresql://u:c4n4ry@h/d?sslmod=require", "'sslmod'. Did you mean sslmode?"},
              {"mysql://u@h/d?init_command=c4n4ry", "'init_command'"},
-             {"mysql://u@h/d?sslMode=PREFERRED", "'sslMode'"},
+             {"mysql://u@h/d?sslMode=SOMETIMES", "'sslMode'"},
              {"mysql://u:a?c4n4ry=b@h/d", "%3F"},
              {"postgresql://h/d?password=a&c4n4ry", "%26"}}) {
     EXPECT_THAT(problems("store = '" + url + "'"),

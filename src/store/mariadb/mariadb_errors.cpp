@@ -99,8 +99,8 @@ constexpr std::array error_table = {
              "Make the payload smaller, or raise max_allowed_packet on the server."},
     ErrorRow{2026, "the TLS handshake failed", unavailable, stop,
              "Check that the server offers TLS, and its certificate and tls_ca of the URL. "
-             "A certificate that MySQL has "
-             "generated needs tls=verify_ca with its ca.pem, or tls=required to verify nothing."},
+             "A certificate that MySQL has generated needs tls=verify_ca with its ca.pem, or "
+             "tls=required to verify nothing."},
     ErrorRow{2055, "the connection was lost", unavailable, retry, reach_server},
     ErrorRow{2059, "the client library lacks the server's authentication plug-in", auth_failed,
              stop,
