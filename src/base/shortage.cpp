@@ -60,6 +60,7 @@ int required_descriptor(int descriptor, const char* call) {
 std::string_view describe_shortage(const std::exception& thrown) noexcept {
   // Boost's system_error is not the standard one, but both quote the system's message.
   const auto quotes = [&thrown](int code) {
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): a known code has a constant text, and needs no memory.
     return std::strstr(thrown.what(), std::strerror(code)) != nullptr;
   };
   if (dynamic_cast<const std::bad_alloc*>(&thrown) != nullptr || quotes(ENOMEM)) return no_memory;

@@ -14,7 +14,7 @@ void append_escape(std::string& out, char c) {
   out.push_back('\\');
   if (const auto at = escaped.find(c); at != std::string_view::npos)
     return out.push_back(letters[at]);
-  const auto code = static_cast<std::size_t>(c);
+  const auto code = static_cast<std::size_t>(static_cast<unsigned char>(c));
   out.append({'u', '0', '0', digits[code / 16], digits[code % 16]});
 }
 
