@@ -29,7 +29,7 @@ struct BatchLoop {
       waiting.push_back({std::to_string(n), keys > 0 ? std::to_string(n % keys) : "", 10});
   }
 
-  void poison(Ids bad, Error error) {
+  void poison(const Ids& bad, const Error& error) {
     database = [=](const Ids& ids) {
       return std::ranges::find_first_of(ids, bad) == ids.end() ? std::nullopt
                                                                : std::optional(error);

@@ -48,7 +48,7 @@ struct SenderLoop {
     }
   }
 
-  void poison(Seqs bad, Outcome outcome) {
+  void poison(const Seqs& bad, const Outcome& outcome) {
     destination = [=](std::int64_t seq) {
       return bad.contains(seq) ? outcome : Outcome::confirmed();
     };

@@ -55,7 +55,7 @@ class HurriedClock final : public Clock {
 };
 
 class ServicesStress : public ::testing::Test {
- protected:
+ public:
   void SetUp() override {
     database.config = folder.write("postrider.toml", "store = \"sqlite:" + folder.file("app.db") +
                                                          R"("
