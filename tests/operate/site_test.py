@@ -18,7 +18,7 @@ QUESTIONS = {
     "kafka sasl login": ["brokers/kafka"],
     "dead letter": ["operate/runbooks", "docs/glossary"],
     "migrate from debezium": ["learn/from-debezium"],
-    "duplicate messages": ["learn/consuming", "docs/guarantees"],
+    "duplicate messages": ["learn/consuming", "learn/received-messages", "docs/guarantees"],
     "prometheus metrics": ["operate/monitoring"],
     "delete old events": ["operate/retention"],
 }
