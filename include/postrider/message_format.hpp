@@ -15,11 +15,12 @@ enum class MessageFormat : std::uint8_t {
   cloudevents,             ///< CloudEvents 1.0, binary mode: `plain` plus attribute headers
   cloudevents_structured,  ///< CloudEvents 1.0, structured mode: one JSON document is the body
   debezium,                ///< what Debezium's outbox event router sends by default
+  lean,                    ///< `plain` without the event's position and aggregate
 };
 
 inline constexpr std::array message_formats{MessageFormat::plain, MessageFormat::cloudevents,
                                             MessageFormat::cloudevents_structured,
-                                            MessageFormat::debezium};
+                                            MessageFormat::debezium, MessageFormat::lean};
 
 [[nodiscard]] std::string_view to_string(MessageFormat format) noexcept;
 [[nodiscard]] std::optional<MessageFormat> parse_message_format(std::string_view text) noexcept;

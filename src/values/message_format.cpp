@@ -12,6 +12,8 @@ std::string_view to_string(MessageFormat format) noexcept {
       return "cloudevents_structured";
     case MessageFormat::debezium:
       return "debezium";
+    case MessageFormat::lean:
+      return "lean";
   }
   return "plain";
 }
