@@ -81,10 +81,11 @@ struct JobPolicy {
   static constexpr int most_serial_limit = 1000;
   static constexpr int most_max_deaths = 100;
   static constexpr std::size_t most_key_bytes = 255;
+  static constexpr std::size_t max_job_name_bytes = 255;
   static constexpr milliseconds default_timeout = std::chrono::minutes(10);
   static constexpr milliseconds most_timeout = std::chrono::hours(24 * 7);
 
-  /// What handlers are bound to: 1 to 64 of a-z, A-Z, 0-9, '_', '-', '.'.
+  /// What handlers are bound to: 1 to 255 of a-z, A-Z, 0-9, '_', '-', '.', ':'.
   std::string job;
   /// Where tasks wait: 1 to 64 of a-z, 0-9, '_', '-', '.'.
   std::string queue;
@@ -112,6 +113,10 @@ struct JobPolicy {
 
   friend bool operator==(const JobPolicy&, const JobPolicy&) = default;
 };
+
+/// A header of a job's event: a percentage from 0 to 100. The worker shortens each retry delay of
+/// the job by a random part of up to this size.
+inline constexpr std::string_view retry_jitter_header = "postrider-retry-jitter";
 
 /// A job's hooks, with what their events take from the job's own event.
 struct HookContext {
@@ -184,16 +189,23 @@ struct JobOutcome {
   static constexpr std::size_t code_bytes = 64;     ///< longer codes are cut
   static constexpr std::size_t detail_bytes = 200;  ///< longer details are cut
   static constexpr milliseconds most_delay = std::chrono::hours(24 * 30);
+  static constexpr std::size_t max_result_bytes = 256U << 10U;
 
   Kind kind = Kind::done;
   std::string code;    ///< safe reason code, a short snake_case word
   std::string detail;  ///< safe text for people; no payload, no secret
   /// With `snooze` always, with `retry` in place of the next retry delay. 1 ms to `most_delay`.
   std::optional<milliseconds> delay;
+  /// With `done`: JSON that is stored as the job's result, or empty. It is payload data, so it must
+  /// never be logged. Set it with `done_with`.
+  std::string result = {};
 
   // What is given is cleaned: valid UTF-8 without control characters, of a bounded length, and a
   // delay within its bounds. An empty code becomes handler_error.
   [[nodiscard]] static JobOutcome done();
+  /// Completes the job with a result. If `json` is not valid JSON or exceeds `max_result_bytes`,
+  /// the job completes without a result, and `code` says why.
+  [[nodiscard]] static JobOutcome done_with(std::string_view json);
   [[nodiscard]] static JobOutcome retry(std::string_view code, std::string_view detail = {});
   [[nodiscard]] static JobOutcome retry_in(milliseconds delay, std::string_view code,
                                            std::string_view detail = {});
@@ -263,6 +275,13 @@ inline constexpr std::string_view key_too_long = "key_too_long";
 /// The job shared a process with others when that process crashed or froze, once or repeatedly.
 inline constexpr std::string_view crash_suspect = "crash_suspect";
 inline constexpr std::string_view crash_suspect_again = "crash_suspect_again";
+/// The job was cancelled in favour of a newer one with the same unique key.
+inline constexpr std::string_view replaced = "replaced";
+/// The job has completed, but its result was dropped. `result_not_stored` means that the database
+/// lacks the table of results, or the worker lacks the privilege to write it.
+inline constexpr std::string_view result_too_large = "result_too_large";
+inline constexpr std::string_view result_not_json = "result_not_json";
+inline constexpr std::string_view result_not_stored = "result_not_stored";
 }  // namespace job_code
 
 }  // namespace postrider

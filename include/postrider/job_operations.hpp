@@ -144,6 +144,9 @@ struct EnqueueRequest {
   std::vector<milliseconds> retry_delays = Route{}.retry_delays;
   milliseconds timeout = Route{}.timeout;
   DueTime due;
+  /// Takes the unique key from the open job that has it. That job is cancelled if it waits. If it
+  /// runs, the new job starts after it has ended. Requires a unique key.
+  bool replace = false;
 };
 
 /// Tells whether `request` may be written. Errors: `invalid_argument` and `limit_exceeded`, of the
@@ -156,6 +159,7 @@ struct EnqueueAnswer {
   /// False: a job with this unique key is pending or dispatched. It is the one that is returned,
   /// and nothing was written.
   bool inserted = true;
+  bool replaced = false;  ///< The new job has taken the unique key from another one.
 };
 
 /// What a change of one job came to.

@@ -165,6 +165,8 @@ struct JobUpdate {
   std::vector<NewEvent> events;
   /// What the dispatch came to, in one word for comparing: the same result may be given twice.
   std::string result;
+  /// The handler's `JobOutcome::result`, or empty. It is stored if the update is applied.
+  std::string result_json = {};
 };
 
 struct RecordRequest {

@@ -73,6 +73,7 @@ enum class NoticeKind : std::uint8_t {
   handler_missing,       ///< warning: the worker has no handler for this job, and has snoozed it
   handler_stuck,         ///< error: a handler ignores the request to stop, and keeps its slot
   handler_unresponsive,  ///< warning: the handlers' process does not answer; nothing is fetched
+  result_dropped,        ///< warning: a job has completed, but its result is too large or not JSON
 };
 
 [[nodiscard]] std::string_view to_string(NoticeKind kind) noexcept;

@@ -22,7 +22,7 @@ struct TicketTag {
 
 /// A task as the broker has it: ids, and never the event.
 struct Ticket {
-  static constexpr std::size_t most_job_bytes = 64;
+  static constexpr std::size_t most_job_bytes = 255;
 
   DeliveryId delivery_id;
   DispatchId dispatch_id;

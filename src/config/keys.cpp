@@ -373,7 +373,7 @@ std::vector<Key> job_keys() {
       keys.begin(),
       key(routes("job",
                  "The name of the job that is created for each event. It selects the handler."),
-          K::text, 1, 64, MEMBER(route->job.job)));
+          K::text, 1, JobPolicy::max_job_name_bytes, MEMBER(route->job.job)));
   return keys;
 }
 

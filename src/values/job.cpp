@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include <nlohmann/json.hpp>
+
 #include <postrider/job_store_values.hpp>
 
 #include "base/utf8.hpp"
@@ -21,6 +23,12 @@ JobOutcome make_job_outcome(JobOutcome::Kind kind, std::string_view code, std::s
 
 milliseconds within_bounds(milliseconds delay) {
   return std::clamp(delay, milliseconds(1), JobOutcome::most_delay);
+}
+
+/// The parser skips a byte order mark and stops at a zero byte, which other parsers refuse.
+bool is_json_text(std::string_view text) {
+  return !text.starts_with('\xEF') && text.find('\0') == std::string_view::npos &&
+         nlohmann::json::accept(text);
 }
 
 }  // namespace
@@ -81,6 +89,18 @@ std::optional<WorkerState> parse_worker_state(std::string_view text) noexcept {
 
 JobOutcome JobOutcome::done() {
   return {};
+}
+
+JobOutcome JobOutcome::done_with(std::string_view json) {
+  JobOutcome outcome;
+  if (json.size() > max_result_bytes) {
+    outcome.code = job_code::result_too_large;
+  } else if (!is_json_text(json)) {
+    outcome.code = job_code::result_not_json;
+  } else {
+    outcome.result = json;
+  }
+  return outcome;
 }
 
 JobOutcome JobOutcome::retry(std::string_view code, std::string_view detail) {

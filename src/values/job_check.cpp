@@ -20,7 +20,7 @@ bool is_plain_character(char c) {
 }
 
 bool is_job_character(char c) {
-  return is_plain_character(c) || (c >= 'A' && c <= 'Z');
+  return is_plain_character(c) || (c >= 'A' && c <= 'Z') || c == ':';
 }
 
 void check_template(std::vector<std::string>& faults, std::string_view key,
@@ -82,13 +82,14 @@ bool is_plain_name(std::string_view name) noexcept {
 }
 
 void check_job_name(std::vector<std::string>& faults, std::string_view job) {
-  if (!job.empty() && job.size() <= most_name_bytes &&
+  if (!job.empty() && job.size() <= JobPolicy::max_job_name_bytes &&
       std::all_of(job.begin(), job.end(), is_job_character)) {
     return;
   }
-  faults.push_back(fmt::format(
-      "the job '{}' cannot be used. Give 1 to {} characters of a-z, A-Z, 0-9, '_', '-' and '.'.",
-      job, most_name_bytes));
+  faults.push_back(
+      fmt::format("the job '{}' cannot be used. Give 1 to {} characters of a-z, A-Z, 0-9, '_', "
+                  "'-', '.' and ':'.",
+                  job, JobPolicy::max_job_name_bytes));
 }
 
 void check_queue_name(std::vector<std::string>& faults, std::string_view queue) {

@@ -114,6 +114,8 @@ std::string_view to_string(NoticeKind kind) noexcept {
       return "handler_stuck";
     case NoticeKind::handler_unresponsive:
       return "handler_unresponsive";
+    case NoticeKind::result_dropped:
+      return "result_dropped";
   }
   return "delivery_completed";
 }
@@ -182,6 +184,7 @@ Severity severity_of(NoticeKind kind) noexcept {
     case NoticeKind::handler_unavailable:
     case NoticeKind::handler_missing:
     case NoticeKind::handler_unresponsive:
+    case NoticeKind::result_dropped:
       return Severity::warning;
     case NoticeKind::handler_stuck:
     case NoticeKind::delivery_failed:

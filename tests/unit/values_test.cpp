@@ -345,6 +345,7 @@ TEST(Words, Every_notice_has_the_word_of_its_enumerator_and_its_severity) {
       {N::handler_missing, "handler_missing", Severity::warning},
       {N::handler_stuck, "handler_stuck", Severity::error},
       {N::handler_unresponsive, "handler_unresponsive", Severity::warning},
+      {N::result_dropped, "result_dropped", Severity::warning},
       {N::position_corrected, "position_corrected", Severity::warning},
       {N::worker_stopping, "worker_stopping", Severity::info},
       {N::task_stale, "task_stale", Severity::warning},

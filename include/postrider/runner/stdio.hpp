@@ -43,6 +43,8 @@ struct StdioOptions {
   std::function<void()> request_shutdown;
   /// Returns whether the worker is shutting down.
   std::function<bool()> shutting_down;
+  /// Receives the `schedules` of each `hello` as JSON, or an empty string if there are none.
+  std::function<void(std::string_view json)> declare_schedules = {};
 };
 
 /// Starts or connects to the handler, and waits for its `hello` or for a shutdown.
