@@ -77,6 +77,10 @@ struct TakeRequest {
   std::optional<Timestamp> now;
   /// The batch ends with the job whose event and checkpoint reach this total. Zero: no limit.
   std::size_t max_bytes = 0;
+  /// While reading a queue from its front is slow, as under a long transaction, a store may read on
+  /// from its last position. A job that is committed with a due time before that position is then
+  /// found up to this much later, and `TaskBatch::next_in` says when. Zero: no job is found late.
+  milliseconds max_delay{0};
 };
 
 struct TaskBatch {
@@ -118,6 +122,7 @@ struct HandOutRequest {
   std::size_t limit = 0;
   std::optional<Timestamp> now;
   std::size_t max_bytes = 0;  ///< see `TakeRequest::max_bytes`
+  milliseconds max_delay{0};  ///< see `TakeRequest::max_delay`
 };
 
 /// Moves the open jobs of a route to the transport that the route has now.
