@@ -1,0 +1,5 @@
+-- Changes constraints and indexes on PostgreSQL only. The step exists here so that a schema number
+-- means the same in every database.
+--
+-- Locks: none.
+DO 0;
