@@ -17,6 +17,11 @@ from ._errors import (
     TransactionEnded,
 )
 from ._event import Event, verify_webhook
+from ._job_rows import JobFailed, JobInfo
+from ._job_writes import Enqueued
+from ._jobs import Job
+from ._payloads import InvalidPayload
+from ._policy import Backoff
 from ._worker import Attempt, Worker
 
 # These functions use the tables of the default schema, without a prefix.
@@ -24,13 +29,25 @@ _default = Client()
 migrate = _default.migrate
 emit, aemit = _default.emit, _default.aemit
 enqueue, aenqueue = _default.enqueue, _default.aenqueue
+try_enqueue, atry_enqueue = _default.try_enqueue, _default.atry_enqueue
+enqueue_many, aenqueue_many = _default.enqueue_many, _default.aenqueue_many
+emit_many, aemit_many = _default.emit_many, _default.aemit_many
+get_job, aget_job = _default.get_job, _default.aget_job
+wait_for_job, await_for_job = _default.wait_for_job, _default.await_for_job
+cancel_job, acancel_job = _default.cancel_job, _default.acancel_job
+reschedule_job, areschedule_job = _default.reschedule_job, _default.areschedule_job
+set_schedule, aset_schedule = _default.set_schedule, _default.aset_schedule
+delete_schedule, adelete_schedule = _default.delete_schedule, _default.adelete_schedule
 claim, aclaim = _default.claim, _default.aclaim
 answer, aanswer = _default.answer, _default.aanswer
 inbox, saga_step = _default.inbox, _default.saga_step
 
 __all__ = [
-    "Attempt", "Cancelled", "Client", "ContentConflict", "Error", "Event", "Fail", "KeyReused", "NoTransaction",
-    "ProgramError", "Refused", "Retry", "SchemaOutdated", "Snooze", "TransactionEnded", "Worker", "aanswer", "aclaim",
-    "aemit", "aenqueue", "answer", "claim", "django_connection", "emit", "enqueue", "inbox", "migrate", "saga_step",
-    "verify_webhook",
+    "Attempt", "Backoff", "Cancelled", "Client", "ContentConflict", "Enqueued", "Error", "Event", "Fail",
+    "InvalidPayload", "Job", "JobFailed", "JobInfo", "KeyReused", "NoTransaction", "ProgramError", "Refused", "Retry",
+    "SchemaOutdated", "Snooze", "TransactionEnded", "Worker", "aanswer", "acancel_job", "aclaim", "adelete_schedule",
+    "aemit", "aemit_many", "aenqueue", "aenqueue_many", "aget_job", "answer", "areschedule_job", "aset_schedule",
+    "atry_enqueue", "await_for_job", "cancel_job", "claim", "delete_schedule", "django_connection", "emit", "emit_many",
+    "enqueue", "enqueue_many", "get_job", "inbox", "migrate", "reschedule_job", "saga_step", "set_schedule",
+    "try_enqueue", "verify_webhook", "wait_for_job",
 ]

@@ -10,12 +10,15 @@ from typing import TYPE_CHECKING, Any
 
 from . import _django
 from ._errors import ContentConflict, Fail, Outcome, Refused
+from ._payloads import encode
 
 if TYPE_CHECKING:
     from ._worker import Attempt
 
 Frame = dict[str, Any]
+MAX_RESULT_BYTES = 256 * 1024
 log = logging.getLogger("postrider")
+_warned_jobs: set[str] = set()
 
 
 class Threads:
@@ -64,21 +67,38 @@ def finished(result: object, *, awaited: bool = False) -> object:
 def call_sync(handler: Callable[["Attempt"], object], attempt: "Attempt") -> Frame:
     try:
         with _django.job_scope():
-            finished(handler(attempt))
+            value = finished(handler(attempt))
     except BaseException as error:  # Even sys.exit() in a handler ends only its attempt.
         return result_of(error, attempt)
-    return {"outcome": "done"}
+    return done(value, attempt)
 
 
 async def call_async(handler: Callable[["Attempt"], Any], attempt: "Attempt") -> Frame:
     try:
         async with _django.async_job_scope():
-            finished(await handler(attempt), awaited=True)
+            value = finished(await handler(attempt), awaited=True)
     except (KeyboardInterrupt, GeneratorExit):
         raise
     except BaseException as error:
         return result_of(error, attempt)
-    return {"outcome": "done"}
+    return done(value, attempt)
+
+
+def done(returned: object, attempt: "Attempt") -> Frame:
+    """A value that cannot be stored does not fail the job, whose work is done."""
+    value = attempt._result_of(returned)
+    if value is None or attempt.job is None:
+        return {"outcome": "done"}
+    try:
+        if len(text := encode(value)) <= MAX_RESULT_BYTES:
+            return {"outcome": "done", "result": text.decode()}
+        code, why = "result_too_large", "has more than 256 KiB"
+    except Exception:
+        code, why = "result_not_json", "cannot be written as JSON"
+    if attempt.job not in _warned_jobs:
+        _warned_jobs.add(attempt.job)
+        log.warning("The result of the job %r is not stored, because it %s.", attempt.job, why)
+    return {"outcome": "done", "code": code}
 
 
 def result_of(error: BaseException, attempt: "Attempt") -> Frame:

@@ -1,37 +1,54 @@
 """Everything that runs on the application's own database connection."""
 
+import asyncio
 import functools
 import re
 import subprocess
+import time
 import uuid
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from contextlib import AbstractAsyncContextManager, AbstractContextManager
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, TypedDict, TypeVar
+from typing import TYPE_CHECKING, Any, TypedDict, TypeVar, overload
+from zoneinfo import ZoneInfo
 
-from . import _program
+from . import _job_rows, _job_writes, _program, _schedules
 from ._barrier import Barrier
 from ._calls import finished
 from ._drivers import ASYNC, SYNC, Operation, adapt
 from ._errors import Duration, ProgramError, Refused
-from ._event import JSON, Event, content_hash, current_event, new_id, to_json, trace_headers
+from ._event import JSON, Event, content_hash, current_event, new_id, trace_headers
 from ._inbox import Inbox
-from ._statements import Due, Key, NewJob, Receipt, StepKind, check_names
+from ._job_rows import JobInfo, Waiting
+from ._job_writes import Enqueued
+from ._jobs import Job, body_of, new_job, options_of
+from ._payloads import encode
+from ._policy import JobDefaults, check_headers, check_keywords, check_name, whole_number
+from ._schedules import Schedule, ScheduleOptions
+from ._statements import Due, Key, NewJob, Receipt, Statements, StepKind, Steps, check_names
 from ._transactions import in_transaction
-from ._worker import Attempt, Handler
+from ._worker import Attempt
 
 if TYPE_CHECKING:
     from typing import Unpack
 
+MAX_BATCH_ROWS, MAX_BATCH_BYTES = 100_000, 64 << 20
+
+P = TypeVar("P")
 Tx = TypeVar("Tx")
+Aggregate = tuple[str, str | int | uuid.UUID]
+AggregateOf = Aggregate | Callable[[P], Aggregate | None] | None
 Connect = Callable[[], AbstractContextManager[Tx] | AbstractAsyncContextManager[Tx]]
 
 
-class WriteOptions(TypedDict, total=False):
+class BatchOptions(TypedDict, total=False):
     headers: Mapping[str, str] | None
     delay: Duration | None
     at: datetime | None
     """Like `delay`, but a point in time. It must have a time zone."""
+
+
+class WriteOptions(BatchOptions, total=False):
     idempotency_key: str | None
     """A repeated call with this key writes nothing, and returns the id from the first call."""
     idempotency_scope: str
@@ -39,29 +56,28 @@ class WriteOptions(TypedDict, total=False):
 
 
 class EventOptions(WriteOptions, total=False):
-    aggregate: tuple[str, str | int | uuid.UUID] | None
+    aggregate: Aggregate | None
     """The type and the id of an entity. Its events are delivered in order."""
     version: int | None
     content_type: str | None
     id: str | uuid.UUID | None
 
 
-class JobOptions(WriteOptions, total=False):
-    queue: str
-    priority: int
-    """From -100 to 100. Lower numbers run first."""
-    max_attempts: int | None
-    unique_key: str | None
-    """While a job with this name and key waits or runs, the call writes nothing and returns that job's id."""
-    serial_key: str | None
-    """Jobs of a queue that have the same key run one at a time, in order."""
+class JobBatchOptions(BatchOptions, JobDefaults, total=False):
+    pass
+
+
+class JobOptions(WriteOptions, JobDefaults, total=False):
+    replace: bool
+    """Makes this job take the place of the open one with its unique key. If that runs, this one runs after it."""
 
 
 class Client:
     """Writes to Postrider's tables in transactions that the application has opened.
 
-    `tx` is a connection of psycopg 3, sqlite3, PyMySQL or Django, or a Session or Connection of SQLAlchemy. The
-    methods that start with an extra `a` take the asynchronous objects of psycopg and SQLAlchemy.
+    `tx` is a connection of psycopg 2 or 3, sqlite3, PyMySQL or Django, or a Session or Connection of SQLAlchemy. The
+    methods that start with an extra `a` take a connection of asyncpg, or the asynchronous objects of psycopg 3 and
+    SQLAlchemy.
 
     `inject` adds the current trace context to a dictionary of headers, as `opentelemetry.propagate.inject` does.
     """
@@ -87,12 +103,158 @@ class Client:
     async def aemit(self, tx: object, type: str, payload: object = None, **options: "Unpack[EventOptions]") -> str:
         return await adapt(ASYNC, tx, self._tables).run(self._emit(type, payload, options))
 
-    def enqueue(self, tx: object, job: str, payload: object = None, **options: "Unpack[JobOptions]") -> str:
+    @overload
+    def enqueue(self, tx: object, job: Job[P], payload: P, **options: "Unpack[JobOptions]") -> str: ...
+    @overload
+    def enqueue(self, tx: object, job: Job[None], **options: "Unpack[JobOptions]") -> str: ...
+    @overload
+    def enqueue(self, tx: object, job: str, payload: object = None, **options: "Unpack[JobOptions]") -> str: ...
+    def enqueue(self, tx: object, job: Job[Any] | str, payload: object = None, **options: "Unpack[JobOptions]") -> str:
         """Writes a job, by default to the queue "default", and returns its id. The payload is stored as JSON."""
         return adapt(SYNC, tx, self._tables).run(self._enqueue(job, payload, options))
 
-    async def aenqueue(self, tx: object, job: str, payload: object = None, **options: "Unpack[JobOptions]") -> str:
+    @overload
+    async def aenqueue(self, tx: object, job: Job[P], payload: P, **options: "Unpack[JobOptions]") -> str: ...
+    @overload
+    async def aenqueue(self, tx: object, job: Job[None], **options: "Unpack[JobOptions]") -> str: ...
+    @overload
+    async def aenqueue(self, tx: object, job: str, payload: object = None, **options: "Unpack[JobOptions]") -> str: ...
+    async def aenqueue(self, tx: object, job: Job[Any] | str, payload: object = None,
+                       **options: "Unpack[JobOptions]") -> str:
         return await adapt(ASYNC, tx, self._tables).run(self._enqueue(job, payload, options))
+
+    @overload
+    def try_enqueue(self, tx: object, job: Job[P], payload: P, **options: "Unpack[JobOptions]") -> Enqueued: ...
+    @overload
+    def try_enqueue(self, tx: object, job: Job[None], **options: "Unpack[JobOptions]") -> Enqueued: ...
+    @overload
+    def try_enqueue(self, tx: object, job: str, payload: object = None,
+                    **options: "Unpack[JobOptions]") -> Enqueued: ...
+    def try_enqueue(self, tx: object, job: Job[Any] | str, payload: object = None,
+                    **options: "Unpack[JobOptions]") -> Enqueued:
+        """Like `enqueue`, and also says whether the job was skipped because of its unique or idempotency key."""
+        return adapt(SYNC, tx, self._tables).run(self._try_enqueue(job, payload, options))
+
+    @overload
+    async def atry_enqueue(self, tx: object, job: Job[P], payload: P, **options: "Unpack[JobOptions]") -> Enqueued: ...
+    @overload
+    async def atry_enqueue(self, tx: object, job: Job[None], **options: "Unpack[JobOptions]") -> Enqueued: ...
+    @overload
+    async def atry_enqueue(self, tx: object, job: str, payload: object = None,
+                           **options: "Unpack[JobOptions]") -> Enqueued: ...
+    async def atry_enqueue(self, tx: object, job: Job[Any] | str, payload: object = None,
+                           **options: "Unpack[JobOptions]") -> Enqueued:
+        return await adapt(ASYNC, tx, self._tables).run(self._try_enqueue(job, payload, options))
+
+    @overload
+    def enqueue_many(self, tx: object, job: Job[P], payloads: Iterable[P],
+                     **options: "Unpack[JobBatchOptions]") -> list[str]: ...
+    @overload
+    def enqueue_many(self, tx: object, job: str, payloads: Iterable[object],
+                     **options: "Unpack[JobBatchOptions]") -> list[str]: ...
+    def enqueue_many(self, tx: object, job: Job[Any] | str, payloads: Iterable[object],
+                     **options: "Unpack[JobBatchOptions]") -> list[str]:
+        """Writes a job for each of up to 100,000 payloads, all or none, and returns their ids in order."""
+        return adapt(SYNC, tx, self._tables).run(self._enqueue_many(job, payloads, options))
+
+    @overload
+    async def aenqueue_many(self, tx: object, job: Job[P], payloads: Iterable[P],
+                            **options: "Unpack[JobBatchOptions]") -> list[str]: ...
+    @overload
+    async def aenqueue_many(self, tx: object, job: str, payloads: Iterable[object],
+                            **options: "Unpack[JobBatchOptions]") -> list[str]: ...
+    async def aenqueue_many(self, tx: object, job: Job[Any] | str, payloads: Iterable[object],
+                            **options: "Unpack[JobBatchOptions]") -> list[str]:
+        return await adapt(ASYNC, tx, self._tables).run(self._enqueue_many(job, payloads, options))
+
+    def emit_many(self, tx: object, type: str, payloads: Iterable[P], *, aggregate: AggregateOf[P] = None,
+                  **options: "Unpack[BatchOptions]") -> list[str]:
+        """Writes an event for each JSON payload, all or none, and returns their ids in order.
+
+        `aggregate` is that of all events, or a function that returns the aggregate of a payload.
+        """
+        return adapt(SYNC, tx, self._tables).run(self._emit_many(type, payloads, aggregate, options))
+
+    async def aemit_many(self, tx: object, type: str, payloads: Iterable[P], *, aggregate: AggregateOf[P] = None,
+                         **options: "Unpack[BatchOptions]") -> list[str]:
+        return await adapt(ASYNC, tx, self._tables).run(self._emit_many(type, payloads, aggregate, options))
+
+    def get_job(self, db: object, id: str | uuid.UUID) -> JobInfo | None:
+        """Returns None if the job is unknown or purged. The connection need not have an open transaction."""
+        return adapt(SYNC, db, self._tables).run_anywhere(_of_job(_job_rows.get, id))
+
+    async def aget_job(self, db: object, id: str | uuid.UUID) -> JobInfo | None:
+        return await adapt(ASYNC, db, self._tables).run_anywhere(_of_job(_job_rows.get, id))
+
+    def wait_for_job(self, db: object, id: str | uuid.UUID, *, timeout: Duration | None = 30) -> Any:
+        """Polls until the job has completed, and returns its result. No transaction may be open.
+
+        Raises JobFailed if the job ends in another way, TimeoutError, or LookupError if there is no such job.
+        """
+        driver = adapt(SYNC, db, self._tables)
+        waiting = Waiting(id, timeout, driver.is_busy())
+        while not (job := waiting.if_completed(driver.run_anywhere(waiting.poll))):
+            time.sleep(waiting.pause)
+        return job.result
+
+    async def await_for_job(self, db: object, id: str | uuid.UUID, *, timeout: Duration | None = 30) -> Any:
+        driver = adapt(ASYNC, db, self._tables)
+        waiting = Waiting(id, timeout, await driver.is_busy())
+        while not (job := waiting.if_completed(await driver.run_anywhere(waiting.poll))):
+            await asyncio.sleep(waiting.pause)
+        return job.result
+
+    def cancel_job(self, tx: object, id: str | uuid.UUID) -> bool:
+        """Cancels a job that waits, or asks a running one to stop. Returns False if it is unknown or has ended."""
+        return adapt(SYNC, tx, self._tables).run(_of_job(_job_rows.cancel, id))
+
+    async def acancel_job(self, tx: object, id: str | uuid.UUID) -> bool:
+        return await adapt(ASYNC, tx, self._tables).run(_of_job(_job_rows.cancel, id))
+
+    def reschedule_job(self, tx: object, id: str | uuid.UUID, *, delay: Duration | None = None,
+                       at: datetime | None = None) -> bool:
+        """Changes when a job is due, to an earlier or a later time. Returns False unless the job waits."""
+        return adapt(SYNC, tx, self._tables).run(_reschedule(id, delay, at))
+
+    async def areschedule_job(self, tx: object, id: str | uuid.UUID, *, delay: Duration | None = None,
+                              at: datetime | None = None) -> bool:
+        return await adapt(ASYNC, tx, self._tables).run(_reschedule(id, delay, at))
+
+    @overload
+    def set_schedule(self, tx: object, name: str, job: Job[P], payload: P, *, cron: str,
+                     timezone: str | ZoneInfo = "UTC", **options: "Unpack[ScheduleOptions]") -> None: ...
+    @overload
+    def set_schedule(self, tx: object, name: str, job: Job[None], *, cron: str, timezone: str | ZoneInfo = "UTC",
+                     **options: "Unpack[ScheduleOptions]") -> None: ...
+    @overload
+    def set_schedule(self, tx: object, name: str, job: str, payload: object = None, *, cron: str,
+                     timezone: str | ZoneInfo = "UTC", **options: "Unpack[ScheduleOptions]") -> None: ...
+    def set_schedule(self, tx: object, name: str, job: Job[Any] | str, payload: object = None, *, cron: str,
+                     timezone: str | ZoneInfo = "UTC", **options: "Unpack[ScheduleOptions]") -> None:
+        """Adds or changes the schedule `name`. Workers enqueue its job until you call `delete_schedule`."""
+        adapt(SYNC, tx, self._tables).run(Schedule.of(name, job, payload, cron, timezone, options).store)
+
+    @overload
+    async def aset_schedule(self, tx: object, name: str, job: Job[P], payload: P, *, cron: str,
+                            timezone: str | ZoneInfo = "UTC", **options: "Unpack[ScheduleOptions]") -> None: ...
+    @overload
+    async def aset_schedule(self, tx: object, name: str, job: Job[None], *, cron: str, timezone: str | ZoneInfo = "UTC",
+                            **options: "Unpack[ScheduleOptions]") -> None: ...
+    @overload
+    async def aset_schedule(self, tx: object, name: str, job: str, payload: object = None, *, cron: str,
+                            timezone: str | ZoneInfo = "UTC", **options: "Unpack[ScheduleOptions]") -> None: ...
+    async def aset_schedule(self, tx: object, name: str, job: Job[Any] | str, payload: object = None, *, cron: str,
+                            timezone: str | ZoneInfo = "UTC", **options: "Unpack[ScheduleOptions]") -> None:
+        await adapt(ASYNC, tx, self._tables).run(Schedule.of(name, job, payload, cron, timezone, options).store)
+
+    def delete_schedule(self, tx: object, name: str) -> bool:
+        """Returns False if there is no such schedule. Jobs that it has already enqueued still run."""
+        check_name("schedule", name)
+        return adapt(SYNC, tx, self._tables).run(lambda sql: _schedules.delete(sql, name))
+
+    async def adelete_schedule(self, tx: object, name: str) -> bool:
+        check_name("schedule", name)
+        return await adapt(ASYNC, tx, self._tables).run(lambda sql: _schedules.delete(sql, name))
 
     def claim(self, tx: object, event: Event, consumer: str, source: str = "default") -> bool:
         """Writes the event's receipt to the inbox. Returns False for a duplicate, which you should skip."""
@@ -114,7 +276,8 @@ class Client:
                       kind: StepKind = "action") -> None:
         await self._aanswer(command, tx, lambda _: handler(), kind)
 
-    def inbox(self, connect: Connect[Tx]) -> Callable[[Callable[[Attempt, Tx], object]], Handler]:
+    def inbox(self, connect: Connect[Tx],
+              ) -> Callable[[Callable[[Attempt[P], Tx], object]], Callable[[Attempt[P]], object]]:
         """Decorates a handler so that its changes to the database happen once per job or message.
 
         The handler runs in a transaction that also stores a receipt. `connect` returns a context manager for a
@@ -123,8 +286,8 @@ class Client:
         """
         return functools.partial(in_transaction, self._tables, connect, self._once, self._aonce)
 
-    def saga_step(self, connect: Connect[Tx],
-                  kind: StepKind = "action") -> Callable[[Callable[[Attempt, Tx], object]], Handler]:
+    def saga_step(self, connect: Connect[Tx], kind: StepKind = "action",
+                  ) -> Callable[[Callable[[Attempt[P], Tx], object]], Callable[[Attempt[P]], object]]:
         """Decorates the handler of a saga command, so that `answer` runs it in a transaction. See `inbox`."""
         return functools.partial(in_transaction, self._tables, connect, functools.partial(self._answer, kind=kind),
                                  functools.partial(self._aanswer, kind=kind))
@@ -134,7 +297,7 @@ class Client:
         if driver.run(inbox.enter):
             try:
                 with driver.deferring_commits() as given:
-                    finished(handler(given))
+                    attempt._inbox_result = finished(handler(given))
                 driver.drive(inbox.leave)
             except Exception:
                 driver.drive(inbox.after_failure)
@@ -145,7 +308,7 @@ class Client:
         if await driver.run(inbox.enter):
             try:
                 async with driver.deferring_commits():
-                    finished(await handler(tx), awaited=True)
+                    attempt._inbox_result = finished(await handler(tx), awaited=True)
                 await driver.drive(inbox.leave)
             except Exception:
                 await driver.drive(inbox.after_failure)
@@ -197,39 +360,91 @@ class Client:
         _check_options(options, EventOptions)
         aggregate, is_binary = _aggregate_of(options), isinstance(payload, bytes)
         event = Event(str(uuid.UUID(str(options["id"]))) if options.get("id") else new_id(), type,
-                      payload if isinstance(payload, bytes) else _encode(payload), options.get("headers") or {},
+                      payload if isinstance(payload, bytes) else encode(payload), options.get("headers") or {},
                       aggregate, options.get("content_type") or ("application/octet-stream" if is_binary else JSON))
         kind, key = event.aggregate or (None, None)
         check_names(type=type or "", aggregate_type=kind, aggregate_id=key, content_type=event.content_type)
         if options.get("version") is not None and not aggregate:
             raise ValueError("version needs an aggregate.")
+        if options.get("version") is not None:
+            whole_number("version", options["version"], -2**63, 2**63 - 1)
         due, idempotency = Due.of(options.get("at"), options.get("delay")), _key_of(event, options)
         self._add_trace(event)
         return lambda sql: sql.emit(event, options.get("version"), due, idempotency)
 
-    def _enqueue(self, name: str, payload: object, options: JobOptions) -> Operation[str]:
-        _check_options(options, JobOptions)
-        event = Event(new_id(), name, _encode(payload), options.get("headers") or {})
-        job = NewJob(event, options.get("queue", "default"), Due.of(options.get("at"), options.get("delay")),
-                     options.get("unique_key"), options.get("serial_key"), options.get("priority", 0),
-                     options.get("max_attempts"))
-        if not re.fullmatch(r"[a-zA-Z0-9_.-]{1,64}", name) or not re.fullmatch(r"[a-z0-9_.-]{1,64}", job.queue):
-            raise ValueError("Job and queue names have 1 to 64 letters, digits, _, . or -. Queues are in lower case.")
-        if not -100 <= job.priority <= 100 or (job.max_attempts is not None and not 1 <= job.max_attempts <= 65):
-            raise ValueError("priority must be from -100 to 100, and max_attempts from 1 to 65.")
-        check_names(unique_key=job.unique_key, serial_key=job.serial_key)
-        idempotency = _key_of(event, options)
-        if idempotency and job.unique_key:
+    def _emit_many(self, type: str, payloads: Iterable[P], aggregate: AggregateOf[P],
+                   options: BatchOptions) -> Operation[list[str]]:
+        _check_options(options, BatchOptions)
+        check_names(type=type or "")
+        due = Due.of(options.get("at"), options.get("delay"))
+        template = Event("", type, b"", options.get("headers") or {})
+        self._add_trace(template)
+
+        def event_of(payload: P) -> Event:
+            own = _aggregate_of({"aggregate": aggregate(payload) if callable(aggregate) else aggregate})
+            if own:
+                check_names(aggregate_type=own[0], aggregate_id=own[1])
+            return Event(new_id(), type, encode(payload), template.headers, own)
+
+        events = _batch_of(payloads, event_of)
+        return lambda sql: _job_writes.emit_many(sql, events, due)
+
+    def _enqueue(self, job: Job[Any] | str, payload: object, options: JobOptions) -> Operation[str]:
+        new, key = self._new_job(job, payload, options)
+        return lambda sql: _job_writes.enqueue(sql, new, key)
+
+    def _try_enqueue(self, job: Job[Any] | str, payload: object, options: JobOptions) -> Operation[Enqueued]:
+        new, key = self._new_job(job, payload, options)
+        return lambda sql: _job_writes.try_enqueue(sql, new, key)
+
+    def _new_job(self, job: Job[Any] | str, payload: object, options: JobOptions) -> tuple[NewJob, Key | None]:
+        check_keywords(options, JobOptions)
+        new = new_job(job, payload, options_of(job, options))
+        if (key := _key_of(new.event, options)) and new.unique_key:
             raise ValueError("Give either an idempotency key or a unique key.")
-        self._add_trace(event)
-        return lambda sql: sql.enqueue(job, idempotency)
+        new.event.headers = new.headers()
+        self._add_trace(new.event)
+        return new, key
+
+    def _enqueue_many(self, job: Job[Any] | str, payloads: Iterable[object],
+                      options: JobBatchOptions) -> Operation[list[str]]:
+        check_keywords(options, JobBatchOptions)
+        new = new_job(job, None, options_of(job, options), is_template=True)
+        if new.unique_key is not None:
+            raise ValueError("A batch takes no unique_key, because its jobs would share it. Enqueue them one by one.")
+        template = new.event
+        template.headers = new.headers()
+        self._add_trace(template)
+        events = _batch_of(payloads, lambda each: Event(new_id(), template.type, body_of(job, each), template.headers))
+        return lambda sql: _job_writes.enqueue_many(sql, new, events)
 
 
-def _check_options(options: WriteOptions, known: type) -> None:
-    if unknown := options.keys() - known.__annotations__.keys():
-        raise TypeError(f"Unexpected keyword argument: {', '.join(sorted(unknown))}.")
-    if not all(isinstance(text, str) for header in (options.get("headers") or {}).items() for text in header):
-        raise ValueError("The names and values of headers must be strings.")
+def _batch_of(payloads: Iterable[P], event_of: Callable[[P], Event]) -> list[Event]:
+    if isinstance(payloads, str | bytes | Mapping):
+        raise TypeError(f"payloads must be a list of payloads, not {type(payloads).__name__}.")
+    events, size = list[Event](), 0
+    for payload in payloads:
+        events.append(event_of(payload))
+        size += len(events[-1].body)
+        if len(events) > MAX_BATCH_ROWS or size > MAX_BATCH_BYTES:
+            raise ValueError("One call can write up to 100,000 payloads with 64 MiB in total. Split the batch.")
+    return events
+
+
+def _of_job(steps: Callable[[Statements, str], Steps[P]], job_id: object) -> Operation[P]:
+    checked = _job_rows.checked_id(job_id)
+    return lambda sql: steps(sql, checked)
+
+
+def _reschedule(job_id: object, delay: Duration | None, at: datetime | None) -> Operation[bool]:
+    if (due := Due.of(at, delay)) is None:
+        raise ValueError("Give either a delay or a datetime with a time zone. With delay=0, the job is due now.")
+    return _of_job(functools.partial(_job_rows.reschedule, due=due), job_id)
+
+
+def _check_options(options: BatchOptions, known: type) -> None:
+    check_keywords(options, known)
+    check_headers(options.get("headers"))
 
 
 def _aggregate_of(options: EventOptions) -> tuple[str, str] | None:
@@ -241,10 +456,6 @@ def _aggregate_of(options: EventOptions) -> tuple[str, str] | None:
     if aggregate[1] is None:
         raise ValueError("The aggregate's id is None. If the database generates it, flush or save the row first.")
     return aggregate[0], str(aggregate[1])
-
-
-def _encode(payload: object) -> bytes:
-    return b"{}" if payload is None else to_json(payload).encode()
 
 
 def _key_of(event: Event, options: WriteOptions) -> Key | None:

@@ -121,8 +121,8 @@ def deferred_in_sqlalchemy(target: Any) -> Iterator[object]:
         raise
 
 
-class SqliteProxy:
-    """Stands for a connection of sqlite3, whose methods cannot be overridden on the object."""
+class Proxy:
+    """Stands for a connection of sqlite3 or psycopg2, whose methods cannot be overridden on the object."""
 
     def __init__(self, connection: Any, methods: dict[str, Callable[..., None]]) -> None:
         vars(self).update(methods, _connection=connection)
@@ -137,12 +137,14 @@ class SqliteProxy:
     def __setattr__(self, name: str, value: object) -> None:
         setattr(self._connection, name, value)
 
-    def __enter__(self) -> "SqliteProxy":
+    def __enter__(self) -> "Proxy":
         return self
 
     def __exit__(self, error_type: type | None, *_: object) -> None:
         (self.rollback if error_type else self.commit)()
 
+
+class SqliteProxy(Proxy):
     def executescript(self, script: str) -> Any:
         """The original commits first."""
         import sqlite3  # Some builds of Python lack it.

@@ -16,7 +16,7 @@ from contextlib import (
 from typing import Any, TypeVar, cast
 
 from ._database_errors import explained
-from ._deferral import SqliteProxy, deferred_in_psycopg, deferred_in_sqlalchemy, replaced, savepoint_methods
+from ._deferral import Proxy, SqliteProxy, deferred_in_psycopg, deferred_in_sqlalchemy, replaced, savepoint_methods
 from ._errors import Error, NoTransaction
 from ._statements import INSERT_IGNORE, Dialect, Rows, Statements, Steps
 
@@ -110,6 +110,15 @@ class Driver:
             raise no_transaction(self.advice)
         return self.drive(operation)
 
+    def is_busy(self) -> bool:
+        """Unlike `in_transaction`, this never takes SQLite's write lock."""
+        return self.in_transaction()
+
+    def run_anywhere(self, operation: Operation[T]) -> T:
+        """Runs in the open transaction if there is one, and otherwise leaves none open."""
+        with nullcontext() if self.is_busy() else self.begin():
+            return self.drive(operation)
+
     def drive(self, operation: Operation[T]) -> T:
         """Like `run`, without asking whether a transaction is open."""
         steps = operation(Statements(self.dialect, self.tables))
@@ -169,6 +178,10 @@ class Sqlite(Driver):
     def placeholders(self, sql: str) -> str:
         return sql
 
+    def run_anywhere(self, operation: Operation[T]) -> T:
+        with nullcontext() if self.is_busy() else self.bracket("BEGIN", "COMMIT", "ROLLBACK"):
+            return self.drive(operation)
+
     @contextmanager
     def deferring_commits(self) -> Iterator[object]:
         with savepoint_methods(self.execute) as methods:
@@ -224,6 +237,38 @@ class Psycopg(Driver):
     savepoint = begin
 
 
+class Psycopg2(Driver):
+    dialect = "postgres"
+    advice = "Turn autocommit off, or use a `with connection:` block."
+
+    def in_transaction(self) -> bool:
+        return bool(self.connection.info.transaction_status != PSYCOPG_IDLE)
+
+    def cursor(self) -> Any:
+        return self.connection.cursor(cursor_factory=importlib.import_module("psycopg2.extensions").cursor)
+
+    def run(self, operation: Operation[T]) -> T:
+        if not self.in_transaction():  # psycopg2 has no call that begins a transaction. Its next statement does.
+            self.execute("SELECT 1")
+        return super().run(operation)
+
+    @contextmanager
+    def begin(self) -> Iterator[None]:
+        autocommit, self.connection.autocommit = self.connection.autocommit, False
+        try:
+            yield
+            self.connection.commit()
+        finally:
+            if not self.connection.closed:
+                self.connection.rollback()
+                self.connection.autocommit = autocommit
+
+    @contextmanager
+    def deferring_commits(self) -> Iterator[object]:
+        with savepoint_methods(self.execute) as methods:
+            yield Proxy(self.connection, methods)
+
+
 class Django(Driver):
     advice = "Use a `with transaction.atomic():` block."
 
@@ -233,8 +278,11 @@ class Django(Driver):
         super().__init__(connection, tables)
         self.dialect = DIALECTS[connection.vendor]
 
+    def is_busy(self) -> bool:
+        return bool(self.connection.in_atomic_block or not self.connection.get_autocommit())
+
     def in_transaction(self) -> bool:
-        if not self.connection.in_atomic_block and self.connection.get_autocommit():
+        if not self.is_busy():
             return False
         if self.dialect == "sqlite" and not self.connection.connection.in_transaction:
             self.execute("BEGIN IMMEDIATE")  # A savepoint outside of a transaction would commit by itself.
@@ -259,8 +307,11 @@ class SqlAlchemy(Driver):
     def bind(self) -> Any:
         return self.connection if hasattr(self.connection, "dialect") else self.connection.connection()
 
+    def is_busy(self) -> bool:
+        return bool(self.connection.in_transaction())
+
     def in_transaction(self) -> bool:
-        if not self.connection.in_transaction():
+        if not self.is_busy():
             return False
         bind = self.bind()
         raw = bind.connection.dbapi_connection
@@ -318,6 +369,13 @@ class AsyncPsycopg:
             raise no_transaction("Use an `async with connection.transaction():` block.")
         return await self.drive(operation)
 
+    async def is_busy(self) -> bool:
+        return await self.in_transaction()
+
+    async def run_anywhere(self, operation: Operation[T]) -> T:
+        async with nullcontext() if await self.is_busy() else self.savepoint():
+            return await self.drive(operation)
+
     async def drive(self, operation: Operation[T]) -> T:
         steps = operation(Statements("postgres", self.tables))
         try:
@@ -343,6 +401,24 @@ class AsyncPsycopg:
         return aunsuppressed(self.connection.transaction())
 
 
+class Asyncpg(AsyncPsycopg):
+    async def in_transaction(self) -> bool:
+        return bool(self.connection.is_in_transaction())
+
+    async def execute(self, sql: str, values: tuple[object, ...]) -> Rows:
+        numbers = itertools.count(1)
+        rows = await self.connection.fetch(re.sub(r"\?", lambda _: f"${next(numbers)}", sql), *values)
+        return [tuple(row) for row in rows]
+
+    def deferring_commits(self) -> AbstractAsyncContextManager[object]:
+        """asyncpg has no `commit`, and a handler's own `transaction()` is a savepoint."""
+        return nullcontext()
+
+    def transaction(self) -> AbstractAsyncContextManager[object]:
+        require_idle(self.connection.is_in_transaction())
+        return self.savepoint()
+
+
 class AsyncSqlAlchemy:
     """An AsyncSession or an AsyncConnection."""
 
@@ -351,8 +427,17 @@ class AsyncSqlAlchemy:
         self.sync = SqlAlchemy(getattr(connection, "sync_session", None) or connection.sync_connection, tables)
         self.dialect = self.sync.dialect
 
+    async def in_transaction(self) -> bool:
+        return bool(await self.connection.run_sync(lambda _: self.sync.in_transaction()))
+
     async def run(self, operation: Operation[T]) -> T:
         return cast(T, await self.connection.run_sync(lambda _: self.sync.run(operation)))
+
+    async def is_busy(self) -> bool:
+        return self.sync.is_busy()
+
+    async def run_anywhere(self, operation: Operation[T]) -> T:
+        return cast(T, await self.connection.run_sync(lambda _: self.sync.run_anywhere(operation)))
 
     async def drive(self, operation: Operation[T]) -> T:
         return cast(T, await self.connection.run_sync(lambda _: self.sync.drive(operation)))
@@ -378,30 +463,40 @@ class AsyncSqlAlchemy:
         return cast(AbstractAsyncContextManager[object], self.connection.begin_nested())
 
 
+AsyncDriver = AsyncPsycopg | AsyncSqlAlchemy
 SYNC: dict[str, type[Driver]] = {
     "sqlite3.Connection": Sqlite, "pymysql.Connection": PyMysql, "psycopg.Connection": Psycopg,
-    "django.BaseDatabaseWrapper": Django, "django.ConnectionProxy": Django,
+    "psycopg2.connection": Psycopg2, "django.BaseDatabaseWrapper": Django, "django.ConnectionProxy": Django,
     "sqlalchemy.Session": SqlAlchemy, "sqlalchemy.Connection": SqlAlchemy}
-ASYNC: dict[str, Callable[[Any, str], AsyncPsycopg | AsyncSqlAlchemy]] = {
-    "psycopg.AsyncConnection": AsyncPsycopg,
+ASYNC: dict[str, Callable[[Any, str], AsyncDriver]] = {
+    "psycopg.AsyncConnection": AsyncPsycopg, "asyncpg.Connection": Asyncpg, "asyncpg.PoolConnectionProxy": Asyncpg,
     "sqlalchemy.AsyncSession": AsyncSqlAlchemy, "sqlalchemy.AsyncConnection": AsyncSqlAlchemy}
 
 
-def adapt(adapters: Mapping[str, Callable[[Any, str], T]], tx: Any, tables: str) -> T:
+def try_adapt(adapters: Mapping[str, Callable[[Any, str], T]], tx: Any, tables: str) -> T | None:
     for base in tx.__class__.__mro__:
         name = f"{base.__module__.partition('.')[0]}.{base.__name__}"
         if name in adapters:
             return adapters[name](tx, tables)
         if name in ("sqlalchemy.scoped_session", "sqlalchemy.async_scoped_session"):
-            return adapt(adapters, tx(), tables)
+            return try_adapt(adapters, tx(), tables)
+    return None
+
+
+def adapt(adapters: Mapping[str, Callable[[Any, str], T]], tx: Any, tables: str) -> T:
+    if driver := try_adapt(adapters, tx, tables):
+        return driver
     raise TypeError(f"Expected one of {', '.join(adapters)}, but got {type(tx).__name__}."
-                    " Asynchronous connections need aemit, aenqueue, aclaim and aanswer.")
+                    " Asynchronous connections need the calls that start with an extra a, such as aenqueue.")
 
 
 @contextmanager
 def django_connection(using: str = "default") -> Iterator[Any]:
     """The `connect` argument for Django. Like a request, it drops a connection that is broken or too old."""
     connection = importlib.import_module("django.db").connections[using]
+    if connection.in_atomic_block:  # The check would close the connection of a TestCase.
+        yield connection
+        return
     connection.close_if_unusable_or_obsolete()
     try:
         yield connection

@@ -7,7 +7,7 @@ import json
 import os
 import time
 import uuid
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import cached_property
@@ -55,11 +55,11 @@ def content_hash(event: Event, *, with_headers: bool) -> bytes:
     return hashlib.sha256(b"".join(parts)).digest()
 
 
-def to_json(value: object) -> str:
-    return json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_to_string)
+def json_encoder(convert: Callable[[object], object]) -> json.JSONEncoder:
+    return json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=convert)
 
 
-def _to_string(value: object) -> str:
+def to_string(value: object) -> str:
     """Converts the column types that JSON lacks. A Decimal becomes a string, because a float would lose digits."""
     if isinstance(value, datetime.date | datetime.time):
         return value.isoformat()
@@ -68,11 +68,15 @@ def _to_string(value: object) -> str:
     raise TypeError(f"A value of type {type(value).__name__} cannot be written as JSON. Convert it first.")
 
 
+to_json = json_encoder(to_string).encode
+
+
 def new_id() -> str:
     """A UUIDv7 with the fraction of the millisecond in it, so that jobs sort in the order of writing."""
     whole, nanoseconds = divmod(time.time_ns(), 1_000_000)
     random = int.from_bytes(os.urandom(8), "big") >> 2
-    return str(uuid.UUID(int=whole << 80 | 7 << 76 | nanoseconds * 4096 // 1_000_000 << 64 | 2 << 62 | random))
+    text = f"{whole << 80 | 7 << 76 | nanoseconds * 4096 // 1_000_000 << 64 | 2 << 62 | random:032x}"
+    return f"{text[:8]}-{text[8:12]}-{text[12:16]}-{text[16:20]}-{text[20:]}"
 
 
 class Verifier(Protocol):

@@ -45,12 +45,13 @@ class Session:
         self.missing: set[str] = set()
         self.ready = self.closed = False
 
-    async def serve(self, input: IO[bytes], output: IO[bytes], concurrency: int) -> None:
+    async def serve(self, input: IO[bytes], output: IO[bytes], concurrency: int, schedules: list[Frame]) -> None:
         reader = asyncio.StreamReader(limit=sys.maxsize // 4)
         reading, _ = await self.loop.connect_read_pipe(lambda: asyncio.StreamReaderProtocol(reader), input)
         self.writer, _ = await self.loop.connect_write_pipe(asyncio.Protocol, output)
         self.output.insert(0, encode({"type": "hello", "protocol": 1, "concurrency": concurrency, "ping": True,
-                                      "pid": None if self.keep_process else os.getpid()}))
+                                      "pid": None if self.keep_process else os.getpid(),
+                                      "schedules": schedules or None}))
         self.flush()
         try:
             while (line := await self.read_line(reader)).endswith(b"\n"):

@@ -5,8 +5,9 @@ its error, so that synchronous and asynchronous drivers share it.
 """
 
 import hashlib
+import json
 import re
-from collections.abc import Generator
+from collections.abc import Generator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timezone
@@ -22,11 +23,11 @@ Statement = tuple[str, tuple[object, ...]]
 Steps = Generator[Statement, Rows, T]
 StepKind = Literal["action", "undo", "question"]
 
-RETRY_DELAYS_MS = (1000, 5000, 30_000, 120_000, 600_000)
 MAX_DELAY_MS = 10 * 365 * 86_400_000
 CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
 INSERT_IGNORE = "INSERT IGNORE"
 """Its result is the driver's row count. MySQL's row_count() is lost when a driver pings between two statements."""
+EVENT_COLUMNS = "id, type, payload, payload_bytes, headers, aggregate_type, aggregate_id, content_type"
 UNFINISHED_HASH = bytes(32)
 UNFINISHED_CODE = "postrider:unfinished"
 # PostgreSQL runs a held cursor's query at COMMIT. This one fails, so the transaction rolls back instead.
@@ -37,6 +38,8 @@ COMMIT_GUARD = ("DECLARE {} CURSOR WITH HOLD FOR"
 def check_names(**names: str | None) -> None:
     """MySQL's INSERT IGNORE would cut a long name instead of refusing it."""
     for what, name in names.items():
+        if not isinstance(name, str | None):
+            raise TypeError(f"{what} must be a string, not {type(name).__name__}.")
         if name is not None and (not 0 < len(name.encode()) <= 255 or CONTROL_CHARACTER.search(name)):
             raise ValueError(f"{what} must have 1 to 255 bytes and no control characters.")
 
@@ -54,6 +57,10 @@ class Due(NamedTuple):
         if delay is not None and not 0 <= milliseconds(delay) <= MAX_DELAY_MS:
             raise ValueError("delay must be between 0 and 10 years.")
         return None if at is None and delay is None else cls(at, milliseconds(delay or 0))
+
+    def utc_text(self) -> str:
+        assert self.at
+        return self.at.astimezone(timezone.utc).replace(tzinfo=None).isoformat(timespec="microseconds")
 
 
 class Receipt(NamedTuple):
@@ -75,6 +82,20 @@ class Reply(NamedTuple):
     payload: str = "{}"
 
 
+class Policy(NamedTuple):
+    """The options that say how a job runs, with the names of their columns."""
+
+    retry_delays: Sequence[int]
+    timeout_ms: int
+    timeout_limit_ms: int
+    on_worker_death: str
+    max_deaths: int
+    serial_limit: int | None
+    hooks: dict[str, str] | None
+    is_basic: bool
+    """True if `max_attempts` and `serial_key` imply all of this."""
+
+
 @dataclass
 class NewJob:
     event: Event
@@ -84,6 +105,14 @@ class NewJob:
     serial_key: str | None
     priority: int
     max_attempts: int | None
+    policy: Policy
+    replace: bool = False
+    jitter_percent: int = 0
+
+    def headers(self) -> dict[str, str]:
+        """The event's headers and the jitter, which is no part of the content that an idempotency key covers."""
+        return {**self.event.headers, **({"postrider-retry-jitter": str(self.jitter_percent)}
+                                         if self.jitter_percent else {})}
 
 
 @dataclass
@@ -101,14 +130,26 @@ class Statements:
         if due is None:
             return "NULL", ()
         if due.at is not None:
-            text = due.at.astimezone(timezone.utc).replace(tzinfo=None).isoformat(timespec="microseconds")
-            return self.cast("timestamptz"), (text if self.dialect == "mysql" else text + "Z",)
+            return self.cast("timestamptz"), (due.utc_text() + ("" if self.dialect == "mysql" else "Z"),)
         if self.dialect == "mysql":
             return "utc_timestamp(6) + INTERVAL ? MICROSECOND", (due.delay_ms * 1000,)
         seconds = (f"{due.delay_ms / 1000:.3f} seconds",)
         if self.dialect == "postgres":
             return f"clock_timestamp() + {self.cast('interval')}", seconds
         return "strftime('%Y-%m-%dT%H:%M:%f', 'now', ?) || '000Z'", seconds
+
+    def time_text(self, expression: str) -> str:
+        """Selects a time as a string for `time_of`, because drivers and ORMs convert times in different ways."""
+        if self.dialect == "postgres":
+            return f"""to_char({expression} AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS.US')"""
+        return f"CAST({expression} AS CHAR)" if self.dialect == "mysql" else expression
+
+    def earlier(self, column: str, delay_ms: int) -> str:
+        """An expression for the column's time minus the delay."""
+        if self.dialect == "sqlite":
+            return f"strftime('%Y-%m-%dT%H:%M:%f', {column}, '-{delay_ms / 1000:.3f} seconds') || '000Z'"
+        return f"{column} - INTERVAL " + (f"{delay_ms * 1000} MICROSECOND" if self.dialect == "mysql"
+                                          else f"'{delay_ms / 1000:.3f} seconds'")
 
     def insert_if_absent(self, target: str, values: tuple[object, ...]) -> Steps[bool]:
         """Waits for an open transaction that has inserted the same key."""
@@ -189,14 +230,15 @@ class Statements:
         return event.id
 
     def event_insert(self, event: Event, version: int | None, due: Due | None) -> Statement:
-        lock, lock_values = "", list[str]()
+        xid, lock, lock_values = "", "", list[str]()
         if event.aggregate and self.dialect == "postgres":
-            lock = f" FROM {self.tables}outbox_lock_aggregate(hashtext(?))"
+            xid = ", xid"  # It tells the insert trigger that the event has been checked.
+            lock = f", pg_current_xact_id() FROM {self.tables}outbox_lock_aggregate(hashtext(?))"
             lock_values.append("/".join(event.aggregate))
         column, payload = payload_column(event)
         time, time_values = self.time(due)
         return (f"INSERT INTO {self.tables}outbox_events (id, type, aggregate_type, aggregate_id, aggregate_version,"
-                f" content_type, headers, {column}, available_at)"
+                f" content_type, headers, {column}, available_at{xid})"
                 f" SELECT {self.cast('uuid')}, ?, ?, ?, ?, ?, ?, ?, {time}{lock}",
                 (event.id, event.type, *(event.aggregate or (None, None)), version, event.content_type,
                  headers_column(event), payload, *time_values, *lock_values))
@@ -219,42 +261,59 @@ class Statements:
         if key and not (yield from self.insert_if_absent(*self.key_row(key, event.id))):
             return (yield from self.earlier_job(key))
         if job.unique_key is not None and self.dialect == "mysql":
-            # An insert that meets the key would lock the end of the table. The subquery locks no gap.
-            rows = yield (f"SELECT id FROM {self.tables}outbox_deliveries WHERE id = (SELECT id FROM"
-                          f" {self.tables}outbox_deliveries WHERE job = ? AND open_unique_key = ?)"
-                          " AND status IN ('pending', 'dispatched') LOCK IN SHARE MODE", (event.type, job.unique_key))
-            if rows:
-                return text_of(rows[0][0])
-        if (yield from self.insert_job(job)):
-            return event.id
+            # An insert that meets the key would lock the end of the table.
+            if earlier := (yield from self.visible_open_job(job, "LOCK IN SHARE MODE")):
+                return earlier
+        yield self.events_insert([event], "routed_at", Due())
+        target, values = self.jobs_target(job, [event.id])
+        if job.unique_key is None:
+            yield f"INSERT INTO {self.tables}{target}", values
+        elif not (yield from self.insert_if_absent(target, values)):
+            earlier = yield from self.open_job(job)
+            yield "ROLLBACK TO SAVEPOINT postrider_write", ()
+            return earlier
+        return event.id
+
+    def visible_open_job(self, job: NewJob, lock: str) -> Steps[str | None]:
+        """On MySQL, locks the open job with the unique key if the snapshot has one. The subquery locks no gap."""
+        rows = yield (f"SELECT id FROM {self.tables}outbox_deliveries WHERE id = (SELECT id FROM"
+                      f" {self.tables}outbox_deliveries WHERE job = ? AND open_unique_key = ?)"
+                      f" AND status IN ('pending', 'dispatched') {lock}", (job.event.type, job.unique_key))
+        return text_of(rows[0][0]) if rows else None
+
+    def open_job(self, job: NewJob) -> Steps[str]:
+        """Returns the job whose unique key has prevented an insert."""
         is_open = ("open_unique_key = ?" if self.dialect == "mysql"
                    else "unique_key = ? AND status IN ('pending', 'dispatched')")
         job_id, = yield from self.select_latest(
-            f"SELECT id FROM {self.tables}outbox_deliveries WHERE job = ? AND {is_open}", (event.type, job.unique_key))
-        yield "ROLLBACK TO SAVEPOINT postrider_write", ()
+            f"SELECT id FROM {self.tables}outbox_deliveries WHERE job = ? AND {is_open}",
+            (job.event.type, job.unique_key))
         return text_of(job_id)
 
-    def insert_job(self, job: NewJob) -> Steps[bool]:
-        """Returns False if an open job has the unique key."""
-        event = job.event
-        now, now_values = self.time(Due())
-        yield (f"INSERT INTO {self.tables}outbox_events (id, type, headers, payload, routed_at)"
-               f" VALUES (?, ?, ?, ?, {now})",
-               (event.id, event.type, headers_column(event), event.body.decode(), *now_values))
-        retries = len(RETRY_DELAYS_MS) if job.max_attempts is None else job.max_attempts - 1
-        delays = [RETRY_DELAYS_MS[min(retry, len(RETRY_DELAYS_MS) - 1)] for retry in range(retries)]
-        time, time_values = self.time(job.due or Due())
-        target = ("outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, timeout_ms,"
-                  " timeout_limit_ms, on_worker_death, max_deaths, job, queue, retry_delays, priority, unique_key,"
-                  " serial_key, serial_limit, available_at)"
-                  " SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', 600000, 86400000,"
-                  f" 'retry', 2, type, ?, ?, ?, ?, ?, ?, {time} FROM {self.tables}outbox_events WHERE id = ?")
-        values = (job.queue, to_json(delays), job.priority, job.unique_key, job.serial_key,
-                  1 if job.serial_key else None, *time_values, event.id)
-        if job.unique_key is not None:
-            return (yield from self.insert_if_absent(target, values))
-        yield f"INSERT INTO {self.tables}{target}", values
-        return True
+    def events_insert(self, events: Sequence[Event], time_column: str, due: Due | None) -> Statement:
+        """On MySQL and SQLite, inserts JSON events that have the same headers."""
+        (time, time_values), headers = self.time(due), headers_column(events[0])
+        return (f"INSERT INTO {self.tables}outbox_events (id, type, aggregate_type, aggregate_id, headers, payload,"
+                f" {time_column}) VALUES " + ", ".join([f"(?, ?, ?, ?, ?, ?, {time})"] * len(events)),
+                tuple(value for event in events for value in (
+                    event.id, event.type, *(event.aggregate or (None, None)), headers, event.body.decode(),
+                    *time_values)))
+
+    def jobs_target(self, job: NewJob, event_ids: Sequence[str]) -> Statement:
+        """On MySQL and SQLite, the rest of an INSERT that gives each of the events a job."""
+        policy, (time, time_values) = job.policy, self.time(job.due or Due())
+        # A scan would lock other events.
+        hint = f" FORCE INDEX ({self.tables.rpartition('.')[2]}outbox_events_id_key)" * (
+            self.dialect == "mysql" and len(event_ids) > 1)
+        return ("outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, job, queue,"
+                " priority, unique_key, serial_key, retry_delays, timeout_ms, timeout_limit_ms, on_worker_death,"
+                " max_deaths, serial_limit, hooks, available_at)"
+                " SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', type,"
+                f" ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, {time} FROM {self.tables}outbox_events{hint}"
+                f" WHERE id IN ({', '.join('?' * len(event_ids))})",
+                (job.queue, job.priority, job.unique_key, job.serial_key, to_json(policy.retry_delays),
+                 policy.timeout_ms, policy.timeout_limit_ms, policy.on_worker_death, policy.max_deaths,
+                 policy.serial_limit, policy.hooks and to_json(policy.hooks), *time_values, *event_ids))
 
     def claim(self, receipt: Receipt) -> Steps[bool]:
         check_names(consumer=receipt.consumer, source=receipt.source, message_id=receipt.message_id)
@@ -322,6 +381,18 @@ def partly_committed(repair: str) -> Fail:
 
 def text_of(value: object) -> str:
     return value.decode() if isinstance(value, bytes | bytearray) else str(value)
+
+
+def time_of(value: object) -> datetime:
+    return datetime.fromisoformat(text_of(value).removesuffix("Z")).replace(tzinfo=timezone.utc)
+
+
+def event_of(row: Sequence[Any]) -> Event:
+    """Reads the EVENT_COLUMNS."""
+    event_id, event_type, text, binary, headers, kind, key, content_type = row
+    body = text.encode() if isinstance(text, str) else bytes(text or binary or b"")
+    return Event(text_of(event_id), event_type, body, json.loads(headers or "{}"), (kind, key) if kind else None,
+                 content_type)
 
 
 def headers_column(event: Event) -> str | None:

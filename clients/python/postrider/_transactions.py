@@ -5,11 +5,11 @@ import functools
 import inspect
 import threading
 import weakref
-from collections.abc import Awaitable, Callable, Iterator
-from contextlib import AsyncExitStack, ExitStack, contextmanager, suppress
+from collections.abc import Awaitable, Callable, Iterator, Mapping
+from contextlib import AsyncExitStack, ExitStack, contextmanager, nullcontext, suppress
 from typing import Any
 
-from ._drivers import ASYNC, SYNC, adapt, aunsuppressed, unsuppressed
+from ._drivers import ASYNC, SYNC, Django, adapt, aunsuppressed, try_adapt, unsuppressed
 from ._errors import Error
 from ._progress import HeldProgress
 from ._worker import Attempt, Handler
@@ -20,10 +20,16 @@ _sqlite_turn = threading.RLock()
 
 
 def slots_of(connect: Callable[[], Any], semaphore: Callable[[int], Any]) -> Any:
-    """Leaves one connection of a psycopg pool free, or handlers that also query the pool would wait for each other."""
+    """Leaves one connection of a pool free, or handlers that also query the pool would wait for each other."""
     pool = getattr(connect, "__self__", None)
-    size = getattr(pool, "max_size", None)
+    size = pool.get_max_size() if pool and hasattr(pool, "get_max_size") else getattr(pool, "max_size", None)
     return _slots.setdefault(pool, semaphore(max(size - 1, 1))) if isinstance(size, int) and size > 0 else None
+
+
+def connection_for(attempt: Attempt, connect: Callable[[], Any], adapters: Mapping[str, Any]) -> Any:
+    """A test's own connection replaces `connect`. Django needs no such help, and `connect` may name another alias."""
+    driver = try_adapt(adapters, attempt._test_connection, "")
+    return connect() if driver is None or isinstance(driver, Django) else nullcontext(attempt._test_connection)
 
 
 @contextmanager
@@ -45,12 +51,13 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
         with ExitStack() as stack:
             if slots:
                 stack.enter_context(slots)
-            tx = stack.enter_context(unsuppressed(connect()))
+            tx = stack.enter_context(unsuppressed(connection_for(attempt, connect, SYNC)))
             driver = adapt(SYNC, tx, tables)
             if driver.dialect == "sqlite":
                 stack.enter_context(_sqlite_turn)
             held = HeldProgress(attempt, driver.dialect)
-            with holding_progress(attempt, held), driver.transaction():
+            joins = attempt._joins_transaction and driver.in_transaction()
+            with holding_progress(attempt, held), driver.savepoint() if joins else driver.transaction():
                 run(attempt, tx, functools.partial(handler, attempt))
         if held.fields:
             with suppress(Error):  # The work is committed, whatever becomes of its progress.
@@ -60,11 +67,12 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
         async with AsyncExitStack() as stack:
             if slots:
                 await stack.enter_async_context(slots)
-            tx = await stack.enter_async_context(aunsuppressed(connect()))
+            tx = await stack.enter_async_context(aunsuppressed(connection_for(attempt, connect, ASYNC)))
             driver = adapt(ASYNC, tx, tables)
             held = HeldProgress(attempt, driver.dialect)
+            joins = attempt._joins_transaction and await driver.in_transaction()
             with holding_progress(attempt, held):
-                async with driver.transaction():
+                async with driver.savepoint() if joins else driver.transaction():
                     await arun(attempt, tx, functools.partial(handler, attempt))
         if held.fields:
             with suppress(Error):

@@ -2,27 +2,49 @@
 
 import asyncio
 import base64
+import inspect
 import os
 import subprocess
 import threading
 from collections.abc import Callable, Sequence
 from functools import cached_property
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 from . import _program
-from ._calls import Frame
+from ._calls import Frame, is_async
 from ._errors import Duration, Error, ProgramError, milliseconds
-from ._event import Event, content_hash
+from ._event import Event, content_hash, to_json
+from ._jobs import Job, name_of
+from ._pipeline import ErrorHook, Middleware, Pipeline
 from ._process import JOBS_WERE_RELEASED, StopSignals, is_imported_by_multiprocessing, take_standard_streams
 from ._progress import HeldProgress
+from ._schedules import Schedule, ScheduleOptions
 from ._session import Session
 from ._statements import Receipt
 
 MAX_CHECKPOINT_BYTES = 64 * 1024
+MAX_SCHEDULES, MAX_SCHEDULES_BYTES = 1000, 900_000
+
+if TYPE_CHECKING:  # A default needs Python 3.13, but type checkers bring this module with them.
+    from typing import Unpack
+    from zoneinfo import ZoneInfo
+
+    import typing_extensions
+
+    AttemptPayload = typing_extensions.TypeVar("AttemptPayload", default=Any)
+else:
+    AttemptPayload = TypeVar("AttemptPayload")
 
 
-class Attempt(Event):
+class Attempt(Event, Generic[AttemptPayload]):
     """One run of a handler, together with the job's or the message's event."""
+
+    if TYPE_CHECKING:
+        payload: AttemptPayload
+    _joins_transaction = False
+    """True in a test, where `inbox` may use a transaction that is already open."""
+    _test_connection: object = None
+    _inbox_result: object = None
 
     def __init__(self, run: Frame, session: Session) -> None:
         event = run["event"]
@@ -31,6 +53,9 @@ class Attempt(Event):
         super().__init__(event["id"], event["type"], body, event["headers"], aggregate, event["content_type"])
         self.number: int = run["attempt"]
         self.is_last: bool = run["last_attempt"]
+        self.job: str | None = run.get("job")
+        """The name of the job. Like `queue`, it is None for a message."""
+        self.queue: str | None = run.get("queue")
         self.job_id: str | None = run.get("delivery_id")
         """The same in every attempt of a job, and None for a message."""
         self.checkpoint: str | None = run.get("checkpoint")
@@ -74,13 +99,19 @@ class Attempt(Event):
             if held.keep(percent=percent, note=note, checkpoint=checkpoint, extend=extend):
                 return not self.cancelled.is_set()
             checkpoint = None
-        async with self._one_update:
-            state = await self._session.ask({
-                "type": "update", "id": self._run["id"], "percent": percent, "note": note and note[:200],
-                "checkpoint": checkpoint, "extend_ms": None if extend is None else milliseconds(extend)})
+        state = await self._ask({"percent": percent, "note": note and note[:200], "checkpoint": checkpoint,
+                                 "extend_ms": None if extend is None else milliseconds(extend)})
         if state.get("error"):
             raise Error(state["error"])
         return bool(state.get("current") and not state.get("cancel_requested"))
+
+    async def _ask(self, fields: Frame) -> Frame:
+        async with self._one_update:
+            return await self._session.ask({"type": "update", "id": self._run["id"], **fields})
+
+    def _result_of(self, returned: object) -> object:
+        """A function that `inbox` has decorated returns None, and leaves the handler's result here."""
+        return self._inbox_result if returned is None else returned
 
     def _describe(self) -> str:
         subject = f"Job {self._run['job']} {self.job_id}" if self.job_id else f"Message {self.type!r} {self.id!r}"
@@ -89,6 +120,8 @@ class Attempt(Event):
 
 Handler = Callable[[Attempt], object]
 H = TypeVar("H", bound=Handler)
+P = TypeVar("P")
+R = TypeVar("R")
 
 
 class Worker:
@@ -106,10 +139,69 @@ class Worker:
         self._concurrency, self._names, self._keep_process = concurrency, (schema, prefix), keep_process
         self._handlers: dict[tuple[str, str], Handler] = {}
         self._sessions: set[Session] = set()
+        self._pipeline = Pipeline()
+        self._schedules: dict[str, Schedule] = {}
 
-    def job(self, name: str) -> Callable[[H], H]:
-        """Registers the handler of a job."""
-        return lambda handler: self._register("job", name, handler)
+    @overload
+    def job(self, name: Job[P], *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
+            **options: "Unpack[ScheduleOptions]",
+            ) -> Callable[[Callable[[Attempt[P]], R]], Callable[[Attempt[P]], R]]: ...
+    @overload
+    def job(self, name: str, *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
+            **options: "Unpack[ScheduleOptions]") -> Callable[[H], H]: ...
+    def job(self, name: Job[Any] | str, *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
+            **options: "Unpack[ScheduleOptions]") -> Callable[[H], H]:
+        """Registers the handler of a job. With a definition, the attempt's payload has the definition's type.
+
+        With `cron`, it also calls `schedule` with the job's name, the time zone and the options.
+        """
+        text = name_of(name)
+        if cron is None and (options or timezone):
+            raise TypeError("Only a handler with `cron` takes options. A job's options are stored when it is enqueued,"
+                            f" so give them to enqueue or to a definition: postrider.Job({text!r}, timeout=30).")
+        if cron is not None:
+            self._declare(Schedule.of(text, name, None, cron, timezone or "UTC", options))
+
+        def register(handler: H) -> H:
+            self._register("job", text, handler)
+            if isinstance(name, Job):
+                self._pipeline.definitions[text] = name
+            return handler
+
+        return register
+
+    @overload
+    def schedule(self, name: str, job: Job[P], payload: P, *, cron: str, timezone: "str | ZoneInfo" = "UTC",
+                 **options: "Unpack[ScheduleOptions]") -> None: ...
+    @overload
+    def schedule(self, name: str, job: Job[None] | str, *, cron: str, timezone: "str | ZoneInfo" = "UTC",
+                 **options: "Unpack[ScheduleOptions]") -> None: ...
+    @overload
+    def schedule(self, name: str, job: str, payload: object, *, cron: str, timezone: "str | ZoneInfo" = "UTC",
+                 **options: "Unpack[ScheduleOptions]") -> None: ...
+    def schedule(self, name: str, job: Job[Any] | str, payload: object = None, *, cron: str,
+                 timezone: "str | ZoneInfo" = "UTC", **options: "Unpack[ScheduleOptions]") -> None:
+        """Declares a schedule, which enqueues the job once at each of its times, however many workers declare it."""
+        self._declare(Schedule.of(name, job, payload, cron, timezone, options))
+
+    def use(self, middleware: Middleware) -> Middleware:
+        """Runs every handler in the context manager that `middleware(attempt)` returns. The first is the outermost.
+
+        Middleware can raise another exception or outcome than the handler's, but it cannot swallow one.
+        """
+        if not callable(middleware) or inspect.isgeneratorfunction(middleware) or is_async(middleware):
+            raise TypeError("Middleware must return a context manager. Use a plain function with @contextmanager.")
+        if inspect.isasyncgenfunction(inspect.unwrap(middleware)):
+            raise TypeError("Use @contextmanager instead of @asynccontextmanager. It works for async handlers, too.")
+        self._pipeline.middleware.append(middleware)
+        return middleware
+
+    def on_error(self, hook: ErrorHook) -> ErrorHook:
+        """Calls `hook(error, attempt)` for each unexpected exception, each Fail, and a Retry in the last attempt."""
+        if not callable(hook) or is_async(hook):
+            raise TypeError("An error hook must be a plain function, not an `async` one.")
+        self._pipeline.error_hooks.append(hook)
+        return hook
 
     def message(self, type: str) -> Callable[[H], H]:
         """Registers the handler of a type of received message. "*" matches all types that have no handler."""
@@ -160,8 +252,21 @@ class Worker:
             return self._handlers.get(("job", run["job"]))
         return self._handlers.get(("message", run["event"]["type"])) or self._handlers.get(("message", "*"))
 
+    def _declare(self, schedule: Schedule) -> None:
+        if self._sessions:
+            raise Error("The worker has already started. Use postrider.set_schedule to add a schedule at run time.")
+        if self._schedules.setdefault(schedule.name, schedule) != schedule:
+            raise ValueError(f"The worker already has a schedule with the name {schedule.name}.")
+
+    def _declared(self) -> list[Frame]:
+        return [schedule._asdict() for schedule in self._schedules.values()]
+
+    def _wrapped_handler(self, run: Frame) -> Handler | None:
+        handler = self._find(run)
+        return None if handler is None else self._pipeline.around(handler)
+
     def _prepare(self, run: Frame, session: Session) -> tuple[Attempt, Handler | None]:
-        return Attempt(run, session), self._find(run)
+        return Attempt(run, session), self._wrapped_handler(run)
 
     def _run_until_signal(self, serving: Any) -> None:
         async def main() -> StopSignals:
@@ -183,6 +288,8 @@ class Worker:
                      idle_timeout: Duration | None) -> None:
         if is_imported_by_multiprocessing():
             return
+        if len(self._schedules) > MAX_SCHEDULES or len(to_json(self._declared()).encode()) > MAX_SCHEDULES_BYTES:
+            raise ValueError("A worker can declare 1000 schedules with 900 kB in total. Use set_schedule for more.")
         child = None
         if os.environ.get("POSTRIDER_STDIO"):
             pipes, idle_timeout = take_standard_streams(), None
@@ -194,7 +301,7 @@ class Worker:
             pipes = child.stdout, child.stdin
         session = Session(self._prepare, child, idle_timeout, self._keep_process)
         self._sessions.add(session)
-        serving = asyncio.ensure_future(session.serve(*pipes, self._concurrency))
+        serving = asyncio.ensure_future(session.serve(*pipes, self._concurrency, self._declared()))
         cancellation = None
         try:
             while not serving.done():

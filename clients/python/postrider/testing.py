@@ -1,15 +1,20 @@
-"""Assertions for your tests about the events and jobs that a transaction writes."""
+"""Helpers for your tests. None of them needs the `postrider` program."""
 
-import json
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager
 
 from ._client import Client
 from ._drivers import ASYNC, SYNC, adapt
 from ._event import Event
-from ._statements import Statements, Steps, text_of
+from ._local_queue import JobRun
+from ._made_up import MadeUpAttempt, arun_handler, make_attempt, run_handler
+from ._run_jobs import arun_jobs, run_jobs
+from ._statements import EVENT_COLUMNS, Statements, Steps, event_of
 
-__all__ = ["aassert_events", "assert_events"]
+__all__ = [
+    "JobRun", "MadeUpAttempt", "aassert_events", "arun_handler", "arun_jobs", "assert_events", "make_attempt",
+    "run_handler", "run_jobs",
+]
 
 
 @contextmanager
@@ -46,8 +51,5 @@ def _last_seq(sql: Statements) -> Steps[int]:
 
 def _events_after(sql: Statements, seq: int) -> Steps[list[Event]]:
     own = " AND xid = pg_current_xact_id()" if sql.dialect == "postgres" else ""
-    rows = yield ("SELECT id, type, payload, payload_bytes, headers, aggregate_type, aggregate_id, content_type"
-                  f" FROM {sql.tables}outbox_events WHERE seq > ?{own} ORDER BY seq", (seq,))
-    return [Event(text_of(id), type, text.encode() if isinstance(text, str) else bytes(text or binary or b""),
-                  json.loads(headers or "{}"), (kind, key) if kind else None, content_type)
-            for id, type, text, binary, headers, kind, key, content_type in rows]
+    rows = yield f"SELECT {EVENT_COLUMNS} FROM {sql.tables}outbox_events WHERE seq > ?{own} ORDER BY seq", (seq,)
+    return [event_of(row) for row in rows]

@@ -8,6 +8,7 @@ import json
 import os
 import sqlite3
 import sys
+import time
 import urllib.parse
 
 import postrider
@@ -18,7 +19,7 @@ STORE = os.environ["ACTOR_STORE"]
 NAMES = {"schema": os.environ["ACTOR_SCHEMA"], "prefix": os.environ["ACTOR_PREFIX"]}
 URL = urllib.parse.urlsplit(STORE)
 DIALECT = {"postgresql": "postgres", "mariadb": "mysql"}.get(URL.scheme, URL.scheme)
-IS_ASYNC = DRIVER.endswith("_async")
+IS_ASYNC = "async" in DRIVER
 injected = {}
 client = postrider.Client(**NAMES, inject=lambda headers: headers.update(injected))
 
@@ -67,6 +68,28 @@ class PsycopgAsync(Psycopg):
     async def connect(self):
         import psycopg
         async with await psycopg.AsyncConnection.connect(STORE) as connection:
+            yield connection
+
+
+class Psycopg2(Sqlite3):
+    def connect(self):
+        import psycopg2.extras
+        connection = psycopg2.connect(STORE, cursor_factory=psycopg2.extras.RealDictCursor)
+        connection.autocommit = True  # Otherwise every statement is in a transaction.
+        return contextlib.closing(connection)
+
+    def begin(self, connection):
+        return connection
+
+    def execute(self, tx, statement):
+        tx.cursor().execute(statement)
+
+
+class Asyncpg(Psycopg):
+    @contextlib.asynccontextmanager
+    async def connect(self):
+        import asyncpg
+        async with asyncpg.create_pool(STORE, min_size=1, max_size=1) as pool, pool.acquire() as connection:
             yield connection
 
 
@@ -149,7 +172,7 @@ class Sqlalchemy(Sqlite3):
 
 driver = {"sqlite3": Sqlite3, "psycopg": Psycopg, "psycopg_async": PsycopgAsync, "pymysql": Pymysql, "django": Django,
           "sqlalchemy": Sqlalchemy, "sqlalchemy_async": Sqlalchemy, "sqlalchemy_connector": Sqlalchemy,
-          "psycopg_pipeline": PsycopgPipeline}[DRIVER]()
+          "psycopg_pipeline": PsycopgPipeline, "psycopg2": Psycopg2, "asyncpg": Asyncpg}[DRIVER]()
 if DRIVER == "psycopg" and "ACTOR_POOL_SIZE" in os.environ:
     import psycopg_pool
     pool = psycopg_pool.ConnectionPool(STORE, min_size=int(os.environ["ACTOR_POOL_SIZE"]), open=True)
@@ -173,6 +196,36 @@ if "ACTOR_SWALLOWS" in os.environ:
 
 def method(owner, name):
     return getattr(owner, "a" * IS_ASYNC + name)
+
+
+def job_options(delay_ms=None, at=None, retry_delays_ms=None, backoff=None, hooks=None, **options):
+    def in_seconds(fields):
+        return {name.removesuffix("_ms"): value / 1000 if name.endswith("_ms") else value
+                for name, value in fields.items()}
+
+    given = {"delay": delay_ms and delay_ms / 1000, "at": at and datetime.datetime.fromisoformat(at),
+             "retry_delays": retry_delays_ms and [delay / 1000 for delay in retry_delays_ms],
+             "backoff": None if backoff is None else postrider.Backoff(**in_seconds(backoff))}
+    return {name: value for name, value in given.items() if value is not None} | in_seconds(options) | (hooks or {})
+
+
+def value(attempt):
+    """jobs_test.py describes the payload."""
+    payload = attempt.payload
+    if "log" in payload:
+        with open(payload["log"], "a") as log:
+            log.write(f"{payload['name']}\n")
+    while "gate" in payload and not os.path.exists(payload["gate"]):
+        if attempt.cancelled.is_set():
+            raise postrider.Cancelled
+        time.sleep(0.01)
+    if attempt.number < payload.get("fail_until", 0):
+        raise postrider.Retry("later")
+    if payload.get("fail"):
+        raise postrider.Fail("refused")
+    if "size" in payload:
+        return "x" * payload["size"]
+    return object() if payload.get("not_json") else payload.get("result")
 
 
 class Requests:
@@ -200,18 +253,54 @@ class Requests:
     def rollback(self):
         self.leave(self.transaction, RuntimeError())
 
-    def write(self, verb, name, payload=None, hex=None, delay_ms=None, at=None, trace=None, **options):
+    def write(self, verb, name, payload=None, hex=None, trace=None, **options):
         injected.clear()
         injected.update({"traceparent": trace} if trace else {})
-        return self.wait(method(client, verb)(
-            self.tx, name, payload if hex is None else bytes.fromhex(hex), delay=delay_ms and delay_ms / 1000,
-            at=at and datetime.datetime.fromisoformat(at), **options))
+        return self.call(verb, name, payload if hex is None else bytes.fromhex(hex), **options)
+
+    def call(self, verb, *arguments, **options):
+        return self.wait(method(client, verb)(self.tx, *arguments, **job_options(**options)))
 
     def emit(self, **fields):
         return self.write("emit", **fields)
 
     def enqueue(self, **fields):
         return self.write("enqueue", **fields)
+
+    def try_enqueue(self, **fields):
+        return self.write("try_enqueue", **fields)._asdict()
+
+    def enqueue_many(self, payloads, **fields):
+        return self.write("enqueue_many", payload=payloads, **fields)
+
+    def emit_many(self, payloads, **fields):
+        return self.write("emit_many", payload=payloads, **fields)
+
+    def get_job(self, id):
+        job = self.call("get_job", id)
+        return job and {name: getattr(job, name)
+                        for name in ("id", "name", "queue", "status", "attempts", "result", "error_code")}
+
+    def cancel_job(self, id):
+        return self.call("cancel_job", id)
+
+    def reschedule_job(self, id, **due):
+        return self.call("reschedule_job", id, **due)
+
+    def wait_for_job(self, id, **options):
+        return self.call("wait_for_job", id, **options)
+
+    def set_schedule(self, name, job, payload=None, time_zone="UTC", **options):
+        return self.call("set_schedule", name, job, payload, timezone=time_zone, **options)
+
+    def delete_schedule(self, name):
+        return self.call("delete_schedule", name)
+
+    def run_jobs(self, advance_ms=0):
+        worker = postrider.Worker(**NAMES)
+        worker.job("app.tasks:value")(value)
+        runs = self.wait(method(testing, "run_jobs")(worker, self.tx, advance=advance_ms / 1000))
+        return [[run.name, run.attempt, run.outcome] for run in runs]
 
     def beside(self, write, name, queries, end, **options):
         async def others():
@@ -252,7 +341,7 @@ class Requests:
 
 ERRORS = {postrider.NoTransaction: "no_transaction", postrider.KeyReused: "key_reused", ValueError: "invalid",
           postrider.ContentConflict: "content_conflict", AssertionError: "assertion",
-          postrider.SchemaOutdated: "schema_outdated"}
+          postrider.SchemaOutdated: "schema_outdated", postrider.JobFailed: "job_failed", TimeoutError: "timeout"}
 
 
 def serve_requests():
@@ -358,6 +447,9 @@ def serve_handlers():
         register(async_once if IS_ASYNC else lambda attempt: lose_first_result(once(attempt) or attempt))
     for kind in ("action", "undo", "question"):
         worker.job(kind)(client.saga_step(driver.connect, kind)(handler))
+    worker.job("app.tasks:value")(value)
+    if cron := os.environ.get("ACTOR_CRON"):
+        worker.schedule("tick", "app.tasks:value", {"result": "tick"}, cron=cron, timezone="Europe/Berlin")
     worker.job("disconnect")(disconnect)
     worker.job("async_disconnect")(async_disconnect)
     if MODE == "work":

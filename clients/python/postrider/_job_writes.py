@@ -1,0 +1,151 @@
+"""Batches, a job's further options and replacing, by docs/reference/job-contracts.md."""
+
+import dataclasses
+import hashlib
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from ._errors import Error
+from ._event import Event, to_json
+from ._statements import Due, Key, NewJob, Statements, Steps, headers_column, text_of
+
+STATEMENT_ROWS = 500
+STATEMENT_BYTES = 1 << 20
+"""MySQL closes the connection if a statement exceeds max_allowed_packet."""
+MAX_REPLACE_TRIES = 10
+
+
+class Enqueued(NamedTuple):
+    id: str
+    skipped: bool
+    """True if nothing was written, because the job `id` has the same unique key or idempotency key."""
+
+
+def enqueue(sql: Statements, job: NewJob, key: Key | None) -> Steps[str]:
+    """Needs no migration beyond 013 if the job fits the function postrider_enqueue."""
+    is_basic = job.policy.is_basic and not job.replace and len(job.event.type) <= 64 and ":" not in job.event.type
+    if is_basic:
+        return (yield from sql.enqueue(job, key))
+    return (yield from try_enqueue(sql, job, key)).id
+
+
+def try_enqueue(sql: Statements, job: NewJob, key: Key | None) -> Steps[Enqueued]:
+    if sql.dialect != "postgres":
+        job_id = yield from sql.all_or_nothing(_replace(sql, job)) if job.replace else sql.enqueue(job, key)
+        return Enqueued(job_id, job_id != job.event.id)
+    rows = yield sql.with_key(key, job.event.id, f"SELECT id, outcome FROM {_enqueue_jobs(sql)}",
+                              _arguments(job, [job.event]))
+    if key and not rows:
+        return Enqueued((yield from sql.earlier_job(key)), True)
+    return Enqueued(text_of(rows[0][0]), rows[0][1] == "skipped")
+
+
+def enqueue_many(sql: Statements, job: NewJob, events: Sequence[Event]) -> Steps[list[str]]:
+    """All jobs have the options, the name and the headers of `job`, which has no unique key."""
+    if events and sql.dialect == "postgres":
+        yield f"SELECT count(*) FROM {_enqueue_jobs(sql)}", _arguments(job, events)
+    elif events:
+        yield from sql.all_or_nothing(_insert_jobs(sql, job, events))
+    return [event.id for event in events]
+
+
+def emit_many(sql: Statements, events: Sequence[Event], due: Due | None) -> Steps[list[str]]:
+    if events and sql.dialect == "postgres":
+        shared = _time_fields(due, "available_at") | {"headers": headers_column(events[0]), "type": events[0].type}
+        rows = [{"id": event.id, "payload": event.body.decode(), **shared,
+                 **dict(zip(("aggregate_type", "aggregate_id"), event.aggregate or (), strict=False))}
+                for event in events]
+        yield f"SELECT {sql.tables}postrider_emit_events({sql.cast('jsonb')})", (to_json(rows),)
+    elif events:
+        yield from sql.all_or_nothing(_insert_events(sql, events, due))
+    return [event.id for event in events]
+
+
+def options_of(job: NewJob) -> dict[str, object]:
+    """The options that a schedule can have too."""
+    policy = job.policy._asdict()
+    del policy["is_basic"]
+    options = {"priority": job.priority, "unique_key": job.unique_key, "serial_key": job.serial_key,
+               "headers": job.event.headers or None, **policy}
+    return {name: value for name, value in options.items() if value is not None}
+
+
+def _enqueue_jobs(sql: Statements) -> str:
+    return f"{sql.tables}postrider_enqueue_jobs({sql.cast('jsonb')}, {sql.cast('jsonb')})"
+
+
+def _arguments(job: NewJob, events: Sequence[Event]) -> tuple[str, str]:
+    options = {"job": job.event.type, "queue": job.queue, "replace": job.replace, **_time_fields(job.due, "run_at")}
+    return (to_json([{"id": event.id, "payload": event.body.decode()} for event in events]),
+            to_json(options | options_of(job)))
+
+
+def _time_fields(due: Due | None, name: str) -> dict[str, object]:
+    return {} if due is None else {name: due.utc_text() + "Z"} if due.at else {"delay_ms": due.delay_ms}
+
+
+def _parts(events: Sequence[Event]) -> Iterator[Sequence[Event]]:
+    start, size, shared = 0, 0, len(to_json(events[0].headers)) + 1000
+    for index, event in enumerate(events):
+        size += len(event.body) + shared
+        if index > start and (index - start == STATEMENT_ROWS or size > STATEMENT_BYTES):
+            yield events[start:index]
+            start, size = index, len(event.body) + shared
+    yield events[start:]
+
+
+def _insert_jobs(sql: Statements, job: NewJob, events: Sequence[Event]) -> Steps[None]:
+    for part in _parts(events):
+        yield sql.events_insert(part, "routed_at", Due())
+        target, values = sql.jobs_target(job, [event.id for event in part])
+        yield f"INSERT INTO {sql.tables}{target}", values
+
+
+def _insert_events(sql: Statements, events: Sequence[Event], due: Due | None) -> Steps[None]:
+    if sql.dialect == "mysql":
+        hashes = sorted({_hash_of("/".join(event.aggregate)) for event in events if event.aggregate})
+        for start in range(0, len(hashes), STATEMENT_ROWS):
+            # MariaDB skips this comment, because its insert trigger takes the locks.
+            yield f"/*!80000 {_lock(sql, hashes[start:start + STATEMENT_ROWS])} */", ()
+    for part in _parts(events):
+        yield sql.events_insert(part, "available_at", due)
+
+
+def _hash_of(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:32]
+
+
+def _lock(sql: Statements, hashes: Sequence[str]) -> str:
+    rows = ", ".join(f"(x'{each}')" for each in hashes)
+    return (f"INSERT INTO {sql.tables}outbox_aggregates (aggregate_hash) VALUES {rows}"
+            " ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash")
+
+
+def _replace(sql: Statements, job: NewJob) -> Steps[str]:
+    digest = _hash_of(f"{job.event.type} {job.unique_key}")
+    if job.serial_key is None:
+        job = dataclasses.replace(job, serial_key=f"replace:{digest}", policy=job.policy._replace(serial_limit=1))
+    if sql.dialect == "mysql":
+        yield _lock(sql, [digest]), ()
+        if earlier := (yield from sql.visible_open_job(job, "FOR UPDATE")):
+            yield from _release(sql, earlier, job)
+    yield sql.events_insert([job.event], "routed_at", Due())
+    for _ in range(MAX_REPLACE_TRIES):
+        if (yield from sql.insert_if_absent(*sql.jobs_target(job, [job.event.id]))):
+            return job.event.id
+        yield from _release(sql, (yield from sql.open_job(job)), job)
+    raise Error("Other writers keep taking the unique key. Roll back and repeat the transaction.")
+
+
+def _release(sql: Statements, earlier: str, job: NewJob) -> Steps[None]:
+    """Cancels a job that waits. One that runs gives up its unique key, and makes the new job wait for it."""
+    now, now_values = sql.time(Due())
+    yield (f"UPDATE {sql.tables}outbox_deliveries SET finished_at = CASE status WHEN 'pending' THEN {now} END,"
+           " failure_code = CASE status WHEN 'pending' THEN 'replaced' ELSE failure_code END,"
+           " failure_detail = CASE status WHEN 'pending' THEN '' ELSE failure_detail END,"
+           " unique_key = CASE status WHEN 'pending' THEN unique_key END,"
+           " status = CASE status WHEN 'pending' THEN 'cancelled' ELSE status END"
+           " WHERE id = ? AND status IN ('pending', 'dispatched')", (*now_values, earlier))
+    yield (f"UPDATE {'IGNORE' if sql.dialect == 'mysql' else 'OR IGNORE'} {sql.tables}outbox_deliveries"
+           " SET serial_key = ?, serial_limit = 1, serial_slot = 0"
+           " WHERE id = ? AND status = 'dispatched' AND serial_key IS NULL", (job.serial_key, earlier))

@@ -1,0 +1,93 @@
+"""Definitions of jobs."""
+
+import json
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
+
+from ._event import Event, new_id, to_json
+from ._payloads import InvalidPayload, encode, plain, reader_of
+from ._policy import JobDefaults, check_job, check_keywords, policy_of
+from ._statements import Due, NewJob
+
+if TYPE_CHECKING:
+    from typing import Unpack
+
+P = TypeVar("P")
+
+
+class Job(Generic[P]):
+    """Ties a job's name to the type of its payload and to its default options.
+
+    Pass it in place of the name to `enqueue` and to `Worker.job`. The type is a dataclass, a TypedDict, a Pydantic
+    model, or a type of JSON such as `list[int]`. Without a type, the job has no payload.
+
+    `enqueue` raises InvalidPayload for a payload that does not fit. If a worker gets one, the job becomes a dead letter
+    with the code `invalid_payload`.
+    """
+
+    @overload
+    def __init__(self: "Job[None]", name: str, **defaults: "Unpack[JobDefaults]") -> None: ...
+    @overload
+    def __init__(self, name: str, payload: type[P], **defaults: "Unpack[JobDefaults]") -> None: ...
+    def __init__(self, name: str, payload: type[P] | None = None, **defaults: "Unpack[JobDefaults]") -> None:
+        check_keywords(defaults, JobDefaults)
+        check_job(name, defaults)
+        policy_of({**defaults, "serial_key": "each call can give one"})
+        self.name, self._defaults = name, defaults
+        self._read = None if payload is None else reader_of(payload, {})
+
+    def __repr__(self) -> str:
+        return f"Job({self.name!r})"
+
+    def _encode(self, payload: P) -> bytes:
+        """Reads the result back, so that the caller gets the error that the worker would get."""
+        if self._read is None:
+            if payload is not None:
+                raise InvalidPayload("must be None, because the job has no payload type")
+            return b"{}"
+        body = to_json(plain(payload)).encode()
+        self._decode(body)
+        return body
+
+    def _decode(self, body: bytes) -> P:
+        if self._read is None:
+            return cast(P, None)
+        try:
+            value = json.loads(body)
+        except (ValueError, RecursionError):
+            raise InvalidPayload("is not JSON") from None
+        return cast(P, self._read(value))
+
+
+def name_of(job: Job[Any] | str) -> str:
+    if not isinstance(job, Job | str):
+        raise TypeError(f'A job is a postrider.Job or a name such as "welcome", not {type(job).__name__}.')
+    return job.name if isinstance(job, Job) else job
+
+
+def body_of(job: Job[Any] | str, payload: object) -> bytes:
+    return job._encode(payload) if isinstance(job, Job) else encode(payload)
+
+
+def options_of(job: Job[Any] | str, given: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Adds a definition's defaults to the options of a call, whose `retry_delays` or `backoff` replaces both."""
+    if not isinstance(job, Job):
+        return given
+    replaced = {"retry_delays": None, "backoff": None} if given.keys() & {"retry_delays", "backoff"} else {}
+    return {**job._defaults, **replaced, **given}
+
+
+def new_job(job: Job[Any] | str, payload: object, options: Mapping[str, Any], *, is_template: bool = False) -> NewJob:
+    """Checks a job, whose options already include the defaults. A batch's template has no payload."""
+    name, replace, backoff = name_of(job), options.get("replace", False), options.get("backoff")
+    check_job(name, options)
+    if not isinstance(replace, bool):
+        raise TypeError(f"replace must be True or False, not {type(replace).__name__}.")
+    if replace and options.get("unique_key") is None:
+        raise ValueError("replace needs a unique_key.")
+    policy = policy_of(options)
+    event = Event(new_id(), name, b"" if is_template else body_of(job, payload), options.get("headers") or {})
+    return NewJob(event, options.get("queue", "default"), Due.of(options.get("at"), options.get("delay")),
+                  options.get("unique_key"), options.get("serial_key"), int(options.get("priority", 0)),
+                  options.get("max_attempts") and int(options["max_attempts"]), policy, replace,
+                  round(100 * backoff.jitter) if backoff else 0)

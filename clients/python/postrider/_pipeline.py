@@ -1,0 +1,89 @@
+"""What surrounds a handler: middleware, the error hooks, and the decoding of a typed payload."""
+
+import asyncio
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, ExitStack, contextmanager
+from typing import TYPE_CHECKING, Any
+
+from ._calls import chosen_outcome, finished, is_async, log
+from ._drivers import unsuppressed
+from ._errors import Fail
+from ._jobs import Job
+from ._payloads import InvalidPayload
+
+if TYPE_CHECKING:
+    from ._worker import Attempt, Handler
+
+Middleware = Callable[["Attempt"], AbstractContextManager[object]]
+"""Returns a context manager in which the handler runs, whether that is a plain or an `async` function."""
+ErrorHook = Callable[[BaseException, "Attempt"], object]
+
+
+def is_failure(error: BaseException, attempt: "Attempt") -> bool:
+    """False for what a handler raises in the normal course: Snooze, a cancellation, and Retry with attempts left."""
+    if outcome := chosen_outcome(error):
+        return outcome.result["outcome"] == "fail" or (outcome.result["outcome"] == "retry" and attempt.is_last)
+    return not (isinstance(error, asyncio.CancelledError) and attempt.cancelled.is_set())
+
+
+class Pipeline:
+    def __init__(self) -> None:
+        self.middleware: list[Middleware] = []
+        self.error_hooks: list[ErrorHook] = []
+        self.definitions: dict[str, Job[Any]] = {}
+
+    def around(self, handler: Callable[["Attempt"], Any]) -> "Handler":
+        if not (self.middleware or self.error_hooks or self.definitions):
+            return handler
+
+        def plain(attempt: "Attempt") -> object:
+            with self._scope(attempt):
+                return finished(handler(attempt))
+
+        async def asynchronous(attempt: "Attempt") -> object:
+            with self._scope(attempt):
+                return finished(await handler(attempt), awaited=True)
+
+        return asynchronous if is_async(handler) else plain
+
+    @contextmanager
+    def _scope(self, attempt: "Attempt") -> Iterator[None]:
+        """Reports each error where it arises, so that the hooks run in the scopes of the middleware around it."""
+        reported: list[BaseException] = []
+        with ExitStack() as stack:
+            invalid = self._decode(attempt)
+            for middleware in self.middleware:
+                stack.enter_context(self._reporting(attempt, reported))
+                stack.enter_context(unsuppressed(middleware(attempt)))
+            stack.enter_context(self._reporting(attempt, reported))
+            if invalid:
+                raise invalid
+            yield
+
+    def _decode(self, attempt: "Attempt") -> Exception | None:
+        """Runs first, so that middleware sees the typed payload. The error is raised later, inside the middleware."""
+        try:
+            if definition := self.definitions.get(attempt.job or ""):
+                attempt.payload = definition._decode(attempt.body)
+        except InvalidPayload as error:
+            failure = Fail("invalid_payload", str(error))
+            failure.__cause__ = error
+            return failure
+        except Exception as error:  # The application's own validator is broken.
+            return error
+        return None
+
+    @contextmanager
+    def _reporting(self, attempt: "Attempt", reported: list[BaseException]) -> Iterator[None]:
+        try:
+            yield
+        except BaseException as error:
+            seen = any(each is error or each is error.__cause__ for each in reported)
+            if not seen and is_failure(error, attempt):
+                reported.append(error)
+                for hook in self.error_hooks:
+                    try:
+                        hook(error, attempt)
+                    except Exception:
+                        log.exception("The error hook has failed for %s.", attempt._describe())
+            raise
