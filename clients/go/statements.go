@@ -222,15 +222,19 @@ func (s *statements) emit(event *Event, version *int64, when *due, key *idempote
 		column, payload = "payload", string(event.Body)
 	}
 	availableAt, timeValue := s.time(when)
+	name, xid := event.Aggregate.Type+"/"+event.Aggregate.ID, ""
+	if s.dialect == Postgres && name != "/" {
+		xid = ", xid" // It tells the insert trigger that the event has been checked.
+	}
 	statement := "INSERT INTO @outbox_events (id, type, aggregate_type, aggregate_id, aggregate_version," +
-		" content_type, headers, " + column + ", available_at)" +
+		" content_type, headers, " + column + ", available_at" + xid + ")" +
 		" SELECT " + s.cast("uuid") + ", ?, ?, ?, ?, ?, ?, ?, " + availableAt
 	args := []any{event.ID, event.Type, orNull(event.Aggregate.Type), orNull(event.Aggregate.ID), version,
 		event.ContentType, headersColumn(event), payload, timeValue}
-	name := event.Aggregate.Type + "/" + event.Aggregate.ID
 	if s.dialect == Postgres {
 		if name != "/" {
-			statement, args = statement+" FROM @outbox_lock_aggregate(hashtext(?))", append(args, name)
+			statement, args = statement+", pg_current_xact_id() FROM @outbox_lock_aggregate(hashtext(?))",
+				append(args, name)
 		}
 		if key == nil {
 			s.exec(statement, args...)
