@@ -1,4 +1,4 @@
-// The pages of docs/learn: each of their snippets is a region of a test or an example.
+// Each snippet in docs/learn and docs/how-to is a region of a test or an example.
 
 #include <gmock/gmock.h>
 
@@ -82,9 +82,10 @@ std::size_t count_of(const std::string& text, const std::string& part) {
 
 std::vector<std::string> learn_pages() {
   std::vector<std::string> names;
-  const auto folder = std::string(source_dir) + "docs/learn";
-  for (const auto& entry : std::filesystem::directory_iterator(folder))
-    names.push_back("docs/learn/" + entry.path().filename().string());
+  for (const std::string folder : {"docs/learn/", "docs/how-to/"}) {
+    for (const auto& entry : std::filesystem::directory_iterator(std::string(source_dir) + folder))
+      names.push_back(folder + entry.path().filename().string());
+  }
   return names;
 }
 
