@@ -1,20 +1,33 @@
 /** Everything that runs on the application's own database connection. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { types } from "node:util";
 import { Barrier, type Reply, type StepKind } from "./barrier.js";
+import { batchOf, emitMany, enqueueMany } from "./batches.js";
 import { deferringCommits } from "./deferral.js";
-import { connectionOf, perform, type Result, run, type Transaction } from "./drivers.js";
-import { ProgramError, Refused } from "./errors.js";
-import { type Aggregate, contentHash, currentTrace, Event, JSON_TYPE, newId, traceHeaders } from "./event.js";
+import {
+  connectionOf, hasTransaction, isOrm, type Orm, perform, type Result, run, runAnywhere, type Transaction,
+} from "./drivers.js";
+import { PostriderError, ProgramError, Refused } from "./errors.js";
+import { contentHash, currentTrace, Event, newId, traceHeaders } from "./event.js";
 import { Inbox } from "./inbox.js";
+import {
+  cancelJob, getJob, JobFailed, jobIdOf, type JobInfo, JobNotFound, replaceJob, rescheduleJob, WaitTimeout,
+} from "./job_operations.js";
+import type { Exactly, Job } from "./jobs.js";
+import { checkFunction, checkOptions, checkOptionsLeniently, numberIn } from "./options.js";
 import { type Names, start } from "./program.js";
 import { finished } from "./results.js";
-import { checkNames, type Due, type Key, type NewJob, Statements } from "./statements.js";
+import { deleteSchedule, newSchedule, type ScheduleOptions, setSchedule } from "./schedules.js";
+import { Statements } from "./statements.js";
 import { drive, type Flow, type Steps } from "./steps.js";
 import { type Database, Transactions } from "./transactions.js";
 import type { Attempt, Handler } from "./worker.js";
-
-const MAX_DELAY_MS = 10 * 365 * 86_400_000;
+import {
+  type AnyJob, DUE_OPTIONS, dueOf, type DueOptions, EVENT_BATCH_OPTIONS, EVENT_OPTIONS, type EventBatchOptions,
+  type EventOptions, JOB_OPTIONS, type JobBatchOptions, type JobOptions, jobPayloadOf, keyOf, newEvent, newJob, toJson,
+  withDefaults,
+} from "./writes.js";
 
 export interface ClientOptions extends Names {
   /** Adds the current trace context: `(headers) => propagation.inject(context.active(), headers)`. */
@@ -26,35 +39,16 @@ export interface ClientOptions extends Names {
   maxTransactions?: number;
 }
 
-export interface WriteOptions {
-  headers?: Record<string, string>;
-  delayMs?: number;
-  /** Like `delayMs`, but a point in time. */
-  at?: Date;
-  /** A repeated call with this key writes nothing, and returns the id from the first call. */
-  idempotencyKey?: string;
-  /** The namespace of the key, "default" unless you set it. */
-  idempotencyScope?: string;
+export interface Enqueued {
+  id: string;
+  /** True if nothing was written, because the job `id` has the same unique key or idempotency key. */
+  skipped: boolean;
 }
 
-export interface EventOptions extends WriteOptions {
-  /** The entity that the event belongs to. Its events are delivered in order. */
-  aggregate?: { type: string; id: string | number | bigint };
-  version?: number;
-  contentType?: string;
-  id?: string;
-}
-
-export interface JobOptions extends WriteOptions {
-  /** "default" unless you set it. */
-  queue?: string;
-  /** From -100 to 100. Lower numbers run first. */
-  priority?: number;
-  maxAttempts?: number;
-  /** While a job with this name and key waits or runs, the call writes nothing and returns that job's id. */
-  uniqueKey?: string;
-  /** Jobs of a queue that have the same key run one at a time, in order. */
-  serialKey?: string;
+export interface WaitOptions {
+  /** By default 30 seconds. */
+  timeoutMs?: number;
+  signal?: AbortSignal;
 }
 
 export type TransactionalHandler<Payload, Tx> = (attempt: Attempt<Payload>, tx: Tx) => unknown;
@@ -66,6 +60,7 @@ export class Client {
   readonly #transactions: Transactions;
 
   constructor(options: ClientOptions = {}) {
+    checkOptionsLeniently(options, ["schema", "prefix", "inject", "maxTransactions"]);
     const { schema = "", prefix = "" } = options;
     if (![schema, prefix].every((name) => /^([a-z_][a-z0-9_]*)?$/.test(name))) {
       throw new RangeError("schema and prefix may contain a-z, 0-9 and _, and must not start with a digit.");
@@ -87,39 +82,132 @@ export class Client {
   /** Writes an event and returns its id. The payload is sent as JSON, unless it is a Uint8Array. */
   emit<Tx extends Transaction>(tx: Tx, type: string, payload?: unknown, options: EventOptions = {}) {
     return this.run(tx, (sql) => {
-      const isBinary = types.isUint8Array(payload);
-      const aggregate = aggregateOf(options);
-      const contentType = options.contentType ?? (isBinary ? "application/octet-stream" : JSON_TYPE);
-      const id = options.id?.toLowerCase() ?? newId();
-      const body = isBinary ? payload : payloadOf(payload);
-      const event = new Event(id, type, body, headersOf(options), aggregate, contentType);
-      checkNames({ type: type ?? "", "aggregate.type": aggregate?.type, "aggregate.id": aggregate?.id, contentType });
-      if (!/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(id)) throw new RangeError("id must be a UUID.");
-      if (options.version !== undefined && !aggregate) throw new RangeError("version needs an aggregate.");
+      checkOptionsLeniently(options, EVENT_OPTIONS);
+      const event = newEvent(type, payload, options);
       const key = keyOf(event, options);
       this.#addTrace(event);
       return sql.emit(event, options.version, dueOf(options), key);
     });
   }
 
-  /** Writes a job and returns its id. The payload is stored as JSON. */
-  enqueue<Tx extends Transaction>(tx: Tx, name: string, payload?: unknown, options: JobOptions = {}) {
+  /** Writes an event for each JSON payload, all or none, and returns their ids. */
+  emitMany<Tx extends Transaction, Payload>(
+    tx: Tx, type: string, payloads: readonly Payload[], options: EventBatchOptions<Payload> = {},
+  ): Result<Tx, string[]> {
     return this.run(tx, (sql) => {
-      const { queue = "default", priority = 0, maxAttempts = null, uniqueKey = null, serialKey = null } = options;
-      if (!/^[\w.-]{1,64}$/.test(name ?? "") || !/^[a-z0-9_.-]{1,64}$/.test(queue)) {
-        throw new RangeError("Job and queue names have 1 to 64 letters, digits, _, . or -. Queues are in lower case.");
-      }
-      if (!within(priority, -100, 100) || !within(maxAttempts ?? 1, 1, 65)) {
-        throw new RangeError("priority must be from -100 to 100, and maxAttempts from 1 to 65.");
-      }
-      checkNames({ uniqueKey, serialKey });
-      const event = new Event(newId(), name, payloadOf(payload), headersOf(options));
-      const job: NewJob = { event, queue, due: dueOf(options), uniqueKey, serialKey, priority, maxAttempts };
-      const key = keyOf(event, options);
-      if (key && uniqueKey) throw new RangeError("Give either an idempotency key or a unique key.");
-      this.#addTrace(event);
-      return sql.enqueue(job, key);
+      checkOptions(options, EVENT_BATCH_OPTIONS);
+      const { aggregate, headers } = options;
+      const shared = newEvent(type, {}, { headers });
+      this.#addTrace(shared);
+      const events = batchOf(payloads, (payload) => {
+        if (types.isUint8Array(payload)) throw new TypeError("A batch takes only JSON payloads.");
+        return newEvent(type, payload, { aggregate: typeof aggregate === "function" ? aggregate(payload) : aggregate });
+      });
+      return emitMany(sql, shared, events, dueOf(options));
     });
+  }
+
+  /** Writes a job and returns its id. The payload is stored as JSON. */
+  enqueue<Tx extends Transaction, Input>(
+    tx: Tx, job: Job<Input, unknown>, payload: Exactly<Input>, options?: JobOptions): Result<Tx, string>;
+  enqueue<Tx extends Transaction>(tx: Tx, job: Job<void, unknown>): Result<Tx, string>;
+  enqueue<Tx extends Transaction>(tx: Tx, name: string, payload?: unknown, options?: JobOptions): Result<Tx, string>;
+  enqueue<Tx extends Transaction>(tx: Tx, job: AnyJob, payload?: unknown, given: JobOptions = {}) {
+    return this.run(tx, (sql) => {
+      (typeof job === "string" ? checkOptionsLeniently : checkOptions)(given, JOB_OPTIONS);
+      return this.#enqueue(sql, job, payload, given, false);
+    }) as Result<Tx, string>;
+  }
+
+  /** Like {@link enqueue}, and also says whether the job was skipped because of its unique or idempotency key. */
+  tryEnqueue<Tx extends Transaction, Input>(
+    tx: Tx, job: Job<Input, unknown>, payload: Exactly<Input>, options?: JobOptions): Result<Tx, Enqueued>;
+  tryEnqueue<Tx extends Transaction>(
+    tx: Tx, name: string, payload?: unknown, options?: JobOptions): Result<Tx, Enqueued>;
+  tryEnqueue<Tx extends Transaction>(tx: Tx, job: AnyJob, payload?: unknown, options: JobOptions = {}) {
+    return this.run(tx, (sql) => {
+      checkOptions(options, JOB_OPTIONS);
+      return this.#enqueue(sql, job, payload, options, true);
+    }) as Result<Tx, Enqueued>;
+  }
+
+  /** Writes a job for each payload, all or none, and returns their ids. */
+  enqueueMany<Tx extends Transaction, Input>(
+    tx: Tx, job: Job<Input, unknown>, payloads: readonly Exactly<Input>[], options?: JobBatchOptions,
+  ): Result<Tx, string[]>;
+  enqueueMany<Tx extends Transaction>(
+    tx: Tx, name: string, payloads: readonly unknown[], options?: JobBatchOptions): Result<Tx, string[]>;
+  enqueueMany<Tx extends Transaction>(tx: Tx, job: AnyJob, payloads: readonly unknown[], given: JobOptions = {}) {
+    return this.run(tx, (sql) => {
+      checkOptions(given, JOB_OPTIONS);
+      const options = withDefaults(job, given);
+      if (options.uniqueKey != null || options.idempotencyKey != null) {
+        throw new RangeError("A batch takes no uniqueKey or idempotencyKey. Enqueue such jobs one by one.");
+      }
+      const shared = newJob(job, "{}", options);
+      const { type, headers } = shared.event;
+      this.#addTrace(shared.event);
+      const events = batchOf(payloads, (payload) => new Event(newId(), type, jobPayloadOf(job, payload), headers));
+      return enqueueMany(sql, shared, events);
+    });
+  }
+
+  /** Returns undefined for a job that is unknown or purged. It needs no transaction, and also takes a pool. */
+  getJob<Db extends Transaction>(db: Db, id: string): Result<Db, JobInfo | undefined> {
+    return this.runAnywhere(db, (sql) => getJob(sql, jobIdOf(id)));
+  }
+
+  /**
+   * Polls until the job has finished, and returns its result. It rejects with {@link JobFailed}, {@link JobNotFound}
+   * or {@link WaitTimeout}. Pass a pool, or a connection that has no open transaction.
+   */
+  async waitForJob<Value = unknown>(db: Transaction, id: string, options: WaitOptions = {}): Promise<Value> {
+    checkOptions(options, ["timeoutMs", "signal"]);
+    const deadline = performance.now() + numberIn("timeoutMs", options.timeoutMs ?? 30_000, 0, Infinity);
+    jobIdOf(id);
+    if (await hasTransaction(db)) {
+      throw new PostriderError("waitForJob cannot see a job's progress from within a transaction. Commit first.");
+    }
+    for (let pauseMs = 10; ; pauseMs = Math.min(pauseMs * 1.5, 500)) {
+      const job = await this.getJob(db, id);
+      if (!job) throw new JobNotFound(`There is no job ${id}. It was not committed, or has been purged.`);
+      if (job.status === "completed") return job.result as Value;
+      if (job.status !== "pending" && job.status !== "dispatched") throw new JobFailed(job);
+      const leftMs = deadline - performance.now();
+      if (leftMs <= 0) throw new WaitTimeout(`The job ${job.name} ${id} is still ${job.status}.`);
+      await sleep(Math.min(pauseMs, leftMs), undefined, { signal: options.signal });
+    }
+  }
+
+  /**
+   * Cancels a job that waits, or asks one that runs to stop. A running job is not retried, but it can still complete.
+   * Returns false if the job is unknown or has finished.
+   */
+  cancelJob<Tx extends Transaction>(tx: Tx, id: string): Result<Tx, boolean> {
+    return this.run(tx, (sql) => cancelJob(sql, jobIdOf(id)));
+  }
+
+  /** Changes when a job is due. Returns false unless the job waits. */
+  rescheduleJob<Tx extends Transaction>(tx: Tx, id: string, due: DueOptions): Result<Tx, boolean> {
+    return this.run(tx, (sql) => {
+      checkOptions(due, DUE_OPTIONS);
+      return rescheduleJob(sql, jobIdOf(id), dueOf(due));
+    });
+  }
+
+  /** Adds the schedule `name`, or changes it. Running workers then enqueue the job at the times of `options.cron`. */
+  setSchedule<Tx extends Transaction, Input>(
+    tx: Tx, name: string, job: Job<Input, unknown>, payload: Exactly<Input>, options: ScheduleOptions,
+  ): Result<Tx, void>;
+  setSchedule<Tx extends Transaction>(
+    tx: Tx, name: string, job: string, payload: unknown, options: ScheduleOptions): Result<Tx, void>;
+  setSchedule<Tx extends Transaction>(tx: Tx, name: string, job: AnyJob, payload: unknown, options: ScheduleOptions) {
+    return this.run(tx, (sql) => setSchedule(sql, newSchedule(name, job, payload, options)));
+  }
+
+  /** Returns false if there is no such schedule. The jobs that it has enqueued stay. */
+  deleteSchedule<Tx extends Transaction>(tx: Tx, name: string): Result<Tx, boolean> {
+    return this.run(tx, (sql) => deleteSchedule(sql, name));
   }
 
   /** Writes the event's receipt to the inbox. Returns false for a duplicate, which you should skip. */
@@ -139,22 +227,29 @@ export class Client {
    * Wraps a handler in a transaction with a receipt, so that its changes happen once per job or message.
    * The handler's own commits and its checkpoints take effect when that transaction commits.
    */
+  inbox<Tx, Payload = unknown>(database: Orm<Tx>, handler: TransactionalHandler<Payload, Tx>): Handler<Payload>;
   inbox<Tx extends Transaction, Payload = unknown>(
-    database: Database<Tx>,
-    handler: TransactionalHandler<Payload, Tx>,
-  ): Handler<Payload> {
-    return (attempt) =>
-      this.#transactions.run(database, attempt, (tx) => this.#once(tx, attempt, (given) => handler(attempt, given)));
+    database: Database<Tx>, handler: TransactionalHandler<Payload, Tx>): Handler<Payload>;
+  inbox<Tx extends Transaction, Payload>(database: Database<Tx> | Orm<Tx>, handler: TransactionalHandler<Payload, Tx>) {
+    return this.#transactional(database, handler, (tx, attempt, call) => this.#once(tx, attempt, call));
   }
 
   /** Wraps the handler of a saga command, so that {@link answer} runs it in a transaction. */
+  sagaStep<Tx, Payload = unknown>(
+    database: Orm<Tx>, handler: TransactionalHandler<Payload, Tx>, kind?: StepKind): Handler<Payload>;
   sagaStep<Tx extends Transaction, Payload = unknown>(
-    database: Database<Tx>,
+    database: Database<Tx>, handler: TransactionalHandler<Payload, Tx>, kind?: StepKind): Handler<Payload>;
+  sagaStep<Tx extends Transaction, Payload>(
+    database: Database<Tx> | Orm<Tx>,
     handler: TransactionalHandler<Payload, Tx>,
     kind: StepKind = "action",
-  ): Handler<Payload> {
-    return (attempt) => this.#transactions.run(database, attempt, (tx) =>
-      this.#answer(tx, attempt, (given) => handler(attempt, given), kind));
+  ) {
+    return this.#transactional(database, handler, (tx, attempt, call) => this.#answer(tx, attempt, call, kind));
+  }
+
+  /** @internal */
+  get names(): Names {
+    return this.#options;
   }
 
   /** @internal */
@@ -162,14 +257,43 @@ export class Client {
     return run(tx, (dialect) => operation(new Statements(dialect, this.#tables)));
   }
 
-  *#once<Tx extends Transaction>(tx: Tx, attempt: Attempt, handler: (tx: Tx) => unknown): Flow<void> {
+  /** @internal */
+  runAnywhere<Db extends Transaction, T>(db: Db, operation: (sql: Statements) => Steps<T>): Result<Db, T> {
+    return runAnywhere(db, (dialect) => operation(new Statements(dialect, this.#tables)));
+  }
+
+  *#enqueue(sql: Statements, job: AnyJob, payload: unknown, given: JobOptions, reports: boolean): Steps<unknown> {
+    const written = newJob(job, jobPayloadOf(job, payload), withDefaults(job, given));
+    const key = keyOf(written.event, given);
+    this.#addTrace(written.event);
+    // Only `postrider_enqueue` gives a job another id than its event.
+    if (reports) written.isPlain = false;
+    const replacesHere = written.replace && sql.dialect !== "postgres";
+    const id = yield* replacesHere ? replaceJob(sql, written) : sql.enqueue(written, key);
+    return reports ? { id, skipped: id !== written.event.id } : id;
+  }
+
+  #transactional<Tx extends Transaction, Payload>(
+    database: Database<Tx> | Orm<Tx>,
+    handler: TransactionalHandler<Payload, Tx>,
+    flow: (tx: Tx, attempt: Attempt, call: (tx: Tx) => unknown) => Flow<unknown>,
+  ): Handler<Payload> {
+    checkFunction("The handler", handler);
+    const own = (tx: Tx) => (isOrm(database) ? (tx as Orm<Tx>).native : tx);
+    return (attempt) =>
+      this.#transactions.run(database, attempt, (tx) => flow(tx, attempt, (given) => handler(attempt, own(given))));
+  }
+
+  /** Returns the handler's result, or nothing for a duplicate. */
+  *#once<Tx extends Transaction>(tx: Tx, attempt: Attempt, handler: (tx: Tx) => unknown): Flow<unknown> {
     const connection = connectionOf(tx);
     const sql = new Statements(connection.dialect, this.#tables);
     const inbox = new Inbox(attempt.receipt);
     if (!(yield* perform(connection, inbox.enter(sql)))) return;
     try {
-      finished(yield* deferringCommits(tx, handler));
+      const result = finished(yield* deferringCommits(tx, handler));
       yield* perform(connection, inbox.leave(sql), true);
+      return result;
     } catch (error) {
       yield* perform(connection, inbox.afterFailure(sql), true);
       throw error;
@@ -205,44 +329,3 @@ export class Client {
 }
 
 const within = (value: number, low: number, high: number) => Number.isInteger(value) && value >= low && value <= high;
-
-const toJson = (payload: unknown) => JSON.stringify(payload ?? {});
-
-/** Refuses the values whose whole content JSON.stringify would drop. */
-function payloadOf(payload: unknown): string {
-  if (types.isPromise(payload)) throw new TypeError("The payload is a promise. Add the missing `await`.");
-  const json = toJson(payload);
-  if (json === "{}" && (types.isMap(payload) || types.isSet(payload)) && payload.size > 0) {
-    throw new TypeError("A Map or a Set cannot be written as JSON. Convert it to an object or an array.");
-  }
-  return json;
-}
-
-function aggregateOf({ aggregate }: EventOptions): Aggregate | undefined {
-  if (aggregate === undefined || aggregate === null) return undefined;
-  const id = String(aggregate.id ?? "");
-  if (id === "" || Number.isNaN(aggregate.id) || (typeof aggregate.id === "object" && id.startsWith("[object "))) {
-    throw new RangeError("aggregate.id must be a string or a number. If it is generated, save the row first.");
-  }
-  return { type: aggregate.type ?? "", id };
-}
-
-function headersOf({ headers = {} }: WriteOptions): Record<string, string> {
-  if (Object.values(headers).some((value) => typeof value !== "string")) {
-    throw new RangeError("The values of headers must be strings.");
-  }
-  return { ...headers };
-}
-
-function dueOf({ at, delayMs }: WriteOptions): Due {
-  if (delayMs !== undefined && (at || !(delayMs >= 0 && delayMs <= MAX_DELAY_MS))) {
-    throw new RangeError("Give either `at`, or a delayMs between 0 and 10 years.");
-  }
-  if (at && !(types.isDate(at) && at.getTime() >= 0)) throw new RangeError("`at` must be a valid Date.");
-  return at ?? delayMs;
-}
-
-function keyOf(event: Event, { idempotencyScope = "default", idempotencyKey }: WriteOptions): Key | undefined {
-  checkNames({ idempotencyScope, idempotencyKey });
-  return idempotencyKey ? [idempotencyScope, idempotencyKey, contentHash(event, true)] : undefined;
-}

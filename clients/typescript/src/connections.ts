@@ -47,6 +47,11 @@ export abstract class Connection {
   /** Includes the check. */
   abstract write(write: Write): Flow<Rows>;
 
+  /** Learns where an adapter puts the rows, for reads that no check precedes. */
+  *findRows(): Flow<void> {
+    this.learnShape(yield* wait(this.send("SELECT 1 AS one")));
+  }
+
   *execute([sql, values]: Statement): Flow<Rows> {
     try {
       const result = yield* wait(this.send(sql, values));
@@ -84,7 +89,7 @@ export abstract class Connection {
     const counts = results.map((result) => (result.status === "fulfilled" ? Number(result.value) : 0));
     if (counts.includes(0)) {
       // A role without the privilege DELETE leaves the row behind.
-      for (const statement of (write.undo ?? []).filter((_, at) => counts[at] === 1).reverse()) {
+      for (const statement of (write.undo ?? []).filter((_, at) => counts[at]).reverse()) {
         yield* this.tryToExecute(statement);
       }
     }
@@ -179,7 +184,7 @@ const BY_REFUSAL: Probe = {
   },
 };
 
-const COUNT: Statement = ["SET @postrider_proceed = (row_count() = 1)"];
+const COUNT: Statement = ["SET @postrider_proceed = (row_count() > 0)"];
 const READ_COUNT: Statement = ["SELECT @postrider_proceed AS n"];
 const AFTER_LOCK = "SET @postrider_proceed = @postrider_proceed AND row_count() >= 0";
 /** Its last result is 1 on MySQL and 2 on MariaDB, or 0 if the adapter has lost the count. */
@@ -275,7 +280,7 @@ export class Sqlite extends Connection {
   *write(write: Write): Flow<Rows> {
     yield* this.check();
     const batch = write.statements.flatMap((statement, at): Statement[] =>
-      [when(at === 0 ? "1" : "changes() = 1", statement), ["SELECT changes() AS n"]]);
+      [when(at === 0 ? "1" : "changes() > 0", statement), ["SELECT changes() AS n"]]);
     const [begun, ...results] = yield* this.sendTogether([[`BEGIN ${OWN}`], ...batch]);
     yield* this.requireRefusal(begun, "ROLLBACK");
     const counts = write.statements.map((_, at) => this.counted(results[2 * at], results[2 * at + 1]));
@@ -309,7 +314,7 @@ export class SynchronousSqlite extends Connection {
     const results: Settled[] = [];
     try {
       for (const statement of write.statements) {
-        const condition = results.length === 0 ? "1" : "changes() = 1";
+        const condition = results.length === 0 ? "1" : "changes() > 0";
         results.push({ status: "fulfilled", value: this.send(...when(condition, statement)) });
       }
     } catch (reason) {

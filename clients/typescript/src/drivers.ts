@@ -2,8 +2,9 @@
 
 import { type Connection, Mysql, Postgres, Sqlite, SynchronousSqlite } from "./connections.js";
 import { noTransaction } from "./database_errors.js";
+import { NoTransaction } from "./errors.js";
 import { requireOwnTurn } from "./sqlite_turns.js";
-import { type Dialect, drive, type Flow, type Rows, type Steps } from "./steps.js";
+import { type Dialect, drive, type Flow, isRead, type Rows, type Steps } from "./steps.js";
 
 /** Any other driver or ORM. `query` must run the statement on the connection that has the open transaction. */
 export interface Queryable {
@@ -13,6 +14,16 @@ export interface Queryable {
    * as `{ rows }` or `[rows, metadata]`, or a promise of them. Statements must run in the order of the calls.
    */
   query(sql: string, values: unknown[]): unknown;
+}
+
+/** What the functions of "postrider/adapters" return. `Tx` is the type of the library's own transaction. */
+export interface Orm<Tx> extends Queryable {
+  readonly library: string;
+  /** The library's object, which is a `Tx` if {@link isTransaction} is true. */
+  readonly native: Tx;
+  isTransaction(): boolean;
+  /** Calls `body` in a new transaction, and commits unless it rejects. */
+  transaction(body: (tx: Orm<Tx>) => Promise<void>): PromiseLike<unknown>;
 }
 
 // `dialect` tells the compiler which `query` an adapter that is written in place implements.
@@ -46,7 +57,13 @@ export const isSqlite = (tx: object): tx is SqliteDatabase => "inTransaction" in
 export const isAdapter = (tx: object): tx is Queryable =>
   "dialect" in tx && ["postgres", "mysql", "sqlite"].includes(tx.dialect as string);
 
-export function connectionOf(tx: Transaction): Connection {
+export const isOrm = <Tx>(database: object | Orm<Tx>): database is Orm<Tx> =>
+  isAdapter(database) && "library" in database && "native" in database;
+
+/** A pool runs each statement on another connection, where it might land in someone else's transaction. */
+export const isPool = (db: object) => (isOrm(db) ? !db.isTransaction() : "getConnection" in db || "totalCount" in db);
+
+export function connectionOf(tx: Transaction, admitsPool = false): Connection {
   if (isSqlite(tx)) {
     requireOwnTurn(tx);
     return new SynchronousSqlite((sql, values) => {
@@ -55,12 +72,14 @@ export function connectionOf(tx: Transaction): Connection {
     }, () => tx.inTransaction);
   }
   if ("promise" in tx) throw new TypeError("Pass a connection of mysql2/promise, or connection.promise().");
-  if (typeof tx.query !== "function") throw new TypeError("Expected a database connection, or { dialect, query }.");
+  if (typeof tx.query !== "function") {
+    throw new TypeError('Expected a database connection. For an ORM, use an adapter of "postrider/adapters".');
+  }
+  if (!admitsPool && isPool(tx)) throw noTransaction();
   if (isAdapter(tx)) {
     return new { postgres: Postgres, mysql: Mysql, sqlite: Sqlite }[tx.dialect]((sql, values) => tx.query(sql, values));
   }
   if (typeof tx.dialect === "string") throw new TypeError('dialect must be "postgres", "mysql" or "sqlite".');
-  if ("getConnection" in tx) throw noTransaction();
   if ("execute" in tx) {
     return new Mysql(
       async (sql, values) => (await (values.length > 0 ? tx.execute(sql, values as never[]) : tx.query(sql)))[0], true);
@@ -72,8 +91,7 @@ export function connectionOf(tx: Transaction): Connection {
 }
 
 /** Runs the requests of an operation. With `isChecked`, the caller knows that a transaction is open. */
-export function* perform<T>(connection: Connection, steps: Steps<T>, isChecked = false): Flow<T> {
-  let step = steps.next();
+export function* perform<T>(connection: Connection, steps: Steps<T>, isChecked = false, step = steps.next()): Flow<T> {
   if (!isChecked && Array.isArray(step.value)) yield* connection.check();
   while (!step.done) {
     let rows: Rows;
@@ -88,11 +106,44 @@ export function* perform<T>(connection: Connection, steps: Steps<T>, isChecked =
   return step.value;
 }
 
+function start<Tx extends Transaction, T>(tx: Tx, flow: () => Flow<T>): Result<Tx, T> {
+  const isObject = (typeof tx === "object" && tx !== null) || typeof tx === "function";
+  if (isObject && isSqlite(tx)) return drive(flow()) as Result<Tx, T>;
+  return (async () => {
+    if (!isObject) throw new TypeError("The first argument must be a database connection.");
+    return drive(flow());
+  })() as Result<Tx, T>;
+}
+
 /** Runs an operation in the open transaction. Its first statement is sent before this function returns. */
 export function run<Tx extends Transaction, T>(tx: Tx, operation: (dialect: Dialect) => Steps<T>): Result<Tx, T> {
-  const start = () => {
+  return start(tx, () => {
     const connection = connectionOf(tx);
-    return drive(perform(connection, operation(connection.dialect)));
-  };
-  return (isSqlite(tx) ? start() : (async () => start())()) as Result<Tx, T>;
+    return perform(connection, operation(connection.dialect));
+  });
+}
+
+/** Runs an operation that needs no transaction, on a connection or a pool. */
+export function runAnywhere<Db extends Transaction, T>(
+  db: Db,
+  operation: (dialect: Dialect) => Steps<T>,
+): Result<Db, T> {
+  return start(db, function* () {
+    const connection = connectionOf(db, true);
+    const steps = operation(connection.dialect);
+    const first = steps.next();
+    if (isAdapter(db) && Array.isArray(first.value) && isRead(first.value[0])) yield* connection.findRows();
+    return yield* perform(connection, steps, true, first);
+  });
+}
+
+export async function hasTransaction(db: Transaction): Promise<boolean> {
+  if (isPool(db)) return false;
+  try {
+    await drive(connectionOf(db).check());
+    return true;
+  } catch (error) {
+    if (error instanceof NoTransaction) return false;
+    throw error;
+  }
 }

@@ -3,15 +3,27 @@
 import { Client } from "./client.js";
 
 export { Client };
-export type { ClientOptions, EventOptions, JobOptions, TransactionalHandler, WriteOptions } from "./client.js";
-export type { Queryable, Result, Transaction } from "./drivers.js";
+export type { ClientOptions, Enqueued, TransactionalHandler, WaitOptions } from "./client.js";
+export type {
+  DueOptions, EventBatchOptions, EventOptions, JobBatchOptions, JobOptions, WriteOptions,
+} from "./writes.js";
+export type { Orm, Queryable, Result, Transaction } from "./drivers.js";
 export type { Dialect } from "./steps.js";
 export type { Database } from "./transactions.js";
 export * from "./errors.js";
 export { Event, verifyWebhook } from "./event.js";
 export type { Aggregate, Verifier } from "./event.js";
 export type { StepKind } from "./barrier.js";
+export { JobFailed, JobNotFound, WaitTimeout } from "./job_operations.js";
+export type { JobInfo, JobStatus } from "./job_operations.js";
+export { defineJob, InvalidPayload } from "./jobs.js";
+export type { Job, StandardSchema } from "./jobs.js";
+export { logContext, logFields, openTelemetry } from "./middleware.js";
+export type { LogFields, OpenTelemetryApi } from "./middleware.js";
+export type { ErrorHook, Middleware } from "./pipeline.js";
+export type { Backoff, JobDefaults } from "./policy.js";
 export type { Logger } from "./results.js";
+export type { ScheduleOptions } from "./schedules.js";
 export { Attempt, Worker } from "./worker.js";
 export type { Handler, ReceiveOptions, Update, WorkerOptions, WorkOptions } from "./worker.js";
 
@@ -19,7 +31,16 @@ export type { Handler, ReceiveOptions, Update, WorkerOptions, WorkOptions } from
 const client = new Client();
 export const migrate = client.migrate.bind(client);
 export const emit = client.emit.bind(client);
+export const emitMany = client.emitMany.bind(client);
 export const enqueue = client.enqueue.bind(client);
+export const tryEnqueue = client.tryEnqueue.bind(client);
+export const enqueueMany = client.enqueueMany.bind(client);
+export const getJob = client.getJob.bind(client);
+export const waitForJob = client.waitForJob.bind(client);
+export const cancelJob = client.cancelJob.bind(client);
+export const rescheduleJob = client.rescheduleJob.bind(client);
+export const setSchedule = client.setSchedule.bind(client);
+export const deleteSchedule = client.deleteSchedule.bind(client);
 export const claim = client.claim.bind(client);
 export const answer = client.answer.bind(client);
 export const inbox = client.inbox.bind(client);

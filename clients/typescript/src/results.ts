@@ -4,8 +4,32 @@ import { inspect, types } from "node:util";
 import { ContentConflict, Refused } from "./errors.js";
 import { OUTCOME, typeName } from "./reasons.js";
 import type { Attempt } from "./worker.js";
+import { payloadOf } from "./writes.js";
 
 const MAX_CAUSES = 10;
+const MAX_RESULT_BYTES = 256 * 1024;
+
+/** The fields of the frame `result`. */
+export interface Outcome {
+  outcome: "done" | "retry" | "fail" | "snooze" | "cancelled";
+  code?: string;
+  detail?: string;
+  delay_ms?: number;
+  exception?: { type: string };
+  result?: string;
+}
+
+/** A job whose handler has returned is complete, even if the value cannot be stored. */
+export function doneWith(value: unknown): Outcome {
+  if (value === undefined || value === null) return { outcome: "done" };
+  try {
+    const result = payloadOf(value);
+    if (Buffer.byteLength(result) > MAX_RESULT_BYTES) return { outcome: "done", code: "result_too_large" };
+    return { outcome: "done", result };
+  } catch {
+    return { outcome: "done", code: "result_not_json" };
+  }
+}
 
 /** Returns a handler's result, unless it must not count as done: code that has yet to run, or another outcome. */
 export function finished<T>(result: T): T {
@@ -44,8 +68,8 @@ function describe(error: unknown, seen = new Set<unknown>()): string {
   return text;
 }
 
-function judge(error: unknown, attempt: Attempt, logger: Logger): object {
-  const outcome = isError(error) && (error as { [OUTCOME]?: () => object })[OUTCOME]?.();
+function judge(error: unknown, attempt: Attempt, logger: Logger): Outcome {
+  const outcome = isError(error) && (error as { [OUTCOME]?: () => Outcome })[OUTCOME]?.();
   if (outcome) {
     const { cause } = error;
     if (cause !== undefined) logger.warn(`${attempt.describe()} threw ${typeName(error)}: ${describe(cause)}`);
@@ -62,7 +86,7 @@ function judge(error: unknown, attempt: Attempt, logger: Logger): object {
  * Never throws, even if the error's getters do.
  * @internal
  */
-export function resultOf(error: unknown, attempt: Attempt, logger: Logger): object {
+export function resultOf(error: unknown, attempt: Attempt, logger: Logger): Outcome {
   try {
     return judge(error, attempt, logger);
   } catch {

@@ -3,7 +3,7 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { currentTrace } from "./event.js";
 import { JOBS_WERE_RELEASED } from "./process.js";
-import { finished, type Logger, resultOf } from "./results.js";
+import { doneWith, finished, type Logger, resultOf } from "./results.js";
 import type { Attempt, Handler } from "./worker.js";
 
 const FIRST_FETCH_MS = 10_000;
@@ -147,8 +147,9 @@ export class Session {
     try {
       // Once it is in use, AsyncLocalStorage slows down every promise, so untraced events leave it alone.
       const { headers } = attempt;
-      finished(await (headers.traceparent ? currentTrace.run(headers, handler, attempt) : handler(attempt)));
-      this.send({ type: "result", id, outcome: "done" });
+      const running = headers.traceparent ? currentTrace.run(headers, handler, attempt) : handler(attempt);
+      const value = finished(await running);
+      this.send({ type: "result", id, ...doneWith(run.job ? value : undefined) });
     } catch (error) {
       this.send({ type: "result", id, ...resultOf(error, attempt, this.options.logger) });
     }

@@ -7,9 +7,6 @@ import { ContentConflict, Fail, KeyReused, PostriderError, TransactionEnded } fr
 import { type Event, JSON_TYPE } from "./event.js";
 import { type Dialect, PROCEED, type Statement, type Steps, type Write } from "./steps.js";
 
-const RETRY_DELAYS_MS = [1000, 5000, 30_000, 120_000];
-const LAST_RETRY_DELAY_MS = 600_000;
-const DEFAULT_ATTEMPTS = 6;
 const UNFINISHED_CODE = "postrider:unfinished";
 export const UNFINISHED_HASH = Buffer.alloc(32);
 
@@ -19,14 +16,29 @@ export type Key = [scope: string, key: string, contentHash: Uint8Array];
 export type Receipt = [consumer: string, source: string, messageId: string, contentHash: Uint8Array];
 export type SagaStep = [sagaId: string, step: string];
 
+/** The columns of a job that say how it runs. */
+export interface Policy {
+  retry_delays: string;
+  timeout_ms: number;
+  timeout_limit_ms: number;
+  on_worker_death: string;
+  max_deaths: number;
+  serial_limit: number | null;
+  hooks: string | null;
+}
+
 export interface NewJob {
   event: Event;
   queue: string;
   due: Due;
   uniqueKey: string | null;
+  replace: boolean;
   serialKey: string | null;
   priority: number;
   maxAttempts: number | null;
+  policy: Policy;
+  /** True if the function `postrider_enqueue` can write it, which an older schema has too. */
+  isPlain: boolean;
 }
 
 /** MySQL's INSERT IGNORE would cut a long name instead of refusing it. */
@@ -41,7 +53,22 @@ export function checkNames(names: Record<string, string | null | undefined>): vo
 
 export const textOf = (value: unknown) => (types.isUint8Array(value) ? Buffer.from(value).toString() : String(value));
 
-const headersColumn = ({ headers }: Event) => (Object.keys(headers).length > 0 ? JSON.stringify(headers) : null);
+export const headersColumn = ({ headers }: Event) =>
+  (Object.keys(headers).length > 0 ? JSON.stringify(headers) : null);
+
+export const digestOf = (name: string) => createHash("sha256").update(name).digest("hex").slice(0, 32);
+
+/** The options of docs/reference/job-contracts.md that both a job and a schedule have. */
+export function optionsOf({ event, priority, uniqueKey, serialKey, policy }: NewJob): object {
+  const { retry_delays, hooks, ...numbers } = policy;
+  const options = {
+    priority, unique_key: uniqueKey, serial_key: serialKey, ...numbers, headers: headersColumn(event) && event.headers,
+    retry_delays: JSON.parse(retry_delays) as unknown, hooks: hooks && (JSON.parse(hooks) as unknown),
+  };
+  // A driver would also replace half of a surrogate pair, which PostgreSQL refuses in JSON.
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== null)
+    .map(([name, value]) => [name, typeof value === "string" ? Buffer.from(value).toString() : value]));
+}
 
 export class Statements {
   /** `tables` is the schema and the prefix that precede each table's name. */
@@ -50,16 +77,17 @@ export class Statements {
   *emit(event: Event, version?: number, due?: Due, key?: Key): Steps<string> {
     const { aggregate } = event;
     const name = aggregate && `${aggregate.type}/${aggregate.id}`;
-    const [from, ...fromValues] = name && this.dialect === "postgres"
-      ? [`FROM ${this.tables}outbox_lock_aggregate(hashtext(?))`, name]
-      : [this.noTable];
+    // The xid tells PostgreSQL's insert trigger that the event has been checked.
+    const [xid, from, ...fromValues] = name && this.dialect === "postgres"
+      ? [", xid", `, pg_current_xact_id() FROM ${this.tables}outbox_lock_aggregate(hashtext(?))`, name]
+      : ["", this.noTable];
     const [column, payload] =
       event.contentType === JSON_TYPE ? ["payload", event.text] : ["payload_bytes", Buffer.from(event.body)];
     const [time, ...timeValues] = this.time(due);
     const isDue = this.afterKey(key);
     const insert: Statement = [
       `INSERT INTO ${this.tables}outbox_events (id, type, aggregate_type, aggregate_id, aggregate_version,
-         content_type, headers, ${column}, available_at)
+         content_type, headers, ${column}, available_at${xid})
        SELECT ${this.cast("uuid")}, ?, ?, ?, ?, ?, ?, ?, ${time} ${from} WHERE ${isDue}`,
       [event.id, event.type, aggregate?.type ?? null, aggregate?.id ?? null, version ?? null, event.contentType,
         headersColumn(event), payload, ...timeValues, ...fromValues],
@@ -79,7 +107,7 @@ export class Statements {
     const { statements, undo } = this.claimKey(key, event.id);
     if (this.dialect === "postgres") {
       const [time, ...timeValues] = this.time(job.due);
-      const call: Statement = [
+      const call: Statement = !job.isPlain ? this.enqueueJobs(job, [event], key) : [
         `SELECT ${this.tables}postrider_enqueue(?, ?, ?, ${time}, ?, ?, CAST(? AS integer), CAST(? AS integer),
            ${this.cast("jsonb")}, ${this.cast("uuid")}) AS id WHERE ${this.afterKey(key)}`,
         [job.queue, event.type, event.text, ...timeValues, job.uniqueKey, job.serialKey, job.priority,
@@ -106,6 +134,32 @@ export class Statements {
     const [id] = yield* this.selectLatest(
       `SELECT id FROM ${this.tables}outbox_deliveries WHERE job = ? AND ${isOpen}`, [event.type, job.uniqueKey]);
     return textOf(id);
+  }
+
+  /** On PostgreSQL, a query that writes a job like `job` for each event, and has their ids. */
+  enqueueJobs(job: NewJob, events: Event[], key?: Key): Statement {
+    const { event, queue, replace, due } = job;
+    const time = typeof due === "number" ? { delay_ms: Math.round(due) } : { run_at: due };
+    const options = { ...optionsOf(job), job: event.type, queue, replace, ...time };
+    const json = this.cast("jsonb");
+    return [
+      `SELECT (${this.tables}postrider_enqueue_jobs(${json}, ${json})).id WHERE ${this.afterKey(key)}`,
+      [JSON.stringify(events.map(({ id, text }) => ({ id, payload: text }))), JSON.stringify(options)],
+    ];
+  }
+
+  /** Runs an UPDATE or a DELETE on one row, and returns whether it has found the row. */
+  *changeRow(table: string, [change, values = []]: Statement, [where, keys = []]: Statement): Steps<boolean> {
+    const guarded: Statement = [`${change} WHERE ${where} AND ${PROCEED}`, [...values, ...keys]];
+    if (this.dialect === "postgres") {
+      return Number((yield oneStatement(undefined, returningOne(guarded), "count(*)"))[0]?.[0]) > 0;
+    }
+    if (this.dialect === "sqlite") return (yield { statements: [guarded] })[0]?.[0] === 1;
+    // MySQL does not count a row whose values stay the same.
+    const found = yield [`SELECT 1 AS one FROM ${this.tables}${table} WHERE ${where} FOR UPDATE`, keys];
+    if (found.length === 0) return false;
+    yield { statements: [guarded] };
+    return true;
   }
 
   *claim(receipt: Receipt): Steps<boolean> {
@@ -180,7 +234,7 @@ export class Statements {
     ];
     const [row] = yield [
       `SELECT state, round_no, code, reply FROM ${this.tables}saga_barrier WHERE saga_id = ? AND step = ?
-       ${this.dialect === "sqlite" ? "" : "FOR UPDATE"}`,
+       ${this.forUpdate}`,
       step,
     ];
     const texts = (row ?? disappeared()).map(textOf);
@@ -203,7 +257,7 @@ export class Statements {
   }
 
   /** The event, and the job unless an open one has its unique key. */
-  private jobInserts(job: NewJob): Statement[] {
+  jobInserts(job: NewJob): [Statement, Statement] {
     const { event } = job;
     const [now, ...nowValues] = this.time(0);
     const eventInsert: Statement = [
@@ -211,19 +265,24 @@ export class Statements {
        SELECT ?, ?, ?, ?, ${now} ${this.noTable} WHERE ${PROCEED}`,
       [event.id, event.type, headersColumn(event), event.text, ...nowValues],
     ];
-    const retries = (job.maxAttempts ?? DEFAULT_ATTEMPTS) - 1;
-    const delays = Array.from({ length: retries }, (_, retry) => RETRY_DELAYS_MS[retry] ?? LAST_RETRY_DELAY_MS);
-    const [time, ...timeValues] = this.time(job.due ?? 0);
-    const target = `outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, timeout_ms,
-        timeout_limit_ms, on_worker_death, max_deaths, job, queue, retry_delays, priority, unique_key, serial_key,
-        serial_limit, available_at)
-      SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', 600000, 86400000, 'retry', 2, type,
-        ?, ?, ?, ?, ?, ?, ${time}
-      FROM ${this.tables}outbox_events WHERE ${PROCEED} AND id = ?`;
-    const values = [job.queue, JSON.stringify(delays), job.priority, job.uniqueKey, job.serialKey,
-      job.serialKey === null ? null : 1, ...timeValues, event.id];
+    const [columns, expressions, settings] = this.jobColumns(job);
+    const target = `outbox_deliveries (id, event_seq, event_id, ${columns})
+      SELECT id, seq, id, ${expressions} FROM ${this.tables}outbox_events WHERE ${PROCEED} AND id = ?`;
+    const values = [...settings, event.id];
     if (job.uniqueKey !== null) return [eventInsert, this.insertIfAbsent(target, values)];
     return [eventInsert, [`INSERT INTO ${this.tables}${target}`, values]];
+  }
+
+  /** The columns of a job but for its ids, with their expressions and the values of those. */
+  jobColumns(job: NewJob): [string, string, unknown[]] {
+    const [time, ...timeValues] = this.time(job.due ?? 0);
+    const settings = { job: job.event.type, queue: job.queue, priority: job.priority, unique_key: job.uniqueKey,
+      serial_key: job.serialKey, ...job.policy };
+    return [
+      `route, status, kind, transport, on_failed, ${Object.keys(settings).join(", ")}, available_at`,
+      `'@enqueue', 'pending', 'job', 'database', 'skip', ${Object.keys(settings).fill("?").join(", ")}, ${time}`,
+      [...Object.values(settings), ...timeValues],
+    ];
   }
 
   /** The start of a write: the key's insert, if there is a key. */
@@ -266,11 +325,10 @@ export class Statements {
     return row ? textOf(row[0]) : earlier;
   }
 
-  /** MariaDB does not need this, because its insert trigger takes the lock. */
-  private lock(aggregate: string): Write["lock"] {
-    const digest = createHash("sha256").update(aggregate).digest("hex").slice(0, 32);
+  /** Makes writers of one name take turns on MySQL. For an event, MariaDB's insert trigger does that. */
+  lock(name: string): NonNullable<Write["lock"]> {
     return [`INSERT INTO ${this.tables}outbox_aggregates (aggregate_hash) VALUES (unhex(?))
-      ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash`, [digest]];
+      ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash`, [digestOf(name)]];
   }
 
   /** It waits for an open transaction that has inserted the same key. */
@@ -283,7 +341,21 @@ export class Statements {
     return this.dialect === "mysql" ? "`key`" : "key";
   }
 
-  private get noTable(): string {
+  get forUpdate(): string {
+    return this.dialect === "sqlite" ? "" : "FOR UPDATE";
+  }
+
+  get now(): string {
+    const sqlite = "strftime('%Y-%m-%dT%H:%M:%f', 'now') || '000Z'";
+    return { postgres: "clock_timestamp()", mysql: "utc_timestamp(6)", sqlite }[this.dialect];
+  }
+
+  /** Selects a value as text, which no driver converts. */
+  text(expression: string): string {
+    return this.dialect === "mysql" ? `CONVERT(${expression} USING utf8mb4)` : `CAST(${expression} AS text)`;
+  }
+
+  get noTable(): string {
     return this.dialect === "mysql" ? "FROM DUAL" : "";
   }
 
@@ -294,12 +366,12 @@ export class Statements {
   }
 
   /** A placeholder for a string. Some drivers would otherwise convert it to the column's type themselves. */
-  private cast(postgresType: string): string {
+  cast(postgresType: string): string {
     return this.dialect === "postgres" ? `CAST(CAST(? AS text) AS ${postgresType})` : "?";
   }
 
   /** An expression for a time, followed by its values. */
-  private time(due: Due): [string, ...unknown[]] {
+  time(due: Due): [string, ...unknown[]] {
     if (due === undefined) return ["NULL"];
     if (typeof due !== "number") {
       return [this.cast("timestamptz"), due.toISOString().replace("Z", this.dialect === "mysql" ? "" : "000Z")];
@@ -311,10 +383,10 @@ export class Statements {
   }
 }
 
-const returningOne = ([sql, values]: Statement): Statement => [`${sql} RETURNING 1`, values];
+export const returningOne = ([sql, values]: Statement): Statement => [`${sql} RETURNING 1`, values];
 
 /** A write on PostgreSQL. Its only row has the value of `result` for the rows of `main`. */
-function oneStatement(key: Statement | undefined, [main, values = []]: Statement, result: string): Write {
+export function oneStatement(key: Statement | undefined, [main, values = []]: Statement, result: string): Write {
   const claimed = key ? `claimed AS (${key[0]} RETURNING 1), ` : "";
   const sql = `WITH ${claimed}written AS (${main}) SELECT (SELECT ${result} FROM written) AS result`;
   return { statements: [[sql, [...(key?.[1] ?? []), ...values]]] };

@@ -5,7 +5,7 @@ export type Rows = unknown[][];
 /** SQL with `?` placeholders. Only the result of a statement that starts with SELECT or WITH is read. */
 export type Statement = [sql: string, values?: unknown[]];
 
-/** In a {@link Write}, a condition that holds if the transaction is open and the statement before inserted its row. */
+/** In a {@link Write}, a condition that holds if the transaction is open and the statement before changed a row. */
 export const PROCEED = "{proceed}";
 
 /**
@@ -21,7 +21,7 @@ export interface Write {
   unless?: Statement;
   /** On MySQL, a statement that takes a lock before the last one runs. Its value has only hexadecimal digits. */
   lock?: [sql: string, values: [string]];
-  /** Removes the row of the statement at the same position, if a later one fails or inserts nothing. */
+  /** Removes the rows of the statement at the same position, if a later one fails or inserts nothing. */
   undo?: Statement[];
 }
 

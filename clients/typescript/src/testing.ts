@@ -1,4 +1,4 @@
-/** Assertions for your tests about the events and jobs that a transaction writes. */
+/** For your tests, without the program: assertions about what a transaction writes, and ways to run handlers. */
 
 import { deepStrictEqual } from "node:assert";
 import { Client } from "./client.js";
@@ -6,6 +6,12 @@ import type { Transaction } from "./drivers.js";
 import { Event } from "./event.js";
 import { type Statements, textOf } from "./statements.js";
 import type { Steps } from "./steps.js";
+
+export { makeAttempt, runHandler } from "./made_up.js";
+export type { AttemptOptions, MadeUpAttempt } from "./made_up.js";
+export { runJobs } from "./run_jobs.js";
+export type { JobRun, RunJobsOptions } from "./run_jobs.js";
+export { createTables } from "./schema.js";
 
 /**
  * Asserts that `body` writes events of exactly these types, in this order, in the open transaction, and returns them.

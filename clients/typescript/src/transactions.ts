@@ -1,10 +1,10 @@
 /** Opens the transaction of a handler under `inbox` or `sagaStep`. */
 
-import { isAdapter, isSqlite, type SqliteDatabase, type Transaction } from "./drivers.js";
+import { isAdapter, isOrm, isSqlite, type Orm, runAnywhere, type SqliteDatabase, type Transaction } from "./drivers.js";
 import { TransactionEnded } from "./errors.js";
 import { HeldProgress } from "./progress.js";
 import { takeTurn } from "./sqlite_turns.js";
-import { drive, type Flow } from "./steps.js";
+import { drive, type Flow, type Steps } from "./steps.js";
 import type { Attempt } from "./worker.js";
 
 /**
@@ -57,26 +57,34 @@ export class Transactions {
   constructor(private readonly limit: number | undefined) {}
 
   /** Runs `body` in a new transaction, and commits unless it throws. */
-  async run<Tx extends Transaction>(database: Database<Tx>, attempt: Attempt, body: (tx: Tx) => Flow<void>) {
+  async run<Tx extends Transaction, T>(
+    database: Database<Tx> | Orm<unknown>,
+    attempt: Attempt,
+    body: (tx: Tx) => Flow<T>,
+  ): Promise<T> {
     let held: HeldProgress | undefined;
+    let result: T | undefined;
     function* holdingProgress(tx: Tx): Flow<void> {
       const outer = attempt.held;
       attempt.held = held = new HeldProgress(isOnSqlite(tx) && attempt.jobId !== undefined);
       try {
-        yield* body(tx);
+        result = yield* body(tx);
       } finally {
         attempt.held = outer;
       }
     }
-    if (isSqlite(database)) {
+    const start = async (tx: Transaction) => drive(holdingProgress(tx as Tx));
+    if (attempt.testTransaction) {
+      await inTestTransaction(database, attempt.testTransaction, start);
+    } else if (isSqlite(database)) {
       await takeTurn(database, () => drive(inSqliteTransaction(database, holdingProgress(database as Tx))));
     } else {
       const slots = this.slotsOf(database);
-      const start = async (tx: Tx) => drive(holdingProgress(tx));
       await slots.take(attempt);
       try {
         attempt.signal.throwIfAborted();
         if (typeof database === "function") await inTurn(database, attempt, start);
+        else if (isOrm(database)) await inOrmTransaction(database, attempt, start);
         else await inPooledTransaction(database, start);
       } finally {
         slots.give();
@@ -84,14 +92,15 @@ export class Transactions {
     }
     // The work is committed, whatever becomes of its progress.
     if (held?.update) await attempt.update(held.update).catch(() => false);
+    return result as T;
   }
 
-  /** Functions are usually written in place around one pool, so all of them share a limit. */
+  /** Functions and adapters are usually written in place around one pool, so all of them share a limit. */
   private slotsOf(database: object): Slots {
     const { options, pool } = database as PoolSettings;
     const size = options?.max ?? pool?.config?.connectionLimit;
     const byDefault = size === undefined ? TRANSACTIONS_OF_UNKNOWN_POOL : size > 0 ? Math.max(size - 1, 1) : Infinity;
-    const key = typeof database === "function" || this.limit ? this : database;
+    const key = typeof database === "function" || isOrm(database) || this.limit ? this : database;
     const slots = slotsByPool.get(key) ?? new Slots(this.limit ?? byDefault);
     slotsByPool.set(key, slots);
     return slots;
@@ -106,6 +115,32 @@ function* inSqliteTransaction(db: SqliteDatabase, body: Flow<void>): Flow<void> 
   } finally {
     if (db.inTransaction) db.exec("ROLLBACK");
   }
+}
+
+/** Under `runJobs`, a savepoint in the test's transaction takes the place of the handler's own. */
+async function inTestTransaction(database: object, tx: Transaction, body: (tx: Transaction) => Promise<void>) {
+  const kindOf = (each: object) => (isOrm(each) ? `an adapter for ${each.library}` : "a driver's connection");
+  if (typeof database !== "function" && kindOf(database) !== kindOf(tx)) {
+    throw new TypeError(`This handler uses ${kindOf(database)}, so runJobs needs one too, but it got ${kindOf(tx)}.`);
+  }
+  const execute = (command: string) => runAnywhere(tx, function* (): Steps<void> {
+    yield [`${command} postrider_handler`];
+  });
+  await execute("SAVEPOINT");
+  try {
+    await body(tx);
+  } catch (error) {
+    await execute("ROLLBACK TO SAVEPOINT");
+    throw error;
+  } finally {
+    await execute("RELEASE SAVEPOINT");
+  }
+}
+
+async function inOrmTransaction(orm: Orm<unknown>, attempt: Attempt, body: (tx: Transaction) => Promise<void>) {
+  // The receipt would be in a savepoint, and the job would count as done before anything has committed.
+  if (orm.isTransaction()) throw new TypeError("inbox and sagaStep need the database, and not a transaction.");
+  await (orm.dialect === "sqlite" ? inTurn(orm.transaction, attempt, body) : inOwnTransaction(orm.transaction, body));
 }
 
 const isOnSqlite = (tx: Transaction) => isSqlite(tx) || (isAdapter(tx) && tx.dialect === "sqlite");

@@ -1,15 +1,25 @@
 /** Runs handlers for the `postrider` program. */
 
+import { Client } from "./client.js";
+import type { Transaction } from "./drivers.js";
 import { PostriderError, ProgramError } from "./errors.js";
 import { contentHash, Event } from "./event.js";
+import type { Exactly, Job } from "./jobs.js";
+import { checkFunction, checkOptionsLeniently } from "./options.js";
+import { decoding, type ErrorHook, type Middleware, Pipeline } from "./pipeline.js";
 import { JOBS_WERE_RELEASED, StopSignals } from "./process.js";
 import { type Names, start } from "./program.js";
 import type { HeldProgress } from "./progress.js";
 import { clip, guarded, type Logger } from "./results.js";
+import { newSchedule, type Schedule, type ScheduleOptions } from "./schedules.js";
 import { type RunFrame, Session } from "./session.js";
 import type { Receipt } from "./statements.js";
+import type { AnyJob } from "./writes.js";
 
 const MAX_CHECKPOINT_BYTES = 64 * 1024;
+const MAX_SCHEDULES = 1000;
+const MAX_SCHEDULE_BYTES = 1000 * 1000;
+const SERVE_OPTIONS = ["store", "args", "relay", "signal"];
 
 export interface Update {
   percent?: number;
@@ -24,28 +34,35 @@ export interface Update {
 export class Attempt<Payload = unknown> extends Event<Payload> {
   readonly number: number;
   readonly isLast: boolean;
+  /** The name of the job. Like `queue`, it is undefined for a message. */
+  readonly job: string | undefined;
+  readonly queue: string | undefined;
   /** The same in every attempt of a job, and undefined for a message. */
   readonly jobId: string | undefined;
   /** What an earlier attempt has saved with {@link update}. */
   readonly checkpoint: string | undefined;
   /** @internal */
   held: HeldProgress | undefined;
+  /** @internal The open transaction that was given to `runJobs`. Handlers join it instead of beginning their own. */
+  testTransaction: Transaction | undefined;
   /** A message's topic, subject, routing key, stream or queue. It is undefined for a job. */
   readonly topic: string | undefined;
   /** What the broker says about a message, such as its `partition` or `correlation_id`. */
   readonly properties: Readonly<Record<string, string>>;
   readonly #run: RunFrame;
-  readonly #session: Session;
+  readonly #session: Pick<Session, "ask">;
   #controller: AbortController | undefined;
   #lastUpdate: Promise<unknown> | undefined;
 
   /** @internal */
-  constructor(run: RunFrame, session: Session) {
+  constructor(run: RunFrame, session: Pick<Session, "ask">) {
     const { id, type, headers, aggregate_type, aggregate_id, content_type, payload, payload_base64 } = run.event;
     const aggregate = aggregate_type && aggregate_id ? { type: aggregate_type, id: aggregate_id } : undefined;
     super(id, type, payload ?? Buffer.from(payload_base64 ?? "", "base64"), headers, aggregate, content_type);
     this.number = run.attempt;
     this.isLast = run.last_attempt;
+    this.job = run.job;
+    this.queue = run.queue;
     this.jobId = run.delivery_id ?? undefined;
     this.checkpoint = run.checkpoint ?? undefined;
     this.topic = run.event.topic;
@@ -151,28 +168,83 @@ export class Worker {
   readonly #options: WorkerOptions;
   readonly #jobs = new Map<string, Handler>();
   readonly #messages = new Map<string, Handler>();
+  readonly #pipeline = new Pipeline();
+  readonly #schedules = new Map<string, Schedule>();
+  /** @internal */
+  readonly logger: Logger;
 
   constructor(options: WorkerOptions = {}) {
+    checkOptionsLeniently(options, ["schema", "prefix", "concurrency", "logger", "keepProcess"]);
     this.#options = options;
+    this.logger = guarded(options.logger ?? console);
   }
 
-  /** Registers the handler of a job. */
-  job<Payload = unknown>(name: string, handler: Handler<Payload>): this {
-    return this.#register(this.#jobs, name, handler as Handler);
+  /**
+   * Registers the handler of a job. With a definition, the attempt's payload has the definition's type.
+   * `schedule` is short for a call of {@link schedule} with the job's name and an empty payload.
+   */
+  job<Payload>(job: Job<never, Payload>, handler: Handler<Exactly<Payload>>): this;
+  job(job: Job<void>, handler: Handler<void>, schedule: ScheduleOptions): this;
+  job<Payload = unknown>(name: string, handler: Handler<Payload>, schedule?: ScheduleOptions): this;
+  job(job: AnyJob, given: Handler<never>, schedule?: ScheduleOptions): this {
+    const name = typeof job === "string" ? job : job?.name;
+    if (typeof name !== "string") throw new TypeError("A job is a name, or the result of defineJob.");
+    const handler = checkFunction("The handler", given) as Handler;
+    if (schedule) this.schedule(name, job as string, undefined, schedule);
+    return this.#register(this.#jobs, name, typeof job === "string" ? handler : decoding(job, handler));
+  }
+
+  /** Enqueues the job at the times of `options.cron`, once for all workers that declare the schedule `name`. */
+  schedule<Input>(name: string, job: Job<Input, unknown>, payload: Exactly<Input>, options: ScheduleOptions): this;
+  schedule(name: string, job: string, payload: unknown, options: ScheduleOptions): this;
+  schedule(name: string, job: AnyJob, payload: unknown, options: ScheduleOptions): this {
+    if (this.#schedules.has(name)) throw new RangeError(`The schedule ${name} is already declared.`);
+    const schedule = newSchedule(name, job, payload, options);
+    const all = [...this.#schedules.values(), schedule];
+    if (all.length > MAX_SCHEDULES || Buffer.byteLength(JSON.stringify(all)) > MAX_SCHEDULE_BYTES) {
+      throw new RangeError("A worker can declare up to 1000 schedules with 1 MB in total. Use setSchedule for more.");
+    }
+    this.#schedules.set(name, schedule);
+    return this;
   }
 
   /** Registers the handler of a type of received message. "*" matches all types that have no handler. */
   message<Payload = unknown>(type: string, handler: Handler<Payload>): this {
-    return this.#register(this.#messages, type, handler as Handler);
+    return this.#register(this.#messages, type, checkFunction("The handler", handler) as Handler);
+  }
+
+  /** Runs `middleware` around every handler. The first one is the outermost. */
+  use(middleware: Middleware): this {
+    this.#pipeline.middleware.push(checkFunction("The middleware", middleware));
+    return this;
+  }
+
+  /** Calls `hook` with each unexpected error, each {@link Fail}, and a {@link Retry} in the last attempt. */
+  onError(hook: ErrorHook): this {
+    this.#pipeline.errorHooks.push(checkFunction("The error hook", hook));
+    return this;
+  }
+
+  /** @internal A client for this worker's tables. */
+  get client(): Client {
+    return new Client({ schema: this.#options.schema, prefix: this.#options.prefix });
+  }
+
+  /** @internal */
+  handlerOf({ job, type }: Attempt): Handler | undefined {
+    const handler = job ? this.#jobs.get(job) : (this.#messages.get(type) ?? this.#messages.get("*"));
+    return handler && this.#pipeline.around(handler, this.logger);
   }
 
   /** Starts `postrider worker`, and runs jobs until it is stopped. */
-  work(options: WorkOptions = {}): Promise<void> {
+  async work(options: WorkOptions = {}): Promise<void> {
+    checkOptionsLeniently(options, [...SERVE_OPTIONS, "queues", "idleTimeoutMs"]);
     return this.#serve(["worker", ...(options.queues ?? ["default"]).map((queue) => `--queue=${queue}`)], options);
   }
 
   /** Starts `postrider receive`, and handles the messages of a broker's queue until it is stopped. */
-  receive(options: ReceiveOptions): Promise<void> {
+  async receive(options: ReceiveOptions): Promise<void> {
+    checkOptionsLeniently(options, [...SERVE_OPTIONS, "broker", "queue", "consumer", "idleTimeoutMs"]);
     return this.#serve(["receive", `--from-queue=${options.queue}`, `--consumer=${options.consumer}`], options);
   }
 
@@ -188,16 +260,19 @@ export class Worker {
     const program = process.env.POSTRIDER_STDIO
       ? undefined
       : start([...words, ...(options.relay ? ["--relay"] : []), ...args, "--stdio", "-"], this.#options, variables);
-    const find = ({ job, event }: RunFrame) =>
-      job ? this.#jobs.get(job) : (this.#messages.get(event.type) ?? this.#messages.get("*"));
-    const { concurrency, logger = console, keepProcess = false } = this.#options;
+    const { concurrency, keepProcess = false } = this.#options;
     const session: Session = new Session(program?.child.stdin ?? process.stdout, {
-      prepare: (run) => [new Attempt(run, session), find(run)],
-      logger: guarded(logger),
+      prepare: (run) => {
+        const attempt = new Attempt(run, session);
+        return [attempt, this.handlerOf(attempt)];
+      },
+      logger: this.logger,
       idleTimeoutMs: program && options.idleTimeoutMs,
       keepProcess,
     });
-    session.send({ type: "hello", protocol: 1, concurrency, ping: true, pid: keepProcess ? undefined : process.pid });
+    const schedules = this.#schedules.size > 0 ? [...this.#schedules.values()] : undefined;
+    const pid = keepProcess ? undefined : process.pid;
+    session.send({ type: "hello", protocol: 1, concurrency, ping: true, pid, schedules });
     const signals = new StopSignals((hurry) => {
       if (hurry && session.ready) program?.child.kill("SIGTERM");
       else session.send({ type: "stop" });

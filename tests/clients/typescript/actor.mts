@@ -1,12 +1,14 @@
 /** The TypeScript client behind the requests of contract_test.py, which describes them. */
 
 import { AssertionError } from "node:assert";
+import { appendFileSync, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
 import Sqlite from "better-sqlite3";
 import mysql from "mysql2/promise";
 import pg from "pg";
 import * as postrider from "postrider";
-import { assertEvents } from "postrider/testing";
+import { assertEvents, runJobs } from "postrider/testing";
 import { Webhook, WebhookVerificationError } from "standardwebhooks";
 
 const [mode, driver] = process.argv.slice(2);
@@ -160,7 +162,36 @@ const backend: Backend = {
   preparing: queryFunctionBackend,
 }[driver]!();
 
+type Value = {
+  name?: string;
+  log?: string;
+  gate?: string;
+  fail_until?: number;
+  fail?: boolean;
+  size?: number;
+  not_json?: boolean;
+  result?: unknown;
+};
+
+/** jobs_test.py describes this handler. */
+async function value({ payload, number, signal }: postrider.Attempt<Value>) {
+  if (payload.log) appendFileSync(payload.log, `${payload.name}\n`);
+  while (payload.gate && !existsSync(payload.gate)) await sleep(10, undefined, { signal });
+  if (number < (payload.fail_until ?? 0)) throw new postrider.Retry("later");
+  if (payload.fail) throw new postrider.Fail("refused");
+  if (payload.size !== undefined) return "x".repeat(payload.size);
+  return payload.not_json ? { big: 1n } : payload.result;
+}
+
+const camelCased = (fields: object) => Object.fromEntries(Object.entries(fields).map(
+  ([name, value]) => [name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase()), value]));
+
 type Request = postrider.JobOptions & {
+  id: string;
+  job: string;
+  payloads: unknown[];
+  hooks?: object;
+  advanceMs?: number;
   op: string;
   name: string;
   payload?: unknown;
@@ -185,16 +216,54 @@ function reshaped(tx: postrider.Queryable, shape: string): postrider.Queryable {
   return { dialect, query: async (sql, values) => wrap(await tx.query(sql, values)) };
 }
 
+/** The fields of a request that are options of its call. */
+function optionsOf({ at, aggregate, hooks, backoff, ...fields }: Request) {
+  const own = ["op", "name", "payload", "payloads", "hex", "trace", "shape", "write", "queries", "end", "job"];
+  if (fields.op !== "emit") own.push("id");
+  return {
+    ...Object.fromEntries(Object.entries(fields).filter(([name]) => !own.includes(name))),
+    ...camelCased(hooks ?? {}),
+    backoff: backoff && camelCased(backoff),
+    at: at && new Date(at),
+    aggregate: aggregate && { type: aggregate[0], id: aggregate[1] },
+  };
+}
+
 async function perform(request: Request, given: postrider.Transaction, run: Execute): Promise<unknown> {
   const tx = request.shape ? reshaped(given as postrider.Queryable, request.shape) : given;
-  const { op, name, payload, hex, aggregate, at } = request;
-  const options = { ...request, at: at && new Date(at), aggregate: aggregate && { type: aggregate[0], id: aggregate[1] } };
+  const { op, name, payload, payloads, hex, id } = request;
+  const options = optionsOf(request);
   injected = request.trace;
   switch (op) {
     case "emit":
       return client.emit(tx, name, hex === undefined ? payload : Buffer.from(hex, "hex"), options);
+    case "emit_many":
+      return client.emitMany(tx, name, payloads, options);
     case "enqueue":
       return client.enqueue(tx, name, payload, options);
+    case "try_enqueue":
+      return client.tryEnqueue(tx, name, payload, options);
+    case "enqueue_many":
+      return client.enqueueMany(tx, name, payloads, options);
+    case "get_job": {
+      const job = await client.getJob(tx, id);
+      return job && { id: job.id, name: job.name, queue: job.queue, status: job.status, attempts: job.attempts,
+        result: job.result ?? null, error_code: job.errorCode ?? null };
+    }
+    case "wait_for_job":
+      return client.waitForJob(tx, id, { timeoutMs: request.timeoutMs });
+    case "cancel_job":
+      return client.cancelJob(tx, id);
+    case "reschedule_job":
+      return client.rescheduleJob(tx, id, options);
+    case "set_schedule":
+      return client.setSchedule(tx, name, request.job, payload, options as unknown as postrider.ScheduleOptions);
+    case "delete_schedule":
+      return client.deleteSchedule(tx, name);
+    case "run_jobs": {
+      const worker = new postrider.Worker(names).job("app.tasks:value", value);
+      return (await runJobs(worker, tx, { advanceMs: request.advanceMs })).map((run) => [run.name, run.attempt, run.outcome]);
+    }
     case "beside": {
       const others = async () => {
         for (let count = 0; count < request.queries; count++) await run("INSERT INTO effects (name) VALUES ('a')");
@@ -231,6 +300,8 @@ function responseTo(error: unknown): object {
     [postrider.KeyReused, "key_reused"],
     [postrider.ContentConflict, "content_conflict"],
     [postrider.SchemaOutdated, "schema_outdated"],
+    [postrider.JobFailed, "job_failed"],
+    [postrider.WaitTimeout, "timeout"],
     [RangeError, "invalid"],
     [AssertionError, "assertion"],
   ] as const;
@@ -239,10 +310,8 @@ function responseTo(error: unknown): object {
 
 if (mode === "requests") {
   const [tx, run] = await backend.connect();
-  const camelCase = (name: string) => name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
   for await (const line of createInterface({ input: process.stdin })) {
-    const fields = Object.entries(JSON.parse(line) as object).map(([name, value]) => [camelCase(name), value]);
-    const response = perform(Object.fromEntries(fields) as Request, tx, run);
+    const response = perform(camelCased(JSON.parse(line) as object) as Request, tx, run);
     console.log(JSON.stringify(await response.then((result) => ({ result: result ?? null }), responseTo)));
   }
 } else {
@@ -254,7 +323,9 @@ if (mode === "requests") {
     await once(attempt);
     if (attempt.payload.then === "again" && attempt.number === 1) throw new postrider.Retry("lost", { delayMs: 10 });
   };
-  worker.job("effect", loseFirstResult).message("*", loseFirstResult);
+  worker.job("effect", loseFirstResult).message("*", loseFirstResult).job("app.tasks:value", value);
+  const cron = process.env.ACTOR_CRON;
+  if (cron) worker.schedule("tick", "app.tasks:value", { result: "tick" }, { cron, timeZone: "Europe/Berlin" });
   for (const kind of ["action", "undo", "question"] as const) worker.job(kind, backend.wrap(kind));
   const { ACTOR_BROKER: broker = "", ACTOR_QUEUE: queue = "" } = process.env;
   if (mode === "work") await worker.work({ store, relay: "ACTOR_RELAY" in process.env });

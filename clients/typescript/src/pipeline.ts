@@ -1,0 +1,86 @@
+/** What surrounds a handler: middleware, the error hooks, and the decoding of a typed payload. */
+
+import { Fail, PostriderError } from "./errors.js";
+import { decode, InvalidPayload, type Job } from "./jobs.js";
+import { OUTCOME, typeName } from "./reasons.js";
+import { finished, type Logger } from "./results.js";
+import type { Attempt, Handler } from "./worker.js";
+
+/**
+ * Runs around a handler, which `next` calls. It can throw an error of its own, but if it returns, the handler's result
+ * stands. So a missing `await` or a `catch` cannot turn a failed attempt into a completed job.
+ */
+export type Middleware = (attempt: Attempt, next: () => Promise<unknown>) => unknown;
+
+export type ErrorHook = (error: unknown, attempt: Attempt) => unknown;
+
+/** False for what a handler throws in the normal course: Snooze, a cancellation, and Retry with attempts left. */
+export function isFailure(error: unknown, attempt: Attempt): boolean {
+  const thrown = error as { name?: unknown; [OUTCOME]?: () => { outcome: string } } | null | undefined;
+  const outcome = thrown?.[OUTCOME]?.().outcome;
+  if (outcome) return outcome === "fail" || (outcome === "retry" && attempt.isLast);
+  return !(thrown?.name === "AbortError" && attempt.signal.aborted);
+}
+
+/** Gives the attempt the payload that the job's schema has returned. */
+export function decoding(job: Job<never, unknown>, handler: Handler): Handler {
+  return async (attempt) => {
+    const value = await decode(job, attempt.text).catch((error: unknown) => {
+      if (!(error instanceof InvalidPayload)) throw error;
+      throw new Fail("invalid_payload", { detail: error.message, cause: error });
+    });
+    return handler(Object.defineProperty(attempt, "payload", { value, configurable: true }));
+  };
+}
+
+export class Pipeline {
+  readonly middleware: Middleware[] = [];
+  readonly errorHooks: ErrorHook[] = [];
+
+  around(handler: Handler, logger: Logger): Handler {
+    if (this.middleware.length + this.errorHooks.length === 0) return handler;
+    return (attempt) => {
+      const reported = new Set<unknown>();
+      // Errors are reported where they arise, so that the hooks run in the scopes of the middleware around it.
+      const runFrom = async (depth: number): Promise<unknown> => {
+        const middleware = this.middleware[depth];
+        try {
+          if (middleware) return await callMiddleware(middleware, attempt, () => runFrom(depth + 1));
+          return finished(await handler(attempt));
+        } catch (error) {
+          if (!reported.has(error) && isFailure(error, attempt)) await this.report(error, attempt, logger);
+          reported.add(error);
+          throw error;
+        }
+      };
+      return runFrom(0);
+    };
+  }
+
+  private async report(error: unknown, attempt: Attempt, logger: Logger): Promise<void> {
+    for (const hook of this.errorHooks) {
+      try {
+        await hook(error, attempt);
+      } catch (own) {
+        logger.error(`The error hook has failed for ${attempt.describe()}: ${(own as Error)?.stack ?? typeName(own)}`);
+      }
+    }
+  }
+}
+
+async function callMiddleware(middleware: Middleware, attempt: Attempt, next: () => Promise<unknown>) {
+  const calls: Promise<unknown>[] = [];
+  try {
+    finished(await middleware(attempt, () => {
+      const call = next();
+      calls.push(call);
+      call.catch(() => undefined);
+      return call;
+    }));
+  } finally {
+    // The attempt must not end while its handler runs.
+    await Promise.allSettled(calls);
+  }
+  if (calls.length === 0) throw new PostriderError("A middleware has returned without calling `next`.");
+  return calls.at(-1);
+}

@@ -1,0 +1,144 @@
+/** Checks the arguments of a write, and makes its events and jobs. Nothing here reaches the database. */
+
+import { types } from "node:util";
+import { type Aggregate, contentHash, Event, JSON_TYPE, newId } from "./event.js";
+import { checkPayload, type Job } from "./jobs.js";
+import { checkJob, JOB_DEFAULTS, type JobDefaults, jitterHeader, needsStep17, policyOf } from "./policy.js";
+import { checkNames, type Due, type Key, type NewJob } from "./statements.js";
+
+const MAX_DELAY_MS = 10 * 365 * 86_400_000;
+const YEAR_10000_MS = 253_402_300_800_000;
+
+export interface DueOptions {
+  delayMs?: number;
+  /** Like `delayMs`, but a point in time. */
+  at?: Date;
+}
+
+export interface WriteOptions extends DueOptions {
+  headers?: Record<string, string>;
+  /** A repeated call with this key writes nothing, and returns the id from the first call. */
+  idempotencyKey?: string;
+  /** The namespace of the key, "default" unless you set it. */
+  idempotencyScope?: string;
+}
+
+export interface EventOptions extends WriteOptions {
+  /** The entity that the event belongs to. Its events are delivered in order. */
+  aggregate?: { type: string; id: string | number | bigint };
+  version?: number;
+  contentType?: string;
+  id?: string;
+}
+
+export interface JobOptions extends WriteOptions, JobDefaults {
+  /**
+   * Debounces: the new job takes the place of a waiting one with the same `uniqueKey`. If that job is running, the
+   * new one runs after it.
+   */
+  replace?: boolean;
+}
+
+export type JobBatchOptions = Omit<JobOptions, "uniqueKey" | "replace" | "idempotencyKey" | "idempotencyScope">;
+
+export interface EventBatchOptions<Payload> extends Pick<WriteOptions, "headers" | "delayMs" | "at"> {
+  /** The aggregate of all events, or a function that returns the aggregate of a payload. */
+  aggregate?: EventOptions["aggregate"] | ((payload: Payload) => EventOptions["aggregate"]);
+}
+
+export type AnyJob = Job<never, unknown> | string;
+
+export const DUE_OPTIONS = ["delayMs", "at"];
+const WRITE_OPTIONS = [...DUE_OPTIONS, "headers", "idempotencyKey", "idempotencyScope"];
+export const EVENT_OPTIONS = [...WRITE_OPTIONS, "aggregate", "version", "contentType", "id"];
+export const EVENT_BATCH_OPTIONS = [...DUE_OPTIONS, "headers", "aggregate"];
+export const JOB_OPTIONS = [...WRITE_OPTIONS, ...JOB_DEFAULTS, "replace"];
+
+export function newEvent(type: string, payload: unknown, options: EventOptions): Event {
+  const isBinary = types.isUint8Array(payload);
+  const aggregate = aggregateOf(options);
+  const contentType = options.contentType ?? (isBinary ? "application/octet-stream" : JSON_TYPE);
+  const id = options.id?.toLowerCase() ?? newId();
+  const body = isBinary ? payload : payloadOf(payload);
+  const event = new Event(id, type, body, headersOf(options), aggregate, contentType);
+  checkNames({ type: type ?? "", "aggregate.type": aggregate?.type, "aggregate.id": aggregate?.id, contentType });
+  if (!/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(id)) throw new RangeError("id must be a UUID.");
+  if (options.version !== undefined && !aggregate) throw new RangeError("version needs an aggregate.");
+  if (!Number.isInteger(Number(options.version ?? 0))) throw new RangeError("version must be an integer.");
+  return event;
+}
+
+/** The call's options win over the definition's. Its `retryDelaysMs` or `backoff` replaces both defaults. */
+export function withDefaults<Options extends JobDefaults>(job: AnyJob, options: Options): Options {
+  if (typeof job !== "object" || job === null) return options;
+  const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
+  const replaced = (options.retryDelaysMs ?? options.backoff) && { retryDelaysMs: undefined, backoff: undefined };
+  return { ...job.defaults, ...replaced, ...given } as Options;
+}
+
+/** `options` include the definition's. */
+export function newJob(job: AnyJob, json: string, options: JobOptions): NewJob {
+  const { queue = "default", priority = 0, maxAttempts = null, uniqueKey = null, serialKey = null } = options;
+  const { replace = false, idempotencyKey } = options;
+  const name = typeof job === "string" ? job : job?.name;
+  checkJob(name, options);
+  if (idempotencyKey && uniqueKey) throw new RangeError("Give either an idempotency key or a unique key.");
+  if (typeof replace !== "boolean") throw new TypeError("replace must be true or false.");
+  if (replace && !uniqueKey) throw new RangeError("replace needs a uniqueKey.");
+  const policy = policyOf(options);
+  const event = new Event(newId(), name, json, { ...headersOf(options), ...jitterHeader(options) });
+  const isPlain = !replace && !needsStep17(name, options);
+  return { event, queue, due: dueOf(options), uniqueKey, replace, serialKey, priority, maxAttempts, policy, isPlain };
+}
+
+export function jobPayloadOf(job: AnyJob, payload: unknown): string {
+  const json = payloadOf(payload);
+  if (typeof job === "object" && job !== null) checkPayload(job, json);
+  return json;
+}
+
+export const toJson = (payload: unknown) => JSON.stringify(payload ?? {});
+
+/** Refuses the values whose whole content JSON.stringify would drop. */
+export function payloadOf(payload: unknown): string {
+  if (types.isPromise(payload)) throw new TypeError("The payload is a promise. Add the missing `await`.");
+  const json = toJson(payload) as string | undefined;
+  if (json === undefined) throw new TypeError(`A payload of type ${typeof payload} cannot be written as JSON.`);
+  if (json === "{}" && (types.isMap(payload) || types.isSet(payload)) && payload.size > 0) {
+    throw new TypeError("A Map or a Set cannot be written as JSON. Convert it to an object or an array.");
+  }
+  return json;
+}
+
+function aggregateOf({ aggregate }: EventOptions): Aggregate | undefined {
+  if (aggregate === undefined || aggregate === null) return undefined;
+  const id = String(aggregate.id ?? "");
+  if (id === "" || Number.isNaN(aggregate.id) || (typeof aggregate.id === "object" && id.startsWith("[object "))) {
+    throw new RangeError("aggregate.id must be a string or a number. If it is generated, save the row first.");
+  }
+  return { type: aggregate.type ?? "", id };
+}
+
+function headersOf({ headers = {} }: WriteOptions): Record<string, string> {
+  const isText = (text: unknown) => typeof text === "string" && !text.includes("\0") && !/\p{Surrogate}/u.test(text);
+  if (typeof headers !== "object" || !Object.entries(headers).flat().every(isText)) {
+    throw new RangeError("The names and values of headers must be well-formed strings without the character NUL.");
+  }
+  return { ...headers };
+}
+
+export function dueOf({ at, delayMs }: DueOptions): Due {
+  if (delayMs !== undefined && (at || !(delayMs >= 0 && delayMs <= MAX_DELAY_MS))) {
+    throw new RangeError("Give either `at`, or a delayMs between 0 and 10 years.");
+  }
+  if (at && !(types.isDate(at) && at.getTime() >= 0 && at.getTime() < YEAR_10000_MS)) {
+    throw new RangeError("`at` must be a valid Date.");
+  }
+  return at ?? (delayMs === undefined ? undefined : Number(delayMs));
+}
+
+/** Call it before the trace context is added, because a repeated request has another one. */
+export function keyOf(event: Event, { idempotencyScope = "default", idempotencyKey }: WriteOptions): Key | undefined {
+  checkNames({ idempotencyScope, idempotencyKey });
+  return idempotencyKey ? [idempotencyScope, idempotencyKey, contentHash(event, true)] : undefined;
+}
