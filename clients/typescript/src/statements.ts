@@ -77,17 +77,16 @@ export class Statements {
   *emit(event: Event, version?: number, due?: Due, key?: Key): Steps<string> {
     const { aggregate } = event;
     const name = aggregate && `${aggregate.type}/${aggregate.id}`;
-    // The xid tells PostgreSQL's insert trigger that the event has been checked.
-    const [xid, from, ...fromValues] = name && this.dialect === "postgres"
-      ? [", xid", `, pg_current_xact_id() FROM ${this.tables}outbox_lock_aggregate(hashtext(?))`, name]
-      : ["", this.noTable];
+    const [from, ...fromValues] = name && this.dialect === "postgres"
+      ? [`FROM ${this.tables}outbox_lock_aggregate(hashtext(?))`, name]
+      : [this.noTable];
     const [column, payload] =
       event.contentType === JSON_TYPE ? ["payload", event.text] : ["payload_bytes", Buffer.from(event.body)];
     const [time, ...timeValues] = this.time(due);
     const isDue = this.afterKey(key);
     const insert: Statement = [
       `INSERT INTO ${this.tables}outbox_events (id, type, aggregate_type, aggregate_id, aggregate_version,
-         content_type, headers, ${column}, available_at${xid})
+         content_type, headers, ${column}, available_at)
        SELECT ${this.cast("uuid")}, ?, ?, ?, ?, ?, ?, ?, ${time} ${from} WHERE ${isDue}`,
       [event.id, event.type, aggregate?.type ?? null, aggregate?.id ?? null, version ?? null, event.contentType,
         headersColumn(event), payload, ...timeValues, ...fromValues],
