@@ -47,10 +47,38 @@ foreach(language python typescript go)
     client_test(${language}.${store} "${language}_client;${store}"
                 "CLIENT_LANGUAGE=${language};CLIENT_STORE=${store}" -m unittest -v contract_test
                 transactions_test)
+    client_test(${language}.jobs.${store} "${language}_client;${store}"
+                "CLIENT_LANGUAGE=${language};CLIENT_STORE=${store}" -m unittest -v jobs_test)
   endforeach()
   client_test(${language}.protocol ${language}_client ""
               "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py" ${${language}_handler})
 endforeach()
+client_test(python.api "" "" -m unittest -v python_api_test)
+foreach(store IN LISTS stores)
+  foreach(part run_jobs django)
+    client_test(python.${part}.${store} ${store} "CLIENT_LANGUAGE=python;CLIENT_STORE=${store}"
+                -m unittest -v python_${part}_test)
+  endforeach()
+endforeach()
+foreach(store IN LISTS stores)
+  client_test(go.api.${store} "go_client;${store}" "CLIENT_LANGUAGE=go;CLIENT_STORE=${store}"
+              -m unittest -v go_test.Api)
+endforeach()
+foreach(store IN LISTS stores)
+  set(variables "CLIENT_LANGUAGE=typescript;CLIENT_STORE=${store}")
+  client_test(typescript.api.${store} "typescript_client;${store}" "${variables}"
+              -m unittest -v typescript_test.Client)
+  client_test(typescript.orms.${store} "typescript_client;${store}" "${variables}"
+              -m unittest -v typescript_test.Orms)
+endforeach()
+client_test(go.how_to go_client "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite" -m unittest -v go_test.HowTo)
+client_test(go.observability "" "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite"
+            -m unittest -v go_test.Observability)
+set(frameworks -m unittest discover -v --start-directory "${PROJECT_SOURCE_DIR}/tests/frameworks")
+foreach(store IN LISTS stores)
+  client_test(frameworks.${store} ${store} "CLIENT_STORE=${store}" ${frameworks} --pattern "[ad]*_test.py")
+endforeach()
+client_test(shipped_schema "${stores}" "" ${frameworks} --pattern schema_test.py)
 client_test(bundles typescript_client "" -m unittest -v bundles_test.Tools)
 client_test(first_program "" "" -m unittest -v first_program_test.FirstProgram)
 client_test(fifty_kills "" "" -m unittest -v first_program_test.FiftyKills)

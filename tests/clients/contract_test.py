@@ -41,10 +41,12 @@ DRIVERS = {
                "mysql": ["pymysql", "sqlalchemy", "django"], "sqlite": ["sqlite3", "sqlalchemy", "django"]},
     "typescript": {"postgres": ["pg", "query_function"], "mysql": ["mysql2", "query_function"],
                    "sqlite": ["better_sqlite3", "query_function"]},
-    "go": {"postgres": ["pgx", "sql"], "mysql": ["sql"], "sqlite": ["sql"]},
+    "go": {"postgres": ["pgx", "sql", "gorm"], "mysql": ["sql", "gorm"], "sqlite": ["sql", "gorm"]},
 }[LANGUAGE][DIALECT]
 if KIND == "mariadb" and not os.environ.get("POSTRIDER_FULL_TESTS"):
     DRIVERS = DRIVERS[:1]
+if (LANGUAGE, KIND) == ("python", "postgres") and os.environ.get("POSTRIDER_FULL_TESTS"):
+    DRIVERS += ["psycopg2", "asyncpg"]
 SCHEMA, PREFIX = {"postgres": ("box", "app_"), "mariadb": ("", "app_")}.get(KIND, ("", ""))
 NAMES = [f"--{option}={name}" for option, name in (("schema", SCHEMA), ("prefix", PREFIX)) if name]
 TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"

@@ -63,6 +63,8 @@ class Transactions(WithActor):
         if LANGUAGE != "go" and self.driver != "django":
             cases["recovered"] = (["commit", "begin", "write b", "ignore SELECT * FROM missing", "rollback", "write c"],
                                   completed, ["", "c"])
+        if self.driver == "asyncpg":  # It has no methods that commit or roll back.
+            cases = {name: cases[name] for name in ("hidden", "resumed")}
         if DIALECT == "mysql":
             cases["ddl"] = (["sql DROP TABLE IF EXISTS missing", "write b"], *refused_commit)
             if self.driver == "query_function":  # Its connection is in autocommit mode.
@@ -70,7 +72,7 @@ class Transactions(WithActor):
         with self.actor.transaction():
             jobs = {f"{job}.{name}": (self.enqueue(job, f"{job}.{name}", steps), state, effects)
                     for job in ("effect", "action") for name, (steps, state, effects) in cases.items()}
-            if self.driver != "sql":
+            if self.driver != "sql" and self.driver != "asyncpg":
                 jobs["refused"] = self.enqueue("action", "refused", ["commit", "refuse"]), completed, []
         self.run_jobs()
         for name, (job_id, state, effects) in jobs.items():

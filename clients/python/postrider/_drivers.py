@@ -26,6 +26,7 @@ Operation = Callable[[Statements], Steps[T]]
 DIALECTS: dict[str, Dialect] = {"postgresql": "postgres", "mysql": "mysql", "mariadb": "mysql", "sqlite": "sqlite"}
 PSYCOPG_IDLE = 0
 MYSQL_IN_TRANSACTION = 1
+_savepoint_numbers = itertools.count()
 
 
 @contextmanager
@@ -63,6 +64,12 @@ def require_idle(in_transaction: bool) -> None:
     """Nobody might commit a transaction that was already open, and the handler would still count as done."""
     if in_transaction:
         raise Error("`connect` must yield a connection without an open transaction, as engine.connect does.")
+
+
+def savepoint_statements() -> tuple[str, str, str]:
+    """Sets, releases and rolls back a savepoint. Its name is new, because on MySQL it would replace an outer one."""
+    name = f"SAVEPOINT postrider_{next(_savepoint_numbers)}"
+    return name, f"RELEASE {name}", f"ROLLBACK TO {name}"
 
 
 def percent_style(sql: str) -> str:
@@ -149,7 +156,7 @@ class Driver:
         return self.bracket("BEGIN IMMEDIATE" if self.dialect == "sqlite" else "BEGIN", "COMMIT", "ROLLBACK")
 
     def savepoint(self) -> AbstractContextManager[object]:
-        return self.bracket(*(f"{verb}SAVEPOINT postrider_barrier" for verb in ("", "RELEASE ", "ROLLBACK TO ")))
+        return self.bracket(*savepoint_statements())
 
     @contextmanager
     def bracket(self, begin: str, commit: str, rollback: str) -> Iterator[None]:
@@ -281,6 +288,9 @@ class Django(Driver):
     def is_busy(self) -> bool:
         return bool(self.connection.in_atomic_block or not self.connection.get_autocommit())
 
+    def run_anywhere(self, operation: Operation[T]) -> T:
+        return self.drive(operation)  # With SQLite's transaction_mode IMMEDIATE, atomic() would take the write lock.
+
     def in_transaction(self) -> bool:
         if not self.is_busy():
             return False
@@ -373,7 +383,7 @@ class AsyncPsycopg:
         return await self.in_transaction()
 
     async def run_anywhere(self, operation: Operation[T]) -> T:
-        async with nullcontext() if await self.is_busy() else self.savepoint():
+        async with nullcontext() if await self.is_busy() else self.transaction():
             return await self.drive(operation)
 
     async def drive(self, operation: Operation[T]) -> T:
@@ -416,7 +426,20 @@ class Asyncpg(AsyncPsycopg):
 
     def transaction(self) -> AbstractAsyncContextManager[object]:
         require_idle(self.connection.is_in_transaction())
-        return self.savepoint()
+        return cast(AbstractAsyncContextManager[object], self.connection.transaction())
+
+    @asynccontextmanager
+    async def savepoint(self) -> AsyncIterator[object]:
+        """asyncpg's own `transaction()` refuses to nest in a transaction that a plain BEGIN has opened."""
+        begin, release, rollback = savepoint_statements()
+        await self.connection.execute(begin)
+        try:
+            yield None
+            await self.connection.execute(release)
+        except BaseException:
+            if not self.connection.is_closed() and self.connection.is_in_transaction():
+                await self.connection.execute(rollback)
+            raise
 
 
 class AsyncSqlAlchemy:

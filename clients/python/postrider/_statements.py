@@ -196,17 +196,17 @@ class Statements:
                       f" ON e.seq = d.event_seq WHERE e.id = {self.cast('uuid')} ORDER BY d.generation", (earlier,))
         return text_of(rows[0][0]) if rows else earlier
 
-    def all_or_nothing(self, steps: Steps[T]) -> Steps[T]:
+    def all_or_nothing(self, steps: Steps[T], savepoint: str = "postrider_write") -> Steps[T]:
         """On MySQL and SQLite an error undoes only its own statement, and the application may still commit."""
-        yield "SAVEPOINT postrider_write", ()
+        yield f"SAVEPOINT {savepoint}", ()
         try:
             result = yield from steps
         except Exception:
             with suppress(Exception):  # A deadlock has rolled back everything.
-                yield "ROLLBACK TO SAVEPOINT postrider_write", ()
-                yield "RELEASE SAVEPOINT postrider_write", ()
+                yield f"ROLLBACK TO SAVEPOINT {savepoint}", ()
+                yield f"RELEASE SAVEPOINT {savepoint}", ()
             raise
-        yield "RELEASE SAVEPOINT postrider_write", ()
+        yield f"RELEASE SAVEPOINT {savepoint}", ()
         return result
 
     def emit(self, event: Event, version: int | None = None, due: Due | None = None,
@@ -230,15 +230,14 @@ class Statements:
         return event.id
 
     def event_insert(self, event: Event, version: int | None, due: Due | None) -> Statement:
-        xid, lock, lock_values = "", "", list[str]()
+        lock, lock_values = "", list[str]()
         if event.aggregate and self.dialect == "postgres":
-            xid = ", xid"  # It tells the insert trigger that the event has been checked.
-            lock = f", pg_current_xact_id() FROM {self.tables}outbox_lock_aggregate(hashtext(?))"
+            lock = f" FROM {self.tables}outbox_lock_aggregate(hashtext(?))"
             lock_values.append("/".join(event.aggregate))
         column, payload = payload_column(event)
         time, time_values = self.time(due)
         return (f"INSERT INTO {self.tables}outbox_events (id, type, aggregate_type, aggregate_id, aggregate_version,"
-                f" content_type, headers, {column}, available_at{xid})"
+                f" content_type, headers, {column}, available_at)"
                 f" SELECT {self.cast('uuid')}, ?, ?, ?, ?, ?, ?, ?, {time}{lock}",
                 (event.id, event.type, *(event.aggregate or (None, None)), version, event.content_type,
                  headers_column(event), payload, *time_values, *lock_values))
