@@ -21,7 +21,7 @@ foreach(folder IN ITEMS run servers conformance unit core engine backends telegr
                         kafka runners outbox compile_fail scenarios simulation models process scale
                         protocol aws
                         cli mail operate released security adoption chaos fuzz examples sagas package
-                        clients)
+                        clients code_sagas)
   add_subdirectory(${folder})
   set_property(DIRECTORY ${folder} APPEND
                PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_SOURCE_DIR}/label_faults.cmake")

@@ -22,6 +22,8 @@ from ._job_writes import Enqueued
 from ._jobs import Job
 from ._payloads import InvalidPayload
 from ._policy import Backoff
+from ._sagas.api import AsyncSaga, Saga, SagaDefinition
+from ._sagas.values import SagaInfo, Signal, StepFailed
 from ._worker import Attempt, Worker
 
 # These functions use the tables of the default schema, without a prefix.
@@ -40,14 +42,19 @@ set_schedule, aset_schedule = _default.set_schedule, _default.aset_schedule
 delete_schedule, adelete_schedule = _default.delete_schedule, _default.adelete_schedule
 claim, aclaim = _default.claim, _default.aclaim
 answer, aanswer = _default.answer, _default.aanswer
+start_saga, astart_saga = _default.start_saga, _default.astart_saga
+signal, asignal = _default.signal, _default.asignal
+cancel_saga, acancel_saga = _default.cancel_saga, _default.acancel_saga
+get_saga, aget_saga = _default.get_saga, _default.aget_saga
 inbox, saga_step = _default.inbox, _default.saga_step
 
 __all__ = [
-    "Attempt", "Backoff", "Cancelled", "Client", "ContentConflict", "Enqueued", "Error", "Event", "Fail",
+    "AsyncSaga", "Attempt", "Backoff", "Cancelled", "Client", "ContentConflict", "Enqueued", "Error", "Event", "Fail",
     "InvalidPayload", "Job", "JobFailed", "JobInfo", "KeyReused", "NoTransaction", "ProgramError", "Refused", "Retry",
-    "SchemaOutdated", "Snooze", "TransactionEnded", "Worker", "aanswer", "acancel_job", "aclaim", "adelete_schedule",
-    "aemit", "aemit_many", "aenqueue", "aenqueue_many", "aget_job", "answer", "areschedule_job", "aset_schedule",
-    "atry_enqueue", "await_for_job", "cancel_job", "claim", "delete_schedule", "django_connection", "emit", "emit_many",
-    "enqueue", "enqueue_many", "get_job", "inbox", "migrate", "reschedule_job", "saga_step", "set_schedule",
-    "try_enqueue", "verify_webhook", "wait_for_job",
+    "Saga", "SagaDefinition", "SagaInfo", "SchemaOutdated", "Signal", "Snooze", "StepFailed", "TransactionEnded",
+    "Worker", "aanswer", "acancel_job", "acancel_saga", "aclaim", "adelete_schedule", "aemit", "aemit_many", "aenqueue",
+    "aenqueue_many", "aget_job", "aget_saga", "answer", "areschedule_job", "aset_schedule", "asignal", "astart_saga",
+    "atry_enqueue", "await_for_job", "cancel_job", "cancel_saga", "claim", "delete_schedule", "django_connection",
+    "emit", "emit_many", "enqueue", "enqueue_many", "get_job", "get_saga", "inbox", "migrate", "reschedule_job",
+    "saga_step", "set_schedule", "signal", "start_saga", "try_enqueue", "verify_webhook", "wait_for_job",
 ]

@@ -24,6 +24,7 @@ from ._job_writes import Enqueued
 from ._jobs import Job, body_of, new_job, options_of
 from ._payloads import encode
 from ._policy import JobDefaults, check_headers, check_keywords, check_name, whole_number
+from ._sagas.calls import SagaCalls
 from ._schedules import Schedule, ScheduleOptions
 from ._statements import Due, Key, NewJob, Receipt, Statements, StepKind, Steps, check_names
 from ._transactions import in_transaction
@@ -72,7 +73,7 @@ class JobOptions(WriteOptions, JobDefaults, total=False):
     """Makes this job take the place of the open one with its unique key. If that runs, this one runs after it."""
 
 
-class Client:
+class Client(SagaCalls):
     """Writes to Postrider's tables in transactions that the application has opened.
 
     `tx` is a connection of psycopg 2 or 3, sqlite3, PyMySQL or Django, or a Session or Connection of SQLAlchemy. The

@@ -8,7 +8,7 @@ MISSING_OBJECT = {"42P01", "42703", "42883", "3F000", "1146", "1054"}
 MYSQL_ACCESS_DENIED = {"1142", "1143"}
 SCHEMA_STEPS = {"postrider_enqueue_jobs": 17, "postrider_emit_events": 17, "outbox_job_results": 17,
                 "outbox_job_schedules": 17,
-                "postrider_enqueue": 13, "saga_barrier": 7, "outbox_deliveries": 4, "inbox_receipts": 3,
+                "postrider_enqueue": 13, "saga_": 7, "outbox_deliveries": 4, "inbox_receipts": 3,
                 "outbox_keys": 2, "outbox_": 1}
 
 

@@ -31,6 +31,9 @@ if TYPE_CHECKING:  # A default needs Python 3.13, but type checkers bring this m
 
     import typing_extensions
 
+    from ._client import Connect, Tx
+    from ._sagas.api import SagaDecorator, SagaDefinition
+
     AttemptPayload = typing_extensions.TypeVar("AttemptPayload", default=Any)
 else:
     AttemptPayload = TypeVar("AttemptPayload")
@@ -140,6 +143,7 @@ class Worker:
         self._handlers: dict[tuple[str, str], Handler] = {}
         self._sessions: set[Session] = set()
         self._pipeline = Pipeline()
+        self._sagas: dict[str, SagaDefinition[Any, Any]] = {}
         self._schedules: dict[str, Schedule] = {}
 
     @overload
@@ -207,7 +211,19 @@ class Worker:
         """Registers the handler of a type of received message. "*" matches all types that have no handler."""
         return lambda handler: self._register("message", type, handler)
 
-    def work(self, store: str | None = None, *, queues: Sequence[str] = ("default",), args: Sequence[str] = (),
+    def saga(self, name: str, connect: "Connect[Tx]", *, version: int = 1,
+             queue: str | None = None) -> "SagaDecorator[Tx]":
+        """Registers a function `(saga, input)` as a saga. `connect` is what `inbox` takes.
+
+        A saga keeps the `version` with which it has started, and a worker with a lower one leaves it to others.
+        """
+        from ._client import Client  # These modules import this one.
+        from ._sagas.api import SagaDecorator, SagaDefinition
+
+        client = Client(schema=self._names[0], prefix=self._names[1])
+        return SagaDecorator(lambda function: SagaDefinition(self, client, name, connect, function, version, queue))
+
+    def work(self, store: str | None = None, *, queues: Sequence[str] | None = None, args: Sequence[str] = (),
              idle_timeout: Duration | None = None, relay: bool = False) -> None:
         """Starts `postrider worker` and runs jobs until SIGINT, SIGTERM or `stop`.
 
@@ -215,13 +231,17 @@ class Worker:
         also returns when no job has run for that long; it waits at least 10 seconds for the first job. If Postrider
         has started this process with --stdio, all arguments are ignored.
 
+        Without `queues`, it serves "default" and the queues that its sagas name.
+
         With `relay`, the same child also delivers events to the routes of its configuration.
         """
         self._run_until_signal(self.awork(store, queues=queues, args=args, idle_timeout=idle_timeout, relay=relay))
 
-    async def awork(self, store: str | None = None, *, queues: Sequence[str] = ("default",), args: Sequence[str] = (),
+    async def awork(self, store: str | None = None, *, queues: Sequence[str] | None = None, args: Sequence[str] = (),
                     idle_timeout: Duration | None = None, relay: bool = False) -> None:
         """Like `work`, on the running loop and without signal handlers. Cancelling it acts like a signal."""
+        if queues is None:
+            queues = sorted({"default", *(saga.queue for saga in self._sagas.values() if saga.queue)})
         names = [queues] if isinstance(queues, str) else queues
         args = [*args, "--relay"] if relay else args
         await self._serve(["worker", *(f"--queue={name}" for name in names), *args], store, None, idle_timeout)

@@ -1,0 +1,332 @@
+"""The object that a saga's function gets, and the definition that a worker runs."""
+
+import dataclasses
+import inspect
+import json
+import typing
+from collections.abc import Awaitable, Callable, Iterable, Sequence
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
+
+from .._calls import is_async, log
+from .._errors import Duration, Fail
+from .._payloads import reader_of
+from .._policy import duration_ms, whole_number
+from .._statements import Steps, check_names
+from .journal import Journal, parse_reply
+from .runtime import AsyncRuntime, Runtime, run_now
+from .steps import Call, Children, Outside, Pivot, Sleep, Step, Transaction, UserCode, Wait
+from .turn import Turn, as_job
+from .values import MAX_VALUE_BYTES, Entry, Signal, check_name, check_queue, check_saga_name, json_of
+
+if TYPE_CHECKING:
+    import typing_extensions
+
+    from .._client import Client
+    from .._worker import Attempt, Worker
+
+    Tx = typing_extensions.TypeVar("Tx", default=Any)
+else:
+    Tx = TypeVar("Tx")
+In = TypeVar("In")
+Out = TypeVar("Out")
+T = TypeVar("T")
+Delays = Sequence[Duration]
+
+RETRY_DELAYS: Delays = (1, 5, 30)
+UNDO_RETRY_DELAYS: Delays = (5, 30, 120, 600)
+
+
+class SagaDefinition(Generic[In, Out]):
+    """What `Worker.saga` makes of a function. Pass it in place of the saga's name to have inputs and results typed."""
+
+    def __init__(self, worker: "Worker", client: "Client", name: str, connect: Callable[[], Any],
+                 function: Callable[[Any, In], object], version: int, queue: str | None) -> None:
+        self.name, self.version = check_saga_name(name), whole_number("version", version, 1, 2**31 - 1)
+        self.queue = None if queue is None else check_queue(queue)
+        if not callable(connect):
+            raise TypeError("`connect` must return a context manager for a connection, as `pool.connection` does.")
+        inspect.signature(function).bind("saga", "input")
+        self.function, self._connect, self._worker, self._client = function, connect, worker, client
+        self._is_async, self._read_input = is_async(function), _reader(_record_type_of_input(function))
+        self._intercept: Callable[[Step], Step] | None = None
+        """Set while `run_saga` runs, which also keeps a stuck saga from trying again."""
+
+    def __repr__(self) -> str:
+        return f"SagaDefinition({self.name!r}, version={self.version})"
+
+    def _register(self) -> None:
+        def plain(attempt: "Attempt") -> None:
+            run_now(self._handle(attempt))
+
+        handler = self._handle if self._is_async else plain
+        self._worker._register("job", f"saga.{self.name}", handler)
+        self._worker._register("message", f"saga.{self.name}.reply", handler)
+        self._worker._sagas[self.name] = self
+
+    def _runtime(self, attempt: "Attempt") -> Runtime:
+        return (AsyncRuntime if self._is_async else Runtime)(attempt, self._connect, self._client._tables)
+
+    async def _handle(self, attempt: "Attempt") -> None:
+        turn = Turn(self, self._runtime(attempt))
+
+        async def write(operation: Callable[[Journal], Steps[None]]) -> None:
+            async with turn.plain_transaction():
+                await turn.sql(operation)
+
+        if attempt.type == f"saga.{self.name}.reply":
+            if "saga-replay" in attempt.headers:
+                return
+            id, command_id = attempt.headers.get("saga-id", ""), attempt.headers.get("saga-command-id", "")
+            reply = parse_reply(attempt, MAX_VALUE_BYTES)
+            if not reply or not all(len(each) == 36 and each.isprintable() for each in (id, command_id)):
+                raise Fail("invalid_reply", "A reply needs the headers saga-id, saga-command-id and saga-answer, and at"
+                                            " most 1 MiB of JSON.")
+            storing = write(lambda journal: journal.store_reply(self.name, id, command_id, reply))
+            return await as_job(turn.runtime, storing)
+        payload = attempt.payload if attempt.type == f"saga.{self.name}" else None
+        if not isinstance(payload, dict) or not isinstance(payload.get("id"), str):
+            raise Fail("not_a_saga_job", f"Route only saga.{self.name}.reply to this job, and use start_saga to start.")
+        await as_job(turn.runtime, write(lambda journal: journal.fire_timer(payload["id"], payload["timer"]))
+                     if "timer" in payload else turn.run(payload["id"]))
+
+    async def _call(self, turn: Turn) -> object:
+        saga = AsyncSaga[Any](turn) if self._is_async else Saga[Any](turn)
+        return await turn.runtime.call(self.function, saga, self._read_input(turn.instance.input))
+
+    def _report(self, error: BaseException, attempt: "Attempt") -> None:
+        for hook in self._worker._pipeline.error_hooks:
+            try:
+                hook(error, attempt)
+            except Exception:
+                log.exception("The error hook has failed for %s.", attempt._describe())
+
+
+class SagaDecorator(Generic[Tx]):
+    def __init__(self, define: Callable[[Any], SagaDefinition[Any, Any]]) -> None:
+        self._define = define
+
+    @overload
+    def __call__(self, function: "Callable[[AsyncSaga[Tx], In], Awaitable[Out]]") -> SagaDefinition[In, Out]: ...
+    @overload
+    def __call__(self, function: "Callable[[Saga[Tx], In], Out]") -> SagaDefinition[In, Out]: ...
+    def __call__(self, function: Any) -> SagaDefinition[Any, Any]:
+        definition = self._define(function)
+        definition._register()
+        return definition
+
+
+def _record_type_of_input(function: Callable[..., object]) -> type | None:
+    """An input that is annotated with a dataclass or a Pydantic model arrives as one."""
+    kind = list(inspect.signature(function).parameters.values())[1:2]
+    hint = kind[0].annotation if kind else None
+    if isinstance(hint, str):
+        try:
+            hint = typing.get_type_hints(function).get(kind[0].name)
+        except NameError:
+            return None
+    is_record = isinstance(hint, type) and (dataclasses.is_dataclass(hint) or hasattr(hint, "model_validate_json"))
+    return hint if is_record else None
+
+
+def _reader(kind: type | None) -> Callable[[str], Any]:
+    if kind is None:
+        return json.loads
+    read = reader_of(kind, {})
+    return lambda text: read(json.loads(text))
+
+
+def _delays(name: str, delays: Delays) -> list[int]:
+    if delays is RETRY_DELAYS or delays is UNDO_RETRY_DELAYS:
+        return [1000 * cast(int, delay) for delay in delays]
+    return [duration_ms(f"Each of {name}", delay, 0, 3650) for delay in delays]
+
+
+def _timeout(timeout: Duration | None) -> int | None:
+    return None if timeout is None else duration_ms("timeout", timeout, 0, 3650)
+
+
+class BaseSaga:
+    def __init__(self, turn: Turn) -> None:
+        self._turn = turn
+        self.id, self.name, self.key = turn.instance.id, turn.instance.saga, turn.instance.key
+        self.version = turn.instance.version or turn.definition.version
+        """The version with which this saga has started. Compare it to keep old steps for old sagas."""
+        self.attempt: Attempt = turn.runtime.attempt
+        """The job that runs the function now. A step that needs more than nine minutes extends it."""
+
+    async def _reach(self, step: Step) -> Entry:
+        check_name("step", step.name)
+        intercept = self._turn.definition._intercept
+        return await self._turn.reach(intercept(step) if intercept else step)
+
+    async def _user_code(self, kind: type[UserCode], name: str, action: Callable[..., object],
+                         undo: Callable[..., object] | None, retry_delays: Delays, undo_retry_delays: Delays,
+                         returns: type | None) -> Any:
+        if not callable(action) or not (undo is None or callable(undo)):
+            raise TypeError("A step's action and its undo must be functions.")
+        read = _reader(returns)
+        entry = await self._reach(kind(self._turn, name, action, undo, read,
+                                       retry_delays=_delays("retry_delays", retry_delays),
+                                       undo_retry_delays=_delays("undo_retry_delays", undo_retry_delays)))
+        return read(entry.result)
+
+    async def _call(self, name: str, command: str, payload: object, undo: str | None, timeout: Duration | None,
+                    retry_delays: Delays, undo_retry_delays: Delays) -> Any:
+        check_names(command=command or "", undo=undo)
+        if check_name("step", name).startswith("local/"):
+            raise ValueError('The name of a call must not start with "local/".')
+        body = json_of("A command", {} if payload is None else payload)
+        entry = await self._reach(Call(self._turn, name, command, body, undo, _timeout(timeout),
+                                       retry_delays=_delays("retry_delays", retry_delays),
+                                       undo_retry_delays=_delays("undo_retry_delays", undo_retry_delays)))
+        return json.loads(entry.result)
+
+    async def _sleep(self, name: str, duration: Duration) -> None:
+        await self._reach(Sleep(self._turn, name, (), duration_ms("A sleep", duration, 0, 3650)))
+
+    async def _wait_any(self, name: str, signals: Sequence[str], timeout: Duration | None) -> Signal | None:
+        if isinstance(signals, str) or not 0 < len(signals) <= 100:
+            raise ValueError("`signals` must be a list of 1 to 100 names.")
+        names = [check_name("signal", each) for each in signals]
+        entry = await self._reach(Wait(self._turn, name, names, _timeout(timeout)))
+        return Signal(entry.code, json.loads(entry.result)) if entry.code else None
+
+    async def _wait(self, signal: str, timeout: Duration | None, name: str | None) -> Any:
+        received = await self._wait_any(name or signal, [signal], timeout)
+        return received.value if received else None
+
+    async def _pivot(self) -> None:
+        await self._reach(Pivot(self._turn, "@pivot"))
+
+    async def _map(self, name: str, saga: "SagaDefinition[Any, Any] | str", inputs: Iterable[object],
+                   queue: str | None) -> Any:
+        if isinstance(inputs, str | bytes | set | frozenset):
+            raise TypeError("`inputs` must be a list, or another collection that has an order.")
+        child = saga.name if isinstance(saga, SagaDefinition) else check_saga_name(saga)
+        known = saga if isinstance(saga, SagaDefinition) else self._turn.definition._worker._sagas.get(child)
+        queue = check_queue(queue or (known and known.queue) or self._turn.progress["queue"])
+        return json.loads((await self._reach(Children(self._turn, name, child, list(inputs), queue))).result)
+
+
+class Saga(BaseSaga, Generic[Tx]):
+    """The steps of a saga. The function runs again from the top after each wait and each crash, and a step that has
+    finished then returns its stored result. So outside of steps, use only the input and those results.
+
+    Each step needs a name of its own. A result passes through JSON, even on the first run. A step raises Refused if it
+    was refused, and StepFailed after its last attempt. If either leaves the function, the earlier steps are undone.
+    """
+
+    def transaction(self, name: str, action: Callable[[Tx], T], *, undo: Callable[[Tx, T], object] | None = None,
+                    retry_delays: Delays = RETRY_DELAYS, undo_retry_delays: Delays = UNDO_RETRY_DELAYS,
+                    returns: type[T] | None = None) -> T:
+        """Runs `action(db)` in a transaction that also stores the step, so its changes and events happen once.
+
+        `undo(db, result)` gets a transaction in the same way. Give `returns` if the result is not a type of JSON, such
+        as a dataclass or a datetime.
+        """
+        return cast(T, run_now(self._user_code(Transaction, name, action, undo, retry_delays, undo_retry_delays,
+                                               returns)))
+
+    def step(self, name: str, action: Callable[[str], T], *, undo: Callable[[str, T | None], object] | None = None,
+             retry_delays: Delays = RETRY_DELAYS, undo_retry_delays: Delays = UNDO_RETRY_DELAYS,
+             returns: type[T] | None = None) -> T:
+        """Runs `action(key)` at least once, without a transaction. Pass the key on as an idempotency key.
+
+        `undo(key, result)` gets the same key. Its result is None if the action's outcome is unknown.
+        """
+        return cast(T, run_now(self._user_code(Outside, name, action, undo, retry_delays, undo_retry_delays, returns)))
+
+    def call(self, name: str, command: str, payload: object = None, *, undo: str | None = None,
+             timeout: Duration | None = None, retry_delays: Delays = (),
+             undo_retry_delays: Delays = UNDO_RETRY_DELAYS) -> Any:
+        """Sends an event of the type `command` to a participant, and returns the payload of its reply."""
+        return run_now(self._call(name, command, payload, undo, timeout, retry_delays, undo_retry_delays))
+
+    def sleep(self, name: str, duration: Duration) -> None:
+        run_now(self._sleep(name, duration))
+
+    def wait(self, signal: str, timeout: Duration | None = None, *, name: str | None = None) -> Any:
+        """Returns the value of the next signal with that name, or None after the timeout.
+
+        The step has the signal's name, unless you give another.
+        """
+        return run_now(self._wait(signal, timeout, name))
+
+    def wait_any(self, name: str, signals: Sequence[str], timeout: Duration | None = None) -> Signal | None:
+        """Returns the first of these signals, or None after the timeout."""
+        return run_now(self._wait_any(name, signals, timeout))
+
+    def pivot(self) -> None:
+        """Marks the point of no return. After it nothing is undone or cancelled, and steps are retried without end."""
+        run_now(self._pivot())
+
+    @overload
+    def map(self, name: str, saga: SagaDefinition[In, Out], inputs: Iterable[In], *,
+            queue: str | None = None) -> list[Out]: ...
+    @overload
+    def map(self, name: str, saga: str, inputs: Iterable[object], *, queue: str | None = None) -> list[Any]: ...
+    def map(self, name: str, saga: SagaDefinition[Any, Any] | str, inputs: Iterable[object], *,
+            queue: str | None = None) -> Any:
+        """Runs a child saga for each input at the same time, and returns their results in order.
+
+        If one does not complete, the others are compensated, and the step raises StepFailed.
+        """
+        return run_now(self._map(name, saga, inputs, queue))
+
+    @overload
+    def child(self, name: str, saga: SagaDefinition[In, Out], input: In, *, queue: str | None = None) -> Out: ...
+    @overload
+    def child(self, name: str, saga: str, input: object = None, *, queue: str | None = None) -> Any: ...
+    def child(self, name: str, saga: SagaDefinition[Any, Any] | str, input: object = None, *,
+              queue: str | None = None) -> Any:
+        """Runs one child saga, and returns its result."""
+        return (run_now(self._map(name, saga, [input], queue)) or [None])[0]
+
+
+class AsyncSaga(BaseSaga, Generic[Tx]):
+    """Saga for an `async` function. Await each step before you start the next."""
+
+    async def transaction(self, name: str, action: Callable[[Tx], Awaitable[T]], *,
+                          undo: Callable[[Tx, T], Awaitable[object]] | None = None, retry_delays: Delays = RETRY_DELAYS,
+                          undo_retry_delays: Delays = UNDO_RETRY_DELAYS, returns: type[T] | None = None) -> T:
+        return cast(T, await self._user_code(Transaction, name, action, undo, retry_delays, undo_retry_delays, returns))
+
+    async def step(self, name: str, action: Callable[[str], Awaitable[T]], *,
+                   undo: Callable[[str, T | None], Awaitable[object]] | None = None,
+                   retry_delays: Delays = RETRY_DELAYS, undo_retry_delays: Delays = UNDO_RETRY_DELAYS,
+                   returns: type[T] | None = None) -> T:
+        return cast(T, await self._user_code(Outside, name, action, undo, retry_delays, undo_retry_delays, returns))
+
+    async def call(self, name: str, command: str, payload: object = None, *, undo: str | None = None,
+                   timeout: Duration | None = None, retry_delays: Delays = (),
+                   undo_retry_delays: Delays = UNDO_RETRY_DELAYS) -> Any:
+        return await self._call(name, command, payload, undo, timeout, retry_delays, undo_retry_delays)
+
+    async def sleep(self, name: str, duration: Duration) -> None:
+        await self._sleep(name, duration)
+
+    async def wait(self, signal: str, timeout: Duration | None = None, *, name: str | None = None) -> Any:
+        return await self._wait(signal, timeout, name)
+
+    async def wait_any(self, name: str, signals: Sequence[str], timeout: Duration | None = None) -> Signal | None:
+        return await self._wait_any(name, signals, timeout)
+
+    async def pivot(self) -> None:
+        await self._pivot()
+
+    @overload
+    async def map(self, name: str, saga: SagaDefinition[In, Out], inputs: Iterable[In], *,
+                  queue: str | None = None) -> list[Out]: ...
+    @overload
+    async def map(self, name: str, saga: str, inputs: Iterable[object], *, queue: str | None = None) -> list[Any]: ...
+    async def map(self, name: str, saga: SagaDefinition[Any, Any] | str, inputs: Iterable[object], *,
+                  queue: str | None = None) -> Any:
+        return await self._map(name, saga, inputs, queue)
+
+    @overload
+    async def child(self, name: str, saga: SagaDefinition[In, Out], input: In, *, queue: str | None = None) -> Out: ...
+    @overload
+    async def child(self, name: str, saga: str, input: object = None, *, queue: str | None = None) -> Any: ...
+    async def child(self, name: str, saga: SagaDefinition[Any, Any] | str, input: object = None, *,
+                    queue: str | None = None) -> Any:
+        return (await self._map(name, saga, [input], queue) or [None])[0]

@@ -1,0 +1,106 @@
+"""The methods of Client that start, signal, cancel and read a saga."""
+
+from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
+
+from .._drivers import ASYNC, SYNC, Operation, adapt
+from .._event import new_id
+from .._statements import Statements, Steps, check_names
+from .api import SagaDefinition
+from .journal import CANCEL, SIGNAL, Journal, Row
+from .values import SagaInfo, SagaKey, check_name, check_queue, check_saga_name, derive, json_of, key_text, saga_id
+
+if TYPE_CHECKING:
+    from .._client import Client
+
+In = TypeVar("In")
+T = TypeVar("T")
+AnySaga = SagaDefinition[Any, Any] | str
+
+
+class SagaCalls:
+    """`queue` is needed only if no worker with the saga's function serves the queue "default"."""
+
+    _tables: str
+
+    @overload
+    def start_saga(self, tx: object, saga: SagaDefinition[In, Any], key: SagaKey, input: In, *,
+                   queue: str | None = None) -> str: ...
+    @overload
+    def start_saga(self, tx: object, saga: str, key: SagaKey, input: object = None, *,
+                   queue: str | None = None) -> str: ...
+    def start_saga(self, tx: object, saga: AnySaga, key: SagaKey, input: object = None, *,
+                   queue: str | None = None) -> str:
+        """Starts a saga when the transaction commits, and returns its id. A second start with the key does nothing."""
+        return adapt(SYNC, tx, self._tables).run(self._start(saga, key, input, queue))
+
+    @overload
+    async def astart_saga(self, tx: object, saga: SagaDefinition[In, Any], key: SagaKey, input: In, *,
+                          queue: str | None = None) -> str: ...
+    @overload
+    async def astart_saga(self, tx: object, saga: str, key: SagaKey, input: object = None, *,
+                          queue: str | None = None) -> str: ...
+    async def astart_saga(self, tx: object, saga: AnySaga, key: SagaKey, input: object = None, *,
+                          queue: str | None = None) -> str:
+        return await adapt(ASYNC, tx, self._tables).run(self._start(saga, key, input, queue))
+
+    def signal(self, tx: object, saga: AnySaga, key: SagaKey, name: str, value: object = True, *,
+               idempotency_key: str | None = None, queue: str | None = None) -> None:
+        """Sends a signal when the transaction commits. It is kept until a wait takes it, even before the start."""
+        adapt(SYNC, tx, self._tables).run(self._signal(saga, key, name, value, idempotency_key, queue))
+
+    async def asignal(self, tx: object, saga: AnySaga, key: SagaKey, name: str, value: object = True, *,
+                      idempotency_key: str | None = None, queue: str | None = None) -> None:
+        await adapt(ASYNC, tx, self._tables).run(self._signal(saga, key, name, value, idempotency_key, queue))
+
+    def cancel_saga(self, tx: object, saga: AnySaga, key: SagaKey, *, queue: str | None = None) -> None:
+        """Asks a saga to undo its steps. That has no effect once it has passed its pivot or has finished."""
+        adapt(SYNC, tx, self._tables).run(self._send(saga, key, (CANCEL, "done", "", "null"), queue))
+
+    async def acancel_saga(self, tx: object, saga: AnySaga, key: SagaKey, *, queue: str | None = None) -> None:
+        await adapt(ASYNC, tx, self._tables).run(self._send(saga, key, (CANCEL, "done", "", "null"), queue))
+
+    def get_saga(self, db: object, saga: AnySaga, key: SagaKey) -> SagaInfo | None:
+        """Returns a saga's state and result, or None if it has not started or was purged. It needs no transaction."""
+        return adapt(SYNC, db, self._tables).run_anywhere(self._info(saga, key))
+
+    async def aget_saga(self, db: object, saga: AnySaga, key: SagaKey) -> SagaInfo | None:
+        return await adapt(ASYNC, db, self._tables).run_anywhere(self._info(saga, key))
+
+    def _journal(self, sql: Statements) -> Journal:
+        return Journal(cast("Client", self), sql)
+
+    def _start(self, saga: AnySaga, key: SagaKey, input: object, queue: str | None) -> Operation[str]:
+        arguments = name_of(saga), key_text(key), json_of("A saga's input", input), _queue_of(saga, queue)
+        return lambda sql: _whole(sql, self._journal(sql).start(*arguments))
+
+    def _signal(self, saga: AnySaga, key: SagaKey, name: str, value: object, idempotency_key: str | None,
+                queue: str | None) -> Operation[None]:
+        check_name("signal", name)
+        check_names(idempotency_key=idempotency_key)
+        unique = new_id() if idempotency_key is None else derive(id_of(saga, key), name, idempotency_key)
+        return self._send(saga, key, (f"{SIGNAL}{name}/{unique}", "open", name, json_of("A signal", value)), queue)
+
+    def _send(self, saga: AnySaga, key: SagaKey, row: Row, queue: str | None) -> Operation[None]:
+        arguments = name_of(saga), id_of(saga, key), row, _queue_of(saga, queue)
+        return lambda sql: _whole(sql, self._journal(sql).send(*arguments))
+
+    def _info(self, saga: AnySaga, key: SagaKey) -> Operation[SagaInfo | None]:
+        id = id_of(saga, key)
+        return lambda sql: self._journal(sql).info(id)
+
+
+def name_of(saga: AnySaga) -> str:
+    return saga.name if isinstance(saga, SagaDefinition) else check_saga_name(saga)
+
+
+def id_of(saga: AnySaga, key: SagaKey) -> str:
+    return saga_id(name_of(saga), key_text(key))
+
+
+def _queue_of(saga: AnySaga, queue: str | None) -> str:
+    return check_queue(queue or (saga.queue if isinstance(saga, SagaDefinition) else None) or "default")
+
+
+def _whole(sql: Statements, steps: Steps[T]) -> Steps[T]:
+    """A caller that commits after an error must not store a row without its turn."""
+    return steps if sql.dialect == "postgres" else sql.all_or_nothing(steps, "postrider_saga_write")

@@ -1,0 +1,273 @@
+"""The statements of docs/reference/saga-journal.md. Like those of `Statements`, they do no input or output."""
+
+import json
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any, NamedTuple, cast
+
+from .._event import Event, new_id, to_json
+from .._statements import Due, Reply, Statement, Statements, Steps, text_of
+from .values import FINISHED, Entry, Instance, Line, SagaInfo, SagaState, clean_code, saga_id
+
+if TYPE_CHECKING:
+    from .._client import Client
+
+STEP, SIGNAL, REPLY = "local/step/", "local/signal/", "local/reply/"
+RESULT, CANCEL, UNDO = "local/result", "local/cancel", "local/undo"
+
+INITIAL_PROGRESS = {
+    "steps": [], "timers": [], "last_generation": 0, "history_size": 0, "turned_back": False, "cancelled": False,
+    "overdue": False, "parked": "", "held": [], "locks": [], "parent_undoes": False, "queue": "default", "entries": 0}
+JOB_RETRY_DELAYS = [1] * 16 + [30] * 48
+BARRIER_COLUMNS = "saga_barrier (saga_id, step, state, round_no, code, reply, created_at)"
+RECENT_EVENTS = 100_000
+IDS_PER_QUERY = 500
+
+Row = tuple[str, str, str, str]
+"""The `step`, `state`, `code` and `reply` of a row of the journal."""
+
+
+class Child(NamedTuple):
+    id: str
+    state: str
+    failure_code: str
+    progress: str
+
+
+class Journal:
+    def __init__(self, client: "Client", sql: Statements) -> None:
+        self.client, self.sql, self.tables = client, sql, sql.tables
+        self.now, self.now_values = sql.time(Due())
+        self.for_update = "" if sql.dialect == "sqlite" else " FOR UPDATE"
+
+    # What senders write.
+
+    def start(self, name: str, key: str, input: str, queue: str, parent_id: str | None = None) -> Steps[str]:
+        id = saga_id(name, key)
+        if (yield from self.sql.insert_if_absent(
+                "saga_instances (id, saga, version, fingerprint, saga_key, parent_id, state, saga_data, progress,"
+                " failure_code, stuck_reason, row_version, started_at, updated_at, next_timer_at)"
+                f" VALUES (?, ?, 0, 'code', ?, ?, 'running', ?, ?, '', '', 1, {self.now}, {self.now}, {self.now})",
+                (id, name, key, parent_id, input, to_json(INITIAL_PROGRESS | {"queue": queue}), *self.now_values * 3))):
+            yield from self.enqueue_turn(name, id, queue)
+        return id
+
+    def send(self, name: str, id: str, row: Row, queue: str) -> Steps[None]:
+        """`queue` applies if the saga has not started, or if this transaction cannot see it yet."""
+        rows = yield f"SELECT progress FROM {self.tables}saga_instances WHERE id = ?", (id,)
+        yield from self.deliver(name, id, row, json.loads(rows[0][0])["queue"] if rows else queue)
+
+    def deliver(self, name: str, id: str, row: Row, queue: str) -> Steps[None]:
+        if (yield from self.sql.insert_if_absent(f"{BARRIER_COLUMNS} VALUES (?, ?, ?, 0, ?, ?, {self.now})",
+                                                 (id, *row, *self.now_values))):
+            yield from self.enqueue_turn(name, id, queue)
+
+    def store_reply(self, name: str, id: str, command_id: str, reply: Reply) -> Steps[None]:
+        rows = yield (f"SELECT progress FROM {self.tables}saga_instances"
+                      " WHERE id = ? AND saga = ? AND fingerprint = 'code' AND finished_at IS NULL", (id, name))
+        if rows:
+            row = REPLY + command_id, "done" if reply.answer == "ok" else "refused", reply.code, reply.payload
+            yield from self.deliver(name, id, row, json.loads(rows[0][0])["queue"])
+
+    def enqueue_turn(self, name: str, id: str, queue: str) -> Steps[None]:
+        yield from self._enqueue(name, {"id": id}, {"queue": queue, "serial_key": id})
+
+    def enqueue_timer(self, instance: Instance, delay_ms: int) -> Steps[None]:
+        yield from self._enqueue(instance.saga, {"id": instance.id, "timer": instance.row_version},
+                                 {"queue": instance.progress["queue"], "delay": delay_ms / 1000})
+
+    def _enqueue(self, name: str, payload: dict[str, object], options: dict[str, object]) -> Steps[None]:
+        policy = {"retry_delays": JOB_RETRY_DELAYS, "max_deaths": len(JOB_RETRY_DELAYS)}
+        yield from self.client._enqueue(f"saga.{name}", payload, cast(Any, options | policy))(self.sql)
+
+    def emit(self, type: str, body: str, headers: dict[str, str]) -> Steps[None]:
+        event = Event(new_id(), type, body.encode(), headers)
+        self.client._add_trace(event)
+        yield from self.sql.emit(event)
+
+    # Waking a saga.
+
+    def _lock_progress(self, id: str) -> Steps[tuple[str, dict[str, Any]]]:
+        """It updates the row, because a mere lock would let a turn at REPEATABLE READ keep an older snapshot."""
+        yield f"UPDATE {self.tables}saga_instances SET updated_at = {self.now} WHERE id = ?", (*self.now_values, id)
+        rows = yield f"SELECT saga, progress FROM {self.tables}saga_instances WHERE id = ?{self.for_update}", (id,)
+        return (text_of(rows[0][0]), json.loads(rows[0][1])) if rows else ("", {})
+
+    def fire_timer(self, id: str, timer: int) -> Steps[None]:
+        name, progress = yield from self._lock_progress(id)
+        if progress.get("wait", {}).get("timer") == timer:
+            yield (f"UPDATE {self.tables}saga_instances SET next_timer_at = {self.now}"
+                   f" WHERE id = ? AND next_timer_at > {self.now}", (*self.now_values, id, *self.now_values))
+        elif progress.get("stuck", {}).get("timer") != timer:
+            return
+        yield from self.enqueue_turn(name, id, progress["queue"])
+
+    def wake_parent(self, child: Instance, parent_id: str) -> Steps[None]:
+        name, progress = yield from self._lock_progress(parent_id)
+        wait = progress.get("wait", {})
+        if wait and (wait.get("child") == child.id or (child.state != "completed" and not wait.get("undo"))):
+            yield from self.enqueue_turn(name, parent_id, progress["queue"])
+
+    # What a turn reads.
+
+    def instance(self, id: str) -> Steps[Instance | None]:
+        rows = yield ("SELECT saga, saga_key, parent_id, state, failure_code, stuck_reason, version, row_version,"
+                      f" progress, saga_data FROM {self.tables}saga_instances WHERE id = ?", (id,))
+        if not rows:
+            return None
+        saga, key, parent, state, code, reason, version, row_version, progress, input = rows[0]
+        return Instance(id, text_of(saga), text_of(key), parent and text_of(parent), text_of(state), text_of(code),
+                        text_of(reason), version, row_version, json.loads(progress), text_of(input))
+
+    def entries(self, id: str) -> Steps[dict[str, Entry]]:
+        rows = yield (f"SELECT step, code, reply FROM {self.tables}saga_barrier WHERE saga_id = ? AND step LIKE ?",
+                      (id, STEP + "%"))
+        entries = (Entry.parse(text_of(step)[len(STEP):], text_of(code), text_of(reply)) for step, code, reply in rows)
+        return {entry.name: entry for entry in sorted(entries, key=lambda entry: entry.n)}
+
+    def row(self, id: str, step: str) -> Steps[Row | None]:
+        rows = yield (f"SELECT state, code, reply FROM {self.tables}saga_barrier WHERE saga_id = ? AND step = ?",
+                      (id, step))
+        return (step, text_of(rows[0][0]), text_of(rows[0][1]), text_of(rows[0][2])) if rows else None
+
+    def fence(self, id: str) -> Steps[tuple[int | None, bool]]:
+        """Locks the instance. Returns its `row_version`, and whether it has been asked to turn back."""
+        cancel = f"SELECT 1 FROM {self.tables}saga_barrier WHERE saga_id = ? AND step IN ('{CANCEL}', '{UNDO}')"
+        instance = f"{self.tables}saga_instances"
+        if self.sql.dialect == "postgres":
+            rows = yield f"SELECT row_version, EXISTS ({cancel}) FROM {instance} WHERE id = ? FOR UPDATE", (id, id)
+            return (rows[0][0], rows[0][1]) if rows else (None, False)
+        if self.sql.dialect == "sqlite":  # Django begins without the write lock, and a reader cannot wait for that.
+            yield f"UPDATE {instance} SET row_version = row_version WHERE id = ?", (id,)
+        rows = yield f"SELECT row_version FROM {instance} WHERE id = ?{self.for_update}", (id,)
+        return rows[0][0] if rows else None, bool((yield cancel, (id,)))
+
+    def is_due(self, id: str) -> Steps[bool]:
+        return bool((yield f"SELECT 1 FROM {self.tables}saga_instances WHERE id = ? AND next_timer_at <= {self.now}",
+                     (id, *self.now_values)))
+
+    def take_signal(self, id: str, names: Sequence[str], has_timer: bool) -> Steps[tuple[str, str] | None]:
+        """Returns the name and the value of the oldest signal that was sent in time, and marks it as taken."""
+        in_time = f" AND created_at <= (SELECT next_timer_at FROM {self.tables}saga_instances WHERE id = ?)"
+        rows = yield (f"SELECT step, code, reply FROM {self.tables}saga_barrier WHERE saga_id = ? AND step LIKE ?"
+                      f" AND state = 'open' AND code IN ({placeholders(names)}){in_time * has_timer}"
+                      " ORDER BY created_at, step LIMIT 1", (id, SIGNAL + "%", *names, *[id] * has_timer))
+        if not rows:
+            return None
+        step, name, value = map(text_of, rows[0])
+        yield f"UPDATE {self.tables}saga_barrier SET state = 'done' WHERE saga_id = ? AND step = ?", (id, step)
+        return name, value
+
+    def reply(self, id: str, command_id: str) -> Steps[Reply | None]:
+        row = yield from self.row(id, REPLY + command_id)
+        return row and Reply("ok" if row[1] == "done" else "refused", row[2], row[3])
+
+    def replies_in_outbox(self, type: str, command_id: str) -> Steps[list[Event]]:
+        events = f"{self.tables}outbox_events"
+        rows = yield (f"SELECT headers, payload, payload_bytes FROM {events}"
+                      f" WHERE seq > (SELECT max(seq) FROM {events}) - {RECENT_EVENTS}"
+                      " AND type = ? AND headers LIKE ? ORDER BY seq LIMIT 10", (type, f"%{command_id}%"))
+        return [Event("", type, text.encode() if isinstance(text, str) else bytes(text or binary or b""),
+                      json.loads(headers)) for headers, text, binary in rows]
+
+    def children(self, ids: Sequence[str]) -> Steps[list[Child]]:
+        """Returns those that exist, in the order of `ids`."""
+        found: dict[str, Child] = {}
+        for start in range(0, len(ids), IDS_PER_QUERY):
+            part = ids[start:start + IDS_PER_QUERY]
+            rows = yield (f"SELECT id, state, failure_code, progress FROM {self.tables}saga_instances"
+                          f" WHERE id IN ({placeholders(part)})", tuple(part))
+            found |= {text_of(row[0]): Child(*map(text_of, row)) for row in rows}
+        return [found[id] for id in ids if id in found]
+
+    def results(self, ids: Sequence[str], max_bytes: int) -> Steps[str | None]:
+        """Returns a JSON array, or None if that would be too large. It reads no results before it knows their size."""
+        found: dict[str, str] = {}
+        length = "length(CAST(reply AS BLOB))" if self.sql.dialect == "sqlite" else "octet_length(reply)"
+        for start in range(0, len(ids), IDS_PER_QUERY):
+            part = ids[start:start + IDS_PER_QUERY]
+            source = f"FROM {self.tables}saga_barrier WHERE saga_id IN ({placeholders(part)}) AND step = '{RESULT}'"
+            max_bytes -= int((yield f"SELECT coalesce(sum({length}), 0) {source}", tuple(part))[0][0])
+            if max_bytes < 0:
+                return None
+            rows = yield f"SELECT saga_id, reply {source}", tuple(part)
+            found |= {text_of(id): text_of(reply) for id, reply in rows}
+        return f"[{','.join(found.get(id, 'null') for id in ids)}]"
+
+    def info(self, id: str) -> Steps[SagaInfo | None]:
+        if not (instance := (yield from self.instance(id))):
+            return None
+        result = (yield from self.row(id, RESULT)) if instance.state == "completed" else None
+        return SagaInfo(id, instance.saga, instance.key, cast(SagaState, instance.state), instance.version,
+                        instance.state in FINISHED, json.loads(result[3]) if result else None, instance.failure_code,
+                        instance.stuck_reason, instance.progress.get("wait", {}).get("step"))
+
+    # What a turn writes.
+
+    def write(self, instance: Instance, timer: Due | None, keep_timer: bool, row: Row | None,
+              history: Sequence[Line]) -> Steps[None]:
+        """Stores `instance`, whose `row_version` and `history_size` already count this write."""
+        due, due_values = ("next_timer_at", ()) if keep_timer else self.sql.time(timer)
+        finished, finished_values = self.sql.time(Due() if instance.state in FINISHED else None)
+        statements: list[Statement] = [(
+            f"UPDATE {self.tables}saga_instances SET version = ?, state = ?, progress = ?, failure_code = ?,"
+            f" stuck_reason = ?, row_version = ?, updated_at = {self.now}, next_timer_at = {due},"
+            f" finished_at = {finished} WHERE id = ?",
+            (instance.version, instance.state, to_json(instance.progress), instance.failure_code, instance.stuck_reason,
+             instance.row_version, *self.now_values, *due_values, *finished_values, instance.id))]
+        if row:
+            replace = ("ON DUPLICATE KEY UPDATE state = VALUES(state), code = VALUES(code), reply = VALUES(reply)"
+                       if self.sql.dialect == "mysql" else "ON CONFLICT (saga_id, step) DO UPDATE"
+                       " SET state = excluded.state, code = excluded.code, reply = excluded.reply")
+            statements.append((f"INSERT INTO {self.tables}{BARRIER_COLUMNS} VALUES (?, ?, ?, 0, ?, ?, {self.now})"
+                               f" {replace}", (instance.id, *row, *self.now_values)))
+        if history:
+            first = instance.progress["history_size"] - len(history) + 1
+            statements.append((
+                f"INSERT INTO {self.tables}saga_history (instance_id, seq, what, step, note, actor, recorded_at)"
+                f" VALUES {', '.join([f'(?, ?, ?, ?, ?, ?, {self.now})'] * len(history))}",
+                tuple(value for seq, line in enumerate(history, first)
+                      for value in (instance.id, seq, *line, "", *self.now_values))))
+        if self.sql.dialect == "postgres" and len(statements) > 1:  # One round trip is enough there.
+            parts = ", ".join(f"part{number} AS ({sql})" for number, (sql, _) in enumerate(statements[:-1]))
+            statements = [(f"WITH {parts} {statements[-1][0]}",
+                           tuple(value for _, values in statements for value in values))]
+        for statement in statements:  # `yield from` would send the rows to the list.
+            yield statement
+
+    def announce(self, instance: Instance, what: str, code: str, result: str | None = None) -> Steps[None]:
+        body = f'{{"key":{to_json(instance.key)}' + ("}" if result is None else f',"result":{result}}}')
+        yield from self.emit(f"saga.{instance.saga}.{what}", body,
+                             {"saga-id": instance.id} | ({"saga-code": code} if code else {}))
+
+    def report_late_undo(self, id: str, step: str, error: str) -> Steps[None]:
+        """Runs without the fence, because its caller has lost that."""
+        yield from self.fence(id)
+        if instance := (yield from self.instance(id)):
+            instance.progress["history_size"] += 1
+            yield (f"UPDATE {self.tables}saga_instances SET stuck_reason = 'late_undo_failed', progress = ?,"
+                   " row_version = row_version + 1 WHERE id = ?", (to_json(instance.progress), id))
+            yield (f"INSERT INTO {self.tables}saga_history (instance_id, seq, what, step, note, actor, recorded_at)"
+                   f" VALUES (?, ?, 'stuck', ?, ?, '', {self.now})",
+                   (id, instance.progress["history_size"], step,
+                    f"late_undo_failed: The step ran after its undo, and a second undo raised {error}.",
+                    *self.now_values))
+            yield from self.announce(instance, "stuck", "late_undo_failed")
+
+
+def placeholders(values: Sequence[object]) -> str:
+    return ", ".join("?" * len(values))
+
+
+def parse_reply(event: Event, max_bytes: int) -> Reply | None:
+    """Returns None for a reply that cannot be used."""
+    answer = event.headers.get("saga-answer")
+    if answer == "refused":
+        return Reply("refused", clean_code(event.headers.get("saga-code", "")), "null")
+    if answer != "ok" or len(event.body) > max_bytes:
+        return None
+    try:
+        payload = event.body.decode() or "{}"
+        to_json(json.loads(payload))  # Python reads NaN, which is not JSON.
+    except (ValueError, RecursionError):
+        return None
+    return Reply("ok", "", payload)

@@ -1,0 +1,161 @@
+"""The names, ids and stored values of a saga."""
+
+import hashlib
+import json
+import re
+import uuid
+from dataclasses import dataclass
+from typing import Any, Literal, NamedTuple
+
+from .._errors import Refused
+from .._event import to_json
+from .._payloads import encode
+from .._statements import CONTROL_CHARACTER, check_names
+
+MIB = 1024 * 1024
+MAX_STEPS = 5000
+MAX_CHILDREN = 10_000
+MAX_VALUE_BYTES = MIB
+MAX_CHILD_RESULT_BYTES = 4 * MIB
+MAX_JOURNAL_BYTES = 16 * MIB
+
+SagaState = Literal["running", "waiting", "compensating", "completed", "compensated", "undo_failed", "needs_decision",
+                    "needs_version", "cancelled", "abandoned"]
+FINISHED = ("completed", "compensated", "cancelled", "abandoned")
+SagaKey = str | int | uuid.UUID
+
+
+class StepFailed(Refused):
+    """A step has used up its attempts, or a child saga has not completed. The step has already been undone."""
+
+    def __init__(self, code: str, step: str = "") -> None:
+        super().__init__(code)
+        self.step = step
+
+
+class Signal(NamedTuple):
+    name: str
+    value: Any
+
+
+@dataclass(frozen=True)
+class SagaInfo:
+    id: str
+    name: str
+    key: str
+    state: SagaState
+    version: int
+    """It is 0 until a worker has run the saga."""
+    finished: bool
+    result: Any
+    """What the function has returned. It is None unless the saga has completed, and after erasure."""
+    failure_code: str
+    """Why the saga is or was compensated."""
+    stuck_reason: str
+    waiting_for: str | None
+    """The name of the step at which the saga waits."""
+
+
+class Entry(NamedTuple):
+    """The row of a step."""
+
+    name: str
+    n: int
+    kind: str
+    status: str = "started"
+    code: str = ""
+    undo: str = ""
+    attempts: int = 0
+    round: int = 0
+    skipped: bool = False
+    saga: str = ""
+    children: int = 0
+    result: str = "null"
+
+    @classmethod
+    def parse(cls, name: str, code: str, reply: str) -> "Entry":
+        fields = {field: value for field, value in json.loads(code).items() if field in cls._fields}
+        return cls(name=name, result=reply, **fields)
+
+    def columns(self) -> tuple[str, str, str]:
+        """Returns `state`, `code` and `reply`."""
+        state = "undone" if self.undo == "done" else {
+            "started": "open", "unfinished": "open", "refused": "refused"}.get(self.status, "done")
+        fields = {field: value for field, value in self._asdict().items()
+                  if field not in ("name", "result") and (value or field not in ("skipped", "saga", "children"))}
+        return state, to_json(fields), self.result
+
+
+@dataclass
+class Instance:
+    id: str
+    saga: str
+    key: str
+    parent_id: str | None
+    state: str
+    failure_code: str
+    stuck_reason: str
+    version: int
+    row_version: int
+    progress: dict[str, Any]
+    input: str
+
+
+class Line(NamedTuple):
+    """A row of the history."""
+
+    what: str
+    step: str = ""
+    note: str = ""
+
+
+def derive(first: str, second: str, third: str) -> str:
+    digest = bytearray(hashlib.sha256(f"{first}/{second}/{third}".encode()).digest()[:16])
+    digest[6], digest[8] = digest[6] & 0x0F | 0x80, digest[8] & 0x3F | 0x80
+    return str(uuid.UUID(bytes=bytes(digest)))
+
+
+def saga_id(name: str, key: str) -> str:
+    return derive("saga", name, key)
+
+
+def check_saga_name(name: object) -> str:
+    if not isinstance(name, str):
+        raise TypeError(f"A saga is a name or a function that `worker.saga` decorates, not {type(name).__name__}.")
+    if not re.fullmatch(r"[a-zA-Z0-9_.-]{1,59}", name):
+        raise ValueError("A saga's name has 1 to 59 letters, digits, _, . or -.")
+    return name
+
+
+def check_queue(queue: str) -> str:
+    if not re.fullmatch(r"[a-z0-9_.-]{1,64}", queue):
+        raise ValueError("A queue's name has 1 to 64 lower-case letters, digits, _, . or -.")
+    return queue
+
+
+def check_name(what: str, name: object) -> str:
+    if not isinstance(name, str):
+        raise TypeError(f"The name of a {what} must be a string, not {type(name).__name__}.")
+    if not 0 < len(name.encode()) <= 200 or CONTROL_CHARACTER.search(name):
+        raise ValueError(f"The name of a {what} must have 1 to 200 bytes and no control characters.")
+    return name
+
+
+def key_text(key: object) -> str:
+    if not isinstance(key, str | int | uuid.UUID) or isinstance(key, bool):
+        raise TypeError(f"A saga's key must be a string, an int or a UUID, not {type(key).__name__}.")
+    check_names(key=str(key))
+    return str(key)
+
+
+def json_of(what: str, value: object) -> str:
+    body = b"null" if value is None else encode(value)
+    if len(body) > MAX_VALUE_BYTES:
+        raise ValueError(f"{what} can have at most 1 MiB of JSON. Store it elsewhere, and pass its id.")
+    return body.decode()
+
+
+def clean_code(code: object) -> str:
+    """Makes a reason fit a column and a header."""
+    text = CONTROL_CHARACTER.sub(" ", str(getattr(code, "value", code)))
+    return text.encode(errors="replace")[:200].decode(errors="ignore") or "refused"
