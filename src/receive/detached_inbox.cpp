@@ -51,7 +51,7 @@ class DetachedInbox final : public InboxStore {
 
   Result<void> begin() override { return {}; }
   Result<void> commit() override {
-    if (!handled_) return {};
+    if (!handled_ || finds_handlers_receipt()) return {};
     return in_transaction([](InboxStore&) { return Result<void>(); });
   }
   void roll_back() noexcept override { end_attempt(); }
@@ -163,6 +163,16 @@ class DetachedInbox final : public InboxStore {
     return *std::move(result);
   }
 
+  /// If the last handler wrote its own receipt, one query for this one's replaces a transaction.
+  bool finds_handlers_receipt() {
+    if (!handler_wrote_receipt_) return false;
+    const auto known = database_->has_receipt(claimed_.value(), Deadline::after(timeout_));
+    if (!known || !*known) return false;
+    kept_->written(own_result());
+    handled_ = false;
+    return true;
+  }
+
   [[nodiscard]] KeptResult own_result() const {
     return {claimed_.value(), locked_ ? std::optional(locked_->id) : std::nullopt};
   }
@@ -189,8 +199,9 @@ class DetachedInbox final : public InboxStore {
     return {};
   }
 
-  static Result<void> write_receipt(InboxStore& tables, const InboxMessage& receipt) {
+  Result<void> write_receipt(InboxStore& tables, const InboxMessage& receipt) {
     const auto written = tables.claim(receipt);
+    handler_wrote_receipt_ = written && *written == InboxResult::duplicate;
     // The handler may have written the receipt with a hash of its own.
     if (written || (written.error().code == ErrorCode::conflict &&
                     written.error().disposition == Disposition::reject)) {
@@ -225,6 +236,7 @@ class DetachedInbox final : public InboxStore {
   std::optional<InboxMessage> claimed_;
   std::optional<InboxEntry> locked_;
   bool handled_ = false;  // the receipt of `claimed_` has yet to be written
+  bool handler_wrote_receipt_ = false;
 };
 
 }  // namespace

@@ -118,7 +118,8 @@ class SqlInboxOperations final : public InboxOperations {
   }
 
   Result<bool> has_receipt(const InboxMessage& identity, Deadline deadline) override {
-    return connection_->write(deadline, [&] { return find_receipt(*connection_, identity); });
+    if (auto ready = connection_->ready(deadline); !ready) return ready.error();
+    return find_receipt(*connection_, identity);
   }
 
   Result<void> transact(Deadline deadline, const InboxOperations::Work& work) override {
