@@ -19,6 +19,7 @@ postrider_library(base
     mutex.hpp
     random.cpp
     result.cpp
+    repeated_headers.hpp
     shortage.hpp shortage.cpp
     sigpipe_guard.hpp
     text.hpp text.cpp

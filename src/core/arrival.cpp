@@ -26,6 +26,7 @@ Headers content_headers(const ReceivedEvent& event, const IncomingMessage& messa
     return field.first.starts_with("postrider-") || field.first == "traceparent" ||
            field.first == "tracestate";
   });
+  content.merge(distinguishing_parts(event, message));
   if (!event.id_scope.empty()) content["postrider-id-scope"] = event.id_scope;
   return content;
 }

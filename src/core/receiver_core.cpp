@@ -36,8 +36,13 @@ Room ReceiverCore::room() const {
 void ReceiverCore::deliver(Arrival arrival, bool store_only) {
   ++held_;
   held_bytes_ += arrival.message.bytes();
+  const auto& key = arrival.place.ordering_key;
+  const auto is_predecessor = [&](const Item& other) {
+    return other.message() != nullptr && other.key == key;
+  };
+  if (store_only && !key.empty() && std::ranges::any_of(items_, is_predecessor)) store_only = false;
   auto& item = items_.emplace_back();
-  item.key = arrival.place.ordering_key;
+  item.key = key;
   item.store_only = store_only;
   // Messages of one key are stored in order, but beside a running handler of that key.
   if (store_only && !item.key.empty()) item.key.insert(0, 1, '\n');
@@ -78,8 +83,10 @@ std::optional<Work> ReceiverCore::start(Instant now) {
   if (running_alone_ || !may_use_database(running_ + storing_, now)) return std::nullopt;
   plan_scan(now);
   const auto next = std::find_if(items_.begin(), items_.end(), [&](const Item& item) {
-    return !item.running && !running_keys_.contains(item.key) &&
-           !(handing_over_ && item.message() != nullptr);
+    if (item.running || running_keys_.contains(item.key)) return false;
+    // A delivered message also waits while an earlier one of its key is being stored.
+    return item.message() == nullptr ||
+           !(handing_over_ || (storing_ > 0 && running_keys_.contains('\n' + item.key)));
   });
   if (next == items_.end() || (next->alone && running_ > 0)) return std::nullopt;
   return run(*next);

@@ -75,6 +75,25 @@ Error callback_threw() {
           "receiver", ""};
 }
 
+/// Claims the message's receipt, unless version 0.1 has written another one for it.
+Result<InboxResult> claim_unless_received_before(InboxStore& store, const core::Arrival& arrival) {
+  const auto receipt = arrival.receipt();
+  const auto& former = arrival.former_receipt;
+  if (!former) return store.claim(receipt);
+  // Under the same key the claim meets the former receipt, which saves a query in the usual case.
+  const bool same_key =
+      former->source == receipt.source && former->message_id == receipt.message_id;
+  std::optional<Result<InboxResult>> claimed;
+  if (same_key) {
+    claimed.emplace(store.claim(receipt));
+    if (*claimed || !is_other_content(claimed->error())) return *claimed;
+  }
+  const auto known = store.has_equal_receipt(*former);
+  if (!known) return known.error();
+  if (*known) return InboxResult::duplicate;
+  return claimed ? *claimed : store.claim(receipt);
+}
+
 }  // namespace
 
 core::Arrival arrival_of(IncomingMessage message, const ReceiverOptions& options) {
@@ -204,13 +223,8 @@ Result<InboxOutcome> InboxProcessor::attempt_once(Subject& subject) {
 
 Result<InboxOutcome> InboxProcessor::admit_and_handle(Subject& subject) {
   const auto& arrival = subject.arrival;
-  if (arrival.former_receipt) {
-    const auto known = store_->has_equal_receipt(*arrival.former_receipt);
-    if (!known) return known.error();
-    if (*known) return InboxOutcome{Kind::duplicate};
-  }
   // Before the checks, as it waits for another receiver that has the message in a transaction.
-  const auto claimed = store_->claim(arrival.receipt());
+  const auto claimed = claim_unless_received_before(*store_, arrival);
   if (!claimed && is_other_content(claimed.error())) {
     return explained(Kind::content_conflict,
                      "Another message with this id was processed before. Make the sender's ids "

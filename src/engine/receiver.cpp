@@ -204,8 +204,10 @@ void Receiver::Impl::start_work(Instant now) {
   for (auto& lane : lanes_) {
     if (lane.calls.open()) continue;
     const bool only_stores = store_first_ && &lane == &lanes_.front();
-    const auto work = only_stores ? core_.start_storing(now) : core_.start(now);
+    const bool prefers_storing = !store_first_ && core_.database().healthy();
+    auto work = only_stores || prefers_storing ? core_.start_storing(now) : std::nullopt;
     if (!work && only_stores) continue;
+    if (!work) work = core_.start(now);
     if (!work) return;
     lane.work = work->number;
     lane.calls.ask([&lane, started = *work] { return lane.processor.run(started); });
@@ -272,7 +274,9 @@ void Receiver::Impl::admit(ConsumerBatch batch) {
       message.properties.emplace("delivery_id", delivery_ids_.next().to_string());
     // A message that may have been delivered before is always stored first.
     message.redelivered = message.redelivered || store_first_;
-    core_.deliver(engine::arrival_of(std::move(message), options_), store_first_);
+    // A broker that counts deliveries drops a message at its limit, even one that only waited here.
+    const bool counted = message.redelivered && message.properties.contains("delivery_count");
+    core_.deliver(engine::arrival_of(std::move(message), options_), store_first_ || counted);
   }
   if (batch.vanished == 0) return;
   auto notice = notice_of(NoticeKind::delivery_failed);

@@ -48,8 +48,12 @@ std::shared_ptr<const Event> event_of(const ReceivedEvent& received) {
   }
   event->headers.emplace(topic_pseudo_header, clean_text(received.topic, received.topic.size()));
   for (const auto& [name, value] : received.properties) {
-    if (!first_invalid_utf8(value))
-      event->headers.emplace(std::string(property_pseudo_header) + name, value);
+    const auto header = std::string(property_pseudo_header) + name;
+    if (first_invalid_utf8(value)) {
+      event->headers.emplace(header + "_base64", encode_base64(value));
+    } else {
+      event->headers.emplace(header, value);
+    }
   }
   return event;
 }

@@ -1,5 +1,6 @@
 #include "values/message_decoding.hpp"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cstdint>
@@ -162,6 +163,64 @@ std::optional<std::string> value_at(const PartLocations& locations, const Incomi
   return std::nullopt;
 }
 
+/// False for a Redis entry, and for a message that version 0.1 stored without its topic.
+bool has_own_headers(const IncomingMessage& message) {
+  return message.properties.contains("broker") && !headers_are_data(message);
+}
+
+bool looks_like_debezium(const std::string& id, const IncomingMessage& message) {
+  return Uuid::parse(id).ok() || message.topic.starts_with("outbox.event.");
+}
+
+/// Whether brokers or tracing libraries may set this header differently in copies of a message.
+bool differs_between_copies(std::string_view name) {
+  constexpr std::array<std::string_view, 20> prefixes{"traceparent",
+                                                      "tracestate",
+                                                      "baggage",
+                                                      "b3",
+                                                      "x-b3-",
+                                                      "x-datadog-",
+                                                      "newrelic",
+                                                      "sentry-trace",
+                                                      "uber-trace-id",
+                                                      "__debezium",
+                                                      "Nats-",
+                                                      "postrider-",
+                                                      "x-death",
+                                                      "x-first-death-",
+                                                      "x-last-death-",
+                                                      "x-delivery-count",
+                                                      "x-acquired-count",
+                                                      "x-received-from",
+                                                      "x-shovelled",
+                                                      "timestamp_in_ms"};
+  return std::ranges::any_of(prefixes, [&](auto prefix) { return name.starts_with(prefix); });
+}
+
+Headers topic_and_stable_headers(const IncomingMessage& message) {
+  auto content = message.headers;
+  std::erase_if(content, [](const auto& header) { return differs_between_copies(header.first); });
+  // The topic of an SQS message is the queue, and one event may arrive through several.
+  const bool has_topic = first_of(message.properties, {"broker"}) != "sqs";
+  content["postrider-topic"] = has_topic ? message.topic : "";
+  return content;
+}
+
+/// A message without a position gets one when it is stored, but keeps its delivery id.
+std::string delivery_of(const IncomingMessage& message) {
+  const auto id = first_of(message.properties, {"delivery_id"});
+  return id.empty() ? message.position : id;
+}
+
+/// Returns a scope that two messages share only if their content is equal.
+std::string content_scope(const IncomingMessage& message) {
+  std::string envelope = fmt::format("{}:{}", message.key.size(), message.key);
+  for (const auto& [name, value] : topic_and_stable_headers(message))
+    envelope += fmt::format("{}:{}{}:{}", name.size(), name, value.size(), value);
+  const auto digest = sha256({std::to_string(envelope.size()), ":", envelope, message.body});
+  return fmt::format("{:02x}", fmt::join(digest, ""));
+}
+
 /// Returns the header in which Debezium sends an event's id. Other producers use the same name for
 /// what a message is about, and then two different messages would be taken for one.
 std::string debezium_id_of(const IncomingMessage& message) {
@@ -171,13 +230,13 @@ std::string debezium_id_of(const IncomingMessage& message) {
     return is_debezium ? first_of(headers, {"id", "ID"}) : std::string();
   }
   auto id = first_of(headers, {"id"});
-  // On Kafka, Debezium's topics and ids can be anything. RabbitMQ has no id to use instead.
+  // On Kafka and RabbitMQ, Debezium's topics and ids can be anything.
   const auto broker = first_of(message.properties, {"broker"});
   if (broker != "nats" && broker != "sqs") return id;
   // A route in Debezium's format sends a Nats-Msg-Id that starts with the event's id.
   const auto nats_id = first_of(headers, {"Nats-Msg-Id"});
   if (!nats_id.empty() && nats_id != id && !nats_id.starts_with(id + ':')) return {};
-  return Uuid::parse(id).ok() || message.topic.starts_with("outbox.event.") ? id : std::string();
+  return looks_like_debezium(id, message) ? id : std::string();
 }
 
 void read_usual_id(const IncomingMessage& message, const CloudEventAttributes& cloud_event,
@@ -190,7 +249,11 @@ void read_usual_id(const IncomingMessage& message, const CloudEventAttributes& c
     return;
   }
   event.id = debezium_id_of(message);
-  if (!event.id.empty()) return;
+  if (!event.id.empty()) {
+    if (has_own_headers(message) && !looks_like_debezium(event.id, message))
+      event.id_scope = content_scope(message);
+    return;
+  }
   event.id = first_of(headers, {"Nats-Msg-Id"});
   if (!event.id.empty()) event.id_scope = first_of(message.properties, {"stream"});
   if (event.id.empty()) event.id = message.position;
@@ -286,6 +349,24 @@ std::string name_for(std::string bytes) {
 
 bool headers_are_data(const IncomingMessage& message) {
   return first_of(message.properties, {"broker"}) == "redis";
+}
+
+Headers distinguishing_parts(const ReceivedEvent& event, const IncomingMessage& message) {
+  if (!has_own_headers(message)) return {};
+  const auto& headers = message.headers;
+  if (first_of(headers, {"postrider-id"}).empty()) {
+    const auto id = first_of(headers, {"id"});
+    if (id.empty() || name_for(id) != event.id) return {};
+    auto parts = topic_and_stable_headers(message);
+    // This may be Debezium's copy or another message. It must be neither handled nor dropped.
+    if (!event.id_scope.empty() && event.id_scope == content_scope(message))
+      parts["postrider-position"] = delivery_of(message);
+    return parts;
+  }
+  // Without a type, only the routing key says what has happened.
+  if (event.type.empty() && first_of(message.properties, {"broker"}) == "amqp")
+    return {{"postrider-topic", message.topic}};
+  return {};
 }
 
 std::optional<ReceivedEvent> former_envelope(const IncomingMessage& message) {

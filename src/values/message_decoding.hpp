@@ -15,6 +15,11 @@ namespace postrider {
 /// Whether the headers of `message` are the fields of a Redis entry, which hold its data.
 [[nodiscard]] bool headers_are_data(const IncomingMessage& message);
 
+/// Returns what else two messages must share to be copies, where their id is of a kind that other
+/// producers reuse. Two messages that differ only in this are in conflict.
+[[nodiscard]] Headers distinguishing_parts(const ReceivedEvent& event,
+                                           const IncomingMessage& message);
+
 /// Returns the id, type and aggregate that version 0.1 read from `message`. Its receipts are
 /// stored under these.
 [[nodiscard]] std::optional<ReceivedEvent> former_envelope(const IncomingMessage& message);

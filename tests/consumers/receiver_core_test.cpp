@@ -159,6 +159,23 @@ TEST_F(ReceiverCoreTest, Storing_goes_on_beside_a_handler_that_runs_alone_and_af
   EXPECT_THAT(start_all(), IsEmpty()) << "7 still runs alone";
 }
 
+TEST_F(ReceiverCoreTest, Storing_a_message_at_once_keeps_the_order_of_its_aggregate) {
+  const auto store_at_once = [&](const std::string& name) {
+    const auto message = testing::message_named(name);
+    core_.deliver(identify(message, decode_message(message), options_), /*store_only=*/true);
+  };
+  store_at_once("A1");
+  deliver("A2");
+  store_at_once("A3");
+
+  const auto first = core_.start_storing(now_).value().number;
+  EXPECT_THAT(start_all(), IsEmpty());
+  core_.finish(first, {}, now_);
+
+  EXPECT_FALSE(core_.start_storing(now_).has_value());
+  EXPECT_THAT(start_all(), ElementsAre("A2"));
+}
+
 TEST(DecodeMessage, It_reads_the_ids_of_CloudEvents_and_Debezium_and_orders_by_the_key) {
   for (const auto* header : {"ce_id", "ce-id", "cloudEvents_id", "id"}) {
     IncomingMessage message;

@@ -53,6 +53,34 @@ class ProducerTest(ReceiveTest):
         self.assertEqual(len(self.attempts()), count)
         return [each["event"] for each in self.attempts()]
 
+    def add_former_receipt(self, message_id, kind, payload):
+        self.sql("INSERT INTO inbox_receipts (consumer, source, message_id, content_hash) "
+                 "VALUES ('billing', 'default', ?, ?)", message_id, former_hash(kind, payload))
+
+    def check_header_id(self, queue, send):
+        """`send` is the code of a function that sends a body with headers, neither keyed nor typed."""
+        uuid, former_uuid = (f"0199c3a0-52a0-7b3e-9c55-0d4e8a7b6c2{digit}" for digit in "12")
+        for message_id in ("old", former_uuid):
+            self.add_former_receipt(message_id, "", "handled by 0.1")
+        self.produce(f"""
+            send = {send}
+            for id in ("old", {former_uuid!r}):
+                send("handled by 0.1", id=id)
+            for trace in "12":
+                send("debezium", id={uuid!r}, traceparent=trace)
+            send("debezium", id={uuid!r}, task="another")
+            for body, task in [("a", "mail"), ("a", "ship"), ("b", "mail"), ("a", "mail")]:
+                send(body, id="7", task=task)""")
+        receiver = self.receive(queue, "--concurrency", "1")
+
+        self.eventually(lambda: len(self.stored("failed")) == 2)
+        self.assertEqual(sorted((each["id"], each["payload"], each["headers"].get("task")) for each in self.events(4)),
+                         [(uuid, "debezium", None), ("7", "a", "mail"), ("7", "a", "ship"), ("7", "b", "mail")])
+        self.assertEqual(sorted((each["message_id"], each["failure_code"]) for each in self.stored()),
+                         [(uuid, "content_conflict"), ("7", "content_conflict")])
+        self.assertEqual(receiver.stop(), 0)
+        self.cli("inbox", "discard", "--all", "--yes")
+
     def metric(self, name):
         try:
             with urllib.request.urlopen(self.metrics + "/metrics", timeout=TIMEOUT) as response:
@@ -113,8 +141,7 @@ class Redis(ProducerTest):
 
     def test_the_receipts_of_version_0_1_stop_their_duplicates_and_nothing_else(self):
         for message_id, kind, payload in [("1", "door.opened", "open"), ("e-1", "", "paid"), ("4711", "", "")]:
-            self.sql("INSERT INTO inbox_receipts (consumer, source, message_id, content_hash) "
-                     "VALUES ('billing', 'default', ?, ?)", message_id, former_hash(kind, payload))
+            self.add_former_receipt(message_id, kind, payload)
         self.produce("""
             for payload in ("open", "ajar"):
                 r.xadd("orders", {"ce_source": payload, "ce_id": 1, "ce_type": "door.opened", "payload": payload})
@@ -123,6 +150,15 @@ class Redis(ProducerTest):
         self.receive("orders", "--concurrency", "1")
 
         self.assertEqual([each["payload"] for each in self.events(2)], ["ajar", ""])
+
+    def test_each_message_gets_a_receipt_whether_or_not_its_handler_writes_one(self):
+        self.produce("""
+            for receipt in ("true", "true", "true", "false", "false", "true"):
+                r.xadd("orders", {"payload": '{"receipt": %s}' % receipt})""")
+        self.receive("orders", "--concurrency", "1")
+
+        self.eventually(lambda: self.count("inbox_receipts") == 6)
+        self.events(6)
 
     def test_settings_say_where_id_type_and_key_are(self):
         self.produce("""
@@ -201,6 +237,18 @@ class Nats(ProducerTest):
         self.assertEqual(sorted(each["payload"] for each in self.events(8)),
                          ["number", "own id", "own id", "plain", "plain", "routed", "uuid", "z"])
 
+    def test_a_repeated_header_keeps_all_values(self):
+        self.produce(r"""
+            import socket, urllib.parse
+            headers = b"NATS/1.0\r\nitem: a\r\nitem: b\r\n\r\n"
+            with socket.create_connection(("127.0.0.1", urllib.parse.urlsplit(URL).port)) as raw:
+                raw.sendall(b'CONNECT {"headers":true,"verbose":false}\r\nHPUB shop.x %d %d\r\n%s\r\nPING\r\n'
+                            % (len(headers), len(headers), headers))
+                assert b"PONG\r\n" in raw.makefile("rb")""")
+        self.receive("SHOP")
+
+        self.assertEqual(self.events(1)[0]["headers"], {"item": "a", "item#2": "b"})
+
     def test_too_short_an_ack_wait_is_explained(self):
         self.produce("wait(js.add_consumer('SHOP', durable_name='hasty', ack_policy='explicit', ack_wait=2))")
         receiver = self.receive("SHOP", "--group", "hasty")
@@ -247,6 +295,72 @@ class Rabbitmq(ProducerTest):
         expected = {"exchange": "amq.topic", "correlation_id": "request-42", "timestamp": "7000"}
         self.assertEqual(events[0]["properties"] | expected, events[0]["properties"])
 
+    def declare(self, queue, arguments):
+        self.produce(f"channel.queue_declare({queue!r}, durable=True, arguments={arguments!r})")
+        self.addCleanup(self.produce, f"channel.queue_delete({queue!r})")
+
+    def test_the_header_id_drops_no_other_message(self):
+        self.check_header_id("pika", "lambda body, **headers: channel.basic_publish("
+                                     "'', 'pika', body, pika.BasicProperties(headers=headers))")
+
+    def test_one_id_under_two_routing_keys_is_a_conflict(self):
+        self.produce("""
+            for key in ("order.paid", "order.paid", "order.cancelled"):
+                channel.basic_publish("amq.topic", key, b"7", pika.BasicProperties(message_id="1"))""")
+        self.receive("pika", "--concurrency", "1")
+
+        self.assertEqual([each["failure_code"] for each in self.eventually(self.stored)], ["content_conflict"])
+        self.assertEqual(self.events(1)[0]["topic"], "order.paid")
+
+    def test_headers_of_every_type_and_beyond_the_frame_size_arrive(self):
+        self.declare("pika-delay", {"x-message-ttl": 0, "x-dead-letter-exchange": "",
+                                    "x-dead-letter-routing-key": "pika"})
+        self.produce(r"""
+            import decimal
+            headers = {"table": {"list": [1, "x", None]}, "price": decimal.Decimal("-12.5"), "postrider-id": "1",
+                       "x-stream-offset": 3}
+            channel.basic_publish("", "pika", b"", pika.BasicProperties(
+                message_id="", correlation_id=b"\xff", headers=headers))
+            channel.basic_publish("", "pika-delay", b"", pika.BasicProperties(
+                message_id="2", headers={"trace": "x" * 130_950}))""")
+        self.receive("pika")
+
+        typed, large = sorted(self.events(2), key=lambda each: each["id"])
+        self.assertEqual(typed["headers"], {"table": '{"list":[1,"x",null]}', "price": "-12.5", "x-stream-offset": "3"})
+        self.assertEqual((typed["id"], typed["properties"]["correlation_id_base64"]), ("1", "/w=="))
+        self.assertEqual(json.loads(large["headers"]["x-death"])[0]["reason"], "expired")
+
+    def test_a_stream_is_refused(self):
+        self.declare("pika-stream", {"x-queue-type": "stream"})
+        receiver = self.receive("pika-stream")
+
+        def refusal():
+            self.produce("channel.basic_publish('', 'pika-stream', b'', pika.BasicProperties(message_id='1'))")
+            return "is a stream" in receiver.output()
+
+        self.eventually(refusal)
+        self.assertEqual(self.attempts(), [])
+
+    def test_messages_that_only_waited_do_not_reach_the_delivery_limit(self):
+        self.declare("pika-quorum", {"x-queue-type": "quorum", "x-delivery-limit": 1})
+        self.produce("""
+            for number in range(10):
+                channel.basic_publish("", "pika-quorum", b'{"until": "go"}', pika.BasicProperties(
+                    message_id=str(number), headers={"postrider-aggregate-type": "a", "postrider-aggregate-id": "1"}))
+            for method, _, _ in channel.consume("pika-quorum"):
+                if method.delivery_tag == 10:
+                    break
+            channel.connection.close()""")
+        self.environment["POSTRIDER_WORKER_GRACE"] = "10ms"
+        receiver = self.receive("pika-quorum")
+        self.eventually(lambda: len(self.stored()) == 10)
+        receiver.stop()
+        (self.folder / "go").touch()
+        self.receive("pika-quorum")
+
+        self.await_empty_inbox()
+        self.assertEqual(list(dict.fromkeys(self.attempted())), [str(number) for number in range(10)])
+
 
 class Kafka(ProducerTest):
     PRELUDE = """
@@ -261,9 +375,11 @@ class Kafka(ProducerTest):
         """One test, because starting the broker takes longer than any of its parts."""
         self.url = self.start_server("kafka")
         self.produce("""
-            for created in admin.create_topics([NewTopic("orders", 1, 1), NewTopic("steps", 2, 1)]).values():
+            topics = [NewTopic(name, 1, 1) for name in ("orders", "ids", "replaced", "atomic")]
+            for created in admin.create_topics([*topics, NewTopic("steps", 2, 1)]).values():
                 created.result()""")
-        for part in (self.check_layouts, self.check_deleted_records, self.check_rebalance):
+        for part in (self.check_layouts, self.check_deleted_records, self.check_ids, self.check_replaced_topic,
+                     self.check_transactions_and_new_partitions, self.check_rebalance):
             part()
             (self.folder / "attempts").unlink()
 
@@ -273,7 +389,7 @@ class Kafka(ProducerTest):
             from cloudevents.core.v1.event import CloudEvent
             producer.produce("orders", b"[]", (7).to_bytes(8, "big"))
             producer.produce("orders", b"[]", b'{"schema":"%s"}' % (b"x" * 300), headers={"id": "debezium-1"})
-            producer.produce("orders", None, b"7")
+            producer.produce("orders", None, b"7", headers=[("item", "a"), ("item", "b"), ("item", "c")])
             a, b, c = (CloudEvent({"id": "1", "source": source, "type": "order.paid", "specversion": "1.0"}, {"n": 7})
                        for source in ("/a", "/b", "/c"))
             for message in [*map(to_structured_event, (a, b, a)), to_binary_event(c)]:
@@ -288,6 +404,7 @@ class Kafka(ProducerTest):
         self.assertEqual(base64.b64decode(by_offset[0]["properties"]["key_base64"]), (7).to_bytes(8, "big"))
         self.assertEqual((by_offset[1]["id"], by_offset[1]["aggregate_id"][:7]), ("debezium-1", "sha256:"))
         self.assertEqual(by_offset[2]["properties"]["tombstone"], "true")
+        self.assertEqual(by_offset[2]["headers"], {"item#1": "a", "item#2": "b", "item": "c"})
         self.assertEqual((by_offset[3]["type"], json.loads(by_offset[3]["payload"])["source"]), ("order.paid", "/a"))
 
     def check_deleted_records(self):
@@ -302,6 +419,53 @@ class Kafka(ProducerTest):
         (self.folder / "go").touch()
         self.events(3)
         self.await_lag(0)
+        self.assertEqual(receiver.stop(), 0)
+
+    def check_ids(self):
+        self.check_header_id("ids", "lambda body, **headers: producer.produce('ids', body, headers=headers)")
+
+    def check_replaced_topic(self):
+        self.produce("for _ in range(3): producer.produce('replaced', b'old')")
+        receiver = self.receive("replaced", "--group", "replaced")
+        self.events(3)
+        # The receiver is frozen, so that it sees neither the missing topic nor the short log.
+        self.produce(f"""
+            import os, signal, time
+            time.sleep(2)
+            os.kill({receiver.popen.pid}, signal.SIGSTOP)
+            try:
+                admin.delete_topics(["replaced"])["replaced"].result()
+                admin.create_topics([NewTopic("replaced", 1, 1)])["replaced"].result()
+                producer = Producer(settings)
+                for number in range(5):
+                    producer.produce("replaced", str(number))
+                producer.flush()
+            finally:
+                os.kill({receiver.popen.pid}, signal.SIGCONT)""")
+
+        self.assertEqual(sorted(each["payload"] for each in self.events(8)[3:]), list("01234"))
+        self.assertEqual(receiver.stop(), 0)
+
+    def check_transactions_and_new_partitions(self):
+        self.produce("""
+            atomic = Producer(settings | {"transactional.id": "shop"})
+            atomic.init_transactions()
+            for body, end in [("committed", atomic.commit_transaction), ("aborted", atomic.abort_transaction)]:
+                atomic.begin_transaction()
+                atomic.produce("atomic", body)
+                atomic.flush()
+                end()""")
+        receiver = self.receive("atomic", "--group", "atomic")
+        self.events(1)
+        self.await_lag(0)
+        self.produce("""
+            from confluent_kafka.admin import NewPartitions
+            admin.create_partitions([NewPartitions("atomic", 2)])["atomic"].result()
+            while len(producer.list_topics("atomic").topics["atomic"].partitions) < 2:
+                pass
+            producer.produce("atomic", "added", partition=1)""")
+
+        self.assertEqual([each["payload"] for each in self.events(2)], ["committed", "added"])
         self.assertEqual(receiver.stop(), 0)
 
     def check_rebalance(self):

@@ -8,6 +8,7 @@
 #include <sstream>
 #include <utility>
 
+#include "base/repeated_headers.hpp"
 #include "base/utf8.hpp"
 
 namespace postrider::nats {
@@ -118,11 +119,16 @@ Headers Packet::headers() const {
   int count = 0;
   if (natsMsgHeader_Keys(native(), &names, &count) != NATS_OK) return {};
   const std::unique_ptr<void, void (*)(void*)> owner(names, std::free);
-  Headers all;
+  HeaderList list;
   for (const char* name : std::span(names, static_cast<std::size_t>(count))) {
-    const char* value = nullptr;
-    if (natsMsgHeader_Get(native(), name, &value) == NATS_OK) all.emplace(name, value);
+    const char** values = nullptr;
+    int repeats = 0;
+    if (natsMsgHeader_Values(native(), name, &values, &repeats) != NATS_OK) continue;
+    const std::unique_ptr<void, void (*)(void*)> values_owner(values, std::free);
+    for (const char* value : std::span(values, static_cast<std::size_t>(repeats)))
+      list.emplace_back(name, value);
   }
+  auto all = number_repeated<Headers>(std::move(list), PlainValue::first);
   restore_empty(all);
   return all;
 }

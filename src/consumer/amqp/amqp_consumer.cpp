@@ -23,6 +23,13 @@ Error not_open() {
           "The consumer is not connected; it reconnects automatically.", "amqp", ""};
 }
 
+Error stream_refused() {
+  return {ErrorCode::config_invalid, Disposition::stop,
+          "The RabbitMQ queue is a stream, which keeps no position for its consumers, so messages "
+          "would be skipped. Bind a classic or quorum queue instead, and start again.",
+          "amqp", ""};
+}
+
 }  // namespace
 
 AmqpConsumer::AmqpConsumer(AmqpSourceOptions options, std::size_t kept_bytes)
@@ -43,14 +50,14 @@ Result<void> AmqpConsumer::open(std::size_t prefetch, Deadline deadline) {
   subscription_.reset();
   read_ahead_.reset();
   unacknowledged_.clear();
+  if (is_stream_.value_or(false)) return stream_refused();
   const auto address = parse_url(options_.url);
   if (!address) return address.error();
-  const LinkSettings settings{
-      *address,
-      {options_.ca_file, options_.certificate_file, options_.key_file},
-      options_.heartbeat,
-      std::clamp(deadline.remaining(), milliseconds(1), options_.connect_timeout)};
-  auto opened = Subscription::open(settings, options_.queue, prefetch, guard_);
+  settings_ = {*address,
+               {options_.ca_file, options_.certificate_file, options_.key_file},
+               options_.heartbeat,
+               std::clamp(deadline.remaining(), milliseconds(1), options_.connect_timeout)};
+  auto opened = Subscription::open(settings_, options_.queue, prefetch, guard_);
   if (!opened) return std::move(opened).error();
   subscription_ = std::move(opened).value();
   subscription_->keep_of_bodies(kept_bytes_);
@@ -77,6 +84,7 @@ Result<ConsumerBatch> AmqpConsumer::collect(Room room) {
     }
     if (!read_ahead_) return batch;
     if (!room.any()) break;
+    if (auto accepted = refuse_stream(*read_ahead_); !accepted) return accepted.error();
     read_ahead_->tag.connection = connections_;
     unacknowledged_.insert(read_ahead_->tag);
     room.take(*read_ahead_);
@@ -85,6 +93,16 @@ Result<ConsumerBatch> AmqpConsumer::collect(Room room) {
   }
   if (auto kept = keep_alive(); !kept) return kept.error();
   return batch;
+}
+
+/// AMQP does not tell a queue's type. A stream sets this header, but a message that was moved from
+/// a stream to another queue has it too.
+Result<void> AmqpConsumer::refuse_stream(const IncomingMessage& message) {
+  if (is_stream_.has_value() || !message.headers.contains("x-stream-offset")) return {};
+  const auto answer = is_stream(settings_, options_.queue);
+  if (!answer) return answer.error();
+  is_stream_ = *answer;
+  return *answer ? Result<void>(stream_refused()) : Result<void>();
 }
 
 /// rabbitmq-c sends heartbeats only while it reads, which we do not while there is no room.

@@ -43,6 +43,7 @@ class AmqpConsumer final : public Consumer {
 
  private:
   [[nodiscard]] Result<ConsumerBatch> collect(Room room);
+  [[nodiscard]] Result<void> refuse_stream(const IncomingMessage& message);
   [[nodiscard]] Result<void> keep_alive();
   /// False when `wake` or the deadline ended the wait.
   [[nodiscard]] bool await_frames(Deadline deadline);
@@ -52,6 +53,7 @@ class AmqpConsumer final : public Consumer {
 
   const AmqpSourceOptions options_;
   const std::size_t kept_bytes_;
+  LinkSettings settings_;
   SocketGuard guard_;
   Bell bell_;
   std::unique_ptr<Subscription> subscription_;
@@ -59,6 +61,7 @@ class AmqpConsumer final : public Consumer {
   std::optional<IncomingMessage> read_ahead_;
   std::set<MessageTag> unacknowledged_;  // RabbitMQ closes the channel for any other tag
   bool may_count_ = true;
+  std::optional<bool> is_stream_;
   Deadline heartbeat_due_ = Deadline::after({});
 };
 

@@ -4,74 +4,14 @@
 #include <limits>
 #include <utility>
 
+#include "consumer/amqp/amqp_headers.hpp"
+
 namespace postrider::amqp {
 namespace {
 
 constexpr std::string_view consumer_tag = "postrider";
-
-/// Nothing for what has no plain text, such as a nested table.
-std::optional<std::string> header_text(const amqp_field_value_t& field) {
-  switch (field.kind) {
-    case AMQP_FIELD_KIND_UTF8:
-    case AMQP_FIELD_KIND_BYTES:
-      return std::string(text_of(field.value.bytes));
-    case AMQP_FIELD_KIND_BOOLEAN:
-      return field.value.boolean != 0 ? "true" : "false";
-    case AMQP_FIELD_KIND_I8:
-      return std::to_string(field.value.i8);
-    case AMQP_FIELD_KIND_I16:
-      return std::to_string(field.value.i16);
-    case AMQP_FIELD_KIND_I32:
-      return std::to_string(field.value.i32);
-    case AMQP_FIELD_KIND_I64:
-      return std::to_string(field.value.i64);
-    case AMQP_FIELD_KIND_U8:
-      return std::to_string(field.value.u8);
-    case AMQP_FIELD_KIND_U16:
-      return std::to_string(field.value.u16);
-    case AMQP_FIELD_KIND_U32:
-      return std::to_string(field.value.u32);
-    case AMQP_FIELD_KIND_U64:
-    case AMQP_FIELD_KIND_TIMESTAMP:
-      return std::to_string(field.value.u64);
-    default:
-      return std::nullopt;
-  }
-}
-
-Headers headers_of(const amqp_basic_properties_t& properties) {
-  const auto has = [&](amqp_flags_t flag) { return (properties._flags & flag) != 0; };
-  Headers headers;
-  for (int i = 0; has(AMQP_BASIC_HEADERS_FLAG) && i < properties.headers.num_entries; ++i) {
-    const auto& entry = properties.headers.entries[i];
-    if (auto text = header_text(entry.value)) headers.emplace(text_of(entry.key), std::move(*text));
-  }
-  if (has(AMQP_BASIC_MESSAGE_ID_FLAG)) headers["postrider-id"] = text_of(properties.message_id);
-  if (has(AMQP_BASIC_TYPE_FLAG)) headers["postrider-type"] = text_of(properties.type);
-  if (has(AMQP_BASIC_CONTENT_TYPE_FLAG)) headers["content-type"] = text_of(properties.content_type);
-  return headers;
-}
-
-void add_properties(const amqp_basic_properties_t& given, Headers& properties) {
-  const auto add = [&](amqp_flags_t flag, const char* name, auto make_value) {
-    if ((given._flags & flag) != 0) properties[name] = make_value();
-  };
-  const auto add_text = [&](amqp_flags_t flag, const char* name, const amqp_bytes_t& bytes) {
-    add(flag, name, [&] { return text_of(bytes); });
-  };
-  add_text(AMQP_BASIC_MESSAGE_ID_FLAG, "message_id", given.message_id);
-  add_text(AMQP_BASIC_CORRELATION_ID_FLAG, "correlation_id", given.correlation_id);
-  add_text(AMQP_BASIC_CONTENT_ENCODING_FLAG, "content_encoding", given.content_encoding);
-  add_text(AMQP_BASIC_REPLY_TO_FLAG, "reply_to", given.reply_to);
-  add_text(AMQP_BASIC_EXPIRATION_FLAG, "expiration", given.expiration);
-  add_text(AMQP_BASIC_USER_ID_FLAG, "user_id", given.user_id);
-  add_text(AMQP_BASIC_APP_ID_FLAG, "app_id", given.app_id);
-  add(AMQP_BASIC_PRIORITY_FLAG, "priority", [&] { return std::to_string(given.priority); });
-  add(AMQP_BASIC_DELIVERY_MODE_FLAG, "delivery_mode",
-      [&] { return std::to_string(given.delivery_mode); });
-  add(AMQP_BASIC_TIMESTAMP_FLAG, "timestamp",
-      [&] { return std::to_string(given.timestamp * 1000); });
-}
+/// RabbitMQ adds headers such as x-death to a message, and then sends a frame above the agreed size.
+constexpr int max_received_frame_bytes = 4 << 20;
 
 /// RabbitMQ refuses a second consumer beside an exclusive one with the code of a missing
 /// permission. Only the text tells them apart.
@@ -86,6 +26,20 @@ bool is_in_exclusive_use(const amqp_rpc_reply_t& reply) {
 
 }  // namespace
 
+Result<bool> is_stream(const LinkSettings& settings, const std::string& queue) {
+  SocketGuard guard;
+  const auto link = Link::open(settings, guard);
+  if (!link) return link.error();
+  if (auto opened = (*link)->open_channel(); !opened) return opened.error();
+  // Only a stream refuses basic.get in this way. Another queue takes its message back at the close.
+  const auto reply = amqp_basic_get((*link)->state(), channel, bytes_of(queue), /*no_ack=*/0);
+  if (reply.reply_type == AMQP_RESPONSE_LIBRARY_EXCEPTION)
+    return (*link)->broken(reply.library_error);
+  const auto closure = (*link)->closure_of(reply.reply);
+  if ((*link)->usable()) (*link)->say_goodbye(settings.connect_timeout);
+  return closure && closure->reply_code == AMQP_NOT_IMPLEMENTED;
+}
+
 Result<std::unique_ptr<Subscription>> Subscription::open(const LinkSettings& settings,
                                                          const std::string& queue,
                                                          std::size_t prefetch, SocketGuard& guard) {
@@ -97,6 +51,10 @@ Result<std::unique_ptr<Subscription>> Subscription::open(const LinkSettings& set
 }
 
 Result<void> Subscription::begin(const std::string& queue, std::size_t prefetch) {
+  auto* const state = link_->state();
+  const int tuned = amqp_tune_connection(state, amqp_get_channel_max(state),
+                                         max_received_frame_bytes, amqp_get_heartbeat(state));
+  if (tuned != AMQP_STATUS_OK) return link_->broken(tuned);
   if (auto opened = link_->open_channel(); !opened) return opened;
   const auto count = static_cast<std::uint16_t>(
       std::min<std::size_t>(prefetch, std::numeric_limits<std::uint16_t>::max()));
@@ -163,9 +121,7 @@ void Subscription::begin_body(const amqp_frame_t& frame) {
   has_header_ = true;
   missing_ = header.body_size;
   if (header.class_id != AMQP_BASIC_CLASS) return;
-  const auto& properties = *static_cast<const amqp_basic_properties_t*>(header.decoded);
-  message_.headers = headers_of(properties);
-  add_properties(properties, message_.properties);
+  read_content_header(*static_cast<const amqp_basic_properties_t*>(header.decoded), message_);
 }
 
 void Subscription::add_to_body(const amqp_bytes_t& fragment) {

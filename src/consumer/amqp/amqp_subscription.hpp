@@ -19,6 +19,9 @@
 
 namespace postrider::amqp {
 
+/// Asks on a connection of its own. If `queue` is no stream, one of its messages may be redelivered.
+[[nodiscard]] Result<bool> is_stream(const LinkSettings& settings, const std::string& queue);
+
 /// Thread safety and blocking: as of `Link`. Any error means that the connection is of no use any
 /// more, as nothing is left to be done on one whose only channel is closed.
 class Subscription {

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/repeated_headers.hpp"
 #include "broker/kafka/kafka_errors.hpp"
 
 namespace postrider::kafka {
@@ -21,11 +22,16 @@ constexpr milliseconds commit_interval{1000};
 constexpr int heartbeats_per_session = 10;
 constexpr int leave_turn_ms = 10;
 constexpr int committed_timeout_ms = 2'000;
+constexpr int seek_timeout_ms = 2'000;
+/// Records in a partition that was just added wait this long. librdkafka's default is 5 minutes.
+constexpr milliseconds metadata_interval{15'000};
 
 /// A publisher waits for a topic or a grant message by message; a consumer can do nothing at all.
 Result<void> checked(rd_kafka_resp_err_t native) {
   if (native == RD_KAFKA_RESP_ERR_NO_ERROR) return {};
   auto error = error_of(native);
+  if (native == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION)
+    error.message = "A partition is gone. Check whether the topic was deleted.";
   if (error.code == ErrorCode::not_found || error.code == ErrorCode::permission_denied) {
     error.disposition = Disposition::stop;
   } else if (error.disposition != Disposition::stop) {
@@ -38,17 +44,17 @@ std::string bytes_of(const void* bytes, std::size_t size) {
   return bytes == nullptr ? std::string() : std::string(static_cast<const char*>(bytes), size);
 }
 
-/// Of a repeated name the last value counts, as in Kafka's own clients.
+/// Of a repeated name the last value keeps the name, as in Kafka's own clients.
 Headers headers_of(const rd_kafka_message_t& record) {
-  Headers headers;
+  HeaderList headers;
   rd_kafka_headers_t* list = nullptr;
-  if (rd_kafka_message_headers(&record, &list) != RD_KAFKA_RESP_ERR_NO_ERROR) return headers;
+  if (rd_kafka_message_headers(&record, &list) != RD_KAFKA_RESP_ERR_NO_ERROR) return {};
   const char* name = nullptr;
   const void* value = nullptr;
   std::size_t size = 0;
   for (std::size_t i = 0; rd_kafka_header_get_all(list, i, &name, &value, &size) == 0; ++i)
-    headers[name] = bytes_of(value, size);
-  return headers;
+    headers.emplace_back(name, bytes_of(value, size));
+  return number_repeated<Headers>(std::move(headers), PlainValue::last);
 }
 
 IncomingMessage message_of(const rd_kafka_message_t& record, const std::string& topic) {
@@ -91,6 +97,8 @@ Properties consumer_properties(const KafkaConsumerOptions& options) {
       // The default would skip everything that was published before the group's first start.
       {"auto.offset.reset", "earliest"},
       {"check.crcs", "true"},
+      {"enable.partition.eof", "true"},
+      {"topic.metadata.refresh.interval.ms", std::to_string(metadata_interval.count())},
       {"session.timeout.ms", std::to_string(session_ms)},
       {"heartbeat.interval.ms", std::to_string(session_ms / heartbeats_per_session)},
       {"queued.max.messages.kbytes", std::to_string(buffered_kib)},
@@ -132,6 +140,9 @@ Result<ConsumerBatch> GroupMember::collect(Room room) {
   // In this order, so that no message of a batch is revoked by the same batch.
   if (auto served = serve_group(batch); !served) return served.error();
   if (revocation_) return batch;
+  for (const auto& log : watch_.poll()) {
+    if (auto rewound = rewind(log, batch); !rewound) return rewound.error();
+  }
   if (auto taken = take_records(room, batch); !taken) return taken.error();
   return batch;
 }
@@ -177,6 +188,7 @@ Result<void> GroupMember::rebalance(rd_kafka_event_t* event, ConsumerBatch& batc
       for (const auto delivery : ledger_.revoke(entry.partition))
         batch.revoked.push_back({connection_, delivery});
       next_offsets_.erase(entry.partition);
+      watch_.forget(entry.partition);
     }
   }
   if (assigned) note_committed(*list);
@@ -192,7 +204,7 @@ void GroupMember::note_committed(const PartitionList& assigned) {
     next_offsets_[entry.partition] = entry.offset;
 }
 
-std::size_t GroupMember::advance_to(const rd_kafka_message_t& record) {
+std::size_t GroupMember::advance_to(Position record) {
   auto& next = next_offsets_.try_emplace(record.partition, -1).first->second;
   const auto expected = std::exchange(next, record.offset + 1);
   if (expected < 0 || record.offset <= expected) return 0;
@@ -202,6 +214,36 @@ std::size_t GroupMember::advance_to(const rd_kafka_message_t& record) {
   (void)rd_kafka_get_watermark_offsets(client_.handle(), topic_.c_str(), record.partition, &low,
                                        &high);
   return low > expected ? static_cast<std::size_t>(std::min(low, record.offset) - expected) : 0;
+}
+
+/// A partition can end with transaction markers and aborted records, which are never delivered.
+/// They count as one record that is acknowledged at once, so that the lag returns to 0.
+void GroupMember::reach_end(rd_kafka_event_t* event, ConsumerBatch& batch) {
+  const std::unique_ptr<rd_kafka_topic_partition_t, void (*)(rd_kafka_topic_partition_t*)> end(
+      rd_kafka_event_topic_partition(event), rd_kafka_topic_partition_destroy);
+  if (!end || !ledger_.knows(end->partition) || end->offset <= next_offsets_[end->partition])
+    return;
+  const Position last{end->partition, end->offset - 1};
+  batch.vanished += advance_to(last);
+  const MessageTag tag{connection_, ledger_.deliver(last)};
+  acknowledge({&tag, 1});
+}
+
+Result<void> GroupMember::rewind(const ReplacedLog& log, ConsumerBatch& batch) {
+  const Owned<PartitionList> list(rd_kafka_topic_partition_list_new(1));
+  auto* const entry = rd_kafka_topic_partition_list_add(list.get(), topic_.c_str(), log.partition);
+  entry->offset = log.resume_at;
+  // librdkafka's periodic commit never lowers an offset.
+  (void)rd_kafka_offsets_store(client_.handle(), list.get());
+  (void)rd_kafka_commit(client_.handle(), list.get(), /*async=*/1);
+  const Owned<rd_kafka_error_t> error(
+      rd_kafka_seek_partitions(client_.handle(), list.get(), seek_timeout_ms));
+  if (auto sought = checked(error ? rd_kafka_error_code(error.get()) : entry->err); !sought)
+    return sought;
+  const auto next = std::exchange(next_offsets_[log.partition], log.resume_at);
+  if (log.former_end > next) batch.vanished += static_cast<std::size_t>(log.former_end - next);
+  ledger_.rewind({log.partition, log.resume_at});
+  return {};
 }
 
 std::optional<std::int64_t> GroupMember::lag() const {
@@ -220,6 +262,10 @@ Result<void> GroupMember::take_records(Room room, ConsumerBatch& batch) {
   while (room.any()) {
     const Owned<rd_kafka_event_t> event(rd_kafka_queue_poll(records_.get(), 0));
     if (!event) break;
+    if (rd_kafka_event_error(event.get()) == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+      reach_end(event.get(), batch);
+      continue;
+    }
     // librdkafka goes on behind a record that it cannot read; committing there would lose it.
     if (auto read = checked(rd_kafka_event_error(event.get())); !read) return read;
     const auto* const record = rd_kafka_event_message_next(event.get());
@@ -229,7 +275,8 @@ Result<void> GroupMember::take_records(Room room, ConsumerBatch& batch) {
     auto& message = batch.messages.emplace_back(message_of(*record, topic_));
     message.tag = {connection_, ledger_.deliver({record->partition, record->offset})};
     message.redelivered = first;
-    batch.vanished += advance_to(*record);
+    batch.vanished += advance_to({record->partition, record->offset});
+    watch_.note(*record);
     room.take(message);
   }
   return {};

@@ -15,6 +15,7 @@
 #include <postrider/consumer/kafka.hpp>
 
 #include "broker/kafka/kafka_client.hpp"
+#include "consumer/kafka/log_watch.hpp"
 #include "consumer/kafka/offset_ledger.hpp"
 
 namespace postrider::kafka {
@@ -48,13 +49,16 @@ class GroupMember {
   Result<void> rebalance(rd_kafka_event_t* event, ConsumerBatch& batch);
   void note_committed(const rd_kafka_topic_partition_list_t& assigned);
   /// Returns how many records before this one were deleted unread.
-  [[nodiscard]] std::size_t advance_to(const rd_kafka_message_t& record);
+  [[nodiscard]] std::size_t advance_to(Position record);
+  void reach_end(rd_kafka_event_t* event, ConsumerBatch& batch);
+  Result<void> rewind(const ReplacedLog& log, ConsumerBatch& batch);
 
   Client client_;
   Owned<rd_kafka_queue_t> records_;
   std::string topic_;
   std::uint64_t connection_;
   OffsetLedger ledger_;
+  LogWatch watch_{client_.handle(), topic_};
   std::map<std::int32_t, std::int64_t> next_offsets_;  ///< to be read; negative if unknown
   const bool with_handover_;
   Owned<rd_kafka_event_t> revocation_;  ///< The group waits until this event is answered.

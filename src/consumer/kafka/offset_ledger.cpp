@@ -20,6 +20,15 @@ std::optional<Position> OffsetLedger::acknowledge(std::uint64_t delivery) {
   return Position{record.partition, open.empty() ? next : *open.begin()};
 }
 
+void OffsetLedger::rewind(Position start) {
+  std::erase_if(deliveries_, [&](const auto& delivery) {
+    return delivery.second.partition == start.partition && delivery.second.offset >= start.offset;
+  });
+  auto& [open, next] = partitions_[start.partition];
+  open.erase(open.lower_bound(start.offset), open.end());
+  next = start.offset;
+}
+
 std::vector<std::uint64_t> OffsetLedger::revoke(std::int32_t partition) {
   std::vector<std::uint64_t> revoked;
   for (const auto& [delivery, record] : deliveries_) {

@@ -27,6 +27,8 @@ class OffsetLedger {
   [[nodiscard]] std::uint64_t deliver(Position record);
   /// Returns where its partition may resume now; nothing when the delivery is not open.
   [[nodiscard]] std::optional<Position> acknowledge(std::uint64_t delivery);
+  /// The partition is read again from `start`. Open deliveries from there on are forgotten.
+  void rewind(Position start);
   /// Forgets a partition. Returns its open deliveries.
   [[nodiscard]] std::vector<std::uint64_t> revoke(std::int32_t partition);
   [[nodiscard]] bool knows(std::int32_t partition) const { return partitions_.contains(partition); }

@@ -5,10 +5,10 @@
 #include <postrider/consumer/redis.hpp>
 
 #include <algorithm>
-#include <map>
 #include <utility>
 #include <vector>
 
+#include "base/repeated_headers.hpp"
 #include "broker/common/option_checks.hpp"
 #include "broker/redis/redis_errors.hpp"
 #include "broker/redis/redis_login.hpp"
@@ -52,21 +52,11 @@ void take_body_and_key(IncomingMessage& message) {
   }
 }
 
-/// An entry may repeat a field. The later values get the names NAME#2, NAME#3 and so on.
 Headers fields_of(const Reply& list) {
-  Headers fields;
-  std::vector<std::size_t> repeated;
-  for (std::size_t i = 0; i < list.elements.size(); i += 2) {
-    if (!fields.emplace(list[i].text, list[i + 1].text).second) repeated.push_back(i);
-  }
-  std::map<std::string, int> repeats;
-  for (const auto i : repeated) {
-    auto name = list[i].text;
-    while (fields.contains(name))
-      name = list[i].text + '#' + std::to_string(++repeats[list[i].text] + 1);
-    fields.emplace(std::move(name), list[i + 1].text);
-  }
-  return fields;
+  HeaderList fields;
+  for (std::size_t i = 0; i < list.elements.size(); i += 2)
+    fields.emplace_back(list[i].text, list[i + 1].text);
+  return number_repeated<Headers>(std::move(fields), PlainValue::first);
 }
 
 pull::Entry entry_of(const Reply& reply, const std::string& stream, bool redelivered) {
