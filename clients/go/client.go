@@ -12,12 +12,13 @@ import (
 	"unicode/utf8"
 )
 
-const maxDelay = 10 * 365 * 24 * time.Hour
+const (
+	maxDelay        = 10 * 365 * 24 * time.Hour
+	maxPayloadBytes = 64 << 20
+)
 
 var (
 	tablesPattern = regexp.MustCompile(`^([a-z_][a-z0-9_]*)?$`)
-	jobPattern    = regexp.MustCompile(`^[a-zA-Z0-9_.-]{1,64}$`)
-	queuePattern  = regexp.MustCompile(`^[a-z0-9_.-]{1,64}$`)
 	uuidPattern   = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 )
 
@@ -37,27 +38,6 @@ type NewEvent struct {
 	// A repeated call with this key writes nothing, and returns the ID from the first call.
 	IdempotencyKey string
 	// IdempotencyScope is the namespace of the key, "default" if empty.
-	IdempotencyScope string
-}
-
-// NewJob is a job to be written. Only Name is required. See also NewEvent.
-type NewJob struct {
-	Name string
-	// Payload is stored as JSON.
-	Payload any
-	// Queue is "default" if empty.
-	Queue string
-	// Priority is from -100 to 100. Lower numbers run first.
-	Priority    int
-	MaxAttempts int
-	// While a job with this name and key waits or runs, Enqueue writes nothing and returns its ID.
-	UniqueKey string
-	// Jobs of a queue that have the same SerialKey run one at a time, in order.
-	SerialKey        string
-	Headers          map[string]string
-	Delay            time.Duration
-	At               time.Time
-	IdempotencyKey   string
 	IdempotencyScope string
 }
 
@@ -81,6 +61,9 @@ func NewClient[Tx any](driver Driver[Tx]) *Client[Tx] {
 	return &Client[Tx]{driver: driver, slots: &slots{}}
 }
 
+// Driver returns the driver that NewClient was given.
+func (c *Client[Tx]) Driver() Driver[Tx] { return c.driver }
+
 // Migrate creates or updates Postrider's tables. The store is a URL such as "sqlite:app.db".
 func (c *Client[Tx]) Migrate(ctx context.Context, store string) error {
 	command := programCommand(ctx, []string{"migrate"}, c.Schema, c.Prefix, store)
@@ -90,24 +73,7 @@ func (c *Client[Tx]) Migrate(ctx context.Context, store string) error {
 
 // Emit writes an event and returns its ID.
 func (c *Client[Tx]) Emit(ctx context.Context, tx Tx, given NewEvent) (string, error) {
-	event := &Event{strings.ToLower(given.ID), given.Type, given.Aggregate, given.ContentType, given.Headers, nil}
-	var err error
-	if raw, isBinary := given.Payload.([]byte); isBinary {
-		event.Body, event.ContentType = raw, orDefault(event.ContentType, "application/octet-stream")
-	} else if event.Body, err = encodeJSON(given.Payload); err != nil {
-		return "", err
-	}
-	event.ID, event.ContentType = orDefault(event.ID, newID()), orDefault(event.ContentType, jsonType)
-	names := []string{"Type", event.Type, "ContentType", event.ContentType}
-	if given.Aggregate != (Aggregate{}) || given.Version != nil {
-		names = append(names, "Aggregate.Type", given.Aggregate.Type, "Aggregate.ID", given.Aggregate.ID)
-	}
-	if err := checkNames(names...); err != nil {
-		return "", err
-	} else if !uuidPattern.MatchString(event.ID) {
-		return "", invalid("ID must be a UUID")
-	}
-	when, err := dueOf(given.At, given.Delay)
+	event, when, err := given.prepare()
 	if err != nil {
 		return "", err
 	}
@@ -118,32 +84,29 @@ func (c *Client[Tx]) Emit(ctx context.Context, tx Tx, given NewEvent) (string, e
 	return sql.result(sql.emit(event, given.Version, when, key))
 }
 
-// Enqueue writes a job and returns its ID.
-func (c *Client[Tx]) Enqueue(ctx context.Context, tx Tx, job NewJob) (string, error) {
-	job.Queue = orDefault(job.Queue, "default")
-	switch {
-	case !jobPattern.MatchString(job.Name) || !queuePattern.MatchString(job.Queue):
-		return "", invalid("Name and Queue have 1 to 64 letters, digits, _, . or -, and Queue is in lower case")
-	case job.Priority < -100 || job.Priority > 100 || job.MaxAttempts < 0 || job.MaxAttempts > 65:
-		return "", invalid("Priority must be from -100 to 100, and MaxAttempts from 1 to 65")
-	case job.UniqueKey != "" && job.IdempotencyKey != "":
-		return "", invalid("give either IdempotencyKey or UniqueKey")
+func (given *NewEvent) prepare() (event *Event, when *due, err error) {
+	event = &Event{strings.ToLower(given.ID), given.Type, given.Aggregate, given.ContentType, given.Headers, nil}
+	if raw, isBinary := given.Payload.([]byte); isBinary {
+		event.Body, event.ContentType = raw, orDefault(event.ContentType, "application/octet-stream")
+	} else if event.Body, err = encodeJSON(given.Payload); err != nil {
+		return nil, nil, err
 	}
-	if err := checkNames("UniqueKey", orDefault(job.UniqueKey, "-"), "SerialKey", orDefault(job.SerialKey, "-")); err != nil {
-		return "", err
+	event.ID, event.ContentType = orDefault(event.ID, newID()), orDefault(event.ContentType, jsonType)
+	names := []string{"Type", event.Type, "ContentType", event.ContentType}
+	if given.Aggregate != (Aggregate{}) || given.Version != nil {
+		names = append(names, "Aggregate.Type", given.Aggregate.Type, "Aggregate.ID", given.Aggregate.ID)
 	}
-	when, err := dueOf(job.At, job.Delay)
-	if err != nil {
-		return "", err
+	if err := checkNames(names...); err != nil {
+		return nil, nil, err
+	} else if given.ID != "" && !uuidPattern.MatchString(event.ID) {
+		return nil, nil, invalid("ID must be a UUID")
+	} else if len(event.Body) > maxPayloadBytes {
+		return nil, nil, errLargePayload
+	} else if event.ContentType == jsonType && (!utf8.Valid(event.Body) || bytes.IndexByte(event.Body, 0) >= 0) {
+		return nil, nil, invalid("a payload of the type application/json must be UTF-8 without a zero byte")
 	}
-	event := &Event{ID: newID(), Type: job.Name, ContentType: jsonType, Headers: job.Headers}
-	if event.Body, err = encodeJSON(job.Payload); err != nil {
-		return "", err
-	}
-	sql := c.statements(ctx, tx)
-	key := sql.keyOf(job.IdempotencyScope, job.IdempotencyKey, event)
-	event.Headers = c.traced(ctx, causeOf(ctx), event.Headers)
-	return sql.result(sql.enqueue(event, &job, when, key))
+	when, err = dueOf(given.At, given.Delay)
+	return event, when, err
 }
 
 // Claim writes the event's receipt to the inbox. It returns false for a duplicate, which you
@@ -172,7 +135,7 @@ func (c *Client[Tx]) Record(ctx context.Context, tx Tx, body func()) ([]Event, e
 }
 
 func (c *Client[Tx]) statements(ctx context.Context, tx Tx) *statements {
-	sql := &statements{ctx: ctx, dialect: c.driver.Dialect, tables: c.Prefix}
+	sql := &statements{ctx: ctx, dialect: c.driver.Dialect, tables: c.Prefix, prefix: c.Prefix}
 	sql.sendQuery = func(ctx context.Context, text string, args ...any) ([][]string, error) {
 		return c.driver.Query(ctx, tx, text, args...)
 	}
@@ -213,6 +176,8 @@ func (c *Client[Tx]) traced(ctx context.Context, cause *Event, headers map[strin
 func dueOf(at time.Time, delay time.Duration) (*due, error) {
 	if delay < 0 || delay > maxDelay || (delay != 0 && !at.IsZero()) {
 		return nil, invalid("give either At, or a Delay between 0 and 10 years")
+	} else if year := at.UTC().Year(); year < 1 || year > 9999 {
+		return nil, invalid("At must be in the years 1 to 9999")
 	} else if delay == 0 && at.IsZero() {
 		return nil, nil
 	}
@@ -232,6 +197,15 @@ func checkNames(pairs ...string) error {
 	return nil
 }
 
+func checkOptionalNames(pairs ...string) error {
+	for i := 0; i < len(pairs); i += 2 {
+		if err := checkNames(pairs[i], orDefault(pairs[i+1], "-")); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // encodeJSON leaves <, > and & unescaped, so that all clients write the same bytes.
 func encodeJSON(value any) ([]byte, error) {
 	if value == nil {
@@ -242,6 +216,8 @@ func encodeJSON(value any) ([]byte, error) {
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(value); err != nil {
 		return nil, invalid(err.Error())
+	} else if !utf8.Valid(buffer.Bytes()) { // A json.RawMessage is not checked for that.
+		return nil, invalid("JSON must be valid UTF-8")
 	}
 	return bytes.TrimSuffix(buffer.Bytes(), []byte("\n")), nil
 }
@@ -250,8 +226,9 @@ func invalid(message string) error {
 	return fmt.Errorf("%w: %s", ErrInvalid, message)
 }
 
-func orDefault(value, fallback string) string {
-	if value == "" {
+func orDefault[T comparable](value, fallback T) T {
+	var zero T
+	if value == zero {
 		return fallback
 	}
 	return value

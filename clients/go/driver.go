@@ -18,7 +18,7 @@ const (
 )
 
 // Driver connects a Client to a database library whose transactions have the type Tx.
-// SQL and postriderpgx.New return one.
+// SQL, postriderpgx.New and postridergorm.New return one.
 type Driver[Tx any] struct {
 	Dialect Dialect
 	// Query runs a statement, and returns each value of its rows as a string. NULL is "".
@@ -36,16 +36,45 @@ type Driver[Tx any] struct {
 	DeferCommits func(tx Tx, handler func(Tx) error) error
 }
 
-// SQL returns the driver for database/sql. Only Client.Inbox and Client.SagaStep use db.
+// SQL returns the driver for database/sql. The client uses db only where it needs a transaction of
+// its own, as in Client.Inbox.
 func SQL(db *sql.DB, dialect Dialect) Driver[*sql.Tx] {
-	inTransaction := func(ctx context.Context, body func(*sql.Tx) error) error {
-		if dialect == MySQL {
-			return withoutAutocommit(ctx, db, body)
-		}
-		return transact(ctx, db.BeginTx, body)
+	return SQLLibrary(db, dialect, func(tx *sql.Tx) SQLTx { return tx },
+		func(_ context.Context, tx *sql.Tx) *sql.Tx { return tx })
+}
+
+// SQLTx is the part of *sql.Tx that the client uses.
+type SQLTx interface {
+	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
+	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
+}
+
+// SQLLibrary returns the driver for a library that wraps database/sql. The function unwrap returns
+// the transaction inside of the library's value, or nil if none is open, and wrap does the reverse.
+func SQLLibrary[Tx any](db *sql.DB, dialect Dialect, unwrap func(Tx) SQLTx,
+	wrap func(context.Context, *sql.Tx) Tx) Driver[Tx] {
+	return Driver[Tx]{
+		Dialect: dialect,
+		Query: func(ctx context.Context, tx Tx, statement string, args ...any) ([][]string, error) {
+			return querySQL(ctx, unwrap(tx), statement, args...)
+		},
+		Exec: func(ctx context.Context, tx Tx, statement string, args ...any) (int64, error) {
+			return execSQL(ctx, unwrap(tx), statement, args...)
+		},
+		InTransaction: func(ctx context.Context, body func(Tx) error) error {
+			wrapped := func(tx *sql.Tx) error { return body(wrap(ctx, tx)) }
+			if dialect == MySQL {
+				return withoutAutocommit(ctx, db, wrapped)
+			}
+			return transact(ctx, db.BeginTx, wrapped)
+		},
+		PoolSize: func() int { return db.Stats().MaxOpenConnections },
 	}
-	return Driver[*sql.Tx]{Dialect: dialect, Query: querySQL, InTransaction: inTransaction, Exec: execSQL,
-		PoolSize: func() int { return db.Stats().MaxOpenConnections }}
+}
+
+func isAbsent(tx SQLTx) bool {
+	plain, isPlain := tx.(*sql.Tx)
+	return tx == nil || isPlain && plain == nil
 }
 
 func transact(ctx context.Context, begin func(context.Context, *sql.TxOptions) (*sql.Tx, error),
@@ -84,8 +113,8 @@ func withoutAutocommit(ctx context.Context, db *sql.DB, body func(*sql.Tx) error
 	return transact(ctx, conn.BeginTx, body)
 }
 
-func execSQL(ctx context.Context, tx *sql.Tx, statement string, args ...any) (int64, error) {
-	if tx == nil {
+func execSQL(ctx context.Context, tx SQLTx, statement string, args ...any) (int64, error) {
+	if isAbsent(tx) {
 		return 0, ErrNoTransaction
 	}
 	result, err := tx.ExecContext(ctx, statement, args...)
@@ -97,8 +126,8 @@ func execSQL(ctx context.Context, tx *sql.Tx, statement string, args ...any) (in
 	return result.RowsAffected()
 }
 
-func querySQL(ctx context.Context, tx *sql.Tx, statement string, args ...any) ([][]string, error) {
-	if tx == nil {
+func querySQL(ctx context.Context, tx SQLTx, statement string, args ...any) ([][]string, error) {
+	if isAbsent(tx) {
 		return nil, ErrNoTransaction
 	}
 	rows, err := tx.QueryContext(ctx, statement, args...)

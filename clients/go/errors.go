@@ -20,7 +20,12 @@ var (
 	ErrContentConflict = errors.New("postrider: a message with this ID was processed before with different content")
 	// ErrInvalid is wrapped by the errors about an argument. Nothing was written.
 	ErrInvalid = errors.New("postrider: invalid argument")
+	// ErrJobNotFound means that no job has the ID. It may have been purged, or not be committed yet.
+	ErrJobNotFound = errors.New("postrider: there is no such job")
+	// ErrJobFailed means that the job for which WaitForJob has waited was not completed.
+	ErrJobFailed = errors.New("postrider: the job has not completed")
 
+	errLargePayload   = invalid("a payload can have at most 64 MiB")
 	errRowDisappeared = errors.New("postrider: a row disappeared while it was in use; roll back and repeat")
 )
 

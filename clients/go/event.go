@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/binary"
+	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 	"sort"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -69,26 +71,40 @@ func (e *Event) contentHash(withHeaders bool) []byte {
 	return hash.Sum(nil)
 }
 
-// newID returns a UUIDv7 with the fraction of the millisecond in it, so that jobs sort in the
-// order of writing.
+// lastIDTime is the time in the newest ID, in units of 1/4096 ms.
+var lastIDTime atomic.Uint64
+
+// newID returns a UUIDv7 that is greater than all earlier ones of this process, so that jobs sort in
+// the order of writing.
 func newID() string {
 	var id [16]byte
 	if _, err := rand.Read(id[8:]); err != nil {
 		panic(err)
 	}
 	now := uint64(time.Now().UnixNano())
-	binary.BigEndian.PutUint64(id[:8], now/1e6<<16|0x7000|now%1e6*4096/1e6)
+	stamp := now/1e6<<12 | now%1e6*4096/1e6
+	for {
+		last := lastIDTime.Load()
+		if stamp <= last {
+			stamp = last + 1
+		}
+		if lastIDTime.CompareAndSwap(last, stamp) {
+			break
+		}
+	}
+	binary.BigEndian.PutUint64(id[:8], stamp>>12<<16|0x7000|stamp&0xfff)
 	id[8] = id[8]&0x3f | 0x80
-	return fmt.Sprintf("%x-%x-%x-%x-%x", id[:4], id[4:6], id[6:8], id[8:10], id[10:])
+	digits := hex.EncodeToString(id[:])
+	return digits[:8] + "-" + digits[8:12] + "-" + digits[12:16] + "-" + digits[16:20] + "-" + digits[20:]
 }
 
-// causeKey stores the running handler's event in its context. Whatever the handler writes
-// inherits the trace context of that event.
-type causeKey struct{}
-
+// causeOf returns the event of the running handler. Whatever the handler writes inherits the trace
+// context of that event.
 func causeOf(ctx context.Context) *Event {
-	event, _ := ctx.Value(causeKey{}).(*Event)
-	return event
+	if attempt := AttemptFrom(ctx); attempt != nil {
+		return &attempt.Event
+	}
+	return nil
 }
 
 // Verifier is implemented by Webhook of the Standard Webhooks library.

@@ -37,7 +37,7 @@ func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Att
 }
 
 func (c *Client[Tx]) hasReceipt(ctx context.Context, r receipt) (isStored bool) {
-	_ = c.driver.InTransaction(ctx, func(tx Tx) error { // The handler's own error says more.
+	_ = c.InTransaction(ctx, func(tx Tx) error { // The handler's own error says more.
 		isStored = len(c.statements(ctx, tx).query(
 			"SELECT 1 FROM @inbox_receipts WHERE consumer = ? AND source = ? AND message_id = ?",
 			r.consumer, r.source, r.messageID)) > 0

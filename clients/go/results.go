@@ -1,7 +1,6 @@
 package postrider
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"log"
@@ -12,18 +11,26 @@ const maxCauses = 100
 
 // resultOf judges what a handler has returned. An error's message can quote the payload, so it goes
 // to the application's log, and Postrider gets only its type.
-func (w *Worker) resultOf(ctx context.Context, attempt *Attempt, err error) *outgoing {
-	var chosen *outcome
-	switch {
-	case err == nil:
+func (w *Worker) resultOf(attempt *Attempt, err error) *outgoing {
+	if err == nil {
+		if result := attempt.result.Load(); result != nil {
+			return &outgoing{Outcome: "done", Result: result.json, Code: result.code}
+		}
 		return &outgoing{Outcome: "done"}
+	}
+	var chosen *outcome
+	var panicked *PanicError
+	switch {
 	case errors.As(err, &chosen):
 		if err != error(chosen) { // The handler has wrapped the outcome, to say more.
 			w.logf("%s returned: %+v", attempt.describe(), err)
 		}
 		return &outgoing{Outcome: chosen.kind, Code: clip(chosen.code, 200), Detail: clip(chosen.detail, 200),
 			DelayMs: chosen.delay.Milliseconds()}
-	case errors.Is(err, context.Canceled) && ctx.Err() != nil:
+	case errors.As(err, &panicked):
+		w.logf("%s failed: %v\n\n%s", attempt.describe(), err, panicked.Stack)
+		return exceptionResult("panic")
+	case attempt.hasStoppedWith(err): // Postrider knows why it has asked the handler to stop.
 		return &outgoing{Outcome: "cancelled"}
 	}
 	text, cause := fmt.Sprintf("%+v", err), err
@@ -53,8 +60,8 @@ func (w *Worker) logf(format string, values ...any) {
 }
 
 func (a *Attempt) describe() string {
-	if a.run.Job != "" {
-		return fmt.Sprintf("Job %s %s (attempt %d)", a.run.Job, a.JobID, a.Number)
+	if a.Name != "" {
+		return fmt.Sprintf("Job %s %s (attempt %d)", a.Name, a.JobID, a.Number)
 	}
 	return fmt.Sprintf("Message %q %q (attempt %d)", a.Type, a.ID, a.Number)
 }

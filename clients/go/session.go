@@ -72,6 +72,9 @@ type outgoing struct {
 	Note        string     `json:"note,omitempty"`
 	Checkpoint  string     `json:"checkpoint,omitempty"`
 	ExtendMs    int64      `json:"extend_ms,omitempty"`
+	Result      string     `json:"result,omitempty"`
+
+	Schedules []*scheduleRow `json:"schedules,omitempty"`
 }
 
 type exception struct {
@@ -92,19 +95,13 @@ type session struct {
 	missing map[string]bool // the names that were logged as having no handler
 }
 
-// valuesOnly keeps a context's values, but not its cancellation: a graceful stop lets handlers finish.
-type valuesOnly struct{ context.Context }
-
-func (valuesOnly) Deadline() (time.Time, bool) { return time.Time{}, false }
-func (valuesOnly) Done() <-chan struct{}       { return nil }
-func (valuesOnly) Err() error                  { return nil }
-
 // runSession returns when the input has ended, and so have the handlers that still ran. The program
 // is nil if it has started this process.
 func runSession(ctx context.Context, worker *Worker, program *os.Process, input io.Reader, output io.Writer) error {
-	s := &session{worker: worker, values: valuesOnly{ctx}, wake: make(chan struct{}, 1),
+	s := &session{worker: worker, values: ctx, wake: make(chan struct{}, 1),
 		closed: make(chan struct{}), running: map[int64]*Attempt{}, missing: map[string]bool{}}
-	hello := &outgoing{Type: "hello", Protocol: 1, Concurrency: worker.Concurrency, Ping: true}
+	hello := &outgoing{Type: "hello", Protocol: 1, Concurrency: worker.Concurrency, Ping: true,
+		Schedules: worker.schedules}
 	if !worker.KeepProcess {
 		hello.Pid = os.Getpid()
 	}
@@ -134,6 +131,7 @@ func (s *session) write(output io.Writer) {
 	var batch []*outgoing
 	var encoded bytes.Buffer
 	encoder := json.NewEncoder(&encoded)
+	encoder.SetEscapeHTML(false) // Escapes could take a frame beyond its limit.
 	for {
 		select {
 		case <-s.closed:
@@ -166,7 +164,7 @@ func (s *session) send(message *outgoing) {
 func (s *session) close() {
 	close(s.closed)
 	for _, attempt := range s.attempts() {
-		attempt.cancel()
+		attempt.context.stop()
 	}
 	for giveUpAt := time.Now().Add(cancelTimeout); len(s.attempts()) > 0 && time.Now().Before(giveUpAt); {
 		time.Sleep(20 * time.Millisecond)
@@ -220,7 +218,7 @@ func (s *session) notify(received *frame) {
 	defer s.mutex.Unlock()
 	attempt := s.running[received.ID]
 	if attempt != nil && received.Type == "cancel" {
-		attempt.cancel()
+		attempt.context.stop()
 	} else if attempt != nil && received.Type == "state" && attempt.state != nil {
 		attempt.state <- received
 		attempt.state = nil
@@ -247,36 +245,24 @@ func (s *session) ask(attempt *Attempt, update *outgoing) *frame {
 }
 
 func (s *session) start(run *frame) {
-	event, body := &run.Event, run.Event.PayloadBase64
-	if body == nil {
-		body = []byte(event.Payload)
-	}
-	aggregate := Aggregate{event.AggregateType, event.AggregateID}
-	attempt := &Attempt{
-		Event:  Event{event.ID, event.Type, aggregate, event.ContentType, event.Headers, body},
-		Number: run.Attempt, IsLast: run.LastAttempt, JobID: run.DeliveryID, Checkpoint: run.Checkpoint,
-		Topic: event.Topic, Properties: event.Properties,
-		run: run, session: s,
-	}
-	var ctx context.Context
-	ctx, attempt.cancel = context.WithCancel(context.WithValue(s.values, causeKey{}, &attempt.Event))
+	attempt := attemptOf(run, s)
+	attempt.context = newAttemptContext(s.values, attempt)
 	s.mutex.Lock()
 	s.running[run.ID] = attempt
 	s.mutex.Unlock()
-	go s.call(ctx, attempt)
+	go s.call(attempt)
 }
 
-func (s *session) call(ctx context.Context, attempt *Attempt) {
+func (s *session) call(attempt *Attempt) {
 	var result *outgoing
 	defer func() {
-		if result == nil { // This also covers runtime.Goexit.
-			s.worker.logf("%s failed: panic: %v\n\n%s", attempt.describe(), recover(), debug.Stack())
-			result = exceptionResult("panic")
+		if result == nil { // The handler has called runtime.Goexit, or its error's methods have panicked.
+			result = s.worker.resultOf(attempt, &PanicError{recover(), debug.Stack()})
 		}
 		s.finish(attempt, result)
 	}()
 	if handler := s.worker.find(attempt.run); handler != nil {
-		result = s.worker.resultOf(ctx, attempt, handler(ctx, attempt))
+		result = s.worker.resultOf(attempt, s.worker.invoke(attempt.context, attempt, handler))
 	} else if job := attempt.run.Job; job != "" { // During a rolling deployment, a newer worker may have the handler.
 		s.reportMissing("The job %q has no handler, so it waits for a worker that has one.", job)
 		result = &outgoing{Outcome: "snooze", Code: "no_handler", DelayMs: 15_000}
@@ -299,7 +285,7 @@ func (s *session) reportMissing(format, name string) {
 }
 
 func (s *session) finish(attempt *Attempt, result *outgoing) {
-	attempt.cancel()
+	attempt.context.stop()
 	s.mutex.Lock()
 	delete(s.running, attempt.run.ID)
 	if attempt.state != nil {

@@ -3,10 +3,11 @@ package postrider
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
+	"encoding/hex"
 	"fmt"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -15,7 +16,8 @@ const (
 	undoTimeout    = 10 * time.Second
 )
 
-var retryDelaysMs = []int{1000, 5000, 30_000, 120_000, 600_000}
+// savepoints numbers the savepoints of atomically.
+var savepoints atomic.Int64
 
 // statements runs the SQL of docs/reference/sql-contracts.md in one transaction. It keeps the first
 // error in err, and from then on runs nothing and returns empty results.
@@ -23,6 +25,7 @@ type statements struct {
 	ctx       context.Context
 	dialect   Dialect
 	tables    string // the schema and the prefix that precede each table's name
+	prefix    string
 	sendQuery func(ctx context.Context, statement string, args ...any) ([][]string, error)
 	sendExec  func(ctx context.Context, statement string, args ...any) (int64, error) // can be nil
 	err       error
@@ -222,19 +225,15 @@ func (s *statements) emit(event *Event, version *int64, when *due, key *idempote
 		column, payload = "payload", string(event.Body)
 	}
 	availableAt, timeValue := s.time(when)
-	name, xid := event.Aggregate.Type+"/"+event.Aggregate.ID, ""
-	if s.dialect == Postgres && name != "/" {
-		xid = ", xid" // It tells the insert trigger that the event has been checked.
-	}
 	statement := "INSERT INTO @outbox_events (id, type, aggregate_type, aggregate_id, aggregate_version," +
-		" content_type, headers, " + column + ", available_at" + xid + ")" +
+		" content_type, headers, " + column + ", available_at)" +
 		" SELECT " + s.cast("uuid") + ", ?, ?, ?, ?, ?, ?, ?, " + availableAt
 	args := []any{event.ID, event.Type, orNull(event.Aggregate.Type), orNull(event.Aggregate.ID), version,
 		event.ContentType, headersColumn(event), payload, timeValue}
+	name := event.Aggregate.Type + "/" + event.Aggregate.ID
 	if s.dialect == Postgres {
 		if name != "/" {
-			statement, args = statement+", pg_current_xact_id() FROM @outbox_lock_aggregate(hashtext(?))",
-				append(args, name)
+			statement, args = statement+" FROM @outbox_lock_aggregate(hashtext(?))", append(args, name)
 		}
 		if key == nil {
 			s.exec(statement, args...)
@@ -245,10 +244,7 @@ func (s *statements) emit(event *Event, version *int64, when *due, key *idempote
 	}
 	isNew := s.writeIfNew(key, event.ID, func() {
 		if name != "/" && s.dialect == MySQL {
-			// MariaDB skips this comment, because its insert trigger takes the lock.
-			digest := sha256.Sum256([]byte(name))
-			s.exec(fmt.Sprintf("/*!80000 INSERT INTO @outbox_aggregates (aggregate_hash) VALUES (x'%x')"+
-				" ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash */", digest[:16]))
+			s.lockAggregates([]string{aggregateHash(name)})
 		}
 		s.exec(statement, args...)
 	})
@@ -256,88 +252,6 @@ func (s *statements) emit(event *Event, version *int64, when *due, key *idempote
 		return s.earlierEvent(key)
 	}
 	return event.ID
-}
-
-// enqueue returns the ID of the new job, or of the one that has the unique or the idempotency key.
-func (s *statements) enqueue(event *Event, job *NewJob, when *due, key *idempotencyKey) (id string) {
-	if s.dialect == Postgres {
-		runAt, timeValue := s.time(when)
-		rows := s.queryIfNew(key, event.ID, "SELECT @postrider_enqueue(?, ?, ?, "+runAt+", ?, ?, CAST(? AS integer),"+
-			" CAST(? AS integer), "+s.cast("jsonb")+", "+s.cast("uuid")+")::text", "",
-			[]any{job.Queue, job.Name, string(event.Body), timeValue, orNull(job.UniqueKey), orNull(job.SerialKey),
-				job.Priority, orNull(job.MaxAttempts), headersColumn(event), event.ID})
-		if len(rows) > 0 {
-			return rows[0][0]
-		} else if key == nil {
-			s.fail(errRowDisappeared)
-		}
-	} else if s.writeIfNew(key, event.ID, func() { id = s.insertEventAndJob(event, job, when) }) {
-		return id
-	}
-	return s.findJob(s.earlierEvent(key))
-}
-
-func (s *statements) insertEventAndJob(event *Event, job *NewJob, when *due) string {
-	if job.UniqueKey != "" && s.dialect == MySQL {
-		// An insert that meets the key would lock the end of the table. The subquery locks no gap.
-		rows := s.query("SELECT id FROM @outbox_deliveries WHERE id = (SELECT id FROM @outbox_deliveries"+
-			" WHERE job = ? AND open_unique_key = ?) AND status IN ('pending', 'dispatched') LOCK IN SHARE MODE",
-			job.Name, job.UniqueKey)
-		if len(rows) > 0 {
-			return rows[0][0]
-		}
-	}
-	now, nowValue := s.time(&due{})
-	s.exec("INSERT INTO @outbox_events (id, type, headers, payload, routed_at) VALUES (?, ?, ?, ?, "+now+")",
-		event.ID, event.Type, headersColumn(event), string(event.Body), nowValue)
-	if s.err != nil || s.insertJob(event, job, when) {
-		return event.ID
-	}
-	s.undo("DELETE FROM @outbox_events WHERE id = ?", event.ID)
-	isOpen := s.pick("", "open_unique_key = ?", "unique_key = ? AND status IN ('pending', 'dispatched')")
-	return s.selectLatest("SELECT id FROM @outbox_deliveries WHERE job = ? AND "+isOpen, job.Name, job.UniqueKey)[0]
-}
-
-// findJob returns the ID of an event's job, or the event's ID if the job is not visible or was purged.
-func (s *statements) findJob(eventID string) string {
-	rows := s.query("SELECT "+s.text("d.id")+" FROM @outbox_deliveries AS d JOIN @outbox_events AS e"+
-		" ON e.seq = d.event_seq WHERE e.id = "+s.cast("uuid")+" ORDER BY d.generation", eventID)
-	if len(rows) == 0 {
-		return eventID
-	}
-	return rows[0][0]
-}
-
-// insertJob returns false after an error, and if an open job has the unique key.
-func (s *statements) insertJob(event *Event, job *NewJob, when *due) bool {
-	delays := append([]int{}, retryDelaysMs...)
-	if job.MaxAttempts > 0 {
-		for len(delays) < job.MaxAttempts-1 {
-			delays = append(delays, delays[len(delays)-1])
-		}
-		delays = delays[:job.MaxAttempts-1]
-	}
-	encodedDelays, _ := json.Marshal(delays)
-	if when == nil {
-		when = &due{}
-	}
-	var serialLimit any
-	if job.SerialKey != "" {
-		serialLimit = 1
-	}
-	availableAt, timeValue := s.time(when)
-	target := "outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, timeout_ms," +
-		" timeout_limit_ms, on_worker_death, max_deaths, job, queue, retry_delays, priority, unique_key," +
-		" serial_key, serial_limit, available_at)" +
-		" SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', 600000, 86400000, 'retry', 2, type," +
-		" ?, ?, ?, ?, ?, ?, " + availableAt + " FROM @outbox_events WHERE id = ?"
-	args := []any{job.Queue, string(encodedDelays), job.Priority, orNull(job.UniqueKey), orNull(job.SerialKey),
-		serialLimit, timeValue, event.ID}
-	if job.UniqueKey != "" {
-		return s.insertIfAbsent(target, args...)
-	}
-	s.exec("INSERT INTO @"+target, args...)
-	return s.err == nil
 }
 
 // claim returns true if it has stored the receipt.
@@ -388,6 +302,57 @@ func (s *statements) lockBarrier(sagaID, step string) [4]string {
 		s.fail(partlyCommitted("set code = '' in its row of saga_barrier"))
 	}
 	return row
+}
+
+// lockAggregates is for MySQL. MariaDB skips the comment, because its insert trigger takes the lock.
+func (s *statements) lockAggregates(hashes []string) {
+	s.exec("/*!80000 " + lockingInsert(hashes) + " */")
+}
+
+func lockingInsert(hashes []string) string {
+	return "INSERT INTO @outbox_aggregates (aggregate_hash) VALUES (x'" + strings.Join(hashes, "'), (x'") +
+		"') ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash"
+}
+
+func aggregateHash(name string) string {
+	digest := sha256.Sum256([]byte(name))
+	return hex.EncodeToString(digest[:16])
+}
+
+// now returns the database's current time.
+func (s *statements) now() string {
+	return s.pick("clock_timestamp()", "utc_timestamp(6)", "(strftime('%Y-%m-%dT%H:%M:%f', 'now') || '000Z')")
+}
+
+// timeText returns a time as a string for parseTime, whatever the driver would make of it.
+func (s *statements) timeText(expression string) string {
+	return s.pick("to_char("+expression+` AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')`,
+		"date_format("+expression+", '%Y-%m-%dT%H:%i:%s.%fZ')", expression)
+}
+
+// parseTime returns the zero time for NULL.
+func parseTime(text string) time.Time {
+	parsed, _ := time.Parse(time.RFC3339Nano, text)
+	return parsed
+}
+
+// atomically undoes the statements of body if it fails or panics.
+func (s *statements) atomically(body func()) {
+	// On MySQL, a savepoint would replace an outer one of the same name.
+	savepoint := "SAVEPOINT postrider_" + strconv.FormatInt(savepoints.Add(1), 10)
+	if s.exec(savepoint); s.err != nil {
+		return
+	}
+	isReleased := false
+	defer func() {
+		if !isReleased {
+			s.undo("ROLLBACK TO " + savepoint)
+			s.undo("RELEASE " + savepoint)
+		}
+	}()
+	body()
+	s.exec("RELEASE " + savepoint)
+	isReleased = s.err == nil
 }
 
 func headersColumn(event *Event) any {

@@ -2,6 +2,7 @@ package postrider
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 )
@@ -42,7 +43,10 @@ func (c *Client[Tx]) takeSlot(ctx context.Context, attempt *Attempt) error {
 		return nil
 	default:
 	}
-	timeout, since := time.Duration(attempt.run.TimeoutMs)*time.Millisecond, time.Now()
+	timeout, since := defaultTimeout, time.Now()
+	if attempt.run != nil {
+		timeout = time.Duration(attempt.run.TimeoutMs) * time.Millisecond
+	}
 	extend := func() {
 		if c.driver.Dialect != SQLite || attempt.JobID == "" {
 			_ = attempt.Update(Update{Extend: timeout}) // A cancellation also ends ctx.
@@ -65,18 +69,58 @@ func (c *Client[Tx]) takeSlot(ctx context.Context, attempt *Attempt) error {
 	}
 }
 
+// transactor calls body in a transaction, and commits if it returns nil.
+type transactor[Tx any] func(ctx context.Context, body func(Tx) error) error
+
+func (c *Client[Tx]) releasingSlot(begin transactor[Tx]) transactor[Tx] {
+	return func(ctx context.Context, body func(Tx) error) error {
+		defer func() { <-c.slots.taken }()
+		return begin(ctx, body)
+	}
+}
+
+// testTxKey stores the open transaction of a test in the context of the handlers that it runs.
+type testTxKey struct{}
+
+// beginner returns the driver's InTransaction, or a function that joins a test's transaction.
+func (c *Client[Tx]) beginner(ctx context.Context) (begin transactor[Tx], isJoined bool) {
+	given := ctx.Value(testTxKey{})
+	if given == nil {
+		return c.driver.InTransaction, false
+	}
+	return func(ctx context.Context, body func(Tx) error) error {
+		tx, fits := given.(Tx)
+		if !fits {
+			return invalid(fmt.Sprintf("the test's transaction is a %T, which the handler's client cannot use", given))
+		}
+		sql := c.statements(ctx, tx)
+		sql.atomically(func() { sql.fail(body(tx)) })
+		return sql.err
+	}, true
+}
+
+// InTransaction calls body in a new transaction of the driver, and commits if it returns nil. In a
+// handler that postridertest runs in a test's transaction, it uses a savepoint of that one instead.
+func (c *Client[Tx]) InTransaction(ctx context.Context, body func(tx Tx) error) error {
+	begin, _ := c.beginner(ctx)
+	return begin(ctx, body)
+}
+
 // inTransaction runs the body of Inbox or SagaStep in a new transaction.
 func (c *Client[Tx]) inTransaction(ctx context.Context, attempt *Attempt, body func(Tx) error) error {
-	if err := c.takeSlot(ctx, attempt); err != nil {
-		return err
+	begin, isJoined := c.beginner(ctx)
+	if !isJoined {
+		if err := c.takeSlot(ctx, attempt); err != nil {
+			return err
+		}
+		begin = c.releasingSlot(begin)
 	}
 	held := &heldProgress{holdsAll: c.driver.Dialect == SQLite && attempt.JobID != "", stopped: ctx.Err}
 	err := func() error {
-		defer func() { <-c.slots.taken }()
 		defer attempt.held.Store(attempt.held.Swap(held))
 		// An application's own driver may swallow the body's error or panic, after a rollback.
 		failure := ErrTransactionEnded
-		if err := c.driver.InTransaction(ctx, func(tx Tx) error {
+		if err := begin(ctx, func(tx Tx) error {
 			failure = ErrTransactionEnded
 			failure = body(tx)
 			return failure

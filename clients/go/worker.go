@@ -2,85 +2,16 @@ package postrider
 
 import (
 	"context"
-	"encoding/hex"
-	"errors"
 	"log"
 	"os"
-	"sync"
-	"sync/atomic"
-	"time"
 )
-
-const maxCheckpointBytes = 64 << 10
 
 // Handler runs a job or a received message. It succeeds by returning nil, and can return the error
 // of Retry, Fail or Snooze. Any other error or a panic is logged, and the handler is retried.
-// The context is cancelled when the handler should stop; it then returns ctx.Err().
+//
+// The context has the attempt's deadline, which Attempt.Update can move. It ends at that deadline, when
+// the job is cancelled, and when the worker can wait no longer. The handler then returns ctx.Err().
 type Handler func(ctx context.Context, attempt *Attempt) error
-
-// Attempt is one run of a handler, together with the job's or the message's event.
-type Attempt struct {
-	Event
-	// Number counts from 1. IsLast is true if a failure would be final.
-	Number int
-	IsLast bool
-	// JobID is the same in every attempt of a job, and empty for a message.
-	JobID string
-	// Checkpoint is what an earlier attempt has saved with Update.
-	Checkpoint string
-	// Topic is a message's topic, subject, routing key, stream or queue. It is empty for a job.
-	Topic string
-	// Properties is what the broker says about a message, such as its partition or correlation_id.
-	Properties map[string]string
-
-	run       *frame
-	session   *session
-	cancel    context.CancelFunc
-	held      atomic.Pointer[heldProgress]
-	oneUpdate sync.Mutex
-	state     chan *frame // receives the answer to the update in flight; guarded by session.mutex
-}
-
-// Update holds what Attempt.Update reports. A field with the zero value changes nothing.
-type Update struct {
-	Percent int
-	Note    string
-	// Checkpoint is a string of at most 64 KiB for the next attempt.
-	Checkpoint string
-	// Extend moves the deadline to this long from now.
-	Extend time.Duration
-}
-
-// Update reports progress, saves a checkpoint or extends the timeout. It returns context.Canceled
-// if the handler should stop, because it was cancelled or another attempt has replaced it.
-func (a *Attempt) Update(update Update) error {
-	if len(update.Checkpoint) > maxCheckpointBytes {
-		return invalid("a checkpoint can have at most 64 KiB")
-	}
-	if held := a.held.Load(); held != nil && held.keep(&update) {
-		return held.stopped()
-	}
-	a.oneUpdate.Lock()
-	defer a.oneUpdate.Unlock()
-	state := a.session.ask(a, &outgoing{Type: "update", ID: &a.run.ID, Percent: update.Percent,
-		Note: clip(update.Note, 200), Checkpoint: update.Checkpoint, ExtendMs: update.Extend.Milliseconds()})
-	if state.Error != "" {
-		return errors.New("postrider: " + state.Error)
-	} else if !state.Current || state.CancelRequested {
-		a.cancel()
-		return context.Canceled
-	}
-	return nil
-}
-
-func (a *Attempt) receipt() receipt {
-	given := a.run.Receipt
-	if given == nil {
-		return receipt{a.run.Job, "queue:" + a.run.Queue, a.ID, a.contentHash(false)}
-	}
-	hash, _ := hex.DecodeString(given.ContentHash) // The table refuses anything but 32 bytes.
-	return receipt{given.Consumer, given.Source, given.MessageID, hash}
-}
 
 // Worker is a set of handlers. The zero value is ready to use. Register all handlers first.
 type Worker struct {
@@ -99,8 +30,14 @@ type Worker struct {
 	// A handler that still runs when the worker has stopped could overlap its job's next attempt, so
 	// the worker then ends the process with exit code 75. KeepProcess prevents that.
 	KeepProcess bool
+	// OnError is called when a handler panics, times out or returns an error for which
+	// Attempt.IsFailure holds. It runs on the handler's goroutine and with its context, inside of the
+	// middleware. For a panic it runs before the stack unwinds. It cannot change the outcome.
+	OnError func(ctx context.Context, attempt *Attempt, err error)
 
 	jobs, messages map[string]Handler
+	middleware     []Middleware
+	schedules      []*scheduleRow
 }
 
 // Job registers the handler of a job. It panics if the job already has one.

@@ -1,4 +1,5 @@
-// Package postridertest has assertions about the events and jobs that a transaction writes.
+// Package postridertest runs handlers and jobs in a test, without the postrider program, and has
+// assertions about the events and jobs that a transaction writes.
 package postridertest
 
 import (

@@ -3,11 +3,9 @@ package main
 
 import (
 	"context"
-	"database/sql"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"log"
 	"net/http"
 	"net/url"
@@ -17,19 +15,20 @@ import (
 	"syscall"
 	"time"
 
-	_ "github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
-	_ "github.com/jackc/pgx/v5/stdlib"
-	_ "github.com/mattn/go-sqlite3"
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
+	"gorm.io/gorm"
 
+	"actor/stores"
 	"postrider"
+	"postrider/postridergorm"
 	"postrider/postriderpgx"
 	"postrider/postridertest"
 )
 
 type request struct {
+	jobRequest
 	Op, Name, Trace, Secret, Body, ID, Queue string
 	Write                                    string
 	Queries                                  int
@@ -102,10 +101,6 @@ func (a actor[Tx]) perform(ctx context.Context, tx Tx, r request) (any, error) {
 		return a.client.Emit(ctx, tx, postrider.NewEvent{Type: r.Name, Payload: payload, Version: r.Version, ID: r.ID,
 			Aggregate: postrider.Aggregate{Type: r.Aggregate[0], ID: r.Aggregate[1]}, ContentType: r.ContentType,
 			Headers: r.Headers, Delay: delay, At: r.At, IdempotencyKey: r.IdempotencyKey, IdempotencyScope: r.IdempotencyScope})
-	case "enqueue":
-		return a.client.Enqueue(ctx, tx, postrider.NewJob{Name: r.Name, Payload: payload, Queue: r.Queue,
-			Priority: r.Priority, MaxAttempts: r.MaxAttempts, UniqueKey: r.UniqueKey, SerialKey: r.SerialKey,
-			Headers: r.Headers, Delay: delay, At: r.At, IdempotencyKey: r.IdempotencyKey})
 	case "beside":
 		return nil, a.beside(ctx, tx, r)
 	case "webhook":
@@ -120,6 +115,9 @@ func (a actor[Tx]) perform(ctx context.Context, tx Tx, r request) (any, error) {
 		}
 		isNew, err := a.client.Claim(ctx, tx, event, "hook", "default")
 		return []any{event.Type, []string{event.Aggregate.Type, event.Aggregate.ID}, json.RawMessage(event.Body), isNew}, err
+	}
+	if result, err := a.performOnJobs(ctx, tx, r, payload); err != errUnknownOperation {
+		return result, err
 	}
 	var t recorder
 	result := []any{}
@@ -141,7 +139,7 @@ func respond(result any, err error) {
 	}
 	for name, known := range map[string]error{"no_transaction": postrider.ErrNoTransaction, "invalid": postrider.ErrInvalid,
 		"key_reused": postrider.ErrKeyReused, "content_conflict": postrider.ErrContentConflict,
-		"schema_outdated": postrider.ErrSchemaOutdated} {
+		"schema_outdated": postrider.ErrSchemaOutdated, "job_failed": postrider.ErrJobFailed, "timeout": context.DeadlineExceeded} {
 		if errors.Is(err, known) {
 			response["error"] = name
 		}
@@ -181,8 +179,8 @@ func (a actor[Tx]) effect(ctx context.Context, tx Tx, attempt *postrider.Attempt
 	return map[string]string{"did": given.Name}, err
 }
 
-func (a actor[Tx]) serveHandlers(ctx context.Context, mode string) error {
-	worker := postrider.Worker{Store: os.Getenv("ACTOR_STORE"), Schema: a.client.Schema, Prefix: a.client.Prefix, Concurrency: 4}
+func (a actor[Tx]) newWorker() *postrider.Worker {
+	worker := &postrider.Worker{Store: os.Getenv("ACTOR_STORE"), Schema: a.client.Schema, Prefix: a.client.Prefix, Concurrency: 4}
 	once := a.client.Inbox(func(ctx context.Context, tx Tx, attempt *postrider.Attempt) error {
 		_, err := a.effect(ctx, tx, attempt)
 		return err
@@ -199,6 +197,16 @@ func (a actor[Tx]) serveHandlers(ctx context.Context, mode string) error {
 	worker.Job("action", a.client.SagaStep(postrider.Action, a.effect))
 	worker.Job("undo", a.client.SagaStep(postrider.Undo, a.effect))
 	worker.Job("question", a.client.SagaStep(postrider.Question, nil))
+	valueJob.Handle(worker, handleValue)
+	return worker
+}
+
+func (a actor[Tx]) serveHandlers(ctx context.Context, mode string) error {
+	worker := a.newWorker()
+	if cron := os.Getenv("ACTOR_CRON"); cron != "" {
+		worker.Schedule(postrider.Schedule{Name: "tick", Cron: cron, TimeZone: "Europe/Berlin",
+			Job: postrider.NewJob{Name: valueJob.Name(), Payload: map[string]string{"result": "tick"}}})
+	}
 	worker.Relay = os.Getenv("ACTOR_RELAY") != ""
 	if mode == "work" {
 		return worker.Work(ctx)
@@ -243,18 +251,23 @@ func run(ctx context.Context, mode string) error {
 		}
 		return serve[pgx.Tx](ctx, mode, postriderpgx.New(pool))
 	}
-	name, source, dialect := "mysql", fmt.Sprintf("%s@tcp(%s)%s", store.User, store.Host, store.Path), postrider.MySQL
-	if store.Scheme == "postgresql" {
-		name, source, dialect = "pgx", store.String(), postrider.Postgres
-	} else if store.Scheme == "sqlite" {
-		name, source, dialect = "sqlite3", store.Path+"?_busy_timeout=60000", postrider.SQLite
-	}
-	db, err := sql.Open(name, source)
+	db, dialect, err := stores.Open(store)
 	if err != nil {
 		return err
 	}
 	db.SetMaxOpenConns(poolSize())
-	return serve(ctx, mode, postrider.SQL(db, dialect))
+	if os.Args[2] != "gorm" {
+		return serve(ctx, mode, postrider.SQL(db, dialect))
+	}
+	orm, err := stores.Gorm(db, dialect, &gorm.Config{})
+	if err != nil {
+		return err
+	}
+	driver, err := postridergorm.New(orm)
+	if err != nil {
+		return err
+	}
+	return serve(ctx, mode, driver)
 }
 
 func main() {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"gorm.io/gorm"
 
 	"postrider"
 )
@@ -90,7 +91,12 @@ func (a actor[Tx]) takeStep(ctx context.Context, tx Tx, attempt *postrider.Attem
 
 func end(ctx context.Context, tx any, commit bool) error {
 	plain, isPlain := tx.(*sql.Tx)
+	orm, isGorm := tx.(*gorm.DB)
 	switch {
+	case isGorm && commit:
+		return orm.Commit().Error
+	case isGorm:
+		return orm.Rollback().Error
 	case isPlain && commit:
 		return plain.Commit()
 	case isPlain:

@@ -1,0 +1,128 @@
+package postrider
+
+import (
+	"errors"
+	"strings"
+)
+
+// This file writes jobs on MySQL and SQLite, which have no function for that.
+
+const maxReplaceTries = 10
+
+// openJobInSnapshot finds a unique key on MySQL without locking a gap of its index.
+const openJobInSnapshot = "id = (SELECT id FROM @outbox_deliveries WHERE job = ? AND open_unique_key = ?) AND " + isOpen
+
+func (s *statements) hasUniqueKey() string {
+	return "job = ? AND " + s.pick("", "open_unique_key = ?", "unique_key = ? AND "+isOpen)
+}
+
+func (s *statements) insertEventAndJob(job preparedJob) Enqueued {
+	if job.Replace {
+		s.atomically(func() { s.replace(job) })
+		return Enqueued{ID: job.event.ID}
+	} else if job.UniqueKey != "" && s.dialect == MySQL {
+		// An insert that meets the key would lock the end of the table.
+		if rows := s.query("SELECT id FROM @outbox_deliveries WHERE "+openJobInSnapshot+" LOCK IN SHARE MODE",
+			job.Name, job.UniqueKey); len(rows) > 0 {
+			return Enqueued{rows[0][0], true}
+		}
+	}
+	jobs := []preparedJob{job}
+	if s.insertJobEvents(jobs); s.err != nil || s.insertJobs(jobs, job.SerialKey) {
+		return Enqueued{ID: job.event.ID}
+	}
+	s.undo("DELETE FROM @outbox_events WHERE id = ?", job.event.ID)
+	return Enqueued{s.selectLatest("SELECT id FROM @outbox_deliveries WHERE "+s.hasUniqueKey(), job.Name, job.UniqueKey)[0], true}
+}
+
+// replace writes a job that takes its unique key from the open job.
+func (s *statements) replace(job preparedJob) {
+	hash, jobs := aggregateHash(job.Name+" "+job.UniqueKey), []preparedJob{job}
+	serialKey, condition := orDefault(job.SerialKey, "replace:"+hash), s.hasUniqueKey()
+	if s.dialect == MySQL {
+		s.exec(lockingInsert([]string{hash}))
+		condition = openJobInSnapshot
+	}
+	// This comes before any read, because SQLite does not let a transaction that has read wait to write.
+	s.insertJobEvents(jobs)
+	for try := 0; try < maxReplaceTries && s.err == nil; try++ {
+		if s.releaseUniqueKey(job, condition, serialKey); s.insertJobs(jobs, serialKey) {
+			return
+		}
+		condition = s.hasUniqueKey()
+	}
+	s.fail(errors.New("postrider: other writers keep taking the unique key; roll back and repeat"))
+}
+
+// releaseUniqueKey cancels the job that has the key if it waits. If it runs, it gets the serial key
+// for which its successor waits.
+func (s *statements) releaseUniqueKey(job preparedJob, condition, serialKey string) {
+	rows := s.query("SELECT id, status FROM @outbox_deliveries WHERE "+condition+s.pick("", " FOR UPDATE", ""),
+		job.Name, job.UniqueKey)
+	if len(rows) == 0 {
+		return
+	}
+	id, status := rows[0][0], JobStatus(rows[0][1])
+	if status == JobPending {
+		s.exec("UPDATE @outbox_deliveries SET finished_at = "+s.now()+", failure_code = 'replaced', failure_detail = '',"+
+			" status = 'cancelled' WHERE id = ?", id)
+		return
+	}
+	s.exec("UPDATE @outbox_deliveries SET unique_key = NULL WHERE id = ?", id)
+	s.exec("UPDATE "+s.pick("", "IGNORE", "OR IGNORE")+" @outbox_deliveries SET serial_key = ?, serial_limit = 1,"+
+		" serial_slot = 0 WHERE id = ? AND serial_key IS NULL", serialKey, id)
+}
+
+// insertJobEvents stores the events as routed, because no relay has to route them.
+func (s *statements) insertJobEvents(jobs []preparedJob) {
+	args := make([]any, 0, 4*len(jobs))
+	for _, job := range jobs {
+		args = append(args, job.event.ID, job.Name, headersColumn(job.event), string(job.event.Body))
+	}
+	s.exec("INSERT INTO @outbox_events (id, type, headers, payload, routed_at) VALUES "+
+		repeated("(?, ?, ?, ?, "+s.now()+")", len(jobs)), args...)
+}
+
+// insertJobs gives all jobs the options of the first. It returns false after an error, and if an open
+// job has the unique key.
+func (s *statements) insertJobs(jobs []preparedJob, serialKey string) bool {
+	job := jobs[0]
+	delays, _ := encodeJSON(job.retryDelaysMs())
+	var serialLimit, hooks any
+	if serialKey != "" {
+		serialLimit = orDefault(job.SerialLimit, 1)
+	}
+	if named := job.hooks(); named != nil {
+		encoded, _ := encodeJSON(named)
+		hooks = string(encoded)
+	}
+	onDeath, maxDeaths := string(orDefault(job.OnWorkerDeath, RetryAfterDeath)), job.MaxDeaths
+	if job.OnWorkerDeath != FailAfterDeath {
+		maxDeaths = orDefault(maxDeaths, 2)
+	}
+	availableAt, timeValue := s.time(orDefault(job.when, &due{}))
+	args := []any{job.timeout().Milliseconds(), job.timeoutLimit().Milliseconds(), onDeath, maxDeaths, hooks,
+		orDefault(job.Queue, "default"), string(delays), job.Priority, orNull(job.UniqueKey), orNull(serialKey),
+		serialLimit, timeValue}
+	for _, each := range jobs {
+		args = append(args, each.event.ID)
+	}
+	hint := ""
+	if s.dialect == MySQL && len(jobs) > 1 { // A scan would lock other events.
+		hint = " FORCE INDEX (" + s.prefix + "outbox_events_id_key)"
+	}
+	target := "outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, job, timeout_ms," +
+		" timeout_limit_ms, on_worker_death, max_deaths, hooks, queue, retry_delays, priority, unique_key," +
+		" serial_key, serial_limit, available_at)" +
+		" SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', type, " + repeated("?", 11) + ", " +
+		availableAt + " FROM @outbox_events" + hint + " WHERE id IN (" + repeated("?", len(jobs)) + ")"
+	if job.UniqueKey != "" {
+		return s.insertIfAbsent(target, args...)
+	}
+	s.exec("INSERT INTO @"+target, args...)
+	return s.err == nil
+}
+
+func repeated(item string, count int) string {
+	return item + strings.Repeat(", "+item, count-1)
+}

@@ -1,0 +1,128 @@
+package howto
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"path/filepath"
+	"testing"
+	"time"
+
+	_ "github.com/mattn/go-sqlite3"
+
+	"postrider"
+	"postrider/postridertest"
+)
+
+var ctx = context.Background()
+
+// [handler]
+func TestAMailIsSent(t *testing.T) {
+	run := postridertest.Call(t, &worker, SendMail.New(Mail{To: "ada@example.org"}))
+	if run.Err != nil || string(run.Result) != `{"sent_to":"ada@example.org"}` {
+		t.Fatalf("%+v", run)
+	}
+}
+
+func TestABadAddressIsNotRetried(t *testing.T) {
+	run := postridertest.Call(t, &worker, SendMail.New(Mail{To: "ada"}), postridertest.Attempt{Number: 2})
+	if run.Outcome != postrider.OutcomeFail {
+		t.Fatalf("%+v", run)
+	}
+}
+
+// [handler]
+
+// [run-jobs]
+func begin(t *testing.T) *sql.Tx {
+	db, err := sql.Open("sqlite3", filepath.Join(t.TempDir(), "test.db"))
+	check(t, err)
+	client = postrider.NewClient(postrider.SQL(db, postrider.SQLite))
+	postridertest.CreateTables(t, client)
+	tx, err := db.Begin()
+	check(t, err)
+	t.Cleanup(func() { tx.Rollback(); db.Close() })
+	return tx
+}
+
+func TestAMailIsGivenUpAfterEightAttempts(t *testing.T) {
+	tx := begin(t)
+	id, err := client.Enqueue(ctx, tx, SendMail.New(Mail{To: "ada@down.example"}))
+	check(t, err)
+
+	runs := postridertest.RunJobs(t, client, tx, &worker, postridertest.Options{Advance: time.Hour})
+	job, err := client.GetJob(ctx, tx, id)
+	check(t, err)
+	if len(runs) != 8 || job.Status != postrider.JobFailed {
+		t.Fatalf("the job is %s after %d attempts", job.Status, len(runs))
+	}
+}
+
+// [run-jobs]
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func expect(t *testing.T, want string, got ...any) {
+	t.Helper()
+	if text := fmt.Sprint(got); text != "["+want+"]" {
+		t.Fatalf("got %s, want [%s]", text, want)
+	}
+}
+
+func TestAReminderIsPostponedAndDropped(t *testing.T) {
+	tx := begin(t)
+	id, err := remindTomorrow(ctx, tx, "ada@example.org")
+	check(t, err)
+	isPostponed, err := postponeReminder(ctx, tx, id)
+	check(t, err)
+	early := postridertest.RunJobs(t, client, tx, &worker, postridertest.Options{Advance: 48 * time.Hour})
+	isDropped, err := dropReminder(ctx, tx, id)
+	check(t, err)
+	late := postridertest.RunJobs(t, client, tx, &worker, postridertest.Options{Advance: 1000 * time.Hour})
+	expect(t, "true 0 true 0", isPostponed, len(early), isDropped, len(late))
+}
+
+func TestOnlyTheLatestCartAndTheFirstRequestAreExported(t *testing.T) {
+	tx := begin(t)
+	copied = nil
+	check(t, cartChanged(ctx, tx, 1, []int{1}))
+	check(t, cartChanged(ctx, tx, 1, []int{2, 3}))
+	first, err := requestExport(ctx, tx, 1, []int{4})
+	check(t, err)
+	second, err := requestExport(ctx, tx, 1, []int{5})
+	check(t, err)
+	postridertest.RunJobs(t, client, tx, &worker, postridertest.Options{Advance: time.Minute})
+	postridertest.Call(t, &worker, Export.New([]int{6, 7}), postridertest.Attempt{Checkpoint: "1"})
+	expect(t, "true false [4 2 3 7]", first, second, copied)
+}
+
+func TestSchedules(t *testing.T) {
+	tx := begin(t)
+	check(t, subscribe(ctx, tx, 1, "ada@example.org", "Europe/London"))
+	wasSubscribed, err := unsubscribe(ctx, tx, 1)
+	check(t, err)
+	expect(t, "true done", wasSubscribed, postridertest.Call(t, &worker, Report.New(struct{}{})).Outcome)
+}
+
+func TestRiversFirstProgramRunsInAWorker(t *testing.T) {
+	var store string
+	tx := begin(t)
+	check(t, tx.QueryRow("SELECT 'sqlite:' || file FROM pragma_database_list WHERE name = 'main'").Scan(&store))
+	id, err := insert(ctx, tx)
+	check(t, err)
+	check(t, tx.Commit())
+	check(t, client.Migrate(ctx, store))
+	working, stop := context.WithTimeout(ctx, 2*time.Minute)
+	ended := make(chan error)
+	go func() { ended <- work(working, store) }()
+	job, err := client.WaitForJob(working, id)
+	stop()
+	check(t, <-ended)
+	check(t, err)
+	expect(t, `["bear","tiger","whale"]`, string(job.Result))
+}
