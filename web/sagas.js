@@ -26,7 +26,7 @@ const COLUMNS = [
 const HISTORY_COLUMNS = [timeColumn('Time', 'at'), ['What', 'what'], ['Step', 'step'], ['Who', 'actor'],
   ['Note', (row) => row.note || null]];
 
-const UNANSWERED = ['sent', 'asking', 'undecided', 'undoing', 'undo_failed'];
+const UNANSWERED = ['sent', 'running', 'asking', 'undecided', 'undoing', 'undo_failed'];
 const REPAIRS = [
   { verb: 'Retry', path: 'retry-step', states: UNANSWERED, text: 'Its command or compensation is sent again.' },
   { verb: 'Signal', path: 'signal', states: ['waiting'], text: 'The saga continues as if the signal had arrived.' },
@@ -65,6 +65,22 @@ function diagram(saga, graph) {
   return h('ol', { class: 'flow', tabindex: '0', 'aria-label': 'Steps' }, stages.map((boxes) => h('li', {}, boxes)));
 }
 
+const isCode = (saga) => saga.fingerprint === 'code';
+
+/** A saga that is written as code has no diagram in advance, so its steps appear as they begin. */
+function timeline(saga) {
+  const lastError = ({ step }) =>
+    saga.history.findLast((entry) => entry.step === step && entry.what.endsWith('error'))?.note;
+  const applies = (step, { path, states }) => !saga.finished_at && step.kind !== 'sleep' && states.includes(step.state)
+    && (step.kind !== 'children' || (step.state === 'undo_failed' && path === 'answer'));
+  const repairs = (step) =>
+    h('div', { class: 'toolbar' }, REPAIRS.filter((each) => applies(step, each)).map((each) => repairButton(saga, step, each)));
+  return table('Timeline', [timeColumn('Began', 'since'), ['Step', 'step'], ['Kind', 'kind'],
+    ['State', (step) => badge(step.state)], ['Attempts', 'attempts', 'end'],
+    ['Outcome', (step) => step.code ?? lastError(step)], ['Waits for', 'waits_for'], ['Repair', repairs]],
+  saga.steps, 'No step has begun yet.');
+}
+
 function facts(saga) {
   const rows = [
     ['State', stateOf(saga)],
@@ -86,12 +102,14 @@ function instanceView(id) {
     elements: [stack],
     async load() {
       const saga = await get(`sagas/${encodeURIComponent(id)}`);
-      if (graph?.version !== saga.version) graph = await get('sagas/graph', { name: saga.saga, version: saga.version });
+      if (!isCode(saga) && graph?.version !== saga.version) {
+        graph = await get('sagas/graph', { name: saga.saga, version: saga.version });
+      }
       return saga;
     },
     update: (overview, saga) => patch(stack,
       card([`${saga.saga} v${saga.version}`, saga.key && ` · ${saga.key}`], facts(saga)),
-      card('Steps', diagram(saga, graph)),
+      isCode(saga) ? card('Timeline', timeline(saga)) : card('Steps', diagram(saga, graph)),
       card('History', table('History', HISTORY_COLUMNS, [...saga.history].reverse(), 'Nothing has happened yet.'))),
   };
 }

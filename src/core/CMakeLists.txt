@@ -43,6 +43,7 @@ postrider_library(core
     saga_machine_inputs.cpp
     saga_machine_operators.cpp
     saga_process.hpp saga_process.cpp
+    code_saga.hpp code_saga.cpp
     schedule_plan.hpp schedule_plan.cpp
     send_ahead.hpp
     settle_draft.hpp settle_draft.cpp

@@ -4,6 +4,7 @@ postrider_library(saga
     barrier.hpp
     bench.cpp
     choreography.cpp
+    code_journal.hpp code_journal.cpp
     diagram.cpp
     flow_manifest.cpp
     local_publisher.cpp
@@ -18,6 +19,6 @@ postrider_library(saga
     saga_tables.hpp saga_tables.cpp
     sagas.cpp
   DEPENDS base values core
-  PRIVATE_DEPENDS store_common postrider_dep_fmt)
+  PRIVATE_DEPENDS store_common postrider_dep_fmt postrider_dep_json)
 
-postrider_embed_sql(saga FILES sql/barrier.sql sql/sagas.sql)
+postrider_embed_sql(saga FILES sql/barrier.sql sql/journal.sql sql/sagas.sql)

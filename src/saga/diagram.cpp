@@ -188,7 +188,7 @@ std::string to_dot(const SagaGraph& graph, const SagaProgress& progress) {
 std::string trace_to_mermaid(const SagaGraph& graph, std::span<const SagaHistoryEntry> history) {
   auto text = fmt::format("sequenceDiagram\n  participant saga as {}\n", graph.name);
   for (std::size_t i = 0; i < graph.steps.size(); ++i)
-    text += fmt::format("  participant s{} as {}\n", i, graph.steps[i].name);
+    text += fmt::format("  participant s{} as {}\n", i, mermaid_text(graph.steps[i].name));
   if (graph.process) text += "  participant s0 as services\n";
   for (const auto& entry : history)
     text += fmt::format("  {}\n", trace_line(graph, entry));

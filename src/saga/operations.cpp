@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/saga_decisions.hpp"
+#include "saga/code_journal.hpp"
 #include "saga/saga_tables.hpp"
 #include "values/name_check.hpp"
 #include "values/saga_json.hpp"
@@ -14,6 +15,8 @@ namespace {
 using saga_sql::as_integer;
 using saga_sql::as_text;
 using saga_sql::as_time;
+using saga_sql::CodeJournal;
+using saga_sql::is_code;
 using saga_sql::SagaTables;
 
 void mark_overdue(SagaInstance& instance, Timestamp now) {
@@ -23,10 +26,74 @@ void mark_overdue(SagaInstance& instance, Timestamp now) {
   }
 }
 
-/// Locks an instance, lets `edit` change it, and stores the change.
-Result<SagaDetail> modify(SagaTables tables, const std::string& id, DryRun dry_run,
+StepState state_of(const core::CodeStep& step) {
+  using enum StepState;
+  if (step.skipped) return skipped;
+  if (step.undo == "done") return undone;
+  if (step.undo == "started") return undoing;
+  if (step.undo == "failed" || step.undo == "unfinished") return undo_failed;
+  if (step.status == "started") return step.kind == "sleep" || step.kind == "wait" ? waiting : sent;
+  if (step.status == "unfinished") return undecided;
+  if (step.status == "ok") return ok;
+  return step.status == "refused" ? refused : unknown;
+}
+
+/// A saga that is written as code has no definition, so its graph is the steps that it has begun.
+SagaDetail detail_of(core::CodeSaga saga) {
+  SagaDetail detail{{}, std::move(saga.instance), {}};
+  detail.graph.name = detail.instance.saga;
+  detail.graph.version = detail.instance.version;
+  for (const auto& step : saga.steps) {
+    auto& shown = detail.graph.steps.emplace_back();
+    shown.name = step.name;
+    if (step.kind == "pivot") shown.kind = StepKind::pivot;
+    auto& progress = detail.instance.progress.steps.emplace_back();
+    progress.state = state_of(step);
+    const bool gave_up = step.undo == "failed" || (step.status == "failed" && step.undo.empty());
+    progress.attempts = std::max<std::int64_t>(step.attempts + (gave_up ? 0 : 1), 1);
+    progress.round = step.round;
+    progress.code = step.code;
+    progress.since = step.began_at;
+  }
+  return detail;
+}
+
+Result<SagaDetail> detail_of(SagaTables& tables, SagaInstance instance) {
+  if (is_code(instance)) {
+    auto saga = CodeJournal(tables).read(std::move(instance));
+    if (!saga) return saga.error();
+    return detail_of(std::move(saga).value());
+  }
+  auto graph = tables.graph_of(instance);
+  if (!graph) return graph.error();
+  return SagaDetail{std::move(graph).value(), std::move(instance), {}};
+}
+
+/// Requires: `instance` is locked, and is written as code.
+template <class Request>
+Result<SagaDetail> repair_code(SagaTables& tables, SagaInstance instance, const Request& request,
+                               DryRun dry_run) {
+  CodeJournal journal(tables);
+  auto saga = journal.read(std::move(instance));
+  if (!saga) return saga.error();
+  const auto now = tables.now();
+  if (!now) return now.error();
+  auto repair = core::repair(*saga, request, *now);
+  if (!repair) return repair.error();
+  if (dry_run == DryRun::no && !repair->change.history.empty()) {
+    if (auto saved = journal.save(*saga, *repair); !saved) return saved.error();
+  }
+  saga->instance = std::move(repair->change.instance);
+  if (const auto& step = repair->step)
+    *std::ranges::find(saga->steps, step->name, &core::CodeStep::name) = *step;
+  auto detail = detail_of(std::move(saga).value());
+  detail.history = std::move(repair->change.history);
+  return detail;
+}
+
+/// Lets `edit` change a locked instance, and stores the change.
+Result<SagaDetail> modify(SagaTables& tables, Result<SagaInstance> instance, DryRun dry_run,
                           const std::function<Result<void>(SagaGraph&, core::SagaChange&)>& edit) {
-  auto instance = tables.lock(id);
   if (!instance) return instance.error();
   auto graph = tables.graph_of(*instance);
   if (!graph) return graph.error();
@@ -68,22 +135,21 @@ Result<SagaDetail> SagaOperations::show(const SagaTransaction& transaction,
   SagaTables tables(transaction, *clock_);
   auto instance = tables.get(id);
   if (!instance) return instance.error();
-  auto graph = tables.graph_of(*instance);
-  if (!graph) return graph.error();
+  auto detail = detail_of(tables, std::move(instance).value());
+  if (!detail) return detail;
   const auto now = tables.now();
   if (!now) return now.error();
-  const auto last = instance->progress.history_size;
+  const auto last = detail->instance.progress.history_size;
   const auto rows =
       saga_sql::query(transaction.session(), "saga_history_get",
                       {{":id", id}, {":after", last - SagaDetail::most_history}, {":last", last}},
                       {integer, time, text, text, text, text});
   if (!rows) return rows.error();
 
-  SagaDetail detail{std::move(graph).value(), std::move(instance).value(), {}};
-  mark_overdue(detail.instance, *now);
+  mark_overdue(detail->instance, *now);
   for (const auto& row : *rows) {
-    detail.history.push_back({as_integer(row[0]), as_time(row[1]), as_text(row[2]), as_text(row[3]),
-                              as_text(row[4]), as_text(row[5])});
+    detail->history.push_back({as_integer(row[0]), as_time(row[1]), as_text(row[2]),
+                               as_text(row[3]), as_text(row[4]), as_text(row[5])});
   }
   return detail;
 }
@@ -99,6 +165,15 @@ Result<std::vector<SagaVersion>> SagaOperations::versions(
     if (!graph) return graph.error();
     found.push_back({std::move(graph).value(), as_integer(row[1]), as_integer(row[2])});
   }
+  using enum SqlType;
+  const auto as_code = saga_sql::query(transaction.session(), "journal_versions", {},
+                                       {text, integer, integer, integer});
+  if (!as_code) return as_code.error();
+  for (const auto& row : *as_code) {
+    auto& version = found.emplace_back(SagaVersion{{}, as_integer(row[2]), as_integer(row[3])});
+    version.graph.name = as_text(row[0]);
+    version.graph.version = as_integer(row[1]);
+  }
   return found;
 }
 
@@ -106,7 +181,11 @@ Result<SagaDetail> SagaOperations::intervene(const SagaTransaction& transaction,
                                              const std::string& id,
                                              const SagaIntervention& intervention,
                                              DryRun dry_run) const {
-  return modify({transaction, *clock_}, id, dry_run,
+  SagaTables tables(transaction, *clock_);
+  auto instance = tables.lock(id);
+  if (instance && is_code(*instance))
+    return repair_code(tables, std::move(instance).value(), intervention, dry_run);
+  return modify(tables, std::move(instance), dry_run,
                 [&](SagaGraph& graph, core::SagaChange& change) {
                   return core::SagaMachine(graph, change).intervene(intervention);
                 });
@@ -120,19 +199,26 @@ Result<void> SagaOperations::submit_reply(const SagaTransaction& transaction, co
   const auto event =
       reply_event({id, command_id.to_string(), saga_event_type(instance->saga, "reply")}, reply);
   if (auto checked = check(event); !checked) return checked;
-  return tables.emit(event);
+  if (!is_code(*instance)) return tables.emit(event);
+  const auto stored = CodeJournal(tables).store_reply(*instance, command_id.to_string(), reply);
+  return stored ? Result<void>() : stored.error();
 }
 
 Result<SagaDetail> SagaOperations::migrate(const SagaTransaction& transaction,
                                            const std::string& id, const SagaMigration& migration,
                                            DryRun dry_run) const {
   SagaTables tables(transaction, *clock_);
-  return modify(tables, id, dry_run, [&](SagaGraph& graph, core::SagaChange& change) {
-    auto moved = core::guarded([&] { return core::SagaMachine(graph, change).migrate(migration); });
-    graph = migration.to;
-    if (!moved || dry_run == DryRun::yes) return moved;
-    return tables.add_graph(graph, change.instance.fingerprint, to_json(graph));
-  });
+  auto instance = tables.lock(id);
+  if (instance && is_code(*instance))
+    return repair_code(tables, std::move(instance).value(), migration, dry_run);
+  return modify(
+      tables, std::move(instance), dry_run, [&](SagaGraph& graph, core::SagaChange& change) {
+        auto moved =
+            core::guarded([&] { return core::SagaMachine(graph, change).migrate(migration); });
+        graph = migration.to;
+        if (!moved || dry_run == DryRun::yes) return moved;
+        return tables.add_graph(graph, change.instance.fingerprint, to_json(graph));
+      });
 }
 
 Result<void> SagaOperations::lock(const SagaTransaction& transaction, const std::string& id,
@@ -159,7 +245,8 @@ Result<void> SagaOperations::lock(const SagaTransaction& transaction, const std:
     change.record("locked", "", resource);
     return {};
   };
-  if (const auto locked = modify({transaction, *clock_}, id, DryRun::no, take); !locked)
+  SagaTables tables(transaction, *clock_);
+  if (const auto locked = modify(tables, tables.lock(id), DryRun::no, take); !locked)
     return locked.error();
   return {};
 }
@@ -183,6 +270,11 @@ Result<std::int64_t> SagaOperations::purge(const SagaTransaction& transaction, m
   const auto expired =
       tables.instances("saga_expired", {{":before", *now - age}, {":limit", limit}});
   if (!expired) return expired.error();
+  if (expired->empty()) {
+    constexpr std::int64_t most_orphans = 1000;
+    if (auto done = CodeJournal(tables).delete_orphans(*now - age, most_orphans); !done)
+      return done.error();
+  }
   std::int64_t count = 0;
   for (const auto& instance : *expired) {
     const auto removed = tables.remove(instance);

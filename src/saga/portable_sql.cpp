@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::string_view instance_columns =
     "id, saga, version, fingerprint, saga_key, state, saga_data, progress, failure_code, "
-    "stuck_reason, row_version, started_at, updated_at, finished_at";
+    "stuck_reason, row_version, started_at, updated_at, finished_at, next_timer_at, parent_id";
 
 constexpr store::Placeholder instance_word{"{instance}", instance_columns, instance_columns,
                                            instance_columns};

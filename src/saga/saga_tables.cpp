@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "saga/code_journal.hpp"
 #include "values/name_check.hpp"
 #include "values/saga_json.hpp"
 
@@ -24,7 +25,7 @@ Result<SagaInstance> instance_of(const SqlRow& row) {
   auto progress = decode_progress(as_text(row[7]));
   if (!state || !progress) return unreadable(as_text(row[0]));
   const auto* const finished_at = std::get_if<Timestamp>(&row[13]);
-  return SagaInstance{
+  SagaInstance instance{
       .id = as_text(row[0]),
       .saga = as_text(row[1]),
       .version = as_integer(row[2]),
@@ -39,6 +40,8 @@ Result<SagaInstance> instance_of(const SqlRow& row) {
       .started_at = as_time(row[11]),
       .updated_at = as_time(row[12]),
       .finished_at = finished_at != nullptr ? std::optional(*finished_at) : std::nullopt};
+  if (is_code(instance)) complete_code_instance(instance, as_text(row[7]), row[14], row[15]);
+  return instance;
 }
 
 Parameters key_of(const SagaInstance& instance) {
@@ -86,9 +89,9 @@ Result<bool> SagaTables::claim_key(const SagaInstance& instance, bool reuse) {
 Result<std::vector<SagaInstance>> SagaTables::instances(std::string_view statement,
                                                         Parameters parameters) {
   using enum SqlType;
-  const auto rows = query(
-      session_, statement, std::move(parameters),
-      {text, text, integer, text, text, text, text, text, text, text, integer, time, time, time});
+  const auto rows = query(session_, statement, std::move(parameters),
+                          {text, text, integer, text, text, text, text, text, text, text, integer,
+                           time, time, time, time, text});
   if (!rows) return rows.error();
   std::vector<SagaInstance> found;
   for (const auto& row : *rows) {
@@ -144,6 +147,8 @@ Result<void> SagaTables::add_graph(const SagaGraph& graph, const std::string& pr
 }
 
 Result<SagaGraph> SagaTables::graph_of(const SagaInstance& instance) {
+  if (is_code(instance))
+    return invalid_value("a saga that is written as code does not allow this.");
   const auto rows = query(session_, "saga_definition_get", {{":fingerprint", instance.fingerprint}},
                           {SqlType::text});
   if (!rows) return rows.error();
@@ -159,6 +164,13 @@ Result<void> SagaTables::save(core::SagaChange& change) {
     if (auto released = release_resources(change.instance); !released) return released;
   }
   if (auto written = write_row(change.instance); !written) return written;
+  if (auto written = append_history(change); !written) return written;
+  if (change.events.empty()) return {};
+  add_trace_context(change);
+  return session_.add(change.events);
+}
+
+Result<void> SagaTables::append_history(const core::SagaChange& change) {
   for (const auto& entry : change.history) {
     auto written = execute(session_, "saga_history_insert",
                            {{":id", change.instance.id},
@@ -170,9 +182,7 @@ Result<void> SagaTables::save(core::SagaChange& change) {
                             {":actor", entry.actor}});
     if (!written) return written;
   }
-  if (change.events.empty()) return {};
-  add_trace_context(change);
-  return session_.add(change.events);
+  return {};
 }
 
 Result<void> SagaTables::release_resources(SagaInstance& instance) {

@@ -20,6 +20,8 @@ class SagaTables {
   SagaTables(const SagaTransaction& transaction, const Clock& clock)
       : session_(transaction.session()), clock_(clock) {}
 
+  [[nodiscard]] SqlSession& session() const { return session_; }
+  [[nodiscard]] const Clock& clock() const { return clock_; }
   Result<Timestamp> now();
 
   /// False when `saga` has seen this message before.
@@ -43,6 +45,7 @@ class SagaTables {
   /// Writes the instance, its history and its events. Errors: `conflict` when the row no longer has
   /// the version that was read.
   Result<void> save(core::SagaChange& change);
+  Result<void> append_history(const core::SagaChange& change);
   /// False when the row no longer has the version that was read.
   Result<bool> remove(const SagaInstance& instance);
 

@@ -14,6 +14,7 @@
 
 #include "base/mutex.hpp"
 #include "core/saga_decisions.hpp"
+#include "saga/code_journal.hpp"
 #include "saga/local_step.hpp"
 #include "saga/saga_tables.hpp"
 #include "values/name_check.hpp"
@@ -298,6 +299,10 @@ class Sagas::Impl {
   Result<SagaResult> deliver(SagaTables& tables, Result<SagaInstance> instance,
                              const SagaInput& input) {
     if (!instance) return instance.error();
+    if (saga_sql::is_code(*instance)) {
+      if (input.kind != SagaInputKind::reply) return SagaResult::ignored;
+      return saga_sql::CodeJournal(tables).store_reply(*instance, input.subject, input.content);
+    }
     const auto now = tables.now();
     if (!now) return now.error();
     const auto lookup = definition_of(*instance);

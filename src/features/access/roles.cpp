@@ -17,46 +17,48 @@ struct TableRights {
 
 // clang-format off
 constexpr TableRights rights_by_table[] = {
-    //                         writer  relay   worker  inbox   saga    monitor reader  operator
-    {"outbox_events",         {"si",   "SiuD", "Si",   "",     "i",    "s",    "S",    "SiUD"}},
-    {"outbox",                {"i",    "",     "",     "",     "",     "",     "",     ""}},
-    {"outbox_unrouted",       {"",     "S",    "",     "",     "",     "s",    "S",    "S"}},
-    {"outbox_routed_ranges",  {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
-    {"outbox_events_seq",     {"N",    "SN",   "N",    "",     "N",    "S",    "S",    "SN"}},
-    {"outbox_aggregates",     {"SIU",  "SIU",  "",     "",     "",     "",     "",     "SIU"}},
-    {"outbox_keys",           {"SI",   "SUD",  "",     "",     "",     "",     "S",    "SIUD"}},
-    {"outbox_deliveries",     {"",     "SIUD", "SU",   "",     "",     "S",    "S",    "SIUD"}},
-    {"outbox_partitions",     {"",     "SU",   "S",    "S",    "",     "S",    "S",    "SU"}},
-    {"outbox_routes",         {"",     "SI",   "",     "",     "",     "S",    "S",    "SID"}},
-    {"outbox_route_health",   {"",     "SIUD", "",     "",     "",     "S",    "S",    "S"}},
-    {"outbox_route_history",  {"",     "SID",  "",     "",     "",     "",     "S",    "S"}},
-    {"outbox_throttles",      {"",     "SIU",  "",     "",     "",     "S",    "S",    "SD"}},
-    {"outbox_targets",        {"",     "SIU",  "",     "",     "",     "",     "S",    "SD"}},
-    {"outbox_job_failures",   {"",     "SID",  "SID",  "",     "",     "S",    "S",    "SID"}},
-    {"outbox_excerpts",       {"",     "SID",  "SID",  "",     "",     "",     "S",    "SID"}},
-    {"outbox_workers",        {"",     "SUD",  "SIU",  "",     "",     "S",    "S",    "SUD"}},
-    {"outbox_queues",         {"",     "SU",   "SU",   "",     "",     "S",    "S",    "SIU"}},
-    {"outbox_schedules",      {"",     "SIU",  "",     "",     "",     "S",    "S",    "SIUD"}},
-    {"outbox_schedule_slots", {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
-    {"outbox_adoptions",      {"",     "SU",   "",     "",     "",     "S",    "S",    "SU"}},
-    {"outbox_adoption_skips", {"",     "SID",  "",     "",     "",     "S",    "S",    "SID"}},
-    {"outbox_replays",        {"",     "SU",   "",     "",     "",     "S",    "S",    "SIUD"}},
-    {"outbox_service_failures", {"",   "SID",  "SID",  "SID",  "",     "S",    "S",    "S"}},
-    {"outbox_housekeeping",   {"",     "SIUD", "SIUD", "SIUD", "",     "S",    "S",    "SD"}},
-    {"outbox_wal",            {"",     "SIU",  "",     "",     "",     "S",    "S",    "S"}},
-    {"inbox_receipts",        {"",     "SUD",  "",     "SI",   "SI",   "",     "S",    "SIUD"}},
-    {"inbox_messages",        {"",     "S",    "",     "SIUD", "",     "s",    "S",    "SUD"}},
-    {"inbox_parts",           {"",     "S",    "",     "SI",   "",     "",     "S",    "S"}},
-    {"inbox_receivers",       {"",     "S",    "",     "SIUD", "",     "S",    "S",    "SD"}},
-    {"inbox_versions",        {"",     "",     "",     "SIU",  "",     "",     "S",    "SIU"}},
-    {"saga_definitions",      {"",     "S",    "",     "",     "SI",   "",     "S",    "SI"}},
-    {"saga_instances",        {"",     "SUD",  "",     "",     "SIUD", "s",    "S",    "SIUD"}},
-    {"saga_keys",             {"",     "SD",   "",     "",     "SIUD", "",     "S",    "SIUD"}},
-    {"saga_history",          {"",     "SD",   "",     "",     "SID",  "",     "S",    "SID"}},
-    {"saga_locks",            {"",     "",     "",     "",     "SID",  "",     "S",    "SID"}},
-    {"saga_barrier",          {"",     "SD",   "",     "",     "SIU",  "",     "S",    "SD"}},
-    {"postrider_audit",       {"",     "I",    "",     "",     "",     "",     "S",    "SI"}},
-    {"postrider_schema",      {"",     "S",    "S",    "S",    "S",    "S",    "S",    "S"}},
+    //                         writer  relay   worker  inbox   saga    monitor reader  operator jobs
+    {"outbox_events",         {"si",   "SiuD", "Si",   "",     "i",    "s",    "S",    "SIUD",  "SIu"}},
+    {"outbox",                {"i",    "",     "",     "",     "",     "",     "",     "",      "i"}},
+    {"outbox_unrouted",       {"",     "S",    "",     "",     "",     "s",    "S",    "S",     ""}},
+    {"outbox_routed_ranges",  {"",     "SID",  "",     "",     "",     "S",    "S",    "SID",   ""}},
+    {"outbox_events_seq",     {"N",    "SN",   "N",    "",     "N",    "S",    "S",    "SN",    "N"}},
+    {"outbox_aggregates",     {"SIU",  "SIU",  "",     "",     "",     "",     "",     "SIU",   "SIU"}},
+    {"outbox_keys",           {"SI",   "SUD",  "",     "",     "",     "",     "S",    "SIUD",  "SI"}},
+    {"outbox_deliveries",     {"",     "SIUD", "SU",   "",     "",     "S",    "S",    "SIUD",  "SIU"}},
+    {"outbox_partitions",     {"",     "SU",   "S",    "S",    "",     "S",    "S",    "SU",    "S"}},
+    {"outbox_routes",         {"",     "SI",   "",     "",     "",     "S",    "S",    "SID",   ""}},
+    {"outbox_route_health",   {"",     "SIUD", "",     "",     "",     "S",    "S",    "S",     ""}},
+    {"outbox_route_history",  {"",     "SID",  "",     "",     "",     "",     "S",    "S",     ""}},
+    {"outbox_throttles",      {"",     "SIU",  "",     "",     "",     "S",    "S",    "SD",    ""}},
+    {"outbox_targets",        {"",     "SIU",  "",     "",     "",     "",     "S",    "SD",    ""}},
+    {"outbox_job_failures",   {"",     "SID",  "SID",  "",     "",     "S",    "S",    "SID",   "SID"}},
+    {"outbox_job_results",    {"",     "S",    "I",    "",     "",     "",     "S",    "SD",    "SI"}},
+    {"outbox_job_schedules",  {"",     "s",    "S",    "",     "",     "s",    "S",    "SIUD",  "SIUD"}},
+    {"outbox_excerpts",       {"",     "SID",  "SID",  "",     "",     "",     "S",    "SID",   "SID"}},
+    {"outbox_workers",        {"",     "SUD",  "SIU",  "",     "",     "S",    "S",    "SUD",   "SIU"}},
+    {"outbox_queues",         {"",     "SU",   "SU",   "",     "",     "S",    "S",    "SIU",   "SU"}},
+    {"outbox_schedules",      {"",     "SIU",  "",     "",     "",     "S",    "S",    "SIUD",  ""}},
+    {"outbox_schedule_slots", {"",     "SID",  "",     "",     "",     "S",    "S",    "SID",   ""}},
+    {"outbox_adoptions",      {"",     "SU",   "",     "",     "",     "S",    "S",    "SU",    ""}},
+    {"outbox_adoption_skips", {"",     "SID",  "",     "",     "",     "S",    "S",    "SID",   ""}},
+    {"outbox_replays",        {"",     "SU",   "",     "",     "",     "S",    "S",    "SIUD",  ""}},
+    {"outbox_service_failures", {"",   "SID",  "SID",  "SID",  "",     "S",    "S",    "S",     "SID"}},
+    {"outbox_housekeeping",   {"",     "SIUD", "SIUD", "SIUD", "",     "S",    "S",    "SD",    "SIUD"}},
+    {"outbox_wal",            {"",     "SIU",  "",     "",     "",     "S",    "S",    "S",     ""}},
+    {"inbox_receipts",        {"",     "SUD",  "",     "SI",   "SI",   "",     "S",    "SIUD",  "SI"}},
+    {"inbox_messages",        {"",     "S",    "",     "SIUD", "",     "s",    "S",    "SUD",   ""}},
+    {"inbox_parts",           {"",     "S",    "",     "SI",   "",     "",     "S",    "S",     ""}},
+    {"inbox_receivers",       {"",     "S",    "",     "SIUD", "",     "S",    "S",    "SD",    ""}},
+    {"inbox_versions",        {"",     "",     "",     "SIU",  "",     "",     "S",    "SIU",   ""}},
+    {"saga_definitions",      {"",     "S",    "",     "",     "SI",   "",     "S",    "SI",    ""}},
+    {"saga_instances",        {"",     "SUD",  "",     "",     "SIUD", "s",    "S",    "SIUD",  ""}},
+    {"saga_keys",             {"",     "SD",   "",     "",     "SIUD", "",     "S",    "SIUD",  ""}},
+    {"saga_history",          {"",     "SD",   "",     "",     "SID",  "",     "S",    "SID",   ""}},
+    {"saga_locks",            {"",     "",     "",     "",     "SID",  "",     "S",    "SID",   ""}},
+    {"saga_barrier",          {"",     "SD",   "",     "",     "SIU",  "",     "S",    "SIUD",  ""}},
+    {"postrider_audit",       {"",     "I",    "",     "",     "",     "",     "S",    "SI",    ""}},
+    {"postrider_schema",      {"",     "S",    "S",    "S",    "S",    "S",    "S",    "S",     "S"}},
 };
 // clang-format on
 
@@ -79,6 +81,9 @@ std::vector<std::string> columns_of(char letter, std::string_view table) {
   switch (letter) {
     case 's':
       if (table == "saga_instances") return {"saga", "state", "stuck_reason", "next_timer_at"};
+      if (table == "outbox_job_schedules")
+        return {"name",           "cron",      "time_zone",    "job",         "queue",  "next_at",
+                "declared_until", "paused_at", "last_slot_at", "last_job_id", "problem"};
       if (table == "inbox_messages")
         return {"id",           "consumer",     "source",     "status",
                 "failure_code", "available_at", "received_at"};
@@ -110,8 +115,13 @@ Rights rights_needed(std::string_view role, SqlDialect dialect) {
     }
   }
   // These servers cannot refuse a handler's commit, so a client marks its receipt as unfinished.
-  if (role == "inbox" && dialect == SqlDialect::mariadb)
+  if ((role == "inbox" || role == "jobs") && dialect == SqlDialect::mariadb)
     rights.insert({"inbox_receipts", "UPDATE", "content_hash"});
+  // A client removes the rows of a write that has stopped halfway.
+  if (role == "jobs" && dialect == SqlDialect::mariadb) {
+    for (const auto* table : {"outbox_events", "outbox_keys"})
+      rights.insert({table, "DELETE", ""});
+  }
   return rights;
 }
 
@@ -123,7 +133,7 @@ Rights rights_needed_on_mysql(std::string_view role) {
       rights.insert({"outbox_aggregates", privilege_of(letter), ""});
   }
   // Jobs are fetched under the lock of a row of this table, and FOR UPDATE needs the privilege.
-  if (role == "relay" || role == "worker")
+  if (role == "relay" || role == "worker" || role == "jobs")
     rights.insert({"postrider_schema", "UPDATE", "applied_at"});
   return rights;
 }

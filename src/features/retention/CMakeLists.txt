@@ -8,4 +8,5 @@ postrider_feature(retention
     purge.cpp
     purge_failures.cpp
     purger.hpp
+    saga_erasure.hpp saga_erasure.cpp
   SQL sql/retention.sql)

@@ -44,11 +44,16 @@ void add_erase(Command app) {
       "Without --yes, the events are only counted. The exit code is 75 if some of the selected\n"
       "events are not finished yet.");
   erase.runs(run_erase).post("/api/v1/erase", Role::administer,
-                             {"aggregate", "older_than", "discard_dead", "yes", "reason"});
+                             {"aggregate", "saga", "older_than", "discard_dead", "yes", "reason"});
   auto& chosen = app.flags<EraseOptions>();
-  erase.option("--aggregate", "TYPE/ID", chosen.aggregate, "Select the events of this aggregate");
-  erase.option("--older-than", "DURATION", chosen.older_than,
-               "Select the events that are older than this");
+  const auto aggregate = erase.option("--aggregate", "TYPE/ID", chosen.aggregate,
+                                      "Select the events of this aggregate");
+  const auto age = erase.option("--older-than", "DURATION", chosen.older_than,
+                                "Select the events and sagas that are older than this");
+  erase
+      .option("--saga", "NAME/KEY", chosen.saga,
+              "Select a saga that is written as code, with its children and events")
+      .excludes({aggregate, age});
   erase.flag("--discard-dead", chosen.discard_dead,
              "Discard the dead letters of these events first");
   erase.flag("--yes", chosen.yes, "Erase the data; this cannot be undone");

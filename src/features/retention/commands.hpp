@@ -25,6 +25,7 @@ struct PurgeOptions {
 
 struct EraseOptions {
   std::optional<std::string> aggregate;
+  std::optional<std::string> saga;
   std::optional<std::string> older_than;
   bool discard_dead = false;
   bool yes = false;

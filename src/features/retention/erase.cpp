@@ -6,6 +6,7 @@
 #include "cli/table.hpp"
 #include "features/retention/commands.hpp"
 #include "features/retention/erasure.hpp"
+#include "features/retention/saga_erasure.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -33,16 +34,28 @@ class EraseRun {
     if (options.yes) who_ = Operator{operator_name(options.operator_name), options.reason};
   }
 
-  ExitCode run(const maintenance::ErasureFilter& filter) {
-    const auto swept = sweep(filter);
+  ExitCode run(maintenance::ErasureFilter filter) {
+    auto swept = erase_sagas(filter);
+    if (swept) swept = sweep(filter);
     console_.end_progress();
     console_.print(summary());
     if (!swept) return console_.fail("erase", swept.error());
     if (!who_) console_.note("Nothing was changed. Add --yes to erase.\n");
-    return who_ && unfinished_ > 0 ? ExitCode::temporary : ExitCode::ok;
+    return who_ && unfinished_ + sagas_.unfinished > 0 ? ExitCode::temporary : ExitCode::ok;
   }
 
  private:
+  /// For one saga, also narrows `filter` to its events.
+  Result<void> erase_sagas(maintenance::ErasureFilter& filter) {
+    if (filter.aggregate) return {};
+    auto done = filter.older_than ? erase_old_sagas(session_, *filter.older_than, who_)
+                                  : erase_saga(session_, options_.saga.value_or(""), who_);
+    if (!done) return done.error();
+    sagas_ = std::move(done).value();
+    if (options_.saga) filter.saga_ids = sagas_.finished;
+    return {};
+  }
+
   Result<void> sweep(const maintenance::ErasureFilter& filter) {
     const auto database = session_.backend().saga_store();
     FairTurns turns(system_clock());
@@ -74,6 +87,11 @@ class EraseRun {
 
   [[nodiscard]] std::string summary() const {
     auto text = fmt::format("{} {}erased.\n", counted(erased_, "event"), who_ ? "" : "would be ");
+    if (options_.saga || sagas_.erased > 0)
+      text +=
+          fmt::format("{} {}erased.\n", counted(sagas_.erased, "saga"), who_ ? "" : "would be ");
+    if (sagas_.unfinished > 0)
+      text += fmt::format("{} not finished.\n", counted(sagas_.unfinished, "saga"));
     if (unfinished_ == 0) return text;
     return text + fmt::format("{} not finished, with {}.\n", counted(unfinished_, "event"),
                               counted(dead_letters_, "dead letter"));
@@ -83,6 +101,7 @@ class EraseRun {
   const Session& session_;
   Console& console_;
   std::optional<Operator> who_;  // nothing: a dry run
+  SagaErasure sagas_;
   std::int64_t erased_ = 0;
   std::int64_t unfinished_ = 0;
   std::int64_t dead_letters_ = 0;
@@ -92,7 +111,7 @@ class EraseRun {
 
 ExitCode run_erase(const Call<EraseOptions>& options, Console& console) {
   const auto filter = erasure_filter(options.flags);
-  if (!filter || (!filter->aggregate && !filter->older_than)) {
+  if (!filter || (!filter->aggregate && !filter->older_than && !options.flags.saga)) {
     console.complain("erase", filter
                                   ? "no events are selected. Specify --aggregate or --older-than."
                                   : filter.error().message);

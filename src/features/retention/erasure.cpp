@@ -3,8 +3,10 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "features/common/statements.hpp"
+#include "features/common/tables.hpp"
 #include "features/excerpts/excerpts.hpp"
 
 namespace postrider::maintenance {
@@ -20,15 +22,24 @@ struct Candidates {
   std::vector<DeliveryId> dead_letters;
 };
 
+bool names_one_of(const std::set<std::string>& saga_ids, const std::string& headers) {
+  const auto parsed = nlohmann::json::parse(headers, nullptr, false);
+  const auto id = parsed.find("saga-id");
+  return id != parsed.end() && id->is_string() && saga_ids.contains(id->get<std::string>());
+}
+
 Result<Candidates> find_candidates(SqlSession& session, const ErasureFilter& filter, Seq after,
                                    Seq last) {
   auto selection = erasure_selection(session, filter, after, last);
   if (!selection) return selection.error();
-  const auto found = run(session, "erasure_candidates", std::move(selection).value(),
-                         {SqlType::integer, SqlType::time, SqlType::text, SqlType::text});
+  selection->push_back({":with_headers", std::int64_t{filter.saga_ids ? 1 : 0}});
+  const auto found =
+      run(session, "erasure_candidates", std::move(selection).value(),
+          {SqlType::integer, SqlType::time, SqlType::text, SqlType::text, SqlType::text});
   if (!found) return found.error();
   Candidates candidates;
   for (const auto& row : found->rows) {
+    if (filter.saga_ids && !names_one_of(*filter.saga_ids, text_of(row[4]))) continue;
     const auto status = text_of(row[2]);
     const bool finished = nullable<Timestamp>(row[1]) && status.empty();
     (finished ? candidates.finished : candidates.unfinished).insert(std::get<std::int64_t>(row[0]));
@@ -40,9 +51,6 @@ Result<Candidates> find_candidates(SqlSession& session, const ErasureFilter& fil
 
 Result<void> clear_content(SqlSession& session, const std::set<std::int64_t>& seqs,
                            const ErasureFilter& filter, const Operator& who) {
-  if (session.dialect() == SqlDialect::sqlite) {
-    if (auto set = run(session, "overwrite_freed_pages"); !set) return set.error();
-  }
   for (const auto seq : seqs) {
     for (const auto* statement : {"erasure_clear_event", "erasure_clear_checkpoints"}) {
       if (auto done = run(session, statement, {{":seq", seq}}); !done) return done.error();
@@ -52,6 +60,21 @@ Result<void> clear_content(SqlSession& session, const std::set<std::int64_t>& se
   return write_audit(session, who, "erase",
                      aggregate ? fmt::format("{}/{}", aggregate->type, aggregate->id) : "events",
                      fmt::format("{} events", seqs.size()));
+}
+
+Result<void> delete_results(SqlSession& session, const ErasureFilter& filter, Seq after, Seq last) {
+  auto found = run(session, "has_job_results_and_schedules", {}, {SqlType::integer});
+  if (found && !found->rows.empty()) {
+    auto selection = erasure_selection(session, filter, after, last);
+    if (!selection) return selection.error();
+    found = run(session, "erasure_results", std::move(selection).value(), {SqlType::text});
+  }
+  if (!found) return found.error();
+  for (const auto& row : found->rows) {
+    const auto done = inspect::execute(session, "erasure_delete_result", {{":id", row[0]}});
+    if (!done) return done.error();
+  }
+  return {};
 }
 
 }  // namespace
@@ -76,6 +99,7 @@ Result<ErasureSlice> erase_slice(SagaStore& database, const ErasureFilter& filte
     return Error{ErrorCode::invalid_argument, Disposition::reject,
                  "the aggregate's id is empty. Write TYPE/ID, such as order/1.", "erase", ""};
   }
+  std::set<std::int64_t> cleared;
   const auto work = [&](SqlSession& session) -> Result<ErasureSlice> {
     const auto end =
         run(session, "erasure_slice_end",
@@ -85,6 +109,14 @@ Result<ErasureSlice> erase_slice(SagaStore& database, const ErasureFilter& filte
     if (!last) return ErasureSlice{};
     const auto found = find_candidates(session, filter, after, Seq(*last));
     if (!found) return found.error();
+    cleared = found->finished;
+    if (who && session.dialect() == SqlDialect::sqlite) {
+      if (auto set = run(session, "overwrite_freed_pages"); !set) return set.error();
+    }
+    if (who) {
+      if (auto done = delete_results(session, filter, after, Seq(*last)); !done)
+        return done.error();
+    }
     if (who && !found->finished.empty()) {
       if (auto done = clear_content(session, found->finished, filter, *who); !done)
         return done.error();
@@ -94,6 +126,13 @@ Result<ErasureSlice> erase_slice(SagaStore& database, const ErasureFilter& filte
   };
   auto slice = in_transaction<ErasureSlice>(database, deadline, work);
   if (!slice || !who) return slice;
+  if (filter.saga_ids && slice->last) {
+    for (const auto seq : cleared) {
+      if (auto done = erase_excerpts(database, filter, Seq(seq - 1), Seq(seq), deadline); !done)
+        return done.error();
+    }
+    return slice;
+  }
   // Nobody can tell whose event an orphaned excerpt quotes, so all of them go at the end.
   const auto erased = slice->last ? erase_excerpts(database, filter, after, *slice->last, deadline)
                                   : delete_orphaned_excerpts(database, deadline);

@@ -5,6 +5,8 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include <postrider/operations.hpp>
@@ -16,6 +18,7 @@ namespace postrider::maintenance {
 struct ErasureFilter {
   std::optional<Aggregate> aggregate;
   std::optional<milliseconds> older_than;  ///< since the event was written, by the database's clock
+  std::optional<std::set<std::string>> saga_ids = {};  ///< values of the header `saga-id`
 };
 
 struct ErasureSlice {

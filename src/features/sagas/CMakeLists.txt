@@ -2,6 +2,7 @@
 postrider_feature(sagas
   SOURCES
     backlog.cpp
+    code_steps.hpp code_steps.cpp
     commands.hpp commands.cpp
     saga.hpp saga.cpp
     saga_flow.cpp

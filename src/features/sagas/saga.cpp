@@ -14,6 +14,7 @@
 #include "features/common/time_window.hpp"
 #include "features/sagas/commands.hpp"
 #include "features/sagas/saga_view.hpp"
+#include "saga/code_journal.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -43,13 +44,15 @@ Result<SagaGraph> pick_graph(const Result<std::vector<Candidate>>& candidates,
   const SagaGraph* best = nullptr;
   for (const auto& candidate : *candidates) {
     const auto& graph = candidate.graph;
+    if (graph.steps.empty() && !graph.process) continue;  // It is written as code.
     if (graph.name != name || (version != 0 && graph.version != version)) continue;
     if (best == nullptr || graph.version > best->version) best = &graph;
   }
   if (best != nullptr) return *best;
   return Error{ErrorCode::not_found, Disposition::reject,
                "there is no such saga definition. The database stores only definitions that have "
-               "started an instance (see `postrider saga versions`). Use --file for any other.",
+               "started an instance (see `postrider saga versions`). Use --file for any other. A "
+               "saga that is written as code has none; `postrider saga show` draws its steps.",
                "saga", ""};
 }
 
@@ -70,10 +73,8 @@ class SagaCommand {
       return render(&SagaView::versions, operations_.versions(transaction));
     if (name_ == "saga locks")
       return render(&SagaView::locks, operations_.locks(transaction, options_.limit));
-    if (name_ == "saga show")
-      return render(&SagaView::show, operations_.show(transaction, options_.id));
-    if (name_ == "saga trace")
-      return render(&SagaView::trace, operations_.show(transaction, options_.id));
+    if (name_ == "saga show") return show(&SagaView::show, transaction);
+    if (name_ == "saga trace") return show(&SagaView::trace, transaction);
     if (name_ == "saga graph") return render(&SagaView::graph, graph(transaction, options_.saga));
     if (name_ == "saga reply") return reply(transaction);
     if (name_ == "saga migrate") return render(&SagaView::change, migrate(transaction));
@@ -89,6 +90,16 @@ class SagaCommand {
   Result<std::string> render(View view, const Result<T>& result) const {
     if (!result) return result.error();
     return (view_.*view)(*result);
+  }
+
+  template <class View>
+  Result<std::string> show(View view, const SagaTransaction& transaction) const {
+    const auto detail = operations_.show(transaction, options_.id);
+    if (!detail || !saga_sql::is_code(detail->instance)) return render(view, detail);
+    saga_sql::SagaTables tables(transaction, system_clock());
+    const auto code = saga_sql::CodeJournal(tables).read(detail->instance);
+    if (!code) return code.error();
+    return (SagaView{options_, view_.console, &*code}.*view)(*detail);
   }
 
   [[nodiscard]] SagaFilter filter() const {
@@ -123,7 +134,10 @@ class SagaCommand {
   Result<SagaDetail> migrate(const SagaTransaction& transaction) const {
     auto current = operations_.show(transaction, options_.id);
     if (!current) return current;
-    const auto to = graph(transaction, current->instance.saga);
+    current->graph.version = options_.version;
+    const auto to = saga_sql::is_code(current->instance)
+                        ? Result<SagaGraph>(current->graph)
+                        : graph(transaction, current->instance.saga);
     if (!to) return to.error();
     return operations_.migrate(
         transaction, options_.id,

@@ -13,6 +13,7 @@
 
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
+#include "features/sagas/code_steps.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -107,7 +108,17 @@ Json process_state_json(const SagaDetail& saga) {
           {"waits_for", or_null(fmt::format("{}", fmt::join(awaited, " or ")))}};
 }
 
-Json steps_json(const SagaDetail& saga) {
+/// Adds what the journal knows about a step, and a graph cannot say.
+void add_journal(Json& shown, const core::CodeSaga& code) {
+  const auto step =
+      std::ranges::find(code.steps, shown["step"].get<std::string>(), &core::CodeStep::name);
+  if (step == code.steps.end()) return;
+  shown["kind"] = step->kind;
+  if (const auto state = own_state_of(*step); !state.empty()) shown["state"] = state;
+  shown["waits_for"] = code.instance.finished_at ? Json() : or_null(awaited_at(code, *step));
+}
+
+Json steps_json(const SagaDetail& saga, const core::CodeSaga* code) {
   auto steps = Json::array();
   if (saga.graph.process && saga.instance.progress.process)
     steps.push_back(process_state_json(saga));
@@ -122,6 +133,8 @@ Json steps_json(const SagaDetail& saga) {
          {"code", or_null(progress.code)},
          {"since", json_if(progress.since)},
          {"waits_for", saga.instance.finished_at ? Json() : or_null(waits_for(step, progress))}});
+    if (saga.instance.fingerprint == core::code_fingerprint) steps.back()["waits_for"] = nullptr;
+    if (code != nullptr) add_journal(steps.back(), *code);
   }
   return steps;
 }
@@ -138,7 +151,7 @@ Json history_json(const SagaDetail& saga) {
   return history;
 }
 
-Json detail_json(const SagaDetail& saga, bool with_data) {
+Json detail_json(const SagaDetail& saga, const core::CodeSaga* code, bool with_data) {
   auto json = instance_json(saga.instance);
   json["fingerprint"] = saga.instance.fingerprint;
   const auto& progress = saga.instance.progress;
@@ -149,15 +162,15 @@ Json detail_json(const SagaDetail& saga, bool with_data) {
   json["next_timer_step"] = timer ? or_null(timer->step) : Json();
   json["next_timer_at"] = timer ? json_if(timer->due_at) : Json();
   if (with_data) json["saga_data"] = Json::parse(saga.instance.saga_data, nullptr, false);
-  json["steps"] = steps_json(saga);
+  json["steps"] = steps_json(saga, code);
   json["history"] = history_json(saga);
   return json;
 }
 
 /// The history, followed by what the saga waits for now.
-std::vector<SagaHistoryEntry> with_outlook(const SagaDetail& saga) {
+std::vector<SagaHistoryEntry> with_outlook(const SagaDetail& saga, const core::CodeSaga* code) {
   auto entries = saga.history;
-  for (const auto& step : steps_json(saga)) {
+  for (const auto& step : steps_json(saga, code)) {
     if (step["waits_for"].is_null()) continue;
     entries.push_back({0,
                        {},
@@ -220,9 +233,10 @@ std::string SagaView::list(const std::vector<SagaInstance>& instances) const {
 std::string SagaView::versions(const std::vector<SagaVersion>& found) const {
   auto rows = Json::array();
   for (const auto& each : found) {
+    const bool is_code = each.graph.steps.empty() && !each.graph.process;
     rows.push_back({{"saga", each.graph.name},
                     {"version", each.graph.version},
-                    {"fingerprint", fingerprint(each.graph)},
+                    {"fingerprint", is_code ? "code" : fingerprint(each.graph)},
                     {"live", each.live},
                     {"finished", each.finished}});
   }
@@ -238,9 +252,11 @@ std::string SagaView::locks(const std::vector<SagaLock>& found) const {
 }
 
 std::string SagaView::show(const SagaDetail& saga) const {
+  if (code != nullptr && (options.format == "mermaid" || options.format == "dot"))
+    return draw_steps(*code, options.format == "dot");
   if (options.format == "mermaid") return to_mermaid(saga.graph, saga.instance.progress);
   if (options.format == "dot") return to_dot(saga.graph, saga.instance.progress);
-  auto json = detail_json(saga, options.with_data);
+  auto json = detail_json(saga, code, options.with_data);
   // The JSON library rounds long numbers. Data that it would change is shown as it is stored.
   const auto& stored = saga.instance.saga_data;
   const bool verbatim =
@@ -267,14 +283,14 @@ std::string SagaView::show(const SagaDetail& saga) const {
       "\n{}\n{}",
       table_of(json["steps"], {"step", "state", "attempts", "code", "since", "waits_for"}, console),
       table_of(json["history"], {"at", "what", "step", "actor", "note"}, console));
-  if (!saga.instance.stuck_reason.empty())
-    text += fmt::format("\n{}\n", remedy(saga.instance.stuck_reason));
+  if (const auto& reason = saga.instance.stuck_reason; !reason.empty())
+    text += fmt::format("\n{}\n", code != nullptr ? code_remedy(reason) : remedy(reason));
   return text;
 }
 
 std::string SagaView::trace(const SagaDetail& saga) const {
   return options.format == "json" ? printed(history_json(saga))
-                                  : trace_to_mermaid(saga.graph, with_outlook(saga));
+                                  : trace_to_mermaid(saga.graph, with_outlook(saga, code));
 }
 
 std::string SagaView::graph(const SagaGraph& definition) const {
@@ -296,12 +312,17 @@ std::string SagaView::findings(const std::vector<FlowFinding>& found) const {
 
 std::string SagaView::change(const SagaDetail& saga) const {
   if (options.format == "json") {
-    auto json = detail_json(saga, false);
+    auto json = detail_json(saga, code, false);
     json["dry_run"] = options.dry_run;
     return printed(json);
   }
   const auto state = to_string(saga.instance.state);
   if (saga.history.empty()) return fmt::format("Nothing to do: the saga is already {}.\n", state);
+  if (saga.instance.fingerprint == core::code_fingerprint &&
+      saga.instance.state != SagaState::abandoned) {
+    return options.dry_run ? "Dry run: the saga allows this. Nothing was changed.\n"
+                           : "Recorded. A worker continues the saga from there.\n";
+  }
   if (options.dry_run)
     return fmt::format("Dry run: the saga's state would be {}. Nothing was changed.\n", state);
   return fmt::format("Recorded. The saga's state is {}{}.\n", state,

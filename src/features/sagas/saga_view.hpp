@@ -9,14 +9,16 @@
 #include <postrider/saga/operations.hpp>
 
 #include "cli/console.hpp"
+#include "core/code_saga.hpp"
 #include "features/sagas/commands.hpp"
 
 namespace postrider::cli {
 
-/// Ownership: borrows both.
+/// Ownership: borrows all.
 struct SagaView {
   const SagaOptions& options;
   const Console& console;
+  const core::CodeSaga* code = nullptr;  ///< the journal, if the saga shown is written as code
 
   [[nodiscard]] std::string list(const std::vector<SagaInstance>& instances) const;
   [[nodiscard]] std::string versions(const std::vector<SagaVersion>& found) const;

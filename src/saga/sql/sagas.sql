@@ -120,10 +120,12 @@ ORDER BY started_at DESC, id DESC
 LIMIT :limit;
 
 -- name: saga_expired
--- A parent may still undo its finished child. Index: saga_instances_finished_idx.
+-- A parent may still undo its finished child, and a late undo that has failed needs an operator.
+-- Index: saga_instances_finished_idx.
 SELECT {instance}
 FROM {schema}{prefix}saga_instances AS i
 WHERE finished_at <= :before
+  AND stuck_reason <> 'late_undo_failed'
   AND NOT EXISTS (SELECT 1 FROM {schema}{prefix}saga_instances AS p WHERE p.id = i.parent_id)
 ORDER BY finished_at
 LIMIT :limit;

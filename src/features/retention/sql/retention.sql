@@ -18,7 +18,8 @@ FROM (
 -- name: erasure_candidates
 -- The selected events of a slice that still have content, each with what keeps it from being
 -- finished. Primary key; per event the index on (event_seq, route, generation).
-SELECT e.seq, {routed_at}, d.status, CAST(d.id AS CHAR(36))
+SELECT e.seq, {routed_at}, d.status, CAST(d.id AS CHAR(36)),
+  CASE WHEN CAST(:with_headers AS {integer}) = 1 THEN e.headers END
 FROM {schema}{prefix}outbox_events AS e
   LEFT JOIN {schema}{prefix}outbox_deliveries AS d
     ON d.event_seq = e.seq
@@ -43,6 +44,23 @@ UPDATE {schema}{prefix}outbox_deliveries
 SET checkpoint = NULL
 WHERE event_seq = :seq
   AND checkpoint IS NOT NULL;
+
+-- name: erasure_results
+-- The jobs of a slice's selected events that have a result, also if the event has no content.
+-- Primary keys; per event the index on (event_seq, route, generation).
+SELECT CAST(r.delivery_id AS CHAR(36))
+FROM {schema}{prefix}outbox_events AS e
+  INNER JOIN {schema}{prefix}outbox_deliveries AS d ON d.event_seq = e.seq
+  INNER JOIN {schema}{prefix}outbox_job_results AS r ON r.delivery_id = d.id
+WHERE e.seq > :after
+  AND e.seq <= :last
+  AND e.created_at <= :before
+  AND (:aggregate_id = '' OR (e.aggregate_type = :aggregate_type AND e.aggregate_id = :aggregate_id));
+
+-- name: erasure_delete_result
+-- Primary key.
+DELETE FROM {schema}{prefix}outbox_job_results
+WHERE delivery_id = {id};
 
 -- name: archive_slice
 -- The next events, each with the number of deliveries that keep it. Primary key; per event the

@@ -1,0 +1,75 @@
+#include "features/sagas/code_steps.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "saga/picture.hpp"
+
+namespace postrider::cli {
+
+std::string_view own_state_of(const core::CodeStep& step) {
+  if (step.skipped || (!step.undo.empty() && step.undo != "due")) return {};
+  if (step.status == "failed" || step.status == "cancelled") return step.status;
+  const bool runs = step.kind == "transaction" || step.kind == "step" || step.kind == "children";
+  return step.status == "started" && runs ? "running" : "";
+}
+
+std::string awaited_at(const core::CodeSaga& saga, const core::CodeStep& step) {
+  if (step.status == "unfinished" || step.undo == "unfinished" || step.undo == "failed")
+    return "an operator";
+  const auto& wait = saga.wait;
+  if (!wait || wait->step != step.name) return {};
+  if (wait->what == "signal") return fmt::format("signal {}", fmt::join(wait->signals, " or "));
+  if (wait->what == "sleep") return "the end of its sleep";
+  if (wait->what == "children") return wait->undo ? "the undo of its children" : "its children";
+  if (wait->what == "reply") return wait->undo ? "a reply to its undo" : "a reply";
+  return wait->undo ? "a retry of its undo" : "a retry";
+}
+
+std::string_view code_remedy(std::string_view stuck_reason) {
+  if (stuck_reason == "undo_failed")
+    return "Fix the cause and use `saga retry-step`, or undo the step by hand and use `saga "
+           "skip-step`.";
+  if (stuck_reason == "late_undo_failed")
+    return "A step took effect after it had been undone. Undo it by hand, and use `saga resume`.";
+  if (stuck_reason == "unknown_version")
+    return "Run a worker that has this version of the saga. It then continues automatically.";
+  if (stuck_reason == "definition_changed")
+    return "The function no longer fits the step that the history names. Deploy a fix, and the "
+           "saga continues automatically. To drop the step and its undo, use `saga skip-step`.";
+  if (stuck_reason == "handler_failed")
+    return "The function fails outside of its steps; see the worker's log. Deploy a fix, and the "
+           "saga continues automatically.";
+  if (stuck_reason == "refused_after_pivot")
+    return "The saga can only go forward. Handle the refusal in the function, or use `saga "
+           "retry-step` or `saga skip-step`.";
+  if (stuck_reason == "invalid_result" || stuck_reason == "limit_exceeded")
+    return "Change the function as the history says, and then use `saga resume`.";
+  if (stuck_reason == "partly_committed")
+    return "A step committed in the middle of its work. Check its changes, and then use `saga "
+           "answer` or `saga retry-step`.";
+  if (stuck_reason == "journal_damaged")
+    return "Rows of its journal are missing. Restore them from a backup, and use `saga resume`.";
+  if (stuck_reason == "timer_overdue")
+    return "Check that a worker has this saga and serves its queue. `saga resume` replaces a job "
+           "that was cancelled or has failed.";
+  return "A step after the pivot keeps failing. Check the service that it calls.";
+}
+
+std::string draw_steps(const core::CodeSaga& saga, bool as_dot) {
+  const auto& instance = saga.instance;
+  Picture picture{{{"started", fmt::format("{} v{}", instance.saga, instance.version)}}, {}};
+  const auto append = [&](std::string label) {
+    const auto id = fmt::format("s{}", picture.edges.size());
+    picture.edges.push_back({picture.nodes.back().id, id});
+    picture.nodes.push_back({id, std::move(label)});
+  };
+  for (const auto& step : saga.steps) {
+    const bool in_undo = !step.undo.empty() && step.undo != "due";
+    append(fmt::format("{} ({})", step.name, in_undo ? "undo " + step.undo : step.status));
+  }
+  if (instance.finished_at) append(std::string(to_string(instance.state)));
+  return as_dot ? picture.dot("saga") : picture.mermaid();
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,295 @@
+#include "saga/code_journal.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include <nlohmann/json.hpp>
+
+namespace postrider::saga_sql {
+namespace {
+
+using JournalJson = nlohmann::ordered_json;
+
+constexpr std::string_view step_row_prefix = "local/step/";
+
+/// An empty object stands for text that is no object.
+JournalJson object_in(const std::string& text) {
+  auto json = JournalJson::parse(text, nullptr, false);
+  return json.is_object() ? json : JournalJson::object();
+}
+
+std::string text_from(const JournalJson& json) {
+  return json.dump(-1, ' ', false, JournalJson::error_handler_t::replace);
+}
+
+const JournalJson& member_of(const JournalJson& object, const char* name) {
+  static const JournalJson absent;
+  const auto found = object.find(name);
+  return found == object.end() ? absent : *found;
+}
+
+std::string text_member(const JournalJson& object, const char* name) {
+  const auto& value = member_of(object, name);
+  return value.is_string() ? value.get<std::string>() : std::string();
+}
+
+std::int64_t number_member(const JournalJson& object, const char* name) {
+  const auto& value = member_of(object, name);
+  return value.is_number_integer() ? value.get<std::int64_t>() : 0;
+}
+
+std::optional<core::CodeWait> wait_in(const JournalJson& progress) {
+  const auto& wait = member_of(progress, "wait");
+  if (!wait.is_object()) return std::nullopt;
+  core::CodeWait found{
+      text_member(wait, "step"), text_member(wait, "for"), member_of(wait, "undo") == true, {}};
+  for (const auto& signal : member_of(wait, "signals")) {
+    if (signal.is_string()) found.signals.push_back(signal.get<std::string>());
+  }
+  return found;
+}
+
+core::CodeStep step_in(const SqlRow& row) {
+  const auto entry = object_in(as_text(row[1]));
+  return {.name = as_text(row[0]).substr(step_row_prefix.size()),
+          .position = number_member(entry, "n"),
+          .kind = text_member(entry, "kind"),
+          .status = text_member(entry, "status"),
+          .code = text_member(entry, "code"),
+          .undo = text_member(entry, "undo"),
+          .attempts = number_member(entry, "attempts"),
+          .round = number_member(entry, "round"),
+          .skipped = member_of(entry, "skipped") == true,
+          .began_at = as_time(row[2])};
+}
+
+std::string row_state_of(const core::CodeStep& step) {
+  if (step.status == "started" || step.status == "unfinished") return "open";
+  if (step.status == "refused") return "refused";
+  return step.undo == "done" ? "undone" : "done";
+}
+
+/// 16 of a second, and then 48 of 30 seconds.
+JournalJson turn_retry_delays() {
+  std::vector<int> delays(64, 30'000);
+  std::fill_n(delays.begin(), 16, 1000);
+  return delays;
+}
+
+}  // namespace
+
+void complete_code_instance(SagaInstance& instance, const std::string& progress,
+                            const SqlValue& next_timer_at, const SqlValue& parent_id) {
+  if (const auto* const parent = std::get_if<std::string>(&parent_id))
+    instance.progress.parent = ReplyAddress{*parent, "", ""};
+  const auto* const due_at = std::get_if<Timestamp>(&next_timer_at);
+  if (due_at == nullptr) return;
+  const auto wait = wait_in(object_in(progress));
+  auto kind = TimerKind::resume;
+  if (wait && wait->what == "retry") kind = TimerKind::retry;
+  if (wait && (wait->what == "signal" || wait->what == "reply")) kind = TimerKind::timeout;
+  instance.progress.timers = {{kind, wait ? wait->step : "", 0, *due_at}};
+}
+
+Result<core::CodeSaga> CodeJournal::read(SagaInstance instance) {
+  const auto stored = progress_of(instance.id);
+  if (!stored) return stored.error();
+  const auto rows = query(tables_.session(), "journal_steps", {{":id", instance.id}},
+                          {SqlType::text, SqlType::text, SqlType::time});
+  if (!rows) return rows.error();
+  const auto progress = object_in(*stored);
+  core::CodeSaga saga{.instance = std::move(instance),
+                      .queue = text_member(progress, "queue"),
+                      .past_pivot = member_of(progress, "pivot") == true,
+                      .erased = member_of(progress, "erased") == true,
+                      .announces = member_of(progress, "announce") == true,
+                      .wait = wait_in(progress),
+                      .stuck_step = text_member(member_of(progress, "stuck"), "step"),
+                      .steps = {}};
+  for (const auto& row : *rows)
+    saga.steps.push_back(step_in(row));
+  std::ranges::sort(saga.steps, {}, &core::CodeStep::position);
+  return saga;
+}
+
+Result<void> CodeJournal::save(const core::CodeSaga& saga, const core::CodeRepair& repair) {
+  const auto& instance = repair.change.instance;
+  auto done = write_instance(repair);
+  if (done) done = tables_.append_history(repair.change);
+  if (done && repair.step) done = write_step(instance.id, *repair.step);
+  if (done && repair.message) done = write_message(instance.id, *repair.message);
+  if (!done) return done;
+  if (instance.finished_at && !saga.instance.finished_at) return report_abandoned(saga, instance);
+  return instance.finished_at && !repair.message ? done : enqueue_turn(instance);
+}
+
+Result<SagaResult> CodeJournal::store_reply(const SagaInstance& instance,
+                                            const std::string& command_id, const SagaReply& reply) {
+  // Like a timeout, an answer that cannot be read leads to another attempt.
+  const bool is_ok = reply.answer == AnswerKind::ok;
+  if (reply.answer == AnswerKind::unknown || !Uuid::parse(command_id)) return SagaResult::ignored;
+  const bool is_json = JournalJson::accept(reply.payload);
+  if (is_ok && !is_json) {
+    return Error{ErrorCode::invalid_argument, Disposition::reject,
+                 "the payload of a reply must be JSON. Correct the participant.", "saga", ""};
+  }
+  if (instance.finished_at) return SagaResult::late;
+  const auto stored = try_write(tables_.session(), "journal_insert",
+                                {{":id", instance.id},
+                                 {":step", "local/reply/" + command_id},
+                                 {":state", std::string(is_ok ? "done" : "refused")},
+                                 {":code", reply.code},
+                                 {":reply", is_json ? reply.payload : std::string("null")}});
+  if (!stored) return stored.error();
+  if (!*stored) return SagaResult::duplicate;
+  if (auto woken = enqueue_turn(instance); !woken) return woken.error();
+  return SagaResult::applied;
+}
+
+Result<Erasure> CodeJournal::erase(const std::string& id, bool dry_run) {
+  const auto instance = tables_.lock(id);
+  if (!instance) return instance.error();
+  if (!instance->finished_at || !instance->stuck_reason.empty()) return Erasure::not_finished;
+  if (const auto& parent = instance->progress.parent) {
+    const auto found = tables_.get(parent->saga_id);
+    if (!found && found.error().code != ErrorCode::not_found) return found.error();
+    if (found && !found->finished_at) return Erasure::not_finished;
+  }
+  const auto stored = progress_of(id);
+  if (!stored) return stored.error();
+  auto progress = object_in(*stored);
+  const auto outcome = progress["erased"] == true ? Erasure::done_before : Erasure::done;
+  if (dry_run) return outcome;
+  progress["erased"] = true;
+  // A signal can still arrive after an erasure, so the rows are cleared each time.
+  auto done = execute(tables_.session(), "journal_erase_rows", {{":id", id}});
+  if (done && outcome == Erasure::done) {
+    done = execute(tables_.session(), "journal_erase_input",
+                   {{":id", id}, {":progress", text_from(progress)}});
+  }
+  if (!done) return done.error();
+  return outcome;
+}
+
+Result<void> CodeJournal::delete_orphans(Timestamp before, std::int64_t limit) {
+  const auto rows = query(tables_.session(), "journal_orphans",
+                          {{":before", before}, {":limit", limit}}, {SqlType::text});
+  if (!rows) return rows.error();
+  for (const auto& row : *rows) {
+    auto done = execute(tables_.session(), "journal_delete_orphans",
+                        {{":id", row[0]}, {":before", before}});
+    if (!done) return done;
+  }
+  return {};
+}
+
+Result<std::string> CodeJournal::progress_of(const std::string& id) {
+  const auto rows = query(tables_.session(), "journal_progress", {{":id", id}}, {SqlType::text});
+  if (!rows) return rows.error();
+  if (rows->empty()) return changed_meanwhile();
+  return as_text(rows->front()[0]);
+}
+
+Result<void> CodeJournal::write_instance(const core::CodeRepair& repair) {
+  const auto& instance = repair.change.instance;
+  const auto stored = progress_of(instance.id);
+  if (!stored) return stored.error();
+  auto progress = object_in(*stored);
+  progress["history_size"] = instance.progress.history_size;
+  if (repair.ends_wait) progress.erase("wait");
+  if (instance.stuck_reason.empty()) progress.erase("stuck");
+  const auto timer = next_timer(instance);
+  return execute(
+      tables_.session(), "journal_update",
+      {{":id", instance.id},
+       {":version", instance.version},
+       {":state", std::string(to_string(instance.state))},
+       {":progress", text_from(progress)},
+       {":stuck_reason", instance.stuck_reason},
+       {":updated_at", instance.updated_at},
+       {":finished_at", instance.finished_at ? SqlValue(*instance.finished_at) : SqlValue()},
+       {":next_timer_at", timer ? SqlValue(timer->due_at) : SqlValue()}});
+}
+
+Result<void> CodeJournal::write_step(const std::string& id, const core::CodeStep& step) {
+  const auto row = std::string(step_row_prefix) + step.name;
+  const auto stored =
+      query(tables_.session(), "journal_entry", {{":id", id}, {":step", row}}, {SqlType::text});
+  if (!stored) return stored.error();
+  if (stored->empty()) return changed_meanwhile();
+  auto entry = object_in(as_text(stored->front()[0]));
+  entry.update({{"status", step.status},
+                {"code", step.code},
+                {"undo", step.undo},
+                {"attempts", step.attempts},
+                {"round", step.round}});
+  if (step.skipped) entry["skipped"] = true;
+  return execute(
+      tables_.session(), "journal_set_entry",
+      {{":id", id}, {":step", row}, {":state", row_state_of(step)}, {":code", text_from(entry)}});
+}
+
+Result<void> CodeJournal::write_message(const std::string& id, const core::CodeMessage& message) {
+  using enum core::CodeMessage::Kind;
+  const bool is_signal = message.kind == signal;
+  std::string row = message.kind == cancel ? "local/cancel" : "local/undo";
+  if (is_signal) row = "local/signal/" + message.signal + "/" + new_id();
+  const auto written = try_write(tables_.session(), "journal_insert",
+                                 {{":id", id},
+                                  {":step", row},
+                                  {":state", std::string(is_signal ? "open" : "done")},
+                                  {":code", message.signal},
+                                  {":reply", std::string(is_signal ? "true" : "null")}});
+  if (!written) return written.error();
+  return {};
+}
+
+Result<void> CodeJournal::report_abandoned(const core::CodeSaga& before,
+                                           const SagaInstance& instance) {
+  NewEvent event;
+  event.type = saga_event_type(instance.saga, "abandoned");
+  event.payload = text_from({{"key", instance.key}});
+  event.headers[saga_header::id] = instance.id;
+  if (!instance.failure_code.empty()) event.headers[saga_header::code] = instance.failure_code;
+  auto written = before.announces ? tables_.emit(event) : Result<void>();
+  if (!written || !instance.progress.parent) return written;
+  const auto parent = tables_.get(instance.progress.parent->saga_id);
+  if (parent) return enqueue_turn(*parent);
+  return parent.error().code == ErrorCode::not_found ? Result<void>() : parent.error();
+}
+
+Result<void> CodeJournal::enqueue_turn(const SagaInstance& instance) {
+  const auto progress = progress_of(instance.id);
+  if (!progress) return progress.error();
+  const auto queue = text_member(object_in(*progress), "queue");
+  const auto job = "saga." + instance.saga;
+  const auto payload = text_from({{"id", instance.id}});
+  auto& session = tables_.session();
+  if (session.dialect() == SqlDialect::postgres) {
+    const JournalJson options{{"job", job},
+                              {"queue", queue},
+                              {"serial_key", instance.id},
+                              {"max_deaths", 64},
+                              {"retry_delays", turn_retry_delays()}};
+    const auto jobs = JournalJson::array({JournalJson::object({{"payload", payload}})});
+    return execute(session, "journal_turn_by_function",
+                   {{":jobs", text_from(jobs)}, {":options", text_from(options)}});
+  }
+  const auto id = new_id();
+  auto written =
+      execute(session, "journal_turn_event", {{":id", id}, {":job", job}, {":payload", payload}});
+  if (!written) return written;
+  return execute(session, "journal_turn",
+                 {{":id", id},
+                  {":queue", queue},
+                  {":retry_delays", text_from(turn_retry_delays())},
+                  {":saga_id", instance.id}});
+}
+
+std::string CodeJournal::new_id() const {
+  const auto random = system_random();
+  return IdGenerator(tables_.clock(), *random).next().to_string();
+}
+
+}  // namespace postrider::saga_sql

@@ -1,0 +1,57 @@
+#pragma once
+/// \file
+/// The rows of sagas that are written as code, within one transaction. The clients write the same
+/// rows, so this follows docs/reference/saga-journal.md, and keeps the fields that it does not know.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/code_saga.hpp"
+#include "saga/saga_tables.hpp"
+
+namespace postrider::saga_sql {
+
+[[nodiscard]] inline bool is_code(const SagaInstance& instance) {
+  return instance.fingerprint == core::code_fingerprint;
+}
+
+/// Gives an instance the timer and the parent that its progress leaves to the row's columns.
+void complete_code_instance(SagaInstance& instance, const std::string& progress,
+                            const SqlValue& next_timer_at, const SqlValue& parent_id);
+
+enum class Erasure : std::uint8_t { done, done_before, not_finished };
+
+/// Ownership: borrows the tables.
+class CodeJournal {
+ public:
+  explicit CodeJournal(SagaTables& tables) : tables_(tables) {}
+
+  Result<core::CodeSaga> read(SagaInstance instance);
+
+  /// Requires: the instance is locked.
+  Result<void> save(const core::CodeSaga& saga, const core::CodeRepair& repair);
+
+  Result<SagaResult> store_reply(const SagaInstance& instance, const std::string& command_id,
+                                 const SagaReply& reply);
+
+  /// Removes the input, the results, and the values of signals and replies. A child counts as
+  /// finished only when its parent has finished too.
+  Result<Erasure> erase(const std::string& id, bool dry_run);
+
+  /// Deletes what was sent before that time to up to `limit` sagas that never started.
+  Result<void> delete_orphans(Timestamp before, std::int64_t limit);
+
+ private:
+  Result<std::string> progress_of(const std::string& id);
+  Result<void> write_instance(const core::CodeRepair& repair);
+  Result<void> write_step(const std::string& id, const core::CodeStep& step);
+  Result<void> write_message(const std::string& id, const core::CodeMessage& message);
+  Result<void> report_abandoned(const core::CodeSaga& before, const SagaInstance& instance);
+  Result<void> enqueue_turn(const SagaInstance& instance);
+  [[nodiscard]] std::string new_id() const;
+
+  SagaTables& tables_;
+};
+
+}  // namespace postrider::saga_sql

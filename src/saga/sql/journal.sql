@@ -1,0 +1,122 @@
+-- The journal of sagas that are written as code; see docs/reference/saga-journal.md.
+
+-- name: journal_progress
+-- Primary key.
+SELECT progress
+FROM {schema}{prefix}saga_instances
+WHERE id = :id;
+
+-- name: journal_steps
+-- Primary key.
+SELECT step, code, created_at
+FROM {schema}{prefix}saga_barrier
+WHERE saga_id = :id
+  AND step LIKE 'local/step/%';
+
+-- name: journal_entry
+-- Primary key.
+SELECT code
+FROM {schema}{prefix}saga_barrier
+WHERE saga_id = :id
+  AND step = :step;
+
+-- name: journal_set_entry
+-- Primary key.
+UPDATE {schema}{prefix}saga_barrier
+SET state = :state, code = :code
+WHERE saga_id = :id
+  AND step = :step;
+
+-- name: journal_insert
+-- A signal, a cancellation or a reply. Primary key.
+INSERT INTO {schema}{prefix}saga_barrier (saga_id, step, state, round_no, code, reply, created_at)
+VALUES (:id, :step, :state, 0, :code, :reply, {now})
+{if_absent};
+
+-- name: journal_update
+-- The caller has locked the row. Primary key.
+UPDATE {schema}{prefix}saga_instances
+SET version = :version, state = :state, progress = :progress, stuck_reason = :stuck_reason,
+  updated_at = :updated_at, finished_at = :finished_at, next_timer_at = :next_timer_at,
+  row_version = row_version + 1
+WHERE id = :id;
+
+-- name: journal_turn_event
+-- The event of a turn, which no relay is to route.
+INSERT INTO {schema}{prefix}outbox_events (id, type, payload, routed_at)
+VALUES (:id, :job, :payload, {now});
+
+-- name: journal_turn
+-- Unique index on the event's id.
+INSERT INTO {schema}{prefix}outbox_deliveries (
+  id, event_seq, event_id, job, queue, available_at, priority, retry_delays, timeout_ms,
+  timeout_limit_ms, on_worker_death, max_deaths, route, status, kind, transport, on_failed,
+  serial_key, serial_limit)
+SELECT id, seq, id, type, :queue, {now}, 0, :retry_delays, 600000, 86400000, 'retry', 64, '@enqueue',
+  'pending', 'job', 'database', 'skip', :saga_id, 1
+FROM {schema}{prefix}outbox_events
+WHERE id = :id;
+
+-- name: journal_turn_by_function
+-- PostgreSQL's way to write both, which also wakes the workers.
+SELECT count(*)
+FROM {schema}{prefix}postrider_enqueue_jobs(
+  CAST(CAST(:jobs AS text) AS jsonb), CAST(CAST(:options AS text) AS jsonb));
+
+-- name: journal_versions
+-- For operators. Reads all instances.
+SELECT saga, version, count(*) - count(finished_at), count(finished_at)
+FROM {schema}{prefix}saga_instances
+WHERE fingerprint = 'code'
+GROUP BY saga, version
+ORDER BY saga, version;
+
+-- name: journal_orphans
+-- Sagas that got a signal or a cancellation, but never started. Reads the table.
+SELECT DISTINCT b.saga_id
+FROM {schema}{prefix}saga_barrier AS b
+WHERE b.step LIKE 'local/%'
+  AND b.created_at <= :before
+  AND NOT EXISTS (SELECT 1 FROM {schema}{prefix}saga_instances AS i WHERE i.id = b.saga_id)
+LIMIT :limit;
+
+-- name: journal_delete_orphans
+-- Primary key.
+DELETE FROM {schema}{prefix}saga_barrier
+WHERE saga_id = :id
+  AND step LIKE 'local/%'
+  AND created_at <= :before;
+
+-- name: journal_children
+-- The next children of any saga, in the order of their start. Index: saga_instances_started_idx.
+SELECT id, parent_id, started_at
+FROM {schema}{prefix}saga_instances
+WHERE started_at >= :since
+  AND (started_at > :since OR id > :after)
+  AND parent_id IS NOT NULL
+ORDER BY started_at, id
+LIMIT :limit;
+
+-- name: journal_finished
+-- The next sagas that have finished. Index: saga_instances_finished_idx.
+SELECT id, finished_at
+FROM {schema}{prefix}saga_instances
+WHERE finished_at >= :since
+  AND (finished_at > :since OR id > :after)
+  AND finished_at <= :before
+  AND fingerprint = 'code'
+ORDER BY finished_at, id
+LIMIT :limit;
+
+-- name: journal_erase_input
+-- The caller has locked the row. Primary key.
+UPDATE {schema}{prefix}saga_instances
+SET saga_data = 'null', progress = :progress, row_version = row_version + 1
+WHERE id = :id;
+
+-- name: journal_erase_rows
+-- Primary key.
+UPDATE {schema}{prefix}saga_barrier
+SET reply = 'null'
+WHERE saga_id = :id
+  AND step LIKE 'local/%';

@@ -1,0 +1,58 @@
+"""What operators see of a saga, and the ways in which the program passes on replies and signals."""
+
+import json
+
+from stage import PIVOT, Case, call, refuse, step, transaction, wait
+
+
+class Views(Case):
+    def show(self, flow, *words):
+        return json.loads(self.db.cli("saga", "show", flow.id, "--format=json", *words))
+
+    def steps(self, flow):
+        return [(each["step"], each["kind"], each["state"], each["attempts"], each["waits_for"])
+                for each in self.show(flow)["steps"]]
+
+    def test_they_have_each_step_and_what_the_saga_waits_for(self):
+        flow = self.flow(transaction("a;<b>"), step("b", retry_ms=[1]), wait("answer", "yes", "no", timeout_ms=10**7))
+        flow.plan("b", "error").start().waits_at("answer")
+        self.assertEqual(self.steps(flow), [("a;<b>", "transaction", "ok", 1, None), ("b", "step", "ok", 2, None),
+                                            ("answer", "wait", "waiting", 1, "signal yes or no")])
+        shown = self.show(flow, "--data")
+        self.assertEqual((shown["next_timer"], shown["next_timer_step"], shown["saga_data"]),
+                         ("timeout", "answer", flow.input))
+        listed = json.loads(self.db.cli("saga", "list", f"--key={flow.key}", "--format=json"))
+        self.assertEqual([(each["id"], each["state"]) for each in listed], [(flow.id, "waiting")])
+        self.assertIn(("flow", 1, "code"), [(each["saga"], each["version"], each["fingerprint"])
+                                            for each in json.loads(self.db.cli("saga", "versions", "--format=json"))])
+        trace = self.db.cli("saga", "trace", flow.id)
+        self.assertIn("answer waits for signal yes or no", trace)
+        self.assertNotIn("<b>", trace + self.db.cli("saga", "show", flow.id, "--format=mermaid"))
+        self.db.cli("saga", "signal", flow.id, "answer")
+        self.assertEqual(flow.ends("completed")[-1], ["yes", True])
+
+    def test_check_reports_a_stuck_saga_and_a_dry_run_leaves_it(self):
+        flow = self.flow(step("a"), refuse("no")).plan("undo a", "error").start()
+        flow.is_stuck("undo_failed")
+        self.assertIn("saga", self.db.cli("check", codes=(1,)))
+        self.assertIn(flow.id, self.db.cli("saga", "list", "--stuck"))
+        self.db.cli("saga", "retry-step", flow.id, "a", "--dry-run")
+        self.assertEqual(self.steps(flow), [("a", "step", "undo_failed", 1, "an operator")])
+
+    def test_a_saga_beyond_its_pivot_cannot_be_cancelled(self):
+        flow = self.flow(transaction("a"), PIVOT, wait("never")).start()
+        flow.waits_at("never")
+        for verb in ("cancel", "compensate"):
+            self.db.cli("saga", verb, flow.id, codes=(64, 65))
+
+    def test_a_reply_can_come_from_the_command_line_or_a_route_to_declared_sagas(self):
+        (self.db.folder / "sagas.toml").write_text(
+            '[[sagas]]\nname = "other"\nkey = "id"\n[[sagas.steps]]\nname = "a"\nsignal = "other.a"\n')
+        (self.db.folder / "declared.toml").write_text(
+            '[[routes]]\nname = "declared"\nevents = ["saga.*.reply"]\nto = "sagas:sagas.toml"\n')
+        flow = self.flow(call("a"), call("b")).start()
+        command = flow.command("a.do")["saga-command-id"]
+        self.db.cli("saga", "reply", flow.id, f"--command-id={command}", "--answer=ok", f"--payload=[{2**53 + 1}]")
+        flow.reply(flow.command("b.do"), payload="7", relay=False)
+        self.db.cli("relay", "--drain", "--config=declared.toml")
+        self.assertEqual(flow.ends("completed"), [[2**53 + 1], 7])
