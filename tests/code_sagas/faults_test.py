@@ -6,6 +6,7 @@ import signal
 import time
 
 from stage import (
+    BUG,
     FINISHED,
     HOUR,
     LONG_AGO,
@@ -164,6 +165,18 @@ class Outages(Case):
         late.signal("go")
         worker.start()
         self.assertEqual((early.ends("completed"), late.ends("completed")), ([["go", True]], [None]))
+
+    def test_with_workers_alone_check_stays_green_and_sees_a_stuck_saga(self):
+        db = Database()
+        self.workers = [worker := Worker(db)]
+        self.addCleanup(worker.kill)
+        done, sleeping, broken = (Flow(db, [step("a"), *ops], saga="placed") for ops in ([], [sleep("nap")], [BUG]))
+        done.start().ends("completed")
+        sleeping.start().waits_at("nap")
+        db.cli("check")
+        broken.start().is_stuck("handler_failed")
+        db.cli("check", codes=(1,))
+        self.assertEqual(db.sql("SELECT type FROM @outbox_events WHERE routed_at IS NULL"), [])
 
     def test_two_versions_run_side_by_side(self):
         queue = self.own_queue()

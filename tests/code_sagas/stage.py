@@ -339,7 +339,8 @@ class Flow:
         self.until(lambda row: row["state"] in FINISHED)
         info = self.request("get")
         assert (info["state"], info["failure_code"], info["stuck_reason"]) == (state, code, ""), (info, self.history)
-        assert [headers.get("saga-code", "") for _, headers in self.events(f"saga.{self.saga}.{state}")] == [code]
+        announced = [headers.get("saga-code", "") for _, headers in self.events(f"saga.{self.saga}.{state}")]
+        assert announced == [code] * (self.saga == "flow"), announced
         return info["result"]
 
     def settles(self):

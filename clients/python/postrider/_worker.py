@@ -211,17 +211,19 @@ class Worker:
         """Registers the handler of a type of received message. "*" matches all types that have no handler."""
         return lambda handler: self._register("message", type, handler)
 
-    def saga(self, name: str, connect: "Connect[Tx]", *, version: int = 1,
-             queue: str | None = None) -> "SagaDecorator[Tx]":
+    def saga(self, name: str, connect: "Connect[Tx]", *, version: int = 1, queue: str | None = None,
+             announce: bool = False) -> "SagaDecorator[Tx]":
         """Registers a function `(saga, input)` as a saga. `connect` is what `inbox` takes.
 
-        A saga keeps the `version` with which it has started, and a worker with a lower one leaves it to others.
+        A saga keeps the `version` with which it has started, and a worker with a lower one leaves it to others. With
+        `announce`, it writes an event such as saga.NAME.completed when it ends or gets stuck. These need a route.
         """
         from ._client import Client  # These modules import this one.
         from ._sagas.api import SagaDecorator, SagaDefinition
 
         client = Client(schema=self._names[0], prefix=self._names[1])
-        return SagaDecorator(lambda function: SagaDefinition(self, client, name, connect, function, version, queue))
+        return SagaDecorator(
+            lambda function: SagaDefinition(self, client, name, connect, function, version, queue, announce))
 
     def work(self, store: str | None = None, *, queues: Sequence[str] | None = None, args: Sequence[str] = (),
              idle_timeout: Duration | None = None, relay: bool = False) -> None:

@@ -186,7 +186,7 @@ def work():
     if os.environ.get("ACTOR_COMMITS"):
         disturb_commits()
     worker, version = postrider.Worker(**NAMES), int(os.environ["ACTOR_VERSION"])
-    worker.saga("flow", connect, version=version)(as_callback(flow))
+    worker.saga("flow", connect, version=version, announce=True)(as_callback(flow))
     worker.saga("placed", connect, version=version, queue="elsewhere")(as_callback(flow))
     worker.work(STORE, queues=[QUEUE] if QUEUE else None)
 

@@ -1,6 +1,7 @@
 """The object that a saga's function gets, and the definition that a worker runs."""
 
 import dataclasses
+import functools
 import inspect
 import json
 import typing
@@ -30,6 +31,7 @@ else:
 In = TypeVar("In")
 Out = TypeVar("Out")
 T = TypeVar("T")
+Method = TypeVar("Method", bound=Callable[..., Awaitable[object]])
 Delays = Sequence[Duration]
 
 RETRY_DELAYS: Delays = (1, 5, 30)
@@ -40,9 +42,9 @@ class SagaDefinition(Generic[In, Out]):
     """What `Worker.saga` makes of a function. Pass it in place of the saga's name to have inputs and results typed."""
 
     def __init__(self, worker: "Worker", client: "Client", name: str, connect: Callable[[], Any],
-                 function: Callable[[Any, In], object], version: int, queue: str | None) -> None:
+                 function: Callable[[Any, In], object], version: int, queue: str | None, announce: bool) -> None:
         self.name, self.version = check_saga_name(name), whole_number("version", version, 1, 2**31 - 1)
-        self.queue = None if queue is None else check_queue(queue)
+        self.queue, self.announce = None if queue is None else check_queue(queue), announce
         if not callable(connect):
             raise TypeError("`connect` must return a context manager for a connection, as `pool.connection` does.")
         inspect.signature(function).bind("saga", "input")
@@ -283,34 +285,55 @@ class Saga(BaseSaga, Generic[Tx]):
         return (run_now(self._map(name, saga, [input], queue)) or [None])[0]
 
 
+def _must_be_awaited(method: Method) -> Method:
+    """Counts the steps that have been called but not awaited, because Python would skip them with a mere warning."""
+    @functools.wraps(method)
+    def call(self: BaseSaga, /, *arguments: object, **options: object) -> Awaitable[object]:
+        async def step() -> object:
+            self._turn.unawaited -= 1
+            return await method(self, *arguments, **options)
+
+        self._turn.unawaited += 1
+        return step()
+
+    return cast(Method, call)
+
+
 class AsyncSaga(BaseSaga, Generic[Tx]):
     """Saga for an `async` function. Await each step before you start the next."""
 
+    @_must_be_awaited
     async def transaction(self, name: str, action: Callable[[Tx], Awaitable[T]], *,
                           undo: Callable[[Tx, T], Awaitable[object]] | None = None, retry_delays: Delays = RETRY_DELAYS,
                           undo_retry_delays: Delays = UNDO_RETRY_DELAYS, returns: type[T] | None = None) -> T:
         return cast(T, await self._user_code(Transaction, name, action, undo, retry_delays, undo_retry_delays, returns))
 
+    @_must_be_awaited
     async def step(self, name: str, action: Callable[[str], Awaitable[T]], *,
                    undo: Callable[[str, T | None], Awaitable[object]] | None = None,
                    retry_delays: Delays = RETRY_DELAYS, undo_retry_delays: Delays = UNDO_RETRY_DELAYS,
                    returns: type[T] | None = None) -> T:
         return cast(T, await self._user_code(Outside, name, action, undo, retry_delays, undo_retry_delays, returns))
 
+    @_must_be_awaited
     async def call(self, name: str, command: str, payload: object = None, *, undo: str | None = None,
                    timeout: Duration | None = None, retry_delays: Delays = (),
                    undo_retry_delays: Delays = UNDO_RETRY_DELAYS) -> Any:
         return await self._call(name, command, payload, undo, timeout, retry_delays, undo_retry_delays)
 
+    @_must_be_awaited
     async def sleep(self, name: str, duration: Duration) -> None:
         await self._sleep(name, duration)
 
+    @_must_be_awaited
     async def wait(self, signal: str, timeout: Duration | None = None, *, name: str | None = None) -> Any:
         return await self._wait(signal, timeout, name)
 
+    @_must_be_awaited
     async def wait_any(self, name: str, signals: Sequence[str], timeout: Duration | None = None) -> Signal | None:
         return await self._wait_any(name, signals, timeout)
 
+    @_must_be_awaited
     async def pivot(self) -> None:
         await self._pivot()
 
@@ -319,6 +342,7 @@ class AsyncSaga(BaseSaga, Generic[Tx]):
                   queue: str | None = None) -> list[Out]: ...
     @overload
     async def map(self, name: str, saga: str, inputs: Iterable[object], *, queue: str | None = None) -> list[Any]: ...
+    @_must_be_awaited
     async def map(self, name: str, saga: SagaDefinition[Any, Any] | str, inputs: Iterable[object], *,
                   queue: str | None = None) -> Any:
         return await self._map(name, saga, inputs, queue)
@@ -327,6 +351,7 @@ class AsyncSaga(BaseSaga, Generic[Tx]):
     async def child(self, name: str, saga: SagaDefinition[In, Out], input: In, *, queue: str | None = None) -> Out: ...
     @overload
     async def child(self, name: str, saga: str, input: object = None, *, queue: str | None = None) -> Any: ...
+    @_must_be_awaited
     async def child(self, name: str, saga: SagaDefinition[Any, Any] | str, input: object = None, *,
                     queue: str | None = None) -> Any:
         return (await self._map(name, saga, [input], queue) or [None])[0]

@@ -235,6 +235,8 @@ class Journal:
             yield statement
 
     def announce(self, instance: Instance, what: str, code: str, result: str | None = None) -> Steps[None]:
+        if not instance.progress.get("announce"):
+            return
         body = f'{{"key":{to_json(instance.key)}' + ("}" if result is None else f',"result":{result}}}')
         yield from self.emit(f"saga.{instance.saga}.{what}", body,
                              {"saga-id": instance.id} | ({"saga-code": code} if code else {}))

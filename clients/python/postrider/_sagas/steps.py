@@ -138,7 +138,7 @@ class UserCode(Step):
         if chosen.get("outcome") != "snooze":
             entry, history = self.count_error(entry, undoing, code)
             delay = self.next_delay(entry.attempts, undoing)
-        if isinstance(error, Fail) or not chosen or delay is None:
+        if isinstance(error, Fail) or not chosen:
             turn.log_error(f"has failed to {'undo' if undoing else 'run'} {self.name!r} (attempt {entry.attempts}).",
                            error)
         async with turn.transaction():

@@ -88,7 +88,7 @@ class Turn:
         self.stopped: Stop | None = None
         self.active: str | None = None
         self.has_ended = self.is_cancelled = False
-        self.result_bytes = 0
+        self.result_bytes = self.unawaited = 0
         self._written: Entry | None = None
         self._ends_at = time.monotonic() + TURN_SECONDS
 
@@ -164,8 +164,8 @@ class Turn:
             raise
         except BaseException as error:
             ending = self._stop_for(error, next(reversed(self.reached), ""), "The function")
-        if self.active is not None:
-            self.stopped = self.stopped or Stuck("handler_failed", self.active, "The step has not been awaited.")
+        if self.active is not None or self.unawaited:
+            self.stopped = self.stopped or Stuck("handler_failed", self.active or "", "A step has not been awaited.")
             await self.runtime.until(lambda: self.active is None)
         ending, self.stopped, self.has_ended = self.stopped or ending, None, True
         if self.unreached and not isinstance(ending, Stuck | Interrupted):
@@ -250,6 +250,10 @@ class Turn:
             self.stopped = self.stopped or Stuck(
                 "handler_failed", step.name, f"The step starts while {self.active!r} runs. Steps cannot be nested or"
                 " run at the same time; use child sagas for that.")
+        if self.unawaited:
+            self.stopped = self.stopped or Stuck(
+                "handler_failed", step.name, "The step starts before another has been awaited. Await each step in turn,"
+                " and use child sagas for work that runs at the same time.")
         if self.stopped:
             raise self.stopped
         self.active = step.name
@@ -453,6 +457,8 @@ class Turn:
         if not instance.version:
             instance.version = self.definition.version
             lines.insert(0, Line("started", "", f"version {instance.version}"))
+        if self.definition.announce:
+            instance.progress["announce"] = True
         if state != instance.state and {state, instance.state} != {"running", "waiting"}:
             lines.append(Line("state", "", f"{instance.state} -> {state}"))
         is_newly_stuck = reason not in ("", instance.stuck_reason)
