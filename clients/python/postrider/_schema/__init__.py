@@ -1,0 +1,85 @@
+"""Creates Postrider's tables on the application's own connection, without the program.
+
+Each JSON file of this folder holds the statements of `postrider migrate --print` for one database, step by step.
+tests/frameworks/schema_test.py writes and checks them.
+"""
+
+import json
+import re
+from collections.abc import Callable, Sequence
+from contextlib import closing
+from importlib import resources
+from typing import Any
+
+from .._errors import Error
+
+Execute = Callable[[str], Sequence[Sequence[Any]]]
+
+TABLES = {
+    "postgres": "SELECT c.relname FROM pg_class AS c JOIN pg_namespace AS n ON n.oid = c.relnamespace"
+                " WHERE n.nspname = '<schema>'",
+    "mysql": "SELECT table_name FROM information_schema.tables WHERE table_schema = database()",
+    "sqlite": "SELECT name FROM sqlite_master",
+}
+VIEW_STATEMENT = re.compile(r'CREATE (VIEW|TRIGGER) ("<schema>"\.)?<prefix>outbox(_insert)?\s')
+
+
+def steps_of(database: str) -> list[list[str]]:
+    steps: list[list[str]] = json.loads(resources.files(__name__).joinpath(f"{database}.json").read_text())
+    return steps
+
+
+def table_names(prefix: str) -> set[str]:
+    """The tables that Postrider has on any database."""
+    scripts = (sql for database in ("postgres", "mysql", "mariadb", "sqlite") for step in steps_of(database)
+               for sql in step)
+    return {prefix + name for sql in scripts
+            for name in re.findall(r'CREATE TABLE (?:IF NOT EXISTS )?(?:"<schema>"\.)?<prefix>(\w+)', sql)}
+
+
+def missing_statements(query: Execute, dialect: str, schema: str, prefix: str, to: int | None) -> list[str]:
+    """The statements of those steps up to `to` that the database has not recorded yet."""
+    is_mariadb = dialect == "mysql" and "mariadb" in str(query("SELECT version()")[0][0]).lower()
+    steps = steps_of("mariadb" if is_mariadb else dialect)
+    if to is not None and not 1 <= to <= len(steps):
+        raise ValueError(f"This version of Postrider has the migration steps 1 to {len(steps)}, but not {to}.")
+    if dialect == "postgres" and not schema:
+        schema = query("SELECT current_schema()")[0][0] or "public"
+        if re.search(r"""["'$\\]""", schema):
+            raise Error("The name of the current schema has a quote, a backslash or a $. Give Postrider a `schema`.")
+
+    def named(sql: str) -> str:
+        return sql.replace("<prefix>", prefix).replace("<schema>", schema)
+
+    present = {name for name, in query(named(TABLES[dialect]))}
+    applied = set()
+    if prefix + "postrider_schema" in present:
+        table = '"<schema>".<prefix>postrider_schema' if dialect == "postgres" else "<prefix>postrider_schema"
+        applied = {number for number, in query(named(f"SELECT number FROM {table}"))}
+    if not applied and (clashes := present & table_names(prefix) - {prefix + "postrider_schema"}):
+        raise Error(f"The table {min(clashes)} exists, but no migration of Postrider is recorded. If the table is"
+                    " yours, give Postrider a `prefix`. Otherwise run `postrider migrate` to repair the records.")
+    has_own_outbox = not applied and prefix + "outbox" in present
+    return [named(sql) for number, step in enumerate(steps[:to], 1) if number not in applied for sql in step
+            if not (has_own_outbox and VIEW_STATEMENT.match(sql))]
+
+
+def executor(connection: Any) -> Execute:
+    """Runs statements as they are, so that no driver takes a % or a colon in them for a parameter."""
+    def with_sqlalchemy(sql: str) -> Sequence[Sequence[Any]]:
+        result = connection.exec_driver_sql(sql, execution_options={"no_parameters": True})
+        return list(result) if result.returns_rows else []
+
+    def with_cursor(sql: str) -> Sequence[Sequence[Any]]:
+        with closing(connection.cursor()) as cursor:
+            cursor.execute(sql)
+            rows = cursor.fetchall() if cursor.description else []
+        return [tuple(row.values() if isinstance(row, dict) else row) for row in rows]
+
+    return with_sqlalchemy if hasattr(connection, "exec_driver_sql") else with_cursor
+
+
+def apply(connection: Any, dialect: str, schema: str, prefix: str, to: int | None = None) -> None:
+    execute = executor(connection)
+    for sql in missing_statements(execute, dialect, schema, prefix, to):
+        execute(sql)

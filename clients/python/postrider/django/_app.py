@@ -1,0 +1,89 @@
+"""The project's client and worker."""
+
+import functools
+import importlib
+from contextlib import AbstractContextManager
+from typing import TYPE_CHECKING, Any, TypeVar, overload
+
+from django.conf import settings
+from django.db import connections, transaction
+from django.utils.module_loading import autodiscover_modules
+
+from .._calls import Frame
+from .._client import Client, JobOptions
+from .._drivers import django_connection
+from .._jobs import Job
+from .._worker import Handler, Worker
+from ._settings import options
+
+if TYPE_CHECKING:
+    from typing import Unpack
+
+P = TypeVar("P")
+BACKEND = "postrider.django.tasks.Backend"
+
+
+def task_settings() -> list[dict[str, Any]]:
+    return [entry for entry in getattr(settings, "TASKS", {}).values() if entry.get("BACKEND") == BACKEND]
+
+
+class ProjectWorker(Worker):
+    """Also runs the tasks of `django.tasks`, whose jobs are named after their functions."""
+
+    def _find(self, run: Frame) -> Handler | None:
+        handler = super()._find(run)
+        if handler or not run.get("job") or not task_settings():
+            return handler
+        from .tasks import handler_of  # Only a project with TASKS has that framework.
+
+        return handler_of(run["job"])
+
+
+@functools.cache
+def client() -> Client:
+    return Client(schema=options().SCHEMA, prefix=options().PREFIX)
+
+
+@functools.cache
+def worker() -> Worker:
+    return ProjectWorker(concurrency=options().CONCURRENCY, schema=options().SCHEMA, prefix=options().PREFIX)
+
+
+def loaded_worker() -> Worker:
+    """The worker, after the modules that register handlers have been imported."""
+    autodiscover_modules("jobs", "sagas", *["tasks"] * bool(task_settings()))
+    for module in options().IMPORTS:
+        importlib.import_module(module)
+    return worker()
+
+
+def queues() -> list[str]:
+    """The setting QUEUES, or else every queue that a definition, a schedule, a saga or TASKS names."""
+    if options().QUEUES:
+        return list(options().QUEUES)
+    loaded = loaded_worker()
+    return sorted({"default",
+                   *(job._defaults.get("queue", "default") for job in loaded._pipeline.definitions.values()),
+                   *(schedule.queue for schedule in loaded._schedules.values()),
+                   *(saga.queue or "default" for saga in loaded._sagas.values()),
+                   *(queue for entry in task_settings() for queue in entry.get("QUEUES", ()))})
+
+
+def connect() -> AbstractContextManager[Any]:
+    """The `connect` argument of `inbox` and `saga`, for the database that has Postrider's tables."""
+    return django_connection(options().DATABASE)
+
+
+@overload
+def enqueue(job: Job[P], payload: P, **job_options: "Unpack[JobOptions]") -> str: ...
+@overload
+def enqueue(job: Job[None], **job_options: "Unpack[JobOptions]") -> str: ...
+@overload
+def enqueue(job: str, payload: object = None, **job_options: "Unpack[JobOptions]") -> str: ...
+def enqueue(job: Any, payload: object = None, **job_options: "Unpack[JobOptions]") -> str:
+    """Writes a job as `save` writes a row: in the open transaction, or else in one of its own. Returns its id."""
+    connection = connections[options().DATABASE]
+    if connection.in_atomic_block:
+        return client().enqueue(connection, job, payload, **job_options)
+    with transaction.atomic(connection.alias):
+        return client().enqueue(connection, job, payload, **job_options)

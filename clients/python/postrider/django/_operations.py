@@ -1,0 +1,37 @@
+"""The operation of which the app's migrations consist."""
+
+from django.db.backends.base.schema import BaseDatabaseSchemaEditor
+from django.db.migrations.operations.base import Operation
+from django.db.migrations.state import ProjectState
+
+from .. import _schema
+from .._drivers import DIALECTS
+from ._settings import options
+
+
+class ApplySteps(Operation):
+    """Applies those of Postrider's migration steps up to `to` that the database lacks."""
+
+    reduces_to_sql = True
+
+    def __init__(self, to: int) -> None:
+        self.to = to
+
+    def state_forwards(self, app_label: str, state: ProjectState) -> None:
+        """The tables have no models."""
+
+    def database_forwards(self, app_label: str, schema_editor: BaseDatabaseSchemaEditor, from_state: ProjectState,
+                          to_state: ProjectState) -> None:
+        connection, chosen = schema_editor.connection, options()
+        if connection.alias != chosen.DATABASE:
+            return
+        for sql in _schema.missing_statements(_schema.executor(connection), DIALECTS[connection.vendor],
+                                              chosen.SCHEMA, chosen.PREFIX, self.to):
+            schema_editor.execute(sql, params=None)
+
+    def database_backwards(self, app_label: str, schema_editor: BaseDatabaseSchemaEditor, from_state: ProjectState,
+                           to_state: ProjectState) -> None:
+        """The tables stay, as they may hold unfinished work. `postrider migrate --down-to` checks that first."""
+
+    def describe(self) -> str:
+        return f"Apply Postrider's migration steps up to {self.to}"

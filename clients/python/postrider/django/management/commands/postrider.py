@@ -1,0 +1,26 @@
+import os
+from argparse import REMAINDER, ArgumentParser
+from typing import Any
+
+from django.core.management.base import BaseCommand, CommandError
+
+from postrider import ProgramError, _program
+from postrider.django import _settings
+
+
+class Command(BaseCommand):
+    help = "Runs a command of the program on this project's database, as in `manage.py postrider job list`."
+    requires_system_checks = ()
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        parser.add_argument("words", nargs=REMAINDER, metavar="COMMAND")
+
+    def handle(self, *args: str, **options: Any) -> None:
+        chosen = _settings.options()
+        names = {f"POSTRIDER_{key}": name for key, name in (("SCHEMA", chosen.SCHEMA), ("PREFIX", chosen.PREFIX))
+                 if name}
+        try:
+            command = _program.command(options["words"] or ["--help"], "", "")
+        except ProgramError as error:
+            raise CommandError(error) from error
+        os.execvpe(command[0], command, _program.environment(_settings.store_url()) | names)

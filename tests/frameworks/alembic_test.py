@@ -1,0 +1,70 @@
+"""The helpers for Alembic, and examples/fastapi_app, on the database that CLIENT_STORE names."""
+
+import os
+import shutil
+import socket
+import subprocess
+import sys
+import unittest
+import unittest.mock
+
+import httpx
+import sqlalchemy
+from alembic.autogenerate import compare_metadata
+from alembic.migration import MigrationContext
+from alembic.operations import Operations
+from databases import KIND, PATIENCE, SOURCE, Database, eventually
+
+import postrider.alembic
+
+
+class Helpers(unittest.TestCase):
+    def test_upgrade_goes_step_by_step_and_autogenerate_sees_only_the_application(self):
+        db = Database(self)
+        db.sql("CREATE TABLE outbox (mine integer)")
+        db.sql("CREATE TABLE ignored (mine integer)")
+        for to in (7, 7, 18):
+            with db.engine.begin() as connection, Operations.context(MigrationContext.configure(connection)):
+                postrider.alembic.upgrade(to)
+            self.assertEqual(db.sql("SELECT max(number) FROM postrider_schema"), [(to,)])
+        db.cli("job", "enqueue", "works", "--queue=default")
+        metadata = sqlalchemy.MetaData()
+        sqlalchemy.Table("outbox_events", metadata, sqlalchemy.Column("type", sqlalchemy.Text))
+        with db.engine.connect() as connection:
+            options = postrider.alembic.filters(include_name=lambda name, *_: name != "ignored")
+            changes = compare_metadata(MigrationContext.configure(connection, opts=options), metadata)
+        self.assertEqual([(change[0], change[1].name) for change in changes], [("remove_table", "outbox")])
+
+
+@unittest.skipUnless(KIND in ("sqlite", "postgres"), "The example has asynchronous drivers for these only.")
+class FastApi(unittest.TestCase):
+    def setUp(self):
+        db = Database(self)
+        self.project = shutil.copytree(SOURCE / "examples/fastapi_app", db.folder / "project")
+        url = db.url.replace("pysqlite", "aiosqlite").replace("psycopg", "asyncpg")
+        self.enterContext(unittest.mock.patch.dict(os.environ, DATABASE_URL=url))
+
+    def python(self, *words, **variables):
+        done = subprocess.run([sys.executable, "-m", *words], cwd=self.project, env=os.environ | variables,
+                              capture_output=True, text=True, timeout=3 * PATIENCE, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    @unittest.skipUnless(KIND == "sqlite", "They use a database in memory.")
+    def test_its_own_tests_pass_without_the_program(self):
+        self.python("unittest", "app_test", POSTRIDER="missing")
+
+    def test_the_server_runs_its_jobs_and_stops(self):
+        self.python("alembic", "upgrade", "head", POSTRIDER="missing")
+        self.python("alembic", "check")
+        listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        api = self.enterContext(httpx.Client(base_url=f"http://127.0.0.1:{listener.getsockname()[1]}",
+                                             timeout=PATIENCE, trust_env=False))
+        with subprocess.Popen([sys.executable, "-m", "uvicorn", "app:app", f"--fd={listener.fileno()}"],
+                              cwd=self.project, pass_fds=[listener.fileno()], stderr=subprocess.PIPE,
+                              stdout=subprocess.DEVNULL, text=True) as server:
+            try:
+                job = api.post("/documents", json={"text": "one two"}).json()["job"]
+                eventually(lambda: api.get(f"/jobs/{job}").json() == {"status": "completed", "words": 2}, 0.2)
+            finally:
+                server.terminate()
+            self.assertIn("Application shutdown complete", server.communicate(timeout=PATIENCE)[1])
