@@ -22,7 +22,6 @@ constexpr milliseconds commit_interval{1000};
 constexpr int heartbeats_per_session = 10;
 constexpr int leave_turn_ms = 10;
 constexpr int committed_timeout_ms = 2'000;
-constexpr int seek_timeout_ms = 2'000;
 /// Records in a partition that was just added wait this long. librdkafka's default is 5 minutes.
 constexpr milliseconds metadata_interval{15'000};
 
@@ -236,10 +235,12 @@ Result<void> GroupMember::rewind(const ReplacedLog& log, ConsumerBatch& batch) {
   // librdkafka's periodic commit never lowers an offset.
   (void)rd_kafka_offsets_store(client_.handle(), list.get());
   (void)rd_kafka_commit(client_.handle(), list.get(), /*async=*/1);
+  // Records that were fetched before this call are discarded, so there is no need to wait.
   const Owned<rd_kafka_error_t> error(
-      rd_kafka_seek_partitions(client_.handle(), list.get(), seek_timeout_ms));
-  if (auto sought = checked(error ? rd_kafka_error_code(error.get()) : entry->err); !sought)
-    return sought;
+      rd_kafka_seek_partitions(client_.handle(), list.get(), /*timeout_ms=*/0));
+  const auto sought = error ? rd_kafka_error_code(error.get()) : entry->err;
+  if (sought != RD_KAFKA_RESP_ERR_NO_ERROR && sought != RD_KAFKA_RESP_ERR__IN_PROGRESS)
+    return checked(sought);
   const auto next = std::exchange(next_offsets_[log.partition], log.resume_at);
   if (log.former_end > next) batch.vanished += static_cast<std::size_t>(log.former_end - next);
   ledger_.rewind({log.partition, log.resume_at});
