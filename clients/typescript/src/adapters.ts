@@ -6,14 +6,15 @@
  */
 
 import type { Orm } from "./drivers.js";
-import type { Dialect } from "./steps.js";
+import { PostriderError } from "./errors.js";
+import { type Dialect, isRead } from "./steps.js";
 
 export type { Orm };
 
 /** The longest timeout that Node.js has. The attempt's own timeout is the one that counts. */
 const NO_TIMEOUT_MS = 2 ** 31 - 1;
 
-interface Parts<Tx> extends Pick<Orm<Tx>, "library" | "dialect" | "isTransaction" | "query"> {
+interface Parts<Tx> extends Pick<Orm<Tx>, "library" | "dialect" | "countsRows" | "isTransaction" | "query"> {
   native: unknown;
   begin(body: (tx: Tx) => Promise<void>): PromiseLike<unknown>;
   wrap(tx: Tx): Orm<Tx>;
@@ -195,6 +196,7 @@ export function fromPostgresJs<Tx>(sql: PostgresJsDatabase<Tx> | (Tx & PostgresJ
 
 export interface PrismaDatabase {
   $queryRawUnsafe(sql: string, ...values: unknown[]): PromiseLike<unknown>;
+  $executeRawUnsafe(sql: string, ...values: unknown[]): PromiseLike<number>;
 }
 
 /** The client of an interactive transaction. */
@@ -208,12 +210,19 @@ export function fromPrisma<Db extends PrismaDatabase>(prisma: Db): Orm<PrismaTra
     $transaction(body: unknown, options: object): Promise<unknown>;
   };
   const dialects: Record<string, Dialect> = { postgresql: "postgres", mysql: "mysql" };
+  const dialect = dialects[client._activeProvider ?? ""] ?? unsupported("Prisma", "PostgreSQL and MySQL");
   return adapter<PrismaTransaction<Db>>({
     library: "Prisma",
     native: prisma,
-    dialect: dialects[client._activeProvider ?? ""] ?? unsupported("Prisma", "PostgreSQL and MySQL"),
+    dialect,
+    countsRows: dialect === "mysql",
     isTransaction: () => client.$connect === undefined,
-    query: (sql, values) => prisma.$queryRawUnsafe(sql, ...values),
+    async query(sql, values) {
+      const result = await prisma[isRead(sql) ? "$queryRawUnsafe" : "$executeRawUnsafe"](sql, ...values);
+      // Prisma sends concurrent queries as a batch, and resolves those after a failed one without running them.
+      if (result === undefined) throw new PostriderError("Another query of the transaction has failed. Roll back.");
+      return result;
+    },
     begin: (body) => client.$transaction(body, { timeout: NO_TIMEOUT_MS, maxWait: 60_000 }),
     wrap: (tx) => fromPrisma(tx as Db),
   });

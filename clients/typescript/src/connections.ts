@@ -264,6 +264,36 @@ export class Mysql extends Connection {
   }
 }
 
+/**
+ * MySQL through a library that can put other queries between those of a write, so that row_count() is of no use.
+ * It reports each statement's number of rows instead, and refuses statements once its transaction has ended.
+ */
+export class CountingMysql extends Connection {
+  readonly dialect = "mysql";
+
+  *check(): Flow<void> {
+    yield* this.findRows();
+  }
+
+  *write(write: Write): Flow<Rows> {
+    const [found] = write.unless ? yield* this.execute(write.unless) : [];
+    if (found) return [[], found];
+    const counts: Settled[] = write.statements.map(() => ({ status: "fulfilled", value: 0 }));
+    for (const [at, statement] of write.statements.entries()) {
+      try {
+        if (write.lock && at === counts.length - 1) yield* this.execute(write.lock);
+        const value = yield* wait(this.send(...when("1", statement)));
+        counts[at] = { status: "fulfilled", value };
+        if (value === 0) break;
+      } catch (reason) {
+        counts[at] = { status: "rejected", reason };
+        break;
+      }
+    }
+    return yield* this.conclude(write, counts);
+  }
+}
+
 /** Keeps a statement from being deferred like one of the handler's. */
 const OWN = "/* postrider */";
 

@@ -1,6 +1,6 @@
 /** Adapters for database drivers. They are recognised by their methods, so none is a dependency. */
 
-import { type Connection, Mysql, Postgres, Sqlite, SynchronousSqlite } from "./connections.js";
+import { type Connection, CountingMysql, Mysql, Postgres, Sqlite, SynchronousSqlite } from "./connections.js";
 import { noTransaction } from "./database_errors.js";
 import { NoTransaction } from "./errors.js";
 import { requireOwnTurn } from "./sqlite_turns.js";
@@ -21,6 +21,8 @@ export interface Orm<Tx> extends Queryable {
   readonly library: string;
   /** The library's object, which is a `Tx` if {@link isTransaction} is true. */
   readonly native: Tx;
+  /** @internal On MySQL, `query` returns the number of changed rows, and statements need not run back to back. */
+  readonly countsRows?: boolean;
   isTransaction(): boolean;
   /** Calls `body` in a new transaction, and commits unless it rejects. */
   transaction(body: (tx: Orm<Tx>) => Promise<void>): PromiseLike<unknown>;
@@ -60,8 +62,8 @@ export const isAdapter = (tx: object): tx is Queryable =>
 export const isOrm = <Tx>(database: object | Orm<Tx>): database is Orm<Tx> =>
   isAdapter(database) && "library" in database && "native" in database;
 
-/** A pool runs each statement on another connection, where it might land in someone else's transaction. */
-export const isPool = (db: object) => (isOrm(db) ? !db.isTransaction() : "getConnection" in db || "totalCount" in db);
+/** A pool of pg is not among these, because the check for a transaction tells it apart. */
+const isPool = (db: object) => (isOrm(db) ? !db.isTransaction() : "getConnection" in db);
 
 export function connectionOf(tx: Transaction, admitsPool = false): Connection {
   if (isSqlite(tx)) {
@@ -76,6 +78,7 @@ export function connectionOf(tx: Transaction, admitsPool = false): Connection {
     throw new TypeError('Expected a database connection. For an ORM, use an adapter of "postrider/adapters".');
   }
   if (!admitsPool && isPool(tx)) throw noTransaction();
+  if (isOrm(tx) && tx.countsRows) return new CountingMysql((sql, values) => tx.query(sql, values));
   if (isAdapter(tx)) {
     return new { postgres: Postgres, mysql: Mysql, sqlite: Sqlite }[tx.dialect]((sql, values) => tx.query(sql, values));
   }
