@@ -1,0 +1,150 @@
+/** What every adapter must do, on the real library and with the real program. */
+
+import assert from "node:assert/strict";
+import { after, before, beforeEach, describe, test } from "node:test";
+import { type Attempt, defineJob, Event, NoTransaction, type Orm, Refused, Retry, Worker } from "postrider";
+import { runJobs } from "postrider/testing";
+import { client, connect, type Connection, empty, names, store } from "./database.mjs";
+
+export interface Library<Tx> {
+  wrap(tx: Tx): Orm<Tx>;
+  /** The library's own way to run a transaction. */
+  transaction(body: (tx: Tx) => Promise<void>): PromiseLike<unknown>;
+  /** Inserts a row into `effects` with the library's own API. */
+  insert(tx: Tx, name: string): PromiseLike<unknown>;
+  close(): unknown;
+  /** True if it prepares every statement, which MySQL cannot do for a savepoint. */
+  lacksSavepoints?: boolean;
+}
+
+const AWKWARD = { text: "c4n4ry '\"\\ %s ? $1 $$ :p0 @ <é😀>" };
+const effect = defineJob<{ name: string }>("shop:effect", { retryDelaysMs: [10], timeoutMs: 120_000 });
+
+export function adapterSuite<Tx>(title: string, db: Orm<Tx>, library: Library<NoInfer<Tx>>): void {
+  describe(title, () => {
+    let plain: Connection;
+    before(async () => void (plain = await connect()));
+    beforeEach(() => empty(plain));
+    after(() => Promise.all([library.close(), plain.close()]));
+
+    const undone = new Error("rolled back on purpose");
+    const effects = () => plain.column("SELECT name FROM effects ORDER BY name");
+    const count = async (table: string) => Number(await plain.column(`SELECT count(*) FROM ${table}`));
+    async function commit<T>(body: (adapted: Orm<Tx>, tx: Tx) => Promise<T>): Promise<T> {
+      let result: T;
+      await library.transaction(async (tx) => void (result = await body(library.wrap(tx), tx)));
+      return result!;
+    }
+    const rollBack = (body: (adapted: Orm<Tx>, tx: Tx) => Promise<unknown>) =>
+      assert.rejects(commit((adapted, tx) => body(adapted, tx).then(() => Promise.reject(undone))), undone);
+
+    test("every kind of write commits and rolls back with the library's transaction", async () => {
+      const write = async (adapted: Orm<Tx>, tx: Tx) => {
+        const aggregate = { type: "order", id: "é?" };
+        await library.insert(tx, "a");
+        await client.emit(adapted, "json", AWKWARD, { aggregate, version: 1, headers: AWKWARD, idempotencyKey: "e" });
+        await client.emit(adapted, "binary", Buffer.from([0, 255]), { at: new Date("2031-01-01") });
+        await client.emitMany(adapted, "many", [AWKWARD, 2], { aggregate });
+        await client.enqueue(adapted, "plain", AWKWARD, { delayMs: 60_000, idempotencyKey: "j" });
+        await client.enqueueMany(adapted, effect, [{ name: AWKWARD.text }, { name: "b" }]);
+        await client.setSchedule(adapted, "nightly", "plain", AWKWARD, { cron: "0 3 * * *" });
+      };
+      const tables = ["effects", "@outbox_events", "@outbox_deliveries", "@outbox_keys", "@outbox_job_schedules"];
+      await rollBack(write);
+      assert.deepEqual(await Promise.all(tables.map(count)), [0, 0, 0, 0, 0]);
+      await commit(write);
+      assert.deepEqual(await Promise.all(tables.map(count)), [1, 7, 3, 2, 1]);
+      const payloads = await plain.column("SELECT payload FROM @outbox_events WHERE payload IS NOT NULL ORDER BY seq");
+      assert.deepEqual(payloads.map((text) => JSON.parse(text)),
+        [AWKWARD, AWKWARD, 2, AWKWARD, { name: AWKWARD.text }, { name: "b" }]);
+    });
+
+    test("keys and receipts recognise a repetition, and a job can be read, moved, replaced and cancelled", async () => {
+      const enqueue = (options: object) => commit((tx) => client.tryEnqueue(tx, "a", AWKWARD, options));
+      const claim = () => commit((tx) => client.claim(tx, new Event("m1", "a", "{}", {}), "billing"));
+      assert.deepEqual([await claim(), await claim()], [true, false]);
+      for (const options of [{ uniqueKey: "k" }, { idempotencyKey: "k" }]) {
+        const { id, skipped } = await enqueue(options);
+        assert.deepEqual([skipped, await enqueue(options)], [false, { id, skipped: true }]);
+      }
+      const { id } = await enqueue({ uniqueKey: "k", replace: true });
+      const at = new Date("2031-02-03T04:05:06.789Z");
+      assert.equal(await commit((tx) => client.rescheduleJob(tx, id, { at })), true);
+      const job = await client.getJob(db, id);
+      assert.deepEqual([job?.status, job?.runAt, job?.payload, job?.attempts], ["pending", at, AWKWARD, 0]);
+      const cancel = () => commit((tx) => client.cancelJob(tx, id));
+      assert.deepEqual([await cancel(), await cancel()], [true, false]);
+      assert.deepEqual(await plain.column("SELECT failure_code FROM @outbox_deliveries ORDER BY event_seq"),
+        ["replaced", "", "cancelled"]);
+    });
+
+    test("nothing is written on the database itself, or on a transaction that has ended", async () => {
+      await assert.rejects(client.enqueue(db, "a"), NoTransaction);
+      const ended = await commit(async (adapted) => adapted);
+      await assert.rejects(client.emit(ended, "a"));
+      assert.equal(await count("@outbox_events"), 0);
+    });
+
+    test("a write beside the library's own queries follows the transaction", async () => {
+      const beside = (adapted: Orm<Tx>, tx: Tx) => Promise.all([
+        library.insert(tx, "a"),
+        client.enqueue(adapted, "a", {}, { uniqueKey: "k" }),
+        (async () => {
+          for (let round = 0; round < 8; round++) await library.insert(tx, "b");
+        })(),
+        client.emit(adapted, "b", {}, { aggregate: { type: "order", id: 1 }, idempotencyKey: "k" }),
+      ]);
+      await rollBack(beside);
+      await commit(beside);
+      const tables = ["effects", "@outbox_events", "@outbox_deliveries"];
+      assert.deepEqual(await Promise.all(tables.map(count)), [9, 2, 1]);
+    });
+
+    function makeWorker(): Worker {
+      const once = client.inbox(db, async (job: Attempt<{ name: string }>, tx) => {
+        await library.insert(tx, job.payload.name);
+        await client.emit(library.wrap(tx), "effect.done");
+        if (job.payload.name === "failing") throw new Retry("again");
+        return { did: job.payload.name };
+      });
+      const step = client.sagaStep(db, async (job: Attempt<string>, tx) => {
+        await library.insert(tx, job.payload);
+        if (job.payload === "refused") throw new Refused("sold_out");
+      });
+      return new Worker(names).job("step", step).job(effect, async (job) => {
+        const result = await once(job);
+        if (job.payload.name === "repeated" && job.number === 1) throw new Retry("lost");
+        return result;
+      });
+    }
+
+    test("handlers get the library's transaction, whose work commits once or not at all", async () => {
+      const steps = library.lacksSavepoints ? [] : ["refused", "step"];
+      const ids = await commit(async (tx) => [
+        ...(await client.enqueueMany(tx, effect, ["a", "b", "c", "d", "failing", "repeated"].map((name) => ({ name })))),
+        ...(await Promise.all(steps.map((name) => client.enqueue(tx, "step", name, { headers: {
+          "saga-id": name, "saga-step": "s", "saga-command-id": name, "saga-round": "0", "saga-reply-type": "r" } })))),
+      ]);
+      const stop = new AbortController();
+      const working = makeWorker().work({ store, signal: stop.signal });
+      const ends = await Promise.allSettled(ids.map((id) => client.waitForJob(plain.db, id, { timeoutMs: 120_000 })));
+      stop.abort();
+      await working;
+      assert.deepEqual(ends[0], { status: "fulfilled", value: { did: "a" } });
+      assert.deepEqual(ends.flatMap((end) => (end.status === "rejected" ? [end.reason.job?.errorCode] : [])), ["again"]);
+      assert.deepEqual(await effects(), ["a", "b", "c", "d", "repeated", ...steps.slice(1)]);
+      assert.equal(await count("@outbox_events WHERE type = 'effect.done'"), 5);
+    });
+
+    test("runJobs works in the library's transaction, and on its database", async () => {
+      const payloads = [{ name: "a" }, { name: "failing" }];
+      const run = async (on: Orm<Tx>) => assert.deepEqual(
+        (await runJobs(makeWorker(), on, { advanceMs: 1000 })).map(({ outcome }) => outcome), ["done", "retry", "retry"]);
+      if (!library.lacksSavepoints) await rollBack((tx) => client.enqueueMany(tx, effect, payloads).then(() => run(tx)));
+      assert.deepEqual(await effects(), []);
+      await commit((tx) => client.enqueueMany(tx, effect, payloads));
+      await run(db);
+      assert.deepEqual(await effects(), ["a"]);
+    });
+  });
+}

@@ -1,0 +1,112 @@
+/** `runJobs`, `createTables` and batches on each database, without the program. */
+
+import assert from "node:assert/strict";
+import { after, afterEach, beforeEach, test } from "node:test";
+import { type Attempt, Client, Fail, type JobOptions, Retry, Snooze, Worker } from "postrider";
+import { createTables, runJobs, type RunJobsOptions } from "postrider/testing";
+import { client, connect, dialect, empty, names } from "./database.mjs";
+
+process.env.POSTRIDER = "/missing/postrider";
+const HOUR = 3_600_000;
+const connection = await connect();
+const { db, column } = connection;
+const makeWorker = () => new Worker({ ...names, logger: { warn() {}, error() {} } });
+const enqueue = (name: string, payload?: unknown, options?: JobOptions) => client.enqueue(db, name, payload, options);
+const outcomes = async (worker: Worker, options?: RunJobsOptions) =>
+  (await runJobs(worker, db, options)).map((run) => `${run.name} ${run.attempt} ${run.outcome}`);
+const insert = (name: string) => column(`INSERT INTO effects (name) VALUES ('${name}')`);
+
+await empty(connection);
+beforeEach(() => column("BEGIN"));
+afterEach(() => column("ROLLBACK").catch(() => undefined));
+after(() => connection.close());
+
+test("jobs run by priority and time, and a retry holds back the later jobs of its serial key", async () => {
+  await enqueue("flaky", {}, { serialKey: "s", retryDelaysMs: [HOUR, HOUR] });
+  await enqueue("behind", {}, { serialKey: "s", priority: -9 });
+  await enqueue("later", {}, { delayMs: 1.5 * HOUR });
+  await enqueue("urgent", {}, { priority: -1 });
+  const worker = makeWorker().job("flaky", (job) => (job.isLast ? undefined : new Retry("busy")));
+  for (const name of ["behind", "later", "urgent"]) worker.job(name, () => undefined);
+  assert.deepEqual(await outcomes(worker), ["urgent 1 done", "flaky 1 retry"]);
+  assert.deepEqual(await outcomes(worker, { advanceMs: 0.5 * HOUR }), []);
+  assert.deepEqual(await outcomes(worker, { advanceMs: 1.5 * HOUR }),
+    ["flaky 2 retry", "later 1 done", "flaky 3 done", "behind 1 done"]);
+});
+
+test("snoozes, checkpoints, results and failures are recorded as a worker records them", async () => {
+  const worker = makeWorker()
+    .job("paged", async (job) => {
+      if (job.checkpoint) return { from: job.checkpoint };
+      await job.update({ checkpoint: "é2" });
+      throw new Snooze(HOUR);
+    })
+    .job("refused", () => new Fail("No such user"))
+    .job("broken", () => JSON.parse("c4n4ry"))
+    .job("large", () => "x".repeat(256 * 1024))
+    .job("regretted", async (job) => (await client.cancelJob(db, job.jobId!)) && new Retry("again"));
+  const ids = [];
+  for (const name of ["paged", "refused", "broken", "large", "regretted"]) {
+    ids.push(await enqueue(name, {}, { maxAttempts: 2 }));
+  }
+  await runJobs(worker, db, { advanceMs: HOUR });
+  const jobs = await Promise.all(ids.map((id) => client.getJob(db, id)));
+  assert.deepEqual(jobs.map((job) => [job?.status, job?.attempts, job?.errorCode, job?.errorDetail, job?.result]), [
+    ["completed", 0, undefined, undefined, { from: "é2" }],
+    ["failed", 1, "handler_error", "No such user", undefined],
+    ["failed", 2, "exception", "SyntaxError", undefined],
+    ["completed", 0, "result_too_large", undefined, undefined],
+    ["cancelled", 0, "cancelled", undefined, undefined]]);
+});
+
+test("handlers can neither commit nor break the test's transaction, and a failed inbox leaves nothing", async () => {
+  const unused = () => assert.fail("The handler must not begin a transaction of its own.");
+  const worker = makeWorker()
+    .job("inbox", client.inbox(unused, async (job: Attempt<string>) => {
+      await insert(job.payload);
+      if (job.payload === "undone") await column("SELECT 1 FROM missing");
+    }))
+    .job("committing", () => column("BEGIN").then(() => insert("committed")).then(() => column("COMMIT")))
+    .job("failing", () => column("SELECT 1 FROM missing"));
+  await client.enqueueMany(db, "inbox", ["kept", "undone"], { maxAttempts: 1 });
+  for (const name of ["failing", "committing"]) await enqueue(name, {}, { maxAttempts: 1 });
+  assert.deepEqual(await outcomes(worker), ["inbox 1 done", "inbox 1 retry", "failing 1 retry", "committing 1 done"]);
+  assert.deepEqual(await column("SELECT name FROM effects ORDER BY id"), ["kept", "committed"]);
+  await column("ROLLBACK");
+  assert.deepEqual(await column("SELECT name FROM effects"), []);
+});
+
+test("a misspelt name, an endless chain and, if asked, a handler's error fail the test", async () => {
+  const worker = makeWorker().job("again", () => enqueue("again", {}, { queue: "a" })).job("bad", () => new Fail("no"));
+  for (const name of ["again", "bad", "misspelt"]) await enqueue(name, {}, { queue: name[0] });
+  await assert.rejects(runJobs(worker, db, { queues: ["a"], maxRuns: 3 }), /still due after 3 attempts/);
+  await assert.rejects(runJobs(worker, db, { queues: ["b"], throwErrors: true }), Fail);
+  await assert.rejects(runJobs(worker, db), /The job misspelt has no handler/);
+});
+
+test("a batch of several statements keeps its order, and leaves nothing if one of them fails", async () => {
+  const payloads = Array.from({ length: 30 }, (_, at) => `${at}é`.padEnd(100_000, "\\"));
+  const ids = await client.enqueueMany(db, "a", payloads);
+  assert.deepEqual(await column("SELECT id FROM @outbox_deliveries ORDER BY event_seq"), ids);
+  assert.equal((await client.getJob(db, ids[29]))?.payload, payloads[29]);
+  if (dialect === "postgres") return; // It needs only one statement.
+  await column("ROLLBACK");
+  const rename = (from: string, to: string) => column(`ALTER TABLE @${from} RENAME TO @${to}`);
+  await rename("outbox_deliveries", "absent");
+  try {
+    await column("BEGIN");
+    await assert.rejects(async () => client.enqueueMany(db, "a", payloads), /postrider migrate/);
+    assert.deepEqual(await column("SELECT id FROM @outbox_events"), []);
+  } finally {
+    await column("ROLLBACK");
+    await rename("absent", "outbox_deliveries");
+  }
+});
+
+test("createTables applies each step once", async () => {
+  const other = { schema: names.schema, prefix: "other_" };
+  for (let round = 0; round < 2; round++) await createTables(db, new Client(other));
+  if (dialect === "mysql") await column("BEGIN");
+  await new Client(other).enqueueMany(db, "a", [1]);
+  assert.equal((await runJobs(new Worker(other).job("a", (job) => job.payload), db))[0].result, 1);
+});
