@@ -301,7 +301,7 @@ bool JobKeeper::ask_hand_out() {
   call_ = StoreCall::hand_out;
   const auto limit = std::min(allowance(route), most_per_call);
   actions_.emplace_back(
-      keeper_action::HandOut{{{route.route.name}, limit, {}, max_hand_out_bytes}});
+      keeper_action::HandOut{{{route.route.name}, limit, {}, max_hand_out_bytes, options_.period}});
   return true;
 }
 

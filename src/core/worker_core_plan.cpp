@@ -160,6 +160,7 @@ void WorkerCore::ask_take() {
   taking_as_ = info_.id;
   request.worker = info_.id;
   request.ageing = options_.ageing;
+  request.max_delay = options_.poll;
   request.max_bytes = options_.batch_bytes - running_bytes_;
   actions_.emplace_back(worker_action::Take{std::move(request)});
 }

@@ -150,6 +150,12 @@ if(TARGET postrider_store_postgres AND TARGET postrider_store_conformance)
     DEPENDS test_postgres_database job_store_conformance
     ONE_PROCESS ON)
   postrider_use_servers(postgres_job_store_test postgres)
+  postrider_test(postgres_reads_test
+    LABEL jobs
+    SOURCES postgres_reads_test.cpp
+    DEPENDS test_postgres_database store_conformance postrider_dep_libpq
+    ONE_PROCESS ON)
+  postrider_use_servers(postgres_reads_test postgres)
   postrider_test(postgres_process_test
     LABEL process
     SOURCES

@@ -533,9 +533,9 @@ TEST_P(PostgresJobs, A_take_costs_what_it_returns_and_not_what_waits_or_has_ende
   const auto pages_of_a_take = [&](bool simple) {
     const auto first = "(null, '" + some_id + "', '{mail}', '{10}', ";
     const auto limits = "10, '{" + ten_ids + "}', 0";
+    const std::string backlogs = ", '{}', '{}', '{}', '{}', '{}', '{}', '{}'";
     const auto arguments =
-        simple ? first + limits + ")"
-               : first + "0, " + limits + ", '{}', '{}', '{}', '{}', '{}', '{}', '{}')";
+        first + (simple ? limits : "0, " + limits + backlogs) + ", '{}', '{}', '{}', '{}')";
     own->run("BEGIN");
     const auto plan = plan_of(*own, simple ? "jobs_take_simple" : "jobs_take", arguments,
                               "EXPLAIN (ANALYZE, BUFFERS)");

@@ -338,7 +338,7 @@ TEST(PostgresSchema, A_look_for_due_deliveries_passes_no_job) {
     return plan;
   };
 
-  const auto due = plan_of("due (NULL, '\\xff', 8, '{out}', 100, 1000, true, '{}')");
+  const auto due = plan_of("due (NULL, '\\xff', 8, '{out}', 100, 1000, true, '{}', 0)");
   EXPECT_THAT(due, HasSubstr("outbox_deliveries_open_idx")) << due;
   const auto next = plan_of("next_due (NULL, '\\xff', 8, '{out}')");
   EXPECT_THAT(next, HasSubstr("outbox_deliveries_due_idx")) << next;
@@ -394,7 +394,7 @@ TEST(PostgresSchema, After_an_outage_relays_read_indexes_that_completed_deliveri
   session->run("PREPARE due AS " + without_names(sql::store_postgres::deliveries_due));
 
   EXPECT_THAT(
-      session->rows("EXPLAIN EXECUTE due (NULL, '\\xff', 8, '{out}', 100, 1000, true, '{}')"),
+      session->rows("EXPLAIN EXECUTE due (NULL, '\\xff', 8, '{out}', 100, 1000, true, '{}', 0)"),
       ::testing::Contains(HasSubstr("using outbox_deliveries_open_idx")));
   EXPECT_THAT(session->rows("EXPLAIN " + without_names(sql::store_postgres::heads_exist)),
               ::testing::Contains(HasSubstr("using outbox_deliveries_waiting_heads_idx")));

@@ -5,6 +5,7 @@ postrider_library(store_postgres
     postgres_adoption.cpp
     postgres_claim.cpp
     postgres_connection.cpp
+    postgres_dead_entries.hpp
     postgres_doctor.cpp
     postgres_doctor_checks.hpp postgres_doctor_checks.cpp
     postgres_due.cpp
@@ -14,7 +15,9 @@ postrider_library(store_postgres
     postgres_factories.cpp
     postgres_inbox.cpp
     postgres_job_backlogs.hpp postgres_job_backlogs.cpp
+    postgres_job_fetcher.hpp postgres_job_fetcher.cpp
     postgres_job_listener.hpp postgres_job_listener.cpp
+    postgres_job_positions.hpp postgres_job_positions.cpp
     postgres_job_record.hpp postgres_job_record.cpp
     postgres_job_rows.hpp postgres_job_rows.cpp
     postgres_job_store.cpp
@@ -55,6 +58,7 @@ postrider_embed_sql(store_postgres
     sql/events.sql
     sql/heads.sql
     sql/inbox.sql
+    sql/job_positions.sql
     sql/jobs.sql
     sql/keys.sql
     sql/partitions.sql

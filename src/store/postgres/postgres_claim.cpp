@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "store/postgres/postgres_dead_entries.hpp"
 #include "store/postgres/postgres_rows.hpp"
 #include "values/event_bytes.hpp"
 
@@ -48,10 +49,23 @@ Result<std::vector<OpenHead>> list_heads(PostgresConnection& connection, const H
   return heads;
 }
 
-ClaimReader::ClaimReader(PostgresConnection& connection, const ClaimRequest& request, bool& weighed)
+Call HeadProbe::call() const {
+  return {system_clock().steady() < assumed_until_ ? "heads_assumed" : "heads_exist"};
+}
+
+bool HeadProbe::heads_exist(const Rows& rows) {
+  constexpr std::chrono::seconds assumed_for{10};
+  if (rows.any_integer(0, 1) > max_dead_entries)
+    assumed_until_ = system_clock().steady() + assumed_for;
+  return rows.boolean(0, 0);
+}
+
+ClaimReader::ClaimReader(PostgresConnection& connection, const ClaimRequest& request, bool& weighed,
+                         HeadProbe& heads)
     : connection_(connection),
       request_(request),
       weighed_(weighed),
+      heads_(heads),
       limit_(std::clamp<std::size_t>(request.limit, 1, most_events)),
       partition_bits_(partition_bits(request.partitions, connection.options().partitions)) {}
 
@@ -143,7 +157,7 @@ Result<ClaimReader::Look> ClaimReader::look(Deadline deadline) {
   std::vector<Call> calls{{"events_look"}, fresh_call(ceiling)};
   calls[0].parameters.integer(position_.seq).integer(ceiling).time_if(request_.now);
   if (may_be_late) calls.push_back(late_call());
-  const std::array<Call, 2> afterwards{{{"session_next_xid"}, {"heads_exist"}}};
+  const std::array<Call, 2> afterwards{{{"session_next_xid"}, heads_.call()}};
   const auto results = connection_.read_snapshot(std::move(calls), afterwards, deadline);
   if (!results) return results.error();
   const auto& seen = results->front();
@@ -151,7 +165,7 @@ Result<ClaimReader::Look> ClaimReader::look(Deadline deadline) {
   auto snapshot = parse_snapshot(seen.text(0, 0));
   if (!snapshot) return snapshot.error();
   now_ = seen.time(0, 1);
-  heads_exist_ = heads_exist_ || later[1].boolean(0, 0);
+  heads_exist_ = heads_.heads_exist(later[1]) || heads_exist_;
 
   const auto next = next_xid(*snapshot, later[0].small_integer(0, 0));
   ReadStep step{std::move(snapshot).value(), next, position_.seq, std::nullopt};

@@ -36,11 +36,24 @@ class HeadKeys {
 [[nodiscard]] Result<std::vector<OpenHead>> list_heads(PostgresConnection& connection,
                                                        const HeadKeys& keys, Deadline deadline);
 
+/// Asks whether any delivery blocks. While that question is slow (see postgres_dead_entries.hpp), it
+/// assumes so for a while, and `list_heads` reads only the keys of each batch.
+class HeadProbe {
+ public:
+  [[nodiscard]] Call call() const;
+  /// Takes the answer to `call`.
+  [[nodiscard]] bool heads_exist(const Rows& rows);
+
+ private:
+  Instant assumed_until_{};
+};
+
 /// One call of `claim`. Requires: the connection is open.
 class ClaimReader {
  public:
   /// `weighed` is kept between calls: a table of large payloads is read by weight from the start.
-  ClaimReader(PostgresConnection& connection, const ClaimRequest& request, bool& weighed);
+  ClaimReader(PostgresConnection& connection, const ClaimRequest& request, bool& weighed,
+              HeadProbe& heads);
 
   Result<ClaimedBatch> read(Deadline deadline);
 
@@ -63,6 +76,7 @@ class ClaimReader {
   PostgresConnection& connection_;
   const ClaimRequest& request_;
   bool& weighed_;
+  HeadProbe& heads_;
   std::size_t limit_;
   std::string partition_bits_;
   ReadPosition position_;

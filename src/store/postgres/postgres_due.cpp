@@ -1,10 +1,12 @@
 #include "store/postgres/postgres_due.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "store/common/event_row.hpp"
 #include "store/postgres/postgres_claim.hpp"
+#include "store/postgres/postgres_dead_entries.hpp"
 #include "store/postgres/postgres_rows.hpp"
 
 namespace postrider::store::postgres {
@@ -22,6 +24,10 @@ constexpr int due_slot_column = delivery_columns + 12;
 
 /// No caller asks for more; a bound for the parameter.
 constexpr std::size_t most_due_rows = 1'000'000;
+
+constexpr std::chrono::seconds read_front_interval{1};
+/// By then the server has ended the transaction of a settle that was given up.
+constexpr std::chrono::minutes late_settle_timeout{2};
 
 /// One more than fits tells whether there is more.
 int row_limit(std::size_t limit) {
@@ -45,11 +51,11 @@ Parameters due_parameters(const DueRequest& request, int partitions) {
   return parameters;
 }
 
-Call due_call(const DueRequest& request, int partitions) {
+Call due_call(const DueRequest& request, int partitions, std::int64_t position) {
   Call call{"deliveries_due", due_parameters(request, partitions)};
   call.parameters.small_integer(row_limit(request.limit)).integer(byte_limit(request.bytes));
   call.parameters.boolean(distinct(request.partitions) == static_cast<std::size_t>(partitions));
-  call.parameters.texts(request.skipped_keys);
+  call.parameters.texts(request.skipped_keys).integer(position);
   return call;
 }
 
@@ -71,12 +77,42 @@ DueDelivery read_due_row(const Rows& rows, int row, int partitions) {
 
 }  // namespace
 
-Result<DueBatch> read_due(PostgresConnection& connection, const DueRequest& request,
-                          Deadline deadline) {
+void DueReader::on_settle(const SettleRequest& request, bool answered) {
+  for (const auto& delivery : request.deliveries)
+    position_ = std::min(position_, delivery.event_seq.value());
+  if (answered || request.deliveries.empty()) return;
+  position_ = 0;
+  distrusts_until_ = system_clock().steady() + late_settle_timeout;
+}
+
+Result<std::vector<Rows>> DueReader::read_rows(PostgresConnection& connection,
+                                               const DueRequest& request, Deadline deadline) {
   const int partitions = connection.options().partitions;
-  const std::vector<Call> calls = {due_call(request, partitions),
-                                   {"deliveries_next_due", due_parameters(request, partitions)}};
-  const auto results = connection.read(calls, deadline);
+  if (system_clock().steady() >= read_front_at_) position_ = 0;
+  for (;;) {
+    const auto from = std::exchange(position_, 0);
+    std::vector<Call> calls = {due_call(request, partitions, from),
+                               {"deliveries_next_due", due_parameters(request, partitions)},
+                               {"deliveries_front"}};
+    calls.back().parameters.integer(from);
+    auto results = connection.read_snapshot(std::move(calls), {}, deadline);
+    if (!results) return results;
+    const auto& front = results->back();
+    if (from > 0 && front.text(0, 2) != version_) continue;
+    version_ = front.text(0, 2);
+    const auto now = system_clock().steady();
+    if (from == 0) read_front_at_ = now + read_front_interval;
+    const bool is_slow = from > 0 || front.any_integer(0, 1) > max_dead_entries;
+    if (is_slow && now >= distrusts_until_)
+      position_ = front.integer_if(0, 0).value_or(std::numeric_limits<std::int64_t>::max());
+    return results;
+  }
+}
+
+Result<DueBatch> DueReader::read(PostgresConnection& connection, const DueRequest& request,
+                                 Deadline deadline) {
+  const int partitions = connection.options().partitions;
+  const auto results = read_rows(connection, request, deadline);
   if (!results) return results.error();
 
   DueBatch batch;

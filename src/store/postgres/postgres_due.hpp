@@ -3,14 +3,39 @@
 /// Reading of stored deliveries: `Store::due` and `Store::held`. One round trip each, and one more
 /// for the heads of held events when anything blocks.
 
+#include <cstdint>
+#include <string>
+#include <vector>
+
 #include <postrider/store.hpp>
 
 #include "store/postgres/postgres_connection.hpp"
 
 namespace postrider::store::postgres {
 
-[[nodiscard]] Result<DueBatch> read_due(PostgresConnection& connection, const DueRequest& request,
-                                        Deadline deadline);
+/// Reads due deliveries. While the front of their index is slow (see postgres_dead_entries.hpp), it
+/// starts at the lowest event that had an open delivery in the previous call.
+///
+/// Skipping a delivery could break its aggregate's order, so the position must be exact. In the
+/// partitions that a relay owns, only its own settles and `dead retry` add open deliveries. It hears
+/// of the former through `on_settle`, and sees the latter and every change of owner in the snapshot
+/// that it reads. Once a second it reads from the front in any case.
+class DueReader {
+ public:
+  [[nodiscard]] Result<DueBatch> read(PostgresConnection& connection, const DueRequest& request,
+                                      Deadline deadline);
+  /// `answered` is false if the settle has failed, and so may still commit.
+  void on_settle(const SettleRequest& request, bool answered);
+
+ private:
+  Result<std::vector<Rows>> read_rows(PostgresConnection& connection, const DueRequest& request,
+                                      Deadline deadline);
+
+  std::int64_t position_ = 0;  // the lowest event_seq to read; 0 is the front
+  std::string version_;        // of the partitions, when the position was found
+  Instant read_front_at_{};
+  Instant distrusts_until_{};
+};
 
 [[nodiscard]] Result<HeldBatch> read_held(PostgresConnection& connection,
                                           const HeldRequest& request, Deadline deadline);

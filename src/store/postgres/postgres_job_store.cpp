@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <limits>
 #include <optional>
 #include <unordered_set>
 #include <utility>
@@ -11,7 +10,7 @@
 #include "store/common/headers_codec.hpp"
 #include "store/common/storable_text.hpp"
 #include "store/postgres/postgres_connection.hpp"
-#include "store/postgres/postgres_job_backlogs.hpp"
+#include "store/postgres/postgres_job_fetcher.hpp"
 #include "store/postgres/postgres_job_listener.hpp"
 #include "store/postgres/postgres_job_record.hpp"
 #include "store/postgres/postgres_job_rows.hpp"
@@ -22,77 +21,8 @@ namespace postrider {
 namespace store::postgres {
 namespace {
 
-/// Of one take. The statements hold the number, too.
-constexpr std::size_t most_tasks = 1000;
 /// No caller asks for more; a bound for the parameter.
 constexpr std::size_t most_lost = 1'000'000;
-constexpr std::size_t max_batch_bytes = std::numeric_limits<std::int64_t>::max();
-/// Takers that want one slot of a serial key at the same moment: one goes on, and the others look
-/// again. Each look sees one slot more taken, so a few are enough; a caller may repeat the call.
-constexpr int max_tries = 5;
-/// After `jobs_take_simple` has declined, this many takes do not try it.
-constexpr int takes_between_simple_tries = 100;
-constexpr std::string_view slot_is_taken = "23505";
-constexpr std::string_view deadlock_detected = "40P01";
-
-std::int64_t bounded(std::size_t count, std::size_t most) {
-  return static_cast<std::int64_t>(std::min(count, most));
-}
-
-std::vector<std::string> queues_of(const TakeRequest& request) {
-  std::vector<std::string> queues;
-  for (const auto& share : request.queues)
-    queues.push_back(share.queue);
-  return queues;
-}
-
-Call turns_call(const TakeRequest& request) {
-  Call call{"jobs_take_turns"};
-  call.parameters.texts(queues_of(request));
-  return call;
-}
-
-Call take_call(const TakeRequest& request, const std::vector<Uuid>& dispatches, bool simple) {
-  std::vector<std::int64_t> shares;
-  for (const auto& share : request.queues)
-    shares.push_back(bounded(share.at_most, most_tasks));
-  Call call{simple ? "jobs_take_simple" : "jobs_take"};
-  call.parameters.time_if(request.now).uuid(request.worker.value());
-  call.parameters.texts(queues_of(request)).integers(shares);
-  if (!simple) call.parameters.integer(request.ageing.count());
-  call.parameters.integer(bounded(request.limit, most_tasks)).uuids(dispatches);
-  call.parameters.integer(bounded(request.max_bytes, max_batch_bytes));
-  return call;
-}
-
-Call next_due_call(const TakeRequest& request) {
-  Call call{"jobs_next_due"};
-  call.parameters.time_if(request.now).texts(queues_of(request));
-  return call;
-}
-
-/// The time now and the next due time are in the first row of `next`, from `column` on.
-TaskBatch read_batch(const Rows& rows, const Rows& next, int column = 0) {
-  TaskBatch batch;
-  batch.tasks.reserve(static_cast<std::size_t>(rows.size()));
-  for (int row = 0; row < rows.size() && !rows.is_null(row, 0); ++row)
-    batch.tasks.push_back(read_task(rows, row));
-  if (const auto at = next.time_if(0, column + 1)) batch.next_in = until(*at, next.time(0, column));
-  batch.more = cut_by_bytes(rows);
-  return batch;
-}
-
-/// Whether the caller's own limits were reached. A rate that was reached does not count: asking
-/// again at once would be of no use.
-bool reached_a_limit(const TaskBatch& batch, const TakeRequest& request) {
-  if (batch.tasks.size() >= std::min(request.limit, most_tasks)) return true;
-  return std::any_of(request.queues.begin(), request.queues.end(), [&](const auto& share) {
-    const auto taken = std::count_if(batch.tasks.begin(), batch.tasks.end(), [&](const auto& task) {
-      return task.job.queue == share.queue;
-    });
-    return share.at_most > 0 && taken >= bounded(share.at_most, most_tasks);
-  });
-}
 
 Call start_call(const StartRequest& request) {
   Call call{"jobs_start"};
@@ -248,10 +178,8 @@ class PostgresJobStore final : public JobStore {
     std::vector<Uuid> dispatches;
     for (auto left = bounded(request.limit, most_tasks); left > 0; --left)
       dispatches.push_back(ids_.next());
-    auto batch = take_with_ids(dispatches, request, deadline);
-    if (batch) {
-      batch->more = batch->more || reached_a_limit(*batch, request);
-    } else if (batch.error().disposition == Disposition::in_doubt) {
+    auto batch = fetcher_.take(request, dispatches, deadline);
+    if (!batch && batch.error().disposition == Disposition::in_doubt) {
       doubtful_ = std::move(dispatches);
       doubtful_taker_ = request.worker;
     }
@@ -274,18 +202,7 @@ class PostgresJobStore final : public JobStore {
   }
 
   Result<TaskBatch> hand_out(const HandOutRequest& request, Deadline deadline) override {
-    std::vector<Call> calls = {{"jobs_hand_out"}, {"jobs_next_hand_out"}};
-    for (auto& call : calls)
-      call.parameters.time_if(request.now).texts(request.routes);
-    calls[0].parameters.integer(bounded(request.limit, most_tasks));
-    calls[0].parameters.integer(bounded(request.max_bytes, max_batch_bytes));
-    route_backlogs_.add_parameters(request.routes, calls[0].parameters);
-    const auto results =
-        fetch(std::move(calls), route_backlogs_, request.routes, request.now, deadline);
-    if (!results) return results.error();
-    auto batch = read_batch(results->at(0), results->at(1));
-    batch.more = batch.more || batch.tasks.size() >= std::min(request.limit, most_tasks);
-    return batch;
+    return fetcher_.hand_out(request, deadline);
   }
 
   Result<std::size_t> reroute(const RerouteRequest& request, Deadline deadline) override {
@@ -352,27 +269,6 @@ class PostgresJobStore final : public JobStore {
   void wake() noexcept override { listener_.wake(); }
 
  private:
-  Result<TaskBatch> take_with_ids(const std::vector<Uuid>& dispatches, const TakeRequest& request,
-                                  Deadline deadline) {
-    if (general_takes_left_ == 0) {
-      const auto results = write_slots({take_call(request, dispatches, true)}, deadline);
-      if (!results) return results.error();
-      const auto& rows = results->at(0);
-      if (rows.boolean(0, take_columns + 2)) return read_batch(rows, rows, take_columns);
-      general_takes_left_ = takes_between_simple_tries;
-    }
-    --general_takes_left_;
-    std::vector<Call> calls = {turns_call(request), take_call(request, dispatches, false),
-                               next_due_call(request)};
-    const auto queues = queues_of(request);
-    queue_backlogs_.add_parameters(queues, calls[1].parameters);
-    const auto results = fetch(std::move(calls), queue_backlogs_, queues, request.now, deadline);
-    if (!results) return results.error();
-    auto batch = read_batch(results->at(1), results->at(2));
-    batch.holds_slots = holds_slots(results->at(1));
-    return batch;
-  }
-
   /// Of a take whose COMMIT was not answered: its jobs, if it was committed, would otherwise wait
   /// for their deadlines with a worker that does not know them.
   Result<TaskBatch> find_taken(const TakeRequest& request, Deadline deadline) {
@@ -389,35 +285,13 @@ class PostgresJobStore final : public JobStore {
     return batch;
   }
 
-  /// Runs the calls of a take or a hand-out, and with them a scan of the backlogs if one is due.
-  Result<std::vector<Rows>> fetch(std::vector<Call> calls, JobBacklogs& backlogs,
-                                  const std::vector<std::string>& names,
-                                  std::optional<Timestamp> now, Deadline deadline) {
-    const auto scan = backlogs.scan(names, now);
-    if (scan) calls.push_back(*scan);
-    auto results = write_slots(calls, deadline);
-    if (results && scan) backlogs.on_scanned(results->back());
-    return results;
-  }
-
-  Result<std::vector<Rows>> write_slots(const std::vector<Call>& calls, Deadline deadline) {
-    for (int looks = 1;; ++looks) {
-      auto results = connection_.write(calls, deadline);
-      if (results || looks == max_tries) return results;
-      const auto& code = results.error().native_code;
-      if (code != slot_is_taken && code != deadlock_detected) return results;
-    }
-  }
-
   PostgresConnection connection_;
   PostgresJobListener listener_;
   std::unique_ptr<Random> random_ = system_random();
   IdGenerator ids_{system_clock(), *random_};
   std::vector<Uuid> doubtful_;  // dispatches that a take may have made
   WorkerId doubtful_taker_;
-  int general_takes_left_ = 0;
-  JobBacklogs queue_backlogs_{JobTransport::database};
-  JobBacklogs route_backlogs_{JobTransport::broker};
+  JobFetcher fetcher_{connection_};
 };
 
 }  // namespace

@@ -146,12 +146,12 @@ class PostgresStore final : public Store {
     if (*repaired) sweep_ = Sweep();  // The events may be anywhere behind the position.
     PostgresSweptTable table(*connection_, {request.settled, request.partitions}, deadline);
     return sweep_.claim(request, table, [&](const ClaimRequest& asked) {
-      return ClaimReader(*connection_, asked, claim_weighed_).read(deadline);
+      return ClaimReader(*connection_, asked, claim_weighed_, heads_).read(deadline);
     });
   }
 
   Result<DueBatch> due(const DueRequest& request, Deadline deadline) override {
-    return read_due(*connection_, request, deadline);
+    return due_.read(*connection_, request, deadline);
   }
 
   Result<HeldBatch> held(const HeldRequest& request, Deadline deadline) override {
@@ -160,6 +160,7 @@ class PostgresStore final : public Store {
 
   Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
     auto settled = apply_settle(*connection_, request, mark_, deadline);
+    due_.on_settle(request, settled.ok());
     // A plain RAISE EXCEPTION in somebody's trigger refuses a row, as a constraint does.
     if (settled || settled.error().native_code != "P0001") return settled;
     auto refusal = settled.error();
@@ -233,6 +234,8 @@ class PostgresStore final : public Store {
   std::unique_ptr<Random> random_;
   IdGenerator ids_{system_clock(), *random_};
   bool claim_weighed_ = false;
+  HeadProbe heads_;
+  DueReader due_;
   RangeCheck ranges_;
   Sweep sweep_;
 };

@@ -20,9 +20,9 @@ bool is_visible(std::uint32_t xid, const Snapshot& snapshot) {
 
 class StreamReader {
  public:
-  StreamReader(PostgresConnection& connection, WalLedger& ledger, StreamRole role,
+  StreamReader(PostgresConnection& connection, WalLedger& ledger, HeadProbe& heads, StreamRole role,
                const ClaimRequest& request)
-      : connection_(connection), ledger_(ledger), role_(role), request_(request) {}
+      : connection_(connection), ledger_(ledger), heads_(heads), role_(role), request_(request) {}
 
   Result<StreamClaim> read(std::deque<WalRecord>& records, Deadline deadline) {
     if (auto asked = ask_table(next_seqs(records), deadline); !asked) return asked.error();
@@ -50,7 +50,7 @@ class StreamReader {
 
   Result<void> ask_table(const std::vector<std::int64_t>& seqs, Deadline deadline) {
     if (seqs.empty()) return {};
-    std::vector<Call> calls = {{"wal_snapshot"}, {"wal_pending"}, {"heads_exist"}};
+    std::vector<Call> calls = {{"wal_snapshot"}, {"wal_pending"}, heads_.call()};
     calls[0].parameters.time_if(request_.now);
     calls[1].parameters.integers(seqs);
     const auto results = connection_.read(calls, deadline);
@@ -61,7 +61,7 @@ class StreamReader {
     now_ = results->at(0).time(0, 1);
     const auto ids = uuids_in(results->at(1), 0);
     pending_.insert(ids.begin(), ids.end());
-    heads_exist_ = results->at(2).boolean(0, 0);
+    heads_exist_ = heads_.heads_exist(results->at(2));
     checked_ = seqs.size();
     return {};
   }
@@ -107,6 +107,7 @@ class StreamReader {
 
   PostgresConnection& connection_;
   WalLedger& ledger_;
+  HeadProbe& heads_;
   const StreamRole role_;
   const ClaimRequest& request_;
   std::size_t checked_ = 0;  // inserts still to come that the table was asked about
@@ -121,9 +122,9 @@ class StreamReader {
 
 Result<StreamClaim> claim_from_stream(PostgresConnection& connection,
                                       std::deque<WalRecord>& records, WalLedger& ledger,
-                                      StreamRole role, const ClaimRequest& request,
-                                      Deadline deadline) {
-  return StreamReader(connection, ledger, role, request).read(records, deadline);
+                                      HeadProbe& heads, StreamRole role,
+                                      const ClaimRequest& request, Deadline deadline) {
+  return StreamReader(connection, ledger, heads, role, request).read(records, deadline);
 }
 
 }  // namespace postrider::store::postgres

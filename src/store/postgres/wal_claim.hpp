@@ -11,6 +11,7 @@
 #include <deque>
 
 #include "store/postgres/pgoutput.hpp"
+#include "store/postgres/postgres_claim.hpp"
 #include "store/postgres/postgres_connection.hpp"
 #include "store/postgres/wal_ledger.hpp"
 
@@ -32,7 +33,8 @@ struct StreamClaim {
 /// Requires: to lead, `request` names all partitions.
 [[nodiscard]] Result<StreamClaim> claim_from_stream(PostgresConnection& connection,
                                                     std::deque<WalRecord>& records,
-                                                    WalLedger& ledger, StreamRole role,
-                                                    const ClaimRequest& request, Deadline deadline);
+                                                    WalLedger& ledger, HeadProbe& heads,
+                                                    StreamRole role, const ClaimRequest& request,
+                                                    Deadline deadline);
 
 }  // namespace postrider::store::postgres

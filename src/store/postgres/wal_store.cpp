@@ -175,7 +175,7 @@ class WalStore final : public Store {
   Result<ClaimedBatch> read_stream(StreamRole role, const ClaimRequest& request,
                                    Deadline deadline) {
     if (records_.empty()) records_ = stream_->take();
-    auto read = claim_from_stream(*connection_, records_, ledger_, role, request, deadline);
+    auto read = claim_from_stream(*connection_, records_, ledger_, heads_, role, request, deadline);
     if (!read) return read.error();
     if (read->truncated) {
       waker_->tell(NoticeKind::outbox_truncated, "",
@@ -298,6 +298,7 @@ class WalStore final : public Store {
   WalLedger ledger_;
   ReadMark table_mark_;
   std::uint64_t batches_ = 0;
+  HeadProbe heads_;
   std::optional<ReadMark> last_mark_;  // none after a claim that failed
 
   std::optional<WalStream> stream_;

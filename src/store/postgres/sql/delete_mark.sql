@@ -20,7 +20,7 @@ marked AS (
   UPDATE {schema}{prefix}outbox_events AS e
   SET routed_at = coalesce($3::timestamptz, clock_timestamp())
   FROM kept AS k
-  WHERE e.seq = k.seq
+  WHERE e.seq = ANY (ARRAY[k.seq])
     AND k.id IN (e.id, '00000000-0000-0000-0000-000000000000')
     AND e.routed_at IS NULL
   RETURNING e.seq),

@@ -48,7 +48,9 @@ FROM unnest(
     id, event_seq, event_id, route, ordering_key, status, attempts, retry_delays, timeout_ms,
     on_failed, dispatch_id, available_in_ms, failure_code, failure_detail, ambiguous,
     only_unrouted)
-  INNER JOIN {schema}{prefix}outbox_events AS e ON e.seq = n.event_seq AND e.id = n.event_id
+  INNER JOIN LATERAL (
+    SELECT e.* FROM {schema}{prefix}outbox_events AS e WHERE e.seq = n.event_seq
+    OFFSET 0) AS e ON e.id = n.event_id
   CROSS JOIN (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now) AS c
 WHERE NOT n.only_unrouted
   OR (
@@ -85,7 +87,9 @@ FROM unnest(
     id, event_seq, event_id, route, status, retry_delays, timeout_ms, on_failed, available_in_ms,
     failure_code, failure_detail, job, queue, transport, priority, serial_key, serial_limit,
     unique_key, on_worker_death, max_deaths, timeout_limit_ms, hooks)
-  INNER JOIN {schema}{prefix}outbox_events AS e ON e.seq = n.event_seq AND e.id = n.event_id
+  INNER JOIN LATERAL (
+    SELECT e.* FROM {schema}{prefix}outbox_events AS e WHERE e.seq = n.event_seq
+    OFFSET 0) AS e ON e.id = n.event_id
   CROSS JOIN (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now) AS c
 WHERE e.routed_at IS NULL
   AND NOT EXISTS (SELECT FROM {schema}{prefix}outbox_routed_range(e.seq, e.seq))
@@ -137,10 +141,11 @@ WHERE d.id = ANY (ARRAY[n.id])
 RETURNING d.id;
 
 -- name: deliveries_release
--- Takes away the rows that held events, in the transaction that routes these. Primary key.
+-- Takes away the rows that held events, in the transaction that routes these. Primary key, and
+-- coalesce keeps the planner from reading all held rows instead.
 DELETE FROM {schema}{prefix}outbox_deliveries
 WHERE id = ANY ($1::uuid[])
-  AND status = 'held';
+  AND coalesce(status = 'held', false);
 
 -- name: deliveries_due
 -- What may be attempted now, and what was handed over and has not been answered in time, with its
@@ -157,7 +162,8 @@ WHERE id = ANY ($1::uuid[])
 -- A delivery whose event is gone comes with a null `type`.
 --
 -- The first row is the time. $1 time, $2 partitions as bits, $3 their number, $4 routes, $5 rows,
--- $6 bytes, $7 whether all partitions are asked for, $8 ordering keys to leave out.
+-- $6 bytes, $7 whether all partitions are asked for, $8 ordering keys to leave out, $9 the lowest
+-- event_seq to read.
 -- Only here: works on sets; SQLite goes row by row.
 WITH clock AS MATERIALIZED (
   SELECT coalesce($1::timestamptz, clock_timestamp()) AS now),
@@ -167,6 +173,7 @@ due AS (
   WHERE d.current
     AND d.status IN ('pending', 'dispatched')
     AND d.kind = 'publish'
+    AND d.event_seq >= $9::bigint
     AND CASE d.status
       WHEN 'pending' THEN d.available_at
       ELSE d.delivery_timeout_at
@@ -223,7 +230,9 @@ weighed AS (
           ROWS BETWEEN UNBOUNDED PRECEDING AND 2 PRECEDING),
       0) AS previous
   FROM due AS w
-    LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = w.event_seq AND e.id = w.event_id)
+    LEFT JOIN LATERAL (
+      SELECT e.* FROM {schema}{prefix}outbox_events AS e WHERE e.seq = w.event_seq
+      OFFSET 0) AS e ON e.id = w.event_id)
 SELECT
   NULL::uuid AS id,
   NULL::bigint AS event_seq,
@@ -272,6 +281,27 @@ UNION ALL
   WHERE w.previous <= $6::bigint
   ORDER BY w.event_seq, w.route
 );
+
+-- name: deliveries_front
+-- The lowest event_seq of an open delivery from $1 on, and the number of index entries that were read
+-- to find it. The third column changes when a partition gets a new owner or an operator retries one
+-- of its dead letters. Index: outbox_deliveries_open_idx; all of outbox_partitions.
+-- Only here: no other database keeps old versions of rows in its indexes in this way.
+SELECT f.event_seq, f.read_after - f.read_before AS entries, (
+    SELECT sum(p.token + p.generation)::text FROM {schema}{prefix}outbox_partitions AS p) AS version
+FROM (
+  SELECT pg_stat_get_xact_tuples_returned(i.index) AS read_before, (
+      SELECT d.event_seq
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.current
+        AND d.status IN ('pending', 'dispatched')
+        AND d.kind = 'publish'
+        AND d.event_seq >= $1::bigint
+      ORDER BY d.event_seq, d.slot, d.route
+      LIMIT 1) AS event_seq,
+    pg_stat_get_xact_tuples_returned(i.index) AS read_after
+  FROM to_regclass('{schema}{prefix}outbox_deliveries_open_idx') AS i (index)
+  OFFSET 0) AS f;
 
 -- name: deliveries_next_due
 -- The nearest time at which another delivery of these partitions and routes becomes due, and the

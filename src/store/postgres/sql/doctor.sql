@@ -124,6 +124,8 @@ FROM (
       ('outbox_events', 'outbox_events_cut_ranges'),
       ('outbox_events', 'outbox_events_clear_ranges'),
       ('outbox_deliveries', 'outbox_deliveries_final_stays_final'),
+      ('outbox_deliveries', 'outbox_deliveries_check_new'),
+      ('outbox_deliveries', 'outbox_deliveries_check_changed'),
       ('outbox_partitions', 'outbox_partitions_token_ascends'),
       ('outbox_workers', 'outbox_workers_end_once'),
       ('outbox_deliveries', 'outbox_jobs_tell_of_new'),
@@ -135,6 +137,10 @@ FROM (
   LEFT JOIN pg_trigger AS t ON t.tgrelid = to_regclass('{schema}{prefix}' || n.owner)
     AND t.tgname = '{prefix}' || n.trigger
 WHERE (t.tgenabled IS NULL OR t.tgenabled NOT IN ('O', 'A'))
+  -- Before step 018, constraints do the work of the two triggers that check deliveries.
+  AND (
+    NOT starts_with(n.trigger, 'outbox_deliveries_check_')
+    OR to_regproc('{schema}{prefix}outbox_check_delivery') IS NOT NULL)
   -- In the insert mode `direct`, seq has a default in place of the trigger.
   AND NOT EXISTS (
     SELECT

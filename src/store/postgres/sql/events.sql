@@ -78,7 +78,9 @@ UNION ALL
         coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)
           + coalesce(octet_length(e.headers), 0) AS length
       FROM {schema}{prefix}outbox_deliveries AS d
-        INNER JOIN {schema}{prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id
+        INNER JOIN LATERAL (
+          SELECT e.* FROM {schema}{prefix}outbox_events AS e WHERE e.seq = d.event_seq
+          OFFSET 0) AS e ON e.id = d.event_id
       WHERE d.status = 'held'
         AND d.event_seq > $1::bigint
         AND get_bit($2::bytea, (d.slot % $3::integer)::bigint) = 1

@@ -3,23 +3,41 @@
 
 -- name: heads_exist
 -- Whether any delivery with a key blocks: mostly none does, and nothing more is asked then.
--- Not by EXISTS: after an outage the planner would expect a hit at once in any index.
+-- Not by EXISTS: after an outage the planner would expect a hit at once in any index. The second
+-- column is the number of index entries that it has read; see postgres_dead_entries.hpp.
 -- Only here: one query answers for a whole batch; SQLite looks key by key.
-SELECT
-  coalesce(
-    (
-      SELECT min(d.ordering_key)
-      FROM {schema}{prefix}outbox_deliveries AS d
-      WHERE d.current
-        AND d.status = 'pending'
-        AND d.ordering_key IS NOT NULL),
-    (
-      SELECT min(d.ordering_key)
-      FROM {schema}{prefix}outbox_deliveries AS d
-      WHERE d.current
-        AND d.ordering_key IS NOT NULL
-        AND (d.status = 'dispatched' OR (d.status = 'failed' AND d.on_failed = 'halt'))))
-  IS NOT NULL;
+SELECT h.found, h.read_after - h.read_before AS entries
+FROM (
+  SELECT
+    pg_stat_get_xact_tuples_returned(i.waiting) + pg_stat_get_xact_tuples_returned(i.taken)
+      AS read_before,
+    coalesce(
+      (
+        SELECT min(d.ordering_key)
+        FROM {schema}{prefix}outbox_deliveries AS d
+        WHERE d.current
+          AND d.status = 'pending'
+          AND d.ordering_key IS NOT NULL),
+      (
+        SELECT min(d.ordering_key)
+        FROM {schema}{prefix}outbox_deliveries AS d
+        WHERE d.current
+          AND d.ordering_key IS NOT NULL
+          AND (d.status = 'dispatched' OR (d.status = 'failed' AND d.on_failed = 'halt'))))
+    IS NOT NULL AS found,
+    pg_stat_get_xact_tuples_returned(i.waiting) + pg_stat_get_xact_tuples_returned(i.taken)
+      AS read_after
+  FROM (
+    SELECT
+      to_regclass('{schema}{prefix}outbox_deliveries_waiting_heads_idx') AS waiting,
+      to_regclass('{schema}{prefix}outbox_deliveries_taken_heads_idx') AS taken
+    OFFSET 0) AS i
+  OFFSET 0) AS h;
+
+-- name: heads_assumed
+-- Takes the place of heads_exist while that is slow. No table.
+-- Only here: no other database keeps old versions of rows in its indexes in this way.
+SELECT true AS found, 0::bigint AS entries;
 
 -- name: heads_list
 -- Of these keys, the (route, key) pairs with a blocking delivery. Both indexes, once per key; a key

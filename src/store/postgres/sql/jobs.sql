@@ -7,8 +7,16 @@
 -- written as a constant it would open the partial indexes of running rows to the planner, which
 -- takes them for empty while statistics are young, and then reads all that runs for each row.
 --
+-- Rows are joined by LATERAL with OFFSET 0, or by `= ANY (ARRAY[…])`. A plain `=` would offer the
+-- planner a scan of a whole index, which it prefers for a table that was analysed while it
+-- was empty.
+--
 -- The first open rows of a serial key are found with BETWEEN and an order that begins with the key.
 -- With `=`, the planner walks an index of event_seq instead when one key has most of the rows.
+--
+-- A lane is a queue and a priority, or a broker route. A statement that reads lanes ends with four
+-- arrays. If they are not empty, they list the lanes that have due jobs and where each begins, and
+-- the statement reads nothing before these positions. See postgres_job_positions.hpp.
 
 -- name: jobs_take
 -- Dispatches due jobs to worker $2 and returns them as tasks, in order. $1 time, $3 queues and $4
@@ -16,6 +24,7 @@
 -- never), $6 rows altogether, $7 as many fresh ids: made by the caller, who knows them when the
 -- answer to COMMIT is lost (jobs_taken). $8 is the byte limit (0: none). $9 to $12 say where the
 -- known backlog of each lane ends, and $13 to $15 are its serial keys: see serial_backlog.hpp.
+-- $16 to $19 are the lanes. With them, `running` stays empty, and each row counts its key's slots.
 --
 -- A queue's pending rows stand in outbox_jobs_take_idx by priority and due time. `lanes` jumps from
 -- priority to priority, so what is delayed in one costs one probe; `picked` then reads each lane
@@ -78,35 +87,43 @@ running AS MATERIALIZED (
   FROM {schema}{prefix}outbox_deliveries AS u
   WHERE u.queue = ANY ($3::text[])
     AND u.serial_slot IS NOT NULL
+    AND cardinality($16::text[]) = 0
   GROUP BY u.queue, u.serial_key, u.serial_limit),
 full_keys AS MATERIALIZED (
   SELECT r.queue, r.serial_key, r.serial_limit
   FROM running AS r
   WHERE r.jobs_of_key >= r.serial_limit),
 lanes AS (
-  SELECT a.queue, h.priority, h.available_at, h.serial_key, h.serial_limit
+  SELECT a.queue, h.priority, h.available_at, h.id, h.serial_key, h.serial_limit
   FROM asked AS a
+    LEFT JOIN unnest($16::text[], $17::integer[], $18::timestamptz[], $19::uuid[]) AS g (
+      name, priority, available_at, id) ON g.name = a.queue
     CROSS JOIN LATERAL (
-      SELECT d.priority, d.available_at, d.serial_key, d.serial_limit
+      SELECT d.priority, d.available_at, d.id, d.serial_key, d.serial_limit
       FROM {schema}{prefix}outbox_deliveries AS d
       WHERE d.queue = a.queue
         AND d.status = 'pending'
         AND d.transport = 'database'
-      ORDER BY d.priority, d.available_at
+        AND (d.priority, d.available_at, d.id) >= (
+          coalesce(g.priority, -100), coalesce(g.available_at, '-infinity'),
+          coalesce(g.id, '00000000-0000-0000-0000-000000000000'))
+        AND d.priority <= coalesce(g.priority, 100)
+      ORDER BY d.priority, d.available_at, d.id
       LIMIT 1) AS h
   WHERE a.at_most > 0
   UNION ALL
-  SELECT l.queue, h.priority, h.available_at, h.serial_key, h.serial_limit
+  SELECT l.queue, h.priority, h.available_at, h.id, h.serial_key, h.serial_limit
   FROM lanes AS l
     CROSS JOIN LATERAL (
-      SELECT d.priority, d.available_at, d.serial_key, d.serial_limit
+      SELECT d.priority, d.available_at, d.id, d.serial_key, d.serial_limit
       FROM {schema}{prefix}outbox_deliveries AS d
       WHERE d.queue = l.queue
         AND d.priority > l.priority
         AND d.status = 'pending'
         AND d.transport = 'database'
-      ORDER BY d.priority, d.available_at
-      LIMIT 1) AS h),
+      ORDER BY d.priority, d.available_at, d.id
+      LIMIT 1) AS h
+  WHERE cardinality($16::text[]) = 0),
 wide_keys AS MATERIALIZED (
   -- Keys with a limit above 1 of which something runs or stands in front: the last of their rows
   -- that may run, found once and not for each row.
@@ -180,10 +197,11 @@ picked AS MATERIALIZED (
         FROM (
           SELECT
             l.priority,
-            coalesce(s.available_at, '-infinity') AS skip_at,
-            coalesce(s.id, '00000000-0000-0000-0000-000000000000') AS skip_id
+            coalesce(s.available_at, l.available_at) AS skip_at,
+            coalesce(s.id, l.id) AS skip_id
           FROM lanes AS l
             LEFT JOIN skipped AS s ON s.name = l.queue AND s.priority = l.priority
+              AND (s.available_at, s.id) > (l.available_at, l.id)
             CROSS JOIN clock AS c
           WHERE l.queue = a.queue
             AND l.available_at <= c.now
@@ -230,6 +248,14 @@ picked AS MATERIALIZED (
                     (d.queue, d.serial_key, d.serial_limit) NOT IN (
                       SELECT f.queue, f.serial_key, f.serial_limit
                       FROM full_keys AS f)
+                    AND (
+                      cardinality($16::text[]) = 0
+                      OR d.serial_limit > (
+                        SELECT count(*)
+                        FROM {schema}{prefix}outbox_deliveries AS u
+                        WHERE u.queue = d.queue
+                          AND u.serial_key = d.serial_key
+                          AND u.serial_slot IS NOT NULL))
                     AND coalesce(
                       (
                         SELECT (d.event_seq, d.id) <= (k.event_seq, k.id)
@@ -314,7 +340,7 @@ taken AS (
     result = NULL
   FROM slotted AS s
     CROSS JOIN clock AS c
-  WHERE d.id = s.id
+  WHERE d.id = ANY (ARRAY[s.id])
     AND (s.slot IS NOT NULL OR NOT s.serial)
   RETURNING
     d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
@@ -342,26 +368,31 @@ SELECT
   e.type, e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot,
   t.serial, (SELECT count(*) FROM fitting) < (SELECT count(*) FROM picked) AS cut
 FROM taken AS t
-  LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = t.event_seq AND e.id = t.event_id
+  LEFT JOIN LATERAL (
+    SELECT e.* FROM {schema}{prefix}outbox_events AS e WHERE e.seq = t.event_seq
+    OFFSET 0) AS e ON e.id = t.event_id
 ORDER BY t.place;
 
 -- name: jobs_take_simple
 -- Does the work of jobs_take and jobs_next_due at about half their fixed cost, unless a queue has a
 -- rate, a serial key or several priorities: then it takes nothing, and `simple` is false. It has the
 -- parameters $1 to $8 of jobs_take without $5. If it takes no job, it returns one row without an id.
+-- $8 to $11 are the lanes: at most one for each queue, whose first job has no serial key.
 -- Indexes: outbox_jobs_take_idx and outbox_jobs_serial_idx. The probes read them from the end,
 -- because the entries of finished jobs gather at the front.
 -- Only here: works on sets; SQLite goes row by row.
 WITH asked AS MATERIALIZED (
   SELECT a.queue, a.at_most, c.now, p.priority,
-    q.rate_limit IS NULL AND (
+    coalesce(($10::timestamptz[])[p.lane], '-infinity') AS from_at,
+    coalesce(($11::uuid[])[p.lane], '00000000-0000-0000-0000-000000000000') AS from_id,
+    q.rate_limit IS NULL AND (p.lane IS NOT NULL OR (
       SELECT d.priority FROM {schema}{prefix}outbox_deliveries AS d
       WHERE d.queue = a.queue AND d.status = 'pending' AND d.transport = 'database'
         AND d.priority < p.priority
       ORDER BY d.priority DESC LIMIT 1) IS NULL AND (
       SELECT d.serial_key FROM {schema}{prefix}outbox_deliveries AS d
       WHERE d.queue = a.queue AND d.status IN ('pending', 'dispatched') AND d.serial_key IS NOT NULL
-      ORDER BY d.serial_key DESC LIMIT 1) IS NULL AS simple, (
+      ORDER BY d.serial_key DESC LIMIT 1) IS NULL) AS simple, (
       SELECT d.available_at FROM {schema}{prefix}outbox_deliveries AS d
       WHERE d.queue = a.queue AND d.status = 'pending' AND d.transport = 'database'
         AND d.priority = p.priority AND d.available_at > c.now
@@ -370,10 +401,13 @@ WITH asked AS MATERIALIZED (
     CROSS JOIN unnest($3::text[], $4::bigint[]) WITH ORDINALITY AS a (queue, at_most, place)
     LEFT JOIN {schema}{prefix}outbox_queues AS q ON q.queue = a.queue
     CROSS JOIN LATERAL (
-      SELECT d.priority FROM {schema}{prefix}outbox_deliveries AS d
-      WHERE d.queue = a.queue AND d.status = 'pending' AND d.transport = 'database'
-      ORDER BY d.priority DESC LIMIT 1) AS p
-  WHERE q.paused_at IS NULL
+      SELECT array_position($8::text[], a.queue) AS lane,
+        coalesce(($9::integer[])[array_position($8::text[], a.queue)], (
+          SELECT d.priority FROM {schema}{prefix}outbox_deliveries AS d
+          WHERE d.queue = a.queue AND d.status = 'pending' AND d.transport = 'database'
+          ORDER BY d.priority DESC LIMIT 1)) AS priority
+      OFFSET 0) AS p
+  WHERE q.paused_at IS NULL AND p.priority IS NOT NULL
   ORDER BY a.place),
 picked AS MATERIALIZED (
   SELECT p.id, p.now, row_number() OVER earlier AS place, sum(p.bytes) OVER earlier AS bytes_before
@@ -388,6 +422,7 @@ picked AS MATERIALIZED (
         FROM {schema}{prefix}outbox_deliveries AS d
         WHERE d.queue = a.queue AND d.status = 'pending' AND d.transport = 'database'
           AND d.priority = a.priority AND d.available_at <= a.now AND d.serial_key IS NULL
+          AND (d.available_at, d.id) >= (a.from_at, a.from_id)
         ORDER BY d.available_at, d.id LIMIT a.at_most
         FOR NO KEY UPDATE OF d SKIP LOCKED) AS j
     WHERE NOT EXISTS (SELECT FROM asked AS o WHERE NOT o.simple)
@@ -403,7 +438,8 @@ taken AS (
     delivery_timeout_at = p.now + d.timeout_ms * interval '1 ms', worker = $2::uuid,
     deaths = d.deaths + 1, result = NULL
   FROM picked AS p
-  WHERE d.id = p.id AND ($7::bigint = 0 OR coalesce(p.bytes_before, 0) < $7::bigint)
+  WHERE d.id = ANY (ARRAY[p.id])
+    AND ($7::bigint = 0 OR coalesce(p.bytes_before, 0) < $7::bigint)
   RETURNING
     d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
     d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
@@ -422,7 +458,9 @@ FROM (
   SELECT min(a.now) AS now, min(a.next_at) AS next_at, coalesce(bool_and(a.simple), true) AS simple
   FROM asked AS a) AS a
   LEFT JOIN taken AS t ON true
-  LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = t.event_seq AND e.id = t.event_id
+  LEFT JOIN LATERAL (
+    SELECT e.* FROM {schema}{prefix}outbox_events AS e WHERE e.seq = t.event_seq
+    OFFSET 0) AS e ON e.id = t.event_id
 ORDER BY t.place;
 
 -- name: jobs_backlogs
@@ -532,7 +570,7 @@ ORDER BY l.name, l.priority, k.nth;
 -- a rate, or a key with a limit above 1 in front, takers come one after the other, until COMMIT.
 -- They would want the same slots, wait for each other at the unique index and end there, or in a
 -- deadlock; or wait at the bucket and then look at rows that are taken. Lock class: that of
--- outbox_lock_aggregate and 1. Index: outbox_jobs_take_idx, a probe per queue.
+-- outbox_lock_aggregate and 1. Index: outbox_jobs_take_idx, a probe per queue. $2 to $5 are the lanes.
 -- Only here: SQLite has one writer.
 SELECT pg_advisory_xact_lock(
   1349743989,
@@ -540,12 +578,18 @@ SELECT pg_advisory_xact_lock(
 FROM (
   SELECT DISTINCT a.queue
   FROM unnest($1::text[]) AS a (queue)
+    LEFT JOIN unnest($2::text[], $3::integer[], $4::timestamptz[], $5::uuid[]) AS g (
+      name, priority, available_at, id) ON g.name = a.queue
   WHERE (
     SELECT d.serial_limit
     FROM {schema}{prefix}outbox_deliveries AS d
     WHERE d.queue = a.queue
       AND d.status = 'pending'
       AND d.transport = 'database'
+      AND (d.priority, d.available_at, d.id) >= (
+        coalesce(g.priority, -100), coalesce(g.available_at, '-infinity'),
+        coalesce(g.id, '00000000-0000-0000-0000-000000000000'))
+      AND d.priority <= coalesce(g.priority, 100)
     ORDER BY d.priority, d.available_at
     LIMIT 1) > 1
     OR EXISTS (
@@ -569,7 +613,9 @@ SELECT
   e.seq, e.id AS event_uuid, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type,
   e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot
 FROM {schema}{prefix}outbox_deliveries AS d
-  LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id
+  LEFT JOIN LATERAL (
+    SELECT e.* FROM {schema}{prefix}outbox_events AS e WHERE e.seq = d.event_seq
+    OFFSET 0) AS e ON e.id = d.event_id
   CROSS JOIN (SELECT coalesce($1::timestamptz, clock_timestamp()) AS now OFFSET 0) AS c
 WHERE d.worker = $2::uuid
   AND d.delivery_timeout_at IS NOT NULL
@@ -579,6 +625,7 @@ ORDER BY array_position($3::uuid[], d.dispatch_id);
 -- name: jobs_next_due
 -- When another job of queues $2 becomes due after now, or a token of a queue with due jobs is
 -- there, and the time now. Index: outbox_jobs_take_idx, one or two probes for each priority.
+-- $3 to $6 are the lanes.
 -- Only here: works on sets; SQLite goes row by row.
 WITH RECURSIVE clock AS MATERIALIZED (
   SELECT coalesce($1::timestamptz, clock_timestamp()) AS now),
@@ -595,12 +642,18 @@ asked AS MATERIALIZED (
 lanes AS (
   SELECT a.queue, a.token_at, h.priority, h.available_at
   FROM asked AS a
+    LEFT JOIN unnest($3::text[], $4::integer[], $5::timestamptz[], $6::uuid[]) AS g (
+      name, priority, available_at, id) ON g.name = a.queue
     CROSS JOIN LATERAL (
       SELECT d.priority, d.available_at
       FROM {schema}{prefix}outbox_deliveries AS d
       WHERE d.queue = a.queue
         AND d.status = 'pending'
         AND d.transport = 'database'
+        AND (d.priority, d.available_at, d.id) >= (
+          coalesce(g.priority, -100), coalesce(g.available_at, '-infinity'),
+          coalesce(g.id, '00000000-0000-0000-0000-000000000000'))
+        AND d.priority <= coalesce(g.priority, 100)
       ORDER BY d.priority, d.available_at
       LIMIT 1) AS h
   UNION ALL
@@ -614,7 +667,8 @@ lanes AS (
         AND d.status = 'pending'
         AND d.transport = 'database'
       ORDER BY d.priority, d.available_at
-      LIMIT 1) AS h)
+      LIMIT 1) AS h
+  WHERE cardinality($3::text[]) = 0)
 SELECT
   c.now,
   (
@@ -642,22 +696,27 @@ FROM clock AS c;
 -- queue has tokens. A route has one queue unless its configuration was changed; then the queue of
 -- its first due row counts (`heads`), and rows of others that have a rate of their own wait until
 -- they come first, as a walk over all that a rate holds back would cost more than it finds.
--- $4 to $11 are the byte limit and the backlogs, as $8 to $15 of jobs_take.
+-- $4 to $11 are the byte limit and the backlogs, as $8 to $15 of jobs_take, and $12 to $15 the lanes.
 -- Indexes: outbox_jobs_hand_out_idx, and for rows with a key outbox_jobs_serial_idx and
 -- outbox_jobs_serial_slot_key.
 -- Only here: works on sets; SQLite goes row by row.
 WITH clock AS MATERIALIZED (
   SELECT coalesce($1::timestamptz, clock_timestamp()) AS now),
 heads AS MATERIALIZED (
-  SELECT a.route, a.place, h.queue
+  SELECT a.route, a.place, h.queue, h.available_at, h.id
   FROM unnest($2::text[]) WITH ORDINALITY AS a (route, place)
+    LEFT JOIN unnest($12::text[], $13::integer[], $14::timestamptz[], $15::uuid[]) AS g (
+      name, priority, available_at, id) ON g.name = a.route
     CROSS JOIN LATERAL (
-      SELECT d.queue
+      SELECT d.queue, d.available_at, d.id
       FROM {schema}{prefix}outbox_deliveries AS d
       WHERE d.route = a.route
         AND d.status = 'pending'
         AND d.transport = 'broker'
         AND d.available_at <= (SELECT c.now FROM clock AS c)
+        AND (d.available_at, d.id) >= (
+          coalesce(g.available_at, '-infinity'),
+          coalesce(g.id, '00000000-0000-0000-0000-000000000000'))
         AND NOT EXISTS (
           SELECT 1
           FROM {schema}{prefix}outbox_queues AS q
@@ -685,7 +744,8 @@ buckets AS MATERIALIZED (
   FOR NO KEY UPDATE OF q),
 asked AS MATERIALIZED (
   -- A token that lacks a billionth by rounding is one.
-  SELECT h.route, h.place, least($3::bigint, floor(b.tokens + 1e-9))::bigint AS at_most
+  SELECT h.route, h.place, h.available_at, h.id,
+    least($3::bigint, floor(b.tokens + 1e-9))::bigint AS at_most
   FROM heads AS h
     LEFT JOIN buckets AS b ON b.queue = h.queue),
 skipped AS MATERIALIZED (
@@ -729,10 +789,11 @@ picked AS MATERIALIZED (
       SELECT
         a.route,
         a.at_most,
-        coalesce(s.available_at, '-infinity') AS skip_at,
-        coalesce(s.id, '00000000-0000-0000-0000-000000000000') AS skip_id
+        coalesce(s.available_at, a.available_at) AS skip_at,
+        coalesce(s.id, a.id) AS skip_id
       FROM asked AS a
         LEFT JOIN skipped AS s ON s.name = a.route
+          AND (s.available_at, s.id) > (a.available_at, a.id)
       WHERE a.at_most > 0
       ORDER BY a.place) AS a
       CROSS JOIN LATERAL (
@@ -867,7 +928,7 @@ taken AS (
     result = NULL
   FROM slotted AS s
     CROSS JOIN clock AS c
-  WHERE d.id = s.id
+  WHERE d.id = ANY (ARRAY[s.id])
     AND (s.slot IS NOT NULL OR NOT s.serial)
   RETURNING
     d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
@@ -895,18 +956,23 @@ SELECT
   e.type, e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot,
   t.serial, (SELECT count(*) FROM fitting) < (SELECT count(*) FROM picked) AS cut
 FROM taken AS t
-  LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = t.event_seq AND e.id = t.event_id
+  LEFT JOIN LATERAL (
+    SELECT e.* FROM {schema}{prefix}outbox_events AS e WHERE e.seq = t.event_seq
+    OFFSET 0) AS e ON e.id = t.event_id
 ORDER BY t.place;
 
 -- name: jobs_next_hand_out
 -- When another job of the routes $2 becomes due after now, or a token of the queue of what is due
 -- first is there, and the time now. Index: outbox_jobs_hand_out_idx, two probes for each route.
+-- $3 to $6 are the lanes.
 -- Only here: works on sets; SQLite goes row by row.
 SELECT
   c.now,
   (
     SELECT min(n.next_at)
     FROM unnest($2::text[]) AS a (route)
+      LEFT JOIN unnest($3::text[], $4::integer[], $5::timestamptz[], $6::uuid[]) AS g (
+        name, priority, available_at, id) ON g.name = a.route
       CROSS JOIN LATERAL (
         (
           SELECT d.available_at AS next_at
@@ -927,6 +993,9 @@ SELECT
             AND d.status = 'pending'
             AND d.transport = 'broker'
             AND d.available_at <= c.now
+            AND (d.available_at, d.id) >= (
+              coalesce(g.available_at, '-infinity'),
+              coalesce(g.id, '00000000-0000-0000-0000-000000000000'))
             AND NOT EXISTS (
               SELECT 1
               FROM {schema}{prefix}outbox_queues AS p
@@ -1036,7 +1105,9 @@ SELECT
   t.checkpoint, e.seq, e.id AS event_uuid, e.aggregate_type, e.aggregate_id, e.aggregate_version,
   e.type, e.payload, e.payload_bytes, e.content_type, e.headers, e.created_at, e.available_at, e.slot
 FROM started AS t
-  LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = t.event_seq AND e.id = t.event_id;
+  LEFT JOIN LATERAL (
+    SELECT e.* FROM {schema}{prefix}outbox_events AS e WHERE e.seq = t.event_seq
+    OFFSET 0) AS e ON e.id = t.event_id;
 
 -- name: jobs_get
 -- What became of these deliveries: who has what. Primary key.
@@ -1077,12 +1148,24 @@ FROM unnest(
   CROSS JOIN (
     SELECT coalesce($1::timestamptz, clock_timestamp()) AS now, 'dispatched' AS status
     OFFSET 0) AS c
-WHERE d.id = n.id
+WHERE d.id = ANY (ARRAY[n.id])
   AND d.status = c.status
   AND d.dispatch_id = n.dispatch_id
   AND (d.worker IS NULL OR NOT n.unless_started)
   AND (d.cancel_requested_at IS NULL OR n.status <> 'pending')
 RETURNING d.dispatch_id;
+
+-- name: jobs_keep_results
+-- Stores the results $3 of those jobs $1 that their dispatch $2 has completed. It follows jobs_record
+-- in its transaction. Primary key.
+INSERT INTO {schema}{prefix}outbox_job_results (delivery_id, result)
+SELECT n.id, n.result
+FROM unnest($1::uuid[], $2::uuid[], $3::text[]) AS n (id, dispatch_id, result)
+WHERE (
+  SELECT d.dispatch_id = n.dispatch_id AND d.status = 'completed'
+  FROM {schema}{prefix}outbox_deliveries AS d
+  WHERE d.id = n.id)
+ON CONFLICT DO NOTHING;
 
 -- name: jobs_keep_failures
 -- Joins failures to the histories of their jobs, of which the latest $8 stay. $2 delivery, $3
@@ -1098,7 +1181,7 @@ WITH kept AS (
   RETURNING delivery_id, attempt)
 DELETE FROM {schema}{prefix}outbox_job_failures AS f
 USING kept AS k
-WHERE f.delivery_id = k.delivery_id
+WHERE f.delivery_id = ANY (ARRAY[k.delivery_id])
   AND f.attempt <= k.attempt - $8::integer;
 
 -- name: jobs_tell_unordered
@@ -1213,8 +1296,10 @@ SELECT
   d.failure_code, d.serial_key IS NOT NULL AS has_serial_key,
   d.worker, l.worker_died, e.type, e.aggregate_type, e.aggregate_id, e.headers
 FROM lost AS l
-  INNER JOIN {schema}{prefix}outbox_deliveries AS d ON d.id = l.id
-  LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id
+  INNER JOIN {schema}{prefix}outbox_deliveries AS d ON d.id = ANY (ARRAY[l.id])
+  LEFT JOIN LATERAL (
+    SELECT e.* FROM {schema}{prefix}outbox_events AS e WHERE e.seq = d.event_seq
+    OFFSET 0) AS e ON e.id = d.event_id
 ORDER BY l.worker_died DESC, d.delivery_timeout_at, d.id;
 
 -- name: jobs_server_clock

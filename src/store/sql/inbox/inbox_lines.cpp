@@ -1,6 +1,8 @@
 #include "store/sql/inbox/inbox_lines.hpp"
 
 #include <algorithm>
+#include <charconv>
+#include <chrono>
 #include <cstddef>
 #include <string>
 #include <tuple>
@@ -20,19 +22,47 @@ bool is_parked_at(const Query& row, int column) {
                    row.time(column + 1).value_or(Timestamp()));
 }
 
+/// In a backlog, a scan starts at the oldest row that the previous one found, because an old snapshot
+/// keeps the index entries of all processed rows in front of it. A row can be committed behind that
+/// position, so scans return to the front at this interval.
+constexpr std::chrono::seconds scan_front_interval{1};
+
+std::string_view take_cursor_line(std::string_view& cursor) {
+  const auto line = cursor.substr(0, cursor.find('\n'));
+  cursor.remove_prefix(std::min(cursor.size(), line.size() + 1));
+  return line;
+}
+
+/// Returns the epoch for an empty line.
+template <class Time>
+Time take_cursor_time(std::string_view& cursor) {
+  const auto line = take_cursor_line(cursor);
+  typename Time::rep ticks = 0;
+  std::from_chars(line.data(), line.data() + line.size(), ticks);
+  return Time(typename Time::duration(ticks));
+}
+
+template <class Time>
+std::string cursor_line_of(Time time) {
+  return std::to_string(time.time_since_epoch().count()) + '\n';
+}
+
 /// Adds the due rows that are first in their lines, and parks the other due rows that it has read.
+/// It starts at `since`, and moves that to the first row.
 Result<void> collect_due(Session& session, const InboxScan& request, const std::string& source,
-                         InboxScanResult& result) {
+                         Timestamp& since, InboxScanResult& result) {
   std::vector<std::int64_t> behind;
   {
     auto rows = session.named("inbox_messages_due");
     rows.bind(":consumer", request.consumer).bind(":source", source);
-    rows.bind(":halt", std::int64_t{request.halt});
+    rows.bind(":halt", std::int64_t{request.halt}).bind(":since", since);
     rows.bind(":limit", static_cast<std::int64_t>(request.limit));
     std::size_t count = 0;
     for (; rows.next(); ++count) {
-      if (rows.integer(0) == rows.integer(entry_columns)) {
-        result.due.push_back(read_entry(rows));
+      auto entry = read_entry(rows);
+      if (count == 0) since = entry.available_at;
+      if (entry.id == rows.integer(entry_columns)) {
+        result.due.push_back(std::move(entry));
       } else {
         behind.push_back(rows.integer(0));
       }
@@ -123,7 +153,8 @@ Result<bool> wake_line(Session& session, const InboxMessage& identity, const Inb
   return session.changes() > 0;
 }
 
-// The cursor has one key for each value of `source`, and a line feed after each.
+// The cursor has a line with a key for each value of `source`. In a backlog, one with the time at
+// which to return to the front follows, and then one with a position for each source.
 Result<InboxScanResult> scan_lines(Session& session, const InboxScan& request) {
   std::vector<std::string> sources{request.source};
   if (auto own = join_inbox_source(request.source, request.queue); own != request.source)
@@ -131,13 +162,22 @@ Result<InboxScanResult> scan_lines(Session& session, const InboxScan& request) {
   InboxScanResult result;
   std::string_view cursor = request.cursor;
   for (const auto& source : sources) {
-    const std::string after(cursor.substr(0, cursor.find('\n')));
-    cursor.remove_prefix(std::min(cursor.size(), after.size() + 1));
+    const std::string after(take_cursor_line(cursor));
     const auto next = wake_forgotten(session, request, source, after, result);
     if (!next) return next.error();
     result.cursor.append(*next).push_back('\n');
-    if (auto read = collect_due(session, request, source, result); !read) return read.error();
   }
+  auto front_at = take_cursor_time<Instant>(cursor);
+  const bool from_front = system_clock().steady() >= front_at;
+  std::string positions;
+  for (const auto& source : sources) {
+    auto since = from_front ? Timestamp() : take_cursor_time<Timestamp>(cursor);
+    if (auto read = collect_due(session, request, source, since, result); !read)
+      return read.error();
+    positions += cursor_line_of(since);
+  }
+  if (from_front) front_at = system_clock().steady() + scan_front_interval;
+  if (result.more) result.cursor += cursor_line_of(front_at) + positions;
   return result;
 }
 

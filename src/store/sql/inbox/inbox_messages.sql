@@ -5,11 +5,19 @@
 
 -- name: inbox_messages_line
 -- Whether this message is stored ('own'), and the first row of its line ('head'), in its queue and
--- among the rows without a queue. Indexes: inbox_messages_identity, inbox_messages_line.
+-- among the rows without a queue. With IN for the two sources, PostgreSQL would read all rows of the
+-- consumer while it has no statistics. Indexes: inbox_messages_identity, inbox_messages_line.
 SELECT 'own', m.id, m.version, m.available_at, m.received_at
 FROM {schema}{prefix}inbox_messages AS m
 WHERE m.consumer = :consumer
-  AND m.source IN (:source, :queue_source)
+  AND m.source = :source
+  AND m.message_id = :message_id
+  AND m.content_hash = :content_hash
+UNION ALL
+SELECT 'own', m.id, m.version, m.available_at, m.received_at
+FROM {schema}{prefix}inbox_messages AS m
+WHERE m.consumer = :consumer
+  AND m.source = :queue_source
   AND m.message_id = :message_id
   AND m.content_hash = :content_hash
 UNION ALL
@@ -59,8 +67,8 @@ VALUES (
 {or_keep attempts};
 
 -- name: inbox_messages_due
--- The longest due rows, each with the first row of its line. Indexes: inbox_messages_due,
--- inbox_messages_line.
+-- The longest due rows from a time on, each with the first row of its line. Indexes:
+-- inbox_messages_due, inbox_messages_line.
 SELECT {inbox_entry}, CASE WHEN m.ordering_key = '' THEN m.id ELSE (
   SELECT h.id
   FROM {schema}{prefix}inbox_messages AS h {by_index inbox_messages_line_idx}
@@ -76,6 +84,7 @@ FROM (
   WHERE m.consumer = :consumer
     AND m.source = :source
     AND m.status = 'pending'
+    AND m.available_at >= :since
     AND m.available_at <= {statement_time}
   ORDER BY m.available_at
   LIMIT :limit) AS m
