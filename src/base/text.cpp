@@ -1,5 +1,6 @@
 #include "base/text.hpp"
 
+#include <array>
 #include <charconv>
 #include <cstddef>
 #include <cstdint>
@@ -7,11 +8,19 @@
 namespace postrider {
 namespace {
 
+constexpr auto needs_escape = [] {
+  std::array<bool, 256> table{};
+  for (std::size_t byte = 0; byte < table.size(); ++byte)
+    table[byte] = byte < 0x20 || byte == '"' || byte == '\\';
+  return table;
+}();
+
 void append_escape(std::string& out, char c) {
   constexpr std::string_view escaped = "\"\\\b\f\n\r\t";
   constexpr std::string_view letters = "\"\\bfnrt";
   constexpr std::string_view digits = "0123456789abcdef";
   out.push_back('\\');
+  if (c == '"') return out.push_back(c);  // A JSON payload is full of them.
   if (const auto at = escaped.find(c); at != std::string_view::npos)
     return out.push_back(letters[at]);
   const auto code = static_cast<std::size_t>(static_cast<unsigned char>(c));
@@ -46,7 +55,7 @@ void append_json_string(std::string& out, std::string_view text) {
   std::size_t copied = 0;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const char c = text[at];
-    if (static_cast<unsigned char>(c) >= 0x20 && c != '"' && c != '\\') continue;
+    if (!needs_escape[static_cast<unsigned char>(c)]) continue;
     append_escape(out.append(text.substr(copied, at - copied)), c);
     copied = at + 1;
   }

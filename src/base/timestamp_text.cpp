@@ -1,5 +1,7 @@
 #include "base/timestamp_text.hpp"
 
+#include <cstdint>
+
 #include <fmt/format.h>
 
 namespace postrider {
@@ -24,16 +26,28 @@ int number(std::string_view text, std::size_t from, std::size_t digits) noexcept
   return value;
 }
 
+void put_number(std::string& text, std::size_t from, std::size_t digits, std::int64_t value) {
+  for (auto at = from + digits; at > from; value /= 10)
+    text[--at] = static_cast<char>('0' + value % 10);
+}
+
 }  // namespace
 
 std::string timestamp_text(Timestamp time) {
   const auto day = std::chrono::floor<std::chrono::days>(time);
   const std::chrono::year_month_day date(day);
   const std::chrono::hh_mm_ss clock(time - day);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:06}Z", static_cast<int>(date.year()),
-                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                     clock.hours().count(), clock.minutes().count(), clock.seconds().count(),
-                     clock.subseconds().count());
+  std::string text(form);  // This runs for every job and event, and fmt is much slower.
+  put_number(text, 5, 2, static_cast<unsigned>(date.month()));
+  put_number(text, 8, 2, static_cast<unsigned>(date.day()));
+  put_number(text, 11, 2, clock.hours().count());
+  put_number(text, 14, 2, clock.minutes().count());
+  put_number(text, 17, 2, clock.seconds().count());
+  put_number(text, 20, 6, clock.subseconds().count());
+  const auto year = static_cast<int>(date.year());
+  if (year < 0 || year > 9999) return text.replace(0, 4, fmt::format("{:04}", year));
+  put_number(text, 0, 4, year);
+  return text;
 }
 
 std::optional<Timestamp> parse_timestamp(std::string_view text) noexcept {

@@ -1,6 +1,7 @@
 #include "base/utf8.hpp"
 
 #include <cstdint>
+#include <cstring>
 
 namespace postrider {
 namespace {
@@ -48,10 +49,19 @@ std::size_t character_length(std::string_view text, std::size_t at) {
   return sequence.length;
 }
 
+/// Returns where the run of whole words of ASCII ends that begins at `at`.
+std::size_t skip_ascii_words(std::string_view text, std::size_t at) {
+  for (std::uint64_t word = 0; at + sizeof word <= text.size(); at += sizeof word) {
+    std::memcpy(&word, text.data() + at, sizeof word);
+    if ((word & 0x8080808080808080U) != 0) break;
+  }
+  return at;
+}
+
 }  // namespace
 
 std::optional<std::size_t> first_invalid_utf8(std::string_view text) noexcept {
-  for (std::size_t at = 0; at < text.size();) {
+  for (auto at = skip_ascii_words(text, 0); at < text.size(); at = skip_ascii_words(text, at)) {
     const auto length = character_length(text, at);
     if (length == 0) return at;
     at += length;

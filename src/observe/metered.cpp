@@ -322,9 +322,14 @@ class MeteredRunner final : public JobRunner {
   };
 
   void started(const Task& task) {
-    const Labels labels{{"queue", task.job.queue}, {"job_name", task.job.job}};
+    const auto key = std::tie(task.job.queue, task.job.job);
     const MutexLock lock(mutex_);
-    runs_[task.dispatch_id] = {now(), &metrics_.histogram(job_duration, labels)};
+    auto found = durations_.find(key);
+    if (found == durations_.end()) {
+      const Labels labels{{"queue", task.job.queue}, {"job_name", task.job.job}};
+      found = durations_.emplace(key, &metrics_.histogram(job_duration, labels)).first;
+    }
+    runs_[task.dispatch_id] = {now(), found->second};
     running_.Set(static_cast<double>(runs_.size()));
   }
 
@@ -333,6 +338,8 @@ class MeteredRunner final : public JobRunner {
   prometheus::Gauge& running_;
   Mutex mutex_;
   std::map<DispatchId, Run> runs_ POSTRIDER_GUARDED_BY(mutex_);  // bounded by the slots
+  std::map<std::tuple<std::string, std::string>, prometheus::Histogram*, std::less<>> durations_
+      POSTRIDER_GUARDED_BY(mutex_);  // by queue and job, as in the registry
 };
 
 }  // namespace
@@ -361,19 +368,34 @@ JobRunnerFactory metered(JobRunnerFactory runner, Metrics& metrics) {
   };
 }
 
-void MeteredObserver::notice(const Notice& notice) {
-  const std::string kind(to_string(notice.kind));
-  metrics_.counter(notices, {{"kind", kind}}).Increment();
-  if (!notice.job.empty()) {
+void MeteredObserver::count_job(const Notice& notice) {
+  const auto key = std::tie(notice.kind, notice.queue, notice.job);
+  const MutexLock lock(mutex_);
+  auto found = job_counters_.find(key);
+  if (found == job_counters_.end()) {
+    const std::string kind(to_string(notice.kind));
     // Not `job`: Prometheus uses that label for the scrape target.
     const Labels labels{{"kind", kind}, {"queue", notice.queue}, {"job_name", notice.job}};
-    metrics_.counter(job_notices, labels).Increment();
+    const JobCounters counters{&metrics_.counter(notices, {{"kind", kind}}),
+                               &metrics_.counter(job_notices, labels)};
+    found = job_counters_.emplace(key, counters).first;
   }
-  const Labels route{{"route", notice.route}};
-  if (notice.kind == NoticeKind::retry_scheduled) metrics_.counter(retries, route).Increment();
-  if (notice.kind == NoticeKind::delivery_failed) metrics_.counter(dead_letters, route).Increment();
-  if (notice.kind == NoticeKind::route_resumed) metrics_.gauge(circuit_open, route).Set(0);
-  if (opens_circuit(notice)) metrics_.gauge(circuit_open, route).Set(1);
+  found->second.of_kind->Increment();
+  found->second.of_job->Increment();
+}
+
+void MeteredObserver::notice(const Notice& notice) {
+  if (notice.job.empty()) {
+    metrics_.counter(notices, {{"kind", std::string(to_string(notice.kind))}}).Increment();
+  } else {
+    count_job(notice);
+  }
+  const auto route = [&] { return Labels{{"route", notice.route}}; };
+  if (notice.kind == NoticeKind::retry_scheduled) metrics_.counter(retries, route()).Increment();
+  if (notice.kind == NoticeKind::delivery_failed)
+    metrics_.counter(dead_letters, route()).Increment();
+  if (notice.kind == NoticeKind::route_resumed) metrics_.gauge(circuit_open, route()).Set(0);
+  if (opens_circuit(notice)) metrics_.gauge(circuit_open, route()).Set(1);
   health_.notice(notice);
   inner_.notice(notice);
 }

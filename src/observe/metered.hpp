@@ -5,14 +5,18 @@
 ///
 /// Ownership: `Metrics` and `Health` are borrowed. Thread safety: as the decorated seam.
 
+#include <functional>
+#include <map>
 #include <memory>
 #include <string>
+#include <tuple>
 
 #include <postrider/observer.hpp>
 #include <postrider/publisher.hpp>
 #include <postrider/store.hpp>
 #include <postrider/worker.hpp>
 
+#include "base/mutex.hpp"
 #include "observe/health.hpp"
 #include "observe/metrics.hpp"
 
@@ -33,9 +37,20 @@ class MeteredObserver final : public Observer {
   void notice(const Notice& notice) override;
 
  private:
+  struct JobCounters {
+    prometheus::Counter* of_kind = nullptr;
+    prometheus::Counter* of_job = nullptr;
+  };
+
+  void count_job(const Notice& notice);
+
   Observer& inner_;
   Metrics& metrics_;
   Health& health_;
+  Mutex mutex_;
+  /// By kind, queue and job. Every job has a notice, and the registry is slow to search.
+  std::map<std::tuple<NoticeKind, std::string, std::string>, JobCounters, std::less<>> job_counters_
+      POSTRIDER_GUARDED_BY(mutex_);
 };
 
 }  // namespace postrider::observe

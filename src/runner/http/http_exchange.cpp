@@ -21,8 +21,8 @@
 namespace postrider::runner {
 namespace {
 
-/// The status decides the job. The body is read only so that the connection can be reused, which is
-/// not worth a long wait.
+/// The status decides the job. The body is read for its result, and so that the connection can be
+/// reused. It normally comes with the status, and is not worth a long wait.
 constexpr milliseconds body_timeout{100};
 /// A request that meets a connection which the server is just closing costs the job an attempt.
 /// Common application servers close idle connections after 2 to 5 seconds, so we give up first.
@@ -37,6 +37,7 @@ http::RequestSettings request_settings(const HttpSettings& settings) {
   auto made = http::trusted_endpoint_settings(std::move(options), settings.url.authority());
   if (settings.answer_timeout > milliseconds::zero()) made.header_timeout = settings.answer_timeout;
   made.body_timeout = body_timeout;
+  made.max_body_bytes = JobOutcome::max_result_bytes;
   made.max_idle = max_idle;
   return made;
 }
@@ -44,8 +45,12 @@ http::RequestSettings request_settings(const HttpSettings& settings) {
 http::HeaderLines lines_of(const HttpRequest& request) {
   // A name without a value removes a header that libcurl would add.
   http::HeaderLines lines{"User-Agent: postrider", "Expect:", "Accept:"};
-  for (const auto& [name, value] : request.headers)
-    lines.push_back(value.empty() ? name + ";" : fmt::format("{}: {}", name, value));
+  lines.reserve(lines.size() + request.headers.size());
+  for (const auto& [name, value] : request.headers) {
+    auto& line = lines.emplace_back();
+    line.reserve(name.size() + 2 + value.size());
+    line.append(name).append(value.empty() ? ";" : ": ").append(value);
+  }
   return lines;
 }
 
@@ -62,9 +67,21 @@ HttpFault fault_of(const http::Response& response) {
   return row.fault == http::Fault::bad_answer ? HttpFault::bad_answer : HttpFault::connection_lost;
 }
 
+/// A body that is JSON is the job's result. Endpoints answer "OK" and the like, so only a body that
+/// begins like an object or an array counts as a dropped result.
+JobOutcome success_of(const http::Response& response) {
+  const auto& body = response.answer.body();
+  const bool is_whole = response.native_code == CURLE_OK && !response.answer.truncated();
+  auto outcome = JobOutcome::done_with(is_whole ? std::string_view(body) : std::string_view());
+  if (response.answer.truncated()) outcome.code = job_code::result_too_large;
+  if (!body.starts_with('{') && !body.starts_with('[')) outcome.code.clear();
+  return outcome;
+}
+
 /// The detail names only host and port, because the path and the query may hold a secret.
 AttemptEnd end_of(const http::Response& response, std::string_view authority) {
   if (has_status(response)) {
+    if (response.status / 100 == 2) return success_of(response);
     return judge_http(response.status, response.answer.retry_after(), system_clock().wall());
   }
   const auto fault = fault_of(response);
