@@ -15,6 +15,13 @@ foreach(class Sqlite Postgres Mariadb Mysql)
     endif()
   endif()
 endforeach()
+if(TARGET postrider_store_postgres)
+  postrider_python_test(busy_upgrade_test.Small jobs)
+  postrider_python_test(busy_upgrade_test.Million jobs)
+  set_tests_properties(busy_upgrade_test.Small busy_upgrade_test.Million
+                       PROPERTIES FIXTURES_REQUIRED postgres)
+  set_tests_properties(busy_upgrade_test.Million PROPERTIES TIMEOUT 1800)
+endif()
 get_directory_property(tests TESTS)
 set_property(TEST ${tests} APPEND PROPERTY ENVIRONMENT "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/operate")
 
