@@ -122,7 +122,7 @@ def _lock(sql: Statements, hashes: Sequence[str]) -> str:
 
 
 def _replace(sql: Statements, job: NewJob) -> Steps[str]:
-    digest = _hash_of(f"{job.event.type} {job.unique_key}")
+    digest = _hash_of(" ".join((job.event.type, job.unique_key or "")))
     if job.serial_key is None:
         job = dataclasses.replace(job, serial_key=f"replace:{digest}", policy=job.policy._replace(serial_limit=1))
     if sql.dialect == "mysql":

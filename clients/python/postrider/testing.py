@@ -1,20 +1,45 @@
 """Helpers for your tests. None of them needs the `postrider` program."""
 
 from collections.abc import AsyncIterator, Iterator
-from contextlib import asynccontextmanager, contextmanager
+from contextlib import asynccontextmanager, contextmanager, nullcontext
 
+from . import _schema
 from ._client import Client
-from ._drivers import ASYNC, SYNC, adapt
+from ._drivers import ASYNC, SYNC, SqlAlchemy, adapt
 from ._event import Event
 from ._local_queue import JobRun
 from ._made_up import MadeUpAttempt, arun_handler, make_attempt, run_handler
 from ._run_jobs import arun_jobs, run_jobs
+from ._sagas.testing import (
+    Failure,
+    Mismatch,
+    SagaRun,
+    acheck_histories,
+    afail_each_step,
+    arun_saga,
+    check_histories,
+    fail_each_step,
+    run_saga,
+)
 from ._statements import EVENT_COLUMNS, Statements, Steps, event_of
 
 __all__ = [
-    "JobRun", "MadeUpAttempt", "aassert_events", "arun_handler", "arun_jobs", "assert_events", "make_attempt",
-    "run_handler", "run_jobs",
+    "Failure", "JobRun", "MadeUpAttempt", "Mismatch", "SagaRun", "aassert_events", "acheck_histories",
+    "afail_each_step", "arun_handler", "arun_jobs", "arun_saga", "assert_events", "check_histories", "create_tables",
+    "fail_each_step", "make_attempt", "run_handler", "run_jobs", "run_saga",
 ]
+
+
+def create_tables(db: object, *, client: Client | None = None) -> None:
+    """Creates or updates Postrider's tables on a synchronous connection, in its open transaction if it has one.
+
+    With asynchronous SQLAlchemy, use `await connection.run_sync(create_tables)`.
+    """
+    client = client or Client()
+    driver = adapt(SYNC, db, client._tables)
+    with nullcontext() if driver.is_busy() else driver.begin():
+        _schema.apply(driver.bind() if isinstance(driver, SqlAlchemy) else driver.connection, driver.dialect,
+                      client.schema, client.prefix)
 
 
 @contextmanager
