@@ -32,8 +32,17 @@ foreach(language IN LISTS languages)
     code_saga_test(${language}.${store} ${language} ${store} "" steps_test faults_test.LostAnswers)
     code_saga_test(${language}.${store}.faults ${language} ${store} "" faults_test.Crashes
                    faults_test.Frozen faults_test.Outages faults_test.Large)
+    code_saga_test(${language}.${store}.operators ${language} ${store} "" operators_test)
   endforeach()
 endforeach()
+
+foreach(store IN LISTS stores)
+  code_saga_test(helpers.${store} python ${store} "" python_test)
+endforeach()
+code_saga_test(shop.sqlite python sqlite "" shop_kills_test.Few)
+if(postgres IN_LIST stores)
+  code_saga_test(shop.postgres.thousand python postgres "" shop_kills_test.Thousand)
+endif()
 
 # The other drivers of Python.
 foreach(pair IN ITEMS postgres:psycopg_async postgres:asyncpg postgres:sqlalchemy postgres:django

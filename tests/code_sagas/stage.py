@@ -42,13 +42,18 @@ NOW = {"postgres": "clock_timestamp()", "mysql": "utc_timestamp(6)",
 LONG_AGO = "'2020-01-01 00:00:00'" if DIALECT == "mysql" else "'2020-01-01T00:00:00.000000Z'"
 FINISHED = ("completed", "compensated", "cancelled", "abandoned")
 HOUR = 3_600_000
-REPLY_ROUTE = """
+ROUTES = """
 [[routes]]
 name = "replies"
 events = ["saga.flow.reply"]
 job = "saga.flow"
 queue = "default"
 on_worker_death = "retry"
+
+[[routes]]
+name = "ends"
+events = ["saga.flow.completed"]
+to = "file:ends.jsonl"
 """
 cleanups = contextlib.ExitStack()
 atexit.register(cleanups.close)
@@ -90,7 +95,7 @@ class Database:
         self.sql(f"CREATE TABLE effects (id {'integer' if KIND == 'sqlite' else 'serial'} PRIMARY KEY,"
                  " saga_key varchar(255), label varchar(255))")
         self.cli("migrate")
-        (self.folder / "relay.toml").write_text(REPLY_ROUTE)
+        (self.folder / "relay.toml").write_text(ROUTES)
         self.requests = self.actor("requests", {}, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         cleanups.callback(self.requests.communicate)
         cleanups.callback(self.requests.kill)

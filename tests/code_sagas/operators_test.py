@@ -1,0 +1,145 @@
+"""What the `postrider` commands write for a saga, and what the clients make of it."""
+
+import json
+import time
+
+from stage import BUG, HOUR, PIVOT, Case, call, refuse, sleep, step, transaction, wait
+
+
+class Repairs(Case):
+    def repair(self, flow, command, *words, codes=(0,)):
+        flow.settles()
+        return self.db.cli("saga", command, flow.id, *words, "--reason=test", codes=codes)
+
+    def test_a_failed_undo_is_retried_or_skipped(self):
+        for words, effects in ((["retry-step", "b"], ["undo b", "undo a"]), (["skip-step", "b"], ["undo a"]),
+                               (["answer", "b", "ok"], ["undo a"])):
+            flow = self.flow(transaction("a"), transaction("b"), refuse("no")).plan("undo b", "error").start()
+            flow.is_stuck("undo_failed")
+            self.assertIn(flow.id, self.db.cli("saga", "list", "--stuck", "--format=json"))
+            self.repair(flow, *words)
+            flow.ends("compensated", "no")
+            self.assertEqual(flow.effects[2:], effects)
+
+    def test_a_refused_undo_command_is_sent_again_in_a_new_round(self):
+        flow = self.flow(call("a"), refuse("no")).start()
+        self.db.cli("saga", "reply", flow.id, f"--command-id={flow.command('a.do')['saga-command-id']}", "--answer=ok")
+        flow.reply(flow.command("a.undo"), "refused", code="not_now")
+        flow.is_stuck("undo_failed")
+        self.repair(flow, "retry-step", "a")
+        again = flow.command("a.undo", 2)
+        self.assertEqual(again["saga-round"], "1")
+        flow.reply(again)
+        flow.ends("compensated", "no")
+
+    def test_an_open_step_is_retried_or_answered(self):
+        flow = self.flow(step("a", retry_ms=[HOUR]), call("b"), wait("c", "go"), sleep("d"), call("e"))
+        flow.plan("a", "error").start()
+        for name, words in (("a", ["retry-step", "a"]), ("b", ["answer", "b", "ok"]), ("c", ["signal", "c"]),
+                            ("d", ["skip-step", "d"]), ("e", ["answer", "e", "refused"])):
+            flow.waits_at(name)
+            self.assertIn(name, self.db.cli("saga", "show", flow.id))
+            self.repair(flow, *words)
+        flow.reply(flow.command("b.undo"))
+        flow.ends("compensated", "operator")
+        self.assertEqual((flow.calls, flow.events("e.undo")), (["a", "a", "undo a"], []))
+        json.loads(self.db.cli("saga", "trace", flow.id, "--format=json"))
+
+    def test_a_refusal_after_the_pivot_is_retried(self):
+        flow = self.flow(PIVOT, transaction("a")).plan("a", ("refuse", "no")).start()
+        flow.is_stuck("refused_after_pivot")
+        self.repair(flow, "cancel", codes=range(1, 256))
+        self.repair(flow, "retry-step", "a")
+        self.assertEqual(flow.ends("completed"), [None, "A"])
+
+    def test_a_removed_step_is_skipped(self):
+        flow = self.flow(transaction("a"), transaction("b"), wait("go")).start()
+        flow.waits_at("go")
+        flow.deploy(transaction("a"), wait("go"))
+        flow.is_stuck("definition_changed")
+        self.repair(flow, "skip-step", "b")
+        flow.waits_at("go")
+        self.repair(flow, "cancel")
+        flow.ends("cancelled", "cancelled")
+        self.assertEqual(flow.effects, ["a", "b", "undo a"])
+
+    def test_a_saga_is_resumed_after_an_invalid_result_or_the_loss_of_its_jobs(self):
+        flow = self.flow(step("a"), sleep("nap", 300)).plan("a", "not_json").start()
+        flow.is_stuck("invalid_result")
+        self.repair(flow, "resume")
+        flow.until(lambda row: "wait" in row or row["state"] == "completed")
+        self.db.sql("DELETE FROM @outbox_deliveries WHERE status = 'pending'")
+        time.sleep(0.3)
+        self.repair(flow, "resume", codes=range(256))  # On a slow machine the timer has won, and the saga is over.
+        flow.ends("completed")
+
+    def test_a_completed_saga_is_compensated(self):
+        flow = self.flow(transaction("a"), step("b")).start()
+        flow.ends("completed")
+        self.repair(flow, "compensate")
+        flow.until(lambda row: row["state"] == "cancelled")
+        self.assertEqual(flow.calls, ["a", "b", "undo b", "undo a"])
+
+    def test_an_abandoned_child_fails_its_parent(self):
+        flow = self.flow()
+        op, (child,) = flow.children("kids", [transaction("a"), BUG])
+        flow.script = [op]
+        flow.start()
+        child.is_stuck("handler_failed")
+        self.repair(child, "abandon")
+        flow.ends("compensated", "abandoned")
+        self.assertEqual(child.effects, ["a"])
+
+    def test_an_operator_fences_a_running_step(self):
+        flow = self.flow(step("a"), transaction("b"))
+        hold = flow.hold("a")
+        flow.start()
+        hold.wait()
+        self.db.cli("saga", "abandon", flow.id, "--reason=test")
+        hold.release()
+        flow.settles()
+        self.assertEqual((flow.row["state"], flow.calls), ("abandoned", ["a"]))
+
+
+class Retention(Case):
+    def family(self):
+        flow = self.flow()
+        op, (child,) = flow.children("kids", [step("a")])
+        flow.script, flow.input = [step("a"), op, wait("go")], flow.input | {"name": "s3cr3t"}
+        for each in (flow, child):
+            each.plan("a", ("return", "s3cr3t"))
+        flow.start().waits_at("go")
+        return flow, child
+
+    def finish(self, flow):
+        flow.signal("go", "s3cr3t")
+        flow.ends("completed")
+        flow.settles()
+        self.db.relay()
+
+    def rows(self, *flows):
+        return [row for flow in flows for statement in (
+            "SELECT saga_data FROM @saga_instances WHERE id = ?", "SELECT reply FROM @saga_barrier WHERE saga_id = ?",
+            "SELECT note FROM @saga_history WHERE instance_id = ?") for row, in self.db.sql(statement, flow.id)]
+
+    def test_erasure_removes_all_data_of_a_finished_saga(self):
+        flow, child = self.family()
+        self.db.cli("erase", f"--saga=flow/{flow.key}", "--yes", codes=(75,))
+        self.finish(flow)
+        self.assertEqual(flow.request("get")["result"], ["s3cr3t", [["s3cr3t"]], ["go", "s3cr3t"]])
+        self.db.cli("erase", f"--saga=flow/{flow.key}", "--yes")
+        self.assertNotIn("s3cr3t", str(self.rows(flow, child)))
+        self.assertEqual(self.db.sql("SELECT type FROM @outbox_events WHERE payload LIKE '%s3cr3t%' AND (payload LIKE ?"
+                                     " OR payload LIKE ?)", f'%"{flow.key}"%', f"%{flow.id}%"), [])
+        self.assertEqual([flow.request("get")[name] for name in ("state", "result")], ["completed", None])
+
+    def test_a_purge_spares_a_child_until_its_parent_goes_and_leaves_no_row(self):
+        flow, child = self.family()
+        self.db.cli("saga", "purge", "--older-than=1ms")
+        self.assertEqual(child.row["state"], "completed")
+        self.finish(flow)
+        never_started = self.flow()
+        never_started.signal("go")
+        never_started.settles()
+        self.db.cli("saga", "purge", "--older-than=1ms")
+        self.assertEqual(self.rows(flow, child, never_started), [])

@@ -1,0 +1,227 @@
+"""What only the Python client has: its types, its `async` rules, and the helpers of postrider.testing."""
+
+import asyncio
+import contextlib
+import dataclasses
+import datetime
+import logging
+import sqlite3
+import subprocess
+import sys
+import unittest
+
+import psycopg
+import pymysql
+from stage import KIND, PREFIX, SCHEMA, SOURCE, Database, derive
+
+import postrider
+from postrider.testing import (
+    Failure,
+    MadeUpAttempt,
+    acheck_histories,
+    afail_each_step,
+    arun_saga,
+    check_histories,
+    fail_each_step,
+    run_handler,
+    run_jobs,
+    run_saga,
+)
+
+client = postrider.Client(schema=SCHEMA, prefix=PREFIX)
+
+
+def setUpModule():
+    global database
+    database = Database()
+    logging.getLogger("postrider").addHandler(logging.NullHandler())
+
+
+def connect():
+    if KIND == "sqlite":
+        return contextlib.closing(sqlite3.connect(database.folder / "app.db"))
+    if KIND == "postgres":
+        return psycopg.connect(database.url)
+    return pymysql.connect(host="127.0.0.1", port=database.connection.port, user="tester",
+                           database=database.url.rpartition("/")[2])
+
+
+def write(db, label):
+    cursor = db.cursor()
+    cursor.execute(f"INSERT INTO effects (label) VALUES ('{label}')")
+    return cursor
+
+
+@dataclasses.dataclass
+class Parcel:
+    weight: int
+    due: datetime.date
+
+
+class InTransaction(unittest.TestCase):
+    """Everything happens in the test's transaction, which is rolled back."""
+
+    def setUp(self):
+        self.db, self.worker = self.enterContext(connect()), postrider.Worker(schema=SCHEMA, prefix=PREFIX)
+        self.db.cursor().execute("SELECT 1" if KIND == "postgres" else "BEGIN")
+        self.addCleanup(self.db.rollback)
+
+    def define(self, function, **options):
+        self.worker = postrider.Worker(schema=SCHEMA, prefix=PREFIX)
+        return self.worker.saga("flow", connect, **options)(function)
+
+    def effects(self):
+        cursor = self.db.cursor()
+        cursor.execute("SELECT label FROM effects ORDER BY id")
+        return [label for label, in cursor.fetchall()]
+
+    def test_inputs_and_results_have_their_types_on_the_first_run_and_on_replay(self):
+        parcel, seen = Parcel(3, datetime.date(2030, 1, 2)), []
+
+        def flow(saga, input: Parcel):
+            seen.append((input, saga.step("typed", lambda _: input, returns=Parcel),
+                         saga.step("plain", lambda _: (1, 2)), saga.transaction("cursor", lambda db: write(db, "a"))))
+            saga.sleep("nap", datetime.timedelta(days=300))
+            return input
+
+        definition = self.define(flow)
+        run = run_saga(self.worker, self.db, definition, 17, parcel)
+        self.assertEqual((seen, run.result), ([(parcel, parcel, [1, 2], None)] * 2, {"weight": 3, "due": "2030-01-02"}))
+        self.assertEqual(database.sql("SELECT 1 FROM @saga_instances"), [])
+
+    def test_time_moves_only_as_far_as_asked(self):
+        self.define(lambda saga, _: saga.wait("go", datetime.timedelta(days=2)))
+        client.start_saga(self.db, "flow", "early")
+        client.start_saga(self.db, "flow", "never")
+        run_jobs(self.worker, self.db, advance=datetime.timedelta(days=1))
+        self.assertEqual(client.get_saga(self.db, "flow", "never").waiting_for, "go")
+        self.assertEqual(run_saga(self.worker, self.db, "flow", "early", signals={"go": 0}).result, 0)
+        self.assertEqual(run_saga(self.worker, self.db, "flow", "never", advance=3600).state, "waiting")
+        self.assertEqual(run_saga(self.worker, self.db, "flow", "never").state, "completed")
+
+    def test_each_step_fails_in_each_way(self):
+        def flow(saga, _):
+            saga.transaction("a", lambda db: write(db, "a"), undo=lambda db, _: write(db, "undo a"))
+            saga.step("b", str, undo=lambda key, result: None)
+            saga.call("c", "c.do", undo="c.undo")
+            saga.child("d", "kid")
+            saga.pivot()
+            saga.step("e", str, retry_delays=[])
+
+        self.define(flow)
+        self.worker.saga("kid", connect)(lambda saga, _: None)
+        runs = list(fail_each_step(self.worker, self.db, "flow", lambda _: None))
+        self.assertEqual([(run.failure, run.state, "".join(run.undone)) for run in runs], [
+            (None, "completed", ""), (("a", "refusal"), "compensated", ""), (("a", "error"), "compensated", ""),
+            (("b", "refusal"), "compensated", "a"), (("b", "error"), "compensated", "ba"),
+            (("c", "refusal"), "compensated", "ba"), (("c", "error"), "compensated", "cba"),
+            (("d", "refusal"), "compensated", "cba"), (("e", "error"), "completed", "")])
+        self.assertEqual(self.effects(), ["a"] + ["a", "undo a"] * 5 + ["a"])
+        with self.assertRaisesRegex(LookupError, "misspelt"):
+            run_saga(self.worker, self.db, "flow", 1, fail=Failure("misspelt", "error"))
+
+    def test_participants_answer_as_the_test_says(self):
+        self.define(lambda saga, _: saga.call("a", "a.do", [1], undo="a.undo", timeout=60, retry_delays=[1]))
+        runs = [run_saga(self.worker, self.db, "flow", key, replies={"a.do": reply})
+                for key, reply in enumerate([7, postrider.Refused("full"), None])]
+        self.assertEqual([(run.result, run.failure_code, [type for type, _ in run.commands]) for run in runs], [
+            (7, "", ["a.do"]), (None, "full", ["a.do"]), (None, "timeout", ["a.do", "a.do", "a.undo"])])
+
+    def test_a_received_message_is_a_reply_too(self):
+        self.define(lambda saga, _: saga.call("a", "a.do"))
+        id = run_saga(self.worker, self.db, "flow", 1, replies={"a.do": None}).id
+        headers = {"saga-id": id, "saga-command-id": derive(id, "a", "0"), "saga-answer": "ok"}
+        run_handler(self.worker, MadeUpAttempt({"attempt": 1, "last_attempt": False, "event": {
+            "id": "m", "type": "saga.flow.reply", "payload": "7", "headers": headers, "content_type": ""}}), self.db)
+        self.assertEqual(run_saga(self.worker, self.db, "flow", 1).result, 7)
+
+    def test_a_bug_is_raised_and_reaches_the_error_hooks(self):
+        self.define(lambda saga, input: input["missing"])
+        self.worker.on_error(lambda error, attempt, seen=(seen := []): seen.append(type(error)))
+        with self.assertRaises(KeyError):
+            run_saga(self.worker, self.db, "flow", 1, {})
+        self.define(lambda saga, input: "fixed")
+        self.assertEqual((run_saga(self.worker, self.db, "flow", 1).result, seen), ("fixed", [KeyError]))
+
+    def test_a_step_that_never_recovers_after_the_pivot_ends_the_run(self):
+        self.define(lambda saga, _: (saga.pivot(), saga.step("a", lambda _: 1 / 0)))
+        self.assertEqual(run_saga(self.worker, self.db, "flow", 1).stuck_reason, "retries_exhausted")
+
+    def test_changed_code_is_checked_against_stored_sagas_without_running_a_step(self):
+        def flow_with(*names):
+            def flow(saga, _):
+                for name in names:
+                    saga.transaction(name, lambda db, name=name: write(db, name))
+                saga.wait("go")
+            return flow
+
+        self.define(flow_with("a", "b"), version=2)
+        run_saga(self.worker, self.db, "flow", "waits")
+        run_saga(self.worker, self.db, "flow", "done", signals={"go": True})
+        for names, version, finished, expected in (
+                ("ab", 2, True, []), ("ba", 3, True, []), ("a", 2, False, [("waits", "definition_changed", "b")]),
+                ("xab", 2, True, [("done", "definition_changed", "a"), ("waits", "definition_changed", "a")]),
+                ("ab", 1, False, [("waits", "unknown_version", "")])):
+            self.define(flow_with(*names), version=version)
+            self.assertEqual(sorted(each[1:4] for each in check_histories(self.worker, self.db, finished=finished)),
+                             expected)
+        self.assertEqual(self.effects(), ["a", "b"] * 2)
+
+    def test_a_plain_saga_does_not_take_a_coroutine_for_done(self):
+        self.define(lambda saga, _: saga.step("a", lambda _: asyncio.sleep(0)))
+        run = run_saga(self.worker, self.db, "flow", 1)
+        self.assertEqual((run.stuck_reason, run.done), ("handler_failed", []))
+
+    def test_bad_definitions_are_refused_at_once(self):
+        for name, function, options in (("a b", lambda saga, input: 0, {}), ("a", lambda saga: 0, {}),
+                                        ("a", lambda saga, input: 0, {"version": 0}),
+                                        ("a", lambda saga, input: 0, {"queue": "A"})):
+            with self.assertRaises((TypeError, ValueError)):
+                self.worker.saga(name, connect, **options)(function)
+
+
+@unittest.skipUnless(KIND == "postgres", "psycopg is the asynchronous driver of these tests")
+class Async(unittest.IsolatedAsyncioTestCase):
+    async def asyncSetUp(self):
+        self.db = await psycopg.AsyncConnection.connect(database.url)
+        self.addAsyncCleanup(self.db.close)
+        await self.db.execute("SELECT 1")
+        self.worker = postrider.Worker(schema=SCHEMA, prefix=PREFIX)
+        self.define = self.worker.saga("flow", lambda: self.fail("The test's connection must be used."))
+
+    async def test_the_helpers_run_an_async_saga(self):
+        @self.define
+        async def flow(saga, _):
+            await saga.transaction("a", lambda db: db.execute("SELECT 1"), undo=lambda db, _: db.execute("SELECT 1"))
+            await saga.step("b", lambda key: asyncio.sleep(0))
+            await saga.sleep("nap", 3600)
+
+        runs = [(run.state, run.undone) async for run in afail_each_step(self.worker, self.db, flow, lambda _: None)]
+        self.assertEqual(runs, [("completed", [])] + [("compensated", [])] * 2 + [("compensated", ["a"])] * 2)
+        self.assertEqual(await acheck_histories(self.worker, self.db, finished=True), [])
+
+    async def test_steps_that_overlap_or_are_not_awaited_stop_the_saga(self):
+        @self.define
+        async def flow(saga, how):
+            first, second = (saga.step(name, lambda _: asyncio.sleep(0.01)) for name in "ab")
+            if how == "gather":
+                await asyncio.gather(first, second)
+            elif how == "task":
+                second.close()
+                asyncio.ensure_future(first).add_done_callback(asyncio.Task.exception)
+                await asyncio.sleep(0)
+            else:
+                first.close()
+                second.close()
+
+        for how in ("gather", "task", "forgotten"):
+            with self.subTest(how):
+                run = await arun_saga(self.worker, self.db, flow, how, how)
+                self.assertEqual(run.stuck_reason, "handler_failed")
+
+
+@unittest.skipUnless(KIND == "sqlite", "These need no server.")
+class Example(unittest.TestCase):
+    def test_the_unit_tests_of_the_shop_pass(self):
+        subprocess.run([sys.executable, "-B", "-m", "unittest", "shop_test"], cwd=SOURCE / "examples/shop_saga",
+                       check=True)
