@@ -81,6 +81,7 @@ func (d Definition[P]) Handle(worker *Worker, handler JobHandler[P]) {
 	if handler == nil || d.Name() == "" {
 		panic("postrider: Handle needs a handler, and a Definition that comes from Define")
 	}
+	worker.addQueue(d.defaults.Queue)
 	worker.Job(d.Name(), func(ctx context.Context, attempt *Attempt) error {
 		job := &Job[P]{Attempt: attempt}
 		if err := json.Unmarshal(attempt.Body, &job.Payload); err != nil {

@@ -38,6 +38,7 @@ type Worker struct {
 	jobs, messages map[string]Handler
 	middleware     []Middleware
 	schedules      []*scheduleRow
+	queues         []string
 }
 
 // Job registers the handler of a job. It panics if the job already has one.
@@ -51,14 +52,24 @@ func (w *Worker) Message(eventType string, handler Handler) {
 	register(&w.messages, eventType, handler)
 }
 
-// Work starts `postrider worker`, and runs the jobs of the queues, or of the queue "default". When
-// ctx is done, it lets running handlers finish and returns nil. SIGINT or SIGTERM then cancels
-// the handlers, and a further signal ends the process.
+// addQueue adds to the queues that Work serves if it is given none.
+func (w *Worker) addQueue(queue string) {
+	for _, known := range append([]string{"", "default"}, w.queues...) {
+		if queue == known {
+			return
+		}
+	}
+	w.queues = append(w.queues, queue)
+}
+
+// Work starts `postrider worker`, and runs the jobs of the queues. Without any, it serves "default"
+// and the queues of the definitions that it handles. When ctx is done, it lets running handlers finish
+// and returns nil. SIGINT or SIGTERM then cancels the handlers, and a further signal ends the process.
 //
 // If Postrider has started this process with --stdio, its command line replaces the arguments.
 func (w *Worker) Work(ctx context.Context, queues ...string) error {
 	if len(queues) == 0 {
-		queues = []string{"default"}
+		queues = append([]string{"default"}, w.queues...)
 	}
 	words := []string{"worker"}
 	for _, queue := range queues {

@@ -69,8 +69,8 @@ func check(t *testing.T, err error) {
 
 func expect(t *testing.T, want string, got ...any) {
 	t.Helper()
-	if text := fmt.Sprint(got); text != "["+want+"]" {
-		t.Fatalf("got %s, want [%s]", text, want)
+	if text := fmt.Sprintln(got...); text != want+"\n" {
+		t.Fatalf("got %s, want %s", text, want)
 	}
 }
 

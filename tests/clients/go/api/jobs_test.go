@@ -218,15 +218,16 @@ func TestRunJobsReportsAMissingHandlerAnErrorAndALoop(t *testing.T) {
 	}
 }
 
-func TestCreateTablesWritesWhatTheProgramAccepts(t *testing.T) {
+func TestAWorkerServesTheQueueOfItsDefinitionOnTheTablesOfCreateTables(t *testing.T) {
 	db := open(t)
 	db.client.Schema, db.client.Prefix = "", "fresh_"
 	postridertest.CreateTables(t, db.client)
 	postridertest.CreateTables(t, db.client)
 	worker := quietWorker()
-	worker.Job("a:b", func(_ context.Context, job *postrider.Attempt) error { return job.SetResult([]string{"<é>"}) })
+	wrap := postrider.Define[string]("a:b", postrider.JobOptions{Queue: "named_only_here"})
+	wrap.Handle(worker, func(_ context.Context, job *postrider.Job[string]) error { return job.SetResult([]string{job.Payload}) })
 	db.work(worker)
 	var result []string
-	is(t, db.waitForEnd(db.commit(postrider.NewJob{Name: "a:b"})).DecodeResult(&result), nil)
+	is(t, db.waitForEnd(db.commit(wrap.New("<é>"))).DecodeResult(&result), nil)
 	equal(t, result, []string{"<é>"})
 }
