@@ -90,6 +90,17 @@ async function showPayload(eventId) {
 
 export const payloadButton = (eventId) => operatorButton('View payload', `of ${eventId}`, () => showPayload(eventId));
 
+async function showResult(jobId) {
+  const { result, code } = await post(`jobs/${jobId}/result`);
+  const missing = code ? `The result was dropped (${code}).` : 'The job has returned no result, or it has been erased.';
+  openDialog('Result', [
+    h('p', { class: 'muted' }, 'This view has been recorded in the audit log.'),
+    result === null ? h('p', {}, missing) : h('pre', { tabindex: '0' }, result),
+  ]);
+}
+
+export const resultButton = (jobId) => operatorButton('View result', `of ${jobId}`, () => showResult(jobId));
+
 async function showExcerpts(eventId, route) {
   const { excerpts } = await post(`events/${eventId}/excerpts`);
   const own = excerpts.filter((each) => each.route === route);

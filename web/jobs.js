@@ -2,7 +2,7 @@
 
 import { get, post } from './api.js';
 import { STATUSES, deadButtons, reasonList } from './deliveries.js';
-import { changeButton, confirmChange, excerptButton, operatorButton, payloadButton } from './dialogs.js';
+import { changeButton, confirmChange, excerptButton, operatorButton, payloadButton, resultButton } from './dialogs.js';
 import {
   badge, card, countColumn, duration, eventLink, facts, h, heading, jobLink, link, patch, routeLink, timeColumn,
   timeline, utc,
@@ -84,7 +84,8 @@ export function jobView(id) {
     elements: [stack],
     load: () => get(`jobs/${encodeURIComponent(id)}`),
     update: ({ status }, job) => patch(stack,
-      heading([job.job, job.aggregate && ` · ${job.aggregate}`], badge(job.status), payloadButton(job.event_id)),
+      heading([job.job, job.aggregate && ` · ${job.aggregate}`], badge(job.status), payloadButton(job.event_id),
+        job.status === 'completed' && resultButton(job.id)),
       h('div', { class: 'columns' },
         card('Timeline', jobTimeline(job)), card('Details', jobDetails(job, status?.routes ?? [])))),
   };

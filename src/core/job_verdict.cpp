@@ -1,6 +1,7 @@
 #include "core/job_verdict.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <string_view>
 #include <utility>
 
@@ -60,8 +61,7 @@ class Judgement {
     const Failure failure{code.empty() ? job_code::handler_error : code, outcome.detail};
     switch (outcome.kind) {
       case JobOutcome::Kind::done:
-        update_.status = DeliveryStatus::completed;
-        return;
+        return complete(outcome);
       case JobOutcome::Kind::retry:
         return use_attempt(failure, outcome.delay);
       case JobOutcome::Kind::fail:
@@ -110,6 +110,18 @@ class Judgement {
   [[nodiscard]] JobUpdate take() && { return std::move(update_); }
 
  private:
+  void complete(const JobOutcome& outcome) {
+    update_.status = DeliveryStatus::completed;
+    if (outcome.code == job_code::result_not_json) {
+      set_failure({job_code::result_not_json, "the result is not JSON, so it was dropped"});
+    } else if (outcome.code == job_code::result_too_large ||
+               outcome.result.size() > JobOutcome::max_result_bytes) {
+      set_failure({job_code::result_too_large, "the result exceeds 256 KiB, so it was dropped"});
+    } else {
+      update_.result_json = outcome.result;
+    }
+  }
+
   // Only the number of retry delays limits attempts, however each one's delay came about.
   void use_attempt(const Failure& failure, std::optional<milliseconds> own_delay) {
     if (job_->cancel_requested) return cancel();
@@ -182,6 +194,22 @@ JobUpdate judge_suspect(const Job& job, const DispatchId& dispatch, const Attemp
   suspect.last_code =
       code_of(suspicion_of(job) == Suspicion::none ? Suspicion::once : Suspicion::strong);
   return judge_job(suspect, dispatch, Interrupted{}, worker);
+}
+
+Job with_jitter(const Task& task) {
+  auto job = task.job;
+  if (!task.event || job.last_attempt()) return job;
+  const auto header = task.event->headers.find(retry_jitter_header);
+  if (header == task.event->headers.end()) return job;
+  const auto& text = header->second;
+  int percent = 0;
+  std::from_chars(text.data(), text.data() + text.size(), percent);
+  // The last bytes of a dispatch id are random.
+  const auto& bytes = task.dispatch_id.value().bytes();
+  const double share = (bytes[14] * 256 + bytes[15]) / 65536.0 * std::clamp(percent, 0, 100) / 100;
+  auto& delay = job.retry_delays[static_cast<std::size_t>(job.attempts)];
+  delay -= std::chrono::floor<milliseconds>(delay * share);
+  return job;
 }
 
 JobUpdate cancelled_instead(JobUpdate update) {

@@ -31,6 +31,10 @@ namespace postrider::core {
 [[nodiscard]] JobUpdate judge_suspect(const Job& job, const DispatchId& dispatch,
                                       const AttemptEnd& end, const std::optional<WorkerId>& worker);
 
+/// Returns the task's job, with its next retry delay shortened by a random part if its event has
+/// the header `retry_jitter_header`.
+[[nodiscard]] Job with_jitter(const Task& task);
+
 /// The same end of a job that a person wants cancelled, which the judge could not know.
 [[nodiscard]] JobUpdate cancelled_instead(JobUpdate update);
 

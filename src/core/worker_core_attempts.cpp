@@ -29,7 +29,7 @@ void WorkerCore::take_up(Task task, Instant asked_at, bool start) {
     return;
   }
   Attempt attempt;
-  attempt.job = task.job;
+  attempt.job = with_jitter(task);
   attempt.about = notice_about(task);
   attempt.started_at = now_;
   attempt.deadline = deadline;
@@ -182,6 +182,9 @@ void WorkerCore::decide(const Job& job, const Notice& about, const AttemptEnd& e
                  "this worker has no handler for the job, which waits for one that has; check the "
                  "job's name, and that its handler is registered");
     }
+  } else if (decided.update.status == DeliveryStatus::completed) {
+    if (!decided.update.failure_code.empty())
+      tell_about(about, NoticeKind::result_dropped, decided.update.failure_detail);
   } else if (std::holds_alternative<WorkerDeath>(end)) {
     decided.kind = EndKind::died;
   } else if (std::holds_alternative<Interrupted>(end)) {

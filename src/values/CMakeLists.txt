@@ -20,6 +20,7 @@ postrider_library(values
     job_diagnosis.cpp
     job_hooks.hpp job_hooks.cpp
     job_operations.cpp
+    job_replacing.hpp
     json_codec.cpp
     listing.cpp
     message_decoding.hpp message_decoding.cpp

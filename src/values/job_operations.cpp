@@ -82,6 +82,8 @@ Result<void> check(const EnqueueRequest& request) {
     return invalid_value(
         "the event of a job has an available_at. Give the job a due time instead.");
   }
+  if (request.replace && request.policy.unique_key.empty())
+    return invalid_value("a job can only replace another one by a unique key. Give one.");
   if (auto checked = check_policy(request); !checked) return checked;
   return check(request.due);
 }

@@ -13,8 +13,8 @@
 
 namespace postrider::maintenance {
 
-inline constexpr std::array<std::string_view, 8> role_names{
-    "writer", "relay", "worker", "inbox", "saga", "monitor", "reader", "operator"};
+inline constexpr std::array<std::string_view, 9> role_names{
+    "writer", "relay", "worker", "inbox", "saga", "monitor", "reader", "operator", "jobs"};
 
 struct Right {
   std::string table;      ///< or view, or sequence; empty: it is not limited to one

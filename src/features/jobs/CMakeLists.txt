@@ -6,8 +6,11 @@ postrider_feature(jobs
     commands.hpp commands.cpp
     job.cpp
     job_detail_view.cpp
+    job_enqueue.cpp
+    job_result.cpp
     job_view.hpp job_view.cpp
+    job_writing.hpp job_writing.cpp
     queue.cpp
     worker.cpp
     worker_list.cpp
-  SQL sql/job_backlog.sql)
+  SQL sql/job_backlog.sql sql/jobs.sql)

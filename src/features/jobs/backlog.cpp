@@ -3,13 +3,52 @@
 
 #include <fmt/format.h>
 
+#include "config/suggestion.hpp"
 #include "features/common/backlog_source.hpp"
 #include "features/common/statements.hpp"
 #include "features/jobs/commands.hpp"
 
 namespace postrider::cli {
+namespace {
 
-Result<Backlogs> read_job_backlogs(BacklogSource& source) {
+/// A job is refused every 15 seconds. Fewer refusals are normal during a rolling deployment.
+constexpr std::int64_t refusals_until_stuck = 4;
+constexpr milliseconds refusal_window = std::chrono::minutes(1);
+
+std::string advice_for_unknown_job(const std::string& job, const JobStatus* status) {
+  std::vector<std::string> known;
+  for (const auto& counts : status != nullptr ? status->jobs : std::vector<JobCounts>()) {
+    if (counts.completed > 0 && counts.job != job) known.push_back(counts.job);
+  }
+  const auto near = config::nearest(job, known);
+  return fmt::format("{}Deploy its handler, or cancel what `postrider job list --job {}` shows.",
+                     near ? "Did you mean " + *near + "? " : "", job);
+}
+
+/// Reports jobs whose name is misspelt, or whose handler has not been deployed.
+Result<Backlogs> read_jobs_without_handler(BacklogSource& source) {
+  using enum SqlType;
+  const auto rows = source.tables.select(
+      "jobs_without_handler",
+      {{":since", source.now - refusal_window}, {":until", source.now + refusal_window}},
+      {text, text, integer, integer});
+  if (!rows) return rows.error();
+  Backlogs backlogs;
+  for (const auto& row : *rows) {
+    const auto job = maintenance::text_of(row[0]);
+    backlogs.push_back(
+        {.feature = "unknown_jobs",
+         .name = job,
+         .waiting = std::get<std::int64_t>(row[2]),
+         .blocked = std::get<std::int64_t>(row[3]) >= refusals_until_stuck,
+         .last_failure = fmt::format("The workers of the queue {} have no handler for this job.",
+                                     maintenance::text_of(row[1])),
+         .advice = advice_for_unknown_job(job, source.jobs)});
+  }
+  return backlogs;
+}
+
+Result<Backlogs> read_queue_backlogs(BacklogSource& source) {
   Backlogs backlogs;
   if (source.jobs == nullptr) return backlogs;
   for (const auto& counts : source.jobs->jobs) {
@@ -39,6 +78,17 @@ Result<Backlogs> read_job_backlogs(BacklogSource& source) {
                       maintenance::text_of(row[1]));
     }
   }
+  return backlogs;
+}
+
+}  // namespace
+
+Result<Backlogs> read_job_backlogs(BacklogSource& source) {
+  auto backlogs = read_queue_backlogs(source);
+  if (!backlogs) return backlogs;
+  auto unknown = read_jobs_without_handler(source);
+  if (!unknown) return unknown;
+  backlogs->insert(backlogs->end(), unknown->begin(), unknown->end());
   return backlogs;
 }
 

@@ -34,37 +34,6 @@ void add_due_options(Command app, EventOptions& event) {
       .excludes(at);
 }
 
-void add_policy_options(Command app, JobOptions& chosen) {
-  app.option("--retry-delays", "LIST", chosen.retry_delays,
-             "Delay before each retry, or none [default: 1s,5s,30s,2m,10m]");
-  app.option("--timeout", "DURATION", chosen.timeout, "Timeout of one attempt [default: 10m]");
-  app.option("--timeout-limit", "DURATION", chosen.timeout_limit,
-             "Maximum to which a running job may extend its timeout [default: 1d]");
-  app.number("--priority", chosen.priority, {JobPolicy::least_priority, JobPolicy::most_priority},
-             "Priority from -100 to 100; lower numbers run first [default: 0]");
-  auto serial_key = app.option("--serial-key", "KEY", chosen.serial_key,
-                               "Run jobs that have the same key one after another");
-  app.number("--serial-limit", chosen.serial_limit, {1, JobPolicy::most_serial_limit},
-             "Maximum number of concurrent jobs with the same serial key, 1 to 1000 [default: 1]")
-      .needs(serial_key);
-  app.option("--unique-key", "KEY", chosen.unique_key,
-             "Do not enqueue the job while one with the same name and key is waiting or running");
-  app.choice("--on-worker-death", "fail|retry", chosen.on_worker_death,
-             "What happens to the job if its worker crashes [default: fail]");
-  app.number("--max-deaths", chosen.max_deaths, {0, JobPolicy::most_max_deaths},
-             "Maximum number of worker crashes after which the job is still retried, 0 to 100 "
-             "[default: 2]");
-  auto& hooks = chosen.hooks;
-  app.option("--completed-event", "TYPE", hooks.completed_event,
-             "Type of the event to write when the job completes");
-  app.option("--retry-event", "TYPE", hooks.retry_event,
-             "Type of the event to write when the job will be retried");
-  app.option("--failed-event", "TYPE", hooks.failed_event,
-             "Type of the event to write when the job fails permanently");
-  app.option("--death-event", "TYPE", hooks.death_event,
-             "Type of the event to write when the job's worker crashes");
-}
-
 void add_job_enqueue(Command job) {
   auto enqueue = job.command(
       "enqueue", "Enqueue a job directly, without a route",
@@ -78,14 +47,24 @@ void add_job_enqueue(Command job) {
              "available_at",  "delay",           "retry_delays", "timeout",
              "timeout_limit", "priority",        "serial_key",   "serial_limit",
              "unique_key",    "on_worker_death", "max_deaths",   "completed_event",
-             "retry_event",   "failed_event",    "death_event",  "reason"});
+             "retry_event",   "failed_event",    "death_event",  "reason",
+             "max_attempts",  "backoff",         "jitter",       "replace"});
   auto& chosen = job.flags<JobOptions>();
   enqueue.option("name", "JOB", chosen.name, "The job's name, which selects its handler")
       .required();
-  enqueue.option("--queue", "QUEUE", chosen.queue, "Queue to put the job in").required();
   add_event_options(enqueue, chosen.event);
   add_due_options(enqueue, chosen.event);
-  add_policy_options(enqueue, chosen);
+  add_job_policy_options(enqueue, chosen, "fail");
+  const auto unique_key = enqueue.find_flag("--unique-key");
+  enqueue
+      .flag("--replace", chosen.replace,
+            "Cancel the waiting job that has the unique key, or run after the running one")
+      .needs(unique_key);
+  enqueue
+      .option("--payloads", "@FILE", chosen.payloads,
+              "Enqueue a job for each line of JSON in one transaction; - reads standard input")
+      .excludes({unique_key, enqueue.find_flag("--payload"), enqueue.find_flag("--id"),
+                 enqueue.find_flag("--aggregate")});
   enqueue.add_operator(chosen.reason, chosen.operator_name);
   enqueue.add_format(chosen.json);
   enqueue.add_database();
@@ -138,6 +117,20 @@ void add_job(Command app) {
   add_job_id(show, chosen);
   show.add_format(chosen.json);
   show.add_database();
+
+  auto result = job.command(
+      "result", "Print what a job's handler has returned, which may be confidential",
+      std::string("  postrider job result ") + an_id + " --wait 30s\n\n" +
+          "The exit code is 75 while the job waits or runs, and 65 if it has not completed. With\n"
+          "--format json it is 0 for any job, and `result` is a string of JSON.");
+  result.runs(run_job_result)
+      .post("/api/v1/jobs/{id}/result", Role::operate, {}, run_job_result_for_api,
+            "Show a job's result; each call is audited");
+  add_job_id(result, chosen);
+  result.option("--wait", "DURATION", chosen.wait,
+                "Wait up to this long for the job to end [default: 0s]");
+  result.add_format(chosen.json);
+  result.add_database();
 
   auto cancel =
       job.command("cancel", "Cancel a waiting job, or ask a running job to stop",
@@ -299,6 +292,47 @@ void declare_jobs_commands(Command program) {
 }
 
 }  // namespace
+
+void add_job_policy_options(Command app, JobOptions& chosen, const std::string& on_worker_death) {
+  app.option("--queue", "QUEUE", chosen.target_queue, "Queue to put the job in [default: default]");
+  const auto delays = app.option("--retry-delays", "LIST", chosen.retry_delays,
+                                 "Delay before each retry, or none [default: 1s,5s,30s,2m,10m]");
+  app.number("--max-attempts", chosen.max_attempts, {1, Route::most_retry_delays + 1},
+             "Maximum number of attempts, 1 to 65 [default: 6]")
+      .excludes(delays);
+  app.option("--backoff", "FIRST[,MAX]", chosen.backoff,
+             "Double the retry delay each time, from FIRST up to MAX or 1h")
+      .excludes(delays);
+  app.number("--jitter", chosen.jitter, {0, 100},
+             "Shorten each retry delay at random by up to this percentage [default: 0, or 50 with "
+             "--backoff]");
+  app.option("--timeout", "DURATION", chosen.timeout, "Timeout of one attempt [default: 10m]");
+  app.option("--timeout-limit", "DURATION", chosen.timeout_limit,
+             "Maximum to which a running job may extend its timeout [default: 1d]");
+  app.number("--priority", chosen.priority, {JobPolicy::least_priority, JobPolicy::most_priority},
+             "Priority from -100 to 100; lower numbers run first [default: 0]");
+  auto serial_key = app.option("--serial-key", "KEY", chosen.serial_key,
+                               "Run jobs that have the same key one after another");
+  app.number("--serial-limit", chosen.serial_limit, {1, JobPolicy::most_serial_limit},
+             "Maximum number of concurrent jobs with the same serial key, 1 to 1000 [default: 1]")
+      .needs(serial_key);
+  app.option("--unique-key", "KEY", chosen.unique_key,
+             "Do not enqueue the job while one with the same name and key is waiting or running");
+  app.choice("--on-worker-death", "fail|retry", chosen.on_worker_death,
+             "What happens to the job if its worker crashes [default: " + on_worker_death + "]");
+  app.number("--max-deaths", chosen.max_deaths, {0, JobPolicy::most_max_deaths},
+             "Maximum number of worker crashes after which the job is still retried, 0 to 100 "
+             "[default: 2]");
+  auto& hooks = chosen.hooks;
+  app.option("--completed-event", "TYPE", hooks.completed_event,
+             "Type of the event to write when the job completes");
+  app.option("--retry-event", "TYPE", hooks.retry_event,
+             "Type of the event to write when the job will be retried");
+  app.option("--failed-event", "TYPE", hooks.failed_event,
+             "Type of the event to write when the job fails permanently");
+  app.option("--death-event", "TYPE", hooks.death_event,
+             "Type of the event to write when the job's worker crashes");
+}
 
 Feature jobs_feature() {
   return {.name = "jobs",

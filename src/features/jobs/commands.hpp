@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include <postrider/job.hpp>
+#include <postrider/job_operations.hpp>
 
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
@@ -16,12 +16,21 @@
 
 namespace postrider::cli {
 
-/// `job enqueue`, `job list`, `job show`, `job cancel` and `job reschedule`.
+class Command;
+
+/// All that begin with `job`.
 struct JobOptions {
-  std::string name;  ///< of the job
-  std::string id;    ///< of its delivery
-  std::string queue;
+  std::string name;   ///< of the job
+  std::string id;     ///< of its delivery
+  std::string queue;  ///< of `job list`
+  std::string target_queue = "default";
   EventOptions event;  ///< with the due time
+  std::optional<std::string> payloads;
+  std::optional<std::string> backoff;
+  std::optional<int> max_attempts;
+  std::optional<int> jitter;
+  bool replace = false;
+  std::optional<std::string> wait;
   std::optional<std::string> retry_delays;
   std::optional<std::string> timeout;
   std::optional<std::string> timeout_limit;
@@ -72,10 +81,17 @@ struct AttemptOptions {
   bool json = false;
 };
 
+/// Adds the options that say how a job runs. `on_worker_death` is the default that the help names.
+void add_job_policy_options(Command app, JobOptions& chosen, const std::string& on_worker_death);
+/// Returns a checked request. An event without a type is called as its job.
+[[nodiscard]] Result<EnqueueRequest> enqueue_request_of(const JobOptions& options);
+
 ExitCode run_worker_list(const Call<WorkerCommandOptions>& options, Console& console);
 ExitCode run_job_enqueue(const Call<JobOptions>& options, Console& console);
 ExitCode run_job_list(const Call<JobOptions>& options, Console& console);
 ExitCode run_job_show(const Call<JobOptions>& options, Console& console);
+ExitCode run_job_result(const Call<JobOptions>& options, Console& console);
+ExitCode run_job_result_for_api(const Call<JobOptions>& options, Console& console);
 ExitCode run_job_cancel(const Call<JobOptions>& options, Console& console);
 ExitCode run_job_reschedule(const Call<JobOptions>& options, Console& console);
 ExitCode run_queue_list(const Call<QueueOptions>& options, Console& console);

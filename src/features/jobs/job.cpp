@@ -19,80 +19,6 @@ namespace {
 /// How many pages of a search without a find are read before the person is asked to go on.
 constexpr int most_empty_pages = 10;
 
-Result<std::vector<milliseconds>> delays_of(const std::string& given) {
-  std::vector<milliseconds> delays;
-  if (given == "none") return delays;
-  for (std::size_t begin = 0; begin <= given.size();) {
-    const auto end = std::min(given.find(',', begin), given.size());
-    const auto delay = duration_of(given.substr(begin, end - begin), "an entry of --retry-delays");
-    if (!delay) return delay.error();
-    delays.push_back(*delay);
-    begin = end + 1;
-  }
-  return delays;
-}
-
-/// What is not given stays as it is.
-Result<void> read_duration(const std::optional<std::string>& given, std::string_view option,
-                           milliseconds& value) {
-  if (!given) return {};
-  const auto duration = duration_of(*given, option);
-  if (!duration) return duration.error();
-  value = *duration;
-  return {};
-}
-
-Result<void> read_policy(const JobOptions& options, EnqueueRequest& request) {
-  auto& policy = request.policy;
-  policy.job = options.name;
-  policy.queue = options.queue;
-  policy.priority = options.priority.value_or(policy.priority);
-  policy.serial_key = options.serial_key;
-  policy.serial_limit = options.serial_limit.value_or(policy.serial_limit);
-  policy.unique_key = options.unique_key;
-  policy.max_deaths = options.max_deaths.value_or(policy.max_deaths);
-  policy.hooks = options.hooks;
-  if (const auto word = parse_on_worker_death(options.on_worker_death)) {
-    policy.on_worker_death = *word;
-    if (*word == OnWorkerDeath::fail) policy.max_deaths = options.max_deaths.value_or(0);
-  }
-  request.timeout = JobPolicy::default_timeout;
-  if (auto read = read_duration(options.timeout, "--timeout", request.timeout); !read) return read;
-  policy.timeout_limit = std::max(policy.timeout_limit, request.timeout);
-  return read_duration(options.timeout_limit, "--timeout-limit", policy.timeout_limit);
-}
-
-/// An event without a type is called as its job.
-Result<EnqueueRequest> enqueue_request_of(const JobOptions& options) {
-  EnqueueRequest request;
-  auto given = options.event;
-  if (given.type.empty()) given.type = options.name;
-  const auto due = due_of(given.available_at, given.delay);
-  if (!due) return due.error();
-  request.due = *due;
-  given.available_at.reset();
-  given.delay.reset();
-  if (auto read = read_policy(options, request); !read) return read.error();
-  if (options.retry_delays) {
-    auto delays = delays_of(*options.retry_delays);
-    if (!delays) return delays.error();
-    request.retry_delays = std::move(delays).value();
-  }
-  // Names and bounds first: what is said of a job without a name is that it has none.
-  request.event.type = "any";
-  if (auto checked = check(request); !checked) return checked.error();
-  auto event = event_of(given);
-  if (!event) return event.error();
-  request.event = std::move(event).value();
-  return request;
-}
-
-std::string answer_json(const EnqueueAnswer& answer) {
-  return printed({{"id", answer.delivery_id.value().to_string()},
-                  {"event_id", answer.event_id.value().to_string()},
-                  {"inserted", answer.inserted}});
-}
-
 Result<JobFilter> job_filter_of(const JobOptions& options) {
   JobFilter filter;
   filter.queue = if_given(options.queue);
@@ -188,24 +114,6 @@ ExitCode run_job_change(const JobChange& change, const Call<JobOptions>& options
 }
 
 }  // namespace
-
-ExitCode run_job_enqueue(const Call<JobOptions>& options, Console& console) {
-  const auto& job = options.flags;
-  const auto request = enqueue_request_of(job);
-  if (!request) return console.fail("job enqueue", request.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const Operator who{operator_name(job.operator_name), job.reason};
-  const auto answer =
-      session.backend().job_operations()->enqueue(*request, who, std::nullopt, session.deadline());
-  if (!answer) return console.fail("job enqueue", answer.error());
-  console.print(job.json ? answer_json(*answer) : answer->delivery_id.value().to_string() + "\n");
-  if (!answer->inserted && !job.json) {
-    console.note(
-        "A job with this unique key is already waiting or running, so nothing was written.\n");
-  }
-  return ExitCode::ok;
-}
 
 ExitCode run_job_list(const Call<JobOptions>& options, Console& console) {
   const auto filter = job_filter_of(options.flags);

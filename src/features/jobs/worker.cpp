@@ -19,6 +19,7 @@
 #include "features/housekeeping/housekeeping.hpp"
 #include "features/jobs/commands.hpp"
 #include "features/relay/hosted_relay.hpp"
+#include "features/schedules/job_scheduler.hpp"
 #include "features/status/stored_failures.hpp"
 #include "observe/log.hpp"
 #include "observe/metered.hpp"
@@ -107,6 +108,9 @@ class WorkerRun {
     auto choice = choose_handler(command_, session_, attempts_, log_, signals_);
     if (!choice) return console_.fail("worker", choice.error());
     choice->slots = options.concurrency;
+    choice->stdio_options.declare_schedules = [scheduler = scheduler_](std::string_view json) {
+      scheduler->declare(json);
+    };
     if (config::find_value(session_.loaded(), *config::find_key("worker", "concurrency"), -1) !=
         nullptr) {
       choice->stdio_options.slots = options.concurrency;
@@ -147,6 +151,8 @@ class WorkerRun {
         observe::metered(noting_desk, monitor_.metrics()), options, system_clock(), *random_,
         observer_, source_.source);
     if (!slots) return console_.fail("worker", slots.error());
+    if (const auto started = scheduler_->start(); !started)
+      return console_.fail("worker", started.error());
     monitor_.health().expect_calls(options.heartbeat + options.store_timeout);
     const auto& settings = session_.settings();
     if (const auto started = monitor_.start(settings.metrics.worker_listen, settings); !started) {
@@ -180,6 +186,7 @@ class WorkerRun {
   Result<void> start_services() {
     if (auto started = telemetry_.start(); !started) return started;
     if (auto started = services_.start(excerpts_); !started) return started;
+    if (auto started = services_.start(scheduler_); !started) return started;
     if (relay_.is_wanted()) return relay_.start();
     auto all = housekeeping::services(session_, core::ProcessKind::worker, log_, observer_);
     all.push_back(pooler_warning_service(session_, log_));
@@ -246,6 +253,7 @@ class WorkerRun {
   AttemptServer attempts_;
   registry::Source source_;  // empty without `from`
   std::shared_ptr<ExcerptRecorder> excerpts_;
+  std::shared_ptr<JobScheduler> scheduler_ = std::make_shared<JobScheduler>(session_, observer_);
   service::Runner services_{system_clock(), service_reporter(log_, housekeeping::lacks_role)};
 };
 

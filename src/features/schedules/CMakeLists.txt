@@ -1,8 +1,12 @@
-# `schedule`.
+# `schedule`, and the firing of job schedules in a worker.
 postrider_feature(schedules
   SOURCES
     backlog.cpp
     commands.hpp commands.cpp
+    job_schedule.hpp job_schedule.cpp
+    job_schedule_commands.cpp
+    job_schedule_table.hpp job_schedule_table.cpp
+    job_scheduler.hpp job_scheduler.cpp
     schedule.cpp
     schedule_view.hpp schedule_view.cpp
-  SQL sql/schedule_backlog.sql)
+  SQL sql/job_schedules.sql sql/schedule_backlog.sql)

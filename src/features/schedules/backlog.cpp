@@ -6,6 +6,7 @@
 #include "features/common/backlog_source.hpp"
 #include "features/common/statements.hpp"
 #include "features/schedules/commands.hpp"
+#include "features/schedules/job_schedule_table.hpp"
 
 namespace postrider::cli {
 
@@ -14,6 +15,19 @@ namespace postrider::cli {
 Result<Backlogs> read_schedule_backlogs(BacklogSource& source) {
   using enum SqlType;
   Backlogs backlogs;
+  const auto troubled = list_troubled_job_schedules(source.tables, source.now);
+  if (!troubled) return troubled.error();
+  for (const auto& each : *troubled) {
+    const bool is_late = each.problem.empty();
+    backlogs.push_back({.feature = "job_schedules",
+                        .name = each.schedule.name,
+                        .waiting = 1,
+                        .oldest_age = source.age_of(each.next_at),
+                        .blocked = !is_late,
+                        .last_failure = is_late ? "No worker has fired it on time." : each.problem,
+                        .advice = is_late ? "Start a worker that has the database role `jobs`."
+                                          : "Set it again, or run `postrider schedule delete`."});
+  }
   if (source.settings.schedules.empty()) return backlogs;
   const auto rows = source.tables.select("schedules_backlog", {}, {text, text, time});
   if (!rows) return rows.error();

@@ -7,9 +7,29 @@ namespace {
 
 using admin::Role;
 
+void add_schedule_set(Command schedule) {
+  auto set = schedule.command(
+      "set", "Add or change a job schedule, which workers fire without a relay",
+      "  postrider schedule set report --cron '0 3 * * *' --time-zone Europe/Berlin\n"
+      "  postrider schedule set sync:17 --cron @hourly --job sync --payload '{\"shop\":17}'\n");
+  set.runs(run_schedule_set);
+  auto& chosen = schedule.flags<NewScheduleOptions>();
+  set.option("name", "SCHEDULE", chosen.schedule, "The schedule's name").required();
+  set.option("--cron", "EXPRESSION", chosen.cron, "When the job is enqueued").required();
+  set.option("--time-zone", "ZONE", chosen.time_zone, "Time zone of --cron [default: UTC]");
+  set.option("--job", "JOB", chosen.name, "The job's name [default: the schedule's name]");
+  set.option("--payload", "JSON", chosen.event.payload,
+             "Payload; @FILE reads it from a file, and - from standard input [default: {}]");
+  set.option("--header", "NAME=VALUE", chosen.event.headers, "Event header; may be repeated")
+      .repeatable();
+  add_job_policy_options(set, chosen, "retry");
+  set.add_operator(chosen.reason, chosen.operator_name);
+  set.add_database();
+}
+
 void add_schedule_commands(Command app) {
   auto schedule =
-      app.command("schedule", "List, run, pause and resume cron schedules",
+      app.command("schedule", "List, set, run, pause and resume cron schedules",
                   "  postrider schedule list\n"
                   "  postrider schedule run nightly-report --reason 'after the repair'\n"
                   "  postrider schedule pause nightly-report --reason 'stocktaking'\n"
@@ -40,6 +60,11 @@ void add_schedule_commands(Command app) {
          "  postrider schedule resume nightly-report\n")
       .runs(run_schedule_resume)
       .post("/api/v1/schedules/{name}/resume", Role::operate, {"reason"});
+  add_schedule_set(schedule);
+  change("delete", "Delete a job schedule; its jobs are kept",
+         "  postrider schedule delete sync:17\n")
+      .runs(run_schedule_delete)
+      .post("/api/v1/schedules/{name}/delete", Role::administer, {"reason"});
   change("forget", "Delete the state of a schedule that is no longer configured",
          "  postrider schedule forget old-report\n")
       .runs(run_schedule_forget)

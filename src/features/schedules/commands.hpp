@@ -7,6 +7,8 @@
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
+#include "cli/session.hpp"
+#include "features/jobs/commands.hpp"
 
 namespace postrider::cli {
 
@@ -18,6 +20,21 @@ struct ScheduleOptions {
   std::string operator_name;
 };
 
+/// `schedule set`. `name` is that of the job.
+struct NewScheduleOptions : JobOptions {
+  std::string schedule;
+  std::string cron;
+  std::string time_zone = "UTC";
+};
+
+/// Applies "pause", "resume" or "delete" to a job schedule, and returns whether that changed it.
+[[nodiscard]] Result<bool> change_job_schedule(const Session& session, const std::string& verb,
+                                               const ScheduleOptions& chosen);
+ExitCode run_job_schedule_now(const Session& session, const ScheduleOptions& chosen,
+                              Console& console);
+
+ExitCode run_schedule_set(const Call<NewScheduleOptions>& options, Console& console);
+ExitCode run_schedule_delete(const Call<ScheduleOptions>& options, Console& console);
 ExitCode run_schedule_list(const Call<ScheduleOptions>& options, Console& console);
 ExitCode run_schedule_run(const Call<ScheduleOptions>& options, Console& console);
 ExitCode run_schedule_pause(const Call<ScheduleOptions>& options, Console& console);

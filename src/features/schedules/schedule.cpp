@@ -7,7 +7,9 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/suggestion.hpp"
+#include "features/events/inspection.hpp"
 #include "features/schedules/commands.hpp"
+#include "features/schedules/job_schedule_table.hpp"
 #include "features/schedules/schedule_view.hpp"
 
 namespace postrider::cli {
@@ -29,16 +31,40 @@ ExitCode unknown(const std::string& command, const std::string& name,
   return ExitCode::data;
 }
 
+/// A schedule of the configuration hides a job schedule of the same name.
+Result<bool> is_job_schedule(const Session& session, const std::string& name) {
+  if (find_configured(session.settings(), name) != nullptr) return false;
+  auto tables = tables_of(session);
+  const auto all = list_job_schedules(tables);
+  if (!all) return all.error();
+  return std::ranges::any_of(*all, [&](const auto& each) { return each.schedule.name == name; });
+}
+
 struct ScheduleChange {
   std::string command;
   std::string done;  // like `already`, a format string that takes the name
   std::string already;
+  std::string job_verb = {};  // for `change_job_schedule`, if it applies to job schedules too
 };
+
+ExitCode tell_schedule_change(const ScheduleChange& change, const std::string& name,
+                              const Result<bool>& changed, Console& console) {
+  if (!changed) return console.fail(change.command, changed.error());
+  const auto& sentence = *changed ? change.done : change.already;
+  console.print(fmt::format(fmt::runtime(sentence), name) + "\n");
+  return ExitCode::ok;
+}
 
 /// `apply` changes one schedule that the database knows.
 template <class Apply>
 ExitCode change_schedule(const ScheduleChange& change, const Session& session,
                          const ScheduleOptions& chosen, Console& console, Apply apply) {
+  const auto is_job = change.job_verb.empty() ? false : is_job_schedule(session, chosen.name);
+  if (!is_job) return console.fail(change.command, is_job.error());
+  if (*is_job) {
+    return tell_schedule_change(change, chosen.name,
+                                change_job_schedule(session, change.job_verb, chosen), console);
+  }
   const auto store = session.backend().schedule_store();
   const auto states = store->states(std::nullopt, session.deadline());
   if (!states) return console.fail(change.command, states.error());
@@ -49,11 +75,7 @@ ExitCode change_schedule(const ScheduleChange& change, const Session& session,
     return unknown(change.command, chosen.name, known, "that a relay has seen", console);
   }
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
-  const Result<bool> changed = apply(*store, who, session.deadline());
-  if (!changed) return console.fail(change.command, changed.error());
-  const auto& sentence = *changed ? change.done : change.already;
-  console.print(fmt::format(fmt::runtime(sentence), chosen.name) + "\n");
-  return ExitCode::ok;
+  return tell_schedule_change(change, chosen.name, apply(*store, who, session.deadline()), console);
 }
 
 }  // namespace
@@ -63,7 +85,12 @@ ExitCode run_schedule_list(const Call<ScheduleOptions>& options, Console& consol
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const auto states = session.backend().schedule_store()->states(std::nullopt, session.deadline());
   if (!states) return console.fail("schedule list", states.error());
-  const auto schedules = shown_schedules(session.settings().schedules, *states);
+  auto schedules = shown_schedules(session.settings().schedules, *states);
+  auto tables = tables_of(session);
+  const auto job_schedules = list_job_schedules(tables);
+  if (!job_schedules) return console.fail("schedule list", job_schedules.error());
+  for (const auto& each : *job_schedules)
+    schedules.push_back(shown_job_schedule(each, states->now));
   if (options.flags.json) {
     console.print(printed(schedules_json(schedules)));
     return ExitCode::ok;
@@ -77,6 +104,9 @@ ExitCode run_schedule_run(const Call<ScheduleOptions>& options, Console& console
   const auto& chosen = options.flags;
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto is_job = is_job_schedule(session, chosen.name);
+  if (!is_job) return console.fail("schedule run", is_job.error());
+  if (*is_job) return run_job_schedule_now(session, chosen, console);
   const auto* schedule = find_configured(session.settings(), chosen.name);
   if (schedule == nullptr) {
     std::vector<std::string> known;
@@ -106,7 +136,7 @@ ExitCode run_schedule_pause(const Call<ScheduleOptions>& options, Console& conso
   const auto& chosen = options.flags;
   return change_schedule(
       {"schedule pause", "Paused schedule \"{}\". Its runs are skipped until it is resumed.",
-       "Schedule \"{}\" is already paused."},
+       "Schedule \"{}\" is already paused.", "pause"},
       session, chosen, console, [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
         return store.pause(chosen.name, who, std::nullopt, deadline);
       });
@@ -118,7 +148,7 @@ ExitCode run_schedule_resume(const Call<ScheduleOptions>& options, Console& cons
   const auto& chosen = options.flags;
   return change_schedule(
       {"schedule resume", "Resumed schedule \"{}\". It continues with its next run.",
-       "Schedule \"{}\" is not paused."},
+       "Schedule \"{}\" is not paused.", "resume"},
       session, chosen, console, [&](ScheduleStore& store, const Operator& who, Deadline deadline) {
         return store.resume(chosen.name, who, std::nullopt, deadline);
       });

@@ -9,6 +9,7 @@
 
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
+#include "features/schedules/job_schedule_table.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -20,12 +21,14 @@ Style style_of(ScheduleStanding standing) {
     case ScheduleStanding::active:
       return Style::green;
     case ScheduleStanding::late:
+    case ScheduleStanding::failing:
       return Style::red;
     case ScheduleStanding::paused:
     case ScheduleStanding::changed:
       return Style::yellow;
     case ScheduleStanding::unseen:
     case ScheduleStanding::unconfigured:
+    case ScheduleStanding::undeclared:
       return Style::plain;
   }
   return Style::plain;
@@ -83,6 +86,10 @@ std::string_view to_string(ScheduleStanding standing) noexcept {
       return "not seen by a relay";
     case ScheduleStanding::unconfigured:
       return "not in the configuration";
+    case ScheduleStanding::undeclared:
+      return "not declared by a worker";
+    case ScheduleStanding::failing:
+      return "failing";
   }
   return "active";
 }
@@ -106,6 +113,31 @@ std::vector<ShownSchedule> shown_schedules(const std::vector<config::ScheduleSet
   return sorted;
 }
 
+ShownSchedule shown_job_schedule(const JobScheduleState& stored, Timestamp now) {
+  Schedule times;
+  times.name = stored.schedule.name;
+  times.cron = stored.schedule.cron;
+  times.time_zone = stored.schedule.time_zone;
+  times.type = stored.schedule.job;
+  ShownSchedule made{ScheduleStanding::active, state_of(times), std::nullopt,
+                     stored.schedule.queue};
+  made.state.paused_at = stored.paused_at;
+  made.state.last_slot_at = stored.last_slot_at;
+  if (const auto id = Uuid::parse(stored.last_job_id)) made.state.last_event_id = EventId(*id);
+  made.state.reason = stored.problem;
+  if (stored.paused_at) {
+    made.standing = ScheduleStanding::paused;
+  } else if (stored.is_undeclared(now)) {
+    made.standing = ScheduleStanding::undeclared;
+  } else if (!stored.problem.empty()) {
+    made.standing = ScheduleStanding::failing;
+  } else {
+    if (now - stored.next_at >= Schedule::on_time) made.standing = ScheduleStanding::late;
+    made.next_slot_at = next_slot(times, now);
+  }
+  return made;
+}
+
 std::string schedules_text(const std::vector<ShownSchedule>& schedules, const Console& console) {
   Table table({{"schedule"},
                {"state"},
@@ -116,7 +148,7 @@ std::string schedules_text(const std::vector<ShownSchedule>& schedules, const Co
                {"last run"},
                {"last event"},
                {"reason"}});
-  for (const auto& [standing, state, next] : schedules) {
+  for (const auto& [standing, state, next, queue] : schedules) {
     table.add({{state.name},
                {std::string(to_string(standing)), style_of(standing)},
                {state.cron},
@@ -132,7 +164,7 @@ std::string schedules_text(const std::vector<ShownSchedule>& schedules, const Co
 
 Json schedules_json(const std::vector<ShownSchedule>& schedules) {
   auto json = Json::array();
-  for (const auto& [standing, state, next] : schedules) {
+  for (const auto& [standing, state, next, queue] : schedules) {
     Json each;
     each["schedule"] = state.name;
     each["state"] = to_string(standing);
@@ -147,6 +179,10 @@ Json schedules_json(const std::vector<ShownSchedule>& schedules) {
     each["paused_at"] = json_if(state.paused_at);
     each["paused_by"] = state.paused_at ? Json(state.paused_by) : Json(nullptr);
     each["reason"] = state.reason;
+    if (!queue.empty()) {
+      each["job"] = state.type;
+      each["queue"] = queue;
+    }
     json.push_back(std::move(each));
   }
   return json;

@@ -25,6 +25,8 @@ enum class ScheduleStanding : std::uint8_t {
   changed,       ///< relays run another definition than the configuration here has
   unseen,        ///< in the configuration, and no relay has seen it yet
   unconfigured,  ///< a relay has seen it, and it is not in the configuration here
+  undeclared,    ///< a job schedule that no running worker declares
+  failing,       ///< a job schedule that workers cannot use
 };
 
 [[nodiscard]] std::string_view to_string(ScheduleStanding standing) noexcept;
@@ -33,7 +35,11 @@ struct ShownSchedule {
   ScheduleStanding standing = ScheduleStanding::active;
   ScheduleState state;                    ///< of an unseen one, what the configuration says
   std::optional<Timestamp> next_slot_at;  ///< by the configuration
+  std::string queue = {};  ///< It is set for a job schedule, whose `state.type` is the job's name.
 };
+
+struct JobScheduleState;
+[[nodiscard]] ShownSchedule shown_job_schedule(const JobScheduleState& stored, Timestamp now);
 
 /// By name.
 [[nodiscard]] std::vector<ShownSchedule> shown_schedules(

@@ -45,9 +45,9 @@ class LineReader {
   bool end_object() { return true; }
 
   bool key(string_t& name) {
-    constexpr std::array known{"outcome", "code", "detail", "delay"};
+    constexpr std::array known{"outcome", "code", "detail", "delay", "result"};
     if (std::find(known.begin(), known.end(), name) == known.end()) {
-      return fail("A field is unknown; write outcome, code, detail and delay only.");
+      return fail("A field is unknown; write outcome, code, detail, delay and result only.");
     }
     member_ = name;
     return members_.count(name) == 0 || fail(name + " is given twice; remove one.");
@@ -123,6 +123,7 @@ Result<JobOutcome> failure_of(const Words& words) {
 
 Result<JobOutcome> outcome_of(const Words& words) {
   const auto outcome = words.of("outcome");
+  if (words.has("result") && outcome != "done") return bad_line("Only done takes a result.");
   if (outcome == "retry" || outcome == "fail") return failure_of(words);
   if (outcome == "snooze") {
     const auto delay = parse_delay(words.of("delay"));
@@ -137,6 +138,7 @@ Result<JobOutcome> outcome_of(const Words& words) {
   if (words.has_any({"code", "detail", "delay"})) {
     return bad_line(fmt::format("{} takes no other fields; remove them.", outcome));
   }
+  if (words.has("result")) return JobOutcome::done_with(words.of("result"));
   return outcome == "done" ? JobOutcome::done() : JobOutcome::cancelled();
 }
 

@@ -10,7 +10,7 @@ namespace postrider::runner {
 inline constexpr std::size_t most_result_line_bytes = 16U << 10U;
 
 /// Reads what a command says of its attempt: one line with one object of JSON,
-/// {"outcome", "code", "detail", "delay"}.
+/// {"outcome", "code", "detail", "delay", "result"}.
 ///
 /// Strict: unknown and repeated members, other types, unknown outcomes and members that an outcome
 /// does not have are refused. Texts are cleaned, also of bytes that are no UTF-8, and cut.

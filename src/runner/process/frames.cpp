@@ -264,6 +264,7 @@ std::string encode_frame(const OutcomeFrame& ended) {
   out.text(ended.outcome.code);
   out.text(ended.outcome.detail);
   out.optional(ended.outcome.delay, [&](milliseconds delay) { out.duration(delay); });
+  out.text(ended.outcome.result);
   return std::move(out).frame();
 }
 
@@ -274,6 +275,7 @@ OutcomeFrame read_outcome(Reader& in) {
   ended.outcome.code = in.text();
   ended.outcome.detail = in.text();
   ended.outcome.delay = in.optional([&] { return in.duration(); });
+  ended.outcome.result = in.text();
   return ended;
 }
 

@@ -71,6 +71,8 @@ namespace {
 
 // Whatever a damaged child made of it, it is stored and shown.
 JobOutcome cleaned(JobOutcome outcome) {
+  if (outcome.kind == JobOutcome::Kind::done && !outcome.result.empty())
+    return JobOutcome::done_with(outcome.result);
   auto clean = JobOutcome::fail(outcome.code, outcome.detail);
   clean.kind = outcome.kind;
   if (outcome.code.empty()) clean.code.clear();

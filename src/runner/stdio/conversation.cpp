@@ -118,6 +118,7 @@ void Conversation::on(const Hello& frame) {
   }
   phase_ = Phase::ready;
   hello_ = frame;
+  if (options_.declare_schedules) options_.declare_schedules(frame.schedules);
   outgoing_ += ready_frame(slots_);
   for (auto& task : std::exchange(waiting_, {}))
     start(std::move(task));

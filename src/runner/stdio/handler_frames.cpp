@@ -20,6 +20,7 @@ using nlohmann::json;
 
 constexpr std::size_t max_traceback_bytes = 16U << 10U;
 constexpr std::int64_t max_concurrency = 1000;
+constexpr int max_schedule_levels = 16;
 
 std::string json_string(std::string_view text) {
   const bool plain = std::ranges::all_of(
@@ -97,6 +98,13 @@ class FrameFields {
   std::string fault_;
 };
 
+/// Writing JSON recurses, so a document that is nested without bound must not get that far.
+bool is_nested_within(const json& value, int levels) {
+  return !value.is_structured() || (levels > 0 && std::ranges::all_of(value, [&](const json& each) {
+                                      return is_nested_within(each, levels - 1);
+                                    }));
+}
+
 HandlerFrame hello_of(FrameFields& fields) {
   Hello hello;
   hello.protocol = fields.integer("protocol").value_or(0);
@@ -106,6 +114,11 @@ HandlerFrame hello_of(FrameFields& fields) {
   const auto* const pings = fields.find("ping");
   hello.answers_pings = pings != nullptr && *pings == true;
   hello.pid = fields.integer("pid").value_or(0);
+  if (const auto* const schedules = fields.find("schedules")) {
+    if (!is_nested_within(*schedules, max_schedule_levels))
+      return Malformed{"schedules is nested too deeply. Give each payload as a string."};
+    hello.schedules = schedules->dump();
+  }
   if (!fields.fault().empty()) return Malformed{fields.fault()};
   return hello;
 }
@@ -118,6 +131,18 @@ JobOutcome failure_of(const FrameFields& fields, bool retry) {
   if (!retry) return JobOutcome::fail(code, detail);
   const auto delay = fields.delay();
   return delay ? JobOutcome::retry_in(*delay, code, detail) : JobOutcome::retry(code, detail);
+}
+
+/// The work is done, so no fault of the result may fail the attempt.
+JobOutcome success_of(const FrameFields& fields) {
+  auto outcome = JobOutcome::done();
+  if (const auto* const result = fields.find("result")) {
+    return JobOutcome::done_with(result->is_string() ? result->get_ref<const std::string&>()
+                                                     : std::string_view());
+  }
+  const auto code = fields.text_or_number("code");
+  if (code == job_code::result_too_large || code == job_code::result_not_json) outcome.code = code;
+  return outcome;
 }
 
 Result<JobOutcome> outcome_of(FrameFields& fields) {
@@ -136,7 +161,9 @@ Result<JobOutcome> outcome_of(FrameFields& fields) {
     }
   } else if (word == "cancelled") {
     outcome = JobOutcome::cancelled();
-  } else if (word != "done") {
+  } else if (word == "done") {
+    outcome = success_of(fields);
+  } else {
     fields.refuse("outcome must be done, retry, fail, snooze or cancelled.");
   }
   if (!fields.fault().empty()) return invalid_value(fields.fault());

@@ -25,7 +25,8 @@ struct Hello {
   std::int64_t protocol = 0;
   std::optional<std::size_t> concurrency;
   bool answers_pings = false;
-  std::int64_t pid = 0;  ///< of a parent that may be ended if its attempts do not stop
+  std::int64_t pid = 0;   ///< of a parent that may be ended if its attempts do not stop
+  std::string schedules;  ///< as JSON, or empty
 };
 struct HandlerException {
   std::string type;

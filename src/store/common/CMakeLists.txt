@@ -6,6 +6,7 @@ postrider_library(store_common
     event_row.cpp
     headers_codec.cpp
     hooks_codec.hpp hooks_codec.cpp
+    job_results.hpp
     job_without_event.hpp
     usable_schema.hpp
     outbox_writing.cpp

@@ -5,6 +5,7 @@
 
 #include "store/memory/memory_database.hpp"
 #include "store/memory/memory_events.hpp"
+#include "values/job_replacing.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -201,7 +202,8 @@ class MemoryJobOperations final : public JobOperations {
                                 std::optional<Timestamp> now, Deadline /*deadline*/) override {
     if (auto checked = postrider::check(request); !checked) return checked.error();
     const MutexLock lock(database_->mutex);
-    if (const auto* earlier = find_unique(request.policy)) {
+    const auto* earlier = find_unique(request.policy);
+    if (earlier != nullptr && !request.replace) {
       return EnqueueAnswer{earlier->id, earlier->event_id, false};
     }
     const auto at = database_->time_of(now);
@@ -212,10 +214,11 @@ class MemoryJobOperations final : public JobOperations {
     event.routed_at = at;
     const auto delivery = delivery_of(request, *event.event, at);
     JobColumns job;
-    job.policy = request.policy;
+    job.policy = stored_policy(request);
+    if (earlier != nullptr) release_key(*earlier, job.policy.serial_key, at);
     tables.insert_job(delivery, std::move(job));
     tables.audit().push_back({at, "job_enqueue", delivery.id.value().to_string(), who});
-    return EnqueueAnswer{delivery.id, delivery.event_id, true};
+    return EnqueueAnswer{delivery.id, delivery.event_id, true, earlier != nullptr};
   }
 
   Result<JobAnswer> cancel(const DeliveryId& id, const Operator& who, std::optional<Timestamp> now,
@@ -318,6 +321,22 @@ class MemoryJobOperations final : public JobOperations {
     delivery.finished_at = now;
     delivery.failure_code = job_code::cancelled;
     delivery.failure_detail.clear();
+  }
+
+  void release_key(Delivery delivery, const std::string& serial_key, Timestamp now)
+      POSTRIDER_REQUIRES(database_->mutex) {
+    auto job = *database_->tables.find_job(delivery.id);
+    if (delivery.status == DeliveryStatus::pending) {
+      end_as_cancelled(delivery, now);
+      delivery.failure_code = job_code::replaced;
+    } else {
+      job.policy.unique_key.clear();
+      if (job.policy.serial_key.empty()) {
+        job.policy.serial_key = serial_key;
+        job.serial_slot = 0;
+      }
+    }
+    database_->tables.write_job(std::move(delivery), std::move(job));
   }
 
   [[nodiscard]] std::int64_t running_of(const WorkerId& worker) const

@@ -6,6 +6,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "store/common/job_results.hpp"
 #include "store/common/storable_text.hpp"
 #include "store/postgres/postgres_event_columns.hpp"
 #include "store/postgres/postgres_job_rows.hpp"
@@ -82,8 +83,22 @@ class Recording {
     return call;
   }
 
+  /// The first call applies the ends, and a second one stores the results if there are any.
+  [[nodiscard]] std::vector<Call> record_calls() const {
+    std::vector<Call> calls;
+    calls.push_back(record_call());
+    auto rows = first_;
+    std::erase_if(rows, [](const auto* update) { return update->result_json.empty(); });
+    if (rows.empty()) return calls;
+    auto& parameters = calls.emplace_back(Call{"jobs_keep_results"}).parameters;
+    parameters.uuids(array_of(rows, [](const auto& row) { return row.delivery_id.value(); }));
+    parameters.uuids(array_of(rows, [](const auto& row) { return row.dispatch_id.value(); }));
+    parameters.texts(array_of(rows, [](const auto& row) { return row.result_json; }));
+    return calls;
+  }
+
   Result<void> apply(Deadline deadline) {
-    const auto results = connection_.write(std::vector<Call>{record_call()}, deadline);
+    const auto results = connection_.write(record_calls(), deadline);
     if (!results) return results.error();
     note_applied(results->at(0));
     return {};
@@ -92,7 +107,7 @@ class Recording {
   /// With what the ends that were applied bring along, and nothing of the others.
   Result<void> apply_with_more(Deadline deadline) {
     if (auto begun = connection_.begin(deadline); !begun) return begun;
-    const auto results = connection_.run(std::vector<Call>{record_call()}, deadline);
+    const auto results = connection_.run(record_calls(), deadline);
     if (!results) return results.error();
     note_applied(results->at(0));
     const auto calls = calls_for_more();
@@ -213,7 +228,9 @@ class Recording {
 
 Result<std::vector<RecordAnswer>> record_ends(PostgresConnection& connection, IdGenerator& ids,
                                               const RecordRequest& request, Deadline deadline) {
-  return Recording(connection, ids, request).run(deadline);
+  return record_with_optional_results(request, [&](const RecordRequest& each) {
+    return Recording(connection, ids, each).run(deadline);
+  });
 }
 
 }  // namespace postrider::store::postgres

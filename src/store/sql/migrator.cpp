@@ -17,6 +17,8 @@ struct RowsAtRisk {
 };
 
 constexpr std::array rows_at_risk = {
+    RowsAtRisk{17, "schema_job_schedules_at_risk", "job schedules that were set at run time",
+               "Delete them with `postrider schedule delete`"},
     RowsAtRisk{16, "schema_parts_at_risk", "stored messages that exceed max_allowed_packet",
                "Resolve them with `postrider inbox`"},
     RowsAtRisk{12, "schema_replays_at_risk", "unfinished replays",

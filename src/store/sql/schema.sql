@@ -46,6 +46,12 @@ SELECT count(*)
 FROM {schema}{prefix}outbox_replays
 WHERE state = 'running';
 
+-- name: schema_job_schedules_at_risk
+-- Workers declare their own schedules again, but nobody would set these. Reads the whole table.
+SELECT count(*)
+FROM {schema}{prefix}outbox_job_schedules
+WHERE declared_until IS NULL;
+
 -- name: schema_jobs_at_risk
 -- Jobs that are open or are dead letters. Reads the whole table.
 SELECT count(*)

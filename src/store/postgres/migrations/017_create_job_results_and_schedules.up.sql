@@ -56,7 +56,8 @@ DECLARE
     WHEN ((options ->> 'job') COLLATE "C" ~ '^[A-Za-z0-9_.:-]+$'
         AND pg_catalog.length(options ->> 'job') <= 255) IS NOT TRUE
       THEN 'job must have 1 to 255 letters, digits, dots, colons, hyphens or underscores'
-    WHEN (options ->> 'queue') COLLATE "C" !~ '^[a-z0-9_.-]{1,64}$'
+    WHEN (options ->> 'queue') COLLATE "C" !~ '^[a-z0-9_.-]+$'
+      OR pg_catalog.length(options ->> 'queue') > 64
       THEN 'queue must have 1 to 64 lower-case letters, digits, dots, hyphens or underscores'
     WHEN (options ->> 'timeout_ms')::bigint NOT BETWEEN 100 AND 604800000
       OR (options ->> 'timeout_limit_ms')::bigint NOT BETWEEN 100 AND 604800000
@@ -305,8 +306,9 @@ DECLARE
   new_event uuid := coalesce(given_id, {schema}{prefix}outbox_uuidv7());
   job_id uuid;
 BEGIN
-  IF ($1 COLLATE "C" ~ '^[a-z0-9_.-]{1,64}$'
-    AND given_type COLLATE "C" ~ '^[A-Za-z0-9_.:-]+$' AND pg_catalog.length(given_type) <= 255) IS NOT TRUE THEN
+  IF ($1 COLLATE "C" ~ '^[a-z0-9_.-]+$' AND pg_catalog.length($1) <= 64
+    AND given_type COLLATE "C" ~ '^[A-Za-z0-9_.:-]+$'
+    AND pg_catalog.length(given_type) <= 255) IS NOT TRUE THEN
     RAISE EXCEPTION 'A queue''s name must have 1 to 64 lower-case letters, digits, dots, hyphens '
       'or underscores. A job''s name can have 255, and also capitals and colons.'
     USING ERRCODE = 'invalid_parameter_value';

@@ -9,13 +9,14 @@
 #include "store/sql/audit.hpp"
 #include "store/sql/factories.hpp"
 #include "store/sql/rows.hpp"
+#include "values/job_replacing.hpp"
 
 namespace postrider::store {
 namespace jobs {
 namespace {
 
 /// How often an enqueue is tried whose unique key is taken and free again by turns.
-constexpr int max_enqueue_tries = 3;
+constexpr int max_enqueue_tries = 10;
 
 /// Lists of jobs go from the greatest id to the least.
 Uuid list_start(const JobFilter& filter) {
@@ -170,15 +171,19 @@ class SqlJobOperations final : public JobOperations {
   Result<EnqueueAnswer> enqueue(const EnqueueRequest& request, const Operator& who,
                                 std::optional<Timestamp> now, Deadline deadline) override {
     if (auto checked = check(request); !checked) return checked.error();
+    const auto policy = stored_policy(request);
     const auto insert = [&](Timestamp at) -> Result<EnqueueAnswer> {
-      const auto earlier = find_unique(request.policy);
+      const auto earlier = find_unique(policy);
       if (!earlier) return earlier.error();
-      if (*earlier) return **earlier;
+      if (*earlier && !request.replace) return **earlier;
+      const auto replaced =
+          *earlier ? release_key((*earlier)->delivery_id, policy.serial_key, at) : false;
+      if (!replaced) return replaced.error();
       const EnqueueAnswer made{DeliveryId(ids_.next()),
-                               request.event.id ? *request.event.id : EventId(ids_.next()), true};
+                               request.event.id ? *request.event.id : EventId(ids_.next()), true,
+                               *replaced};
       if (auto done = write_event(request.event, made, at); !done) return done.error();
       if (auto done = write_delivery(request, made, at); !done) return done.error();
-      const auto& policy = request.policy;
       const AuditLine line{who, "job_enqueue", made.delivery_id.value().to_string(),
                            policy.queue + " " + policy.job};
       if (auto done = write_audit(*writer_, line, at); !done) return done.error();
@@ -295,6 +300,17 @@ class SqlJobOperations final : public JobOperations {
     return found;
   }
 
+  /// Takes the unique key from a job, and returns whether that job was still open.
+  Result<bool> release_key(const DeliveryId& id, const std::string& serial_key, Timestamp now) {
+    auto release = writer_->named("jobs_release_unique_key");
+    auto released = writer_->changed_by(release.bind_id(":id", id.value()).bind(":now", now));
+    if (!released || !*released) return released;
+    auto join = writer_->named("jobs_join_serial_key");
+    join.bind_id(":id", id.value()).bind(":serial_key", serial_key);
+    if (auto joined = join.run(); !joined) return joined.error();
+    return true;
+  }
+
   /// As an event that is routed already.
   Result<void> write_event(const NewEvent& event, const EnqueueAnswer& made, Timestamp now) {
     if (auto written = writer_->insert_event(event, made.event_id); !written) return written;
@@ -311,7 +327,7 @@ class SqlJobOperations final : public JobOperations {
     row.bind(":retry_delays", encode_durations(request.retry_delays));
     row.bind(":timeout_ms", std::int64_t{request.timeout.count()});
     row.bind(":available_at", due_at(request.due, now));
-    bind_job_policy(row, request.policy);
+    bind_job_policy(row, stored_policy(request));
     return row.run();
   }
 

@@ -77,6 +77,39 @@ WHERE d.job = :job
   AND d.unique_key IS NOT NULL
   AND d.status IN ('pending', 'dispatched');
 
+-- name: jobs_release_unique_key
+-- For a job that is being replaced: cancels it if it waits, and otherwise only takes its key.
+-- MariaDB assigns from left to right, so status is last. Primary key.
+UPDATE {schema}{prefix}outbox_deliveries
+SET finished_at = CASE status WHEN 'pending' THEN :now END,
+  failure_code = CASE status WHEN 'pending' THEN 'replaced' ELSE failure_code END,
+  failure_detail = CASE status WHEN 'pending' THEN '' ELSE failure_detail END,
+  unique_key = CASE status WHEN 'pending' THEN unique_key END,
+  status = CASE status WHEN 'pending' THEN 'cancelled' ELSE status END
+WHERE id = :id
+  AND status IN ('pending', 'dispatched');
+
+-- name: jobs_join_serial_key
+-- Gives a running job the serial key of the job that replaces it, unless it has one or another job
+-- runs under that key. MySQL needs the derived table. Primary key; index: outbox_jobs_serial_slot.
+UPDATE {schema}{prefix}outbox_deliveries
+SET serial_key = :serial_key,
+  serial_limit = 1,
+  serial_slot = 0
+WHERE id = :id
+  AND status = 'dispatched'
+  AND serial_key IS NULL
+  AND NOT EXISTS (
+    SELECT 1
+    FROM (
+      SELECT o.id
+      FROM {schema}{prefix}outbox_deliveries AS d
+        INNER JOIN {schema}{prefix}outbox_deliveries AS o ON o.queue = d.queue
+      WHERE d.id = :id
+        AND o.serial_key = :serial_key
+        AND o.serial_slot = 0
+      LIMIT 1) AS running);
+
 -- name: jobs_enqueue_event
 -- Marks the event of a job that is enqueued, as no relay is to route it. Unique index on id.
 UPDATE {schema}{prefix}outbox_events

@@ -70,6 +70,11 @@ Result<void> write_more(Connection& connection, const JobUpdate& update, IdGener
   if (update.keeps_failure) {
     if (auto kept = keep_failure(connection, update, now); !kept) return kept;
   }
+  if (!update.result_json.empty()) {
+    auto row = connection.named("jobs_keep_results");
+    row.bind(":delivery_id", update.delivery_id.value().to_string());
+    if (auto kept = row.bind(":result", update.result_json).run(); !kept) return kept;
+  }
   for (const auto& event : update.events) {
     const auto id = event.id ? *event.id : EventId(ids.next());
     if (auto done = connection.insert_event(event, id); !done) return done;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "store/common/attempt_check.hpp"
+#include "store/common/job_results.hpp"
 #include "store/common/storable_text.hpp"
 #include "store/common/strings_codec.hpp"
 #include "store/sql/factories.hpp"
@@ -101,17 +102,8 @@ class SqlJobStore final : public JobStore {
   Result<std::vector<RecordAnswer>> record(const RecordRequest& request,
                                            Deadline deadline) override {
     if (request.updates.empty()) return std::vector<RecordAnswer>{};
-    using Answers = std::vector<RecordAnswer>;
-    return connection_->write_at(request.now, deadline, [&](Timestamp now) -> Result<Answers> {
-      Answers answers;
-      answers.reserve(request.updates.size());
-      for (const auto& update : request.updates) {
-        const auto answer = record_end(*connection_, update, ids_, now);
-        if (!answer) return answer.error();
-        answers.push_back(*answer);
-      }
-      return answers;
-    });
+    return record_with_optional_results(
+        request, [&](const RecordRequest& each) { return record_all(each, deadline); });
   }
 
   Result<AttemptState> touch(const AttemptUpdate& update, Deadline deadline) override {
@@ -147,6 +139,20 @@ class SqlJobStore final : public JobStore {
   void wake() noexcept override { signal_->wake(); }
 
  private:
+  Result<std::vector<RecordAnswer>> record_all(const RecordRequest& request, Deadline deadline) {
+    using Answers = std::vector<RecordAnswer>;
+    return connection_->write_at(request.now, deadline, [&](Timestamp now) -> Result<Answers> {
+      Answers answers;
+      answers.reserve(request.updates.size());
+      for (const auto& update : request.updates) {
+        const auto answer = record_end(*connection_, update, ids_, now);
+        if (!answer) return answer.error();
+        answers.push_back(*answer);
+      }
+      return answers;
+    });
+  }
+
   /// The clock is read behind the lock, so that it never goes back from one take to the next.
   /// `skipped` changes only with a commit, because a rollback puts jobs back inside the backlog.
   template <class Body>

@@ -126,6 +126,13 @@ class JobTaking {
   }
 
   Result<Verdict> dispatch(const DueJob& job, std::optional<std::int64_t> serial_slot) {
+    // Waiting for an application's transaction would stop all workers, which fetch in turns.
+    if (connection_.dialect() != Dialect::sqlite) {
+      auto lock = connection_.named("jobs_lock_for_dispatch");
+      const auto locked = lock.bind(":id", job.id).all([](const Query&) { return 1; });
+      if (!locked) return locked.error();
+      if (locked->empty()) return Verdict::withdrawn;
+    }
     const auto dispatch_id = ids_.next().to_string();
     auto row = connection_.named("jobs_dispatch");
     row.bind(":id", job.id).bind(":dispatch_id", dispatch_id).bind(":now", now_);

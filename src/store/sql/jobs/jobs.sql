@@ -92,6 +92,13 @@ WHERE d.serial_slot IS NOT NULL
   AND d.serial_key = :serial_key
 ORDER BY d.serial_slot;
 
+-- name: jobs_lock_for_dispatch
+-- No row while an application's transaction cancels, moves or replaces the job. Primary key.
+SELECT d.id
+FROM {prefix}outbox_deliveries AS d
+WHERE d.id = :id
+{skip_locked};
+
 -- name: jobs_dispatch
 -- Begins an attempt of a pending row, for a worker or, with none, for whoever a broker gives it to.
 -- What the attempt before has said of its progress goes, its checkpoint stays. Primary key.
@@ -170,6 +177,11 @@ WHERE d.id = :id
 INSERT INTO {prefix}outbox_job_failures (
   delivery_id, dispatch_id, attempt, failed_at, code, detail, worker)
 VALUES (:delivery_id, :dispatch_id, :attempt, :now, :code, :detail, :worker);
+
+-- name: jobs_keep_results
+-- In the transaction that completes the job. Primary key.
+INSERT INTO {prefix}outbox_job_results (delivery_id, result)
+VALUES (:delivery_id, :result);
 
 -- name: jobs_drop_failures
 -- Takes the oldest failures out of the history of a job. Primary key.

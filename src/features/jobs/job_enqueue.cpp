@@ -1,0 +1,214 @@
+// `job enqueue`, and the options of a job as the command line gives them.
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/given.hpp"
+#include "cli/given_event.hpp"
+#include "cli/json_text.hpp"
+#include "cli/session.hpp"
+#include "features/common/statements.hpp"
+#include "features/jobs/commands.hpp"
+#include "features/jobs/job_writing.hpp"
+
+namespace postrider::cli {
+namespace {
+
+constexpr std::size_t max_batch_jobs = 100'000;
+/// What a batch may take for each job, in addition to the store's timeout.
+constexpr milliseconds batch_time_per_job{20};
+constexpr milliseconds default_max_backoff = std::chrono::hours(1);
+constexpr int default_backoff_jitter = 50;
+
+Result<std::vector<milliseconds>> delays_of(const std::string& given, std::string_view option) {
+  std::vector<milliseconds> delays;
+  if (given == "none") return delays;
+  for (std::size_t begin = 0; begin <= given.size();) {
+    const auto end = std::min(given.find(',', begin), given.size());
+    const auto delay = duration_of(given.substr(begin, end - begin), option);
+    if (!delay) return delay.error();
+    delays.push_back(*delay);
+    begin = end + 1;
+  }
+  return delays;
+}
+
+Error unusable_job_option(std::string message) {
+  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "cli", ""};
+}
+
+Result<std::vector<milliseconds>> retry_delays_of(const JobOptions& options) {
+  if (options.retry_delays) return delays_of(*options.retry_delays, "an entry of --retry-delays");
+  auto delays = Route{}.retry_delays;
+  const auto retries =
+      options.max_attempts ? static_cast<std::size_t>(*options.max_attempts - 1) : delays.size();
+  if (!options.backoff) {
+    delays.resize(retries, delays.back());
+    return delays;
+  }
+  const auto bounds = delays_of(*options.backoff, "--backoff");
+  if (!bounds) return bounds.error();
+  if (bounds->empty() || bounds->size() > 2 || bounds->front() > bounds->back()) {
+    return unusable_job_option(
+        "--backoff takes the first delay and optionally the longest one, "
+        "such as 1s or 1s,10m.");
+  }
+  const auto longest =
+      bounds->size() == 2 ? bounds->back() : std::max(bounds->front(), default_max_backoff);
+  delays.clear();
+  for (auto delay = bounds->front(); delays.size() < retries;
+       delay += std::min(delay, longest - delay))
+    delays.push_back(delay);
+  return delays;
+}
+
+/// What is not given stays as it is.
+Result<void> read_duration(const std::optional<std::string>& given, std::string_view option,
+                           milliseconds& value) {
+  if (!given) return {};
+  const auto duration = duration_of(*given, option);
+  if (!duration) return duration.error();
+  value = *duration;
+  return {};
+}
+
+Result<void> read_policy(const JobOptions& options, EnqueueRequest& request) {
+  auto& policy = request.policy;
+  policy.job = options.name;
+  policy.queue = options.target_queue;
+  policy.priority = options.priority.value_or(policy.priority);
+  policy.serial_key = options.serial_key;
+  policy.serial_limit = options.serial_limit.value_or(policy.serial_limit);
+  policy.unique_key = options.unique_key;
+  policy.max_deaths = options.max_deaths.value_or(policy.max_deaths);
+  policy.hooks = options.hooks;
+  if (const auto word = parse_on_worker_death(options.on_worker_death)) {
+    policy.on_worker_death = *word;
+    if (*word == OnWorkerDeath::fail) policy.max_deaths = options.max_deaths.value_or(0);
+  }
+  request.replace = options.replace;
+  request.timeout = JobPolicy::default_timeout;
+  if (auto read = read_duration(options.timeout, "--timeout", request.timeout); !read) return read;
+  policy.timeout_limit = std::max(policy.timeout_limit, request.timeout);
+  return read_duration(options.timeout_limit, "--timeout-limit", policy.timeout_limit);
+}
+
+std::string answer_json(const EnqueueAnswer& answer, bool replaces) {
+  nlohmann::ordered_json json{{"id", answer.delivery_id.value().to_string()},
+                              {"event_id", answer.event_id.value().to_string()},
+                              {"inserted", answer.inserted}};
+  if (replaces) json["replaced"] = answer.replaced;
+  return printed(json);
+}
+
+/// Returns the lines that are not blank, each checked as the payload of `event`.
+Result<std::vector<std::string>> payload_lines(const std::string& given, NewEvent event) {
+  const auto text = payload_of(given);
+  if (!text) return text.error();
+  std::vector<std::string> payloads;
+  std::string_view rest = *text;
+  for (int number = 1; !rest.empty(); ++number) {
+    auto line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    if (line.find_first_not_of(" \t") == std::string_view::npos) continue;
+    event.payload = line;
+    if (!nlohmann::json::accept(line) || !check(event)) {
+      return unusable_job_option(
+          fmt::format("line {} of --payloads is not valid JSON or is too large.", number));
+    }
+    if (payloads.size() == max_batch_jobs) {
+      return unusable_job_option(
+          fmt::format("--payloads has more than {} lines. Split it.", max_batch_jobs));
+    }
+    payloads.emplace_back(line);
+  }
+  return payloads;
+}
+
+ExitCode enqueue_batch(const JobOptions& options, EnqueueRequest request, const Session& session,
+                       Console& console) {
+  const auto payloads = payload_lines(*options.payloads, request.event);
+  if (!payloads) return console.fail("job enqueue", payloads.error());
+  const auto random = system_random();
+  IdGenerator generator(system_clock(), *random);
+  using Ids = std::vector<std::string>;
+  const auto write_all = [&](SqlSession& open) -> Result<Ids> {
+    const auto now = maintenance::database_time(open);
+    if (!now) return now.error();
+    Ids ids;
+    for (const auto& payload : *payloads) {
+      request.event.payload = payload;
+      const auto id = generator.next();
+      if (auto written = write_job(open, request, id, *now); !written) return written.error();
+      ids.push_back(id.to_string());
+    }
+    if (ids.empty()) return ids;
+    const auto audited = maintenance::write_audit(
+        open, {operator_name(options.operator_name), options.reason}, "job_enqueue", ids.front(),
+        fmt::format("{} {}, {} jobs", options.target_queue, options.name, ids.size()));
+    if (!audited) return audited.error();
+    return ids;
+  };
+  const auto timeout =
+      session.settings().relay.store_timeout + batch_time_per_job * std::ssize(*payloads);
+  const auto ids = maintenance::in_transaction<Ids>(*session.backend().saga_store(),
+                                                    Deadline::after(timeout), write_all);
+  if (!ids) return console.fail("job enqueue", ids.error());
+  std::string lines;
+  for (const auto& id : *ids)
+    lines += id + "\n";
+  console.print(options.json ? printed({{"ids", *ids}}) : lines);
+  return ExitCode::ok;
+}
+
+}  // namespace
+
+Result<EnqueueRequest> enqueue_request_of(const JobOptions& options) {
+  EnqueueRequest request;
+  auto given = options.event;
+  if (given.type.empty()) given.type = options.name;
+  const auto due = due_of(given.available_at, given.delay);
+  if (!due) return due.error();
+  request.due = *due;
+  given.available_at.reset();
+  given.delay.reset();
+  if (auto read = read_policy(options, request); !read) return read.error();
+  auto delays = retry_delays_of(options);
+  if (!delays) return delays.error();
+  request.retry_delays = std::move(delays).value();
+  // Names and bounds first: what is said of a job without a name is that it has none.
+  request.event.type = "any";
+  if (auto checked = check(request); !checked) return checked.error();
+  auto event = event_of(given);
+  if (!event) return event.error();
+  request.event = std::move(event).value();
+  if (const auto jitter = options.jitter.value_or(options.backoff ? default_backoff_jitter : 0))
+    request.event.headers[std::string(retry_jitter_header)] = std::to_string(jitter);
+  return request;
+}
+
+ExitCode run_job_enqueue(const Call<JobOptions>& options, Console& console) {
+  const auto& job = options.flags;
+
+  const auto request = enqueue_request_of(job);
+  if (!request) return console.fail("job enqueue", request.error());
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  if (job.payloads) return enqueue_batch(job, *request, session, console);
+  const Operator who{operator_name(job.operator_name), job.reason};
+  const auto answer =
+      session.backend().job_operations()->enqueue(*request, who, std::nullopt, session.deadline());
+  if (!answer) return console.fail("job enqueue", answer.error());
+  console.print(job.json ? answer_json(*answer, job.replace)
+                         : answer->delivery_id.value().to_string() + "\n");
+  if (!answer->inserted && !job.json) {
+    console.note(
+        "A job with this unique key is already waiting or running, so nothing was written.\n");
+  }
+  return ExitCode::ok;
+}
+
+}  // namespace postrider::cli

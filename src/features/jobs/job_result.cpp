@@ -1,0 +1,96 @@
+// `job result`.
+
+#include <chrono>
+#include <thread>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/api_call.hpp"
+#include "cli/given.hpp"
+#include "cli/json_text.hpp"
+#include "cli/session.hpp"
+#include "cli/table.hpp"
+#include "features/common/statements.hpp"
+#include "features/events/inspection.hpp"
+#include "features/jobs/commands.hpp"
+
+namespace postrider::cli {
+namespace {
+
+constexpr milliseconds result_poll_interval{100};
+
+struct StoredResult {
+  std::string id;
+  std::string status;
+  std::string code;
+  std::optional<std::string> json;
+
+  [[nodiscard]] bool is_open() const { return status == "pending" || status == "dispatched"; }
+};
+
+/// Returns nothing if there is no such job.
+Result<std::optional<StoredResult>> await_result(inspect::Tables& tables, const Uuid& id,
+                                                 Deadline deadline) {
+  using maintenance::text_of;
+  for (;; std::this_thread::sleep_for(result_poll_interval)) {
+    const auto rows =
+        tables.select("job_result", {{":id", id.to_string()}}, std::vector(4, SqlType::text));
+    if (!rows) return rows.error();
+    if (rows->empty()) return std::optional<StoredResult>();
+    const auto& row = rows->front();
+    StoredResult found{text_of(row[0]), text_of(row[1]), text_of(row[2]),
+                       maintenance::nullable<std::string>(row[3])};
+    if (!found.is_open() || deadline.passed()) return std::optional(std::move(found));
+  }
+}
+
+ExitCode print_result(const StoredResult& job, Console& console) {
+  if (job.status != "completed") {
+    console.complain("job result",
+                     fmt::format("the job is {}, so it has no result. See `postrider job show {}`.",
+                                 job.status, job.id));
+    return job.is_open() ? ExitCode::temporary : ExitCode::data;
+  }
+  if (!job.json && !job.code.empty()) {
+    console.note(fmt::format("The job's result was dropped ({}).\n", harmless(job.code)));
+  }
+  console.print(job.json.value_or("null") + "\n");
+  return ExitCode::ok;
+}
+
+}  // namespace
+
+ExitCode run_job_result(const Call<JobOptions>& options, Console& console) {
+  const auto id = id_of(options.flags.id, "a job");
+  if (!id) return console.fail("job result", id.error());
+  const auto wait = duration_of(options.flags.wait.value_or("0s"), "--wait");
+  if (!wait) return console.fail("job result", wait.error());
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  auto tables = tables_of(session);
+  const auto found = await_result(tables, *id, Deadline::after(*wait));
+  if (!found) return console.fail("job result", found.error());
+  if (!*found) {
+    console.complain("job result",
+                     "there is no such job. Use an id that `postrider job list` shows.");
+    return ExitCode::data;
+  }
+  const auto& job = **found;
+  if (!options.flags.json) return print_result(job, console);
+  using Json = nlohmann::ordered_json;
+  console.print(printed({{"id", job.id},
+                         {"status", job.status},
+                         {"code", job.code},
+                         {"result", job.json ? Json(*job.json) : Json(nullptr)}}));
+  return ExitCode::ok;
+}
+
+ExitCode run_job_result_for_api(const Call<JobOptions>& options, Console& console) {
+  const auto id = id_of(options.flags.id, "a job");
+  if (!id) return console.fail("job result", id.error());
+  const auto code = record_api_call("result_view", id->to_string(), options, console);
+  return code == ExitCode::ok ? run_job_result(options, console) : code;
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,59 @@
+#include "features/jobs/job_writing.hpp"
+
+#include <string>
+#include <vector>
+
+#include "features/common/tables.hpp"
+#include "store/common/durations_codec.hpp"
+#include "store/common/hooks_codec.hpp"
+
+namespace postrider::cli {
+namespace {
+
+SqlValue null_if_empty(const std::string& text) {
+  return text.empty() ? SqlValue() : SqlValue(text);
+}
+
+std::vector<SqlParameter> job_columns(const EnqueueRequest& request, const Uuid& id,
+                                      Timestamp now) {
+  const auto& policy = request.policy;
+  return {{":id", id.to_string()},
+          {":job", policy.job},
+          {":queue", policy.queue},
+          {":priority", std::int64_t{policy.priority}},
+          {":available_at", request.due.at.value_or(now + request.due.in)},
+          {":retry_delays", store::encode_durations(request.retry_delays)},
+          {":timeout_ms", std::int64_t{request.timeout.count()}},
+          {":timeout_limit_ms", std::int64_t{policy.timeout_limit.count()}},
+          {":on_worker_death", std::string(to_string(policy.on_worker_death))},
+          {":max_deaths", std::int64_t{policy.max_deaths}},
+          {":serial_key", null_if_empty(policy.serial_key)},
+          {":serial_limit",
+           policy.serial_key.empty() ? SqlValue() : SqlValue(std::int64_t{policy.serial_limit})},
+          {":unique_key", null_if_empty(policy.unique_key)},
+          {":hooks", null_if_empty(store::encode_hooks(policy.hooks).value_or(""))}};
+}
+
+}  // namespace
+
+Result<bool> write_job(SqlSession& session, const EnqueueRequest& request, const Uuid& id,
+                       Timestamp now) {
+  const auto& policy = request.policy;
+  if (!policy.unique_key.empty()) {
+    const auto open = inspect::execute(session, "job_with_unique_key",
+                                       {{":job", policy.job}, {":unique_key", policy.unique_key}},
+                                       {SqlType::integer});
+    if (!open) return open.error();
+    if (!open->empty()) return false;
+  }
+  auto event = request.event;
+  event.id = EventId(id);
+  if (auto added = session.add({&event, 1}); !added) return added.error();
+  auto done =
+      inspect::execute(session, "job_mark_event_routed", {{":now", now}, {":id", id.to_string()}});
+  if (done) done = inspect::execute(session, "job_insert", job_columns(request, id, now));
+  if (!done) return done.error();
+  return true;
+}
+
+}  // namespace postrider::cli

@@ -1,0 +1,19 @@
+#pragma once
+/// \file
+/// Writes jobs inside a transaction that does more, such as firing a schedule.
+
+#include <optional>
+
+#include <postrider/job_operations.hpp>
+#include <postrider/saga/store.hpp>
+
+namespace postrider::cli {
+
+/// Writes a job and its event, which both get `id`. Returns false and writes nothing if an open job
+/// has the unique key.
+///
+/// Requires: `request` passes `check`, and has neither an aggregate nor `replace`.
+[[nodiscard]] Result<bool> write_job(SqlSession& session, const EnqueueRequest& request,
+                                     const Uuid& id, Timestamp now);
+
+}  // namespace postrider::cli

@@ -1,0 +1,125 @@
+// The `schedule` commands, as far as they concern job schedules.
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/json_text.hpp"
+#include "cli/session.hpp"
+#include "cli/table.hpp"
+#include "features/common/statements.hpp"
+#include "features/schedules/commands.hpp"
+#include "features/schedules/job_schedule_table.hpp"
+
+namespace postrider::cli {
+namespace {
+
+Result<JobSchedule> new_schedule_of(const NewScheduleOptions& options) {
+  JobOptions job = options;
+  if (job.name.empty()) job.name = options.schedule;
+  if (job.on_worker_death.empty()) job.on_worker_death = "retry";
+  if (job.event.payload.empty()) job.event.payload = "{}";
+  const auto request = enqueue_request_of(job);
+  if (!request) return request.error();
+  JobSchedule schedule{options.schedule,      options.cron,         options.time_zone,     job.name,
+                       request->policy.queue, options_of(*request), request->event.payload};
+  if (const auto checked = job_of(schedule, Timestamp()); !checked) return checked.error();
+  return schedule;
+}
+
+}  // namespace
+
+Result<bool> change_job_schedule(const Session& session, const std::string& verb,
+                                 const ScheduleOptions& chosen) {
+  const auto change = [&](SqlSession& open) -> Result<bool> {
+    std::vector<SqlParameter> parameters{{":name", chosen.name}};
+    const auto now = maintenance::database_time(open);
+    if (!now) return now.error();
+    if (verb != "delete") parameters.push_back({":now", *now});
+    const auto done = maintenance::run(open, "job_schedules_" + verb, std::move(parameters));
+    if (!done) return done.error();
+    if (done->affected == 0) return false;
+    const auto audited =
+        maintenance::write_audit(open, {operator_name(chosen.operator_name), chosen.reason},
+                                 "schedule_" + verb, chosen.name, "");
+    if (!audited) return audited.error();
+    return true;
+  };
+  return maintenance::in_transaction<bool>(*session.backend().saga_store(), session.deadline(),
+                                           change);
+}
+
+ExitCode run_job_schedule_now(const Session& session, const ScheduleOptions& chosen,
+                              Console& console) {
+  const auto read = [&](SqlSession& open) -> Result<EnqueueRequest> {
+    const auto now = maintenance::database_time(open);
+    if (!now) return now.error();
+    const auto schedule = read_job_schedule(open, chosen.name);
+    if (!schedule) return schedule.error();
+    if (*schedule) return job_of(**schedule, *now);
+    return Error{ErrorCode::not_found, Disposition::reject, "the schedule has just been deleted.",
+                 "schedule", ""};
+  };
+  const auto job = maintenance::in_transaction<EnqueueRequest>(*session.backend().saga_store(),
+                                                               session.deadline(), read);
+  if (!job) return console.fail("schedule run", job.error());
+  const auto answer = session.backend().job_operations()->enqueue(
+      *job, {operator_name(chosen.operator_name), chosen.reason}, std::nullopt, session.deadline());
+  if (!answer) return console.fail("schedule run", answer.error());
+  const auto id = answer->delivery_id.value().to_string();
+  if (chosen.json) {
+    console.print(printed({{"schedule", chosen.name},
+                           {"event_id", answer->event_id.value().to_string()},
+                           {"job_id", id},
+                           {"inserted", answer->inserted}}));
+  } else if (answer->inserted) {
+    console.print(fmt::format("Ran schedule \"{}\", which enqueued job {}.\n", chosen.name, id));
+  } else {
+    console.print(
+        fmt::format("Job {} has the schedule's unique key, so nothing was written.\n", id));
+  }
+  return ExitCode::ok;
+}
+
+ExitCode run_schedule_set(const Call<NewScheduleOptions>& options, Console& console) {
+  const auto& chosen = options.flags;
+  const auto schedule = new_schedule_of(chosen);
+  if (!schedule) return console.fail("schedule set", schedule.error());
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto store = [&](const SagaTransaction& open) -> Result<void> {
+    const auto now = maintenance::database_time(open.session());
+    if (!now) return now.error();
+    auto stored = store_job_schedule(open.session(), *schedule, std::nullopt, Replacing::any, *now);
+    if (!stored) return stored;
+    return maintenance::write_audit(
+        open.session(), {operator_name(chosen.operator_name), chosen.reason}, "schedule_set",
+        schedule->name,
+        fmt::format("{} {} {}", schedule->job, schedule->cron, schedule->time_zone));
+  };
+  if (const auto done = session.backend().saga_store()->transact(session.deadline(), store); !done)
+    return console.fail("schedule set", done.error());
+  console.print(fmt::format("Set schedule \"{}\". Any running worker fires it.\n", schedule->name));
+  return ExitCode::ok;
+}
+
+ExitCode run_schedule_delete(const Call<ScheduleOptions>& options, Console& console) {
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto deleted = change_job_schedule(session, "delete", options.flags);
+  if (!deleted) return console.fail("schedule delete", deleted.error());
+  const auto name = harmless(options.flags.name);
+  if (!*deleted) {
+    console.complain("schedule delete",
+                     fmt::format("there is no job schedule '{}'. `postrider schedule list` shows "
+                                 "them. For one of the configuration, use `schedule forget`.",
+                                 name));
+    return ExitCode::data;
+  }
+  console.print(fmt::format(
+      "Deleted schedule \"{}\". A running worker that declares it adds it again.\n", name));
+  return ExitCode::ok;
+}
+
+}  // namespace postrider::cli

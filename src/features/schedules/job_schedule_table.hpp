@@ -1,0 +1,64 @@
+#pragma once
+/// \file
+/// The table `outbox_job_schedules`. A function that takes a session runs in its transaction.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <postrider/saga/store.hpp>
+
+#include "features/common/tables.hpp"
+#include "features/schedules/job_schedule.hpp"
+
+namespace postrider::cli {
+
+/// A row without its payload and its options.
+struct JobScheduleState {
+  JobSchedule schedule;
+  Timestamp next_at;
+  std::optional<Timestamp> declared_until;  ///< It is set if workers declare the schedule.
+  std::optional<Timestamp> paused_at;
+  std::optional<Timestamp> last_slot_at;
+  std::string last_job_id;
+  std::string problem;
+
+  /// Whether workers have declared it, and none does now.
+  [[nodiscard]] bool is_undeclared(Timestamp now) const {
+    return declared_until && *declared_until < now;
+  }
+};
+
+/// Returns the rows by name, or none if the database lacks the table or the role cannot read it.
+[[nodiscard]] Result<std::vector<JobScheduleState>> list_job_schedules(inspect::Tables& tables);
+/// The same for the first rows that are not paused, and are late or have a problem.
+[[nodiscard]] Result<std::vector<JobScheduleState>> list_troubled_job_schedules(
+    inspect::Tables& tables, Timestamp now);
+
+/// Returns nothing if there is no such schedule.
+[[nodiscard]] Result<std::optional<JobSchedule>> read_job_schedule(SqlSession& session,
+                                                                   const std::string& name);
+
+/// Which definition of the same name `store_job_schedule` replaces.
+enum class Replacing : std::uint8_t { any, undeclared };
+
+/// `declared_until` is empty for a schedule that no worker declares.
+[[nodiscard]] Result<void> store_job_schedule(SqlSession& session, const JobSchedule& schedule,
+                                              std::optional<Timestamp> declared_until,
+                                              Replacing replacing, Timestamp now);
+
+struct JobScheduleRun {
+  bool is_locked = false;         ///< Another transaction has the row, or has deleted it.
+  std::optional<Timestamp> slot;  ///< It is set if a job was enqueued.
+  std::int64_t skipped_slots = 0;
+};
+
+/// Enqueues the job of the latest slot that has come, with the id `job_id`, and moves `next_at` on.
+/// It does nothing if the schedule is not due, and waits for no other worker.
+///
+/// Errors: also those of `job_of`.
+[[nodiscard]] Result<JobScheduleRun> fire_job_schedule(SqlSession& session, const std::string& name,
+                                                       const Uuid& job_id);
+
+}  // namespace postrider::cli

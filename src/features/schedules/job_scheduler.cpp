@@ -1,0 +1,224 @@
+#include "features/schedules/job_scheduler.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <span>
+#include <utility>
+
+#include "base/utf8.hpp"
+#include "features/common/statements.hpp"
+#include "features/schedules/job_schedule_table.hpp"
+
+namespace postrider::cli {
+namespace {
+
+/// It also bounds how long a stop waits for this service.
+constexpr milliseconds scheduler_timeout{3000};
+constexpr milliseconds scheduler_retry_interval{1000};
+constexpr milliseconds min_declaration_time{5000};
+constexpr milliseconds problem_retry_interval = std::chrono::minutes(1);
+constexpr milliseconds undeclared_retention = std::chrono::hours(24 * 7);
+constexpr std::size_t renewals_per_transaction = 50;
+constexpr std::size_t max_problem_bytes = 1000;
+
+/// Whether the schedule is at fault, so that the others would fare better.
+bool concerns_one_schedule(const Error& error) {
+  return error.disposition == Disposition::reject;
+}
+
+Error with_scheduler_advice(Error error) {
+  if (error.code == ErrorCode::permission_denied) {
+    error.message = "a worker needs the database role `jobs` for schedules in code. The cause: " +
+                    error.message;
+  } else if (error.code == ErrorCode::schema_mismatch) {
+    error.message = "schedules in code need a newer schema. Run `postrider migrate`.";
+  }
+  return error;
+}
+
+}  // namespace
+
+JobScheduler::JobScheduler(const Session& session, Observer& observer)
+    : Service("job_schedules"),
+      session_(session),
+      observer_(observer),
+      interval_(std::clamp(2 * session.settings().worker.heartbeat, milliseconds(250),
+                           milliseconds(10'000))) {}
+
+void JobScheduler::declare(std::string_view json) {
+  {
+    const MutexLock lock(mutex_);
+    // A handler that restarts with the same code must not undo a newer deployment's definition.
+    if (hello_ == json) return;
+    hello_ = json;
+    has_new_hello_ = true;
+  }
+  wake();
+}
+
+Result<void> JobScheduler::start() {
+  if (auto taken = take_declarations(); !taken || declared_.empty()) return taken;
+  const auto stored = renew(*session_.backend().saga_store());
+  if (stored || stored.error().disposition != Disposition::stop) return {};
+  auto error = with_scheduler_advice(stored.error());
+  error.code = ErrorCode::config_invalid;
+  return error;
+}
+
+Result<service::Next> JobScheduler::step(const service::Context& context) {
+  const auto taken = take_declarations();
+  const auto wait = poll(context);
+  if (!taken) return taken.error();
+  if (wait) return service::Next::at(context.now() + *wait);
+  // The worker's own calls report an outage.
+  if (wait.error().disposition == Disposition::retry)
+    return service::Next::at(context.now() + scheduler_retry_interval);
+  return with_scheduler_advice(wait.error());
+}
+
+// A declaration that cannot be used is an error of every step, and the previous one stays in force.
+Result<void> JobScheduler::take_declarations() {
+  const MutexLock lock(mutex_);
+  if (!has_new_hello_) return {};
+  auto parsed = parse_declared_schedules(hello_);
+  if (!parsed) return parsed.error();
+  has_new_hello_ = false;
+  declared_ = std::move(parsed).value();
+  is_new_ = true;
+  return {};
+}
+
+Result<void> JobScheduler::renew(SagaStore& database) {
+  const auto replacing = is_new_ ? Replacing::any : Replacing::undeclared;
+  for (std::span rest(declared_); !rest.empty();) {
+    const auto some = rest.first(std::min(rest.size(), renewals_per_transaction));
+    rest = rest.subspan(some.size());
+    const auto store_all = [&](const SagaTransaction& open) -> Result<void> {
+      const auto now = maintenance::database_time(open.session());
+      if (!now) return now.error();
+      const auto until = *now + std::max(4 * interval_, min_declaration_time);
+      for (const auto& schedule : some) {
+        auto stored = store_job_schedule(open.session(), schedule, until, replacing, *now);
+        if (!stored) return stored;
+      }
+      return {};
+    };
+    if (auto done = database.transact(Deadline::after(scheduler_timeout), store_all); !done)
+      return done;
+  }
+  is_new_ = false;
+  return {};
+}
+
+Result<milliseconds> JobScheduler::poll(const service::Context& context) {
+  const auto database = session_.backend().saga_store();
+  Result<void> done;
+  if (is_new_ || context.now() >= renew_at_) {
+    done = renew(*database);  // If an application holds one row, the others still fire.
+    renew_at_ = context.now() + interval_ / 2;
+  }
+  const auto upcoming = maintenance::in_transaction<Upcoming>(
+      *database, Deadline::after(scheduler_timeout),
+      [&](SqlSession& session) { return read_upcoming(session); });
+  // A role that was granted before the upgrade cannot read the table. If there are schedules,
+  // `check` reports them as late.
+  if (!upcoming && declared_.empty() && inspect::is_table_unavailable(upcoming.error()))
+    return problem_retry_interval;
+  if (!upcoming) return upcoming.error();
+  auto wait = upcoming->wait;
+  const auto stop_at = context.now() + interval_;
+  for (const auto& name : upcoming->due) {
+    if (context.stop.stop_requested() || context.now() > stop_at) return milliseconds(0);
+    const auto fired = fire(*database, name);
+    if (!fired) {
+      done = fired.error();  // It may have waited for an application, so the others get their turn.
+      continue;
+    }
+    // Firing has moved `next_at`, which the next step reads.
+    wait = std::min(wait, *fired ? milliseconds(0) : scheduler_retry_interval);
+  }
+  if (!done) return done.error();
+  return wait;
+}
+
+Result<JobScheduler::Upcoming> JobScheduler::read_upcoming(SqlSession& session) const {
+  Upcoming upcoming{{}, interval_};
+  auto found = maintenance::run(session, "has_job_results_and_schedules", {}, {SqlType::integer});
+  if (!found) return found.error();
+  if (found->rows.empty()) return upcoming;
+  const auto now = maintenance::database_time(session);
+  if (!now) return now.error();
+  found = maintenance::run(session, "job_schedules_upcoming", {{":before", *now + interval_}},
+                           {SqlType::text, SqlType::time, SqlType::time});
+  if (!found) return found.error();
+  for (const auto& row : found->rows) {
+    const auto name = maintenance::text_of(row[0]);
+    const auto declared_until = maintenance::nullable<Timestamp>(row[2]);
+    if (declared_until && !std::ranges::binary_search(declared_, name, {}, &JobSchedule::name)) {
+      const auto before = *now - undeclared_retention;
+      if (*declared_until >= before) continue;
+      const auto deleted = maintenance::run(session, "job_schedules_delete_undeclared",
+                                            {{":name", name}, {":before", before}});
+      if (!deleted) return deleted.error();
+      continue;
+    }
+    const auto wait = std::chrono::ceil<milliseconds>(std::get<Timestamp>(row[1]) - *now);
+    if (wait > milliseconds(0)) {
+      upcoming.wait = std::min(upcoming.wait, wait);
+      break;
+    }
+    upcoming.due.push_back(name);
+  }
+  return upcoming;
+}
+
+Result<bool> JobScheduler::fire(SagaStore& database, const std::string& name) {
+  const auto id = ids_.next();
+  const auto run = maintenance::in_transaction<JobScheduleRun>(
+      database, Deadline::after(scheduler_timeout),
+      [&](SqlSession& session) { return fire_job_schedule(session, name, id); });
+  if (!run) {
+    if (!concerns_one_schedule(run.error())) return run.error();
+    if (auto noted = set_aside(database, name, run.error()); !noted) return noted.error();
+    return true;
+  }
+  Notice notice;
+  notice.schedule = name;
+  if (run->skipped_slots > 0) {
+    notice.kind = NoticeKind::schedule_missed;
+    notice.rows = run->skipped_slots;
+    observer_.notice(notice);
+  }
+  if (run->slot) {
+    notice.kind = NoticeKind::schedule_fired;
+    notice.rows.reset();
+    notice.slot_at = run->slot;
+    notice.event_id = EventId(id);
+    notice.delivery_id = DeliveryId(id);
+    observer_.notice(notice);
+  }
+  return !run->is_locked;
+}
+
+Result<void> JobScheduler::set_aside(SagaStore& database, const std::string& name,
+                                     const Error& error) {
+  Notice notice;
+  notice.kind = NoticeKind::schedule_failed;
+  notice.schedule = clean_text(name, JobPolicy::max_job_name_bytes);
+  notice.code = to_string(error.code);
+  notice.detail = clean_text(error.message, max_problem_bytes);
+  observer_.notice(notice);
+  const auto note = [&](const SagaTransaction& open) -> Result<void> {
+    const auto now = maintenance::database_time(open.session());
+    if (!now) return now.error();
+    const auto noted = maintenance::run(open.session(), "job_schedules_set_problem",
+                                        {{":problem", notice.detail},
+                                         {":next_at", *now + problem_retry_interval},
+                                         {":name", name}});
+    if (!noted) return noted.error();
+    return {};
+  };
+  return database.transact(Deadline::after(scheduler_timeout), note);
+}
+
+}  // namespace postrider::cli
