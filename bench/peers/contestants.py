@@ -1,10 +1,11 @@
 """Who runs with which settings. Whatever is not named is at its default. Nobody compresses; all use acks=all."""
 
 import json
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from dataclasses import dataclass, field
 
-from machine import BIN, CACHE, LIVE, POSTRIDER, TOOLS, Process, call, flags, free_port, sql
+from machine import BIN, CACHE, HERE, LIVE, POSTRIDER, PYTHON, TOOLS, Process, call, flags, free_port, sql
 from tables import payload
 
 Settings = dict[str, object]
@@ -26,6 +27,7 @@ class Relay:
 @dataclass
 class Postrider(Relay):
     window: int | None = None
+    format: str = "plain"
 
     def start(self, db: str, to: str, topic: str) -> Process:
         """Runs with the file that `postrider init` writes. Settings are added to its [relay]."""
@@ -36,7 +38,7 @@ class Postrider(Relay):
         text = "".join(kept).replace("[relay]\n", "[relay]\n" + added)
         if self.window:
             text = text.replace("\n[[routes]]\n", f"\n[[routes]]\nwindow = {self.window}\n")
-        file.write_text(f'{text}[routes.kafka]\ntopic = "{topic}"\n')
+        file.write_text(f'{text}[routes.kafka]\ntopic = "{topic}"\nformat = "{self.format}"\n')
         return Process("relay", POSTRIDER, "relay", "--loop", "--listen", "off", "--config", file)
 
 
@@ -45,7 +47,9 @@ class Poller(Relay):
         return Process("relay", BIN / "poller", *flags(db=db, to=to, topic=topic, **self.settings))
 
 
+@dataclass
 class Debezium(Relay):
+    heap_mib: int = 512
     warm_up = 60000
 
     def prepare(self, db: str) -> None:
@@ -67,14 +71,17 @@ class Debezium(Relay):
         lines = [f"{key}={value}\n" for key, value in (settings | self.settings).items()]
         (LIVE / "debezium.properties").write_text("".join(lines))
         target = CACHE / "debezium/target"
-        return Process("relay", TOOLS / "java", "-XX:+UseParallelGC", "-Xms512m", "-Xmx512m", "-cp",
+        return Process("relay", TOOLS / "java", "-XX:+UseParallelGC", "-XX:+ExitOnOutOfMemoryError",
+                       f"-Xms{self.heap_mib}m", f"-Xmx{self.heap_mib}m", "-cp",
                        f"{target}/classes:{target}/dependency/*", "Relay", "debezium.properties")
 
 
 RELAYS: dict[str, Relay] = {
     "Postrider": Postrider("postrider"),
     "Postrider, direct mode": Postrider("postrider direct"),
-    "Postrider, tuned": Postrider("postrider", {"batch": 5000}, window=10000),
+    "Postrider, direct mode, own id": Postrider("postrider direct, own id"),
+    "Postrider, lean": Postrider("postrider", format="lean"),
+    "Postrider, tuned": Postrider("postrider", {"batch": 5000}, window=10000, format="lean"),
     "Debezium, tuned": Debezium("debezium", {"max.batch.size": 8192, "max.queue.size": 32768, "poll.interval.ms": 50}),
     "Debezium, 1 ms": Debezium("debezium", {"poll.interval.ms": 1, "producer.linger.ms": 0}),
     "poller": Poller("poller", {"batch": 1000, "sleep": "100ms"}),
@@ -95,8 +102,19 @@ class Worker:
         """Returns the SQL expression that adds a job."""
         raise NotImplementedError
 
+    def enqueue_all(self, numbers: str) -> str:
+        """Returns the rest of a SELECT that adds a job for each `n` of the table expression `numbers`."""
+        return f"{self.enqueue('n % 10000', 'n')} FROM {numbers}"
+
     def load(self, db: str, count: int) -> None:
-        sql(db, f"SELECT count({self.enqueue('n % 10000', 'n')}) FROM generate_series(0::bigint, {count - 1}) AS n")
+        """Commits batches of 500, on two connections."""
+        enqueue = self.enqueue_all(f"generate_series(low::bigint, least(low + 500, {count}) - 1) AS n")
+
+        def load_from(first: int) -> None:
+            sql(db, "SET synchronous_commit = off", f"""DO $$ BEGIN
+                FOR low IN {first}..{count - 1} BY 1000 LOOP PERFORM {enqueue}; COMMIT; END LOOP; END $$""")
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(load_from, (0, 500)))
 
     def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
         """Returns all processes. The first one knows when the handlers began."""
@@ -128,6 +146,25 @@ class Graphile(Worker):
     def enqueue(self, a: str, n: str) -> str:
         return f"(graphile_worker.add_job('noop', {payload(a, n)}::json)).id"
 
+    def enqueue_all(self, numbers: str) -> str:
+        job = f"ROW('noop', {payload('n % 10000', 'n')}::json, NULL, NULL, NULL, NULL, NULL, NULL)"
+        return f"graphile_worker.add_jobs(ARRAY(SELECT {job}::graphile_worker.job_spec FROM {numbers}))"
+
+    def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
+        return [stack.enter_context(Process("worker", *self.command, "work", db, count, json.dumps(self.settings)))]
+
+
+class Procrastinate(Worker):
+    family = "procrastinate"
+    open_jobs = "SELECT count(*) FROM procrastinate_jobs WHERE status IN ('todo', 'doing', 'failed')"
+    command = PYTHON, HERE / "python/procrastinate_worker.py"
+
+    def migrate(self, db: str) -> None:
+        call(*self.command, "migrate", db)
+
+    def load(self, db: str, count: int) -> None:
+        call(*self.command, "load", db, count)
+
     def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
         return [stack.enter_context(Process("worker", *self.command, "work", db, count, json.dumps(self.settings)))]
 
@@ -155,6 +192,12 @@ class TypeScriptClient(PostriderWorker):
             Process("worker", TOOLS / "node", CACHE / "node/client.js", db, count, json.dumps(self.settings)))]
 
 
+class PythonClient(PostriderWorker):
+    def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
+        return [stack.enter_context(
+            Process("worker", PYTHON, HERE / "python/postrider_worker.py", db, count, json.dumps(self.settings)))]
+
+
 class OverHttp(PostriderWorker):
     def start(self, stack: ExitStack, db: str, count: int) -> list[Process]:
         port = free_port()
@@ -171,6 +214,8 @@ WORKERS: dict[str, Worker] = {
     "Postrider, Go, tuned": GoClient({"concurrency": 1000}),
     "Postrider, TypeScript": TypeScriptClient(),
     "Postrider, TypeScript, tuned": TypeScriptClient({"concurrency": 1000}),
+    "Postrider, Python": PythonClient(),
+    "Postrider, Python, tuned": PythonClient({"concurrency": 1000, "async": True}),
     "Postrider, HTTP": OverHttp(),
     "Postrider, HTTP, tuned": OverHttp({"concurrency": 500}),
     "River": River(),
@@ -178,4 +223,6 @@ WORKERS: dict[str, Worker] = {
     "graphile-worker": Graphile(),
     "graphile-worker, tuned": Graphile({"concurrentJobs": 24, "maxPoolSize": 25, "localQueue": {"size": 500},
                                         "completeJobBatchDelay": 0, "failJobBatchDelay": 0}),
+    "Procrastinate": Procrastinate(),
+    "Procrastinate, tuned": Procrastinate({"concurrency": 30, "pool": {"min_size": 10, "max_size": 10}}),
 }

@@ -1,6 +1,7 @@
 """Builds the peers, starts servers and processes, and reads what they have used."""
 
 import contextlib
+import functools
 import json
 import os
 import pwd
@@ -8,6 +9,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator
@@ -20,13 +22,17 @@ POSTRIDER = Path(os.environ.get("POSTRIDER", ROOT / "build/release/bin/postrider
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "postrider/peers"
 BIN = CACHE / "bin"
 TOOLS = CACHE / "tools/bin"  # a JDK and a Node.js that are new enough for the peers
+PYTHON = CACHE / "venv/bin/python"
 LIVE = Path(tempfile.gettempdir()) / f"postrider-peers-{os.getpid()}"
+ENVIRONMENT = os.environ | {"POSTRIDER": str(POSTRIDER), "PYTHONPATH": str(ROOT / "clients/python"),
+                            "PYTHONDONTWRITEBYTECODE": "1"}
 
 Words = list[str | Path | int]
 
 
-def call(*words: str | Path | int, cwd: Path | None = None, timeout: int = 1200) -> str:
-    done = subprocess.run(list(map(str, words)), capture_output=True, text=True, timeout=timeout, cwd=cwd, check=False)
+def call(*words: str | Path | int, cwd: Path | None = None, timeout: int = 600) -> str:
+    done = subprocess.run(list(map(str, words)), capture_output=True, text=True, timeout=timeout, cwd=cwd, check=False,
+                          env=ENVIRONMENT)
     if done.returncode:
         raise RuntimeError(f"{words[0]}: {(done.stderr or done.stdout)[-1500:]}")
     return done.stdout.strip()
@@ -44,6 +50,9 @@ def build() -> None:
     call("mvn", "-q", "-B", "compile", "dependency:copy-dependencies", cwd=CACHE / "debezium")
     call("npm", "install", "--no-package-lock", "--no-audit", "--no-fund", cwd=CACHE / "node")
     call(ROOT / "scripts/build-typescript-client", CACHE / "node/postrider")
+    if not PYTHON.exists():
+        call(sys.executable, "-m", "venv", PYTHON.parents[1])
+    call(PYTHON, "-m", "pip", "install", "--quiet", "--requirement", HERE / "python/requirements.txt")
 
 
 def free_port() -> int:
@@ -66,6 +75,10 @@ def until(condition: Callable[[], object], seconds: float, pause: float = 0.02) 
     return True
 
 
+class ProcessEnded(RuntimeError):
+    pass
+
+
 class Process:
     """A process with its output in files. It ends with its children when the `with` block does."""
 
@@ -75,11 +88,11 @@ class Process:
         with self.out.open("w") as out, self.err.open("w") as err:
             self.child = subprocess.Popen(
                 list(map(str, words)), stdin=subprocess.DEVNULL, stdout=out, stderr=err, cwd=LIVE, user=user,
-                env=os.environ | {"POSTRIDER": str(POSTRIDER)}, start_new_session=True)
+                env=ENVIRONMENT, start_new_session=True)
 
     def alive(self) -> bool:
         if self.child.poll() is not None:
-            raise RuntimeError(f"{self.err.stem} ended: {self.err.read_text()[-1500:]}")
+            raise ProcessEnded(f"{self.err.stem} ended: {self.err.read_text()[-1500:]}")
         return True
 
     def says(self, word: str, seconds: float) -> bool:
@@ -115,13 +128,13 @@ class Process:
 
 @contextlib.contextmanager
 def postgres() -> Iterator[tuple[Process, str]]:
-    programs, port = Path(call("pg_config", "--bindir")), free_port()
-    with Process("initdb", programs / "initdb", "-D", "data", "-U", "postgres", "-A", "trust", "-E", "UTF8",
+    port = free_port()
+    with Process("initdb", postgres_program("initdb"), "-D", "data", "-U", "postgres", "-A", "trust", "-E", "UTF8",
                  "--locale=C", "-N", unprivileged=True) as initdb:
         initdb.child.wait()
     settings = ["wal_level=logical", "shared_buffers=1GB", "max_wal_size=8GB", "min_wal_size=2GB",
                 "checkpoint_timeout=30min", "listen_addresses=127.0.0.1", "unix_socket_directories=", f"port={port}"]
-    with Process("postgres", programs / "postgres", "-D", "data", *(f"--{each}" for each in settings),
+    with Process("postgres", postgres_program("postgres"), "-D", "data", *(f"--{each}" for each in settings),
                  unprivileged=True) as server:
         try:
             until(lambda: server.alive() and "ready to accept" in server.err.read_text(), 60)
@@ -152,8 +165,15 @@ def kafka() -> Iterator[tuple[Process, str]]:
         yield server, f"kafka://127.0.0.1:{port}"
 
 
+@functools.cache
+def postgres_program(name: str) -> Path:
+    """Debian's wrapper on the PATH takes longer to start than most statements take to run."""
+    return Path(call("pg_config", "--bindir")) / name
+
+
 def sql(url: str, *statements: str) -> str:
-    return call("psql", "-XAtq", "-v", "ON_ERROR_STOP=1", url, *(f"--command={each}" for each in statements))
+    return call(postgres_program("psql"), "-XAtq", "-v", "ON_ERROR_STOP=1", url,
+                *(f"--command={each}" for each in statements))
 
 
 def flags(**named: object) -> list[str]:

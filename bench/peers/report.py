@@ -1,36 +1,53 @@
-"""Turns the runs into medians, the goals' ratios, and the README's chart."""
+"""Turns the runs into medians, the goals' ratios, and the published tables and chart."""
 
+import json
 import re
+from pathlib import Path
 from statistics import median
-from typing import Any
+from typing import Any, NamedTuple
 
-from machine import ROOT
+import heaps
+from block import Block, Goal
+from machine import HERE, ROOT
 
 Run = dict[str, Any]
 WORST_COUNTS = ("missing", "repeated", "reordered")
-TUNED_FOR_LATENCY = ["poller, tuned", "Debezium, 1 ms"]
-# The workload, its block and figure, our contestant, the peers of which the best counts, and the goal.
-GOALS = [
-    ("backlog to Kafka", "drain", "per_s", "Postrider", ["poller, tuned"], "2 or more"),
-    ("backlog to Kafka", "drain", "per_s", "Postrider", ["Debezium, tuned"], "3 or more"),
-    ("backlog of 10 aggregates", "hot", "per_s", "Postrider", ["poller"], "1.5 or more"),
-    ("median latency", "latency", "p50_ms", "Postrider", TUNED_FOR_LATENCY, "1 or less"),
-    ("writers' rate", "sustained", "per_s", "Postrider", ["poller"], "0.9 or more"),
-    ("delay under full load", "sustained", "p50_ms", "Postrider", ["poller"], "0.5 or less"),
-    ("writers' rate", "sustained", "per_s", "Postrider, direct mode", ["poller"], "1 or more"),
-    ("jobs", "jobs", "per_s", "Postrider, Go", ["River"], "1 or more"),
-    ("jobs", "jobs", "per_s", "Postrider, TypeScript", ["graphile-worker"], "1 or more"),
-    ("jobs", "jobs", "per_s", "Postrider, Go, tuned", ["graphile-worker, tuned"], "1.2 or more"),
-    ("jobs", "jobs", "per_s", "Postrider, HTTP, tuned", ["River, tuned"], "1 or more"),
-    ("jobs", "jobs", "per_s", "Postrider, HTTP", ["River"], "3 or more"),
-    ("median job latency", "job_latency", "p50_ms", "Postrider, TypeScript", ["graphile-worker"], "1.5 or less"),
-    ("memory in a drain", "drain", "peak_mib", "Postrider", ["Debezium, tuned"], "0.07 or less"),
-]
+PUBLISHED = HERE / "results.json"
+# The lines of the project's README. Each ratio has its block and figure, our contestant, the peer, and its name.
+HEADLINES = {
+    "Backlog to Kafka": [
+        ("drain", "per_s", "Postrider, tuned", "Debezium, tuned", "Debezium's rate"),
+        ("drain", "peak_mib", "Postrider, tuned", "Debezium, tuned", "its memory"),
+        ("drain", "per_s", "Postrider, tuned", "poller, tuned", "a hand-written poller's rate")],
+    "Jobs per second": [
+        ("jobs", "per_s", "Postrider, TypeScript, tuned", "graphile-worker, tuned", "graphile-worker (TypeScript)"),
+        ("jobs", "per_s", "Postrider, Go, tuned", "River, tuned", "River (Go)"),
+        ("jobs", "per_s", "Postrider, Python, tuned", "Procrastinate, tuned", "Procrastinate (Python)")],
+    "Latency, at our defaults": [
+        ("latency", "p50_ms", "Postrider", "Debezium, 1 ms", "Debezium's median"),
+        ("latency", "p99_ms", "Postrider", "Debezium, 1 ms", "its p99")],
+    "Your own transactions per second, at our defaults": [
+        ("sustained", "per_s", "Postrider", "poller", "the rate with a poller's table")],
+}
 CHARTED = [("drain", "per_s", "Backlog to Kafka, events per second"),
            ("latency", "p50_ms", "Median latency at 200 events per second, ms (lower is better)"),
            ("sustained", "per_s", "Business transactions per second beside the relay"),
            ("jobs", "per_s", "Jobs per second")]
 Medians = dict[str, dict[str, dict[str, float]]]
+
+
+class Ratio(NamedTuple):
+    block: str
+    goal: Goal
+    peer: str
+    value: float
+
+    @property
+    def met(self) -> bool | None:
+        if not self.goal.bound:
+            return None
+        bound = float(self.goal.bound.split()[0])
+        return self.value >= bound if self.goal.bound.endswith("more") else self.value <= bound
 
 
 def number(value: float) -> str:
@@ -42,9 +59,14 @@ def medians(runs: list[Run]) -> Medians:
     found: Medians = {}
     for block, name in dict.fromkeys((run["block"], run["name"]) for run in runs):
         own = [run["figures"] for run in runs if (run["block"], run["name"]) == (block, name)]
+        of_smallest_heap = {}
+        if "heap_mib" in own[0]:
+            own = heaps.that_keep_the_rate(own)
+            smallest = min(own, key=lambda figures: figures["heap_mib"])
+            of_smallest_heap = {key: smallest[key] for key in ("heap_mib", "peak_mib")}
         found.setdefault(block, {})[name] = {
             key: max(each[key] for each in own) if key in WORST_COUNTS else median(each[key] for each in own)
-            for key in own[0]}
+            for key in own[0]} | of_smallest_heap | {"runs": len(own)}
     return found
 
 
@@ -52,19 +74,38 @@ def table(heading: list[str], rows: list[list[str]]) -> str:
     return "".join(f"| {' | '.join(cells)} |\n" for cells in [heading, ["---"] * len(heading), *rows])
 
 
-def tables(found: Medians) -> str:
-    goals = []
-    for workload, block, figure, ours, peers, goal in GOALS:
-        values = {name: figures[figure] for name, figures in found.get(block, {}).items()}
-        if all(name in values for name in [ours, *peers]):
-            peer = min(peers, key=values.__getitem__)
-            ratio, bound = values[ours] / values[peer], float(goal.split()[0])
-            met = ratio >= bound if goal.endswith("more") else ratio <= bound
-            goals.append([workload, ours, peer, f"{ratio:.2f}", goal, "yes" if met else "**no**"])
+def ratios(found: Medians, blocks: dict[str, Block]) -> list[Ratio]:
+    """Of the goals whose contestants have all run."""
+    result = []
+    for block in blocks.values():
+        for goal in block.goals:
+            values = {name: figures[goal.figure] for name, figures in found.get(block.name, {}).items()
+                      if goal.figure in figures}
+            if all(name in values for name in [goal.ours, *goal.peers]):
+                best = min if goal.bound.endswith("less") else max
+                peer = best(goal.peers, key=values.__getitem__, default="")
+                result.append(Ratio(block.name, goal, peer, values[goal.ours] / max(values.get(peer, 1), 1e-9)))
+    return result
+
+
+def headlines(found: Medians) -> str:
+    lines = []
+    for label, wanted in HEADLINES.items():
+        parts = [f"{found[block][ours][figure] / found[block][peer][figure]:.2f} × {name}"
+                 for block, figure, ours, peer, name in wanted if {ours, peer} <= found.get(block, {}).keys()]
+        lines.append(f"- **{label}:** {', '.join(parts)}.\n")
+    return "".join(lines)
+
+
+def tables(found: Medians, blocks: dict[str, Block]) -> str:
+    verdicts = {True: "yes", False: "**no**", None: ""}
+    goals = [[each.goal.workload, each.goal.ours, each.peer or "itself at first", f"{each.value:.2f}", each.goal.bound,
+              verdicts[each.met]] for each in ratios(found, blocks)]
     parts = [table(["workload", "ours", "against", "ratio", "goal", "met"], goals)]
     for block, contestants in found.items():
-        keys = list(next(iter(contestants.values())))
-        rows = [[name, *(number(figures[key]) for key in keys)] for name, figures in contestants.items()]
+        keys = list(dict.fromkeys(key for figures in contestants.values() for key in figures))
+        rows = [[name, *(number(figures[key]) if key in figures else "" for key in keys)]
+                for name, figures in contestants.items()]
         parts.append(table([f"`{block}`", *(f"`{key}`" for key in keys)], rows))
     return "\n".join(parts)
 
@@ -86,8 +127,24 @@ def chart(found: Medians) -> str:
                       "</svg>\n"])
 
 
-def publish(found: Medians) -> None:
-    page = ROOT / "bench/peers/README.md"
+def fill_in(page: Path, text: str) -> None:
     between_marks = re.compile(r"(?s)(<!-- results -->\n).*(<!-- end of results -->)")
-    page.write_text(between_marks.sub(lambda marks: marks[1] + tables(found) + marks[2], page.read_text()))
+    page.write_text(between_marks.sub(lambda marks: marks[1] + text + marks[2], page.read_text()))
+
+
+def publish(runs: list[Run], blocks: dict[str, Block]) -> list[str]:
+    """Replaces each block of which all contestants have run, and keeps the others. Returns what it has left out."""
+    found: Medians = json.loads(PUBLISHED.read_text())
+    measured = medians([run for run in runs if not run["quick"]])
+    left_out = []
+    for name in dict.fromkeys(run["block"] for run in runs):
+        if measured.get(name, {}).keys() == set(blocks[name].contestants):
+            found[name] = measured[name]
+        else:
+            left_out.append(f"publishing {name}, which lacks a full run of some contestant")
+    found = {name: found[name] for name in blocks if name in found}
+    PUBLISHED.write_text(json.dumps(found, indent=1) + "\n")
+    fill_in(HERE / "README.md", tables(found, blocks))
+    fill_in(ROOT / "README.md", headlines(found))
     (ROOT / "docs/images/peers.svg").write_text(chart(found))
+    return left_out

@@ -29,10 +29,10 @@ def insert_into(table: str) -> Callable[[str, str], str]:
                          f"SELECT 'order', {a}::text, 'order.paid', {payload(a, n)}")
 
 
-def insert_for_debezium(a: str, n: str) -> str:
+def insert_with_id(target: str) -> Callable[[str, str], str]:
     """The id stands for a UUIDv7 that the application has made."""
-    made_id = f"lpad(to_hex({n}), 32, '0')::uuid"
-    return f"INSERT INTO outbox SELECT {made_id}, 'order', {a}::text, 'order.paid', {payload(a, n)}"
+    return lambda a, n: (f"INSERT INTO {target} "
+                         f"SELECT lpad(to_hex({n}), 32, '0')::uuid, 'order', {a}::text, 'order.paid', {payload(a, n)}")
 
 
 TABLES = {
@@ -40,7 +40,10 @@ TABLES = {
     "poller, one index": Table(POLLED, insert_into("outbox")),
     "debezium": Table("""CREATE TABLE outbox (id uuid PRIMARY KEY, aggregatetype varchar(255) NOT NULL,
         aggregateid varchar(255) NOT NULL, type varchar(255) NOT NULL, payload text);
-        CREATE PUBLICATION dbz FOR TABLE outbox""", insert_for_debezium),
+        CREATE PUBLICATION dbz FOR TABLE outbox""", insert_with_id("outbox")),
     "postrider": Table("SELECT", insert_into("outbox_events"), migrated=True),
     "postrider direct": Table("SELECT outbox_set_insert_mode('direct')", insert_into("outbox_events"), migrated=True),
+    "postrider direct, own id": Table(
+        "SELECT outbox_set_insert_mode('direct')",
+        insert_with_id("outbox_events (id, aggregate_type, aggregate_id, type, payload)"), migrated=True),
 }

@@ -1,0 +1,66 @@
+// Eight writers commit a business transaction with one event, through Postrider's client or with a plain INSERT.
+package main
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"math/rand"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"postrider"
+	"postrider/postriderpgx"
+
+	. "peers/tally"
+)
+
+const plainInsert = `INSERT INTO outbox (aggregate_type, aggregate_id, type, payload) VALUES ('order', $1, 'order.paid', $2)`
+
+var (
+	ctx       = context.Background()
+	db        = flag.String("db", "", "")
+	useClient = flag.Bool("client", false, "write through the client, and not into the poller's table")
+	seconds   = flag.Float64("seconds", 4, "")
+	pad       = strings.Repeat("x", 246)
+)
+
+func write(conn *pgx.Conn, end time.Time, written *atomic.Int64) {
+	client := postrider.NewClient(postriderpgx.New(conn))
+	for time.Now().Before(end) {
+		account := rand.Intn(10000)
+		id := strconv.Itoa(account)
+		payload := fmt.Sprintf(`{"a": %d, "n": %d, "t": %d, "pad": "%s"}`, account, written.Add(1), time.Now().UnixMilli(), pad)
+		tx := Must(conn.Begin(ctx))
+		Must(tx.Exec(ctx, `UPDATE accounts SET balance = balance + 1 WHERE id = $1`, account))
+		Must(tx.Exec(ctx, `INSERT INTO journal (account, amount) VALUES ($1, 1)`, account))
+		if *useClient {
+			Must(client.Emit(ctx, tx, postrider.NewEvent{Type: "order.paid", Payload: []byte(payload),
+				ContentType: "application/json", Aggregate: postrider.Aggregate{Type: "order", ID: id}}))
+		} else {
+			Must(tx.Exec(ctx, plainInsert, id, payload))
+		}
+		Check(tx.Commit(ctx))
+	}
+}
+
+func main() {
+	flag.Parse()
+	var conns []*pgx.Conn
+	for range 8 {
+		conns = append(conns, Must(pgx.Connect(ctx, *db)))
+	}
+	var written atomic.Int64
+	var writers sync.WaitGroup
+	start := time.Now()
+	for _, conn := range conns {
+		writers.Go(func() { write(conn, start.Add(time.Duration(*seconds*float64(time.Second))), &written) })
+	}
+	writers.Wait()
+	Print([]float64{float64(written.Load()), float64(written.Load()) / time.Since(start).Seconds()})
+}
