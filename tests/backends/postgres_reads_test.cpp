@@ -364,7 +364,7 @@ TEST_F(PostgresReads, Deliveries_cost_their_batch_on_tables_that_were_analysed_e
     relay.lease();
     EXPECT_THAT(relay.due().deliveries, IsEmpty());
     store_delivery(*store, relay, lone_event());
-    add(*store, std::vector(events, lone_event()));
+    add(*store, order_events("1", events));
     for (auto batch = relay.claim(); !batch.events.empty(); batch = relay.claim()) {
       auto request = relay.settle_request();
       for (const auto& event : batch.events)

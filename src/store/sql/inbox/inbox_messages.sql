@@ -5,21 +5,30 @@
 
 -- name: inbox_messages_line
 -- Whether this message is stored ('own'), and the first row of its line ('head'), in its queue and
--- among the rows without a queue. With IN for the two sources, PostgreSQL would read all rows of the
--- consumer while it has no statistics. Indexes: inbox_messages_identity, inbox_messages_line.
-SELECT 'own', m.id, m.version, m.available_at, m.received_at
-FROM {schema}{prefix}inbox_messages AS m
-WHERE m.consumer = :consumer
-  AND m.source = :source
-  AND m.message_id = :message_id
-  AND m.content_hash = :content_hash
+-- among the rows without a queue. BETWEEN and the order make PostgreSQL use the first index even
+-- without statistics; with `=` or IN it reads all rows of the consumer.
+-- Indexes: inbox_messages_identity, inbox_messages_line.
+SELECT 'own', o.id, o.version, o.available_at, o.received_at
+FROM (
+  SELECT m.id, m.version, m.available_at, m.received_at
+  FROM {schema}{prefix}inbox_messages AS m
+  WHERE m.consumer = :consumer
+    AND m.source = :source
+    AND m.message_id BETWEEN :message_id AND :message_id
+    AND m.content_hash = :content_hash
+  ORDER BY m.message_id
+  LIMIT 1) AS o
 UNION ALL
-SELECT 'own', m.id, m.version, m.available_at, m.received_at
-FROM {schema}{prefix}inbox_messages AS m
-WHERE m.consumer = :consumer
-  AND m.source = :queue_source
-  AND m.message_id = :message_id
-  AND m.content_hash = :content_hash
+SELECT 'own', o.id, o.version, o.available_at, o.received_at
+FROM (
+  SELECT m.id, m.version, m.available_at, m.received_at
+  FROM {schema}{prefix}inbox_messages AS m
+  WHERE m.consumer = :consumer
+    AND m.source = :queue_source
+    AND m.message_id BETWEEN :message_id AND :message_id
+    AND m.content_hash = :content_hash
+  ORDER BY m.message_id
+  LIMIT 1) AS o
 UNION ALL
 SELECT 'head', h.id, h.version, h.available_at, h.received_at
 FROM (
