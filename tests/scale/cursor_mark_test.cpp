@@ -82,7 +82,7 @@ TEST(CursorMark, Deleted_events_leave_their_ranges_so_that_a_number_may_be_used_
   EXPECT_EQ(site.covered(), "2 5 8 9");
 
   site.sql(
-      "TRUNCATE outbox_events, outbox_deliveries, outbox_job_failures; ALTER SEQUENCE "
+      "TRUNCATE outbox_events, outbox_deliveries CASCADE; ALTER SEQUENCE "
       "outbox_events_seq RESTART");
   site.forget_positions();
   site.relay_new_events(9);

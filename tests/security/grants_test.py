@@ -141,10 +141,11 @@ class OnPostgres(Grants, servers.Postgres):
 
 
 class OnMariadb(Grants, servers.Mariadb):
-    pass
+    ALSO_ALLOWED = {"jobs": {("outbox_events", "D"), ("outbox_keys", "D")}}
 
 
 class OnMysql(Grants, servers.Mysql):
     AGGREGATE_LOCK = {("outbox_aggregates", letter) for letter in "SIU"}
     FETCH_LOCK = {("postrider_schema", "U")}
-    ALSO_ALLOWED = {"relay": FETCH_LOCK, "saga": AGGREGATE_LOCK, "worker": FETCH_LOCK}
+    ALSO_ALLOWED = {"relay": FETCH_LOCK, "saga": AGGREGATE_LOCK, "worker": FETCH_LOCK,
+                    "jobs": FETCH_LOCK | OnMariadb.ALSO_ALLOWED["jobs"]}

@@ -70,7 +70,7 @@ TEST(JobRoute, Every_broken_rule_is_one_fault_that_names_what_is_wrong) {
       {"the name", [](auto& r) { r.name.clear(); }},
       {"events", [](auto& r) { r.events.clear(); }},
       {"the job ''", [](auto& r) { r.job->job.clear(); }},
-      {"the job", [](auto& r) { r.job->job.assign(65, 'a'); }},
+      {"the job", [](auto& r) { r.job->job.assign(256, 'a'); }},
       {"the job 'a b'", [](auto& r) { r.job->job = "a b"; }},
       {"the job 'a/b'", [](auto& r) { r.job->job = "a/b"; }},
       {"the queue ''", [](auto& r) { r.job->queue.clear(); }},
