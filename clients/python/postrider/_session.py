@@ -1,6 +1,7 @@
 """One connection to the `postrider` program, by the protocol of docs/reference/handler-protocol.md."""
 
 import asyncio
+import collections
 import contextlib
 import contextvars
 import json
@@ -41,6 +42,8 @@ class Session:
         self.output: list[str] = []
         self.writer: asyncio.WriteTransport | None = None
         self.threads = Threads()
+        self.thread_results: collections.deque[tuple[int, Frame]] = collections.deque()
+        self.loop_is_woken = False
         self.cancellations = StopRequests()
         self.missing: set[str] = set()
         self.ready = self.closed = False
@@ -113,9 +116,11 @@ class Session:
             return
 
         def call() -> None:
-            result = context.run(call_sync, handler, attempt)
-            with contextlib.suppress(RuntimeError):  # The loop is closed.
-                self.loop.call_soon_threadsafe(self.finish, attempt_id, result)
+            self.thread_results.append((attempt_id, context.run(call_sync, handler, attempt)))
+            if not self.loop_is_woken:
+                self.loop_is_woken = True
+                with contextlib.suppress(RuntimeError):  # The loop is closed.
+                    self.loop.call_soon_threadsafe(self.finish_threads)
 
         try:
             self.threads.submit(call, busy_threads)
@@ -130,6 +135,12 @@ class Session:
                         "The message type %r has no handler, so its messages are set aside as dead letters.", name)
         result = NO_JOB_HANDLER if run.get("job") else Fail("no_handler").result
         self.send({"type": "result", "id": run["id"], **result})
+
+    def finish_threads(self) -> None:
+        """Results share one system call that wakes the loop. The flag is cleared first, so that none is left behind."""
+        self.loop_is_woken = False
+        while self.thread_results:
+            self.finish(*self.thread_results.popleft())
 
     def finish_task(self, attempt_id: int) -> None:
         try:
