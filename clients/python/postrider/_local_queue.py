@@ -19,6 +19,8 @@ from ._statements import EVENT_COLUMNS, Due, Statements, Steps, event_of, text_o
 from ._worker import Handler, Worker
 
 MAX_SNOOZES = 1000
+DROPPED_RESULTS = {"result_not_json": "the result is not JSON, so it was dropped",
+                   "result_too_large": "the result exceeds 256 KiB, so it was dropped"}
 MILLISECOND = timedelta(milliseconds=1)
 
 time_shifts: list[Callable[[Statements, int], Steps[None]]] = []
@@ -226,7 +228,7 @@ def _payload_of(attempt: MadeUpAttempt[Any]) -> object:
 
 def _judge(row: Row, result: Frame, is_cancelled: bool) -> Verdict:
     if result["outcome"] == "done":
-        return Verdict("done", result.get("code", ""))
+        return Verdict("done", result.get("code", ""), DROPPED_RESULTS.get(result.get("code", ""), ""))
     if is_cancelled:
         return Verdict("cancelled", "cancelled")
     if result["outcome"] == "snooze" and row.snoozes >= MAX_SNOOZES:
