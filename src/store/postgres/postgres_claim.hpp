@@ -36,8 +36,8 @@ class HeadKeys {
 [[nodiscard]] Result<std::vector<OpenHead>> list_heads(PostgresConnection& connection,
                                                        const HeadKeys& keys, Deadline deadline);
 
-/// Asks whether any delivery blocks. While that question is slow (see postgres_dead_entries.hpp), it
-/// assumes so for a while, and `list_heads` reads only the keys of each batch.
+/// Asks whether any delivery blocks. While that question is slow (see postgres_dead_entries.hpp),
+/// it assumes so for a while, and `list_heads` reads only the keys of each batch.
 class HeadProbe {
  public:
   [[nodiscard]] Call call() const;

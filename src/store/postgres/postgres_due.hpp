@@ -17,9 +17,9 @@ namespace postrider::store::postgres {
 /// starts at the lowest event that had an open delivery in the previous call.
 ///
 /// Skipping a delivery could break its aggregate's order, so the position must be exact. In the
-/// partitions that a relay owns, only its own settles and `dead retry` add open deliveries. It hears
-/// of the former through `on_settle`, and sees the latter and every change of owner in the snapshot
-/// that it reads. Once a second it reads from the front in any case.
+/// partitions that a relay owns, only its own settles and `dead retry` add open deliveries. It
+/// hears of the former through `on_settle`, and sees the latter and every change of owner in the
+/// snapshot that it reads. Once a second it reads from the front in any case.
 class DueReader {
  public:
   [[nodiscard]] Result<DueBatch> read(PostgresConnection& connection, const DueRequest& request,

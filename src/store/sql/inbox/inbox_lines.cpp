@@ -22,9 +22,9 @@ bool is_parked_at(const Query& row, int column) {
                    row.time(column + 1).value_or(Timestamp()));
 }
 
-/// In a backlog, a scan starts at the oldest row that the previous one found, because an old snapshot
-/// keeps the index entries of all processed rows in front of it. A row can be committed behind that
-/// position, so scans return to the front at this interval.
+/// In a backlog, a scan starts at the oldest row that the previous one found, because an old
+/// snapshot keeps the index entries of all processed rows in front of it. A row can be committed
+/// behind that position, so scans return to the front at this interval.
 constexpr std::chrono::seconds scan_front_interval{1};
 
 std::string_view take_cursor_line(std::string_view& cursor) {
