@@ -123,7 +123,8 @@ export function* replaceJob(sql: Statements, given: NewJob): Steps<string> {
   const job = { ...given, serialKey, policy: { ...given.policy, serial_limit: given.policy.serial_limit ?? 1 } };
   const jobs = `${sql.tables}outbox_deliveries`;
   const isMysql = sql.dialect === "mysql";
-  if (isMysql) yield sql.lock(name);
+  // SQLite waits for its write lock only in a transaction that has not read yet.
+  yield isMysql ? sql.lock(name) : [`UPDATE ${jobs} SET unique_key = NULL WHERE 0`];
   for (let tries = 0; tries < MAX_REPLACE_TRIES; tries++) {
     // The subquery locks no gap, but it misses a job that is newer than the transaction's snapshot.
     const holder = !isMysql ? "job = ? AND unique_key = ?"
