@@ -280,6 +280,24 @@ TEST_P(JobOperationsConformance, JT_22_a_unique_job_is_accepted_again_once_the_f
   EXPECT_TRUE(value_of(try_enqueue(unique)).inserted);
 }
 
+TEST_P(JobOperationsConformance, A_job_replaces_a_waiting_one_and_runs_after_a_running_one) {
+  auto unique = request([](auto& request) { request.policy.unique_key = "invoice 4"; });
+  EXPECT_FALSE(value_of(try_enqueue(unique)).replaced);
+  const auto running = take_one();
+  unique.replace = true;
+  const auto second = value_of(try_enqueue(unique));
+  const auto third = value_of(try_enqueue(unique));
+
+  EXPECT_TRUE(second.replaced && third.replaced);
+  const auto detail = [&](const DeliveryId& id) { return *value_of(operations_->job(id, soon())); };
+  EXPECT_EQ(detail(second.delivery_id).delivery.status, DeliveryStatus::cancelled);
+  EXPECT_EQ(detail(second.delivery_id).delivery.failure_code, job_code::replaced);
+  EXPECT_NE(detail(third.delivery_id).serial_key, std::nullopt);
+  EXPECT_EQ(detail(running.job.delivery_id).serial_key, detail(third.delivery_id).serial_key);
+  record(running, DeliveryStatus::completed);
+  EXPECT_EQ(take_one().job.delivery_id, third.delivery_id);
+}
+
 TEST_P(JobOperationsConformance, A_unique_key_is_of_one_job_name) {
   const auto with_key = [](const std::string& job) {
     return request([&](auto& request) {

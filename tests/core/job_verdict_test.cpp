@@ -396,6 +396,36 @@ TEST(JobVerdict, F132_equal_results_have_equal_words_and_different_ones_have_not
       << "details are for people";
 }
 
+TEST(JobVerdict, A_job_completes_whether_or_not_its_result_can_be_stored) {
+  const std::string too_large(JobOutcome::max_result_bytes + 1, '1');
+  const std::pair<std::string, std::string> cases[] = {{"[1]", ""},
+                                                       {"", "result_not_json"},
+                                                       {std::string("1\0x", 3), "result_not_json"},
+                                                       {too_large, "result_too_large"}};
+  for (const auto& [json, code] : cases) {
+    const auto update = judge_job(with_two_delays(0), some_dispatch, JobOutcome::done_with(json));
+    EXPECT_EQ(update.status, Status::completed);
+    EXPECT_EQ(update.failure_code, code);
+    EXPECT_EQ(update.result_json, code.empty() ? json : "");
+  }
+}
+
+TEST(JobVerdict, Jitter_shortens_the_next_delay_by_at_most_its_percentage) {
+  const auto delay_with = [](const std::string& percent) {
+    Event event;
+    event.headers.emplace(retry_jitter_header, percent);
+    Task task;
+    task.job = with_two_delays(1);
+    task.dispatch_id = DispatchId(Uuid::parse("01890a5d-ac96-774b-bcce-b302099a8000").value());
+    task.event = std::make_shared<const Event>(event);
+    return with_jitter(task).retry_delays[1];
+  };
+  EXPECT_EQ(delay_with("50"), seconds(90));
+  EXPECT_EQ(delay_with("900"), seconds(60));
+  EXPECT_EQ(delay_with("-5"), seconds(120));
+  EXPECT_EQ(delay_with("much"), seconds(120));
+}
+
 TEST(JobVerdict, Words_that_no_database_takes_are_cleaned_and_cut) {
   JobOutcome outcome;
   outcome.kind = JobOutcome::Kind::fail;

@@ -67,6 +67,7 @@ class Api(Deployment):
                                   available_at)
                                 SELECT id, seq, id, 'other', 'pending', '[]', created_at FROM outbox_events
                                 WHERE seq = 1 RETURNING id""")[0]
+        self.cli("schedule", "set", "sync:17", "--cron", "@daily")
         api = self.start("serve")
         calls = [
             ("deliveries/{id}/retry", pending, {}, "delivery_retry"),
@@ -82,6 +83,7 @@ class Api(Deployment):
             ("replays/{id}/cancel", "1", {}, "replay_cancel"),
             ("replays/{id}/resume", "1", {"skip_failed": True}, "replay_resume"),
             ("jobs/{id}/reschedule", ids["jobs"], {"delay": "2h"}, "job_reschedule"),
+            ("jobs/{id}/result", ids["jobs"], {}, "result_view"),
             ("jobs/{id}/cancel", ids["jobs"], {}, "job_cancel"),
             ("jobs/enqueue", "", {"name": "ship", "queue": "parcels", "priority": -1}, "job_enqueue"),
             ("inbox/retry", "", {"ids": [1]}, "inbox_retry"),
@@ -93,6 +95,7 @@ class Api(Deployment):
             ("schedules/{name}/run", "leap", {}, "schedule_run"),
             ("schedules/{name}/pause", "leap", {}, "schedule_pause"),
             ("schedules/{name}/resume", "leap", {}, "schedule_resume"),
+            ("schedules/{name}/delete", "sync:17", {}, "schedule_delete"),
             ("schedules/{name}/forget", "old", {}, "schedule_forget"),
             ("events/emit", "", {"type": "a"}, "emit"),
             ("sagas/purge", "", {"older_than": "1d"}, "saga_purge"),
