@@ -80,12 +80,14 @@ TEST_F(AmqpFaults, EachFormatArrives) {
     EXPECT_EQ(AmqpSender(formatted).send(event), Outcome::confirmed());
   }
   const auto messages = RabbitmqSession(server_->ports().amqp).take_all(name_);
-  ASSERT_EQ(messages.size(), 4U);
+  ASSERT_EQ(messages.size(), 5U);
   EXPECT_THAT(messages[1].headers,
               ::testing::Contains(::testing::Pair("cloudEvents_id", id_of(*event))));
   EXPECT_EQ(messages[2].content_type, "application/cloudevents+json");
   EXPECT_THAT(messages[2].body, ::testing::HasSubstr(R"("data_base64":"cGF5bG9hZCA0Mg==")"));
   EXPECT_THAT(messages[3].headers, ::testing::ElementsAre(::testing::Pair("id", id_of(*event))));
+  EXPECT_THAT(messages[4].headers, ::testing::IsEmpty());
+  EXPECT_EQ(messages[4].message_id, id_of(*event));
 }
 
 TEST_F(AmqpFaults, AMessageArrivesWithEverythingThatBelongsToIt) {

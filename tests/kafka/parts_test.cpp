@@ -1,6 +1,8 @@
 // What needs no cluster: the error table, the options, and the page that describes them.
 
+#include <algorithm>
 #include <fstream>
+#include <set>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -11,6 +13,7 @@
 
 #include "broker/kafka/kafka_errors.hpp"
 #include "publisher/kafka/kafka_outcome.hpp"
+#include "publisher/kafka/kafka_producer.hpp"
 
 namespace postrider::kafka {
 namespace {
@@ -26,6 +29,32 @@ KafkaOptions options_of(std::string url = "kafka://broker") {
   KafkaOptions options;
   options.cluster.url = std::move(url);
   return options;
+}
+
+TEST(KafkaParts, Many_messages_are_grouped_by_partition_and_each_key_keeps_its_order) {
+  std::vector<Message> messages(600);
+  for (std::size_t n = 0; n < messages.size(); ++n) {
+    auto event = std::make_shared<Event>();
+    if (n % 50 != 0) event->aggregate = Aggregate{"order", std::to_string(n % 50)};
+    messages[n].event = event;
+  }
+  const auto place_of = [&](const Message* message) {
+    const auto& aggregate = message->event->aggregate;
+    if (!aggregate) return std::pair(0, message);
+    const auto key = aggregate_key(*aggregate);
+    return std::pair(
+        rd_kafka_msg_partitioner_murmur2(nullptr, key.data(), key.size(), 6, nullptr, nullptr),
+        message);
+  };
+
+  const auto grouped = grouped_by_partition(messages, MessageFormat::plain, 6);
+
+  EXPECT_THAT(std::set(grouped.begin(), grouped.end()), SizeIs(messages.size()));
+  EXPECT_TRUE(std::ranges::is_sorted(grouped, {}, place_of));
+  EXPECT_EQ(place_of(grouped.back()).first, 5);
+  const auto few = grouped_by_partition(std::span(messages).first(20), MessageFormat::plain, 6);
+  EXPECT_THAT(few, SizeIs(20));
+  EXPECT_TRUE(std::ranges::is_sorted(few));
 }
 
 TEST(KafkaParts, Each_error_code_has_its_outcome) {

@@ -102,6 +102,23 @@ TEST(Envelope, DebeziumHasTheIdAsItsOnlyHeaderAndTheAggregateIdAsKey) {
   EXPECT_EQ(partition_key(Event{}, MessageFormat::plain), std::nullopt);
 }
 
+TEST(Envelope, LeanHasTheIdAndTheTypeAndAnyContentTypeButJson) {
+  const FormatOptions lean{MessageFormat::lean};
+  auto event = order_placed();
+  event.aggregate_version = 3;
+  event.headers = {{"postrider-seq", "1"}, {"postrider-id", "forged"}, {"content-type", "a/b"}};
+  Headers expected{{"postrider-id", id}, {"postrider-type", "order.placed"}};
+  EXPECT_EQ(wrap(event, lean, kafka_binding).headers, expected);
+  EXPECT_EQ(partition_key(event, lean.kind), "order/7");
+
+  event.content_type = expected["content-type"] = "application/avro";
+  EXPECT_EQ(wrap(event, lean, kafka_binding).headers, expected);
+
+  const auto with_own_fields = wrap(order_placed(), lean, amqp_binding);
+  EXPECT_EQ(with_own_fields.headers, Headers());
+  EXPECT_EQ(with_own_fields.content_type, "application/json");
+}
+
 TEST(Envelope, TheTraceContextIsUnchangedInEveryFormat) {
   auto event = order_placed();
   event.headers = {{"traceparent", "not even valid"}, {"tracestate", "a=1, b=2"}};

@@ -28,7 +28,7 @@ struct KafkaOptions {
   int pin_partitions = 0;
   /// A message for a topic that does not exist is `rejected` instead of `refused`.
   bool fail_unknown_topic = false;
-  std::size_t window = 1000;  ///< librdkafka holds a copy of each message in flight
+  std::size_t window = 1000;  ///< messages in flight at once
   /// An event whose payload is null or empty becomes a record with a null value, which deletes its
   /// key from a compacted topic. Otherwise the value is empty.
   bool tombstones = false;

@@ -12,6 +12,7 @@ namespace {
 constexpr std::size_t most_source_bytes = 255;
 constexpr std::string_view id_header = "postrider-id";
 constexpr std::string_view type_header = "postrider-type";
+constexpr std::string_view usual_content_type = "application/json";
 
 bool is_visible_ascii(char c) {
   return c > ' ' && c < '\x7f';
@@ -51,11 +52,13 @@ void give_position(const Event& event, const HeaderSink& sink) {
   }
 }
 
-void give_identity(const Event& event, const Envelope& envelope, const Binding& binding,
+void give_identity(const Event& event, const Envelope& envelope, const Binding& binding, bool lean,
                    const HeaderSink& sink) {
   sink(id_header, event.id.value().to_string());
   sink(type_header, event.type);
-  if (!envelope.content_type.empty()) sink(binding.content_type_header, envelope.content_type);
+  if (envelope.content_type.empty() || (lean && envelope.content_type == usual_content_type))
+    return;
+  sink(binding.content_type_header, envelope.content_type);
 }
 
 void give_debezium_headers(const Event& event, const HeaderSink& sink) {
@@ -81,8 +84,9 @@ Envelope wrap_body(const Event& event, const FormatOptions& format, const Bindin
 void for_each_header(const Event& event, const Envelope& envelope, MessageFormat format,
                      const Binding& binding, const HeaderSink& sink) {
   if (format == MessageFormat::debezium) return give_debezium_headers(event, sink);
-  if (!binding.content_type_header.empty()) give_identity(event, envelope, binding, sink);
-  give_position(event, sink);
+  const bool lean = format == MessageFormat::lean;
+  if (!binding.content_type_header.empty()) give_identity(event, envelope, binding, lean, sink);
+  if (!lean) give_position(event, sink);
   for (const auto& [name, value] : event.headers)
     if (!is_set_by_us(name, envelope, binding)) sink(name, value);
 }

@@ -19,6 +19,8 @@ constexpr std::size_t most_record_bytes = 100'000'000;
 /// Below a topic's default limit: a larger record travels alone, so a broker that refuses it for
 /// its size refuses no other. With 64 KiB a window needs several round trips and the rate halves.
 constexpr std::size_t batch_bytes = 512U << 10U;
+/// Fewer records are queued within `linger.ms` in any order.
+constexpr std::size_t least_grouped = 256;
 /// librdkafka's timer has a resolution of a second. Ours decides; its own frees the record.
 constexpr milliseconds timeout_margin{1000};
 
@@ -56,6 +58,22 @@ Properties producer_properties(milliseconds timeout) {
       // Long enough for a topic that is created on first use, well below the default timeout.
       {"topic.metadata.propagation.max.ms", "5000"},
   };
+}
+
+std::vector<const Message*> grouped_by_partition(std::span<const Message> messages,
+                                                 MessageFormat format, std::int32_t partitions) {
+  const auto count = static_cast<std::size_t>(partitions);
+  const bool pays = count > 1 && messages.size() >= std::max(least_grouped, 2 * count);
+  std::vector<std::vector<const Message*>> groups(pays ? count : 1);
+  for (const auto& message : messages) {
+    const auto key = pays ? publisher::partition_key(*message.event, format) : std::nullopt;
+    const auto partition = key ? pinned_partition(nullptr, *key, partitions) : 0;
+    groups[static_cast<std::size_t>(partition)].push_back(&message);
+  }
+  auto grouped = std::move(groups.front());
+  for (const auto& group : std::span(groups).subspan(1))
+    grouped.insert(grouped.end(), group.begin(), group.end());
+  return grouped;
 }
 
 Producer::Producer(Client client, const KafkaOptions& options)
@@ -135,6 +153,7 @@ void Producer::take_reports(rd_kafka_event_t* batch, Outcomes& outcomes) {
     outcomes.push_back({flight->attempt, judge(report, options_.fail_unknown_topic)});
     flights_.erase(tag);
     ++reports_;
+    partitions_ = std::max(partitions_, record->partition + 1);
   }
 }
 

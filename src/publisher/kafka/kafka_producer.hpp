@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,15 @@ using Outcomes = std::vector<MessageOutcome>;
 
 /// For a client whose messages may stay unanswered for `timeout`.
 [[nodiscard]] Properties producer_properties(milliseconds timeout);
+
+/// Returns `messages` with those of each partition together, and those of one key in their order.
+///
+/// librdkafka sends a request for each partition that has had a record for `linger.ms`. Queuing
+/// thousands of records takes several times as long, so in their own order they would leave in many
+/// small requests. A wrong number of `partitions` only makes the requests smaller.
+[[nodiscard]] std::vector<const Message*> grouped_by_partition(std::span<const Message> messages,
+                                                               MessageFormat format,
+                                                               std::int32_t partitions);
 
 /// Ownership: `options` must outlive it. Thread safety: one thread at a time. No call waits.
 class Producer {
@@ -45,6 +55,8 @@ class Producer {
   [[nodiscard]] Result<std::string> describe_topic(const std::string& topic,
                                                    Deadline deadline) const;
 
+  /// Over how many partitions keys are spread, as far as the reports have shown.
+  [[nodiscard]] std::int32_t partitions() const noexcept { return partitions_; }
   /// Why it has to be replaced now.
   [[nodiscard]] std::optional<Error> failure() const;
   [[nodiscard]] bool idle() const noexcept { return flights_.empty(); }
@@ -71,6 +83,7 @@ class Producer {
   IdTable<std::uintptr_t, Flight> flights_;
   std::uintptr_t last_tag_ = 0;
   std::uint64_t reports_ = 0;
+  std::int32_t partitions_ = 1;
   Instant next_expiry_ = Instant::max();
   bool silent_ = false;
 };

@@ -45,7 +45,9 @@ class KafkaPublisher final : public Publisher {
     if (!producer_) {
       if (auto up = connect(messages.front().timeout, deadline); !up) return up;
     }
-    for (const auto& message : messages) {
+    for (const auto* next :
+         grouped_by_partition(messages, options_.format.kind, producer_->partitions())) {
+      const auto& message = *next;
       if (!message.followers.empty() && batching_ && runs_.send(message, deadline)) continue;
       if (const auto topic = admit(*message.event)) {
         producer_->send(message, *topic, outcomes_);
