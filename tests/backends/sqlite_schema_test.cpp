@@ -380,6 +380,7 @@ TEST(SqliteSchema, Statements_use_the_indexes_that_they_name) {
       {"events_claim", {"outbox_events_unrouted (seq>?)", "outbox_deliveries_held"}},
       {"events_held", {"outbox_deliveries_held", "INTEGER PRIMARY KEY"}},
       {"events_set_routed", {"INTEGER PRIMARY KEY"}},
+      {"events_unrouted_ids", {"INTEGER PRIMARY KEY"}},
       {"deliveries_pending", {"COVERING INDEX outbox_deliveries_pending"}},
       {"deliveries_overdue", {"outbox_deliveries_dispatched"}},
       {"deliveries_next_deadline", {"outbox_deliveries_dispatched"}},

@@ -1,8 +1,10 @@
 #include "store/sqlite/sqlite_settle.hpp"
 
 #include <algorithm>
+#include <span>
 #include <unordered_set>
 #include <utility>
+#include <vector>
 
 #include "store/sql/outbox/settling.hpp"
 #include "store/sql/rows.hpp"
@@ -12,6 +14,26 @@ namespace postrider::store::sqlite {
 namespace {
 
 namespace statements = sql::store_sqlite;
+
+/// Events with consecutive numbers.
+using Run = std::span<const RoutedEvent>;
+
+template <class Visit>
+Result<void> for_each_run(std::span<const RoutedEvent> sorted, const Visit& visit) {
+  while (!sorted.empty()) {
+    std::size_t length = 1;
+    while (length < sorted.size() &&
+           sorted[length].seq.value() - 1 == sorted[length - 1].seq.value())
+      ++length;
+    if (auto done = visit(sorted.first(length)); !done) return done;
+    sorted = sorted.subspan(length);
+  }
+  return {};
+}
+
+Query& bind_run(Query& query, Run run) {
+  return query.bind(":first", run.front().seq.value()).bind(":last", run.back().seq.value());
+}
 
 class Settling {
  public:
@@ -46,18 +68,38 @@ class Settling {
     return rows.result();
   }
 
+  /// A statement for each run of numbers costs far less than one for each event.
   Result<void> set_routed() {
-    for (const auto& routed : request_.routed) {
-      auto marking = connection_.query(statements::events_set_routed);
-      marking.bind(":seq", routed.seq.value()).bind(":now", now_);
-      if (routed.id != EventId()) marking.bind(":id", id_text(routed.id.value()));
-      if (auto done = marking.run(); !done) return done;
-      if (connection_.changes() == 0) {
-        result_.stale_events.push_back(routed.seq);
-        stale_.insert(routed.seq.value());
+    auto routed = request_.routed;
+    std::ranges::stable_sort(routed, {}, &RoutedEvent::seq);
+    return for_each_run(routed, [&](Run run) -> Result<void> {
+      const auto unrouted = unrouted_of(run);
+      if (!unrouted) return unrouted.error();
+      return for_each_run(*unrouted, [&](Run part) {
+        auto marking = connection_.query(statements::events_set_routed);
+        return bind_run(marking, part).bind(":now", now_).run();
+      });
+    });
+  }
+
+  /// The others are stale: somebody else was first, or the number now belongs to another event.
+  Result<std::vector<RoutedEvent>> unrouted_of(Run run) {
+    std::vector<RoutedEvent> unrouted;
+    unrouted.reserve(run.size());
+    auto rows = connection_.query(statements::events_unrouted_ids);
+    bool has_row = bind_run(rows, run).next();
+    for (const auto& event : run) {
+      const bool found = has_row && rows.integer(0) == event.seq.value();
+      if (found && (event.id == EventId() || rows.text(1) == id_text(event.id.value()))) {
+        unrouted.push_back(event);
+      } else {
+        result_.stale_events.push_back(event.seq);
+        stale_.insert(event.seq.value());
       }
+      if (found) has_row = rows.next();
     }
-    return {};
+    if (auto read = rows.result(); !read) return read.error();
+    return unrouted;
   }
 
   Result<void> store_deliveries() {

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include <postrider/store/sqlite.hpp>
@@ -86,7 +85,7 @@ class SqliteStore final : public Store {
   Result<void> read_events(const ClaimRequest& request, std::int64_t after, Timestamp now,
                            ClaimedBatch& batch);
   Result<HeldBatch> read_held(const HeldRequest& request);
-  Result<std::vector<OpenHead>> open_heads(const std::set<std::string>& keys);
+  Result<std::vector<OpenHead>> open_heads(const HeadKeys& keys);
 
   SqliteConnection connection_;
   OutboxIds ids_;
@@ -167,7 +166,7 @@ Result<ClaimedBatch> SqliteStore::read_claim(const ClaimRequest& request) {
   HeadKeys keys;
   for (const auto& claimed : batch.events)
     keys.add(*claimed.event);
-  auto heads = open_heads(keys.keys());
+  auto heads = open_heads(keys);
   if (!heads) return heads.error();
   batch.open_heads = std::move(heads).value();
   return batch;
@@ -207,20 +206,20 @@ Result<HeldBatch> SqliteStore::read_held(const HeldRequest& request) {
     batch.events.push_back(as_held(std::move(claimed), rows, event_column_count));
   }
   if (auto read = rows.result(); !read) return read.error();
-  auto heads = open_heads(keys.keys());
+  auto heads = open_heads(keys);
   if (!heads) return heads.error();
   batch.open_heads = std::move(heads).value();
   return batch;
 }
 
 /// Cost: one probe per key and route that has anything open, which is mostly none.
-Result<std::vector<OpenHead>> SqliteStore::open_heads(const std::set<std::string>& keys) {
+Result<std::vector<OpenHead>> SqliteStore::open_heads(const HeadKeys& keys) {
   auto blocking = connection_.query(statements::heads_routes);
   const auto routes = texts_of(blocking);
   if (!routes) return routes.error();
   std::vector<OpenHead> heads;
   for (const auto& route : *routes) {
-    for (const auto& key : keys) {
+    for (const auto& key : keys.keys()) {
       auto head = connection_.query(statements::heads_next);
       head.bind(":route", route).bind(":ordering_key", key).bind(":after", std::int64_t{0});
       if (head.next()) heads.push_back({route, key});

@@ -7,6 +7,8 @@
 #include <set>
 #include <span>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include <postrider/store.hpp>
 
@@ -14,16 +16,22 @@
 
 namespace postrider::store {
 
-/// The ordering keys whose open heads a batch needs to know.
+/// The ordering keys whose open heads a batch needs to know. They are made on demand, as mostly
+/// no head is open. Ownership: the events must outlive this object.
 class HeadKeys {
  public:
   void add(const Event& event) {
-    if (event.aggregate) keys_.insert(aggregate_key(*event.aggregate));
+    if (event.aggregate) added_.push_back(&*event.aggregate);
   }
-  [[nodiscard]] const std::set<std::string>& keys() const noexcept { return keys_; }
+  [[nodiscard]] const std::set<std::string>& keys() const {
+    for (const auto* aggregate : std::exchange(added_, {}))
+      keys_.insert(aggregate_key(*aggregate));
+    return keys_;
+  }
 
  private:
-  std::set<std::string> keys_ = {std::string(global_ordering_key)};
+  mutable std::vector<const Aggregate*> added_;
+  mutable std::set<std::string> keys_ = {std::string(global_ordering_key)};
 };
 
 /// Releases the leases in the order of their partitions.

@@ -45,11 +45,17 @@ LIMIT :limit;
 SELECT coalesce(max(seq), 0)
 FROM {prefix}outbox_events;
 
+-- name: events_unrouted_ids
+-- The events of a run of numbers that nobody has marked yet. Primary key.
+-- Only here: PostgreSQL tells by RETURNING, and MariaDB has to lock them.
+SELECT seq, id
+FROM {prefix}outbox_events NOT INDEXED
+WHERE seq BETWEEN :first AND :last
+  AND routed_at IS NULL
+ORDER BY seq;
+
 -- name: events_set_routed
--- Marks one event, once: no row changes when somebody else was first, or when the number now belongs
--- to another event. Primary key.
-UPDATE {prefix}outbox_events
+-- Marks a run of events that events_unrouted_ids has found in this transaction. Primary key.
+UPDATE {prefix}outbox_events NOT INDEXED
 SET routed_at = :now
-WHERE seq = :seq
-  AND (:id IS NULL OR id = :id)
-  AND routed_at IS NULL;
+WHERE seq BETWEEN :first AND :last;
