@@ -22,6 +22,16 @@ constexpr const char* insert_order_1 =
     "INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) "
     "VALUES ('order', '1', 'order.placed', '{}')";
 
+/// As the clients write it.
+constexpr const char* lock_and_insert_order_1 =
+    "INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) "
+    "SELECT 'order', '1', 'order.placed', '{}' FROM outbox_lock_aggregate(hashtext('order/1'))";
+
+constexpr const char* lock_another_and_insert_order_1 =
+    "INSERT INTO outbox_events (aggregate_type, aggregate_id, type, payload) "
+    "SELECT 'order', '1', 'order.placed', '{}' "
+    "FROM outbox_lock_aggregate(hashtext('other/' || pg_backend_pid()))";
+
 class PostgresTrigger : public ::testing::Test {
  protected:
   void SetUp() override {
@@ -186,6 +196,53 @@ TEST_F(PostgresTrigger, W4_a_writer_that_does_not_wait_for_the_disk_waits_for_th
   session_->run(insert_order_1);
   EXPECT_EQ(session_->run("SHOW synchronous_commit"), "remote_apply");
   session_->run("ROLLBACK");
+}
+
+TEST_F(PostgresTrigger, G2_concurrent_writers_of_every_kind_commit_in_the_order_of_their_numbers) {
+  NEEDS_DATABASE();
+  session_->run("CREATE TABLE seen (seq bigint, predecessors bigint)");
+  const auto write = [&](const char* insert) {
+    const auto writer = database_->open_session();
+    for (int turn = 0; turn < 25; ++turn) {
+      writer->run("BEGIN");
+      const auto seq = writer->run(std::string(insert) + " RETURNING seq");
+      writer->run("INSERT INTO seen SELECT " + seq + ", count(*) - 1 FROM outbox_events");
+      writer->run("COMMIT");
+    }
+  };
+  const auto write_at_once = [&](std::initializer_list<const char*> inserts) {
+    std::vector<std::jthread> writers;
+    for (const auto* insert : inserts)
+      writers.emplace_back(write, insert);
+  };
+  write_at_once({insert_order_1, lock_and_insert_order_1, lock_and_insert_order_1,
+                 lock_and_insert_order_1, lock_another_and_insert_order_1});
+  session_->run("SELECT outbox_set_insert_mode('direct')");
+  write_at_once({lock_and_insert_order_1, lock_and_insert_order_1, lock_and_insert_order_1});
+
+  // Each writer saw all lower numbers committed, and no higher one.
+  EXPECT_EQ(session_->run("SELECT count(*) FROM seen WHERE predecessors = seq - 1"), "200");
+  EXPECT_EQ(session_->run("SELECT string_agg(DISTINCT slot::text, ' ') FROM outbox_events"),
+            std::to_string(slot_of(Aggregate{"order", "1"})));
+}
+
+TEST_F(PostgresTrigger, An_event_of_a_client_is_durable_and_wakes_a_relay_in_both_modes) {
+  NEEDS_DATABASE();
+  const auto relay = database_->open_session();
+  for (const std::string mode : {"trigger", "direct"}) {
+    session_->run("SELECT outbox_set_insert_mode('" + mode + "')");
+    session_->run("BEGIN; SET LOCAL synchronous_commit = off");
+    session_->run(lock_and_insert_order_1);
+    EXPECT_EQ(session_->run("SHOW synchronous_commit"), "local") << mode;
+    session_->run("COMMIT");
+
+    // A transaction that has notified cannot be prepared.
+    relay->run("SELECT pg_advisory_lock(1349743998, 'outbox_events'::regclass::integer)");
+    session_->run("BEGIN");
+    session_->run(lock_and_insert_order_1);
+    EXPECT_EQ(session_->refusal("PREPARE TRANSACTION 'notified'"), "0A000") << mode;
+    relay->run("SELECT pg_advisory_unlock_all()");
+  }
 }
 
 TEST_F(PostgresTrigger, A_hundred_thousand_aggregates_in_one_transaction_harm_nobody) {
