@@ -38,10 +38,14 @@ class Client(NodeTest):
     def test_run_jobs(self):
         self.passes("run_jobs_test.mjs")
 
+    def test_sagas(self):
+        self.passes("sagas_test.mjs", POSTRIDER="/missing/postrider")
+
     @unittest.skipUnless(DIALECT == "sqlite", "it has a database in memory")
     def test_typed_jobs_and_middleware(self):
         self.passes("handlers_test.mjs", POSTRIDER="/missing/postrider")
         self.passes("how_to.test.mjs", POSTRIDER="/missing/postrider")
+        self.passes("shop_saga.test.mjs", POSTRIDER="/missing/postrider")
 
     @unittest.skipIf(DIALECT == "sqlite", "there Drizzle needs no adapter")
     def test_drizzle(self):

@@ -26,7 +26,7 @@ if(TARGET postrider_store_mariadb)
   list(APPEND stores mysql mariadb)
 endif()
 
-set(languages python)
+set(languages python typescript)
 foreach(language IN LISTS languages)
   foreach(store IN LISTS stores)
     code_saga_test(${language}.${store} ${language} ${store} "" steps_test faults_test.LostAnswers)
@@ -52,5 +52,12 @@ foreach(pair IN ITEMS postgres:psycopg_async postgres:asyncpg postgres:sqlalchem
   if(store IN_LIST stores)
     code_saga_test(python.${store}.${driver} python ${store} ${driver} steps_test
                    faults_test.LostAnswers)
+  endif()
+endforeach()
+
+# The adapters of TypeScript. tests/clients runs a saga on each of the others.
+foreach(store IN ITEMS postgres mysql)
+  if(store IN_LIST stores)
+    code_saga_test(typescript.${store}.drizzle typescript ${store} drizzle steps_test faults_test.LostAnswers)
   endif()
 endforeach()

@@ -29,12 +29,13 @@ from harness import BUILD, PATIENCE, SOURCE, eventually  # noqa: E402
 LANGUAGE, KIND = os.environ["CLIENT_LANGUAGE"], os.environ["CLIENT_STORE"]
 DIALECT = "mysql" if KIND == "mariadb" else KIND
 WORK = BUILD / "tests/clients/work"
-ACTOR = {"python": [sys.executable, "-B", HERE / "python/actor.py"], "typescript": ["node", WORK / "saga_actor.mjs"],
-         "go": [WORK / "saga_actor"]}[LANGUAGE]
-DRIVER = os.environ.get("CLIENT_DRIVER") or {
+ACTORS = {"python": [sys.executable, "-B", HERE / "python/actor.py"], "typescript": ["node", WORK / "saga_actor.mjs"],
+          "go": [WORK / "saga_actor"]}
+DRIVERS = {
     "python": {"postgres": "psycopg", "mysql": "pymysql", "sqlite": "sqlite3"},
     "typescript": {"postgres": "pg", "mysql": "mysql2", "sqlite": "better_sqlite3"},
-    "go": {"postgres": "pgx", "mysql": "sql", "sqlite": "sql"}}[LANGUAGE][DIALECT]
+    "go": {"postgres": "pgx", "mysql": "sql", "sqlite": "sql"}}
+DRIVER = os.environ.get("CLIENT_DRIVER") or DRIVERS[LANGUAGE][DIALECT]
 SCHEMA, PREFIX = {"postgres": ("box", "app_"), "mariadb": ("", "app_")}.get(KIND, ("", ""))
 NAMES = [f"--{option}={name}" for option, name in (("schema", SCHEMA), ("prefix", PREFIX)) if name]
 NOW = {"postgres": "clock_timestamp()", "mysql": "utc_timestamp(6)",
@@ -123,14 +124,15 @@ class Database:
         assert done.returncode in codes, (done.returncode, done.stdout + done.stderr)
         return done.stdout
 
-    def actor(self, mode, variables, **options):
+    def actor(self, mode, variables, language=LANGUAGE, **options):
         environment = os.environ | {
             "ACTOR_STORE": self.url, "ACTOR_SCHEMA": SCHEMA, "ACTOR_PREFIX": PREFIX, "ACTOR_QUEUE": "",
             "ACTOR_VERSION": "1", "ACTOR_PORT": str(director.server_address[1]), "POSTRIDER_WORKER_POLL": "30ms",
             "POSTRIDER_RELAY_SLEEP": "50ms", "POSTRIDER": str(BUILD / "bin/postrider"),
             "PYTHONPATH": str(SOURCE / "clients/python")}
-        return subprocess.Popen([*ACTOR, mode, DRIVER], cwd=self.folder, env=environment | variables, text=True,
-                                encoding="utf-8", **options)
+        driver = DRIVER if language == LANGUAGE else DRIVERS[language][DIALECT]
+        return subprocess.Popen([*ACTORS[language], mode, driver], cwd=self.folder, env=environment | variables,
+                                text=True, encoding="utf-8", **options)
 
     def request(self, **request):
         print(json.dumps(request), file=self.requests.stdin, flush=True)

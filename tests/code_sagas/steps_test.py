@@ -1,6 +1,7 @@
 """Steps, their undos, waits, participants and children, with a worker that stays up."""
 
 import json
+import subprocess
 
 from stage import BUG, HOUR, LONG_AGO, PIVOT, Case, call, derive, eventually, refuse, sleep, step, transaction, wait
 
@@ -235,6 +236,20 @@ class Waits(Case):
         eventually(lambda: not self.db.sql("SELECT 1 FROM @outbox_deliveries WHERE job = 'saga.flow'"
                                            " AND queue = 'default' AND status IN ('pending', 'dispatched')"))
         self.assertEqual((flow.row["wait"]["step"], flow.row["next_timer_at"]), ("two", None))
+
+
+class Languages(Case):
+    def test_python_signals_a_saga_that_this_client_has_started(self):
+        flow = self.flow(wait("first", "vote"), wait("second", "vote"), key="'é😀' 17").start()
+        flow.waits_at("first")
+        vote = {"op": "signal", "saga": "flow", "key": flow.key, "name": "vote", "value": AWKWARD,
+                "idempotency_key": "é"}
+        python = self.db.actor("requests", {}, "python", stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.assertEqual(json.loads(python.communicate(json.dumps(vote))[0]), {"result": None})
+        flow.waits_at("second")
+        flow.signal("vote", "repeated", idempotency_key="é")
+        flow.signal("vote", 2)
+        self.assertEqual(flow.ends("completed"), [["vote", AWKWARD], ["vote", 2]])
 
 
 class Cancellation(Case):

@@ -18,9 +18,12 @@ import type { Exactly, Job } from "./jobs.js";
 import { checkFunction, checkOptions, checkOptionsLeniently, numberIn } from "./options.js";
 import { type Names, start } from "./program.js";
 import { finished } from "./results.js";
+import { Journal } from "./sagas/journal.js";
+import { cancelSaga, type SendOptions, sendSignal, type SignalOptions, startSaga } from "./sagas/senders.js";
+import { type AnySaga, idOf, type SagaDefinition, type SagaInfo, type SagaKey, type Stored } from "./sagas/values.js";
 import { deleteSchedule, newSchedule, type ScheduleOptions, setSchedule } from "./schedules.js";
 import { Statements } from "./statements.js";
-import { drive, type Flow, type Steps } from "./steps.js";
+import { type Dialect, drive, type Flow, type Steps } from "./steps.js";
 import { type Database, Transactions } from "./transactions.js";
 import type { Attempt, Handler } from "./worker.js";
 import {
@@ -210,6 +213,36 @@ export class Client {
     return this.run(tx, (sql) => deleteSchedule(sql, name));
   }
 
+  /** Starts a saga when the transaction commits, and returns its id. A second start with the key does nothing. */
+  startSaga<Tx extends Transaction, Input>(
+    tx: Tx, saga: SagaDefinition<Input>, key: SagaKey, input: Exactly<Input>, options?: SendOptions): Result<Tx, string>;
+  startSaga<Tx extends Transaction>(tx: Tx, saga: SagaDefinition<void>, key: SagaKey): Result<Tx, string>;
+  startSaga<Tx extends Transaction>(
+    tx: Tx, name: string, key: SagaKey, input?: unknown, options?: SendOptions): Result<Tx, string>;
+  startSaga<Tx extends Transaction>(tx: Tx, saga: AnySaga, key: SagaKey, input?: unknown, options: SendOptions = {}) {
+    return this.run(tx, ({ dialect }) => startSaga(this.journal(dialect), saga, key, input, options));
+  }
+
+  /** Sends a signal when the transaction commits. It is kept until a wait takes it, even before the start. */
+  signal<Tx extends Transaction>(
+    tx: Tx, saga: AnySaga, key: SagaKey, name: string, value: unknown = true, options: SignalOptions = {},
+  ): Result<Tx, void> {
+    return this.run(tx, ({ dialect }) => sendSignal(this.journal(dialect), saga, key, name, value, options));
+  }
+
+  /** Asks a saga to undo its steps. That has no effect once it has passed its pivot or has finished. */
+  cancelSaga<Tx extends Transaction>(tx: Tx, saga: AnySaga, key: SagaKey, options: SendOptions = {}): Result<Tx, void> {
+    return this.run(tx, ({ dialect }) => cancelSaga(this.journal(dialect), saga, key, options));
+  }
+
+  /** Returns undefined for a saga that has not started or is purged. It needs no transaction, and also takes a pool. */
+  getSaga<Db extends Transaction, Output>(
+    db: Db, saga: SagaDefinition<never, Output>, key: SagaKey): Result<Db, SagaInfo<Stored<Output>> | undefined>;
+  getSaga<Db extends Transaction>(db: Db, name: string, key: SagaKey): Result<Db, SagaInfo | undefined>;
+  getSaga<Db extends Transaction>(db: Db, saga: AnySaga, key: SagaKey): unknown {
+    return this.runAnywhere(db, ({ dialect }) => this.journal(dialect).info(idOf(saga, key)));
+  }
+
   /** Writes the event's receipt to the inbox. Returns false for a duplicate, which you should skip. */
   claim<Tx extends Transaction>(tx: Tx, event: Event, consumer: string, source = "default") {
     return this.run(tx, (sql) => sql.claim([consumer, source, event.id, contentHash(event, false)]));
@@ -250,6 +283,16 @@ export class Client {
   /** @internal */
   get names(): Names {
     return this.#options;
+  }
+
+  /** @internal */
+  get transactions(): Transactions {
+    return this.#transactions;
+  }
+
+  /** @internal */
+  journal(dialect: Dialect): Journal {
+    return new Journal(new Statements(dialect, this.#tables), (event) => this.#addTrace(event));
   }
 
   /** @internal */
@@ -329,3 +372,6 @@ export class Client {
 }
 
 const within = (value: number, low: number, high: number) => Number.isInteger(value) && value >= low && value <= high;
+
+/** The client behind the package's functions. */
+export const defaultClient = new Client();

@@ -3,7 +3,7 @@
 import { NoTransaction, SchemaOutdated } from "./errors.js";
 
 const SCHEMA_STEPS = { postrider_enqueue_jobs: 17, postrider_emit_events: 17, outbox_job_: 17, postrider_enqueue: 13,
-  saga_barrier: 7, outbox_deliveries: 4, inbox_receipts: 3, outbox_keys: 2, outbox_: 1 };
+  saga_barrier: 7, saga_instances: 7, outbox_deliveries: 4, inbox_receipts: 3, outbox_keys: 2, outbox_: 1 };
 const MISSING_OBJECT =
   /^(42P01|42703|42883|3F000|1146|1054)$|^(SQLITE_ERROR: )?(no such (table|column)|table \S+ has no column)/m;
 
@@ -27,6 +27,20 @@ export const isInsideTransaction = (error: unknown) =>
 /** MySQL has no savepoints for a driver that prepares every statement. */
 export const isUnpreparable = (error: unknown) =>
   /^1295$|not supported in the prepared statement protocol/m.test(describe(error));
+
+/** A deadlock, a lock that was not granted in time, or a failure to serialize. Prisma has the code in its message. */
+export const isConflict = (error: unknown) =>
+  /(^|Code: `)(40001|40P01|1020|1205|1213|P2034|SQLITE_BUSY\w*)($|`)/m.test(describe(error));
+
+const OUTAGE_CODES =
+  /(^|Code: `)(57P0[123]|0800[036]|25006|53100|1053|1290|1927|2006|2013|4031|P10(01|17)|CONNECTION_CLOSED)($|`)/m;
+const LOST_CONNECTION =
+  /^(PROTOCOL_CONNECTION_LOST|Connection terminated|Client has encountered a connection error)|connection is in closed state/m;
+
+export const isOutage = (error: unknown) => [OUTAGE_CODES, LOST_CONNECTION].some((each) => each.test(describe(error)));
+
+/** Drivers pass these on from Node.js, and so do the clients of other systems. */
+export const isSocketError = (error: unknown) => /^(ECONNRESET|ECONNREFUSED|EPIPE|ETIMEDOUT)$/m.test(describe(error));
 
 /** Returns an error with advice if the statement has failed for a known reason, and otherwise the error itself. */
 export function explained(error: unknown, sql: string): unknown {

@@ -1,6 +1,6 @@
 /** Postrider's client: events and jobs in your own transactions, and handlers as functions. */
 
-import { Client } from "./client.js";
+import { Client, defaultClient as client } from "./client.js";
 
 export { Client };
 export type { ClientOptions, Enqueued, TransactionalHandler, WaitOptions } from "./client.js";
@@ -23,12 +23,16 @@ export type { LogFields, OpenTelemetryApi } from "./middleware.js";
 export type { ErrorHook, Middleware } from "./pipeline.js";
 export type { Backoff, JobDefaults } from "./policy.js";
 export type { Logger } from "./results.js";
+export type { SagaFunction, SagaOptions } from "./sagas/runner.js";
+export type { CallOptions, ChildOptions, Saga, Signal, StepOptions } from "./sagas/saga.js";
+export type { SendOptions, SignalOptions } from "./sagas/senders.js";
+export { defineSaga, StepFailed } from "./sagas/values.js";
+export type { SagaDefinition, SagaInfo, SagaKey, SagaState, Stored } from "./sagas/values.js";
 export type { ScheduleOptions } from "./schedules.js";
 export { Attempt, Worker } from "./worker.js";
 export type { Handler, ReceiveOptions, Update, WorkerOptions, WorkOptions } from "./worker.js";
 
 // These functions use the tables of the default schema, without a prefix.
-const client = new Client();
 export const migrate = client.migrate.bind(client);
 export const emit = client.emit.bind(client);
 export const emitMany = client.emitMany.bind(client);
@@ -41,6 +45,10 @@ export const cancelJob = client.cancelJob.bind(client);
 export const rescheduleJob = client.rescheduleJob.bind(client);
 export const setSchedule = client.setSchedule.bind(client);
 export const deleteSchedule = client.deleteSchedule.bind(client);
+export const startSaga = client.startSaga.bind(client);
+export const signal = client.signal.bind(client);
+export const cancelSaga = client.cancelSaga.bind(client);
+export const getSaga = client.getSaga.bind(client);
 export const claim = client.claim.bind(client);
 export const answer = client.answer.bind(client);
 export const inbox = client.inbox.bind(client);

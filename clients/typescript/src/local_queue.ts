@@ -95,13 +95,8 @@ export class LocalQueue {
   /** Moves time on to when the next job is due, but by no more than `limitMs`. Returns by how much. */
   *advance(limitMs: number): Steps<number> {
     const { dialect, now } = this.sql;
-    const wait = {
-      postgres: "extract(epoch FROM d.available_at - clock_timestamp()) * 1000",
-      mysql: "timestampdiff(MICROSECOND, utc_timestamp(6), d.available_at) / 1000",
-      sqlite: "(julianday(d.available_at) - julianday('now')) * 86400000",
-    }[dialect];
     const [[waitMs] = []] = yield [
-      `SELECT ${this.sql.text(`min(${wait})`)} AS wait FROM ${this.jobs} AS d
+      `SELECT ${msUntilDue(this.sql)} AS wait FROM ${this.jobs} AS d
        WHERE ${this.waiting} AND d.available_at > ${now}`,
       [...this.queues],
     ];
@@ -116,6 +111,16 @@ export class LocalQueue {
     yield [`UPDATE ${this.jobs} SET available_at = ${earlier} WHERE kind = 'job' AND status = 'pending'`];
     return ms;
   }
+}
+
+/** An expression for the time until the first of the jobs `d` is due, as text. */
+export function msUntilDue(sql: Statements): string {
+  const wait = {
+    postgres: "extract(epoch FROM d.available_at - clock_timestamp()) * 1000",
+    mysql: "timestampdiff(MICROSECOND, utc_timestamp(6), d.available_at) / 1000",
+    sqlite: "(julianday(d.available_at) - julianday('now')) * 86400000",
+  }[sql.dialect];
+  return sql.text(`min(${wait})`);
 }
 
 /** The code and the detail, as docs/reference/handler-protocol.md says that they are stored. */

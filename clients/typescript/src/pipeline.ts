@@ -57,7 +57,7 @@ export class Pipeline {
     };
   }
 
-  private async report(error: unknown, attempt: Attempt, logger: Logger): Promise<void> {
+  async report(error: unknown, attempt: Attempt, logger: Logger): Promise<void> {
     for (const hook of this.errorHooks) {
       try {
         await hook(error, attempt);

@@ -55,7 +55,7 @@ const isError = (value: unknown): value is Error => value instanceof Error || ty
 export const clip = (text: string | undefined, length: number) => text && Buffer.from(text.slice(0, length)).toString();
 
 /** Unlike inspect, the stacks leave out an error's own fields, where drivers keep the values of a query. */
-function describe(error: unknown, seen = new Set<unknown>()): string {
+export function describeError(error: unknown, seen = new Set<unknown>()): string {
   if (!isError(error)) return inspect(error);
   seen.add(error);
   const causes = [error.cause, ...(error instanceof AggregateError ? (error.errors as unknown[]) : [])];
@@ -63,7 +63,7 @@ function describe(error: unknown, seen = new Set<unknown>()): string {
   let text = error.stack?.includes(error.message) ? error.stack : `${String(error)}\n${error.stack ?? ""}`;
   for (const cause of causes) {
     if (cause === undefined || seen.has(cause) || seen.size >= MAX_CAUSES) continue;
-    text += `\nCaused by: ${describe(cause, seen)}`;
+    text += `\nCaused by: ${describeError(cause, seen)}`;
   }
   return text;
 }
@@ -72,11 +72,11 @@ function judge(error: unknown, attempt: Attempt, logger: Logger): Outcome {
   const outcome = isError(error) && (error as { [OUTCOME]?: () => Outcome })[OUTCOME]?.();
   if (outcome) {
     const { cause } = error;
-    if (cause !== undefined) logger.warn(`${attempt.describe()} threw ${typeName(error)}: ${describe(cause)}`);
+    if (cause !== undefined) logger.warn(`${attempt.describe()} threw ${typeName(error)}: ${describeError(cause)}`);
     return outcome;
   }
   if (isError(error) && error.name === "AbortError" && attempt.signal.aborted) return { outcome: "cancelled" };
-  logger.error(`${attempt.describe()} failed: ${describe(error)}`);
+  logger.error(`${attempt.describe()} failed: ${describeError(error)}`);
   if (error instanceof ContentConflict) return { outcome: "fail", code: "content_conflict" };
   const type = typeName(error);
   return { outcome: "retry", code: "exception", detail: type, exception: { type } };

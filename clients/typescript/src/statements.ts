@@ -7,6 +7,7 @@ import { ContentConflict, Fail, KeyReused, PostriderError, TransactionEnded } fr
 import { type Event, JSON_TYPE } from "./event.js";
 import { type Dialect, PROCEED, type Statement, type Steps, type Write } from "./steps.js";
 
+const IS_CLAIMED = "EXISTS (SELECT FROM claimed)";
 const UNFINISHED_CODE = "postrider:unfinished";
 export const UNFINISHED_HASH = Buffer.alloc(32);
 
@@ -136,15 +137,32 @@ export class Statements {
   }
 
   /** On PostgreSQL, a query that writes a job like `job` for each event, and has their ids. */
-  enqueueJobs(job: NewJob, events: Event[], key?: Key): Statement {
+  enqueueJobs(job: NewJob, events: Event[], key?: Key, condition = this.afterKey(key)): Statement {
     const { event, queue, replace, due } = job;
     const time = typeof due === "number" ? { delay_ms: Math.round(due) } : { run_at: due };
     const options = { ...optionsOf(job), job: event.type, queue, replace, ...time };
     const json = this.cast("jsonb");
     return [
-      `SELECT (${this.tables}postrider_enqueue_jobs(${json}, ${json})).id WHERE ${this.afterKey(key)}`,
+      `SELECT (${this.tables}postrider_enqueue_jobs(${json}, ${json})).id WHERE ${condition}`,
       [JSON.stringify(events.map(({ id, text }) => ({ id, payload: text }))), JSON.stringify(options)],
     ];
+  }
+
+  /** Inserts a row and enqueues a job, both or neither. It writes nothing if the row, which `where` finds, exists. */
+  *insertWithJob(table: string, columns: string, row: Statement, [where, keys = []]: Statement, job: NewJob): Steps<void> {
+    const insert = this.insertIfAbsent(
+      `${table} (${columns}) SELECT ${row[0]} ${this.noTable} WHERE ${PROCEED}`, row[1] ?? []);
+    if (this.dialect === "postgres") {
+      yield oneStatement(insert, this.enqueueJobs(job, [job.event], undefined, IS_CLAIMED), "count(id)");
+      return;
+    }
+    const source = `FROM ${this.tables}${table} WHERE ${where}`;
+    const [counts = []] = yield {
+      statements: [insert, ...this.jobInserts(job)],
+      undo: [[`DELETE ${source}`, keys], [`DELETE FROM ${this.tables}outbox_events WHERE id = ?`, [job.event.id]]],
+    };
+    if (counts[0] === 0) yield* this.selectLatest(`SELECT 1 AS one ${source}`, keys);
+    else if (counts.includes(0)) throw noTransaction();
   }
 
   /** Runs an UPDATE or a DELETE on one row, and returns whether it has found the row. */
@@ -298,7 +316,7 @@ export class Statements {
 
   /** The condition of the statement that follows {@link claimKey}. */
   private afterKey(key: Key | undefined): string {
-    return key && this.dialect === "postgres" ? "EXISTS (SELECT FROM claimed)" : PROCEED;
+    return key && this.dialect === "postgres" ? IS_CLAIMED : PROCEED;
   }
 
   /** Returns the id that an earlier call has stored under the key. */
@@ -396,7 +414,7 @@ export function partlyCommitted(repair: string): Fail {
   return new Fail("partly_committed", { detail });
 }
 
-function transactionEnded(options?: ErrorOptions): TransactionEnded {
+export function transactionEnded(options?: ErrorOptions): TransactionEnded {
   return new TransactionEnded(
     "The transaction has ended or failed while the handler ran. A handler must not catch a database error " +
       "outside of a savepoint, or end the transaction, which DDL also does on MySQL.",

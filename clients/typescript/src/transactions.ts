@@ -82,7 +82,7 @@ export class Transactions {
       const slots = this.slotsOf(database);
       await slots.take(attempt);
       try {
-        attempt.signal.throwIfAborted();
+        if (!attempt.writesAfterCancellation) attempt.signal.throwIfAborted();
         if (typeof database === "function") await inTurn(database, attempt, start);
         else if (isOrm(database)) await inOrmTransaction(database, attempt, start);
         else await inPooledTransaction(database, start);
@@ -169,7 +169,7 @@ async function inTurn<Tx extends Transaction>(
     turn.give();
   };
   try {
-    attempt.signal.throwIfAborted();
+    if (!attempt.writesAfterCancellation) attempt.signal.throwIfAborted();
     await inOwnTransaction(transaction, async (tx) => {
       if (!isOnSqlite(tx)) {
         concurrentFunctions.add(transaction);

@@ -1,7 +1,7 @@
 /** Runs handlers for the `postrider` program. */
 
-import { Client } from "./client.js";
-import type { Transaction } from "./drivers.js";
+import { Client, defaultClient } from "./client.js";
+import type { Orm, Transaction } from "./drivers.js";
 import { PostriderError, ProgramError } from "./errors.js";
 import { contentHash, Event } from "./event.js";
 import type { Exactly, Job } from "./jobs.js";
@@ -11,9 +11,13 @@ import { JOBS_WERE_RELEASED, StopSignals } from "./process.js";
 import { type Names, start } from "./program.js";
 import type { HeldProgress } from "./progress.js";
 import { clip, guarded, type Logger } from "./results.js";
+import { Runner, type SagaFunction, type SagaOptions } from "./sagas/runner.js";
+import type { AnyDatabase } from "./sagas/runtime.js";
+import type { AnySaga, SagaDefinition } from "./sagas/values.js";
 import { newSchedule, type Schedule, type ScheduleOptions } from "./schedules.js";
 import { type RunFrame, Session } from "./session.js";
 import type { Receipt } from "./statements.js";
+import type { Database } from "./transactions.js";
 import type { AnyJob } from "./writes.js";
 
 const MAX_CHECKPOINT_BYTES = 64 * 1024;
@@ -45,6 +49,8 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   held: HeldProgress | undefined;
   /** @internal The open transaction that was given to `runJobs`. Handlers join it instead of beginning their own. */
   testTransaction: Transaction | undefined;
+  /** @internal Lets a transaction begin although the attempt is cancelled. */
+  writesAfterCancellation: boolean | undefined;
   /** A message's topic, subject, routing key, stream or queue. It is undefined for a job. */
   readonly topic: string | undefined;
   /** What the broker says about a message, such as its `partition` or `correlation_id`. */
@@ -151,7 +157,7 @@ interface ServeOptions {
 }
 
 export interface WorkOptions extends ServeOptions {
-  /** By default the queue "default". */
+  /** By default "default", and the queues that the worker's job definitions, schedules and sagas name. */
   queues?: string[];
   /** Also stops when no job has run for this long. It waits at least 10 seconds for the first job. */
   idleTimeoutMs?: number;
@@ -170,6 +176,10 @@ export class Worker {
   readonly #messages = new Map<string, Handler>();
   readonly #pipeline = new Pipeline();
   readonly #schedules = new Map<string, Schedule>();
+  readonly #queues = new Set(["default"]);
+  #client: Client | undefined;
+  /** @internal */
+  readonly sagas = new Map<string, Runner>();
   /** @internal */
   readonly logger: Logger;
 
@@ -191,6 +201,7 @@ export class Worker {
     if (typeof name !== "string") throw new TypeError("A job is a name, or the result of defineJob.");
     const handler = checkFunction("The handler", given) as Handler;
     if (schedule) this.schedule(name, job as string, undefined, schedule);
+    if (typeof job !== "string" && job.defaults.queue) this.#queues.add(job.defaults.queue);
     return this.#register(this.#jobs, name, typeof job === "string" ? handler : decoding(job, handler));
   }
 
@@ -205,12 +216,36 @@ export class Worker {
       throw new RangeError("A worker can declare up to 1000 schedules with 1 MB in total. Use setSchedule for more.");
     }
     this.#schedules.set(name, schedule);
+    this.#queues.add(schedule.queue);
     return this;
   }
 
   /** Registers the handler of a type of received message. "*" matches all types that have no handler. */
   message<Payload = unknown>(type: string, handler: Handler<Payload>): this {
     return this.#register(this.#messages, type, checkFunction("The handler", handler) as Handler);
+  }
+
+  /**
+   * Registers a function as a saga. `database` is what `inbox` takes. Pass the result to `startSaga` and to
+   * `saga.map`, to have inputs and results typed.
+   */
+  saga<Tx, Input = void, Output = void>(
+    saga: SagaDefinition<Input, Output> | string, database: Orm<Tx>, body: SagaFunction<Tx, Input, Output>,
+    options?: SagaOptions,
+  ): SagaDefinition<Input, Output>;
+  saga<Tx extends Transaction, Input = void, Output = void>(
+    saga: SagaDefinition<Input, Output> | string, database: Database<Tx>, body: SagaFunction<Tx, Input, Output>,
+    options?: SagaOptions,
+  ): SagaDefinition<Input, Output>;
+  saga(saga: AnySaga, database: unknown, body: SagaFunction<never, never, unknown>, options: SagaOptions = {}) {
+    const host = { sagas: this.sagas, client: this.client, logger: this.logger, pipeline: this.#pipeline };
+    const runner = new Runner(host, saga, database as AnyDatabase, body, options);
+    const { name, queue } = runner;
+    this.#register(this.#jobs, `saga.${name}`, (attempt) => runner.handle(attempt));
+    this.#register(this.#messages, `saga.${name}.reply`, (attempt) => runner.handle(attempt));
+    this.sagas.set(name, runner);
+    if (queue) this.#queues.add(queue);
+    return { name, queue };
   }
 
   /** Runs `middleware` around every handler. The first one is the outermost. */
@@ -225,9 +260,10 @@ export class Worker {
     return this;
   }
 
-  /** @internal A client for this worker's tables. */
+  /** @internal A client for this worker's tables. The default one shares its limit of transactions with `inbox`. */
   get client(): Client {
-    return new Client({ schema: this.#options.schema, prefix: this.#options.prefix });
+    const { schema, prefix } = this.#options;
+    return (this.#client ??= schema || prefix ? new Client({ schema, prefix }) : defaultClient);
   }
 
   /** @internal */
@@ -239,7 +275,8 @@ export class Worker {
   /** Starts `postrider worker`, and runs jobs until it is stopped. */
   async work(options: WorkOptions = {}): Promise<void> {
     checkOptionsLeniently(options, [...SERVE_OPTIONS, "queues", "idleTimeoutMs"]);
-    return this.#serve(["worker", ...(options.queues ?? ["default"]).map((queue) => `--queue=${queue}`)], options);
+    const queues = options.queues ?? [...this.#queues];
+    return this.#serve(["worker", ...queues.map((queue) => `--queue=${queue}`)], options);
   }
 
   /** Starts `postrider receive`, and handles the messages of a broker's queue until it is stopped. */

@@ -136,6 +136,29 @@ export function adapterSuite<Tx>(title: string, db: Orm<Tx>, library: Library<No
       assert.equal(await count("@outbox_events WHERE type = 'effect.done'"), 5);
     });
 
+    test("a saga's steps get the library's transaction, and are undone", async () => {
+      const worker = new Worker(names);
+      const child = worker.saga("child", db, async (saga) => saga.transaction("c", () => 2n ** 63n));
+      const seen: unknown[] = [];
+      const parent = worker.saga("parent", db, async (saga, input: object) => {
+        await saga.transaction("a", (tx) => library.insert(tx, "a"), { undo: (tx) => library.insert(tx, "undo a") });
+        const values = [input, await saga.wait("go", { timeoutMs: 600_000 }), await saga.child("b", child, undefined)];
+        await saga.transaction("c", async (tx) => {
+          seen.push(values);
+          await library.insert(tx, "c");
+          throw new Refused("sold_out");
+        });
+      });
+      await rollBack((tx) => client.startSaga(tx, parent, "é?", { rolled: "back" }));
+      for (let round = 0; round < 2; round++) await commit((tx) => client.startSaga(tx, parent, "é?", AWKWARD));
+      await runJobs(worker, db);
+      await commit((tx) => client.signal(tx, parent, "é?", "go", AWKWARD));
+      await runJobs(worker, db);
+      const info = await client.getSaga(db, parent, "é?");
+      assert.deepEqual([info?.state, info?.failureCode], ["compensated", "sold_out"]);
+      assert.deepEqual([seen, await effects()], [[[AWKWARD, AWKWARD, 2n ** 63n]], ["a", "undo a"]]);
+    });
+
     test("runJobs works in the library's transaction, and on its database", async () => {
       const payloads = [{ name: "a" }, { name: "failing" }];
       const run = async (on: Orm<Tx>) => assert.deepEqual(

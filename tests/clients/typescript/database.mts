@@ -42,7 +42,7 @@ export async function connect(): Promise<Connection> {
 
 export async function empty({ column }: Connection): Promise<void> {
   const tables = ["outbox_deliveries", "outbox_events", "outbox_keys", "outbox_job_schedules", "outbox_queues",
-    "inbox_receipts", "saga_barrier"];
+    "inbox_receipts", "saga_barrier", "saga_history", "saga_instances"];
   for (const table of tables) await column(`DELETE FROM @${table}`);
   await column("DELETE FROM effects");
 }

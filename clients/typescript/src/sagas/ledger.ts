@@ -1,0 +1,170 @@
+/** What a turn knows of its saga, and its writes behind the fence. */
+
+import type { Flow, Steps } from "../steps.js";
+import { type Change, type Journal, RESULT, rowOf } from "./journal.js";
+import type { Open, Runtime } from "./runtime.js";
+import { Interrupted, Postponed, Stuck, TurnBack } from "./stops.js";
+import {
+  type Entry, type Instance, type Line, MAX_JOURNAL_BYTES, type Progress, type SagaState, type WaitsFor,
+} from "./values.js";
+
+const MAX_RECHECK_MS = 30_000;
+const STUCK_STATES: Record<string, SagaState> =
+  { unknown_version: "needs_version", definition_changed: "needs_version", undo_failed: "undo_failed" };
+
+interface Saving {
+  /** The wait that begins. The current one ends in any case. */
+  wait?: WaitsFor;
+  delayMs?: number;
+  /** The `stuck_reason` of a saga that goes on nevertheless. */
+  alert?: string;
+}
+
+export class Ledger {
+  /** In the order of the steps. */
+  readonly entries: Map<string, Entry>;
+  /** What the last fence has found. */
+  isCancelled = false;
+  private resultBytes: number;
+  private written: Entry | undefined;
+
+  constructor(
+    readonly runtime: Runtime,
+    private readonly code: { version: number; announce: boolean },
+    public instance: Instance,
+    entries: readonly Entry[],
+  ) {
+    this.entries = new Map(entries.map((entry) => [entry.name, entry]));
+    this.resultBytes = entries.reduce((sum, { result }) => sum + Buffer.byteLength(result), 0);
+  }
+
+  get progress(): Progress {
+    return this.instance.progress;
+  }
+
+  get isPastPivot(): boolean {
+    return this.progress.pivot === true;
+  }
+
+  waitAt({ name }: Entry): Progress["wait"] {
+    return this.progress.wait?.step === name ? this.progress.wait : undefined;
+  }
+
+  checkSize(step: string, result: string): string {
+    if (this.resultBytes + Buffer.byteLength(result) <= MAX_JOURNAL_BYTES) return result;
+    throw new Stuck("limit_exceeded", step, "The results of a saga's steps can have 16 MiB. Return ids instead.");
+  }
+
+  /** A transaction behind the fence. A cancellation stops it if it is new work. */
+  transaction<T>(body: (journal: Journal) => Steps<T>, { isNewWork = false } = {}): Promise<T> {
+    return this.fenced((open) => open.run(body(open.journal)), { isNewWork, hasUserCode: false });
+  }
+
+  /** If the transaction rolls back, so does what the turn remembers. */
+  async fenced<T>(body: (open: Open) => Flow<T>, options: { isNewWork: boolean; hasUserCode: boolean }): Promise<T> {
+    const before = this.instance;
+    let result: T;
+    try {
+      result = await this.runtime.transaction(
+        (open) => this.behindFence(open, before, body, options.isNewWork), options.hasUserCode);
+    } catch (error) {
+      this.instance = before;
+      throw error;
+    }
+    const entry = this.written;
+    if (entry) this.entries.set(entry.name, entry);
+    if (entry?.status === "ok" && (entry.undo === "" || entry.undo === "due")) {
+      this.resultBytes += Buffer.byteLength(entry.result);
+    }
+    return result;
+  }
+
+  /** An application's transaction function may run this more than once. */
+  private *behindFence<T>(open: Open, before: Instance, body: (open: Open) => Flow<T>, isNewWork: boolean): Flow<T> {
+    this.instance = { ...before, progress: { ...before.progress } };
+    this.written = undefined;
+    const { signal } = this.runtime.attempt;
+    if (isNewWork && signal.aborted) throw new Interrupted(signal.reason);
+    const [rowVersion, isCancelled] = yield* open.run(open.journal.fence(before.id));
+    if (rowVersion !== before.rowVersion) throw new Interrupted(new Postponed("saga_changed", 100));
+    this.isCancelled = isCancelled && !this.isPastPivot;
+    if (isNewWork && this.isCancelled) throw new TurnBack();
+    return yield* body(open);
+  }
+
+  *isDue(journal: Journal, wait: Progress["wait"]): Steps<boolean> {
+    return wait?.timer !== undefined && (yield* journal.isDue(this.instance.id));
+  }
+
+  *save(journal: Journal, entry?: Entry, history: Line[] = [], { wait, delayMs, alert }: Saving = {}): Steps<void> {
+    const { progress } = this;
+    progress.wait = entry && wait && {
+      step: entry.name,
+      ...wait,
+      ...(entry.undo === "started" && { undo: true }),
+      ...(delayMs !== undefined && { timer: this.instance.rowVersion + 1 }),
+    };
+    if (entry) {
+      this.written = entry;
+      progress.entries = Math.max(progress.entries, entry.n);
+    }
+    yield* this.write(journal, this.liveState, { row: entry && rowOf(entry), history, timer: delayMs }, alert);
+    if (delayMs !== undefined) yield* journal.enqueueTimer(this.instance, delayMs);
+  }
+
+  /** Writes only if the saga was stuck, and has now got as far as it was. */
+  *keepWaiting(journal: Journal, alert: string): Steps<void> {
+    if (this.progress.stuck) yield* this.write(journal, this.liveState, { timer: "keep" }, alert);
+  }
+
+  *turnBack(journal: Journal, code: string, isCancelled: boolean): Steps<void> {
+    Object.assign(this.progress, { turned_back: true, cancelled: isCancelled });
+    this.instance.failureCode = code;
+    const last = [...this.entries.values()].at(-1);
+    if (last?.status !== "started") return yield* this.save(journal);
+    yield* this.save(journal, { ...last, status: "cancelled", code }, [["cancelled", last.name, code]]);
+  }
+
+  *finish(journal: Journal, state: SagaState, result?: string): Steps<void> {
+    this.progress.wait = undefined;
+    yield* this.write(journal, state, { row: result === undefined ? undefined : [RESULT, "done", "", result] });
+    yield* journal.announce(this.instance, state, this.instance.failureCode, result);
+    yield* journal.wakeParent(this.instance);
+  }
+
+  /** Returns whether that is news. */
+  *markStuck(journal: Journal, { reason, step, note }: Stuck, triesAgain: boolean): Steps<boolean> {
+    const { stuck, wait } = this.progress;
+    const turns = this.instance.stuckReason === reason && stuck?.step === step ? stuck.turns + 1 : 1;
+    const mark = { step, turns, ...(triesAgain && { timer: this.instance.rowVersion + 1 }) };
+    const history: Line[] = turns === 1 ? [["stuck", step, `${reason}: ${note}`]] : [];
+    yield* this.write(journal, STUCK_STATES[reason] ?? "needs_decision", { history, timer: wait && "keep" }, reason, mark);
+    if (triesAgain) yield* journal.enqueueTimer(this.instance, Math.min(1000 * 2 ** (turns - 1), MAX_RECHECK_MS));
+    return turns === 1;
+  }
+
+  private get liveState(): SagaState {
+    const { turned_back, wait } = this.progress;
+    return turned_back ? "compensating" : wait?.for === "sleep" || wait?.for === "signal" ? "waiting" : "running";
+  }
+
+  private *write(journal: Journal, state: SagaState, change: Change, reason = "", stuck?: Progress["stuck"]): Steps<void> {
+    const { instance, progress } = this;
+    const history = [...(change.history ?? [])];
+    if (instance.version === 0) {
+      instance.version = this.code.version;
+      history.unshift(["started", "", `version ${instance.version}`]);
+    }
+    if (this.code.announce) progress.announce = true;
+    const isRoutine = [instance.state, state].every((each) => each === "running" || each === "waiting");
+    if (state !== instance.state && !isRoutine) history.push(["state", "", `${instance.state} -> ${state}`]);
+    const isNewlyStuck = reason !== "" && reason !== instance.stuckReason;
+    if (reason || instance.stuckReason !== "late_undo_failed") instance.stuckReason = reason;
+    instance.state = state;
+    instance.rowVersion++;
+    progress.history_size += history.length;
+    progress.stuck = stuck;
+    yield* journal.write(instance, { ...change, history });
+    if (isNewlyStuck) yield* journal.announce(instance, "stuck", reason);
+  }
+}

@@ -1,0 +1,129 @@
+/** A saga's function in a worker: it handles the turns, timers and replies of docs/reference/saga-journal.md. */
+
+import type { Client } from "../client.js";
+import { Fail } from "../errors.js";
+import { checkFunction, checkOptions, integerIn } from "../options.js";
+import type { Pipeline } from "../pipeline.js";
+import { describeError, type Logger } from "../results.js";
+import type { Steps } from "../steps.js";
+import type { Attempt } from "../worker.js";
+import { type Journal, replyOf, UNDO } from "./journal.js";
+import { parse } from "./json.js";
+import { Ledger } from "./ledger.js";
+import { type AnyDatabase, Runtime } from "./runtime.js";
+import { Saga } from "./saga.js";
+import type { Step } from "./steps.js";
+import { Interrupted, Suspended } from "./stops.js";
+import { Turn } from "./turn.js";
+import { type AnySaga, checkQueue, type Entry, type Instance, isFinished, nameOf } from "./values.js";
+
+export interface SagaOptions {
+  /** By default 1. A saga keeps the version with which it has started, and a worker with a lower one leaves it alone. */
+  version?: number;
+  queue?: string;
+  /** Writes an event such as saga.NAME.completed when the saga ends or gets stuck. These events need a route. */
+  announce?: boolean;
+  /** The client whose `inject` and `maxTransactions` apply. It must have the worker's schema and prefix. */
+  client?: Client;
+}
+
+export type SagaFunction<Tx, Input, Output> = (saga: Saga<Tx>, input: Input) => Output | PromiseLike<Output>;
+
+/** What the sagas of a worker share. */
+export interface Host {
+  readonly sagas: ReadonlyMap<string, Runner>;
+  readonly client: Client;
+  readonly logger: Logger;
+  readonly pipeline: Pipeline;
+}
+
+export class Runner {
+  readonly name: string;
+  readonly version: number;
+  readonly queue: string | undefined;
+  readonly announce: boolean;
+  readonly client: Client;
+  /** Set while `runSaga` runs, which also keeps a stuck saga from trying again. */
+  rehearsal: { intercept(step: Step): void; errors: unknown[] } | undefined;
+
+  constructor(
+    readonly host: Host,
+    saga: AnySaga,
+    private readonly database: AnyDatabase,
+    private readonly body: SagaFunction<never, never, unknown>,
+    options: SagaOptions,
+  ) {
+    this.name = nameOf(saga);
+    if (typeof database !== "function" && (typeof database !== "object" || database === null)) {
+      throw new TypeError("The second argument must be what `inbox` takes, such as a pool.");
+    }
+    checkFunction("The saga's function", body);
+    checkOptions(options, ["version", "queue", "announce", "client"]);
+    const queue = options.queue ?? (typeof saga === "string" ? undefined : saga.queue);
+    this.version = integerIn("version", options.version ?? 1, 1, 2 ** 31 - 1);
+    this.queue = queue === undefined ? undefined : checkQueue(queue);
+    this.announce = Boolean(options.announce);
+    this.client = options.client ?? host.client;
+  }
+
+  async handle(attempt: Attempt): Promise<void> {
+    const runtime = this.runtimeFor(attempt);
+    try {
+      await (attempt.type === `saga.${this.name}.reply` ? this.storeReply(runtime) : this.wake(runtime));
+    } catch (error) {
+      if (!(error instanceof Suspended)) throw error instanceof Interrupted ? error.outcome : error;
+    }
+  }
+
+  runtimeFor(attempt: Attempt): Runtime {
+    return new Runtime(this.client, this.database, attempt, this.host.logger);
+  }
+
+  call(turn: Turn): unknown {
+    const { body } = this;
+    return body(new Saga<never>(turn), parse(turn.ledger.instance.input) as never);
+  }
+
+  async report(text: string, error: unknown, attempt: Attempt): Promise<void> {
+    const { logger, pipeline } = this.host;
+    if (error === undefined) return logger.error(text);
+    logger.error(`${text} ${describeError(error)}`);
+    this.rehearsal?.errors.push(error);
+    await pipeline.report(error, attempt, logger);
+  }
+
+  private async wake(runtime: Runtime): Promise<void> {
+    const { attempt } = runtime;
+    const { id, timer } = (attempt.type === `saga.${this.name}` && attempt.payload ? attempt.payload : {}) as
+      { id?: unknown; timer?: number };
+    if (typeof id !== "string") {
+      throw new Fail("not_a_saga_job",
+        { detail: `Route only saga.${this.name}.reply to this job, and use startSaga to start.` });
+    }
+    if (timer !== undefined) return runtime.plain((journal) => journal.fireTimer(id, timer));
+    const stored = await runtime.plain((journal) => load(journal, id));
+    if (stored) await new Turn(this, new Ledger(runtime, this, ...stored)).run();
+  }
+
+  private async storeReply(runtime: Runtime): Promise<void> {
+    const { headers } = runtime.attempt;
+    if ("saga-replay" in headers) return;
+    const { "saga-id": id = "", "saga-command-id": commandId = "" } = headers;
+    const reply = replyOf(runtime.attempt);
+    if (!reply || ![id, commandId].every((each) => /^[ -~]{36}$/.test(each))) {
+      throw new Fail("invalid_reply",
+        { detail: "A reply needs the headers saga-id, saga-command-id and saga-answer, and at most 1 MiB of JSON." });
+    }
+    await runtime.plain((journal) => journal.storeReply(this.name, id, commandId, reply));
+  }
+}
+
+/** Returns undefined if there is nothing to run. */
+function* load(journal: Journal, id: string): Steps<[Instance, Entry[]] | undefined> {
+  const instance = yield* journal.instance(id);
+  if (!instance) return undefined;
+  const { state, version, progress } = instance;
+  const canReopen = state === "completed" && !progress.pivot && !progress.erased;
+  if (isFinished(state) && !(canReopen && (yield* journal.row(id, UNDO)))) return undefined;
+  return [instance, version > 0 ? yield* journal.entries(id) : []];
+}

@@ -1,0 +1,107 @@
+/**
+ * Gives a turn its transactions. Their bodies are generators, so that with better-sqlite3 a transaction begins and
+ * commits in one go, unless the user's code in it awaits something.
+ */
+
+import type { Client } from "../client.js";
+import { isConflict, isOutage, isSocketError } from "../database_errors.js";
+import { deferringCommits } from "../deferral.js";
+import { connectionOf, isAdapter, isOrm, type Orm, perform, type Transaction } from "../drivers.js";
+import { describeError, type Logger } from "../results.js";
+import type { Flow, Steps } from "../steps.js";
+import type { Database } from "../transactions.js";
+import type { Attempt } from "../worker.js";
+import type { Journal } from "./journal.js";
+import { Interrupted, Postponed, Stop } from "./stops.js";
+
+export type AnyDatabase = Database<Transaction> | Orm<unknown>;
+
+/** An open transaction. */
+export interface Open {
+  journal: Journal;
+  /** Runs the saga's own statements. An error of the database interrupts the turn. */
+  run<T>(steps: Steps<T>): Flow<T>;
+  /** Runs statements whose errors count as those of the user's code. */
+  runForUser<T>(steps: Steps<T>): Flow<T>;
+  /** Calls the user's code with the connection, and defers its commits. */
+  call(code: (tx: unknown) => unknown): Flow<unknown>;
+}
+
+export class Runtime {
+  constructor(
+    private readonly client: Client,
+    private readonly database: AnyDatabase,
+    readonly attempt: Attempt,
+    private readonly logger: Logger,
+  ) {
+    // A cancelled turn still stores the outcome of the step that it has run.
+    attempt.writesAfterCancellation = true;
+  }
+
+  /** Only the user's code and its commit can throw anything but a Stop. */
+  async transaction<T>(body: (open: Open) => Flow<T>, hasUserCode = false): Promise<T> {
+    // An ORM may replace the body's error.
+    const seen: { ending?: "failed" | "succeeded"; error?: unknown } = {};
+    const open = (tx: Transaction) => this.open(tx);
+    try {
+      return await this.client.transactions.run(this.database, this.attempt, function* (tx: Transaction): Flow<T> {
+        const opened = yield* open(tx);
+        try {
+          const result = yield* body(opened);
+          seen.ending = "succeeded";
+          return result;
+        } catch (error) {
+          [seen.ending, seen.error] = ["failed", error];
+          throw error;
+        }
+      });
+    } catch (thrown) {
+      const error = seen.ending === "failed" ? seen.error : thrown;
+      if (error instanceof Stop) throw error;
+      const isLost = isOutage(error) || (seen.ending === "succeeded" && isSocketError(error));
+      throw hasUserCode && seen.ending && !isLost && !isConflict(error) ? error : this.interruption(error);
+    }
+  }
+
+  /** A transaction without the fence. */
+  plain<T>(operation: (journal: Journal) => Steps<T>): Promise<T> {
+    return this.transaction((open) => open.run(operation(open.journal)));
+  }
+
+  private *open(tx: Transaction): Flow<Open> {
+    const { database } = this;
+    const connection = connectionOf(tx);
+    if (typeof database === "function" || isAdapter(tx)) yield* connection.check();
+    const interruption = (error: unknown) => (error instanceof Stop ? error : this.interruption(error));
+    function* run<T>(steps: Steps<T>): Flow<T> {
+      try {
+        return yield* perform(connection, steps, true);
+      } catch (error) {
+        throw interruption(error);
+      }
+    }
+    function* call(code: (tx: unknown) => unknown): Flow<unknown> {
+      try {
+        const result = yield* deferringCommits(tx, (own) => code(isOrm(database) ? (own as Orm<unknown>).native : own));
+        // `exec` of better-sqlite3 returns its database, which an arrow function passes on without meaning to.
+        return result === tx ? undefined : result;
+      } catch (error) {
+        if (isSocketError(error)) yield* run(ping()); // It may have been the socket of another system.
+        throw error;
+      }
+    }
+    const journal = this.client.journal(connection.dialect);
+    return { journal, run, call, runForUser: (steps) => perform(connection, steps, true) };
+  }
+
+  private interruption(error: unknown): Interrupted {
+    if (isConflict(error)) return new Interrupted(new Postponed("database_conflict", 200));
+    this.logger.error(`A saga cannot use its database, and will try again: ${describeError(error)}`);
+    const delayMs = isOutage(error) || isSocketError(error) ? 1000 : 10_000;
+    return new Interrupted(new Postponed("database_failed", delayMs, error));
+  }
+}
+
+function* ping(): Steps<void> {
+  yield ["SELECT 1 AS one"];
+}

@@ -1,0 +1,229 @@
+/** The object that a saga's function gets. */
+
+import type { Exactly } from "../jobs.js";
+import { checkFunction, checkOptions, numberIn } from "../options.js";
+import type { Attempt } from "../worker.js";
+import { parse } from "./json.js";
+import { Call, Children, type Delays, Pivot, type Step, Wait } from "./steps.js";
+import type { Turn } from "./turn.js";
+import { type Code, OutsideStep, TransactionStep } from "./user_steps.js";
+import {
+  type AnySaga, checkName, checkQueue, type Entry, jsonOf, MAX_DELAY_MS, nameOf, type SagaDefinition, type Stored,
+} from "./values.js";
+
+const RETRY_DELAYS_MS = [1000, 5000, 30_000];
+const UNDO_RETRY_DELAYS_MS = [5000, 30_000, 120_000, 600_000];
+const STEP_OPTIONS = ["undo", "retryDelaysMs", "undoRetryDelaysMs"];
+
+export interface StepOptions<Undo> {
+  undo?: Undo;
+  /** The delay before each retry. By default they are 1 s, 5 s and 30 s, but a call has none. */
+  retryDelaysMs?: readonly number[];
+  /** By default 5 s, 30 s, 2 min and 10 min. */
+  undoRetryDelaysMs?: readonly number[];
+}
+
+/** `undo` is the type of the command that undoes the call. */
+export interface CallOptions extends StepOptions<string> {
+  /** Without it, the call waits for ever. */
+  timeoutMs?: number;
+}
+
+export interface ChildOptions {
+  /** By default the queue that the child's saga names, or else that of the parent. */
+  queue?: string;
+}
+
+export interface Signal<Name extends string = string, Value = unknown> {
+  name: Name;
+  value: Value;
+}
+
+/**
+ * The steps of a saga. The function runs again from the top after each wait and each crash, and a step that has
+ * finished then returns its stored result. So outside of steps, use only the input and those results.
+ *
+ * Each step needs a name of its own, and must be awaited before the next. It rejects with `Refused` if it was refused,
+ * and with `StepFailed` after its last attempt. If either leaves the function, the earlier steps are undone.
+ * When the saga has to wait, the step's promise does not settle, so neither `catch` nor `finally` runs.
+ */
+export class Saga<Tx = unknown> {
+  readonly id: string;
+  readonly name: string;
+  readonly key: string;
+  /** The version with which this saga has started. Compare it to keep old steps for old sagas. */
+  readonly version: number;
+  /** The job that runs the function now. A step that needs more than nine minutes extends it. */
+  readonly attempt: Attempt;
+  readonly #turn: Turn;
+
+  /** @internal */
+  constructor(turn: Turn) {
+    const { instance, runtime } = turn.ledger;
+    this.id = instance.id;
+    this.name = instance.saga;
+    this.key = instance.key;
+    this.version = instance.version || turn.runner.version;
+    this.attempt = runtime.attempt;
+    this.#turn = turn;
+  }
+
+  /** Runs `action` in a transaction that also stores the step, so its changes and events happen once. So does `undo`. */
+  transaction<T>(
+    name: string,
+    action: (tx: Tx) => T,
+    options: StepOptions<(tx: Tx, result: Stored<Awaited<T>>) => unknown> = {},
+  ): Promise<Stored<Awaited<T>>> {
+    return this.#reach(new TransactionStep(this.#turn, name, ...codeOf(action, options)));
+  }
+
+  /**
+   * Runs `action` at least once, without a transaction. Pass its key on as an idempotency key.
+   * `undo` gets the same key. Its result is undefined if the action's outcome is unknown.
+   */
+  step<T>(
+    name: string,
+    action: (idempotencyKey: string) => T,
+    options: StepOptions<(idempotencyKey: string, result: Stored<Awaited<T>> | undefined) => unknown> = {},
+  ): Promise<Stored<Awaited<T>>> {
+    return this.#reach(new OutsideStep(this.#turn, name, ...codeOf(action, options)));
+  }
+
+  /** Sends an event of the type `command` to a participant, and returns the payload of its reply. */
+  call<Reply = unknown>(name: string, command: string, payload?: unknown, options: CallOptions = {}): Promise<Reply> {
+    checkOptions(options, [...STEP_OPTIONS, "timeoutMs"]);
+    if (checkName("A step's name", name).startsWith("local/")) {
+      throw new RangeError('The name of a call must not start with "local/".');
+    }
+    return this.#reach(new Call(this.#turn, name, delaysOf(options, []), {
+      type: checkName("A command's type", command, 255),
+      payload: jsonOf("A command", payload ?? {}),
+      undoType: options.undo == null ? undefined : checkName("The undo of a call", options.undo, 255),
+      timeoutMs: timeoutOf(options),
+    }));
+  }
+
+  sleep(name: string, durationMs: number): Promise<void> {
+    return this.#reach(new Wait(this.#turn, name, [], duration("A sleep", durationMs)), () => undefined);
+  }
+
+  /**
+   * Returns the value of the next signal with that name, or undefined after the timeout.
+   * The step has the signal's name, unless you give another.
+   */
+  wait<Value = unknown>(signal: string, options?: { name?: string; timeoutMs?: undefined }): Promise<Value>;
+  wait<Value = unknown>(signal: string, options: { name?: string; timeoutMs?: number }): Promise<Value | undefined>;
+  wait(signal: string, options: { name?: string; timeoutMs?: number } = {}): Promise<unknown> {
+    checkOptions(options, ["name", "timeoutMs"]);
+    return this.#reach(this.#wait(options.name ?? signal, [signal], options), (entry) => signalOf(entry)?.value);
+  }
+
+  /** Returns the first of these signals, or undefined after the timeout. */
+  waitAny<Name extends string, Value = unknown>(
+    name: string,
+    signals: readonly Name[],
+    options: { timeoutMs?: number } = {},
+  ): Promise<Signal<Name, Value> | undefined> {
+    checkOptions(options, ["timeoutMs"]);
+    return this.#reach(this.#wait(name, signals, options), signalOf);
+  }
+
+  /** Marks the point of no return. After it nothing is undone or cancelled, and steps are retried without end. */
+  pivot(): Promise<void> {
+    return this.#reach(new Pivot(this.#turn, "@pivot"), () => undefined);
+  }
+
+  /**
+   * Runs a child saga for each input at the same time, and returns their results in order.
+   * If one does not complete, the others are compensated, and the step rejects with `StepFailed`.
+   */
+  map<Input, Output>(
+    name: string, saga: SagaDefinition<Input, Output>, inputs: readonly Exactly<Input>[], options?: ChildOptions,
+  ): Promise<Stored<Output>[]>;
+  map<Output = unknown>(name: string, saga: string, inputs: readonly unknown[], options?: ChildOptions): Promise<Output[]>;
+  map(name: string, saga: AnySaga, inputs: readonly unknown[], options: ChildOptions = {}): Promise<unknown[]> {
+    return this.#reach(this.#children(name, saga, inputs, options));
+  }
+
+  /** Runs one child saga, and returns its result. */
+  child<Input, Output>(
+    name: string, saga: SagaDefinition<Input, Output>, input: Exactly<Input>, options?: ChildOptions,
+  ): Promise<Stored<Output>>;
+  child<Output = unknown>(name: string, saga: string, input?: unknown, options?: ChildOptions): Promise<Output>;
+  child(name: string, saga: AnySaga, input?: unknown, options: ChildOptions = {}): Promise<unknown> {
+    const first = ({ result }: Entry) => (parse(result) as unknown[] | null)?.[0] ?? null;
+    return this.#reach(this.#children(name, saga, [input], options), first);
+  }
+
+  #wait(name: string, signals: readonly string[], options: { timeoutMs?: number }): Wait {
+    if (!Array.isArray(signals) || signals.length < 1 || signals.length > 100) {
+      throw new RangeError("signals must be an array of 1 to 100 names.");
+    }
+    return new Wait(this.#turn, name, Array.from(signals, (each) => checkName("A signal's name", each)), timeoutOf(options));
+  }
+
+  #children(name: string, saga: AnySaga, inputs: readonly unknown[], options: ChildOptions): Children {
+    checkOptions(options, ["queue"]);
+    if (!Array.isArray(inputs)) throw new TypeError("inputs must be an array.");
+    const { runner, ledger } = this.#turn;
+    const child = nameOf(saga);
+    const named = (typeof saga === "string" ? undefined : saga.queue) ?? runner.host.sagas.get(child)?.queue;
+    return new Children(this.#turn, name, child, [...inputs], checkQueue(options.queue ?? named ?? ledger.progress.queue));
+  }
+
+  #reach<T>(step: Step, read = (entry: Entry) => parse(entry.result)): Promise<T> {
+    const turn = this.#turn;
+    checkName("A step's name", step.name);
+    turn.runner.rehearsal?.intercept(step);
+    turn.unawaited.add(step);
+    return new LazyPromise(async () => read(await turn.reach(step)) as T);
+  }
+}
+
+/** Starts its work when it is awaited. So the turn finds a step that is forgotten or in `Promise.all` before it runs. */
+class LazyPromise<T> implements Promise<T> {
+  readonly [Symbol.toStringTag] = "Promise";
+  private started: Promise<T> | undefined;
+
+  constructor(private readonly start: () => Promise<T>) {}
+
+  then<Value = T, Other = never>(
+    onValue?: ((value: T) => Value | PromiseLike<Value>) | null,
+    onError?: ((error: unknown) => Other | PromiseLike<Other>) | null,
+  ): Promise<Value | Other> {
+    return (this.started ??= this.start()).then(onValue, onError);
+  }
+
+  catch<Other = never>(onError?: ((error: unknown) => Other | PromiseLike<Other>) | null): Promise<T | Other> {
+    return this.then(undefined, onError);
+  }
+
+  finally(onEnd?: (() => void) | null): Promise<T> {
+    return this.then().finally(onEnd);
+  }
+}
+
+const duration = (what: string, ms: unknown) => Math.round(numberIn(what, ms, 0, MAX_DELAY_MS));
+
+const timeoutOf = ({ timeoutMs }: { timeoutMs?: number }) =>
+  (timeoutMs == null ? undefined : duration("timeoutMs", timeoutMs));
+
+const signalOf = ({ code, result }: Entry) => (code ? { name: code, value: parse(result) } : undefined);
+
+function delaysOf({ retryDelaysMs, undoRetryDelaysMs }: StepOptions<unknown>, byDefault: number[]): Delays {
+  const check = (name: string, delays: unknown) => {
+    if (!Array.isArray(delays)) throw new TypeError(`${name} must be an array.`);
+    return Array.from(delays, (delay) => duration(`Each of ${name}`, delay));
+  };
+  return {
+    action: check("retryDelaysMs", retryDelaysMs ?? byDefault),
+    undo: check("undoRetryDelaysMs", undoRetryDelaysMs ?? UNDO_RETRY_DELAYS_MS),
+  };
+}
+
+function codeOf(action: unknown, options: StepOptions<unknown>): [Delays, Code, Code | undefined] {
+  checkFunction("A step's action", action);
+  checkOptions(options, STEP_OPTIONS);
+  const undo = options.undo == null ? undefined : checkFunction("A step's undo", options.undo);
+  return [delaysOf(options, RETRY_DELAYS_MS), action as Code, undo as Code | undefined];
+}

@@ -1,0 +1,43 @@
+/** Checks the arguments of a start, a signal or a cancellation, and returns its statements. */
+
+import { newId } from "../event.js";
+import { checkOptions } from "../options.js";
+import type { Steps } from "../steps.js";
+import { CANCEL, type Journal, SIGNAL } from "./journal.js";
+import { type AnySaga, checkName, checkQueue, derive, idOf, jsonOf, keyText, nameOf, type SagaKey } from "./values.js";
+
+export interface SendOptions {
+  /** It is needed only if no worker with the saga's function serves the queue "default". */
+  queue?: string;
+}
+
+export interface SignalOptions extends SendOptions {
+  /** A repeated signal with this name and key is dropped. */
+  idempotencyKey?: string;
+}
+
+export function startSaga(
+  journal: Journal, saga: AnySaga, key: SagaKey, input: unknown, options: SendOptions,
+): Steps<string> {
+  checkOptions(options, ["queue"]);
+  return journal.start(nameOf(saga), keyText(key), jsonOf("A saga's input", input), queueOf(saga, options));
+}
+
+export function sendSignal(
+  journal: Journal, saga: AnySaga, key: SagaKey, name: string, value: unknown, options: SignalOptions,
+): Steps<void> {
+  checkOptions(options, ["queue", "idempotencyKey"]);
+  checkName("A signal's name", name);
+  const [id, { idempotencyKey }] = [idOf(saga, key), options];
+  const unique = idempotencyKey == null ? newId() : derive(id, name, checkName("idempotencyKey", idempotencyKey, 255));
+  const json = jsonOf("A signal", value);
+  return journal.send(nameOf(saga), id, [`${SIGNAL}${name}/${unique}`, "open", name, json], queueOf(saga, options));
+}
+
+export function cancelSaga(journal: Journal, saga: AnySaga, key: SagaKey, options: SendOptions): Steps<void> {
+  checkOptions(options, ["queue"]);
+  return journal.send(nameOf(saga), idOf(saga, key), [CANCEL, "done", "", "null"], queueOf(saga, options));
+}
+
+const queueOf = (saga: AnySaga, { queue }: SendOptions) =>
+  checkQueue(queue ?? (typeof saga === "string" ? undefined : saga.queue) ?? "default");

@@ -1,0 +1,287 @@
+/** The kinds of step that run no code of the user. `run` and `undo` each store an outcome, or a wait. */
+
+import type { Steps } from "../steps.js";
+import { type Child, type Journal, UNDO } from "./journal.js";
+import type { Ledger } from "./ledger.js";
+import { Stuck } from "./stops.js";
+import type { Turn } from "./turn.js";
+import {
+  derive, type Entry, isFinished, jsonOf, type Kind, type Line, MAX_CHILD_RESULT_BYTES, MAX_CHILDREN, MAX_DELAY_MS,
+  type WaitsFor,
+} from "./values.js";
+
+const MAX_RECORDED_ERRORS = 100;
+const MAX_BACKOFF_MS = 300_000;
+
+export interface Delays {
+  action: readonly number[];
+  undo: readonly number[];
+}
+
+export abstract class Step {
+  abstract readonly kind: Kind;
+  readonly ledger: Ledger;
+
+  constructor(readonly turn: Turn, readonly name: string, private readonly delays: Delays = { action: [], undo: [] }) {
+    this.ledger = turn.ledger;
+  }
+
+  get hasUndo(): boolean {
+    return false;
+  }
+
+  run(entry: Entry): Promise<void> {
+    return this.advance(entry, false);
+  }
+
+  undo(entry: Entry): Promise<void> {
+    return this.advance(entry, true);
+  }
+
+  protected abstract advance(entry: Entry, isUndo: boolean): Promise<void>;
+
+  protected get sagaId(): string {
+    return this.ledger.instance.id;
+  }
+
+  protected get isNew(): boolean {
+    return !this.ledger.entries.has(this.name);
+  }
+
+  /** What the entry says once the step may have had an effect. */
+  protected get undoState(): "due" | "" {
+    return this.hasUndo && !this.ledger.isPastPivot ? "due" : "";
+  }
+
+  protected begin(entry: Entry, isUndo: boolean): [Entry, Line[]] {
+    if (isUndo) return [{ ...entry, undo: "started" }, entry.undo === "due" ? [this.line("undo_began", this.kind)] : []];
+    return [{ ...entry, undo: this.undoState }, this.isNew ? [this.line("began", this.kind)] : []];
+  }
+
+  /** Returns the delay after that many failed attempts, or undefined if the step is given up. */
+  protected nextDelay(failures: number, isUndo: boolean): number | undefined {
+    const delays = isUndo ? this.delays.undo : this.delays.action;
+    if (failures <= delays.length || isUndo || !this.ledger.isPastPivot) return delays[failures - 1];
+    return Math.max(Math.min(1000 * 2 ** (failures - delays.length - 1), MAX_BACKOFF_MS), delays.at(-1) ?? 0);
+  }
+
+  protected countError(entry: Entry, isUndo: boolean, what: string): [Entry, Line[]] {
+    const counted = { ...entry, attempts: entry.attempts + 1 };
+    return [counted, this.lineOfAttempt(counted, isUndo ? "undo_error" : "error", `attempt ${counted.attempts}: ${what}`)];
+  }
+
+  protected line(what: string, note = ""): Line {
+    return [what, this.name, note];
+  }
+
+  protected lineOfAttempt({ attempts }: Entry, what: string, note: string): Line[] {
+    return attempts <= MAX_RECORDED_ERRORS ? [this.line(what, note)] : [];
+  }
+
+  protected save(journal: Journal, entry: Entry, history: Line[], wait?: WaitsFor, delayMs?: number): Steps<void> {
+    return this.ledger.save(journal, entry, history, { wait, delayMs, alert: this.alertFor(entry) });
+  }
+
+  protected keepWaiting(journal: Journal, entry: Entry): Steps<void> {
+    return this.ledger.keepWaiting(journal, this.alertFor(entry));
+  }
+
+  protected succeed(journal: Journal, entry: Entry, isUndo: boolean, result = "null"): Steps<void> {
+    if (isUndo) return this.save(journal, { ...entry, undo: "done" }, [this.line("undone")]);
+    return this.save(journal, { ...entry, status: "ok", undo: this.undoState, result }, [this.line("ok", this.kind)]);
+  }
+
+  giveUp(
+    journal: Journal, entry: Entry, isUndo: boolean, status: "refused" | "failed", code: string, history: Line[] = [],
+  ): Steps<void> {
+    if (isUndo) return this.save(journal, { ...entry, undo: "failed" }, [...history, this.line("undo_failed", code)]);
+    const undo = status === "failed" ? entry.undo : "";
+    return this.save(journal, { ...entry, status, code, undo }, [...history, this.line(status, code)]);
+  }
+
+  private alertFor({ status, attempts }: Entry): string {
+    const isOpen = status === "started" || status === "unfinished";
+    return this.ledger.isPastPivot && isOpen && attempts > this.delays.action.length ? "retries_exhausted" : "";
+  }
+}
+
+/** A step that gets as far as it can in one transaction. */
+abstract class Bookkeeping extends Step {
+  protected advance(entry: Entry, isUndo: boolean): Promise<void> {
+    return this.ledger.transaction((journal) => this.write(journal, entry, isUndo), { isNewWork: !isUndo });
+  }
+
+  protected abstract write(journal: Journal, entry: Entry, isUndo: boolean): Steps<void>;
+}
+
+export class Pivot extends Bookkeeping {
+  readonly kind = "pivot";
+
+  protected write(journal: Journal, entry: Entry): Steps<void> {
+    this.ledger.progress.pivot = true;
+    return this.succeed(journal, entry, false);
+  }
+}
+
+/** Without signals, it is a sleep. */
+export class Wait extends Bookkeeping {
+  readonly kind: Kind;
+
+  constructor(turn: Turn, name: string, private readonly signals: string[], private readonly timeoutMs?: number) {
+    super(turn, name);
+    this.kind = signals.length > 0 ? "wait" : "sleep";
+  }
+
+  protected *write(journal: Journal, entry: Entry): Steps<void> {
+    const { ledger, signals } = this;
+    const [wait, isSleep] = [ledger.waitAt(entry), this.kind === "sleep"];
+    // The clock is read first, so that a signal which was committed before the timeout is seen.
+    const isDue = yield* ledger.isDue(journal, wait);
+    const signal = isSleep ? undefined : yield* journal.takeSignal(this.sagaId, signals, wait?.timer !== undefined);
+    if (signal) {
+      const [code, result] = [signal[0], ledger.checkSize(this.name, signal[1])];
+      yield* this.save(journal, { ...entry, status: "ok", code, result }, [this.line("ok", `signal ${code}`)]);
+    } else if (isDue) {
+      yield* this.save(journal, { ...entry, status: "ok" }, [this.line("ok", isSleep ? "sleep" : "timeout")]);
+    } else if (wait) {
+      yield* this.keepWaiting(journal, entry);
+    } else {
+      const waitsFor: WaitsFor = isSleep ? { for: "sleep" } : { for: "signal", signals };
+      yield* this.save(journal, ...this.begin(entry, false), waitsFor, this.timeoutMs);
+    }
+  }
+}
+
+export interface Command {
+  type: string;
+  payload: string;
+  undoType: string | undefined;
+  timeoutMs: number | undefined;
+}
+
+export class Call extends Bookkeeping {
+  readonly kind = "call";
+
+  constructor(turn: Turn, name: string, delays: Delays, readonly command: Command) {
+    super(turn, name, delays);
+  }
+
+  override get hasUndo(): boolean {
+    return this.command.undoType !== undefined;
+  }
+
+  protected *write(journal: Journal, given: Entry, isUndo: boolean): Steps<void> {
+    const { ledger, sagaId, command } = this;
+    const wait = ledger.waitAt(given);
+    const commandId = derive(sagaId, this.name, `${isUndo ? "undo/" : ""}${given.round}`);
+    const isDue = yield* ledger.isDue(journal, wait);
+    const reply = (yield* journal.reply(sagaId, commandId)) ??
+      (isDue ? yield* journal.replyInOutbox(this.replyType, commandId) : undefined);
+    if (reply?.isOk) {
+      return yield* this.succeed(journal, given, isUndo, isUndo ? "null" : ledger.checkSize(this.name, reply.payload));
+    }
+    if (reply) return yield* this.giveUp(journal, given, isUndo, "refused", reply.code);
+    if (wait && !isDue) return yield* this.keepWaiting(journal, given);
+    const [entry, history] = isDue ? this.countError(given, isUndo, "timeout") : this.begin(given, isUndo);
+    if (isDue && this.nextDelay(entry.attempts, isUndo) === undefined) {
+      return yield* this.giveUp(journal, entry, isUndo, "failed", "timeout", history);
+    }
+    const type = (isUndo && command.undoType) || command.type;
+    yield* this.send(journal, type, commandId, entry.round);
+    const delayMs = command.timeoutMs === undefined ? undefined
+      : Math.min(command.timeoutMs + (this.nextDelay(entry.attempts + 1, isUndo) ?? 0), MAX_DELAY_MS);
+    history.push(...this.lineOfAttempt(entry, "sent", type));
+    yield* this.save(journal, entry, history, { for: "reply", command: commandId }, delayMs);
+  }
+
+  send(journal: Journal, type: string, commandId: string, round: number): Steps<void> {
+    return journal.emit(type, this.command.payload, { "saga-id": this.sagaId, "saga-step": this.name,
+      "saga-command-id": commandId, "saga-round": String(round), "saga-reply-type": this.replyType });
+  }
+
+  private get replyType(): string {
+    return `saga.${this.ledger.instance.saga}.reply`;
+  }
+}
+
+export class Children extends Bookkeeping {
+  readonly kind = "children";
+
+  constructor(
+    turn: Turn, name: string, private readonly saga: string, private readonly inputs: readonly unknown[],
+    private readonly queue: string,
+  ) {
+    super(turn, name);
+  }
+
+  override get hasUndo(): boolean {
+    return true;
+  }
+
+  override async run(entry: Entry): Promise<void> {
+    if (!this.isNew) return super.run(entry);
+    if (this.inputs.length > MAX_CHILDREN) {
+      throw new Stuck("limit_exceeded", this.name, `A step can have ${MAX_CHILDREN} children. Give each a batch.`);
+    }
+    const inputs = this.inputs.map((input) => jsonOf("The input of a child saga", input));
+    await this.ledger.transaction((journal) => this.start(journal, entry, inputs), { isNewWork: true });
+  }
+
+  protected *write(journal: Journal, entry: Entry, isUndo: boolean): Steps<void> {
+    const ids = Array.from({ length: entry.children ?? 0 }, (_, at) => derive("saga", entry.saga ?? "", this.keyOf(at)));
+    const children = yield* journal.children(ids);
+    if (children.length !== ids.length) {
+      throw new Stuck("journal_damaged", this.name, "A child's row in saga_instances is missing. Restore it.");
+    }
+    yield* isUndo ? this.compensate(journal, entry, children) : this.collect(journal, entry, children);
+  }
+
+  private *start(journal: Journal, given: Entry, inputs: string[]): Steps<void> {
+    const ids: string[] = [];
+    for (const [at, input] of inputs.entries()) {
+      ids.push(yield* journal.start(this.saga, this.keyOf(at), input, this.queue, this.sagaId));
+    }
+    const [entry, history] = this.begin({ ...given, saga: this.saga, children: ids.length || undefined }, false);
+    yield* ids.length > 0 ? this.waitFor(journal, entry, ids, history) : this.succeed(journal, entry, false, "[]");
+  }
+
+  private *collect(journal: Journal, entry: Entry, children: Child[]): Steps<void> {
+    const live = children.filter(({ state }) => !isFinished(state));
+    const failed = children.find(({ state }) => isFinished(state) && state !== "completed");
+    if (failed && !(live.length > 0 && this.ledger.isPastPivot)) {
+      const code = failed.state === "abandoned" ? "abandoned" : failed.failureCode;
+      return yield* this.giveUp(journal, entry, false, "failed", code);
+    }
+    if (live.length > 0) return yield* this.waitFor(journal, entry, idsOf(live), []);
+    const results = yield* journal.results(idsOf(children), MAX_CHILD_RESULT_BYTES);
+    if (!results) throw new Stuck("limit_exceeded", this.name, "The results of a step's children can have 4 MiB.");
+    yield* this.succeed(journal, entry, false, this.ledger.checkSize(this.name, results));
+  }
+
+  private *compensate(journal: Journal, given: Entry, children: Child[]): Steps<void> {
+    const isKept = ({ state, progress }: Child) => state === "completed" && (progress.pivot || progress.erased);
+    const live = children.filter((child) => !isKept(child) && (child.state === "completed" || !isFinished(child.state)));
+    if (live.length === 0) {
+      if (children.some(isKept)) return yield* this.giveUp(journal, given, true, "failed", "child_past_pivot");
+      return yield* this.succeed(journal, given, true);
+    }
+    for (const { id, progress } of this.ledger.waitAt(given) ? [] : live) {
+      yield* journal.deliver(given.saga ?? "", id, [UNDO, "done", "", "null"], progress.queue);
+    }
+    const [entry, history] = this.begin(given, true);
+    yield* this.waitFor(journal, entry, idsOf(live), history);
+  }
+
+  /** Ids are hashes, so the lowest is a random child, and about half of the others end before it. */
+  private waitFor(journal: Journal, entry: Entry, ids: string[], history: Line[]): Steps<void> {
+    const child = ids.reduce((lowest, id) => (id < lowest ? id : lowest));
+    if (this.ledger.waitAt(entry)?.child === child) return this.keepWaiting(journal, entry);
+    return this.save(journal, entry, history, { for: "children", child });
+  }
+
+  private keyOf(index: number): string {
+    return `${this.sagaId}/${this.name}/${index}`;
+  }
+}
+
+const idsOf = (children: Child[]) => children.map(({ id }) => id);

@@ -1,0 +1,287 @@
+/** One run of a saga's function: it replays the journal, performs new steps, and ends, waits or compensates. */
+
+import { setImmediate as letOthersRun } from "node:timers/promises";
+import { types } from "node:util";
+import { Refused } from "../errors.js";
+import { typeName } from "../reasons.js";
+import { finished } from "../results.js";
+import type { Steps } from "../steps.js";
+import type { Journal } from "./journal.js";
+import type { Ledger } from "./ledger.js";
+import type { Runner } from "./runner.js";
+import type { Step } from "./steps.js";
+import { Interrupted, Postponed, Stop, Stuck, Suspended, TurnBack } from "./stops.js";
+import { cleanCode, type Entry, jsonOf, MAX_STEPS, StepFailed } from "./values.js";
+
+const TURN_MS = 60_000;
+const RECHECKED = ["unknown_version", "definition_changed", "handler_failed", "refused_after_pivot"];
+const CANCELLABLE = ["handler_failed", "invalid_result", "limit_exceeded"];
+const ONE_AT_A_TIME = "Await each step before the next, and use child sagas for work that runs at the same time.";
+
+/** The function's result as JSON, the refusal that has left it, or what has stopped it. */
+type Ending = string | Refused | Stop;
+
+export class Turn {
+  /** Once it is set, no step of the function settles or starts. */
+  stopped: Stop | undefined;
+  /** The steps that the function has called, and that start when it awaits them. */
+  readonly unawaited = new Set<Step>();
+  /** True while an action or an undo runs. */
+  isInUserCode = false;
+  private readonly reached = new Map<string, Step>();
+  private readonly unreached: Set<string>;
+  private readonly endsAt = performance.now() + TURN_MS;
+  private active: { name: string; end: Promise<unknown> } | undefined;
+  private hasEnded = false;
+  private onStop: ((stop: Stop) => void) | undefined;
+
+  /** A dry turn only replays, and stops where it would write. */
+  constructor(readonly runner: Runner, readonly ledger: Ledger, private readonly isDry = false) {
+    this.unreached = new Set([...ledger.entries.values()].filter((entry) => !entry.skipped).map(({ name }) => name));
+  }
+
+  get signal(): AbortSignal {
+    return this.ledger.runtime.attempt.signal;
+  }
+
+  // The course of a turn.
+
+  async run(): Promise<void> {
+    try {
+      if (await this.prepare()) await this.conclude(await this.replay());
+    } catch (error) {
+      if (!(error instanceof Stuck)) throw error;
+      const { reason, step, note, cause } = error;
+      const triesAgain = RECHECKED.includes(reason) && !this.runner.rehearsal;
+      if (!(await this.ledger.transaction((journal) => this.ledger.markStuck(journal, error, triesAgain)))) return;
+      await this.report(`is stuck with ${reason}${step && ` at "${step}"`}. ${note}`, cause);
+    }
+  }
+
+  private async prepare(): Promise<boolean> {
+    const { ledger, runner: { queue } } = this;
+    const { id, saga, state, version } = ledger.instance;
+    if (version === 0 && queue !== undefined && queue !== ledger.progress.queue) {
+      await ledger.transaction((journal) => {
+        ledger.progress.queue = queue;
+        return ledger.save(journal);
+      });
+    }
+    if (ledger.runtime.attempt.queue !== ledger.progress.queue) { // A serial key holds within one queue only.
+      await ledger.runtime.plain((journal) => journal.enqueueTurn(saga, id, ledger.progress.queue));
+      return false;
+    }
+    if (state === "completed") await ledger.transaction((journal) => ledger.turnBack(journal, "cancelled", true));
+    return true;
+  }
+
+  async replay(): Promise<Ending> {
+    const { instance: { version }, entries, progress } = this.ledger;
+    if (version > this.runner.version) {
+      return new Stuck("unknown_version", "",
+        `The saga has version ${version}, but a worker has only ${this.runner.version}. Deploy the newer code.`);
+    }
+    if (entries.size !== progress.entries) {
+      return new Stuck("journal_damaged", "",
+        `The journal has ${entries.size} of ${progress.entries} steps. Restore the saga's rows of saga_barrier.`);
+    }
+    const first = await new Promise<Ending>((resolve, reject) => {
+      this.onStop = resolve;
+      this.callFunction().then(resolve, reject);
+    });
+    const [forgotten = this.active] = this.unawaited;
+    if (forgotten) this.stop(new Stuck("handler_failed", forgotten.name, "The step has not been awaited."));
+    await this.active?.end;
+    const ending = this.stopped ?? first;
+    [this.stopped, this.hasEnded] = [undefined, true];
+    const isCutShort = ending instanceof Stuck || ending instanceof Interrupted;
+    return this.unreached.size > 0 && !isCutShort ? this.notReached("ends") : ending;
+  }
+
+  private async callFunction(): Promise<Ending> {
+    try {
+      return this.encodeResult("", await this.runner.call(this));
+    } catch (error) {
+      return error instanceof Refused ? error : this.stopFor(error, this.lastReached, "The function");
+    }
+  }
+
+  private async conclude(ending: Ending): Promise<void> {
+    const { ledger } = this;
+    const isCancellable = ending instanceof Stuck && CANCELLABLE.includes(ending.reason) && this.unreached.size === 0;
+    if (ending instanceof Stop && !(ending instanceof TurnBack) && !isCancellable) throw ending;
+    if (!ledger.progress.turned_back) await ledger.transaction((journal) => this.decide(journal, ending));
+    if (!ledger.progress.turned_back) return;
+    for (const entry of [...ledger.entries.values()].reverse()) await this.undo(entry);
+    const state = ledger.progress.cancelled ? "cancelled" : "compensated";
+    await ledger.transaction((journal) => ledger.finish(journal, state));
+  }
+
+  /** Completes the saga, or begins its compensation. */
+  private decide(journal: Journal, ending: Ending): Steps<void> {
+    const { ledger } = this;
+    if (ending instanceof Refused && !ledger.isPastPivot) return ledger.turnBack(journal, cleanCode(ending.code), false);
+    if (ledger.isCancelled) return ledger.turnBack(journal, "cancelled", true);
+    if (typeof ending === "string") return ledger.finish(journal, "completed", ending);
+    if (!(ending instanceof Refused)) throw ending;
+    throw new Stuck("refused_after_pivot", this.lastReached,
+      `The refusal ${cleanCode(ending.code)} has left the function after its pivot.`);
+  }
+
+  private async undo(entry: Entry): Promise<void> {
+    const step = this.reached.get(entry.name);
+    if (entry.skipped || !step) return;
+    if (entry.undo === "due" || entry.undo === "started" || (!entry.undo && entry.status === "ok" && step.hasUndo)) {
+      this.checkTime();
+      await step.undo(entry.undo === "started" ? entry : { ...entry, undo: "due", attempts: 0 });
+      if (this.ledger.progress.wait) throw new Suspended();
+    }
+    if (this.ledger.entries.get(entry.name)?.undo !== "failed") return;
+    throw new Stuck("undo_failed", entry.name,
+      "The step's undo has failed. Retry it, or undo the step by hand and skip it.");
+  }
+
+  // Reaching a step.
+
+  /**
+   * Returns the entry of a step that has succeeded, and throws the refusal or failure of any other. If the turn stops
+   * here, the promise never settles, so no `catch` sees that. The function is then left to the garbage collector.
+   */
+  async reach(step: Step): Promise<Entry> {
+    this.unawaited.delete(step);
+    const misuse = this.misuseOf(step);
+    if (misuse && !this.hasEnded) this.stop(misuse);
+    if (misuse && this.isInUserCode) { // An action that awaits this step must end, or its transaction would stay open.
+      await letOthersRun();
+      throw misuse;
+    }
+    if (misuse || this.stopped) return never();
+    const end = this.settle(step).catch((error: unknown) => this.stop(this.stopFor(error, step.name, "The step")));
+    this.active = { name: step.name, end };
+    const entry = await end;
+    this.active = undefined;
+    if (!entry || this.stopped || this.hasEnded) return never();
+    if (entry.status === "ok") return entry;
+    throw entry.status === "failed" ? new StepFailed(entry.code, step.name) : new Refused(entry.code);
+  }
+
+  private misuseOf({ name }: Step): Stuck | undefined {
+    const [other] = this.unawaited;
+    const note = this.hasEnded ? "The step starts in an undo, or after the function has ended."
+      : this.active ? `The step starts while "${this.active.name}" runs. Steps cannot be nested. ${ONE_AT_A_TIME}`
+      : other && `The step starts although "${other.name}" has not been awaited. ${ONE_AT_A_TIME}`;
+    return note ? new Stuck("handler_failed", name, note) : undefined;
+  }
+
+  private async settle(step: Step): Promise<Entry> {
+    await letOthersRun(); // So steps that overlap are found before they start, and on a replay too.
+    const { name, kind } = step;
+    const { entries } = this.ledger;
+    let entry = entries.get(name);
+    if (this.reached.has(name)) {
+      throw new Stuck("handler_failed", name, "The function uses the step's name twice. In a loop, add a number.");
+    }
+    if (entry) this.compare(step, entry);
+    this.reached.set(name, step);
+    this.unreached.delete(name);
+    if (!entry || entry.status === "started") {
+      this.admit(name);
+      if (!entry && entries.size >= MAX_STEPS) {
+        throw new Stuck("limit_exceeded", name,
+          `A saga can have ${MAX_STEPS} steps. Use child sagas, or start a new saga to continue.`);
+      }
+      await step.run(entry ??
+        { name, n: entries.size + 1, kind, status: "started", code: "", undo: "", attempts: 0, round: 0, result: "null" });
+      if (this.ledger.progress.wait) throw new Suspended();
+      entry = entries.get(name) as Entry;
+    }
+    if (entry.status === "cancelled") throw new TurnBack();
+    if (entry.status === "failed" && owesUndo(entry)) {
+      this.admit(name);
+      await this.undo(entry);
+    }
+    return entry;
+  }
+
+  private compare({ name, kind, hasUndo }: Step, entry: Entry): void {
+    if (entry.kind !== kind) {
+      throw new Stuck("definition_changed", name,
+        `The step was stored as a ${entry.kind}, but is now a ${kind}. Give it a new name.`);
+    }
+    if (entry.status === "unfinished" || entry.undo === "unfinished") {
+      throw new Stuck("partly_committed", name,
+        "The step has committed in the middle of its work. Check that work, and then retry or skip the step.");
+    }
+    if (owesUndo(entry) && !hasUndo && !this.ledger.isPastPivot) {
+      throw new Stuck("definition_changed", name, "The step was stored with an undo, but has none now.");
+    }
+  }
+
+  /** Precedes all new work. */
+  private admit(name: string): void {
+    if (this.stopped) throw this.stopped;
+    if (this.unreached.size > 0) throw this.notReached(`starts "${name}"`);
+    if (this.ledger.progress.turned_back) throw new TurnBack();
+    if (this.isDry) throw new Suspended();
+    this.checkTime();
+  }
+
+  private notReached(what: string): Stuck {
+    const [name = ""] = this.unreached;
+    return new Stuck("definition_changed", name, `The function ${what} before it has reached the stored step "${name}".` +
+      " Restore that step, or keep the old steps for this saga's version.");
+  }
+
+  private checkTime(): void {
+    if (this.signal.aborted) throw new Interrupted(this.signal.reason);
+    if (performance.now() > this.endsAt) throw new Interrupted(new Postponed("long_turn", 1));
+  }
+
+  private get lastReached(): string {
+    return [...this.reached.keys()].at(-1) ?? "";
+  }
+
+  private stop(stop: Stop): undefined {
+    this.onStop?.((this.stopped ??= stop));
+  }
+
+  private stopFor(error: unknown, step: string, subject: string): Stop {
+    if (error instanceof Stop) return error;
+    if (this.signal.aborted) return new Interrupted(this.signal.reason);
+    const note = `${subject} has thrown ${typeName(error)}. The worker's log has the details.`;
+    return new Stuck("handler_failed", step, note, error);
+  }
+
+  // For steps.
+
+  /** Looks at what a function of the user has returned. */
+  checkReturned(step: string, value: unknown): void {
+    if (types.isGeneratorObject(value)) {
+      throw new Stuck("handler_failed", step, "A function is a generator, so its code has not run. Use `async` instead.");
+    }
+    finished(value);
+  }
+
+  /** `step` is empty for the result of the function. */
+  encodeResult(step: string, value: unknown): string {
+    this.checkReturned(step, value);
+    let result: string;
+    try {
+      result = jsonOf("A result", value);
+    } catch (error) {
+      const note = `A result of the type ${typeName(value)} is not JSON of at most 1 MiB.`;
+      throw new Stuck("invalid_result", step, `${note} Change the code, and resume the saga.`, error);
+    }
+    return step ? this.ledger.checkSize(step, result) : result;
+  }
+
+  report(text: string, error: unknown): Promise<void> {
+    const { instance: { saga, id }, runtime } = this.ledger;
+    return this.runner.report(`Saga ${saga} ${id} ${text}`, error, runtime.attempt);
+  }
+}
+
+const owesUndo = ({ undo, skipped }: Entry) => undo !== "" && undo !== "done" && !skipped;
+
+/** Each is a new promise, because a shared one would keep its waiters alive. */
+const never = () => new Promise<never>(() => undefined);

@@ -1,0 +1,177 @@
+/** The steps whose action and undo are functions of the user. */
+
+import { isUnpreparable } from "../database_errors.js";
+import { Refused } from "../errors.js";
+import { OUTCOME, typeName } from "../reasons.js";
+import type { Outcome } from "../results.js";
+import { transactionEnded } from "../statements.js";
+import type { Flow, Steps } from "../steps.js";
+import type { Journal } from "./journal.js";
+import { parse } from "./json.js";
+import type { Open } from "./runtime.js";
+import { type Delays, Step } from "./steps.js";
+import { Interrupted, Stop } from "./stops.js";
+import type { Turn } from "./turn.js";
+import { cleanCode, derive, type Entry, type Line, MAX_DELAY_MS } from "./values.js";
+
+const GUARD = "postrider_saga";
+
+/** `given` is the connection or the idempotency key. */
+export type Code = (given: unknown, result?: unknown) => unknown;
+
+export abstract class UserStep extends Step {
+  constructor(
+    turn: Turn, name: string, delays: Delays, private readonly action: Code, private readonly compensation?: Code,
+  ) {
+    super(turn, name, delays);
+  }
+
+  override get hasUndo(): boolean {
+    return this.compensation !== undefined;
+  }
+
+  protected abstract perform(entry: Entry, isUndo: boolean): Promise<void>;
+
+  protected async advance(entry: Entry, isUndo: boolean): Promise<void> {
+    const { ledger, turn } = this;
+    const isDue = !ledger.waitAt(entry) ||
+      (await ledger.transaction((journal) => this.checkRetryTimer(journal, entry), { isNewWork: !isUndo }));
+    if (!isDue) return;
+    try {
+      await this.perform(entry, isUndo);
+    } catch (error) {
+      if (error instanceof Stop) throw error;
+      if (turn.stopped) throw turn.stopped; // The user's code has replaced the stop.
+      if (turn.signal.aborted && !(error instanceof Refused)) throw new Interrupted(turn.signal.reason);
+      const undo = isUndo ? "started" : (ledger.entries.get(this.name) ?? entry).undo;
+      await this.recordFailure({ ...entry, undo }, isUndo, error);
+    }
+  }
+
+  protected codeFor({ status, result }: Entry, isUndo: boolean): (given: unknown) => unknown {
+    const { action, compensation } = this;
+    if (!isUndo) return (given) => action(given);
+    return (given) => compensation?.(given, status === "ok" || result !== "null" ? parse(result) : undefined);
+  }
+
+  resultOf(value: unknown, isUndo: boolean): string {
+    if (!isUndo) return this.turn.encodeResult(this.name, value);
+    this.turn.checkReturned(this.name, value);
+    return "null";
+  }
+
+  private *checkRetryTimer(journal: Journal, entry: Entry): Steps<boolean> {
+    const isDue = yield* this.ledger.isDue(journal, this.ledger.waitAt(entry));
+    if (!isDue) yield* this.keepWaiting(journal, entry);
+    return isDue;
+  }
+
+  private async recordFailure(given: Entry, isUndo: boolean, error: unknown): Promise<void> {
+    const { ledger } = this;
+    if (error instanceof Refused) {
+      return ledger.transaction((journal) => this.giveUp(journal, given, isUndo, "refused", cleanCode(error.code)));
+    }
+    const chosen = (error as { [OUTCOME]?: () => Outcome } | null | undefined)?.[OUTCOME]?.();
+    const [isSnooze, isFail] = [chosen?.outcome === "snooze", chosen?.outcome === "fail"];
+    const code = cleanCode(chosen?.code || typeName(error));
+    const [entry, history]: [Entry, Line[]] = isSnooze ? [given, []] : this.countError(given, isUndo, code);
+    const usualMs = isSnooze ? 0 : this.nextDelay(entry.attempts, isUndo);
+    if (!chosen || isFail || (error as Error).cause !== undefined) {
+      await this.turn.report(`has failed to ${isUndo ? "undo" : "run"} "${this.name}" (attempt ${entry.attempts}).`, error);
+    }
+    await ledger.transaction((journal) => {
+      if (isFail && (isUndo || !ledger.isPastPivot)) return this.giveUp(journal, entry, isUndo, "failed", code, history);
+      if (usualMs === undefined) return this.giveUp(journal, entry, isUndo, "failed", "retries_exhausted", history);
+      const wantedMs = chosen?.delay_ms ?? NaN;
+      const delayMs = Number.isNaN(wantedMs) ? usualMs : Math.min(Math.max(wantedMs, 0), MAX_DELAY_MS);
+      return this.save(journal, entry, history, { for: "retry" }, delayMs);
+    });
+  }
+}
+
+export class TransactionStep extends UserStep {
+  readonly kind = "transaction";
+
+  protected perform(entry: Entry, isUndo: boolean): Promise<void> {
+    return this.ledger.fenced((open) => this.body(open, entry, isUndo), { isNewWork: !isUndo, hasUserCode: true });
+  }
+
+  private *body({ journal, run, runForUser, call }: Open, entry: Entry, isUndo: boolean): Flow<void> {
+    if (journal.sql.dialect !== "postgres") { // There the guard refuses a commit.
+      yield* run(this.save(journal, { ...entry, [isUndo ? "undo" : "status"]: "unfinished" }, []));
+    }
+    const isGuarded = yield* run(guard(journal));
+    let result: string;
+    try {
+      this.turn.isInUserCode = true;
+      result = this.resultOf(yield* call(this.codeFor(entry, isUndo)), isUndo);
+    } finally {
+      this.turn.isInUserCode = false;
+    }
+    yield* runForUser(isGuarded ? journal.sql.unguard(GUARD) : this.requireMark(journal));
+    yield* run(this.succeed(journal, entry, isUndo, result));
+  }
+
+  /** Takes the place of the guard without savepoints: a rollback has removed the write of `unfinished`. */
+  private *requireMark(journal: Journal): Steps<void> {
+    const [rowVersion] = yield* journal.fence(this.sagaId);
+    if (rowVersion !== this.ledger.instance.rowVersion) throw transactionEnded();
+  }
+}
+
+/** Returns false on MySQL if the driver prepares every statement. */
+function* guard({ sql }: Journal): Steps<boolean> {
+  try {
+    yield* sql.guard(GUARD);
+    return true;
+  } catch (error) {
+    if (isUnpreparable(error)) return false;
+    throw error;
+  }
+}
+
+export class OutsideStep extends UserStep {
+  readonly kind = "step";
+  /** The entry once this turn has started the action, and with its result once that has returned. */
+  private ran: Entry | undefined;
+
+  override async run(entry: Entry): Promise<void> {
+    try {
+      await super.run(entry);
+    } catch (error) {
+      if (error instanceof Interrupted && this.ran && this.undoState) await this.undoIfLate(this.ran);
+      throw error;
+    }
+  }
+
+  protected async perform(given: Entry, isUndo: boolean): Promise<void> {
+    const [entry, history] = this.begin(given, isUndo);
+    await this.ledger.transaction((journal) => this.save(journal, entry, history), { isNewWork: !isUndo });
+    this.ran = entry;
+    const result = this.resultOf(await this.call(entry, isUndo), isUndo);
+    this.ran = { ...entry, status: "ok", result };
+    await this.ledger.transaction((journal) => this.succeed(journal, entry, isUndo, result));
+  }
+
+  private async call(entry: Entry, isUndo: boolean): Promise<unknown> {
+    try {
+      this.turn.isInUserCode = true;
+      return await this.codeFor(entry, isUndo)(derive(this.sagaId, this.name, "action"));
+    } finally {
+      this.turn.isInUserCode = false;
+    }
+  }
+
+  /** If this worker was frozen, its action may have taken effect after another worker gave the step up. */
+  private async undoIfLate(ran: Entry): Promise<void> {
+    const { ledger: { runtime }, sagaId, name } = this;
+    const stored = await runtime.plain((journal) => journal.entry(sagaId, name));
+    if (!stored || (stored.status !== "refused" && (stored.undo === "" || stored.undo === "due"))) return;
+    try {
+      this.resultOf(await this.call(ran, true), true);
+    } catch (error) {
+      await this.turn.report(`has run "${name}" after its undo, and has failed to undo it again.`, error);
+      await runtime.plain((journal) => journal.reportLateUndo(sagaId, name, typeName(error)));
+    }
+  }
+}

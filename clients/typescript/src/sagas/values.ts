@@ -1,0 +1,186 @@
+/** The names, ids and stored values of a saga. */
+
+import { createHash } from "node:crypto";
+import { Refused } from "../errors.js";
+import { checkOptions } from "../options.js";
+import { checkJob } from "../policy.js";
+import { textOf } from "../reasons.js";
+import { stringify } from "./json.js";
+
+const MIB = 1024 * 1024;
+export const MAX_STEPS = 5000;
+export const MAX_CHILDREN = 10_000;
+export const MAX_VALUE_BYTES = MIB;
+export const MAX_CHILD_RESULT_BYTES = 4 * MIB;
+export const MAX_JOURNAL_BYTES = 16 * MIB;
+export const MAX_DELAY_MS = 3650 * 86_400_000;
+const CONTROL_CHARACTERS = /[^ -~\u0080-\uffff]/g;
+
+export type SagaState = "running" | "waiting" | "compensating" | "completed" | "compensated" | "undo_failed"
+  | "needs_decision" | "needs_version" | "cancelled" | "abandoned";
+export type SagaKey = string | number | bigint;
+
+type Json<T> = unknown extends T ? T
+  : T extends { toJSON(): infer Text } ? Text
+  : T extends bigint ? number | bigint
+  : T extends readonly unknown[] ? { [Index in keyof T]: Stored<T[Index]> }
+  : T extends object ? { [Key in keyof T as T[Key] extends (...values: never) => unknown ? never : Key]: Json<T[Key]> }
+  : T;
+
+/**
+ * What a value is once it has been through JSON. A Date is a string, and no result is null. An integer is a bigint
+ * only if a number cannot hold it.
+ */
+export type Stored<T> = unknown extends T ? T : T extends void ? null : Json<T>;
+
+/** What {@link defineSaga} and `Worker.saga` return. Pass it in place of the name to have inputs and results typed. */
+export interface SagaDefinition<Input, Output = unknown> {
+  readonly name: string;
+  readonly queue: string | undefined;
+  /** Only the compiler uses this field. */
+  readonly types?: (input: Input) => Output;
+}
+
+export type AnySaga = SagaDefinition<never> | string;
+
+/** Names and types a saga for callers that must not import its function. `Worker.saga` takes it, too. */
+export function defineSaga<Input = void, Output = unknown>(
+  name: string,
+  options: { queue?: string } = {},
+): SagaDefinition<Input, Output> {
+  checkOptions(options, ["queue"]);
+  return { name: nameOf(name), queue: options.queue == null ? undefined : checkQueue(options.queue) };
+}
+
+/** A step has used up its attempts, or a child saga has not completed. The step has already been undone. */
+export class StepFailed extends Refused {
+  constructor(code: string, readonly step: string = "") {
+    super(code);
+  }
+}
+
+export interface SagaInfo<Output = unknown> {
+  id: string;
+  name: string;
+  key: string;
+  state: SagaState;
+  /** It is 0 until a worker has run the saga. */
+  version: number;
+  finished: boolean;
+  /** What the function has returned. It is undefined unless the saga has completed, and after erasure. */
+  result: Output | undefined;
+  /** Why the saga is or was compensated. */
+  failureCode: string;
+  stuckReason: string;
+  /** The name of the step at which the saga waits. */
+  waitingFor: string | undefined;
+}
+
+export type Kind = "transaction" | "step" | "call" | "sleep" | "wait" | "children" | "pivot";
+
+/** The row of a step. */
+export interface Entry {
+  readonly name: string;
+  readonly n: number;
+  readonly kind: Kind;
+  readonly status: "started" | "ok" | "refused" | "failed" | "cancelled" | "unfinished";
+  readonly code: string;
+  readonly undo: "" | "due" | "started" | "done" | "failed" | "unfinished";
+  readonly attempts: number;
+  readonly round: number;
+  readonly skipped?: boolean;
+  readonly saga?: string;
+  readonly children?: number;
+  /** JSON. */
+  readonly result: string;
+}
+
+export interface WaitsFor {
+  for: "sleep" | "signal" | "reply" | "retry" | "children";
+  signals?: readonly string[];
+  command?: string;
+  child?: string;
+}
+
+export interface Progress {
+  history_size: number;
+  turned_back: boolean;
+  cancelled: boolean;
+  queue: string;
+  entries: number;
+  pivot?: boolean;
+  wait?: Readonly<WaitsFor & { step: string; undo?: boolean; timer?: number }>;
+  stuck?: Readonly<{ step: string; turns: number; timer?: number }>;
+  announce?: boolean;
+  erased?: boolean;
+}
+
+export interface Instance {
+  readonly id: string;
+  readonly saga: string;
+  readonly key: string;
+  readonly parentId: string | undefined;
+  readonly input: string;
+  readonly progress: Progress;
+  state: SagaState;
+  failureCode: string;
+  stuckReason: string;
+  version: number;
+  rowVersion: number;
+}
+
+/** A row of the history. */
+export type Line = [what: string, step: string, note: string];
+
+export const isFinished = (state: string) => ["completed", "compensated", "cancelled", "abandoned"].includes(state);
+
+export function derive(first: string, second: string, third: string): string {
+  const digest = createHash("sha256").update(`${first}/${second}/${third}`).digest();
+  digest.writeUInt8((digest.readUInt8(6) & 0x0f) | 0x80, 6);
+  digest.writeUInt8((digest.readUInt8(8) & 0x3f) | 0x80, 8);
+  return digest.toString("hex", 0, 16).replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+}
+
+export const idOf = (saga: AnySaga, key: SagaKey) => derive("saga", nameOf(saga), keyText(key));
+
+export function nameOf(saga: AnySaga): string {
+  const name: unknown = typeof saga === "string" ? saga : saga?.name;
+  if (typeof name !== "string" || typeof saga === "function") {
+    throw new TypeError("A saga is a name, or the result of defineSaga or worker.saga.");
+  }
+  if (!/^[\w.-]{1,59}$/.test(name)) throw new RangeError("A saga's name must have 1 to 59 letters, digits, _, . or -.");
+  return name;
+}
+
+export function checkQueue(queue: string): string {
+  checkJob("saga", { queue });
+  return queue;
+}
+
+/** Half of a surrogate pair would be stored as another character, and then never match again. */
+export function checkName(what: string, name: unknown, maxBytes = 200): string {
+  if (typeof name !== "string") throw new TypeError(`${what} must be a string.`);
+  if (!name || Buffer.byteLength(name) > maxBytes || name.search(CONTROL_CHARACTERS) >= 0 || /\p{Cs}/u.test(name)) {
+    throw new RangeError(`${what} must be well-formed text of 1 to ${maxBytes} bytes without control characters.`);
+  }
+  return name;
+}
+
+export function keyText(key: SagaKey): string {
+  if (typeof key !== "string" && typeof key !== "bigint" && !Number.isSafeInteger(key)) {
+    throw new TypeError("A saga's key must be a string, a bigint, or an integer that a number holds exactly.");
+  }
+  return checkName("A saga's key", String(key), 255);
+}
+
+export function jsonOf(what: string, value: unknown): string {
+  const json = stringify(value);
+  if (Buffer.byteLength(json) <= MAX_VALUE_BYTES) return json;
+  throw new RangeError(`${what} can have at most 1 MiB of JSON. Store it elsewhere, and pass its id.`);
+}
+
+/** Makes a reason fit a column and a header. */
+export function cleanCode(code: unknown): string {
+  const bytes = Buffer.from((textOf(code) ?? "").replace(CONTROL_CHARACTERS, " ")).subarray(0, 200);
+  return new TextDecoder().decode(bytes, { stream: true }) || "refused";
+}

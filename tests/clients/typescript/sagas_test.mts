@@ -1,0 +1,170 @@
+/** What only TypeScript can get wrong in a saga, and the helpers for tests. tests/code_sagas has the shared cases. */
+
+import assert from "node:assert/strict";
+import { after, afterEach, beforeEach, test } from "node:test";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import Sqlite from "better-sqlite3";
+import {
+  type Database, defineSaga, getSaga, NoTransaction, Refused, Retry, type Saga, startSaga, StepFailed, type Transaction,
+  Worker,
+} from "postrider";
+import { checkHistories, createTables, failEachStep, runJobs, runSaga, type RunSagaOptions } from "postrider/testing";
+import { client, connect, dialect, empty, names } from "./database.mjs";
+
+const plain = await connect();
+const { db, column } = plain;
+const unused: Database<Transaction> = () => assert.fail("A saga has left the test's transaction.");
+const logger = { warn() {}, error() {} };
+await empty(plain);
+beforeEach(async () => void (await column("BEGIN")));
+afterEach(async () => void (await column("ROLLBACK")));
+after(() => plain.close());
+
+type Body = (saga: Saga<Transaction>, input: unknown) => Promise<unknown>;
+
+function workerOf(body: Body): Worker {
+  const worker = new Worker({ ...names, logger });
+  worker.saga("flow", unused, body);
+  return worker;
+}
+
+const run = (body: Body, options?: RunSagaOptions, input?: unknown) =>
+  runSaga(workerOf(body), db, "flow", 1, input, options);
+
+const misuses: Record<string, (saga: Saga, act: () => void) => Promise<unknown>> = {
+  "a forgotten await before the end": async (saga, act) => void saga.step("a", act),
+  "a forgotten await before a step": async (saga, act) => (saga.step("a", act), saga.step("b", act)),
+  "a floating chain": async (saga, act) => void saga.step("a", act).then(act, act),
+  "two floating chains": async (saga, act) => ["a", "b"].forEach((name) => saga.step(name, act).then(act)),
+  "forEach": async (saga, act) => ["a", "b"].forEach(async (name) => void (await saga.transaction(name, act))),
+  "Promise.all": (saga, act) => Promise.all([saga.step("a", act), saga.transaction("b", act)]),
+  "Promise.race": (saga, act) => Promise.race([saga.wait("a"), saga.sleep("b", 0)]).then(act),
+  "Promise.allSettled over functions": (saga, act) =>
+    Promise.allSettled(["a", "b"].map(async (name, at) => saga.step(at ? await name : name, act))),
+};
+for (const [title, misuse] of Object.entries(misuses)) {
+  test(`${title} stops the saga before a step runs, and a fix lets it go on`, async () => {
+    const stuck = await run((saga) => misuse(saga, () => assert.fail("It has run.")));
+    assert.deepEqual([stuck.stuckReason, stuck.done, stuck.errors], ["handler_failed", [], []]);
+    assert.match((await column("SELECT note FROM @saga_history WHERE what = 'stuck'")).join(), /await/i);
+    assert.equal((await run((saga) => saga.step("a", () => 1))).result, 1);
+  });
+}
+
+test("neither catch nor finally sees a wait, and a loop around one does not spin", async () => {
+  const seen: string[] = [];
+  const body: Body = async (saga) => {
+    for (let round = 0; ; round++) {
+      try {
+        return await saga.wait("go", { name: `go ${round}` });
+      } catch {
+        seen.push("catch");
+      } finally {
+        seen.push("finally");
+      }
+    }
+  };
+  assert.deepEqual([(await run(body)).waitingFor, seen], ["go 0", []]);
+  assert.deepEqual([(await run(body, { signals: { go: null } })).result, seen], [null, ["finally"]]);
+});
+
+test("a result has its stored type on the first run too, and long numbers keep their digits", async () => {
+  const { result } = await run(async (saga, input) => {
+    const stored = await saga.step("a", async () => ({ at: new Date(0), long: 2n ** 64n, short: 7n, float: 1e20 }));
+    const typed: { at: string; long: number | bigint; float: number } = stored;
+    const none: null = await saga.transaction("b", () => {});
+    return [typed, none, input, await saga.wait("never", { timeoutMs: 1000 }) === undefined];
+  }, {}, { text: '12345678901234567890 " 12345678901234567890', low: -(2n ** 63n), fraction: 0.1234567890123456 });
+  assert.deepEqual(result, [{ at: "1970-01-01T00:00:00.000Z", long: 2n ** 64n, short: 7, float: 1e20 }, null,
+    { text: '12345678901234567890 " 12345678901234567890', low: -(2n ** 63n), fraction: 0.1234567890123456 }, true]);
+});
+
+test("a value that JSON would lose is refused, and so are other bad arguments", async () => {
+  for (const [key, value] of [{ a: NaN }, [new Map()], { a: Promise.resolve() }, () => 1].entries()) {
+    const worker = workerOf((saga) => saga.step("a", () => value));
+    assert.equal((await runSaga(worker, db, "flow", key)).stuckReason, "invalid_result");
+    await assert.rejects(async () => client.startSaga(db, "flow", "other", value), TypeError);
+  }
+  await assert.rejects(async () => client.startSaga(db, "flow", 2 ** 53), TypeError);
+  await assert.rejects(async () => client.signal(db, "flow", 1, "half \ud83d"), RangeError);
+  const misspelt = workerOf((saga) => saga.step("a", () => 1, { retryDelays: [1] } as object));
+  await assert.rejects(runSaga(misspelt, db, "flow", "misspelt"), /Use retryDelaysMs/);
+});
+
+test("a start needs a transaction", async () => {
+  await column("ROLLBACK");
+  await assert.rejects(async () => client.startSaga(db, "flow", 1), NoTransaction);
+  await assert.rejects(async () => client.signal(db, "flow", 1, "go"), NoTransaction);
+  assert.equal(await client.getSaga(db, "flow", 1), undefined);
+  await column("BEGIN");
+});
+
+test("errors reach the hooks, Retry does not, and the undo of an unknown outcome gets undefined", async () => {
+  const [hooked, undone, error] = [[] as unknown[], [] as unknown[], new Error("down")];
+  const thrown = [new Retry("busy"), error];
+  const worker = workerOf(async (saga) => {
+    const options = { retryDelaysMs: [60_000], undo: (_: string, result: unknown) => undone.push(result) };
+    return saga.step("a", () => Promise.reject(thrown.shift()), options)
+      .catch((failure) => failure instanceof StepFailed && [failure.step, failure.code]);
+  }).onError((each) => hooked.push(each));
+  const { result, errors } = await runSaga(worker, db, "flow", 1);
+  assert.deepEqual([result, errors, hooked, undone], [["a", "retries_exhausted"], [error], [error], [undefined]]);
+  await assert.rejects(runSaga(workerOf(() => Promise.reject(error)), db, "flow", 2), error);
+});
+
+test("failEachStep tries each failure, with children and participants", async () => {
+  const worker = new Worker({ ...names, logger });
+  const double = defineSaga<number, number>("double");
+  worker.saga(double, unused, async (_, number) => 2 * number);
+  const parent = worker.saga("parent", unused, async (saga, key: string) => {
+    await saga.transaction("t", () => column(`INSERT INTO effects (name) VALUES ('${key}')`),
+      { undo: () => column(`DELETE FROM effects WHERE name = '${key}'`) });
+    const reply = await saga.call<{ seat: number }>("c", "book", {}, { undo: "cancel" });
+    const doubled: number = await saga.child("kid", double, reply.seat);
+    await saga.pivot();
+    return saga.step("s", () => doubled);
+  });
+  const seen = [];
+  for await (const each of failEachStep(worker, db, parent, (key) => key, { replies: { book: { seat: 4 } } })) {
+    const effects = await column(`SELECT name FROM effects WHERE name = '${each.key}'`);
+    seen.push([each.failure?.step, each.failure?.kind, each.result ?? each.failureCode, each.undone.join(), effects.length]);
+  }
+  assert.deepEqual(seen, [
+    [undefined, undefined, 8, "", 1], ["t", "refusal", "injected", "", 0], ["t", "error", "retries_exhausted", "", 0],
+    ["c", "refusal", "injected", "t", 0], ["c", "error", "timeout", "c,t", 0], ["kid", "refusal", "injected", "c,t", 0],
+    ["s", "error", 8, "", 1]]);
+  const refused = await runSaga(worker, db, parent, "r", "r", { replies: { book: new Refused("full") } });
+  assert.deepEqual([refused.failureCode, refused.commands], ["full", [{ type: "book", payload: {} }]]);
+  await assert.rejects(runSaga(worker, db, parent, "x", "x", { fail: "typo", replies: { book: { seat: 1 } } }), /typo/);
+  // @ts-expect-error The input has another type.
+  void (() => client.startSaga(db, parent, "k", 1));
+});
+
+test("checkHistories names the step that changed code has lost, and runs nothing", async () => {
+  let calls = 0;
+  const bodyWith = (name: string): Body => async (saga) => (await saga.step(name, () => ++calls), saga.sleep("nap", 9000));
+  assert.equal((await run(bodyWith("a"), { advanceMs: 0 })).waitingFor, "nap");
+  assert.deepEqual(await checkHistories(workerOf(bodyWith("a")), db), []);
+  const found = await checkHistories(workerOf(bodyWith("b")), db);
+  assert.deepEqual([found.map(({ key, reason, step }) => [key, reason, step]), calls], [[["1", "definition_changed", "a"]], 1]);
+});
+
+test("with better-sqlite3, other code never finds a synchronous step's transaction open", { skip: dialect !== "sqlite" }, async () => {
+  const own = new Sqlite(":memory:");
+  await createTables(own);
+  const worker = new Worker();
+  const seen = new Set<boolean>();
+  const look = async () => {
+    for (let round = 0; round < 50; round++) {
+      seen.add(own.inTransaction);
+      await (round % 10 === 9 ? nextTurn() : null);
+    }
+  };
+  const flow = worker.saga("flow", own, (saga) => saga.transaction("a", (tx) => {
+    queueMicrotask(look);
+    return tx.exec("CREATE TABLE t (a)");
+  }));
+  const id: string = own.transaction(() => startSaga(own, flow, 1n))();
+  await runJobs(worker, own);
+  assert.deepEqual([[...seen], getSaga(own, flow, 1)?.id, getSaga(own, flow, "1")?.result], [[false], id, null]);
+});
