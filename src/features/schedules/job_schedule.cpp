@@ -12,7 +12,6 @@
 
 #include "base/timestamp_text.hpp"
 #include "base/utf8.hpp"
-#include "schedule/slots.hpp"
 #include "values/job_check.hpp"
 #include "values/job_hooks.hpp"
 
@@ -133,8 +132,12 @@ Result<void> check_definition(const JobSchedule& schedule) {
   if (std::max(schedule.options.size(), schedule.payload.size()) > JobSchedule::max_text_bytes)
     return schedule_fault("its payload or its options exceed 64 KiB.");
   if (!nlohmann::json::accept(schedule.payload)) return schedule_fault("its payload is not JSON.");
-  const auto slots = schedule::Slots::make(schedule.cron, schedule.time_zone);
-  if (!slots) return schedule_fault(slots.error().message);
+  Schedule times;
+  times.name = times.type = "any";
+  times.cron = schedule.cron;
+  times.time_zone = schedule.time_zone;
+  faults = validate(times);
+  if (!faults.empty()) return schedule_fault(faults.front());
   return {};
 }
 

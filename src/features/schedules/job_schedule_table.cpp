@@ -15,7 +15,7 @@ namespace {
 
 using maintenance::nullable;
 
-/// A schedule without a further slot, such as February 30, is looked at again after this long.
+/// A schedule without a further slot is looked at again after this long.
 constexpr milliseconds idle_schedule_interval = std::chrono::hours(24 * 365);
 
 /// Reads the name, cron, time_zone, job and queue with which each statement's columns begin.
