@@ -10,7 +10,7 @@ namespace postrider::amqp {
 namespace {
 
 constexpr std::string_view consumer_tag = "postrider";
-/// RabbitMQ adds headers such as x-death to a message, and then sends a frame above the agreed size.
+/// RabbitMQ adds headers such as x-death to a message, and sends a frame above the agreed size.
 constexpr int max_received_frame_bytes = 4 << 20;
 
 /// RabbitMQ refuses a second consumer beside an exclusive one with the code of a missing

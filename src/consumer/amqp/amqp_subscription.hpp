@@ -19,7 +19,7 @@
 
 namespace postrider::amqp {
 
-/// Asks on a connection of its own. If `queue` is no stream, one of its messages may be redelivered.
+/// Asks on a connection of its own. If `queue` is no stream, one of its messages may come again.
 [[nodiscard]] Result<bool> is_stream(const LinkSettings& settings, const std::string& queue);
 
 /// Thread safety and blocking: as of `Link`. Any error means that the connection is of no use any
