@@ -215,7 +215,8 @@ export class Client {
 
   /** Starts a saga when the transaction commits, and returns its id. A second start with the key does nothing. */
   startSaga<Tx extends Transaction, Input>(
-    tx: Tx, saga: SagaDefinition<Input>, key: SagaKey, input: Exactly<Input>, options?: SendOptions): Result<Tx, string>;
+    tx: Tx, saga: SagaDefinition<Input>, key: SagaKey, input: Exactly<Input>, options?: SendOptions,
+  ): Result<Tx, string>;
   startSaga<Tx extends Transaction>(tx: Tx, saga: SagaDefinition<void>, key: SagaKey): Result<Tx, string>;
   startSaga<Tx extends Transaction>(
     tx: Tx, name: string, key: SagaKey, input?: unknown, options?: SendOptions): Result<Tx, string>;

@@ -35,9 +35,10 @@ export const isConflict = (error: unknown) =>
 const OUTAGE_CODES =
   /(^|Code: `)(57P0[123]|0800[036]|25006|53100|1053|1290|1927|2006|2013|4031|P10(01|17)|CONNECTION_CLOSED)($|`)/m;
 const LOST_CONNECTION =
-  /^(PROTOCOL_CONNECTION_LOST|Connection terminated|Client has encountered a connection error)|connection is in closed state/m;
+  /^(PROTOCOL_CONNECTION_LOST|Connection terminated|Client has encountered a connection error)|in closed state/m;
 
-export const isOutage = (error: unknown) => [OUTAGE_CODES, LOST_CONNECTION].some((each) => each.test(describe(error)));
+export const isOutage = (error: unknown) =>
+  [OUTAGE_CODES, LOST_CONNECTION].some((each) => each.test(describe(error)));
 
 /** Drivers pass these on from Node.js, and so do the clients of other systems. */
 export const isSocketError = (error: unknown) => /^(ECONNRESET|ECONNREFUSED|EPIPE|ETIMEDOUT)$/m.test(describe(error));

@@ -149,7 +149,9 @@ export class Statements {
   }
 
   /** Inserts a row and enqueues a job, both or neither. It writes nothing if the row, which `where` finds, exists. */
-  *insertWithJob(table: string, columns: string, row: Statement, [where, keys = []]: Statement, job: NewJob): Steps<void> {
+  *insertWithJob(
+    table: string, columns: string, row: Statement, [where, keys = []]: Statement, job: NewJob,
+  ): Steps<void> {
     const insert = this.insertIfAbsent(
       `${table} (${columns}) SELECT ${row[0]} ${this.noTable} WHERE ${PROCEED}`, row[1] ?? []);
     if (this.dialect === "postgres") {

@@ -84,7 +84,8 @@ export class Journal {
 
   *storeReply(name: string, id: string, commandId: string, { isOk, code, payload }: Reply): Steps<void> {
     const [found] = yield [
-      `SELECT progress FROM ${this.instances} WHERE id = ? AND saga = ? AND fingerprint = 'code' AND finished_at IS NULL`,
+      `SELECT progress FROM ${this.instances}
+       WHERE id = ? AND saga = ? AND fingerprint = 'code' AND finished_at IS NULL`,
       [id, name],
     ];
     if (!found) return;
@@ -289,9 +290,10 @@ export class Journal {
     if (row) {
       const replace = dialect === "mysql"
         ? "ON DUPLICATE KEY UPDATE state = VALUES(state), code = VALUES(code), reply = VALUES(reply)"
-        : "ON CONFLICT (saga_id, step) DO UPDATE SET state = excluded.state, code = excluded.code, reply = excluded.reply";
-      statements.push(
-        [`INSERT INTO ${this.barrier} (${BARRIER_COLUMNS}) VALUES (?, ?, ?, 0, ?, ?, ${now}) ${replace}`, [id, ...row]]);
+        : `ON CONFLICT (saga_id, step)
+           DO UPDATE SET state = excluded.state, code = excluded.code, reply = excluded.reply`;
+      const insert = `INSERT INTO ${this.barrier} (${BARRIER_COLUMNS}) VALUES (?, ?, ?, 0, ?, ?, ${now})`;
+      statements.push([`${insert} ${replace}`, [id, ...row]]);
     }
     if (history.length > 0) statements.push(this.appendHistory(instance, history));
     if (dialect === "postgres") { // One round trip is enough there.

@@ -138,7 +138,8 @@ export class Ledger {
     const turns = this.instance.stuckReason === reason && stuck?.step === step ? stuck.turns + 1 : 1;
     const mark = { step, turns, ...(triesAgain && { timer: this.instance.rowVersion + 1 }) };
     const history: Line[] = turns === 1 ? [["stuck", step, `${reason}: ${note}`]] : [];
-    yield* this.write(journal, STUCK_STATES[reason] ?? "needs_decision", { history, timer: wait && "keep" }, reason, mark);
+    const state = STUCK_STATES[reason] ?? "needs_decision";
+    yield* this.write(journal, state, { history, timer: wait && "keep" }, reason, mark);
     if (triesAgain) yield* journal.enqueueTimer(this.instance, Math.min(1000 * 2 ** (turns - 1), MAX_RECHECK_MS));
     return turns === 1;
   }
@@ -148,7 +149,9 @@ export class Ledger {
     return turned_back ? "compensating" : wait?.for === "sleep" || wait?.for === "signal" ? "waiting" : "running";
   }
 
-  private *write(journal: Journal, state: SagaState, change: Change, reason = "", stuck?: Progress["stuck"]): Steps<void> {
+  private *write(
+    journal: Journal, state: SagaState, change: Change, reason = "", stuck?: Progress["stuck"],
+  ): Steps<void> {
     const { instance, progress } = this;
     const history = [...(change.history ?? [])];
     if (instance.version === 0) {

@@ -18,7 +18,7 @@ import { Turn } from "./turn.js";
 import { type AnySaga, checkQueue, type Entry, type Instance, isFinished, nameOf } from "./values.js";
 
 export interface SagaOptions {
-  /** By default 1. A saga keeps the version with which it has started, and a worker with a lower one leaves it alone. */
+  /** By default 1. A saga keeps the version with which it has started, and an older worker leaves it alone. */
   version?: number;
   queue?: string;
   /** Writes an event such as saga.NAME.completed when the saga ends or gets stuck. These events need a route. */

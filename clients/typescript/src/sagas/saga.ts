@@ -68,7 +68,7 @@ export class Saga<Tx = unknown> {
     this.#turn = turn;
   }
 
-  /** Runs `action` in a transaction that also stores the step, so its changes and events happen once. So does `undo`. */
+  /** Runs `action` or `undo` in a transaction that also stores the step, so its changes and events happen once. */
   transaction<T>(
     name: string,
     action: (tx: Tx) => T,
@@ -140,7 +140,9 @@ export class Saga<Tx = unknown> {
   map<Input, Output>(
     name: string, saga: SagaDefinition<Input, Output>, inputs: readonly Exactly<Input>[], options?: ChildOptions,
   ): Promise<Stored<Output>[]>;
-  map<Output = unknown>(name: string, saga: string, inputs: readonly unknown[], options?: ChildOptions): Promise<Output[]>;
+  map<Output = unknown>(
+    name: string, saga: string, inputs: readonly unknown[], options?: ChildOptions,
+  ): Promise<Output[]>;
   map(name: string, saga: AnySaga, inputs: readonly unknown[], options: ChildOptions = {}): Promise<unknown[]> {
     return this.#reach(this.#children(name, saga, inputs, options));
   }
@@ -159,7 +161,8 @@ export class Saga<Tx = unknown> {
     if (!Array.isArray(signals) || signals.length < 1 || signals.length > 100) {
       throw new RangeError("signals must be an array of 1 to 100 names.");
     }
-    return new Wait(this.#turn, name, Array.from(signals, (each) => checkName("A signal's name", each)), timeoutOf(options));
+    const names = Array.from(signals, (each) => checkName("A signal's name", each));
+    return new Wait(this.#turn, name, names, timeoutOf(options));
   }
 
   #children(name: string, saga: AnySaga, inputs: readonly unknown[], options: ChildOptions): Children {
@@ -168,7 +171,8 @@ export class Saga<Tx = unknown> {
     const { runner, ledger } = this.#turn;
     const child = nameOf(saga);
     const named = (typeof saga === "string" ? undefined : saga.queue) ?? runner.host.sagas.get(child)?.queue;
-    return new Children(this.#turn, name, child, [...inputs], checkQueue(options.queue ?? named ?? ledger.progress.queue));
+    const queue = checkQueue(options.queue ?? named ?? ledger.progress.queue);
+    return new Children(this.#turn, name, child, [...inputs], queue);
   }
 
   #reach<T>(step: Step, read = (entry: Entry) => parse(entry.result)): Promise<T> {
@@ -180,7 +184,7 @@ export class Saga<Tx = unknown> {
   }
 }
 
-/** Starts its work when it is awaited. So the turn finds a step that is forgotten or in `Promise.all` before it runs. */
+/** Starts its work when it is awaited. So a step that is forgotten or in `Promise.all` is found before it runs. */
 class LazyPromise<T> implements Promise<T> {
   readonly [Symbol.toStringTag] = "Promise";
   private started: Promise<T> | undefined;

@@ -54,8 +54,8 @@ export abstract class Step {
   }
 
   protected begin(entry: Entry, isUndo: boolean): [Entry, Line[]] {
-    if (isUndo) return [{ ...entry, undo: "started" }, entry.undo === "due" ? [this.line("undo_began", this.kind)] : []];
-    return [{ ...entry, undo: this.undoState }, this.isNew ? [this.line("began", this.kind)] : []];
+    if (!isUndo) return [{ ...entry, undo: this.undoState }, this.isNew ? [this.line("began", this.kind)] : []];
+    return [{ ...entry, undo: "started" }, entry.undo === "due" ? [this.line("undo_began", this.kind)] : []];
   }
 
   /** Returns the delay after that many failed attempts, or undefined if the step is given up. */
@@ -67,7 +67,8 @@ export abstract class Step {
 
   protected countError(entry: Entry, isUndo: boolean, what: string): [Entry, Line[]] {
     const counted = { ...entry, attempts: entry.attempts + 1 };
-    return [counted, this.lineOfAttempt(counted, isUndo ? "undo_error" : "error", `attempt ${counted.attempts}: ${what}`)];
+    const note = `attempt ${counted.attempts}: ${what}`;
+    return [counted, this.lineOfAttempt(counted, isUndo ? "undo_error" : "error", note)];
   }
 
   protected line(what: string, note = ""): Line {
@@ -228,7 +229,8 @@ export class Children extends Bookkeeping {
   }
 
   protected *write(journal: Journal, entry: Entry, isUndo: boolean): Steps<void> {
-    const ids = Array.from({ length: entry.children ?? 0 }, (_, at) => derive("saga", entry.saga ?? "", this.keyOf(at)));
+    const { saga = "", children: length = 0 } = entry;
+    const ids = Array.from({ length }, (_, at) => derive("saga", saga, this.keyOf(at)));
     const children = yield* journal.children(ids);
     if (children.length !== ids.length) {
       throw new Stuck("journal_damaged", this.name, "A child's row in saga_instances is missing. Restore it.");
@@ -260,7 +262,7 @@ export class Children extends Bookkeeping {
 
   private *compensate(journal: Journal, given: Entry, children: Child[]): Steps<void> {
     const isKept = ({ state, progress }: Child) => state === "completed" && (progress.pivot || progress.erased);
-    const live = children.filter((child) => !isKept(child) && (child.state === "completed" || !isFinished(child.state)));
+    const live = children.filter((child) => (child.state === "completed" ? !isKept(child) : !isFinished(child.state)));
     if (live.length === 0) {
       if (children.some(isKept)) return yield* this.giveUp(journal, given, true, "failed", "child_past_pivot");
       return yield* this.succeed(journal, given, true);

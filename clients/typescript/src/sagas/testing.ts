@@ -196,12 +196,14 @@ class Rehearsal {
     const kind = isMeant ? FAILURES[step.kind]?.find((each) => each === failure.kind) : undefined;
     if (step instanceof Call) {
       const send = step.send.bind(step);
-      step.send = (journal, type, id, round) => this.answer(step, kind, send(journal, type, id, round), journal, type, id);
+      step.send = (journal, type, id, round) =>
+        this.answer(step, kind, send(journal, type, id, round), journal, type, id);
     } else if (kind === "refusal") {
       step.run = (entry) => {
         this.hasInjected = true;
         const status = step.kind === "children" ? "failed" : "refused";
-        return step.ledger.transaction((journal) => step.giveUp(journal, entry, false, status, INJECTED), { isNewWork: true });
+        return step.ledger.transaction(
+          (journal) => step.giveUp(journal, entry, false, status, INJECTED), { isNewWork: true });
       };
     } else if (kind && step instanceof UserStep) {
       const resultOf = step.resultOf.bind(step);

@@ -120,7 +120,9 @@ export class Turn {
   /** Completes the saga, or begins its compensation. */
   private decide(journal: Journal, ending: Ending): Steps<void> {
     const { ledger } = this;
-    if (ending instanceof Refused && !ledger.isPastPivot) return ledger.turnBack(journal, cleanCode(ending.code), false);
+    if (ending instanceof Refused && !ledger.isPastPivot) {
+      return ledger.turnBack(journal, cleanCode(ending.code), false);
+    }
     if (ledger.isCancelled) return ledger.turnBack(journal, "cancelled", true);
     if (typeof ending === "string") return ledger.finish(journal, "completed", ending);
     if (!(ending instanceof Refused)) throw ending;
@@ -190,8 +192,9 @@ export class Turn {
         throw new Stuck("limit_exceeded", name,
           `A saga can have ${MAX_STEPS} steps. Use child sagas, or start a new saga to continue.`);
       }
-      await step.run(entry ??
-        { name, n: entries.size + 1, kind, status: "started", code: "", undo: "", attempts: 0, round: 0, result: "null" });
+      const n = entries.size + 1;
+      await step.run(
+        entry ?? { name, n, kind, status: "started", code: "", undo: "", attempts: 0, round: 0, result: "null" });
       if (this.ledger.progress.wait) throw new Suspended();
       entry = entries.get(name) as Entry;
     }
@@ -228,7 +231,8 @@ export class Turn {
 
   private notReached(what: string): Stuck {
     const [name = ""] = this.unreached;
-    return new Stuck("definition_changed", name, `The function ${what} before it has reached the stored step "${name}".` +
+    return new Stuck("definition_changed", name,
+      `The function ${what} before it has reached the stored step "${name}".` +
       " Restore that step, or keep the old steps for this saga's version.");
   }
 
@@ -257,7 +261,7 @@ export class Turn {
   /** Looks at what a function of the user has returned. */
   checkReturned(step: string, value: unknown): void {
     if (types.isGeneratorObject(value)) {
-      throw new Stuck("handler_failed", step, "A function is a generator, so its code has not run. Use `async` instead.");
+      throw new Stuck("handler_failed", step, "A function is a generator, so it has not run. Use `async` instead.");
     }
     finished(value);
   }

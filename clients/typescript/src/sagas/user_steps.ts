@@ -77,10 +77,12 @@ export abstract class UserStep extends Step {
     const [entry, history]: [Entry, Line[]] = isSnooze ? [given, []] : this.countError(given, isUndo, code);
     const usualMs = isSnooze ? 0 : this.nextDelay(entry.attempts, isUndo);
     if (!chosen || isFail || (error as Error).cause !== undefined) {
-      await this.turn.report(`has failed to ${isUndo ? "undo" : "run"} "${this.name}" (attempt ${entry.attempts}).`, error);
+      const text = `has failed to ${isUndo ? "undo" : "run"} "${this.name}" (attempt ${entry.attempts}).`;
+      await this.turn.report(text, error);
     }
+    const isFinal = isFail && (isUndo || !ledger.isPastPivot);
     await ledger.transaction((journal) => {
-      if (isFail && (isUndo || !ledger.isPastPivot)) return this.giveUp(journal, entry, isUndo, "failed", code, history);
+      if (isFinal) return this.giveUp(journal, entry, isUndo, "failed", code, history);
       if (usualMs === undefined) return this.giveUp(journal, entry, isUndo, "failed", "retries_exhausted", history);
       const wantedMs = chosen?.delay_ms ?? NaN;
       const delayMs = Number.isNaN(wantedMs) ? usualMs : Math.min(Math.max(wantedMs, 0), MAX_DELAY_MS);
