@@ -39,6 +39,7 @@ type Worker struct {
 	middleware     []Middleware
 	schedules      []*scheduleRow
 	queues         []string
+	sagas          map[string]*sagaHandler
 }
 
 // Job registers the handler of a job. It panics if the job already has one.
@@ -63,7 +64,7 @@ func (w *Worker) addQueue(queue string) {
 }
 
 // Work starts `postrider worker`, and runs the jobs of the queues. Without any, it serves "default"
-// and the queues of the definitions that it handles. When ctx is done, it lets running handlers finish
+// and the queues that its definitions and schedules name. When ctx is done, it lets running handlers finish
 // and returns nil. SIGINT or SIGTERM then cancels the handlers, and a further signal ends the process.
 //
 // If Postrider has started this process with --stdio, its command line replaces the arguments.

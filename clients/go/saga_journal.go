@@ -1,0 +1,414 @@
+package postrider
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"sort"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	barrierColumns = "saga_barrier (saga_id, step, state, round_no, code, reply, created_at)"
+	recentEvents   = "100000"
+	idsPerQuery    = 500
+)
+
+// sagaJobDelays are used only by crashes and timeouts, because a turn answers each error with a snooze.
+var sagaJobDelays = func() []time.Duration {
+	delays := make([]time.Duration, maxRetries)
+	for i := range delays {
+		if delays[i] = time.Second; i >= 16 {
+			delays[i] = 30 * time.Second
+		}
+	}
+	return delays
+}()
+
+// journal has the statements of docs/reference/saga-journal.md.
+type journal struct {
+	*statements
+	tx     any
+	traced func(headers map[string]string) map[string]string
+}
+
+func (c *Client[Tx]) journal(ctx context.Context, tx Tx) *journal {
+	return &journal{c.statements(ctx, tx), tx, func(headers map[string]string) map[string]string {
+		return c.traced(ctx, causeOf(ctx), headers)
+	}}
+}
+
+func (j *journal) start(name, key, input, queue, parentID string) string {
+	id, now := sagaID(name, key), j.now()
+	if j.insertIfAbsent("saga_instances (id, saga, version, fingerprint, saga_key, parent_id, state, saga_data, progress,"+
+		" failure_code, stuck_reason, row_version, started_at, updated_at, next_timer_at)"+
+		" VALUES (?, ?, 0, 'code', ?, ?, 'running', ?, ?, '', '', 1, "+repeated(now, 3)+")",
+		id, name, key, orNull(parentID), input, j.encodeProgress(sagaProgress{Queue: queue, stored: initialProgress})) {
+		j.enqueueTurn(name, id, queue)
+	}
+	return id
+}
+
+// send uses the queue if the saga has not started, or if this transaction cannot see it yet.
+func (j *journal) send(name, id string, row journalRow, queue string) {
+	j.lockSQLite(id)
+	if rows := j.query("SELECT progress FROM @saga_instances WHERE id = ?", id); len(rows) > 0 {
+		queue = j.parseProgress(rows[0][0]).Queue
+	}
+	j.deliver(name, id, row, queue)
+}
+
+func (j *journal) deliver(name, id string, row journalRow, queue string) {
+	if j.insertIfAbsent(barrierColumns+" VALUES (?, ?, ?, 0, ?, ?, "+j.now()+")", id, row.step, row.state, row.code, row.reply) {
+		j.enqueueTurn(name, id, queue)
+	}
+}
+
+func (j *journal) storeReply(name, id, commandID string, reply *sagaReply) {
+	row := journalRow{replyRows + commandID, "refused", reply.code, reply.payload}
+	if reply.isOK {
+		row.state = "done"
+	}
+	j.lockSQLite(id)
+	if rows := j.query("SELECT progress FROM @saga_instances WHERE id = ? AND saga = ? AND fingerprint = 'code'"+
+		" AND finished_at IS NULL", id, name); len(rows) > 0 {
+		j.deliver(name, id, row, j.parseProgress(rows[0][0]).Queue)
+	}
+}
+
+// lockSQLite precedes a read, because SQLite does not let a transaction that has read wait to write.
+func (j *journal) lockSQLite(id string) {
+	if j.dialect == SQLite {
+		j.exec("UPDATE @saga_instances SET row_version = row_version WHERE id = ?", id)
+	}
+}
+
+// sagaJob is the payload of a turn or a timer.
+type sagaJob struct {
+	ID    string `json:"id"`
+	Timer int64  `json:"timer,omitempty"`
+}
+
+func (j *journal) enqueueTurn(name, id, queue string) {
+	j.enqueueJob(NewJob{Name: "saga." + name, Payload: sagaJob{ID: id}, Queue: queue, SerialKey: id})
+}
+
+func (j *journal) enqueueTimer(instance *sagaInstance, delay time.Duration) {
+	j.enqueueJob(NewJob{Name: "saga." + instance.saga, Payload: sagaJob{instance.id, instance.rowVersion},
+		Queue: instance.progress.Queue, Delay: delay})
+}
+
+func (j *journal) enqueueJob(given NewJob) {
+	given.RetryDelays, given.MaxDeaths = sagaJobDelays, len(sagaJobDelays)
+	job, err := given.prepare()
+	if j.fail(err); j.err == nil {
+		job.event.Headers = j.traced(nil)
+		j.enqueue(job, nil, false)
+	}
+}
+
+func (j *journal) emitJSON(eventType, body string, headers map[string]string) {
+	j.emit(&Event{newID(), eventType, Aggregate{}, jsonType, j.traced(headers), []byte(body)}, nil, nil, nil)
+}
+
+func (j *journal) forUpdate() string { return j.pick(" FOR UPDATE", " FOR UPDATE", "") }
+
+// lockProgress updates the row, because a mere lock would let a turn at REPEATABLE READ keep an older
+// snapshot.
+func (j *journal) lockProgress(id string) (name string, progress sagaProgress) {
+	j.exec("UPDATE @saga_instances SET updated_at = "+j.now()+" WHERE id = ?", id)
+	if rows := j.query("SELECT saga, progress FROM @saga_instances WHERE id = ?"+j.forUpdate(), id); len(rows) > 0 {
+		return rows[0][0], j.parseProgress(rows[0][1])
+	}
+	return "", progress
+}
+
+func (j *journal) fireTimer(id string, timer int64) {
+	name, progress := j.lockProgress(id)
+	if progress.Wait != nil && progress.Wait.Timer == timer {
+		j.exec("UPDATE @saga_instances SET next_timer_at = "+j.now()+" WHERE id = ? AND next_timer_at > "+j.now(), id)
+	} else if progress.Stuck == nil || progress.Stuck.Timer != timer {
+		return
+	}
+	j.enqueueTurn(name, id, progress.Queue)
+}
+
+func (j *journal) wakeParent(child *sagaInstance) {
+	name, progress := j.lockProgress(child.parentID)
+	if wait := progress.Wait; wait != nil && (wait.Child == child.id || child.state != SagaCompleted && !wait.Undo) {
+		j.enqueueTurn(name, child.parentID, progress.Queue)
+	}
+}
+
+func (j *journal) parseProgress(text string) sagaProgress {
+	progress := sagaProgress{stored: text}
+	j.fail(json.Unmarshal([]byte(text), &progress))
+	return progress
+}
+
+func (j *journal) encodeProgress(progress sagaProgress) string {
+	fields := map[string]json.RawMessage{}
+	j.fail(json.Unmarshal([]byte(progress.stored), &fields))
+	delete(fields, "wait")
+	delete(fields, "stuck")
+	j.fail(json.Unmarshal([]byte(j.json(progress)), &fields))
+	return j.json(fields)
+}
+
+func (j *journal) number(text string) int64 {
+	value, err := strconv.ParseInt(text, 10, 64)
+	j.fail(err)
+	return value
+}
+
+// instance returns nil if there is none.
+func (j *journal) instance(id string) *sagaInstance {
+	rows := j.query("SELECT saga, saga_key, parent_id, state, failure_code, stuck_reason, version, row_version, progress,"+
+		" saga_data FROM @saga_instances WHERE id = ?", id)
+	if len(rows) == 0 {
+		return nil
+	}
+	row := rows[0]
+	return &sagaInstance{id, row[0], row[1], row[2], SagaState(row[3]), row[4], row[5], int(j.number(row[6])),
+		j.number(row[7]), j.parseProgress(row[8]), row[9]}
+}
+
+// entries returns the steps in order.
+func (j *journal) entries(id string) (entries []stepEntry) {
+	for _, row := range j.query("SELECT step, code, reply FROM @saga_barrier WHERE saga_id = ? AND step LIKE ?", id, stepRows+"%") {
+		entries = append(entries, j.parseEntry(journalRow{step: row[0], code: row[1], reply: row[2]}))
+	}
+	sort.Slice(entries, func(a, b int) bool { return entries[a].N < entries[b].N })
+	return entries
+}
+
+func (j *journal) parseEntry(row journalRow) stepEntry {
+	entry := stepEntry{name: row.step[len(stepRows):], result: row.reply}
+	j.fail(json.Unmarshal([]byte(row.code), &entry))
+	return entry
+}
+
+// row returns nil if there is none.
+func (j *journal) row(id, step string) *journalRow {
+	if rows := j.query("SELECT state, code, reply FROM @saga_barrier WHERE saga_id = ? AND step = ?", id, step); len(rows) > 0 {
+		return &journalRow{step, rows[0][0], rows[0][1], rows[0][2]}
+	}
+	return nil
+}
+
+// fence locks the instance. The row's version is 0 if there is no instance.
+func (j *journal) fence(id string) (rowVersion int64, mustTurnBack bool) {
+	const cancel = "SELECT 1 FROM @saga_barrier WHERE saga_id = ? AND step IN ('" + cancelRow + "', '" + undoRow + "')"
+	var rows [][]string
+	if j.dialect == Postgres {
+		rows = j.query("SELECT row_version, CAST(EXISTS ("+cancel+") AS integer) FROM @saga_instances WHERE id = ? FOR UPDATE", id, id)
+		mustTurnBack = len(rows) > 0 && rows[0][1] == "1"
+	} else {
+		j.lockSQLite(id)
+		rows = j.query("SELECT row_version FROM @saga_instances WHERE id = ?"+j.forUpdate(), id)
+		mustTurnBack = len(j.query(cancel, id)) > 0
+	}
+	if len(rows) == 0 {
+		return 0, false
+	}
+	return j.number(rows[0][0]), mustTurnBack
+}
+
+func (j *journal) isDue(id string, wait *sagaWait) bool {
+	return wait != nil && wait.Timer != 0 &&
+		len(j.query("SELECT 1 FROM @saga_instances WHERE id = ? AND next_timer_at <= "+j.now(), id)) > 0
+}
+
+// takeSignal returns the oldest signal that was sent in time, or nil, and marks it as taken.
+func (j *journal) takeSignal(id string, names []string, hasTimer bool) *journalRow {
+	if len(names) == 0 {
+		return nil
+	}
+	condition, args := "code IN ("+repeated("?", len(names))+")", append([]any{id, signalRows + "%"}, anyOf(names)...)
+	if hasTimer {
+		condition, args = condition+" AND created_at <= (SELECT next_timer_at FROM @saga_instances WHERE id = ?)", append(args, id)
+	}
+	rows := j.query("SELECT step, code, reply FROM @saga_barrier WHERE saga_id = ? AND step LIKE ? AND state = 'open' AND "+
+		condition+" ORDER BY created_at, step LIMIT 1", args...)
+	if len(rows) == 0 {
+		return nil
+	}
+	j.exec("UPDATE @saga_barrier SET state = 'done' WHERE saga_id = ? AND step = ?", id, rows[0][0])
+	return &journalRow{rows[0][0], "done", rows[0][1], rows[0][2]}
+}
+
+func (j *journal) reply(id, commandID string) *sagaReply {
+	if row := j.row(id, replyRows+commandID); row != nil {
+		return &sagaReply{row.state == "done", row.code, row.reply}
+	}
+	return nil
+}
+
+// replyInOutbox finds a reply that still waits for the relay.
+func (j *journal) replyInOutbox(eventType, commandID string) *sagaReply {
+	for _, row := range j.query("SELECT headers, payload, payload_bytes FROM @outbox_events"+
+		" WHERE seq > (SELECT max(seq) FROM @outbox_events) - "+recentEvents+
+		" AND type = ? AND headers LIKE ? ORDER BY seq LIMIT 10", eventType, "%"+commandID+"%") {
+		var headers map[string]string
+		if json.Unmarshal([]byte(row[0]), &headers) != nil || headers["saga-command-id"] != commandID {
+			continue
+		}
+		_, isReplay := headers["saga-replay"]
+		if reply := parseReply(headers, []byte(row[1]+row[2])); reply != nil && !isReplay {
+			return reply
+		}
+	}
+	return nil
+}
+
+// children returns those that exist, in the order of the IDs. It reads only their state and progress.
+func (j *journal) children(ids []string) (children []sagaInstance) {
+	found := map[string]sagaInstance{}
+	inParts(ids, func(list string, args []any) {
+		for _, row := range j.query("SELECT id, state, failure_code, progress FROM @saga_instances WHERE id IN "+list, args...) {
+			found[row[0]] = sagaInstance{id: row[0], state: SagaState(row[1]), failureCode: row[2], progress: j.parseProgress(row[3])}
+		}
+	})
+	for _, id := range ids {
+		if child, exists := found[id]; exists {
+			children = append(children, child)
+		}
+	}
+	return children
+}
+
+// results returns a JSON array. It reads no results before it knows that they fit.
+func (j *journal) results(ids []string, room int64) (array string, fits bool) {
+	found, length := map[string]string{}, j.pick("octet_length(reply)", "octet_length(reply)", "length(CAST(reply AS BLOB))")
+	inParts(ids, func(list string, args []any) {
+		source := " FROM @saga_barrier WHERE saga_id IN " + list + " AND step = '" + resultRow + "'"
+		if room -= j.number(j.queryRow("SELECT coalesce(sum("+length+"), 0)"+source, args...)[0]); room >= 0 {
+			for _, row := range j.query("SELECT saga_id, reply"+source, args...) {
+				found[row[0]] = row[1]
+			}
+		}
+	})
+	results := make([]string, len(ids))
+	for i, id := range ids {
+		results[i] = orDefault(found[id], "null")
+	}
+	return "[" + strings.Join(results, ",") + "]", room >= 0
+}
+
+func inParts(ids []string, each func(list string, args []any)) {
+	for len(ids) > 0 {
+		part := ids
+		if len(part) > idsPerQuery {
+			part = part[:idsPerQuery]
+		}
+		each("("+repeated("?", len(part))+")", anyOf(part))
+		ids = ids[len(part):]
+	}
+}
+
+func anyOf[T any](values []T) []any {
+	result := make([]any, len(values))
+	for i, value := range values {
+		result[i] = value
+	}
+	return result
+}
+
+// sagaWrite is one change of an instance.
+type sagaWrite struct {
+	state      SagaState
+	reason     string
+	stuck      *stuckMark
+	timer      *due
+	keepsTimer bool
+	row        *journalRow
+	history    []historyLine
+}
+
+// write stores the instance, whose row version and history size already count this write.
+func (j *journal) write(instance *sagaInstance, change sagaWrite) {
+	times, finished := "", "NULL"
+	args := []any{instance.version, string(instance.state), j.encodeProgress(instance.progress), instance.failureCode,
+		instance.stuckReason, instance.rowVersion}
+	if change.timer != nil {
+		expression, value := j.time(change.timer)
+		times, args = ", next_timer_at = "+expression, append(args, value)
+	} else if !change.keepsTimer {
+		times = ", next_timer_at = NULL"
+	}
+	if instance.state.isFinished() {
+		finished = j.now()
+	}
+	texts := []string{"UPDATE @saga_instances SET version = ?, state = ?, progress = ?, failure_code = ?, stuck_reason = ?," +
+		" row_version = ?, updated_at = " + j.now() + times + ", finished_at = " + finished + " WHERE id = ?"}
+	values := [][]any{append(args, instance.id)}
+	if row := change.row; row != nil {
+		const upsert = "ON CONFLICT (saga_id, step) DO UPDATE SET state = excluded.state, code = excluded.code, reply = excluded.reply"
+		texts = append(texts, "INSERT INTO @"+barrierColumns+" VALUES (?, ?, ?, 0, ?, ?, "+j.now()+") "+
+			j.pick(upsert, "ON DUPLICATE KEY UPDATE state = VALUES(state), code = VALUES(code), reply = VALUES(reply)", upsert))
+		values = append(values, []any{instance.id, row.step, row.state, row.code, row.reply})
+	}
+	if len(change.history) > 0 {
+		text, args := j.historyInsert(instance, change.history)
+		texts, values = append(texts, text), append(values, args)
+	}
+	j.execAll(texts, values)
+}
+
+func (j *journal) historyInsert(instance *sagaInstance, lines []historyLine) (statement string, args []any) {
+	for i, line := range lines {
+		args = append(args, instance.id, instance.progress.HistorySize-len(lines)+1+i, line.what, line.step, line.note)
+	}
+	return "INSERT INTO @saga_history (instance_id, seq, what, step, note, actor, recorded_at) VALUES " +
+		repeated("(?, ?, ?, ?, ?, '', "+j.now()+")", len(lines)), args
+}
+
+// execAll runs statements that do not depend on each other. On PostgreSQL that takes one round trip.
+func (j *journal) execAll(texts []string, values [][]any) {
+	last := len(texts) - 1
+	if j.dialect != Postgres || last == 0 {
+		for i, text := range texts {
+			j.exec(text, values[i]...)
+		}
+		return
+	}
+	var parts []string
+	var args []any
+	for i, text := range texts[:last] {
+		parts, args = append(parts, fmt.Sprintf("part%d AS (%s)", i, text)), append(args, values[i]...)
+	}
+	j.exec("WITH "+strings.Join(parts, ", ")+" "+texts[last], append(args, values[last]...)...)
+}
+
+// announce leaves out a code or a result that is empty.
+func (j *journal) announce(instance *sagaInstance, what, code, result string) {
+	if !instance.progress.Announce {
+		return
+	}
+	body, headers := `{"key":`+j.json(instance.key), map[string]string{"saga-id": instance.id}
+	if result != "" {
+		body += `,"result":` + result
+	}
+	if code != "" {
+		headers["saga-code"] = code
+	}
+	j.emitJSON("saga."+instance.saga+"."+what, body+"}", headers)
+}
+
+// reportLateUndo runs without the fence, because its caller has lost that.
+func (j *journal) reportLateUndo(id, step, errorType string) {
+	j.fence(id)
+	instance := j.instance(id)
+	if instance == nil {
+		return
+	}
+	instance.progress.HistorySize++
+	j.exec("UPDATE @saga_instances SET stuck_reason = 'late_undo_failed', progress = ?, row_version = row_version + 1 WHERE id = ?",
+		j.encodeProgress(instance.progress), id)
+	text, args := j.historyInsert(instance, []historyLine{{"stuck", step,
+		"late_undo_failed: The step ran after its undo, and a second undo has failed with " + errorType + "."}})
+	j.exec(text, args...)
+	j.announce(instance, "stuck", "late_undo_failed", "")
+}

@@ -1,0 +1,293 @@
+package postrider
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+)
+
+const (
+	maxRecordedErrors = 100
+	maxStepBackoff    = 5 * time.Minute
+	sagaGuard         = "postrider_saga"
+)
+
+// sagaStep is what all kinds of step have in common.
+type sagaStep struct {
+	turn                    *sagaTurn
+	name, kind              string
+	hasUndo                 bool
+	retryDelays, undoDelays []time.Duration
+	// attempt takes the action or the undo as far as it can go: it stores an outcome, or a wait.
+	attempt func(entry stepEntry, isUndo bool) error
+	// injected is the failure that a test has asked for.
+	injected SagaFailureKind
+}
+
+func (s *sagaStep) configure(given []StepOptions, retryDelays []time.Duration) error {
+	options, err := atMostOne(given)
+	if s.retryDelays = options.RetryDelays; s.retryDelays == nil {
+		s.retryDelays = retryDelays
+	}
+	if s.undoDelays = options.UndoRetryDelays; s.undoDelays == nil {
+		s.undoDelays = defaultUndoDelays
+	}
+	return firstError(err, checkDelays("each of the RetryDelays", s.retryDelays...),
+		checkDelays("each of the UndoRetryDelays", s.undoDelays...))
+}
+
+// label returns the name if it can be stored.
+func (s *sagaStep) label() string {
+	if checkShortName("", s.name) != nil {
+		return ""
+	}
+	return s.name
+}
+
+func (s *sagaStep) isNew() bool {
+	_, isStored := s.turn.entries[s.name]
+	return !isStored
+}
+
+// undoState is what the entry says once the step may have had an effect.
+func (s *sagaStep) undoState() string {
+	if s.hasUndo && !s.turn.isPastPivot() {
+		return "due"
+	}
+	return ""
+}
+
+func (s *sagaStep) lineIf(condition bool, what, note string) []historyLine {
+	if condition {
+		return []historyLine{{what, s.name, note}}
+	}
+	return nil
+}
+
+func (s *sagaStep) begin(entry *stepEntry, isUndo bool) []historyLine {
+	if isUndo {
+		wasDue := entry.Undo == "due"
+		entry.Undo = "started"
+		return s.lineIf(wasDue, "undo_began", s.kind)
+	}
+	entry.Undo = s.undoState()
+	return s.lineIf(s.isNew(), "began", s.kind)
+}
+
+// nextDelay returns the delay after that many failed attempts, or false if the step is given up.
+func (s *sagaStep) nextDelay(failures int, isUndo bool) (time.Duration, bool) {
+	delays := s.retryDelays
+	if isUndo {
+		delays = s.undoDelays
+	}
+	if failures <= len(delays) {
+		return delays[failures-1], true
+	} else if isUndo || !s.turn.isPastPivot() {
+		return 0, false
+	}
+	delay := doubled(failures-len(delays)-1, maxStepBackoff)
+	if len(delays) > 0 {
+		delay = clamp(delay, delays[len(delays)-1], maxDelay)
+	}
+	return delay, true
+}
+
+func (s *sagaStep) countError(entry *stepEntry, isUndo bool, code string) []historyLine {
+	what := "error"
+	if entry.Attempts++; isUndo {
+		what = "undo_error"
+	}
+	return s.lineIf(entry.Attempts <= maxRecordedErrors, what, fmt.Sprintf("attempt %d: %s", entry.Attempts, code))
+}
+
+func (s *sagaStep) succeed(j *journal, entry stepEntry, isUndo bool, result string) error {
+	if isUndo {
+		entry.Undo = "done"
+		return s.turn.save(j, &entry, historyLine{"undone", s.name, ""})
+	} else if err := s.turn.checkSize(s.name, result); err != nil && result != "null" {
+		return err
+	}
+	entry.Status, entry.Undo, entry.result = "ok", s.undoState(), result
+	return s.turn.save(j, &entry, historyLine{"ok", s.name, s.kind})
+}
+
+func (s *sagaStep) giveUp(j *journal, entry stepEntry, isUndo bool, status, code string, history ...historyLine) error {
+	if isUndo {
+		entry.Undo = "failed"
+		return s.turn.save(j, &entry, append(history, historyLine{"undo_failed", s.name, code})...)
+	}
+	if entry.Status, entry.Code = status, code; status != "failed" {
+		entry.Undo = ""
+	}
+	return s.turn.save(j, &entry, append(history, historyLine{status, s.name, code})...)
+}
+
+func (s *sagaStep) passPivot(entry stepEntry, _ bool) error {
+	return s.turn.fenced(newWork, func(j *journal) error {
+		s.turn.instance.progress.Pivot = true
+		return s.succeed(j, entry, false, "null")
+	})
+}
+
+// userCode is a step whose action and undo are functions of the user. They are given a transaction
+// or an idempotency key.
+type userCode struct {
+	*sagaStep
+	action func(ctx context.Context, given any) (any, error)
+	undo   func(ctx context.Context, given any, result string) error
+
+	// lateEntry is set once the action of an outside step has started in this turn.
+	lateEntry *stepEntry
+}
+
+func (u *userCode) define(step *sagaStep, kind string, options []StepOptions) error {
+	if u.action == nil {
+		return invalid("a step needs an action")
+	}
+	u.sagaStep, step.kind, step.hasUndo, step.attempt = step, kind, u.undo != nil, u.try
+	return step.configure(options, defaultStepDelays)
+}
+
+func (u *userCode) try(entry stepEntry, isUndo bool) (err error) {
+	t := u.turn
+	if wait := t.waitAt(entry); wait != nil {
+		isDue := false
+		if err := t.fenced(workOf(isUndo), func(j *journal) error {
+			if isDue = j.isDue(t.instance.id, wait); isDue {
+				return nil
+			}
+			return t.keepWaiting(j, entry)
+		}); err != nil || !isDue {
+			return err
+		}
+	}
+	if u.kind == "transaction" {
+		err = u.runInTransaction(entry, isUndo)
+	} else {
+		err = u.runOutside(entry, isUndo)
+	}
+	if err != nil && stopOf(err) == nil {
+		err = u.recordFailure(entry, isUndo, err)
+	}
+	if stopOf(err, stopInterrupted) != nil && !isUndo && u.lateEntry != nil && u.undoState() != "" {
+		return firstError(u.undoIfLate(), err)
+	}
+	return err
+}
+
+// call returns the result as JSON, or the error of the user's code, or a stop.
+func (u *userCode) call(given any, entry stepEntry, isUndo bool) (string, error) {
+	t := u.turn
+	var value any
+	err := protect(func() (err error) {
+		if isUndo {
+			return u.undo(t.ctx, given, entry.result)
+		} else if value, err = u.action(t.ctx, given); err == nil && t.rehearsal.failsNow(u.sagaStep) {
+			return Retry(injectedCode, "", 0)
+		}
+		return err
+	})
+	if err := firstError(t.halt(nil), err); err != nil || isUndo { // The code cannot hide that it has misused a step.
+		return "null", err
+	}
+	return t.encodeResult(u.name, value)
+}
+
+func (u *userCode) runInTransaction(entry stepEntry, isUndo bool) error {
+	return u.turn.fenced(workOf(isUndo)|userWork, func(j *journal) error {
+		if marked := entry; j.dialect != Postgres { // There the guard refuses a commit.
+			if isUndo {
+				marked.Undo = "unfinished"
+			} else {
+				marked.Status = "unfinished"
+			}
+			j.fail(u.turn.save(j, &marked))
+		}
+		if j.guard(sagaGuard); j.err != nil {
+			return j.err
+		}
+		result, err := u.call(j.tx, entry, isUndo)
+		if err != nil {
+			return err
+		}
+		steps := *j.statements // If this fails, the user's code has ended the transaction.
+		if steps.unguard(sagaGuard); steps.err != nil {
+			return steps.err
+		}
+		return u.succeed(j, entry, isUndo, result)
+	})
+}
+
+func (u *userCode) key() string { return derive(u.turn.instance.id, u.name, "action") }
+
+func (u *userCode) runOutside(entry stepEntry, isUndo bool) error {
+	t, history := u.turn, u.begin(&entry, isUndo)
+	if err := t.fenced(workOf(isUndo), func(j *journal) error { return t.save(j, &entry, history...) }); err != nil {
+		return err
+	}
+	late := entry
+	u.lateEntry = &late
+	result, err := u.call(u.key(), entry, isUndo)
+	if err != nil {
+		return err
+	}
+	late.result = result
+	return t.fenced(oldWork, func(j *journal) error { return u.succeed(j, entry, isUndo, result) })
+}
+
+func (u *userCode) recordFailure(entry stepEntry, isUndo bool, err error) error {
+	t := u.turn
+	if entry.Undo = t.entries[u.name].Undo; isUndo {
+		entry.Undo = "started"
+	}
+	var refused refusal
+	if errors.As(err, &refused) {
+		return t.fenced(oldWork, func(j *journal) error { return u.giveUp(j, entry, isUndo, "refused", cleanCode(string(refused))) })
+	} else if t.ctx.Err() != nil {
+		return interrupted(t.ctx.Err())
+	}
+	chosen := &outcome{}
+	isChosen := errors.As(err, &chosen)
+	code, delay, mayRetry := cleanCode(orDefault(chosen.code, typeOfCause(err))), time.Duration(0), true
+	var history []historyLine
+	if chosen.kind != "snooze" {
+		history = u.countError(&entry, isUndo, code)
+		delay, mayRetry = u.nextDelay(entry.Attempts, isUndo)
+	}
+	if verb := "run"; !isChosen || chosen.kind == "fail" {
+		if isUndo {
+			verb = "undo"
+		}
+		t.logError(fmt.Sprintf("has failed to %s %q (attempt %d).", verb, u.name, entry.Attempts), err)
+	}
+	return t.fenced(oldWork, func(j *journal) error {
+		if chosen.kind == "fail" && (isUndo || !t.isPastPivot()) {
+			return u.giveUp(j, entry, isUndo, "failed", code, history...)
+		} else if !mayRetry {
+			return u.giveUp(j, entry, isUndo, "failed", "retries_exhausted", history...)
+		}
+		return t.saveWait(j, entry, sagaWait{For: "retry"}, clamp(orDefault(chosen.delay, delay), 0, maxDelay), history...)
+	})
+}
+
+// undoIfLate is for a worker that was frozen. Its action may have taken effect after another worker
+// gave the step up.
+func (u *userCode) undoIfLate() error {
+	t, stored := u.turn, *u.lateEntry
+	if err := t.withJournal(func(j *journal) {
+		if row := j.row(t.instance.id, stepRows+u.name); row != nil {
+			stored = j.parseEntry(*row)
+		}
+	}); err != nil || stored.Status != "refused" && isOneOf(stored.Undo, "", "due") {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(valuesOnly{t.ctx}, defaultTimeout) // The attempt has probably been replaced.
+	defer cancel()
+	err := protect(func() error { return u.undo(ctx, u.key(), u.lateEntry.result) })
+	if err == nil {
+		return nil
+	}
+	t.logError(fmt.Sprintf("has run %q after its undo, and has failed to undo it again.", u.name), err)
+	return t.withJournal(func(j *journal) { j.reportLateUndo(t.instance.id, u.name, typeOfCause(err)) })
+}

@@ -1,0 +1,188 @@
+package postrider
+
+import (
+	"context"
+	"time"
+)
+
+// This file has the transactions of a turn.
+
+type workKind int
+
+const (
+	oldWork workKind = 0
+	// newWork is stopped by a cancellation.
+	newWork workKind = 1
+	// userWork has the user's code, whose errors and whose failed commit are the step's.
+	userWork workKind = 2
+)
+
+func workOf(isUndo bool) workKind {
+	if isUndo {
+		return oldWork
+	}
+	return newWork
+}
+
+func (t *sagaTurn) withJournal(body func(*journal)) error {
+	return t.unfenced(oldWork, func(j *journal) error {
+		body(j)
+		return nil
+	})
+}
+
+// unfenced returns a stop, or for userWork also the step's error. After an error of the journal's own
+// statements the body has seen empty results, so what it returns does not count.
+func (t *sagaTurn) unfenced(work workKind, body func(*journal) error) error {
+	ctx := t.ctx
+	if work&userWork == 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = afterGrace(ctx)
+		defer cancel()
+	}
+	var failure error
+	isOurs := true
+	err := t.handler.transact(ctx, t.attempt, func(j *journal) error {
+		failure = body(j)
+		failure, isOurs = firstError(j.err, failure), j.err != nil || work&userWork == 0
+		if !isOurs && isNetworkError(failure) { // It can be that of another connection.
+			j.query("SELECT 1")
+			isOurs = isOutage(j.err) || isNetworkError(j.err)
+		}
+		return failure
+	})
+	// pgx reports a failed rollback instead of its cause, so a step's own timeout would look like an outage.
+	switch err = firstError(failure, err); {
+	case err == nil || stopOf(err) != nil:
+		return err
+	case isConflict(err):
+		return snoozed("database_conflict", 200*time.Millisecond)
+	case !isOurs && !isOutage(err) && (failure != nil || !isNetworkError(err)):
+		return err
+	case t.ctx.Err() != nil:
+		return interrupted(t.ctx.Err())
+	}
+	t.handler.worker.logf("The saga %s cannot use its database, and will try again: %v", t.handler.name, err)
+	if isOutage(err) || isNetworkError(err) {
+		return snoozed("database_failed", time.Second)
+	}
+	return snoozed("database_failed", 10*time.Second)
+}
+
+// fenced runs a transaction behind the fence. If it rolls back, so does what the turn remembers.
+func (t *sagaTurn) fenced(work workKind, body func(*journal) error) error {
+	before, isCommitted := t.instance, false
+	defer func() {
+		if !isCommitted {
+			t.instance = before
+		}
+	}()
+	if err := t.unfenced(work, func(j *journal) error {
+		t.instance, t.written = before, nil // An application's own driver may repeat the body.
+		rowVersion, mustTurnBack := j.fence(before.id)
+		if j.err != nil || rowVersion != before.rowVersion {
+			return snoozed("saga_changed", 100*time.Millisecond)
+		} else if t.isCancelled = mustTurnBack && !t.isPastPivot(); t.isCancelled && work&newWork != 0 {
+			return errTurnBack
+		}
+		return body(j)
+	}); err != nil {
+		return err
+	}
+	isCommitted = true
+	if entry := t.written; entry != nil {
+		if t.remember(*entry); entry.Status == "ok" && isOneOf(entry.Undo, "", "due") {
+			t.resultBytes += len(entry.result)
+		}
+	}
+	return nil
+}
+
+// waitAt returns nil unless the saga waits at this step.
+func (t *sagaTurn) waitAt(entry stepEntry) *sagaWait {
+	if wait := t.instance.progress.Wait; wait != nil && wait.Step == entry.name {
+		return wait
+	}
+	return nil
+}
+
+// save ends the current wait, and stores the entry unless it is nil.
+func (t *sagaTurn) save(j *journal, entry *stepEntry, history ...historyLine) error {
+	t.instance.progress.Wait = nil
+	t.write(j, t.changeFor(j, entry, history))
+	return j.err
+}
+
+// saveWait stores the entry, and begins a wait. The delay can be noTimer.
+func (t *sagaTurn) saveWait(j *journal, entry stepEntry, wait sagaWait, delay time.Duration, history ...historyLine) error {
+	wait.Step, wait.Undo = entry.name, entry.Undo == "started"
+	t.instance.progress.Wait = &wait
+	change := t.changeFor(j, &entry, history)
+	if delay != noTimer {
+		wait.Timer, change.timer = t.instance.rowVersion+1, &due{delay: delay}
+	}
+	if t.write(j, change); delay != noTimer {
+		j.enqueueTimer(&t.instance, delay)
+	}
+	return j.err
+}
+
+func (t *sagaTurn) changeFor(j *journal, entry *stepEntry, history []historyLine) sagaWrite {
+	change := sagaWrite{state: t.liveState(), history: history}
+	if entry != nil {
+		if t.written = entry; entry.N > t.instance.progress.Entries {
+			t.instance.progress.Entries = entry.N
+		}
+		change.reason, change.row = t.alert(*entry), &journalRow{stepRows + entry.name, entry.state(), j.json(entry), entry.result}
+	}
+	return change
+}
+
+// keepWaiting writes only if the saga was stuck, and has now got as far as it was.
+func (t *sagaTurn) keepWaiting(j *journal, entry stepEntry) error {
+	if t.instance.progress.Stuck != nil {
+		t.write(j, sagaWrite{state: t.liveState(), reason: t.alert(entry), keepsTimer: true})
+	}
+	return j.err
+}
+
+func (t *sagaTurn) liveState() SagaState {
+	if t.instance.progress.TurnedBack {
+		return SagaCompensating
+	} else if wait := t.instance.progress.Wait; wait != nil && isOneOf(wait.For, "sleep", "signal") {
+		return SagaWaiting
+	}
+	return SagaRunning
+}
+
+func (t *sagaTurn) alert(entry stepEntry) string {
+	if t.isPastPivot() && isOneOf(entry.Status, "started", "unfinished") && entry.Attempts > len(t.reached[entry.name].retryDelays) {
+		return "retries_exhausted"
+	}
+	return ""
+}
+
+func (t *sagaTurn) write(j *journal, change sagaWrite) {
+	instance := &t.instance
+	var lines []historyLine
+	if instance.version == 0 {
+		instance.version = t.handler.Version
+		lines = append(lines, historyLine{"started", "", "version " + j.json(instance.version)})
+	}
+	lines = append(lines, change.history...)
+	if change.state != instance.state &&
+		!(isOneOf(change.state, SagaRunning, SagaWaiting) && isOneOf(instance.state, SagaRunning, SagaWaiting)) {
+		lines = append(lines, historyLine{"state", "", string(instance.state + " -> " + change.state)})
+	}
+	isNewlyStuck := !isOneOf(change.reason, "", instance.stuckReason)
+	if change.reason != "" || instance.stuckReason != "late_undo_failed" {
+		instance.stuckReason = change.reason
+	}
+	instance.state, instance.progress.Stuck, change.history = change.state, change.stuck, lines
+	instance.progress.Announce = instance.progress.Announce || t.handler.Announce
+	instance.progress.HistorySize += len(lines)
+	instance.rowVersion++
+	if j.write(instance, change); isNewlyStuck {
+		j.announce(instance, "stuck", change.reason, "")
+	}
+}

@@ -1,0 +1,233 @@
+package api
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"postrider"
+	"postrider/postriderpgx"
+	"postrider/postridertest"
+)
+
+type sqlSaga = *postrider.Saga[*sql.Tx]
+
+var trialSaga = postrider.DefineSaga[any, any]("trial")
+
+// sagaTrial runs one saga in a transaction that is rolled back. A test can replace its function.
+type sagaTrial struct {
+	*database
+	tx       *sql.Tx
+	worker   *postrider.Worker
+	function func(sqlSaga) (any, error)
+	calls    []string
+	reported []error
+}
+
+func newSagaTrial(t *testing.T) *sagaTrial {
+	trial := &sagaTrial{database: open(t), worker: &postrider.Worker{ErrorLog: log.New(io.Discard, "", 0)}}
+	trial.tx = trial.begin()
+	trial.worker.OnError = func(_ context.Context, _ *postrider.Attempt, err error) { trial.reported = append(trial.reported, err) }
+	postrider.HandleSaga(trial.worker, trial.client, trialSaga, func(saga sqlSaga, _ any) (any, error) { return trial.function(saga) })
+	return trial
+}
+
+func (s *sagaTrial) run(key string, options postridertest.SagaOptions) (postrider.SagaRun, error) {
+	return s.client.RunSaga(ctx, s.tx, s.worker, trialSaga.New(key, nil), options)
+}
+
+func (s *sagaTrial) step(saga sqlSaga, name string) error {
+	note := func(label string) func(context.Context, string) error {
+		return func(context.Context, string) error {
+			s.calls = append(s.calls, label)
+			return nil
+		}
+	}
+	return saga.Step(name, note(name), note("undo "+name))
+}
+
+func (s *sagaTrial) expect(want string, got ...any) {
+	s.t.Helper()
+	if text := strings.TrimSpace(fmt.Sprintln(got...)); text != want {
+		s.t.Fatalf("got %s, want %s", text, want)
+	}
+}
+
+func (s *sagaTrial) isStuckWith(key, reason string) {
+	s.t.Helper()
+	run, err := s.run(key, postridertest.SagaOptions{})
+	if run.StuckReason != "handler_failed" || err == nil || !strings.Contains(err.Error(), reason) {
+		s.t.Fatalf("%s: the saga is %s %s, with the error %v", key, run.State, run.StuckReason, err)
+	}
+}
+
+func TestASagaCannotSwallowItsSuspension(t *testing.T) {
+	s := newSagaTrial(t)
+	for key, after := range map[string]func(sqlSaga) (any, error){
+		"returns": func(sqlSaga) (any, error) { return "done", nil },
+		"refuses": func(sqlSaga) (any, error) { return nil, postrider.Refuse("no") },
+		"panics":  func(sqlSaga) (any, error) { panic("c4n4ry") },
+		"goes on": func(saga sqlSaga) (any, error) { return nil, s.step(saga, "b") },
+		"recovers": func(saga sqlSaga) (any, error) {
+			defer func() { _ = recover() }()
+			for s.step(saga, "b") != nil {
+				continue
+			}
+			return nil, nil
+		},
+	} {
+		s.calls, s.function = nil, func(saga sqlSaga) (any, error) {
+			is(t, s.step(saga, "a"), nil)
+			_, _, err := postrider.Wait[bool](saga, "go", postrider.Forever)
+			is(t, err, postrider.ErrSagaSuspended)
+			return after(saga)
+		}
+		run, err := s.run(key, postridertest.SagaOptions{})
+		s.expect(key+" waiting go [a] <nil>", key, run.State, run.WaitingFor, s.calls, err)
+	}
+}
+
+func TestAMistakeStopsASagaAndUndoesNothing(t *testing.T) {
+	s := newSagaTrial(t)
+	for reason, mistake := range map[string]func(sqlSaga) error{
+		"another goroutine": func(saga sqlSaga) error {
+			ended := make(chan error)
+			go func() { ended <- s.step(saga, "b") }()
+			return <-ended
+		},
+		"panic: c4n4ry":   func(sqlSaga) error { panic("c4n4ry") },
+		"30*time.Second":  func(saga sqlSaga) error { return saga.Call("b", postrider.Command{Type: "b", Timeout: 30}) },
+		"needs an action": func(saga sqlSaga) error { return saga.Transaction("b", nil, nil) },
+		"1 to 200 bytes":  func(saga sqlSaga) error { return saga.Sleep("a\x00", 0) },
+		"does not fit the type int": func(saga sqlSaga) error {
+			_, err := postrider.Call[int](saga, "b", postrider.Command{Type: "b"})
+			return err
+		},
+	} {
+		s.calls, s.function = nil, func(saga sqlSaga) (any, error) {
+			if s.step(saga, "a") != nil || mistake(saga) != nil {
+				return nil, postrider.Refuse("mistaken")
+			}
+			return nil, nil
+		}
+		s.isStuckWith(reason, reason)
+		s.expect("[a]", s.calls)
+	}
+	s.expect("[]", column(t, s.tx, "SELECT note FROM "+s.tables+"saga_history WHERE note LIKE '%c4n4ry%'"))
+}
+
+func TestAStepThatPanicsIsRolledBackAndRetried(t *testing.T) {
+	s, attempts := newSagaTrial(t), 0
+	s.function = func(saga sqlSaga) (any, error) {
+		return nil, saga.Transaction("a", func(ctx context.Context, tx *sql.Tx) error {
+			_, err := tx.ExecContext(ctx, "INSERT INTO effects (name) VALUES ('a')")
+			if attempts++; attempts == 1 {
+				panic("c4n4ry")
+			}
+			return err
+		}, nil)
+	}
+	run, err := s.run("1", postridertest.SagaOptions{})
+	var panicked *postrider.PanicError
+	s.expect("completed [a] <nil>", run.State, column(t, s.tx, "SELECT name FROM effects"), err)
+	s.expect("1 true", len(run.Errors), len(s.reported) == 1 && errors.As(s.reported[0], &panicked))
+	s.expect("[attempt 1: panic]", column(t, s.tx, "SELECT note FROM "+s.tables+"saga_history WHERE what = 'error'"))
+}
+
+func TestASagaKeepsLongNumbersAndTellsCodesApart(t *testing.T) {
+	s := newSagaTrial(t)
+	s.function = func(saga sqlSaga) (any, error) {
+		typed, _ := postrider.Step(saga, "typed", func(context.Context, string) (uint64, error) { return 1<<64 - 1, nil }, nil)
+		loose, _, _ := postrider.Wait[any](saga, "number", time.Hour)
+		err := saga.Call("book", postrider.Command{Type: "book"})
+		_, isNumber := loose.(json.Number)
+		return []any{typed, loose, isNumber, errors.Is(err, postrider.Refuse("full")), errors.Is(err, postrider.Refuse("other"))}, nil
+	}
+	run, err := s.run("1", postridertest.SagaOptions{Signals: []postrider.NewSignal{{Name: "number", Value: 1<<53 + 1}},
+		Replies: map[string]any{"book": postrider.Refuse("full")}})
+	s.expect("[18446744073709551615,9007199254740993,true,true,false] 1 <nil>", string(run.Result), len(run.Commands), err)
+}
+
+func TestFailEachStepReachesEachKindOfStep(t *testing.T) {
+	s, child := newSagaTrial(t), postrider.DefineSaga[int, int]("double")
+	postrider.HandleSaga(s.worker, s.client, child, func(_ sqlSaga, input int) (int, error) { return 2 * input, nil })
+	s.function = func(saga sqlSaga) (any, error) {
+		if err := s.step(saga, "a"); err != nil {
+			return nil, err
+		} else if err := saga.Call("b", postrider.Command{Type: "b.do", Undo: "b.undo"}); err != nil {
+			return nil, fmt.Errorf("booking: %w", err)
+		}
+		doubled, err := postrider.Child(saga, "c", child, 21)
+		if err != nil {
+			return nil, err
+		}
+		return doubled, errors.Join(saga.Pivot(), s.step(saga, "d"))
+	}
+	var runs []string
+	postridertest.FailEachStep(t, s.client, s.tx, s.worker, func(key string) postrider.NewSaga { return trialSaga.New(key, nil) },
+		func(run postrider.SagaRun) {
+			runs = append(runs, fmt.Sprintf("%v %s%s %v", run.Failure, run.FailureCode, run.Result, run.Undone))
+		})
+	s.expect("{ } 42 []; {a refusal} injected []; {a error} retries_exhausted [a]; {b refusal} injected [a];"+
+		" {b error} timeout [b a]; {c refusal} injected [b a]; {d error} 42 []", strings.Join(runs, "; "))
+	_, err := s.run("1", postridertest.SagaOptions{Fail: postridertest.Failure{Step: "misspelt"}})
+	is(t, err, postrider.ErrInvalid)
+}
+
+func TestCheckHistoriesFindsARenamedStepAndRunsNothing(t *testing.T) {
+	s, name := newSagaTrial(t), "a"
+	s.function = func(saga sqlSaga) (any, error) {
+		return nil, errors.Join(s.step(saga, name), saga.Sleep("nap", time.Hour))
+	}
+	run, err := s.run("1", postridertest.SagaOptions{Advance: time.Minute})
+	s.expect("waiting <nil>", run.State, err)
+	postridertest.CheckHistories(t, s.client, s.tx, s.worker)
+	name = "b"
+	found, err := s.client.CheckHistories(ctx, s.tx, s.worker, postrider.HistoryOptions{})
+	s.expect("1 <nil>", len(found), err)
+	s.expect("1 definition_changed a [a]", found[0].Key, found[0].Reason, found[0].Step, s.calls)
+}
+
+func TestAStepsOwnTimeoutUsesAnAttemptAlthoughPgxClosesTheConnection(t *testing.T) {
+	if open(t).dialect != postrider.Postgres {
+		t.Skip("pgx needs PostgreSQL")
+	}
+	pool, err := pgxpool.New(ctx, os.Getenv("ACTOR_STORE"))
+	is(t, err, nil)
+	defer pool.Close()
+	client, worker := named(postrider.NewClient(postriderpgx.New(pool))), &postrider.Worker{ErrorLog: log.New(io.Discard, "", 0)}
+	slow, attempts := postrider.DefineSaga[any, any]("slow"), 0
+	postrider.HandleSaga(worker, client, slow, func(saga *postrider.Saga[pgx.Tx], _ any) (any, error) {
+		return nil, saga.Transaction("a", func(ctx context.Context, tx pgx.Tx) error {
+			attempts++
+			brief, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
+			defer cancel()
+			_, err := tx.Exec(brief, "SELECT pg_sleep(2)")
+			return err
+		}, nil, postrider.StepOptions{RetryDelays: []time.Duration{0}})
+	})
+	key := time.Now().String()
+	is(t, client.InTransaction(ctx, func(tx pgx.Tx) error {
+		_, err := client.StartSaga(ctx, tx, slow.New(key, nil))
+		return err
+	}), nil)
+	postridertest.RunCommittedJobs(t, client, worker, postridertest.Options{Advance: time.Minute, MaxRuns: 10})
+	is(t, client.InTransaction(ctx, func(tx pgx.Tx) error {
+		info, err := client.GetSaga(ctx, tx, slow.Ref(key))
+		if err == nil && (info.FailureCode != "retries_exhausted" || attempts != 2) {
+			t.Errorf("after %d attempts, the saga is %+v", attempts, info)
+		}
+		return err
+	}), nil)
+}
