@@ -41,6 +41,7 @@ func (w *Worker) Schedule(schedule Schedule) {
 		panic(fmt.Errorf("%w (in the schedule %q)", err, orDefault(schedule.Name, schedule.Job.Name)))
 	}
 	w.schedules = append(w.schedules, row)
+	w.addQueue(row.Queue)
 }
 
 // SetSchedule adds a schedule, or changes the one that has its name. It runs until DeleteSchedule.

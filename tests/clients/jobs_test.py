@@ -2,7 +2,8 @@
 
 The actors' handler app.tasks:value follows its payload, in this order. `log` names a file to which it appends `name`.
 `gate` names a file for which it waits. It asks for a retry until attempt `fail_until`, or fails if `fail` is set. It
-returns `size` times "x", something that is `not_json`, or `result`. With ACTOR_CRON, a worker declares a schedule.
+returns `size` times "x", something that is `not_json`, or `result`. With ACTOR_CRON, a worker declares a schedule
+in the queue `ticks`, and handles the definition `mail`, which names the queue `mail`.
 """
 
 import json
@@ -280,6 +281,14 @@ class FirstDriver(EveryDriver):
             else:
                 self.assertEqual(status, "cancelled")
                 self.assertLessEqual(runs, int(self.column(job, "dispatch_id") is not None))
+
+    def test_a_worker_without_queues_serves_those_of_its_definitions_and_schedules(self):
+        unnamed = self.enqueue(queue="other")
+        named = [self.actor.write("enqueue", "mail", payload={}, queue="mail"), self.enqueue(queue="ticks")]
+        with self.handlers("work", ACTOR_CRON=NEW_YEAR, **EAGER):
+            for job in named:
+                self.await_status(job, "completed")
+        self.assertEqual(self.column(unnamed, "status"), "pending")
 
     def test_two_workers_fire_each_slot_of_declared_and_added_schedules_once(self):
         self.actor.write("set_schedule", "added", job=JOB, payload={"result": "added"}, cron=NEW_YEAR,

@@ -24,6 +24,17 @@ async def second_time(context, *, value):
 def broken():
     raise KeyError("c4n4ry")
 """
+RECONNECTING_JOBS = """
+from django.db import connection
+from django_tasks import task
+
+@task(queue_name="unlisted")
+def query(then_break):
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT 1")
+    if then_break and connection.vendor != "sqlite":  # As after a restart of the server, Django has seen no error.
+        connection.connection.close()
+"""
 FLUSHING_TEST = """
 from django.test import TransactionTestCase
 from postrider.django.testing import empty_tables, run_jobs
@@ -102,14 +113,16 @@ class Project(unittest.TestCase):
         with log.open("w") as output, subprocess.Popen([sys.executable, "-u", "manage.py", "work"], cwd=self.project,
                                                        stdout=output, stderr=output) as work:
             try:
-                table = ".".join(filter(None, [self.names.get("SCHEMA"), self.names.get("PREFIX", "") + "outbox_deliveries"]))
-                eventually(lambda: work.poll() is not None
-                           or self.db.sql(f"SELECT count(*) FROM {table} WHERE status IN ('completed', 'failed')") == [(3,)])
+                deliveries = self.names.get("PREFIX", "") + "outbox_deliveries"
+                table = ".".join(filter(None, [self.names.get("SCHEMA"), deliveries]))
+                finished = f"SELECT count(*) FROM {table} WHERE status IN ('completed', 'failed')"
+                eventually(lambda: work.poll() is not None or self.db.sql(finished) == [(3,)])
             finally:
                 work.send_signal(signal.SIGTERM)
         self.assertEqual(work.returncode, 0, log.read_text())
         self.assertIn("To: ada@example.com", log.read_text())
-        self.assertEqual(jobs(), [("accounts.elsewhere.broken", "failed"), ("accounts.elsewhere.second_time", "completed"),
+        self.assertEqual(jobs(), [("accounts.elsewhere.broken", "failed"),
+                                  ("accounts.elsewhere.second_time", "completed"),
                                   ("accounts:bonus", "pending"), ("accounts:welcome", "completed")])
         self.assertEqual(self.shell(f"""
             from accounts.elsewhere import broken, second_time
@@ -121,6 +134,18 @@ class Project(unittest.TestCase):
                 broken.get_result("nonsense")
             except TaskResultDoesNotExist:
                 print("unknown")""").splitlines(), [f"SUCCESSFUL [{2**60}] 2 5 True", "FAILED 2 KeyError", "unknown"])
+
+    def test_work_serves_the_queue_of_a_task_and_a_dead_connection_uses_no_attempt(self):
+        (self.project / "accounts/tasks.py").write_text(RECONNECTING_JOBS)
+        self.configure("""
+            DATABASES["default"]["CONN_MAX_AGE"] = None
+            TASKS["default"].update(QUEUES=[], OPTIONS={"max_attempts": 1})
+            """)
+        self.manage("migrate")
+        self.shell("from accounts.tasks import query; query.enqueue(True); query.enqueue(False)")
+        self.manage("work", "--concurrency=1", "--idle-timeout=2")
+        listed = json.loads(self.manage("postrider", "job", "list", "--format=json"))
+        self.assertEqual([job["status"] for job in listed["jobs"]], ["completed"] * 2)
 
     def test_migrate_continues_the_steps_of_the_program_and_keeps_the_tables_when_reversed(self):
         names = [f"--{key.lower()}={name}" for key, name in self.names.items()]

@@ -19,6 +19,11 @@ def job_scope() -> Iterator[None]:
     if db := configured_db():
         db.reset_queries()
         db.close_old_connections()
+        if sys.modules["django"].VERSION >= (4, 1):
+            # After a restart of the database, each thread has a dead connection. Without a check before its first use,
+            # one job could spend all of its attempts on them.
+            for connection in db.connections.all(initialized_only=True):
+                connection.health_check_enabled = True
     try:
         yield
     finally:

@@ -233,7 +233,7 @@ class Worker:
         also returns when no job has run for that long; it waits at least 10 seconds for the first job. If Postrider
         has started this process with --stdio, all arguments are ignored.
 
-        Without `queues`, it serves "default" and the queues that its sagas name.
+        Without `queues`, it serves "default" and the queues that its job definitions, schedules and sagas name.
 
         With `relay`, the same child also delivers events to the routes of its configuration.
         """
@@ -243,7 +243,7 @@ class Worker:
                     idle_timeout: Duration | None = None, relay: bool = False) -> None:
         """Like `work`, on the running loop and without signal handlers. Cancelling it acts like a signal."""
         if queues is None:
-            queues = sorted({"default", *(saga.queue for saga in self._sagas.values() if saga.queue)})
+            queues = sorted(self._named_queues())
         names = [queues] if isinstance(queues, str) else queues
         args = [*args, "--relay"] if relay else args
         await self._serve(["worker", *(f"--queue={name}" for name in names), *args], store, None, idle_timeout)
@@ -279,6 +279,12 @@ class Worker:
             raise Error("The worker has already started. Use postrider.set_schedule to add a schedule at run time.")
         if self._schedules.setdefault(schedule.name, schedule) != schedule:
             raise ValueError(f"The worker already has a schedule with the name {schedule.name}.")
+
+    def _named_queues(self) -> set[str]:
+        return {"default",
+                *(job._defaults.get("queue") or "default" for job in self._pipeline.definitions.values()),
+                *(schedule.queue for schedule in self._schedules.values()),
+                *(saga.queue or "default" for saga in self._sagas.values())}
 
     def _declared(self) -> list[Frame]:
         return [schedule._asdict() for schedule in self._schedules.values()]

@@ -205,7 +205,8 @@ func (a actor[Tx]) serveHandlers(ctx context.Context, mode string) error {
 	worker := a.newWorker()
 	if cron := os.Getenv("ACTOR_CRON"); cron != "" {
 		worker.Schedule(postrider.Schedule{Name: "tick", Cron: cron, TimeZone: "Europe/Berlin",
-			Job: postrider.NewJob{Name: valueJob.Name(), Payload: map[string]string{"result": "tick"}}})
+			Job: postrider.NewJob{Name: valueJob.Name(), Queue: "ticks", Payload: map[string]string{"result": "tick"}}})
+		postrider.Define[valueOrder]("mail", postrider.JobOptions{Queue: "mail"}).Handle(worker, handleValue)
 	}
 	worker.Relay = os.Getenv("ACTOR_RELAY") != ""
 	if mode == "work" {

@@ -449,7 +449,9 @@ def serve_handlers():
         worker.job(kind)(client.saga_step(driver.connect, kind)(handler))
     worker.job("app.tasks:value")(value)
     if cron := os.environ.get("ACTOR_CRON"):
-        worker.schedule("tick", "app.tasks:value", {"result": "tick"}, cron=cron, timezone="Europe/Berlin")
+        worker.schedule("tick", "app.tasks:value", {"result": "tick"}, cron=cron, timezone="Europe/Berlin",
+                        queue="ticks")
+        worker.job(postrider.Job("mail", dict, queue="mail"))(value)
     worker.job("disconnect")(disconnect)
     worker.job("async_disconnect")(async_disconnect)
     if MODE == "work":

@@ -325,7 +325,10 @@ if (mode === "requests") {
   };
   worker.job("effect", loseFirstResult).message("*", loseFirstResult).job("app.tasks:value", value);
   const cron = process.env.ACTOR_CRON;
-  if (cron) worker.schedule("tick", "app.tasks:value", { result: "tick" }, { cron, timeZone: "Europe/Berlin" });
+  if (cron) {
+    worker.schedule("tick", "app.tasks:value", { result: "tick" }, { cron, timeZone: "Europe/Berlin", queue: "ticks" });
+    worker.job(postrider.defineJob<object>("mail", { queue: "mail" }), () => undefined);
+  }
   for (const kind of ["action", "undo", "question"] as const) worker.job(kind, backend.wrap(kind));
   const { ACTOR_BROKER: broker = "", ACTOR_QUEUE: queue = "" } = process.env;
   if (mode === "work") await worker.work({ store, relay: "ACTOR_RELAY" in process.env });

@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 
 P = TypeVar("P")
 BACKEND = "postrider.django.tasks.Backend"
+task_queues: dict[str, str] = {}
+"""The queue in the definition of each imported task, by the task's path."""
 
 
 def task_settings() -> list[dict[str, Any]]:
@@ -58,14 +60,10 @@ def loaded_worker() -> Worker:
 
 
 def queues() -> list[str]:
-    """The setting QUEUES, or else every queue that a definition, a schedule, a saga or TASKS names."""
+    """The setting QUEUES, or else every queue that a definition, a schedule, a saga, a task or TASKS names."""
     if options().QUEUES:
         return list(options().QUEUES)
-    loaded = loaded_worker()
-    return sorted({"default",
-                   *(job._defaults.get("queue", "default") for job in loaded._pipeline.definitions.values()),
-                   *(schedule.queue for schedule in loaded._schedules.values()),
-                   *(saga.queue or "default" for saga in loaded._sagas.values()),
+    return sorted({*loaded_worker()._named_queues(), *task_queues.values(),
                    *(queue for entry in task_settings() for queue in entry.get("QUEUES", ()))})
 
 

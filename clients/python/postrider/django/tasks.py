@@ -53,6 +53,11 @@ class Backend(BaseTaskBackend):
         super().__init__(alias, params)
         Job("checked", **self.options)
 
+    def validate_task(self, task: AnyTask) -> None:
+        """Django calls this when a task is defined. With an empty QUEUES, nothing else names the task's queue."""
+        super().validate_task(task)
+        _app.task_queues.setdefault(task.module_path, task.queue_name)
+
     def enqueue(self, task: AnyTask, args: Any, kwargs: Any) -> "base.TaskResult[Any]":
         self.validate_task(task)
         payload = {"args": normalize_json(args), "kwargs": normalize_json(kwargs)}

@@ -13,7 +13,8 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("--queue", action="append", metavar="QUEUE[:WEIGHT]",
-                            help="A queue to serve. It may be repeated. The default is every queue in the settings.")
+                            help="A queue to serve. It may be repeated. The default is the setting QUEUES, or else"
+                                 " every queue that the project's definitions name.")
         parser.add_argument("--concurrency", type=int, help="The maximum number of concurrent jobs.")
         parser.add_argument("--relay", action="store_true", help="Also deliver events to their routes.")
         parser.add_argument("--idle-timeout", type=float, metavar="SECONDS",
