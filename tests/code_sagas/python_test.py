@@ -172,12 +172,74 @@ class InTransaction(unittest.TestCase):
         run = run_saga(self.worker, self.db, "flow", 1)
         self.assertEqual((run.stuck_reason, run.done), ("handler_failed", []))
 
+    def test_an_undo_never_runs_with_a_later_value_of_its_loop(self):
+        def flow_with(is_bound):
+            def flow(saga, _):
+                for item in "abc":
+                    undos = (lambda db, _: write(db, f"undo {item}"),  # noqa: B023
+                             lambda db, _, item=item: write(db, f"undo {item}"))
+                    saga.transaction(item, lambda db, item=item: write(db, item), undo=undos[is_bound])
+                raise postrider.Refused("no")
+            return flow
+
+        self.define(flow_with(False))
+        self.assertEqual(run_saga(self.worker, self.db, "flow", 1).stuck_reason, "handler_failed")
+        client.cancel_saga(self.db, "flow", 1)
+        self.assertEqual(run_saga(self.worker, self.db, "flow", 1).stuck_reason, "handler_failed")
+        self.assertEqual(self.effects(), ["a"])
+        self.define(flow_with(True))
+        self.assertEqual(run_saga(self.worker, self.db, "flow", 1).state, "cancelled")
+        self.assertEqual(self.effects(), ["a", "undo a"])
+
+    def test_an_undo_can_use_a_variable_that_is_assigned_later(self):
+        def flow(saga, _):
+            receipt = saga.transaction("a", lambda _: "receipt", undo=lambda db, _: write(db, receipt))
+            for name in "bc":
+                saga.transaction(name, lambda _: None, undo=lambda db, _, name=name: write(db, f"{name} {receipt}"))
+            raise postrider.Refused("no")
+
+        self.define(flow)
+        self.assertEqual(run_saga(self.worker, self.db, "flow", 1).state, "compensated")
+        self.assertEqual(sorted(self.effects()), ["b receipt", "c receipt", "receipt"])
+
+    def test_an_async_saga_is_refused_on_django(self):
+        async def flow(saga, _):
+            pass
+
+        with self.assertRaisesRegex(TypeError, "Django"):
+            self.worker.saga("flow", postrider.django_connection)(flow)
+
     def test_bad_definitions_are_refused_at_once(self):
         for name, function, options in (("a b", lambda saga, input: 0, {}), ("a", lambda saga: 0, {}),
                                         ("a", lambda saga, input: 0, {"version": 0}),
                                         ("a", lambda saga, input: 0, {"queue": "A"})):
             with self.assertRaises((TypeError, ValueError)):
                 self.worker.saga(name, connect, **options)(function)
+
+
+@unittest.skipUnless(KIND == "sqlite", "One database is enough.")
+class OwnConnection(unittest.TestCase):
+    def test_a_step_inside_a_transaction_of_the_function_stops_the_saga(self):
+        worker, errors = postrider.Worker(schema=SCHEMA, prefix=PREFIX), []
+        worker.on_error(lambda error, _: errors.append(error))
+        with connect() as db:
+            @worker.saga("nested", lambda: contextlib.nullcontext(db))
+            def flow(saga, _):
+                with db:
+                    db.execute("BEGIN")
+                    saga.step("a", str)
+
+            with db:
+                db.execute("BEGIN")
+                id = client.start_saga(db, flow, 1)
+            for table in ("outbox_events", "saga_history", "saga_instances"):
+                self.addCleanup(database.sql, f"DELETE FROM @{table}")
+            event = {"id": "m", "type": "saga.nested", "payload": f'{{"id":"{id}"}}', "headers": {}, "content_type": ""}
+            attempt = MadeUpAttempt({"attempt": 1, "last_attempt": False, "job": "saga.nested", "queue": "default",
+                                     "event": event})
+            attempt._joins_transaction = False  # As under a worker.
+            run_handler(worker, attempt)
+            self.assertEqual((client.get_saga(db, flow, 1).stuck_reason, len(errors)), ("handler_failed", 1))
 
 
 @unittest.skipUnless(KIND == "postgres", "psycopg is the asynchronous driver of these tests")
@@ -199,6 +261,41 @@ class Async(unittest.IsolatedAsyncioTestCase):
         runs = [(run.state, run.undone) async for run in afail_each_step(self.worker, self.db, flow, lambda _: None)]
         self.assertEqual(runs, [("completed", [])] + [("compensated", [])] * 2 + [("compensated", ["a"])] * 2)
         self.assertEqual(await acheck_histories(self.worker, self.db, finished=True), [])
+
+    async def test_a_cancelled_action_is_a_failed_attempt(self):
+        @self.define
+        async def flow(saga, how):
+            async def action(_):
+                calls.append("action")
+                inner = asyncio.ensure_future(asyncio.Event().wait())
+                (inner if how == "inside" else step).cancel()
+                await inner
+
+            step = asyncio.ensure_future(saga.step("a", action, undo=lambda *_: calls.append("undo"), retry_delays=[1]))
+            await step
+
+        for how in ("inside", "around"):
+            with self.subTest(how):
+                calls = []
+                run = await arun_saga(self.worker, self.db, flow, how, how)
+                self.assertEqual((run.state, calls), ("compensated", ["action", "action", "undo"]))
+
+    async def test_a_loop_that_closes_uses_no_attempt(self):
+        others, calls = asyncio.all_tasks(), []
+
+        async def action(_):
+            calls.append("action")
+            if len(calls) == 1:
+                for task in asyncio.all_tasks() - others | {asyncio.current_task()}:
+                    task.cancel()
+                await asyncio.Event().wait()
+
+        @self.define
+        async def flow(saga, _):
+            await saga.step("a", action, retry_delays=[])
+
+        run = await arun_saga(self.worker, self.db, flow, 1)
+        self.assertEqual((run.state, calls), ("completed", ["action"] * 2))
 
     async def test_steps_that_overlap_or_are_not_awaited_stop_the_saga(self):
         @self.define

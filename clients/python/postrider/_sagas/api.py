@@ -47,6 +47,8 @@ class SagaDefinition(Generic[In, Out]):
         self.queue, self.announce = None if queue is None else check_queue(queue), announce
         if not callable(connect):
             raise TypeError("`connect` must return a context manager for a connection, as `pool.connection` does.")
+        if is_async(function) and str(getattr(connect, "__module__", "")).startswith("postrider."):
+            raise TypeError("Django has no asynchronous transactions. Define the saga with `def`, not `async def`.")
         inspect.signature(function).bind("saga", "input")
         self.function, self._connect, self._worker, self._client = function, connect, worker, client
         self._is_async, self._read_input = is_async(function), _reader(_record_type_of_input(function))

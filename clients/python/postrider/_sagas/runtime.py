@@ -8,8 +8,8 @@ import inspect
 import re
 import threading
 import time
-from collections.abc import AsyncIterator, Callable, Coroutine
-from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, suppress
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
+from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager, suppress
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from .._database_errors import codes_of
@@ -90,6 +90,11 @@ class Runtime:
         with self.driver.deferring_commits() as connection:
             return function(connection, *arguments)
 
+    @contextmanager
+    def watching_loop(self) -> Iterator[Callable[[], bool]]:
+        """Yields a function that tells whether the event loop has begun to close."""
+        yield lambda: False
+
     async def let_others_run(self) -> None:
         pass
 
@@ -133,6 +138,19 @@ class AsyncRuntime(Runtime):
     async def call_in_transaction(self, function: Callable[..., object], *arguments: object) -> object:
         async with self.driver.deferring_commits():
             return await self.call(function, self.connection, *arguments)
+
+    @contextmanager
+    def watching_loop(self) -> Iterator[Callable[[], bool]]:
+        """A loop that closes cancels every task, while a timeout in the user's code cancels only its own."""
+        async def watch() -> None:
+            await end
+
+        end: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+        watcher = asyncio.create_task(watch())
+        try:
+            yield lambda: end.cancelled() or watcher.cancelled()
+        finally:
+            end.cancel()
 
     async def let_others_run(self) -> None:
         await asyncio.sleep(0)

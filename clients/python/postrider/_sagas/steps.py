@@ -9,7 +9,7 @@ from typing import Any, ClassVar
 from .._errors import Cancelled, Fail, Outcome, Refused
 from .._statements import MAX_DELAY_MS, Reply, Steps
 from .journal import STEP, UNDO, Child, Journal, parse_reply
-from .turn import Interrupted, Stuck, Turn
+from .turn import Interrupted, Stop, Stuck, Turn, snooze
 from .values import (
     FINISHED,
     MAX_CHILD_RESULT_BYTES,
@@ -39,6 +39,9 @@ class Step:
     @property
     def has_undo(self) -> bool:
         return False
+
+    def check(self) -> None:
+        """Is called when the function reaches the step, also on a replay."""
 
     async def run(self, entry: Entry) -> None:
         raise NotImplementedError
@@ -101,10 +104,21 @@ class UserCode(Step):
     def has_undo(self) -> bool:
         return self.compensation is not None
 
+    def check(self) -> None:
+        if self.compensation and not self.turn.past_pivot:
+            self.turn.captures.add(self.name, self.compensation)
+            self.refuse_changed_capture()
+
+    def refuse_changed_capture(self) -> None:
+        if changed := self.turn.captures.changed:
+            raise Stuck("handler_failed", changed.step, f"The step's undo uses the variable {changed.variable!r}, which"
+                        " the loop has changed since. Bind its value with a default argument or functools.partial.")
+
     async def run(self, entry: Entry) -> None:
         await self.attempt(entry, False)
 
     async def undo(self, entry: Entry) -> None:
+        self.refuse_changed_capture()
         await self.attempt(entry, True)
 
     async def perform(self, entry: Entry, undoing: bool) -> None:
@@ -116,14 +130,19 @@ class UserCode(Step):
             async with turn.transaction(new_work=not undoing):
                 if not await turn.is_due(wait):
                     return await turn.keep_waiting(entry)
-        try:
-            await self.perform(entry, undoing)
-        except (Exception, SystemExit) as error:
-            if turn.stopped:  # The user's code has replaced the stop.
-                raise turn.stopped from None
-            if turn.runtime.attempt.cancelled.is_set() and not isinstance(error, Refused):
-                raise Interrupted(Cancelled()) from None
-            await self.record_failure(entry, undoing, error)
+        with turn.runtime.watching_loop() as is_loop_closing:
+            try:
+                await self.perform(entry, undoing)
+            except (Stop, KeyboardInterrupt, GeneratorExit):
+                raise
+            except BaseException as error:  # Such as the CancelledError of a timeout around the step.
+                if turn.stopped:  # The user's code has replaced the stop.
+                    raise turn.stopped from None
+                if turn.runtime.attempt.cancelled.is_set() and not isinstance(error, Refused):
+                    raise Interrupted(Cancelled()) from None
+                if is_loop_closing() and not isinstance(error, Refused):
+                    raise Interrupted(snooze("loop_closed", 0.1)) from None
+                await self.record_failure(entry, undoing, error)
 
     async def record_failure(self, entry: Entry, undoing: bool, error: BaseException) -> None:
         turn = self.turn

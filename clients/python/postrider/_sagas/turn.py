@@ -8,8 +8,9 @@ from contextlib import asynccontextmanager
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from .._calls import log
-from .._errors import Cancelled, Outcome, Refused, Snooze
+from .._errors import Cancelled, Error, Outcome, Refused, Snooze
 from .._statements import Due, Steps
+from .captures import Captures
 from .journal import RESULT, STEP, UNDO, Journal, Row
 from .runtime import Runtime, is_conflict, is_outage
 from .values import (
@@ -85,6 +86,7 @@ class Turn:
         self.entries: dict[str, Entry] = {}
         self.reached: dict[str, Step] = {}
         self.unreached: dict[str, Entry] = {}
+        self.captures = Captures()
         self.stopped: Stop | None = None
         self.active: str | None = None
         self.has_ended = self.is_cancelled = False
@@ -280,6 +282,7 @@ class Turn:
             self._compare(step, entry)
         self.reached[name] = step
         self.unreached.pop(name, None)
+        step.check()
         if entry is None or entry.status == "started":
             self._admit(name)
             if entry is None and len(self.entries) >= MAX_STEPS:
@@ -388,6 +391,9 @@ class Turn:
         except Exception as error:
             if has_begun and has_user_code and not (is_conflict(error) or is_outage(error)):
                 raise
+            if not has_begun and self.active and type(error) is Error:  # The connection was idle before the function.
+                raise Stuck("handler_failed", self.active, "The step runs inside a transaction of the function, such as"
+                            " Django's atomic(). Open transactions only inside of steps.", error) from None
             raise database_trouble(error) from None
 
     @asynccontextmanager
