@@ -64,7 +64,7 @@ func (w *Worker) addQueue(queue string) {
 }
 
 // Work starts `postrider worker`, and runs the jobs of the queues. Without any, it serves "default"
-// and the queues that its definitions and schedules name. When ctx is done, it lets running handlers finish
+// and the queues that its definitions, schedules and sagas name. When ctx is done, it lets running handlers finish
 // and returns nil. SIGINT or SIGTERM then cancels the handlers, and a further signal ends the process.
 //
 // If Postrider has started this process with --stdio, its command line replaces the arguments.
