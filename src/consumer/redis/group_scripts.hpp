@@ -72,13 +72,37 @@ return {read and read[1][2] or {}, 0, missed}
 
 /// Sets the idle time of the member's entries, and returns their ids. A bare XCLAIM would steal
 /// back what another member has taken over.
+///
+/// XCLAIM drops a deleted entry from the pending list without a trace, so such an entry is left to
+/// age until `fetch_script` reports it. ARGV[6] and later are the ids that the member holds. Those
+/// that are deleted and pending nowhere are returned too, as the member has their only copy.
 inline constexpr std::string_view set_idle_script = R"lua(
 local stream, group, me, idle = KEYS[1], ARGV[1], ARGV[2], ARGV[3]
+local function minus_one(digits) -- as text, because Lua's numbers have only 53 bits
+  local head, digit, zeros = digits:match('^(.-)([1-9])(0*)$')
+  return head .. (digit - 1) .. ('9'):rep(#zeros)
+end
+local function exists(id) -- with XREAD, so that the user needs no right to XRANGE
+  local time, number = id:match('(%d+)-(%d+)')
+  local before = number == '0' and minus_one(time) .. '-18446744073709551615'
+    or time .. '-' .. minus_one(number)
+  local found = redis.call('XREAD', 'COUNT', 1, 'STREAMS', stream, before)
+  return found and found[1][2][1][1] == id
+end
+
 local all = redis.call('XPENDING', stream, group)[1]
 local ids = {}
 for i, entry in ipairs(redis.call('XPENDING', stream, group, '-', '+', all, me)) do
-  redis.call('XCLAIM', stream, group, me, 0, entry[1], 'IDLE', idle, 'JUSTID')
+  if exists(entry[1]) then
+    redis.call('XCLAIM', stream, group, me, 0, entry[1], 'IDLE', idle, 'JUSTID')
+  end
   ids[i] = entry[1]
+end
+for i = 6, #ARGV do
+  local id = ARGV[i]
+  if #redis.call('XPENDING', stream, group, id, id, 1) == 0 and not exists(id) then
+    ids[#ids + 1] = id
+  end
 end
 return ids
 )lua";

@@ -109,7 +109,7 @@ class GroupMember final : public pull::Subscription {
 
   Result<std::set<pull::Handle>> keep(const std::vector<pull::Handle>& handles,
                                       Deadline deadline) override {
-    const auto ours = run(set_idle_script, milliseconds(0), 0, deadline);
+    const auto ours = run(set_idle_script, milliseconds(0), 0, deadline, handles);
     if (!ours) return ours.error();
     std::set lost(handles.begin(), handles.end());
     for (const auto& id : ours->elements)
@@ -138,11 +138,13 @@ class GroupMember final : public pull::Subscription {
 
  private:
   Result<Reply> run(std::string_view script, milliseconds idle, std::size_t count,
-                    Deadline deadline) {
-    return connection_.call(
-        {"EVAL", script, "1", options_.stream, options_.group, name_, std::to_string(idle.count()),
-         std::to_string(count), options_.ordered ? "ordered" : "shared"},
-        deadline);
+                    Deadline deadline, const std::vector<pull::Handle>& held = {}) {
+    Command command{"EVAL", script, "1", options_.stream, options_.group, name_};
+    command.add({std::to_string(idle.count()), std::to_string(count),
+                 options_.ordered ? "ordered" : "shared"});
+    for (const auto& handle : held)
+      command.add({handle});
+    return connection_.call(command, deadline);
   }
 
   Result<pull::Fetched> read(std::size_t count) {
