@@ -93,9 +93,13 @@ std::optional<Work> ReceiverCore::start(Instant now) {
 }
 
 std::optional<Work> ReceiverCore::start_storing(Instant now) {
-  if (!may_use_database(storing_, now)) return std::nullopt;
+  if (stopping_ ? !database_.healthy() : !may_use_database(storing_, now)) return std::nullopt;
   const auto next = std::find_if(items_.begin(), items_.end(), [&](const Item& item) {
-    return item.store_only && !item.running && !running_keys_.contains(item.key);
+    // A stop leaves waiting messages to the broker, except those that it will not deliver again.
+    // The work for such a message stores it and calls no handler.
+    const bool wanted =
+        stopping_ ? item.message() != nullptr && item.message()->last_delivery : item.store_only;
+    return wanted && !item.running && !running_keys_.contains(item.key);
   });
   if (next != items_.end()) return run(*next);
   if (database_.healthy() || running_ == 0 || !scan_at_) return std::nullopt;

@@ -275,7 +275,8 @@ void Receiver::Impl::admit(ConsumerBatch batch) {
     // A message that may have been delivered before is always stored first.
     message.redelivered = message.redelivered || store_first_;
     // A broker that counts deliveries drops a message at its limit, even one that only waited here.
-    const bool counted = message.redelivered && message.properties.contains("delivery_count");
+    const bool counted = message.last_delivery ||
+                         (message.redelivered && message.properties.contains("delivery_count"));
     core_.deliver(engine::arrival_of(std::move(message), options_), store_first_ || counted);
   }
   if (batch.vanished == 0) return;

@@ -98,6 +98,22 @@ TEST_F(ReceiverCoreTest, F162_a_last_delivery_outlives_its_connection) {
   EXPECT_THAT(start_all(), ElementsAre("B1"));
 }
 
+TEST_F(ReceiverCoreTest, A_stop_stores_last_deliveries_and_leaves_the_rest_to_the_broker) {
+  deliver("A1");
+  const auto last = deliver("B1", /*last_delivery=*/true);
+  core_.stop();
+
+  const auto work = core_.start_storing(now_);
+  ASSERT_TRUE(work);
+  EXPECT_FALSE(core_.stopped());
+  core_.finish(work.value().number, {}, now_);
+
+  EXPECT_THAT(core_.take_acknowledgements(), ElementsAre(last));
+  EXPECT_FALSE(core_.start_storing(now_));
+  EXPECT_THAT(start_all(), IsEmpty());
+  EXPECT_TRUE(core_.stopped());
+}
+
 TEST_F(ReceiverCoreTest, In_an_outage_one_message_probes_after_a_wait_and_the_order_holds) {
   for (const auto* name : {"A1", "A2", "B1"})
     deliver(name);

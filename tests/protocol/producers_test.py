@@ -172,6 +172,22 @@ class Redis(ProducerTest):
                          [("1", "order.paid", "7"), ("2", "order.paid", "7")])
         self.assertIn("id_from", self.eventually(self.stored)[0]["failure_detail"])
 
+    def test_entries_that_are_trimmed_while_they_wait_in_the_receiver_are_handled(self):
+        self.produce("for n in range(4): r.xadd('orders', {'payload': '{\"until\": \"go\"}'}, id=f'10-{n}')")
+        self.environment["POSTRIDER_RECEIVE_TAKEOVER_AFTER"] = "2s"
+        self.receive("orders", "--concurrency", "1")
+        self.produce("""
+            import time
+            while r.xpending("orders", "billing")["pending"] < 4:
+                time.sleep(0.05)
+            r.xtrim("orders", maxlen=0, approximate=False)
+            while r.xpending("orders", "billing")["pending"]:
+                time.sleep(0.05)
+            time.sleep(1)  # two renewals""")
+        (self.folder / "go").touch()
+
+        self.assertEqual([each["id"] for each in self.events(4)], [f"orders:10-{n}" for n in range(4)])
+
     def test_lag_trimmed_entries_and_a_missing_stream_are_seen(self):
         self.produce("for _ in range(5): r.xadd('orders', {'payload': '{\"until\": \"go\"}'})")
         receiver = self.receive("orders", "--prefetch", "1")
@@ -254,6 +270,28 @@ class Nats(ProducerTest):
         receiver = self.receive("SHOP", "--group", "hasty")
 
         self.assertIn("at least 3000 ms", self.await_record(receiver, "source_failed")["detail"])
+
+    def test_a_stop_loses_no_message_that_is_delivered_only_once(self):
+        self.produce("""
+            wait(js.add_consumer("SHOP", durable_name="once", ack_policy="explicit", max_deliver=1))
+            wait(js.publish("shop.x", b'{"until": "go"}', headers={"Nats-Msg-Id": "0"}))""")
+        self.environment["POSTRIDER_WORKER_GRACE"] = "10ms"
+        words = ("SHOP", "--group", "once", "--key-from", "topic", "--concurrency", "1")
+        receiver = self.receive(*words)
+        self.eventually(self.attempts)
+        # The only lane is busy, so these wait in memory.
+        self.produce("""
+            progress_of_the_last = wait(connection.subscribe("$JS.ACK.SHOP.once.1.4.>"))
+            for number in range(1, 4):
+                wait(js.publish("shop.x", b"{}", headers={"Nats-Msg-Id": str(number)}))
+            wait(progress_of_the_last.next_msg(timeout=None))""")
+        self.assertEqual(receiver.stop(), 0)
+        self.assertEqual(len(self.stored()), 4)
+        (self.folder / "go").touch()
+        self.receive(*words)
+
+        self.await_empty_inbox()
+        self.assertEqual(list(dict.fromkeys(self.attempted())), ["0", "1", "2", "3"])
 
     def test_lag_and_deleted_messages_are_seen(self):
         self.produce("for _ in range(5): wait(js.publish('shop.x', b'{\"until\": \"go\"}'))")
