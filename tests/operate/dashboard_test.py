@@ -1,12 +1,33 @@
 """The dashboard in headless Chromium. Screenshots are kept in <build>/screenshots."""
 
 import json
+import subprocess
+import sys
 
 from browser import Browser, Keys
-from harness import JOB_ROUTE, SAGA_ROUTE, SCHEDULE, Receiver, eventually
+from harness import JOB_ROUTE, SAGA_ROUTE, SCHEDULE, SOURCE, Receiver, eventually
 
 VIEWS = ["Dead letters", "Events", "Routes", "Jobs", "Queues", "Inbox", "Sagas", "Audit", "Overview"]
 SCREENS = [("small", (390, 844, "dark")), ("large", (1280, 900, "light"))]
+CODE_SAGA = """
+import sqlite3, postrider, postrider.testing
+worker, db, failures = postrider.Worker(), sqlite3.connect("app.db"), [OSError()]
+
+def charge(key):
+    if failures:
+        raise failures.pop()
+
+@worker.saga("place_order", lambda: db)
+def place_order(saga, order):
+    saga.transaction("stock", lambda db: None)
+    saga.step("charge", charge)
+    saga.wait("approved")
+
+with db:
+    db.execute("BEGIN IMMEDIATE")
+    postrider.start_saga(db, place_order, "4711", {})
+postrider.testing.run_jobs(worker, db, advance=60)
+"""
 ATTACKS = [escape + vector
            for escape in ("", '">', "'>", "</td></pre></script>")
            for vector in ("<script data-x>alert(1)</script>", "<img data-x src=x onerror=alert(1)>",
@@ -79,6 +100,26 @@ class Dashboard(Browser):
         self.click("Refused step payment")
         self.enter("Reason", "declined by the bank")
         self.see("compensating", "Waits for reply to stock.release")
+
+    def test_a_saga_that_is_written_as_code_has_a_timeline_and_is_signalled(self):
+        def run_saga():
+            subprocess.run([sys.executable, "-B", "-c", CODE_SAGA], cwd=self.folder, check=True, capture_output=True,
+                           env={"PYTHONPATH": str(SOURCE / "clients/python")})
+
+        run_saga()
+        self.open(self.start("serve"))
+        self.go("Sagas")
+        self.click("4711")
+        self.see("Timeline", "signal approved")
+        self.use('//tr[td[@data-label="Step"]="charge"]/td[@data-label="Attempts" and .="2"]')
+        for size, screen in SCREENS:
+            self.use_screen(*screen)
+            self.screenshot(f"{size}-timeline")
+        self.click("Signal step approved")
+        self.enter("Reason", "approved by phone")
+        self.see("approved by phone")
+        run_saga()
+        self.see("completed")
 
     def test_the_overview_follows_the_stream_when_polling_brings_nothing(self):
         self.open(self.start("serve"))

@@ -17,7 +17,7 @@ constexpr std::string_view source_dir = POSTRIDER_TEST_SOURCE_DIR "/";
 constexpr std::string_view region_mark = "<!-- region ";
 constexpr std::string_view transcript_mark = "<!-- part of ";
 /// Commands (bash) and tables of a reader's own (sql) are in no file of ours.
-const std::vector<std::string> languages = {"cpp", "cmake", "go", "js", "python", "sh"};
+const std::vector<std::string> languages = {"cpp", "cmake", "go", "js", "python", "sh", "ts"};
 
 std::string read_file(const std::string& path) {
   std::ifstream file(std::string(source_dir) + path);
@@ -32,13 +32,15 @@ std::string region_of(const std::string& path, const std::string& name) {
   std::size_t indent = std::string::npos;
   bool inside = false;
   for (std::string line; std::getline(lines, line);) {
-    if (line.find("// [" + name + "]") != std::string::npos || line == "# [" + name + "]") {
+    if (line.find("// [" + name + "]") != std::string::npos || line.ends_with("# [" + name + "]")) {
       inside = !inside;
     } else if (inside) {
-      indent = std::min(indent, line.find_first_not_of(' '));
+      indent = std::min(indent, line.find_first_not_of(" \t"));
       found.push_back(line);
     }
   }
+  while (!found.empty() && found.back().empty())  // gofmt puts such a line before a comment.
+    found.pop_back();
   EXPECT_FALSE(found.empty()) << path << " has no region " << name;
   std::string text;
   for (const auto& line : found)
