@@ -122,6 +122,20 @@ class Payloads(WithDatabase):
 
 
 class BadInput(WithDatabase):
+    def test_a_field_that_pydantic_would_drop_is_refused(self):
+        class Lossy(pydantic.BaseModel):
+            written: int = pydantic.Field(0, serialization_alias="Written")
+            read: int = pydantic.Field(0, validation_alias="Read")
+            ratio: float | None = None
+            local: int = pydantic.Field(0, exclude=True)
+
+        job = Job("a", dict[str, list[Lossy]])
+        for name, model in {"written": Lossy(written=7), "read": Lossy(Read=7), "ratio": Lossy(ratio="inf")}.items():
+            with self.subTest(name), self.assertRaises(InvalidPayload) as caught:
+                postrider.enqueue(self.db, job, {"k": [model]})
+            self.assertEqual(caught.exception.path, f"[*][0].{name}")
+        postrider.enqueue(self.db, job, {"k": [Lossy(ratio=0.5, local=7)]})
+
     def test_it_is_refused_before_any_statement(self):
         class Secret(pydantic.BaseModel):
             token: pydantic.SecretStr

@@ -138,6 +138,15 @@ class InTransaction:
                          [("parent", 1, "pending"), ("parent", 2, "completed"), ("child", 1, "completed")])
         self.assertEqual((await self.call("get_job", parent)).result, "parent")
 
+    async def test_a_handler_that_cannot_use_the_connection_does_not_open_its_own(self):
+        async def asynchronous(job, tx):
+            pass
+
+        self.worker.job("a")(client.inbox(never_connect)((lambda job, tx: None) if self.prefix else asynchronous))
+        await self.call("enqueue", "a", 1)
+        with self.assertRaisesRegex(TypeError, "The handler of a needs an? a?synchronous connection"):
+            await testing.arun_jobs(self.worker, self.tx, raise_errors=True)
+
     async def test_a_saga_step_nests_its_savepoint_in_the_transaction(self):
         def refuse(job, tx):
             raise postrider.Refused("sold_out")

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
 from ._event import Event, new_id, to_json
-from ._payloads import InvalidPayload, encode, plain, reader_of
+from ._payloads import InvalidPayload, check_arrival, encode, plain, reader_of
 from ._policy import JobDefaults, check_job, check_keywords, policy_of
 from ._statements import Due, NewJob
 
@@ -46,7 +46,7 @@ class Job(Generic[P]):
                 raise InvalidPayload("must be None, because the job has no payload type")
             return b"{}"
         body = to_json(plain(payload)).encode()
-        self._decode(body)
+        check_arrival(payload, self._decode(body))
         return body
 
     def _decode(self, body: bytes) -> P:

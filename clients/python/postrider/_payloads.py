@@ -5,6 +5,7 @@ import datetime
 import decimal
 import enum
 import json
+import math
 import re
 import types
 import typing
@@ -183,6 +184,33 @@ def plain(value: Any) -> object:
     if isinstance(value, set | frozenset):  # An idempotency key needs the same bytes each time.
         return sorted(map(plain, value), key=to_json)
     return [plain(each) for each in value] if isinstance(value, list | tuple) else value
+
+
+def check_arrival(sent: Any, read: Any, path: str = "") -> None:
+    """Refuses a value that Pydantic has dropped without an error on its way through JSON.
+
+    It does not compare the values themselves, because validators may change them.
+    """
+    if read is None and isinstance(sent, float) and not math.isfinite(sent):
+        raise InvalidPayload("is not a finite number", path)
+    if _is_model(type(read)) and isinstance(sent, type(read)):
+        for name, field in type(read).model_fields.items():
+            if field.exclude or not hasattr(sent, name):
+                continue
+            before, after = getattr(sent, name), getattr(read, name)
+            if name not in read.model_fields_set and before != after:
+                raise InvalidPayload("would not reach the handler, because the model writes it under another name than"
+                                     " it reads. Give the field one alias for both.", f"{path}.{name}")
+            check_arrival(before, after, f"{path}.{name}")
+    elif dataclasses.is_dataclass(read) and isinstance(sent, type(read)):
+        for name in (each.name for each in dataclasses.fields(read) if each.init):
+            check_arrival(getattr(sent, name), getattr(read, name), f"{path}.{name}")
+    elif isinstance(sent, abc.Mapping) and isinstance(read, abc.Mapping):
+        for key in sent.keys() & read.keys():
+            check_arrival(sent[key], read[key], f"{path}[*]")
+    elif isinstance(sent, list | tuple) and isinstance(read, list | tuple) and len(sent) == len(read):
+        for index, each in enumerate(sent):
+            check_arrival(each, read[index], f"{path}[{index}]")
 
 
 def _convert(value: object) -> object:

@@ -28,8 +28,14 @@ def slots_of(connect: Callable[[], Any], semaphore: Callable[[int], Any]) -> Any
 
 def connection_for(attempt: Attempt, connect: Callable[[], Any], adapters: Mapping[str, Any]) -> Any:
     """A test's own connection replaces `connect`. Django needs no such help, and `connect` may name another alias."""
-    driver = try_adapt(adapters, attempt._test_connection, "")
-    return connect() if driver is None or isinstance(driver, Django) else nullcontext(attempt._test_connection)
+    given = attempt._test_connection
+    if given is None or isinstance(try_adapt(SYNC, given, ""), Django):
+        return connect()
+    if try_adapt(adapters, given, "") is None:  # Its own connection would commit, perhaps to another database.
+        kind = "an asynchronous" if adapters is ASYNC else "a synchronous"
+        raise TypeError(f"The handler of {attempt.job} needs {kind} connection, but the test gave"
+                        f" {type(given).__name__}. Run this job with {kind} one.")
+    return nullcontext(given)
 
 
 @contextmanager
