@@ -169,6 +169,9 @@ type Command struct {
 // command is sent again for each of the RetryDelays.
 func Call[Reply, Tx any](saga *Saga[Tx], name string, command Command, options ...StepOptions) (Reply, error) {
 	return resultOfStep[Reply](saga.turn, name, func(step *sagaStep) (err error) {
+		if command.Timeout < 0 { // The deadline has passed, and 0 would mean that there is none.
+			command.Timeout = time.Millisecond
+		}
 		call := &callStep{sagaStep: step, command: command, timeout: orDefault(command.Timeout, noTimer)}
 		step.kind, step.hasUndo, step.attempt = "call", command.Undo != "", call.exchange
 		if strings.HasPrefix(name, "local/") {
@@ -190,7 +193,7 @@ func (s *Saga[Tx]) Call(name string, command Command, options ...StepOptions) er
 // Sleep waits for up to 10 years. The saga holds no worker, connection or memory meanwhile.
 func (s *Saga[Tx]) Sleep(name string, duration time.Duration) error {
 	_, err := s.turn.reach(name, func(step *sagaStep) error {
-		step.kind, step.attempt = "sleep", waitStep{step, nil, duration}.await
+		step.kind, step.attempt = "sleep", waitStep{step, nil, timeLeft(duration)}.await
 		return checkWait("a sleep", duration)
 	})
 	return err
@@ -217,7 +220,7 @@ func (s *Saga[Tx]) WaitAny(name string, signals []string, timeout time.Duration)
 				return err
 			}
 		}
-		wait := waitStep{step, signals, timeout}
+		wait := waitStep{step, signals, timeLeft(timeout)}
 		if timeout == Forever {
 			wait.timeout, timeout = noTimer, 0
 		}
@@ -295,9 +298,12 @@ func decodeResult[T any](t *sagaTurn, stored string) (T, error) {
 	return result, nil
 }
 
+// timeLeft accepts the time until a deadline that has passed.
+func timeLeft(duration time.Duration) time.Duration { return clamp(duration, 0, maxDelay) }
+
 func checkWait(what string, duration time.Duration) error {
-	if duration < 0 || duration > maxDelay {
-		return invalid(what + " must be from 0 to 10 years")
+	if duration > maxDelay {
+		return invalid(what + " can be at most 10 years")
 	}
 	return nil
 }

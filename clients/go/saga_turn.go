@@ -38,6 +38,10 @@ type sagaTurn struct {
 	ignoredStops int
 	written      *stepEntry
 
+	// How the turn has found the saga stuck. An outside step clears that mark whenever it begins.
+	foundReason string
+	foundMark   *stuckMark
+
 	mutex    sync.Mutex // Another goroutine that starts a step uses only the fields below.
 	stopped  error
 	hasEnded bool
@@ -51,6 +55,7 @@ func newTurn(ctx context.Context, handler *sagaHandler, attempt *Attempt) *sagaT
 
 func (t *sagaTurn) run(id string) error {
 	mustRun, err := t.prepare(id)
+	t.foundReason, t.foundMark = t.instance.stuckReason, t.instance.progress.Stuck
 	if mustRun && err == nil {
 		err = t.conclude(t.replay())
 	}
@@ -245,9 +250,10 @@ func (t *sagaTurn) finish(j *journal, state SagaState, result string) error {
 func (t *sagaTurn) report(stop *sagaStop) error {
 	mark := &stuckMark{Step: stop.step, Turns: 1}
 	change := sagaWrite{state: SagaNeedsDecision, reason: stop.reason, stuck: mark, keepsTimer: t.instance.progress.Wait != nil}
-	if before := t.instance.progress.Stuck; before != nil && before.Step == stop.step && t.instance.stuckReason == stop.reason {
-		mark.Turns = before.Turns + 1
-	} else {
+	if t.foundMark != nil && t.foundMark.Step == stop.step && t.foundReason == stop.reason {
+		mark.Turns = t.foundMark.Turns + 1
+	}
+	if now := t.instance.progress.Stuck; now == nil || now.Step != stop.step || t.instance.stuckReason != stop.reason {
 		change.history = []historyLine{{"stuck", stop.step, stop.reason + ": " + stop.note}}
 	}
 	if isOneOf(stop.reason, "unknown_version", "definition_changed") {

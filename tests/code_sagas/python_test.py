@@ -191,6 +191,15 @@ class InTransaction(unittest.TestCase):
         self.assertEqual(run_saga(self.worker, self.db, "flow", 1).state, "cancelled")
         self.assertEqual(self.effects(), ["a", "undo a"])
 
+    def test_an_undo_that_only_returns_a_function_is_not_done(self):
+        def flow(saga, _):
+            saga.transaction("a", lambda _: None, undo=lambda db, _: write)
+            raise postrider.Refused("no")
+
+        self.define(flow)
+        run = run_saga(self.worker, self.db, "flow", 1)
+        self.assertEqual((run.stuck_reason, run.undone), ("handler_failed", []))
+
     def test_an_undo_can_use_a_variable_that_is_assigned_later(self):
         def flow(saga, _):
             receipt = saga.transaction("a", lambda _: "receipt", undo=lambda db, _: write(db, receipt))

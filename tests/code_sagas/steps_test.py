@@ -65,6 +65,12 @@ class Steps(Case):
             "ok c transaction", "refused d out_of_stock", "state running -> compensating", "undo_began b step",
             "undone b", "undone a", "state compensating -> compensated"])
 
+    def test_an_action_that_stops_its_saga_runs_less_and_less_often(self):
+        flow = self.flow(step("a")).plan("a", "nest", "nest").start()
+        flow.until(lambda row: len(flow.calls) > 2 or row.get("stuck", {}).get("turns") == 2)
+        self.assertEqual(flow.calls, ["a", "a"])
+        flow.ends("completed")
+
     def test_a_step_is_retried_and_holds_no_worker_meanwhile(self):
         flow = self.flow(transaction("a", retry_ms=[0, HOUR]), step("b", retry_ms=[10]))
         flow.plan("a", "error", "error").plan("b", "error").start()
@@ -180,6 +186,12 @@ class Waits(Case):
         flow.fire_timers()
         flow.ends("completed")
         self.assertEqual(flow.effects, ["a", "b"])
+
+    def test_a_deadline_that_has_passed_ends_a_wait_at_once(self):
+        flow = self.flow(sleep("nap", -1), wait("none", timeout_ms=-1), wait("go", timeout_ms=-HOUR),
+                         call("c", undo=False, timeout_ms=-1, catch="refusal"))
+        flow.signal("go", 7)
+        self.assertEqual(flow.start().ends("completed"), [None, None, ["go", 7], {"caught": "timeout"}])
 
     def test_a_sleep_outlives_retention(self):
         flow = self.flow(transaction("a"), sleep("nap"), wait("go")).start()

@@ -51,6 +51,54 @@ for (const [title, misuse] of Object.entries(misuses)) {
   });
 }
 
+test("a step that starts after its function has returned is reported", async () => {
+  const hooked: unknown[] = [];
+  let callLate = () => {};
+  const worker = workerOf(async (saga) => {
+    callLate = () => void saga.step("late", () => assert.fail("It has run.")).then();
+  }).onError((error) => hooked.push(error));
+  await runSaga(worker, db, "flow", 1);
+  callLate();
+  await nextTurn();
+  assert.match(hooked.join(), /after the function has ended/);
+});
+
+test("an undo never runs with a later value of its loop, and a fix lets it go on", async () => {
+  const undone: number[] = [];
+  const stuck = await run(async (saga) => {
+    let at = 0;
+    for (; at < 2; at++) await saga.transaction(`r${at}`, () => at, { undo: () => undone.push(Number(`${at}`)) });
+    throw new Refused("no");
+  });
+  assert.deepEqual([stuck.stuckReason, undone.length], ["handler_failed", 0]);
+  assert.match((await column("SELECT note FROM @saga_history WHERE what = 'stuck'")).join(), /variable "at"/);
+  const fixed = await run(async (saga) => {
+    let at = 0;
+    const next = () => at++;
+    while (at < 2) {
+      const item = { at: next() };
+      const stored: number = await saga.transaction(`r${item.at}`, () => item.at,
+        { undo: () => undone.push(item.at, stored, { at: "at" }.at.length) });
+    }
+    throw new Refused("no");
+  });
+  assert.deepEqual([fixed.state, undone], ["compensated", [1, 1, 2, 0, 0, 2]]);
+});
+
+test("an undo that only returns a function is not done", async () => {
+  const { stuckReason, undone } = await run(async (saga) => {
+    await saga.step("a", () => {}, { undo: () => () => {} });
+    throw new Refused("no");
+  });
+  assert.deepEqual([stuckReason, undone], ["handler_failed", []]);
+});
+
+test("an abort that is the step's own uses an attempt", async () => {
+  const { failureCode, errors } = await run((saga) =>
+    saga.step("a", () => AbortSignal.abort().throwIfAborted(), { retryDelaysMs: [1] }));
+  assert.deepEqual([failureCode, errors.length], ["retries_exhausted", 2]);
+});
+
 test("neither catch nor finally sees a wait, and a loop around one does not spin", async () => {
   const seen: string[] = [];
   const body: Body = async (saga) => {

@@ -6,6 +6,7 @@ import inspect
 import json
 import typing
 from collections.abc import Awaitable, Callable, Iterable, Sequence
+from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
 from .._calls import is_async, log
@@ -145,8 +146,14 @@ def _delays(name: str, delays: Delays) -> list[int]:
     return [duration_ms(f"Each of {name}", delay, 0, 3650) for delay in delays]
 
 
+def _time_left(name: str, duration: Duration) -> int:
+    """The time until a deadline is negative once that has passed."""
+    seconds = duration.total_seconds() if isinstance(duration, timedelta) else duration
+    return 0 if isinstance(seconds, int | float) and seconds < 0 else duration_ms(name, duration, 0, 3650)
+
+
 def _timeout(timeout: Duration | None) -> int | None:
-    return None if timeout is None else duration_ms("timeout", timeout, 0, 3650)
+    return None if timeout is None else _time_left("timeout", timeout)
 
 
 class BaseSaga:
@@ -186,7 +193,7 @@ class BaseSaga:
         return json.loads(entry.result)
 
     async def _sleep(self, name: str, duration: Duration) -> None:
-        await self._reach(Sleep(self._turn, name, (), duration_ms("A sleep", duration, 0, 3650)))
+        await self._reach(Sleep(self._turn, name, (), _time_left("A sleep", duration)))
 
     async def _wait_any(self, name: str, signals: Sequence[str], timeout: Duration | None) -> Signal | None:
         if isinstance(signals, str) or not 0 < len(signals) <= 100:

@@ -1,6 +1,8 @@
 """The kinds of step. `run` and `undo` each get as far as they can: they store an outcome, or a wait."""
 
 import asyncio
+import functools
+import inspect
 import json
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
@@ -177,7 +179,9 @@ class UserCode(Step):
 
     def result_of(self, value: object, undoing: bool) -> str:
         if undoing:
-            self.turn.check_returned(self.name, value)
+            if inspect.isroutine(self.turn.check_returned(self.name, value)) or isinstance(value, functools.partial):
+                raise Stuck("handler_failed", self.name,
+                            "The step's undo has returned a function, which has not run. Call it.")
             return "null"
         return self.turn.encode_result(self.name, value)
 

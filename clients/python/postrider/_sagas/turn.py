@@ -92,6 +92,8 @@ class Turn:
         self.has_ended = self.is_cancelled = False
         self.result_bytes = self.unawaited = 0
         self._written: Entry | None = None
+        self._found: tuple[str, dict[str, Any]] = "", {}
+        """How the turn has found the saga stuck. An outside step clears that mark whenever it begins."""
         self._ends_at = time.monotonic() + TURN_SECONDS
 
     @property
@@ -118,6 +120,7 @@ class Turn:
             if instance is None:
                 return False
             self.instance = instance
+            self._found = instance.stuck_reason, instance.progress.get("stuck", {})
             if instance.state in FINISHED and not await self._must_reopen():
                 return False
             if instance.version:
@@ -226,9 +229,9 @@ class Turn:
             await self.sql(lambda journal: journal.wake_parent(instance, parent_id))
 
     async def _report(self, stuck: Stuck) -> None:
-        before = self.progress.get("stuck", {})
-        is_new = (self.instance.stuck_reason, before.get("step")) != (stuck.reason, stuck.step)
-        turns = 1 if is_new else before["turns"] + 1
+        is_new = (self.instance.stuck_reason, self.progress.get("stuck", {}).get("step")) != (stuck.reason, stuck.step)
+        reason, before = self._found
+        turns = before["turns"] + 1 if (reason, before.get("step")) == (stuck.reason, stuck.step) else 1
         recheck = stuck.reason in RECHECKED and not self.definition._intercept
         async with self.transaction():
             mark = {"step": stuck.step, "turns": turns} | ({"timer": self.instance.row_version + 1} if recheck else {})

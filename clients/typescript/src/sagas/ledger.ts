@@ -27,6 +27,8 @@ export class Ledger {
   isCancelled = false;
   private resultBytes: number;
   private written: Entry | undefined;
+  /** How the turn has found the saga. An outside step clears that mark when it begins, even if it gets stuck again. */
+  private readonly found: { reason: string; mark: Progress["stuck"] };
 
   constructor(
     readonly runtime: Runtime,
@@ -35,6 +37,7 @@ export class Ledger {
     entries: readonly Entry[],
   ) {
     this.entries = new Map(entries.map((entry) => [entry.name, entry]));
+    this.found = { reason: instance.stuckReason, mark: instance.progress.stuck };
     this.resultBytes = entries.reduce((sum, { result }) => sum + Buffer.byteLength(result), 0);
   }
 
@@ -135,13 +138,15 @@ export class Ledger {
   /** Returns whether that is news. */
   *markStuck(journal: Journal, { reason, step, note }: Stuck, triesAgain: boolean): Steps<boolean> {
     const { stuck, wait } = this.progress;
-    const turns = this.instance.stuckReason === reason && stuck?.step === step ? stuck.turns + 1 : 1;
+    const { found } = this;
+    const isNew = this.instance.stuckReason !== reason || stuck?.step !== step;
+    const turns = found.reason === reason && found.mark?.step === step ? found.mark.turns + 1 : 1;
     const mark = { step, turns, ...(triesAgain && { timer: this.instance.rowVersion + 1 }) };
-    const history: Line[] = turns === 1 ? [["stuck", step, `${reason}: ${note}`]] : [];
+    const history: Line[] = isNew ? [["stuck", step, `${reason}: ${note}`]] : [];
     const state = STUCK_STATES[reason] ?? "needs_decision";
     yield* this.write(journal, state, { history, timer: wait && "keep" }, reason, mark);
     if (triesAgain) yield* journal.enqueueTimer(this.instance, Math.min(1000 * 2 ** (turns - 1), MAX_RECHECK_MS));
-    return turns === 1;
+    return isNew;
   }
 
   private get liveState(): SagaState {

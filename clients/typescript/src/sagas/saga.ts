@@ -104,7 +104,7 @@ export class Saga<Tx = unknown> {
   }
 
   sleep(name: string, durationMs: number): Promise<void> {
-    return this.#reach(new Wait(this.#turn, name, [], duration("A sleep", durationMs)), () => undefined);
+    return this.#reach(new Wait(this.#turn, name, [], timeLeft("A sleep", durationMs)), () => undefined);
   }
 
   /**
@@ -209,8 +209,11 @@ class LazyPromise<T> implements Promise<T> {
 
 const duration = (what: string, ms: unknown) => Math.round(numberIn(what, ms, 0, MAX_DELAY_MS));
 
+/** The time until a deadline is negative once that has passed. */
+const timeLeft = (what: string, ms: unknown) => duration(what, typeof ms === "number" ? Math.max(ms, 0) : ms);
+
 const timeoutOf = ({ timeoutMs }: { timeoutMs?: number }) =>
-  (timeoutMs == null ? undefined : duration("timeoutMs", timeoutMs));
+  (timeoutMs == null ? undefined : timeLeft("timeoutMs", timeoutMs));
 
 const signalOf = ({ code, result }: Entry) => (code ? { name: code, value: parse(result) } : undefined);
 

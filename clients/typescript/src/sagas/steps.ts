@@ -5,6 +5,7 @@ import { type Child, type Journal, UNDO } from "./journal.js";
 import type { Ledger } from "./ledger.js";
 import { Stuck } from "./stops.js";
 import type { Turn } from "./turn.js";
+import type { Code } from "./user_steps.js";
 import {
   derive, type Entry, isFinished, jsonOf, type Kind, type Line, MAX_CHILD_RESULT_BYTES, MAX_CHILDREN, MAX_DELAY_MS,
   type WaitsFor,
@@ -21,6 +22,8 @@ export interface Delays {
 export abstract class Step {
   abstract readonly kind: Kind;
   readonly ledger: Ledger;
+  /** The undo, if it is a function of the user. */
+  readonly compensation?: Code;
 
   constructor(readonly turn: Turn, readonly name: string, private readonly delays: Delays = { action: [], undo: [] }) {
     this.ledger = turn.ledger;

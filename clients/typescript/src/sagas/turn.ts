@@ -6,6 +6,7 @@ import { Refused } from "../errors.js";
 import { typeName } from "../reasons.js";
 import { finished } from "../results.js";
 import type { Steps } from "../steps.js";
+import { Captures } from "./captures.js";
 import type { Journal } from "./journal.js";
 import type { Ledger } from "./ledger.js";
 import type { Runner } from "./runner.js";
@@ -33,10 +34,14 @@ export class Turn {
   private readonly endsAt = performance.now() + TURN_MS;
   private active: { name: string; end: Promise<unknown> } | undefined;
   private hasEnded = false;
+  private hasReturned = false;
   private onStop: ((stop: Stop) => void) | undefined;
 
-  /** A dry turn only replays, and stops where it would write. */
-  constructor(readonly runner: Runner, readonly ledger: Ledger, private readonly isDry = false) {
+  /** A dry turn only replays, and stops where it would write. `captures` is shown each undo that it reaches. */
+  constructor(
+    readonly runner: Runner, readonly ledger: Ledger, private readonly isDry = false,
+    private readonly captures?: Captures,
+  ) {
     this.unreached = new Set([...ledger.entries.values()].filter((entry) => !entry.skipped).map(({ name }) => name));
   }
 
@@ -93,7 +98,7 @@ export class Turn {
     if (forgotten) this.stop(new Stuck("handler_failed", forgotten.name, "The step has not been awaited."));
     await this.active?.end;
     const ending = this.stopped ?? first;
-    [this.stopped, this.hasEnded] = [undefined, true];
+    [this.stopped, this.hasEnded, this.hasReturned] = [undefined, true, !(ending instanceof Stop)];
     const isCutShort = ending instanceof Stuck || ending instanceof Interrupted;
     return this.unreached.size > 0 && !isCutShort ? this.notReached("ends") : ending;
   }
@@ -112,6 +117,7 @@ export class Turn {
     if (ending instanceof Stop && !(ending instanceof TurnBack) && !isCancellable) throw ending;
     if (!ledger.progress.turned_back) await ledger.transaction((journal) => this.decide(journal, ending));
     if (!ledger.progress.turned_back) return;
+    await this.checkCaptures();
     for (const entry of [...ledger.entries.values()].reverse()) await this.undo(entry);
     const state = ledger.progress.cancelled ? "cancelled" : "compensated";
     await ledger.transaction((journal) => ledger.finish(journal, state));
@@ -128,6 +134,22 @@ export class Turn {
     if (!(ending instanceof Refused)) throw ending;
     throw new Stuck("refused_after_pivot", this.lastReached,
       `The refusal ${cleanCode(ending.code)} has left the function after its pivot.`);
+  }
+
+  /** Replays the function once more, to see what its undos have captured at the time of their steps. */
+  private async checkCaptures(): Promise<void> {
+    const captures = new Captures([...this.reached.values()].flatMap((step) => step.compensation ?? []));
+    if (!captures.open()) return;
+    try {
+      await new Turn(this.runner, this.ledger, true, captures).replay();
+      const shared = captures.findShared();
+      if (!shared) return;
+      throw new Stuck("handler_failed", shared.step,
+        `The step's undo uses the variable "${shared.variable}", which a loop has changed since, so it would undo the` +
+        " wrong item. Copy the variable to a `const` inside the loop.");
+    } finally {
+      captures.close();
+    }
   }
 
   private async undo(entry: Entry): Promise<void> {
@@ -157,7 +179,11 @@ export class Turn {
       await letOthersRun();
       throw misuse;
     }
+    if (misuse && this.hasReturned && !this.isDry) { // The saga may have ended, so it cannot be stuck.
+      await this.report(`has not run "${step.name}", because the code that calls it was not awaited.`, misuse);
+    }
     if (misuse || this.stopped) return never();
+    if (step.compensation) this.captures?.add(step.name, step.compensation);
     const end = this.settle(step).catch((error: unknown) => this.stop(this.stopFor(error, step.name, "The step")));
     this.active = { name: step.name, end };
     const entry = await end;

@@ -10,7 +10,7 @@ import type { Journal } from "./journal.js";
 import { parse } from "./json.js";
 import type { Open } from "./runtime.js";
 import { type Delays, Step } from "./steps.js";
-import { Interrupted, Stop } from "./stops.js";
+import { Interrupted, Stop, Stuck } from "./stops.js";
 import type { Turn } from "./turn.js";
 import { cleanCode, derive, type Entry, type Line, MAX_DELAY_MS } from "./values.js";
 
@@ -21,7 +21,7 @@ export type Code = (given: unknown, result?: unknown) => unknown;
 
 export abstract class UserStep extends Step {
   constructor(
-    turn: Turn, name: string, delays: Delays, private readonly action: Code, private readonly compensation?: Code,
+    turn: Turn, name: string, delays: Delays, private readonly action: Code, override readonly compensation?: Code,
   ) {
     super(turn, name, delays);
   }
@@ -57,6 +57,10 @@ export abstract class UserStep extends Step {
   resultOf(value: unknown, isUndo: boolean): string {
     if (!isUndo) return this.turn.encodeResult(this.name, value);
     this.turn.checkReturned(this.name, value);
+    if (typeof value === "function") {
+      throw new Stuck("handler_failed", this.name,
+        "The step's undo has returned a function, which has not run. Call it.");
+    }
     return "null";
   }
 
