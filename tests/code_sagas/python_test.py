@@ -11,6 +11,7 @@ import sys
 import unittest
 
 import psycopg
+import pydantic
 import pymysql
 from stage import KIND, PREFIX, SCHEMA, SOURCE, Database, derive
 
@@ -88,6 +89,36 @@ class InTransaction(unittest.TestCase):
         run = run_saga(self.worker, self.db, definition, 17, parcel)
         self.assertEqual((seen, run.result), ([(parcel, parcel, [1, 2], None)] * 2, {"weight": 3, "due": "2030-01-02"}))
         self.assertEqual(database.sql("SELECT 1 FROM @saga_instances"), [])
+
+    def test_a_field_that_pydantic_would_drop_is_not_lost_silently(self):
+        class Lossy(pydantic.BaseModel):
+            written: int = pydantic.Field(0, serialization_alias="Written")
+            read: int = pydantic.Field(0, validation_alias="Read")
+            ratio: float | None = None
+
+        def typed(saga, input: Lossy):
+            return input.ratio
+
+        definition = self.define(typed)
+        for model in (Lossy(written=7), Lossy(Read=7), Lossy(ratio="inf")):
+            for saga in (definition, "flow"):
+                with self.subTest(model=model, saga=saga), self.assertRaises(postrider.InvalidPayload):
+                    client.start_saga(self.db, saga, "refused", model)
+        self.assertIsNone(client.get_saga(self.db, "flow", "refused"))
+        self.assertEqual(run_saga(self.worker, self.db, definition, "whole", Lossy(ratio=0.5)).result, 0.5)
+
+        lossy = Lossy(written=7)
+        untyped = self.define(lambda saga, input: [input["Written"], saga.step("a", lambda _: lossy)["Written"]])
+        self.assertEqual(run_saga(self.worker, self.db, untyped, "untyped", lossy).result, [7, 7])
+        for key, (reason, flow) in enumerate([
+                ("invalid_result", lambda saga, _: saga.step("a", lambda _: lossy, returns=Lossy)),
+                ("invalid_result", lambda saga, _: saga.transaction("a", lambda _: [lossy], returns=list[Lossy])),
+                ("handler_failed", lambda saga, _: saga.child("a", "kid", lossy))]):
+            self.define(flow)
+            self.worker.saga("kid", connect)(typed)
+            client.start_saga(self.db, "flow", key)
+            run_jobs(self.worker, self.db)
+            self.assertEqual(client.get_saga(self.db, "flow", key).stuck_reason, reason)
 
     def test_time_moves_only_as_far_as_asked(self):
         self.define(lambda saga, _: saga.wait("go", datetime.timedelta(days=2)))

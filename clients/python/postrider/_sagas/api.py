@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
 from .._calls import is_async, log
 from .._errors import Duration, Fail
-from .._payloads import reader_of
+from .._payloads import check_arrival, reader_of
 from .._policy import duration_ms, whole_number
 from .._statements import Steps, check_names
 from .journal import Journal, parse_reply
@@ -129,8 +129,11 @@ def _record_type_of_input(function: Callable[..., object]) -> type | None:
             hint = typing.get_type_hints(function).get(kind[0].name)
         except NameError:
             return None
-    is_record = isinstance(hint, type) and (dataclasses.is_dataclass(hint) or hasattr(hint, "model_validate_json"))
-    return hint if is_record else None
+    return hint if _is_record(hint) else None
+
+
+def _is_record(kind: object) -> bool:
+    return isinstance(kind, type) and (dataclasses.is_dataclass(kind) or hasattr(kind, "model_validate_json"))
 
 
 def _reader(kind: type | None) -> Callable[[str], Any]:
@@ -138,6 +141,22 @@ def _reader(kind: type | None) -> Callable[[str], Any]:
         return json.loads
     read = reader_of(kind, {})
     return lambda text: read(json.loads(text))
+
+
+@functools.lru_cache(maxsize=256)
+def _presumed_reader(kind: type) -> Callable[[str], Any]:
+    try:
+        return _reader(kind if _is_record(kind) else None)
+    except TypeError:  # No saga can declare this type.
+        return json.loads
+
+
+def input_json(what: str, saga: SagaDefinition[Any, Any] | str, input: object) -> str:
+    """Reads the input back, so that no field is dropped. A saga known only by name is presumed to declare its type."""
+    text, kind = json_of(what, input), cast(type, type(input))
+    read = saga._read_input if isinstance(saga, SagaDefinition) else _presumed_reader(kind)
+    check_arrival(input, read(text))
+    return text
 
 
 def _delays(name: str, delays: Delays) -> list[int]:
@@ -216,7 +235,8 @@ class BaseSaga:
         child = saga.name if isinstance(saga, SagaDefinition) else check_saga_name(saga)
         known = saga if isinstance(saga, SagaDefinition) else self._turn.definition._worker._sagas.get(child)
         queue = check_queue(queue or (known and known.queue) or self._turn.progress["queue"])
-        return json.loads((await self._reach(Children(self._turn, name, child, list(inputs), queue))).result)
+        encode = functools.partial(input_json, "The input of a child saga", known or child)
+        return json.loads((await self._reach(Children(self._turn, name, child, list(inputs), queue, encode))).result)
 
 
 class Saga(BaseSaga, Generic[Tx]):

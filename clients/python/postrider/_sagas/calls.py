@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
 from .._drivers import ASYNC, SYNC, Operation, adapt
 from .._event import new_id
 from .._statements import Statements, Steps, check_names
-from .api import SagaDefinition
+from .api import SagaDefinition, input_json
 from .journal import CANCEL, SIGNAL, Journal, Row
 from .values import SagaInfo, SagaKey, check_name, check_queue, check_saga_name, derive, json_of, key_text, saga_id
 
@@ -70,7 +70,7 @@ class SagaCalls:
         return Journal(cast("Client", self), sql)
 
     def _start(self, saga: AnySaga, key: SagaKey, input: object, queue: str | None) -> Operation[str]:
-        arguments = name_of(saga), key_text(key), json_of("A saga's input", input), _queue_of(saga, queue)
+        arguments = name_of(saga), key_text(key), input_json("A saga's input", saga, input), _queue_of(saga, queue)
         return lambda sql: _whole(sql, self._journal(sql).start(*arguments))
 
     def _signal(self, saga: AnySaga, key: SagaKey, name: str, value: object, idempotency_key: str | None,

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
 from .._errors import Cancelled, Fail, Outcome, Refused
+from .._payloads import InvalidPayload, check_arrival
 from .._statements import MAX_DELAY_MS, Reply, Steps
 from .journal import STEP, UNDO, Child, Journal, parse_reply
 from .turn import Interrupted, Stop, Stuck, Turn, snooze
@@ -21,7 +22,6 @@ from .values import (
     Line,
     clean_code,
     derive,
-    json_of,
     saga_id,
 )
 
@@ -183,7 +183,17 @@ class UserCode(Step):
                 raise Stuck("handler_failed", self.name,
                             "The step's undo has returned a function, which has not run. Call it.")
             return "null"
-        return self.turn.encode_result(self.name, value)
+        result = self.turn.encode_result(self.name, value)
+        try:
+            arrived = self.read(result)
+        except Exception:  # The function gets this error after the result is stored, so the action need not run again.
+            return result
+        try:
+            check_arrival(value, arrived)
+        except InvalidPayload as error:
+            raise Stuck("invalid_result", self.name, "A field of the result would be lost on its way through JSON."
+                                                     " Change the model, and resume the saga.", error) from None
+        return result
 
 
 class Transaction(UserCode):
@@ -354,6 +364,7 @@ class Children(Step):
     saga: str
     inputs: Sequence[object]
     queue: str
+    encode: Callable[[object], str]
 
     @property
     def has_undo(self) -> bool:
@@ -386,7 +397,7 @@ class Children(Step):
         turn = self.turn
         if len(self.inputs) > MAX_CHILDREN:
             raise Stuck("limit_exceeded", self.name, f"A step can have {MAX_CHILDREN} children. Give each a batch.")
-        inputs = [json_of("The input of a child saga", each) for each in self.inputs]
+        inputs = [self.encode(each) for each in self.inputs]
 
         def start_all(journal: Journal) -> Steps[list[str]]:
             ids, parent = [], turn.instance.id
