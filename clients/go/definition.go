@@ -31,7 +31,7 @@ type Job[P any] struct {
 type JobHandler[P any] func(ctx context.Context, job *Job[P]) error
 
 // Define returns the definition of a job. Like regexp.MustCompile, it is meant for a variable of a
-// package, and panics if the name or an option is invalid.
+// package, and panics if the name or an option is invalid, or if JSON cannot carry the fields of P.
 //
 //	var SendMail = postrider.Define[Mail]("mail:send", postrider.JobOptions{Timeout: time.Minute})
 func Define[P any](name string, defaults ...JobOptions) Definition[P] {
@@ -39,7 +39,7 @@ func Define[P any](name string, defaults ...JobOptions) Definition[P] {
 	if job.IdempotencyKey != "" {
 		job.err = invalid("an IdempotencyKey belongs to one call, and cannot be a default")
 	}
-	if err := job.check(); err != nil {
+	if err := firstError(job.check(), checkPayloadType[P]()); err != nil {
 		panic(fmt.Errorf("%w (in the definition of the job %q)", err, name))
 	}
 	return Definition[P]{job}
@@ -84,7 +84,7 @@ func (d Definition[P]) Handle(worker *Worker, handler JobHandler[P]) {
 	worker.addQueue(d.defaults.Queue)
 	worker.Job(d.Name(), func(ctx context.Context, attempt *Attempt) error {
 		job := &Job[P]{Attempt: attempt}
-		if err := json.Unmarshal(attempt.Body, &job.Payload); err != nil {
+		if err := decodePayload(attempt.Body, &job.Payload); err != nil {
 			return undecodable(err)
 		} else if isNullFor[P](attempt.Body) {
 			return Fail("invalid_payload", "the payload must not be null")

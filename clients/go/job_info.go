@@ -42,12 +42,13 @@ type JobInfo struct {
 // IsFinished returns true if the job neither waits nor runs.
 func (j *JobInfo) IsFinished() bool { return j.Status != JobPending && j.Status != JobDispatched }
 
-// DecodeResult parses the result. It returns an error if the job has none.
+// DecodeResult parses the result, in which an interface gets a number as a json.Number. It returns
+// an error if the job has none.
 func (j *JobInfo) DecodeResult(result any) error {
 	if j.Result == nil {
 		return fmt.Errorf("postrider: the job %s has no result; %s", j.ID, j.state())
 	}
-	return json.Unmarshal(j.Result, result)
+	return decodePayload(j.Result, result)
 }
 
 func (j *JobInfo) state() string {

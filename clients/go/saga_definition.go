@@ -27,8 +27,8 @@ type SagaDefinition[In, Out any] struct {
 	options SagaOptions
 }
 
-// DefineSaga returns the definition of a saga. Like Define, it panics if the name or an option is
-// invalid. The name has 1 to 59 letters, digits, _, . or -.
+// DefineSaga returns the definition of a saga. Like Define, it panics if the name, an option or a
+// type is invalid. The name has 1 to 59 letters, digits, _, . or -.
 //
 //	var PlaceOrder = postrider.DefineSaga[Order, Receipt]("place_order")
 func DefineSaga[In, Out any](name string, options ...SagaOptions) SagaDefinition[In, Out] {
@@ -36,7 +36,7 @@ func DefineSaga[In, Out any](name string, options ...SagaOptions) SagaDefinition
 	if chosen.Version = orDefault(chosen.Version, 1); chosen.Version < 1 || chosen.Version > math.MaxInt32 {
 		err = invalid("Version must be from 1 to 2147483647")
 	}
-	if err := firstError(err, checkSagaNames(name, chosen.Queue)); err != nil {
+	if err := firstError(err, checkSagaNames(name, chosen.Queue), checkPayloadType[In](), checkPayloadType[Out]()); err != nil {
 		panic(fmt.Errorf("%w (in the definition of the saga %q)", err, name))
 	}
 	return SagaDefinition[In, Out]{name, chosen}

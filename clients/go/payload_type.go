@@ -1,0 +1,107 @@
+package postrider
+
+import (
+	"encoding"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"strings"
+)
+
+var ownCodecs = []reflect.Type{
+	reflect.TypeOf((*json.Marshaler)(nil)).Elem(), reflect.TypeOf((*encoding.TextMarshaler)(nil)).Elem(),
+	reflect.TypeOf((*json.Unmarshaler)(nil)).Elem(), reflect.TypeOf((*encoding.TextUnmarshaler)(nil)).Elem()}
+
+// checkPayloadType refuses a type whose data encoding/json would drop without an error. An unexported
+// field beside exported ones passes, because that is how a Go type keeps its private state.
+func checkPayloadType[T any]() error {
+	return checkType(reflect.TypeOf((*T)(nil)).Elem(), map[reflect.Type]bool{})
+}
+
+func checkType(kind reflect.Type, seen map[reflect.Type]bool) error {
+	if seen[kind] {
+		return nil
+	}
+	seen[kind] = true
+	for _, codec := range ownCodecs {
+		if reflect.PointerTo(kind).Implements(codec) {
+			return nil
+		}
+	}
+	if isOneOf(kind.Kind(), reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map) {
+		return checkType(kind.Elem(), seen)
+	} else if kind.Kind() != reflect.Struct {
+		return nil
+	}
+	fields, err := writtenFields(kind)
+	for _, field := range fields {
+		err = firstError(err, checkType(field.Type, seen))
+	}
+	return err
+}
+
+// writtenFields follows encoding/json through embedded structs: a name belongs to the field that is
+// nested least, and among those to the one that has it from a tag. A tie drops them all.
+func writtenFields(kind reflect.Type) (written []reflect.StructField, err error) {
+	unexported, taken, visited := "", map[string]bool{}, map[reflect.Type]bool{}
+	for level := []reflect.Type{kind}; len(level) > 0; {
+		var next []reflect.Type
+		var tagged, untagged []reflect.StructField
+		for _, each := range level {
+			visited[each] = true
+			for i := 0; i < each.NumField(); i++ {
+				field := each.Field(i)
+				tag, inner := field.Tag.Get("json"), field.Type
+				name, _, _ := strings.Cut(tag, ",")
+				if inner.Kind() == reflect.Pointer {
+					inner = inner.Elem()
+				}
+				isEmbedded := field.Anonymous && inner.Kind() == reflect.Struct
+				switch {
+				case tag == "-" || field.Name == "_":
+				case isEmbedded && name == "":
+					if !visited[inner] {
+						next = append(next, inner)
+					}
+				case !isEmbedded && !field.IsExported():
+					if unexported = field.Name; tag != "" {
+						return nil, droppedField(kind, unexported, "it is not exported")
+					}
+				case name == "":
+					untagged = append(untagged, field)
+				default:
+					field.Name = name
+					tagged = append(tagged, field)
+				}
+			}
+		}
+		for _, peers := range [][]reflect.StructField{tagged, untagged} {
+			claimed := map[string]bool{}
+			for _, field := range peers {
+				if claimed[field.Name] {
+					return nil, droppedField(kind, field.Name, "two fields have that name")
+				} else if !taken[field.Name] {
+					claimed[field.Name], taken[field.Name], written = true, true, append(written, field)
+				}
+			}
+		}
+		level = next
+	}
+	if len(written) == 0 && unexported != "" {
+		return nil, droppedField(kind, unexported, "it is not exported")
+	}
+	return written, nil
+}
+
+func droppedField(kind reflect.Type, name, reason string) error {
+	return invalid(fmt.Sprintf("JSON would drop the field %s of %v, because %s; rename it, or tag it `json:\"-\"`",
+		name, kind, reason))
+}
+
+// decodePayload is json.Unmarshal, except that it does not round a number in an interface.
+func decodePayload(body []byte, target any) error {
+	if !json.Valid(body) { // A decoder ignores what follows the first value.
+		return json.Unmarshal(body, target)
+	}
+	return decodeExactly(string(body), target)
+}
