@@ -139,7 +139,11 @@ type userCode struct {
 
 	// lateEntry is set once the action of an outside step has started in this turn.
 	lateEntry *stepEntry
+	// isRunning stays true if the user's code ends its goroutine.
+	isRunning bool
 }
+
+var errGoexit = errors.New("the step has called runtime.Goexit")
 
 func (u *userCode) define(step *sagaStep, kind string, options []StepOptions) error {
 	if u.action == nil {
@@ -162,6 +166,11 @@ func (u *userCode) try(entry stepEntry, isUndo bool) (err error) {
 			return err
 		}
 	}
+	defer func() {
+		if u.isRunning { // Nothing can stop Goexit, so the job fails too. Its next attempt finds this one counted.
+			_ = u.recordFailure(entry, isUndo, errGoexit)
+		}
+	}()
 	if u.kind == "transaction" {
 		err = u.runInTransaction(entry, isUndo)
 	} else {
@@ -180,6 +189,7 @@ func (u *userCode) try(entry stepEntry, isUndo bool) (err error) {
 func (u *userCode) call(given any, entry stepEntry, isUndo bool) (string, error) {
 	t := u.turn
 	var value any
+	u.isRunning = true
 	err := protect(func() (err error) {
 		if isUndo {
 			return u.undo(t.ctx, given, entry.result)
@@ -188,6 +198,7 @@ func (u *userCode) call(given any, entry stepEntry, isUndo bool) (string, error)
 		}
 		return err
 	})
+	u.isRunning = false
 	if err := firstError(t.halt(nil), err); err != nil || isUndo { // The code cannot hide that it has misused a step.
 		return "null", err
 	}

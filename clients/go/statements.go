@@ -286,7 +286,7 @@ func (s *statements) unguard(name string) {
 	}
 	if s.exec(s.pick("CLOSE ", "RELEASE SAVEPOINT ", "RELEASE SAVEPOINT ") + name); s.err != nil {
 		s.err = &causedError{ErrTransactionEnded, s.err,
-			"a handler must not commit, roll back, ignore a database error or, on MySQL, run DDL"}
+			"a handler must not commit, roll back, leave rows open, ignore a database error or, on MySQL, run DDL"}
 	}
 }
 

@@ -3,6 +3,7 @@ package postridergorm
 import (
 	"context"
 	"database/sql"
+	"sync"
 	"sync/atomic"
 )
 
@@ -13,6 +14,20 @@ type deferredTx struct {
 	pool *sql.DB
 	// isCommitted is true from a Commit until the next statement.
 	isCommitted, hasLostWork atomic.Bool
+
+	mutex    sync.Mutex
+	lastRows *sql.Rows
+}
+
+// closeRows closes a result that the handler has left open. MySQL's driver would report the next
+// statement as a lost connection, and an outage is retried without end.
+func (d *deferredTx) closeRows() error {
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	if d.lastRows == nil {
+		return nil
+	}
+	return d.lastRows.Close()
 }
 
 func (d *deferredTx) Commit() error {
@@ -41,7 +56,13 @@ func (d *deferredTx) ExecContext(ctx context.Context, query string, args ...any)
 }
 
 func (d *deferredTx) QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
-	return d.used().QueryContext(ctx, query, args...)
+	rows, err := d.used().QueryContext(ctx, query, args...)
+	if err == nil {
+		d.mutex.Lock()
+		defer d.mutex.Unlock()
+		d.lastRows = rows
+	}
+	return rows, err
 }
 
 func (d *deferredTx) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {

@@ -43,7 +43,11 @@ func New(db *gorm.DB) (postrider.Driver[*gorm.DB], error) {
 			return handler(tx)
 		}
 		deferred := &deferredTx{Tx: plain, pool: pool}
-		if err := handler(withConnection(tx.Statement.Context, tx, deferred)); err != nil || !deferred.hasLostWork.Load() {
+		err := handler(withConnection(tx.Statement.Context, tx, deferred))
+		if closing := deferred.closeRows(); err == nil {
+			err = closing
+		}
+		if err != nil || !deferred.hasLostWork.Load() {
 			return err
 		}
 		return fmt.Errorf("%w; the handler has called Rollback and returned nil", postrider.ErrTransactionEnded)

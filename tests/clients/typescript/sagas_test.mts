@@ -8,7 +8,9 @@ import {
   type Database, defineSaga, getSaga, NoTransaction, Refused, Retry, type Saga, startSaga, StepFailed, type Transaction,
   Worker,
 } from "postrider";
-import { checkHistories, createTables, failEachStep, runJobs, runSaga, type RunSagaOptions } from "postrider/testing";
+import {
+  checkHistories, createTables, failEachStep, makeAttempt, runHandler, runJobs, runSaga, type RunSagaOptions,
+} from "postrider/testing";
 import { client, connect, dialect, empty, names } from "./database.mjs";
 
 const plain = await connect();
@@ -215,4 +217,20 @@ test("with better-sqlite3, other code never finds a synchronous step's transacti
   const id: string = own.transaction(() => startSaga(own, flow, 1n))();
   await runJobs(worker, own);
   assert.deepEqual([[...seen], getSaga(own, flow, 1)?.id, getSaga(own, flow, "1")?.result], [[false], id, null]);
+});
+
+test("a worker whose sagas get no connection says so once", async (t) => {
+  const warnings: string[] = [];
+  const worker = new Worker({ ...names, logger: { warn: (text: string) => void warnings.push(text), error() {} } });
+  let asked = 0;
+  const emptyPool: Database<Transaction> = () => (asked++, new Promise<never>(() => {}));
+  worker.saga("flow", emptyPool, async () => 1);
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  void runHandler(worker, makeAttempt("saga.flow", { id: "1" }));
+  for (let round = 0; round < 100 && !asked; round++) await nextTurn();
+  t.mock.timers.tick(9000);
+  assert.deepEqual([asked, warnings.length], [1, 0]);
+  t.mock.timers.tick(21_000);
+  assert.equal(warnings.length, 1);
+  assert.match(warnings.join(), /around its steps/);
 });

@@ -27,6 +27,39 @@ export interface Open {
   call(code: (tx: unknown) => unknown): Flow<unknown>;
 }
 
+const STALL_MS = 10_000;
+
+/** Warns when no saga of a client gets a connection. The client cannot see or release those that a function holds. */
+class StallWatch {
+  private static readonly all = new WeakMap<Client, StallWatch>();
+  private waiting = 0;
+  private timer: NodeJS.Timeout | undefined;
+
+  static of(client: Client): StallWatch {
+    const watch = this.all.get(client) ?? new StallWatch();
+    this.all.set(client, watch);
+    return watch;
+  }
+
+  /** Returns the function that ends the wait. Only its first call counts. */
+  begin(logger: Logger): () => void {
+    this.waiting++;
+    this.timer ??= setTimeout(() => {
+      logger.warn(`No saga has got a database connection for ${STALL_MS / 1000} s. If the database is up, the pool is` +
+        " used up. A saga's function that holds a connection or a transaction around its steps leaks it at each wait:" +
+        " use the database only inside of steps, and restart the worker.");
+    }, STALL_MS).unref();
+    let hasEnded = false;
+    return () => {
+      if (hasEnded) return;
+      hasEnded = true;
+      if (--this.waiting > 0) return void this.timer?.refresh();
+      clearTimeout(this.timer);
+      this.timer = undefined;
+    };
+  }
+}
+
 export class Runtime {
   constructor(
     private readonly client: Client,
@@ -43,8 +76,10 @@ export class Runtime {
     // An ORM may replace the body's error.
     const seen: { ending?: "failed" | "succeeded"; error?: unknown } = {};
     const open = (tx: Transaction) => this.open(tx);
+    const endWait = StallWatch.of(this.client).begin(this.logger);
     try {
       return await this.client.transactions.run(this.database, this.attempt, function* (tx: Transaction): Flow<T> {
+        endWait();
         const opened = yield* open(tx);
         try {
           const result = yield* body(opened);
@@ -60,6 +95,8 @@ export class Runtime {
       if (error instanceof Stop) throw error;
       const isLost = isOutage(error) || (seen.ending === "succeeded" && isSocketError(error));
       throw hasUserCode && seen.ending && !isLost && !isConflict(error) ? error : this.interruption(error);
+    } finally {
+      endWait();
     }
   }
 

@@ -90,3 +90,16 @@ func TestAHandlerGetsGormsOwnTransaction(t *testing.T) {
 		equal(t, column(t, db, "SELECT count(*) FROM effects"), []string{"2"})
 	})
 }
+
+func TestRowsThatAGormHandlerLeavesOpenAreClosed(t *testing.T) {
+	withGorm(t, func(t *testing.T, db *database, _ *gorm.DB) {
+		worker := quietWorker()
+		noteEffect.Handle(worker, postrider.Inbox(gormClient, func(_ context.Context, tx *gorm.DB, _ *postrider.Job[string]) error {
+			is(t, tx.Create(&effect{Name: "kept"}).Error, nil)
+			_, err := tx.Raw("SELECT 1 UNION SELECT 2").Rows()
+			return err
+		}))
+		is(t, postridertest.Call(t, worker, noteEffect.New("a")).Err, nil)
+		equal(t, column(t, db, "SELECT name FROM effects"), []string{"kept"})
+	})
+}

@@ -9,6 +9,7 @@ import (
 	"io"
 	"log"
 	"os"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -230,4 +231,27 @@ func TestAStepsOwnTimeoutUsesAnAttemptAlthoughPgxClosesTheConnection(t *testing.
 		}
 		return err
 	}), nil)
+}
+
+func TestAStepThatEndsItsGoroutineUsesAnAttempt(t *testing.T) {
+	s, calls := newSagaTrial(t), 0
+	s.function = func(saga sqlSaga) (any, error) {
+		is(t, s.step(saga, "a"), nil)
+		return nil, saga.Transaction("b", func(context.Context, *sql.Tx) error {
+			calls++
+			runtime.Goexit()
+			return nil
+		}, nil, postrider.StepOptions{RetryDelays: []time.Duration{}})
+	}
+	_, err := s.client.StartSaga(ctx, s.tx, trialSaga.New("1", nil))
+	is(t, err, nil)
+	saga, ended := trialSaga.Ref("1"), make(chan struct{})
+	go func() {
+		defer close(ended)
+		_, _ = s.worker.Call(ctx, postrider.NewJob{Name: "saga.trial", Payload: map[string]string{"id": saga.ID()}},
+			postrider.CallOptions{Tx: s.tx})
+	}()
+	<-ended
+	run, err := s.run("1", postridertest.SagaOptions{})
+	s.expect("compensated 1 [a undo a] <nil>", run.State, calls, s.calls, err)
 }
