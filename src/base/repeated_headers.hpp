@@ -18,6 +18,7 @@ enum class PlainValue : std::uint8_t { first, last };
 /// Names the other values NAME#N, where N is the value's place among those of its name, from 1.
 /// A number is skipped if the message has a header with that name already.
 template <class Map>
+// NOLINTNEXTLINE(performance-unnecessary-value-param): its strings are moved out
 [[nodiscard]] Map number_repeated(HeaderList list, PlainValue plain) {
   Map headers;
   HeaderList others;

@@ -167,7 +167,7 @@ TEST_F(HandlersTest, A_service_given_as_const_is_no_service_to_change) {
 TEST_F(HandlersTest, Bad_and_repeated_names_are_told_all_at_once) {
   handlers_.bind("", [] {});
   handlers_.bind("ship order", [] {});
-  handlers_.bind(std::string(65, 'a'), [] {});
+  handlers_.bind(std::string(256, 'a'), [] {});
   handlers_.bind("ship_order", [] {});
   handlers_.bind("ship_order", [] {});
   EXPECT_EQ(handlers_.validate().size(), 4U);

@@ -76,7 +76,7 @@ TEST(TaskMessage, What_is_no_task_is_refused_for_a_reason_that_quotes_nothing) {
       {"ship_order", R"({"x":{"outbox_event_id":")" + event_id + "\"}}", "outbox_event_id"},
       {"", good_task(), "'type'"},
       {"ship order " + secret, good_task(), "'type'"},
-      {std::string(65, 'a'), good_task(), "'type'"},
+      {std::string(256, 'a'), good_task(), "'type'"},
       {"ship_order", std::string(most_task_bytes + 1, ' '), "more than 4096 bytes"},
       {"ship_order", std::string(2000, '[') + std::string(2000, ']'), "not a JSON object"},
       {"ship_order", "{\"a\":" + std::string(2000, '['), "not a JSON object"},

@@ -10,7 +10,7 @@
 namespace postrider::cli {
 namespace {
 
-SqlValue null_if_empty(const std::string& text) {
+SqlValue sql_text_or_null(const std::string& text) {
   return text.empty() ? SqlValue() : SqlValue(text);
 }
 
@@ -27,11 +27,11 @@ std::vector<SqlParameter> job_columns(const EnqueueRequest& request, const Uuid&
           {":timeout_limit_ms", std::int64_t{policy.timeout_limit.count()}},
           {":on_worker_death", std::string(to_string(policy.on_worker_death))},
           {":max_deaths", std::int64_t{policy.max_deaths}},
-          {":serial_key", null_if_empty(policy.serial_key)},
+          {":serial_key", sql_text_or_null(policy.serial_key)},
           {":serial_limit",
            policy.serial_key.empty() ? SqlValue() : SqlValue(std::int64_t{policy.serial_limit})},
-          {":unique_key", null_if_empty(policy.unique_key)},
-          {":hooks", null_if_empty(store::encode_hooks(policy.hooks).value_or(""))}};
+          {":unique_key", sql_text_or_null(policy.unique_key)},
+          {":hooks", sql_text_or_null(store::encode_hooks(policy.hooks).value_or(""))}};
 }
 
 }  // namespace

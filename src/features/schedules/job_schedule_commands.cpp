@@ -16,7 +16,7 @@ namespace postrider::cli {
 namespace {
 
 Result<JobSchedule> new_schedule_of(const NewScheduleOptions& options) {
-  JobOptions job = options;
+  JobOptions job = options;  // NOLINT(cppcoreguidelines-slicing): only the job is wanted
   if (job.name.empty()) job.name = options.schedule;
   if (job.on_worker_death.empty()) job.on_worker_death = "retry";
   if (job.event.payload.empty()) job.event.payload = "{}";

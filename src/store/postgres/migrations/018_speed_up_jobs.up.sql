@@ -367,7 +367,7 @@ $$;
 -- The default of seq in direct mode. It does what readers rely on, in this order: it assigns the
 -- xid, makes the commit durable, wakes a relay that asks for it, and draws the number. Written out
 -- in the default, this took longer to parse than the insert took to run.
-CREATE FUNCTION {schema}{prefix}outbox_next_seq()
+CREATE OR REPLACE FUNCTION {schema}{prefix}outbox_next_seq()
 RETURNS bigint
 LANGUAGE plpgsql
 AS $$
