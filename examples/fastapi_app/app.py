@@ -54,12 +54,16 @@ async def count_words(job: postrider.Attempt[Count], db: AsyncSession) -> int:
 
 
 # [lifespan]
+def stop_the_server(working: asyncio.Task[None]) -> None:
+    if not working.cancelled():  # An API whose worker has failed must not go on as if all were well.
+        signal.raise_signal(signal.SIGTERM)
+
+
 @asynccontextmanager
 async def lifespan(_app: FastAPI) -> AsyncIterator[None]:
     """Runs the worker beside the API. For a process of its own, call worker.work(URL) instead."""
     working = asyncio.create_task(worker.awork(URL))
-    # An API whose worker has failed must not go on as if all were well.
-    working.add_done_callback(lambda task: task.cancelled() or os.kill(os.getpid(), signal.SIGTERM))
+    working.add_done_callback(stop_the_server)
     yield
     working.cancel()  # This waits for running jobs.
     with suppress(asyncio.CancelledError):

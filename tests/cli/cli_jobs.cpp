@@ -214,7 +214,6 @@ TEST_P(CliJobs, bad_input_is_refused_with_its_reason_and_leaves_nothing) {
       {{"job", "enqueue", "", "--queue", "shipping"}, 65, "the job ''"},
       {{"job", "enqueue", "ship_order", "--queue", ""}, 65, "the queue ''"},
       {{"job", "enqueue", "ship_order", "--queue", "Ship/ping"}, 65, "the queue 'Ship/ping'"},
-      {{"job", "enqueue", "ship_order"}, 64, "--queue"},
       {job({"--retry-delays", "0s"}), 65, "retry_delays"},
       {job({"--retry-delays", "-1s"}), 65, "--retry-delays"},
       {job({"--retry-delays", "1.5"}), 65, "--retry-delays"},

@@ -5,7 +5,7 @@ import time
 from typing import Any
 
 import sqlalchemy
-from dbos import DBOS, DBOSConfig, SQLAlchemyDatasource
+from dbos import DBOS, DBOSConfig, SQLAlchemyDatasource  # type: ignore[import-not-found]
 
 tuned, url, count = sys.argv[1] == "tuned", sys.argv[2], int(sys.argv[3])
 config: DBOSConfig = {"name": "bench", "system_database_url": url, "log_level": "ERROR"}

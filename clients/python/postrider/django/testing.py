@@ -27,11 +27,13 @@ def empty_tables() -> None:
         raise Error("empty_tables deletes unfinished work, so it runs only under Django's test runner.")
     chosen = options()
     connection = connections[chosen.DATABASE]
-    tables = _schema.table_names(chosen.PREFIX) - {chosen.PREFIX + "postrider_schema", chosen.PREFIX + "outbox_partitions"}
+    kept = {chosen.PREFIX + name for name in ("postrider_schema", "outbox_partitions")}
+    tables = _schema.table_names(chosen.PREFIX) - kept
     with connection.cursor() as cursor:
         if connection.vendor == "postgresql":
             cursor.execute("SELECT format('%%I.%%I', schemaname, tablename) FROM pg_tables WHERE tablename = ANY (%s)"
-                           " AND schemaname = coalesce(nullif(%s, ''), current_schema())", [list(tables), chosen.SCHEMA])
+                           " AND schemaname = coalesce(nullif(%s, ''), current_schema())",
+                           [list(tables), chosen.SCHEMA])
             statements = [f"TRUNCATE {', '.join(name for name, in cursor.fetchall())}"]
         else:
             present = sorted(tables.intersection(connection.introspection.table_names(cursor)))
