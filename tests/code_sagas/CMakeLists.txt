@@ -38,6 +38,7 @@ endforeach()
 
 foreach(store IN LISTS stores)
   code_saga_test(helpers.${store} python ${store} "" python_test)
+  code_saga_test(views.${store} python ${store} "" views_test)
 endforeach()
 code_saga_test(shop.sqlite python sqlite "" shop_kills_test.Few)
 if(postgres IN_LIST stores)

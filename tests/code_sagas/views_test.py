@@ -49,7 +49,7 @@ class Views(Case):
         (self.db.folder / "sagas.toml").write_text(
             '[[sagas]]\nname = "other"\nkey = "id"\n[[sagas.steps]]\nname = "a"\nsignal = "other.a"\n')
         (self.db.folder / "declared.toml").write_text(
-            '[[routes]]\nname = "declared"\nevents = ["saga.*.reply"]\nto = "sagas:sagas.toml"\n')
+            '[[routes]]\nname = "declared"\nevents = ["saga.flow.reply"]\nto = "sagas:sagas.toml"\n')
         flow = self.flow(call("a"), call("b")).start()
         command = flow.command("a.do")["saga-command-id"]
         self.db.cli("saga", "reply", flow.id, f"--command-id={command}", "--answer=ok", f"--payload=[{2**53 + 1}]")
