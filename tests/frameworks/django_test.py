@@ -33,7 +33,8 @@ def query(then_break):
     with connection.cursor() as cursor:
         cursor.execute("SELECT 1")
     if then_break and connection.vendor != "sqlite":  # As after a restart of the server, Django has seen no error.
-        connection.connection.close()
+        raw = connection.connection
+        raw._sock.shutdown(2) if connection.vendor == "mysql" else raw.close()  # PyMySQL refuses a second close.
 """
 FLUSHING_TEST = """
 from django.test import TransactionTestCase
