@@ -128,10 +128,11 @@ class Frozen(Case):
             flow.start()
             hold.wait()
         frozen.send(signal.SIGSTOP)
+        for flow in flows:
+            flow.cancel()  # This comes first, or the other worker could run the step again.
         self.workers.append(other := Worker(db, **timing))
         self.addCleanup(other.kill)
         for flow in flows:
-            flow.cancel()
             flow.ends("cancelled", "cancelled")
         flows[1].plan("undo b", "error")
         for hold in holds:
