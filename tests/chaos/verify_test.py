@@ -75,7 +75,7 @@ class OnAnyStore:
         self.assertEqual(self.cli("verify", "--save", "saved.jsonl", code=1),
                          self.cli("verify", "--history", "saved.jsonl", "--offline", code=1))
 
-        self.assertIn(self.CLEAR_MARKS, (SOURCE / "docs/operate/verify.md").read_text())
+        self.assertIn(self.CLEAR_MARKS, (SOURCE / "docs/operate/doctor.md").read_text())
         self.sql.run(self.CLEAR_MARKS)
         self.cli("relay", "--drain")
         self.cli("verify")
