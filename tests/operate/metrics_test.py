@@ -7,7 +7,7 @@ import urllib.parse
 from harness import JOB_ROUTE, LONG_AGO, SAGA_ROUTE, SOURCE, UPDATE_GOLDEN, Client, Deployment, Receiver, eventually, need
 
 RULES = SOURCE / "monitoring/alerts.yml"
-MANUAL = SOURCE / "docs/operate/monitoring.md"
+MANUAL = SOURCE / "docs/reference/metrics.md"
 
 
 def grafana_queries():

@@ -89,7 +89,7 @@ def help_pages(deployment, words=()):
     """Yields the words and the help of each command."""
     text = deployment.cli(*words, "--help")
     yield words, text
-    for section in re.findall(r"(?ms)^Subcommands:\n(.*?)(?:^$|\Z)", text):
+    for section in re.findall(r"(?ms)^[\w ]*commands:\n(.*?)(?:^$|\Z)", text):
         for name in re.findall(r"(?m)^  ([a-z][\w-]*)", section):
             yield from help_pages(deployment, (*words, name))
 
@@ -113,7 +113,7 @@ def api_lines(deployment):
 
 def metric_lines(source):
     """Another test keeps this page equal to what the program exports."""
-    page = (source / "docs/operate/monitoring.md").read_text()
+    page = (source / "docs/reference/metrics.md").read_text()
     for name, kind, labels in re.findall(r"(?m)^\| `(postrider_\w+)` \| (\w+) \| ([^|]*)\|", page):
         yield f"metric {name} {kind}"
         yield from (f"label {name} {label}" for label in re.findall(r"\w+", labels))
