@@ -216,7 +216,7 @@ class Api(Deployment):
         self.assertEqual(ended["failure_code"], "out_of_stock")
 
     def test_the_manual_lists_every_endpoint_with_its_role(self):
-        manual = (SOURCE / "docs/operate/admin.md").read_text()
+        manual = (SOURCE / "docs/reference/api.md").read_text()
         for method, path, operation in self.start("serve").endpoints():
             row = f"| `{method} {path}` | {operation['x-role']} |"
             self.assertTrue(row in manual, row)
