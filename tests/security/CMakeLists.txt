@@ -1,4 +1,4 @@
-# The controls of docs/operate/security.md beyond the admin server, on the harness of tests/operate.
+# The controls of docs/reference/controls.md beyond the admin server, on the harness of tests/operate.
 if(NOT COMMAND postrider_python_tests)
   return()
 endif()

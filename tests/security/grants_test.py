@@ -9,8 +9,8 @@ from harness import SCHEDULE, SOURCE, eventually
 
 def documented_rights():
     """Letters by role and table."""
-    manual = (SOURCE / "docs/operate/security.md").read_text()
-    lines = re.search(r"^\| table \|.*?(?=\n\n)", manual, re.DOTALL | re.MULTILINE)[0].splitlines()
+    manual = (SOURCE / "docs/reference/tables.md").read_text()
+    lines = re.search(r"^\| table \| writer \|.*?(?=\n\n)", manual, re.DOTALL | re.MULTILINE)[0].splitlines()
     head, _, *rows = ([cell.strip(" `") for cell in line.split("|")[1:-1]] for line in lines)
     return {role: {row[0]: row[index] for row in rows} for index, role in enumerate(head) if index}
 
