@@ -1,5 +1,5 @@
 // One of the four services of the order saga, as a process with its own database and its own relay.
-// Kill any of them at any moment and start it again. See docs/learn/sagas.md.
+// Kill any of them at any moment and start it again. See examples/README.md.
 
 #include <chrono>
 #include <cstdlib>

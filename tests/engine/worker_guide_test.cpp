@@ -1,4 +1,4 @@
-// A shop that ships orders by jobs; the regions between the brackets are in docs/learn/jobs.md.
+// A shop that ships orders by jobs; docs/learn/use-as-a-library.md shows its handlers.
 #include <atomic>
 #include <chrono>
 #include <cstdint>

@@ -14,7 +14,6 @@ import (
 
 type User struct{ Name string }
 
-// [sign-up]
 func signUp(ctx context.Context, db *sql.DB, client *postrider.Client[*sql.Tx], user User) error {
 	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
@@ -29,8 +28,6 @@ func signUp(ctx context.Context, db *sql.DB, client *postrider.Client[*sql.Tx], 
 	}
 	return tx.Commit() // The user and the job commit together, or not at all.
 }
-
-// [sign-up]
 
 func work(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
