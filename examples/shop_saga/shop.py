@@ -35,12 +35,10 @@ class Order:
 worker = postrider.Worker()
 
 
-# [child]
 @worker.saga("print_label", connect)
 def print_label(saga: postrider.Saga[sqlite3.Connection], parcel: str) -> str:
     saga.transaction("print", lambda db: db.execute("INSERT INTO labels VALUES (?)", [parcel]))
     return f"label-{parcel}"
-# [child]
 
 
 # [saga]
@@ -78,12 +76,10 @@ def place(order: Order) -> None:
 # [start]
 
 
-# [signal]
 def approve(order_id: str) -> None:
     with connect() as db, db:
         db.execute("BEGIN IMMEDIATE")
         postrider.signal(db, "place_order", order_id, "approved")
-# [signal]
 
 
 def cancel(order_id: str) -> None:

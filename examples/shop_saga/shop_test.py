@@ -40,7 +40,6 @@ class PlaceOrderTest(unittest.TestCase):
         self.assertEqual(run.undone, ["courier", "charge", "stock"])
 # [run]
 
-# [failures]
     def test_no_failure_loses_stock_or_money(self):
         stock = self.on_hand()
         for run in fail_each_step(worker, self.db, place_order, lambda key: Order(key, 2500, "NL")):
@@ -48,11 +47,8 @@ class PlaceOrderTest(unittest.TestCase):
             stock -= 2 * sold
             self.assertTrue(run.finished, run.failure)
             self.assertEqual((self.on_hand(), self.paid(run.key)), (stock, 2500 * sold), run.failure)
-# [failures]
 
     def test_stored_sagas_fit_the_code(self):
         run = run_saga(worker, self.db, place_order, "1", Order("1", 2500, "NL"), advance=timedelta(days=1))
         self.assertEqual(run.waiting_for, "cooling_off")
-# [histories]
         self.assertEqual(check_histories(worker, self.db), [])
-# [histories]

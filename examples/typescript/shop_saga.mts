@@ -31,12 +31,10 @@ export const bank = {
 export const db = new Database(process.env.SHOP_DB ?? ":memory:");
 export const worker = new Worker();
 
-// [child]
 const printLabel = worker.saga("print_label", db, async (saga, parcel: string) => {
   await saga.transaction("print", (tx) => tx.prepare("INSERT INTO labels VALUES (?)").run(parcel));
   return `label-${parcel}`;
 });
-// [child]
 
 // [saga]
 export const placeOrder = worker.saga("place_order", db, async (saga, order: Order) => {
@@ -74,6 +72,4 @@ export const place = db.transaction((order: Order) => { // The order and its sag
 }).immediate;
 // [start]
 
-// [signal]
 export const approve = db.transaction((orderId: string) => signal(db, "place_order", orderId, "approved")).immediate;
-// [signal]

@@ -30,7 +30,6 @@ test("a large order is undone without approval", async () => {
 });
 // [run]
 
-// [failures]
 test("no failure loses stock or money", async () => {
   let stock = onHand();
   for await (const run of failEachStep(worker, db, placeOrder, (id) => ({ id, cents: 2500, parcels: 2 }))) {
@@ -39,13 +38,10 @@ test("no failure loses stock or money", async () => {
     assert.deepEqual([run.finished, onHand(), isPaid(run.key)], [true, stock, isSold], run.failure?.step);
   }
 });
-// [failures]
 
 test("stored sagas fit the code", async () => {
   place({ id: "3", cents: 2500, parcels: 2 });
   await runJobs(worker, db);
   assert.equal(getSaga(db, placeOrder, "3")?.waitingFor, "courier");
-// [histories]
   assert.deepEqual(await checkHistories(worker, db), []);
-// [histories]
 });

@@ -92,7 +92,6 @@ func parcelsOf(order Purchase) (parcels []string) {
 	return parcels
 }
 
-// [child]
 var PrintLabel = postrider.DefineSaga[string, string]("print_label")
 
 func printLabel(saga *postrider.Saga[*sql.Tx], parcel string) (string, error) {
@@ -101,8 +100,6 @@ func printLabel(saga *postrider.Saga[*sql.Tx], parcel string) (string, error) {
 		return "label-" + parcel, err
 	}, nil)
 }
-
-// [child]
 
 // [start]
 func placePurchase(ctx context.Context, tx *sql.Tx, order Purchase) error { // The order and its saga commit together.
@@ -115,9 +112,6 @@ func placePurchase(ctx context.Context, tx *sql.Tx, order Purchase) error { // T
 
 // [start]
 
-// [signal]
 func approve(ctx context.Context, tx *sql.Tx, orderID string) error {
 	return shop.SignalSaga(ctx, tx, PlaceOrder.Ref(orderID), postrider.NewSignal{Name: "approved"})
 }
-
-// [signal]

@@ -56,7 +56,6 @@ func TestALargeOrderIsUndoneWithoutApproval(t *testing.T) {
 
 // [run]
 
-// [failures]
 func TestNoFailureLosesStockOrMoney(t *testing.T) {
 	tx, worker := openShop(t)
 	stock := onHand(t, tx)
@@ -73,17 +72,13 @@ func TestNoFailureLosesStockOrMoney(t *testing.T) {
 	})
 }
 
-// [failures]
-
 func TestAnApprovedOrderCompletes(t *testing.T) {
 	tx, worker := openShop(t)
 	order := Purchase{ID: "1", Cents: 150_000, Parcels: 2}
 	check(t, placePurchase(ctx, tx, order))
 	run := postridertest.RunSaga(t, shop, tx, worker, PlaceOrder.New("1", order), postridertest.SagaOptions{Advance: time.Hour})
 	expect(t, "waiting approved", run.State, run.WaitingFor)
-	// [histories]
 	postridertest.CheckHistories(t, shop, tx, worker)
-	// [histories]
 	check(t, approve(ctx, tx, "1"))
 	run = postridertest.RunSaga(t, shop, tx, worker, PlaceOrder.New("1", order))
 	expect(t, `completed ["label-1-0","label-1-1","receipt-1"] 98`, run.State, string(run.Result), onHand(t, tx))
