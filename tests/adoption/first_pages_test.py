@@ -14,6 +14,7 @@ from pages import Block, Reader, blocks_of, shown
 
 README, START, DJANGO = "README.md", "docs/getting-started.md", "docs/django.md"
 EXISTING, INSTALL = "docs/learn/existing-application.md", "docs/operate/install.md"
+POLLER = "docs/how-to/from-a-poller.md"
 
 # Blocks that need a package or a toolchain, by their beginning, with the test that reads and runs each.
 ELSEWHERE = {
@@ -139,7 +140,7 @@ class OnPostgres(WithPostgres):
     def test_an_existing_application(self):
         reader = self.reader(f"psql -X -v ON_ERROR_STOP=1 {self.environment['POSTRIDER_STORE']}")
         # The application's table exists first. The first relay must end before the adoption.
-        blocks = sorted(blocks_to_follow(EXISTING), key=lambda block: block.language != "sql")
+        blocks = sorted(blocks_to_follow(EXISTING) + blocks_to_follow(POLLER), key=lambda block: block.language != "sql")
         reader.follow(blocks, self.own_database | {
             "postrider migrate\npostrider relay --loop": "postrider migrate\npostrider relay",
             "--loop\n": "--loop &\n"})
