@@ -68,11 +68,9 @@ def cart_changed(db: sqlite3.Connection, cart: int, items: list[int]) -> None:
 # [debounce]
 
 
-# [unique]
 def request_export(db: sqlite3.Connection, user: int, items: list[int]) -> str:
     job = postrider.try_enqueue(db, EXPORT, items, unique_key=f"user:{user}")
     return "Your export is already in progress." if job.skipped else "Your export has started."
-# [unique]
 
 
 # [schedule]

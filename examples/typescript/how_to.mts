@@ -65,12 +65,10 @@ export async function cartChanged(tx: Transaction, cart: number, items: number[]
 }
 // [debounce]
 
-// [unique]
 export async function requestExport(tx: Transaction, user: number, items: number[]): Promise<string> {
   const { skipped } = await tryEnqueue(tx, exportItems, items, { uniqueKey: `user:${user}` });
   return skipped ? "Your export is already in progress." : "Your export has started.";
 }
-// [unique]
 
 // [schedule]
 worker.job("report", (job) => log(`Writing the report for ${job.headers["postrider-slot"]}.`), {

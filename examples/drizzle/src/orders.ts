@@ -6,7 +6,6 @@ import { remind, writeInvoice } from "./jobs.js";
 
 export const DAY_MS = 86_400_000;
 
-// [enqueue]
 export function placeOrder(db: Database, email: string, cents: number) {
   return db.transaction(async (tx) => {
     const [{ orderId }] = await tx.insert(orders).values({ email, cents }).returning({ orderId: orders.id });
@@ -17,7 +16,6 @@ export function placeOrder(db: Database, email: string, cents: number) {
     return { orderId, invoiceJobId };
   });
 }
-// [enqueue]
 
 export function pay(db: Database, orderId: number): Promise<void> {
   return db.transaction(async (tx) => {

@@ -9,7 +9,6 @@ export type SendMail = (to: string, text: string) => unknown;
 export function makeWorker(sendMail: SendMail): Worker {
   const worker = new Worker();
 
-  // [handle]
   // `tx` is Drizzle's transaction. It also holds a receipt, so the invoice is written once.
   worker.job(writeInvoice, inbox(fromDrizzle(db, sql), async (job, tx) => {
     const [invoice] = await tx.insert(invoices).values({ orderId: job.payload.orderId }).returning();
@@ -19,7 +18,6 @@ export function makeWorker(sendMail: SendMail): Worker {
   worker.job(remind, async ({ payload }) => {
     await sendMail(payload.email, `Order ${payload.orderId} is not paid yet.`);
   });
-  // [handle]
 
   worker.job("shop:report", async () => {
     await sendMail("owner@example.com", `${await db.$count(orders, eq(orders.paid, false))} orders are not paid.`);

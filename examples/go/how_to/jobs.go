@@ -93,14 +93,11 @@ func cartChanged(ctx context.Context, tx *sql.Tx, cart int, items []int) error {
 
 // [debounce]
 
-// [unique]
 func requestExport(ctx context.Context, tx *sql.Tx, user int, items []int) (isNew bool, err error) {
 	options := postrider.JobOptions{UniqueKey: fmt.Sprint("user:", user)}
 	job, err := client.TryEnqueue(ctx, tx, Export.New(items, options))
 	return err == nil && !job.Skipped, err
 }
-
-// [unique]
 
 // [schedule]
 var Report = postrider.Define[struct{}]("report", postrider.JobOptions{Timeout: 30 * time.Minute})

@@ -8,7 +8,6 @@ import (
 	"postrider"
 )
 
-// [river]
 type SortArgs struct {
 	Strings []string `json:"strings"`
 }
@@ -31,5 +30,3 @@ func work(ctx context.Context, databaseURL string) error {
 func insert(ctx context.Context, tx *sql.Tx) (jobID string, err error) {
 	return client.Enqueue(ctx, tx, Sort.New(SortArgs{Strings: []string{"whale", "tiger", "bear"}}))
 }
-
-// [river]
