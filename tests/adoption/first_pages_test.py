@@ -140,7 +140,8 @@ class OnPostgres(WithPostgres):
     def test_an_existing_application(self):
         reader = self.reader(f"psql -X -v ON_ERROR_STOP=1 {self.environment['POSTRIDER_STORE']}")
         # The application's table exists first. The first relay must end before the adoption.
-        blocks = sorted(blocks_to_follow(EXISTING) + blocks_to_follow(POLLER), key=lambda block: block.language != "sql")
+        blocks = blocks_to_follow(EXISTING) + blocks_to_follow(POLLER)
+        blocks.sort(key=lambda block: block.language != "sql")
         reader.follow(blocks, self.own_database | {
             "postrider migrate\npostrider relay --loop": "postrider migrate\npostrider relay",
             "--loop\n": "--loop &\n"})

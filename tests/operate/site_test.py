@@ -12,7 +12,7 @@ from harness import BUILD, SOURCE, eventually
 # What a newcomer types, and the pages that answer it.
 QUESTIONS = {
     "install": ["operate/install"],
-    "retry a failed job": ["learn/jobs", "operate/runbooks", "operate/workers"],
+    "retry a failed job": ["how-to/retry", "operate/runbooks", "operate/workers"],
     "cron schedule": ["operate/schedules"],
     "django": ["docs/django"],
     "kafka sasl login": ["brokers/kafka"],
