@@ -13,6 +13,7 @@ postrider_library(cli
     exit_code.hpp exit_code.cpp
     fair_turns.hpp
     feature.hpp
+    feature_group.hpp
     finding_view.hpp finding_view.cpp
     given.hpp given.cpp
     given_event.hpp given_event.cpp

@@ -4,7 +4,7 @@
 
 #include "cli/command.hpp"
 #include "cli/commands.hpp"
-#include "cli/feature.hpp"
+#include "cli/feature_group.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -69,6 +69,26 @@ std::vector<Feature>& installed_features() {
   return all;
 }
 
+std::map<std::string_view, std::string_view>& headings_by_feature() {
+  static std::map<std::string_view, std::string_view> all;
+  return all;
+}
+
+void declare_commands(CommandTree& tree) {
+  const auto commands = [&] { return tree.app.get_subcommands([](CLI::App*) { return true; }); };
+  std::vector<std::string_view> headings;  // one for each top-level command
+  for (const auto& feature : features()) {
+    if (feature.declare_commands != nullptr) feature.declare_commands(Command(tree, tree.app));
+    headings.resize(commands().size(), headings_by_feature().at(feature.name));
+  }
+  add_own_commands(Command(tree, tree.app));
+  headings.resize(commands().size(), "Other commands");
+  // This comes last, because a subcommand that is added later would inherit the heading.
+  auto heading = headings.begin();
+  for (auto* command : commands())
+    command->group(std::string(*heading++));
+}
+
 void require_subcommands(CLI::App& command, const CommandTree& tree) {
   const auto inner = command.get_subcommands([](const CLI::App*) { return true; });
   if (!inner.empty()) command.require_subcommand(tree.behaviours.contains(&command) ? 0 : 1, 1);
@@ -80,6 +100,17 @@ void require_subcommands(CLI::App& command, const CommandTree& tree) {
 
 void install_features(std::vector<Feature> all) {
   installed_features() = std::move(all);
+}
+
+void install_feature_groups(const std::vector<FeatureGroup>& groups) {
+  std::vector<Feature> all;
+  for (const auto& group : groups) {
+    for (const auto& feature : group.features) {
+      headings_by_feature()[feature.name] = group.heading;
+      all.push_back(feature);
+    }
+  }
+  install_features(std::move(all));
 }
 
 std::span<const Feature> features() {
@@ -104,11 +135,7 @@ CommandTree::CommandTree()
       "  postrider relay\n\n"
       "Run `postrider COMMAND --help` for a command's options and examples. Flags override\n"
       "environment variables (POSTRIDER_...), which override postrider.toml.");
-  const Command program(*this, app);
-  for (const auto& feature : features()) {
-    if (feature.declare_commands != nullptr) feature.declare_commands(program);
-  }
-  add_own_commands(program);
+  declare_commands(*this);
   require_subcommands(app, *this);
 }
 

@@ -20,12 +20,17 @@
 
 namespace postrider::cli {
 
-std::vector<Feature> all_features() {
-  return {config_feature(),   schema_feature(), adoption_feature(),  events_feature(),
-          excerpts_feature(), relay_feature(),  status_feature(),    dead_feature(),
-          routes_feature(),   replay_feature(), jobs_feature(),      schedules_feature(),
-          inbox_feature(),    sagas_feature(),  retention_feature(), access_feature(),
-          verify_feature()};
+std::vector<FeatureGroup> all_features() {
+  return {
+      {"Setup commands", {config_feature(), schema_feature(), adoption_feature()}},
+      {"Event commands",
+       {events_feature(), excerpts_feature(), relay_feature(), dead_feature(), routes_feature(),
+        replay_feature()}},
+      {"Job commands", {jobs_feature(), schedules_feature()}},
+      {"Inbox and saga commands", {inbox_feature(), sagas_feature()}},
+      {"Monitoring commands", {status_feature()}},
+      {"Administration commands", {retention_feature(), access_feature(), verify_feature()}},
+  };
 }
 
 }  // namespace postrider::cli

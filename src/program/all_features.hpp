@@ -2,11 +2,11 @@
 
 #include <vector>
 
-#include "cli/feature.hpp"
+#include "cli/feature_group.hpp"
 
 namespace postrider::cli {
 
-/// Returns the features in the order in which the help lists their commands.
-[[nodiscard]] std::vector<Feature> all_features();
+/// Returns the features in the order, and under the headings, in which the help lists them.
+[[nodiscard]] std::vector<FeatureGroup> all_features();
 
 }  // namespace postrider::cli

@@ -11,7 +11,7 @@ namespace {
 
 ExitCode run(int count, char** arguments) {
   Console console;
-  install_features(all_features());
+  install_feature_groups(all_features());
   auto parsed = parse_command_line(count, arguments);
   conceal_passwords({arguments, static_cast<std::size_t>(count)});
   if (const auto* help = std::get_if<HelpText>(&parsed)) {

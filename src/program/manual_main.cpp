@@ -179,7 +179,7 @@ ExitCode write_manual(const std::vector<std::string>& words) {
     fmt::print(stderr, "usage: postrider-manual man|markdown FOLDER\n");
     return ExitCode::usage;
   }
-  install_features(all_features());
+  install_feature_groups(all_features());
   for (const auto& [name, content] : words[1] == "man" ? man_pages() : markdown_pages()) {
     const auto path = std::filesystem::path(words[2]) / name;
     std::error_code error;
