@@ -61,12 +61,14 @@ class Loader {
     if (finding) loaded_.findings.push_back(std::move(*finding));
   }
 
-  /// Renames the keys in a message of the library's checks, if they were given by their aliases.
+  /// The library's checks name a renamed key by its old name. This returns the message with the new
+  /// name, unless the user wrote the old one.
   [[nodiscard]] std::string with_given_names(std::string message) const {
-    for (const auto* key : given_by_alias_) {
-      for (auto from = message.find(key->name); from != std::string::npos;
-           from = message.find(key->name, from + key->alias.size())) {
-        message.replace(from, key->name.size(), key->alias);
+    for (const auto& key : all_keys()) {
+      if (key.alias.empty() || given_by_old_name_.contains(&key)) continue;
+      for (auto from = message.find(key.name); from != std::string::npos;
+           from = message.find(key.name, from + key.alias.size())) {
+        message.replace(from, key.name.size(), key.alias);
       }
     }
     return message;
@@ -166,8 +168,10 @@ class Loader {
       if (by_alias && key.alias.empty()) break;
       const auto name = by_alias ? name_of(under_alias(key)) : name_of(key);
       if (name.empty()) break;
-      known_variables_.push_back(name);
-      if (const auto text = request_->environment(name)) {
+      const auto text = request_->environment(name);
+      // An old name is accepted, but never suggested.
+      if (text || by_alias || key.alias.empty()) known_variables_.push_back(name);
+      if (text) {
         set(key, value_from_text(key, *text), element, name, by_alias);
         found = name;
       }
@@ -248,7 +252,7 @@ class Loader {
 
   void set(const Key& key, const Value& value, int element, const std::string& origin,
            bool by_alias = false) {
-    if (by_alias) given_by_alias_.insert(&key);
+    if (!by_alias && !key.alias.empty()) given_by_old_name_.insert(&key);
     auto checked = by_alias ? check_value(under_alias(key), value) : check_value(key, value);
     if (!checked) return problem(origin, checked.error().message);
     remember({&key, element, value_text(key, *checked), origin});
@@ -473,7 +477,7 @@ class Loader {
   std::vector<std::string> route_origins_;
   std::vector<bool> route_has_problem_;
   std::vector<std::map<std::string, std::string>> route_names_;  // each route's keys, with origins
-  std::set<const Key*> given_by_alias_;
+  std::set<const Key*> given_by_old_name_;
   std::vector<std::string> known_variables_{"POSTRIDER_CONFIG", "POSTRIDER_OPERATOR"};
   std::vector<ScheduleText> schedules_;
 };

@@ -19,7 +19,9 @@ std::string key_advice(const Entry& entry) {
   }
   std::erase(names, "");
   if (const auto near = nearest(entry.name, names)) {
-    return fmt::format("Did you mean {}?", *near);
+    const auto* key = find_key(entry.section, *near);
+    const bool renamed = key != nullptr && !key->alias.empty();
+    return fmt::format("Did you mean {}?", renamed ? key->alias : *near);
   }
   for (const auto& key : all_keys()) {
     const bool named = key.name == entry.name || (!key.alias.empty() && key.alias == entry.name);

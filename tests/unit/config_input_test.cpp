@@ -174,6 +174,14 @@ TEST_F(ConfigTest, messages_use_the_name_that_was_given) {
               ElementsAre(StartsWith("5: schedule s: max_missed: it needs")));
 }
 
+TEST_F(ConfigTest, messages_use_the_new_name_of_a_key_that_was_not_given) {
+  EXPECT_THAT(problems("[relay]\nprobe_min = '1m'"), ElementsAre(HasSubstr("probe_max is")));
+  EXPECT_THAT(problems("[relay]\nprobe_least = '1m'"), ElementsAre(HasSubstr("probe_max is")));
+  EXPECT_THAT(problems("[relay]\nprobe_most = '1ms'"), ElementsAre(HasSubstr("probe_most is")));
+  EXPECT_THAT(problems("[relay]\nprobe_mosst = '1s'"),
+              ElementsAre(HasSubstr("Did you mean probe_max?")));
+}
+
 TEST(StoreUrl, is_translated_from_the_spelling_of_frameworks) {
   const Pairs rows = {
       {"postgresql+psycopg://u:p@h/d", "postgresql://u:p@h/d"},

@@ -459,10 +459,11 @@ TEST_F(ConfigTest, every_key_has_siblings_that_are_unknown_and_suggests_the_righ
   for (const auto& key : all_keys()) {
     const auto [text, line] = file_with(key, key.name + "x = 1");
     const auto found = problems(text);
+    const auto& current = key.alias.empty() ? key.name : key.alias;
     ASSERT_FALSE(found.empty());
     EXPECT_THAT(found, ::testing::Contains(AllOf(
                            ::testing::StartsWith(std::to_string(line) + ": "),
-                           HasSubstr(full_name(key) + "x is unknown. Did you mean " + key.name))))
+                           HasSubstr(full_name(key) + "x is unknown. Did you mean " + current))))
         << full_name(key);
   }
 }

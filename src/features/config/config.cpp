@@ -20,6 +20,7 @@ struct ShownValue {
   std::string key;
   std::string value;
   std::string origin;
+  const config::Key* declaration;
 };
 
 // What a key that may hold a secret says; references stay as they are written.
@@ -30,13 +31,13 @@ std::string shown_value(const config::SetValue& value) {
 ShownValue shown(const config::Loaded& loaded, const config::Key& key, int element,
                  std::string name) {
   if (const auto* value = find_value(loaded, key, element)) {
-    return {std::move(name), shown_value(*value), value->origin};
+    return {std::move(name), shown_value(*value), value->origin, &key};
   }
   const auto& routes = loaded.settings.routes;
   const auto left_out = element < 0 || key.section == "schedules"
                             ? key.default_value
                             : default_text(key, routes.at(static_cast<std::size_t>(element)).route);
-  return {std::move(name), left_out, "default"};
+  return {std::move(name), left_out, "default", &key};
 }
 
 // "routes.orders.to", "routes.orders.amqp.exchange".
@@ -79,10 +80,17 @@ std::vector<ShownValue> shown_values(const config::Loaded& loaded) {
   return values;
 }
 
+// The table has the new name of a renamed key. JSON keeps the old one, which programs may read.
+std::string current_name(const ShownValue& value) {
+  const auto& key = *value.declaration;
+  if (key.alias.empty()) return value.key;
+  return value.key.substr(0, value.key.size() - key.name.size()) + key.alias;
+}
+
 std::string values_text(const std::vector<ShownValue>& values, const Console& console) {
   Table table({{"key"}, {"value"}, {"origin"}});
   for (const auto& value : values)
-    table.add({{value.key}, {value.value.empty() ? "-" : value.value}, {value.origin}});
+    table.add({{current_name(value)}, {value.value.empty() ? "-" : value.value}, {value.origin}});
   return table.text(console);
 }
 
