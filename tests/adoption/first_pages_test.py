@@ -18,7 +18,10 @@ POLLER = "docs/how-to/from-a-poller.md"
 
 # Blocks that need a package or a toolchain, by their beginning, with the test that reads and runs each.
 ELSEWHERE = {
-    README: {"make dist": "clients/examples_test.py test_the_wheel_runs_the_job_of_its_readme"},
+    README: {
+        "make demo": "adoption/first_pages_test.py test_the_make_targets_of_the_readme_exist",
+        "make dist": "clients/examples_test.py test_the_wheel_runs_the_job_of_its_readme",
+    },
     EXISTING: {
         "postrider migrate --print > shop/": "adoption/python_recipes_test.py test_django",
         "postrider migrate --print > migrations/versions/":
@@ -80,6 +83,8 @@ class Coverage(unittest.TestCase):
                          [shown(INSTALL, beginning) for beginning in NEED_CONTAINERS])
 
     def test_the_make_targets_of_the_readme_exist(self):
+        commands = [line.partition("#")[0].strip() for line in shown(README, "make demo").splitlines()]
+        self.assertEqual(commands, ["make demo", "make test"])
         targets = set(re.findall(r"(?m)(?:^|`)make (\w+)", (SOURCE / README).read_text()))
         self.assertTrue(targets)
         self.assertLessEqual(targets, set(re.findall(r"(?m)^(\w+):", (SOURCE / "Makefile").read_text())))
@@ -93,6 +98,9 @@ class OnSqlite(Following, application.Sqlite):
         reader.run("sqlite3 -cmd '.timeout 60000' app.db 'SELECT item FROM shipments'", "lamp")
         reader.run("postrider relay")
         self.assertEqual(self.payloads(), ['{"id":1}'] * 2)
+
+    def test_a_binary_payload(self):
+        self.reader().follow(blocks_to_follow("docs/how-to/avro-protobuf.md"))
 
     def test_getting_started(self):
         self.reader().follow(blocks_to_follow(START))
