@@ -25,7 +25,8 @@ const std::pair<const std::string, std::string>& keep_statement(std::string_view
 
 // These start a parameter or a placeholder, or end a quote or the body of a function.
 bool needs_escape(char c) {
-  return c == ':' || c == '{' || c == '\\' || c == '\'' || c == '$' || (c >= 0 && c < ' ');
+  return c == ':' || c == '{' || c == '\\' || c == '\'' || c == '$' ||
+         static_cast<unsigned char>(c) < ' ';
 }
 
 }  // namespace
