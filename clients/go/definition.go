@@ -54,9 +54,13 @@ func (d Definition[P]) New(payload P, options ...JobOptions) NewJob {
 	return withPayload(d.defaults.with(options), payload)
 }
 
-// NewMany returns one job for each payload, for Client.EnqueueMany.
+// NewMany returns one job for each payload, for Client.EnqueueMany. That refuses them if the options
+// have a UniqueKey, because all jobs would share it. Use New to give each job its own key.
 func (d Definition[P]) NewMany(payloads []P, options ...JobOptions) []NewJob {
 	shared, jobs := d.defaults.with(options), make([]NewJob, len(payloads))
+	if shared.UniqueKey != "" {
+		shared.err = invalid("NewMany takes no UniqueKey, because its jobs would share it; use New for each job")
+	}
 	for i, payload := range payloads {
 		jobs[i] = withPayload(shared, payload)
 	}

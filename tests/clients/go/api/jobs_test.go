@@ -89,6 +89,14 @@ func TestTheJobsOfABatchKeepTheirOwnOptions(t *testing.T) {
 	equal(t, []any{last.Queue, last.Priority, last.RunAt, last.FinishedAt.IsZero()}, []any{"default", 7, at, true})
 }
 
+func TestABatchRefusesAUniqueKeyThatAllOfItsJobsWouldShare(t *testing.T) {
+	db := open(t)
+	tx, jobs := db.begin(), sendMail.NewMany([]mail{{To: "a"}, {To: "b"}}, postrider.JobOptions{UniqueKey: "k"})
+	_, err := db.client.EnqueueMany(ctx, tx, jobs)
+	is(t, err, postrider.ErrInvalid)
+	equal(t, column(t, tx, "SELECT count(*) FROM "+db.tables+"outbox_events"), []string{"0"})
+}
+
 func TestABatchThatFailsHalfwayLeavesNothing(t *testing.T) {
 	db := open(t)
 	if db.dialect == postrider.Postgres {
