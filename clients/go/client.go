@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"os"
 	"regexp"
 	"strings"
 	"time"
@@ -66,8 +65,10 @@ func (c *Client[Tx]) Driver() Driver[Tx] { return c.driver }
 
 // Migrate creates or updates Postrider's tables. The store is a URL such as "sqlite:app.db".
 func (c *Client[Tx]) Migrate(ctx context.Context, store string) error {
-	command := programCommand(ctx, []string{"migrate"}, c.Schema, c.Prefix, store)
-	command.Stderr = os.Stderr
+	command, err := programCommand(ctx, []string{"migrate"}, c.Schema, c.Prefix, store)
+	if err != nil {
+		return err
+	}
 	return programError("migrate", command.Run())
 }
 

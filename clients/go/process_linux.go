@@ -2,14 +2,8 @@ package postrider
 
 import (
 	"os"
-	"os/exec"
 	"syscall"
 )
-
-// ownProcessGroup keeps Ctrl-C from reaching the child.
-func ownProcessGroup(command *exec.Cmd) {
-	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-}
 
 // takeStdout moves the pipe to a new descriptor and points descriptor 1 at standard error, so that
 // a handler's output cannot land in the middle of a frame.

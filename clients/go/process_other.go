@@ -2,13 +2,7 @@
 
 package postrider
 
-import (
-	"os"
-	"os/exec"
-)
+import "os"
 
-// The program runs on Linux only. This file lets code that writes events compile elsewhere.
-
-func ownProcessGroup(*exec.Cmd) {}
-
+// takeStdout has nothing to do here, because only on Linux can the program start a handler.
 func takeStdout() (*os.File, error) { return os.Stdout, nil }

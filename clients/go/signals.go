@@ -33,7 +33,7 @@ func (s *session) stopWhenDone(ctx context.Context, program *os.Process) {
 		}
 		countedAt, hurried = time.Now(), true
 		if program != nil && s.ready.Load() {
-			_ = program.Signal(syscall.SIGTERM) // It fails only if the program has already exited.
+			_ = program.Signal(syscall.SIGTERM) // It fails on Windows, and if the program has exited.
 		}
 	}
 }

@@ -97,8 +97,11 @@ func (w *Worker) serve(ctx context.Context, words []string, variables ...string)
 		words = append(words, "--relay")
 	}
 	words = append(append(words, w.Args...), "--stdio", "-")
-	command := programCommand(context.Background(), words, w.Schema, w.Prefix, w.Store)
-	command.Env, command.Stderr = append(command.Env, variables...), os.Stderr
+	command, err := programCommand(context.Background(), words, w.Schema, w.Prefix, w.Store)
+	if err != nil {
+		return err
+	}
+	command.Env = append(command.Env, variables...)
 	ownProcessGroup(command)
 	output, err := command.StdinPipe()
 	if err != nil {

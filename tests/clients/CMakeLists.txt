@@ -85,6 +85,8 @@ client_test(fifty_kills "" "" -m unittest -v first_program_test.FiftyKills)
 foreach(language python typescript go)
   client_test(${language}.faults ${language}_client "CLIENT_LANGUAGE=${language}"
               -m unittest -v faults_test.Sqlite)
+  client_test(${language}.laptop ${language}_client "CLIENT_LANGUAGE=${language}"
+              -m unittest -v laptop_test)
 endforeach()
 foreach(store IN LISTS stores)
   if(NOT store STREQUAL sqlite)

@@ -13,10 +13,11 @@ from typing import TYPE_CHECKING, Any, TypedDict, TypeVar, overload
 from zoneinfo import ZoneInfo
 
 from . import _job_rows, _job_writes, _program, _schedules
+from ._async_drivers import ASYNC
 from ._barrier import Barrier
 from ._calls import finished
-from ._drivers import ASYNC, SYNC, Operation, adapt
-from ._errors import Duration, ProgramError, Refused
+from ._drivers import SYNC, Operation, adapt
+from ._errors import Duration, Refused
 from ._event import JSON, Event, content_hash, current_event, new_id, trace_headers
 from ._inbox import Inbox
 from ._job_rows import JobInfo, Waiting
@@ -95,7 +96,7 @@ class Client(SagaCalls):
         command = _program.command(["migrate"], self.schema, self.prefix)
         if code := subprocess.call(command, env=_program.environment(store), stdin=subprocess.DEVNULL,
                                    stdout=subprocess.DEVNULL):
-            raise ProgramError(f"postrider migrate failed with exit code {code}.")
+            raise _program.failure("migrate", code)
 
     def emit(self, tx: object, type: str, payload: object = None, **options: "Unpack[EventOptions]") -> str:
         """Writes an event and returns its id. The payload is sent as JSON, unless it is `bytes`."""

@@ -35,7 +35,7 @@ class StopRequests:
 class StopSignals:
     """Handles SIGINT and SIGTERM in a `with` block on the main thread. The third signal ends the process."""
 
-    def __init__(self, stop: Callable[[], None]) -> None:
+    def __init__(self, stop: Callable[[bool], None]) -> None:
         self._stop, self._requests = stop, StopRequests()
         self._previous: dict[int, Any] = {}
         self._received: int | None = None
@@ -54,7 +54,7 @@ class StopSignals:
         if request >= 3:
             end_process()
         if request:
-            self._stop()
+            self._stop(request == 2)
 
     def pass_on(self) -> None:
         """Gives the signal that has stopped the worker the effect that it would have had without the worker."""

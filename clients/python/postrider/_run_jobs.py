@@ -5,9 +5,10 @@ from collections.abc import AsyncIterator, Iterator, Sequence
 from contextlib import asynccontextmanager, closing, contextmanager, suppress
 from typing import Any
 
+from ._async_drivers import ASYNC, AsyncDriver
 from ._calls import chosen_outcome
 from ._client import Client
-from ._drivers import ASYNC, SYNC, AsyncDriver, Django, Driver, Operation, adapt, try_adapt
+from ._drivers import SYNC, Django, Driver, Operation, adapt, try_adapt
 from ._errors import Duration
 from ._local_queue import JobRun, LocalQueue, Started
 from ._made_up import Caller, acall

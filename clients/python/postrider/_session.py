@@ -6,17 +6,17 @@ import contextlib
 import contextvars
 import json
 import os
-import signal
-import subprocess
 import sys
 import threading
 from collections.abc import Callable
 from typing import IO, TYPE_CHECKING
 
+from . import _pipes
 from ._calls import Frame, Threads, call_async, call_sync, is_async, log, result_of
 from ._errors import Duration, Fail, milliseconds
 from ._event import current_event
 from ._process import StopRequests, end_process, flush_output
+from ._program import Child
 
 if TYPE_CHECKING:
     from ._worker import Attempt, Handler
@@ -32,7 +32,7 @@ class Session:
     """All methods but `forward_signal` run on the event loop."""
 
     def __init__(self, prepare: "Callable[[Frame, Session], tuple[Attempt, Handler | None]]",
-                 child: "subprocess.Popen[bytes] | None", idle_timeout: Duration | None, keep_process: bool) -> None:
+                 child: Child | None, idle_timeout: Duration | None, keep_process: bool) -> None:
         self.loop, self.thread = asyncio.get_running_loop(), threading.current_thread()
         self.prepare, self.child, self.idle_timeout, self.keep_process = prepare, child, idle_timeout, keep_process
         self.idle_timer: asyncio.TimerHandle | None = None
@@ -40,7 +40,7 @@ class Session:
         self.tasks: dict[int, asyncio.Task[Frame]] = {}
         self.states: dict[int, asyncio.Future[Frame]] = {}
         self.output: list[str] = []
-        self.writer: asyncio.WriteTransport | None = None
+        self.pipes: _pipes.Pipes | None = None
         self.threads = Threads()
         self.thread_results: collections.deque[tuple[int, Frame]] = collections.deque()
         self.loop_is_woken = False
@@ -50,8 +50,7 @@ class Session:
 
     async def serve(self, input: IO[bytes], output: IO[bytes], concurrency: int, schedules: list[Frame]) -> None:
         reader = asyncio.StreamReader(limit=sys.maxsize // 4)
-        reading, _ = await self.loop.connect_read_pipe(lambda: asyncio.StreamReaderProtocol(reader), input)
-        self.writer, _ = await self.loop.connect_write_pipe(asyncio.Protocol, output)
+        self.pipes = await _pipes.connect(reader, input, output)
         self.output.insert(0, encode({"type": "hello", "protocol": 1, "concurrency": concurrency, "ping": True,
                                       "pid": None if self.keep_process else os.getpid(),
                                       "schedules": schedules or None}))
@@ -67,8 +66,7 @@ class Session:
                 if not state.done():
                     state.set_result({})
             self.threads.close()
-            reading.close()
-            self.writer.close()
+            self.pipes.close()
         give_up_at = self.loop.time() + CANCEL_SECONDS
         while self.running and self.loop.time() < give_up_at:
             await asyncio.sleep(0.02)
@@ -181,12 +179,15 @@ class Session:
         if request == 1:
             self.stop()
         elif request == 2:
-            self.forward_signal()
+            self.forward_signal(hurry=True)
 
-    def forward_signal(self) -> None:
-        """Unlike `stop`, this works while the loop is blocked, and a second call shortens the shutdown."""
-        if self.child and self.ready:
-            self.child.send_signal(signal.SIGTERM)
+    def forward_signal(self, hurry: bool) -> None:
+        """Unlike `stop`, this works while the loop is blocked, and a second call shortens the shutdown.
+
+        A command around the program may die of the signal, so a graceful stop does not send it one.
+        """
+        if self.child and self.ready and (hurry or not self.child.is_wrapped):
+            self.child.signal()
 
     async def ask(self, update: Frame) -> Frame:
         if self.closed or update["id"] not in self.running:
@@ -202,8 +203,8 @@ class Session:
             self.loop.call_soon(self.flush)
 
     def flush(self) -> None:
-        if self.writer and not self.writer.is_closing():
-            self.writer.write("".join(self.output).encode(errors="replace"))
+        if self.pipes and not self.closed:
+            self.pipes.write("".join(self.output).encode(errors="replace"))
             self.output.clear()
 
 

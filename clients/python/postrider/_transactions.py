@@ -9,7 +9,8 @@ from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import AsyncExitStack, ExitStack, contextmanager, nullcontext, suppress
 from typing import Any
 
-from ._drivers import ASYNC, SYNC, Django, adapt, aunsuppressed, try_adapt, unsuppressed
+from ._async_drivers import ASYNC, aunsuppressed
+from ._drivers import SYNC, Django, adapt, try_adapt, unsuppressed
 from ._errors import Error
 from ._progress import HeldProgress
 from ._worker import Attempt, Handler

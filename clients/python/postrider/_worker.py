@@ -4,7 +4,6 @@ import asyncio
 import base64
 import inspect
 import os
-import subprocess
 import threading
 from collections.abc import Callable, Sequence
 from functools import cached_property
@@ -12,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 from . import _program
 from ._calls import Frame, is_async
-from ._errors import Duration, Error, ProgramError, milliseconds
+from ._errors import Duration, Error, milliseconds
 from ._event import Event, content_hash, to_json
 from ._jobs import Job, name_of
 from ._pipeline import ErrorHook, Middleware, Pipeline
@@ -300,10 +299,10 @@ class Worker:
         async def main() -> StopSignals:
             loop = asyncio.get_running_loop()
 
-            def on_signal() -> None:
+            def on_signal(hurry: bool) -> None:
                 loop.call_soon_threadsafe(self.stop)
                 for session in list(self._sessions):
-                    session.forward_signal()
+                    session.forward_signal(hurry)
 
             signals = StopSignals(on_signal)
             with signals:
@@ -323,10 +322,9 @@ class Worker:
             pipes, idle_timeout = take_standard_streams(), None
         else:
             environment = _program.environment(store) | ({"POSTRIDER_RECEIVE_FROM": broker} if broker else {})
-            child = subprocess.Popen([*_program.command(words, *self._names), "--stdio", "-"], env=environment,
-                                     stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True)
-            assert child.stdout and child.stdin
-            pipes = child.stdout, child.stdin
+            child = _program.Child(_program.command(words, *self._names), environment)
+            assert child.process.stdout and child.process.stdin
+            pipes = child.process.stdout, child.process.stdin
         session = Session(self._prepare, child, idle_timeout, self._keep_process)
         self._sessions.add(session)
         serving = asyncio.ensure_future(session.serve(*pipes, self._concurrency, self._declared()))
@@ -341,8 +339,8 @@ class Worker:
             serving.result()
         finally:
             self._sessions.remove(session)
-            code = await asyncio.to_thread(child.wait) if child else 0
+            code = await asyncio.to_thread(child.process.wait) if child else 0
         if cancellation:
             raise cancellation
         if code not in (0, JOBS_WERE_RELEASED):
-            raise ProgramError(f"postrider {words[0]} failed with exit code {code}.")
+            raise _program.failure(words[0], code)

@@ -4,8 +4,9 @@ from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager, nullcontext
 
 from . import _schema
+from ._async_drivers import ASYNC
 from ._client import Client
-from ._drivers import ASYNC, SYNC, SqlAlchemy, adapt
+from ._drivers import SYNC, SqlAlchemy, adapt
 from ._event import Event
 from ._local_queue import JobRun
 from ._made_up import MadeUpAttempt, arun_handler, make_attempt, run_handler

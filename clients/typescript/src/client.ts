@@ -8,7 +8,7 @@ import { deferringCommits } from "./deferral.js";
 import {
   connectionOf, hasTransaction, isOrm, type Orm, perform, type Result, run, runAnywhere, type Transaction,
 } from "./drivers.js";
-import { PostriderError, ProgramError, Refused } from "./errors.js";
+import { PostriderError, Refused } from "./errors.js";
 import { contentHash, currentTrace, Event, newId, traceHeaders } from "./event.js";
 import { Inbox } from "./inbox.js";
 import {
@@ -76,10 +76,10 @@ export class Client {
 
   /** Creates or updates Postrider's tables. `store` is a URL such as "sqlite:app.db". */
   async migrate(store?: string): Promise<void> {
-    const { child, exitCode } = start(["migrate"], this.#options, { POSTRIDER_STORE: store });
+    const { child, exitCode, failure } = start(["migrate"], this.#options, { POSTRIDER_STORE: store });
     child.stdout.resume();
     const code = await exitCode;
-    if (code !== 0) throw new ProgramError(`postrider migrate failed with ${code}.`);
+    if (code !== 0) throw failure(code);
   }
 
   /** Writes an event and returns its id. The payload is sent as JSON, unless it is a Uint8Array. */

@@ -2,7 +2,7 @@
 
 import { Client, defaultClient } from "./client.js";
 import type { Orm, Transaction } from "./drivers.js";
-import { PostriderError, ProgramError } from "./errors.js";
+import { PostriderError } from "./errors.js";
 import { contentHash, Event } from "./event.js";
 import type { Exactly, Job } from "./jobs.js";
 import { checkFunction, checkOptionsLeniently } from "./options.js";
@@ -311,7 +311,7 @@ export class Worker {
     const pid = keepProcess ? undefined : process.pid;
     session.send({ type: "hello", protocol: 1, concurrency, ping: true, pid, schedules });
     const signals = new StopSignals((hurry) => {
-      if (hurry && session.ready) program?.child.kill("SIGTERM");
+      if (hurry && session.ready) program?.hurry();
       else session.send({ type: "stop" });
     });
     const onAbort = () => {
@@ -323,9 +323,7 @@ export class Worker {
     else signal.addEventListener("abort", onAbort);
     try {
       const [code = 0] = await Promise.all([program?.exitCode, session.read(program?.child.stdout ?? process.stdin)]);
-      if (code !== 0 && code !== JOBS_WERE_RELEASED) {
-        throw new ProgramError(`postrider ${words[0]} failed with ${code}.`);
-      }
+      if (program && code !== 0 && code !== JOBS_WERE_RELEASED) throw program.failure(code);
     } finally {
       signal?.removeEventListener("abort", onAbort);
       signals.close();

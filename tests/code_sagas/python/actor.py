@@ -12,7 +12,8 @@ import sys
 import urllib.parse
 
 import postrider
-from postrider._drivers import ASYNC, SYNC, adapt
+from postrider._async_drivers import ASYNC
+from postrider._drivers import SYNC, adapt
 from postrider._sagas import runtime
 
 MODE, DRIVER = sys.argv[1:]

@@ -2,7 +2,8 @@
 
 from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
 
-from .._drivers import ASYNC, SYNC, Operation, adapt
+from .._async_drivers import ASYNC
+from .._drivers import SYNC, Operation, adapt
 from .._event import new_id
 from .._statements import Statements, Steps, check_names
 from .api import SagaDefinition, input_json

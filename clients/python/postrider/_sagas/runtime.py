@@ -12,8 +12,9 @@ from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager, suppress
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
+from .._async_drivers import ASYNC, aunsuppressed
 from .._database_errors import codes_of
-from .._drivers import ASYNC, SYNC, Operation, adapt, aunsuppressed, no_transaction, unsuppressed
+from .._drivers import SYNC, Operation, adapt, no_transaction, unsuppressed
 from .._progress import HeldProgress
 from .._transactions import _sqlite_turn, connection_for, holding_progress, slots_of
 

@@ -7,7 +7,8 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple, TypeVar
 
-from .._drivers import ASYNC, SYNC, Operation, adapt, try_adapt
+from .._async_drivers import ASYNC
+from .._drivers import SYNC, Operation, adapt, try_adapt
 from .._errors import Duration, Refused, Retry
 from .._made_up import Caller, acall, make_attempt
 from .._policy import duration_ms

@@ -25,7 +25,7 @@ VIEW_STATEMENT = re.compile(r'CREATE (VIEW|TRIGGER) ("<schema>"\.)?<prefix>outbo
 
 
 def steps_of(database: str) -> list[list[str]]:
-    steps: list[list[str]] = json.loads(resources.files(__name__).joinpath(f"{database}.json").read_text())
+    steps: list[list[str]] = json.loads(resources.files(__name__).joinpath(f"{database}.json").read_text("utf-8"))
     return steps
 
 

@@ -1,4 +1,6 @@
 import os
+import subprocess
+import sys
 from argparse import REMAINDER, ArgumentParser
 from typing import Any
 
@@ -23,4 +25,7 @@ class Command(BaseCommand):
             command = _program.command(options["words"] or ["--help"], "", "")
         except ProgramError as error:
             raise CommandError(error) from error
-        os.execvpe(command[0], command, _program.environment(_settings.store_url()) | names)
+        environment = _program.environment(_settings.store_url()) | names
+        if sys.platform == "win32":  # There, exec returns to the shell at once and loses the exit code.
+            sys.exit(subprocess.call(command, env=environment))
+        os.execvpe(command[0], command, environment)

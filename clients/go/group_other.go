@@ -1,0 +1,7 @@
+//go:build !unix && !windows
+
+package postrider
+
+import "os/exec"
+
+func ownProcessGroup(*exec.Cmd) {}

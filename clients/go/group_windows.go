@@ -1,0 +1,11 @@
+package postrider
+
+import (
+	"os/exec"
+	"syscall"
+)
+
+// ownProcessGroup keeps Ctrl-C from reaching the child.
+func ownProcessGroup(command *exec.Cmd) {
+	command.SysProcAttr = &syscall.SysProcAttr{CreationFlags: syscall.CREATE_NEW_PROCESS_GROUP}
+}
