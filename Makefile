@@ -4,6 +4,8 @@
 PRESET ?= release
 # For `make test`: one label or several, separated by commas. Empty: all tests.
 T ?=
+# For `make dist`: arm64 also cross-builds into build/dist-arm64. Empty: only this machine's packages.
+ARCH :=
 # For `make check`: a test program, and a GoogleTest filter.
 P ?=
 F ?= *
@@ -22,13 +24,20 @@ labels := $(subst $(comma), ,$(T))
 # $(call if_testing,LABEL...,COMMAND) is the command if one of these labels is going to run.
 if_testing = $(if $(if $(labels),$(filter $(1),$(labels)),all),$(2))
 
+# The architecture to cross-build for: empty if ARCH is this machine's, by Debian's or the kernel's name.
+debian_name = $(patsubst x86_64,amd64,$(patsubst aarch64,arm64,$(1)))
+cross := $(filter-out $(call debian_name,$(shell uname -m)),$(call debian_name,$(ARCH)))
+ifneq ($(filter-out arm64,$(cross)),)
+$(error ARCH=$(ARCH) cannot be cross-built. Use ARCH=arm64, or run make on such a machine)
+endif
+
 FULL := OFF
 configure := cmake --preset $(PRESET) -DPOSTRIDER_BUILD_TESTS=OFF
 configure_tests = cmake --preset $(PRESET) -DPOSTRIDER_BUILD_TESTS=ON -DPOSTRIDER_FULL_TESTS=$(FULL)
 build_targets := cmake --build --preset $(PRESET) --target
 
 .DEFAULT_GOAL := build
-.PHONY: build demo dist deb reference docs check test test-full soak bench
+.PHONY: build demo dist dist-native deb reference docs check test test-full soak bench
 .PHONY: test-deps bench-peers analyze lint format asan tsan clean help
 
 build: ## Build the program: build/release/bin/postrider (the default)
@@ -41,7 +50,17 @@ demo: ## Install what is needed, build, and show two services, a relay between t
 	$(build_targets) postrider example_demo
 	build/$(PRESET)/examples/demo
 
-dist: ## Build the tarball, Debian package, container image, wheel and npm package: build/dist
+dist: dist-native ## Build the tarball, .deb, image, wheels and npm packages: build/dist; ARCH=arm64 adds arm64
+ifdef cross
+	scripts/install-deps $(cross)
+	scripts/fetch-sysroot $(cross)
+	scripts/fetch-librdkafka $(cross)
+	cmake --preset $(cross) -DPOSTRIDER_BUILD_TESTS=OFF
+	cmake --build --preset $(cross) --target dist_inputs
+	scripts/dist build/$(cross) build/dist-$(cross) build/dist
+endif
+
+dist-native:
 	scripts/install-deps run build dist
 	scripts/fetch-librdkafka
 	$(configure)
@@ -79,7 +98,8 @@ test: test-deps ## Install what is needed, build, and run the tests; T=unit,cli 
 	scripts/run-tests --build-dir build/$(PRESET) $(T)
 
 test-full: ## All tests with the wide matrices, then again on PostgreSQL 18, MySQL 9, RabbitMQ 4, Kafka 4, Valkey
-	scripts/install-deps recipes
+	scripts/install-deps recipes images
+	$(MAKE) dist ARCH=arm64
 	$(MAKE) test FULL=ON
 	$(MAKE) analyze
 	scripts/fetch-current-servers

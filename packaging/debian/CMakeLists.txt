@@ -23,9 +23,11 @@ install(FILES completion.bash DESTINATION share/bash-completion/completions RENA
 install(FILES completion.zsh DESTINATION share/zsh/vendor-completions RENAME _postrider ${system})
 install(FILES completion.fish DESTINATION share/fish/vendor_completions.d RENAME postrider.fish
         ${system})
+install(CODE "set(emulator \"${CMAKE_CROSSCOMPILING_EMULATOR}\")" ${system})
 install(CODE [[
   set(man "$ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}/share/man")
-  execute_process(COMMAND "$<TARGET_FILE:postrider-manual>" man "${man}" COMMAND_ERROR_IS_FATAL ANY)
+  execute_process(COMMAND ${emulator} "$<TARGET_FILE:postrider-manual>" man "${man}"
+                  COMMAND_ERROR_IS_FATAL ANY)
   file(GLOB pages "${man}/man[15]/postrider*.[15]")
   execute_process(COMMAND gzip -9 --no-name --force ${pages} COMMAND_ERROR_IS_FATAL ANY)
   ]] ${system})

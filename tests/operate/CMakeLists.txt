@@ -108,12 +108,16 @@ if(POSTRIDER_INSTALL AND NOT POSTRIDER_SANITIZE AND TARGET postrider_publisher_r
   get_directory_property(users TESTS)
   list(FILTER users INCLUDE REGEX "^(dist|fresh_debian)_test")
   set_tests_properties(${users} PROPERTIES FIXTURES_REQUIRED "dist;postgres")
+  postrider_python_test(portable_test package)
+  set_tests_properties(portable_test PROPERTIES FIXTURES_REQUIRED dist)
 endif()
 
 postrider_python_test(lint_test.Lint compile)
 if(POSTRIDER_FULL_TESTS)
   postrider_python_test(lint_test.OtherLanguages compile)
   postrider_python_test(site_test browser)
+  postrider_python_test(arm64_test package)
+  set_tests_properties(arm64_test PROPERTIES FIXTURES_REQUIRED postgres)
 endif()
 
 # What the browser shows of a security control belongs to both labels.

@@ -1,0 +1,105 @@
+"""The files that every package holds: the program, its libraries and their licence notices.
+
+packaging/bundle/launcher.cpp describes the layout.
+"""
+
+import json
+import platform
+import re
+import sys
+from pathlib import Path
+from typing import Any
+
+from .files import SOURCE, copy, run
+from .target import Target
+
+CA_BUNDLE = Path("/etc/ssl/certs/ca-certificates.crt")
+REQUIRED_BACKENDS = ("libpq", "libmariadb", "libsqlite3", "librdkafka", "libnats", "libhiredis",
+                     "librabbitmq", "libcurl", "libidn2")
+NOTICES_HEADING = """Third-party software in this distribution of Postrider
+
+The libraries in lib/postrider are unmodified builds of the versions below, and you may replace each
+with a compatible one. `apt-get source NAME=VERSION` on {system} fetches their source
+code. The texts under /usr/share/common-licenses that the notices refer to are at the end.
+"""
+
+
+class Tree:
+    """Collects the files of a build in `folder`."""
+
+    def __init__(self, build: Path, work: Path) -> None:
+        self.build = build
+        self.program = build / "bin/postrider"
+        self.target = Target(self.program)
+        self.version = self.build_setting("CMAKE_PROJECT_VERSION")
+        self.name = f"postrider-{self.version}-linux-{self.target.machine}"
+        self.folder = work / self.name
+        self.libraries = self.folder / "lib/postrider"
+        self.documents = self.folder / "share/doc/postrider"
+        # Empty when the target's librdkafka is new enough.
+        cross = [self.target.architecture] if self.target.is_foreign else []
+        self.own_librdkafka = run(SOURCE / "scripts/fetch-librdkafka", "--where", *cross).strip()
+
+    def build_setting(self, name: str) -> str:
+        [value] = re.findall(rf"^{name}:\w+=(.*)", (self.build / "CMakeCache.txt").read_text(), re.MULTILINE)
+        return str(value)
+
+    def add_program(self) -> None:
+        for source, copied in (
+            (self.build / "packaging/bundle/postrider-launcher", self.folder / "bin/postrider"),
+            (self.program, self.libraries / "postrider"),
+        ):
+            copy(source, copied)
+            run(self.build_setting("CMAKE_STRIP"), copied)
+
+    def add_libraries(self) -> None:
+        # libcurl loads libidn2 too, so only the program's own list shows what it was built with.
+        needed = run("readelf", "--dynamic", self.program)
+        if missing := [name for name in REQUIRED_BACKENDS if f"[{name}." not in needed]:
+            sys.exit(f"dist: this build lacks {', '.join(missing)}. Run scripts/install-deps.")
+        copy(self.target.loader, self.libraries / "loader/postrider")
+        linked = self.add_dependencies_of(self.program)
+        # libmariadb loads its authentication plug-ins, such as caching_sha2_password, on demand.
+        [client] = (path for name, path in linked.items() if name.startswith("libmariadb."))
+        for plugin in (client.parent / "libmariadb3/plugin").glob("*.so"):
+            copy(plugin, self.libraries / "libmariadb3/plugin" / plugin.name)
+            self.add_dependencies_of(plugin)
+        copy(CA_BUNDLE, self.libraries / CA_BUNDLE.name)
+
+    def add_dependencies_of(self, file: Path) -> dict[str, Path]:
+        linked = self.target.libraries_of(file, preferred=self.own_librdkafka)
+        for name, path in linked.items():
+            copy(path, self.libraries / name)
+        return linked
+
+    def bill_of_materials(self) -> dict[str, Any]:
+        shipped = self.libraries / "postrider"
+        bill: dict[str, Any] = json.loads(run(SOURCE / "scripts/sbom", shipped))
+        for component in bill["components"]:
+            if self.own_librdkafka and component["name"] == "librdkafka1":
+                version = self.own_librdkafka.rsplit("-", 1)[1]
+                component.update(name="librdkafka", version=version,
+                                 purl=f"pkg:github/confluentinc/librdkafka@v{version}")
+        return bill
+
+    def add_documents(self) -> None:
+        bill = self.bill_of_materials()
+        copy(SOURCE / "LICENSE", self.documents / "LICENSE")
+        (self.documents / "sbom.cdx.json").write_text(json.dumps(bill, indent=2) + "\n")
+
+        system = platform.freedesktop_os_release()["PRETTY_NAME"]
+        sections = [NOTICES_HEADING.format(system=system)]
+        for part in bill["components"]:
+            notice = self.target.path(f"/usr/share/doc/{part['name']}/copyright")
+            if part["name"] == "librdkafka":
+                notice = Path(self.own_librdkafka, "LICENSES.txt")
+            sections.append(f"{part['name']} {part['version']}\n\n{notice.read_text('utf-8')}")
+        # The certificates are this system's, whatever the target is.
+        certificates = run("dpkg-query", "--show", "--showformat=${Version}", "ca-certificates")
+        notice = Path("/usr/share/doc/ca-certificates/copyright")
+        sections.append(f"ca-certificates {certificates}\n\n{notice.read_text('utf-8')}")
+        cited = set(re.findall(r"/usr/share/common-licenses/[\w.-]*\w", "".join(sections)))
+        sections += [f"{path}\n\n{Path(path).read_text('utf-8')}"
+                     for path in sorted(cited) if Path(path).is_file()]
+        notices = f"\n{'=' * 79}\n".join(sections)
+        (self.documents / "THIRD-PARTY-NOTICES.txt").write_text(notices, "utf-8")
