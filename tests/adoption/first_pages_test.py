@@ -156,6 +156,39 @@ class OnPostgres(WithPostgres):
         self.sql("INSERT INTO outbox (event_type, payload) VALUES ('order.placed', '17')")
         eventually(lambda: (self.home / "events.jsonl").exists() and self.payloads() == ["17"])
 
+    def statements(self, page):
+        [block] = [block for block in blocks_of(f"docs/{page}.md") if block.language == "sql"]
+        return block.text.split(";")[:-1]
+
+    def test_each_sql_tab_does_what_its_page_says(self):
+        def jobs(page, columns):
+            self.sql("DELETE FROM outbox_deliveries")
+            for _ in range(2):
+                self.sql(*self.statements(page))
+            return {tuple(row) for row in self.sql(f"SELECT {columns} FROM outbox_deliveries")}
+
+        self.cli("migrate")
+        self.assertEqual(jobs("learn/jobs", "job"), {("write_invoice",)})
+        self.assertEqual(jobs("how-to/retry", "retry_delays::jsonb ->> 2"), {("600000",)})
+        self.assertEqual(jobs("how-to/timeout", "timeout_ms, timeout_limit_ms"), {(30_000, 3_600_000)})
+        self.assertEqual(jobs("how-to/debounce", "status"), {("cancelled",), ("pending",)})
+
+        enqueue, postpone = self.statements("how-to/cancel")
+        [[job]] = self.sql(enqueue)
+        self.sql(postpone.replace(":job_id", f"'{job}'"))
+        [[late]] = self.sql("SELECT id FROM outbox_deliveries WHERE available_at > now() + interval '6 days'")
+        self.assertEqual(late, job)
+
+        add, remove = self.statements("how-to/schedule")
+        self.sql(add)
+        self.assertIn("digest:7", self.cli("schedule", "list"))
+        self.sql(remove)
+        self.assertNotIn("digest:7", self.cli("schedule", "list"))
+
+        self.sql("CREATE TABLE orders (id integer, status text)")
+        self.sql(";".join(self.statements("learn/writing-events")))
+        self.assertEqual(self.relay("type"), ["order.paid"])
+
 
 class WithRabbitmq(WithPostgres):
     def broker(self, *words):
