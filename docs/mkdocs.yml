@@ -5,10 +5,12 @@ theme:
   name: material
   font: false  # The site loads nothing from other hosts.
   icon: {logo: material/email-fast}
-  features: [content.code.copy, content.tabs.link, navigation.footer, navigation.top, search.highlight]
+  features: [content.code.copy, content.tabs.link, navigation.footer, navigation.prune, navigation.top,
+             search.highlight]
   palette:
     - {media: "(prefers-color-scheme: light)", scheme: default, primary: teal}
     - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: teal}
+extra_css: [site.css]
 validation:
   links: {absolute_links: warn, anchors: warn, unrecognized_links: warn}
 markdown_extensions:
@@ -29,4 +31,6 @@ plugins:
         python:
           paths: [../../clients/python]  # from build/docs
           options: {show_source: false, members_order: source, show_signature_annotations: true,
-                    separate_signature: true, merge_init_into_class: true, show_root_toc_entry: false}
+                    separate_signature: true, merge_init_into_class: true, show_root_toc_entry: false,
+                    inherited_members: true, show_if_no_docstring: true, show_bases: false, show_overloads: false,
+                    line_length: 90}

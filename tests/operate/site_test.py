@@ -2,6 +2,7 @@
 
 import functools
 import http.server
+import re
 import subprocess
 import threading
 import urllib.parse
@@ -9,8 +10,20 @@ import urllib.parse
 from browser import Browser
 from harness import BUILD, SOURCE, eventually
 
+SITE = SOURCE / "build/docs/site"
 # What a newcomer types, and the pages that answer it.
 QUESTIONS = {
+    "how do I retry a failed job": ["how-to/retry"],
+    "run a job every night": ["how-to/schedule", "operate/schedules"],
+    "send events to kafka": ["brokers/kafka"],
+    "is delivery exactly once": ["docs/guarantees"],
+    "why is my event stuck": ["operate/runbooks"],
+    "unit test a job": ["how-to/test"],
+    "deploy on kubernetes": ["operate/kubernetes"],
+    "does it work on mac": ["how-to/laptop", "operate/install"],
+    "replace celery": ["how-to/from-celery"],
+    "undo a step when a saga fails": ["learn/sagas-as-code", "learn/sagas"],
+    # Others type only keywords.
     "install": ["operate/install"],
     "retry a failed job": ["how-to/retry", "operate/runbooks", "operate/workers"],
     "cron schedule": ["operate/schedules"],
@@ -21,6 +34,11 @@ QUESTIONS = {
     "duplicate messages": ["learn/consuming", "learn/received-messages", "docs/guarantees"],
     "prometheus metrics": ["operate/monitoring"],
     "delete old events": ["operate/retention"],
+}
+REFERENCES = {
+    "python": "enqueue cancel_job set_schedule JobOptions inbox receive start_saga signal sleep run_saga",
+    "typescript": "enqueue cancelJob setSchedule JobOptions inbox receive startSaga signal sleep runSaga",
+    "go": "Client.Enqueue Client.CancelJob JobOptions Inbox Worker.Receive Client.StartSaga SagaDefinition.New RunSaga",
 }
 
 
@@ -34,7 +52,7 @@ class Site(Browser):
     def setUpClass(cls):
         subprocess.run([SOURCE / "scripts/build-docs"], check=True)
         super().setUpClass()
-        handler = functools.partial(Quiet, directory=SOURCE / "build/docs/site")
+        handler = functools.partial(Quiet, directory=SITE)
         server = cls.enterClassContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler))
         threading.Thread(target=server.serve_forever, daemon=True).start()
         cls.addClassCleanup(server.shutdown)
@@ -48,6 +66,18 @@ class Site(Browser):
                 links = eventually(lambda: self.evaluate(
                     "[...document.querySelectorAll('.md-search-result__item > a:first-child')].map(a => a.href)"))
                 self.assertTrue(any(f"{page}/" in link for page in pages for link in links[:3]), links[:5])
+
+    def test_the_reference_of_each_client_covers_jobs_the_inbox_and_sagas(self):
+        for client, names in REFERENCES.items():
+            page = (SITE / f"docs/reference/{client}/index.html").read_text()
+            headings = {re.sub(r"<[^>]*>|&para;|\(\)", "", each).split()[0]
+                        for each in re.findall(r"(?s)<h[2-4] .*?</h[2-4]>", page)}
+            self.assertEqual(set(names.split()) - headings, set(), client)
+
+    def test_examples_have_a_tab_for_each_language(self):
+        for page in "learn/writing-events", "learn/jobs", "how-to/retry", "how-to/cancel", "how-to/debounce":
+            tabs = re.findall(r'<label for="__tabbed_1_\d">(\w+)', (SITE / f"docs/{page}/index.html").read_text())
+            self.assertEqual(tabs, ["Python", "TypeScript", "Go", "SQL"], page)
 
     def test_pages_fit_a_wide_and_a_narrow_screen(self):
         for width, height, scheme in (1440, 900, "light"), (390, 844, "dark"):
