@@ -191,6 +191,39 @@ TEST(HttpRunner, many_requests_run_beside_each_other_and_each_ends_once) {
     EXPECT_EQ(words, "done");
 }
 
+// The client spreads so many requests over several of libcurl's multi handles.
+TEST(HttpRunner, a_hundred_requests_are_open_at_once_and_each_can_be_stopped) {
+  constexpr int count = 100;
+  HttpEndpoint endpoint(std::vector<Reply>{Reply::holding()});
+  HttpRunnerOptions options;
+  options.url = endpoint.url();
+  options.slots = count;
+  const auto runner = make_http_runner(options);
+  for (int number = 0; number < count; ++number)
+    runner->start(task(number));
+  ASSERT_EQ(std::ssize(endpoint.await_requests(count)), count);
+  for (const int number : {0, count / 2, count - 1}) {
+    runner->request_stop(dispatch(number));
+    const auto report = next_report(*runner);
+    EXPECT_EQ(report.dispatch_id, dispatch(number));
+    EXPECT_EQ(words_of(report.end), "interrupted");
+  }
+  endpoint.release();
+  std::vector<std::string> ends;
+  for (const auto deadline = Deadline::after(report_patience);
+       std::ssize(ends) < count - 3 && !deadline.passed();) {
+    for (const auto& report : runner->poll(deadline))
+      ends.push_back(words_of(report.end));
+  }
+  EXPECT_EQ(ends, std::vector<std::string>(count - 3, "done"));
+  EXPECT_EQ(endpoint.connections(), count);
+
+  // The next request closes the handles that have been idle for a second.
+  std::this_thread::sleep_for(milliseconds(1100));
+  runner->start(task(count));
+  EXPECT_EQ(words_of(next_report(*runner).end), "done");
+}
+
 TEST(HttpRunner, a_job_whose_event_cannot_be_given_fails) {
   const auto runner = runner_for("http://127.0.0.1/");
   auto malformed = task(1);

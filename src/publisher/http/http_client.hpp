@@ -45,32 +45,31 @@ class Client {
   void disconnect();
 
  private:
-  struct FreeMulti {
-    void operator()(CURLM* multi) const noexcept { curl_multi_cleanup(multi); }
+  class Pool;
+  struct Running {
+    std::unique_ptr<Transfer> transfer;
+    Pool* pool;
   };
-  using Multi = std::unique_ptr<CURLM, FreeMulti>;
+  struct ReadySocket {
+    pollfd socket;
+    Pool* pool;
+  };
 
-  // Called by C, which no exception may cross.
-  static int on_socket(CURL* handle, curl_socket_t socket, int what, void* self,
-                       void* attached) noexcept;
-  static int on_timer(CURLM* multi, long in_ms, void* self) noexcept;
-
-  [[nodiscard]] Multi make_multi();
-  void serve_timer();
-  [[nodiscard]] std::vector<pollfd> await_sockets(milliseconds most, const Bell* bell);
-  void take_ended(std::vector<Response>& responses);
+  [[nodiscard]] std::unique_ptr<Pool> make_first_pool() const;
+  [[nodiscard]] Pool& pool_with_room();
+  void drop_unused_pools();
+  [[nodiscard]] std::vector<ReadySocket> await_sockets(milliseconds most, const Bell* bell);
+  void take_ended(Pool& pool, std::vector<Response>& responses);
   [[nodiscard]] std::optional<Instant> take_overdue(std::vector<Response>& responses);
   [[nodiscard]] Response end_transfer(CURL* handle, CURLcode code);
   void drop_transfers() noexcept;
 
   const RequestSettings settings_;
   std::vector<std::unique_ptr<Transfer>> idle_;
-  std::map<CURL*, std::unique_ptr<Transfer>> running_;
-  std::vector<pollfd> sockets_;   ///< what libcurl waits for
-  std::optional<Instant> timer_;  ///< when it has something to do without them
+  std::map<CURL*, Running> running_;
   std::atomic<bool> woken_{false};
   Bell bell_;
-  Multi multi_;  ///< last: it tells of sockets while it ends
+  std::vector<std::unique_ptr<Pool>> pools_;  ///< at least one
 };
 
 }  // namespace postrider::http

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <map>
 #include <optional>
 #include <thread>
 #include <utility>
@@ -40,18 +41,6 @@ http::RequestSettings request_settings(const HttpSettings& settings) {
   made.max_body_bytes = JobOutcome::max_result_bytes;
   made.max_idle = max_idle;
   return made;
-}
-
-http::HeaderLines lines_of(const HttpRequest& request) {
-  // A name without a value removes a header that libcurl would add.
-  http::HeaderLines lines{"User-Agent: postrider", "Expect:", "Accept:"};
-  lines.reserve(lines.size() + request.headers.size());
-  for (const auto& [name, value] : request.headers) {
-    auto& line = lines.emplace_back();
-    line.reserve(name.size() + 2 + value.size());
-    line.append(name).append(value.empty() ? ";" : ": ").append(value);
-  }
-  return lines;
 }
 
 bool has_status(const http::Response& response) {
@@ -100,6 +89,14 @@ EndCause cause_of(const http::Response& response) {
 
 }  // namespace
 
+void HttpRequest::add_header(std::string_view name, std::string_view value) {
+  constexpr std::size_t usual_lines = 16;
+  header_lines.reserve(usual_lines);
+  auto& line = header_lines.emplace_back();
+  line.reserve(name.size() + 2 + value.size());
+  line.append(name).append(value.empty() ? ";" : ": ").append(value);
+}
+
 /// Other threads leave commands in a list. Only the thread of this class touches the client, except
 /// to wake it.
 class HttpExchanges::Impl {
@@ -116,7 +113,7 @@ class HttpExchanges::Impl {
 
   void start(HttpRequest request) {
     const auto id = request.id;
-    if (!post(std::move(request))) on_end_(id, Interrupted{}, EndCause::job, {});
+    if (!post(std::move(request))) on_end_({{id, Interrupted{}, EndCause::job, {}}});
   }
 
   void stop(const DispatchId& id) { (void)post(id); }
@@ -149,12 +146,15 @@ class HttpExchanges::Impl {
     sigfillset(&every);
     pthread_sigmask(SIG_SETMASK, &every, nullptr);
     while (run_commands()) {
+      report_finished();
       for (const auto& response : client_.collect(std::chrono::minutes(1)))
         finish(response.attempt, end_of(response, client_.settings().authority), cause_of(response),
                response.status >= 300 ? response.answer.excerpt() : "");
+      report_finished();
     }
     while (!running_.empty())
       cancel(running_.begin()->first);
+    report_finished();
     client_.disconnect();
   }
 
@@ -183,7 +183,10 @@ class HttpExchanges::Impl {
   void begin(HttpRequest request) {
     const AttemptId attempt{++attempts_};
     running_.emplace(attempt, request.id);
-    client_.begin({attempt, url_, lines_of(request),
+    auto& lines = request.header_lines;
+    // A name without a value removes a header that libcurl would add.
+    lines.insert(lines.end(), {"User-Agent: postrider", "Expect:", "Accept:"});
+    client_.begin({attempt, url_, std::move(lines),
                    std::make_shared<const std::string>(std::move(request.body)), std::nullopt});
   }
 
@@ -197,13 +200,20 @@ class HttpExchanges::Impl {
 
   void finish(AttemptId attempt, AttemptEnd end, EndCause cause = EndCause::job,
               std::string excerpt = {}) {
-    on_end_(running_.extract(attempt).mapped(), std::move(end), cause, std::move(excerpt));
+    finished_.push_back(
+        {running_.extract(attempt).mapped(), std::move(end), cause, std::move(excerpt)});
+  }
+
+  /// Each call of `on_end_` wakes other threads, so requests that end together share one.
+  void report_finished() {
+    if (!finished_.empty()) on_end_(std::exchange(finished_, {}));
   }
 
   const std::string url_;
   const OnEnd on_end_;
   http::Client client_;
   std::map<AttemptId, DispatchId> running_;
+  std::vector<RunnerReport> finished_;
   std::uint64_t attempts_ = 0;
   Mutex mutex_;
   std::vector<Command> commands_ POSTRIDER_GUARDED_BY(mutex_);

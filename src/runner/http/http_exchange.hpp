@@ -3,12 +3,14 @@
 /// Requests and the statuses that answer them, over connections that are kept alive.
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include <postrider/clock.hpp>
 #include <postrider/job.hpp>
+#include <postrider/job_runner.hpp>
 
 #include "base/http_url.hpp"
 
@@ -16,8 +18,10 @@ namespace postrider::runner {
 
 struct HttpRequest {
   DispatchId id;
-  std::map<std::string, std::string> headers;
   std::string body;
+  std::vector<std::string> header_lines = {};  ///< as libcurl reads them
+
+  void add_header(std::string_view name, std::string_view value);
 };
 
 struct HttpSettings {
@@ -31,8 +35,8 @@ struct HttpSettings {
 /// Runs requests beside each other, by one thread. Thread safety: any thread.
 class HttpExchanges {
  public:
-  /// Called once for each request, by that thread; after `close` by the caller's.
-  using OnEnd = std::function<void(const DispatchId&, AttemptEnd, EndCause, std::string excerpt)>;
+  /// Gets one report for each request, from that thread; after `close` from the caller's.
+  using OnEnd = std::function<void(std::vector<RunnerReport>)>;
 
   HttpExchanges(const HttpSettings& settings, OnEnd on_end);
   ~HttpExchanges();

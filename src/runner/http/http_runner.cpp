@@ -41,9 +41,8 @@ class HttpRunner final : public JobRunner {
   explicit HttpRunner(HttpRunnerOptions options)
       : options_(std::move(options)),
         reports_(options_.slots),
-        exchanges_(settings_of(options_), [this](const DispatchId& dispatch, AttemptEnd end,
-                                                 EndCause cause, std::string excerpt) {
-          report(dispatch, std::move(end), cause, std::move(excerpt));
+        exchanges_(settings_of(options_), [this](std::vector<RunnerReport> reports) {
+          reports_.push(std::move(reports));
         }) {}
 
   JobRunnerTraits traits() const override { return {"http", options_.slots, false, false}; }
@@ -62,7 +61,9 @@ class HttpRunner final : public JobRunner {
       return report(task.dispatch_id,
                     JobOutcome::fail(job_code::undecodable, line.error().message));
     }
-    exchanges_.start({task.dispatch_id, headers_of(task), std::move(line).value()});
+    runner::HttpRequest request{task.dispatch_id, std::move(line).value()};
+    add_headers(task, request);
+    exchanges_.start(std::move(request));
   }
 
   void request_stop(const DispatchId& dispatch) override { exchanges_.stop(dispatch); }
@@ -78,30 +79,27 @@ class HttpRunner final : public JobRunner {
 
  private:
   /// The delivery is what stays the same over all attempts, so it is the key of their effect.
-  std::map<std::string, std::string> headers_of(const Task& task) const {
-    auto headers = options_.headers;
+  void add_headers(const Task& task, runner::HttpRequest& request) const {
+    for (const auto& [name, value] : options_.headers)
+      request.add_header(name, value);
     const auto delivery = task.job.delivery_id.value().to_string();
-    headers["Content-Type"] = "application/json";
-    headers["Idempotency-Key"] = delivery;
-    headers["Postrider-Job"] = field_value(task.job.job);
-    headers["Postrider-Queue"] = field_value(task.job.queue);
-    headers["Postrider-Delivery-Id"] = delivery;
-    headers["Postrider-Event-Id"] = field_value(event_id_text(task));
-    headers["Postrider-Dispatch-Id"] = task.dispatch_id.value().to_string();
-    headers["Postrider-Last-Attempt"] = task.job.last_attempt() ? "true" : "false";
+    request.add_header("Content-Type", "application/json");
+    request.add_header("Idempotency-Key", delivery);
+    request.add_header("Postrider-Job", field_value(task.job.job));
+    request.add_header("Postrider-Queue", field_value(task.job.queue));
+    request.add_header("Postrider-Delivery-Id", delivery);
+    request.add_header("Postrider-Event-Id", field_value(event_id_text(task)));
+    request.add_header("Postrider-Dispatch-Id", task.dispatch_id.value().to_string());
+    request.add_header("Postrider-Last-Attempt", task.job.last_attempt() ? "true" : "false");
     if (const auto& receipt = task.receipt) {
-      headers["Postrider-Consumer"] = field_value(receipt->consumer);
-      headers["Postrider-Source"] = field_value(receipt->source);
-      headers["Postrider-Content-Hash"] = receipt->content_hash;
+      request.add_header("Postrider-Consumer", field_value(receipt->consumer));
+      request.add_header("Postrider-Source", field_value(receipt->source));
+      request.add_header("Postrider-Content-Hash", receipt->content_hash);
     }
-    return headers;
   }
 
-  void report(const DispatchId& dispatch, AttemptEnd end, EndCause cause = EndCause::job,
-              std::string excerpt = {}) {
-    std::vector<RunnerReport> reports;
-    reports.push_back({dispatch, std::move(end), cause, std::move(excerpt)});
-    reports_.push(std::move(reports));
+  void report(const DispatchId& dispatch, AttemptEnd end) {
+    reports_.push({{dispatch, std::move(end), EndCause::job, {}}});
   }
 
   const HttpRunnerOptions options_;
