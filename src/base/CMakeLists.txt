@@ -25,5 +25,6 @@ postrider_library(base
     text.hpp text.cpp
     timestamp_text.hpp timestamp_text.cpp
     utf8.hpp utf8.cpp
+    uuid_text.hpp
     worker_version.hpp
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_openssl)

@@ -1,8 +1,13 @@
 #include <postrider/ids.hpp>
 
+#include <endian.h>
+
+#include <cstring>
 #include <optional>
 
 #include <postrider/clock.hpp>
+
+#include "base/uuid_text.hpp"
 
 namespace postrider {
 namespace {
@@ -41,16 +46,23 @@ Result<Uuid> Uuid::parse(std::string_view text) {
   return Uuid(bytes);
 }
 
-std::string Uuid::to_string() const {
+std::array<char, Uuid::text_size> uuid_text(const Uuid& uuid) noexcept {
   constexpr std::string_view digits = "0123456789abcdef";
-  std::string text(text_size, '-');
-  auto next = text.begin();
-  for (std::size_t byte = 0; byte < bytes_.size(); ++byte) {
-    if (is_dash_before(byte)) ++next;
-    *next++ = digits[bytes_[byte] >> 4U];
-    *next++ = digits[bytes_[byte] & 0x0FU];
+  const auto& bytes = uuid.bytes();
+  std::array<char, Uuid::text_size> text{};
+  std::size_t at = 0;
+#pragma GCC unroll 16
+  for (std::size_t byte = 0; byte < bytes.size(); ++byte) {
+    if (is_dash_before(byte)) text[at++] = '-';
+    text[at++] = digits[bytes[byte] >> 4U];
+    text[at++] = digits[bytes[byte] & 0x0FU];
   }
   return text;
+}
+
+std::string Uuid::to_string() const {
+  const auto text = uuid_text(*this);
+  return {text.data(), text.size()};
 }
 
 // RFC 9562, version 7: 48 bits of milliseconds, then a 12-bit counter that keeps one generator's
@@ -84,11 +96,7 @@ Uuid IdGenerator::next() {
 }  // namespace postrider
 
 std::size_t std::hash<postrider::Uuid>::operator()(const postrider::Uuid& uuid) const noexcept {
-  std::size_t mixed = 0;
-  for (std::size_t i = 8; i < 16; ++i)
-    mixed = mixed << 8U | uuid.bytes()[i];
-  std::size_t front = 0;
-  for (std::size_t i = 0; i < 8; ++i)
-    front = front << 8U | uuid.bytes()[i];
-  return mixed ^ front * 0x9E3779B97F4A7C15U;
+  std::array<std::uint64_t, 2> halves{};
+  std::memcpy(halves.data(), uuid.bytes().data(), sizeof halves);
+  return be64toh(halves[1]) ^ be64toh(halves[0]) * 0x9E3779B97F4A7C15U;
 }

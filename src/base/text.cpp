@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 
 namespace postrider {
 namespace {
@@ -14,6 +15,28 @@ constexpr auto needs_escape = [] {
     table[byte] = byte < 0x20 || byte == '"' || byte == '\\';
   return table;
 }();
+
+/// Whether none of the eight bytes of `word` needs an escape.
+bool is_plain_word(std::uint64_t word) {
+  constexpr std::uint64_t ones = 0x0101010101010101U;
+  // Subtracting sets a top bit that was clear only if some byte is below `limit`.
+  const auto below = [](std::uint64_t bytes, std::uint64_t limit) {
+    return (bytes - ones * limit) & ~bytes & ones * 0x80U;
+  };
+  return (below(word, 0x20) | below(word ^ ones * '"', 1) | below(word ^ ones * '\\', 1)) == 0;
+}
+
+/// Returns the number of bytes before the first one that needs an escape.
+std::size_t unescaped_length(std::string_view text) {
+  std::size_t at = 0;
+  for (std::uint64_t word = 0; at + sizeof word <= text.size(); at += sizeof word) {
+    std::memcpy(&word, &text[at], sizeof word);
+    if (!is_plain_word(word)) break;
+  }
+  while (at < text.size() && !needs_escape[static_cast<unsigned char>(text[at])])
+    ++at;
+  return at;
+}
 
 void append_escape(std::string& out, char c) {
   constexpr std::string_view escaped = "\"\\\b\f\n\r\t";
@@ -52,14 +75,11 @@ std::optional<std::string> percent_decoded(std::string_view text) {
 
 void append_json_string(std::string& out, std::string_view text) {
   out.push_back('"');
-  std::size_t copied = 0;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const char c = text[at];
-    if (!needs_escape[static_cast<unsigned char>(c)]) continue;
-    append_escape(out.append(text.substr(copied, at - copied)), c);
-    copied = at + 1;
+  for (auto at = unescaped_length(text); at < text.size(); at = unescaped_length(text)) {
+    append_escape(out.append(text.data(), at), text[at]);
+    text.remove_prefix(at + 1);
   }
-  out.append(text.substr(copied)).push_back('"');
+  out.append(text).push_back('"');
 }
 
 }  // namespace postrider

@@ -9,6 +9,8 @@
 #include <postrider/outcome.hpp>
 #include <postrider/relay_values.hpp>
 
+#include "base/text.hpp"
+
 namespace postrider {
 namespace {
 
@@ -440,6 +442,28 @@ TEST(OutcomeOf, A_long_detail_is_cut_between_characters) {
   detail += "\xf0\x9f\x93\xae";
 
   EXPECT_EQ(Outcome::refused("full", detail).detail, std::string(Outcome::detail_bytes - 1, 'x'));
+}
+
+// Eight bytes are checked at once, so the position of a byte must not matter.
+TEST(JsonString, each_byte_is_escaped_alike_at_every_position) {
+  const auto content = [](const std::string& text) {
+    std::string out;
+    append_json_string(out, text);
+    return out.substr(1, out.size() - 2);
+  };
+  EXPECT_EQ(content("say \"hi\"\\\n\x01\x7f\xc3\xa4"), "say \\\"hi\\\"\\\\\\n\\u0001\x7f\xc3\xa4");
+  for (int code = 0; code < 256; ++code) {
+    const std::string byte(1, static_cast<char>(code));
+    const auto alone = content(byte);
+    ASSERT_EQ(alone != byte, code < 0x20 || code == '"' || code == '\\') << code;
+    for (const char filler : {' ', '\xff'}) {
+      for (std::size_t at = 0; at < 19; ++at) {
+        const std::string plain(18, filler);
+        ASSERT_EQ(content(std::string(plain).insert(at, byte)),
+                  std::string(plain).insert(at, alone));
+      }
+    }
+  }
 }
 
 }  // namespace

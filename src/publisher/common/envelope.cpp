@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/uuid_text.hpp"
 #include "publisher/common/cloudevents.hpp"
 #include "publisher/common/percent_encoding.hpp"
 #include "publisher/common/transport_headers.hpp"
@@ -52,9 +53,14 @@ void give_position(const Event& event, const HeaderSink& sink) {
   }
 }
 
+void give_id(std::string_view name, const Event& event, const HeaderSink& sink) {
+  const auto id = uuid_text(event.id.value());
+  sink(name, {id.data(), id.size()});
+}
+
 void give_identity(const Event& event, const Envelope& envelope, const Binding& binding, bool lean,
                    const HeaderSink& sink) {
-  sink(id_header, event.id.value().to_string());
+  give_id(id_header, event, sink);
   sink(type_header, event.type);
   if (envelope.content_type.empty() || (lean && envelope.content_type == usual_content_type))
     return;
@@ -62,7 +68,7 @@ void give_identity(const Event& event, const Envelope& envelope, const Binding& 
 }
 
 void give_debezium_headers(const Event& event, const HeaderSink& sink) {
-  sink("id", event.id.value().to_string());
+  give_id("id", event, sink);
   // We write none of ours here, and a writer must not be able to forge them.
   for (const auto& [name, value] : event.headers)
     if (name != "id" && !name.starts_with("postrider-")) sink(name, value);

@@ -140,7 +140,11 @@ void Producer::collect(Outcomes& outcomes) {
 }
 
 void Producer::take_reports(rd_kafka_event_t* batch, Outcomes& outcomes) {
-  const bool alone = rd_kafka_event_message_count(batch) == 1;
+  const auto count = rd_kafka_event_message_count(batch);
+  const bool alone = count == 1;
+  // The reports of other partitions usually follow in the same call of `collect`.
+  if (outcomes.size() + count > outcomes.capacity())
+    outcomes.reserve(outcomes.size() + flights_.size());
   while (const auto* const record = rd_kafka_event_message_next(batch)) {
     const auto tag = std::bit_cast<std::uintptr_t>(record->_private);
     const auto* const flight = flights_.find(tag);

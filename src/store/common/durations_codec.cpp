@@ -1,6 +1,5 @@
 #include "store/common/durations_codec.hpp"
 
-#include <algorithm>
 #include <charconv>
 #include <cstdint>
 #include <optional>
@@ -21,6 +20,8 @@ class DurationsReader {
     std::vector<milliseconds> durations;
     if (!take('[')) return std::nullopt;
     if (!take(']')) {
+      constexpr std::size_t usual_count = 8;
+      durations.reserve(usual_count);
       do {
         const auto value = number();
         if (!value || durations.size() == Route::most_retry_delays) return std::nullopt;
@@ -35,7 +36,9 @@ class DurationsReader {
 
  private:
   void skip_space() {
-    rest_.remove_prefix(std::min(rest_.find_first_not_of(" \t\r\n"), rest_.size()));
+    const auto is_space = [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; };
+    while (!rest_.empty() && is_space(rest_.front()))
+      rest_.remove_prefix(1);
   }
 
   bool take(char expected) {

@@ -1,5 +1,6 @@
 #include "store/postgres/postgres_values.hpp"
 
+#include <endian.h>
 #include <libpq-fe.h>
 
 #include <algorithm>
@@ -38,15 +39,13 @@ std::string_view wire_uuid(const Uuid& uuid) {
 }  // namespace
 
 void Parameters::put_32(std::int32_t value) {
-  const auto bits = static_cast<std::uint32_t>(value);
-  for (int shift = 24; shift >= 0; shift -= 8)
-    buffer_ += static_cast<char>(bits >> shift);
+  const auto wire = htobe32(static_cast<std::uint32_t>(value));
+  buffer_.append(reinterpret_cast<const char*>(&wire), sizeof wire);
 }
 
 void Parameters::put_64(std::int64_t value) {
-  const auto bits = static_cast<std::uint64_t>(value);
-  for (int shift = 56; shift >= 0; shift -= 8)
-    buffer_ += static_cast<char>(bits >> shift);
+  const auto wire = htobe64(static_cast<std::uint64_t>(value));
+  buffer_.append(reinterpret_cast<const char*>(&wire), sizeof wire);
 }
 
 Parameters& Parameters::close_slot(std::size_t offset) {
@@ -224,6 +223,10 @@ std::uint64_t Rows::big_endian(int row, int column, int bytes) const {
   const auto wire = text(row, column);
   POSTRIDER_ASSERT(wire.size() == static_cast<std::size_t>(bytes));
   std::uint64_t value = 0;
+  if (wire.size() == sizeof value) {
+    std::memcpy(&value, wire.data(), sizeof value);
+    return be64toh(value);
+  }
   for (const char byte : wire)
     value = value << 8U | static_cast<unsigned char>(byte);
   return value;
