@@ -223,7 +223,7 @@ class Api(Deployment):
 
     def test_the_curl_example_of_the_manual_works(self):
         self.make_dead_letters(1)
-        self.environment |= {"POSTRIDER": self.start("serve").url, "no_proxy": "*",
+        self.environment |= {"ADMIN_URL": self.start("serve").url, "no_proxy": "*",
                              "TOKEN": self.tokens["operator"]}
         blocks = (SOURCE / "docs/operate/admin.md").read_text().split("```")
         script = next(block for block in blocks if "curl" in block).removeprefix("bash")
