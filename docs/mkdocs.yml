@@ -8,8 +8,16 @@ theme:
   features: [content.code.copy, content.tabs.link, navigation.footer, navigation.prune, navigation.top,
              search.highlight]
   palette:
-    - {media: "(prefers-color-scheme: light)", scheme: default, primary: teal}
-    - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: teal}
+    - media: "(prefers-color-scheme)"
+      toggle: {icon: material/brightness-auto, name: Switch to light mode}
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+      primary: teal
+      toggle: {icon: material/brightness-7, name: Switch to dark mode}
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+      primary: teal
+      toggle: {icon: material/brightness-4, name: Follow the system}
 extra_css: [site.css]
 validation:
   links: {absolute_links: warn, anchors: warn, unrecognized_links: warn}
