@@ -181,11 +181,12 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
     LABEL process
     SOURCES
       mariadb_faults_test.cpp
+      mariadb_marking_test.cpp
       mariadb_reading_test.cpp
       mariadb_rights_test.cpp
       mariadb_schema_test.cpp
       ../outbox/uninstantiated_suite.cpp
-    DEPENDS test_mariadb_database store_conformance
+    DEPENDS test_mariadb_database store_conformance store_mariadb
     PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
   postrider_test(mariadb_jobs_test
     LABEL jobs
@@ -197,6 +198,7 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
   postrider_test_on_mysql(mariadb_store_test conformance "*/prefixed")
   # Each of these tests migrates a database, which is slow on MySQL.
   set(on_mysql "MariadbReading.*:*.F54_*:*.Relays_count*:*.The_migrations_make*:*killed_midway*")
+  string(APPEND on_mysql ":MariadbMarking.*")
   if(POSTRIDER_FULL_TESTS)
     set(on_mysql "-MariadbTriggers.*")
   endif()

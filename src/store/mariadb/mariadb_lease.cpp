@@ -1,5 +1,7 @@
 #include "store/mariadb/mariadb_lease.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -185,6 +187,18 @@ class Leasing {
 Result<LeaseGrant> take_leases(MariadbConnection& connection, const LeaseRequest& request,
                                std::optional<std::int32_t> session_lock, Renewal renewal) {
   return Leasing(connection, request, session_lock, renewal).run();
+}
+
+Result<void> release_leases(MariadbConnection& connection, std::span<const Lease> leases) {
+  std::vector<std::int64_t> partitions;
+  std::string pairs;
+  for (const auto& lease : leases) {
+    partitions.push_back(lease.partition.value());
+    if (!pairs.empty()) pairs += ',';
+    pairs += fmt::format("({},{})", lease.partition.value(), lease.token.value());
+  }
+  auto rows = connection.query(statements::partitions_release);
+  return rows.bind_list(":partitions", partitions).bind_sql(":leases", std::move(pairs)).run();
 }
 
 }  // namespace postrider::store::mariadb

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 
 #include <postrider/store.hpp>
 
@@ -24,5 +25,9 @@ enum class Renewal : std::uint8_t {
                                              const LeaseRequest& request,
                                              std::optional<std::int32_t> session_lock,
                                              Renewal renewal);
+
+/// Releases those of the leases whose tokens are current, in one statement. Requires: there is one.
+[[nodiscard]] Result<void> release_leases(MariadbConnection& connection,
+                                          std::span<const Lease> leases);
 
 }  // namespace postrider::store::mariadb

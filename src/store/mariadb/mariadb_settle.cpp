@@ -17,10 +17,15 @@ namespace {
 
 namespace statements = sql::store_mariadb;
 
+/// A shorter run saves less than the round trip of its own statement costs.
+constexpr std::size_t min_run_events = 100;
+/// Bounds a statement, which has 36 bytes for each event.
+constexpr std::size_t max_run_events = 2000;
+
 class Settling {
  public:
-  Settling(MariadbConnection& connection, const SettleRequest& request)
-      : connection_(connection), request_(request) {}
+  Settling(MariadbConnection& connection, const SettleRequest& request, Marking marking)
+      : connection_(connection), request_(request), marking_(marking) {}
 
   Result<SettleResult> run() {
     assert_leases(request_);
@@ -30,9 +35,9 @@ class Settling {
     if (!now) return now.error();
     now_ = *now;
     for (const auto step :
-         {&Settling::lock_events, &Settling::set_routed, &Settling::delete_displaced,
-          &Settling::store_deliveries, &Settling::find_stale_deliveries, &Settling::store_jobs,
-          &Settling::store_mark}) {
+         {&Settling::set_runs_routed, &Settling::lock_events, &Settling::set_routed,
+          &Settling::delete_displaced, &Settling::store_deliveries,
+          &Settling::find_stale_deliveries, &Settling::store_jobs, &Settling::store_mark}) {
       if (auto done = (this->*step)(); !done) return done.error();
     }
     if (auto done = settle_changes(connection_, request_, now_, result_); !done)
@@ -68,10 +73,46 @@ class Settling {
     return {};
   }
 
-  /// Of the events that are to be routed or held, those that are not routed yet.
+  /// Leaves all other events in `singles_`.
+  Result<void> set_runs_routed() {
+    auto routed = request_.routed;
+    if (marking_ == Marking::by_rows) {
+      singles_ = std::move(routed);
+      return {};
+    }
+    std::ranges::stable_sort(routed, {}, &RoutedEvent::seq);
+    return for_each_run(routed, [&](Run run) -> Result<void> {
+      while (run.size() >= min_run_events) {
+        const auto part = run.first(std::min(run.size(), max_run_events));
+        if (auto marked = set_run_routed(part); !marked) return marked;
+        run = run.subspan(part.size());
+      }
+      singles_.insert(singles_.end(), run.begin(), run.end());
+      return {};
+    });
+  }
+
+  Result<void> set_run_routed(Run run) {
+    std::string ids;
+    for (const auto& event : run)
+      ids += id_text(event.id.value());
+    const std::int64_t count = std::ssize(run);
+    auto marking = connection_.query(statements::events_set_run_routed);
+    marking.bind(":first", run.front().seq.value()).bind(":last", run.back().seq.value());
+    // As bytes, because substr would count characters from the start for each row.
+    marking.bind_bytes(":ids", ids).bind(":count", count).bind(":now", now_);
+    if (auto marked = marking.run(); !marked) return marked;
+    if (connection_.changes() == count) return {};
+    return Error{ErrorCode::conflict, Disposition::retry,
+                 "some events of the batch were routed, deleted or replaced since they were read. "
+                 "Repeat the call.",
+                 "mariadb", ""};
+  }
+
+  /// Of the events that are still to be routed or held, those that are not routed yet.
   Result<void> lock_events() {
     std::vector<std::int64_t> seqs;
-    for (const auto& routed : request_.routed)
+    for (const auto& routed : singles_)
       seqs.push_back(routed.seq.value());
     for (const auto& delivery : request_.deliveries) {
       if (delivery.status == DeliveryStatus::held) seqs.push_back(delivery.event_seq.value());
@@ -95,7 +136,7 @@ class Settling {
 
   Result<void> set_routed() {
     std::vector<std::int64_t> seqs;
-    for (const auto& routed : request_.routed) {
+    for (const auto& routed : singles_) {
       const auto seq = routed.seq.value();
       if (is_unrouted(routed.seq, routed.id)) {
         seqs.push_back(seq);
@@ -190,7 +231,9 @@ class Settling {
 
   MariadbConnection& connection_;
   const SettleRequest& request_;
+  Marking marking_;
   Timestamp now_;
+  std::vector<RoutedEvent> singles_;  // the events to be routed that are in no long run
   std::unordered_map<std::int64_t, Uuid> unrouted_;  // the id of each seq
   std::unordered_set<std::int64_t> stale_;
   SettleResult result_;
@@ -198,8 +241,9 @@ class Settling {
 
 }  // namespace
 
-Result<SettleResult> apply_settle(MariadbConnection& connection, const SettleRequest& request) {
-  return Settling(connection, request).run();
+Result<SettleResult> apply_settle(MariadbConnection& connection, const SettleRequest& request,
+                                  Marking marking) {
+  return Settling(connection, request, marking).run();
 }
 
 }  // namespace postrider::store::mariadb

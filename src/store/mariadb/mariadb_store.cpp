@@ -9,7 +9,6 @@
 #include "store/mariadb/mariadb_lease.hpp"
 #include "store/mariadb/mariadb_settle.hpp"
 #include "store/mariadb/mariadb_sweep.hpp"
-#include "store/sql/outbox/settling.hpp"
 #include "store/sql/outbox/writing.hpp"
 #include "store/sql/schema.hpp"
 #include "store_mariadb_sql.hpp"
@@ -92,7 +91,13 @@ class MariadbStore final : public Store {
 
   Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
     renewed_in_.reset();
-    return connection_.write(deadline, [&] { return apply_settle(connection_, request); });
+    // Whatever follows a failure goes by rows: `write` repeats a conflict, and the caller repeats a
+    // commit in doubt, whose events may all be routed.
+    auto settled = connection_.write(deadline, [&] {
+      return apply_settle(connection_, request, std::exchange(marking_, Marking::by_rows));
+    });
+    if (settled) marking_ = Marking::by_runs;
+    return settled;
   }
 
  private:
@@ -127,6 +132,7 @@ class MariadbStore final : public Store {
   MariadbConnection connection_;
   std::int32_t session_lock_;
   Sweep sweep_;
+  Marking marking_ = Marking::by_runs;
   std::int64_t held_session_ = 0;           ///< the one that holds the lock
   std::optional<SessionState> renewed_in_;  ///< none after a settle, a release or an error
   std::int64_t idle_renewals_ = 0;

@@ -15,22 +15,6 @@ namespace {
 
 namespace statements = sql::store_sqlite;
 
-/// Events with consecutive numbers.
-using Run = std::span<const RoutedEvent>;
-
-template <class Visit>
-Result<void> for_each_run(std::span<const RoutedEvent> sorted, const Visit& visit) {
-  while (!sorted.empty()) {
-    std::size_t length = 1;
-    while (length < sorted.size() &&
-           sorted[length].seq.value() - 1 == sorted[length - 1].seq.value())
-      ++length;
-    if (auto done = visit(sorted.first(length)); !done) return done;
-    sorted = sorted.subspan(length);
-  }
-  return {};
-}
-
 Query& bind_run(Query& query, Run run) {
   return query.bind(":first", run.front().seq.value()).bind(":last", run.back().seq.value());
 }

@@ -50,7 +50,14 @@ class SqliteStore final : public Store {
   }
 
   Result<void> release(std::span<const Lease> leases, Deadline deadline) override {
-    return connection_.write(deadline, [&] { return release_leases(connection_, leases); });
+    return connection_.write(deadline, [&]() -> Result<void> {
+      for (const auto& lease : leases) {
+        auto row = connection_.query(statements::partitions_release);
+        row.bind(":partition", std::int64_t{lease.partition.value()});
+        if (auto done = row.bind(":token", lease.token.value()).run(); !done) return done;
+      }
+      return {};
+    });
   }
 
   Result<ClaimedBatch> claim(const ClaimRequest& request, Deadline deadline) override {

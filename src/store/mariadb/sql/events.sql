@@ -42,7 +42,8 @@ ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash;
 --   1  rows whose numbers were missing when the position went over them;
 --   2  rows above the position, whether wanted or not, so that the position moves over those of
 --      others and missing numbers are seen.
--- Wanted are rows of the caller's partitions that are neither routed nor held. Primary key.
+-- Wanted are rows of the caller's partitions that are neither routed nor held. Mostly nothing is
+-- held, so part 2 asks that once, in place of a lookup for each row. Primary key.
 SELECT
   0 AS part,
   0 AS wanted,
@@ -93,12 +94,17 @@ UNION ALL
     2 AS part,
     e.routed_at IS NULL
       AND e.slot MOD :partition_count IN :partitions
-      AND NOT EXISTS (
-        SELECT 1
-        FROM {prefix}outbox_deliveries AS h
-        WHERE h.event_seq = e.seq
-          AND h.event_id = e.id
-          AND h.status = 'held') AS wanted,
+      AND (
+        NOT EXISTS (
+          SELECT 1
+          FROM {prefix}outbox_deliveries AS a FORCE INDEX ({prefix}outbox_deliveries_status_idx)
+          WHERE a.status = 'held')
+        OR NOT EXISTS (
+          SELECT 1
+          FROM {prefix}outbox_deliveries AS h
+          WHERE h.event_seq = e.seq
+            AND h.event_id = e.id
+            AND h.status = 'held')) AS wanted,
     coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)
       + coalesce(octet_length(e.headers), 0) AS length,
     e.seq, e.id, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type,
@@ -180,11 +186,27 @@ ORDER BY e.seq
 FOR UPDATE;
 
 -- name: events_set_routed
--- Marks events that events_lock_unrouted has found and locked. Primary key.
+-- Marks events that events_lock_unrouted has found and locked. No CHECK constraint reads routed_at,
+-- and MariaDB would evaluate them all for each row. Primary key.
+/*M! SET STATEMENT check_constraint_checks = 0 FOR */
 UPDATE {prefix}outbox_events FORCE INDEX (PRIMARY)
 SET routed_at = :now
 WHERE seq IN :seqs
   AND routed_at IS NULL;
+
+-- name: events_set_run_routed
+-- Marks a run of :count consecutive numbers without reading it first. :ids holds the 36 characters
+-- of each event's id, so a number that belongs to another event is left alone. The limit ends the
+-- scan at the last row: under innodb_snapshot_isolation, MariaDB would wait for the writer of the
+-- next one. Primary key.
+-- Only here: the other stores mark runs in events_set_routed.
+/*M! SET STATEMENT check_constraint_checks = 0 FOR */
+UPDATE {prefix}outbox_events FORCE INDEX (PRIMARY)
+SET routed_at = :now
+WHERE seq BETWEEN :first AND :last
+  AND routed_at IS NULL
+  AND id = substr(:ids, (seq - :first) * 36 + 1, 36)
+LIMIT :count;
 
 -- name: events_delete_mariadb
 -- A scan of a small table would wait for the locks of writers. Primary key.

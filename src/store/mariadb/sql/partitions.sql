@@ -57,15 +57,16 @@ SET crashes = crashes + (owner IS NOT NULL),
 WHERE `partition` IN :partitions;
 
 -- name: partitions_release
--- Ends a lease; token and mark stay, and nobody has died. Primary key.
-UPDATE {prefix}outbox_partitions
+-- Ends leases, given as pairs of partition and token; tokens and marks stay, and nobody has died.
+-- The rows are locked in their order. Primary key.
+UPDATE {prefix}outbox_partitions FORCE INDEX (PRIMARY)
 SET owner = NULL,
   leased_until = NULL,
   crashes = 0,
   probe_seq = NULL,
   session_lock = NULL
-WHERE `partition` = :partition
-  AND token = :token;
+WHERE `partition` IN :partitions
+  AND (`partition`, token) IN (:leases);
 
 -- name: partitions_hold_session
 -- Takes the lock that tells others that this session lives. Not while an earlier session of the same

@@ -53,18 +53,6 @@ Result<void> apply_update(Session& session, const DeliveryUpdate& update, Timest
 
 }  // namespace
 
-Result<void> release_leases(Session& session, std::span<const Lease> leases) {
-  std::vector<Lease> in_order(leases.begin(), leases.end());
-  std::sort(in_order.begin(), in_order.end(),
-            [](const Lease& a, const Lease& b) { return a.partition < b.partition; });
-  for (const auto& lease : in_order) {
-    auto row = session.named("partitions_release");
-    row.bind(":partition", lease.partition.value()).bind(":token", lease.token.value());
-    if (auto done = row.run(); !done) return done;
-  }
-  return {};
-}
-
 void assert_leases(const SettleRequest& request) {
   std::set<Partition> leased;
   for (const auto& lease : request.leases)

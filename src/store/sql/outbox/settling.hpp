@@ -34,8 +34,22 @@ class HeadKeys {
   mutable std::set<std::string> keys_ = {std::string(global_ordering_key)};
 };
 
-/// Releases the leases in the order of their partitions.
-Result<void> release_leases(Session& session, std::span<const Lease> leases);
+/// Events with consecutive numbers.
+using Run = std::span<const RoutedEvent>;
+
+/// Calls `visit` for each run of events that are sorted by their numbers, until a call fails.
+template <class Visit>
+Result<void> for_each_run(std::span<const RoutedEvent> sorted, const Visit& visit) {
+  while (!sorted.empty()) {
+    std::size_t length = 1;
+    while (length < sorted.size() &&
+           sorted[length].seq.value() - 1 == sorted[length - 1].seq.value())
+      ++length;
+    if (auto done = visit(sorted.first(length)); !done) return done;
+    sorted = sorted.subspan(length);
+  }
+  return {};
+}
 
 /// Asserts that every partition in the request has its lease.
 void assert_leases(const SettleRequest& request);
