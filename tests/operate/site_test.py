@@ -5,10 +5,9 @@ import http.server
 import re
 import subprocess
 import threading
-import urllib.parse
 
-from browser import Browser
-from harness import BUILD, SOURCE, eventually
+from browser import Browser, By, Keys
+from harness import SOURCE, eventually
 
 SITE = SOURCE / "build/docs/site"
 # What a newcomer types, and the pages that answer it.
@@ -35,6 +34,7 @@ QUESTIONS = {
     "prometheus metrics": ["operate/monitoring"],
     "delete old events": ["operate/retention"],
 }
+SHOWN = "learn/jobs", "reference/configuration", "reference/python", "reference/typescript", "reference/go"
 REFERENCES = {
     "python": "enqueue cancel_job set_schedule JobOptions inbox receive start_saga signal sleep run_saga",
     "typescript": "enqueue cancelJob setSchedule JobOptions inbox receive startSaga signal sleep runSaga",
@@ -59,13 +59,27 @@ class Site(Browser):
         cls.site = f"http://127.0.0.1:{server.server_port}/"
 
     def test_each_question_finds_its_answer_among_the_first_three_results(self):
+        def results():
+            return self.evaluate(
+                "[...document.querySelectorAll('.md-search-result__item > a:first-child')].map(a => a.href)")
+
+        def ask(text):
+            """Enters the text at once, so that there are no results for its first letters."""
+            self.browser.execute_script("arguments[0].value = arguments[1]", field, text)
+            field.send_keys(Keys.END)
+
         self.use_screen(1440, 900, "light")
+        self.browser.get(self.site)
+        field = self.browser.find_element(By.NAME, "query")
+        field.click()
         for question, pages in QUESTIONS.items():
             with self.subTest(question):
-                self.browser.get(f"{self.site}?q={urllib.parse.quote(question)}")
-                links = eventually(lambda: self.evaluate(
-                    "[...document.querySelectorAll('.md-search-result__item > a:first-child')].map(a => a.href)"))
+                ask("")
+                eventually(lambda: not results())
+                ask(question)
+                links = eventually(results)
                 self.assertTrue(any(f"{page}/" in link for page in pages for link in links[:3]), links[:5])
+        self.screenshot("site-search-1440")
 
     def test_the_reference_of_each_client_covers_jobs_the_inbox_and_sagas(self):
         for client, names in REFERENCES.items():
@@ -82,8 +96,8 @@ class Site(Browser):
     def test_pages_fit_a_wide_and_a_narrow_screen(self):
         for width, height, scheme in (1440, 900, "light"), (390, 844, "dark"):
             self.use_screen(width, height, scheme)
-            for page in "", "docs/learn/jobs/", "docs/reference/python/", "docs/reference/go/":
+            for page in "", *(f"docs/{name}/" for name in SHOWN):
                 self.browser.get(self.site + page)
                 self.assertLessEqual(self.evaluate("document.documentElement.scrollWidth"), width)
                 name = page.strip("/").rpartition("/")[2] or "home"
-                self.browser.save_screenshot(BUILD / f"screenshots/site-{name}-{width}.png")
+                self.screenshot(f"site-{name}-{width}")
