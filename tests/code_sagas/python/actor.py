@@ -30,7 +30,9 @@ def connector():
         return lambda: contextlib.closing(sqlite3.connect(URL.path, 60))
     if DRIVER == "pymysql":
         import pymysql
-        return lambda: pymysql.connect(host=URL.hostname, port=URL.port, user=URL.username, database=URL.path[1:])
+        # With TLS, PyMySQL reads every CA certificate of the system for each new connection.
+        return lambda: pymysql.connect(host=URL.hostname, port=URL.port, user=URL.username, database=URL.path[1:],
+                                       ssl_disabled=True)
     if DRIVER == "psycopg":
         import psycopg
         return lambda: psycopg.connect(STORE)
