@@ -47,7 +47,8 @@ export class Captures {
   open(): boolean {
     if (this.bySource.size === 0) return false;
     try {
-      const session = new (process.getBuiltinModule("node:inspector").Session)();
+      // eslint-disable-next-line @typescript-eslint/no-require-imports -- The module throws where there is no inspector.
+      const session = new (require("node:inspector") as { Session: typeof Session }).Session();
       session.connect();
       this.session = session;
       return true;
