@@ -68,6 +68,8 @@ endfunction()
 if(POSTRIDER_FULL_TESTS)
   postrider_test_pooled(postgres_store_test conformance * postgres)
   postrider_test_pooled(postgres_job_store_test jobs *Conformance* postgres)
+  postrider_test_pooled(jobs_crowd_test jobs */postgres postgres)
+  postrider_test_pooled(jobs_death_test jobs */postgres postgres)
   postrider_test_pooled(relay_kill_servers_test process * postgres rabbitmq)
 else()
   postrider_test_pooled(postgres_store_test conformance

@@ -10,6 +10,7 @@
 
 #include "backends/postgres_database.hpp"
 #include "process/patience.hpp"
+#include "servers/pgbouncer.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -61,9 +62,10 @@ JobDatabase make_postgres(Workshop&, const Environment& clock) {
     made->server = std::make_unique<PostgresServer>(std::vector<std::string>{}, clock);
   made->database = std::make_unique<PostgresDatabase>(PostgresOptions{}, made->server.get());
   made->session = made->database->open_session();
+  const int pooler = made->server ? 0 : transaction_pooler_port();
+  const int port = pooler == 0 ? made->database->server().port() : pooler;
   const auto store =
-      "postgresql://postgres@127.0.0.1:" + std::to_string(made->database->server().port()) + "/" +
-      made->database->name();
+      "postgresql://postgres@127.0.0.1:" + std::to_string(port) + "/" + made->database->name();
   auto* const session = made->session.get();
   return {store, [session](const std::string& sql) { return session->rows(sql); }, made};
 }
