@@ -148,6 +148,13 @@ TEST(KafkaParts, A_failed_SCRAM_login_names_librdkafka_only_when_that_is_too_old
   EXPECT_THAT(detail("PLAIN", 0x020002ff), Not(HasSubstr("librdkafka")));
 }
 
+TEST(KafkaParts, A_refused_certificate_is_not_taken_for_an_outage) {
+  constexpr auto network = RD_KAFKA_RESP_ERR__TRANSPORT;
+  EXPECT_EQ(true_code(network, "error:0A000086:SSL routines::certificate verify failed"),
+            RD_KAFKA_RESP_ERR__SSL);
+  EXPECT_EQ(true_code(network, "error:0A000126:SSL routines::unexpected eof"), network);
+}
+
 TEST(KafkaParts, The_IAM_login_needs_TLS_and_finds_its_region_in_the_names_of_the_brokers) {
   auto options = options_of();
   options.cluster.sasl_mechanism = "AWS_MSK_IAM";

@@ -131,7 +131,7 @@ Error Client::explain(rd_kafka_resp_err_t native) const {
 
 void Client::note_error(rd_kafka_event_t* event) {
   if (rd_kafka_event_type(event) != RD_KAFKA_EVENT_ERROR) return;
-  const auto native = rd_kafka_event_error(event);
+  const auto native = true_code(rd_kafka_event_error(event), rd_kafka_event_error_string(event));
   if (rd_kafka_event_error_is_fatal(event) != 0 || native == RD_KAFKA_RESP_ERR__FATAL) {
     failure_ = error_of(rd_kafka_fatal_error(handle(), nullptr, 0));
   } else if (native == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {

@@ -102,6 +102,12 @@ Error error_of(rd_kafka_resp_err_t native) {
           "kafka", name};
 }
 
+rd_kafka_resp_err_t true_code(rd_kafka_resp_err_t native, std::string_view text) {
+  const bool refused_certificate = native == RD_KAFKA_RESP_ERR__TRANSPORT &&
+                                   text.find("certificate verify failed") != std::string_view::npos;
+  return refused_certificate ? RD_KAFKA_RESP_ERR__SSL : native;
+}
+
 Error login_error(std::string_view mechanism, int library_version) {
   // Older versions repeat the client's nonce in the final message, which Kafka 4 refuses.
   constexpr int first_correct_scram = 0x02060100;
