@@ -24,7 +24,10 @@ class Database:
         if kind == "sqlite":
             self.url = f"sqlite+pysqlite:///{self.folder}/app.db"
         else:
-            self.port = int((BUILD / "tests/servers" / kind / "address").read_text().split()[-1])
+            address = BUILD / "tests/servers" / kind / "address"
+            if not address.exists():
+                test.skipTest(f"the fixture {kind}_up of CTest holds no server")
+            self.port = int(address.read_text().split()[-1])
             login = "postgresql+psycopg://postgres" if kind == "postgres" else "mysql+pymysql://tester"
             server = sqlalchemy.create_engine(f"{login}@127.0.0.1:{self.port}", isolation_level="AUTOCOMMIT")
             test.addCleanup(server.dispose)
