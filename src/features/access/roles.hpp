@@ -1,7 +1,7 @@
 #pragma once
 /// \file
 /// The database roles of Postrider's parts, and the least that each one needs.
-/// docs/operate/security.md has the same table; a test holds the databases to it.
+/// docs/reference/tables.md has the same table; a test holds the databases to it.
 
 #include <array>
 #include <compare>

@@ -1,15 +1,20 @@
 #include "features/common/statements.hpp"
 
+#include "features/common/sql_words.hpp"
 #include "features_sql.hpp"
 #include "store/common/dialect_texts.hpp"
 
 namespace postrider::maintenance {
 
+SqlCall statement(SqlDialect dialect, std::string_view name, std::vector<SqlParameter> parameters,
+                  std::vector<SqlType> columns) {
+  static const store::DialectTexts texts(sql::features::statements, sql_words::all);
+  return texts.call(name, dialect, std::move(parameters), std::move(columns));
+}
+
 Result<SqlAnswer> run(SqlSession& session, std::string_view name,
                       std::vector<SqlParameter> parameters, std::vector<SqlType> columns) {
-  static const store::DialectTexts texts(sql::features::statements);
-  return session.run(
-      texts.call(name, session.dialect(), std::move(parameters), std::move(columns)));
+  return session.run(statement(session.dialect(), name, std::move(parameters), std::move(columns)));
 }
 
 Result<Timestamp> database_time(SqlSession& session) {

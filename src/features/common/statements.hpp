@@ -14,6 +14,11 @@
 
 namespace postrider::maintenance {
 
+/// Requires: `name` is a literal, and the statement exists for `dialect`.
+[[nodiscard]] SqlCall statement(SqlDialect dialect, std::string_view name,
+                                std::vector<SqlParameter> parameters = {},
+                                std::vector<SqlType> columns = {});
+
 Result<SqlAnswer> run(SqlSession& session, std::string_view name,
                       std::vector<SqlParameter> parameters = {}, std::vector<SqlType> columns = {});
 

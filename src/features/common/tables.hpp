@@ -1,7 +1,6 @@
 #pragma once
 /// \file
-/// Runs the statements of sql/*.sql by name. If NAME_postgres, NAME_mariadb or NAME_sqlite exists,
-/// that database uses it for NAME.
+/// Runs the statements of statements.hpp that only read, without a write transaction.
 
 #include <memory>
 #include <string>
@@ -31,19 +30,6 @@ class Tables {
   std::shared_ptr<TableReader> reader_;
   milliseconds timeout_;
 };
-
-/// Requires: the statement exists for `dialect`.
-[[nodiscard]] SqlCall statement(std::string_view name, SqlDialect dialect,
-                                std::vector<SqlParameter> parameters = {},
-                                std::vector<SqlType> columns = {});
-
-/// Runs a statement in an open transaction.
-Result<std::vector<SqlRow>> execute(SqlSession& session, std::string_view name,
-                                    std::vector<SqlParameter> parameters = {},
-                                    std::vector<SqlType> columns = {});
-
-/// Returns the database's time in an open transaction.
-Result<Timestamp> current_time(SqlSession& session);
 
 /// Whether a query failed because the database has not been migrated, or because the role has not
 /// been granted a newer table. Commands then work without that table.

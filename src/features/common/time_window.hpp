@@ -12,7 +12,7 @@
 
 #include <postrider/delivery.hpp>
 
-#include "features/events/event_search.hpp"
+#include "features/common/event_filter.hpp"
 #include "features/events/inspection.hpp"
 
 namespace postrider::cli {

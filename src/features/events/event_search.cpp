@@ -20,11 +20,8 @@ constexpr std::int64_t max_span = 400'000;
 constexpr milliseconds fast_query{100};
 constexpr milliseconds slow_query{1000};
 constexpr std::size_t max_candidates = 500;
-// `event_columns` in tables.cpp cuts headers to this many characters.
+// `event_columns` in sql_words.hpp cuts headers to this many characters.
 constexpr std::size_t header_prefix_size = 4096;
-// Every database can store the times between these two.
-constexpr Timestamp earliest_time{};
-constexpr Timestamp latest_time{std::chrono::years(8000)};
 
 /// Returns the longest part of `text` that JSON encoders write without escapes.
 std::string unescaped_part(std::string_view text) {
@@ -182,11 +179,6 @@ class EventScan {
   }
 
   Result<std::vector<SqlRow>> select_candidates(std::int64_t low, std::size_t limit) {
-    const auto flag = [](bool set) { return std::string(set ? "yes" : ""); };
-    const auto bounded = [](Timestamp time) {
-      return Timestamp(std::clamp(time, earliest_time, latest_time));
-    };
-    const auto aggregate = query_.aggregate.value_or(Aggregate{});
     const auto header = query_.header.value_or(std::pair<std::string, std::string>());
     const auto free_text = query_.text.value_or("");
     const auto patterns = value_patterns(query_.header ? header.second : free_text);
@@ -195,23 +187,19 @@ class EventScan {
     using enum SqlType;
     return tables_.select(
         name,
-        {{":low", low},
-         {":high", high_},
-         {":limit", static_cast<std::int64_t>(limit)},
-         {":type", query_.type.value_or("")},
-         {":aggregate_type", aggregate.type},
-         {":aggregate_id", aggregate.id},
-         {":by_time", flag(!query_.written.is_open())},
-         {":since", bounded(query_.written.since.value_or(earliest_time))},
-         {":until", bounded(query_.written.until.value_or(latest_time))},
-         {":state", std::string(query_.state ? to_string(*query_.state) : "")},
-         {":by_header", flag(query_.header.has_value())},
-         {":name_part", unescaped_part(header.first)},
-         {":quoted", patterns.quoted},
-         {":after_colon", patterns.after_colon},
-         {":after_space", patterns.after_space},
-         {":text", free_text},
-         {":text_seq", seq_in(free_text)}},
+        event_filter(query_.type.value_or(""), query_.aggregate.value_or(Aggregate{}),
+                     query_.written,
+                     {{":low", low},
+                      {":high", high_},
+                      {":limit", static_cast<std::int64_t>(limit)},
+                      {":state", std::string(query_.state ? to_string(*query_.state) : "")},
+                      {":by_header", std::string(query_.header ? "yes" : "")},
+                      {":name_part", unescaped_part(header.first)},
+                      {":quoted", patterns.quoted},
+                      {":after_colon", patterns.after_colon},
+                      {":after_space", patterns.after_space},
+                      {":text", free_text},
+                      {":text_seq", seq_in(free_text)}}),
         {integer, text, text, text, integer, text, text, integer, time, time, time, integer, text});
   }
 
@@ -286,7 +274,7 @@ std::string search_index_sql(SqlDialect dialect, const SchemaNames& names) {
   if (dialect == SqlDialect::mariadb) {
     return "-- No index is needed: the key on the aggregate's version serves these searches.\n";
   }
-  auto sql = store::substitute_names(statement("events_index", dialect).text, names);
+  auto sql = store::substitute_names(maintenance::statement(dialect, "events_index").text, names);
   sql.erase(sql.find_last_not_of(";\n") + 1);
   return sql + ";\n";
 }

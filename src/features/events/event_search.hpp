@@ -14,20 +14,10 @@
 #include <postrider/listing.hpp>
 #include <postrider/schema.hpp>
 
+#include "features/common/event_filter.hpp"
 #include "features/common/tables.hpp"
 
 namespace postrider::inspect {
-
-/// A span of time that includes both of its ends. Either end may be open.
-struct TimeWindow {
-  std::optional<Timestamp> since = {};
-  std::optional<Timestamp> until = {};
-
-  [[nodiscard]] bool is_open() const { return !since && !until; }
-  [[nodiscard]] bool contains(Timestamp time) const {
-    return time >= since.value_or(time) && time <= until.value_or(time);
-  }
-};
 
 /// An event must meet all conditions that are set.
 struct EventQuery {

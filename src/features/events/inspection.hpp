@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// Connects a command's session with src/inspect.
+/// Connects a command's session with the code that reads and explains events.
 
 #include <memory>
 #include <string>

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "features/common/statements.hpp"
-#include "features/common/tables.hpp"
 #include "features/routes/health_report.hpp"
 
 namespace postrider::inspect {
@@ -15,14 +14,14 @@ Error change_refused(std::string message, ErrorCode code = ErrorCode::invalid_ar
 
 Result<void> check_pending(SqlSession& session, const std::string& id, PendingChange change,
                            Timestamp now) {
-  const auto rows = execute(session, "deliveries_state", {{":id", id}},
-                            {SqlType::text, SqlType::text, SqlType::time});
-  if (!rows) return rows.error();
-  if (rows->empty()) {
+  const auto found = maintenance::run(session, "deliveries_state", {{":id", id}},
+                                      {SqlType::text, SqlType::text, SqlType::time});
+  if (!found) return found.error();
+  if (found->rows.empty()) {
     return change_refused("there is no such delivery. `postrider deliveries` lists them.",
                           ErrorCode::not_found);
   }
-  const auto& row = rows->front();
+  const auto& row = found->rows.front();
   const auto status = maintenance::text_of(row[0]);
   const bool discards = change == PendingChange::discard;
   if (status == "failed") {
@@ -57,15 +56,15 @@ Result<void> change_pending(SagaStore& database, const DeliveryId& id, PendingCh
   return database.transact(deadline, [&](const SagaTransaction& open) -> Result<void> {
     auto& session = open.session();
     // With these locks, no relay can settle the delivery between the check and the change.
-    if (auto locked = execute(session, "partitions_lock"); !locked) return locked.error();
-    const auto now = current_time(session);
+    if (auto locked = maintenance::run(session, "partitions_lock"); !locked) return locked.error();
+    const auto now = maintenance::database_time(session);
     if (!now) return now.error();
     if (auto checked = check_pending(session, id_text, change, *now); !checked) return checked;
     const auto changed =
-        execute(session, discards ? "deliveries_discard_pending" : "deliveries_make_due",
-                {{":now", *now}, {":id", id_text}});
+        maintenance::run(session, discards ? "deliveries_discard_pending" : "deliveries_make_due",
+                         {{":now", *now}, {":id", id_text}});
     if (!changed) return changed.error();
-    if (auto bumped = execute(session, "partitions_bump"); !bumped) return bumped.error();
+    if (auto bumped = maintenance::run(session, "partitions_bump"); !bumped) return bumped.error();
     return maintenance::write_audit(session, who, discards ? "delivery_discard" : "delivery_retry",
                                     id_text, "");
   });

@@ -4,6 +4,8 @@
 #include <utility>
 #include <variant>
 
+#include "features/common/statements.hpp"
+
 namespace postrider::cli {
 namespace {
 
@@ -58,9 +60,9 @@ bool has_expired(const ReceiverReport& report) {
 }  // namespace
 
 Result<void> write_receiver_report(SqlSession& session, const ReceiverReport& report) {
-  const auto now = inspect::current_time(session);
+  const auto now = maintenance::database_time(session);
   if (!now) return now.error();
-  const auto written = inspect::execute(session, "receiver_report_put",
+  const auto written = maintenance::run(session, "receiver_report_put",
                                         {{":id", report.id},
                                          {":consumer", report.consumer},
                                          {":queue", report.queue},
@@ -75,9 +77,9 @@ Result<void> write_receiver_report(SqlSession& session, const ReceiverReport& re
                                          {":mean_duration_ms", nullable(report.mean_duration_ms)},
                                          {":now", *now}});
   if (!written) return written.error();
-  const auto rows = inspect::execute(session, "receiver_reports", {}, report_columns());
-  if (!rows) return rows.error();
-  for (const auto& row : *rows) {
+  const auto found = maintenance::run(session, "receiver_reports", {}, report_columns());
+  if (!found) return found.error();
+  for (const auto& row : found->rows) {
     const auto other = report_of(row, *now);
     const bool replaced = other.state == receiver_state::silent &&
                           other.consumer == report.consumer && other.queue == report.queue;
@@ -88,7 +90,7 @@ Result<void> write_receiver_report(SqlSession& session, const ReceiverReport& re
 }
 
 Result<void> delete_receiver_report(SqlSession& session, const std::string& id) {
-  const auto deleted = inspect::execute(session, "receiver_report_delete", {{":id", id}});
+  const auto deleted = maintenance::run(session, "receiver_report_delete", {{":id", id}});
   if (!deleted) return deleted.error();
   return {};
 }

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "features/common/tables.hpp"
+#include "features/common/statements.hpp"
 #include "store/common/durations_codec.hpp"
 #include "store/common/hooks_codec.hpp"
 
@@ -40,18 +40,18 @@ Result<bool> write_job(SqlSession& session, const EnqueueRequest& request, const
                        Timestamp now) {
   const auto& policy = request.policy;
   if (!policy.unique_key.empty()) {
-    const auto open = inspect::execute(session, "job_with_unique_key",
+    const auto open = maintenance::run(session, "job_with_unique_key",
                                        {{":job", policy.job}, {":unique_key", policy.unique_key}},
                                        {SqlType::integer});
     if (!open) return open.error();
-    if (!open->empty()) return false;
+    if (!open->rows.empty()) return false;
   }
   auto event = request.event;
   event.id = EventId(id);
   if (auto added = session.add({&event, 1}); !added) return added.error();
   auto done =
-      inspect::execute(session, "job_mark_event_routed", {{":now", now}, {":id", id.to_string()}});
-  if (done) done = inspect::execute(session, "job_insert", job_columns(request, id, now));
+      maintenance::run(session, "job_mark_event_routed", {{":now", now}, {":id", id.to_string()}});
+  if (done) done = maintenance::run(session, "job_insert", job_columns(request, id, now));
   if (!done) return done.error();
   return true;
 }

@@ -11,5 +11,4 @@ postrider_feature(replay
     replay_service.hpp replay_service.cpp
     replay_table.hpp replay_table.cpp
     replay_view.hpp replay_view.cpp
-    statements.hpp statements.cpp
   SQL sql/replay.sql)

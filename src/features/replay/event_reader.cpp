@@ -4,14 +4,15 @@
 #include <string>
 #include <utility>
 
+#include "features/common/event_filter.hpp"
 #include "features/common/statements.hpp"
-#include "features/replay/statements.hpp"
 #include "store/common/event_row.hpp"
 
 namespace postrider::replay {
 namespace {
 
 using maintenance::nullable;
+using maintenance::statement;
 using maintenance::text_of;
 
 constexpr std::size_t max_batch_bytes = 8U << 20U;
@@ -89,14 +90,9 @@ std::vector<SqlParameter> EventReader::range(std::int64_t after, std::int64_t la
                                              const std::vector<SqlParameter>& more) const {
   // The database compares exact types. `is_selected` applies patterns.
   const auto type = selection_.type.ends_with('*') ? std::string() : selection_.type;
-  std::vector<SqlParameter> all{{":after", after},
-                                {":last", last},
-                                {":since", selection_.since},
-                                {":until", selection_.until},
-                                {":type", type},
-                                {":aggregate_type", selection_.aggregate.type},
-                                {":aggregate_id", selection_.aggregate.id}};
-  all.insert(all.end(), more.begin(), more.end());
+  auto all =
+      inspect::event_filter(type, selection_.aggregate, {selection_.since, selection_.until}, more);
+  all.insert(all.end(), {{":after", after}, {":last", last}});
   return all;
 }
 

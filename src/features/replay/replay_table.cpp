@@ -5,12 +5,13 @@
 #include <fmt/format.h>
 
 #include "features/common/statements.hpp"
-#include "features/replay/statements.hpp"
 
 namespace postrider::replay {
 namespace {
 
 using maintenance::in_transaction;
+using maintenance::run;
+using maintenance::statement;
 
 constexpr std::int64_t kept_replays = 1000;
 
@@ -75,23 +76,18 @@ Result<Replay> read_replay(SqlSession& session, std::int64_t id) {
   return replay_of(found->rows.front());
 }
 
-Result<SqlAnswer> execute(SqlSession& session, std::string_view name,
-                          std::vector<SqlParameter> parameters) {
-  return session.run(statement(session.dialect(), name, std::move(parameters)));
-}
-
 std::int64_t flag(bool value) {
   return value ? 1 : 0;
 }
 
 Result<SqlAnswer> store_state(SqlSession& session, const Replay& changed,
                               const std::string& old_state) {
-  return execute(session, "replays_change_state",
-                 {{":state", changed.state},
-                  {":skip_failed", flag(changed.skip_failed)},
-                  {":detail", changed.progress.detail},
-                  {":id", changed.id},
-                  {":old_state", old_state}});
+  return run(session, "replays_change_state",
+             {{":state", changed.state},
+              {":skip_failed", flag(changed.skip_failed)},
+              {":detail", changed.progress.detail},
+              {":id", changed.id},
+              {":old_state", old_state}});
 }
 
 Result<Replay> change_state(SqlSession& session, Replay row, const char* new_state,
@@ -114,31 +110,30 @@ Result<Replay> change_state(SqlSession& session, Replay row, const char* new_sta
 
 Result<Replay> insert_replay(SqlSession& session, const Replay& request,
                              const std::string& description) {
-  const auto last =
-      session.run(statement(session.dialect(), "replays_last_id", {}, {SqlType::integer}));
+  const auto last = run(session, "replays_last_id", {}, {SqlType::integer});
   if (!last) return last.error();
   const auto id = maintenance::nullable<std::int64_t>(last->rows.at(0).at(0)).value_or(0) + 1;
   const auto& selection = request.selection;
-  const auto inserted = execute(session, "replays_insert",
-                                {{":id", id},
-                                 {":route", request.route},
-                                 {":since_at", selection.since},
-                                 {":until_at", selection.until},
-                                 {":type", selection.type},
-                                 {":aggregate_type", selection.aggregate.type},
-                                 {":aggregate_id", selection.aggregate.id},
-                                 {":with_archive", flag(selection.with_archive)},
-                                 {":with_discarded", flag(selection.with_discarded)},
-                                 {":with_empty", flag(selection.with_empty)},
-                                 {":skip_failed", flag(request.skip_failed)},
-                                 {":rate", request.rate},
-                                 {":done_seq", request.progress.done_seq},
-                                 {":last_seq", request.last_seq},
-                                 {":total", request.total},
-                                 {":created_by", request.created_by},
-                                 {":reason", request.reason}});
+  const auto inserted = run(session, "replays_insert",
+                            {{":id", id},
+                             {":route", request.route},
+                             {":since_at", selection.since},
+                             {":until_at", selection.until},
+                             {":type", selection.type},
+                             {":aggregate_type", selection.aggregate.type},
+                             {":aggregate_id", selection.aggregate.id},
+                             {":with_archive", flag(selection.with_archive)},
+                             {":with_discarded", flag(selection.with_discarded)},
+                             {":with_empty", flag(selection.with_empty)},
+                             {":skip_failed", flag(request.skip_failed)},
+                             {":rate", request.rate},
+                             {":done_seq", request.progress.done_seq},
+                             {":last_seq", request.last_seq},
+                             {":total", request.total},
+                             {":created_by", request.created_by},
+                             {":reason", request.reason}});
   if (!inserted) return inserted.error();
-  if (auto done = execute(session, "replays_forget", {{":id", id - kept_replays}}); !done)
+  if (auto done = run(session, "replays_forget", {{":id", id - kept_replays}}); !done)
     return done.error();
   const Operator who{request.created_by, request.reason};
   const auto detail = fmt::format("replay {}: {}", id, description);
@@ -210,11 +205,11 @@ Result<std::optional<Replay>> take_lease(SagaStore& database, const Replay& seen
   return in_transaction<Taken>(database, deadline, [&](SqlSession& session) -> Result<Taken> {
     const auto now = maintenance::database_time(session);
     if (!now) return now.error();
-    const auto taken = execute(session, "replays_take_lease",
-                               {{":relay", relay},
-                                {":leased_until", Timestamp(*now + lease_time)},
-                                {":id", seen.id},
-                                {":token", seen.token}});
+    const auto taken = run(session, "replays_take_lease",
+                           {{":relay", relay},
+                            {":leased_until", Timestamp(*now + lease_time)},
+                            {":id", seen.id},
+                            {":token", seen.token}});
     if (!taken) return taken.error();
     if (taken->affected == 0) return Taken();
     const auto row = read_replay(session, seen.id);
@@ -229,14 +224,14 @@ Result<std::optional<Replay>> save_progress(SagaStore& database, const Replay& h
   return in_transaction<Saved>(database, deadline, [&](SqlSession& session) -> Result<Saved> {
     const auto row = read_replay(session, held.id);
     if (!row) return row.error();
-    const auto saved = execute(session, "replays_save_progress",
-                               {{":done_seq", held.progress.done_seq},
-                                {":sent", held.progress.sent},
-                                {":failed", held.progress.failed},
-                                {":detail", held.progress.detail},
-                                {":leased_until", Timestamp(row->now + lease_time)},
-                                {":id", held.id},
-                                {":token", held.token}});
+    const auto saved = run(session, "replays_save_progress",
+                           {{":done_seq", held.progress.done_seq},
+                            {":sent", held.progress.sent},
+                            {":failed", held.progress.failed},
+                            {":detail", held.progress.detail},
+                            {":leased_until", Timestamp(row->now + lease_time)},
+                            {":id", held.id},
+                            {":token", held.token}});
     if (!saved) return saved.error();
     if (saved->affected == 0) return Saved();
     if (held.state != state::running) {

@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 
 #include "features/common/statements.hpp"
-#include "features/common/tables.hpp"
 #include "features/excerpts/excerpts.hpp"
 
 namespace postrider::maintenance {
@@ -71,7 +70,7 @@ Result<void> delete_results(SqlSession& session, const ErasureFilter& filter, Se
   }
   if (!found) return found.error();
   for (const auto& row : found->rows) {
-    const auto done = inspect::execute(session, "erasure_delete_result", {{":id", row[0]}});
+    const auto done = run(session, "erasure_delete_result", {{":id", row[0]}});
     if (!done) return done.error();
   }
   return {};

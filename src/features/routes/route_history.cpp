@@ -45,11 +45,12 @@ std::optional<RecordedRoutes> decode_routes(const std::string& text) {
 }
 
 Result<void> trim_history(SqlSession& session) {
-  const auto expired =
-      execute(session, "history_first_expired", {{":kept", kept_configurations}}, {SqlType::time});
+  const auto expired = maintenance::run(session, "history_first_expired",
+                                        {{":kept", kept_configurations}}, {SqlType::time});
   if (!expired) return expired.error();
-  if (expired->empty()) return {};
-  const auto deleted = execute(session, "history_delete", {{":at", expired->front()[0]}});
+  if (expired->rows.empty()) return {};
+  const auto deleted =
+      maintenance::run(session, "history_delete", {{":at", expired->rows.front()[0]}});
   if (!deleted) return deleted.error();
   return {};
 }
@@ -59,17 +60,17 @@ Result<void> trim_history(SqlSession& session) {
 Result<void> record_routes(SqlSession& session, const RecordedRoutes& routes,
                            const std::string& relay, Timestamp started_at) {
   const auto encoded = encode_routes(routes);
-  const auto latest =
-      execute(session, "history_at", {{":at", end_of_history}}, {SqlType::time, SqlType::text});
+  const auto latest = maintenance::run(session, "history_at", {{":at", end_of_history}},
+                                       {SqlType::time, SqlType::text});
   if (!latest) return latest.error();
-  if (!latest->empty()) {
-    const auto& row = latest->front();
+  if (!latest->rows.empty()) {
+    const auto& row = latest->rows.front();
     const bool superseded = std::get<Timestamp>(row[0]) >= started_at;
     if (superseded || maintenance::text_of(row[1]) == encoded) return {};
   }
   const auto inserted =
-      execute(session, "history_insert",
-              {{":started_at", started_at}, {":relay", relay}, {":routes", encoded}});
+      maintenance::run(session, "history_insert",
+                       {{":started_at", started_at}, {":relay", relay}, {":routes", encoded}});
   if (!inserted) return inserted.error();
   return trim_history(session);
 }

@@ -31,7 +31,7 @@ Timestamp on_database_clock(Timestamp steady_epoch, Instant instant) {
 Result<Timestamp> measure_steady_epoch(SqlSession& session, const Clock& clock) {
   auto best = Timestamp::min();
   for (int measurement = 0; measurement < 3; ++measurement) {
-    const auto now = current_time(session);
+    const auto now = maintenance::database_time(session);
     if (!now) return now.error();
     const auto elapsed = clock.steady().time_since_epoch();
     best = std::max(best, Timestamp(*now - std::chrono::ceil<std::chrono::microseconds>(elapsed)));
@@ -134,15 +134,15 @@ Result<void> RouteRecorder::write(SqlSession& session, const Batch& batch) const
     auto recorded = record_routes(session, options_.routes, options_.relay, started_at);
     if (!recorded) return recorded;
   }
-  const auto rows = execute(session, "health_routes", {}, {SqlType::text});
-  if (!rows) return rows.error();
+  const auto found = maintenance::run(session, "health_routes", {}, {SqlType::text});
+  if (!found) return found.error();
   std::set<std::string> stored;
-  for (const auto& row : *rows)
+  for (const auto& row : found->rows)
     stored.insert(maintenance::text_of(row[0]));
   for (const auto& route : stored) {
     const bool affected = changes.cleanup_at.has_value() || changes.routes.contains(route);
     if (!affected || batch.outages.contains(route)) continue;
-    const auto deleted = execute(session, "health_delete", {{":route", route}});
+    const auto deleted = maintenance::run(session, "health_delete", {{":route", route}});
     if (!deleted) return deleted.error();
   }
   for (const auto& [route, outage] : batch.outages) {
@@ -171,7 +171,7 @@ Result<void> RouteRecorder::write_outage(SqlSession& session, const std::string&
       {":reported_at", on_database_clock(steady_epoch, clock_.steady())}};
   if (!exists) parameters.push_back({":since", on_database_clock(steady_epoch, outage.since)});
   const auto written =
-      execute(session, exists ? "health_update" : "health_insert", std::move(parameters));
+      maintenance::run(session, exists ? "health_update" : "health_insert", std::move(parameters));
   if (!written) return written.error();
   return {};
 }

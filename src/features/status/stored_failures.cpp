@@ -54,7 +54,7 @@ class FailureRecorder final : public service::Service {
  private:
   Result<void> write(const Failures& failures, Instant now) const {
     const auto replace = [&](const SagaTransaction& open) -> Result<void> {
-      const auto time = inspect::current_time(open.session());
+      const auto time = maintenance::database_time(open.session());
       if (!time) return time.error();
       // A replica of the same name may have stored the failures of other services.
       std::set<std::string> services;
@@ -63,7 +63,7 @@ class FailureRecorder final : public service::Service {
           services.insert(failure.service);
       }
       for (const auto& each : services) {
-        const auto deleted = inspect::execute(open.session(), "service_failures_delete",
+        const auto deleted = maintenance::run(open.session(), "service_failures_delete",
                                               {{":service", each},
                                                {":relay", process_},
                                                {":expired", Timestamp(*time - failure_lifetime)}});
@@ -72,7 +72,7 @@ class FailureRecorder final : public service::Service {
       for (const auto& failure : failures) {
         const auto age = std::chrono::floor<milliseconds>(now - failure.since);
         const auto inserted =
-            inspect::execute(open.session(), "service_failures_insert",
+            maintenance::run(open.session(), "service_failures_insert",
                              {{":service", failure.service},
                               {":relay", process_},
                               {":detail", failure.detail},

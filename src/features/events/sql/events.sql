@@ -1,4 +1,4 @@
--- Searching and following events. The placeholders in braces are defined in tables.cpp.
+-- Searching and following events. The words in braces are defined in sql_words.hpp.
 
 -- name: events_bounds
 -- The lowest and the highest seq, or NULL in an empty table. Primary key.

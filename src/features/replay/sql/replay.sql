@@ -1,4 +1,4 @@
--- Replays, and the events that they read. statements.cpp defines the placeholders.
+-- Replays, and the events that they read. sql_words.hpp defines the words in braces.
 
 -- name: replays_installed
 -- 1 if the database has the table. Asking this way leaves no error in the server's log.
@@ -108,9 +108,11 @@ FROM (
 
 -- name: replay_events_measure
 -- The sizes of the selected events, so that a batch is bounded in bytes. Primary key.
-SELECT e.seq, {event_bytes}
+SELECT e.seq, {payload_size} + {headers_size}
 FROM {schema}{prefix}outbox_events AS e
-WHERE {selected}
+WHERE e.seq > :after
+  AND e.seq <= :last
+  AND {event_filter}
 ORDER BY e.seq
 LIMIT :limit;
 
@@ -131,7 +133,9 @@ SELECT
       AND d.status <> 'completed'
       AND (d.route = :route OR d.status = 'held'))
 FROM {schema}{prefix}outbox_events AS e
-WHERE {selected}
+WHERE e.seq > :after
+  AND e.seq <= :last
+  AND {event_filter}
 ORDER BY e.seq;
 
 -- name: replay_events_probe
