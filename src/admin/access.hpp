@@ -1,6 +1,7 @@
 #pragma once
 /// \file
-/// Who may ask what of the admin server. Decisions only; docs/operate/admin.md has the threats.
+/// Who may ask what of the admin server. Decisions only; the threats are in
+/// docs/reference/controls.md.
 
 #include <map>
 #include <optional>

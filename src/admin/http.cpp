@@ -40,16 +40,6 @@ Response problem(unsigned status, std::string_view detail) {
           body.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n"};
 }
 
-std::vector<std::string> split(std::string_view text, char separator) {
-  std::vector<std::string> parts;
-  for (auto end = text.find(separator); end != text.npos; end = text.find(separator)) {
-    parts.emplace_back(text.substr(0, end));
-    text.remove_prefix(end + 1);
-  }
-  parts.emplace_back(text);
-  return parts;
-}
-
 Result<ListenAddress> parse_listen_address(std::string_view text) {
   const auto colon = text.rfind(':');
   auto address = parse_ip(text.substr(0, colon));

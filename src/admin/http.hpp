@@ -39,9 +39,7 @@ struct Response {
 
 using postrider::lower_case;
 using postrider::percent_decoded;
-
-/// Empty parts are kept.
-[[nodiscard]] std::vector<std::string> split(std::string_view text, char separator);
+using postrider::split;
 
 struct ListenAddress {
   std::string ip;

@@ -17,6 +17,7 @@ postrider_library(base
     id_table.hpp
     ids.cpp
     mutex.hpp
+    percent_encoding.hpp
     random.cpp
     result.cpp
     repeated_headers.hpp
@@ -24,6 +25,7 @@ postrider_library(base
     sigpipe_guard.hpp
     text.hpp text.cpp
     timestamp_text.hpp timestamp_text.cpp
+    url.hpp url.cpp
     utf8.hpp utf8.cpp
     uuid_text.hpp
     worker_version.hpp

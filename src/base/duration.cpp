@@ -5,6 +5,8 @@
 #include <charconv>
 #include <cstdint>
 
+#include "base/text.hpp"
+
 namespace postrider {
 namespace {
 
@@ -26,12 +28,6 @@ std::string_view cut_until(std::string_view& text, std::string_view stops) {
   const auto part = text.substr(0, text.find_first_of(stops));
   text.remove_prefix(part.size());
   return part;
-}
-
-std::string_view without_blanks(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n";
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(blanks)));
-  return text.substr(0, text.find_last_not_of(blanks) + 1);
 }
 
 bool has_only_digits(std::string_view text) {
@@ -72,7 +68,7 @@ std::optional<std::int64_t> scaled(std::string_view number, std::int64_t unit_ms
 }  // namespace
 
 std::optional<milliseconds> parse_duration(std::string_view text) {
-  text = without_blanks(text);
+  text = trimmed(text);
   if (text.empty()) return std::nullopt;
   if (has_only_digits(text)) {
     const auto length = scaled(text, second_unit.in_ms);
@@ -83,7 +79,7 @@ std::optional<milliseconds> parse_duration(std::string_view text) {
   while (!text.empty()) {
     const auto number = text.substr(0, text.find_first_not_of("0123456789."));
     text.remove_prefix(number.size());
-    const auto name = without_blanks(cut_until(text, "0123456789"));
+    const auto name = trimmed(cut_until(text, "0123456789"));
     const auto unit = unit_length(name);
     if (!unit || *unit >= previous_unit) return std::nullopt;
     if (name == "M" && previous_unit != hour_unit.in_ms) return std::nullopt;

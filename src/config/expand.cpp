@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/percent_encoding.hpp"
 #include "config/typed_text.hpp"
 
 namespace postrider::config {
@@ -68,18 +69,6 @@ Result<std::string> resolve(const std::string& reference, const Environment& env
   constexpr std::string_view file_mark = "file:";
   if (reference.starts_with(file_mark)) return file_content(reference.substr(file_mark.size()));
   return variable(reference, environment);
-}
-
-std::string percent_encoded(std::string_view value, std::string_view kept = "") {
-  std::string encoded;
-  for (const char c : value) {
-    const bool plain = (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||
-                       std::string_view("-._~").find(c) != std::string_view::npos;
-    encoded += plain || kept.find(c) != std::string_view::npos
-                   ? std::string(1, c)
-                   : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return encoded;
 }
 
 /// A reference with its value, and the literal characters before it.
@@ -155,7 +144,7 @@ void append_to_url(Expansion& url, const Reference& reference, std::string_view 
   if (!kept.empty() && value.starts_with('/')) value.remove_prefix(1);
   const bool verbatim = part == UrlPart::verbatim ||
                         (part == UrlPart::host && !needs_encoding_as_host(url.text, value));
-  url.text += verbatim ? std::string(value) : percent_encoded(value, kept);
+  url.text += verbatim ? std::string(value) : uri_encoded(value, kept);
 }
 
 using Span = std::pair<std::size_t, std::size_t>;  // begin and end

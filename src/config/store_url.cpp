@@ -5,7 +5,9 @@
 
 #include <fmt/format.h>
 
+#include "base/percent_encoding.hpp"
 #include "base/text.hpp"
+#include "base/url.hpp"
 #include "config/generated_ca.hpp"
 #include "config/suggestion.hpp"
 #include "config/typed_text.hpp"
@@ -37,18 +39,8 @@ constexpr std::string_view driver_parameters =
     "autoreconnect stringtype serverversion allowpublickeyretrieval multistatements "
     "uselibpqcompat";
 
-std::vector<std::string> split_at(std::string_view text, char separator) {
-  std::vector<std::string> parts;
-  while (!text.empty()) {
-    const auto part = text.substr(0, text.find(separator));
-    if (!part.empty()) parts.emplace_back(part);
-    text.remove_prefix(std::min(text.size(), part.size() + 1));
-  }
-  return parts;
-}
-
 bool is_one_of(std::string_view word, std::string_view list) {
-  return std::ranges::count(split_at(list, ' '), std::string(word)) > 0;
+  return std::ranges::count(split(list, ' '), std::string(word)) > 0;
 }
 
 /// Makes "sslMode", "ssl-mode" and "ssl_mode" the same.
@@ -56,16 +48,6 @@ std::string folded(std::string_view name) {
   auto word = lower_case(name);
   std::erase_if(word, [](char c) { return c == '_' || c == '-'; });
   return word;
-}
-
-/// Percent-encodes the given characters of a value that is otherwise encoded already.
-std::string escape_characters(std::string_view value, std::string_view characters) {
-  std::string escaped;
-  for (const char c : value) {
-    const bool plain = characters.find(c) == std::string_view::npos;
-    escaped += plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return escaped;
 }
 
 Error unusable_url(std::string message) {
@@ -96,18 +78,17 @@ class ServerUrl {
   }
 
   Result<StoreUrl> translate() {
-    const auto parameters = split_at(query_, '&');
+    const auto parameters = query_parameters(query_);
     for (auto at = parameters.begin(); at != parameters.end(); ++at) {
-      const auto equals = at->find('=');
-      if (equals == std::string::npos) return unknown_parameter("");
-      const auto name = at->substr(0, equals);
-      const auto value = at->substr(equals + 1);
+      if (!at->value) return unknown_parameter("");
+      const std::string name(at->name);
+      const std::string value(*at->value);
       if (read_for_aws(name, value)) continue;
       if (postgres_ ? read_for_postgres(name, value) : read_for_mariadb(name, value)) continue;
       if (!is_one_of(folded(name), driver_parameters)) {
         // Before an @, this may be a piece of a password that was not encoded.
-        const bool before_at = std::any_of(at, parameters.end(), [](const std::string& later) {
-          return later.find('@') != std::string::npos;
+        const bool before_at = std::any_of(at, parameters.end(), [](const QueryParameter& later) {
+          return later.text.find('@') != std::string::npos;
         });
         return unknown_parameter(before_at ? std::string() : name);
       }
@@ -138,7 +119,7 @@ class ServerUrl {
   bool read_for_postgres(const std::string& name, std::string value) {
     if (jdbc_) {  // Its driver decodes '+' as a space, and allows '=' in a value.
       std::ranges::replace(value, '+', ' ');
-      value = escape_characters(value, " =");
+      value = with_encoded(value, " =");
     }
     const auto word = folded(name);
     if (word == "ssl") return read_ssl_switch(value);
@@ -178,10 +159,8 @@ class ServerUrl {
   /// Returns the value of the last parameter that has one of these folded names.
   [[nodiscard]] std::string value_of(std::string_view names) const {
     std::string value;
-    for (const auto& parameter : split_at(query_, '&')) {
-      const auto equals = parameter.find('=');
-      if (equals != std::string::npos && is_one_of(folded(parameter.substr(0, equals)), names))
-        value = parameter.substr(equals + 1);
+    for (const auto& parameter : query_parameters(query_)) {
+      if (parameter.value && is_one_of(folded(parameter.name), names)) value = *parameter.value;
     }
     return value;
   }
@@ -198,7 +177,7 @@ class ServerUrl {
     const auto word = folded(name);
     const auto on = parse_boolean(value);
     if (word == "user" || word == "password") {
-      (word == "user" ? user_ : password_) = escape_characters(value, "@:/?");
+      (word == "user" ? user_ : password_) = with_encoded(value, "@:/?");
     } else if (is_one_of(word, "socket unixsocket socketpath localsocket")) {
       keep("socket", value);
     } else if (is_one_of(word, mariadb_ca_parameters)) {
@@ -237,8 +216,7 @@ class ServerUrl {
           "the URL has a parameter that Postrider cannot use. Check the names after the question "
           "mark, and write ?, & and @ in a password as %3F, %26 and %40.");
     }
-    const auto near =
-        nearest(name, split_at(postgres_ ? libpq_parameters : "socket tls tls_ca", ' '));
+    const auto near = nearest(name, split(postgres_ ? libpq_parameters : "socket tls tls_ca", ' '));
     const std::string advice = postgres_
                                    ? "Remove it, or use one of libpq's, such as sslmode."
                                    : "Remove it, or use socket, tls_ca, tls=verify or tls=off.";
@@ -259,8 +237,8 @@ class ServerUrl {
 StoreUrl sqlite_url_of_application(std::string_view path, bool slashes_are_absolute) {
   StoreUrl result;
   if (const auto question = path.find('?'); question != std::string_view::npos) {
-    for (const auto& parameter : split_at(path.substr(question + 1), '&'))
-      result.ignored.push_back(parameter.substr(0, parameter.find('=')));
+    for (const auto& parameter : query_parameters(path.substr(question + 1)))
+      result.ignored.emplace_back(parameter.name);
     path = path.substr(0, question);
   }
   if (!slashes_are_absolute && path.starts_with("///")) path.remove_prefix(3);

@@ -4,13 +4,6 @@
 
 namespace postrider::config {
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n";
-  const auto first = text.find_first_not_of(blanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(blanks) - first + 1);
-}
-
 std::string_view without_final_line_breaks(std::string_view text) {
   return text.substr(0, text.find_last_not_of("\r\n") + 1);
 }

@@ -13,13 +13,11 @@ namespace postrider::config {
 
 inline constexpr std::string_view utf8_byte_order_mark = "\xEF\xBB\xBF";
 
-/// Returns `text` without spaces, tabs and line breaks at either end.
-[[nodiscard]] std::string_view trimmed(std::string_view text);
-
 /// Returns `text` without the line breaks at its end, which editors and `echo` add to a value.
 [[nodiscard]] std::string_view without_final_line_breaks(std::string_view text);
 
 using postrider::lower_case;
+using postrider::trimmed;
 
 /// Whether `text` consists of one or more decimal digits.
 [[nodiscard]] bool is_digits(std::string_view text);

@@ -3,6 +3,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/text.hpp"
 #include "base/timestamp_text.hpp"
 #include "observe/log.hpp"
 
@@ -47,13 +48,6 @@ std::string text_value(const FieldValue& value) {
   return needs_no_quotes(text) ? text : json_text(Json(text));
 }
 
-std::string upper(std::string_view word) {
-  std::string text(word);
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-  return text;
-}
-
 std::string json_line(Timestamp time, Severity severity, std::string_view kind,
                       const Fields& fields) {
   Json line;
@@ -69,7 +63,7 @@ std::string json_line(Timestamp time, Severity severity, std::string_view kind,
 std::string text_line(Timestamp time, Severity severity, std::string_view kind,
                       const Fields& fields) {
   auto line = timestamp_text(time);
-  line.append(1, ' ').append(upper(to_string(severity))).append(1, ' ').append(kind);
+  line.append(1, ' ').append(upper_case(to_string(severity))).append(1, ' ').append(kind);
   for (const auto& [name, value] : fields) {
     line.append(1, ' ').append(name).append(1, '=').append(text_value(value));
   }

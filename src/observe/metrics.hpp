@@ -1,6 +1,6 @@
 #pragma once
 /// \file
-/// A set of Prometheus series. docs/operate/monitoring.md lists them all; a test compares it with
+/// A set of Prometheus series. docs/reference/metrics.md lists them all; a test compares it with
 /// real output. Label values are names and fixed words, never ids.
 ///
 /// Thread safety: any thread. A returned series lives as long as its `Metrics`.

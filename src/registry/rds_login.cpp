@@ -10,7 +10,9 @@
 #include <string_view>
 #include <utility>
 
+#include "base/percent_encoding.hpp"
 #include "base/text.hpp"
+#include "base/url.hpp"
 #include "registry/declaration.hpp"
 
 #if POSTRIDER_BUILT_AWS
@@ -39,15 +41,11 @@ AwsUrl without_aws_parameters(const std::string& url) {
   if (!is_server || question == std::string::npos) return {url, {}};
   AwsUrl split{url.substr(0, question), {}};
   char separator = '?';
-  for (auto query = std::string_view(url).substr(question + 1); !query.empty();) {
-    const auto parameter = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(query.size(), parameter.size() + 1));
-    const auto equals = parameter.find('=');
-    if (parameter.starts_with("aws_") && equals != std::string_view::npos) {
-      split.aws[std::string(parameter.substr(0, equals))] =
-          percent_decoded(parameter.substr(equals + 1)).value_or("");
+  for (const auto& parameter : query_parameters(std::string_view(url).substr(question + 1))) {
+    if (parameter.name.starts_with("aws_") && parameter.value) {
+      split.aws[std::string(parameter.name)] = percent_decoded(*parameter.value).value_or("");
     } else {
-      split.url.append(1, std::exchange(separator, '&')).append(parameter);
+      split.url.append(1, std::exchange(separator, '&')).append(parameter.text);
     }
   }
   return split.aws.empty() ? AwsUrl{url, {}} : split;
@@ -64,15 +62,6 @@ std::string region_in_host(std::string_view host) {
   if (end == std::string_view::npos) return {};
   host = host.substr(0, end);
   return std::string(host.substr(host.rfind('.') + 1));
-}
-
-std::string encoded_as_password(std::string_view token) {
-  std::string encoded;
-  for (const char c : token) {
-    const bool plain = std::string_view("%&/:=?@+").find(c) == std::string_view::npos;
-    encoded += plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return encoded;
 }
 
 Result<std::string> region_of_database(const AwsUrl& given, std::string_view host) {
@@ -142,7 +131,8 @@ class RdsTokens {
     const auto query =
         aws::presigned_query(request_, credentials_.current(), system_clock().wall());
     return fmt::format("{}:{}{}", std::string_view(url_).substr(0, user_end_),
-                       encoded_as_password(request_.host + "/?" + query), url_.substr(user_end_));
+                       with_encoded(request_.host + "/?" + query, "%&/:=?@+"),
+                       url_.substr(user_end_));
   }
 
  private:

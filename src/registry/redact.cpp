@@ -2,6 +2,8 @@
 #include <array>
 #include <cctype>
 
+#include "base/text.hpp"
+#include "base/url.hpp"
 #include "registry/registry.hpp"
 
 namespace postrider::registry {
@@ -9,15 +11,8 @@ namespace {
 
 constexpr std::string_view mask = "***";
 
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  std::transform(lower.begin(), lower.end(), lower.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return lower;
-}
-
 bool speaks_of_secret(std::string_view name) {
-  const auto lower = in_lower_case(name);
+  const auto lower = lower_case(name);
   constexpr std::array<std::string_view, 5> words{"pass", "secret", "token", "key", "credential"};
   return std::any_of(words.begin(), words.end(),
                      [&](auto word) { return lower.find(word) != std::string::npos; });
@@ -36,14 +31,10 @@ std::string without_password(std::string_view text) {
 
 std::string without_secret_parameters(std::string_view query) {
   std::string shown;
-  while (!query.empty()) {
-    const auto parameter = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(query.size(), parameter.size() + 1));
-    const auto equals = parameter.find('=');
-    const bool secret =
-        equals != std::string_view::npos && speaks_of_secret(parameter.substr(0, equals));
+  for (const auto& parameter : query_parameters(query)) {
+    const bool secret = parameter.value && speaks_of_secret(parameter.name);
     if (!shown.empty()) shown += '&';
-    shown += secret ? std::string(parameter.substr(0, equals + 1)).append(mask) : parameter;
+    shown += secret ? std::string(parameter.name).append("=").append(mask) : parameter.text;
   }
   return shown;
 }
@@ -77,7 +68,7 @@ std::string redacted(std::string_view url) {
   if (url.size() > 1 && url.starts_with('"') && url.ends_with('"')) {  // as a setting is shown
     return std::string(1, '"').append(redacted(url.substr(1, url.size() - 2))).append(1, '"');
   }
-  if (constexpr std::string_view bot = "telegram:"; in_lower_case(url).starts_with(bot)) {
+  if (constexpr std::string_view bot = "telegram:"; lower_case(url).starts_with(bot)) {
     return std::string(bot).append(without_bot_secret(url.substr(bot.size())));
   }
   const auto scheme_end = url.find("://");
@@ -99,7 +90,7 @@ std::string redacted(std::string_view url) {
 std::string displayed(std::string_view url) {
   auto shown = redacted(url);
   const auto scheme_end = shown.find("://");
-  const auto scheme = in_lower_case(shown.substr(0, scheme_end));
+  const auto scheme = lower_case(shown.substr(0, scheme_end));
   if (scheme_end == std::string::npos || !(scheme.ends_with("http") || scheme.ends_with("https"))) {
     return shown;
   }

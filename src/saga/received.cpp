@@ -2,6 +2,7 @@
 
 #include <cctype>
 
+#include "base/text.hpp"
 #include "core/saga_decisions.hpp"
 
 namespace postrider {
@@ -22,12 +23,8 @@ Event saga_message(const ReceivedEvent& received) {
 Result<Event> saga_webhook(const WebhookKeys& keys, const Headers& headers, std::string_view body,
                            const Clock& clock) {
   ReceivedEvent received;
-  for (const auto& [name, value] : headers) {
-    auto lower = name;
-    for (char& c : lower)
-      c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    received.headers[lower] = value;
-  }
+  for (const auto& [name, value] : headers)
+    received.headers[lower_case(name)] = value;
   const auto header = [&](std::string_view name) { return saga_header_of(received.headers, name); };
   received.id = header("webhook-id");
   const auto verified = keys.verify(

@@ -11,6 +11,7 @@
 #include <postrider/ids.hpp>
 
 #include "base/base64.hpp"
+#include "base/percent_encoding.hpp"
 #include "base/timestamp_text.hpp"
 #include "base/utf8.hpp"
 #include "broker/common/server_url.hpp"
@@ -18,7 +19,6 @@
 #include "core/backoff.hpp"
 #include "core/route_queue.hpp"
 #include "core/verdict.hpp"
-#include "publisher/common/percent_encoding.hpp"
 #include "servers/mariadb_server.hpp"
 #include "store/common/headers_codec.hpp"
 #include "store/mariadb/mariadb_query.hpp"
@@ -66,7 +66,7 @@ RC_GTEST_PROP(Quoting, base64_and_percent_encoding_return_every_byte, ()) {
   const auto is_letter = [](char c, std::size_t) { return c >= 'a' && c <= 'z'; };
   RC_ASSERT(decode_base64(encode_base64(bytes)).value() == bytes);
   std::erase(bytes, '\0');  // No URL may hold one.
-  RC_ASSERT(broker::percent_decoded(publisher::percent_encoded(bytes, is_letter)).value() == bytes);
+  RC_ASSERT(broker::percent_decoded(percent_encoded(bytes, is_letter)).value() == bytes);
 }
 
 RC_GTEST_PROP(Quoting, headers_come_back_from_their_column_or_are_refused, ()) {

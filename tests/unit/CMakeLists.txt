@@ -69,9 +69,9 @@ if(TARGET postrider_values)
     LABEL unit
     SOURCES
       event_template_test.cpp id_table_test.cpp ids_test.cpp pass_report_test.cpp
-      relay_options_test.cpp route_test.cpp stderr_observer_test.cpp values_test.cpp
-      webhook_test.cpp
-    DEPENDS values)
+      relay_options_test.cpp route_test.cpp stderr_observer_test.cpp url_test.cpp
+      values_test.cpp webhook_test.cpp
+    DEPENDS base values)
 
   postrider_test(jobs_unit_test
     LABEL unit

@@ -8,6 +8,7 @@
 
 #include "base/http_fields.hpp"
 #include "base/http_url.hpp"
+#include "base/text.hpp"
 #include "broker/aws/aws_partition.hpp"
 #include "broker/aws/aws_profile.hpp"
 #include "broker/common/option_checks.hpp"
@@ -20,18 +21,6 @@ constexpr std::size_t account_digits = 12;
 constexpr std::size_t max_region_bytes = 32;
 constexpr std::size_t max_queue_name_bytes = 80;
 constexpr std::size_t max_topic_name_bytes = 256;
-
-std::vector<std::string> split(std::string_view text, char separator) {
-  std::vector<std::string> parts(1);
-  for (const char c : text) {
-    if (c == separator) {
-      parts.emplace_back();
-    } else {
-      parts.back() += c;
-    }
-  }
-  return parts;
-}
 
 /// Whether `text` consists of letters, digits and the characters of `others`.
 bool is_word(std::string_view text, std::string_view others) {
@@ -59,13 +48,6 @@ std::vector<std::string> arn_fields(std::string_view url) {
   fields.insert(fields.begin(), {"arn", std::string(partition_of(fields.front())),
                                  std::string(url.substr(0, scheme_end))});
   return fields;
-}
-
-std::string upper_case(std::string_view text) {
-  std::string upper(text);
-  for (auto& c : upper)
-    c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return upper;
 }
 
 }  // namespace

@@ -10,8 +10,8 @@
 
 #include "base/base64.hpp"
 #include "base/digest.hpp"
+#include "base/percent_encoding.hpp"
 #include "base/timestamp_text.hpp"
-#include "publisher/common/percent_encoding.hpp"
 
 namespace postrider::aws {
 namespace {
@@ -49,7 +49,7 @@ std::string presigned_query(const PresignedRequest& request, const Credentials& 
   }
   std::string query;
   for (const auto& [name, value] : parameters)
-    query += fmt::format("{}{}={}", query.empty() ? "" : "&", name, publisher::uri_encoded(value));
+    query += fmt::format("{}{}={}", query.empty() ? "" : "&", name, uri_encoded(value));
 
   const auto canonical =
       fmt::format("GET\n/\n{}\nhost:{}\n\nhost\n{}", query, request.host, digest_hex(sha256({""})));

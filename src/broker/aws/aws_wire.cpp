@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "base/percent_encoding.hpp"
 #include "base/utf8.hpp"
-#include "publisher/common/percent_encoding.hpp"
 
 namespace postrider::aws {
 
@@ -15,7 +15,7 @@ void append_form_field(std::string& form, std::string_view name, std::string_vie
   if (!form.empty()) form += '&';
   form += name;
   form += '=';
-  form += publisher::percent_encoded(value, [](char c, std::size_t /*position*/) {
+  form += percent_encoded(value, [](char c, std::size_t /*position*/) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '.';
   });
 }

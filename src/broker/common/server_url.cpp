@@ -1,30 +1,15 @@
 #include "broker/common/server_url.hpp"
 
-#include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
+#include "base/url.hpp"
 #include "base/utf8.hpp"
 
 namespace postrider::broker {
 namespace {
 
 constexpr auto npos = std::string_view::npos;
-
-/// Removes and returns what precedes the first `separator`, or everything when there is none.
-std::string_view take_until(std::string_view& text, std::string_view separator) {
-  const auto head = text.substr(0, text.find(separator));
-  text.remove_prefix(std::min(text.size(), head.size() + separator.size()));
-  return head;
-}
-
-/// Zero when `text` is not a number.
-std::uint16_t number_of(std::string_view text, int base) {
-  std::uint16_t number = 0;
-  const auto* const end = text.data() + text.size();
-  return std::from_chars(text.data(), end, number, base).ptr == end ? number : std::uint16_t{0};
-}
 
 Result<void> read_credentials(std::string_view text, ServerUrl& url) {
   // Logs show the user, so a secret must never be accepted in that place.
@@ -41,15 +26,12 @@ Result<void> read_credentials(std::string_view text, ServerUrl& url) {
 }
 
 std::optional<ServerAddress> parse_address(std::string_view text, std::uint16_t port) {
-  if (const auto colon = text.rfind(':'); colon != npos && !text.ends_with(']')) {
-    port = number_of(text.substr(colon + 1), 10);
-    text = text.substr(0, colon);
-  }
-  const bool bracketed = text.starts_with('[') && text.ends_with(']');
-  if (bracketed) text = text.substr(1, text.size() - 2);
-  const bool malformed = text.find_first_of(bracketed ? "[] ?#" : "[] ?#:") != npos;
-  if (text.empty() || port == 0 || malformed || first_control(text)) return std::nullopt;
-  return ServerAddress{std::string(text), port};
+  const auto parts = split_host_and_port(text);
+  if (!parts) return std::nullopt;
+  const auto host = parts->host;
+  if (host.empty() || host.find_first_of("[] ?#") != npos || first_control(host))
+    return std::nullopt;
+  return ServerAddress{std::string(host), parts->port.value_or(port)};
 }
 
 }  // namespace

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdint>
 #include <optional>
 
 #include <fmt/format.h>
 
+#include "base/url.hpp"
 #include "broker/kafka/kafka_errors.hpp"
 #include "broker/kafka/kafka_token.hpp"
 #include "values/range_check.hpp"
@@ -35,19 +35,9 @@ bool is_word(std::string_view text, std::string_view marks) {
   });
 }
 
-bool is_port(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto* const end = text.data() + text.size();
-  return std::from_chars(text.data(), end, port).ptr == end && port != 0;
-}
-
 bool is_server(std::string_view text) {
-  if (const auto colon = text.rfind(':'); colon != std::string_view::npos && !text.ends_with(']')) {
-    if (!is_port(text.substr(colon + 1))) return false;
-    text = text.substr(0, colon);
-  }
-  const bool ipv6 = text.starts_with('[') && text.ends_with(']');
-  return ipv6 ? is_word(text.substr(1, text.size() - 2), ":.") : is_word(text, "._-");
+  const auto parts = split_host_and_port(text);
+  return parts && is_word(parts->host, parts->bracketed ? ":." : "._-");
 }
 
 /// Empty when the scheme is not ours.

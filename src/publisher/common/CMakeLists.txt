@@ -5,7 +5,6 @@ postrider_library(publisher_common
     cloudevents.hpp cloudevents.cpp
     envelope.hpp envelope.cpp
     message_limits.hpp message_limits.cpp
-    percent_encoding.hpp
     pipeline.hpp pipeline.cpp
     run_tally.hpp run_tally.cpp
     transport_headers.hpp

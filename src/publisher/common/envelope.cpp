@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "base/percent_encoding.hpp"
 #include "base/uuid_text.hpp"
 #include "publisher/common/cloudevents.hpp"
-#include "publisher/common/percent_encoding.hpp"
 #include "publisher/common/transport_headers.hpp"
 
 namespace postrider::publisher {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/http_fields.hpp"
+#include "base/text.hpp"
 
 namespace postrider::http {
 namespace {
@@ -10,13 +11,6 @@ namespace {
 constexpr int service_unavailable = 503;
 /// Of an endpoint that says "too many requests" and not for how long.
 constexpr milliseconds usual_pause{5'000};
-
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blank = " \t\r\n";
-  const auto first = text.find_first_not_of(blank);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(blank) - first + 1);
-}
 
 bool is_redirect(int status) {
   return status >= 300 && status < 400;

@@ -6,14 +6,12 @@
 #include <fmt/format.h>
 
 #include "base/http_fields.hpp"
+#include "base/percent_encoding.hpp"
 #include "publisher/common/message_limits.hpp"
-#include "publisher/common/percent_encoding.hpp"
 #include "publisher/common/transport_headers.hpp"
 
 namespace postrider::http {
 namespace {
-
-using publisher::percent_encoded;
 
 constexpr std::string_view type_header = "postrider-type";
 constexpr std::string_view reserved_prefix = "postrider-header-";

@@ -12,7 +12,7 @@
 
 #include "base/base64.hpp"
 #include "base/http_url.hpp"
-#include "publisher/common/percent_encoding.hpp"
+#include "base/percent_encoding.hpp"
 #include "publisher/http/http_client.hpp"
 #include "publisher/http/http_options.hpp"
 
@@ -63,7 +63,7 @@ Request token_post(const TokenRequest& request) {
   std::string form =
       request.refresh_token.empty() ? "grant_type=client_credentials" : "grant_type=refresh_token";
   const auto add = [&](std::string_view name, const std::string& value) {
-    if (!value.empty()) form += fmt::format("&{}={}", name, publisher::uri_encoded(value));
+    if (!value.empty()) form += fmt::format("&{}={}", name, uri_encoded(value));
   };
   add("scope", request.scope);
   add("refresh_token", request.refresh_token);

@@ -14,8 +14,8 @@
 #include "base/base64.hpp"
 #include "base/digest.hpp"
 #include "base/http_fields.hpp"
+#include "base/percent_encoding.hpp"
 #include "base/utf8.hpp"
-#include "publisher/common/percent_encoding.hpp"
 
 namespace postrider::mail {
 namespace {
@@ -186,7 +186,7 @@ std::string text_part(std::string_view subtype, std::string_view text) {
 std::string filename_parameter(std::string_view filename) {
   const auto name = one_line(filename);
   if (can_be_quoted(name)) return fmt::format("filename=\"{}\"", name);
-  return "filename*=UTF-8''" + publisher::percent_encoded(name, [](char c, std::size_t) {
+  return "filename*=UTF-8''" + percent_encoded(name, [](char c, std::size_t) {
            return is_http_token({&c, 1}) && c != '*' && c != '\'' && c != '%';
          });
 }

@@ -11,9 +11,9 @@
 
 #include "base/http_fields.hpp"
 #include "base/http_url.hpp"
+#include "base/percent_encoding.hpp"
 #include "broker/common/option_checks.hpp"
 #include "broker/common/server_url.hpp"
-#include "publisher/common/percent_encoding.hpp"
 #include "values/range_check.hpp"
 
 namespace postrider {
@@ -174,7 +174,7 @@ Result<SmtpSettings> settings_of(const MailOptions& options) {
   const auto name = options.ehlo_name.empty() ? default_ehlo_name(from) : options.ehlo_name;
   const auto oauth_user = options.oauth_user.empty() ? from.address : options.oauth_user;
   return SmtpSettings{authority,
-                      url.scheme + "://" + authority + "/" + publisher::uri_encoded(name),
+                      url.scheme + "://" + authority + "/" + uri_encoded(name),
                       options.oauth_token_url.empty() ? url.user : oauth_user,
                       url.password,
                       url.scheme == "smtps" || !(options.plain_text || local),

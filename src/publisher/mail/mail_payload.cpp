@@ -12,9 +12,9 @@
 
 #include "base/base64.hpp"
 #include "base/http_fields.hpp"
+#include "base/percent_encoding.hpp"
 #include "base/utf8.hpp"
 #include "publisher/common/message_limits.hpp"
-#include "publisher/common/percent_encoding.hpp"
 
 namespace postrider::mail {
 namespace {
@@ -64,7 +64,7 @@ bool is_header_value(std::string_view text) {
 std::string with_ascii_urls(std::string_view name, const std::string& value) {
   const auto lower = lower_case(name);
   if (!lower.starts_with("list-") || lower == "list-id") return value;
-  return publisher::percent_encoded(value, [](char c, std::size_t) { return is_ascii({&c, 1}); });
+  return percent_encoded(value, [](char c, std::size_t) { return is_ascii({&c, 1}); });
 }
 
 bool is_listed(const std::vector<std::string>& list, std::string_view entry) {

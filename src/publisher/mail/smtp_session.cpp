@@ -15,7 +15,7 @@
 
 #include "base/assert.hpp"
 #include "base/mutex.hpp"
-#include "publisher/common/percent_encoding.hpp"
+#include "base/percent_encoding.hpp"
 
 namespace postrider::mail {
 namespace {
@@ -239,8 +239,7 @@ Ending SmtpSession::Impl::perform(const Letter& letter, Deadline deadline) {
 
 Ending SmtpSession::Impl::say(const std::string& command, Deadline deadline) {
   // libcurl decodes %XX in a custom command.
-  const auto encoded =
-      publisher::percent_encoded(command, [](char c, std::size_t) { return c != '%'; });
+  const auto encoded = percent_encoded(command, [](char c, std::size_t) { return c != '%'; });
   if (!handle_) make_handle();
   set(CURLOPT_UPLOAD, 0L);
   set(CURLOPT_NOBODY, 1L);

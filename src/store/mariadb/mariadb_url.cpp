@@ -1,11 +1,11 @@
 #include "store/mariadb/mariadb_url.hpp"
 
-#include <charconv>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "base/text.hpp"
+#include "base/url.hpp"
 
 namespace postrider::store::mariadb {
 namespace {
@@ -16,14 +16,6 @@ Error unusable(const std::string& what) {
               ". Write mariadb://USER[:PASSWORD]@HOST[:PORT]/DATABASE and percent-encode special "
               "characters as %XX.",
           "mariadb", ""};
-}
-
-/// Cuts what stands before `separator` off `rest`; all of it when there is none.
-std::string_view cut(std::string_view& rest, char separator) {
-  const auto at = rest.find(separator);
-  const auto part = rest.substr(0, at);
-  rest = at == std::string_view::npos ? std::string_view() : rest.substr(at + 1);
-  return part;
 }
 
 bool is_this_machine(std::string_view host) {
@@ -44,17 +36,16 @@ class Parser {
       if (url.starts_with(scheme)) rest_ = url.substr(scheme.size());
     }
     if (rest_.empty()) return unusable("has no server");
-    auto before_query = cut(rest_, '?');
-    const auto authority = cut(before_query, '/');
+    auto before_query = take_until(rest_, "?");
+    const auto authority = take_until(before_query, "/");
     if (auto done = take_login(authority); !done) return done.error();
     if (!decode(before_query, address_.database))
       return unusable("has invalid percent-encoding in its database");
     if (address_.database.empty()) return unusable("names no database");
     address_.tls = !is_this_machine(address_.host);
-    while (!rest_.empty()) {
-      auto option = cut(rest_, '&');
-      const auto name = cut(option, '=');
-      if (auto done = take_option(name, option); !done) return done.error();
+    for (const auto& option : query_parameters(rest_)) {
+      if (auto done = take_option(option.name, option.value.value_or("")); !done)
+        return done.error();
     }
     if (address_.host.empty() && address_.socket.empty()) return unusable("has no host");
     // Anybody can get a certificate from one of the system's authorities, for another name.
@@ -75,7 +66,7 @@ class Parser {
     const auto at = authority.rfind('@');
     if (at == std::string_view::npos || at == 0) return unusable("names no user");
     auto login = authority.substr(0, at);
-    const auto user = cut(login, ':');
+    const auto user = take_until(login, ":");
     if (!decode(user, address_.user) || !decode(login, address_.password)) {
       return unusable("has invalid percent-encoding in its user or password");
     }
@@ -83,25 +74,14 @@ class Parser {
   }
 
   Result<void> take_host(std::string_view host) {
-    auto port = std::string_view();
-    if (host.starts_with('[')) {
-      const auto end = host.find(']');
-      if (end == std::string_view::npos) return unusable("has a [ without a ]");
-      port = host.substr(end + 1);
-      host = host.substr(1, end - 1);
-    } else if (const auto colon = host.find(':'); colon != std::string_view::npos) {
-      port = host.substr(colon);
-      host = host.substr(0, colon);
-    }
-    if (!decode(host, address_.host)) return unusable("has invalid percent-encoding in its host");
-    if (port.empty()) return {};
-    address_.port_given = true;
-    const auto digits = port.substr(1);
-    const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), address_.port);
-    const bool whole = read.ec == std::errc() && read.ptr == digits.data() + digits.size();
-    if (port.front() != ':' || !whole || address_.port < 1 || address_.port > 65'535) {
-      return unusable("has a port that is not 1 to 65535");
-    }
+    if (host.starts_with('[') && host.find(']') == std::string_view::npos)
+      return unusable("has a [ without a ]");
+    const auto parts = split_host_and_port(host);
+    if (!parts) return unusable("has a port that is not 1 to 65535");
+    if (!decode(parts->host, address_.host))
+      return unusable("has invalid percent-encoding in its host");
+    address_.port_given = parts->port.has_value();
+    if (parts->port) address_.port = *parts->port;
     return {};
   }
 

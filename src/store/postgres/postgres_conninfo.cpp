@@ -9,6 +9,8 @@
 #include <sstream>
 #include <string_view>
 
+#include "base/text.hpp"
+
 namespace postrider::store::postgres {
 namespace {
 
@@ -36,11 +38,7 @@ bool is_this_machine(std::string_view host) {
 
 /// An empty string is an empty list.
 std::vector<std::string> split_at_commas(const std::string& text) {
-  std::vector<std::string> entries;
-  std::istringstream stream(text.empty() ? text : text + ',');
-  for (std::string entry; std::getline(stream, entry, ',');)
-    entries.push_back(entry);
-  return entries;
+  return text.empty() ? std::vector<std::string>() : split(text, ',');
 }
 
 }  // namespace

@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/text.hpp"
+
 namespace postrider::store {
 namespace {
 
@@ -17,10 +19,8 @@ constexpr std::string_view name_characters = "abcdefghijklmnopqrstuvwxyz01234567
 
 std::vector<std::string_view> lines_in(std::string_view text) {
   std::vector<std::string_view> lines;
-  while (!text.empty()) {
-    lines.push_back(text.substr(0, text.find('\n')));
-    text.remove_prefix(std::min(text.size(), lines.back().size() + 1));
-  }
+  while (!text.empty())
+    lines.push_back(take_until(text, "\n"));
   return lines;
 }
 
