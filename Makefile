@@ -38,7 +38,7 @@ build_targets := cmake --build --preset $(PRESET) --target
 
 .DEFAULT_GOAL := build
 .PHONY: build demo dist dist-native deb reference docs check test test-full soak bench
-.PHONY: test-deps bench-peers analyze lint format asan tsan clean help
+.PHONY: test-deps test-current-servers bench-peers analyze lint format asan tsan clean help
 
 build: ## Build the program: build/release/bin/postrider (the default)
 	$(configure)
@@ -99,9 +99,10 @@ test: test-deps ## Install what is needed, build, and run the tests; T=unit,cli 
 
 test-full: ## All tests with the wide matrices, then again on PostgreSQL 18, MySQL 9, RabbitMQ 4, Kafka 4, Valkey
 	scripts/install-deps recipes images
-	$(MAKE) dist ARCH=arm64
-	$(MAKE) test FULL=ON
-	$(MAKE) analyze
+	scripts/run-steps '$(MAKE) dist ARCH=arm64' '$(MAKE) test FULL=ON' '$(MAKE) analyze' \
+	  '$(MAKE) test-current-servers'
+
+test-current-servers:
 	scripts/fetch-current-servers
 	scripts/fetch-mysql 9
 	PATH="$(CURDIR)/build/servers/bin:$$PATH" POSTRIDER_TEST_KAFKA_MAJOR=4 \
