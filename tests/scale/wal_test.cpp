@@ -152,11 +152,17 @@ TEST(WalMode, Table_and_stream_take_turns_without_a_repeat) {
 TEST(WalMode, Streamed_events_whose_settle_failed_for_good_are_read_again) {
   POSTRIDER_NEEDS_POSTGRES();
   WalDeployment wal;
-  wal.sql("ALTER TABLE outbox_events ADD CONSTRAINT planted CHECK (routed_at IS NULL)");
+  // The error blames no row. After a violated constraint, the relay would make a dead letter of the
+  // first event that is refused alone.
+  wal.sql(
+      "CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql "
+      "AS 'BEGIN RAISE insufficient_privilege; END'; "
+      "CREATE TRIGGER planted BEFORE UPDATE ON outbox_events "
+      "FOR EACH ROW EXECUTE FUNCTION refuse()");
   const auto relay = wal.start_streaming();
   wal.write(10);
   ASSERT_TRUE(relay->says("store_failed"));
-  wal.sql("ALTER TABLE outbox_events DROP CONSTRAINT planted");
+  wal.sql("DROP TRIGGER planted ON outbox_events");
   EXPECT_TRUE(wal.slot_catches_up());
   wal.expect_delivered(100);
 }
