@@ -6,6 +6,7 @@ import shutil
 import subprocess
 import tempfile
 import unittest
+from unittest import mock
 
 import contract_test
 from contract_test import DIALECT, HERE, PATIENCE, PREFIX, SCHEMA, SOURCE, WORK, keep_log
@@ -66,6 +67,7 @@ class Orms(NodeTest):
         folder = self.scratch()
         installed = subprocess.check_output([SOURCE / "scripts/fetch-orms"], text=True).strip()
         (folder / "node_modules").symlink_to(f"{installed}/node_modules")
+        self.enterContext(mock.patch.dict(os.environ, PATH=f"{installed}/node/bin:{os.environ['PATH']}"))
         own = HERE / "typescript"
         for source in (own / "orms/orms_test.mts", own / "adapter_suite.mts", own / "database.mts"):
             shutil.copy(source, folder)
