@@ -37,6 +37,9 @@ class KilledRelays:
     def events(self):
         return self.sql("SELECT count(*) FROM outbox_events")[0][0]
 
+    def arrived(self):
+        return len(set(self.delivered("payload")))
+
     def test_every_row_is_delivered_and_marked(self):
         self.create_outbox(", aggregate_id varchar(9)")
         self.cli("migrate", "--adopt", "app_outbox")
@@ -59,7 +62,11 @@ class KilledRelays:
         committed = [writer.result() for writer in writers]
         total = sum(map(len, committed))
 
-        eventually(lambda: len(set(self.delivered("payload"))) >= total, interval=0.2)
+        # After so many crashes a relay sends the first few thousand events one at a time. That may take
+        # minutes on a busy machine, so only a standstill fails the test.
+        while (before := self.arrived()) < total:
+            eventually(lambda before=before: self.arrived() > before, interval=0.2)
+            time.sleep(0.2)
 
         self.assertEqual(self.sql("SELECT count(*), count(published_at) FROM app_outbox"), [(total, total)])
         self.assertEqual(self.events(), total)
