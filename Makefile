@@ -144,7 +144,7 @@ bench-peers: ## Measure beside Debezium, River, graphile-worker and a poller; B=
 	$(build_targets) postrider
 	POSTRIDER=build/$(PRESET)/bin/postrider bench/peers/run $(B)
 
-analyze: ## Sanitizers and clang-tidy on core and engine
+analyze: ## Sanitizers on core, engine, services, runners and stores, and clang-tidy on core and engine
 	scripts/install-deps run build test lint
 	scripts/analyze
 

@@ -21,6 +21,15 @@ if(TARGET postrider_runner_exec)
     PRIVATE "POSTRIDER_EXEC_WORKER=\"$<TARGET_FILE:exec-worker>\"")
 endif()
 
+if(TARGET postrider_runner_stdio)
+  postrider_test(stdio_runner_test
+    LABEL jobs
+    SOURCES stdio_runner_test.cpp
+    DEPENDS runner_stdio test_servers)
+  target_compile_definitions(stdio_runner_test PRIVATE
+    "POSTRIDER_REFERENCE_HANDLER=\"${PROJECT_SOURCE_DIR}/tests/protocol/reference_handler.py\"")
+endif()
+
 if(TARGET postrider_runner_http)
   postrider_test(http_runner_test
     LABEL jobs
