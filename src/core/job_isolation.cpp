@@ -13,17 +13,17 @@ constexpr std::size_t uuid_version_byte = 6;
 
 }  // namespace
 
-Suspicion suspicion_of(const Job& job) {
+JobSuspicion suspicion_of(const Job& job) {
   const auto& code = job.last_code;
-  if (code == job_code::crash_suspect) return Suspicion::once;
+  if (code == job_code::crash_suspect) return JobSuspicion::once;
   const bool strong = code == job_code::crash_suspect_again || code == job_code::worker_died ||
                       code == job_code::out_of_memory || code == job_code::exited_without_result;
-  return strong ? Suspicion::strong : Suspicion::none;
+  return strong ? JobSuspicion::strong : JobSuspicion::none;
 }
 
-std::string_view code_of(Suspicion suspicion) {
-  POSTRIDER_ASSERT(suspicion != Suspicion::none);
-  return suspicion == Suspicion::once ? job_code::crash_suspect : job_code::crash_suspect_again;
+std::string_view code_of(JobSuspicion suspicion) {
+  POSTRIDER_ASSERT(suspicion != JobSuspicion::none);
+  return suspicion == JobSuspicion::once ? job_code::crash_suspect : job_code::crash_suspect_again;
 }
 
 WorkerId as_shared_process(const WorkerId& id) {
@@ -33,7 +33,7 @@ WorkerId as_shared_process(const WorkerId& id) {
 }
 
 bool JobIsolation::turns_away(const Job& job) const {
-  return waiting_ && suspicion_of(job) != Suspicion::none;
+  return waiting_ && suspicion_of(job) != JobSuspicion::none;
 }
 
 void JobIsolation::admit(Task task, Instant fetched_at) {
@@ -56,7 +56,7 @@ Task JobIsolation::start(Instant now) {
   auto task = std::exchange(waiting_, std::nullopt).value();
   task.until_timeout = std::min(task.until_timeout, left);
   running_ = task.dispatch_id;
-  alone_until_ = suspicion_of(task.job) == Suspicion::once ? now + probation : Instant::max();
+  alone_until_ = suspicion_of(task.job) == JobSuspicion::once ? now + probation : Instant::max();
   one_by_one_ = true;
   return task;
 }

@@ -23,11 +23,11 @@
 
 namespace postrider::core {
 
-enum class Suspicion : std::uint8_t { none, once, strong };
+enum class JobSuspicion : std::uint8_t { none, once, strong };
 
-[[nodiscard]] Suspicion suspicion_of(const Job& job);
+[[nodiscard]] JobSuspicion suspicion_of(const Job& job);
 /// The reason code that keeps a suspicion. Requires: it is not `none`.
-[[nodiscard]] std::string_view code_of(Suspicion suspicion);
+[[nodiscard]] std::string_view code_of(JobSuspicion suspicion);
 
 /// A worker whose jobs share a process has a UUID of version 8 as its id. Whoever finds the jobs of
 /// a dead worker needs to know this, and learns nothing of that worker but its id.

@@ -93,7 +93,7 @@ class Judgement {
     update_.result = job_code::interrupted;
     if (job_->cancel_requested) return cancel();
     ++update_.interruptions;
-    if (const auto suspicion = suspicion_of(*job_); suspicion != Suspicion::none)
+    if (const auto suspicion = suspicion_of(*job_); suspicion != JobSuspicion::none)
       return wait(milliseconds::zero(), {code_of(suspicion), std::string(suspect_detail)});
     wait(milliseconds::zero(),
          {job_code::interrupted, "interrupted and returned to the queue by its worker"});
@@ -192,7 +192,7 @@ JobUpdate judge_suspect(const Job& job, const DispatchId& dispatch, const Attemp
     return judge_job(job, dispatch, end, worker);
   auto suspect = job;
   suspect.last_code =
-      code_of(suspicion_of(job) == Suspicion::none ? Suspicion::once : Suspicion::strong);
+      code_of(suspicion_of(job) == JobSuspicion::none ? JobSuspicion::once : JobSuspicion::strong);
   return judge_job(suspect, dispatch, Interrupted{}, worker);
 }
 

@@ -35,7 +35,7 @@ void WorkerCore::take_up(Task task, Instant asked_at, bool start) {
   attempt.deadline = deadline;
   attempt.bytes = task_bytes(task);
   running_bytes_ += attempt.bytes;
-  const bool waits = shares_process_ && suspicion_of(task.job) != Suspicion::none;
+  const bool waits = shares_process_ && suspicion_of(task.job) != JobSuspicion::none;
   plan_hold(attempt);
   if (waits) {
     attempt.hold_at = now_ + std::min(options_.heartbeat, task.until_timeout / 2);
@@ -128,7 +128,7 @@ void WorkerCore::give_back_for_handler(const Attempt& attempt, const AttemptEnd&
   decide(attempt.job, attempt.about, Interrupted{});
   if (auto& update = ends_.back().update; update.status == DeliveryStatus::pending) {
     update.available_in = delay;
-    if (!shares_process_ || suspicion_of(attempt.job) == Suspicion::none)
+    if (!shares_process_ || suspicion_of(attempt.job) == JobSuspicion::none)
       update.failure_code = failure.failure_code;
     update.failure_detail = failure.failure_detail;
   }

@@ -134,7 +134,7 @@ std::optional<Instant> WorkerCore::suspect_start_at() const {
   auto at = now_;
   for (const auto& [dispatch, other] : attempts_) {
     if (other.stuck || dispatch == suspect.dispatch_id) continue;
-    if (suspicion_of(suspect.job) == Suspicion::strong) return std::nullopt;
+    if (suspicion_of(suspect.job) == JobSuspicion::strong) return std::nullopt;
     at = std::max<Instant>(at, other.started_at + JobIsolation::probation);
   }
   return at;

@@ -133,7 +133,7 @@ void WorkerWorld::start_attempt(WorkerProcess& worker, Task task) {
         history_.reach(Situation::attempts_overlap);
     }
   }
-  if (abilities_.shares_process && core::suspicion_of(task.job) == core::Suspicion::strong &&
+  if (abilities_.shares_process && core::suspicion_of(task.job) == core::JobSuspicion::strong &&
       !std::ranges::all_of(worker.attempts, &Attempt::stop_asked)) {
     history_.violate("G14", "job {} is a suspect, and does not run alone",
                      task.job.event_seq.value());
