@@ -38,6 +38,11 @@ class KilledRelays:
         return self.sql("SELECT count(*) FROM outbox_events")[0][0]
 
     def arrived(self):
+        """Relays that die in a row may blame an event (G10), which is retried. No other dead letter may appear."""
+        for delivery, code in self.sql("SELECT id, failure_code FROM outbox_deliveries AS d "
+                                       "WHERE d.current AND status = 'failed'"):
+            self.assertEqual(code, "relay_crashed")
+            self.cli("dead", "retry", str(delivery), "--yes", "--reason", "killed by the test")
         return len(set(self.delivered("payload")))
 
     def test_every_row_is_delivered_and_marked(self):

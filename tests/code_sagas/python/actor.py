@@ -42,7 +42,8 @@ def connector():
         from django.conf import settings
         pymysql.install_as_MySQLdb()
         engine = {"postgres": "postgresql", "mysql": "mysql", "sqlite": "sqlite3"}[DIALECT]
-        database = {"NAME": URL.path, "OPTIONS": {"timeout": 60}} if DIALECT == "sqlite" else {
+        options = {"timeout": 60, "transaction_mode": "IMMEDIATE"}  # As docs/how-to/django.md asks.
+        database = {"NAME": URL.path, "OPTIONS": options} if DIALECT == "sqlite" else {
             "NAME": URL.path[1:], "HOST": URL.hostname, "PORT": URL.port, "USER": URL.username}
         settings.configure(DATABASES={"default": database | {"ENGINE": f"django.db.backends.{engine}"}})
         django.setup()
