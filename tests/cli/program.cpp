@@ -128,6 +128,9 @@ Workshop::Workshop() {
   const char* search_path = std::getenv("PATH");
   variables["PATH"] = search_path == nullptr ? "/usr/bin:/bin" : search_path;
   variables["USER"] = "tester";
+  // `make test-full` chooses a newer librdkafka with this.
+  const char* libraries = std::getenv("LD_LIBRARY_PATH");
+  if (libraries != nullptr) variables["LD_LIBRARY_PATH"] = libraries;
   variables.merge(marks_of_run());
 }
 
