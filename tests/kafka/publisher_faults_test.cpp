@@ -143,6 +143,18 @@ TEST_F(KafkaMockFaults, The_loss_of_one_broker_is_no_outage) {
   EXPECT_EQ(told(send(event_)), "confirmed");
 }
 
+TEST_F(KafkaMockFaults, The_first_broker_of_the_URL_may_be_down_at_the_start) {
+  rd_kafka_mock_broker_set_down(mock_.native(), 1);
+
+  // The client's first connection races with its reading of the URL, so one attempt proves little.
+  for (int attempt = 0; attempt < 50; ++attempt) {
+    open();
+    const auto checked = publisher_->check_destination(nullptr, Deadline::after(patience));
+    ASSERT_FALSE(checked);
+    ASSERT_EQ(checked.error().code, ErrorCode::not_found) << checked.error().message;
+  }
+}
+
 TEST_F(KafkaMockFaults, F86_Leader_changes_and_missing_replicas_are_waited_out) {
   warm_up();
   mock_.fail_produce({RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION,

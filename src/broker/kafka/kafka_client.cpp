@@ -15,8 +15,9 @@ namespace {
 
 /// Metadata and errors cannot be awaited together, so connecting looks at both in turn.
 constexpr int connect_turn_ms = 2;
-/// A broker counts as down when one of its addresses has failed, and `localhost` has two. This is
-/// the time that the others get.
+/// librdkafka can report that all brokers are down before it has tried every address. It counts a
+/// broker as down when one of its addresses has failed, and `localhost` has two. It may also try
+/// the first server of the URL before it knows of the others. This is the time that the others get.
 constexpr milliseconds other_addresses_time{3000};
 
 rd_kafka_queue_t* event_queue(rd_kafka_t* handle) {
@@ -88,7 +89,7 @@ Result<Client> Client::connect(rd_kafka_type_t type, const KafkaCluster& cluster
 
   Client client(std::move(handle), wakeup, cluster.sasl_mechanism);
   const auto patience = std::min(deadline.remaining(), cluster.connect_timeout);
-  const auto insistence = has_host_names(cluster) ? other_addresses_time : milliseconds(0);
+  const auto insistence = has_one_address(cluster) ? milliseconds(0) : other_addresses_time;
   auto up = client.await_metadata(wakeup, Deadline::after(insistence), Deadline::after(patience));
   if (!up) return std::move(up).error();
   return client;
@@ -106,7 +107,9 @@ Result<void> Client::await_metadata(const Wakeup& wakeup, Deadline insistence, D
     const Owned<rd_kafka_event_t> event(rd_kafka_queue_poll(queue(), connect_turn_ms));
     note_error(event.get());
     if (auto no_token = token_failure(handle())) return *no_token;
-    const bool hopeless = failure_ && (cause_ || insistence.passed());
+    // An unknown name is the fault of one server, but all of them would refuse a login.
+    const bool refused = cause_ && *cause_ != RD_KAFKA_RESP_ERR__RESOLVE;
+    const bool hopeless = failure_ && (refused || insistence.passed());
     if (!hopeless && !deadline.passed() && !wakeup.cancelled()) continue;
     return cause_ ? explain(*cause_) : failure_.value_or(error_of(RD_KAFKA_RESP_ERR__TIMED_OUT));
   }

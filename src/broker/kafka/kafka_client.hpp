@@ -68,7 +68,7 @@ class Client {
  private:
   Client(Owned<rd_kafka_t> handle, Wakeup& wakeup, std::string sasl_mechanism);
 
-  /// Until `insistence`, refused connections are no reason to give up.
+  /// Until `insistence`, refused connections and unknown names are no reason to give up.
   Result<void> await_metadata(const Wakeup& wakeup, Deadline insistence, Deadline deadline);
   void note_error(rd_kafka_event_t* event);
   [[nodiscard]] Error explain(rd_kafka_resp_err_t native) const;

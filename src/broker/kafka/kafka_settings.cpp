@@ -187,8 +187,8 @@ std::optional<std::string> property_of(const KafkaCluster& cluster, std::string_
   return value;
 }
 
-bool has_host_names(const KafkaCluster& cluster) noexcept {
-  return servers_of(cluster.url).find_first_not_of("0123456789.:,") != std::string_view::npos;
+bool has_one_address(const KafkaCluster& cluster) noexcept {
+  return servers_of(cluster.url).find_first_not_of("0123456789.:") == std::string_view::npos;
 }
 
 bool is_topic_name(std::string_view name) noexcept {

@@ -32,8 +32,8 @@ using Properties = std::vector<std::pair<std::string, std::string>>;
 [[nodiscard]] std::optional<std::string> property_of(const KafkaCluster& cluster,
                                                      std::string_view name);
 
-/// False when every bootstrap server is given by its IPv4 address.
-[[nodiscard]] bool has_host_names(const KafkaCluster& cluster) noexcept;
+/// True when the URL names a single server, by its IPv4 address.
+[[nodiscard]] bool has_one_address(const KafkaCluster& cluster) noexcept;
 
 [[nodiscard]] bool is_topic_name(std::string_view name) noexcept;
 
