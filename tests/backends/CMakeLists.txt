@@ -180,6 +180,7 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
   postrider_test(mariadb_process_test
     LABEL process
     SOURCES
+      mariadb_due_test.cpp
       mariadb_faults_test.cpp
       mariadb_marking_test.cpp
       mariadb_reading_test.cpp
@@ -198,7 +199,7 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
   postrider_test_on_mysql(mariadb_store_test conformance "*/prefixed")
   # Each of these tests migrates a database, which is slow on MySQL.
   set(on_mysql "MariadbReading.*:*.F54_*:*.Relays_count*:*.The_migrations_make*:*killed_midway*")
-  string(APPEND on_mysql ":MariadbMarking.*")
+  string(APPEND on_mysql ":MariadbMarking.*:MariadbDue.*")
   if(POSTRIDER_FULL_TESTS)
     set(on_mysql "-MariadbTriggers.*")
   endif()

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
+#include <string>
 #include <utility>
 
 #include "store/mariadb/mariadb_claim.hpp"
@@ -16,6 +18,7 @@ namespace statements = sql::store_mariadb;
 
 constexpr int due_length_column = delivery_columns;
 constexpr int due_slot_column = delivery_columns + 1;
+constexpr int due_waits_column = delivery_columns + 2;
 /// No caller asks for more; a bound for the statement.
 constexpr std::size_t most_due = 1'000'000;
 
@@ -52,13 +55,17 @@ class DueReader {
     rows.bind(":limit", static_cast<std::int64_t>(limit_) + 1);
     rows.bind_list(":skipped_keys", request_.skipped_keys);
     std::size_t bytes = 0;
-    while (!batch_.more && rows.next()) {
-      bytes += static_cast<std::size_t>(rows.integer(due_length_column));
-      const bool full = batch_.deliveries.size() == limit_ ||
-                        (!batch_.deliveries.empty() && bytes > request_.bytes);
-      batch_.more = full;
-      if (full) break;
+    std::set<std::pair<std::string, std::optional<std::string>>> ended_runs;
+    for (std::size_t seen = 0; rows.next(); ++seen) {
+      batch_.more = seen == limit_;
+      if (batch_.more) break;
       auto read = read_delivery_columns(rows);
+      const std::pair run(read.delivery.route, read.delivery.ordering_key);
+      if (rows.integer(due_waits_column) != 0) ended_runs.insert(run);
+      if (read.delivery.status == DeliveryStatus::pending && ended_runs.contains(run)) continue;
+      bytes += static_cast<std::size_t>(rows.integer(due_length_column));
+      batch_.more = !batch_.deliveries.empty() && bytes > request_.bytes;
+      if (batch_.more) break;
       DueDelivery due;
       due.overdue = read.delivery.status == DeliveryStatus::dispatched;
       due.delivery = std::move(read.delivery);
@@ -95,6 +102,7 @@ class DueReader {
   }
 
   Result<void> find_next() {
+    if (batch_.more) return {};
     auto row = query(statements::deliveries_next_due);
     if (row.next()) {
       if (const auto at = row.time(0)) batch_.next_in = until(*at, now_);

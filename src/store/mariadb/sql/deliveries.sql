@@ -76,10 +76,12 @@ WHERE id = :id
 
 -- name: deliveries_due
 -- What may be attempted now, in the order of events, and what is overdue; no payload, only its
--- length. A pending row is due when its time has come and nothing before it in its key holds it
--- back: an earlier one that is dispatched, dead, not due yet, or of a partition that is not asked
--- for. Of a key so an unbroken run comes.
--- Index: outbox_deliveries_status_idx; for what stands before, outbox_deliveries_heads_idx.
+-- length. A key's pending rows come if the first of them is due, up to a row that is dispatched or
+-- dead. `waits` marks those that are not due, or of a partition that is not asked for, and the reader
+-- ends the key's run there. No index has such rows alone, so a search for them here would read all
+-- earlier rows of the key once for every row.
+-- Index: outbox_deliveries_status_idx; for what stands before, outbox_deliveries_heads_idx. Each
+-- subquery names one status, because the server would otherwise read the key's completed rows too.
 -- Only here: works on sets; SQLite goes row by row.
 SELECT
   d.id, d.event_seq, d.event_id, d.route, d.ordering_key, d.status, d.attempts,
@@ -88,33 +90,39 @@ SELECT
   d.generation,
   coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)
     + coalesce(octet_length(e.headers), 0) AS length,
-  d.slot
+  d.slot,
+  (d.status = 'pending'
+    AND (d.available_at > :now OR d.slot MOD :partition_count NOT IN :partitions)) AS waits
 FROM {prefix}outbox_deliveries AS d
   LEFT JOIN {prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id
 WHERE d.current = 1
   AND d.kind = 'publish'
   AND d.route IN :routes
-  AND d.slot MOD :partition_count IN :partitions
+  AND (d.slot MOD :partition_count IN :partitions OR (d.status = 'pending' AND d.ordering_key = '*'))
   AND (d.ordering_key IN :skipped_keys) IS NOT TRUE
   AND (
     (d.status = 'dispatched' AND d.delivery_timeout_at <= :now)
-    OR (d.status = 'pending'
-      AND d.available_at <= :now
+    OR (d.status = 'pending' AND d.ordering_key IS NULL AND d.available_at <= :now)
+    OR (d.status = 'pending' AND d.ordering_key IS NOT NULL
       AND (
-    d.ordering_key IS NULL
-    OR NOT EXISTS (
-      SELECT 1
-      FROM {prefix}outbox_deliveries AS b
-      WHERE b.ordering_key = d.ordering_key
-        AND b.route = d.route
-        AND b.event_seq < d.event_seq
-        AND b.current = 1
-        AND b.kind = 'publish'
-        AND (
-          b.status = 'dispatched'
-          OR (b.status = 'failed' AND b.on_failed = 'halt')
-          OR (b.status = 'pending'
-            AND (b.available_at > :now OR b.slot MOD :partition_count NOT IN :partitions)))))))
+        SELECT b.available_at <= :now AND b.slot MOD :partition_count IN :partitions
+        FROM {prefix}outbox_deliveries AS b FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
+        WHERE b.ordering_key = d.ordering_key AND b.status = 'pending'
+          AND b.route = d.route AND b.current = 1 AND b.kind = 'publish'
+        ORDER BY b.ordering_key, b.status, b.event_seq
+        LIMIT 1)
+      AND NOT EXISTS (
+        SELECT 1
+        FROM {prefix}outbox_deliveries AS b FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
+        WHERE b.ordering_key = d.ordering_key AND b.status = 'dispatched'
+          AND b.route = d.route AND b.current = 1 AND b.kind = 'publish'
+          AND b.event_seq < d.event_seq)
+      AND NOT EXISTS (
+        SELECT 1
+        FROM {prefix}outbox_deliveries AS b FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
+        WHERE b.ordering_key = d.ordering_key AND b.status = 'failed'
+          AND b.route = d.route AND b.current = 1 AND b.kind = 'publish'
+          AND b.event_seq < d.event_seq AND b.on_failed = 'halt')))
 ORDER BY d.event_seq, d.route
 LIMIT :limit;
 
@@ -133,20 +141,26 @@ WHERE d.current = 1
     OR (d.status = 'pending'
       AND d.available_at > :now
       AND (
-    d.ordering_key IS NULL
-    OR NOT EXISTS (
-      SELECT 1
-      FROM {prefix}outbox_deliveries AS b
-      WHERE b.ordering_key = d.ordering_key
-        AND b.route = d.route
-        AND b.event_seq < d.event_seq
-        AND b.current = 1
-        AND b.kind = 'publish'
-        AND (
-          b.status = 'dispatched'
-          OR (b.status = 'failed' AND b.on_failed = 'halt')
-          OR (b.status = 'pending'
-            AND (b.available_at > :now OR b.slot MOD :partition_count NOT IN :partitions)))))));
+        d.ordering_key IS NULL
+        OR NOT EXISTS (
+          SELECT 1
+          FROM {prefix}outbox_deliveries AS b FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
+          WHERE b.ordering_key = d.ordering_key AND b.status = 'dispatched'
+            AND b.route = d.route AND b.current = 1 AND b.kind = 'publish'
+            AND b.event_seq < d.event_seq)
+        AND NOT EXISTS (
+          SELECT 1
+          FROM {prefix}outbox_deliveries AS b FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
+          WHERE b.ordering_key = d.ordering_key AND b.status = 'failed'
+            AND b.route = d.route AND b.current = 1 AND b.kind = 'publish'
+            AND b.event_seq < d.event_seq AND b.on_failed = 'halt')
+        AND NOT EXISTS (
+          SELECT 1
+          FROM {prefix}outbox_deliveries AS b FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
+          WHERE b.ordering_key = d.ordering_key AND b.status = 'pending'
+            AND b.route = d.route AND b.current = 1 AND b.kind = 'publish'
+            AND b.event_seq < d.event_seq
+            AND (b.available_at > :now OR b.slot MOD :partition_count NOT IN :partitions)))));
 
 -- name: deliveries_delete_mariadb
 -- As events_delete_mariadb. Unique index on (event_seq, route, generation).
