@@ -218,21 +218,6 @@ TEST_P(StoreConformance, Of_a_key_an_unbroken_run_is_returned_from_the_head_on) 
   EXPECT_THAT(ids_of(relay.due()), ElementsAre(first.id, second.id));
 }
 
-TEST_P(StoreConformance, A_run_of_the_global_key_ends_at_a_partition_that_is_not_asked_for) {
-  const auto partitions = store_->traits().partitions;
-  if (partitions < 2) GTEST_SKIP() << "this store has one partition";
-  const auto orders = one_order_per_partition(partitions, 2);
-  Claimant relay(*store_, clock_);
-  relay.lease();
-  const auto head = store_delivery(*store_, relay, order_event(orders[0]), ordered_globally());
-  store_delivery(*store_, relay, order_event(orders[1]), ordered_globally());
-  store_delivery(*store_, relay, order_event(orders[0]), ordered_globally());
-  auto narrow = relay.due_request();
-  narrow.partitions = {Partition(0)};
-
-  EXPECT_THAT(ids_of(relay.due(narrow)), ElementsAre(head.id));
-}
-
 TEST_P(StoreConformance, Other_keys_do_not_wait) {
   Claimant relay(*store_, clock_);
   relay.lease();
@@ -321,6 +306,10 @@ TEST_P(StoreConformance, The_head_of_the_global_key_counts_in_whatever_partition
 
   EXPECT_THAT(relay.due(narrow).deliveries, IsEmpty());
   EXPECT_THAT(ids_of(relay.due()), ElementsAre(head.id, next.id));
+
+  store_delivery(*store_, relay, order_event(orders[0]), ordered_globally());
+  narrow.partitions = {Partition(0)};
+  EXPECT_THAT(ids_of(relay.due(narrow)), ElementsAre(head.id));
 }
 
 TEST_P(StoreConformance, The_number_of_deliveries_is_limited_from_the_front) {
