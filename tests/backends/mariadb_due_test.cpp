@@ -22,11 +22,15 @@ class MariadbDue : public ::testing::Test {
     database_ = std::make_unique<MariadbDatabase>();
     session_ = database_->open_session();
     add(*database_->open_store(), order_events("1", events));
+    add_backlog("orders");
+    change_first(completed, "status = 'completed', finished_at = available_at");
+  }
+
+  void add_backlog(const std::string& route) {
     session_->run(
         "INSERT INTO outbox_deliveries (id, event_seq, event_id, route, slot, ordering_key, status,"
-        " retry_delays, timeout_ms, available_at, failure_detail) SELECT id, seq, id, 'orders',"
-        " slot, 'order/1', 'pending', '[]', 1000, '2020-01-01', '' FROM outbox_events");
-    change_first(completed, "status = 'completed', finished_at = available_at");
+        " retry_delays, timeout_ms, available_at, failure_detail) SELECT uuid(), seq, id, '" +
+        route + "', slot, 'order/1', 'pending', '[]', 1000, '2020-01-01', '' FROM outbox_events");
   }
 
   void change_first(std::int64_t count, const std::string& assignments) {
@@ -85,6 +89,31 @@ TEST_F(MariadbDue, A_backlog_behind_a_dead_letter_takes_a_few_reads_per_row) {
 
   EXPECT_THAT(batch.deliveries, SizeIs(0));
   EXPECT_FALSE(batch.more);
+}
+
+TEST_F(MariadbDue, A_backlog_behind_skipped_dead_letters_takes_a_few_reads_per_row) {
+  change_first(1000,
+               "status = 'failed', on_failed = 'skip', finished_at = available_at,"
+               " failure_code = 'rejected'");
+
+  EXPECT_THAT(read_cheaply().deliveries, SizeIs(1000));
+}
+
+TEST_F(MariadbDue, A_backlog_beside_a_longer_one_of_another_route_takes_a_few_reads_per_row) {
+  add_backlog("audit");
+
+  EXPECT_THAT(read_cheaply().deliveries, SizeIs(1000));
+}
+
+TEST_F(MariadbDue, A_backlog_before_scheduled_deliveries_takes_a_few_reads_per_row) {
+  change_first(events, "available_at = '2999-01-01'");
+  change_first(500, "available_at = '2020-01-01'");
+
+  const auto batch = read_cheaply();
+
+  EXPECT_THAT(batch.deliveries, SizeIs(500));
+  EXPECT_FALSE(batch.more);
+  EXPECT_TRUE(batch.next_in);
 }
 
 }  // namespace

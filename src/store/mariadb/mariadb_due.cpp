@@ -2,9 +2,7 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 #include <set>
-#include <string>
 #include <utility>
 
 #include "store/mariadb/mariadb_claim.hpp"
@@ -18,7 +16,6 @@ namespace statements = sql::store_mariadb;
 
 constexpr int due_length_column = delivery_columns;
 constexpr int due_slot_column = delivery_columns + 1;
-constexpr int due_waits_column = delivery_columns + 2;
 /// No caller asks for more; a bound for the statement.
 constexpr std::size_t most_due = 1'000'000;
 
@@ -53,19 +50,19 @@ class DueReader {
   Result<void> find_due() {
     auto rows = query(statements::deliveries_due);
     rows.bind(":limit", static_cast<std::int64_t>(limit_) + 1);
+    rows.bind(":candidates", static_cast<std::int64_t>(limit_ + 1 + request_.routes.size()));
+    const std::set asked(partitions_.begin(), partitions_.end());
+    const bool all_partitions = std::cmp_equal(asked.size(), connection_.options().partitions);
+    rows.bind(":all_partitions", std::int64_t{all_partitions ? 1 : 0});
     rows.bind_list(":skipped_keys", request_.skipped_keys);
     std::size_t bytes = 0;
-    std::set<std::pair<std::string, std::optional<std::string>>> ended_runs;
-    for (std::size_t seen = 0; rows.next(); ++seen) {
-      batch_.more = seen == limit_;
-      if (batch_.more) break;
-      auto read = read_delivery_columns(rows);
-      const std::pair run(read.delivery.route, read.delivery.ordering_key);
-      if (rows.integer(due_waits_column) != 0) ended_runs.insert(run);
-      if (read.delivery.status == DeliveryStatus::pending && ended_runs.contains(run)) continue;
+    while (!batch_.more && rows.next()) {
       bytes += static_cast<std::size_t>(rows.integer(due_length_column));
-      batch_.more = !batch_.deliveries.empty() && bytes > request_.bytes;
-      if (batch_.more) break;
+      const bool full = batch_.deliveries.size() == limit_ ||
+                        (!batch_.deliveries.empty() && bytes > request_.bytes);
+      batch_.more = full;
+      if (full) break;
+      auto read = read_delivery_columns(rows);
       DueDelivery due;
       due.overdue = read.delivery.status == DeliveryStatus::dispatched;
       due.delivery = std::move(read.delivery);

@@ -76,13 +76,67 @@ WHERE id = :id
 
 -- name: deliveries_due
 -- What may be attempted now, in the order of events, and what is overdue; no payload, only its
--- length. A key's pending rows come if the first of them is due, up to a row that is dispatched or
--- dead. `waits` marks those that are not due, or of a partition that is not asked for, and the reader
--- ends the key's run there. No index has such rows alone, so a search for them here would read all
--- earlier rows of the key once for every row.
--- Index: outbox_deliveries_status_idx; for what stands before, outbox_deliveries_heads_idx. Each
--- subquery names one status, because the server would otherwise read the key's completed rows too.
+-- length. A pending row is due when its time has come and nothing before it in its key holds it
+-- back: an earlier one that is dispatched, dead, not due yet, or of a partition that is not asked
+-- for. Only the global key spans partitions. Of each key, an unbroken run is returned.
+--
+-- No index has only the rows that block, so a search for them per row would take quadratic time.
+-- `stops` finds the first one of each route and key once. The pair is joined by its hash, because it
+-- is too long for the index of a temporary table.
+--
+-- The index gives pending rows by event, but not by route. :candidates is therefore :limit plus the
+-- number of routes, which includes all rows of the last event.
+-- Index: outbox_deliveries_status_idx; for the global key, outbox_deliveries_heads_idx.
 -- Only here: works on sets; SQLite goes row by row.
+WITH blocking AS (
+  SELECT route, ordering_key, event_seq
+  FROM {prefix}outbox_deliveries FORCE INDEX ({prefix}outbox_deliveries_status_idx)
+  WHERE current = 1
+    AND ordering_key IS NOT NULL
+    AND (
+      status = 'dispatched'
+      OR (status = 'failed' AND on_failed = 'halt')
+      OR (status = 'pending' AND available_at > :now))
+  UNION ALL
+  SELECT route, ordering_key, event_seq
+  FROM {prefix}outbox_deliveries FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
+  WHERE NOT :all_partitions
+    AND current = 1
+    AND ordering_key = '*'
+    AND status = 'pending'
+    AND slot MOD :partition_count NOT IN :partitions),
+stops AS (
+  SELECT
+    unhex(sha2(concat(char_length(route), ':', route, ordering_key), 256)) AS run,
+    min(event_seq) AS event_seq
+  FROM blocking
+  GROUP BY run),
+due AS (
+  (
+    SELECT d.id
+    FROM {prefix}outbox_deliveries AS d FORCE INDEX ({prefix}outbox_deliveries_status_idx)
+      LEFT JOIN stops AS s
+        ON s.run = unhex(sha2(concat(char_length(d.route), ':', d.route, d.ordering_key), 256))
+    WHERE d.status = 'pending'
+      AND d.available_at <= :now
+      AND d.current = 1
+      AND d.kind = 'publish'
+      AND d.route IN :routes
+      AND d.slot MOD :partition_count IN :partitions
+      AND (d.ordering_key IN :skipped_keys) IS NOT TRUE
+      AND (s.event_seq < d.event_seq) IS NOT TRUE
+    ORDER BY d.event_seq
+    LIMIT :candidates)
+  UNION ALL
+  SELECT d.id
+  FROM {prefix}outbox_deliveries AS d FORCE INDEX ({prefix}outbox_deliveries_timeout_idx)
+  WHERE d.status = 'dispatched'
+    AND d.delivery_timeout_at <= :now
+    AND d.current = 1
+    AND d.kind = 'publish'
+    AND d.route IN :routes
+    AND d.slot MOD :partition_count IN :partitions
+    AND (d.ordering_key IN :skipped_keys) IS NOT TRUE)
 SELECT
   d.id, d.event_seq, d.event_id, d.route, d.ordering_key, d.status, d.attempts,
   d.retry_delays, d.timeout_ms, d.on_failed, d.dispatch_id, d.available_at, d.dispatched_at,
@@ -90,45 +144,16 @@ SELECT
   d.generation,
   coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)
     + coalesce(octet_length(e.headers), 0) AS length,
-  d.slot,
-  (d.status = 'pending'
-    AND (d.available_at > :now OR d.slot MOD :partition_count NOT IN :partitions)) AS waits
-FROM {prefix}outbox_deliveries AS d
+  d.slot
+FROM due
+  STRAIGHT_JOIN {prefix}outbox_deliveries AS d ON d.id = due.id
   LEFT JOIN {prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id
-WHERE d.current = 1
-  AND d.kind = 'publish'
-  AND d.route IN :routes
-  AND (d.slot MOD :partition_count IN :partitions OR (d.status = 'pending' AND d.ordering_key = '*'))
-  AND (d.ordering_key IN :skipped_keys) IS NOT TRUE
-  AND (
-    (d.status = 'dispatched' AND d.delivery_timeout_at <= :now)
-    OR (d.status = 'pending' AND d.ordering_key IS NULL AND d.available_at <= :now)
-    OR (d.status = 'pending' AND d.ordering_key IS NOT NULL
-      AND (
-        SELECT b.available_at <= :now AND b.slot MOD :partition_count IN :partitions
-        FROM {prefix}outbox_deliveries AS b FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
-        WHERE b.ordering_key = d.ordering_key AND b.status = 'pending'
-          AND b.route = d.route AND b.current = 1 AND b.kind = 'publish'
-        ORDER BY b.ordering_key, b.status, b.event_seq
-        LIMIT 1)
-      AND NOT EXISTS (
-        SELECT 1
-        FROM {prefix}outbox_deliveries AS b FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
-        WHERE b.ordering_key = d.ordering_key AND b.status = 'dispatched'
-          AND b.route = d.route AND b.current = 1 AND b.kind = 'publish'
-          AND b.event_seq < d.event_seq)
-      AND NOT EXISTS (
-        SELECT 1
-        FROM {prefix}outbox_deliveries AS b FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
-        WHERE b.ordering_key = d.ordering_key AND b.status = 'failed'
-          AND b.route = d.route AND b.current = 1 AND b.kind = 'publish'
-          AND b.event_seq < d.event_seq AND b.on_failed = 'halt')))
 ORDER BY d.event_seq, d.route
 LIMIT :limit;
 
 -- name: deliveries_next_due
--- When the next delivery becomes due: pending ones that wait for their time alone, and deadlines of
--- dispatched ones. Indexes as in deliveries_due.
+-- The nearest time of a pending delivery, or deadline of a dispatched one. An earlier row of its key
+-- may still hold that delivery back, which costs one empty read. Index: outbox_deliveries_status_idx.
 -- Only here: works on sets; SQLite goes row by row.
 SELECT min(IF(d.status = 'pending', d.available_at, d.delivery_timeout_at))
 FROM {prefix}outbox_deliveries AS d /*!80400 FORCE INDEX ({prefix}outbox_deliveries_status_idx) */
@@ -138,29 +163,7 @@ WHERE d.current = 1
   AND d.slot MOD :partition_count IN :partitions
   AND (
     (d.status = 'dispatched' AND d.delivery_timeout_at > :now)
-    OR (d.status = 'pending'
-      AND d.available_at > :now
-      AND (
-        d.ordering_key IS NULL
-        OR NOT EXISTS (
-          SELECT 1
-          FROM {prefix}outbox_deliveries AS b FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
-          WHERE b.ordering_key = d.ordering_key AND b.status = 'dispatched'
-            AND b.route = d.route AND b.current = 1 AND b.kind = 'publish'
-            AND b.event_seq < d.event_seq)
-        AND NOT EXISTS (
-          SELECT 1
-          FROM {prefix}outbox_deliveries AS b FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
-          WHERE b.ordering_key = d.ordering_key AND b.status = 'failed'
-            AND b.route = d.route AND b.current = 1 AND b.kind = 'publish'
-            AND b.event_seq < d.event_seq AND b.on_failed = 'halt')
-        AND NOT EXISTS (
-          SELECT 1
-          FROM {prefix}outbox_deliveries AS b FORCE INDEX ({prefix}outbox_deliveries_heads_idx)
-          WHERE b.ordering_key = d.ordering_key AND b.status = 'pending'
-            AND b.route = d.route AND b.current = 1 AND b.kind = 'publish'
-            AND b.event_seq < d.event_seq
-            AND (b.available_at > :now OR b.slot MOD :partition_count NOT IN :partitions)))));
+    OR (d.status = 'pending' AND d.available_at > :now));
 
 -- name: deliveries_delete_mariadb
 -- As events_delete_mariadb. Unique index on (event_seq, route, generation).
