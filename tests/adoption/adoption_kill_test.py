@@ -1,6 +1,7 @@
 """An adopted table under 16 writers that commit late, while its relays are killed at random."""
 
 import concurrent.futures
+import json
 import os
 import random
 import threading
@@ -37,13 +38,24 @@ class KilledRelays:
     def events(self):
         return self.sql("SELECT count(*) FROM outbox_events")[0][0]
 
+    def payloads(self):
+        """The payloads of the whole lines. Each kill may leave one incomplete line, whose event is sent again."""
+        payloads, incomplete = [], []
+        for line in self.lines():
+            try:
+                payloads.append(int(json.loads(line)["payload"]))
+            except json.JSONDecodeError:
+                incomplete.append(line)
+        self.assertLessEqual(len(incomplete), KILLS, incomplete)
+        return payloads
+
     def arrived(self):
         """Relays that die in a row may blame an event (G10), which is retried. No other dead letter may appear."""
         for delivery, code in self.sql("SELECT id, failure_code FROM outbox_deliveries AS d "
                                        "WHERE d.current AND status = 'failed'"):
             self.assertEqual(code, "relay_crashed")
             self.cli("dead", "retry", str(delivery), "--yes", "--reason", "killed by the test")
-        return len(set(self.delivered("payload")))
+        return len(set(self.payloads()))
 
     def test_every_row_is_delivered_and_marked(self):
         self.create_outbox(", aggregate_id varchar(9)")
@@ -75,7 +87,7 @@ class KilledRelays:
 
         self.assertEqual(self.sql("SELECT count(*), count(published_at) FROM app_outbox"), [(total, total)])
         self.assertEqual(self.events(), total)
-        first_arrivals = list(dict.fromkeys(map(int, self.delivered("payload"))))
+        first_arrivals = list(dict.fromkeys(self.payloads()))
         self.assertEqual([[each for each in first_arrivals if each // 1_000_000 == number]
                           for number in range(WRITERS)], committed)
 

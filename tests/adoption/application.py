@@ -29,10 +29,12 @@ class Application:
             to = "file:out.jsonl"
             {more}""")
 
-    def delivered(self, field=None):
+    def lines(self):
         path = self.folder / "out.jsonl"
-        lines = path.read_text().split("\n")[:-1] if path.exists() else []
-        return [json.loads(line)[field] if field else json.loads(line) for line in lines]
+        return path.read_text().split("\n")[:-1] if path.exists() else []
+
+    def delivered(self, field=None):
+        return [json.loads(line)[field] if field else json.loads(line) for line in self.lines()]
 
     def relay(self, field="payload"):
         """Drains the outbox, and returns what that delivered."""
