@@ -18,8 +18,9 @@ REQUIRED_BACKENDS = ("libpq", "libmariadb", "libsqlite3", "librdkafka", "libnats
                      "librabbitmq", "libcurl", "libidn2")
 NOTICES_HEADING = """Third-party software in this distribution of Postrider
 
-The libraries in lib/postrider are unmodified builds of the versions below, and you may replace each
-with a compatible one. `apt-get source NAME=VERSION` on {system} fetches their source
+The libraries in lib/postrider are builds of the versions below, and you may replace each
+with a compatible one. They are unmodified unless their section says otherwise.
+`apt-get source NAME=VERSION` on {system} fetches their source
 code. The texts under /usr/share/common-licenses that the notices refer to are at the end.
 """
 
@@ -91,9 +92,11 @@ class Tree:
         sections = [NOTICES_HEADING.format(system=system)]
         for part in bill["components"]:
             notice = self.target.path(f"/usr/share/doc/{part['name']}/copyright")
+            title = f"{part['name']} {part['version']}"
             if part["name"] == "librdkafka":
+                title += "\n\nPostrider's scripts/fetch-librdkafka adds a fix to the metadata cache."
                 notice = Path(self.own_librdkafka, "LICENSES.txt")
-            sections.append(f"{part['name']} {part['version']}\n\n{notice.read_text('utf-8')}")
+            sections.append(f"{title}\n\n{notice.read_text('utf-8')}")
         # The certificates are this system's, whatever the target is.
         certificates = run("dpkg-query", "--show", "--showformat=${Version}", "ca-certificates")
         notice = Path("/usr/share/doc/ca-certificates/copyright")

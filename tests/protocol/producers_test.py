@@ -464,6 +464,8 @@ class Kafka(ProducerTest):
 
     def check_replaced_topic(self):
         self.produce("for _ in range(3): producer.produce('replaced', b'old')")
+        # Freed memory is overwritten, so that a librdkafka that keeps the old topic's entry always crashes.
+        self.environment["GLIBC_TUNABLES"] = "glibc.malloc.tcache_count=0:glibc.malloc.perturb=165"
         receiver = self.receive("replaced", "--group", "replaced")
         self.events(3)
         # The receiver is frozen, so that it sees neither the missing topic nor the short log.
