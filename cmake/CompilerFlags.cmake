@@ -34,6 +34,13 @@ if(PROJECT_IS_TOP_LEVEL)
   check_linker_flag(CXX -fuse-ld=mold POSTRIDER_HAS_MOLD)
 endif()
 
+# CMake knows one compiler for each build, so a launcher gives the tests to clang. The two compilers'
+# sanitizers do not mix. -DPOSTRIDER_TEST_CLANG=OFF leaves the tests to g++.
+if(POSTRIDER_BUILD_TESTS AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT POSTRIDER_SANITIZE
+   AND NOT CMAKE_CROSSCOMPILING AND NOT DEFINED CACHE{POSTRIDER_TEST_CLANG})
+  find_program(POSTRIDER_TEST_CLANG clang++ NO_CACHE)
+endif()
+
 # Directory-wide and not per target: a program in which only some objects are instrumented reports
 # nonsense.
 if(POSTRIDER_SANITIZE)
