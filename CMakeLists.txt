@@ -45,29 +45,24 @@ set(postrider_folders
     src/store/sqlite
     src/store/postgres
     src/store/mariadb
-    src/broker/common
-    src/publisher/common
-    src/publisher/http
-    src/consumer/common
-    src/consumer/pull
+    src/connectors/common
+    src/connectors/http
     src/runner/common
     src/runner/thread
     src/runner/process
     src/runner/exec
     src/runner/stdio
     src/runner/http)
-# Destinations are found by their folders, and leave themselves out if they lack a library.
-foreach(layer IN ITEMS broker publisher consumer)
-  file(GLOB found RELATIVE "${PROJECT_SOURCE_DIR}" CONFIGURE_DEPENDS "src/${layer}/*/CMakeLists.txt")
-  list(TRANSFORM found REPLACE "/CMakeLists.txt$" "")
-  list(APPEND postrider_folders ${found})
-endforeach()
+# Connectors are found by their folders, and leave themselves out if they lack a library.
+file(GLOB found RELATIVE "${PROJECT_SOURCE_DIR}" CONFIGURE_DEPENDS src/connectors/*/CMakeLists.txt)
+list(TRANSFORM found REPLACE "/CMakeLists.txt$" "")
+list(APPEND postrider_folders ${found})
 list(REMOVE_DUPLICATES postrider_folders)
 if(POSTRIDER_BUILD_PROGRAM)
   list(APPEND postrider_folders
        src/service
-       src/checker
-       src/simulation
+       src/testkit/checker
+       src/testkit/simulation
        src/config/spec
        src/registry
        src/config

@@ -103,7 +103,7 @@ postrider_backend_option(KAFKA rdkafka librdkafka/rdkafka.h "rd_kafka_rebalance_
 postrider_backend_option(NATS libnats nats/nats.h "jsOptions_Init(nullptr)")
 postrider_backend_option(REDIS hiredis hiredis/hiredis.h "redisReaderCreate()")
 # rabbitmq-c moved its headers in 0.12, and this header of ours knows both places.
-postrider_backend_option(RABBITMQ rabbitmq "${PROJECT_SOURCE_DIR}/src/broker/amqp/amqp_client.hpp"
+postrider_backend_option(RABBITMQ rabbitmq "${PROJECT_SOURCE_DIR}/src/connectors/amqp/amqp_client.hpp"
                          "amqp_ssl_socket_get_context(nullptr)")
 postrider_backend_option(HTTP curl curl/curl.h "curl_easy_setopt(nullptr, CURLOPT_QUICK_EXIT, 1L)")
 

@@ -52,9 +52,10 @@ endmacro()
 #                   [PRIVATE_DEPENDS <target>...])
 #
 # The library of one folder below src/: target postrider_<name>, alias postrider::<name>. <name> is
-# the folder with `/` replaced by `_`. DEPENDS are libraries that the folder's own headers include,
-# PRIVATE_DEPENDS those that only its .cpp files include. OPTIMIZE is for code that does not run for
-# each event: see postrider_optimize_less.
+# the folder with `/` replaced by `_`, and without `testkit/`. A connector has up to three libraries:
+# broker_<folder>, publisher_<folder> and consumer_<folder>. DEPENDS are libraries that the folder's
+# own headers include, PRIVATE_DEPENDS those that only its .cpp files include. OPTIMIZE is for code
+# that does not run for each event: see postrider_optimize_less.
 #
 # Includes name the folder ("store/sqlite/sqlite_store.hpp") and compile only when the target
 # depends on that folder: instead of src/, which would open all folders to everybody, each library
@@ -70,7 +71,9 @@ function(postrider_library name)
 
   file(RELATIVE_PATH folder "${PROJECT_SOURCE_DIR}/src" "${CMAKE_CURRENT_SOURCE_DIR}")
   string(REPLACE "/" "_" expected_name "${folder}")
-  if(NOT name STREQUAL expected_name)
+  string(REGEX REPLACE "^testkit_" "" expected_name "${expected_name}")
+  string(REGEX REPLACE "^connectors_" "(broker|publisher|consumer)_" expected_name "${expected_name}")
+  if(NOT name MATCHES "^${expected_name}$" AND NOT folder STREQUAL "connectors/common")
     message(FATAL_ERROR "postrider_library(${name}): the library of the folder src/${folder} "
                         "must be called ${expected_name}")
   endif()

@@ -22,7 +22,7 @@ postrider_component(mariadb
 
 # A destination declares its component in its own folder.
 file(GLOB destination_components CONFIGURE_DEPENDS
-     "${PROJECT_SOURCE_DIR}/src/publisher/*/component.cmake")
+     "${PROJECT_SOURCE_DIR}/src/connectors/*/component.cmake")
 foreach(declaration IN LISTS destination_components)
   include("${declaration}")
 endforeach()

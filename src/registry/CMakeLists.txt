@@ -1,7 +1,7 @@
 # The only place that lists backends: URL scheme to factory.
 
 # Adding a destination's name here is all that the program needs outside of that destination's own
-# folders: see docs/extend/publisher.md. Messages list the schemes in this order.
+# folder: see docs/extend/publisher.md. Messages list the schemes in this order.
 set(destinations file amqp kafka nats redis http telegram mail aws)
 
 set(backends "")
@@ -38,7 +38,7 @@ foreach(name IN LISTS destinations)
   if(TARGET postrider_consumer_${name})
     list(APPEND backends consumer_${name})
   endif()
-  list(APPEND declarations "${PROJECT_SOURCE_DIR}/src/publisher/${name}/${name}_declaration.cpp")
+  list(APPEND declarations "${PROJECT_SOURCE_DIR}/src/connectors/${name}/${name}_declaration.cpp")
   string(APPEND prototypes "Declaration declare_${name}();\n")
   string(APPEND calls "declare_${name}(), ")
 endforeach()

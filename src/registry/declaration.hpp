@@ -3,7 +3,7 @@
 /// What a destination tells the program about itself, and functions that its factories share.
 ///
 /// The destination NAME defines `Declaration declare_NAME()` in
-/// src/publisher/NAME/NAME_declaration.cpp. That file is compiled with the registry in every build,
+/// src/connectors/NAME/NAME_declaration.cpp. It is compiled with the registry in every build,
 /// so that the keys and schemes of a missing destination are still known. Whatever calls into the
 /// destination's library belongs inside `#if POSTRIDER_BUILT_NAME`. See docs/extend/publisher.md.
 

@@ -16,9 +16,9 @@
 #include "registry/declaration.hpp"
 
 #if POSTRIDER_BUILT_AWS
-#include "broker/aws/aws_credential_cache.hpp"
-#include "broker/aws/aws_partition.hpp"
-#include "broker/aws/aws_presign.hpp"
+#include "connectors/aws/aws_credential_cache.hpp"
+#include "connectors/aws/aws_partition.hpp"
+#include "connectors/aws/aws_presign.hpp"
 #endif
 
 namespace postrider::registry {

@@ -9,8 +9,8 @@
 #include "aws/aws_options.hpp"
 #include "base/base64.hpp"
 #include "base/timestamp_text.hpp"
-#include "broker/aws/aws_partition.hpp"
-#include "broker/aws/aws_presign.hpp"
+#include "connectors/aws/aws_partition.hpp"
+#include "connectors/aws/aws_presign.hpp"
 #include "servers/http_endpoint.hpp"
 #include "servers/loopback.hpp"
 

@@ -9,10 +9,10 @@
 #include <postrider/testing/manual_clock.hpp>
 
 #include "aws/aws_options.hpp"
-#include "broker/aws/aws_credential_cache.hpp"
-#include "broker/aws/aws_message.hpp"
-#include "broker/aws/aws_wire.hpp"
 #include "conformance/common_builders.hpp"
+#include "connectors/aws/aws_credential_cache.hpp"
+#include "connectors/aws/aws_message.hpp"
+#include "connectors/aws/aws_wire.hpp"
 #include "servers/http_endpoint.hpp"
 #include "servers/loopback.hpp"
 

@@ -8,8 +8,8 @@
 #include <postrider/webhook.hpp>
 
 #include "backends/http_sender.hpp"
-#include "publisher/http/http_client.hpp"
-#include "publisher/http/http_options.hpp"
+#include "connectors/http/http_client.hpp"
+#include "connectors/http/http_options.hpp"
 #include "servers/chaos_proxy.hpp"
 #include "servers/http_endpoint.hpp"
 

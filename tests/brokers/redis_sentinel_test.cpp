@@ -2,9 +2,9 @@
 #include <array>
 #include <optional>
 
-#include "broker/redis/redis_replication.hpp"
 #include "brokers/broker_faults.hpp"
 #include "brokers/redis_harness.hpp"
+#include "connectors/redis/redis_replication.hpp"
 
 namespace postrider::testing {
 namespace {

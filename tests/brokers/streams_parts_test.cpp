@@ -9,12 +9,12 @@
 #include <postrider/publisher/nats.hpp>
 #include <postrider/publisher/redis.hpp>
 
-#include "broker/common/server_url.hpp"
-#include "broker/nats/jetstream_reply.hpp"
-#include "broker/nats/nats_errors.hpp"
-#include "broker/redis/redis_connection.hpp"
-#include "broker/redis/redis_errors.hpp"
-#include "publisher/common/pipeline.hpp"
+#include "connectors/common/pipeline.hpp"
+#include "connectors/common/server_url.hpp"
+#include "connectors/nats/jetstream_reply.hpp"
+#include "connectors/nats/nats_errors.hpp"
+#include "connectors/redis/redis_connection.hpp"
+#include "connectors/redis/redis_errors.hpp"
 
 namespace postrider {
 namespace {

@@ -33,11 +33,11 @@ endif()
 
 add_executable(fuzzer answers.cpp documents.cpp main.cpp targets.hpp)
 
-# Compiles files of a folder below src/ once more, instrumented. They come first in the link and so
-# replace their plain twins; whatever else they call comes from the folder's library.
-function(postrider_fuzz_sources folder)
-  list(TRANSFORM ARGN REPLACE ".+" "${PROJECT_SOURCE_DIR}/src/${folder}/\\0.cpp" OUTPUT_VARIABLE files)
-  string(REPLACE "/" "_" name ${folder})
+# Compiles files of a library once more, instrumented. They come first in the link and so
+# replace their plain twins; whatever else they call comes from the library.
+function(postrider_fuzz_sources name)
+  get_target_property(folder postrider_${name} SOURCE_DIR)
+  list(TRANSFORM ARGN REPLACE ".+" "${folder}/\\0.cpp" OUTPUT_VARIABLE files)
   target_sources(fuzzer PRIVATE ${files})
   set_source_files_properties(${files} PROPERTIES UNITY_GROUP ${name})
   target_include_directories(fuzzer PRIVATE "$<TARGET_PROPERTY:postrider_${name},INCLUDE_DIRECTORIES>")
@@ -46,23 +46,23 @@ endfunction()
 
 postrider_fuzz_sources(admin token)
 postrider_fuzz_sources(base base64 http_fields http_url ids timestamp_text utf8)
-postrider_fuzz_sources(broker/amqp amqp_url)
-postrider_fuzz_sources(broker/common server_url)
-postrider_fuzz_sources(broker/nats jetstream_reply)
+postrider_fuzz_sources(broker_amqp amqp_url)
+postrider_fuzz_sources(broker_common server_url)
+postrider_fuzz_sources(broker_nats jetstream_reply)
 postrider_fuzz_sources(checker json_lines table_checks trace_checks)
 postrider_fuzz_sources(cli given)
 postrider_fuzz_sources(config declared_sagas document duration expand load settings_check time_text
                        unknown_key)
 postrider_fuzz_sources(features events/event_record)
-postrider_fuzz_sources(consumer/common task_message)
-postrider_fuzz_sources(publisher/http http_addresses http_answer http_statuses)
-postrider_fuzz_sources(publisher/telegram telegram_answer)
-postrider_fuzz_sources(runner/exec result_line)
-postrider_fuzz_sources(runner/process frames)
+postrider_fuzz_sources(consumer_common task_message)
+postrider_fuzz_sources(publisher_http http_addresses http_answer http_statuses)
+postrider_fuzz_sources(publisher_telegram telegram_answer)
+postrider_fuzz_sources(runner_exec result_line)
+postrider_fuzz_sources(runner_process frames)
 postrider_fuzz_sources(schedule cron)
-postrider_fuzz_sources(store/common durations_codec headers_codec hooks_codec strings_codec)
-postrider_fuzz_sources(store/mariadb mariadb_read_mark mariadb_url)
-postrider_fuzz_sources(store/postgres pgoutput postgres_read_mark)
+postrider_fuzz_sources(store_common durations_codec headers_codec hooks_codec strings_codec)
+postrider_fuzz_sources(store_mariadb mariadb_read_mark mariadb_url)
+postrider_fuzz_sources(store_postgres pgoutput postgres_read_mark)
 postrider_fuzz_sources(values event_template json_codec saga_json webhook)
 
 set(sanitizers -fsanitize=address,undefined,float-cast-overflow -fno-sanitize-recover=all

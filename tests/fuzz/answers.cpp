@@ -7,11 +7,11 @@
 #include <postrider/webhook.hpp>
 
 #include "base/utf8.hpp"
-#include "broker/nats/jetstream_reply.hpp"
-#include "consumer/common/task_message.hpp"
+#include "connectors/common/task_message.hpp"
+#include "connectors/http/http_answer.hpp"
+#include "connectors/nats/jetstream_reply.hpp"
+#include "connectors/telegram/telegram_answer.hpp"
 #include "fuzz/targets.hpp"
-#include "publisher/http/http_answer.hpp"
-#include "publisher/telegram/telegram_answer.hpp"
 #include "runner/exec/result_line.hpp"
 #include "runner/process/frames.hpp"
 #include "store/postgres/pgoutput.hpp"

@@ -4,7 +4,7 @@
 #include <postrider/publisher/kafka.hpp>
 
 #include "conformance/publisher_builders.hpp"
-#include "consumer/kafka/offset_ledger.hpp"
+#include "connectors/kafka/offset_ledger.hpp"
 #include "kafka/broker.hpp"
 
 namespace postrider::testing {

@@ -11,9 +11,9 @@
 
 #include <postrider/publisher/kafka.hpp>
 
-#include "broker/kafka/kafka_errors.hpp"
-#include "publisher/kafka/kafka_outcome.hpp"
-#include "publisher/kafka/kafka_producer.hpp"
+#include "connectors/kafka/kafka_errors.hpp"
+#include "connectors/kafka/kafka_outcome.hpp"
+#include "connectors/kafka/kafka_producer.hpp"
 
 namespace postrider::kafka {
 namespace {

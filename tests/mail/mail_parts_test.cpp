@@ -6,8 +6,8 @@
 
 #include <postrider/publisher/mail.hpp>
 
-#include "publisher/mail/mail_options.hpp"
-#include "publisher/mail/mail_payload.hpp"
+#include "connectors/mail/mail_options.hpp"
+#include "connectors/mail/mail_payload.hpp"
 
 namespace postrider::mail {
 namespace {

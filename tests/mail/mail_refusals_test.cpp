@@ -7,8 +7,8 @@
 #include <gmock/gmock.h>
 
 #include "conformance/publisher_builders.hpp"
-#include "publisher/mail/connection_limit.hpp"
-#include "publisher/mail/refusal_history.hpp"
+#include "connectors/mail/connection_limit.hpp"
+#include "connectors/mail/refusal_history.hpp"
 
 namespace postrider::mail {
 namespace {

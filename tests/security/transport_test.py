@@ -83,7 +83,7 @@ class Transport(Deployment):
                 "plain server": None}
 
     def expect_verification(self, backend, greet=lambda *_: None, store="sqlite:app.db", route=""):
-        if not (BUILD / "src" / backend).exists():
+        if not any(BUILD.glob(f"src/*/*/libpostrider_{backend}.a")):
             self.skipTest(f"this build has no {backend}")
         for case, tls in self.certificates().items():
             with self.subTest(case), Impostor(greet, tls) as server:
@@ -100,26 +100,26 @@ class Transport(Deployment):
                 self.assertEqual(trusted, case == "valid")
 
     def test_S16_postgres_on_another_host_is_verified_without_being_asked(self):
-        self.expect_verification("store/postgres", greet_as_postgres, store=(
+        self.expect_verification("store_postgres", greet_as_postgres, store=(
             "postgresql://u:canary@db.localhost:{port}/d?hostaddr=127.0.0.1&sslrootcert=ca.pem&gssencmode=disable"))
 
     def test_S16_mariadb_trusts_only_a_valid_certificate(self):
         # To the client, the name in lower case means the Unix socket.
-        self.expect_verification("store/mariadb", greet_as_mariadb,
+        self.expect_verification("store_mariadb", greet_as_mariadb,
                                  store="mariadb://u:canary@LOCALHOST:{port}/d?tls=verify&tls_ca=ca.pem")
 
     def test_S16_amqps_trusts_only_a_valid_certificate(self):
-        self.expect_verification("publisher/amqp", route='to = "amqps://u:canary@localhost:{port}"\n[routes.amqp]')
+        self.expect_verification("publisher_amqp", route='to = "amqps://u:canary@localhost:{port}"\n[routes.amqp]')
 
     def test_S16_kafka_trusts_only_a_valid_certificate(self):
-        self.expect_verification("publisher/kafka", route='to = "kafkas://localhost:{port}"\n[routes.kafka]')
+        self.expect_verification("publisher_kafka", route='to = "kafkas://localhost:{port}"\n[routes.kafka]')
 
     def test_S16_nats_trusts_only_a_valid_certificate(self):
-        self.expect_verification("publisher/nats", greet_as_nats,
+        self.expect_verification("publisher_nats", greet_as_nats,
                                  route='to = "nats+tls://u:canary@localhost:{port}"\n[routes.nats]')
 
     def test_S16_https_trusts_only_a_valid_certificate(self):
-        self.expect_verification("publisher/http",
+        self.expect_verification("publisher_http",
                                  route='to = "https://localhost:{port}"\n[routes.http]\nallow = ["127.0.0.1"]')
 
     def test_S17_no_spelling_of_this_host_is_connected_to(self):

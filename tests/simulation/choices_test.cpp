@@ -1,11 +1,11 @@
-#include "simulation/choices.hpp"
+#include "testkit/simulation/choices.hpp"
 
 #include <algorithm>
 #include <array>
 
 #include <gtest/gtest.h>
 
-#include "simulation/scheduler.hpp"
+#include "testkit/simulation/scheduler.hpp"
 
 namespace postrider::simulation {
 namespace {

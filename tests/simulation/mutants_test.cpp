@@ -5,7 +5,7 @@
 
 #include "cli/program.hpp"
 #include "golden/golden.hpp"
-#include "simulation/simulator.hpp"
+#include "testkit/simulation/simulator.hpp"
 
 namespace postrider::testing {
 namespace {

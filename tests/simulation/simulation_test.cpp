@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/program.hpp"
-#include "simulation/simulator.hpp"
+#include "testkit/simulation/simulator.hpp"
 
 namespace postrider::testing {
 namespace {

@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <string>
 
-#include "simulation/sql_database.hpp"
+#include "testkit/simulation/sql_database.hpp"
 
 namespace postrider::testing {
 

@@ -1,7 +1,7 @@
 // A short sweep without the program, so that sanitizers can afford it.
 #include <gtest/gtest.h>
 
-#include "simulation/simulator.hpp"
+#include "testkit/simulation/simulator.hpp"
 
 namespace postrider::simulation {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <gmock/gmock.h>
 
-#include "publisher/telegram/telegram_answer.hpp"
-#include "publisher/telegram/telegram_call.hpp"
-#include "publisher/telegram/telegram_pace.hpp"
+#include "connectors/telegram/telegram_answer.hpp"
+#include "connectors/telegram/telegram_call.hpp"
+#include "connectors/telegram/telegram_pace.hpp"
 #include "telegram/bot_api.hpp"
 
 namespace postrider::testing {

@@ -1,4 +1,4 @@
-#include "broker/amqp/amqp_errors.hpp"
+#include "connectors/amqp/amqp_errors.hpp"
 
 #include <set>
 #include <string>

@@ -1,4 +1,4 @@
-#include "publisher/amqp/mailbox.hpp"
+#include "connectors/amqp/mailbox.hpp"
 
 #include <sys/socket.h>
 #include <unistd.h>

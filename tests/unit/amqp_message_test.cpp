@@ -1,4 +1,4 @@
-#include "publisher/amqp/amqp_message.hpp"
+#include "connectors/amqp/amqp_message.hpp"
 
 #include <fstream>
 #include <functional>
@@ -12,7 +12,7 @@
 
 #include <postrider/publisher/amqp.hpp>
 
-#include "broker/amqp/amqp_url.hpp"
+#include "connectors/amqp/amqp_url.hpp"
 
 namespace postrider::amqp {
 namespace {

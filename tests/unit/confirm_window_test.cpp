@@ -1,4 +1,4 @@
-#include "publisher/amqp/confirm_window.hpp"
+#include "connectors/amqp/confirm_window.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "publisher/common/envelope.hpp"
+#include "connectors/common/envelope.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

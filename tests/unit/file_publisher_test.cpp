@@ -1,6 +1,6 @@
 // The JSON Lines publisher: its format, and what a disk or a pipe that fails does to it.
 
-#include "publisher/file/file_publisher.hpp"
+#include "connectors/file/file_publisher.hpp"
 
 #include <fcntl.h>
 #include <gmock/gmock.h>
@@ -15,7 +15,7 @@
 #include <thread>
 
 #include "base/descriptor.hpp"
-#include "publisher/file/file_errors.hpp"
+#include "connectors/file/file_errors.hpp"
 #include "values/event_line.hpp"
 
 namespace postrider::file {

@@ -7,11 +7,11 @@
 
 #include <postrider/publisher/http.hpp>
 
-#include "publisher/http/http_addresses.hpp"
-#include "publisher/http/http_answer.hpp"
-#include "publisher/http/http_errors.hpp"
-#include "publisher/http/http_message.hpp"
-#include "publisher/http/http_pace.hpp"
+#include "connectors/http/http_addresses.hpp"
+#include "connectors/http/http_answer.hpp"
+#include "connectors/http/http_errors.hpp"
+#include "connectors/http/http_message.hpp"
+#include "connectors/http/http_pace.hpp"
 
 namespace postrider::http {
 namespace {

@@ -1,5 +1,5 @@
 // What is a task, and why something is none.
-#include "consumer/common/task_message.hpp"
+#include "connectors/common/task_message.hpp"
 
 #include <memory>
 #include <string>

@@ -1,8 +1,8 @@
-#include "publisher/common/envelope.hpp"
+#include "connectors/common/envelope.hpp"
 
 #include <gtest/gtest.h>
 
-#include "publisher/common/message_limits.hpp"
+#include "connectors/common/message_limits.hpp"
 
 namespace postrider::publisher {
 namespace {

@@ -1,7 +1,7 @@
 #include "features/verify/commands.hpp"
 
 #include "cli/command.hpp"
-#include "simulation/simulator.hpp"
+#include "testkit/simulation/simulator.hpp"
 
 namespace postrider::cli {
 namespace {

@@ -14,7 +14,7 @@
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
 #include "features/verify/commands.hpp"
-#include "simulation/simulator.hpp"
+#include "testkit/simulation/simulator.hpp"
 
 namespace postrider::cli {
 namespace {

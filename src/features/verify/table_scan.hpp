@@ -12,7 +12,7 @@
 
 #include <postrider/table_reader.hpp>
 
-#include "checker/records.hpp"
+#include "testkit/checker/records.hpp"
 
 namespace postrider::verify {
 

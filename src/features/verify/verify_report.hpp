@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "checker/records.hpp"
-#include "checker/rules.hpp"
 #include "cli/console.hpp"
+#include "testkit/checker/records.hpp"
+#include "testkit/checker/rules.hpp"
 
 namespace postrider::cli {
 

@@ -14,9 +14,9 @@
 #include <openssl/x509_vfy.h>
 
 #include "base/mutex.hpp"
-#include "publisher/http/http_client.hpp"
-#include "publisher/http/http_errors.hpp"
-#include "publisher/http/http_options.hpp"
+#include "connectors/http/http_client.hpp"
+#include "connectors/http/http_errors.hpp"
+#include "connectors/http/http_options.hpp"
 #include "runner/http/http_verdict.hpp"
 
 namespace postrider::runner {

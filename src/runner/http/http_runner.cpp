@@ -11,7 +11,7 @@
 #include "base/bounded_queue.hpp"
 #include "base/http_fields.hpp"
 #include "base/http_url.hpp"
-#include "publisher/http/http_message.hpp"
+#include "connectors/http/http_message.hpp"
 #include "runner/http/http_exchange.hpp"
 #include "values/event_line.hpp"
 

@@ -1,0 +1,32 @@
+# Part of the program (`postrider simulate`), so that it runs the object code that is shipped.
+postrider_library(simulation
+  OPTIMIZE -O1
+  SOURCES
+    checker.hpp checker.cpp
+    choices.hpp choices.cpp
+    event_log.hpp event_log.cpp
+    history.hpp
+    inbox_database.hpp inbox_database.cpp
+    inbox_world.cpp
+    job_checker.hpp job_checker.cpp
+    mutants.hpp mutants.cpp
+    relay_world.hpp relay_world.cpp relay_world_relays.cpp
+    saga_participants.hpp saga_participants.cpp
+    saga_world.cpp
+    scheduler.hpp scheduler.cpp
+    setup.hpp setup.cpp
+    simulator.hpp simulator.cpp
+    sql_database.hpp sql_database.cpp
+    sql_table.hpp
+    sql_world.hpp sql_world.cpp sql_world_numbering.cpp sql_world_relays.cpp
+    worker_world.hpp worker_world.cpp worker_world_keepers.cpp worker_world_workers.cpp
+    world.hpp
+  PRIVATE_DEPENDS base values checker core engine store_common store_memory postrider_dep_fmt)
+
+# The worlds move PostgreSQL's read mark with the store's own code, which needs no libpq.
+if(TARGET postrider_store_postgres)
+  target_link_libraries(postrider_simulation PRIVATE postrider_store_postgres)
+else()
+  target_sources(postrider_simulation PRIVATE ../../store/postgres/postgres_read_mark.cpp)
+  target_include_directories(postrider_simulation PRIVATE "${PROJECT_SOURCE_DIR}/src")
+endif()

@@ -1,0 +1,396 @@
+// Receiver cores and their transactions as they are shipped, on the SQL model. The broker has one
+// active consumer; one that has lost that place learns it late, and works on meanwhile.
+#include <algorithm>
+#include <array>
+#include <deque>
+#include <limits>
+#include <map>
+
+#include "engine/inbox_processor.hpp"
+#include "testkit/simulation/inbox_database.hpp"
+#include "testkit/simulation/scheduler.hpp"
+
+namespace postrider::simulation {
+namespace {
+
+using namespace std::chrono_literals;
+
+class InboxWorld {
+ public:
+  explicit InboxWorld(Run& run);
+  void play();
+
+ private:
+  // The body of a message is its index among these, and so is its id, unless it is forged.
+  struct Published {
+    ReceivedEvent event;
+    bool kills = false;
+    bool forged = false;
+    bool settled = false;  // it has taken effect, or an operator has discarded it
+  };
+  struct Handler {
+    core::Work work;
+    InboxSession session = {};
+  };
+  struct Process {
+    std::string name;
+    std::unique_ptr<core::ReceiverCore> core;
+    std::vector<Handler> handlers;
+    bool revoked = false;  // and has not heard of it
+  };
+
+  void run_receiver();
+  void pass_time() { run_.advance(choices_.one_of({50ms, 300ms, 1000ms})); }
+  void publish();
+  void publish_again();
+  void end_orphan();
+  void kill_receiver() { crash(receivers_[choices_.below(receivers_.size())]); }
+  void stop_receiver();
+  void rebalance();
+  void resolve_dead_letters();
+  void play_healed();
+
+  void start(Process& receiver);
+  void crash(Process& receiver);
+  /// False when there was nothing to do.
+  bool take_turn(Process& receiver);
+  bool poll_broker(Process& receiver);
+  bool run_handler(Process& receiver, std::size_t index);
+  void finish(Process& receiver, std::uint64_t number, const Result<engine::WorkReport>& report);
+  Result<void> handle(const ReceivedEvent& event);
+  void enqueue(std::size_t index);
+  void requeue();
+
+  void on_effect(const Process& receiver, std::size_t index);
+  void acknowledge(const MessageTag& tag);
+  [[nodiscard]] bool is_stored(const std::string& body) const;
+
+  Run& run_;
+  Choices& choices_ = run_.choices;
+  History& history_ = run_.history;
+  Scheduler scheduler_{choices_};
+  const std::size_t aggregates_ = choices_.one_of({1U, 3U});
+  const unsigned handler_fault_percent_ = choices_.one_of({0U, 15U, 50U});
+  bool poison_to_come_ = choices_.chance(20);
+  InboxDatabase database_{choices_.one_of({Dialect::postgres, Dialect::mariadb, Dialect::sqlite}),
+                          choices_.one_of({0U, 1U, 4U})};
+  ReceiverOptions options_;
+
+  std::vector<Published> published_;
+  std::deque<IncomingMessage> queue_;
+  std::map<MessageTag, IncomingMessage> unacknowledged_;
+  std::uint64_t tags_ = 0;
+  std::vector<Process> receivers_;
+  Process* active_ = nullptr;
+  std::size_t starts_ = 0;
+  std::optional<int> deaths_since_healing_;
+};
+
+InboxWorld::InboxWorld(Run& run) : run_(run), receivers_(choices_.one_of({1U, 2U, 3U})) {
+  options_.consumer = options_.source = "simulation";
+  options_.concurrency = choices_.one_of({1U, 3U});
+  options_.prefetch = choices_.one_of({10U, 2U});
+  options_.retry_delays.assign(choices_.one_of({2U, 0U}), 300ms);
+  options_.halt_on_failure = !choices_.chance(25);
+  options_.versions = choices_.one_of(
+      {VersionPolicy::accept, VersionPolicy::accept, VersionPolicy::wait, VersionPolicy::reject});
+  options_.decode = [this](const IncomingMessage& message) {
+    return published_[std::stoul(message.body)].event;
+  };
+  // Discarding it would leave a gap for good.
+  if (options_.versions != VersionPolicy::accept) poison_to_come_ = false;
+  active_ = &receivers_.front();
+}
+
+void InboxWorld::play() {
+  static constexpr auto moves = std::to_array<MoveOf<InboxWorld>>({
+      {&InboxWorld::run_receiver, 200, true},
+      {&InboxWorld::pass_time, 10, true},
+      {&InboxWorld::publish, 12, true},
+      {&InboxWorld::end_orphan, 20, true},
+      {&InboxWorld::publish_again, 6, false},
+      {&InboxWorld::kill_receiver, 3, false},
+      {&InboxWorld::stop_receiver, 3, false},
+      {&InboxWorld::rebalance, 10, false},
+      {&InboxWorld::resolve_dead_letters, 5, false},
+  });
+  history_.note("receivers: concurrency {}, retries {}, halt_on_failure {}, versions {}",
+                options_.concurrency, options_.retry_delays.size(), options_.halt_on_failure,
+                options_.versions == VersionPolicy::accept ? "unchecked" : "checked");
+  for (auto& receiver : receivers_)
+    start(receiver);
+  play_moves(*this, moves, choices_, history_);
+  play_healed();
+}
+
+void InboxWorld::play_healed() {
+  history_.note("faults end");
+  deaths_since_healing_ = 0;
+  const auto deadline = run_.now() + time_to_recover;
+  for (int round = 0; !history_.violation(); ++round) {
+    if (round > most_turns_at_once) history_.violate("G25", "the receivers never come to rest");
+    bool busy = !database_.orphans.empty();
+    end_orphan();
+    for (auto& receiver : receivers_)
+      busy = take_turn(receiver) || busy;
+    if (busy) continue;
+    const auto waiting = std::ranges::find_if(published_, [&](const Published& each) {
+      return each.forged ? !is_stored(each.event.payload) : !each.settled;
+    });
+    if (waiting == published_.end() && queue_.empty() && unacknowledged_.empty()) return;
+    if (run_.now() > deadline) {
+      if (waiting == published_.end()) history_.violate("G2", "a copy is never acknowledged");
+      history_.violate("G2", "message {} never takes effect", waiting - published_.begin());
+    }
+    resolve_dead_letters();
+    run_.advance(options_.poll_interval);
+  }
+}
+
+// ---- the broker
+
+void InboxWorld::publish() {
+  const auto index = published_.size();
+  Published fresh;
+  auto& event = fresh.event;
+  event.id = event.payload = std::to_string(index);
+  const auto aggregate = choices_.below(aggregates_);
+  if (!choices_.chance(10)) event.aggregate = Aggregate{"order", std::to_string(aggregate)};
+  event.aggregate_version = 1 + std::ranges::count_if(published_, [&](const Published& each) {
+                              return !each.forged && each.event.aggregate == event.aggregate;
+                            });
+  fresh.kills = choices_.chance(20) && std::exchange(poison_to_come_, false);
+  history_.note("message {} is published: {}{}", index,
+                event.aggregate ? aggregate_key(*event.aggregate) : "no aggregate",
+                fresh.kills ? ", poison" : "");
+  published_.push_back(std::move(fresh));
+  enqueue(index);
+}
+
+void InboxWorld::publish_again() {
+  if (published_.empty()) return;
+  const auto index = choices_.below(published_.size());
+  history_.note("message {} is published again", index);
+  if (!choices_.chance(30) || !published_[index].settled) return enqueue(index);
+  history_.note("  with other content, as message {}", published_.size());
+  Published forgery{.event = published_[index].event, .forged = true};
+  forgery.event.payload = std::to_string(published_.size());
+  published_.push_back(std::move(forgery));
+  enqueue(published_.size() - 1);
+}
+
+// Versions are for transports that do not keep the order.
+void InboxWorld::enqueue(std::size_t index) {
+  const bool overtakes = choices_.chance(40) && options_.versions != VersionPolicy::accept;
+  (overtakes ? queue_.emplace_front() : queue_.emplace_back()).body = std::to_string(index);
+}
+
+void InboxWorld::rebalance() {
+  active_->revoked = true;
+  requeue();
+  active_ = &receivers_[choices_.below(receivers_.size())];
+  history_.note("the broker takes all messages back, and turns to {}", active_->name);
+}
+
+void InboxWorld::requeue() {
+  for (auto each = unacknowledged_.rbegin(); each != unacknowledged_.rend(); ++each) {
+    queue_.emplace_front(std::move(each->second)).redelivered =
+        !run_.planted("redelivery_not_counted");
+  }
+  unacknowledged_.clear();
+}
+
+bool InboxWorld::poll_broker(Process& receiver) {
+  if (receiver.revoked && choices_.chance(70)) return false;
+  if (std::exchange(receiver.revoked, false)) receiver.core->revoke_all();
+  for (const auto& tag : receiver.core->take_acknowledgements())
+    acknowledge(tag);
+  if (&receiver != active_ || queue_.empty() || !receiver.core->room().any()) return false;
+  auto message = std::move(queue_.front());
+  queue_.pop_front();
+  message.tag = {1, ++tags_};
+  history_.note("{} receives {}", receiver.name, message.body);
+  unacknowledged_.emplace(message.tag, message);
+  if (unacknowledged_.size() > options_.prefetch) {
+    history_.violate("G25", "{} holds more messages than its prefetch", receiver.name);
+  }
+  if (run_.planted("ack_before_commit")) acknowledge(message.tag);
+  receiver.core->deliver(engine::arrival_of(std::move(message), options_));
+  return true;
+}
+
+// ---- receivers
+
+void InboxWorld::start(Process& receiver) {
+  for (const auto& handler : receiver.handlers)
+    database_.orphans.push_back(handler.session.transaction);
+  if (&receiver == active_) requeue();
+  receiver = {"receiver-" + std::to_string(++starts_),
+              std::make_unique<core::ReceiverCore>(options_, run_.random),
+              {}};
+}
+
+void InboxWorld::crash(Process& receiver) {
+  history_.note("{} dies", receiver.name);
+  start(receiver);
+  // Its first delivery, its counted attempts, and those that were begun before the faults ended.
+  const auto most_deaths = 3 + std::ssize(options_.retry_delays) + std::ssize(receivers_);
+  if (deaths_since_healing_ && ++*deaths_since_healing_ > most_deaths) {
+    history_.violate("G10", "one message has killed {} receivers", *deaths_since_healing_);
+  }
+}
+
+void InboxWorld::stop_receiver() {
+  auto& receiver = receivers_[choices_.below(receivers_.size())];
+  history_.note("{} is asked to stop", receiver.name);
+  receiver.core->stop();
+}
+
+void InboxWorld::run_receiver() {
+  take_turn(scheduler_.choose(receivers_, [&](const Process& receiver) {
+    return !receiver.handlers.empty() || (&receiver == active_ && !queue_.empty());
+  }));
+}
+
+bool InboxWorld::take_turn(Process& receiver) {
+  if (!choices_.chance(40) && poll_broker(receiver)) return true;
+  if (receiver.core->stopped()) start(receiver);
+  auto& handlers = receiver.handlers;
+  while (handlers.size() < options_.concurrency) {
+    auto work = receiver.core->start(run_.now());
+    if (!work) break;
+    handlers.push_back({*std::move(work)});
+  }
+  const auto first = choices_.below(options_.concurrency);
+  for (std::size_t i = 0; i < handlers.size(); ++i) {
+    if (run_handler(receiver, (first + i) % handlers.size())) return true;
+  }
+  return false;
+}
+
+/// False when it waits for a lock.
+bool InboxWorld::run_handler(Process& receiver, std::size_t index) {
+  auto& session = receiver.handlers[index].session;
+  const auto work = receiver.handlers[index].work;
+  const auto answers_before = session.journal.size();
+  session.statements_left = choices_.one_of({std::numeric_limits<unsigned>::max(), 4U, 2U, 1U});
+  session.suspended = false;
+  bool killed = false;
+  const InboxApplication application{
+      [&](const ReceivedEvent& event) {
+        history_.note("{} handles {}", receiver.name, event.payload);
+        session.suspended = killed = published_[std::stoul(event.payload)].kills;
+        return handle(event);
+      },
+      [&](const std::string& id) { on_effect(receiver, std::stoul(id)); }};
+  const InboxStoreFactory connect = [&] {
+    return resume_session(run_, database_, session, application);
+  };
+  const auto report = engine::InboxProcessor(options_, connect).run(work);
+  if (killed) {
+    crash(receiver);
+  } else if (session.suspended) {
+    return session.journal.size() > answers_before;
+  } else {
+    receiver.handlers.erase(receiver.handlers.begin() + static_cast<std::ptrdiff_t>(index));
+    finish(receiver, work.number, report);
+  }
+  return true;
+}
+
+void InboxWorld::finish(Process& receiver, std::uint64_t number,
+                        const Result<engine::WorkReport>& report) {
+  if (!report) return (void)receiver.core->fail(number, run_.now());
+  receiver.core->finish(number, report->due, run_.now(), report->scan);
+  if (!report->verdict) return;
+  const auto& code = report->verdict->failure_code;
+  history_.note("{} stores {} as {}: {}", receiver.name, report->message_id,
+                to_string(report->verdict->status), code);
+  if (code == inbox_code::version_gap) history_.reach(Situation::version_gap_awaited);
+  if (code == inbox_code::content_conflict) history_.reach(Situation::content_conflict_kept);
+  if (code == inbox_code::receiver_crashed) history_.reach(Situation::receiver_poison_found);
+}
+
+Result<void> InboxWorld::handle(const ReceivedEvent& event) {
+  if (!choices_.chance(handler_fault_percent_)) return {};
+  history_.note("  the handler of {} fails", event.payload);
+  auto error = no_answer();
+  error.code = choices_.one_of({ErrorCode::unavailable, ErrorCode::conflict});
+  if (choices_.chance(20)) error.disposition = Disposition::reject;
+  return error;
+}
+
+// ---- the database and its operator
+
+void InboxWorld::end_orphan() {
+  if (!database_.orphans.empty()) database_.sql.roll_back(choices_.take_from(database_.orphans));
+}
+
+// Poison is discarded, forgeries are left alone, and the rest is retried.
+void InboxWorld::resolve_dead_letters() {
+  const auto retry = [&](StoredMessage& row) {
+    row.entry.status = InboxStatus::pending;
+    row.entry.attempts = 0;
+    row.entry.available_at = run_.clock.wall();
+    return true;
+  };
+  auto& messages = database_.messages;
+  messages.scan(autocommit, [&](const InboxDatabase::Identity& key, const StoredMessage& row) {
+    auto& letter = published_[std::stoul(row.message.body)];
+    if (row.entry.status != InboxStatus::failed || letter.forged) return;
+    const auto id = database_.sql.begin();
+    auto status = letter.kills ? messages.erase(id, key) : messages.update(id, key, retry);
+    if (letter.kills && status == SqlStatus::ok) {
+      status = database_.receipts.insert(id, key.first, {key.second}, IfDuplicate::ignore);
+    }
+    if (status != SqlStatus::ok && status != SqlStatus::no_row) return database_.sql.roll_back(id);
+    database_.sql.commit(id);
+    history_.note("an operator {} {}", letter.kills ? "discards" : "retries", key.first);
+    letter.settled = letter.settled || letter.kills;
+  });
+}
+
+// ---- checks
+
+void InboxWorld::on_effect(const Process& receiver, std::size_t index) {
+  history_.note("{} commits the effect of {}", receiver.name, index);
+  if (&receiver != active_ && receiver.revoked) history_.reach(Situation::effect_after_revocation);
+  if (std::exchange(published_[index].settled, true)) {
+    history_.violate("G16", "message {} takes effect twice", index);
+  }
+  const auto& aggregate = published_[index].event.aggregate;
+  const bool ordered = options_.halt_on_failure || options_.versions != VersionPolicy::accept;
+  for (std::size_t before = 0; ordered && aggregate && before < index; ++before) {
+    const auto& earlier = published_[before];
+    if (earlier.settled || earlier.forged || earlier.event.aggregate != aggregate) continue;
+    history_.violate("G4", "message {} takes effect before message {}", index, before);
+  }
+}
+
+void InboxWorld::acknowledge(const MessageTag& tag) {
+  const auto message = unacknowledged_.extract(tag);
+  if (!message)
+    return history_.violate("G2", "a tag is acknowledged twice, or after its revocation");
+  const auto& body = message.mapped().body;
+  history_.note("{} is acknowledged", body);
+  const auto& original = published_[std::stoul(body)];
+  if (original.settled || is_stored(body)) return;
+  history_.violate(original.forged ? "G17" : "G2",
+                   "message {} is acknowledged, but has neither an effect nor a row", body);
+}
+
+bool InboxWorld::is_stored(const std::string& body) const {
+  bool found = false;
+  database_.messages.scan(autocommit, [&](const auto& /*key*/, const StoredMessage& row) {
+    found = found || row.message.body == body;
+  });
+  return found;
+}
+
+}  // namespace
+
+void play_inbox_world(Run& run) {
+  InboxWorld(run).play();
+}
+
+}  // namespace postrider::simulation

@@ -1,0 +1,115 @@
+#include "testkit/simulation/job_checker.hpp"
+
+#include <variant>
+
+namespace postrider::simulation {
+namespace {
+
+bool job_is_open(DeliveryStatus status) {
+  return status == DeliveryStatus::pending || status == DeliveryStatus::dispatched;
+}
+
+}  // namespace
+
+void JobChecker::on_enqueued(const DeliveryId& id, bool serial) {
+  jobs_.push_back({tables_.find_delivery(id), tables_.find_job(id), serial});
+  history_.note("job {} is enqueued", jobs_.back().row->event_seq.value());
+}
+
+void JobChecker::on_commit(Timestamp now) {
+  for (auto& job : jobs_) {
+    if (job.row->status != job.status) see_change(job, now);
+    job.worker = job.columns->worker;
+  }
+  if (tables_.events().size() != jobs_.size() + hook_events_) {
+    history_.violate("G12", "a hook has not told of the end of a job exactly once");
+  }
+}
+
+void JobChecker::on_started(const Task& task) {
+  if (attempts_.try_emplace(task.dispatch_id).second) return;
+  history_.violate("G13", "one dispatch of job {} is run twice", task.job.event_seq.value());
+}
+
+std::optional<Seq> JobChecker::unfinished() const {
+  for (const auto& job : jobs_) {
+    if (job_is_open(job.status)) return job.row->event_seq;
+  }
+  return std::nullopt;
+}
+
+void JobChecker::see_change(SeenJob& job, Timestamp now) {
+  const auto& row = *job.row;
+  history_.note("  job {}: {}, attempts {}", row.event_seq.value(), to_string(row.status),
+                row.attempts);
+  if (!job_is_open(job.status)) violate("G12", job, "was final");
+  if (row.status == DeliveryStatus::dispatched) {
+    check_dispatch(job);
+  } else if (row.status != DeliveryStatus::cancelled) {
+    check_end(job, now);
+  } else if (job.status == DeliveryStatus::dispatched) {
+    history_.reach(Situation::running_job_cancelled);
+    if (!job.columns->cancel_requested_at) violate("G12", job, "is cancelled unasked");
+  }
+  job.status = row.status;
+  job.dispatch = row.dispatch_id;
+}
+
+void JobChecker::check_dispatch(const SeenJob& job) {
+  if (job.row->dispatch_id == job.dispatch) violate("G13", job, "has no fresh dispatch id");
+  if (job.columns->cancel_requested_at) violate("G12", job, "runs again after its cancellation");
+  if (job.failures > std::ssize(job.row->retry_delays)) {
+    violate("G10", job, "has more retries than delays");
+  }
+  for (const auto* earlier = jobs_.data(); job.serial && earlier != &job; ++earlier) {
+    if (earlier->serial && job_is_open(earlier->status)) {
+      violate("G5", job, "passes an open job of its serial key");
+    }
+  }
+}
+
+void JobChecker::check_end(SeenJob& job, Timestamp now) {
+  const auto& row = *job.row;
+  const auto attempt = attempts_.find(job.dispatch.value());
+  const auto* end = attempt != attempts_.end() && attempt->second ? &*attempt->second : nullptr;
+  const auto* reported = std::get_if<JobOutcome>(end);
+  const auto& code = row.failure_code;
+  if (!job_is_open(row.status) && !job.columns->policy.hooks.empty()) ++hook_events_;
+  if (row.status == DeliveryStatus::completed &&
+      (reported == nullptr || reported->kind != JobOutcome::Kind::done)) {
+    violate("G15", job, "is completed, which its current attempt has not reported");
+  }
+  if (code == job_code::handler_error && reported == nullptr) {
+    violate("G13", job, "has the result of another dispatch");
+  }
+  const bool died = code == job_code::worker_died || code == job_code::exited_without_result;
+  if (died) check_death(job, std::get_if<WorkerDeath>(end) != nullptr);
+  if (died || code == job_code::handler_error || code == job_code::timed_out ||
+      code == job_code::send_refused) {
+    ++job.failures;
+    const bool retried = row.status == DeliveryStatus::pending;
+    if (retried && row.available_at <= now) violate("G11", job, "is retried without a delay");
+  }
+  if (row.attempts > job.failures) violate("G10", job, "has used an attempt without failing");
+}
+
+void JobChecker::check_death(SeenJob& job, bool handler_died) {
+  const bool worker_died =
+      job.worker && tables_.workers().at(*job.worker).info.state == WorkerState::dead;
+  if (!handler_died && !worker_died)
+    violate("G14", job, "is charged with a crash that never happened");
+  if (!worker_died && shared_crashes_.contains(job.dispatch.value()))
+    violate("G14", job, "is charged with a crash that another job may have caused");
+  if (job.row->status != DeliveryStatus::pending) return;
+  history_.reach(Situation::death_retried);
+  const auto& policy = job.columns->policy;
+  if (policy.on_worker_death == OnWorkerDeath::fail || ++job.deaths > policy.max_deaths) {
+    violate("G14", job, "survives more crashes than allowed");
+  }
+}
+
+void JobChecker::violate(std::string_view guarantee, const SeenJob& job, std::string_view what) {
+  history_.violate(guarantee, "job {} {}", job.row->event_seq.value(), what);
+}
+
+}  // namespace postrider::simulation

@@ -1,0 +1,88 @@
+#include "testkit/simulation/setup.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <utility>
+
+namespace postrider::simulation {
+namespace {
+
+using namespace std::chrono_literals;
+
+RelayOptions draw_options(Choices& choices) {
+  RelayOptions options;
+  options.batch = choices.one_of({100U, 7U, 3U, 1U});
+  options.settle_patience = choices.one_of({1000ms, 50ms});
+  options.sleep = 200ms;
+  options.lease_time = 3s;
+  options.probe_most = 2s;
+  options.retention = {1s, 0s, 0s, 0s};
+  return options;
+}
+
+Route draw_route(std::string name, Choices& choices) {
+  Route route;
+  route.name = std::move(name);
+  route.destination = "simulated:";
+  route.timeout = 1s;
+  route.order = choices.one_of({Order::aggregate, Order::aggregate, Order::global, Order::none});
+  route.on_failed =
+      choices.one_of({OnFailed::halt, OnFailed::halt, OnFailed::skip, OnFailed::stop});
+  route.record = choices.chance(20) ? Record::all : Record::open;
+  route.window = choices.one_of({100U, 4U, 1U});
+  if (route.window == 4) route.send_ahead = 4;
+  route.retry_delays.assign(choices.one_of({3U, 1U, 0U}), 300ms);
+  return route;
+}
+
+// Both are drawn even where one is used, so that shrinking the count changes nothing else.
+std::vector<Route> draw_routes(Choices& choices) {
+  std::vector routes{draw_route("a", choices), draw_route("b", choices)};
+  routes.resize(choices.one_of({1U, 2U, 2U}));
+  if (choices.chance(25)) {
+    JobPolicy policy;
+    policy.job = "work";
+    policy.queue = "work";
+    routes.push_back(job_route("jobs", {"*"}, policy));
+  }
+  return routes;
+}
+
+}  // namespace
+
+Setup draw_setup(Choices& choices) {
+  Setup setup;
+  setup.relays = choices.one_of({1U, 2U, 3U});
+  setup.partitions = choices.one_of({1, 4});
+  setup.continuous = !choices.chance(30);
+  setup.options = draw_options(choices);
+  setup.routes = draw_routes(choices);
+  setup.aggregates = choices.one_of({1U, 2U, 5U});
+  setup.has_new_type = choices.chance(25);
+  setup.has_poison = choices.chance(15);
+  // Global order is the order of reading, which the checker knows only where it is that of `seq`.
+  setup.has_late_commits =
+      choices.chance(70) && std::ranges::count(setup.routes, Order::global, &Route::order) == 0;
+  setup.delayed_percent = choices.one_of({0U, 10U});
+  setup.store_fault_percent = choices.one_of({0U, 5U, 25U});
+  setup.message_fault_percent = choices.one_of({0U, 10U, 40U});
+  setup.has_long_outage = choices.chance(50) && setup.routes.size() > 1;
+  setup.has_unwelcome_event = choices.chance(25) && !setup.has_poison;
+  setup.has_large_events = choices.chance(25);
+  if (setup.has_large_events) setup.options.batch_bytes = 1024;
+  // Under any other order, a route sends its events in the order of `seq`.
+  const auto has_lanes = [](const Route& route) {
+    return route.job || route.order == Order::aggregate;
+  };
+  setup.has_busy_aggregate =
+      choices.chance(25) && setup.continuous && std::ranges::all_of(setup.routes, has_lanes);
+  setup.options.adaptive_polling = choices.chance(15);
+  if (choices.chance(50)) {
+    for (auto& route : setup.routes)
+      route.pipeline = !route.job;
+  }
+  return setup;
+}
+
+}  // namespace postrider::simulation
