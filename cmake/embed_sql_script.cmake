@@ -21,6 +21,18 @@
 #
 # `statements` lets a test prepare every statement on a real schema. A table without rows is left
 # out, as C++ has no empty arrays.
+#
+# A long statement can be built from pieces, which any file of the same target may define. One for
+# PostgreSQL can name its parameters. They are numbered in the order of their declaration.
+#
+#   -- piece: is_open job
+#   {{job}}.status IN ('pending', 'dispatched')
+#
+#   -- name: jobs_count_open
+#   PARAMETERS (queue text)
+#   SELECT count(*) FROM outbox_deliveries AS d WHERE d.queue = $queue AND {{is_open d}}
+#
+# Here `$queue` becomes `$1::text`. A piece's arguments are single words.
 
 cmake_minimum_required(VERSION 3.25)
 
@@ -43,15 +55,63 @@ function(raw_literal out text)
   set(${out} "R\"${delimiter}(${text})${delimiter}\"sv" PARENT_SCOPE)
 endfunction()
 
-set(constants "")
-set(statement_rows "")
-set(known_names "")
+# Replaces each {{piece argument...}} in the variable <text>.
+function(expand_pieces name)
+  foreach(round RANGE 1000)
+    if(NOT text MATCHES "{{([a-z][^{}]*)}}")
+      set(text "${text}" PARENT_SCOPE)
+      return()
+    endif()
+    set(call "${CMAKE_MATCH_0}")
+    string(REPLACE " " ";" values "${CMAKE_MATCH_1}")
+    list(POP_FRONT values piece)
+    list(LENGTH values given)
+    list(LENGTH arguments_of_${piece} expected)
+    if(NOT piece IN_LIST pieces OR NOT given EQUAL expected)
+      message(FATAL_ERROR "${name}: ${call} fits no '-- piece:' line")
+    endif()
+    set(body "${text_of_${piece}}")
+    foreach(argument value IN ZIP_LISTS arguments_of_${piece} values)
+      string(REPLACE "{{${argument}}}" "${value}" body "${body}")
+    endforeach()
+    string(REPLACE "${call}" "${body}" text "${text}")
+  endforeach()
+  message(FATAL_ERROR "${name}: one of its pieces contains itself")
+endfunction()
 
-function(add_statement file name text)
+# Replaces each $name in the variable <text> by its number and type.
+function(number_parameters name)
+  if(NOT text MATCHES "^PARAMETERS \\(([^)]*)\\)\n(.*)")
+    return()
+  endif()
+  set(text "${CMAKE_MATCH_2}")
+  string(REPLACE "," ";" parameters "${CMAKE_MATCH_1}")
+  set(number 0)
+  foreach(parameter IN LISTS parameters)
+    math(EXPR number "${number} + 1")
+    if(NOT parameter MATCHES "^[ \n]*([a-z_]+) ([^ \n]+)$")
+      message(FATAL_ERROR "${name}: parameter ${number} needs a name and a type")
+    endif()
+    string(REGEX REPLACE "[$]${CMAKE_MATCH_1}([^a-z_]|$)" "$${number}::${CMAKE_MATCH_2}\\1"
+           text "${text}")
+  endforeach()
+  if(text MATCHES "[$][a-z_]+")
+    message(FATAL_ERROR "${name}: ${CMAKE_MATCH_0} is not in its PARAMETERS")
+  endif()
+  set(text "${text}" PARENT_SCOPE)
+endfunction()
+
+# Keeps a statement or a piece as text_of_<name>. <heading> is what follows `-- name:` or `-- piece:`.
+function(add_section file kind heading text)
+  set(name "${heading}")
+  if(kind STREQUAL "piece")
+    string(REPLACE " " ";" arguments "${heading}")
+    list(POP_FRONT arguments name)
+  endif()
   if(NOT name MATCHES "^[a-z][a-z0-9_]*$")
     message(FATAL_ERROR "${file}: statement name '${name}' is not snake_case")
   endif()
-  if(name IN_LIST known_names)
+  if(DEFINED text_of_${name})
     message(FATAL_ERROR "${file}: a second statement is named '${name}'")
   endif()
   # The comment right after the name. One line at a time, as CMake's `^` matches anew after each
@@ -64,18 +124,17 @@ function(add_statement file name text)
   if(text STREQUAL "")
     message(FATAL_ERROR "${file}: statement '${name}' is empty")
   endif()
-  raw_literal(literal "${text}")
-  set(constants "${constants}inline constexpr std::string_view ${name} = ${literal};\n\n"
-      PARENT_SCOPE)
-  set(statement_rows "${statement_rows}    {\"${name}\", ${name}},\n" PARENT_SCOPE)
-  set(known_names "${known_names};${name}" PARENT_SCOPE)
+  set(text_of_${name} "${text}" PARENT_SCOPE)
+  set(arguments_of_${name} "${arguments}" PARENT_SCOPE)
+  set(${kind}s ${${kind}s} ${name} PARENT_SCOPE)
 endfunction()
 
 set(marker "\n-- name:")
 string(LENGTH "${marker}" marker_length)
 foreach(file IN LISTS STATEMENTS)
   file(READ "${file}" rest)
-  string(PREPEND rest "\n")
+  string(REPLACE "${marker}" "${marker}name:" rest "\n${rest}")
+  string(REPLACE "\n-- piece:" "${marker}piece:" rest "${rest}")
   string(FIND "${rest}" "${marker}" begin)
   if(begin EQUAL -1)
     message(FATAL_ERROR "${file}: no statement; one starts with a line '-- name: <noun>_<verb>'")
@@ -92,10 +151,22 @@ foreach(file IN LISTS STATEMENTS)
     string(APPEND statement "\n")
     string(FIND "${statement}" "\n" end_of_name)
     string(SUBSTRING "${statement}" 0 ${end_of_name} name)
-    string(STRIP "${name}" name)
+    string(REGEX MATCH "^([a-z]+):(.*)" name "${name}")
+    string(STRIP "${CMAKE_MATCH_2}" heading)
     string(SUBSTRING "${statement}" ${end_of_name} -1 text)
-    add_statement("${file}" "${name}" "${text}")
+    add_section("${file}" ${CMAKE_MATCH_1} "${heading}" "${text}")
   endwhile()
+endforeach()
+
+set(constants "")
+set(statement_rows "")
+foreach(name IN LISTS names)
+  set(text "${text_of_${name}}")
+  expand_pieces(${name})
+  number_parameters(${name})
+  raw_literal(literal "${text}")
+  string(APPEND constants "inline constexpr std::string_view ${name} = ${literal};\n\n")
+  string(APPEND statement_rows "    {\"${name}\", ${name}},\n")
 endforeach()
 
 set(migration_rows "")

@@ -58,6 +58,8 @@ postrider_embed_sql(store_postgres
     sql/events.sql
     sql/heads.sql
     sql/inbox.sql
+    sql/job_fetch.sql
+    sql/job_pieces.sql
     sql/job_positions.sql
     sql/jobs.sql
     sql/keys.sql
