@@ -14,7 +14,6 @@ option(POSTRIDER_BUILD_PROGRAM "Build the program postrider" ${PROJECT_IS_TOP_LE
 option(POSTRIDER_BUILD_EXAMPLES "Build the examples, and with them the demo" ${PROJECT_IS_TOP_LEVEL})
 option(POSTRIDER_BUILD_TESTS "Build the tests and the benchmarks" ${PROJECT_IS_TOP_LEVEL})
 option(POSTRIDER_INSTALL "Let `cmake --install` install Postrider" ${PROJECT_IS_TOP_LEVEL})
-option(POSTRIDER_FULL_TESTS "Add the wide test matrices of `make test-full`" OFF)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -95,6 +94,7 @@ if(POSTRIDER_HAS_EXAMPLES)
 endif()
 if(POSTRIDER_HAS_TESTS)
   enable_testing()
+  include(TestParts)
   list(APPEND postrider_folders tests bench)
 endif()
 

@@ -4,6 +4,8 @@
 PRESET ?= release
 # For `make test`: one label or several, separated by commas. Empty: all tests.
 T ?=
+# For `make test-full`: one of tests/parts.txt. Empty: those that have not passed on this commit.
+PART ?=
 # For `make dist`: arm64 also cross-builds into build/dist-arm64. Empty: only this machine's packages.
 ARCH :=
 # For `make check`: a test program, and a GoogleTest filter.
@@ -31,14 +33,13 @@ ifneq ($(filter-out arm64,$(cross)),)
 $(error ARCH=$(ARCH) cannot be cross-built. Use ARCH=arm64, or run make on such a machine)
 endif
 
-FULL := OFF
 configure := cmake --preset $(PRESET) -DPOSTRIDER_BUILD_TESTS=OFF
-configure_tests = cmake --preset $(PRESET) -DPOSTRIDER_BUILD_TESTS=ON -DPOSTRIDER_FULL_TESTS=$(FULL)
+configure_tests = cmake --preset $(PRESET) -DPOSTRIDER_BUILD_TESTS=ON
 build_targets := cmake --build --preset $(PRESET) --target
 
 .DEFAULT_GOAL := build
 .PHONY: build demo dist dist-native deb reference docs check test test-full soak bench
-.PHONY: test-deps test-current-servers bench-peers analyze lint format asan tsan clean help
+.PHONY: test-deps test-build current-servers bench-peers analyze lint format asan tsan clean help
 
 build: ## Build the program: build/release/bin/postrider (the default)
 	$(configure)
@@ -97,18 +98,48 @@ test: test-deps ## Install what is needed, build, and run the tests; T=unit,cli 
 	$(build_targets) $(if $(labels),$(addprefix tests_,$(labels)),all)
 	scripts/run-tests --build-dir build/$(PRESET) $(T)
 
-test-full: ## All tests with the wide matrices, then again on PostgreSQL 18, MySQL 9, RabbitMQ 4, Kafka 4, Valkey
-	scripts/install-deps recipes images
-	scripts/run-steps '$(MAKE) dist ARCH=arm64' '$(MAKE) test FULL=ON' '$(MAKE) analyze' \
-	  '$(MAKE) test-current-servers'
+test-full: ## Run the slower tests, in parts of at most 25 minutes; PART=soak for one of tests/parts.txt
+	MAKE='$(MAKE)' scripts/run-parts $(PART)
 
-test-current-servers:
+test-build: test-deps
+	$(configure_tests)
+	$(build_targets) all
+
+# Builds and runs the tests that name the part $(1).
+define run_part
+	$(MAKE) test-build
+	$(build_targets) tests_part_$(1)
+	scripts/run-tests --build-dir build/$(PRESET) --part $(1)
+endef
+
+part-%:
+	$(call run_part,$*)
+
+part-package:
+	scripts/install-deps recipes
+	$(call run_part,package)
+
+part-arm64:
+	scripts/install-deps images
+	$(MAKE) dist ARCH=arm64
+	$(call run_part,arm64)
+
+part-sanitizers: analyze ;
+
+current-servers: test-build
 	scripts/fetch-current-servers
 	scripts/fetch-mysql 9
-	PATH="$(CURDIR)/build/servers/bin:$$PATH" POSTRIDER_TEST_KAFKA_MAJOR=4 \
-	  POSTRIDER_TEST_MYSQL_MAJOR=9 \
-	  LD_LIBRARY_PATH="$$(scripts/fetch-librdkafka --where)" \
-	  scripts/run-tests --build-dir build/$(PRESET) $(server_labels)
+
+run_on_current_servers = PATH="$(CURDIR)/build/servers/bin:$$PATH" POSTRIDER_TEST_KAFKA_MAJOR=4 \
+  POSTRIDER_TEST_MYSQL_MAJOR=9 LD_LIBRARY_PATH="$$(scripts/fetch-librdkafka --where)" \
+  scripts/run-tests --build-dir build/$(PRESET)
+
+part-current-servers: current-servers
+	$(run_on_current_servers) $(server_labels)
+
+part-current-brokers: current-servers
+	$(build_targets) tests_part_brokers
+	$(run_on_current_servers) --part brokers $(server_labels)
 
 soak: ## Run relays and workers under random faults, then check the guarantees; MINUTES=60
 	scripts/install-deps run build test

@@ -6,14 +6,9 @@ if(NOT POSTRIDER_HAS_TESTS OR NOT TARGET postrider_store_postgres
 endif()
 
 # The benchmarks are built by `make bench` and `make test-full`.
-set(on_demand EXCLUDE_FROM_ALL)
-if(POSTRIDER_FULL_TESTS)
-  set(on_demand "")
-endif()
-
 function(postrider_bench name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;DEPENDS")
-  add_executable(${name} ${on_demand} ${arg_SOURCES})
+  add_executable(${name} EXCLUDE_FROM_ALL ${arg_SOURCES})
   postrider_compile_flags(${name})
   postrider_resolve_targets(targets ${arg_DEPENDS})
   target_link_libraries(${name} PRIVATE ${targets})
@@ -106,9 +101,7 @@ add_test(NAME bench_report COMMAND /usr/bin/python3 "${CMAKE_CURRENT_SOURCE_DIR}
 set_tests_properties(bench_report PROPERTIES LABELS unit TIMEOUT 120)
 
 # A few hundred events through every program: no speed is asserted.
-if(POSTRIDER_FULL_TESTS)
-  add_test(NAME bench_smoke
-           COMMAND bench --smoke --out "${CMAKE_CURRENT_BINARY_DIR}/smoke.json")
-  set_tests_properties(bench_smoke PROPERTIES LABELS process TIMEOUT 300 SKIP_RETURN_CODE 77)
-  postrider_label_needs(process bench)
-endif()
+add_test(NAME bench_smoke COMMAND bench --smoke --out "${CMAKE_CURRENT_BINARY_DIR}/smoke.json")
+set_tests_properties(bench_smoke PROPERTIES LABELS process TIMEOUT 300 SKIP_RETURN_CODE 77)
+postrider_part(package bench_smoke)
+postrider_part_needs(package bench)

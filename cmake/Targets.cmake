@@ -168,10 +168,12 @@ endfunction()
 
 # postrider_add_label_targets()
 #
-# Adds the target tests_<label> for each label. It is called last, when all targets are known.
+# Adds the target tests_<label> for each label, and tests_part_<part> for what a part needs besides
+# `all`. It is called last, when all targets are known.
 function(postrider_add_label_targets)
+  list(TRANSFORM POSTRIDER_PARTS PREPEND part_ OUTPUT_VARIABLE parts)
   foreach(label IN ITEMS unit conformance scenarios simulation mutants process chaos jobs consumers
-                         sagas cli examples package browser security fuzz compile clients)
+                         sagas cli examples package browser security fuzz compile clients ${parts})
     add_custom_target(tests_${label})
     get_property(targets GLOBAL PROPERTY POSTRIDER_LABEL_${label})
     foreach(target IN LISTS targets)
@@ -203,7 +205,7 @@ endfunction()
 function(postrider_test_library name)
   postrider_parse(postrider_test_library "" "SOURCES;DEPENDS")
   set(target postrider_${name})
-  add_library(${target} STATIC ${arg_SOURCES})
+  add_library(${target} STATIC EXCLUDE_FROM_ALL ${arg_SOURCES})
   add_library(postrider::${name} ALIAS ${target})
   postrider_test_flags(${target})
   postrider_resolve_targets(targets ${arg_DEPENDS})
@@ -231,8 +233,8 @@ function(postrider_suite name)
   target_link_libraries(${target} PUBLIC ${targets} GTest::gmock)
 endfunction()
 
-# postrider_test(<name> LABEL <label> SOURCES <file>... [DEPENDS <target>...]
-#                [PROPERTIES <property> <value>...])
+# postrider_test(<name> LABEL <label> [PART <part> [FOR <pattern>...]] SOURCES <file>...
+#                [DEPENDS <target>...] [PROPERTIES <property> <value>...])
 #
 # A GoogleTest program whose tests are known to CTest one by one, under a label that
 # scripts/run-tests takes. A test may run for 300 s; PROPERTIES are CTest's and can say otherwise.
@@ -247,10 +249,13 @@ endfunction()
 #     DEPENDS store_sqlite store_conformance
 #     PROPERTIES RUN_SERIAL ON)
 #
+# With PART, that part of `make test-full` builds and runs the program. With FOR, it runs only the
+# tests that match one of these patterns of --gtest_filter, and `make test` runs the others.
+#
 # With ONE_PROCESS ON the program is a single test of CTest: for tests that share what is slow to
 # make, and for properties whose values are lists, which the discovery cannot pass on.
 function(postrider_test name)
-  postrider_parse(postrider_test "LABEL;ONE_PROCESS" "SOURCES;DEPENDS;PROPERTIES")
+  postrider_parse(postrider_test "LABEL;ONE_PROCESS;PART" "SOURCES;DEPENDS;PROPERTIES;FOR")
   if(NOT arg_LABEL)
     message(FATAL_ERROR "postrider_test(${name}): LABEL is missing, so no `make test T=` runs it")
   endif()
@@ -261,9 +266,27 @@ function(postrider_test name)
   target_link_libraries(${name} PRIVATE ${targets} postrider_test_marks GTest::gmock
                                         GTest::gtest_main)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
-  postrider_label_needs(${arg_LABEL} ${name})
+  list(JOIN arg_FOR ":" in_part)
+  set(own_part "")
+  if(arg_FOR)
+    postrider_check_part("${arg_PART}")
+  else()
+    set(own_part "${arg_PART}")
+  endif()
+  if(own_part)
+    postrider_part_needs(${own_part} ${name})
+  else()
+    postrider_label_needs(${arg_LABEL} ${name})
+  endif()
+
   if(arg_ONE_PROCESS)
-    add_test(NAME ${name} COMMAND ${name})
+    if(arg_FOR)
+      add_test(NAME ${name} COMMAND ${name} "--gtest_filter=-${in_part}")
+      postrider_repeat_in_part(${arg_PART} ${name} ${name} "--gtest_filter=${in_part}")
+    else()
+      add_test(NAME ${name} COMMAND ${name})
+      postrider_part("${own_part}" ${name})
+    endif()
     set_tests_properties(${name} PROPERTIES LABELS ${arg_LABEL} TIMEOUT 600)
     return()
   endif()
@@ -273,13 +296,34 @@ function(postrider_test name)
       get_target_property(has_faults ${target} POSTRIDER_HAS_FAULT_TESTS)
     endif()
   endforeach()
-  if(has_faults)
+  if(has_faults AND NOT own_part)
     postrider_label_needs(chaos ${name})
   endif()
-  # PRE_TEST asks the program for its tests when CTest starts: a program that cannot even start
-  # then fails as a test, and does not break the build of everything else.
-  # CTest sets properties by name: without the prefix, programs that share a suite would overwrite
-  # each other's fixtures.
-  gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST TEST_PREFIX "${name}/"
-                       PROPERTIES LABELS ${arg_LABEL} TIMEOUT 300 ${arg_PROPERTIES})
+  set(properties LABELS ${arg_LABEL} TIMEOUT 300 ${arg_PROPERTIES})
+  if(arg_FOR)
+    postrider_discover_tests(${name} "" "-${in_part}" ${properties})
+    postrider_discover_tests(${name} ${arg_PART} "${in_part}" ${properties})
+  else()
+    postrider_discover_tests(${name} "${own_part}" "*" ${properties})
+  endif()
+  # CTest has this test in the place of a program that is not built.
+  set(script "${CMAKE_CURRENT_BINARY_DIR}/${name}_not_built.cmake")
+  list(TRANSFORM own_part REPLACE ".+" "LABELS part:\\0")
+  file(CONFIGURE OUTPUT "${script}" CONTENT
+       "set_tests_properties(${name}_NOT_BUILT PROPERTIES LABELS ${arg_LABEL} ${own_part})\n")
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${script}")
+endfunction()
+
+# postrider_discover_tests(<program> <part> <filter> <property> <value>...)
+#
+# PRE_TEST asks the program for its tests when CTest starts: a program that cannot even start then
+# fails as a test, and does not break the build of everything else. CTest sets properties by name:
+# without the prefix, programs that share a suite would overwrite each other's fixtures.
+function(postrider_discover_tests program part filter)
+  if(part)
+    list(APPEND ARGN LABELS part:${part})
+  endif()
+  gtest_discover_tests(${program} DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
+                       TEST_PREFIX "${program}/" TEST_FILTER "${filter}"
+                       TEST_LIST ${part}${program}_TESTS PROPERTIES ${ARGN})
 endfunction()

@@ -7,17 +7,14 @@ postrider_test_library(test_aws
   SOURCES aws_options.hpp aws_server.hpp aws_server.cpp
   DEPENDS publisher_aws test_servers postrider_dep_curl postrider_dep_json)
 
+# moto needs most of a minute for ten thousand messages. FIFO queues stand for the tests that wait.
 postrider_test(aws_test
   LABEL conformance
+  PART brokers FOR *Ten_thousand* */sqs_standard */sns_standard *Wakes_from*/sns_fifo
+                   *answer*/sns_fifo *window*/sns_fifo
   SOURCES aws_identity_test.cpp aws_parts_test.cpp aws_publisher_test.cpp
   DEPENDS test_aws publisher_conformance
   ONE_PROCESS ON)
-if(NOT POSTRIDER_FULL_TESTS)
-  # moto needs most of a minute for ten thousand messages. Only FIFO queues run the tests that wait.
-  set(left_out "*Ten_thousand*:*/sqs_standard:*/sns_standard")
-  string(APPEND left_out ":*Wakes_from*/sns_fifo:*answer*/sns_fifo:*window*/sns_fifo")
-  set_property(TEST aws_test APPEND PROPERTY ENVIRONMENT "GTEST_FILTER=-${left_out}")
-endif()
 
 if(TARGET postrider_test_consumer_suite)
   add_executable(sqs-receiver sqs_receiver_main.cpp)

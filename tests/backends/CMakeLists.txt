@@ -36,6 +36,7 @@ endif()
 if(TARGET postrider_store_sqlite AND TARGET postrider_store_conformance)
   postrider_test(sqlite_store_test
     LABEL conformance
+    PART databases FOR */prefixed
     SOURCES
       sqlite_database.cpp
       sqlite_doctor_test.cpp
@@ -57,6 +58,7 @@ endif()
 if(TARGET postrider_store_sqlite AND TARGET postrider_job_store_conformance)
   postrider_test(sqlite_job_store_test
     LABEL jobs
+    PART databases FOR */prefixed
     SOURCES
       sqlite_database.cpp
       sqlite_faulty_files.hpp
@@ -89,6 +91,7 @@ endif()
 if(TARGET postrider_publisher_amqp AND TARGET postrider_publisher_conformance)
   postrider_test(amqp_publisher_test
     LABEL conformance
+    PART brokers FOR */stream */slow_network *Ten_thousand*/quorum_queue *Ten_thousand*/tls
     SOURCES amqp_publisher_test.cpp
     DEPENDS publisher_amqp publisher_conformance test_rabbitmq
     PROPERTIES ${POSTRIDER_RABBITMQ_TEST_PROPERTIES})
@@ -97,6 +100,7 @@ endif()
 if(TARGET postrider_publisher_http AND TARGET postrider_publisher_conformance)
   postrider_test(http_destination_test
     LABEL conformance
+    PART brokers FOR */slow_network
     SOURCES http_destination_test.cpp
     DEPENDS publisher_http publisher_conformance test_servers)
 endif()
@@ -173,6 +177,7 @@ endif()
 if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
   postrider_test(mariadb_store_test
     LABEL conformance
+    PART mariadb
     SOURCES mariadb_store_test.cpp
     DEPENDS test_mariadb_database store_conformance
     ONE_PROCESS ON)
@@ -191,6 +196,7 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
     PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})
   postrider_test(mariadb_jobs_test
     LABEL jobs
+    PART mariadb
     SOURCES mariadb_jobs_test.cpp
     DEPENDS test_mariadb_database job_store_conformance job_operations_conformance
             schedule_store_conformance
@@ -200,10 +206,9 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
   # Each of these tests migrates a database, which is slow on MySQL.
   set(on_mysql "MariadbReading.*:*.F54_*:*.Relays_count*:*.The_migrations_make*:*killed_midway*")
   string(APPEND on_mysql ":MariadbMarking.*:MariadbDue.*")
-  if(POSTRIDER_FULL_TESTS)
-    set(on_mysql "-MariadbTriggers.*")
-  endif()
   postrider_test_on_mysql(mariadb_process_test process "${on_mysql}")
+  postrider_repeat_in_part(databases mysql/mariadb_process_test
+                           mariadb_process_test "--gtest_filter=-MariadbTriggers.*:${on_mysql}")
   postrider_test_on_mysql(mariadb_jobs_test jobs "*")
   postrider_test(mariadb_parts_test
     LABEL unit
@@ -222,6 +227,7 @@ endif()
 if(TARGET postrider_store_sqlite)
   postrider_test(sqlite_job_operations_test
     LABEL jobs
+    PART databases FOR */prefixed
     SOURCES
       ../outbox/uninstantiated_suite.cpp
       sqlite_database.cpp
@@ -249,6 +255,7 @@ endif()
 if(TARGET postrider_store_sqlite)
   postrider_test(sqlite_schedule_store_test
     LABEL jobs
+    PART databases FOR */prefixed
     SOURCES
       ../outbox/uninstantiated_suite.cpp
       sqlite_database.cpp

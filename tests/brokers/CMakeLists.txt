@@ -36,6 +36,7 @@ postrider_test(streams_parts_test
   DEPENDS publisher_nats publisher_redis)
 postrider_test(streams_conformance_test
   LABEL conformance
+  PART brokers FOR */slow_network
   SOURCES nats_harness.hpp redis_harness.hpp redis_tls_port.hpp streams_conformance_test.cpp
   DEPENDS publisher_conformance ${streams})
 postrider_test(streams_faults_test

@@ -8,16 +8,19 @@ set(work "${CMAKE_CURRENT_BINARY_DIR}/work")
 set_property(GLOBAL APPEND PROPERTY POSTRIDER_FIXTURE_FOLDERS "${work}")
 postrider_label_needs(clients postrider mariadb-supervisor postgres-supervisor)
 
-# client_test(<name> <fixtures> <variables> <argument of Python>...)
+# client_test(<name> <fixtures> <variables> [PART <part> | AGAIN_IN <part>] <argument of Python>...)
 function(client_test name fixtures variables)
-  add_test(NAME clients.${name} WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}"
-           COMMAND /bin/sh -c [[exec "$("$0" --where)/venv/bin/python" -B "$@"]] "${fetch}" ${ARGN})
+  cmake_parse_arguments(PARSE_ARGV 3 arg "" "PART;AGAIN_IN" "")
+  set(command /bin/sh -c [[exec "$("$0" --where)/venv/bin/python" -B "$@"]] "${fetch}"
+              ${arg_UNPARSED_ARGUMENTS})
+  add_test(NAME clients.${name} WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}" COMMAND ${command})
+  postrider_part("${arg_PART}" clients.${name})
+  if(arg_AGAIN_IN)
+    postrider_repeat_in_part(${arg_AGAIN_IN} clients.${name} ${command})
+  endif()
   list(APPEND variables "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR}"
        "POSTRIDER=${PROJECT_BINARY_DIR}/bin/postrider" "PYTHONPATH=${PROJECT_SOURCE_DIR}/clients/python"
        PYTHONDONTWRITEBYTECODE=1)
-  if(POSTRIDER_FULL_TESTS)
-    list(APPEND variables POSTRIDER_FULL_TESTS=1)
-  endif()
   set_tests_properties(clients.${name} PROPERTIES
     LABELS clients TIMEOUT 600 FIXTURES_REQUIRED "${fixtures}" ENVIRONMENT "${variables}")
 endfunction()
@@ -42,58 +45,56 @@ set(python_handler /usr/bin/python3 "${CMAKE_CURRENT_SOURCE_DIR}/python/conforma
 set(typescript_handler node "${work}/conformance_handler.mjs")
 set(go_handler "${work}/actor" conformance)
 
-foreach(language python typescript go)
-  foreach(store IN LISTS stores)
-    client_test(${language}.${store} "${language}_client;${store}"
-                "CLIENT_LANGUAGE=${language};CLIENT_STORE=${store}" -m unittest -v contract_test
-                transactions_test)
-    client_test(${language}.jobs.${store} "${language}_client;${store}"
-                "CLIENT_LANGUAGE=${language};CLIENT_STORE=${store}" -m unittest -v jobs_test)
+# client_tests(<name> <language> ON <store>[:<part>]... RUN <argument of unittest>...)
+#
+# One test on each store, as clients.<name>.<store>.
+function(client_tests name language)
+  cmake_parse_arguments(PARSE_ARGV 2 arg "" "" "ON;RUN")
+  foreach(cell IN LISTS arg_ON)
+    postrider_split_part(${cell} store part)
+    if(store IN_LIST stores)
+      client_test(${name}.${store} "${language}_client;${store}"
+                  "CLIENT_LANGUAGE=${language};CLIENT_STORE=${store}" PART "${part}"
+                  -m unittest ${arg_RUN} -v)
+    endif()
   endforeach()
+endfunction()
+
+set(on_both postgres mysql sqlite:clients mariadb:mariadb)
+set(on_postgres postgres mysql:clients sqlite:clients mariadb:mariadb)
+foreach(language python typescript go)
+  client_tests(${language} ${language} ON ${on_both} RUN contract_test transactions_test)
+  client_tests(${language}.jobs ${language} ON ${on_both} RUN jobs_test)
   client_test(${language}.protocol ${language}_client ""
               "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py" ${${language}_handler})
 endforeach()
+if(postgres IN_LIST stores)
+  client_test(python.all_drivers postgres "CLIENT_LANGUAGE=python;CLIENT_STORE=postgres" PART clients
+              -m unittest -v -k psycopg2 -k asyncpg contract_test transactions_test jobs_test)
+endif()
 client_test(python.api "" "" -m unittest -v python_api_test)
-foreach(store IN LISTS stores)
-  foreach(part run_jobs django)
-    client_test(python.${part}.${store} ${store} "CLIENT_LANGUAGE=python;CLIENT_STORE=${store}"
-                -m unittest -v python_${part}_test)
-  endforeach()
-endforeach()
-foreach(store IN LISTS stores)
-  client_test(go.api.${store} "go_client;${store}" "CLIENT_LANGUAGE=go;CLIENT_STORE=${store}"
-              -m unittest -v go_test.Api)
-endforeach()
-foreach(store IN LISTS stores)
-  set(variables "CLIENT_LANGUAGE=typescript;CLIENT_STORE=${store}")
-  client_test(typescript.api.${store} "typescript_client;${store}" "${variables}"
-              -m unittest -v typescript_test.Client)
-  client_test(typescript.orms.${store} "typescript_client;${store}" "${variables}"
-              -m unittest -v typescript_test.Orms)
-endforeach()
+client_tests(python.run_jobs python ON sqlite postgres mysql mariadb:mariadb RUN python_run_jobs_test)
+client_tests(python.django python ON ${on_postgres} RUN python_django_test)
+client_tests(go.api go ON ${on_postgres} RUN go_test.Api)
+client_tests(typescript.api typescript ON ${on_postgres} RUN typescript_test.Client)
+client_tests(typescript.orms typescript ON ${on_postgres} RUN typescript_test.Orms)
 client_test(go.how_to go_client "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite" -m unittest -v go_test.HowTo)
-client_test(go.observability "" "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite"
+client_test(go.observability "" "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite" PART clients
             -m unittest -v go_test.Observability)
-set(frameworks -m unittest discover -v --start-directory "${PROJECT_SOURCE_DIR}/tests/frameworks")
-foreach(store IN LISTS stores)
-  client_test(frameworks.${store} ${store} "CLIENT_STORE=${store}" ${frameworks} --pattern "[ad]*_test.py")
-endforeach()
-client_test(shipped_schema "${stores}" "" ${frameworks} --pattern schema_test.py)
+set(frameworks discover --start-directory "${PROJECT_SOURCE_DIR}/tests/frameworks")
+client_tests(frameworks python ON ${on_postgres} RUN ${frameworks} --pattern "[ad]*_test.py")
+client_test(shipped_schema "${stores}" "" -m unittest ${frameworks} -v --pattern schema_test.py)
 client_test(bundles typescript_client "" -m unittest -v bundles_test.Tools)
 client_test(first_program "" "" -m unittest -v first_program_test.FirstProgram)
-client_test(fifty_kills "" "" -m unittest -v first_program_test.FiftyKills)
-foreach(language python typescript go)
-  client_test(${language}.faults ${language}_client "CLIENT_LANGUAGE=${language}"
+client_test(fifty_kills "" "" PART soak -m unittest -v first_program_test.FiftyKills)
+foreach(cell python typescript:clients go:clients)
+  postrider_split_part(${cell} language part)
+  client_test(${language}.faults ${language}_client "CLIENT_LANGUAGE=${language}" PART "${part}"
               -m unittest -v faults_test.Sqlite)
-  client_test(${language}.laptop ${language}_client "CLIENT_LANGUAGE=${language}"
+  client_test(${language}.laptop ${language}_client "CLIENT_LANGUAGE=${language}" PART "${part}"
               -m unittest -v laptop_test)
 endforeach()
-foreach(store IN LISTS stores)
-  if(NOT store STREQUAL sqlite)
-    client_test(faults.${store} ${store} "CLIENT_LANGUAGE=python;CLIENT_STORE=${store}"
-                -m unittest -v faults_test.Server)
-  endif()
-endforeach()
+client_tests(faults python ON postgres:clients mysql:clients mariadb:mariadb RUN faults_test.Server)
 client_test(examples "go_client;typescript_client" "" -m unittest -v examples_test.Examples)
 
 if(TARGET postrider-launcher AND POSTRIDER_INSTALL AND TARGET postrider_publisher_redis)

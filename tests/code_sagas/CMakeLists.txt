@@ -4,11 +4,24 @@ if(NOT TARGET postrider OR NOT TARGET postrider_store_sqlite OR POSTRIDER_SANITI
   return()
 endif()
 
-# code_saga_test(<name> <language> <store> <driver> <argument of unittest>...)
+set(stores sqlite)
+if(TARGET postrider_store_postgres)
+  list(APPEND stores postgres)
+endif()
+if(TARGET postrider_store_mariadb)
+  list(APPEND stores mysql mariadb)
+endif()
+
+# code_saga_test(<name> <language> <store> <driver> [PART <part>] <argument of unittest>...)
 function(code_saga_test name language store driver)
+  if(NOT store IN_LIST stores)
+    return()
+  endif()
+  cmake_parse_arguments(PARSE_ARGV 4 arg "" "PART" "")
   add_test(NAME code_sagas.${name} WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}"
            COMMAND /bin/sh -c [[exec "$("$0" --where)/venv/bin/python" -B -m unittest -v "$@"]]
-                   "${PROJECT_SOURCE_DIR}/scripts/fetch-clients" ${ARGN})
+                   "${PROJECT_SOURCE_DIR}/scripts/fetch-clients" ${arg_UNPARSED_ARGUMENTS})
+  postrider_part("${arg_PART}" code_sagas.${name})
   set(variables
       CLIENT_LANGUAGE=${language} CLIENT_STORE=${store} CLIENT_DRIVER=${driver}
       "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR}" "POSTRIDER=${PROJECT_BINARY_DIR}/bin/postrider"
@@ -18,56 +31,40 @@ function(code_saga_test name language store driver)
     ENVIRONMENT "${variables}")
 endfunction()
 
-set(stores sqlite)
-if(TARGET postrider_store_postgres)
-  list(APPEND stores postgres)
-endif()
-if(TARGET postrider_store_mariadb)
-  list(APPEND stores mysql mariadb)
-endif()
-
-set(languages python typescript go)
-foreach(language IN LISTS languages)
-  foreach(store IN LISTS stores)
-    code_saga_test(${language}.${store} ${language} ${store} "" steps_test faults_test.LostAnswers)
-    code_saga_test(${language}.${store}.faults ${language} ${store} "" faults_test.Crashes
-                   faults_test.Frozen faults_test.Outages faults_test.Large)
-    code_saga_test(${language}.${store}.operators ${language} ${store} "" operators_test)
-  endforeach()
+set(basics steps_test faults_test.LostAnswers)
+foreach(cell IN ITEMS
+    python.postgres python.mysql python.sqlite:sagas python.mariadb:mariadb
+    typescript.postgres typescript.mysql:sagas typescript.sqlite:sagas typescript.mariadb:mariadb
+    go.mysql go.postgres:sagas go.sqlite:sagas go.mariadb:mariadb)
+  postrider_split_part(${cell} name part)
+  string(REPLACE "." ";" pair ${name})
+  code_saga_test(${name} ${pair} "" PART "${part}" ${basics})
+  code_saga_test(${name}.faults ${pair} "" PART saga-faults
+                 faults_test.Crashes faults_test.Frozen faults_test.Outages faults_test.Large)
+  if(NOT name MATCHES "^python.(postgres|mysql)$")
+    code_saga_test(${name}.operators ${pair} "" PART sagas operators_test)
+  else()
+    code_saga_test(${name}.operators ${pair} "" operators_test)
+  endif()
 endforeach()
 
-foreach(store IN LISTS stores)
-  code_saga_test(helpers.${store} python ${store} "" python_test)
-  code_saga_test(views.${store} python ${store} "" views_test)
+foreach(cell IN ITEMS postgres mysql sqlite:sagas mariadb:mariadb)
+  postrider_split_part(${cell} store part)
+  code_saga_test(views.${store} python ${store} "" PART "${part}" views_test)
+endforeach()
+foreach(cell IN ITEMS sqlite postgres:sagas mysql:sagas mariadb:mariadb)
+  postrider_split_part(${cell} store part)
+  code_saga_test(helpers.${store} python ${store} "" PART "${part}" python_test)
 endforeach()
 code_saga_test(shop.sqlite python sqlite "" shop_kills_test.Few)
-if(postgres IN_LIST stores)
-  code_saga_test(shop.postgres.thousand python postgres "" shop_kills_test.Thousand)
-endif()
+code_saga_test(shop.postgres.thousand python postgres "" PART soak shop_kills_test.Thousand)
 
-# The other drivers of Python.
-foreach(pair IN ITEMS postgres:psycopg_async postgres:asyncpg postgres:sqlalchemy postgres:django
-                      mysql:sqlalchemy mariadb:django sqlite:django sqlite:sqlalchemy_async)
-  string(REPLACE ":" ";" pair ${pair})
-  list(POP_FRONT pair store driver)
-  if(store IN_LIST stores)
-    code_saga_test(python.${store}.${driver} python ${store} ${driver} steps_test
-                   faults_test.LostAnswers)
-  endif()
-endforeach()
-
-# The adapters of TypeScript. tests/clients runs a saga on each of the others.
-foreach(store IN ITEMS postgres mysql)
-  if(store IN_LIST stores)
-    code_saga_test(typescript.${store}.drizzle typescript ${store} drizzle steps_test faults_test.LostAnswers)
-  endif()
-endforeach()
-
-# The other drivers of Go.
-foreach(pair IN ITEMS postgres:sql mariadb:gorm)
-  string(REPLACE ":" ";" pair ${pair})
-  list(POP_FRONT pair store driver)
-  if(store IN_LIST stores)
-    code_saga_test(go.${store}.${driver} go ${store} ${driver} steps_test faults_test.LostAnswers)
-  endif()
+# The other drivers. tests/clients runs a saga on each of TypeScript's other adapters.
+foreach(name IN ITEMS
+    python.postgres.psycopg_async python.postgres.asyncpg python.postgres.sqlalchemy
+    python.postgres.django python.mysql.sqlalchemy python.mariadb.django python.sqlite.django
+    python.sqlite.sqlalchemy_async typescript.postgres.drizzle typescript.mysql.drizzle
+    go.postgres.sql go.mariadb.gorm)
+  string(REPLACE "." ";" triple ${name})
+  code_saga_test(${name} ${triple} PART sagas ${basics})
 endforeach()

@@ -74,6 +74,7 @@ endif()
 if(TARGET postrider_store_mariadb)
   postrider_test(mariadb_receiver_test
     LABEL consumers
+    PART mariadb
     SOURCES mariadb_receiver_test.cpp
     DEPENDS test_mariadb_database test_receiver_suite postrider_dep_libmariadb
     PROPERTIES ${POSTRIDER_MARIADB_TEST_PROPERTIES})

@@ -9,6 +9,7 @@ postrider_test_library(test_mail
 
 postrider_test(mail_test
   LABEL conformance
+  PART brokers FOR *Ten_thousand*
   SOURCES mail_parts_test.cpp mail_publisher_test.cpp mail_refusals_test.cpp
   DEPENDS test_mail publisher_conformance)
 

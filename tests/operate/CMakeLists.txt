@@ -4,15 +4,25 @@ if(NOT TARGET postrider OR NOT TARGET postrider_store_sqlite OR NOT TARGET postr
   return()
 endif()
 
+# postrider_python_test(<module>[.<class>[.<method>]] <label> [PART <part> | AGAIN_IN <part>])
+#
+# AGAIN_IN is for a test that does more when POSTRIDER_FULL_TESTS is set, as it is in every part.
 function(postrider_python_test name label)
-  add_test(NAME ${name} COMMAND /usr/bin/python3 -B -m unittest -v ${name}
-           WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
+  cmake_parse_arguments(PARSE_ARGV 2 arg "" "PART;AGAIN_IN" "")
+  set(command /usr/bin/python3 -B -m unittest -v ${name})
+  add_test(NAME ${name} COMMAND ${command} WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
+  postrider_part("${arg_PART}" ${name})
+  if(arg_AGAIN_IN)
+    postrider_repeat_in_part(${arg_AGAIN_IN} ${name} ${command})
+  endif()
   set_tests_properties(${name} PROPERTIES
     LABELS ${label} TIMEOUT 600 SKIP_REGULAR_EXPRESSION "OK \\(skipped="
     ENVIRONMENT "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR}")
   postrider_label_needs(${label} postrider postrider-manual)
 endfunction()
 
+# postrider_python_tests(<module> <class> <label> [PART <part>])
+#
 # One test of CTest for each method of the module's one class.
 function(postrider_python_tests module class label)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${module}.py)
@@ -20,7 +30,7 @@ function(postrider_python_tests module class label)
   list(REMOVE_DUPLICATES definitions)  # A subclass may override a test.
   foreach(definition IN LISTS definitions)
     string(REGEX MATCH "test_[A-Za-z0-9_]+" method "${definition}")
-    postrider_python_test(${module}.${class}.${method} ${label})
+    postrider_python_test(${module}.${class}.${method} ${label} ${ARGN})
   endforeach()
 endfunction()
 
@@ -56,24 +66,19 @@ postrider_python_tests(manual_test Manual cli)
 postrider_python_tests(container_test Containers package)
 postrider_python_tests(helm_test Chart package)
 
-foreach(class Sqlite Postgres Mariadb)
-  string(TOLOWER ${class} store)
-  set(classes ${class})
-  if(POSTRIDER_FULL_TESTS AND class MATCHES "Sqlite|Postgres")
-    list(APPEND classes TenMillionOn${class})
-  endif()
-  foreach(name IN LISTS classes)
-    if(TARGET postrider_store_${store})
-      postrider_python_test(on_call_test.${name} cli)
-      if(NOT store STREQUAL "sqlite")
-        set_tests_properties(on_call_test.${name} PROPERTIES FIXTURES_REQUIRED ${store})
-      endif()
-    endif()
-  endforeach()
-endforeach()
+postrider_python_test(on_call_test.Sqlite cli)
+postrider_python_test(on_call_test.TenMillionOnSqlite cli PART soak)
+if(TARGET postrider_store_postgres)
+  postrider_python_test(on_call_test.Postgres cli)
+  postrider_python_test(on_call_test.TenMillionOnPostgres cli PART soak)
+  set_tests_properties(on_call_test.Postgres on_call_test.TenMillionOnPostgres
+                       PROPERTIES FIXTURES_REQUIRED postgres)
+endif()
 if(TARGET postrider_store_mariadb)
   postrider_python_test(on_call_test.Mysql cli)
   postrider_use_mysql(on_call_test.Mysql)
+  postrider_python_test(on_call_test.Mariadb cli PART mariadb)
+  set_tests_properties(on_call_test.Mariadb PROPERTIES FIXTURES_REQUIRED mariadb)
 endif()
 
 file(GLOB next_migrations
@@ -113,12 +118,10 @@ if(POSTRIDER_INSTALL AND NOT POSTRIDER_SANITIZE AND TARGET postrider_publisher_r
 endif()
 
 postrider_python_test(lint_test.Lint compile)
-if(POSTRIDER_FULL_TESTS)
-  postrider_python_test(lint_test.OtherLanguages compile)
-  postrider_python_test(site_test browser)
-  postrider_python_test(arm64_test package)
-  set_tests_properties(arm64_test PROPERTIES FIXTURES_REQUIRED postgres)
-endif()
+postrider_python_test(lint_test.OtherLanguages compile PART package)
+postrider_python_test(site_test browser PART package)
+postrider_python_test(arm64_test package PART arm64)
+set_tests_properties(arm64_test PROPERTIES FIXTURES_REQUIRED postgres)
 
 # What the browser shows of a security control belongs to both labels.
 get_directory_property(controls TESTS)

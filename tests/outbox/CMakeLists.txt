@@ -63,6 +63,7 @@ endif()
 if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
   postrider_test(outbox_mariadb_test
     LABEL process
+    PART mariadb
     SOURCES
       inbox_builders.hpp
       mariadb_outbox_test.cpp

@@ -16,14 +16,16 @@ set(work "${CMAKE_CURRENT_BINARY_DIR}/work")
 set_property(GLOBAL APPEND PROPERTY POSTRIDER_FIXTURE_FOLDERS "${work}")
 list(JOIN components "," components_with_commas)
 
-# package_test(<name> <command>...) One command, after the installation.
+# package_test(<name> [PART <part>] <command>...) One command, after the installation.
 function(package_test name)
-  add_test(NAME package.${name} COMMAND ${ARGN})
+  cmake_parse_arguments(arg "" "PART" "" ${ARGN})
+  add_test(NAME package.${name} COMMAND ${arg_UNPARSED_ARGUMENTS})
+  postrider_part("${arg_PART}" package.${name})
   set_tests_properties(package.${name} PROPERTIES LABELS package TIMEOUT 900
                        FIXTURES_REQUIRED package)
 endfunction()
 
-# package_project(<name> <folder> <option>... [TEST_COMMAND <command>...])
+# package_project(<name> <folder> [PART <part>] <option>... [TEST_COMMAND <command>...])
 #
 # Configures and builds a project of its own below `work`, and runs the command there.
 function(package_project name folder)
@@ -64,10 +66,10 @@ package_test(an_application_by_pkg_config
 
 # The same application, with the library from a git repository. It must not need what only the
 # program needs. Unity files and the absence of optimisation keep the build short.
-package_test(git_repository
+package_test(git_repository PART package
   "${CMAKE_CURRENT_SOURCE_DIR}/make_repository.sh" "${PROJECT_SOURCE_DIR}" "${work}/repository")
 set_tests_properties(package.git_repository PROPERTIES FIXTURES_SETUP repository)
-package_project(an_application_by_fetch_content fetched
+package_project(an_application_by_fetch_content fetched PART package
   "-DPOSTRIDER_GIT_URL=file://${work}/repository" -DCMAKE_UNITY_BUILD=ON
   -DCMAKE_UNITY_BUILD_BATCH_SIZE=0 -DCMAKE_DISABLE_FIND_PACKAGE_CLI11=ON
   -DCMAKE_DISABLE_FIND_PACKAGE_spdlog=ON TEST_COMMAND shop "${work}/empty-3")
@@ -83,7 +85,7 @@ set_tests_properties(package.a_half_installed_library_switches_its_feature_off P
   PASS_REGULAR_EXPRESSION "NATS: OFF .libnats is incomplete.*TESTS: OFF .GoogleTest with gmock.*Build files have been written")
 
 # Every header alone, and every component in one program.
-package_project(every_header_and_component_by_find_package everything
+package_project(every_header_and_component_by_find_package everything PART package
   "-DCOMPONENTS=${components_with_commas}" TEST_COMMAND everything)
 set(modules "")
 foreach(component IN LISTS components)
@@ -123,12 +125,12 @@ set_tests_properties(package.a_missing_client_library_is_named_with_its_package
                      PROPERTIES ENVIRONMENT "PKG_CONFIG_LIBDIR=${work}/prefix/lib")
 
 # Backends from outside of the tree against the installed suites.
-package_project(outside_backends_build outside_backend -DCMAKE_UNITY_BUILD=ON)
+package_project(outside_backends_build outside_backend PART package -DCMAKE_UNITY_BUILD=ON)
 set_tests_properties(package.outside_backends_build PROPERTIES FIXTURES_SETUP outside_backends)
 
 # package_suite(<name> <program> <argument>...)
 function(package_suite name program)
-  package_test(${name} "${work}/outside_backends_build/${program}" ${ARGN})
+  package_test(${name} PART package "${work}/outside_backends_build/${program}" ${ARGN})
   set_tests_properties(package.${name} PROPERTIES FIXTURES_REQUIRED "package;outside_backends")
 endfunction()
 

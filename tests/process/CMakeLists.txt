@@ -46,9 +46,14 @@ if(TARGET postrider AND TARGET postrider_store_postgres AND TARGET postrider_pub
       relay_disturbed_test.cpp
       relay_kill_servers_test.cpp
       relay_stop_test.cpp)
+    set(part "")
+    if(source STREQUAL "relay_kill_servers_test.cpp")
+      set(part soak)
+    endif()
     cmake_path(GET source STEM name)
     postrider_test(${name}
       LABEL process
+      PART ${part}
       SOURCES ${source}
       DEPENDS test_line postrider_dep_libpq
       ONE_PROCESS ON)
@@ -68,6 +73,7 @@ if(TARGET postrider_store_postgres AND TARGET postrider_engine
   # Servers of its own, as one of them crashes and another has to be quiet.
   postrider_test(reading_soak_test
     LABEL process
+    PART soak
     SOURCES
       event_readers.hpp event_readers.cpp
       one_route_relay.hpp
@@ -122,8 +128,13 @@ if(TARGET postrider AND TARGET postrider_store_sqlite AND TARGET postrider_store
       jobs_hooks_test.cpp
       schedules_process_test.cpp)
     cmake_path(GET source STEM name)
+    set(where "")
+    if(name MATCHES "crowd|deploy")
+      set(where PART databases FOR */sqlite)
+    endif()
     postrider_test(${name}
       LABEL jobs
+      ${where}
       SOURCES ${source}
       DEPENDS test_job_line
       PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})

@@ -40,6 +40,7 @@ endif()
 if(TARGET postrider_test_mariadb_database)
   postrider_test(sagas_mariadb_test
     LABEL sagas
+    PART mariadb
     ONE_PROCESS ON
     SOURCES sagas_mariadb_test.cpp
     DEPENDS saga_suite test_mariadb_database)

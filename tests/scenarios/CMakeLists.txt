@@ -42,35 +42,34 @@ endforeach()
 
 # A column of the matrix: world_<name>.cpp becomes scenario_<name>_test, which plays all scenarios
 # on the stores that scenario_test.cpp chooses. FIXTURE names a server that CTest starts.
+# The part `scenarios` plays it on every store. With PART scenarios, `make test` does not play it.
 function(postrider_scenario_destination source publisher)
-  cmake_parse_arguments(PARSE_ARGV 2 column "" "FIXTURE" "DEPENDS")
+  cmake_parse_arguments(PARSE_ARGV 2 column "" "FIXTURE;PART" "DEPENDS")
   if(NOT TARGET postrider_${publisher})
     return()
   endif()
   string(REGEX REPLACE "^world_(.*)\\.cpp$" "scenario_\\1_test" test ${source})
   postrider_test(${test}
     LABEL scenarios
+    PART ${column_PART}
     SOURCES ${source}
     DEPENDS scenario_player ${publisher} ${column_DEPENDS}
     ONE_PROCESS ON)
   postrider_use_servers(${test} ${store_fixtures} ${column_FIXTURE})
-  if(POSTRIDER_FULL_TESTS)
-    set_property(TEST ${test} APPEND PROPERTY ENVIRONMENT POSTRIDER_FULL_TESTS=1)
+  if(NOT column_PART AND NOT publisher STREQUAL "publisher_memory")
+    postrider_repeat_in_part(scenarios ${test} ${test})
   endif()
 endfunction()
 
-postrider_scenario_destination(world_file.cpp publisher_file DEPENDS postrider_dep_json)
+postrider_scenario_destination(world_file.cpp publisher_file PART scenarios DEPENDS postrider_dep_json)
 postrider_scenario_destination(world_http.cpp publisher_http)
 postrider_scenario_destination(world_kafka.cpp publisher_kafka DEPENDS test_kafka)
-postrider_scenario_destination(world_mail.cpp publisher_mail DEPENDS test_mail)
+postrider_scenario_destination(world_mail.cpp publisher_mail PART scenarios DEPENDS test_mail)
 postrider_scenario_destination(world_memory.cpp publisher_memory)
-postrider_scenario_destination(world_nats.cpp publisher_nats DEPENDS test_nats)
+postrider_scenario_destination(world_nats.cpp publisher_nats PART scenarios DEPENDS test_nats)
 postrider_scenario_destination(world_rabbitmq.cpp publisher_amqp DEPENDS test_rabbitmq FIXTURE rabbitmq)
 postrider_scenario_destination(world_redis.cpp publisher_redis DEPENDS test_redis)
-postrider_scenario_destination(world_sqs.cpp publisher_aws DEPENDS test_aws)
-postrider_scenario_destination(world_telegram.cpp publisher_telegram DEPENDS test_telegram)
-# These share their publishers with columns above.
-if(POSTRIDER_FULL_TESTS)
-  postrider_scenario_destination(world_redis_tls.cpp publisher_redis DEPENDS test_redis)
-  postrider_scenario_destination(world_sns.cpp publisher_aws DEPENDS test_aws)
-endif()
+postrider_scenario_destination(world_sqs.cpp publisher_aws PART scenarios DEPENDS test_aws)
+postrider_scenario_destination(world_telegram.cpp publisher_telegram PART scenarios DEPENDS test_telegram)
+postrider_scenario_destination(world_redis_tls.cpp publisher_redis PART scenarios DEPENDS test_redis)
+postrider_scenario_destination(world_sns.cpp publisher_aws PART scenarios DEPENDS test_aws)

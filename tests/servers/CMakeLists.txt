@@ -13,12 +13,21 @@ function(postrider_use_servers test)
   endif()
 endfunction()
 
-# Runs the tests of a MariaDB test program that match `filter` again, on MySQL, as mysql/<program>.
+# postrider_test_on_mysql(<program> <label> <filter> [PART <part>])
+#
+# Runs the tests of a MariaDB test program that match the filter on MySQL, as mysql/<program>.
 function(postrider_test_on_mysql program label filter)
+  cmake_parse_arguments(PARSE_ARGV 3 arg "" "PART" "")
   add_test(NAME mysql/${program} COMMAND ${program} "--gtest_filter=${filter}")
   set_tests_properties(mysql/${program} PROPERTIES LABELS ${label} TIMEOUT 900)
   postrider_use_mysql(mysql/${program})
-  postrider_label_needs(${label} ${program})
+  postrider_part("${arg_PART}" mysql/${program})
+  if(arg_PART)
+    postrider_label_needs(part_${arg_PART} ${program})
+  else()
+    postrider_label_needs(${label} ${program})
+    set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL OFF)
+  endif()
 endfunction()
 
 # Gives a test the MySQL that CTest starts, in the place of MariaDB.

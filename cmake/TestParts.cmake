@@ -1,0 +1,64 @@
+# Where a test runs. It runs in `make test`, unless its declaration names one of tests/parts.txt.
+# Then it has the label part:<name>, and only `make test-full` builds and runs it.
+
+set(parts_file "${PROJECT_SOURCE_DIR}/tests/parts.txt")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${parts_file}")
+file(STRINGS "${parts_file}" POSTRIDER_PARTS REGEX "^[a-z]")
+list(TRANSFORM POSTRIDER_PARTS REPLACE " .*" "")
+
+function(postrider_check_part part)
+  if(NOT part IN_LIST POSTRIDER_PARTS)
+    message(FATAL_ERROR "tests/parts.txt has no part '${part}'. Its parts are: ${POSTRIDER_PARTS}")
+  endif()
+endfunction()
+
+# postrider_part(<part> <test>...)
+#
+# Puts tests of add_test into a part. An empty part leaves them in `make test`. The functions that
+# declare tests call this for their argument PART.
+function(postrider_part part)
+  if(part)
+    postrider_check_part(${part})
+    # At the end of the folder, because until then the declaration may still replace the labels.
+    cmake_language(EVAL CODE
+      "cmake_language(DEFER CALL set_property TEST ${ARGN} APPEND PROPERTY LABELS part:${part})")
+  endif()
+endfunction()
+
+# postrider_part_needs(<part> <target>...)
+#
+# Targets that only this part needs, so that `make test` does not build them.
+function(postrider_part_needs part)
+  postrider_check_part(${part})
+  set_target_properties(${ARGN} PROPERTIES EXCLUDE_FROM_ALL ON)
+  set_property(GLOBAL APPEND PROPERTY POSTRIDER_LABEL_part_${part} ${ARGN})
+endfunction()
+
+# postrider_repeat_in_part(<part> <test> <command>...)
+#
+# Adds the test <test>/<part>, which has another command and all other properties of <test>.
+function(postrider_repeat_in_part part test)
+  add_test(NAME ${test}/${part} COMMAND ${ARGN})
+  cmake_language(EVAL CODE
+    "cmake_language(DEFER CALL postrider_copy_test_properties ${test} ${test}/${part})")
+  postrider_part(${part} ${test}/${part})
+endfunction()
+
+function(postrider_copy_test_properties from to)
+  foreach(property IN ITEMS ENVIRONMENT FIXTURES_REQUIRED LABELS RESOURCE_LOCK
+                            SKIP_REGULAR_EXPRESSION TIMEOUT WORKING_DIRECTORY)
+    get_property(value TEST ${from} PROPERTY ${property})
+    if(value)
+      set_property(TEST ${to} PROPERTY ${property} "${value}")
+    endif()
+  endforeach()
+endfunction()
+
+# postrider_split_part(<name>[:<part>] <out_name> <out_part>)
+#
+# For the cells of a matrix of tests, such as `Postgres Mysql Mariadb:mariadb`.
+function(postrider_split_part cell out_name out_part)
+  string(REGEX MATCH "^([^:]+):?(.*)$" matched "${cell}")
+  set(${out_name} "${CMAKE_MATCH_1}" PARENT_SCOPE)
+  set(${out_part} "${CMAKE_MATCH_2}" PARENT_SCOPE)
+endfunction()
