@@ -34,8 +34,10 @@ if(PROJECT_IS_TOP_LEVEL)
   check_linker_flag(CXX -fuse-ld=mold POSTRIDER_HAS_MOLD)
 endif()
 
-# CMake knows one compiler for each build, so a launcher gives the tests to clang. The two compilers'
-# sanitizers do not mix. -DPOSTRIDER_TEST_CLANG=OFF leaves the tests to g++.
+# clang compiles the code of tests/ in half the time of g++. CMake knows one compiler for each build,
+# so a launcher swaps it. The examples stay with g++, which thus still sees the templates of the
+# public headers. The two compilers' sanitizers do not mix. -DPOSTRIDER_TEST_CLANG=OFF leaves the
+# tests to g++.
 if(POSTRIDER_BUILD_TESTS AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT POSTRIDER_SANITIZE
    AND NOT CMAKE_CROSSCOMPILING AND NOT DEFINED CACHE{POSTRIDER_TEST_CLANG})
   find_program(POSTRIDER_TEST_CLANG clang++ NO_CACHE)
@@ -68,6 +70,12 @@ function(postrider_compile_flags target)
             # The analysis of the annotated Mutex (base/mutex.hpp) exists in Clang only.
             $<$<CXX_COMPILER_ID:Clang>:-Wthread-safety>
             "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
+  file(RELATIVE_PATH folder "${PROJECT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}")
+  if(POSTRIDER_TEST_CLANG AND folder MATCHES "^tests/")
+    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER
+                 "${PROJECT_SOURCE_DIR}/cmake/clang-for-tests" "${POSTRIDER_TEST_CLANG}"
+                 "${CMAKE_CXX_COMPILER}" ${CMAKE_CXX_COMPILER_LAUNCHER})
+  endif()
 endfunction()
 
 # postrider_optimize_less(<target> <level>)

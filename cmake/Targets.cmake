@@ -133,14 +133,9 @@ endfunction()
 
 # What code with GoogleTest in it is compiled with. Optimising its macros and parsing its headers
 # again for each file would be most of a build's time, and finds nothing: the libraries under test
-# keep the compiler and the flags of the preset. clang compiles tests in half the time of g++.
+# keep the compiler and the flags of the preset.
 function(postrider_test_flags target)
   postrider_compile_flags(${target})
-  if(POSTRIDER_TEST_CLANG)
-    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER
-                 "${PROJECT_SOURCE_DIR}/cmake/clang-for-tests" "${POSTRIDER_TEST_CLANG}"
-                 "${CMAKE_CXX_COMPILER}" ${CMAKE_CXX_COMPILER_LAUNCHER})
-  endif()
   target_compile_options(${target} PRIVATE -O0 $<$<CONFIG:RelWithDebInfo>:-g0>)
   target_link_options(${target} PRIVATE $<$<BOOL:${POSTRIDER_HAS_MOLD}>:-fuse-ld=mold>)
   if(NOT target STREQUAL "postrider_test_marks")
