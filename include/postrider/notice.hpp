@@ -74,6 +74,9 @@ enum class NoticeKind : std::uint8_t {
   handler_stuck,         ///< error: a handler ignores the request to stop, and keeps its slot
   handler_unresponsive,  ///< warning: the handlers' process does not answer; nothing is fetched
   result_dropped,        ///< warning: a job has completed, but its result is too large or not JSON
+  route_behind,          ///< warning: a slow route's backlog is stored, so that other routes go on
+  route_caught_up,       ///< info: its events are sent directly again
+  store_slow,            ///< warning: a store call takes so long that leases are renewed beside it
 };
 
 [[nodiscard]] std::string_view to_string(NoticeKind kind) noexcept;

@@ -41,8 +41,9 @@ struct Outcome {
   std::string code;       ///< safe reason code, a short snake_case word such as "unroutable"
   std::string detail;     ///< safe text for people; no payload, no secret
   milliseconds after{0};  ///< only with `throttled`
-  /// Only with `throttled`: the wait concerns this message's target, one chat of many. The delivery
-  /// is put off without using an attempt, and the route goes on.
+  /// With `throttled` or `refused`: the destination has said that the answer concerns this message
+  /// or its target, such as one chat or mailbox of many. The route goes on, however many such
+  /// answers there are. A throttled delivery is put off without using an attempt.
   bool target_only = false;
   /// Only with `connection_lost`: the destination closed the connection because of one of the
   /// messages in flight, and did not say which. The relay resends them one at a time.

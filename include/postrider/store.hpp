@@ -14,6 +14,7 @@
 ///   `in_doubt` after; unknown codes are `in_doubt` on commit, `retry` elsewhere.
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -35,6 +36,21 @@ struct StoreTraits {
   /// An owner whose session has ended is overtaken at once; without this only when its lease has
   /// run out.
   bool notices_death = false;
+};
+
+/// Keeps a relay's leases while the connection of its store is occupied by a slow call, or lost.
+///
+/// Ownership: it has a connection of its own, which it opens at its first call.
+/// Thread safety: one thread at a time, also while another one calls the store.
+class LeaseRenewer {
+ public:
+  virtual ~LeaseRenewer() = default;
+
+  /// Extends every lease of `request.owner` by its `lease_time`, and takes no other partition.
+  /// Until the next `Store::lease`, these leases no longer end with the store's session.
+  ///
+  /// Blocking: a partition that a settle has locked is waited for, after the others are renewed.
+  virtual Result<void> renew(const LeaseRequest& request, Deadline deadline) = 0;
 };
 
 /// The relay's view of a database.
@@ -97,6 +113,10 @@ class Store {
   /// Repeatable: a request whose answer was lost may be given again; rows that it had stored
   /// already are left alone and its events are answered as stale.
   virtual Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) = 0;
+
+  /// Makes a renewer for this store's database, without connecting. A store that returns null is
+  /// still correct, but a call that outlasts the lease loses it.
+  [[nodiscard]] virtual std::unique_ptr<LeaseRenewer> make_lease_renewer() const { return nullptr; }
 };
 
 }  // namespace postrider

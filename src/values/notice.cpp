@@ -116,6 +116,12 @@ std::string_view to_string(NoticeKind kind) noexcept {
       return "handler_unresponsive";
     case NoticeKind::result_dropped:
       return "result_dropped";
+    case NoticeKind::route_behind:
+      return "route_behind";
+    case NoticeKind::route_caught_up:
+      return "route_caught_up";
+    case NoticeKind::store_slow:
+      return "store_slow";
   }
   return "delivery_completed";
 }
@@ -144,6 +150,7 @@ Severity severity_of(NoticeKind kind) noexcept {
       return Severity::debug;
     case NoticeKind::event_discarded:
     case NoticeKind::route_resumed:
+    case NoticeKind::route_caught_up:
     case NoticeKind::lease_gained:
     case NoticeKind::lease_handed_over:
     case NoticeKind::wal_streaming:
@@ -185,6 +192,8 @@ Severity severity_of(NoticeKind kind) noexcept {
     case NoticeKind::handler_missing:
     case NoticeKind::handler_unresponsive:
     case NoticeKind::result_dropped:
+    case NoticeKind::route_behind:
+    case NoticeKind::store_slow:
       return Severity::warning;
     case NoticeKind::handler_stuck:
     case NoticeKind::delivery_failed:
