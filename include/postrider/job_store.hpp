@@ -75,6 +75,7 @@ class JobStore {
   /// To the database: moves pending jobs, and recalls those that were handed to the broker and that
   ///   no worker has started. No attempt is used.
   /// To a broker: moves pending jobs, unless a live worker takes their queue from the database.
+  /// It also releases, without counting them, the jobs of `SettleRequest::defer_locked_jobs`.
   /// The default moves nothing.
   virtual Result<std::size_t> reroute(const RerouteRequest& /*request*/, Deadline /*deadline*/) {
     return std::size_t{0};

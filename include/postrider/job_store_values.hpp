@@ -101,6 +101,7 @@ struct StartRequest {
   /// The answer to an earlier call may have been lost: what this worker has started by it is given
   /// to it once more.
   bool again = false;
+  bool skip_locked = false;  ///< see `RecordRequest::skip_locked`
 };
 
 struct StartAnswer {
@@ -111,6 +112,7 @@ struct StartAnswer {
     taken,      ///< a worker has started this dispatch: the broker gave it out twice
     /// Nothing is said of the task: who asks was declared dead, or is unknown.
     worker_gone,
+    locked,  ///< Another transaction has locked the job's row. Ask again later.
   };
   Kind kind = Kind::stale;
   std::optional<Task> task;  ///< with `started`
@@ -177,6 +179,9 @@ struct JobUpdate {
 struct RecordRequest {
   std::vector<JobUpdate> updates;
   std::optional<Timestamp> now;
+  /// Answers `locked` for a row that another transaction has locked, instead of waiting for it. A
+  /// store that has one writer at a time ignores this field.
+  bool skip_locked = false;
 };
 
 enum class RecordAnswer : std::uint8_t {
@@ -186,6 +191,7 @@ enum class RecordAnswer : std::uint8_t {
   stale,     ///< another dispatch has taken its place, or a person has ended it
   /// Not recorded: a person wants the job cancelled, so it may end but not wait again.
   cancel_requested,
+  locked,  ///< Not recorded: another transaction has locked the job's row. Repeat it later.
 };
 
 /// What an attempt says or asks while it runs. Applied only while it is current.
@@ -200,12 +206,16 @@ struct AttemptUpdate {
   std::optional<std::string> note;
   std::optional<std::string> checkpoint;
   std::optional<Timestamp> now;
+  bool skip_locked = false;  ///< see `RecordRequest::skip_locked`
 };
 
 struct AttemptState {
   bool current = false;  ///< false: stop, a result would change nothing
   bool cancel_requested = false;
   milliseconds until_timeout{0};  ///< while current
+  /// Nothing was written, because another transaction has locked the job's row. The other fields
+  /// are what they would be after the write.
+  bool locked = false;
 };
 
 /// Limits which attempts count as lost, so that an outage of the database is not held against

@@ -257,6 +257,9 @@ struct SettleRequest {
   std::vector<PartitionSuspicion> suspicions;  ///< to be stored in place of what is there
   std::vector<Throttle> throttles = {};        ///< one per route; a longer stored one stays
   std::optional<Timestamp> now;
+  /// Lets the store set a job aside instead of waiting for a transaction that holds its unique key.
+  /// Requires: the caller repeats `JobStore::reroute` for each job route, which releases such jobs.
+  bool defer_locked_jobs = false;
 
   [[nodiscard]] bool empty() const noexcept {
     return routed.empty() && deliveries.empty() && updates.empty() && released.empty() &&

@@ -122,6 +122,8 @@ std::string_view to_string(NoticeKind kind) noexcept {
       return "route_caught_up";
     case NoticeKind::store_slow:
       return "store_slow";
+    case NoticeKind::result_locked:
+      return "result_locked";
   }
   return "delivery_completed";
 }
@@ -192,6 +194,7 @@ Severity severity_of(NoticeKind kind) noexcept {
     case NoticeKind::handler_missing:
     case NoticeKind::handler_unresponsive:
     case NoticeKind::result_dropped:
+    case NoticeKind::result_locked:
     case NoticeKind::route_behind:
     case NoticeKind::store_slow:
       return Severity::warning;

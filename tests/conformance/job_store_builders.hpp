@@ -18,7 +18,8 @@
 namespace postrider {
 
 inline void PrintTo(RecordAnswer answer, std::ostream* out) {
-  constexpr std::string_view words[] = {"recorded", "repeated", "conflict", "stale"};
+  constexpr std::string_view words[] = {"recorded", "repeated",         "conflict",
+                                        "stale",    "cancel_requested", "locked"};
   *out << words[static_cast<std::size_t>(answer)];
 }
 
