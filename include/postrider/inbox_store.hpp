@@ -29,7 +29,13 @@ class InboxStore {
  public:
   virtual ~InboxStore() = default;
 
+  /// Opens a transaction on the connection. Requires: none is open.
+  /// Errors: those of the database. No transaction is open then.
   virtual Result<void> begin() = 0;
+  /// Commits the receipt together with everything that the handler has written.
+  /// Errors: those of the database. After `in_doubt`, both may be stored, and the next copy of the
+  /// message finds out by its receipt. `reject` counts as a failure of the handler, as when it has
+  /// broken a deferred constraint.
   virtual Result<void> commit() = 0;
   /// Idempotent; nothing after `commit`.
   virtual void roll_back() noexcept = 0;

@@ -12,7 +12,7 @@ import application
 from harness import BUILD, SOURCE, eventually
 from pages import Block, Reader, blocks_of, shown
 
-README, START, DJANGO = "README.md", "docs/getting-started.md", "docs/django.md"
+README, START, DJANGO = "README.md", "docs/getting-started.md", "docs/django-events.md"
 EXISTING, INSTALL = "docs/learn/existing-application.md", "docs/operate/install.md"
 POLLER = "docs/how-to/from-a-poller.md"
 

@@ -26,7 +26,7 @@ QUESTIONS = {
     "install": ["operate/install"],
     "retry a failed job": ["how-to/retry", "operate/runbooks", "operate/workers"],
     "cron schedule": ["operate/schedules"],
-    "django": ["docs/django"],
+    "django": ["docs/django-events"],
     "kafka sasl login": ["brokers/kafka"],
     "dead letter": ["operate/runbooks", "docs/glossary"],
     "migrate from debezium": ["learn/from-debezium"],
