@@ -3,7 +3,6 @@
 #include <csignal>
 #include <filesystem>
 #include <stdexcept>
-#include <thread>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -125,10 +124,7 @@ class FaultLine {
 
   /// Throws, as all that follows would wait in vain.
   void await(const std::string& what, const std::function<bool()>& condition) const {
-    const bool met = comes_true([&] {
-      std::this_thread::sleep_for(milliseconds(20));  // Each look asks a server.
-      return condition();
-    });
+    const bool met = comes_true(condition);
     if (!met) throw std::runtime_error("waited in vain for " + what + ":\n" + relay_->err());
   }
   void await_open(int events) {

@@ -1,39 +1,27 @@
 #include "cli/program.hpp"
 
 #include <fcntl.h>
-#include <poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <csignal>
 #include <cstdlib>
 #include <fstream>
-#include <iterator>
 #include <memory>
+#include <sstream>
 #include <stdexcept>
+#include <utility>
 
+#include "process/patience.hpp"
 #include "run/run_marks.hpp"
 
 namespace postrider::testing {
 namespace {
 
-// Far more than any command takes; a test that runs into it fails.
-constexpr std::chrono::seconds patience{60};
-
 std::string content(const std::filesystem::path& path) {
-  std::ifstream file(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), {}};
-}
-
-// Bounded polling for an external process, which is the only way to wait for one with a deadline.
-template <class Condition>
-bool eventually(Condition condition) {
-  const auto end = std::chrono::steady_clock::now() + patience;
-  while (!condition()) {
-    if (std::chrono::steady_clock::now() > end) return false;
-    ::poll(nullptr, 0, 5);
-  }
-  return true;
+  std::ostringstream text;
+  text << std::ifstream(path, std::ios::binary).rdbuf();
+  return std::move(text).str();
 }
 
 std::vector<char*> pointers(std::vector<std::string>& words) {
@@ -98,11 +86,11 @@ std::string Running::err() const {
 }
 
 bool Running::says(const std::string& text) const {
-  return eventually([&] { return err().find(text) != std::string::npos; });
+  return comes_true([&] { return err().find(text) != std::string::npos; });
 }
 
 bool Running::prints(const std::string& text) const {
-  return eventually([&] { return content(streams_ / "out").find(text) != std::string::npos; });
+  return comes_true([&] { return content(streams_ / "out").find(text) != std::string::npos; });
 }
 
 bool Running::ended() {
@@ -114,7 +102,7 @@ bool Running::ended() {
 
 Finished Running::finish() {
   Finished finished;
-  if (eventually([this] { return ended(); })) {
+  if (comes_true([this] { return ended(); })) {
     finished.code = WIFEXITED(status_) ? WEXITSTATUS(status_) : 128 + WTERMSIG(status_);
   }
   finished.out = content(streams_ / "out");
@@ -168,7 +156,7 @@ std::string Workshop::read(const std::string& name) const {
 }
 
 bool Workshop::will_hold(const std::string& name, const std::string& text) const {
-  return eventually([&] { return read(name).find(text) != std::string::npos; });
+  return comes_true([&] { return read(name).find(text) != std::string::npos; });
 }
 
 }  // namespace postrider::testing

@@ -106,10 +106,7 @@ class Service {
     EXPECT_THAT(output(), HasSubstr("killed"));
   }
   [[nodiscard]] bool reaches(std::size_t effects) const {
-    return comes_true([&] {
-      std::this_thread::sleep_for(milliseconds(10));  // Each look opens the database.
-      return payloads().size() >= effects;
-    });
+    return comes_true([&] { return payloads().size() >= effects; });
   }
   [[nodiscard]] std::string output() const {
     std::ifstream file(folder_.file("output"));

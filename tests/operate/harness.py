@@ -35,16 +35,19 @@ SAGA_ROUTE = f"""
     to = "file:commands.jsonl"
     """
 LONG_AGO = "2020-01-01T00:00:00.000000Z"
+TOKENS = {}  # The tests of one process share them, because each costs a start of the program.
 UPDATE_GOLDEN = os.environ.get("POSTRIDER_UPDATE_GOLDEN") == "1"
 
 
 def eventually(condition, interval=0.03):
-    """Returns the first true result of `condition`."""
-    deadline = time.monotonic() + PATIENCE
+    """Returns the first true result of `condition`. A costly one is tested less often as the wait grows."""
+    begun = before = time.monotonic()
     while not (result := condition()):
-        if time.monotonic() > deadline:
+        now = time.monotonic()
+        if now - begun > PATIENCE:
             raise AssertionError(f"not within {PATIENCE} s")
-        time.sleep(interval)
+        time.sleep(max(interval, min((now - before) * 4, (now - begun) / 4, 0.5)))
+        before = time.monotonic()
     return result
 
 
@@ -185,7 +188,9 @@ class Deployment(unittest.TestCase):
         self.cli("migrate")
 
     def add_token(self, *words):
-        made = self.cli_json("token", *words)
+        if words not in TOKENS:
+            TOKENS[words] = self.cli_json("token", *words)
+        made = TOKENS[words]
         self.entries.append(made["entry"])
         return made["token"]
 

@@ -55,7 +55,7 @@ void drain_disturbed(const DrainRun& run, const Disturbance& disturbance) {
     write_events(run, portion * number, portion * (number + 1));
     disturbance.begin(number);
     std::size_t reached = 0;
-    EXPECT_TRUE(comes_true([&] {
+    EXPECT_TRUE(catches_moment([&] {
       reached = run.progress();
       return reached >= before + aim * run.progress_per_event;
     })) << "the relay does not go on";

@@ -182,7 +182,8 @@ TEST_P(JobsCrowd, F129_F134_F135_under_random_kills_every_job_ends_once_complete
   for (int number = 1; number < kills; ++number) {
     const int aim = ends() + 1 + static_cast<int>(random->next() % static_cast<unsigned>(portion));
     write_events(portion * number, portion * (number + 1));
-    ASSERT_TRUE(comes_true([&] { return ends() >= aim; })) << "nothing goes on after " << number;
+    ASSERT_TRUE(catches_moment([&] { return ends() >= aim; }))
+        << "nothing goes on after " << number;
     kill_one(random->next() % members_.size());
   }
   EXPECT_TRUE(all_end(jobs_altogether)) << open_jobs();
@@ -206,7 +207,8 @@ TEST_P(JobsCrowd, F131_JT_10_workers_that_were_frozen_and_taken_for_dead_change_
   for (int number = 1; number < freezes; ++number) {
     const int aim = ends() + 1 + static_cast<int>(random->next() % static_cast<unsigned>(portion));
     write_events(portion * number, portion * (number + 1));
-    ASSERT_TRUE(comes_true([&] { return ends() >= aim; })) << "nothing goes on after " << number;
+    ASSERT_TRUE(catches_moment([&] { return ends() >= aim; }))
+        << "nothing goes on after " << number;
     freeze_one(relays + random->next() % workers);
   }
   EXPECT_TRUE(all_end(jobs_altogether)) << open_jobs();

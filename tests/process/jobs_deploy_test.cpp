@@ -54,7 +54,7 @@ TEST_P(JobsDeploy, JT_15_JT_16_JT_17_fifty_deploys_under_load_use_no_attempt_and
     written += events_per_deploy;
     // It stops amid its work: somebody has begun something since the last deploy.
     const auto before = runs().size();
-    ASSERT_TRUE(comes_true([&] { return runs().size() > before; })) << relay->err();
+    ASSERT_TRUE(catches_moment([&] { return runs().size() > before; })) << relay->err();
     auto& worker = workers[static_cast<std::size_t>(deploy % 2)];
     if (stop(*worker) == 75) ++released;
     worker = start_one();

@@ -27,7 +27,7 @@ TEST(RelayDestination,
   run.events = 1000;
   write_events(run, 0, run.events);
   const auto relay = line.start_relay();
-  ASSERT_TRUE(comes_true([&] { return run.progress() >= 50; }));
+  ASSERT_TRUE(catches_moment([&] { return run.progress() >= 50; }));
   line.session().delete_queue(line.name());
   write_events(run, run.events, run.events + 100);  // All before may have been sent by now.
   EXPECT_TRUE(tells(*relay, "route_paused")) << relay->err();

@@ -220,7 +220,7 @@ TEST(RelayStop, F6_a_relay_that_was_frozen_and_whom_nobody_missed_goes_on_under_
   run.events = 400;
   const auto relay = line.start_relay();
   write_events(run, 0, 200);
-  ASSERT_TRUE(comes_true([&] { return run.progress() > 0; }));
+  ASSERT_TRUE(catches_moment([&] { return run.progress() > 0; }));
   relay->signal(SIGSTOP);
   const auto token = line.sql("SELECT max(token) FROM outbox_partitions");
   ASSERT_TRUE(comes_true([&] {

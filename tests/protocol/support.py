@@ -91,11 +91,12 @@ class ProgramTest(unittest.TestCase):
 
     def eventually(self, condition):
         """Returns the first true result of `condition`."""
-        deadline = time.monotonic() + TIMEOUT
+        deadline, pause = time.monotonic() + TIMEOUT, 0.02
         while not (result := condition()):
             if time.monotonic() > deadline:
                 self.fail("timed out\n" + "\n".join(each.output()[-4000:] for each in self.processes))
-            time.sleep(0.02)
+            time.sleep(pause)
+            pause = min(pause * 1.1, 0.2)
         return result
 
     def cli(self, *words, code=0, stdin=b""):

@@ -1,7 +1,6 @@
 #include "scale/deployment.hpp"
 
 #include <csignal>
-#include <thread>
 #include <utility>
 
 #include "process/file_lines.hpp"
@@ -69,11 +68,7 @@ void Deployment::write(int events, int aggregates) {
 }
 
 bool Deployment::will_be(const std::string& condition) {
-  return comes_true([&] {
-    if (sql("SELECT " + condition) == "t") return true;
-    std::this_thread::sleep_for(milliseconds(10));  // Leaves the server to the relays.
-    return false;
-  });
+  return comes_true([&] { return sql("SELECT " + condition) == "t"; });
 }
 
 bool Deployment::keeps_changing(const std::string& expression) {

@@ -115,6 +115,8 @@ void OwnRabbitmq::write_environment() {
       {"ERL_EPMD_ADDRESS", "127.0.0.1"},
       {"RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS",
        "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}"},
+      // One scheduler that does not spin while it waits.
+      {"RABBITMQ_CTL_ERL_ARGS", "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"},
       {"RABBITMQ_MNESIA_BASE", folder_ + "/mnesia"},
       {"RABBITMQ_LOG_BASE", folder_ + "/log"},
       {"RABBITMQ_CONFIG_FILE", folder_ + "/rabbitmq.conf"},
