@@ -83,15 +83,13 @@ test-deps: ## Install the packages, servers and drivers that the tests need
 	$(call if_testing,conformance scenarios chaos consumers,scripts/fetch-kafka)
 	$(call if_testing,conformance process chaos jobs consumers sagas cli security clients,scripts/fetch-mysql)
 	$(call if_testing,clients package,scripts/fetch-clients)
+	$(call if_testing,clients,scripts/fetch-orms || [ $$? = 69 ]) # 69: no micromamba, so a skip
 	$(call if_testing,conformance scenarios consumers cli,scripts/fetch-moto)
 	$(call if_testing,consumers chaos process,scripts/fetch-venv producers)
-	$(call if_testing,chaos,scripts/fetch-postfix)
 	$(call if_testing,sagas,scripts/fetch-mermaid)
 	$(call if_testing,cli,scripts/fetch-recipes)
-	$(call if_testing,package,scripts/fetch-kafka 4)
 	$(call if_testing,package,scripts/fetch-kubernetes)
 	$(call if_testing,package browser,scripts/fetch-librdkafka)
-	$(call if_testing,package browser,scripts/fetch-debian-root)
 
 test: test-deps ## Install what is needed, build, and run the tests; T=unit,cli for some labels only
 	$(configure_tests)
@@ -101,7 +99,11 @@ test: test-deps ## Install what is needed, build, and run the tests; T=unit,cli 
 test-full: ## Run the slower tests, in parts of at most 25 minutes; PART=soak for one of tests/parts.txt
 	MAKE='$(MAKE)' scripts/run-parts $(PART)
 
+# What every part needs: the build of `make test`, and the downloads that only parts use.
 test-build: test-deps
+	scripts/fetch-postfix
+	scripts/fetch-kafka 4
+	scripts/fetch-debian-root
 	$(configure_tests)
 	$(build_targets) all
 

@@ -103,5 +103,5 @@ set_tests_properties(bench_report PROPERTIES LABELS unit TIMEOUT 120)
 # A few hundred events through every program: no speed is asserted.
 add_test(NAME bench_smoke COMMAND bench --smoke --out "${CMAKE_CURRENT_BINARY_DIR}/smoke.json")
 set_tests_properties(bench_smoke PROPERTIES LABELS process TIMEOUT 300 SKIP_RETURN_CODE 77)
-postrider_part(package bench_smoke)
-postrider_part_needs(package bench)
+postrider_part(library bench_smoke)
+postrider_part_needs(library bench)

@@ -296,10 +296,10 @@ function(postrider_test name)
   endif()
   set(properties LABELS ${arg_LABEL} TIMEOUT 300 ${arg_PROPERTIES})
   if(arg_FOR)
-    postrider_discover_tests(${name} "" "-${in_part}" ${properties})
-    postrider_discover_tests(${name} ${arg_PART} "${in_part}" ${properties})
+    postrider_discover_tests(${name} "" "*" "${in_part}" ${properties})
+    postrider_discover_tests(${name} ${arg_PART} "${in_part}" "" ${properties})
   else()
-    postrider_discover_tests(${name} "${own_part}" "*" ${properties})
+    postrider_discover_tests(${name} "${own_part}" "*" "" ${properties})
   endif()
   # CTest has this test in the place of a program that is not built.
   set(script "${CMAKE_CURRENT_BINARY_DIR}/${name}_not_built.cmake")
@@ -309,16 +309,18 @@ function(postrider_test name)
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${script}")
 endfunction()
 
-# postrider_discover_tests(<program> <part> <filter> <property> <value>...)
+# postrider_discover_tests(<program> <part> <wanted> <unwanted> <property> <value>...)
 #
 # PRE_TEST asks the program for its tests when CTest starts: a program that cannot even start then
 # fails as a test, and does not break the build of everything else. CTest sets properties by name:
 # without the prefix, programs that share a suite would overwrite each other's fixtures.
-function(postrider_discover_tests program part filter)
+function(postrider_discover_tests program part wanted unwanted)
+  list(APPEND unwanted ${POSTRIDER_INAPPLICABLE_TESTS})
+  list(JOIN unwanted ":" unwanted)
   if(part)
     list(APPEND ARGN LABELS part:${part})
   endif()
   gtest_discover_tests(${program} DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
-                       TEST_PREFIX "${program}/" TEST_FILTER "${filter}"
+                       TEST_PREFIX "${program}/" TEST_FILTER "${wanted}-${unwanted}"
                        TEST_LIST ${part}${program}_TESTS PROPERTIES ${ARGN})
 endfunction()

@@ -6,6 +6,12 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${parts_file}")
 file(STRINGS "${parts_file}" POSTRIDER_PARTS REGEX "^[a-z]")
 list(TRANSFORM POSTRIDER_PARTS REPLACE " .*" "")
 
+# What cannot apply to a backend, as patterns of --gtest_filter. CTest does not get these tests.
+set(skips_file "${PROJECT_SOURCE_DIR}/tests/golden/conformance_skips.txt")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${skips_file}")
+file(STRINGS "${skips_file}" POSTRIDER_INAPPLICABLE_TESTS REGEX "^[A-Z][^ ]* [A-Z]")
+list(TRANSFORM POSTRIDER_INAPPLICABLE_TESTS REPLACE "^(.+)/([^/]+) (.+)$" "\\1.\\3/\\2")
+
 function(postrider_check_part part)
   if(NOT part IN_LIST POSTRIDER_PARTS)
     message(FATAL_ERROR "tests/parts.txt has no part '${part}'. Its parts are: ${POSTRIDER_PARTS}")
@@ -46,7 +52,7 @@ endfunction()
 
 function(postrider_copy_test_properties from to)
   foreach(property IN ITEMS ENVIRONMENT FIXTURES_REQUIRED LABELS RESOURCE_LOCK
-                            SKIP_REGULAR_EXPRESSION TIMEOUT WORKING_DIRECTORY)
+                            SKIP_REGULAR_EXPRESSION SKIP_RETURN_CODE TIMEOUT WORKING_DIRECTORY)
     get_property(value TEST ${from} PROPERTY ${property})
     if(value)
       set_property(TEST ${to} PROPERTY ${property} "${value}")

@@ -10,8 +10,11 @@ add_test(NAME lint_messages_self_test
          COMMAND /usr/bin/python3 "${PROJECT_SOURCE_DIR}/scripts/lint-messages" --self-test)
 add_test(NAME fault_table_self_test
          COMMAND "${PROJECT_SOURCE_DIR}/scripts/fault-table" --self-test)
+add_test(NAME find_unregistered_self_test
+         COMMAND "${PROJECT_SOURCE_DIR}/scripts/find-unregistered" --self-test)
 set_tests_properties(lint_tree_self_test lint_docs_self_test lint_messages_self_test
-                     fault_table_self_test PROPERTIES LABELS unit TIMEOUT 60)
+                     fault_table_self_test find_unregistered_self_test
+                     PROPERTIES LABELS unit TIMEOUT 60)
 
 # For scripts/find-leftovers: what fixtures have below the build folder while tests run.
 set_property(GLOBAL PROPERTY POSTRIDER_FIXTURE_FOLDERS "")
@@ -33,7 +36,6 @@ postrider_label_needs(
   chaos-proxy mariadb-supervisor postgres-supervisor rabbitmq-supervisor)
 postrider_label_needs(chaos amqp_consumer_test kafka_test relay_destination_test)
 postrider_label_needs(consumers kafka_test)
-postrider_label_needs(fuzz fuzzer)
 postrider_label_needs(unit planted-leftovers)
 
 get_property(fixture_folders GLOBAL PROPERTY POSTRIDER_FIXTURE_FOLDERS)

@@ -24,8 +24,10 @@ if(TARGET postrider_test_consumer_suite)
 
   postrider_test(sqs_consumer_test
     LABEL consumers
+    PART brokers
     SOURCES sqs_consumer_test.cpp
     DEPENDS consumer_aws test_aws test_consumer_suite
     ONE_PROCESS ON)
   add_dependencies(sqs_consumer_test sqs-receiver)
+  postrider_part_needs(brokers sqs-receiver)
 endif()

@@ -91,7 +91,7 @@ endif()
 if(TARGET postrider_publisher_amqp AND TARGET postrider_publisher_conformance)
   postrider_test(amqp_publisher_test
     LABEL conformance
-    PART brokers FOR */stream */slow_network *Ten_thousand*/quorum_queue *Ten_thousand*/tls
+    PART brokers FOR */stream */slow_network */tls *Ten_thousand*
     SOURCES amqp_publisher_test.cpp
     DEPENDS publisher_amqp publisher_conformance test_rabbitmq
     PROPERTIES ${POSTRIDER_RABBITMQ_TEST_PROPERTIES})
@@ -142,12 +142,14 @@ endif()
 if(TARGET postrider_store_postgres AND TARGET postrider_store_conformance)
   postrider_test(postgres_store_test
     LABEL conformance
+    PART databases FOR */schema_prefix_and_cursor_mark
     SOURCES postgres_store_test.cpp
     DEPENDS test_postgres_database store_conformance
     ONE_PROCESS ON)
   postrider_use_servers(postgres_store_test postgres)
   postrider_test(postgres_job_store_test
     LABEL jobs
+    PART databases FOR *Conformance.*/defaults
     SOURCES
       postgres_job_harness.hpp postgres_job_harness.cpp
       postgres_job_store_test.cpp
@@ -184,6 +186,7 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
   postrider_use_servers(mariadb_store_test mariadb)
   postrider_test(mariadb_process_test
     LABEL process
+    PART mariadb FOR MariadbDue.* MariadbFaults.* MariadbMarking.* MariadbReading.*
     SOURCES
       mariadb_due_test.cpp
       mariadb_faults_test.cpp
@@ -238,6 +241,7 @@ endif()
 if(TARGET postrider_store_postgres)
   postrider_test(postgres_job_operations_test
     LABEL jobs
+    PART databases FOR */defaults
     SOURCES postgres_job_operations_test.cpp
     DEPENDS test_postgres_database job_operations_conformance
     ONE_PROCESS ON)
@@ -266,6 +270,7 @@ endif()
 if(TARGET postrider_store_postgres)
   postrider_test(postgres_schedule_store_test
     LABEL jobs
+    PART databases FOR */defaults
     SOURCES postgres_schedule_store_test.cpp
     DEPENDS test_postgres_database schedule_store_conformance
     ONE_PROCESS ON)

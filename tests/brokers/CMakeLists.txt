@@ -36,7 +36,7 @@ postrider_test(streams_parts_test
   DEPENDS publisher_nats publisher_redis)
 postrider_test(streams_conformance_test
   LABEL conformance
-  PART brokers FOR */slow_network
+  PART brokers FOR */slow_network */tls* *Ten_thousand*
   SOURCES nats_harness.hpp redis_harness.hpp redis_tls_port.hpp streams_conformance_test.cpp
   DEPENDS publisher_conformance ${streams})
 postrider_test(streams_faults_test
@@ -47,6 +47,7 @@ postrider_test(streams_faults_test
 if(TARGET postrider_relay_faults)
   postrider_test(streams_relay_test
     LABEL chaos
+    PART faults
     SOURCES streams_relay_test.cpp
     DEPENDS relay_faults ${streams}
     PROPERTIES ${POSTRIDER_POSTGRES_TEST_PROPERTIES})

@@ -3,7 +3,6 @@ if(NOT TARGET postrider OR NOT TARGET postrider_store_sqlite OR POSTRIDER_SANITI
   return()
 endif()
 
-set(fetch "${PROJECT_SOURCE_DIR}/scripts/fetch-clients")
 set(work "${CMAKE_CURRENT_BINARY_DIR}/work")
 set_property(GLOBAL APPEND PROPERTY POSTRIDER_FIXTURE_FOLDERS "${work}")
 postrider_label_needs(clients postrider mariadb-supervisor postgres-supervisor)
@@ -11,8 +10,7 @@ postrider_label_needs(clients postrider mariadb-supervisor postgres-supervisor)
 # client_test(<name> <fixtures> <variables> [PART <part> | AGAIN_IN <part>] <argument of Python>...)
 function(client_test name fixtures variables)
   cmake_parse_arguments(PARSE_ARGV 3 arg "" "PART;AGAIN_IN" "")
-  set(command /bin/sh -c [[exec "$("$0" --where)/venv/bin/python" -B "$@"]] "${fetch}"
-              ${arg_UNPARSED_ARGUMENTS})
+  set(command "${CMAKE_CURRENT_SOURCE_DIR}/with-drivers" ${arg_UNPARSED_ARGUMENTS})
   add_test(NAME clients.${name} WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}" COMMAND ${command})
   postrider_part("${arg_PART}" clients.${name})
   if(arg_AGAIN_IN)
@@ -22,7 +20,8 @@ function(client_test name fixtures variables)
        "POSTRIDER=${PROJECT_BINARY_DIR}/bin/postrider" "PYTHONPATH=${PROJECT_SOURCE_DIR}/clients/python"
        PYTHONDONTWRITEBYTECODE=1)
   set_tests_properties(clients.${name} PROPERTIES
-    LABELS clients TIMEOUT 600 FIXTURES_REQUIRED "${fixtures}" ENVIRONMENT "${variables}")
+    LABELS clients TIMEOUT 600 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED "${fixtures}"
+    ENVIRONMENT "${variables}")
 endfunction()
 
 foreach(language go typescript)
@@ -62,27 +61,35 @@ endfunction()
 
 set(on_both postgres mysql sqlite:clients mariadb:mariadb)
 set(on_postgres postgres mysql:clients sqlite:clients mariadb:mariadb)
+# Some tests of these suites run only on SQLite.
+set(on_postgres_and_sqlite postgres sqlite mysql:clients mariadb:mariadb)
 foreach(language python typescript go)
   client_tests(${language} ${language} ON ${on_both} RUN contract_test transactions_test)
   client_tests(${language}.jobs ${language} ON ${on_both} RUN jobs_test)
+  # On MySQL, `make test` uses only the first driver.
+  client_tests(${language}.all_drivers ${language} ON mysql:clients
+               RUN contract_test transactions_test jobs_test)
   client_test(${language}.protocol ${language}_client ""
               "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py" ${${language}_handler})
 endforeach()
 if(postgres IN_LIST stores)
-  client_test(python.all_drivers postgres "CLIENT_LANGUAGE=python;CLIENT_STORE=postgres" PART clients
+  client_test(python.other_drivers.postgres postgres "CLIENT_LANGUAGE=python;CLIENT_STORE=postgres" PART clients
               -m unittest -v -k psycopg2 -k asyncpg contract_test transactions_test jobs_test)
 endif()
 client_test(python.api "" "" -m unittest -v python_api_test)
 client_tests(python.run_jobs python ON sqlite postgres mysql mariadb:mariadb RUN python_run_jobs_test)
 client_tests(python.django python ON ${on_postgres} RUN python_django_test)
 client_tests(go.api go ON ${on_postgres} RUN go_test.Api)
-client_tests(typescript.api typescript ON ${on_postgres} RUN typescript_test.Client)
+client_tests(typescript.api typescript ON ${on_postgres_and_sqlite} RUN typescript_test.Client)
 client_tests(typescript.orms typescript ON ${on_postgres} RUN typescript_test.Orms)
+foreach(store IN LISTS stores)
+  set_property(TEST clients.typescript.orms.${store} PROPERTY SKIP_REGULAR_EXPRESSION "needs micromamba")
+endforeach()
 client_test(go.how_to go_client "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite" -m unittest -v go_test.HowTo)
 client_test(go.observability "" "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite" PART clients
             -m unittest -v go_test.Observability)
 set(frameworks discover --start-directory "${PROJECT_SOURCE_DIR}/tests/frameworks")
-client_tests(frameworks python ON ${on_postgres} RUN ${frameworks} --pattern "[ad]*_test.py")
+client_tests(frameworks python ON ${on_postgres_and_sqlite} RUN ${frameworks} --pattern "[ad]*_test.py")
 client_test(shipped_schema "${stores}" "" -m unittest ${frameworks} -v --pattern schema_test.py)
 client_test(bundles typescript_client "" -m unittest -v bundles_test.Tools)
 client_test(first_program "" "" -m unittest -v first_program_test.FirstProgram)

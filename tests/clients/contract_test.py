@@ -43,7 +43,7 @@ DRIVERS = {
                    "sqlite": ["better_sqlite3", "query_function"]},
     "go": {"postgres": ["pgx", "sql", "gorm"], "mysql": ["sql", "gorm"], "sqlite": ["sql", "gorm"]},
 }[LANGUAGE][DIALECT]
-if KIND == "mariadb" and not os.environ.get("POSTRIDER_FULL_TESTS"):
+if DIALECT == "mysql" and not os.environ.get("POSTRIDER_FULL_TESTS"):
     DRIVERS = DRIVERS[:1]
 if (LANGUAGE, KIND) == ("python", "postgres") and os.environ.get("POSTRIDER_FULL_TESTS"):
     DRIVERS += ["psycopg2", "asyncpg"]

@@ -65,7 +65,11 @@ class Client(NodeTest):
 class Orms(NodeTest):
     def test_the_other_adapters(self):
         folder = self.scratch()
-        installed = subprocess.check_output([SOURCE / "scripts/fetch-orms"], text=True).strip()
+        fetched = subprocess.run([SOURCE / "scripts/fetch-orms"], stdout=subprocess.PIPE, text=True, check=False)
+        if fetched.returncode == os.EX_UNAVAILABLE and "CI" not in os.environ:
+            self.skipTest("scripts/fetch-orms needs micromamba")
+        fetched.check_returncode()
+        installed = fetched.stdout.strip()
         (folder / "node_modules").symlink_to(f"{installed}/node_modules")
         self.enterContext(mock.patch.dict(os.environ, PATH=f"{installed}/node/bin:{os.environ['PATH']}"))
         own = HERE / "typescript"

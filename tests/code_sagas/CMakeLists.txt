@@ -19,15 +19,15 @@ function(code_saga_test name language store driver)
   endif()
   cmake_parse_arguments(PARSE_ARGV 4 arg "" "PART" "")
   add_test(NAME code_sagas.${name} WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}"
-           COMMAND /bin/sh -c [[exec "$("$0" --where)/venv/bin/python" -B -m unittest -v "$@"]]
-                   "${PROJECT_SOURCE_DIR}/scripts/fetch-clients" ${arg_UNPARSED_ARGUMENTS})
+           COMMAND "${PROJECT_SOURCE_DIR}/tests/clients/with-drivers" -m unittest -v
+                   ${arg_UNPARSED_ARGUMENTS})
   postrider_part("${arg_PART}" code_sagas.${name})
   set(variables
       CLIENT_LANGUAGE=${language} CLIENT_STORE=${store} CLIENT_DRIVER=${driver}
       "POSTRIDER_TEST_BUILD_DIR=${PROJECT_BINARY_DIR}" "POSTRIDER=${PROJECT_BINARY_DIR}/bin/postrider"
       "PYTHONPATH=${PROJECT_SOURCE_DIR}/clients/python" PYTHONDONTWRITEBYTECODE=1)
   set_tests_properties(code_sagas.${name} PROPERTIES
-    LABELS clients TIMEOUT 1200 FIXTURES_REQUIRED "${language}_client;${store}"
+    LABELS clients TIMEOUT 1200 SKIP_RETURN_CODE 77 FIXTURES_REQUIRED "${language}_client;${store}"
     ENVIRONMENT "${variables}")
 endfunction()
 

@@ -38,8 +38,22 @@ set(cases
   saga_undo_after_pivot.cpp
   saga_without_undo.cpp)
 
-set(compile "${CMAKE_CXX_COMPILER}" -std=c++20 -fsyntax-only "-I${PROJECT_SOURCE_DIR}/include"
+set(compile "${CMAKE_CXX_COMPILER}" -std=c++20 "-I${PROJECT_SOURCE_DIR}/include"
     "-I${PROJECT_SOURCE_DIR}/tests")
+
+# Parsing the public headers would be most of each compilation.
+set(headers "${CMAKE_CURRENT_BINARY_DIR}/headers.hpp")
+file(CONFIGURE OUTPUT "${headers}" CONTENT [[
+#include <postrider/handlers.hpp>
+#include <postrider/saga/builder.hpp>
+#include <postrider/saga/process.hpp>
+#include <postrider/typed_event.hpp>
+]])
+add_test(NAME compile_fail.precompile COMMAND ${compile} -x c++-header "${headers}" -o "${headers}.gch")
+set_tests_properties(compile_fail.precompile PROPERTIES
+                     LABELS compile TIMEOUT 120 FIXTURES_SETUP precompiled_headers)
+list(APPEND compile -fsyntax-only -include "${headers}")
+
 foreach(case IN LISTS cases)
   cmake_path(GET case STEM name)
   file(STRINGS ${case} first_line LIMIT_COUNT 1)
@@ -52,8 +66,10 @@ foreach(case IN LISTS cases)
            COMMAND ${compile} -Wall -Wextra -Werror "${CMAKE_CURRENT_SOURCE_DIR}/${case}")
   add_test(NAME compile_fail.${name}.is_refused
            COMMAND ${compile} -DPOSTRIDER_EXPECT_FAILURE "${CMAKE_CURRENT_SOURCE_DIR}/${case}")
-  set_tests_properties(compile_fail.${name}.compiles_without PROPERTIES LABELS compile TIMEOUT 120)
+  set_tests_properties(compile_fail.${name}.compiles_without compile_fail.${name}.is_refused
+                       PROPERTIES LABELS compile TIMEOUT 120 FIXTURES_REQUIRED precompiled_headers)
   # The words decide, so the exit code need not: they stand only behind an `error:`.
   set_tests_properties(compile_fail.${name}.is_refused PROPERTIES
-                       LABELS compile TIMEOUT 120 PASS_REGULAR_EXPRESSION "error: [^\n]*${expected}")
+                       PASS_REGULAR_EXPRESSION "error: [^\n]*${expected}")
+  postrider_part(library compile_fail.${name}.compiles_without)
 endforeach()

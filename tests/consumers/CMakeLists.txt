@@ -27,6 +27,7 @@ if(TARGET postrider_consumer_amqp)
 
   postrider_test(amqp_consumer_test
     LABEL consumers
+    PART mariadb FOR */mariadb
     SOURCES amqp_consumer_test.cpp
     DEPENDS consumer_amqp publisher_amqp test_consumer_suite test_rabbitmq
     ONE_PROCESS ON)

@@ -32,6 +32,7 @@ if(NOT POSTRIDER_LIBFUZZER OR POSTRIDER_SANITIZE OR NOT CMAKE_CXX_COMPILER_ID ST
 endif()
 
 add_executable(fuzzer answers.cpp documents.cpp main.cpp targets.hpp)
+postrider_part_needs(fuzz fuzzer)
 
 # Compiles files of a library once more, instrumented. They come first in the link and so
 # replace their plain twins; whatever else they call comes from the library.
@@ -91,4 +92,5 @@ foreach(corpus IN LISTS corpora)
   # The leak check needs ptrace, which containers often forbid. scripts/fuzz has it on.
   set_tests_properties(fuzz.${name} PROPERTIES
     LABELS fuzz TIMEOUT 300 ENVIRONMENT ASAN_OPTIONS=detect_leaks=0)
+  postrider_part(fuzz fuzz.${name})
 endforeach()

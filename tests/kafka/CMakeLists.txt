@@ -9,6 +9,7 @@ postrider_test_library(test_kafka
 
 postrider_test(kafka_test
   LABEL conformance
+  PART brokers FOR Kafka/RelayFaults.* Kafka/PublisherConformance.*/mock *Ten_thousand*
   SOURCES
     consumer_faults_test.cpp
     parts_test.cpp

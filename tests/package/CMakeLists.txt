@@ -59,17 +59,17 @@ package_test(the_tool_runs "${work}/prefix/bin/postrider" version)
 
 # An application, once as CMake finds the library and once with a compiler and pkg-config alone.
 package_project(an_application_by_find_package consumer TEST_COMMAND shop "${work}/empty-1")
-package_test(an_application_by_pkg_config
+package_test(an_application_by_pkg_config PART library
   /bin/sh "${CMAKE_CURRENT_SOURCE_DIR}/by_pkg_config.sh" "${work}/prefix" "${CMAKE_CXX_COMPILER}"
   "${CMAKE_CURRENT_SOURCE_DIR}/consumer/main.cpp" "${work}/shop"
   postrider-sqlite postrider-file postrider-relay sqlite3 -- "${work}/empty-2")
 
 # The same application, with the library from a git repository. It must not need what only the
 # program needs. Unity files and the absence of optimisation keep the build short.
-package_test(git_repository PART package
+package_test(git_repository PART library
   "${CMAKE_CURRENT_SOURCE_DIR}/make_repository.sh" "${PROJECT_SOURCE_DIR}" "${work}/repository")
 set_tests_properties(package.git_repository PROPERTIES FIXTURES_SETUP repository)
-package_project(an_application_by_fetch_content fetched PART package
+package_project(an_application_by_fetch_content fetched PART library
   "-DPOSTRIDER_GIT_URL=file://${work}/repository" -DCMAKE_UNITY_BUILD=ON
   -DCMAKE_UNITY_BUILD_BATCH_SIZE=0 -DCMAKE_DISABLE_FIND_PACKAGE_CLI11=ON
   -DCMAKE_DISABLE_FIND_PACKAGE_spdlog=ON TEST_COMMAND shop "${work}/empty-3")
@@ -77,7 +77,7 @@ set_tests_properties(package.an_application_by_fetch_content
                      PROPERTIES FIXTURES_REQUIRED "package;repository")
 
 # An optional library that is only half installed switches its feature off.
-package_test(a_half_installed_library_switches_its_feature_off
+package_test(a_half_installed_library_switches_its_feature_off PART library
   "${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${CMAKE_CURRENT_SOURCE_DIR}/half_installed"
   "${CMAKE_COMMAND}" -S "${PROJECT_SOURCE_DIR}" -B "${work}/half_installed" -G "${CMAKE_GENERATOR}"
   "-DGTest_DIR=${CMAKE_CURRENT_SOURCE_DIR}/half_installed")
@@ -85,7 +85,7 @@ set_tests_properties(package.a_half_installed_library_switches_its_feature_off P
   PASS_REGULAR_EXPRESSION "NATS: OFF .libnats is incomplete.*TESTS: OFF .GoogleTest with gmock.*Build files have been written")
 
 # Every header alone, and every component in one program.
-package_project(every_header_and_component_by_find_package everything PART package
+package_project(every_header_and_component_by_find_package everything PART library
   "-DCOMPONENTS=${components_with_commas}" TEST_COMMAND everything)
 set(modules "")
 foreach(component IN LISTS components)
@@ -93,13 +93,13 @@ foreach(component IN LISTS components)
   list(APPEND modules ${module})
 endforeach()
 list(TRANSFORM components PREPEND -DWITH_ OUTPUT_VARIABLE definitions)
-package_test(every_component_by_pkg_config
+package_test(every_component_by_pkg_config PART library
   /bin/sh "${CMAKE_CURRENT_SOURCE_DIR}/by_pkg_config.sh" "${work}/prefix" "${CMAKE_CXX_COMPILER}"
   "${CMAKE_CURRENT_SOURCE_DIR}/everything/main.cpp" "${work}/everything" ${modules} --
   ${definitions})
 
 # As a subdirectory the library has the same names.
-package_test(a_subdirectory_has_the_same_targets
+package_test(a_subdirectory_has_the_same_targets PART library
   "${CMAKE_COMMAND}" -S "${CMAKE_CURRENT_SOURCE_DIR}/subdirectory" -B "${work}/subdirectory"
   -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}"
   "-DPOSTRIDER=${PROJECT_SOURCE_DIR}" "-DCOMPONENTS=${components_with_commas}")
@@ -125,12 +125,12 @@ set_tests_properties(package.a_missing_client_library_is_named_with_its_package
                      PROPERTIES ENVIRONMENT "PKG_CONFIG_LIBDIR=${work}/prefix/lib")
 
 # Backends from outside of the tree against the installed suites.
-package_project(outside_backends_build outside_backend PART package -DCMAKE_UNITY_BUILD=ON)
+package_project(outside_backends_build outside_backend PART library -DCMAKE_UNITY_BUILD=ON)
 set_tests_properties(package.outside_backends_build PROPERTIES FIXTURES_SETUP outside_backends)
 
 # package_suite(<name> <program> <argument>...)
 function(package_suite name program)
-  package_test(${name} PART package "${work}/outside_backends_build/${program}" ${ARGN})
+  package_test(${name} PART library "${work}/outside_backends_build/${program}" ${ARGN})
   set_tests_properties(package.${name} PROPERTIES FIXTURES_REQUIRED "package;outside_backends")
 endfunction()
 

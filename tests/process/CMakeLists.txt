@@ -38,17 +38,15 @@ if(TARGET postrider AND TARGET postrider_store_postgres AND TARGET postrider_pub
     DEPENDS test_drain_run test_postgres_database test_rabbitmq)
 
   # Tests of relays between both servers; one at a time, as they stop and restart them.
-  foreach(source IN ITEMS
-      database_trouble_test.cpp
-      pooler_test.cpp
+  set(long_series database_trouble_test.cpp pooler_test.cpp relay_disturbed_test.cpp
+                  relay_kill_servers_test.cpp)
+  foreach(source IN ITEMS ${long_series}
       raw_writers_test.cpp
       relay_destination_test.cpp
-      relay_disturbed_test.cpp
-      relay_kill_servers_test.cpp
       relay_stop_test.cpp)
     set(part "")
-    if(source STREQUAL "relay_kill_servers_test.cpp")
-      set(part soak)
+    if(source IN_LIST long_series)
+      set(part faults)
     endif()
     cmake_path(GET source STEM name)
     postrider_test(${name}
@@ -128,9 +126,9 @@ if(TARGET postrider AND TARGET postrider_store_sqlite AND TARGET postrider_store
       jobs_hooks_test.cpp
       schedules_process_test.cpp)
     cmake_path(GET source STEM name)
-    set(where "")
-    if(name MATCHES "crowd|deploy")
-      set(where PART databases FOR */sqlite)
+    set(where PART faults FOR */sqlite */JobsCrowd.F131_*)
+    if(name STREQUAL "jobs_deploy_test")
+      set(where PART faults)
     endif()
     postrider_test(${name}
       LABEL jobs
@@ -147,8 +145,13 @@ if(TARGET postrider AND TARGET postrider_store_sqlite AND TARGET postrider_store
   if(TARGET postrider_consumer_amqp AND TARGET postrider_test_rabbitmq)
     foreach(source IN ITEMS jobs_broker_test.cpp jobs_broker_trouble_test.cpp)
       cmake_path(GET source STEM name)
+      set(part "")
+      if(name STREQUAL "jobs_broker_trouble_test")
+        set(part faults)
+      endif()
       postrider_test(${name}
         LABEL jobs
+        PART ${part}
         SOURCES broker_line.hpp ${source}
         DEPENDS test_job_line test_rabbitmq
         ONE_PROCESS ON)

@@ -62,5 +62,5 @@ if(TARGET postrider_consumer_amqp)
 endif()
 # tests/clients compiles the services, and does not exist under a sanitizer.
 if(TARGET postrider_consumer_redis AND NOT POSTRIDER_SANITIZE)
-  postrider_protocol_test(polyglot_shop_test clients go_client typescript_client AGAIN_IN clients)
+  postrider_protocol_test(polyglot_shop_test clients go_client typescript_client PART clients)
 endif()

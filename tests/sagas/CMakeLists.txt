@@ -18,6 +18,7 @@ postrider_suite(saga_suite
 
 postrider_test(sagas_sqlite_test
   LABEL sagas
+  PART databases
   ONE_PROCESS ON
   SOURCES sagas_sqlite_test.cpp
   DEPENDS saga_suite store_sqlite test_program postrider_dep_sqlite3)
@@ -71,6 +72,7 @@ if(TARGET example_order_service)
 
   postrider_test(order_services_test
     LABEL sagas
+    PART faults
     ONE_PROCESS ON
     SOURCES order_services_test.cpp
     DEPENDS postrider_examples_common test_postgres_database test_program test_rabbitmq)
@@ -78,6 +80,7 @@ if(TARGET example_order_service)
     "POSTRIDER_ORDER_SERVICE=\"$<TARGET_FILE:example_order_service>\""
     "POSTRIDER_COMMIT_KILLER=\"$<TARGET_FILE:postrider_commit_killer>\"")
   add_dependencies(order_services_test example_order_service postrider_commit_killer)
+  postrider_part_needs(faults postrider_commit_killer)
   set_tests_properties(order_services_test PROPERTIES
     FIXTURES_REQUIRED "postgres;rabbitmq"
     RESOURCE_LOCK rabbitmq

@@ -11,6 +11,7 @@ postrider_test(wal_parts_test
 # On a server of its own, with wal_level = logical.
 postrider_test(scale_test
   LABEL chaos
+  PART soak FOR *.F98_* *.Kill_9_at_50_points* ManyRelays.Eight_*
   SOURCES
     cursor_mark_test.cpp
     delete_mark_test.cpp

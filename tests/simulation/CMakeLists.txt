@@ -10,8 +10,7 @@ postrider_test(simulator_test
 
 postrider_test(simulation_test
   LABEL simulation
-  PART soak FOR FromSeed/*/3 FromSeed/*/4 FromSeed/*/5 FromSeed/*/6 FromSeed/*/7 FromSeed/*/8
-                FromSeed/*/9
+  PART simulation FOR FromSeed/*
   SOURCES simulation_test.cpp
   DEPENDS simulation test_program postrider_dep_json)
 add_dependencies(simulation_test postrider)

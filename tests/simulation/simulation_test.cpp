@@ -35,6 +35,11 @@ TEST_P(Simulation, No_guarantee_is_broken_and_every_rare_situation_is_reached) {
 
 INSTANTIATE_TEST_SUITE_P(FromSeed, Simulation, ::testing::Range(1, seeds, seeds_per_test));
 
+// More seeds than any mutant needs to be caught.
+TEST(Simulate, The_first_500_seeds_break_no_guarantee) {
+  sweep(1, 500);
+}
+
 TEST(Simulate, The_digest_is_the_same_in_another_process_and_differs_for_other_seeds) {
   EXPECT_EQ(sweep(1, 50).at("digest"), sweep(1, 50).at("digest"));
   EXPECT_NE(sweep(1, 50).at("digest"), sweep(2, 50).at("digest"));

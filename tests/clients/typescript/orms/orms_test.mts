@@ -1,4 +1,4 @@
-/** The adapters that only `make test-full` tests. scripts/fetch-orms installs their libraries. */
+/** The adapters whose libraries scripts/fetch-orms installs. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
