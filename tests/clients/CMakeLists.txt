@@ -65,13 +65,15 @@ set(on_postgres postgres mysql:clients sqlite:clients mariadb:mariadb)
 set(on_postgres_and_sqlite postgres sqlite mysql:clients mariadb:mariadb)
 foreach(language python typescript go)
   client_tests(${language} ${language} ON ${on_both} RUN contract_test transactions_test)
-  client_tests(${language}.jobs ${language} ON ${on_both} RUN jobs_test)
   # On MySQL, `make test` uses only the first driver.
   client_tests(${language}.all_drivers ${language} ON mysql:clients
                RUN contract_test transactions_test jobs_test)
   client_test(${language}.protocol ${language}_client ""
               "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py" ${${language}_handler})
 endforeach()
+client_tests(python.jobs python ON ${on_both} RUN jobs_test)
+client_tests(typescript.jobs typescript ON ${on_postgres} RUN jobs_test)
+client_tests(go.jobs go ON mysql postgres:clients sqlite:clients mariadb:mariadb RUN jobs_test)
 if(postgres IN_LIST stores)
   client_test(python.other_drivers.postgres postgres "CLIENT_LANGUAGE=python;CLIENT_STORE=postgres" PART clients
               -m unittest -v -k psycopg2 -k asyncpg contract_test transactions_test jobs_test)

@@ -41,11 +41,11 @@ foreach(cell IN ITEMS
   code_saga_test(${name} ${pair} "" PART "${part}" ${basics})
   code_saga_test(${name}.faults ${pair} "" PART saga-faults
                  faults_test.Crashes faults_test.Frozen faults_test.Outages faults_test.Large)
-  if(NOT name MATCHES "^python.(postgres|mysql)$")
-    code_saga_test(${name}.operators ${pair} "" PART sagas operators_test)
-  else()
-    code_saga_test(${name}.operators ${pair} "" operators_test)
+  set(part sagas)
+  if(name STREQUAL "python.postgres")
+    set(part "")
   endif()
+  code_saga_test(${name}.operators ${pair} "" PART "${part}" operators_test)
 endforeach()
 
 foreach(cell IN ITEMS postgres mysql sqlite:sagas mariadb:mariadb)
