@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { types } from "node:util";
+import type { Attempt, Handler } from "./attempt.js";
 import { Barrier, type Reply, type StepKind } from "./barrier.js";
 import { batchOf, emitMany, enqueueMany } from "./batches.js";
 import { deferringCommits } from "./deferral.js";
@@ -25,7 +26,6 @@ import { deleteSchedule, newSchedule, type ScheduleOptions, setSchedule } from "
 import { Statements } from "./statements.js";
 import { type Dialect, drive, type Flow, type Steps } from "./steps.js";
 import { type Database, Transactions } from "./transactions.js";
-import type { Attempt, Handler } from "./worker.js";
 import {
   type AnyJob, DUE_OPTIONS, dueOf, type DueOptions, EVENT_BATCH_OPTIONS, EVENT_OPTIONS, type EventBatchOptions,
   type EventOptions, JOB_OPTIONS, type JobBatchOptions, type JobOptions, jobPayloadOf, keyOf, newEvent, newJob, toJson,

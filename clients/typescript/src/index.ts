@@ -3,6 +3,8 @@
 import { Client, defaultClient as client } from "./client.js";
 
 export { Client };
+export { Attempt } from "./attempt.js";
+export type { Handler } from "./attempt.js";
 export type { ClientOptions, Enqueued, TransactionalHandler, WaitOptions } from "./client.js";
 export type {
   DueOptions, EventBatchOptions, EventOptions, JobBatchOptions, JobOptions, WriteOptions,
@@ -22,6 +24,7 @@ export { logContext, logFields, openTelemetry } from "./middleware.js";
 export type { LogFields, OpenTelemetryApi } from "./middleware.js";
 export type { ErrorHook, Middleware } from "./pipeline.js";
 export type { Backoff, JobDefaults } from "./policy.js";
+export type { Update } from "./progress.js";
 export type { Logger } from "./results.js";
 export type { SagaFunction, SagaOptions } from "./sagas/runner.js";
 export type { CallOptions, ChildOptions, Saga, Signal, StepOptions } from "./sagas/saga.js";
@@ -29,8 +32,8 @@ export type { SendOptions, SignalOptions } from "./sagas/senders.js";
 export { defineSaga, StepFailed } from "./sagas/values.js";
 export type { SagaDefinition, SagaInfo, SagaKey, SagaState, Stored } from "./sagas/values.js";
 export type { ScheduleOptions } from "./schedules.js";
-export { Attempt, Worker } from "./worker.js";
-export type { Handler, ReceiveOptions, Update, WorkerOptions, WorkOptions } from "./worker.js";
+export { Worker } from "./worker.js";
+export type { ReceiveOptions, WorkerOptions, WorkOptions } from "./worker.js";
 
 // These functions use the tables of the default schema, without a prefix.
 export const migrate = client.migrate.bind(client);

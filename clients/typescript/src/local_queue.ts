@@ -1,7 +1,7 @@
 /** What a worker does in the database, for `runJobs`. docs/reference/job-contracts.md has the statements. */
 
+import type { RunFrame } from "./attempt.js";
 import type { Outcome } from "./results.js";
-import type { RunFrame } from "./session.js";
 import { type Statements, textOf } from "./statements.js";
 import type { Steps } from "./steps.js";
 

@@ -1,11 +1,12 @@
 /** Attempts for unit tests, which need neither a database nor the program. */
 
+import { Attempt, type RunFrame, type UpdateReceiver } from "./attempt.js";
 import { currentTrace, JSON_TYPE, newId } from "./event.js";
 import type { Exactly, Job } from "./jobs.js";
 import { checkOptions } from "./options.js";
+import type { Update } from "./progress.js";
 import { finished } from "./results.js";
-import type { RunFrame, Session } from "./session.js";
-import { Attempt, type Update, type Worker } from "./worker.js";
+import type { Worker } from "./worker.js";
 import { jobPayloadOf } from "./writes.js";
 
 export interface AttemptOptions {
@@ -43,7 +44,7 @@ export function makeAttempt(job: Job<never, unknown> | string, payload?: unknown
       payload: json },
   };
   const updates: Update[] = [];
-  const session: Pick<Session, "ask"> = {
+  const session: UpdateReceiver = {
     async ask(_, { extend_ms, ...fields }: { extend_ms?: number }) {
       const given = Object.entries({ ...fields, extendMs: extend_ms }).filter(([, value]) => value !== undefined);
       if (given.length > 0) updates.push(Object.fromEntries(given));

@@ -1,9 +1,9 @@
 /** Ready middleware for `Worker.use`. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import type { Attempt } from "./attempt.js";
 import { isFailure, type Middleware } from "./pipeline.js";
 import { typeName } from "./reasons.js";
-import type { Attempt } from "./worker.js";
 
 /** For a message, `job` is its type, `jobId` is its id and `queue` is its topic. */
 export interface LogFields {

@@ -1,10 +1,10 @@
 /** What surrounds a handler: middleware, the error hooks, and the decoding of a typed payload. */
 
+import type { Attempt, Handler } from "./attempt.js";
 import { Fail, PostriderError } from "./errors.js";
 import { decode, InvalidPayload, type Job } from "./jobs.js";
 import { OUTCOME, typeName } from "./reasons.js";
 import { finished, type Logger } from "./results.js";
-import type { Attempt, Handler } from "./worker.js";
 
 /**
  * Runs around a handler, which `next` calls. It can throw an error of its own, but if it returns, the handler's result

@@ -1,4 +1,11 @@
-import type { Update } from "./worker.js";
+export interface Update {
+  percent?: number;
+  note?: string;
+  /** A string of at most 64 KiB for the next attempt. */
+  checkpoint?: string;
+  /** Moves the deadline to this long from now. */
+  extendMs?: number;
+}
 
 /**
  * The updates of an attempt that have to wait for the commit of its handler's transaction. A checkpoint waits, so

@@ -1,9 +1,9 @@
 /** Turns whatever a handler throws into a result. An error can quote the payload, so Postrider gets only its type. */
 
 import { inspect, types } from "node:util";
+import type { Attempt } from "./attempt.js";
 import { ContentConflict, Refused } from "./errors.js";
 import { OUTCOME, typeName } from "./reasons.js";
-import type { Attempt } from "./worker.js";
 import { payloadOf } from "./writes.js";
 
 const MAX_CAUSES = 10;
@@ -47,12 +47,6 @@ export interface Logger {
 }
 
 const isError = (value: unknown): value is Error => value instanceof Error || types.isNativeError(value);
-
-/**
- * Postrider refuses JSON with half of a surrogate pair, which slicing can leave behind.
- * @internal
- */
-export const clip = (text: string | undefined, length: number) => text && Buffer.from(text.slice(0, length)).toString();
 
 /** Unlike inspect, the stacks leave out an error's own fields, where drivers keep the values of a query. */
 export function describeError(error: unknown, seen = new Set<unknown>()): string {

@@ -1,5 +1,6 @@
 /** Runs the due jobs in a test, on the test's own connection. */
 
+import { Attempt } from "./attempt.js";
 import { deferringCommits } from "./deferral.js";
 import { hasTransaction, type Transaction } from "./drivers.js";
 import { PostriderError } from "./errors.js";
@@ -9,7 +10,7 @@ import { checkOptions, integerIn, numberIn } from "./options.js";
 import { isFailure } from "./pipeline.js";
 import { doneWith, finished, type Outcome, resultOf } from "./results.js";
 import { drive, type Steps } from "./steps.js";
-import { Attempt, type Worker } from "./worker.js";
+import type { Worker } from "./worker.js";
 
 const MAX_ADVANCE_MS = 10 * 365 * 86_400_000;
 

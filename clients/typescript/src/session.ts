@@ -1,46 +1,15 @@
 /** One connection to the `postrider` program, by the protocol of docs/reference/handler-protocol.md. */
 
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+import type { Attempt, Handler, RunFrame, State } from "./attempt.js";
 import { currentTrace } from "./event.js";
 import { JOBS_WERE_RELEASED } from "./process.js";
 import { doneWith, finished, type Logger, resultOf } from "./results.js";
-import type { Attempt, Handler } from "./worker.js";
 
 const FIRST_FETCH_MS = 10_000;
 const CANCEL_MS = 5000;
 const MAX_TURN_MS = 50;
 const MAX_REPORTED_NAMES = 1000;
-
-export interface RunFrame {
-  type: "run";
-  id: number;
-  job?: string;
-  queue?: string;
-  delivery_id?: string;
-  attempt: number;
-  last_attempt: boolean;
-  timeout_ms: number;
-  checkpoint?: string | null;
-  receipt?: { consumer: string; source: string; message_id: string; content_hash: string };
-  event: {
-    id: string;
-    type: string;
-    aggregate_type: string | null;
-    aggregate_id: string | null;
-    content_type: string;
-    headers: Record<string, string>;
-    payload?: string;
-    payload_base64?: string;
-    topic?: string;
-    properties?: Record<string, string>;
-  };
-}
-
-export interface State {
-  current?: boolean;
-  cancel_requested?: boolean;
-  error?: string;
-}
 
 type Frame =
   | RunFrame

@@ -1,11 +1,11 @@
 /** Opens the transaction of a handler under `inbox` or `sagaStep`. */
 
+import type { Attempt } from "./attempt.js";
 import { isAdapter, isOrm, isSqlite, type Orm, runAnywhere, type SqliteDatabase, type Transaction } from "./drivers.js";
 import { TransactionEnded } from "./errors.js";
 import { HeldProgress } from "./progress.js";
 import { takeTurn } from "./sqlite_turns.js";
 import { drive, type Flow, type Steps } from "./steps.js";
-import type { Attempt } from "./worker.js";
 
 /**
  * Where a handler gets its transaction from: a pool of pg or mysql2/promise, a database of better-sqlite3, or a

@@ -1,137 +1,25 @@
 /** Runs handlers for the `postrider` program. */
 
+import { Attempt, type Handler } from "./attempt.js";
 import { Client, defaultClient } from "./client.js";
 import type { Orm, Transaction } from "./drivers.js";
-import { PostriderError } from "./errors.js";
-import { contentHash, Event } from "./event.js";
 import type { Exactly, Job } from "./jobs.js";
 import { checkFunction, checkOptionsLeniently } from "./options.js";
 import { decoding, type ErrorHook, type Middleware, Pipeline } from "./pipeline.js";
 import { JOBS_WERE_RELEASED, StopSignals } from "./process.js";
 import { type Names, start } from "./program.js";
-import type { HeldProgress } from "./progress.js";
-import { clip, guarded, type Logger } from "./results.js";
+import { guarded, type Logger } from "./results.js";
 import { Runner, type SagaFunction, type SagaOptions } from "./sagas/runner.js";
 import type { AnyDatabase } from "./sagas/runtime.js";
 import type { AnySaga, SagaDefinition } from "./sagas/values.js";
 import { newSchedule, type Schedule, type ScheduleOptions } from "./schedules.js";
-import { type RunFrame, Session } from "./session.js";
-import type { Receipt } from "./statements.js";
+import { Session } from "./session.js";
 import type { Database } from "./transactions.js";
 import type { AnyJob } from "./writes.js";
 
-const MAX_CHECKPOINT_BYTES = 64 * 1024;
 const MAX_SCHEDULES = 1000;
 const MAX_SCHEDULE_BYTES = 1000 * 1000;
 const SERVE_OPTIONS = ["store", "args", "relay", "signal"];
-
-export interface Update {
-  percent?: number;
-  note?: string;
-  /** A string of at most 64 KiB for the next attempt. */
-  checkpoint?: string;
-  /** Moves the deadline to this long from now. */
-  extendMs?: number;
-}
-
-/** One run of a handler, together with the job's or the message's event. */
-export class Attempt<Payload = unknown> extends Event<Payload> {
-  readonly number: number;
-  readonly isLast: boolean;
-  /** The name of the job. Like `queue`, it is undefined for a message. */
-  readonly job: string | undefined;
-  readonly queue: string | undefined;
-  /** The same in every attempt of a job, and undefined for a message. */
-  readonly jobId: string | undefined;
-  /** What an earlier attempt has saved with {@link update}. */
-  readonly checkpoint: string | undefined;
-  /** @internal */
-  held: HeldProgress | undefined;
-  /** @internal The open transaction that was given to `runJobs`. Handlers join it instead of beginning their own. */
-  testTransaction: Transaction | undefined;
-  /** @internal Lets a transaction begin although the attempt is cancelled. */
-  writesAfterCancellation: boolean | undefined;
-  /** A message's topic, subject, routing key, stream or queue. It is undefined for a job. */
-  readonly topic: string | undefined;
-  /** What the broker says about a message, such as its `partition` or `correlation_id`. */
-  readonly properties: Readonly<Record<string, string>>;
-  readonly #run: RunFrame;
-  readonly #session: Pick<Session, "ask">;
-  #controller: AbortController | undefined;
-  #lastUpdate: Promise<unknown> | undefined;
-
-  /** @internal */
-  constructor(run: RunFrame, session: Pick<Session, "ask">) {
-    const { id, type, headers, aggregate_type, aggregate_id, content_type, payload, payload_base64 } = run.event;
-    const aggregate = aggregate_type && aggregate_id ? { type: aggregate_type, id: aggregate_id } : undefined;
-    super(id, type, payload ?? Buffer.from(payload_base64 ?? "", "base64"), headers, aggregate, content_type);
-    this.number = run.attempt;
-    this.isLast = run.last_attempt;
-    this.job = run.job;
-    this.queue = run.queue;
-    this.jobId = run.delivery_id ?? undefined;
-    this.checkpoint = run.checkpoint ?? undefined;
-    this.topic = run.event.topic;
-    this.properties = run.event.properties ?? {};
-    this.#run = run;
-    this.#session = session;
-  }
-
-  /** Aborts when the handler should stop. An AbortError that it then throws counts as a cancellation. */
-  get signal(): AbortSignal {
-    // Creating a signal costs more than the rest of an attempt, and most handlers never ask for it.
-    return (this.#controller ??= new AbortController()).signal;
-  }
-
-  /**
-   * Reports progress, saves a checkpoint or extends the timeout.
-   * Returns false if the handler should stop, because it was cancelled or another attempt has replaced it.
-   */
-  async update({ percent, note, checkpoint, extendMs }: Update = {}): Promise<boolean> {
-    if (Buffer.byteLength(checkpoint ?? "") > MAX_CHECKPOINT_BYTES) {
-      throw new RangeError("A checkpoint can have at most 64 KiB.");
-    }
-    if (this.held?.keep({ percent, note, checkpoint, extendMs })) return !this.signal.aborted;
-    if (this.held) checkpoint = undefined;
-    const fields = { percent: whole(percent), note: clip(note, 200), checkpoint, extend_ms: whole(extendMs) };
-    const asked = Promise.resolve(this.#lastUpdate).then(() => this.#session.ask(this.#run.id, fields));
-    this.#lastUpdate = asked;
-    const state = await asked;
-    if (state.error) throw new PostriderError(state.error);
-    return Boolean(state.current && !state.cancel_requested);
-  }
-
-  /** @internal */
-  get timeoutMs(): number {
-    return this.#run.timeout_ms;
-  }
-
-  /** @internal */
-  get receipt(): Receipt {
-    const { receipt, job = "", queue } = this.#run;
-    if (!receipt) return [job, `queue:${queue}`, this.id, contentHash(this, false)];
-    return [receipt.consumer, receipt.source, receipt.message_id, Buffer.from(receipt.content_hash, "hex")];
-  }
-
-  /** @internal */
-  describe(): string {
-    const { job } = this.#run;
-    const quoted = JSON.stringify;
-    const subject = job ? `Job ${job} ${this.jobId}` : `Message ${quoted(this.type)} ${quoted(this.id)}`;
-    return `${subject} (attempt ${this.number})`;
-  }
-
-  /** @internal */
-  cancel(): void {
-    (this.#controller ??= new AbortController()).abort();
-  }
-}
-
-/**
- * A handler succeeds by returning. It can throw {@link Retry}, {@link Fail} or {@link Snooze}. Any other error is
- * logged with its stack and its causes, and the handler is retried.
- */
-export type Handler<Payload = unknown> = (attempt: Attempt<Payload>) => unknown;
 
 export interface WorkerOptions extends Names {
   /** The number of handlers that run at once, by default 100. */
@@ -330,5 +218,3 @@ export class Worker {
     }
   }
 }
-
-const whole = (value: number | undefined) => value && Math.round(value);

@@ -6,7 +6,7 @@
 
 import type { Session } from "node:inspector";
 import { runInThisContext } from "node:vm";
-import type { Code } from "./user_steps.js";
+import type { Code } from "./values.js";
 
 type Values = Map<string, unknown>;
 

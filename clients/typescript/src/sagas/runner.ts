@@ -1,12 +1,12 @@
 /** A saga's function in a worker: it handles the turns, timers and replies of docs/reference/saga-journal.md. */
 
+import type { Attempt } from "../attempt.js";
 import type { Client } from "../client.js";
 import { Fail } from "../errors.js";
 import { checkFunction, checkOptions, integerIn } from "../options.js";
 import type { Pipeline } from "../pipeline.js";
 import { describeError, type Logger } from "../results.js";
 import type { Steps } from "../steps.js";
-import type { Attempt } from "../worker.js";
 import { type Journal, replyOf, UNDO } from "./journal.js";
 import { parse } from "./json.js";
 import { Ledger } from "./ledger.js";

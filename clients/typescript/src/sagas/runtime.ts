@@ -3,6 +3,7 @@
  * commits in one go, unless the user's code in it awaits something.
  */
 
+import type { Attempt } from "../attempt.js";
 import type { Client } from "../client.js";
 import { isConflict, isOutage, isSocketError } from "../database_errors.js";
 import { deferringCommits } from "../deferral.js";
@@ -10,7 +11,6 @@ import { connectionOf, isAdapter, isOrm, type Orm, perform, type Transaction } f
 import { describeError, type Logger } from "../results.js";
 import type { Flow, Steps } from "../steps.js";
 import type { Database } from "../transactions.js";
-import type { Attempt } from "../worker.js";
 import type { Journal } from "./journal.js";
 import { Interrupted, Postponed, Stop } from "./stops.js";
 

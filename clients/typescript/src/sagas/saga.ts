@@ -1,14 +1,15 @@
 /** The object that a saga's function gets. */
 
+import type { Attempt } from "../attempt.js";
 import type { Exactly } from "../jobs.js";
 import { checkFunction, checkOptions, numberIn } from "../options.js";
-import type { Attempt } from "../worker.js";
 import { parse } from "./json.js";
 import { Call, Children, type Delays, Pivot, type Step, Wait } from "./steps.js";
 import type { Turn } from "./turn.js";
-import { type Code, OutsideStep, TransactionStep } from "./user_steps.js";
+import { OutsideStep, TransactionStep } from "./user_steps.js";
 import {
-  type AnySaga, checkName, checkQueue, type Entry, jsonOf, MAX_DELAY_MS, nameOf, type SagaDefinition, type Stored,
+  type AnySaga, checkName, checkQueue, type Code, type Entry, jsonOf, MAX_DELAY_MS, nameOf, type SagaDefinition,
+  type Stored,
 } from "./values.js";
 
 const RETRY_DELAYS_MS = [1000, 5000, 30_000];

@@ -3,12 +3,10 @@
 import type { Steps } from "../steps.js";
 import { type Child, type Journal, UNDO } from "./journal.js";
 import type { Ledger } from "./ledger.js";
-import { Stuck } from "./stops.js";
-import type { Turn } from "./turn.js";
-import type { Code } from "./user_steps.js";
+import { type Stop, Stuck } from "./stops.js";
 import {
-  derive, type Entry, isFinished, jsonOf, type Kind, type Line, MAX_CHILD_RESULT_BYTES, MAX_CHILDREN, MAX_DELAY_MS,
-  type WaitsFor,
+  type Code, derive, type Entry, isFinished, jsonOf, type Kind, type Line, MAX_CHILD_RESULT_BYTES, MAX_CHILDREN,
+  MAX_DELAY_MS, type WaitsFor,
 } from "./values.js";
 
 const MAX_RECORDED_ERRORS = 100;
@@ -19,13 +17,24 @@ export interface Delays {
   undo: readonly number[];
 }
 
+/** What a step needs of its turn. */
+export interface Owner {
+  readonly ledger: Ledger;
+  readonly signal: AbortSignal;
+  readonly stopped: Stop | undefined;
+  isInUserCode: boolean;
+  checkReturned(step: string, value: unknown): void;
+  encodeResult(step: string, value: unknown): string;
+  report(text: string, error: unknown): Promise<void>;
+}
+
 export abstract class Step {
   abstract readonly kind: Kind;
   readonly ledger: Ledger;
   /** The undo, if it is a function of the user. */
   readonly compensation?: Code;
 
-  constructor(readonly turn: Turn, readonly name: string, private readonly delays: Delays = { action: [], undo: [] }) {
+  constructor(readonly turn: Owner, readonly name: string, private delays: Delays = { action: [], undo: [] }) {
     this.ledger = turn.ledger;
   }
 
@@ -131,7 +140,7 @@ export class Pivot extends Bookkeeping {
 export class Wait extends Bookkeeping {
   readonly kind: Kind;
 
-  constructor(turn: Turn, name: string, private readonly signals: string[], private readonly timeoutMs?: number) {
+  constructor(turn: Owner, name: string, private readonly signals: string[], private readonly timeoutMs?: number) {
     super(turn, name);
     this.kind = signals.length > 0 ? "wait" : "sleep";
   }
@@ -166,7 +175,7 @@ export interface Command {
 export class Call extends Bookkeeping {
   readonly kind = "call";
 
-  constructor(turn: Turn, name: string, delays: Delays, readonly command: Command) {
+  constructor(turn: Owner, name: string, delays: Delays, readonly command: Command) {
     super(turn, name, delays);
   }
 
@@ -212,7 +221,7 @@ export class Children extends Bookkeeping {
   readonly kind = "children";
 
   constructor(
-    turn: Turn, name: string, private readonly saga: string, private readonly inputs: readonly unknown[],
+    turn: Owner, name: string, private readonly saga: string, private readonly inputs: readonly unknown[],
     private readonly queue: string,
   ) {
     super(turn, name);

@@ -2,6 +2,7 @@
 
 import { setImmediate as letOthersRun } from "node:timers/promises";
 import { types } from "node:util";
+import type { Attempt } from "../attempt.js";
 import { Refused } from "../errors.js";
 import { typeName } from "../reasons.js";
 import { finished } from "../results.js";
@@ -9,7 +10,6 @@ import type { Steps } from "../steps.js";
 import { Captures } from "./captures.js";
 import type { Journal } from "./journal.js";
 import type { Ledger } from "./ledger.js";
-import type { Runner } from "./runner.js";
 import type { Step } from "./steps.js";
 import { Interrupted, Postponed, Stop, Stuck, Suspended, TurnBack } from "./stops.js";
 import { cleanCode, type Entry, jsonOf, MAX_STEPS, StepFailed } from "./values.js";
@@ -21,6 +21,16 @@ const ONE_AT_A_TIME = "Await each step before the next, and use child sagas for 
 
 /** The function's result as JSON, the refusal that has left it, or what has stopped it. */
 type Ending = string | Refused | Stop;
+
+/** What a turn needs of the saga that a worker has registered. */
+export interface Registered {
+  readonly version: number;
+  readonly queue: string | undefined;
+  readonly host: { readonly sagas: ReadonlyMap<string, Registered> };
+  readonly rehearsal: { intercept(step: Step): void } | undefined;
+  call(turn: Turn): unknown;
+  report(text: string, error: unknown, attempt: Attempt): Promise<void>;
+}
 
 export class Turn {
   /** Once it is set, no step of the function settles or starts. */
@@ -39,7 +49,7 @@ export class Turn {
 
   /** A dry turn only replays, and stops where it would write. `captures` is shown each undo that it reaches. */
   constructor(
-    readonly runner: Runner, readonly ledger: Ledger, private readonly isDry = false,
+    readonly runner: Registered, readonly ledger: Ledger, private readonly isDry = false,
     private readonly captures?: Captures,
   ) {
     this.unreached = new Set([...ledger.entries.values()].filter((entry) => !entry.skipped).map(({ name }) => name));

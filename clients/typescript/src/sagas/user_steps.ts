@@ -9,19 +9,15 @@ import type { Flow, Steps } from "../steps.js";
 import type { Journal } from "./journal.js";
 import { parse } from "./json.js";
 import type { Open } from "./runtime.js";
-import { type Delays, Step } from "./steps.js";
+import { type Delays, type Owner, Step } from "./steps.js";
 import { Interrupted, Stop, Stuck } from "./stops.js";
-import type { Turn } from "./turn.js";
-import { cleanCode, derive, type Entry, type Line, MAX_DELAY_MS } from "./values.js";
+import { cleanCode, type Code, derive, type Entry, type Line, MAX_DELAY_MS } from "./values.js";
 
 const GUARD = "postrider_saga";
 
-/** `given` is the connection or the idempotency key. */
-export type Code = (given: unknown, result?: unknown) => unknown;
-
 export abstract class UserStep extends Step {
   constructor(
-    turn: Turn, name: string, delays: Delays, private readonly action: Code, override readonly compensation?: Code,
+    turn: Owner, name: string, delays: Delays, private readonly action: Code, override readonly compensation?: Code,
   ) {
     super(turn, name, delays);
   }

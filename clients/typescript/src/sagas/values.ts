@@ -76,6 +76,9 @@ export interface SagaInfo<Output = unknown> {
   waitingFor: string | undefined;
 }
 
+/** A step's action or undo. `given` is the connection or the idempotency key. */
+export type Code = (given: unknown, result?: unknown) => unknown;
+
 export type Kind = "transaction" | "step" | "call" | "sleep" | "wait" | "children" | "pivot";
 
 /** The row of a step. */
