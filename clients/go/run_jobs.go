@@ -171,7 +171,7 @@ func (job *dueJob) verdictOn(run *JobRun, isCancelRequested bool) (status JobSta
 		run.Code, run.Detail = "cancelled", ""
 		return JobCancelled, failed
 	case run.Outcome == OutcomeSnooze && job.snoozes >= maxSnoozes:
-		run.Code = "snoozed_too_often"
+		run.Code, run.Detail = "snoozed_too_often", fmt.Sprintf("%d times; use retry, or longer delays", job.snoozes)
 		return JobFailed, failed + 1
 	case run.Outcome == OutcomeSnooze:
 		job.snoozes++

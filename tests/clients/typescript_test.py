@@ -20,7 +20,8 @@ def setUpModule():
 
 class NodeTest(unittest.TestCase):
     def node(self, *words, folder=WORK, **variables):
-        variables |= {"ACTOR_STORE": contract_test.db.url, "ACTOR_SCHEMA": SCHEMA, "ACTOR_PREFIX": PREFIX}
+        variables |= {"ACTOR_STORE": contract_test.db.url, "ACTOR_SCHEMA": SCHEMA, "ACTOR_PREFIX": PREFIX,
+                      "TABLES": str(HERE / "tables")}
         done = subprocess.run(["node", *words], cwd=folder, env=os.environ | variables, text=True, check=False,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=15 * PATIENCE)
         keep_log(self, done.stdout)

@@ -6,11 +6,13 @@ import { type Statements, textOf } from "./statements.js";
 import type { Steps } from "./steps.js";
 
 const MAX_DELAY_MS = 30 * 86_400_000;
+const MAX_SNOOZES = 1000;
 
 export interface DueJob {
   run: RunFrame & { job: string; delivery_id: string };
   /** The delay before the next attempt, unless this one is the last. */
   retryDelayMs: number | undefined;
+  snoozes: number;
 }
 
 export class LocalQueue {
@@ -30,7 +32,7 @@ export class LocalQueue {
     const [row] = yield [
       `SELECT ${sql.text("d.id")} AS job_id, d.job, d.queue, d.attempts, ${sql.text("d.retry_delays")} AS delays,
          d.timeout_ms, ${sql.text("e.id")} AS event_id, e.type, e.content_type, ${sql.text("e.headers")} AS headers,
-         e.aggregate_type, e.aggregate_id, d.checkpoint, e.payload, e.payload_bytes
+         e.aggregate_type, e.aggregate_id, d.checkpoint, d.snoozes, e.payload, e.payload_bytes
        FROM ${this.jobs} AS d JOIN ${sql.tables}outbox_events AS e ON e.seq = d.event_seq
        WHERE ${this.waiting} AND d.available_at <= ${sql.now}
          AND (d.serial_key IS NULL OR d.serial_limit > (
@@ -42,7 +44,7 @@ export class LocalQueue {
     ];
     if (!row) return undefined;
     const [delivery_id = "", job = "", queue, attempts, delays = "[]", timeout, id = "", type = "", content_type = "",
-      headers = "{}", aggregate_type = null, aggregate_id = null, checkpoint, payload,
+      headers = "{}", aggregate_type = null, aggregate_id = null, checkpoint, snoozes, payload,
     ] = row.map((value) => (value === null ? undefined : textOf(value)));
     const payload_base64 = Buffer.from((row.at(-1) ?? []) as Uint8Array).toString("base64");
     const retryDelayMs = (JSON.parse(delays) as number[])[Number(attempts)];
@@ -50,6 +52,7 @@ export class LocalQueue {
       headers: JSON.parse(headers) as Record<string, string> };
     return {
       retryDelayMs,
+      snoozes: Number(snoozes),
       run: { type: "run", id: 1, job, queue, delivery_id, attempt: Number(attempts) + 1, checkpoint, event,
         last_attempt: retryDelayMs === undefined, timeout_ms: Number(timeout) },
     };
@@ -63,14 +66,18 @@ export class LocalQueue {
     ];
   }
 
-  private *isCancelled({ run }: DueJob): Steps<boolean> {
+  /** A request to cancel and the limit on snoozes come before the handler's outcome. */
+  private *overruled({ run, snoozes }: DueJob, given: Outcome): Steps<Outcome> {
+    if (given.outcome === "done") return given;
     const sql = `SELECT 1 AS one FROM ${this.jobs} ${this.byId} AND cancel_requested_at IS NOT NULL`;
-    return (yield [sql, [run.delivery_id]]).length > 0;
+    if ((yield [sql, [run.delivery_id]]).length > 0) return { outcome: "cancelled" };
+    if (given.outcome !== "snooze" || snoozes < MAX_SNOOZES) return given;
+    return { outcome: "fail", code: "snoozed_too_often", detail: `${snoozes} times; use retry, or longer delays` };
   }
 
   *record(job: DueJob, given: Outcome, checkpoint: string | undefined): Steps<void> {
     const { run, retryDelayMs } = job;
-    const end: Outcome = given.outcome !== "done" && (yield* this.isCancelled(job)) ? { outcome: "cancelled" } : given;
+    const end = yield* this.overruled(job, given);
     const { outcome, result } = end;
     const waits = outcome === "snooze" || (outcome === "retry" && !run.last_attempt);
     const status = waits ? "pending" : outcome === "done" ? "completed" : outcome === "cancelled" ? outcome : "failed";
@@ -86,6 +93,7 @@ export class LocalQueue {
     }
     yield [
       `UPDATE ${this.jobs} SET attempts = attempts + ${outcome === "retry" || outcome === "fail" ? 1 : 0},
+         snoozes = snoozes + ${outcome === "snooze" ? 1 : 0},
          available_at = ${due}, ${waits ? "dispatched_at = NULL" : `finished_at = ${this.sql.now}`}, failure_code = ?,
          failure_detail = ?, delivery_timeout_at = NULL, serial_slot = NULL, status = '${status}' ${this.byId}`,
       [...dueValues, ...failureOf(end), run.delivery_id],
@@ -126,6 +134,7 @@ export function msUntilDue(sql: Statements): string {
 /** The code and the detail, as docs/reference/handler-protocol.md says that they are stored. */
 function failureOf({ outcome, code = "", detail = "" }: Outcome): [string, string] {
   if (outcome === "cancelled") return [outcome, ""];
+  if (outcome === "retry" || outcome === "fail") code ||= "handler_error";
   const isWord = /^[\w-]{0,64}$/.test(code);
   const text = isWord ? detail : [code, detail].filter(Boolean).join(": ");
   const bytes = Buffer.from(text.replace(/\p{Cc}/gu, " ")).subarray(0, 200);

@@ -1,6 +1,7 @@
 /** `runJobs`, `createTables` and batches on each database, without the program. */
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { after, afterEach, beforeEach, test } from "node:test";
 import { type Attempt, Client, Fail, type JobOptions, Retry, Snooze, Worker } from "postrider";
 import { createTables, runJobs, type RunJobsOptions } from "postrider/testing";
@@ -34,6 +35,28 @@ test("jobs run by priority and time, and a retry holds back the later jobs of it
     ["flaky 2 retry", "later 1 done", "flaky 3 done", "behind 1 done"]);
 });
 
+const verdicts = JSON.parse(readFileSync(`${process.env.TABLES}/verdicts.json`, "utf8"));
+for (const { name, job, end, verdict } of verdicts.rows) {
+  test(`the verdict is the worker's: ${name}`, async () => {
+    const id = await enqueue("a", {}, { retryDelaysMs: job.retry_delays_ms });
+    await column(`UPDATE @outbox_deliveries SET attempts = ${job.attempts}, snoozes = ${job.snoozes}`);
+    const { code, detail, delay_ms: delayMs } = end;
+    const ends: Record<string, unknown> =
+      { retry: new Retry(code, { detail, delayMs }), fail: new Fail(code, { detail }), snooze: new Snooze(delayMs) };
+    const began = Date.now();
+    await runJobs(makeWorker().job("a", async () => {
+      if (job.cancel_requested) await client.cancelJob(db, id);
+      return ends[end.outcome];
+    }), db, { maxRuns: 1 });
+    const { status, attempts, errorCode = "", errorDetail = "", runAt } = (await client.getJob(db, id))!;
+    const snoozes = Number(await column("SELECT snoozes FROM @outbox_deliveries"));
+    const endedAt = runAt.getTime() - verdict.due_in_ms;
+    const dueIn = endedAt >= began - 2 && endedAt <= Date.now() + 2 ? verdict.due_in_ms : runAt.getTime() - began;
+    assert.deepEqual({ status, attempts, snoozes, code: errorCode, detail: errorDetail,
+      due_in_ms: status === "pending" ? dueIn : null }, verdict);
+  });
+}
+
 test("snoozes, checkpoints, results and failures are recorded as a worker records them", async () => {
   const worker = makeWorker()
     .job("paged", async (job) => {
@@ -43,10 +66,9 @@ test("snoozes, checkpoints, results and failures are recorded as a worker record
     })
     .job("refused", () => new Fail("No such user"))
     .job("broken", () => JSON.parse("c4n4ry"))
-    .job("large", () => "x".repeat(256 * 1024))
-    .job("regretted", async (job) => (await client.cancelJob(db, job.jobId!)) && new Retry("again"));
+    .job("large", () => "x".repeat(256 * 1024));
   const ids = [];
-  for (const name of ["paged", "refused", "broken", "large", "regretted"]) {
+  for (const name of ["paged", "refused", "broken", "large"]) {
     ids.push(await enqueue(name, {}, { maxAttempts: 2 }));
   }
   await runJobs(worker, db, { advanceMs: HOUR });
@@ -55,8 +77,7 @@ test("snoozes, checkpoints, results and failures are recorded as a worker record
     ["completed", 0, undefined, undefined, { from: "é2" }],
     ["failed", 1, "handler_error", "No such user", undefined],
     ["failed", 2, "exception", "SyntaxError", undefined],
-    ["completed", 0, "result_too_large", undefined, undefined],
-    ["cancelled", 0, "cancelled", undefined, undefined]]);
+    ["completed", 0, "result_too_large", undefined, undefined]]);
 });
 
 test("handlers can neither commit nor break the test's transaction, and a failed inbox leaves nothing", async () => {

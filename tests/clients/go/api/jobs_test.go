@@ -135,9 +135,9 @@ func TestAReplacementThatFailsHalfwayKeepsTheEarlierJob(t *testing.T) {
 }
 
 type step struct {
-	Name            string
-	FailsUntil      int
-	Snoozes, Cancel bool
+	Name       string
+	FailsUntil int
+	Snoozes    bool
 }
 
 var stepJob = postrider.Define[step]("step", postrider.JobOptions{RetryDelays: []time.Duration{time.Hour, 2 * time.Hour}})
@@ -149,11 +149,6 @@ func (db *database) stepWorker(log *[]string) *postrider.Worker {
 		if job.Payload.Snoozes && job.Checkpoint == "" {
 			is(db.t, job.Update(postrider.Update{Checkpoint: "+"}), nil)
 			return postrider.Snooze(30 * time.Minute)
-		} else if job.Payload.Cancel {
-			is(db.t, db.client.InTransaction(ctx, func(tx *sql.Tx) error {
-				_, err := db.client.CancelJob(ctx, tx, job.JobID)
-				return err
-			}), nil)
 		}
 		return postrider.Inbox(db.client, func(ctx context.Context, tx *sql.Tx, job *postrider.Job[step]) error {
 			if _, err := tx.ExecContext(ctx, "INSERT INTO effects (name) VALUES ('"+job.Payload.Name+"')"); err != nil {
@@ -177,7 +172,6 @@ func TestRunJobsKeepsTheWorkersRulesWithAndWithoutATransaction(t *testing.T) {
 			enqueued, err := db.client.EnqueueMany(ctx, tx, []postrider.NewJob{
 				stepJob.New(step{Name: "a", FailsUntil: 3}, serial), stepJob.New(step{Name: "b"}, serial),
 				stepJob.New(step{Name: "c", FailsUntil: 9}), stepJob.New(step{Name: "d", Snoozes: true}, postrider.JobOptions{Priority: -1}),
-				stepJob.New(step{Name: "e", FailsUntil: 9, Cancel: true}),
 				stepJob.New(step{Name: "f"}, postrider.JobOptions{Delay: 4 * time.Hour})})
 			is(t, err, nil)
 			if commits {
@@ -191,7 +185,7 @@ func TestRunJobsKeepsTheWorkersRulesWithAndWithoutATransaction(t *testing.T) {
 				}
 				return strings.Join(log, " ")
 			}
-			equal(t, advance(0), "d1 a1 c1 e1")
+			equal(t, advance(0), "d1 a1 c1")
 			equal(t, advance(20*time.Minute), "")
 			equal(t, advance(2*time.Hour+50*time.Minute), "d1+ a2 c2 a3 b1 c3")
 			if commits {
@@ -202,8 +196,7 @@ func TestRunJobsKeepsTheWorkersRulesWithAndWithoutATransaction(t *testing.T) {
 				job := db.job(tx, each.ID)
 				states = append(states, fmt.Sprintf("%s %d %s%s", job.Status, job.Attempts, job.ErrorCode, job.Result))
 			}
-			equal(t, states, []string{`completed 2 "a"`, `completed 0 "b"`, "failed 3 exception", `completed 0 "d"`,
-				"cancelled 0 cancelled", "pending 0 "})
+			equal(t, states, []string{`completed 2 "a"`, `completed 0 "b"`, "failed 3 exception", `completed 0 "d"`, "pending 0 "})
 			equal(t, column(t, tx, "SELECT name FROM effects ORDER BY id"), []string{"d", "a", "b"})
 			is(t, tx.Rollback(), nil)
 			equal(t, len(column(t, db, "SELECT name FROM effects")), map[bool]int{true: 3}[commits])
