@@ -103,7 +103,7 @@ func (a *Attempt) Update(update Update) error {
 func (a *Attempt) SetResult(value any) error {
 	done := &jobResult{}
 	defer a.result.Store(done)
-	encoded, err := encodeJSON(value)
+	encoded, err := encodeValue("result", value)
 	switch {
 	case err != nil:
 		done.code = "result_not_json"
@@ -122,7 +122,7 @@ type jobResult struct{ json, code string }
 
 func (a *Attempt) receipt() receipt {
 	if a.run == nil || a.run.Receipt == nil {
-		return receipt{a.Name, "queue:" + a.Queue, a.ID, a.contentHash(false)}
+		return receipt{orDefault(a.Name, a.Type), "queue:" + a.Queue, a.ID, a.contentHash(false)}
 	}
 	given := a.run.Receipt
 	hash, _ := hex.DecodeString(given.ContentHash) // The table refuses anything but 32 bytes.

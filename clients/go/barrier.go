@@ -109,7 +109,7 @@ func runStep(sql *statements, sagaID, step string, kind StepKind, handler func()
 	} else {
 		sql.fail(err)
 		sql.unguard("postrider_step")
-		encoded, err := encodeJSON(payload)
+		encoded, err := encodeValue("reply", payload)
 		sql.fail(err)
 		result = verdict{"ok", "", string(encoded), afterSuccess}
 	}

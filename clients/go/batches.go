@@ -195,7 +195,7 @@ func (s *statements) callEmitEvents(events []preparedEvent) {
 		}
 		elements[i] = element
 	}
-	s.query("SELECT @postrider_emit_events("+s.cast("jsonb")+")", s.json(elements))
+	s.query("SELECT @postrider_emit_events("+s.cast("jsonb")+")"+s.mayAddWork(), s.json(elements))
 }
 
 // insertManyEvents is for MySQL and SQLite.

@@ -59,10 +59,30 @@ func (w *Worker) Call(ctx context.Context, job NewJob, options CallOptions) (Job
 	run.LastAttempt = options.IsLast || run.Attempt > len(job.retryDelaysMs())
 	run.Event.ID, run.Event.Type, run.Event.ContentType = run.DeliveryID, job.Name, jsonType
 	run.Event.Headers, run.Event.Payload = job.Headers, string(prepared.event.Body)
-	if options.Tx != nil {
-		ctx = context.WithValue(ctx, testTxKey{}, options.Tx)
+	return w.runLocally(options.joining(ctx), run, job.timeoutLimit())
+}
+
+// CallMessage is Call for the handler of a received message. Client.Inbox skips a second call with the
+// same event ID.
+func (w *Worker) CallMessage(ctx context.Context, given NewEvent, options CallOptions) (JobRun, error) {
+	event, _, err := given.prepare()
+	if err != nil {
+		return JobRun{}, err
 	}
-	return w.runLocally(ctx, run, job.timeoutLimit())
+	run := &frame{Attempt: orDefault(options.Number, 1), LastAttempt: options.IsLast, TimeoutMs: defaultTimeout.Milliseconds()}
+	run.Event.ID, run.Event.Type, run.Event.ContentType, run.Event.Headers = event.ID, event.Type, event.ContentType, event.Headers
+	run.Event.AggregateType, run.Event.AggregateID, run.Event.PayloadBase64 = event.Aggregate.Type, event.Aggregate.ID, event.Body
+	if w.find(run) == nil {
+		return JobRun{}, invalid("the worker has no handler for messages of the type " + event.Type)
+	}
+	return w.runLocally(options.joining(ctx), run, defaultTimeout)
+}
+
+func (o CallOptions) joining(ctx context.Context) context.Context {
+	if o.Tx == nil {
+		return ctx
+	}
+	return context.WithValue(ctx, testTxKey{}, o.Tx)
 }
 
 // runLocally runs an attempt on the calling goroutine.

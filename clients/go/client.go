@@ -38,6 +38,8 @@ type NewEvent struct {
 	IdempotencyKey string
 	// IdempotencyScope is the namespace of the key, "default" if empty.
 	IdempotencyScope string
+
+	err error // is what an EventDefinition has found
 }
 
 // Client writes to Postrider's tables in transactions that the application has opened.
@@ -63,7 +65,7 @@ func NewClient[Tx any](driver Driver[Tx]) *Client[Tx] {
 // Driver returns the driver that NewClient was given.
 func (c *Client[Tx]) Driver() Driver[Tx] { return c.driver }
 
-// Migrate creates or updates Postrider's tables. The store is a URL such as "sqlite:app.db".
+// Migrate creates or updates Postrider's tables. The store has one of the forms of Worker.Store.
 func (c *Client[Tx]) Migrate(ctx context.Context, store string) error {
 	command, err := programCommand(ctx, []string{"migrate"}, c.Schema, c.Prefix, store)
 	if err != nil {
@@ -86,10 +88,13 @@ func (c *Client[Tx]) Emit(ctx context.Context, tx Tx, given NewEvent) (string, e
 }
 
 func (given *NewEvent) prepare() (event *Event, when *due, err error) {
+	if given.err != nil {
+		return nil, nil, given.err
+	}
 	event = &Event{strings.ToLower(given.ID), given.Type, given.Aggregate, given.ContentType, given.Headers, nil}
 	if raw, isBinary := given.Payload.([]byte); isBinary {
 		event.Body, event.ContentType = raw, orDefault(event.ContentType, "application/octet-stream")
-	} else if event.Body, err = encodeJSON(given.Payload); err != nil {
+	} else if event.Body, err = encodeValue("payload", given.Payload); err != nil {
 		return nil, nil, err
 	}
 	event.ID, event.ContentType = orDefault(event.ID, newID()), orDefault(event.ContentType, jsonType)
@@ -175,11 +180,11 @@ func (c *Client[Tx]) traced(ctx context.Context, cause *Event, headers map[strin
 }
 
 func dueOf(at time.Time, delay time.Duration) (*due, error) {
-	if delay < 0 || delay > maxDelay || (delay != 0 && !at.IsZero()) {
-		return nil, invalid("give either At, or a Delay between 0 and 10 years")
+	if delay > maxDelay || (delay != 0 && !at.IsZero()) {
+		return nil, invalid("give either At, or a Delay of up to 10 years")
 	} else if year := at.UTC().Year(); year < 1 || year > 9999 {
 		return nil, invalid("At must be in the years 1 to 9999")
-	} else if delay == 0 && at.IsZero() {
+	} else if delay <= 0 && at.IsZero() { // A delay that has passed means now.
 		return nil, nil
 	}
 	return &due{at, delay}, nil

@@ -7,6 +7,9 @@ import (
 	"strings"
 )
 
+// hiddenTables is the text of the error that a statement raises on purpose.
+const hiddenTables = "The search path has two sets of Postrider tables"
+
 // The drivers are no dependencies, so their errors are recognised by their text.
 var (
 	deniedPattern  = regexp.MustCompile(`\bError 114[23]\b`)
@@ -42,6 +45,10 @@ func explained(err error, statement string) error {
 		return nil
 	}
 	text := err.Error()
+	if strings.Contains(text, `"`+hiddenTables+`"`) {
+		return fmt.Errorf("postrider: this write could go where no worker looks, so set Client.Schema to the "+
+			"worker's schema, such as public: %w", err)
+	}
 	var coded interface{ SQLState() string }
 	if errors.As(err, &coded) {
 		text = "SQLSTATE " + coded.SQLState()
@@ -49,7 +56,8 @@ func explained(err error, statement string) error {
 	for _, needed := range schemaSteps {
 		if strings.Contains(statement, needed.object) && missingPattern.MatchString(text) {
 			return &causedError{ErrSchemaOutdated, err, fmt.Sprintf(
-				"this call needs step %d, so run `postrider migrate`, or check Schema and Prefix", needed.step)}
+				"this call needs step %d, so run `postrider migrate`, or check Schema and Prefix; "+
+					"if each tenant has its own search path, migrate only once, and set Schema", needed.step)}
 		}
 	}
 	return err

@@ -72,8 +72,8 @@ func withPayload[P any](job NewJob, payload P) NewJob {
 	if job.Payload == nil { // NewJob would store {} for it.
 		job.Payload = json.RawMessage("null")
 	}
-	if err := validate(&payload); err != nil {
-		job.err = &causedError{ErrInvalid, err, "the payload of the job " + job.Name + " is invalid"}
+	if _, err := encodeTyped("payload", payload); err != nil {
+		job.err = fmt.Errorf("%w (in the job %s)", err, job.Name)
 	}
 	return job
 }
@@ -87,15 +87,11 @@ func (d Definition[P]) Handle(worker *Worker, handler JobHandler[P]) {
 	}
 	worker.addQueue(d.defaults.Queue)
 	worker.Job(d.Name(), func(ctx context.Context, attempt *Attempt) error {
-		job := &Job[P]{Attempt: attempt}
-		if err := decodePayload(attempt.Body, &job.Payload); err != nil {
-			return undecodable(err)
-		} else if isNullFor[P](attempt.Body) {
-			return Fail("invalid_payload", "the payload must not be null")
-		} else if err := validate(&job.Payload); err != nil {
-			return Fail("invalid_payload", err.Error())
+		payload, err := JSONCodec[P]{}.Decode(attempt.Body)
+		if err != nil {
+			return err
 		}
-		return handler(ctx, job)
+		return handler(ctx, &Job[P]{attempt, payload})
 	})
 }
 

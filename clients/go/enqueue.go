@@ -58,7 +58,7 @@ func (job *NewJob) prepare() (preparedJob, error) {
 	} else if err := job.checkKeys(); err != nil {
 		return preparedJob{}, err
 	}
-	body, err := encodeJSON(job.Payload)
+	body, err := encodeValue("payload", job.Payload)
 	if len(body) > maxPayloadBytes {
 		err = errLargePayload
 	}
@@ -88,7 +88,8 @@ type jobFields struct {
 }
 
 func (job preparedJob) fields() jobFields {
-	fields := jobFields{Job: job.Name, Queue: job.Queue, Priority: job.Priority, DelayMs: job.Delay.Milliseconds(),
+	fields := jobFields{Job: job.Name, Queue: job.Queue, Priority: job.Priority,
+		DelayMs:   clamp(job.Delay, 0, maxDelay).Milliseconds(),
 		TimeoutMs: job.Timeout.Milliseconds(), TimeoutLimitMs: job.TimeoutLimit.Milliseconds(), MaxDeaths: job.MaxDeaths,
 		SerialKey: job.SerialKey, UniqueKey: job.UniqueKey, Replace: job.Replace, Hooks: job.hooks(),
 		OnWorkerDeath: string(job.OnWorkerDeath), Headers: job.event.Headers}

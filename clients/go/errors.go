@@ -24,6 +24,8 @@ var (
 	ErrJobNotFound = errors.New("postrider: there is no such job")
 	// ErrJobFailed means that the job for which WaitForJob has waited was not completed.
 	ErrJobFailed = errors.New("postrider: the job has not completed")
+	// ErrResultNotStored means that a job has completed, but that its result could not be stored.
+	ErrResultNotStored = errors.New("postrider: the job's result was not stored")
 
 	errLargePayload   = invalid("a payload can have at most 64 MiB")
 	errRowDisappeared = errors.New("postrider: a row disappeared while it was in use; roll back and repeat")
@@ -37,11 +39,17 @@ type outcome struct {
 
 func (o *outcome) Error() string { return "postrider: " + o.kind + " " + o.code }
 
+// Is lets errors.Is find ErrInvalid in the error of a payload that cannot be decoded.
+func (o *outcome) Is(target error) bool { return target == ErrInvalid && o.code == "invalid_payload" }
+
 // Retry returns an error that uses an attempt and runs the handler again after delay, or after the
 // next retry delay if delay is 0. The code is a short word such as "smtp_busy"; longer text counts
 // as detail. Both are stored and logged, so keep personal data out of them. To log a cause without
 // storing it, wrap the outcome: fmt.Errorf("%w: %v", postrider.Retry("smtp_busy", "", 0), err).
 func Retry(code, detail string, delay time.Duration) error {
+	if delay < 0 { // It has passed.
+		delay = time.Millisecond
+	}
 	return &outcome{"retry", code, detail, delay}
 }
 

@@ -8,7 +8,6 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -37,9 +36,9 @@ type Event struct {
 	Body        []byte
 }
 
-// Decode parses the body as JSON.
+// Decode parses the body as JSON. An interface gets an integer beyond 2^53 as a json.Number.
 func (e *Event) Decode(payload any) error {
-	return json.Unmarshal(e.Body, payload)
+	return decodeLoosely(e.Body, payload)
 }
 
 // contentHash is the hash that docs/reference/sql-contracts.md defines.

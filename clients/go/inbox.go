@@ -15,6 +15,9 @@ func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Att
 		err := c.inTransaction(ctx, attempt, func(tx Tx) error {
 			sql := c.statements(ctx, tx)
 			if !sql.claim(receipt) {
+				if sql.err == nil && attempt.JobID != "" { // The earlier attempt has lost its result.
+					attempt.result.CompareAndSwap(nil, &jobResult{code: "result_not_json"})
+				}
 				return sql.err
 			}
 			isMarked := sql.dialect != Postgres && sql.markReceipt(receipt)

@@ -37,15 +37,19 @@ type JobInfo struct {
 	Payload                                 json.RawMessage
 	// Result is what the handler has passed to Attempt.SetResult, or nil.
 	Result json.RawMessage
+	// ResultDropped is true if the job has completed, but its result was not stored. ErrorCode says why.
+	ResultDropped bool
 }
 
 // IsFinished returns true if the job neither waits nor runs.
 func (j *JobInfo) IsFinished() bool { return j.Status != JobPending && j.Status != JobDispatched }
 
 // DecodeResult parses the result, in which an interface gets a number as a json.Number. It returns
-// an error if the job has none.
+// an error if the job has none, which is ErrResultNotStored if the result was dropped.
 func (j *JobInfo) DecodeResult(result any) error {
-	if j.Result == nil {
+	if j.ResultDropped {
+		return fmt.Errorf("%w; %s", ErrResultNotStored, j.state())
+	} else if j.Result == nil {
 		return fmt.Errorf("postrider: the job %s has no result; %s", j.ID, j.state())
 	}
 	return decodePayload(j.Result, result)
@@ -74,12 +78,15 @@ func (c *Client[Tx]) GetJob(ctx context.Context, tx Tx, id string) (*JobInfo, er
 		return nil, ErrJobNotFound
 	}
 	row := rows[0]
+	isDropped := JobStatus(row[3]) == JobCompleted && isOneOf(row[5], "result_too_large", "result_not_json", "result_not_stored")
 	return &JobInfo{row[0], row[1], row[2], JobStatus(row[3]), integer(row[4]), row[5], row[6], integer(row[7]),
-		parseTime(row[8]), parseTime(row[9]), parseTime(row[10]), parseTime(row[11]), rawJSON(row[12]), rawJSON(row[13])}, nil
+		parseTime(row[8]), parseTime(row[9]), parseTime(row[10]), parseTime(row[11]), rawJSON(row[12]), rawJSON(row[13]),
+		isDropped}, nil
 }
 
 // WaitForJob polls until a job has finished or ctx ends. If the job has finished without completing,
-// WaitForJob returns it together with ErrJobFailed. It reads in transactions of its own, so commit the
+// WaitForJob returns it together with ErrJobFailed, and if its result was dropped, with
+// ErrResultNotStored. It reads in transactions of its own, so commit the
 // job first; otherwise it returns ErrJobNotFound.
 func (c *Client[Tx]) WaitForJob(ctx context.Context, id string) (job *JobInfo, err error) {
 	for pause := 10 * time.Millisecond; ; pause = clamp(pause*3/2, 0, 500*time.Millisecond) {
@@ -92,6 +99,8 @@ func (c *Client[Tx]) WaitForJob(ctx context.Context, id string) (job *JobInfo, e
 			return nil, ctx.Err()
 		case err != nil:
 			return nil, err
+		case job.ResultDropped:
+			return job, job.DecodeResult(nil)
 		case job.Status == JobCompleted:
 			return job, nil
 		case job.IsFinished():
@@ -119,7 +128,7 @@ func (c *Client[Tx]) CancelJob(ctx context.Context, tx Tx, id string) (bool, err
 	return isFound, sql.err
 }
 
-// RescheduleJob makes a job due after a delay, or at once if that is 0. It returns false unless the
+// RescheduleJob makes a job due after a delay, or at once if that has passed. It returns false unless the
 // job waits.
 func (c *Client[Tx]) RescheduleJob(ctx context.Context, tx Tx, id string, delay time.Duration) (bool, error) {
 	return c.reschedule(ctx, tx, id, time.Time{}, delay)

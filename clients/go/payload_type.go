@@ -13,7 +13,7 @@ var ownCodecs = []reflect.Type{
 	reflect.TypeOf((*json.Unmarshaler)(nil)).Elem(), reflect.TypeOf((*encoding.TextUnmarshaler)(nil)).Elem()}
 
 // checkPayloadType refuses a type whose data encoding/json would drop without an error. An unexported
-// field beside exported ones passes, because that is how a Go type keeps its private state.
+// field beside exported ones passes here, and is refused by encodeValue only if it is set.
 func checkPayloadType[T any]() error {
 	return checkType(reflect.TypeOf((*T)(nil)).Elem(), map[reflect.Type]bool{})
 }
@@ -51,16 +51,12 @@ func writtenFields(kind reflect.Type) (written []reflect.StructField, err error)
 			visited[each] = true
 			for i := 0; i < each.NumField(); i++ {
 				field := each.Field(i)
-				tag, inner := field.Tag.Get("json"), field.Type
-				name, _, _ := strings.Cut(tag, ",")
-				if inner.Kind() == reflect.Pointer {
-					inner = inner.Elem()
-				}
-				isEmbedded := field.Anonymous && inner.Kind() == reflect.Struct
+				tag := field.Tag.Get("json")
+				name, isEmbedded := jsonNameOf(field)
 				switch {
 				case tag == "-" || field.Name == "_":
 				case isEmbedded && name == "":
-					if !visited[inner] {
+					if inner := pointee(field.Type); !visited[inner] {
 						next = append(next, inner)
 					}
 				case !isEmbedded && !field.IsExported():
@@ -91,6 +87,19 @@ func writtenFields(kind reflect.Type) (written []reflect.StructField, err error)
 		return nil, droppedField(kind, unexported, "it is not exported")
 	}
 	return written, nil
+}
+
+// jsonNameOf returns the name in the field's tag, and whether the field is an embedded struct.
+func jsonNameOf(field reflect.StructField) (name string, isEmbedded bool) {
+	name, _, _ = strings.Cut(field.Tag.Get("json"), ",")
+	return name, field.Anonymous && pointee(field.Type).Kind() == reflect.Struct
+}
+
+func pointee(kind reflect.Type) reflect.Type {
+	if kind.Kind() == reflect.Pointer {
+		return kind.Elem()
+	}
+	return kind
 }
 
 func droppedField(kind reflect.Type, name, reason string) error {

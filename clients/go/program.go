@@ -50,6 +50,9 @@ func programCommand(ctx context.Context, words []string, schema, prefix, store s
 	if err != nil {
 		return nil, err
 	}
+	if store, err = storeURL(store); err != nil {
+		return nil, err
+	}
 	args := append(program[1:], words[0])
 	if schema != "" {
 		args = append(args, "--schema="+schema)

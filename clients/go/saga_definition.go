@@ -53,8 +53,8 @@ func (d SagaDefinition[In, Out]) Ref(key string) SagaRef {
 // New returns a saga for Client.StartSaga, which also reports an invalid key or input.
 func (d SagaDefinition[In, Out]) New(key string, input In) NewSaga {
 	saga := NewSaga{SagaRef: d.Ref(key), Input: input}
-	if err := validate(&input); err != nil {
-		saga.err = &causedError{ErrInvalid, err, "the input of the saga " + d.name + " is invalid"}
+	if _, err := encodeTyped("input", input); err != nil {
+		saga.err = fmt.Errorf("%w (in the saga %s)", err, d.name)
 	}
 	return saga
 }

@@ -171,7 +171,7 @@ func encodeSagaValue(what string, value any) (string, error) {
 	if value == nil {
 		return "null", nil
 	}
-	encoded, err := encodeJSON(value)
+	encoded, err := encodeValue("value", value)
 	if len(encoded) > maxSagaValueBytes {
 		return "", invalid(what + " can have at most 1 MiB of JSON; store it elsewhere, and pass its ID")
 	}

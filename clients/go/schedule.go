@@ -61,6 +61,9 @@ func (c *Client[Tx]) SetSchedule(ctx context.Context, tx Tx, schedule Schedule) 
 		assignments += ", " + column + " = " + given(column)
 	}
 	onConflict := "ON CONFLICT (name) DO UPDATE SET "
+	if sql.dialect == Postgres {
+		sql.exec("SELECT 1" + sql.mayAddWork())
+	}
 	sql.exec("INSERT INTO @outbox_job_schedules"+sql.pick(" AS s", "", " AS s")+
 		" (name, cron, time_zone, job, queue, options, payload, decided_until, next_at)"+
 		" VALUES (?, ?, ?, ?, ?, ?, ?, "+sql.now()+", "+sql.now()+") "+

@@ -183,14 +183,26 @@ func (s *statements) isKey() string {
 	return " WHERE scope = ? AND " + s.pick("key", "`key`", "key") + " = ?"
 }
 
+// mayAddWork returns the WHERE clause of a statement that adds an event, a job or a schedule on
+// PostgreSQL. Without a schema, it fails the statement if the search path has a tenant's copy of the
+// tables before those in public, where workers look by default.
+func (s *statements) mayAddWork() string {
+	if s.tables != s.prefix {
+		return " WHERE true"
+	}
+	events := s.prefix + "outbox_events"
+	return " WHERE CASE WHEN NOT 'public' = ANY (current_schemas(false)) THEN true WHEN to_regclass('" + events +
+		"') <> to_regclass('public." + events + "') THEN current_setting('" + hiddenTables + "') = '' ELSE true END"
+}
+
 // queryIfNew runs one PostgreSQL statement, which inserts the key and returns rows only if it is new.
 func (s *statements) queryIfNew(key *idempotencyKey, eventID, statement, suffix string, args []any) [][]string {
 	if key == nil {
-		return s.query(statement+suffix, args...)
+		return s.query(statement+s.mayAddWork()+suffix, args...)
 	}
 	target, keyArgs := s.keyRow(key, eventID)
 	return s.query("WITH claimed AS (INSERT INTO @"+target+" ON CONFLICT DO NOTHING RETURNING 1) "+statement+
-		" WHERE EXISTS (SELECT FROM claimed)"+suffix, append(keyArgs, args...)...)
+		s.mayAddWork()+" AND EXISTS (SELECT FROM claimed)"+suffix, append(keyArgs, args...)...)
 }
 
 // writeIfNew is the same for MySQL and SQLite. It returns false if the key exists.
@@ -236,7 +248,7 @@ func (s *statements) emit(event *Event, version *int64, when *due, key *idempote
 			statement, args = statement+" FROM @outbox_lock_aggregate(hashtext(?))", append(args, name)
 		}
 		if key == nil {
-			s.exec(statement, args...)
+			s.exec(statement+s.mayAddWork(), args...)
 		} else if len(s.queryIfNew(key, event.ID, statement, " RETURNING 1", args)) == 0 {
 			return s.earlierEvent(key)
 		}

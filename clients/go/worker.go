@@ -15,7 +15,8 @@ type Handler func(ctx context.Context, attempt *Attempt) error
 
 // Worker is a set of handlers. The zero value is ready to use. Register all handlers first.
 type Worker struct {
-	// Store is the database URL, such as "sqlite:app.db". If empty, Postrider's configuration names it.
+	// Store is the database URL, such as "sqlite:app.db", or a connection string of pgx, GORM or the
+	// MySQL driver. If it is empty, Postrider's configuration names the database.
 	Store string
 	// Schema and Prefix say where the tables are, if not in the default schema without a prefix.
 	Schema, Prefix string

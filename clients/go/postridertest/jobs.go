@@ -21,6 +21,16 @@ func Call(t T, worker *postrider.Worker, job postrider.NewJob, attempt ...Attemp
 	return run
 }
 
+// CallMessage is Call for the handler of a received message.
+func CallMessage(t T, worker *postrider.Worker, event postrider.NewEvent, attempt ...Attempt) postrider.JobRun {
+	t.Helper()
+	run, err := worker.CallMessage(context.Background(), event, optional(t, attempt))
+	if err != nil {
+		t.Fatalf("cannot call the handler: %v", err)
+	}
+	return run
+}
+
 // Options changes what RunJobs and RunCommittedJobs do. For example, Advance moves time on.
 type Options = postrider.RunOptions
 

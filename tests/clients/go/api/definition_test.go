@@ -117,7 +117,7 @@ func invalidOptions() map[string]postrider.JobOptions {
 		"Backoff.Facto": {Backoff: &postrider.Backoff{Factor: math.NaN()}},
 		"MaxDeaths":     {MaxDeaths: -1},
 		"hook":          {FailedEvent: "mail.*"},
-		"Delay":         {Delay: -time.Second},
+		"Delay":         {Delay: 11 * 365 * 24 * time.Hour},
 		"At":            {At: time.Date(10000, 1, 1, 0, 0, 0, 0, time.UTC)},
 		"Headers":       {Headers: map[string]string{"": "a"}},
 	}

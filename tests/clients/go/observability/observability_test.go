@@ -60,11 +60,22 @@ func TestAnAttemptIsAChildOfTheSpanThatEnqueuedIt(t *testing.T) {
 }
 
 // [errors]
-// Set worker.OnError = reportToSentry. For a panic, Sentry records the line that has panicked.
-func reportToSentry(_ context.Context, job *postrider.Attempt, err error) {
-	hub := sentry.CurrentHub().Clone()
-	hub.Scope().SetTags(map[string]string{"job": job.Name, "job_id": job.JobID})
-	hub.CaptureException(err)
+func addSentry(worker *postrider.Worker) {
+	// Each attempt gets its own hub. A handler sets its user on sentry.GetHubFromContext(ctx).
+	worker.Use(func(next postrider.Handler) postrider.Handler {
+		return func(ctx context.Context, job *postrider.Attempt) error {
+			hub := sentry.CurrentHub().Clone()
+			hub.Scope().SetTags(map[string]string{"job": job.Name, "job_id": job.JobID})
+			return next(sentry.SetHubOnContext(ctx, hub), job)
+		}
+	})
+	worker.OnError = func(ctx context.Context, _ *postrider.Attempt, err error) {
+		if hub := sentry.GetHubFromContext(ctx); hub != nil {
+			hub.CaptureException(err) // For a panic, Sentry records the line that has panicked.
+		} else {
+			sentry.CaptureException(err) // The error is that of a middleware.
+		}
+	}
 }
 
 // [errors]
@@ -76,11 +87,21 @@ func TestSentryGetsTheFunctionThatPanicked(t *testing.T) {
 	if err := sentry.Init(sentry.ClientOptions{Transport: transport}); err != nil {
 		t.Fatal(err)
 	}
-	worker := &postrider.Worker{ErrorLog: log.New(io.Discard, "", 0), OnError: reportToSentry}
+	worker := &postrider.Worker{ErrorLog: log.New(io.Discard, "", 0)}
+	addSentry(worker)
+	worker.Job("invoice", func(ctx context.Context, _ *postrider.Attempt) error {
+		sentry.GetHubFromContext(ctx).Scope().SetUser(sentry.User{ID: "ada"})
+		return errors.New("declined")
+	})
+	postridertest.Call(t, worker, postrider.NewJob{Name: "invoice"})
 	worker.Job("a", brokenHandler)
 	run := postridertest.Call(t, worker, postrider.NewJob{Name: "a"})
 	events := transport.Events()
-	if len(events) != 1 || events[0].Tags["job_id"] != run.ID || events[0].Exception[0].Value != "panic: boom" {
+	if len(events) != 2 || events[0].User.ID != "ada" || events[1].User.ID != "" {
+		t.Fatalf("each job must have its own user: %+v", events)
+	}
+	events = events[1:]
+	if events[0].Tags["job_id"] != run.ID || events[0].Exception[0].Value != "panic: boom" {
 		t.Fatalf("%+v", events)
 	} else if stack := fmt.Sprint(events[0].Exception[0].Stacktrace.Frames); !strings.Contains(stack, "brokenHandler") {
 		t.Fatal(stack)
