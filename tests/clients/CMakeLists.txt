@@ -87,6 +87,7 @@ client_tests(typescript.orms typescript ON ${on_postgres} RUN typescript_test.Or
 foreach(store IN LISTS stores)
   set_property(TEST clients.typescript.orms.${store} PROPERTY SKIP_REGULAR_EXPRESSION "needs micromamba")
 endforeach()
+client_tests(typescript.frameworks typescript ON postgres:clients RUN typescript_test.Frameworks)
 client_test(go.how_to go_client "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite" -m unittest -v go_test.HowTo)
 client_test(go.observability "" "CLIENT_LANGUAGE=go;CLIENT_STORE=sqlite" PART clients
             -m unittest -v go_test.Observability)

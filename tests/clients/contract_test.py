@@ -276,7 +276,8 @@ class Contract(Fixture):
     def test_invalid_arguments_are_refused_and_leave_the_transaction_usable(self):
         cases = [("emit", {"name": ""}), ("emit", {"name": "é" * 128}), ("emit", {"name": "a\n"}),
                  ("emit", {"aggregate": ["order", ""]}), ("emit", {"version": 1}), ("emit", {"id": "17"}),
-                 ("emit", {"delay_ms": -1000}), ("emit", {"delay_ms": 1000, "at": "2031-01-01T00:00:00Z"}),
+                 ("emit", {"delay_ms": 4000 * 86_400_000}),
+                 ("emit", {"delay_ms": 1000, "at": "2031-01-01T00:00:00Z"}),
                  ("emit", {"idempotency_key": "k" * 256}), ("enqueue", {"name": "a b"}), ("enqueue", {"queue": "Mail"}),
                  ("enqueue", {"priority": 101}), ("enqueue", {"max_attempts": 66}),
                  ("enqueue", {"unique_key": "k" * 256}), ("enqueue", {"unique_key": "a", "idempotency_key": "b"})]

@@ -1,15 +1,19 @@
 """Runs the TypeScript client's own tests, which are in typescript/, on the database of CLIENT_STORE."""
 
+import contextlib
 import os
 import pathlib
 import shutil
+import socket
+import sqlite3
 import subprocess
 import tempfile
 import unittest
+import urllib.request
 from unittest import mock
 
 import contract_test
-from contract_test import DIALECT, HERE, PATIENCE, PREFIX, SCHEMA, SOURCE, WORK, keep_log
+from contract_test import DIALECT, HERE, PATIENCE, PREFIX, SCHEMA, SOURCE, WORK, eventually, keep_log
 
 COMPILE = [WORK / "node_modules/typescript/bin/tsc"]
 
@@ -46,6 +50,7 @@ class Client(NodeTest):
     @unittest.skipUnless(DIALECT == "sqlite", "it has a database in memory")
     def test_typed_jobs_and_middleware(self):
         self.passes("handlers_test.mjs", POSTRIDER="/missing/postrider")
+        self.passes("values_test.mjs", POSTRIDER="/missing/postrider")
         self.passes("how_to.test.mjs", POSTRIDER="/missing/postrider")
         self.passes("shop_saga.test.mjs", POSTRIDER="/missing/postrider")
 
@@ -84,3 +89,86 @@ class Orms(NodeTest):
         self.node(*COMPILE, "--strict", "--skipLibCheck", "--target", "es2022", "--module", "nodenext", "--types",
                   "node", *([] if DIALECT == "postgres" else ["--noCheck"]), "orms_test.mts", folder=folder)
         self.passes("orms_test.mjs", folder=folder, NODE_PATH=str(WORK / "node_modules"))
+
+
+class Frameworks(NodeTest):
+    """The recipes of docs/how-to/node-frameworks.md and docs/how-to/schema-tools.md, on PostgreSQL."""
+
+    def setUp(self):
+        self.installed = pathlib.Path(
+            subprocess.check_output([SOURCE / "scripts/fetch-orms", "--frameworks"], text=True).strip())
+        self.db = contract_test.db
+        self.enterContext(mock.patch.dict(
+            os.environ, PATH=f"{self.installed.parent}/node/bin:{os.environ['PATH']}", DATABASE_URL=self.db.url,
+            NEXT_TELEMETRY_DISABLED="1"))
+
+    def project(self, name):
+        """Next.js follows no link out of its project, so the copy is below the installed packages."""
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(dir=self.installed)))
+        shutil.copytree(HERE / "typescript/frameworks" / name, folder, dirs_exist_ok=True)
+        shutil.copytree(WORK / "node_modules/postrider", folder / "node_modules/postrider")
+        (folder / "node_modules/@types").symlink_to(WORK / "node_modules/@types")
+        return folder
+
+    def migrate(self, *words, store=None):
+        subprocess.run([os.environ["POSTRIDER"], "migrate", f"--store={store or self.db.url}", *words], check=True,
+                       capture_output=True)
+
+    def assert_finishes_its_job_at_sigterm(self, folder, *words, act=lambda: None, **variables):
+        self.migrate()
+        self.db.sql("DELETE FROM outbox_deliveries")
+        log = folder / "log"
+        with log.open("w") as output, subprocess.Popen(
+                ["node", *words], cwd=folder, env=os.environ | variables, stdout=output, stderr=output) as server:
+            try:
+                act()
+                eventually(lambda: server.poll() is not None or "Sending to Ada" in log.read_text())
+            finally:
+                server.terminate()
+            server.wait(PATIENCE)
+        self.assertEqual(self.db.sql("SELECT status, attempts, interruptions FROM outbox_deliveries"),
+                         [("completed", 0, 0)], log.read_text())
+        self.assertRegex(log.read_text(), r'Job mail:welcome \S+ \(attempt 1\) ended with "done" after \d+ ms')
+
+    def test_next(self):
+        folder, program = self.project("next"), self.installed / "node_modules/next/dist/bin/next"
+        self.node(program, "build", folder=folder)
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            port = free.getsockname()[1]
+
+        def is_listening():
+            with socket.socket() as probe:
+                return probe.connect_ex(("127.0.0.1", port)) == 0
+
+        def sign_up():
+            eventually(is_listening)
+            urllib.request.urlopen(f"http://127.0.0.1:{port}/users", b'{"name": "Ada"}', PATIENCE).close()
+
+        self.assert_finishes_its_job_at_sigterm(folder, program, "start", "--hostname=127.0.0.1", f"--port={port}",
+                                                act=sign_up, NEXT_MANUAL_SIG_HANDLE="true")
+
+    def test_nest(self):
+        folder = self.project("nest")
+        self.node(*COMPILE, "--strict", "--skipLibCheck", "--target", "es2022", "--module", "nodenext", "--types", "node",
+                  "--experimentalDecorators", "--emitDecoratorMetadata", "main.ts", folder=folder)
+        self.assert_finishes_its_job_at_sigterm(folder, "main.js")
+
+    def test_schema_tools_leave_the_tables_alone(self):
+        folder = self.project("schema_tools")
+        push = [self.installed / "node_modules/drizzle-kit/bin.cjs", "push", "--force"]
+        self.migrate("--schema=postrider")
+        objects = "SELECT count(*) FROM pg_class WHERE relnamespace = 'postrider'::regnamespace"
+        before = self.db.sql(objects)
+        self.db.sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public")
+        self.node(*push, "--config=postgres.config.mjs", folder=folder)
+        self.assertEqual(self.db.sql("SELECT name FROM users"), [])
+        self.node("drop_everything.mjs", folder=folder)
+        self.assertEqual(self.db.sql("SELECT to_regclass('users')") + self.db.sql(objects), [(None,), *before])
+
+        self.migrate("--prefix=pr_", store=f"sqlite:{folder}/app.db")
+        with contextlib.closing(sqlite3.connect(folder / "app.db")) as file:
+            file.execute("DROP VIEW pr_outbox")
+            before = file.execute("SELECT name FROM sqlite_master").fetchall()
+            self.node(*push, "--config=sqlite.config.mjs", folder=folder)
+            self.assertCountEqual(file.execute("SELECT name FROM sqlite_master").fetchall(), [("users",), *before])
+        self.migrate("--prefix=pr_", store=f"sqlite:{folder}/app.db")

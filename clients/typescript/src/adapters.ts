@@ -14,14 +14,19 @@ export type { Orm };
 /** The longest timeout that Node.js has. The attempt's own timeout is the one that counts. */
 const NO_TIMEOUT_MS = 2 ** 31 - 1;
 
-interface Parts<Tx> extends Pick<Orm<Tx>, "library" | "dialect" | "countsRows" | "isTransaction" | "query"> {
+interface Parts<Tx> extends Omit<Orm<Tx>, "native" | "transaction" | "nested"> {
   native: unknown;
   begin(body: (tx: Tx) => Promise<void>): PromiseLike<unknown>;
+  nest?(body: (tx: Tx) => Promise<void>): PromiseLike<unknown>;
   wrap(tx: Tx): Orm<Tx>;
 }
 
-const adapter = <Tx>({ native, begin, wrap, ...parts }: Parts<Tx>): Orm<Tx> =>
-  ({ ...parts, native: native as Tx, transaction: (body) => begin((tx) => body(wrap(tx))) });
+const adapter = <Tx>({ native, begin, nest, wrap, ...parts }: Parts<Tx>): Orm<Tx> => ({
+  ...parts,
+  native: native as Tx,
+  transaction: (body) => begin((tx) => body(wrap(tx))),
+  nested: nest && ((body) => nest((tx) => body(wrap(tx)))),
+});
 
 function unsupported(library: string, databases: string): never {
   throw new TypeError(`The adapter for ${library} supports ${databases}.`);
@@ -103,16 +108,19 @@ export interface KnexDatabase<Tx> {
 export function fromKnex<Tx>(knex: KnexDatabase<Tx>): Orm<Tx> {
   const dialects: Record<string, Dialect> = { postgresql: "postgres", mysql: "mysql", sqlite3: "sqlite" };
   const dialect = dialects[knex.client.dialect] ?? unsupported("knex", "PostgreSQL, MySQL and SQLite");
+  const trx = knex as { isCompleted?(): boolean; executionPromise?: Promise<unknown> };
   return adapter({
     library: "knex",
     native: knex,
     dialect,
-    isTransaction: () => knex.isTransaction === true && !(knex as { isCompleted?(): boolean }).isCompleted?.(),
+    isTransaction: () => knex.isTransaction === true && !trx.isCompleted?.(),
+    committed: () => trx.isCompleted?.() && trx.executionPromise,
     query(text, given) {
       const [strings, values] = split(dialect, text, given);
       return knex.raw(strings.join("?"), values as never);
     },
     begin: (body) => knex.transaction(body as never),
+    nest: (body) => knex.transaction(body as never),
     wrap: (tx) => fromKnex(tx as KnexDatabase<Tx>),
   });
 }
@@ -138,6 +146,7 @@ export function fromTypeOrm<Manager extends TypeOrmManager>(given: Manager | { m
     isTransaction: () => manager.queryRunner?.isTransactionActive === true,
     query: (sql, values) => manager.query(sql, values),
     begin: (body) => manager.transaction(body as never),
+    nest: (body) => manager.transaction(body as never),
     wrap: (tx) => fromTypeOrm<Manager>(tx),
   });
 }
@@ -166,6 +175,8 @@ export function fromSequelize<Tx>(sequelize: SequelizeDatabase<Tx>, transaction?
       return sequelize.query(sql, options as never);
     },
     begin: (body) => sequelize.transaction(body as never),
+    nest: (body) => (sequelize.transaction as (options: object, body: unknown) => Promise<unknown>)
+      .call(sequelize, { transaction }, body),
     wrap: (tx) => fromSequelize(sequelize, tx),
   });
 }

@@ -61,6 +61,8 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   testTransaction: Transaction | undefined;
   /** @internal Lets a transaction begin although the attempt is cancelled. */
   writesAfterCancellation: boolean | undefined;
+  /** @internal True if `inbox` has skipped the handler, whose result an earlier attempt has lost. */
+  wasDuplicate: boolean | undefined;
   /** A message's topic, subject, routing key, stream or queue. It is undefined for a job. */
   readonly topic: string | undefined;
   /** What the broker says about a message, such as its `partition` or `correlation_id`. */

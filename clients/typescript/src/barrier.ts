@@ -17,6 +17,7 @@ export interface Reply {
 export class Barrier {
   private readonly step: SagaStep;
   private readonly round: number;
+  private written: string | undefined;
 
   constructor(private command: Event, private kind: StepKind, private trace: Record<string, string>) {
     for (const name of ["saga-id", "saga-step", "saga-command-id", "saga-reply-type"]) {
@@ -57,7 +58,14 @@ export class Barrier {
     else yield* this.reply(sql, reply, refused ? "refused" : "done");
   }
 
+  /** In a later transaction, tells whether the state that this command has written was committed. */
+  *isStored(sql: Statements): Steps<boolean> {
+    const query = `SELECT 1 AS one FROM ${sql.tables}saga_barrier WHERE saga_id = ? AND step = ? AND state = ?`;
+    return !this.written || (yield [query, [...this.step, this.written]]).length > 0;
+  }
+
   private *reply(sql: Statements, { answer, code = "", payload = "{}" }: Reply, newState?: string): Steps<false> {
+    this.written = newState;
     if (newState) yield* sql.updateBarrier(this.step, newState, this.round, code, payload);
     const headers = {
       ...this.trace,

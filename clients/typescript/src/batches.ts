@@ -2,7 +2,9 @@
 
 import { noTransaction } from "./database_errors.js";
 import type { Event } from "./event.js";
-import { digestOf, type Due, headersColumn, type NewJob, oneStatement, type Statements } from "./statements.js";
+import {
+  digestOf, type Due, functionOptions, headersColumn, type NewJob, oneStatement, type Statements, textOf,
+} from "./statements.js";
 import { PROCEED, type Statement, type Steps } from "./steps.js";
 
 const MAX_ROWS = 100_000;
@@ -17,11 +19,11 @@ const MYSQL_TYPES =
   { id: "CHAR(36) CHARACTER SET ascii COLLATE ascii_bin", payload: TEXT, aggregate_type: TEXT, aggregate_id: TEXT };
 
 /** Makes the events of a batch, and stops as soon as they are too many or too large. */
-export function batchOf(payloads: readonly unknown[], make: (payload: never) => Event): Event[] {
+export function batchOf(payloads: readonly unknown[], make: (payload: never, index: number) => Event): Event[] {
   if (!Array.isArray(payloads)) throw new TypeError("payloads must be an array.");
   let bytes = 0;
-  return Array.from(payloads, (payload) => {
-    const event = make(payload as never);
+  return Array.from(payloads, (payload, index) => {
+    const event = make(payload as never, index);
     if (payloads.length <= MAX_ROWS && (bytes += Buffer.byteLength(event.text)) <= MAX_BYTES) return event;
     throw new RangeError("One call can write up to 100,000 payloads with 64 MiB in total. Split the batch.");
   });
@@ -33,7 +35,7 @@ export function* emitMany(sql: Statements, first: Event, events: Event[], due: D
   if (sql.dialect === "postgres") {
     const time = typeof due === "number" ? { delay_ms: Math.round(due) } : { available_at: due };
     const shared = { type: wellFormed(first.type), headers: headersColumn(first) && first.headers, ...time };
-    const call = `SELECT ${sql.tables}postrider_emit_events(${sql.cast("jsonb")}) WHERE ${PROCEED}`;
+    const call = `SELECT ${sql.tables}postrider_emit_events(${sql.cast("jsonb")}) WHERE ${sql.mayAddWork}`;
     const rows = events.map((event) => ({ ...shared, ...rowOf(event) }));
     yield oneStatement(undefined, [call, [JSON.stringify(rows)]], "count(*)");
   } else {
@@ -63,6 +65,61 @@ export function* enqueueMany(sql: Statements, job: NewJob, events: Event[]): Ste
   return events.map((event) => event.id);
 }
 
+/** Writes jobs that have options of their own. The id of a job that is skipped is that of the job with its key. */
+export function* enqueueEach(sql: Statements, jobs: NewJob[]): Steps<string[]> {
+  if (jobs.length === 0) return [];
+  if (sql.dialect === "postgres") {
+    const rows = jobs.map((job) => ({ id: job.event.id, payload: job.event.text, ...functionOptions(job) }));
+    const call = `SELECT (${sql.tables}postrider_enqueue_jobs(${sql.cast("jsonb")}, '{}')).id WHERE ${sql.mayAddWork}`;
+    const [[ids] = []] =
+      yield oneStatement(undefined, [call, [JSON.stringify(rows)]], "string_agg(CAST(id AS text), ',')");
+    return textOf(ids).split(",");
+  }
+  const ids: string[][] = [];
+  try {
+    for (const [job, events] of runsOf(jobs)) {
+      ids.push(job.uniqueKey === null ? yield* enqueueMany(sql, job, events) : [yield* sql.enqueue(job)]);
+    }
+    return ids.flat();
+  } catch (error) {
+    yield* tryToRemove(sql, jobs.slice(0, ids.flat().length).map(({ event }) => ({ id: event.id })));
+    throw error;
+  }
+}
+
+/** Groups the neighbours that have the same options and no unique key. */
+function runsOf(jobs: NewJob[]): [NewJob, Event[]][] {
+  const runs: [NewJob, Event[]][] = [];
+  let previous = "";
+  for (const job of jobs) {
+    const options = JSON.stringify(functionOptions(job));
+    if (options !== previous || job.uniqueKey !== null) runs.push([job, []]);
+    runs.at(-1)?.[1].push(job.event);
+    previous = options;
+  }
+  return runs;
+}
+
+function* tryToRemove(sql: Statements, rows: Row[]): Steps<void> {
+  try {
+    for (const part of rows.length > 0 ? partsOf(sql, rows) : []) {
+      for (const from of ["outbox_deliveries", "outbox_events"]) yield removal(sql, from, part);
+    }
+  } catch {
+    // The caller reports why the write has stopped.
+  }
+}
+
+function removal(sql: Statements, from: string, part: Row[]): Statement {
+  const ids = table(sql, ["id"]);
+  return [
+    sql.dialect === "mysql"
+      ? `DELETE gone FROM ${ids} STRAIGHT_JOIN ${sql.tables}${from} AS gone ON gone.id = r.id`
+      : `DELETE FROM ${sql.tables}${from} WHERE id IN (SELECT id FROM ${ids})`,
+    [JSON.stringify(part, ["id"])],
+  ];
+}
+
 /** One statement of a batch on MySQL or SQLite. `part` becomes its last value. */
 interface Insert {
   into: string;
@@ -82,13 +139,9 @@ function eventInserts(sql: Statements, first: Event, events: Event[], timeColumn
 }
 
 function* writeAll(sql: Statements, inserts: Insert[]): Steps<void> {
-  const ids = table(sql, ["id"]);
-  const remove = (into: string) => sql.dialect === "mysql"
-    ? `DELETE gone FROM ${ids} STRAIGHT_JOIN ${sql.tables}${into} AS gone ON gone.id = r.id`
-    : `DELETE FROM ${sql.tables}${into} WHERE id IN (SELECT id FROM ${ids})`;
   const [counts = []] = yield {
     statements: inserts.map(({ statement: [text, values = []], part }) => [text, [...values, JSON.stringify(part)]]),
-    undo: inserts.map(({ into, part }) => [remove(into), [JSON.stringify(part, ["id"])]]),
+    undo: inserts.map(({ into, part }) => removal(sql, into, part)),
   };
   if (counts.includes(0)) throw noTransaction();
 }

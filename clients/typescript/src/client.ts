@@ -1,21 +1,22 @@
 /** Everything that runs on the application's own database connection. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { types } from "node:util";
 import type { Attempt, Handler } from "./attempt.js";
 import { Barrier, type Reply, type StepKind } from "./barrier.js";
-import { batchOf, emitMany, enqueueMany } from "./batches.js";
+import { batchOf, emitMany, enqueueEach, enqueueMany } from "./batches.js";
 import { deferringCommits } from "./deferral.js";
 import {
   connectionOf, hasTransaction, isOrm, type Orm, perform, type Result, run, runAnywhere, type Transaction,
 } from "./drivers.js";
 import { PostriderError, Refused } from "./errors.js";
-import { contentHash, currentTrace, Event, newId, traceHeaders } from "./event.js";
+import { contentHash, currentTrace, Event, JSON_TYPE, newId, traceHeaders } from "./event.js";
+import type { EventType } from "./event_types.js";
 import { Inbox } from "./inbox.js";
 import {
   cancelJob, getJob, JobFailed, jobIdOf, type JobInfo, JobNotFound, replaceJob, rescheduleJob, WaitTimeout,
 } from "./job_operations.js";
 import type { Exactly, Job } from "./jobs.js";
+import { stringify } from "./json.js";
 import { checkFunction, checkOptions, checkOptionsLeniently, numberIn } from "./options.js";
 import { type Names, start } from "./program.js";
 import { finished } from "./results.js";
@@ -23,13 +24,13 @@ import { Journal } from "./sagas/journal.js";
 import { cancelSaga, type SendOptions, sendSignal, type SignalOptions, startSaga } from "./sagas/senders.js";
 import { type AnySaga, idOf, type SagaDefinition, type SagaInfo, type SagaKey, type Stored } from "./sagas/values.js";
 import { deleteSchedule, newSchedule, type ScheduleOptions, setSchedule } from "./schedules.js";
-import { Statements } from "./statements.js";
+import { type NewJob, Statements } from "./statements.js";
 import { type Dialect, drive, type Flow, type Steps } from "./steps.js";
-import { type Database, Transactions } from "./transactions.js";
+import { type Database, type Proof, Transactions } from "./transactions.js";
 import {
-  type AnyJob, DUE_OPTIONS, dueOf, type DueOptions, EVENT_BATCH_OPTIONS, EVENT_OPTIONS, type EventBatchOptions,
-  type EventOptions, JOB_OPTIONS, type JobBatchOptions, type JobOptions, jobPayloadOf, keyOf, newEvent, newJob, toJson,
-  withDefaults,
+  type AnyEventType, type AnyJob, DUE_OPTIONS, dueOf, type DueOptions, EVENT_BATCH_OPTIONS, EVENT_OPTIONS,
+  type EventBatchOptions, type EventOptions, JOB_OPTIONS, type JobBatchOptions, type JobOptions, jobPayloadOf, keyOf,
+  newEvent, newJob, type OptionsOfEach, withDefaults,
 } from "./writes.js";
 
 export interface ClientOptions extends Names {
@@ -82,10 +83,15 @@ export class Client {
     if (code !== 0) throw failure(code);
   }
 
-  /** Writes an event and returns its id. The payload is sent as JSON, unless it is a Uint8Array. */
-  emit<Tx extends Transaction>(tx: Tx, type: string, payload?: unknown, options: EventOptions = {}) {
+  /** Writes an event and returns its id. With a plain type, a payload other than a Uint8Array is sent as JSON. */
+  emit<Tx extends Transaction, Input>(
+    tx: Tx, type: EventType<Input, unknown>, payload: Exactly<Input>, options?: Omit<EventOptions, "contentType">,
+  ): Result<Tx, string>;
+  emit<Tx extends Transaction>(tx: Tx, type: EventType<void, unknown>): Result<Tx, string>;
+  emit<Tx extends Transaction>(tx: Tx, type: string, payload?: unknown, options?: EventOptions): Result<Tx, string>;
+  emit<Tx extends Transaction>(tx: Tx, type: AnyEventType, payload?: unknown, options: EventOptions = {}) {
     return this.run(tx, (sql) => {
-      checkOptionsLeniently(options, EVENT_OPTIONS);
+      (typeof type === "string" ? checkOptionsLeniently : checkOptions)(options, EVENT_OPTIONS);
       const event = newEvent(type, payload, options);
       const key = keyOf(event, options);
       this.#addTrace(event);
@@ -94,17 +100,24 @@ export class Client {
   }
 
   /** Writes an event for each JSON payload, all or none, and returns their ids. */
+  emitMany<Tx extends Transaction, Input>(
+    tx: Tx, type: EventType<Input, unknown>, payloads: readonly Exactly<Input>[], options?: EventBatchOptions<Input>,
+  ): Result<Tx, string[]>;
   emitMany<Tx extends Transaction, Payload>(
-    tx: Tx, type: string, payloads: readonly Payload[], options: EventBatchOptions<Payload> = {},
+    tx: Tx, type: string, payloads: readonly Payload[], options?: EventBatchOptions<Payload>): Result<Tx, string[]>;
+  emitMany<Tx extends Transaction>(
+    tx: Tx, type: AnyEventType, payloads: readonly unknown[], options: EventBatchOptions<never> = {},
   ): Result<Tx, string[]> {
     return this.run(tx, (sql) => {
       checkOptions(options, EVENT_BATCH_OPTIONS);
       const { aggregate, headers } = options;
-      const shared = newEvent(type, {}, { headers });
+      const shared = newEvent(typeof type === "string" ? type : type?.type, {}, { headers });
       this.#addTrace(shared);
       const events = batchOf(payloads, (payload) => {
-        if (types.isUint8Array(payload)) throw new TypeError("A batch takes only JSON payloads.");
-        return newEvent(type, payload, { aggregate: typeof aggregate === "function" ? aggregate(payload) : aggregate });
+        const own = { aggregate: typeof aggregate === "function" ? aggregate(payload) : aggregate };
+        const event = newEvent(type, payload, own);
+        if (event.contentType !== JSON_TYPE) throw new TypeError("A batch takes only JSON payloads.");
+        return event;
       });
       return emitMany(sql, shared, events, dueOf(options));
     });
@@ -134,18 +147,24 @@ export class Client {
     }) as Result<Tx, Enqueued>;
   }
 
-  /** Writes a job for each payload, all or none, and returns their ids. */
+  /** Writes a job for each payload, all or none, and returns their ids. A function gives each job its own options. */
   enqueueMany<Tx extends Transaction, Input>(
-    tx: Tx, job: Job<Input, unknown>, payloads: readonly Exactly<Input>[], options?: JobBatchOptions,
+    tx: Tx, job: Job<Input, unknown>, payloads: readonly Exactly<Input>[],
+    options?: JobBatchOptions | OptionsOfEach<Exactly<Input>>,
+  ): Result<Tx, string[]>;
+  enqueueMany<Tx extends Transaction, Payload>(
+    tx: Tx, name: string, payloads: readonly Payload[], options?: JobBatchOptions | OptionsOfEach<Payload>,
   ): Result<Tx, string[]>;
   enqueueMany<Tx extends Transaction>(
-    tx: Tx, name: string, payloads: readonly unknown[], options?: JobBatchOptions): Result<Tx, string[]>;
-  enqueueMany<Tx extends Transaction>(tx: Tx, job: AnyJob, payloads: readonly unknown[], given: JobOptions = {}) {
+    tx: Tx, job: AnyJob, payloads: readonly unknown[], given: JobOptions | OptionsOfEach<never> = {},
+  ) {
     return this.run(tx, (sql) => {
+      if (typeof given === "function") return enqueueEach(sql, this.#jobsOf(job, payloads, given));
       checkOptions(given, JOB_OPTIONS);
       const options = withDefaults(job, given);
       if (options.uniqueKey != null || options.idempotencyKey != null) {
-        throw new RangeError("A batch takes no uniqueKey or idempotencyKey. Enqueue such jobs one by one.");
+        throw new RangeError("The jobs of a batch cannot share a uniqueKey or an idempotencyKey. Pass a function that" +
+          " returns the uniqueKey of each payload, or enqueue them one by one.");
       }
       const shared = newJob(job, "{}", options);
       const { type, headers } = shared.event;
@@ -161,8 +180,8 @@ export class Client {
   }
 
   /**
-   * Polls until the job has finished, and returns its result. It rejects with {@link JobFailed}, {@link JobNotFound}
-   * or {@link WaitTimeout}. Pass a pool, or a connection that has no open transaction.
+   * Polls until the job has finished, and returns its result. It rejects with {@link JobFailed}, {@link JobNotFound},
+   * `ResultNotStored` or {@link WaitTimeout}. Pass a pool, or a connection that has no open transaction.
    */
   async waitForJob<Value = unknown>(db: Transaction, id: string, options: WaitOptions = {}): Promise<Value> {
     checkOptions(options, ["timeoutMs", "signal"]);
@@ -265,7 +284,7 @@ export class Client {
   inbox<Tx extends Transaction, Payload = unknown>(
     database: Database<Tx>, handler: TransactionalHandler<Payload, Tx>): Handler<Payload>;
   inbox<Tx extends Transaction, Payload>(database: Database<Tx> | Orm<Tx>, handler: TransactionalHandler<Payload, Tx>) {
-    return this.#transactional(database, handler, (tx, attempt, call) => this.#once(tx, attempt, call));
+    return this.#transactional(database, handler, (tx, attempt, call, proof) => this.#once(tx, attempt, call, proof));
   }
 
   /** Wraps the handler of a saga command, so that {@link answer} runs it in a transaction. */
@@ -278,7 +297,8 @@ export class Client {
     handler: TransactionalHandler<Payload, Tx>,
     kind: StepKind = "action",
   ) {
-    return this.#transactional(database, handler, (tx, attempt, call) => this.#answer(tx, attempt, call, kind));
+    return this.#transactional(database, handler,
+      (tx, attempt, call, proof) => this.#answer(tx, attempt, call, kind, proof));
   }
 
   /** @internal */
@@ -317,26 +337,50 @@ export class Client {
     return reports ? { id, skipped: id !== written.event.id } : id;
   }
 
+  #jobsOf(job: AnyJob, payloads: readonly unknown[], optionsOf: OptionsOfEach<never>): NewJob[] {
+    const jobs: NewJob[] = [];
+    batchOf(payloads, (payload, index) => {
+      const options: JobOptions = optionsOf(payload, index);
+      if (typeof (options as PromiseLike<unknown> | undefined)?.then === "function") {
+        throw new TypeError("The function that returns the options cannot be asynchronous.");
+      }
+      checkOptions(options, JOB_OPTIONS);
+      if (options.replace || options.idempotencyKey != null) {
+        throw new RangeError("A batch takes no replace or idempotencyKey. Enqueue such jobs one by one.");
+      }
+      const made = newJob(job, jobPayloadOf(job, payload), withDefaults(job, options));
+      this.#addTrace(made.event);
+      jobs.push(made);
+      return made.event;
+    });
+    return jobs;
+  }
+
   #transactional<Tx extends Transaction, Payload>(
     database: Database<Tx> | Orm<Tx>,
     handler: TransactionalHandler<Payload, Tx>,
-    flow: (tx: Tx, attempt: Attempt, call: (tx: Tx) => unknown) => Flow<unknown>,
+    flow: (tx: Tx, attempt: Attempt, call: (tx: Tx) => unknown, proof: Proof) => Flow<unknown>,
   ): Handler<Payload> {
     checkFunction("The handler", handler);
     const own = (tx: Tx) => (isOrm(database) ? (tx as Orm<Tx>).native : tx);
-    return (attempt) =>
-      this.#transactions.run(database, attempt, (tx) => flow(tx, attempt, (given) => handler(attempt, own(given))));
+    return (attempt) => {
+      const proof: Proof = {};
+      const call = (given: Tx) => handler(attempt, own(given));
+      return this.#transactions.run(database, attempt, (tx) => flow(tx, attempt, call, proof), proof);
+    };
   }
 
   /** Returns the handler's result, or nothing for a duplicate. */
-  *#once<Tx extends Transaction>(tx: Tx, attempt: Attempt, handler: (tx: Tx) => unknown): Flow<unknown> {
+  *#once<Tx extends Transaction>(tx: Tx, attempt: Attempt, handler: (tx: Tx) => unknown, proof: Proof): Flow<unknown> {
     const connection = connectionOf(tx);
     const sql = new Statements(connection.dialect, this.#tables);
     const inbox = new Inbox(attempt.receipt);
-    if (!(yield* perform(connection, inbox.enter(sql)))) return;
+    attempt.wasDuplicate = !(yield* perform(connection, inbox.enter(sql)));
+    if (attempt.wasDuplicate) return;
     try {
       const result = finished(yield* deferringCommits(tx, handler));
       yield* perform(connection, inbox.leave(sql), true);
+      proof.find = () => sql.hasReceipt(attempt.receipt);
       return result;
     } catch (error) {
       yield* perform(connection, inbox.afterFailure(sql), true);
@@ -344,7 +388,9 @@ export class Client {
     }
   }
 
-  *#answer<Tx extends Transaction>(tx: Tx, command: Event, handler: (tx: Tx) => unknown, kind: StepKind): Flow<void> {
+  *#answer<Tx extends Transaction>(
+    tx: Tx, command: Event, handler: (tx: Tx) => unknown, kind: StepKind, proof: Proof = {},
+  ): Flow<void> {
     if ("saga-replay" in command.headers) return;
     const barrier = new Barrier(command, kind, this.#trace(command.headers));
     const connection = connectionOf(tx);
@@ -352,12 +398,13 @@ export class Client {
     if (!(yield* perform(connection, barrier.enter(sql)))) return;
     let reply: Reply;
     try {
-      reply = { answer: "ok", payload: toJson(finished(yield* deferringCommits(tx, handler))) };
+      reply = { answer: "ok", payload: stringify(finished(yield* deferringCommits(tx, handler)) ?? {}, "reply") };
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
       reply = { answer: "refused", code: error.code };
     }
     yield* perform(connection, barrier.leave(sql, reply), true);
+    proof.find = () => barrier.isStored(sql);
   }
 
   #trace(cause: Record<string, string>): Record<string, string> {

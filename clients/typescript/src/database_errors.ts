@@ -1,11 +1,14 @@
 /** Recognises the few database errors that the client handles, whichever driver or ORM has thrown them. */
 
-import { NoTransaction, SchemaOutdated } from "./errors.js";
+import { NoTransaction, PostriderError, SchemaOutdated } from "./errors.js";
 
 const SCHEMA_STEPS = { postrider_enqueue_jobs: 17, postrider_emit_events: 17, outbox_job_: 17, postrider_enqueue: 13,
   saga_barrier: 7, saga_instances: 7, outbox_deliveries: 4, inbox_receipts: 3, outbox_keys: 2, outbox_: 1 };
 const MISSING_OBJECT =
   /^(42P01|42703|42883|3F000|1146|1054)$|^(SQLITE_ERROR: )?(no such (table|column)|table \S+ has no column)/m;
+
+/** The text of the error that a statement raises on purpose. */
+export const HIDDEN_TABLES = "The search path has two sets of Postrider tables";
 
 /** The codes and messages of an error and of those that it wraps, each on a line of its own. */
 function describe(error: unknown, depth = 0): string {
@@ -50,9 +53,15 @@ export function explained(error: unknown, sql: string): unknown {
       "This call needs a savepoint, which MySQL cannot prepare. Let the adapter send statements without values as text.",
       { cause: error });
   }
+  // An ORM may quote the statement in its message, but only PostgreSQL puts the text in double quotes.
+  if (describe(error).includes(`"${HIDDEN_TABLES}"`)) {
+    return new PostriderError(`${HIDDEN_TABLES}, so this write could go where no worker looks. Name the worker's` +
+      ' schema, as in new Client({ schema: "public" }).', { cause: error });
+  }
   const step = Object.entries(SCHEMA_STEPS).find(([name]) => sql.includes(name))?.[1];
   if (!step || !MISSING_OBJECT.test(describe(error))) return error;
-  const advice = "Run `postrider migrate`, or check the client's schema and prefix.";
+  const advice = "Run `postrider migrate`, or check the client's schema and prefix." +
+    " If each tenant has its own search path, migrate only once, and give the client that schema.";
   return new SchemaOutdated(`This call needs step ${step} of Postrider's schema, which the database lacks. ${advice}`,
     { cause: error });
 }

@@ -23,6 +23,10 @@ export interface Orm<Tx> extends Queryable {
   readonly native: Tx;
   /** @internal On MySQL, `query` returns the number of changed rows, and statements need not run back to back. */
   readonly countsRows?: boolean;
+  /** @internal Rejects if the transaction has ended with a failure that the library's `commit` does not report. */
+  readonly committed?: () => unknown;
+  /** @internal In a transaction, runs `body` in a nested one, whose hooks the library runs when that ends. */
+  readonly nested?: (body: (tx: Orm<Tx>) => Promise<void>) => PromiseLike<unknown>;
   isTransaction(): boolean;
   /** Calls `body` in a new transaction, and commits unless it rejects. */
   transaction(body: (tx: Orm<Tx>) => Promise<void>): PromiseLike<unknown>;

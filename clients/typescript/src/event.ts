@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { createHash, randomUUID } from "node:crypto";
+import { parse } from "./json.js";
 
 export const JSON_TYPE = "application/json";
 
@@ -35,7 +36,7 @@ export class Event<Payload = unknown> {
 
   /** The body, parsed as JSON. An empty body is null. */
   get payload(): Payload {
-    return (this.#payload ??= JSON.parse(this.text || "null") as Payload);
+    return (this.#payload ??= parse(this.text || "null") as Payload);
   }
 }
 

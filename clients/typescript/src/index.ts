@@ -7,7 +7,7 @@ export { Attempt } from "./attempt.js";
 export type { Handler } from "./attempt.js";
 export type { ClientOptions, Enqueued, TransactionalHandler, WaitOptions } from "./client.js";
 export type {
-  DueOptions, EventBatchOptions, EventOptions, JobBatchOptions, JobOptions, WriteOptions,
+  DueOptions, EventBatchOptions, EventOptions, JobBatchOptions, JobOptions, OptionsOfEach, WriteOptions,
 } from "./writes.js";
 export type { Orm, Queryable, Result, Transaction } from "./drivers.js";
 export type { Dialect } from "./steps.js";
@@ -15,11 +15,16 @@ export type { Database } from "./transactions.js";
 export * from "./errors.js";
 export { Event, verifyWebhook } from "./event.js";
 export type { Aggregate, Verifier } from "./event.js";
+export { defineEvent, jsonCodec } from "./event_types.js";
+export type { Codec, EventType, EventTypeOptions } from "./event_types.js";
 export type { StepKind } from "./barrier.js";
-export { JobFailed, JobNotFound, WaitTimeout } from "./job_operations.js";
+export { JobFailed, JobNotFound, ResultNotStored, WaitTimeout } from "./job_operations.js";
 export type { JobInfo, JobStatus } from "./job_operations.js";
-export { defineJob, InvalidPayload } from "./jobs.js";
-export type { Job, StandardSchema } from "./jobs.js";
+export { defineJob } from "./jobs.js";
+export type { Job } from "./jobs.js";
+export { InvalidPayload } from "./json.js";
+export type { Json } from "./json.js";
+export type { StandardSchema } from "./payloads.js";
 export { logContext, logFields, openTelemetry } from "./middleware.js";
 export type { LogFields, OpenTelemetryApi } from "./middleware.js";
 export type { ErrorHook, Middleware } from "./pipeline.js";

@@ -2,11 +2,13 @@
 
 import { noTransaction } from "./database_errors.js";
 import { PostriderError } from "./errors.js";
+import { parse } from "./json.js";
 import { digestOf, type Due, type NewJob, type Statements, textOf } from "./statements.js";
 import { PROCEED, type Statement, type Steps } from "./steps.js";
 
 const OPEN = "status IN ('pending', 'dispatched')";
 const MAX_REPLACE_TRIES = 10;
+const RESULT_CODES = ["result_too_large", "result_not_json", "result_not_stored"];
 
 /** A job is open while it is "pending" or "dispatched", which means running. The other states are final. */
 export type JobStatus = "pending" | "dispatched" | "completed" | "failed" | "discarded" | "cancelled";
@@ -22,8 +24,9 @@ export interface JobInfo<Result = unknown> {
   priority: number;
   /** It is undefined if it is not JSON, or has been erased. */
   payload: unknown;
-  /** What the handler has returned. */
+  /** What the handler has returned. If `resultDropped` is true, reading it throws {@link ResultNotStored}. */
   result: Result | undefined;
+  resultDropped: boolean;
   /** Why the last attempt has failed, or why the job was cancelled or its result dropped. */
   errorCode: string | undefined;
   errorDetail: string | undefined;
@@ -41,6 +44,14 @@ export class JobFailed extends PostriderError {
   }
 }
 
+/** The job has completed, but its result could not be stored. `job.errorCode` says why. */
+export class ResultNotStored extends PostriderError {
+  constructor(readonly job: JobInfo) {
+    super(`The job ${job.name} ${job.id} has completed, but its result was not stored (${job.errorCode}).` +
+      " The worker's log may say more.");
+  }
+}
+
 /** The job has not finished in the time that `waitForJob` was given. It can still run. */
 export class WaitTimeout extends PostriderError {}
 
@@ -54,7 +65,7 @@ export function jobIdOf(id: unknown): string {
 
 function parsed(json: unknown): unknown {
   try {
-    return json === null ? undefined : JSON.parse(textOf(json));
+    return json === null ? undefined : parse(textOf(json));
   } catch {
     return undefined;
   }
@@ -87,10 +98,16 @@ export function* getJob<Result>(sql: Statements, id: string): Steps<JobInfo<Resu
   const [payload, result] = row.slice(8, 10).map(parsed);
   const [createdAt, runAt, startedAt, finishedAt] = row.slice(10).map((time) =>
     (time === null ? undefined : new Date(sql.dialect === "sqlite" ? textOf(time) : Number(textOf(time)))));
-  return {
+  const resultDropped = status === "completed" && RESULT_CODES.includes(code ?? "");
+  const job = {
     id: latest, name, queue, status, attempts: Number(attempts), priority: Number(priority), payload, result,
     errorCode: code || undefined, errorDetail: detail || undefined, createdAt, runAt, startedAt, finishedAt,
+    resultDropped,
   } as JobInfo<Result>;
+  // The field is not enumerable, so that the job can still be copied and logged.
+  return !resultDropped ? job : Object.defineProperty(job, "result", { enumerable: false, get() {
+    throw new ResultNotStored(job);
+  } });
 }
 
 /** Ends a job that waits, and assigns `also` to one that runs too. MySQL assigns in order, so status is last. */

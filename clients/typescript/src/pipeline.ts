@@ -2,7 +2,9 @@
 
 import type { Attempt, Handler } from "./attempt.js";
 import { Fail, PostriderError } from "./errors.js";
-import { decode, InvalidPayload, type Job } from "./jobs.js";
+import type { Job } from "./jobs.js";
+import { InvalidPayload } from "./json.js";
+import { readPayload } from "./payloads.js";
 import { OUTCOME, typeName } from "./reasons.js";
 import { finished, type Logger } from "./results.js";
 
@@ -22,15 +24,19 @@ export function isFailure(error: unknown, attempt: Attempt): boolean {
   return !(thrown?.name === "AbortError" && attempt.signal.aborted);
 }
 
-/** Gives the attempt the payload that the job's schema has returned. */
-export function decoding(job: Job<never, unknown>, handler: Handler): Handler {
-  return async (attempt) => {
-    const value = await decode(job, attempt.text).catch((error: unknown) => {
-      if (!(error instanceof InvalidPayload)) throw error;
-      throw new Fail("invalid_payload", { detail: error.message, cause: error });
-    });
-    return handler(Object.defineProperty(attempt, "payload", { value, configurable: true }));
-  };
+/** Gives the attempt the payload that `decode` has returned. */
+export function decoding(decode: (attempt: Attempt) => Promise<unknown>, handler: Handler): Handler {
+  return async (attempt) =>
+    handler(Object.defineProperty(attempt, "payload", { value: await decode(attempt), configurable: true }));
+}
+
+export async function decodeJob({ schema }: Job<never, unknown>, attempt: Attempt): Promise<unknown> {
+  try {
+    return await readPayload(schema, attempt.text);
+  } catch (error) {
+    if (!(error instanceof InvalidPayload)) throw error;
+    throw new Fail("invalid_payload", { detail: error.message, cause: error });
+  }
 }
 
 export class Pipeline {

@@ -17,4 +17,5 @@ export function textOf(value: unknown): string | undefined {
 }
 
 /** JSON has no infinity, and Postrider clamps the delay anyway. */
-export const delayOf = (delayMs: unknown) => (delayMs == null ? undefined : Math.round(Math.min(Number(delayMs), 1e15)));
+export const delayOf = (delayMs: unknown) =>
+  (delayMs == null ? undefined : Math.round(Math.min(Math.max(Number(delayMs), 0), 1e15)));

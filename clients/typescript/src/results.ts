@@ -3,8 +3,8 @@
 import { inspect, types } from "node:util";
 import type { Attempt } from "./attempt.js";
 import { ContentConflict, Refused } from "./errors.js";
+import { InvalidPayload, stringify } from "./json.js";
 import { OUTCOME, typeName } from "./reasons.js";
-import { payloadOf } from "./writes.js";
 
 const MAX_CAUSES = 10;
 const MAX_RESULT_BYTES = 256 * 1024;
@@ -20,14 +20,19 @@ export interface Outcome {
 }
 
 /** A job whose handler has returned is complete, even if the value cannot be stored. */
-export function doneWith(value: unknown): Outcome {
-  if (value === undefined || value === null) return { outcome: "done" };
+export function doneWith(value: unknown, attempt: Attempt, logger: Logger): Outcome {
+  if (attempt.job === undefined) return { outcome: "done" };
+  if (value === undefined) return { outcome: "done", ...(attempt.wasDuplicate && { code: "result_not_json" }) };
+  const dropped = (code: string, reason: string): Outcome => {
+    logger.warn(`${attempt.describe()} has completed, but its result is not stored: ${reason}`);
+    return { outcome: "done", code };
+  };
   try {
-    const result = payloadOf(value);
-    if (Buffer.byteLength(result) > MAX_RESULT_BYTES) return { outcome: "done", code: "result_too_large" };
-    return { outcome: "done", result };
-  } catch {
-    return { outcome: "done", code: "result_not_json" };
+    const result = stringify(value, "result");
+    if (Buffer.byteLength(result) <= MAX_RESULT_BYTES) return { outcome: "done", result };
+    return dropped("result_too_large", "it has more than 256 KiB of JSON.");
+  } catch (error) {
+    return dropped("result_not_json", error instanceof InvalidPayload ? error.message : typeName(error));
   }
 }
 
@@ -44,6 +49,16 @@ export function finished<T>(result: T): T {
 export interface Logger {
   warn(message: string): void;
   error(message: string): void;
+  /** Gets a line with the outcome and the duration of each attempt. */
+  debug?(message: string): void;
+}
+
+/** Attempts are logged only in development. Standard output may carry the protocol, so all goes to standard error. */
+export function defaultLogger(): Logger {
+  const { NODE_ENV } = process.env;
+  const isDevelopment = NODE_ENV ? NODE_ENV === "development" : process.stderr.isTTY;
+  const error = (message: string) => console.error(message);
+  return { warn: (message) => console.warn(message), error, debug: isDevelopment ? error : undefined };
 }
 
 const isError = (value: unknown): value is Error => value instanceof Error || types.isNativeError(value);
@@ -96,10 +111,10 @@ export function resultOf(error: unknown, attempt: Attempt, logger: Logger): Outc
 export function guarded(logger: Logger): Logger {
   const write = (level: keyof Logger) => (message: string) => {
     try {
-      logger[level](`postrider: ${message}`);
+      logger[level]?.(`postrider: ${message}`);
     } catch {
       console[level](`postrider: ${message}`);
     }
   };
-  return { warn: write("warn"), error: write("error") };
+  return { warn: write("warn"), error: write("error"), debug: logger.debug && write("debug") };
 }

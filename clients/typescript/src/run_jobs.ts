@@ -5,6 +5,7 @@ import { deferringCommits } from "./deferral.js";
 import { hasTransaction, type Transaction } from "./drivers.js";
 import { PostriderError } from "./errors.js";
 import { currentTrace } from "./event.js";
+import { parse } from "./json.js";
 import { type DueJob, LocalQueue } from "./local_queue.js";
 import { checkOptions, integerIn, numberIn } from "./options.js";
 import { isFailure } from "./pipeline.js";
@@ -95,10 +96,11 @@ class Runner {
     await this.inQueue((queue) => queue.start(job));
     const [end] = await this.shielded(async () => finished(await currentTrace.run(attempt.headers, handler, attempt)));
     const error: unknown = end.status === "rejected" ? end.reason : undefined;
-    const outcome = end.status === "rejected" ? resultOf(error, attempt, this.worker.logger) : doneWith(end.value);
+    const { logger } = this.worker;
+    const outcome = end.status === "rejected" ? resultOf(error, attempt, logger) : doneWith(end.value, attempt, logger);
     await this.inQueue((queue) => queue.record(job, outcome, checkpoint));
     if (throwErrors && end.status === "rejected" && isFailure(error, attempt)) throw error;
-    const result: unknown = outcome.result && JSON.parse(outcome.result);
+    const result: unknown = outcome.result && parse(outcome.result);
     return { id, name, attempt: attempt.number, outcome: outcome.outcome, result, error };
   }
 

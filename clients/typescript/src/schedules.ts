@@ -4,7 +4,7 @@ import { checkCron, checkTimeZone } from "./cron.js";
 import { checkOptions } from "./options.js";
 import { checkJobName, JOB_DEFAULTS, type JobDefaults } from "./policy.js";
 import { oneStatement, optionsOf, returningOne, type Statements } from "./statements.js";
-import { PROCEED, type Statement, type Steps } from "./steps.js";
+import type { Statement, Steps } from "./steps.js";
 import { type AnyJob, jobPayloadOf, newJob, withDefaults } from "./writes.js";
 
 const MAX_JSON_BYTES = 64 * 1024;
@@ -52,7 +52,7 @@ export function* setSchedule(sql: Statements, schedule: Schedule): Steps<void> {
   const stored = isMysql ? "" : "s.";
   const upsert: Statement = [
     `INSERT INTO ${table} ${isMysql ? "" : "AS s"} (${columns.join(", ")}, decided_until, next_at)
-     SELECT ${columns.map(() => "?").join(", ")}, ${sql.now}, ${sql.now} ${sql.noTable} WHERE ${PROCEED}
+     SELECT ${columns.map(() => "?").join(", ")}, ${sql.now}, ${sql.now} ${sql.noTable} WHERE ${sql.mayAddWork}
      ${isMysql ? "ON DUPLICATE KEY UPDATE" : "ON CONFLICT (name) DO UPDATE SET"}
        decided_until = CASE WHEN ${stored}cron = ${given("cron")} AND ${stored}time_zone = ${given("time_zone")}
          THEN ${stored}decided_until ELSE ${given("decided_until")} END,

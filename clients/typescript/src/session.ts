@@ -4,7 +4,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promi
 import type { Attempt, Handler, RunFrame, State } from "./attempt.js";
 import { currentTrace } from "./event.js";
 import { JOBS_WERE_RELEASED } from "./process.js";
-import { doneWith, finished, type Logger, resultOf } from "./results.js";
+import { doneWith, finished, type Logger, type Outcome, resultOf } from "./results.js";
 
 const FIRST_FETCH_MS = 10_000;
 const CANCEL_MS = 5000;
@@ -113,15 +113,20 @@ export class Session {
     if (!handler) return this.reportMissing(run);
     this.running.set(id, attempt);
     this.watchIdleness();
+    const { logger } = this.options;
+    const began = performance.now();
+    let end: Outcome;
     try {
       // Once it is in use, AsyncLocalStorage slows down every promise, so untraced events leave it alone.
       const { headers } = attempt;
       const running = headers.traceparent ? currentTrace.run(headers, handler, attempt) : handler(attempt);
-      const value = finished(await running);
-      this.send({ type: "result", id, ...doneWith(run.job ? value : undefined) });
+      end = doneWith(finished(await running), attempt, logger);
     } catch (error) {
-      this.send({ type: "result", id, ...resultOf(error, attempt, this.options.logger) });
+      end = resultOf(error, attempt, logger);
     }
+    this.send({ type: "result", id, ...end });
+    logger.debug?.(
+      `${attempt.describe()} ended with "${end.outcome}" after ${Math.round(performance.now() - began)} ms.`);
     this.running.delete(id);
     this.watchIdleness();
   }

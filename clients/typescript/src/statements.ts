@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { types } from "node:util";
-import { noTransaction } from "./database_errors.js";
+import { HIDDEN_TABLES, noTransaction } from "./database_errors.js";
 import { ContentConflict, Fail, KeyReused, PostriderError, TransactionEnded } from "./errors.js";
 import { type Event, JSON_TYPE } from "./event.js";
 import { type Dialect, PROCEED, type Statement, type Steps, type Write } from "./steps.js";
@@ -69,6 +69,13 @@ export function optionsOf({ event, priority, uniqueKey, serialKey, policy }: New
   // A driver would also replace half of a surrogate pair, which PostgreSQL refuses in JSON.
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== null)
     .map(([name, value]) => [name, typeof value === "string" ? Buffer.from(value).toString() : value]));
+}
+
+/** All options of a job, as `postrider_enqueue_jobs` takes them. */
+export function functionOptions(job: NewJob): object {
+  const { event, queue, replace, due } = job;
+  const time = typeof due === "number" ? { delay_ms: Math.round(due) } : { run_at: due };
+  return { ...optionsOf(job), job: event.type, queue, replace, ...time };
 }
 
 export class Statements {
@@ -138,13 +145,10 @@ export class Statements {
 
   /** On PostgreSQL, a query that writes a job like `job` for each event, and has their ids. */
   enqueueJobs(job: NewJob, events: Event[], key?: Key, condition = this.afterKey(key)): Statement {
-    const { event, queue, replace, due } = job;
-    const time = typeof due === "number" ? { delay_ms: Math.round(due) } : { run_at: due };
-    const options = { ...optionsOf(job), job: event.type, queue, replace, ...time };
     const json = this.cast("jsonb");
     return [
       `SELECT (${this.tables}postrider_enqueue_jobs(${json}, ${json})).id WHERE ${condition}`,
-      [JSON.stringify(events.map(({ id, text }) => ({ id, payload: text }))), JSON.stringify(options)],
+      [JSON.stringify(events.map(({ id, text }) => ({ id, payload: text }))), JSON.stringify(functionOptions(job))],
     ];
   }
 
@@ -153,7 +157,7 @@ export class Statements {
     table: string, columns: string, row: Statement, [where, keys = []]: Statement, job: NewJob,
   ): Steps<void> {
     const insert = this.insertIfAbsent(
-      `${table} (${columns}) SELECT ${row[0]} ${this.noTable} WHERE ${PROCEED}`, row[1] ?? []);
+      `${table} (${columns}) SELECT ${row[0]} ${this.noTable} WHERE ${this.mayAddWork}`, row[1] ?? []);
     if (this.dialect === "postgres") {
       yield oneStatement(insert, this.enqueueJobs(job, [job.event], undefined, IS_CLAIMED), "count(id)");
       return;
@@ -308,7 +312,7 @@ export class Statements {
   private claimKey(key: Key | undefined, eventId: string): { statements: Statement[]; undo: Statement[] } {
     if (!key) return { statements: [], undo: [] };
     const target = `outbox_keys (scope, ${this.keyColumn}, content_hash, event_id)
-      SELECT ?, ?, ?, ${this.cast("uuid")} ${this.noTable} WHERE ${PROCEED}`;
+      SELECT ?, ?, ?, ${this.cast("uuid")} ${this.noTable} WHERE ${this.mayAddWork}`;
     return {
       statements: [this.insertIfAbsent(target, [...key, eventId])],
       undo: [[`DELETE FROM ${this.tables}outbox_keys WHERE scope = ? AND ${this.keyColumn} = ? AND event_id = ?`,
@@ -318,7 +322,7 @@ export class Statements {
 
   /** The condition of the statement that follows {@link claimKey}. */
   private afterKey(key: Key | undefined): string {
-    return key && this.dialect === "postgres" ? IS_CLAIMED : PROCEED;
+    return key && this.dialect === "postgres" ? IS_CLAIMED : this.mayAddWork;
   }
 
   /** Returns the id that an earlier call has stored under the key. */
@@ -358,6 +362,18 @@ export class Statements {
 
   private get keyColumn(): string {
     return this.dialect === "mysql" ? "`key`" : "key";
+  }
+
+  /**
+   * The condition of a statement that adds an event, a job or a schedule. Without a schema, it fails the statement if
+   * the search path has a tenant's copy of the tables before those in `public`, where workers look by default.
+   */
+  get mayAddWork(): string {
+    if (this.dialect !== "postgres" || this.tables.includes(".")) return PROCEED;
+    const events = `${this.tables}outbox_events`;
+    return `${PROCEED} AND CASE WHEN NOT 'public' = ANY (current_schemas(false)) THEN true
+      WHEN to_regclass('${events}') <> to_regclass('public.${events}') THEN current_setting('${HIDDEN_TABLES}') = ''
+      ELSE true END`;
   }
 
   get forUpdate(): string {

@@ -7,7 +7,7 @@ import { Event } from "./event.js";
 import { type Statements, textOf } from "./statements.js";
 import type { Steps } from "./steps.js";
 
-export { makeAttempt, runHandler } from "./made_up.js";
+export { makeAttempt, makeMessage, runHandler } from "./made_up.js";
 export type { AttemptOptions, MadeUpAttempt } from "./made_up.js";
 export { runJobs } from "./run_jobs.js";
 export type { JobRun, RunJobsOptions } from "./run_jobs.js";

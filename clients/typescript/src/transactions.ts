@@ -17,6 +17,11 @@ export type Database<Tx> =
   | (Tx & SqliteDatabase)
   | ((body: (tx: Tx) => Promise<void>) => PromiseLike<unknown>);
 
+/** The body of a transaction sets `find` to a query that tells whether its work was committed. */
+export interface Proof {
+  find?: () => Steps<boolean>;
+}
+
 /** One less than the smallest default pool of the common ORMs, which is Sequelize's. */
 const TRANSACTIONS_OF_UNKNOWN_POOL = 4;
 
@@ -56,11 +61,15 @@ const slotsByPool = new WeakMap<object, Slots>();
 export class Transactions {
   constructor(private readonly limit: number | undefined) {}
 
-  /** Runs `body` in a new transaction, and commits unless it throws. */
+  /**
+   * Runs `body` in a new transaction, and commits unless it throws. The application's own transaction function may
+   * hide a commit that has failed, so a second transaction then looks for the `proof`.
+   */
   async run<Tx extends Transaction, T>(
     database: Database<Tx> | Orm<unknown>,
     attempt: Attempt,
     body: (tx: Tx) => Flow<T>,
+    proof: Proof = {},
   ): Promise<T> {
     let held: HeldProgress | undefined;
     let result: T | undefined;
@@ -83,7 +92,7 @@ export class Transactions {
       await slots.take(attempt);
       try {
         if (!attempt.writesAfterCancellation) attempt.signal.throwIfAborted();
-        if (typeof database === "function") await inTurn(database, attempt, start);
+        if (typeof database === "function") await inFunction(database, attempt, start, proof);
         else if (isOrm(database)) await inOrmTransaction(database, attempt, start);
         else await inPooledTransaction(database, start);
       } finally {
@@ -123,6 +132,7 @@ async function inTestTransaction(database: object, tx: Transaction, body: (tx: T
   if (typeof database !== "function" && kindOf(database) !== kindOf(tx)) {
     throw new TypeError(`This handler uses ${kindOf(database)}, so runJobs needs one too, but it got ${kindOf(tx)}.`);
   }
+  if (isOrm(tx) && tx.nested) return inOwnTransaction(tx.nested, body);
   const execute = (command: string) => runAnywhere(tx, function* (): Steps<void> {
     yield [`${command} postrider_handler`];
   });
@@ -143,6 +153,23 @@ async function inOrmTransaction(orm: Orm<unknown>, attempt: Attempt, body: (tx: 
   await (orm.dialect === "sqlite" ? inTurn(orm.transaction, attempt, body) : inOwnTransaction(orm.transaction, body));
 }
 
+async function inFunction<Tx extends Transaction>(
+  transaction: (body: (tx: Tx) => Promise<void>) => PromiseLike<unknown>,
+  attempt: Attempt,
+  body: (tx: Transaction) => Promise<void>,
+  proof: Proof,
+): Promise<void> {
+  await inTurn(transaction, attempt, body);
+  const { find } = proof;
+  if (!find) return;
+  let isFound = false;
+  const look = async (tx: Transaction) => void (isFound = await runAnywhere(tx, find));
+  await inTurn(transaction, attempt, look, true);
+  if (isFound) return;
+  throw new TransactionEnded(
+    "The transaction function has returned, but nothing was committed. It must await its commit, and pass errors on.");
+}
+
 const isOnSqlite = (tx: Transaction) => isSqlite(tx) || (isAdapter(tx) && tx.dialect === "sqlite");
 
 const turn = new Slots(1);
@@ -159,6 +186,7 @@ async function inTurn<Tx extends Transaction>(
   transaction: (body: (tx: Tx) => Promise<void>) => PromiseLike<unknown>,
   attempt: Attempt,
   body: (tx: Tx) => Promise<void>,
+  ignoresCancellation = attempt.writesAfterCancellation,
 ): Promise<void> {
   if (concurrentFunctions.has(transaction) || turnHolder === attempt) return inOwnTransaction(transaction, body);
   await turn.take(attempt);
@@ -169,7 +197,7 @@ async function inTurn<Tx extends Transaction>(
     turn.give();
   };
   try {
-    if (!attempt.writesAfterCancellation) attempt.signal.throwIfAborted();
+    if (!ignoresCancellation) attempt.signal.throwIfAborted();
     await inOwnTransaction(transaction, async (tx) => {
       if (!isOnSqlite(tx)) {
         concurrentFunctions.add(transaction);
@@ -193,9 +221,10 @@ async function inOwnTransaction<Tx>(
   let running: Promise<void> | undefined;
   let hasSucceeded = false;
   let isComplete: boolean;
+  let last: Tx | undefined;
   try {
     await transaction((tx) => {
-      hasSucceeded = false;
+      [last, hasSucceeded] = [tx, false];
       running = body(tx).then(() => void (hasSucceeded = true));
       running.catch(() => undefined);
       return running;
@@ -209,6 +238,7 @@ async function inOwnTransaction<Tx>(
   if (!isComplete) {
     throw new TransactionEnded("The transaction function has returned before the handler ended. It must await its argument.");
   }
+  await (last as Partial<Orm<unknown>> | undefined)?.committed?.();
 }
 
 interface Pooled {
@@ -235,7 +265,9 @@ async function inPooledTransaction<Tx>(
     if (isMysql) await connection.query("SET @postrider_autocommit = @@autocommit, autocommit = 0");
     await connection.query("BEGIN");
     await body(tx);
-    await connection.query("COMMIT");
+    // PostgreSQL answers the COMMIT of a failed transaction without an error.
+    const { command } = (await connection.query("COMMIT")) as { command?: string };
+    if (command === "ROLLBACK") throw new TransactionEnded("A query that the handler has not awaited has failed.");
   } catch (error) {
     await connection.query("ROLLBACK").catch(() => (broken = true));
     throw error;

@@ -3,19 +3,20 @@
 import { Attempt, type Handler } from "./attempt.js";
 import { Client, defaultClient } from "./client.js";
 import type { Orm, Transaction } from "./drivers.js";
+import type { EventType } from "./event_types.js";
 import type { Exactly, Job } from "./jobs.js";
 import { checkFunction, checkOptionsLeniently } from "./options.js";
-import { decoding, type ErrorHook, type Middleware, Pipeline } from "./pipeline.js";
+import { decodeJob, decoding, type ErrorHook, type Middleware, Pipeline } from "./pipeline.js";
 import { JOBS_WERE_RELEASED, StopSignals } from "./process.js";
 import { type Names, start } from "./program.js";
-import { guarded, type Logger } from "./results.js";
+import { defaultLogger, guarded, type Logger } from "./results.js";
 import { Runner, type SagaFunction, type SagaOptions } from "./sagas/runner.js";
 import type { AnyDatabase } from "./sagas/runtime.js";
 import type { AnySaga, SagaDefinition } from "./sagas/values.js";
 import { newSchedule, type Schedule, type ScheduleOptions } from "./schedules.js";
 import { Session } from "./session.js";
 import type { Database } from "./transactions.js";
-import type { AnyJob } from "./writes.js";
+import type { AnyEventType, AnyJob } from "./writes.js";
 
 const MAX_SCHEDULES = 1000;
 const MAX_SCHEDULE_BYTES = 1000 * 1000;
@@ -24,7 +25,7 @@ const SERVE_OPTIONS = ["store", "args", "relay", "signal"];
 export interface WorkerOptions extends Names {
   /** The number of handlers that run at once, by default 100. */
   concurrency?: number;
-  /** Receives the errors of handlers, by default `console`. */
+  /** Receives the errors of handlers and a line for each attempt. By default they go to standard error. */
   logger?: Logger;
   /**
    * A handler that still runs when the worker has stopped could overlap its job's next attempt, so the worker then
@@ -74,7 +75,7 @@ export class Worker {
   constructor(options: WorkerOptions = {}) {
     checkOptionsLeniently(options, ["schema", "prefix", "concurrency", "logger", "keepProcess"]);
     this.#options = options;
-    this.logger = guarded(options.logger ?? console);
+    this.logger = guarded(options.logger ?? defaultLogger());
   }
 
   /**
@@ -89,8 +90,9 @@ export class Worker {
     if (typeof name !== "string") throw new TypeError("A job is a name, or the result of defineJob.");
     const handler = checkFunction("The handler", given) as Handler;
     if (schedule) this.schedule(name, job as string, undefined, schedule);
-    if (typeof job !== "string" && job.defaults.queue) this.#queues.add(job.defaults.queue);
-    return this.#register(this.#jobs, name, typeof job === "string" ? handler : decoding(job, handler));
+    if (typeof job === "string") return this.#register(this.#jobs, name, handler);
+    if (job.defaults.queue) this.#queues.add(job.defaults.queue);
+    return this.#register(this.#jobs, name, decoding((attempt) => decodeJob(job, attempt), handler));
   }
 
   /** Enqueues the job at the times of `options.cron`, once for all workers that declare the schedule `name`. */
@@ -109,8 +111,13 @@ export class Worker {
   }
 
   /** Registers the handler of a type of received message. "*" matches all types that have no handler. */
-  message<Payload = unknown>(type: string, handler: Handler<Payload>): this {
-    return this.#register(this.#messages, type, checkFunction("The handler", handler) as Handler);
+  message<Payload>(type: EventType<never, Payload>, handler: Handler<Exactly<Payload>>): this;
+  message<Payload = unknown>(type: string, handler: Handler<Payload>): this;
+  message(type: AnyEventType, given: Handler<never>): this {
+    const handler = checkFunction("The handler", given) as Handler;
+    if (typeof type === "string") return this.#register(this.#messages, type, handler);
+    if (typeof type?.decode !== "function") throw new TypeError("A type is a string, or the result of defineEvent.");
+    return this.#register(this.#messages, type.type, decoding(type.decode, handler));
   }
 
   /**

@@ -1,8 +1,12 @@
 /** Checks the arguments of a write, and makes its events and jobs. Nothing here reaches the database. */
 
+import { isUtf8 } from "node:buffer";
 import { types } from "node:util";
 import { type Aggregate, contentHash, Event, JSON_TYPE, newId } from "./event.js";
-import { checkPayload, type Job } from "./jobs.js";
+import { encodeEvent, type EventType } from "./event_types.js";
+import type { Job } from "./jobs.js";
+import { InvalidPayload } from "./json.js";
+import { writePayload } from "./payloads.js";
 import { checkJob, JOB_DEFAULTS, type JobDefaults, jitterHeader, needsStep17, policyOf } from "./policy.js";
 import { checkNames, type Due, type Key, type NewJob } from "./statements.js";
 
@@ -10,6 +14,7 @@ const MAX_DELAY_MS = 10 * 365 * 86_400_000;
 const YEAR_10000_MS = 253_402_300_800_000;
 
 export interface DueOptions {
+  /** A negative delay has already passed, so it means now. */
   delayMs?: number;
   /** Like `delayMs`, but a point in time. */
   at?: Date;
@@ -41,12 +46,17 @@ export interface JobOptions extends WriteOptions, JobDefaults {
 
 export type JobBatchOptions = Omit<JobOptions, "uniqueKey" | "replace" | "idempotencyKey" | "idempotencyScope">;
 
+/** Returns the options of one job of a batch. */
+export type OptionsOfEach<Payload> =
+  (payload: Payload, index: number) => JobBatchOptions & Pick<JobOptions, "uniqueKey">;
+
 export interface EventBatchOptions<Payload> extends Pick<WriteOptions, "headers" | "delayMs" | "at"> {
   /** The aggregate of all events, or a function that returns the aggregate of a payload. */
   aggregate?: EventOptions["aggregate"] | ((payload: Payload) => EventOptions["aggregate"]);
 }
 
 export type AnyJob = Job<never, unknown> | string;
+export type AnyEventType = EventType<never, unknown> | string;
 
 export const DUE_OPTIONS = ["delayMs", "at"];
 const WRITE_OPTIONS = [...DUE_OPTIONS, "headers", "idempotencyKey", "idempotencyScope"];
@@ -54,11 +64,22 @@ export const EVENT_OPTIONS = [...WRITE_OPTIONS, "aggregate", "version", "content
 export const EVENT_BATCH_OPTIONS = [...DUE_OPTIONS, "headers", "aggregate"];
 export const JOB_OPTIONS = [...WRITE_OPTIONS, ...JOB_DEFAULTS, "replace"];
 
-export function newEvent(type: string, payload: unknown, options: EventOptions): Event {
+export function newEvent(type: AnyEventType, payload: unknown, options: EventOptions): Event {
+  if (typeof type !== "object" || type === null) return plainEvent(type, payload, options);
+  if (options.contentType !== undefined) throw new TypeError("The definition's codec sets the contentType.");
+  const body = encodeEvent(type, payload);
+  const aggregate = options.aggregate ?? type.aggregate?.(payload as never);
+  return plainEvent(type.type, body, { ...options, aggregate, contentType: type.codec.contentType });
+}
+
+function plainEvent(type: string, payload: unknown, options: EventOptions): Event {
   const isBinary = types.isUint8Array(payload);
   const aggregate = aggregateOf(options);
   const contentType = options.contentType ?? (isBinary ? "application/octet-stream" : JSON_TYPE);
   const id = options.id?.toLowerCase() ?? newId();
+  if (isBinary && contentType === JSON_TYPE && !isUtf8(payload)) {
+    throw new InvalidPayload("payload is not UTF-8, so it needs another content type than application/json.");
+  }
   const body = isBinary ? payload : payloadOf(payload);
   const event = new Event(id, type, body, headersOf(options), aggregate, contentType);
   checkNames({ type: type ?? "", "aggregate.type": aggregate?.type, "aggregate.id": aggregate?.id, contentType });
@@ -91,24 +112,11 @@ export function newJob(job: AnyJob, json: string, options: JobOptions): NewJob {
   return { event, queue, due: dueOf(options), uniqueKey, replace, serialKey, priority, maxAttempts, policy, isPlain };
 }
 
-export function jobPayloadOf(job: AnyJob, payload: unknown): string {
-  const json = payloadOf(payload);
-  if (typeof job === "object" && job !== null) checkPayload(job, json);
-  return json;
-}
+/** Without a definition, null stands for no payload. */
+export const jobPayloadOf = (job: AnyJob, payload: unknown) =>
+  (typeof job === "object" && job !== null ? writePayload(job.schema, payload) : payloadOf(payload));
 
-export const toJson = (payload: unknown) => JSON.stringify(payload ?? {});
-
-/** Refuses the values whose whole content JSON.stringify would drop. */
-export function payloadOf(payload: unknown): string {
-  if (types.isPromise(payload)) throw new TypeError("The payload is a promise. Add the missing `await`.");
-  const json = toJson(payload) as string | undefined;
-  if (json === undefined) throw new TypeError(`A payload of type ${typeof payload} cannot be written as JSON.`);
-  if (json === "{}" && (types.isMap(payload) || types.isSet(payload)) && payload.size > 0) {
-    throw new TypeError("A Map or a Set cannot be written as JSON. Convert it to an object or an array.");
-  }
-  return json;
-}
+export const payloadOf = (payload: unknown) => writePayload(undefined, payload ?? undefined);
 
 function aggregateOf({ aggregate }: EventOptions): Aggregate | undefined {
   if (aggregate === undefined || aggregate === null) return undefined;
@@ -128,13 +136,13 @@ function headersOf({ headers = {} }: WriteOptions): Record<string, string> {
 }
 
 export function dueOf({ at, delayMs }: DueOptions): Due {
-  if (delayMs !== undefined && (at || !(delayMs >= 0 && delayMs <= MAX_DELAY_MS))) {
-    throw new RangeError("Give either `at`, or a delayMs between 0 and 10 years.");
+  if (delayMs !== undefined && (at || !(delayMs <= MAX_DELAY_MS))) {
+    throw new RangeError("Give either `at`, or a delayMs of up to 10 years.");
   }
   if (at && !(types.isDate(at) && at.getTime() >= 0 && at.getTime() < YEAR_10000_MS)) {
     throw new RangeError("`at` must be a valid Date.");
   }
-  return at ?? (delayMs === undefined ? undefined : Number(delayMs));
+  return at ?? (delayMs === undefined ? undefined : Math.max(delayMs, 0));
 }
 
 /** Call it before the trace context is added, because a repeated request has another one. */

@@ -180,7 +180,7 @@ async function value({ payload, number, signal }: postrider.Attempt<Value>) {
   if (number < (payload.fail_until ?? 0)) throw new postrider.Retry("later");
   if (payload.fail) throw new postrider.Fail("refused");
   if (payload.size !== undefined) return "x".repeat(payload.size);
-  return payload.not_json ? { big: 1n } : payload.result;
+  return payload.not_json ? { tags: new Set([1]) } : payload.result;
 }
 
 const camelCased = (fields: object) => Object.fromEntries(Object.entries(fields).map(
@@ -248,7 +248,7 @@ async function perform(request: Request, given: postrider.Transaction, run: Exec
     case "get_job": {
       const job = await client.getJob(tx, id);
       return job && { id: job.id, name: job.name, queue: job.queue, status: job.status, attempts: job.attempts,
-        result: job.result ?? null, error_code: job.errorCode ?? null };
+        result: job.resultDropped ? null : job.result ?? null, error_code: job.errorCode ?? null };
     }
     case "wait_for_job":
       return client.waitForJob(tx, id, { timeoutMs: request.timeoutMs });

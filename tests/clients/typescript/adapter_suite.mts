@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, test } from "node:test";
 import { type Attempt, defineJob, Event, NoTransaction, type Orm, Refused, Retry, Worker } from "postrider";
 import { runJobs } from "postrider/testing";
-import { client, connect, type Connection, empty, names, store } from "./database.mjs";
+import { client, connect, type Connection, dialect, empty, names, store } from "./database.mjs";
 
 export interface Library<Tx> {
   wrap(tx: Tx): Orm<Tx>;
@@ -13,6 +13,8 @@ export interface Library<Tx> {
   /** Inserts a row into `effects` with the library's own API. */
   insert(tx: Tx, name: string): PromiseLike<unknown>;
   close(): unknown;
+  /** Registers the library's own hook for the commit of `tx`, if it has one. */
+  afterCommit?(tx: Tx, hook: () => void): unknown;
   /** True if it prepares every statement, which MySQL cannot do for a savepoint. */
   lacksSavepoints?: boolean;
 }
@@ -131,7 +133,8 @@ export function adapterSuite<Tx>(title: string, db: Orm<Tx>, library: Library<No
       stop.abort();
       await working;
       assert.deepEqual(ends[0], { status: "fulfilled", value: { did: "a" } });
-      assert.deepEqual(ends.flatMap((end) => (end.status === "rejected" ? [end.reason.job?.errorCode] : [])), ["again"]);
+      assert.deepEqual(ends.flatMap((end) => (end.status === "rejected" ? [end.reason.job?.errorCode] : [])),
+        ["again", "result_not_json"]);
       assert.deepEqual(await effects(), ["a", "b", "c", "d", "repeated", ...steps.slice(1)]);
       assert.equal(await count("@outbox_events WHERE type = 'effect.done'"), 5);
     });
@@ -157,6 +160,38 @@ export function adapterSuite<Tx>(title: string, db: Orm<Tx>, library: Library<No
       const info = await client.getSaga(db, parent, "é?");
       assert.deepEqual([info?.state, info?.failureCode], ["compensated", "sold_out"]);
       assert.deepEqual([seen, await effects()], [[[AWKWARD, AWKWARD, 2n ** 63n]], ["a", "undo a"]]);
+    });
+
+    test("a commit that fails completes nothing, even if a function hides it", { skip: dialect !== "postgres" }, async (t) => {
+      await plain.column("ALTER TABLE effects ADD CONSTRAINT once UNIQUE (name) DEFERRABLE INITIALLY DEFERRED");
+      t.after(() => plain.column("ALTER TABLE effects DROP CONSTRAINT once"));
+      const twice = (tx: Tx) => library.insert(tx, "a").then(() => library.insert(tx, "a"));
+      const hiding = (body: (tx: Orm<Tx>) => Promise<void>) => commit(body).catch(() => undefined);
+      const worker = new Worker({ ...names, logger: { warn() {}, error() {} } })
+        .job("a", client.inbox(db, (_, tx) => twice(tx))).job("b", client.sagaStep(db, (_, tx) => twice(tx)))
+        .job("c", client.inbox(hiding, (_, tx) => twice(tx.native)))
+        .job("d", client.sagaStep(hiding, (_, tx) => twice(tx.native)))
+        .job("e", client.inbox(hiding, (_, tx) => library.insert(tx.native, "e")))
+        .job("f", client.sagaStep(hiding, (_, tx) => library.insert(tx.native, "f").then(() => undefined)));
+      for (const name of "abcdef") {
+        const headers = { "saga-id": name, "saga-step": "s", "saga-command-id": name, "saga-round": "0", "saga-reply-type": "r" };
+        await commit((tx) => client.enqueue(tx, name, {}, { headers, maxAttempts: 1 }));
+      }
+      const outcomes = (await runJobs(worker, db)).map(({ outcome }) => outcome);
+      assert.deepEqual([outcomes.join(), await effects()], ["retry,retry,retry,retry,done,done", ["e", "f"]]);
+    });
+
+    test("the library's hook runs only for a handler that succeeds, in tests too", { skip: !library.afterCommit }, async () => {
+      const seen: string[] = [];
+      const worker = new Worker(names).job(effect, client.inbox(db, ({ payload: { name } }, tx) => {
+        library.afterCommit?.(tx, () => void seen.push(name));
+        seen.push("handler");
+        if (name === "failing") throw new Retry("again", { delayMs: 600_000 });
+      }));
+      const enqueue = (tx: Orm<Tx>) => client.enqueueMany(tx, effect, [{ name: "failing" }, { name: "a" }]);
+      await rollBack((tx) => enqueue(tx).then(() => runJobs(worker, tx)));
+      await commit(enqueue).then(() => runJobs(worker, db));
+      assert.deepEqual(seen, ["handler", "handler", "a", "handler", "handler", "a"]);
     });
 
     test("runJobs works in the library's transaction, and on its database", async () => {

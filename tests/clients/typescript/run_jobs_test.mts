@@ -73,11 +73,12 @@ test("snoozes, checkpoints, results and failures are recorded as a worker record
   }
   await runJobs(worker, db, { advanceMs: HOUR });
   const jobs = await Promise.all(ids.map((id) => client.getJob(db, id)));
-  assert.deepEqual(jobs.map((job) => [job?.status, job?.attempts, job?.errorCode, job?.errorDetail, job?.result]), [
+  assert.deepEqual(jobs.map((job) => [job?.status, job?.attempts, job?.errorCode, job?.errorDetail,
+    job?.resultDropped || job?.result]), [
     ["completed", 0, undefined, undefined, { from: "é2" }],
     ["failed", 1, "handler_error", "No such user", undefined],
     ["failed", 2, "exception", "SyntaxError", undefined],
-    ["completed", 0, "result_too_large", undefined, undefined]]);
+    ["completed", 0, "result_too_large", undefined, true]]);
 });
 
 test("handlers can neither commit nor break the test's transaction, and a failed inbox leaves nothing", async () => {
@@ -122,6 +123,45 @@ test("a batch of several statements keeps its order, and leaves nothing if one o
     await column("ROLLBACK");
     await rename("absent", "outbox_deliveries");
   }
+});
+
+test("each job of a batch can have its own options, and a delay that has passed means now", async () => {
+  const held = await enqueue("a", {}, { uniqueKey: "held" });
+  const options: JobOptions[] = [{ delayMs: -HOUR }, { delayMs: -HOUR }, { uniqueKey: "held" }, { uniqueKey: "k" },
+    { uniqueKey: "k" }, { delayMs: HOUR, queue: "slow" }, { priority: -1, headers: { a: "b" }, maxAttempts: 1 }];
+  const ids = await client.enqueueMany(db, "a", [...options.keys()], (index) => options[index]);
+  assert.deepEqual([ids[2], ids[4], new Set(ids).size], [held, ids[3], 6]);
+  const worker = makeWorker().job("a", (job) => [job.payload, job.queue, job.headers.a, job.isLast].join());
+  const results = async (advanceMs: number) => (await runJobs(worker, db, { advanceMs })).map((run) => run.result);
+  assert.deepEqual((await results(0)).toString(),
+    "6,default,b,true,[object Object],default,,false,0,default,,false,1,default,,false,3,default,,false");
+  assert.deepEqual(await results(HOUR), ["5,slow,,false"]);
+  await assert.rejects(async () => client.enqueueMany(db, "b", [0, 101], (priority) => ({ priority })), RangeError);
+  if (dialect === "sqlite") {
+    await column(`CREATE TRIGGER refuse BEFORE INSERT ON outbox_deliveries WHEN new.priority = 2
+      BEGIN SELECT raise(ABORT, 'refused'); END`);
+    await assert.rejects(async () => client.enqueueMany(db, "b", [0, 1, 2], (priority) => ({ priority })), /refused/);
+  }
+  assert.deepEqual(await column("SELECT id FROM @outbox_events WHERE type = 'b'"), []);
+});
+
+test("a tenant's search path cannot send work where no worker looks", { skip: dialect !== "postgres" }, async () => {
+  const [plain, shared] = [new Client({ prefix: "t_" }), new Client({ schema: "public", prefix: "t_" })];
+  await createTables(db, shared);
+  await column("CREATE SCHEMA acme");
+  await column("SET LOCAL search_path = acme, public");
+  await plain.enqueue(db, "a");
+  await createTables(db, new Client({ schema: "acme", prefix: "t_" }));
+  for (const write of [() => plain.emit(db, "a"), () => plain.emit(db, "a", {}, { idempotencyKey: "k" }),
+    () => plain.emitMany(db, "a", [1]), () => plain.enqueue(db, "a"), () => plain.enqueueMany(db, "a", [1]),
+    () => plain.enqueueMany(db, "a", [1], () => ({})), () => plain.startSaga(db, "a", 1),
+    () => plain.setSchedule(db, "a", "a", {}, { cron: "@daily" })]) {
+    await column("SAVEPOINT write");
+    await assert.rejects(async () => write(), /Name the worker's schema/);
+    await column("ROLLBACK TO write");
+  }
+  await shared.enqueue(db, "a");
+  assert.deepEqual(await column("SELECT count(*) FROM public.t_outbox_deliveries"), ["2"]);
 });
 
 test("createTables applies each step once", async () => {

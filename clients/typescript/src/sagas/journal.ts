@@ -4,7 +4,7 @@ import { Event, newId } from "../event.js";
 import { type NewJob, type Statements, textOf } from "../statements.js";
 import type { Statement, Steps } from "../steps.js";
 import { type JobOptions, newJob } from "../writes.js";
-import { parse } from "./json.js";
+import { parse } from "../json.js";
 import {
   cleanCode, derive, type Entry, type Instance, isFinished, type Line, MAX_VALUE_BYTES, type Progress, type SagaInfo,
   type SagaState,

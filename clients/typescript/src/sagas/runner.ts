@@ -8,7 +8,7 @@ import type { Pipeline } from "../pipeline.js";
 import { describeError, type Logger } from "../results.js";
 import type { Steps } from "../steps.js";
 import { type Journal, replyOf, UNDO } from "./journal.js";
-import { parse } from "./json.js";
+import { parse } from "../json.js";
 import { Ledger } from "./ledger.js";
 import { type AnyDatabase, Runtime } from "./runtime.js";
 import { Saga } from "./saga.js";

@@ -3,7 +3,7 @@
 import type { Attempt } from "../attempt.js";
 import type { Exactly } from "../jobs.js";
 import { checkFunction, checkOptions, numberIn } from "../options.js";
-import { parse } from "./json.js";
+import { parse } from "../json.js";
 import { Call, Children, type Delays, Pivot, type Step, Wait } from "./steps.js";
 import type { Turn } from "./turn.js";
 import { OutsideStep, TransactionStep } from "./user_steps.js";

@@ -12,7 +12,7 @@ import { textOf } from "../statements.js";
 import type { Steps } from "../steps.js";
 import type { Worker } from "../worker.js";
 import type { Journal } from "./journal.js";
-import { parse } from "./json.js";
+import { parse } from "../json.js";
 import { Ledger } from "./ledger.js";
 import type { Runner } from "./runner.js";
 import { sendSignal, startSaga } from "./senders.js";

@@ -7,7 +7,7 @@ import type { Outcome } from "../results.js";
 import { transactionEnded } from "../statements.js";
 import type { Flow, Steps } from "../steps.js";
 import type { Journal } from "./journal.js";
-import { parse } from "./json.js";
+import { parse } from "../json.js";
 import type { Open } from "./runtime.js";
 import { type Delays, type Owner, Step } from "./steps.js";
 import { Interrupted, Stop, Stuck } from "./stops.js";

@@ -2,10 +2,10 @@
 
 import { createHash } from "node:crypto";
 import { Refused } from "../errors.js";
+import { type Json, stringify } from "../json.js";
 import { checkOptions } from "../options.js";
 import { checkJob } from "../policy.js";
 import { textOf } from "../reasons.js";
-import { stringify } from "./json.js";
 
 const MIB = 1024 * 1024;
 export const MAX_STEPS = 5000;
@@ -19,13 +19,6 @@ const CONTROL_CHARACTERS = /[^ -~\u0080-\uffff]/g;
 export type SagaState = "running" | "waiting" | "compensating" | "completed" | "compensated" | "undo_failed"
   | "needs_decision" | "needs_version" | "cancelled" | "abandoned";
 export type SagaKey = string | number | bigint;
-
-type Json<T> = unknown extends T ? T
-  : T extends { toJSON(): infer Text } ? Text
-  : T extends bigint ? number | bigint
-  : T extends readonly unknown[] ? { [Index in keyof T]: Stored<T[Index]> }
-  : T extends object ? { [Key in keyof T as T[Key] extends (...values: never) => unknown ? never : Key]: Json<T[Key]> }
-  : T;
 
 /**
  * What a value is once it has been through JSON. A Date is a string, and no result is null. An integer is a bigint
@@ -177,7 +170,7 @@ export function keyText(key: SagaKey): string {
 }
 
 export function jsonOf(what: string, value: unknown): string {
-  const json = stringify(value);
+  const json = stringify(value, "value");
   if (Buffer.byteLength(json) <= MAX_VALUE_BYTES) return json;
   throw new RangeError(`${what} can have at most 1 MiB of JSON. Store it elsewhere, and pass its id.`);
 }

@@ -6,18 +6,18 @@ import { PrismaMariaDb } from "@prisma/adapter-mariadb";
 import { PrismaPg } from "@prisma/adapter-pg";
 import * as Sentry from "@sentry/node";
 import Sqlite from "better-sqlite3";
-import createKnex from "knex";
+import createKnex, { type Knex } from "knex";
 import { Kysely, MysqlDialect, PostgresDialect, SqliteDialect } from "kysely";
 import mysql from "mysql2";
 import pg from "pg";
 import postgres from "postgres";
-import { Worker } from "postrider";
+import { type Orm, Worker } from "postrider";
 import { fromKnex, fromKysely, fromPostgresJs, fromPrisma, fromSequelize, fromTypeOrm } from "postrider/adapters";
-import { makeAttempt, runHandler } from "postrider/testing";
+import { makeAttempt, runHandler, runJobs } from "postrider/testing";
 import { DataTypes, Sequelize } from "sequelize";
 import { DataSource } from "typeorm";
 import { adapterSuite } from "./adapter_suite.mjs";
-import { dialect, store } from "./database.mjs";
+import { client, dialect, names, store } from "./database.mjs";
 import { PrismaClient } from "./prisma/client.mjs";
 
 const file = store.slice("sqlite:".length);
@@ -45,6 +45,7 @@ adapterSuite("knex", fromKnex(knex), {
   transaction: (body) => knex.transaction(body),
   insert: (tx, name) => tx("effects").insert({ name }),
   close: () => knex.destroy(),
+  afterCommit: (tx, hook) => tx.executionPromise.then(hook, () => undefined),
 });
 
 if (dialect !== "sqlite") {
@@ -64,6 +65,7 @@ if (dialect !== "sqlite") {
     transaction: (body) => sequelize.transaction(body),
     insert: (transaction, name) => Effect.create({ name }, { transaction }),
     close: () => sequelize.close(),
+    afterCommit: (transaction, hook) => transaction.afterCommit(hook),
   });
 
   const adapter = dialect === "postgres" ? new PrismaPg({ connectionString: url }) : new PrismaMariaDb(url);
@@ -87,14 +89,30 @@ if (dialect === "postgres") {
   });
 }
 
-test("Sentry gets each handler's error with the tags of its own attempt", { skip: dialect !== "sqlite" }, async () => {
+test("a saga's step fails if knex's own commit has failed", { skip: dialect !== "postgres" }, async (t) => {
+  const own = createKnex({ client: "pg", connection: url });
+  t.after(() => own.destroy());
+  const manually = async (body: (tx: Orm<Knex.Transaction>) => Promise<void>) => {
+    const trx = await own.transaction();
+    await body(fromKnex(trx)).then(() => trx.commit(), (error) => trx.rollback(error).then(() => Promise.reject(error)));
+  };
+  const worker = new Worker({ ...names, logger: { warn() {}, error() {} } });
+  const saga = worker.saga("lost", manually, (steps) => steps.transaction("a", async ({ native }) => {
+    await native.raw("CREATE TEMP TABLE twice (n int UNIQUE DEFERRABLE INITIALLY DEFERRED); INSERT INTO twice VALUES (1), (1)");
+  }, { retryDelaysMs: [] }));
+  await own.transaction((trx) => client.startSaga(fromKnex(trx), saga, 1));
+  await runJobs(worker, fromKnex(own), { advanceMs: 60_000 });
+  assert.notEqual((await client.getSaga(fromKnex(own), saga, 1))?.state, "completed");
+});
+
+test("Sentry gets each handler's error with the tags and the user of its own attempt", { skip: dialect !== "sqlite" }, async () => {
   const reported: unknown[] = [];
   Sentry.init({
     dsn: "http://key@127.0.0.1/1",
     defaultIntegrations: false,
     transport: () => ({ send: async () => ({}), flush: async () => true }),
     beforeSend(event) {
-      reported.push([event.exception?.values?.[0]?.value, event.tags?.job]);
+      reported.push([event.exception?.values?.[0]?.value, event.tags?.job, event.user?.id]);
       return null;
     },
   });
@@ -106,8 +124,13 @@ test("Sentry gets each handler's error with the tags of its own attempt", { skip
   }));
   worker.onError((error) => Sentry.captureException(error));
   // [sentry]
-  for (const name of ["a", "b"]) worker.job(name, () => Promise.reject(new Error(`${name} is broken`)));
+  for (const name of ["a", "b"]) {
+    worker.job(name, () => {
+      if (name === "a") Sentry.setUser({ id: "ada" });
+      return Promise.reject(new Error(`${name} is broken`));
+    });
+  }
   await Promise.allSettled(["a", "b"].map((name) => runHandler(worker, makeAttempt(name))));
   await Sentry.close();
-  assert.deepEqual(reported, [["a is broken", "a"], ["b is broken", "b"]]);
+  assert.deepEqual(reported, [["a is broken", "a", "ada"], ["b is broken", "b", undefined]]);
 });

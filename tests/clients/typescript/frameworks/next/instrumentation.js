@@ -1,0 +1,6 @@
+// [register]
+// instrumentation.js
+export async function register() {
+  if (process.env.NEXT_RUNTIME === "nodejs") await import("./worker.js");
+}
+// [register]

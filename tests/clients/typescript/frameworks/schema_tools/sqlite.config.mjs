@@ -1,0 +1,6 @@
+export default {
+  dialect: "sqlite",
+  schema: "./sqlite.schema.mjs",
+  dbCredentials: { url: "app.db" },
+  tablesFilter: ["!pr_*"],
+};
