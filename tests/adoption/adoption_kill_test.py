@@ -11,7 +11,7 @@ import application
 from harness import eventually
 
 WRITERS = 16
-KILLS = 100 if os.environ.get("POSTRIDER_FULL_TESTS") else 8
+KILLS = 100 if os.environ.get("POSTRIDER_TEST_FULL") else 8
 
 
 class KilledRelays:

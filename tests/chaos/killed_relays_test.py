@@ -13,7 +13,7 @@ import threading
 from servers import PROGRAM, Mariadb, Mysql, ProgramTest, database_server, eventually, running
 
 WRITERS, ORDERS = 32, 40
-KILLS = 40 if os.environ.get("POSTRIDER_FULL_TESTS") else 4
+KILLS = 40 if os.environ.get("POSTRIDER_TEST_FULL") else 4
 
 
 class KilledRelays(ProgramTest):

@@ -43,9 +43,9 @@ DRIVERS = {
                    "sqlite": ["better_sqlite3", "query_function"]},
     "go": {"postgres": ["pgx", "sql", "gorm"], "mysql": ["sql", "gorm"], "sqlite": ["sql", "gorm"]},
 }[LANGUAGE][DIALECT]
-if DIALECT == "mysql" and not os.environ.get("POSTRIDER_FULL_TESTS"):
+if DIALECT == "mysql" and not os.environ.get("POSTRIDER_TEST_FULL"):
     DRIVERS = DRIVERS[:1]
-if (LANGUAGE, KIND) == ("python", "postgres") and os.environ.get("POSTRIDER_FULL_TESTS"):
+if (LANGUAGE, KIND) == ("python", "postgres") and os.environ.get("POSTRIDER_TEST_FULL"):
     DRIVERS += ["psycopg2", "asyncpg"]
 SCHEMA, PREFIX = {"postgres": ("box", "app_"), "mariadb": ("", "app_")}.get(KIND, ("", ""))
 NAMES = [f"--{option}={name}" for option, name in (("schema", SCHEMA), ("prefix", PREFIX)) if name]

@@ -6,7 +6,7 @@ endif()
 
 # postrider_python_test(<module>[.<class>[.<method>]] <label> [PART <part> | AGAIN_IN <part>])
 #
-# AGAIN_IN is for a test that does more when POSTRIDER_FULL_TESTS is set, as it is in every part.
+# AGAIN_IN is for a test that does more when POSTRIDER_TEST_FULL is set, as it is in every part.
 function(postrider_python_test name label)
   cmake_parse_arguments(PARSE_ARGV 2 arg "" "PART;AGAIN_IN" "")
   set(command /usr/bin/python3 -B -m unittest -v ${name})

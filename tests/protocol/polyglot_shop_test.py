@@ -14,7 +14,7 @@ import time
 from support import BUILD, PROGRAM, SOURCE, TIMEOUT, ProgramTest, is_running
 
 COMPILED = pathlib.Path(os.environ.get("POSTRIDER_TEST_CLIENTS", BUILD / "tests/clients/work"))
-ROUNDS = 8 if os.environ.get("POSTRIDER_FULL_TESTS") else 2
+ROUNDS = 8 if os.environ.get("POSTRIDER_TEST_FULL") else 2
 # The services that consist of a handler and a `postrider`, one of which has started the other.
 PAIRS = ["orders", "billing", "shipping"]
 

@@ -37,7 +37,7 @@ const std::vector<Scenario>& scenarios() {
 /// destination in memory, and SQLite with every destination. `make test-full` plays every pair.
 bool is_played(const StoreKind& store) {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): no thread has started yet
-  return std::getenv("POSTRIDER_FULL_TESTS") != nullptr || destination_kind().name == "memory" ||
+  return std::getenv("POSTRIDER_TEST_FULL") != nullptr || destination_kind().name == "memory" ||
          store.name == (has_sqlite ? "sqlite" : "memory");
 }
 
