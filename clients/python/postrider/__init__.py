@@ -1,5 +1,6 @@
 """Postrider's client: events and jobs in your own transactions, and handlers as functions."""
 
+from ._attempt import Attempt
 from ._client import Client
 from ._drivers import django_connection
 from ._errors import (
@@ -24,7 +25,7 @@ from ._payloads import InvalidPayload
 from ._policy import Backoff
 from ._sagas.api import AsyncSaga, Saga, SagaDefinition
 from ._sagas.values import SagaInfo, Signal, StepFailed
-from ._worker import Attempt, Worker
+from ._worker import Worker
 
 # These functions use the tables of the default schema, without a prefix.
 _default = Client()

@@ -6,16 +6,13 @@ import logging
 import queue
 import threading
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from . import _django
+from ._attempt import Attempt, Frame
 from ._errors import ContentConflict, Fail, Outcome, Refused
 from ._payloads import encode
 
-if TYPE_CHECKING:
-    from ._worker import Attempt
-
-Frame = dict[str, Any]
 MAX_RESULT_BYTES = 256 * 1024
 log = logging.getLogger("postrider")
 _warned_jobs: set[str] = set()
@@ -64,7 +61,7 @@ def finished(result: object, *, awaited: bool = False) -> object:
     return result
 
 
-def call_sync(handler: Callable[["Attempt"], object], attempt: "Attempt") -> Frame:
+def call_sync(handler: Callable[[Attempt], object], attempt: Attempt) -> Frame:
     try:
         with _django.job_scope():
             value = finished(handler(attempt))
@@ -73,7 +70,7 @@ def call_sync(handler: Callable[["Attempt"], object], attempt: "Attempt") -> Fra
     return done(value, attempt)
 
 
-async def call_async(handler: Callable[["Attempt"], Any], attempt: "Attempt") -> Frame:
+async def call_async(handler: Callable[[Attempt], Any], attempt: Attempt) -> Frame:
     try:
         async with _django.async_job_scope():
             value = finished(await handler(attempt), awaited=True)
@@ -84,7 +81,7 @@ async def call_async(handler: Callable[["Attempt"], Any], attempt: "Attempt") ->
     return done(value, attempt)
 
 
-def done(returned: object, attempt: "Attempt") -> Frame:
+def done(returned: object, attempt: Attempt) -> Frame:
     """A value that cannot be stored does not fail the job, whose work is done."""
     value = attempt._result_of(returned)
     if value is None or attempt.job is None:
@@ -101,7 +98,7 @@ def done(returned: object, attempt: "Attempt") -> Frame:
     return {"outcome": "done", "code": code}
 
 
-def result_of(error: BaseException, attempt: "Attempt") -> Frame:
+def result_of(error: BaseException, attempt: Attempt) -> Frame:
     """An exception's message can quote the payload, so Postrider gets only its type."""
     error = chosen_outcome(error) or error
     if isinstance(error, Outcome):

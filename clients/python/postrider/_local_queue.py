@@ -9,14 +9,15 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, Literal, NamedTuple
 
-from ._calls import Frame, done, result_of
+from ._attempt import Frame, Handler
+from ._calls import done, result_of
 from ._errors import Duration, Error, Fail
 from ._event import Event, new_id
 from ._job_rows import Status
 from ._made_up import MadeUpAttempt, handler_of
 from ._policy import DAY_MS, duration_ms, whole_number
 from ._statements import EVENT_COLUMNS, Due, Statements, Steps, event_of, text_of, time_of
-from ._worker import Handler, Worker
+from ._worker import Worker
 
 MAX_SNOOZES = 1000
 DROPPED_RESULTS = {"result_not_json": "the result is not JSON, so it was dropped",

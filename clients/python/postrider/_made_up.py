@@ -8,12 +8,12 @@ from contextlib import closing
 from typing import Any, TypeVar, cast, overload
 
 from . import _django
-from ._calls import Frame, finished, is_async
+from ._attempt import Attempt, AttemptPayload, Frame, Handler, Link
+from ._calls import finished, is_async
 from ._errors import Duration
 from ._event import JSON, current_event, new_id
 from ._jobs import Job, body_of, name_of, options_of
-from ._session import Session
-from ._worker import Attempt, AttemptPayload, Handler, Worker
+from ._worker import Worker
 
 P = TypeVar("P")
 
@@ -24,7 +24,7 @@ class MadeUpAttempt(Attempt[AttemptPayload]):
     _joins_transaction = True
 
     def __init__(self, run: Frame) -> None:
-        super().__init__(run, cast(Session, None))
+        super().__init__(run, cast(Link, None))
         self.updates: list[dict[str, Any]] = []
         """One entry for each update, with those of `percent`, `note`, `checkpoint` and `extend_ms` that it has set."""
 

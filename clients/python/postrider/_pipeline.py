@@ -3,23 +3,21 @@
 import asyncio
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from ._attempt import Attempt, Handler
 from ._calls import chosen_outcome, finished, is_async, log
 from ._drivers import unsuppressed
 from ._errors import Fail
 from ._jobs import Job
 from ._payloads import InvalidPayload
 
-if TYPE_CHECKING:
-    from ._worker import Attempt, Handler
-
-Middleware = Callable[["Attempt"], AbstractContextManager[object]]
+Middleware = Callable[[Attempt], AbstractContextManager[object]]
 """Returns a context manager in which the handler runs, whether that is a plain or an `async` function."""
-ErrorHook = Callable[[BaseException, "Attempt"], object]
+ErrorHook = Callable[[BaseException, Attempt], object]
 
 
-def is_failure(error: BaseException, attempt: "Attempt") -> bool:
+def is_failure(error: BaseException, attempt: Attempt) -> bool:
     """False for what a handler raises in the normal course: Snooze, a cancellation, and Retry with attempts left."""
     if outcome := chosen_outcome(error):
         return outcome.result["outcome"] == "fail" or (outcome.result["outcome"] == "retry" and attempt.is_last)
@@ -32,22 +30,22 @@ class Pipeline:
         self.error_hooks: list[ErrorHook] = []
         self.definitions: dict[str, Job[Any]] = {}
 
-    def around(self, handler: Callable[["Attempt"], Any]) -> "Handler":
+    def around(self, handler: Callable[[Attempt], Any]) -> Handler:
         if not (self.middleware or self.error_hooks or self.definitions):
             return handler
 
-        def plain(attempt: "Attempt") -> object:
+        def plain(attempt: Attempt) -> object:
             with self._scope(attempt):
                 return finished(handler(attempt))
 
-        async def asynchronous(attempt: "Attempt") -> object:
+        async def asynchronous(attempt: Attempt) -> object:
             with self._scope(attempt):
                 return finished(await handler(attempt), awaited=True)
 
         return asynchronous if is_async(handler) else plain
 
     @contextmanager
-    def _scope(self, attempt: "Attempt") -> Iterator[None]:
+    def _scope(self, attempt: Attempt) -> Iterator[None]:
         """Reports each error where it arises, so that the hooks run in the scopes of the middleware around it."""
         reported: list[BaseException] = []
         with ExitStack() as stack:
@@ -60,7 +58,7 @@ class Pipeline:
                 raise invalid
             yield
 
-    def _decode(self, attempt: "Attempt") -> Exception | None:
+    def _decode(self, attempt: Attempt) -> Exception | None:
         """Runs first, so that middleware sees the typed payload. The error is raised later, inside the middleware."""
         try:
             if definition := self.definitions.get(attempt.job or ""):
@@ -74,16 +72,19 @@ class Pipeline:
         return None
 
     @contextmanager
-    def _reporting(self, attempt: "Attempt", reported: list[BaseException]) -> Iterator[None]:
+    def _reporting(self, attempt: Attempt, reported: list[BaseException]) -> Iterator[None]:
         try:
             yield
         except BaseException as error:
             seen = any(each is error or each is error.__cause__ for each in reported)
             if not seen and is_failure(error, attempt):
                 reported.append(error)
-                for hook in self.error_hooks:
-                    try:
-                        hook(error, attempt)
-                    except Exception:
-                        log.exception("The error hook has failed for %s.", attempt._describe())
+                self.report(error, attempt)
             raise
+
+    def report(self, error: BaseException, attempt: Attempt) -> None:
+        for hook in self.error_hooks:
+            try:
+                hook(error, attempt)
+            except Exception:
+                log.exception("The error hook has failed for %s.", attempt._describe())

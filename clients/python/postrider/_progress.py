@@ -1,11 +1,8 @@
 """The updates of an attempt that have to wait for the commit of its handler's transaction."""
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ._statements import Dialect
-
-if TYPE_CHECKING:
-    from ._worker import Attempt
 
 
 class HeldProgress:
@@ -14,8 +11,8 @@ class HeldProgress:
     On SQLite every update of a job waits, because the transaction holds the lock that Postrider needs to store it.
     """
 
-    def __init__(self, attempt: "Attempt", dialect: Dialect) -> None:
-        self.holds_all = dialect == "sqlite" and attempt.job_id is not None
+    def __init__(self, job_id: str | None, dialect: Dialect) -> None:
+        self.holds_all = dialect == "sqlite" and job_id is not None
         self.fields: dict[str, Any] = {}
 
     def keep(self, **fields: object) -> bool:

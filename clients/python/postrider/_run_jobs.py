@@ -7,13 +7,13 @@ from typing import Any
 
 from ._async_drivers import ASYNC, AsyncDriver
 from ._calls import chosen_outcome
-from ._client import Client
 from ._drivers import SYNC, Django, Driver, Operation, adapt, try_adapt
 from ._errors import Duration
 from ._local_queue import JobRun, LocalQueue, Started
 from ._made_up import Caller, acall
 from ._statements import Statements, Steps
 from ._worker import Worker
+from ._writer import Writer
 
 SAVEPOINT = "SAVEPOINT postrider_test"
 
@@ -72,7 +72,7 @@ class Blocking:
 def _tables_of(worker: Worker) -> str:
     if not isinstance(worker, Worker):
         raise TypeError(f"The first argument must be a postrider.Worker, not {type(worker).__name__}.")
-    return Client(schema=worker._names[0], prefix=worker._names[1])._tables
+    return Writer(schema=worker._names[0], prefix=worker._names[1])._tables
 
 
 def _finishing(queue: LocalQueue, started: Started) -> Operation[JobRun]:

@@ -9,17 +9,15 @@ import os
 import sys
 import threading
 from collections.abc import Callable
-from typing import IO, TYPE_CHECKING
+from typing import IO
 
 from . import _pipes
-from ._calls import Frame, Threads, call_async, call_sync, is_async, log, result_of
+from ._attempt import Attempt, Frame, Handler
+from ._calls import Threads, call_async, call_sync, is_async, log, result_of
 from ._errors import Duration, Fail, milliseconds
 from ._event import current_event
 from ._process import StopRequests, end_process, flush_output
 from ._program import Child
-
-if TYPE_CHECKING:
-    from ._worker import Attempt, Handler
 
 FIRST_FETCH_SECONDS = 10
 CANCEL_SECONDS = 5

@@ -6,14 +6,25 @@ import inspect
 import threading
 import weakref
 from collections.abc import Awaitable, Callable, Iterator, Mapping
-from contextlib import AsyncExitStack, ExitStack, contextmanager, nullcontext, suppress
-from typing import Any
+from contextlib import (
+    AbstractAsyncContextManager,
+    AbstractContextManager,
+    AsyncExitStack,
+    ExitStack,
+    contextmanager,
+    nullcontext,
+    suppress,
+)
+from typing import Any, TypeVar
 
 from ._async_drivers import ASYNC, aunsuppressed
+from ._attempt import Attempt, Handler
 from ._drivers import SYNC, Django, adapt, try_adapt, unsuppressed
 from ._errors import Error
 from ._progress import HeldProgress
-from ._worker import Attempt, Handler
+
+Tx = TypeVar("Tx")
+Connect = Callable[[], AbstractContextManager[Tx] | AbstractAsyncContextManager[Tx]]
 
 _slots: "weakref.WeakKeyDictionary[object, Any]" = weakref.WeakKeyDictionary()
 _sqlite_turn = threading.RLock()
@@ -62,7 +73,7 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
             driver = adapt(SYNC, tx, tables)
             if driver.dialect == "sqlite":
                 stack.enter_context(_sqlite_turn)
-            held = HeldProgress(attempt, driver.dialect)
+            held = HeldProgress(attempt.job_id, driver.dialect)
             joins = attempt._joins_transaction and driver.in_transaction()
             with holding_progress(attempt, held), driver.savepoint() if joins else driver.transaction():
                 run(attempt, tx, functools.partial(handler, attempt))
@@ -76,7 +87,7 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
                 await stack.enter_async_context(slots)
             tx = await stack.enter_async_context(aunsuppressed(connection_for(attempt, connect, ASYNC)))
             driver = adapt(ASYNC, tx, tables)
-            held = HeldProgress(attempt, driver.dialect)
+            held = HeldProgress(attempt.job_id, driver.dialect)
             joins = attempt._joins_transaction and await driver.in_transaction()
             with holding_progress(attempt, held):
                 async with driver.savepoint() if joins else driver.transaction():

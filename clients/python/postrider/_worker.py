@@ -1,126 +1,31 @@
 """Runs handlers for the `postrider` program."""
 
 import asyncio
-import base64
 import inspect
 import os
-import threading
 from collections.abc import Callable, Sequence
-from functools import cached_property
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
+from typing import TYPE_CHECKING, Any, TypeVar, overload
 
 from . import _program
-from ._calls import Frame, is_async
-from ._errors import Duration, Error, milliseconds
-from ._event import Event, content_hash, to_json
+from ._attempt import Attempt, Frame, Handler
+from ._calls import is_async
+from ._errors import Duration, Error
+from ._event import to_json
 from ._jobs import Job, name_of
 from ._pipeline import ErrorHook, Middleware, Pipeline
 from ._process import JOBS_WERE_RELEASED, StopSignals, is_imported_by_multiprocessing, take_standard_streams
-from ._progress import HeldProgress
+from ._sagas.api import SagaDecorator, SagaDefinition
 from ._schedules import Schedule, ScheduleOptions
 from ._session import Session
-from ._statements import Receipt
+from ._transactions import Connect, Tx
+from ._writer import Writer
 
-MAX_CHECKPOINT_BYTES = 64 * 1024
-MAX_SCHEDULES, MAX_SCHEDULES_BYTES = 1000, 900_000
-
-if TYPE_CHECKING:  # A default needs Python 3.13, but type checkers bring this module with them.
+if TYPE_CHECKING:
     from typing import Unpack
     from zoneinfo import ZoneInfo
 
-    import typing_extensions
+MAX_SCHEDULES, MAX_SCHEDULES_BYTES = 1000, 900_000
 
-    from ._client import Connect, Tx
-    from ._sagas.api import SagaDecorator, SagaDefinition
-
-    AttemptPayload = typing_extensions.TypeVar("AttemptPayload", default=Any)
-else:
-    AttemptPayload = TypeVar("AttemptPayload")
-
-
-class Attempt(Event, Generic[AttemptPayload]):
-    """One run of a handler, together with the job's or the message's event."""
-
-    if TYPE_CHECKING:
-        payload: AttemptPayload
-    _joins_transaction = False
-    """True in a test, where `inbox` may use a transaction that is already open."""
-    _test_connection: object = None
-    _inbox_result: object = None
-
-    def __init__(self, run: Frame, session: Session) -> None:
-        event = run["event"]
-        body = event["payload"].encode() if "payload" in event else base64.b64decode(event["payload_base64"])
-        aggregate = (event["aggregate_type"], event["aggregate_id"]) if event.get("aggregate_type") else None
-        super().__init__(event["id"], event["type"], body, event["headers"], aggregate, event["content_type"])
-        self.number: int = run["attempt"]
-        self.is_last: bool = run["last_attempt"]
-        self.job: str | None = run.get("job")
-        """The name of the job. Like `queue`, it is None for a message."""
-        self.queue: str | None = run.get("queue")
-        self.job_id: str | None = run.get("delivery_id")
-        """The same in every attempt of a job, and None for a message."""
-        self.checkpoint: str | None = run.get("checkpoint")
-        """What an earlier attempt has saved with `update`."""
-        self.topic: str | None = event.get("topic")
-        """A message's topic, subject, routing key, stream or queue. It is None for a job."""
-        self.properties: dict[str, str] = event.get("properties") or {}
-        """What the broker says about a message, such as its `partition` or `correlation_id`."""
-        self.cancelled = threading.Event()
-        """Set when the handler should stop and raise Cancelled. An `async` handler's task is cancelled, too."""
-        self._run, self._session = run, session
-        self._one_update = asyncio.Lock()
-        self._held: HeldProgress | None = None
-
-    @cached_property
-    def receipt(self) -> Receipt:
-        if given := self._run.get("receipt"):
-            return Receipt(given["consumer"], given["source"], given["message_id"],
-                           bytes.fromhex(given["content_hash"]))
-        return Receipt(self._run["job"], "queue:" + self._run["queue"], self.id, content_hash(self, with_headers=False))
-
-    def update(self, *, percent: float | None = None, note: str | None = None, checkpoint: str | None = None,
-               extend: Duration | None = None) -> bool:
-        """Reports progress, saves a checkpoint, or moves the deadline to `extend` from now.
-
-        Returns False if the handler should stop, because it was cancelled or another attempt has replaced it.
-        """
-        if threading.current_thread() is self._session.thread:
-            raise Error("An async handler must call `await attempt.aupdate(...)` instead of update.")
-        update = self.aupdate(percent=percent, note=note, checkpoint=checkpoint, extend=extend)
-        return asyncio.run_coroutine_threadsafe(update, self._session.loop).result()
-
-    async def aupdate(self, *, percent: float | None = None, note: str | None = None, checkpoint: str | None = None,
-                      extend: Duration | None = None) -> bool:
-        if checkpoint and not isinstance(checkpoint, str):
-            raise TypeError("A checkpoint must be a string. Encode other values with json.dumps.")
-        if checkpoint and len(checkpoint.encode()) > MAX_CHECKPOINT_BYTES:
-            raise ValueError("A checkpoint can have at most 64 KiB.")
-        percent = None if percent is None else round(percent)
-        if held := self._held:
-            if held.keep(percent=percent, note=note, checkpoint=checkpoint, extend=extend):
-                return not self.cancelled.is_set()
-            checkpoint = None
-        state = await self._ask({"percent": percent, "note": note and note[:200], "checkpoint": checkpoint,
-                                 "extend_ms": None if extend is None else milliseconds(extend)})
-        if state.get("error"):
-            raise Error(state["error"])
-        return bool(state.get("current") and not state.get("cancel_requested"))
-
-    async def _ask(self, fields: Frame) -> Frame:
-        async with self._one_update:
-            return await self._session.ask({"type": "update", "id": self._run["id"], **fields})
-
-    def _result_of(self, returned: object) -> object:
-        """A function that `inbox` has decorated returns None, and leaves the handler's result here."""
-        return self._inbox_result if returned is None else returned
-
-    def _describe(self) -> str:
-        subject = f"Job {self._run['job']} {self.job_id}" if self.job_id else f"Message {self.type!r} {self.id!r}"
-        return f"{subject} (attempt {self.number})"
-
-
-Handler = Callable[[Attempt], object]
 H = TypeVar("H", bound=Handler)
 P = TypeVar("P")
 R = TypeVar("R")
@@ -210,19 +115,23 @@ class Worker:
         """Registers the handler of a type of received message. "*" matches all types that have no handler."""
         return lambda handler: self._register("message", type, handler)
 
-    def saga(self, name: str, connect: "Connect[Tx]", *, version: int = 1, queue: str | None = None,
-             announce: bool = False) -> "SagaDecorator[Tx]":
+    def saga(self, name: str, connect: Connect[Tx], *, version: int = 1, queue: str | None = None,
+             announce: bool = False) -> SagaDecorator[Tx]:
         """Registers a function `(saga, input)` as a saga. `connect` is what `inbox` takes.
 
         A saga keeps the `version` with which it has started, and a worker with a lower one leaves it to others. With
         `announce`, it writes an event such as saga.NAME.completed when it ends or gets stuck. These need a route.
         """
-        from ._client import Client  # These modules import this one.
-        from ._sagas.api import SagaDecorator, SagaDefinition
+        client = Writer(schema=self._names[0], prefix=self._names[1])
 
-        client = Client(schema=self._names[0], prefix=self._names[1])
-        return SagaDecorator(
-            lambda function: SagaDefinition(self, client, name, connect, function, version, queue, announce))
+        def define(function: Any) -> SagaDefinition[Any, Any]:
+            saga = SagaDefinition[Any, Any](client, self._pipeline, self._sagas, name, connect, function, version,
+                                            queue, announce)
+            self._register("message", f"saga.{name}.reply", self._register("job", f"saga.{name}", saga._handler()))
+            self._sagas[name] = saga
+            return saga
+
+        return SagaDecorator(define)
 
     def work(self, store: str | None = None, *, queues: Sequence[str] | None = None, args: Sequence[str] = (),
              idle_timeout: Duration | None = None, relay: bool = False) -> None:

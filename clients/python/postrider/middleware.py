@@ -5,9 +5,9 @@ import logging
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from ._attempt import Attempt
 from ._event import current_event
 from ._pipeline import ErrorHook, Middleware, is_failure
-from ._worker import Attempt
 
 __all__ = ["ErrorHook", "LogContext", "Middleware", "log_fields", "opentelemetry"]
 

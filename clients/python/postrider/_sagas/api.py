@@ -5,15 +5,18 @@ import functools
 import inspect
 import json
 import typing
-from collections.abc import Awaitable, Callable, Iterable, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
-from .._calls import is_async, log
+from .._attempt import Attempt, Handler
+from .._calls import is_async
 from .._errors import Duration, Fail
 from .._payloads import check_arrival, reader_of
+from .._pipeline import Pipeline
 from .._policy import duration_ms, whole_number
 from .._statements import Steps, check_names
+from .._writer import Writer
 from .journal import Journal, parse_reply
 from .runtime import AsyncRuntime, Runtime, run_now
 from .steps import Call, Children, Outside, Pivot, Sleep, Step, Transaction, UserCode, Wait
@@ -22,9 +25,6 @@ from .values import MAX_VALUE_BYTES, Entry, Signal, check_name, check_queue, che
 
 if TYPE_CHECKING:
     import typing_extensions
-
-    from .._client import Client
-    from .._worker import Attempt, Worker
 
     Tx = typing_extensions.TypeVar("Tx", default=Any)
 else:
@@ -42,8 +42,9 @@ UNDO_RETRY_DELAYS: Delays = (5, 30, 120, 600)
 class SagaDefinition(Generic[In, Out]):
     """What `Worker.saga` makes of a function. Pass it in place of the saga's name to have inputs and results typed."""
 
-    def __init__(self, worker: "Worker", client: "Client", name: str, connect: Callable[[], Any],
-                 function: Callable[[Any, In], object], version: int, queue: str | None, announce: bool) -> None:
+    def __init__(self, client: Writer, pipeline: Pipeline, neighbours: "Mapping[str, SagaDefinition[Any, Any]]",
+                 name: str, connect: Callable[[], Any], function: Callable[[Any, In], object], version: int,
+                 queue: str | None, announce: bool) -> None:
         self.name, self.version = check_saga_name(name), whole_number("version", version, 1, 2**31 - 1)
         self.queue, self.announce = None if queue is None else check_queue(queue), announce
         if not callable(connect):
@@ -51,7 +52,8 @@ class SagaDefinition(Generic[In, Out]):
         if is_async(function) and str(getattr(connect, "__module__", "")).startswith("postrider."):
             raise TypeError("Django has no asynchronous transactions. Define the saga with `def`, not `async def`.")
         inspect.signature(function).bind("saga", "input")
-        self.function, self._connect, self._worker, self._client = function, connect, worker, client
+        self.function, self._connect, self._client = function, connect, client
+        self._pipeline, self._neighbours = pipeline, neighbours
         self._is_async, self._read_input = is_async(function), _reader(_record_type_of_input(function))
         self._intercept: Callable[[Step], Step] | None = None
         """Set while `run_saga` runs, which also keeps a stuck saga from trying again."""
@@ -59,19 +61,16 @@ class SagaDefinition(Generic[In, Out]):
     def __repr__(self) -> str:
         return f"SagaDefinition({self.name!r}, version={self.version})"
 
-    def _register(self) -> None:
-        def plain(attempt: "Attempt") -> None:
+    def _handler(self) -> Handler:
+        def plain(attempt: Attempt) -> None:
             run_now(self._handle(attempt))
 
-        handler = self._handle if self._is_async else plain
-        self._worker._register("job", f"saga.{self.name}", handler)
-        self._worker._register("message", f"saga.{self.name}.reply", handler)
-        self._worker._sagas[self.name] = self
+        return self._handle if self._is_async else plain
 
-    def _runtime(self, attempt: "Attempt") -> Runtime:
+    def _runtime(self, attempt: Attempt) -> Runtime:
         return (AsyncRuntime if self._is_async else Runtime)(attempt, self._connect, self._client._tables)
 
-    async def _handle(self, attempt: "Attempt") -> None:
+    async def _handle(self, attempt: Attempt) -> None:
         turn = Turn(self, self._runtime(attempt))
 
         async def write(operation: Callable[[Journal], Steps[None]]) -> None:
@@ -95,15 +94,8 @@ class SagaDefinition(Generic[In, Out]):
                      if "timer" in payload else turn.run(payload["id"]))
 
     async def _call(self, turn: Turn) -> object:
-        saga = AsyncSaga[Any](turn) if self._is_async else Saga[Any](turn)
+        saga = AsyncSaga[Any](turn, self) if self._is_async else Saga[Any](turn, self)
         return await turn.runtime.call(self.function, saga, self._read_input(turn.instance.input))
-
-    def _report(self, error: BaseException, attempt: "Attempt") -> None:
-        for hook in self._worker._pipeline.error_hooks:
-            try:
-                hook(error, attempt)
-            except Exception:
-                log.exception("The error hook has failed for %s.", attempt._describe())
 
 
 class SagaDecorator(Generic[Tx]):
@@ -115,9 +107,7 @@ class SagaDecorator(Generic[Tx]):
     @overload
     def __call__(self, function: "Callable[[Saga[Tx], In], Out]") -> SagaDefinition[In, Out]: ...
     def __call__(self, function: Any) -> SagaDefinition[Any, Any]:
-        definition = self._define(function)
-        definition._register()
-        return definition
+        return self._define(function)
 
 
 def _record_type_of_input(function: Callable[..., object]) -> type | None:
@@ -176,8 +166,8 @@ def _timeout(timeout: Duration | None) -> int | None:
 
 
 class BaseSaga:
-    def __init__(self, turn: Turn) -> None:
-        self._turn = turn
+    def __init__(self, turn: Turn, definition: SagaDefinition[Any, Any]) -> None:
+        self._turn, self._definition = turn, definition
         self.id, self.name, self.key = turn.instance.id, turn.instance.saga, turn.instance.key
         self.version = turn.instance.version or turn.definition.version
         """The version with which this saga has started. Compare it to keep old steps for old sagas."""
@@ -186,7 +176,7 @@ class BaseSaga:
 
     async def _reach(self, step: Step) -> Entry:
         check_name("step", step.name)
-        intercept = self._turn.definition._intercept
+        intercept = self._definition._intercept
         return await self._turn.reach(intercept(step) if intercept else step)
 
     async def _user_code(self, kind: type[UserCode], name: str, action: Callable[..., object],
@@ -233,7 +223,7 @@ class BaseSaga:
         if isinstance(inputs, str | bytes | set | frozenset):
             raise TypeError("`inputs` must be a list, or another collection that has an order.")
         child = saga.name if isinstance(saga, SagaDefinition) else check_saga_name(saga)
-        known = saga if isinstance(saga, SagaDefinition) else self._turn.definition._worker._sagas.get(child)
+        known = saga if isinstance(saga, SagaDefinition) else self._definition._neighbours.get(child)
         queue = check_queue(queue or (known and known.queue) or self._turn.progress["queue"])
         encode = functools.partial(input_json, "The input of a child saga", known or child)
         return json.loads((await self._reach(Children(self._turn, name, child, list(inputs), queue, encode))).result)

@@ -1,27 +1,23 @@
 """The methods of Client that start, signal, cancel and read a saga."""
 
-from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
+from typing import Any, TypeVar, overload
 
 from .._async_drivers import ASYNC
 from .._drivers import SYNC, Operation, adapt
 from .._event import new_id
 from .._statements import Statements, Steps, check_names
+from .._writer import Writer
 from .api import SagaDefinition, input_json
 from .journal import CANCEL, SIGNAL, Journal, Row
 from .values import SagaInfo, SagaKey, check_name, check_queue, check_saga_name, derive, json_of, key_text, saga_id
-
-if TYPE_CHECKING:
-    from .._client import Client
 
 In = TypeVar("In")
 T = TypeVar("T")
 AnySaga = SagaDefinition[Any, Any] | str
 
 
-class SagaCalls:
+class SagaCalls(Writer):
     """`queue` is needed only if no worker with the saga's function serves the queue "default"."""
-
-    _tables: str
 
     @overload
     def start_saga(self, tx: object, saga: SagaDefinition[In, Any], key: SagaKey, input: In, *,
@@ -67,12 +63,9 @@ class SagaCalls:
     async def aget_saga(self, db: object, saga: AnySaga, key: SagaKey) -> SagaInfo | None:
         return await adapt(ASYNC, db, self._tables).run_anywhere(self._info(saga, key))
 
-    def _journal(self, sql: Statements) -> Journal:
-        return Journal(cast("Client", self), sql)
-
     def _start(self, saga: AnySaga, key: SagaKey, input: object, queue: str | None) -> Operation[str]:
         arguments = name_of(saga), key_text(key), input_json("A saga's input", saga, input), _queue_of(saga, queue)
-        return lambda sql: _whole(sql, self._journal(sql).start(*arguments))
+        return lambda sql: _whole(sql, Journal(self, sql).start(*arguments))
 
     def _signal(self, saga: AnySaga, key: SagaKey, name: str, value: object, idempotency_key: str | None,
                 queue: str | None) -> Operation[None]:
@@ -83,11 +76,11 @@ class SagaCalls:
 
     def _send(self, saga: AnySaga, key: SagaKey, row: Row, queue: str | None) -> Operation[None]:
         arguments = name_of(saga), id_of(saga, key), row, _queue_of(saga, queue)
-        return lambda sql: _whole(sql, self._journal(sql).send(*arguments))
+        return lambda sql: _whole(sql, Journal(self, sql).send(*arguments))
 
     def _info(self, saga: AnySaga, key: SagaKey) -> Operation[SagaInfo | None]:
         id = id_of(saga, key)
-        return lambda sql: self._journal(sql).info(id)
+        return lambda sql: Journal(self, sql).info(id)
 
 
 def name_of(saga: AnySaga) -> str:

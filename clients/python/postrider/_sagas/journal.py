@@ -2,14 +2,12 @@
 
 import json
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple, cast
+from typing import Any, NamedTuple, cast
 
 from .._event import Event, new_id, to_json
 from .._statements import Due, Reply, Statement, Statements, Steps, text_of
+from .._writer import Writer
 from .values import FINISHED, Entry, Instance, Line, SagaInfo, SagaState, clean_code, saga_id
-
-if TYPE_CHECKING:
-    from .._client import Client
 
 STEP, SIGNAL, REPLY = "local/step/", "local/signal/", "local/reply/"
 RESULT, CANCEL, UNDO = "local/result", "local/cancel", "local/undo"
@@ -34,7 +32,7 @@ class Child(NamedTuple):
 
 
 class Journal:
-    def __init__(self, client: "Client", sql: Statements) -> None:
+    def __init__(self, client: Writer, sql: Statements) -> None:
         self.client, self.sql, self.tables = client, sql, sql.tables
         self.now, self.now_values = sql.time(Due())
         self.for_update = "" if sql.dialect == "sqlite" else " FOR UPDATE"

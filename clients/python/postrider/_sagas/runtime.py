@@ -10,16 +10,14 @@ import threading
 import time
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager, suppress
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import Any, TypeVar, cast
 
 from .._async_drivers import ASYNC, aunsuppressed
+from .._attempt import Attempt
 from .._database_errors import codes_of
 from .._drivers import SYNC, Operation, adapt, no_transaction, unsuppressed
 from .._progress import HeldProgress
 from .._transactions import _sqlite_turn, connection_for, holding_progress, slots_of
-
-if TYPE_CHECKING:
-    from .._worker import Attempt
 
 T = TypeVar("T")
 
@@ -52,7 +50,7 @@ def _driver_says(error: BaseException, pattern: str) -> bool:
 class Runtime:
     """It connects for the first transaction, and keeps the connection until `release`."""
 
-    def __init__(self, attempt: "Attempt", connect: Callable[[], Any], tables: str) -> None:
+    def __init__(self, attempt: Attempt, connect: Callable[[], Any], tables: str) -> None:
         self.attempt, self.connect, self.tables = attempt, connect, tables
         self.driver: Any = None
         self.connection: Any = None
@@ -68,7 +66,7 @@ class Runtime:
         with ExitStack() as stack:
             if self.driver.dialect == "sqlite":
                 stack.enter_context(_sqlite_turn)
-            stack.enter_context(holding_progress(self.attempt, HeldProgress(self.attempt, self.driver.dialect)))
+            stack.enter_context(holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)))
             joins = self.attempt._joins_transaction and self.driver.in_transaction()
             stack.enter_context(self.driver.savepoint() if joins else self.driver.transaction())
             if hasattr(self.driver, "bind") and not self.driver.in_transaction():  # SQLAlchemy begins lazily.
@@ -105,7 +103,7 @@ class Runtime:
 
 
 class AsyncRuntime(Runtime):
-    def __init__(self, attempt: "Attempt", connect: Callable[[], Any], tables: str) -> None:
+    def __init__(self, attempt: Attempt, connect: Callable[[], Any], tables: str) -> None:
         super().__init__(attempt, connect, tables)
         self._async_stack = AsyncExitStack()
 
@@ -118,7 +116,7 @@ class AsyncRuntime(Runtime):
                 aunsuppressed(connection_for(self.attempt, self.connect, ASYNC)))
             self.driver = adapt(ASYNC, self.connection, self.tables)
         joins = self.attempt._joins_transaction and await self.driver.in_transaction()
-        with holding_progress(self.attempt, HeldProgress(self.attempt, self.driver.dialect)):
+        with holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)):
             async with self.driver.savepoint() if joins else self.driver.transaction():
                 if not await self.driver.in_transaction():
                     raise no_transaction(NO_AUTOCOMMIT)

@@ -8,13 +8,15 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple, TypeVar
 
 from .._async_drivers import ASYNC
+from .._attempt import Attempt, Handler
+from .._client import Client
 from .._drivers import SYNC, Operation, adapt, try_adapt
 from .._errors import Duration, Refused, Retry
 from .._made_up import Caller, acall, make_attempt
 from .._policy import duration_ms
 from .._run_jobs import arun_jobs, run_jobs
 from .._statements import Due, Reply, Statements, Steps, text_of, time_of
-from .._worker import Attempt, Handler, Worker
+from .._worker import Worker
 from .api import SagaDefinition
 from .calls import AnySaga, id_of, name_of
 from .journal import Journal
@@ -127,7 +129,7 @@ class _Blocking:
     def __init__(self, worker: Worker, db: object) -> None:
         if not isinstance(worker, Worker) or not worker._sagas:
             raise TypeError("The first argument must be a postrider.Worker that has a saga.")
-        self.worker, self.db, self.client = worker, db, next(iter(worker._sagas.values()))._client
+        self.worker, self.db, self.client = worker, db, Client(schema=worker._names[0], prefix=worker._names[1])
 
     async def sql(self, operation: Operation[T]) -> T:
         return adapt(SYNC, self.db, self.client._tables).run_anywhere(operation)

@@ -3,13 +3,15 @@
 import dataclasses
 import inspect
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, Protocol, TypeVar
 
 from .._calls import log
 from .._errors import Cancelled, Error, Outcome, Refused, Snooze
+from .._pipeline import Pipeline
 from .._statements import Due, Steps
+from .._writer import Writer
 from .captures import Captures
 from .journal import RESULT, STEP, UNDO, Journal, Row
 from .runtime import Runtime, is_conflict, is_outage
@@ -25,10 +27,6 @@ from .values import (
     json_of,
 )
 
-if TYPE_CHECKING:
-    from .api import SagaDefinition
-    from .steps import Step
-
 T = TypeVar("T")
 
 TURN_SECONDS = 60
@@ -36,6 +34,34 @@ MAX_RECHECK_SECONDS = 30
 STUCK_STATES = {"unknown_version": "needs_version", "definition_changed": "needs_version", "undo_failed": "undo_failed"}
 RECHECKED = ("unknown_version", "definition_changed", "handler_failed", "refused_after_pivot")
 CANCELLABLE = ("handler_failed", "invalid_result", "limit_exceeded")
+
+
+class Definition(Protocol):
+    """What a turn needs of a SagaDefinition."""
+
+    version: int
+    queue: str | None
+    announce: bool
+    _client: Writer
+    _pipeline: Pipeline
+    _intercept: Any
+
+    async def _call(self, turn: "Turn") -> object: ...
+
+
+class Step(Protocol):
+    """What a turn needs of the classes in steps.py."""
+
+    name: str
+    retry_delays: Sequence[int]
+
+    @property
+    def kind(self) -> str: ...
+    @property
+    def has_undo(self) -> bool: ...
+    def check(self) -> None: ...
+    async def run(self, entry: Entry) -> None: ...
+    async def undo(self, entry: Entry) -> None: ...
 
 
 class Stop(BaseException):
@@ -80,7 +106,7 @@ def database_trouble(error: Exception) -> Interrupted:
 class Turn:
     instance: Instance
 
-    def __init__(self, definition: "SagaDefinition[Any, Any]", runtime: Runtime, *, dry: bool = False) -> None:
+    def __init__(self, definition: Definition, runtime: Runtime, *, dry: bool = False) -> None:
         """A dry turn only replays, and stops where it would write."""
         self.definition, self.runtime, self.dry = definition, runtime, dry
         self.entries: dict[str, Entry] = {}
@@ -247,7 +273,7 @@ class Turn:
 
     # Reaching a step.
 
-    async def reach(self, step: "Step") -> Entry:
+    async def reach(self, step: Step) -> Entry:
         """Returns the entry of a step that has succeeded, and raises the outcome of any other."""
         if self.has_ended:
             raise Stuck("handler_failed", step.name, "The step starts in an undo, or after the function has ended.")
@@ -277,7 +303,7 @@ class Turn:
             raise StepFailed(entry.code, step.name) if entry.status == "failed" else Refused(entry.code)
         return entry
 
-    async def _settle(self, step: "Step") -> Entry:
+    async def _settle(self, step: Step) -> Entry:
         name, entry = step.name, self.entries.get(step.name)
         if name in self.reached:
             raise Stuck("handler_failed", name, "The function uses the step's name twice. In a loop, add a number.")
@@ -301,7 +327,7 @@ class Turn:
             await self._undo(entry)
         return entry
 
-    def _compare(self, step: "Step", entry: Entry) -> None:
+    def _compare(self, step: Step, entry: Entry) -> None:
         if entry.kind != step.kind:
             raise Stuck("definition_changed", step.name,
                         f"The step was stored as a {entry.kind}, but is now a {step.kind}. Give it a new name.")
@@ -375,7 +401,7 @@ class Turn:
     def log_error(self, text: str, error: BaseException | None) -> None:
         log.error("Saga %s %s %s", self.instance.saga, self.instance.id, text, exc_info=error)
         if error:
-            self.definition._report(error, self.runtime.attempt)
+            self.definition._pipeline.report(error, self.runtime.attempt)
 
     async def sql(self, operation: Callable[[Journal], Steps[T]]) -> T:
         try:

@@ -9,11 +9,12 @@ from django.conf import settings
 from django.db import connections, transaction
 from django.utils.module_loading import autodiscover_modules
 
-from .._calls import Frame
-from .._client import Client, JobOptions
+from .._attempt import Frame, Handler
+from .._client import Client
 from .._drivers import django_connection
 from .._jobs import Job
-from .._worker import Handler, Worker
+from .._worker import Worker
+from .._writer import JobOptions
 from ._settings import options
 
 if TYPE_CHECKING:

@@ -16,10 +16,10 @@ from django.db import connections
 from django.utils import timezone
 from django.utils.module_loading import import_string
 
+from .._attempt import Attempt, Handler
 from .._errors import Fail
 from .._job_rows import JobInfo
 from .._jobs import Job
-from .._worker import Attempt, Handler
 from . import _app
 from ._settings import options
 

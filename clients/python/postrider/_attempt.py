@@ -1,0 +1,117 @@
+"""What a handler is called with."""
+
+import asyncio
+import base64
+import threading
+from collections.abc import Callable
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
+
+from ._errors import Duration, Error, milliseconds
+from ._event import Event, content_hash
+from ._progress import HeldProgress
+from ._statements import Receipt
+
+if TYPE_CHECKING:  # A default needs Python 3.13, but type checkers bring this module with them.
+    import typing_extensions
+
+    AttemptPayload = typing_extensions.TypeVar("AttemptPayload", default=Any)
+else:
+    AttemptPayload = TypeVar("AttemptPayload")
+
+Frame = dict[str, Any]
+MAX_CHECKPOINT_BYTES = 64 * 1024
+
+
+class Link(Protocol):
+    """Carries an attempt's updates to the program."""
+
+    loop: asyncio.AbstractEventLoop
+    thread: threading.Thread
+
+    async def ask(self, update: Frame) -> Frame: ...
+
+
+class Attempt(Event, Generic[AttemptPayload]):
+    """One run of a handler, together with the job's or the message's event."""
+
+    if TYPE_CHECKING:
+        payload: AttemptPayload
+    _joins_transaction = False
+    """True in a test, where `inbox` may use a transaction that is already open."""
+    _test_connection: object = None
+    _inbox_result: object = None
+
+    def __init__(self, run: Frame, session: Link) -> None:
+        event = run["event"]
+        body = event["payload"].encode() if "payload" in event else base64.b64decode(event["payload_base64"])
+        aggregate = (event["aggregate_type"], event["aggregate_id"]) if event.get("aggregate_type") else None
+        super().__init__(event["id"], event["type"], body, event["headers"], aggregate, event["content_type"])
+        self.number: int = run["attempt"]
+        self.is_last: bool = run["last_attempt"]
+        self.job: str | None = run.get("job")
+        """The name of the job. Like `queue`, it is None for a message."""
+        self.queue: str | None = run.get("queue")
+        self.job_id: str | None = run.get("delivery_id")
+        """The same in every attempt of a job, and None for a message."""
+        self.checkpoint: str | None = run.get("checkpoint")
+        """What an earlier attempt has saved with `update`."""
+        self.topic: str | None = event.get("topic")
+        """A message's topic, subject, routing key, stream or queue. It is None for a job."""
+        self.properties: dict[str, str] = event.get("properties") or {}
+        """What the broker says about a message, such as its `partition` or `correlation_id`."""
+        self.cancelled = threading.Event()
+        """Set when the handler should stop and raise Cancelled. An `async` handler's task is cancelled, too."""
+        self._run, self._session = run, session
+        self._one_update = asyncio.Lock()
+        self._held: HeldProgress | None = None
+
+    @cached_property
+    def receipt(self) -> Receipt:
+        if given := self._run.get("receipt"):
+            return Receipt(given["consumer"], given["source"], given["message_id"],
+                           bytes.fromhex(given["content_hash"]))
+        return Receipt(self._run["job"], "queue:" + self._run["queue"], self.id, content_hash(self, with_headers=False))
+
+    def update(self, *, percent: float | None = None, note: str | None = None, checkpoint: str | None = None,
+               extend: Duration | None = None) -> bool:
+        """Reports progress, saves a checkpoint, or moves the deadline to `extend` from now.
+
+        Returns False if the handler should stop, because it was cancelled or another attempt has replaced it.
+        """
+        if threading.current_thread() is self._session.thread:
+            raise Error("An async handler must call `await attempt.aupdate(...)` instead of update.")
+        update = self.aupdate(percent=percent, note=note, checkpoint=checkpoint, extend=extend)
+        return asyncio.run_coroutine_threadsafe(update, self._session.loop).result()
+
+    async def aupdate(self, *, percent: float | None = None, note: str | None = None, checkpoint: str | None = None,
+                      extend: Duration | None = None) -> bool:
+        if checkpoint and not isinstance(checkpoint, str):
+            raise TypeError("A checkpoint must be a string. Encode other values with json.dumps.")
+        if checkpoint and len(checkpoint.encode()) > MAX_CHECKPOINT_BYTES:
+            raise ValueError("A checkpoint can have at most 64 KiB.")
+        percent = None if percent is None else round(percent)
+        if held := self._held:
+            if held.keep(percent=percent, note=note, checkpoint=checkpoint, extend=extend):
+                return not self.cancelled.is_set()
+            checkpoint = None
+        state = await self._ask({"percent": percent, "note": note and note[:200], "checkpoint": checkpoint,
+                                 "extend_ms": None if extend is None else milliseconds(extend)})
+        if state.get("error"):
+            raise Error(state["error"])
+        return bool(state.get("current") and not state.get("cancel_requested"))
+
+    async def _ask(self, fields: Frame) -> Frame:
+        async with self._one_update:
+            return await self._session.ask({"type": "update", "id": self._run["id"], **fields})
+
+    def _result_of(self, returned: object) -> object:
+        """A function that `inbox` has decorated returns None, and leaves the handler's result here."""
+        return self._inbox_result if returned is None else returned
+
+    def _describe(self) -> str:
+        subject = f"Job {self._run['job']} {self.job_id}" if self.job_id else f"Message {self.type!r} {self.id!r}"
+        return f"{subject} (attempt {self.number})"
+
+
+Handler = Callable[[Attempt], object]

@@ -1,0 +1,170 @@
+"""Checks the events and jobs that a client or a saga writes, and turns them into operations."""
+
+import re
+import uuid
+from collections.abc import Callable, Iterable, Mapping
+from datetime import datetime
+from typing import Any, TypedDict, TypeVar
+
+from . import _job_writes
+from ._drivers import Operation
+from ._errors import Duration
+from ._event import JSON, Event, content_hash, current_event, new_id, trace_headers
+from ._job_writes import Enqueued
+from ._jobs import Job, body_of, new_job, options_of
+from ._payloads import encode
+from ._policy import JobDefaults, check_headers, check_keywords, whole_number
+from ._statements import Due, Key, NewJob, check_names
+
+MAX_BATCH_ROWS, MAX_BATCH_BYTES = 100_000, 64 << 20
+
+P = TypeVar("P")
+Aggregate = tuple[str, str | int | uuid.UUID]
+AggregateOf = Aggregate | Callable[[P], Aggregate | None] | None
+
+
+class BatchOptions(TypedDict, total=False):
+    headers: Mapping[str, str] | None
+    delay: Duration | None
+    at: datetime | None
+    """Like `delay`, but a point in time. It must have a time zone."""
+
+
+class WriteOptions(BatchOptions, total=False):
+    idempotency_key: str | None
+    """A repeated call with this key writes nothing, and returns the id from the first call."""
+    idempotency_scope: str
+    """The namespace of the key, "default" unless you set it."""
+
+
+class EventOptions(WriteOptions, total=False):
+    aggregate: Aggregate | None
+    """The type and the id of an entity. Its events are delivered in order."""
+    version: int | None
+    content_type: str | None
+    id: str | uuid.UUID | None
+
+
+class JobBatchOptions(BatchOptions, JobDefaults, total=False):
+    pass
+
+
+class JobOptions(WriteOptions, JobDefaults, total=False):
+    replace: bool
+    """Makes this job take the place of the open one with its unique key. If that runs, this one runs after it."""
+
+
+class Writer:
+    def __init__(self, *, schema: str = "", prefix: str = "",
+                 inject: Callable[[dict[str, str]], object] | None = None) -> None:
+        if not all(re.fullmatch(r"([a-z_][a-z0-9_]*)?", name) for name in (schema, prefix)):
+            raise ValueError("schema and prefix may contain a-z, 0-9 and _, and must not start with a digit.")
+        self.schema, self.prefix, self._inject = schema, prefix, inject
+        self._tables = f'"{schema}".{prefix}' if schema else prefix
+
+    def _trace(self, cause: Event | None) -> dict[str, str]:
+        headers = trace_headers(cause)
+        if self._inject:
+            self._inject(headers)
+        return headers
+
+    def _add_trace(self, event: Event) -> None:
+        """Runs after the key's hash was taken, because a repeated request has another trace context."""
+        if "traceparent" not in event.headers:
+            event.headers = self._trace(current_event.get()) | dict(event.headers)
+
+    def _emit(self, type: str, payload: object, options: EventOptions) -> Operation[str]:
+        _check_options(options, EventOptions)
+        aggregate, is_binary = _aggregate_of(options), isinstance(payload, bytes)
+        event = Event(str(uuid.UUID(str(options["id"]))) if options.get("id") else new_id(), type,
+                      payload if isinstance(payload, bytes) else encode(payload), options.get("headers") or {},
+                      aggregate, options.get("content_type") or ("application/octet-stream" if is_binary else JSON))
+        kind, key = event.aggregate or (None, None)
+        check_names(type=type or "", aggregate_type=kind, aggregate_id=key, content_type=event.content_type)
+        if options.get("version") is not None and not aggregate:
+            raise ValueError("version needs an aggregate.")
+        if options.get("version") is not None:
+            whole_number("version", options["version"], -2**63, 2**63 - 1)
+        due, idempotency = Due.of(options.get("at"), options.get("delay")), _key_of(event, options)
+        self._add_trace(event)
+        return lambda sql: sql.emit(event, options.get("version"), due, idempotency)
+
+    def _emit_many(self, type: str, payloads: Iterable[P], aggregate: AggregateOf[P],
+                   options: BatchOptions) -> Operation[list[str]]:
+        _check_options(options, BatchOptions)
+        check_names(type=type or "")
+        due = Due.of(options.get("at"), options.get("delay"))
+        template = Event("", type, b"", options.get("headers") or {})
+        self._add_trace(template)
+
+        def event_of(payload: P) -> Event:
+            own = _aggregate_of({"aggregate": aggregate(payload) if callable(aggregate) else aggregate})
+            if own:
+                check_names(aggregate_type=own[0], aggregate_id=own[1])
+            return Event(new_id(), type, encode(payload), template.headers, own)
+
+        events = _batch_of(payloads, event_of)
+        return lambda sql: _job_writes.emit_many(sql, events, due)
+
+    def _enqueue(self, job: Job[Any] | str, payload: object, options: JobOptions) -> Operation[str]:
+        new, key = self._new_job(job, payload, options)
+        return lambda sql: _job_writes.enqueue(sql, new, key)
+
+    def _try_enqueue(self, job: Job[Any] | str, payload: object, options: JobOptions) -> Operation[Enqueued]:
+        new, key = self._new_job(job, payload, options)
+        return lambda sql: _job_writes.try_enqueue(sql, new, key)
+
+    def _new_job(self, job: Job[Any] | str, payload: object, options: JobOptions) -> tuple[NewJob, Key | None]:
+        check_keywords(options, JobOptions)
+        new = new_job(job, payload, options_of(job, options))
+        if (key := _key_of(new.event, options)) and new.unique_key:
+            raise ValueError("Give either an idempotency key or a unique key.")
+        new.event.headers = new.headers()
+        self._add_trace(new.event)
+        return new, key
+
+    def _enqueue_many(self, job: Job[Any] | str, payloads: Iterable[object],
+                      options: JobBatchOptions) -> Operation[list[str]]:
+        check_keywords(options, JobBatchOptions)
+        new = new_job(job, None, options_of(job, options), is_template=True)
+        if new.unique_key is not None:
+            raise ValueError("A batch takes no unique_key, because its jobs would share it. Enqueue them one by one.")
+        template = new.event
+        template.headers = new.headers()
+        self._add_trace(template)
+        events = _batch_of(payloads, lambda each: Event(new_id(), template.type, body_of(job, each), template.headers))
+        return lambda sql: _job_writes.enqueue_many(sql, new, events)
+
+
+def _batch_of(payloads: Iterable[P], event_of: Callable[[P], Event]) -> list[Event]:
+    if isinstance(payloads, str | bytes | Mapping):
+        raise TypeError(f"payloads must be a list of payloads, not {type(payloads).__name__}.")
+    events, size = list[Event](), 0
+    for payload in payloads:
+        events.append(event_of(payload))
+        size += len(events[-1].body)
+        if len(events) > MAX_BATCH_ROWS or size > MAX_BATCH_BYTES:
+            raise ValueError("One call can write up to 100,000 payloads with 64 MiB in total. Split the batch.")
+    return events
+
+
+def _check_options(options: BatchOptions, known: type) -> None:
+    check_keywords(options, known)
+    check_headers(options.get("headers"))
+
+
+def _aggregate_of(options: EventOptions) -> tuple[str, str] | None:
+    aggregate: Any = options.get("aggregate")
+    if aggregate is None or aggregate == ():
+        return None
+    if isinstance(aggregate, str) or len(aggregate) != 2 or not isinstance(aggregate[0], str):
+        raise ValueError('aggregate must be a pair of a type and an id, such as ("order", 17).')
+    if aggregate[1] is None:
+        raise ValueError("The aggregate's id is None. If the database generates it, flush or save the row first.")
+    return aggregate[0], str(aggregate[1])
+
+
+def _key_of(event: Event, options: WriteOptions) -> Key | None:
+    scope, key = options.get("idempotency_scope", "default"), options.get("idempotency_key")
+    check_names(idempotency_scope=scope, idempotency_key=key)
+    return None if key is None else Key(scope, key, content_hash(event, with_headers=True))
