@@ -82,10 +82,11 @@ async def session() -> AsyncIterator[AsyncSession]:
 # [endpoints]
 @app.post("/documents", status_code=202)
 async def add_document(new: NewDocument, db: Annotated[AsyncSession, Depends(session)]) -> dict[str, str]:
-    async with db.begin():  # The document and its job commit together, before the response is sent.
-        db.add(document := Document(text=new.text))
-        await db.flush()
-        return {"job": await postrider.aenqueue(db, COUNT, Count(document_id=document.id))}
+    db.add(document := Document(text=new.text))
+    await db.flush()
+    job = await postrider.aenqueue(db, COUNT, Count(document_id=document.id))
+    await db.commit()  # The document and its job commit together, before the response is sent.
+    return {"job": job}
 
 
 @app.get("/jobs/{id}")

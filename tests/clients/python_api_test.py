@@ -6,6 +6,7 @@ import dataclasses
 import datetime
 import decimal
 import enum
+import json
 import logging
 import pathlib
 import sqlite3
@@ -107,9 +108,15 @@ class Payloads(WithDatabase):
         self.worker.job("a")(lambda job: cases[job.payload][0])
         jobs = postrider.enqueue_many(self.db, "a", range(len(cases)))
         run_jobs(self.worker, self.db)
-        self.assertEqual([(job.status, job.result, job.error_code)
+        self.assertEqual([(job.status, None if job.result_dropped else job.result, job.error_code)
                           for job in (postrider.get_job(self.db, each) for each in jobs)],
                          [("completed", *case[1:]) for case in cases])
+
+    def test_a_delay_that_has_passed_means_now(self):
+        self.worker.job("a")(lambda job: None)
+        postrider.enqueue(self.db, "a", delay=datetime.timedelta(days=-1))
+        postrider.reschedule_job(self.db, postrider.enqueue(self.db, "a", delay=60), delay=-0.5)
+        self.assertEqual(len(run_jobs(self.worker, self.db)), 2)
 
     def test_a_call_overrides_the_defaults_of_its_definition(self):
         job = Job("a", int, queue="q", timeout=5, backoff=Backoff(2, 3, 10, 0.25), max_attempts=4)
@@ -119,6 +126,34 @@ class Payloads(WithDatabase):
                                " JOIN outbox_events ON seq = event_seq ORDER BY seq").fetchall()
         self.assertEqual(rows, [("q", 5000, "[2000,6000,10000]", '{"postrider-retry-jitter":"25"}'),
                                 ("q", 6000, "[1000,1000,1000]", None)])
+
+
+class Verdicts(WithDatabase):
+    def test_run_jobs_judges_an_attempt_as_a_worker_does(self):
+        @self.worker.job("judged")
+        def judged(job):
+            end = job.payload["end"]
+            if job.payload["job"]["cancel_requested"]:
+                postrider.cancel_job(self.db, job.job_id)
+            reason, delay = (end.get("code"), end.get("detail")), end.get("delay_ms") and end["delay_ms"] / 1000
+            return {"done": lambda: None, "retry": lambda: Retry(*reason, delay=delay), "fail": lambda: Fail(*reason),
+                    "snooze": lambda: Snooze(delay), "cancelled": postrider.Cancelled}[end["outcome"]]()
+
+        for row in json.loads((HERE / "tables/verdicts.json").read_text())["rows"]:
+            with self.subTest(row["name"]):
+                job, verdict, job_id = row["job"], row["verdict"], postrider.enqueue(self.db, "judged", row)
+                self.db.execute("UPDATE outbox_deliveries SET retry_delays = ?, attempts = ?, snoozes = ? WHERE id = ?",
+                                (json.dumps(job["retry_delays_ms"]), job["attempts"], job["snoozes"], job_id))
+                margin, before = datetime.timedelta(milliseconds=2), datetime.datetime.now(datetime.UTC)
+                run_jobs(self.worker, self.db)
+                self.assertEqual(
+                    self.db.execute("SELECT status, attempts, snoozes, failure_code, failure_detail"
+                                    " FROM outbox_deliveries WHERE id = ?", [job_id]).fetchone(),
+                    tuple(verdict[name] for name in ("status", "attempts", "snoozes", "code", "detail")))
+                if verdict["due_in_ms"] is not None:
+                    ended = postrider.get_job(self.db, job_id).run_at - margin / 2 * verdict["due_in_ms"]
+                    self.assertTrue(before - margin <= ended <= datetime.datetime.now(datetime.UTC) + margin)
+                postrider.cancel_job(self.db, job_id)
 
 
 class BadInput(WithDatabase):
@@ -133,7 +168,7 @@ class BadInput(WithDatabase):
         for name, model in {"written": Lossy(written=7), "read": Lossy(Read=7), "ratio": Lossy(ratio="inf")}.items():
             with self.subTest(name), self.assertRaises(InvalidPayload) as caught:
                 postrider.enqueue(self.db, job, {"k": [model]})
-            self.assertEqual(caught.exception.path, f"[*][0].{name}")
+            self.assertEqual(caught.exception.path, f".k[0].{name}")
         postrider.enqueue(self.db, job, {"k": [Lossy(ratio=0.5, local=7)]})
 
     def test_it_is_refused_before_any_statement(self):

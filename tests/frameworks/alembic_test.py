@@ -35,6 +35,16 @@ class Helpers(unittest.TestCase):
             changes = compare_metadata(MigrationContext.configure(connection, opts=options), metadata)
         self.assertEqual([(change[0], change[1].name) for change in changes], [("remove_table", "outbox")])
 
+    @unittest.skipUnless(KIND == "postgres", "Only PostgreSQL has a search path.")
+    def test_a_migration_for_each_tenant_creates_no_second_set_of_tables(self):
+        db = Database(self)
+        db.cli("migrate")
+        with db.engine.begin() as connection, Operations.context(MigrationContext.configure(connection)):
+            connection.exec_driver_sql("CREATE SCHEMA acme; SET LOCAL search_path = acme")
+            self.assertRaisesRegex(postrider.Error, "second set", postrider.alembic.upgrade, 18)
+            postrider.alembic.upgrade(18, client=postrider.Client(schema="public"))
+        self.assertEqual(db.sql("SELECT tablename FROM pg_tables WHERE schemaname = 'acme'"), [])
+
 
 @unittest.skipUnless(KIND in ("sqlite", "postgres"), "The example has asynchronous drivers for these only.")
 class FastApi(unittest.TestCase):

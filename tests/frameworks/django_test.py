@@ -1,5 +1,6 @@
 """The Django app, in a copy of examples/django_app on the database that CLIENT_STORE names."""
 
+import contextlib
 import json
 import os
 import shutil
@@ -52,6 +53,24 @@ class Flushed(TransactionTestCase):
 
     test_two = test_one
 """
+PROCESS_JOBS = """
+import os
+from postrider.django import client, connect, worker
+from accounts.models import Account
+
+@worker.job("note")
+@client.inbox(connect)
+async def note(job, db):
+    await Account.objects.acreate(email=f"first {os.getpid()} {job.id}")
+"""
+ROUTER = """
+class Router:
+    def allow_migrate(self, db, app_label, **_):
+        return (db == "jobs") == (app_label == "postrider")
+
+DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "main.db"}, "jobs": DATABASES["default"]}
+DATABASE_ROUTERS = ["mysite.settings.Router"]
+"""
 
 
 class Project(unittest.TestCase):
@@ -88,9 +107,32 @@ class Project(unittest.TestCase):
     def shell(self, text):
         return self.manage("shell", "--verbosity=0", "--command", textwrap.dedent(text))
 
-    def test_the_tests_of_the_example_pass_without_the_program(self):
+    @contextlib.contextmanager
+    def working(self, *words):
+        """Yields a function that returns the log. It fails if the worker has ended."""
+        def read():
+            self.assertIsNone(work.poll(), log.read_text())
+            return log.read_text()
+
+        log = self.db.folder / "work.log"
+        with log.open("w") as output, subprocess.Popen([sys.executable, "-u", "manage.py", "work", *words],
+                                                       cwd=self.project, stdout=output, stderr=output) as work:
+            try:
+                yield read
+            finally:
+                work.send_signal(signal.SIGTERM)
+        self.assertEqual(work.returncode, 0, log.read_text())
+
+    def test_the_tests_of_the_example_and_of_the_contract_pass_without_the_program(self):
+        shutil.copy(SOURCE / "tests/frameworks/django_project/contract.py", self.project / "accounts/test_contract.py")
+        self.configure("""
+            DATABASES["other"] = {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}
+            POSTRIDER["OPENTELEMETRY"] = True
+            TASKS["once"] = TASKS["default"] | {"OPTIONS": {"max_attempts": 1}}
+            TASKS["immediate"] = {"BACKEND": "django_tasks.backends.immediate.ImmediateBackend", "QUEUES": []}
+            """)
         (self.project / "accounts/tests/test_flushed.py").write_text(FLUSHING_TEST)
-        self.manage("test", "--noinput", POSTRIDER="missing")
+        self.assertIn("Found 14 test(s)", self.manage("test", "--noinput", POSTRIDER="missing"))
 
     def test_work_runs_jobs_and_tasks_of_every_queue(self):
         (self.project / "accounts/elsewhere.py").write_text(TASKS)
@@ -110,18 +152,12 @@ class Project(unittest.TestCase):
             listed = json.loads(self.manage("postrider", "job", "list", "--format=json"))
             return sorted((job["job"], job["status"]) for job in listed["jobs"])
 
-        log = self.db.folder / "work.log"
-        with log.open("w") as output, subprocess.Popen([sys.executable, "-u", "manage.py", "work"], cwd=self.project,
-                                                       stdout=output, stderr=output) as work:
-            try:
-                deliveries = self.names.get("PREFIX", "") + "outbox_deliveries"
-                table = ".".join(filter(None, [self.names.get("SCHEMA"), deliveries]))
-                finished = f"SELECT count(*) FROM {table} WHERE status IN ('completed', 'failed')"
-                eventually(lambda: work.poll() is not None or self.db.sql(finished) == [(3,)])
-            finally:
-                work.send_signal(signal.SIGTERM)
-        self.assertEqual(work.returncode, 0, log.read_text())
-        self.assertIn("To: ada@example.com", log.read_text())
+        deliveries = self.names.get("PREFIX", "") + "outbox_deliveries"
+        table = ".".join(filter(None, [self.names.get("SCHEMA"), deliveries]))
+        finished = f"SELECT count(*) FROM {table} WHERE status IN ('completed', 'failed')"
+        with self.working() as log:
+            eventually(lambda: log() and self.db.sql(finished) == [(3,)])
+            self.assertIn("To: ada@example.com", log())
         self.assertEqual(jobs(), [("accounts.elsewhere.broken", "failed"),
                                   ("accounts.elsewhere.second_time", "completed"),
                                   ("accounts:bonus", "pending"), ("accounts:welcome", "completed")])
@@ -147,6 +183,50 @@ class Project(unittest.TestCase):
         self.manage("work", "--concurrency=1", "--idle-timeout=2")
         listed = json.loads(self.manage("postrider", "job", "list", "--format=json"))
         self.assertEqual([job["status"] for job in listed["jobs"]], ["completed"] * 2)
+
+    def test_processes_are_replaced_after_their_jobs_and_after_a_change_of_the_code(self):
+        def notes():
+            return [email.split()[:2] for email, in self.db.sql("SELECT email FROM accounts_account ORDER BY id")]
+
+        def enqueue():
+            self.db.cli("job", "enqueue", "note", "--queue=default", *names)
+
+        names = [f"--{key.lower()}={name}" for key, name in self.names.items()]
+        (self.project / "accounts/sagas.py").write_text(PROCESS_JOBS)
+        self.configure("DEBUG = True")
+        self.manage("migrate")
+        for _ in range(3):
+            enqueue()
+        with self.working("--processes=2", "--max-jobs=1", "--reload") as log:
+            eventually(lambda: log().count("ended with done") == 3)
+            self.assertEqual(len({pid for _, pid in notes()}), 3)
+            (self.project / "accounts/sagas.py").write_text(PROCESS_JOBS.replace("first", "second"))
+            eventually(lambda: log().partition("sagas.py has changed")[2].count("worker_started") >= 2)
+            enqueue()
+            eventually(lambda: log().count("ended with done") == 4)
+        self.assertEqual(notes()[-1][0], "second")
+
+    def test_the_worker_connects_as_django_does(self):
+        given = {"postgres": [{}, {"sslmode": "require"}],
+                 "mysql": [{}, {"ssl": {"ca": "ca.pem"}}, {"ssl_ca": "ca.pem"}]}
+        expected = {"postgres": ["sslmode=prefer", "sslmode=require"],
+                    "mysql": ["tls=preferred", "tls=verify&tls_ca=ca.pem", "tls=verify_ca&tls_ca=ca.pem"]}
+        if KIND not in given:
+            self.skipTest("It has no TLS, or that of MySQL.")
+        self.assertEqual(self.shell(f"""
+            from django.db import connection
+            from postrider.django._settings import store_url
+            for options in {given[KIND]}:
+                connection.settings_dict.update(HOST="db", OPTIONS=options)
+                print(store_url().partition("?")[2])""").split(), expected[KIND])
+
+    def test_the_tables_are_where_the_router_sends_them(self):
+        self.configure(ROUTER)
+        self.manage("migrate", "--database=jobs")
+        self.shell("from postrider.django import enqueue; enqueue('routed')")
+        self.assertIn("routed", self.manage("postrider", "job", "list"))
+        self.assertIn("routed", self.db.cli("job", "list", *(f"--{key.lower()}={name}"
+                                                             for key, name in self.names.items())))
 
     def test_migrate_continues_the_steps_of_the_program_and_keeps_the_tables_when_reversed(self):
         names = [f"--{key.lower()}={name}" for key, name in self.names.items()]

@@ -8,23 +8,26 @@ from ._errors import (
     ContentConflict,
     Error,
     Fail,
+    InvalidPayload,
     KeyReused,
     NoTransaction,
     ProgramError,
     Refused,
+    ResultNotStored,
     Retry,
     SchemaOutdated,
     Snooze,
     TransactionEnded,
 )
 from ._event import Event, verify_webhook
+from ._event_types import Codec, EventType
 from ._job_rows import JobFailed, JobInfo
 from ._job_writes import Enqueued
 from ._jobs import Job
-from ._payloads import InvalidPayload
 from ._policy import Backoff
 from ._sagas.api import AsyncSaga, Saga, SagaDefinition
 from ._sagas.values import SagaInfo, Signal, StepFailed
+from ._values import JsonCodec
 from ._worker import Worker
 
 # These functions use the tables of the default schema, without a prefix.
@@ -50,12 +53,13 @@ get_saga, aget_saga = _default.get_saga, _default.aget_saga
 inbox, saga_step = _default.inbox, _default.saga_step
 
 __all__ = [
-    "AsyncSaga", "Attempt", "Backoff", "Cancelled", "Client", "ContentConflict", "Enqueued", "Error", "Event", "Fail",
-    "InvalidPayload", "Job", "JobFailed", "JobInfo", "KeyReused", "NoTransaction", "ProgramError", "Refused", "Retry",
-    "Saga", "SagaDefinition", "SagaInfo", "SchemaOutdated", "Signal", "Snooze", "StepFailed", "TransactionEnded",
-    "Worker", "aanswer", "acancel_job", "acancel_saga", "aclaim", "adelete_schedule", "aemit", "aemit_many", "aenqueue",
-    "aenqueue_many", "aget_job", "aget_saga", "answer", "areschedule_job", "aset_schedule", "asignal", "astart_saga",
-    "atry_enqueue", "await_for_job", "cancel_job", "cancel_saga", "claim", "delete_schedule", "django_connection",
-    "emit", "emit_many", "enqueue", "enqueue_many", "get_job", "get_saga", "inbox", "migrate", "reschedule_job",
-    "saga_step", "set_schedule", "signal", "start_saga", "try_enqueue", "verify_webhook", "wait_for_job",
+    "AsyncSaga", "Attempt", "Backoff", "Cancelled", "Client", "Codec", "ContentConflict", "Enqueued", "Error", "Event",
+    "EventType", "Fail", "InvalidPayload", "Job", "JobFailed", "JobInfo", "JsonCodec", "KeyReused", "NoTransaction",
+    "ProgramError", "Refused", "ResultNotStored", "Retry", "Saga", "SagaDefinition", "SagaInfo", "SchemaOutdated",
+    "Signal", "Snooze", "StepFailed", "TransactionEnded", "Worker", "aanswer", "acancel_job", "acancel_saga", "aclaim",
+    "adelete_schedule", "aemit", "aemit_many", "aenqueue", "aenqueue_many", "aget_job", "aget_saga", "answer",
+    "areschedule_job", "aset_schedule", "asignal", "astart_saga", "atry_enqueue", "await_for_job", "cancel_job",
+    "cancel_saga", "claim", "delete_schedule", "django_connection", "emit", "emit_many", "enqueue", "enqueue_many",
+    "get_job", "get_saga", "inbox", "migrate", "reschedule_job", "saga_step", "set_schedule", "signal", "start_saga",
+    "try_enqueue", "verify_webhook", "wait_for_job",
 ]

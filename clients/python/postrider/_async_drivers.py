@@ -1,15 +1,19 @@
 """Adapters for asynchronous database drivers and ORMs. They have the methods of _drivers.Driver as coroutines."""
 
+import functools
+import importlib
 import itertools
 import re
-from collections.abc import AsyncIterator, Callable
-from contextlib import AbstractAsyncContextManager, asynccontextmanager, nullcontext
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import AbstractAsyncContextManager, AbstractContextManager, ExitStack, asynccontextmanager, nullcontext
 from typing import Any, TypeVar, cast
 
+from . import _django
 from ._database_errors import explained
 from ._deferral import deferred_in_psycopg
 from ._drivers import (
     PSYCOPG_IDLE,
+    Django,
     Operation,
     SqlAlchemy,
     no_transaction,
@@ -35,6 +39,20 @@ async def aunsuppressed(manager: AbstractAsyncContextManager[T]) -> AsyncIterato
             raise
     if swallowed is not None:
         raise swallowed
+
+
+@asynccontextmanager
+async def entered_by(run: Callable[[Callable[[], Any]], Awaitable[Any]],
+                     make: Callable[[], AbstractContextManager[object]]) -> AsyncIterator[None]:
+    """Makes, enters and leaves a synchronous context manager in calls of `run`."""
+    stack = ExitStack()
+    await run(lambda: stack.enter_context(make()))
+    try:
+        yield
+    except BaseException as error:
+        await run(functools.partial(stack.__exit__, type(error), error, error.__traceback__))
+        raise
+    await run(stack.close)
 
 
 class AsyncPsycopg:
@@ -63,7 +81,7 @@ class AsyncPsycopg:
         return await self.in_transaction()
 
     async def run_anywhere(self, operation: Operation[T]) -> T:
-        async with nullcontext() if await self.is_busy() else self.transaction():
+        async with nullcontext() if await self.is_busy() else self.begin():
             return await self.drive(operation)
 
     async def drive(self, operation: Operation[T]) -> T:
@@ -83,8 +101,14 @@ class AsyncPsycopg:
     def deferring_commits(self) -> AbstractAsyncContextManager[object]:
         return deferred_in_psycopg(self.connection)
 
-    def transaction(self) -> AbstractAsyncContextManager[object]:
-        require_idle(self.connection.info.transaction_status != PSYCOPG_IDLE)
+    @asynccontextmanager
+    async def transaction(self, may_join: bool = False) -> AsyncIterator[None]:
+        is_open = await self.in_transaction()
+        require_idle(is_open and not may_join)
+        async with self.savepoint() if is_open else self.begin():
+            yield
+
+    def begin(self) -> AbstractAsyncContextManager[object]:
         return self.savepoint()
 
     def savepoint(self) -> AbstractAsyncContextManager[object]:
@@ -104,8 +128,7 @@ class Asyncpg(AsyncPsycopg):
         """asyncpg has no `commit`, and a handler's own `transaction()` is a savepoint."""
         return nullcontext()
 
-    def transaction(self) -> AbstractAsyncContextManager[object]:
-        require_idle(self.connection.is_in_transaction())
+    def begin(self) -> AbstractAsyncContextManager[object]:
         return cast(AbstractAsyncContextManager[object], self.connection.transaction())
 
     @asynccontextmanager
@@ -145,28 +168,43 @@ class AsyncSqlAlchemy:
     async def drive(self, operation: Operation[T]) -> T:
         return cast(T, await self.connection.run_sync(lambda _: self.sync.drive(operation)))
 
-    @asynccontextmanager
-    async def deferring_commits(self) -> AsyncIterator[object]:
+    def deferring_commits(self) -> AbstractAsyncContextManager[object]:
         """The asynchronous object passes each call on to the synchronous one."""
-        manager = self.sync.deferring_commits()
-        await self.connection.run_sync(lambda _: manager.__enter__())
-        try:
-            yield self.connection
-        except BaseException as error:
-            await self.connection.run_sync(lambda _, *raised: manager.__exit__(*raised), type(error), error,
-                                           error.__traceback__)
-            raise
-        await self.connection.run_sync(lambda _: manager.__exit__(None, None, None))
+        return self._entered(self.sync.deferring_commits)
 
-    def transaction(self) -> AbstractAsyncContextManager[object]:
-        require_idle(self.connection.in_transaction())
-        return cast(AbstractAsyncContextManager[object], self.connection.begin())
+    def transaction(self, may_join: bool = False) -> AbstractAsyncContextManager[object]:
+        return self._entered(lambda: self.sync.transaction(may_join))
 
     def savepoint(self) -> AbstractAsyncContextManager[object]:
-        return cast(AbstractAsyncContextManager[object], self.connection.begin_nested())
+        return self._entered(self.sync.savepoint)
+
+    def _entered(self, make: Callable[[], AbstractContextManager[object]]) -> AbstractAsyncContextManager[object]:
+        return entered_by(lambda call: self.connection.run_sync(lambda _: call()), make)
+
+
+class AsyncDjango:
+    """Runs a call on the thread of Django's asynchronous queries, and so in the transaction that they are in."""
+
+    def __init__(self, connection: Any, tables: str) -> None:
+        self.alias, self.tables = connection.alias if "alias" in vars(connection) else connection._alias, tables
+
+    async def run(self, operation: Operation[T]) -> T:
+        return await _django.in_thread(lambda: self._driver().run(operation))
+
+    async def is_busy(self) -> bool:
+        return await _django.in_thread(lambda: self._driver().is_busy())
+
+    async def run_anywhere(self, operation: Operation[T]) -> T:
+        return await _django.in_thread(lambda: self._driver().run_anywhere(operation))
+
+    def _driver(self) -> Django:
+        return Django(importlib.import_module("django.db").connections[self.alias], self.tables)
 
 
 AsyncDriver = AsyncPsycopg | AsyncSqlAlchemy
 ASYNC: dict[str, Callable[[Any, str], AsyncDriver]] = {
     "psycopg.AsyncConnection": AsyncPsycopg, "asyncpg.Connection": Asyncpg, "asyncpg.PoolConnectionProxy": Asyncpg,
     "sqlalchemy.AsyncSession": AsyncSqlAlchemy, "sqlalchemy.AsyncConnection": AsyncSqlAlchemy}
+ASYNC_CALLS: dict[str, Callable[[Any, str], AsyncDriver | AsyncDjango]] = {
+    **ASYNC, "django.BaseDatabaseWrapper": AsyncDjango, "django.ConnectionProxy": AsyncDjango}
+"""The connections for calls that open no transaction of their own, which Django cannot do asynchronously."""

@@ -41,6 +41,10 @@ class Attempt(Event, Generic[AttemptPayload]):
     """True in a test, where `inbox` may use a transaction that is already open."""
     _test_connection: object = None
     _inbox_result: object = None
+    _was_skipped = False
+    """True if `inbox` has found the receipt of an earlier attempt, whose result is lost."""
+    _names_modules = False
+    """True if an exception's type is stored together with its module."""
 
     def __init__(self, run: Frame, session: Link) -> None:
         event = run["event"]

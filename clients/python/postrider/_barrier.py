@@ -1,7 +1,8 @@
 """The rules of the saga barrier, as docs/reference/sql-contracts.md lists them."""
 
-from ._event import Event, new_id, to_json
+from ._event import Event, new_id
 from ._statements import Reply, Statements, StepKind, Steps, check_names
+from ._values import encode
 
 
 class Barrier:
@@ -42,7 +43,7 @@ class Barrier:
         yield from sql.unguard("postrider_step")
 
     def succeed(self, result: object) -> None:
-        self.reply = Reply("ok", "", "{}" if result is None else to_json(result))
+        self.reply = Reply("ok", "", encode(result).decode())
         self.new_state = "undone" if self.kind == "undo" else "done"
 
     def refuse(self, code: str) -> None:

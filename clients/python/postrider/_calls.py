@@ -4,17 +4,21 @@ import asyncio
 import inspect
 import logging
 import queue
+import sys
 import threading
+import time
 from collections.abc import Callable
+from contextlib import AbstractContextManager, nullcontext
 from typing import Any
 
 from . import _django
 from ._attempt import Attempt, Frame
-from ._errors import ContentConflict, Fail, Outcome, Refused
-from ._payloads import encode
+from ._errors import ContentConflict, Fail, InvalidPayload, Outcome, Refused
+from ._values import write
 
 MAX_RESULT_BYTES = 256 * 1024
 log = logging.getLogger("postrider")
+job_log = logging.getLogger("postrider.jobs")
 _warned_jobs: set[str] = set()
 
 
@@ -62,39 +66,60 @@ def finished(result: object, *, awaited: bool = False) -> object:
 
 
 def call_sync(handler: Callable[[Attempt], object], attempt: Attempt) -> Frame:
-    try:
-        with _django.job_scope():
-            value = finished(handler(attempt))
-    except BaseException as error:  # Even sys.exit() in a handler ends only its attempt.
-        return result_of(error, attempt)
-    return done(value, attempt)
+    started = time.monotonic()
+    with _sentry_scope():
+        try:
+            with _django.job_scope():
+                value = finished(handler(attempt))
+        except BaseException as error:  # Even sys.exit() in a handler ends only its attempt.
+            return _logged(result_of(error, attempt), attempt, started)
+        return _logged(done(value, attempt), attempt, started)
 
 
 async def call_async(handler: Callable[[Attempt], Any], attempt: Attempt) -> Frame:
-    try:
-        async with _django.async_job_scope():
-            value = finished(await handler(attempt), awaited=True)
-    except (KeyboardInterrupt, GeneratorExit):
-        raise
-    except BaseException as error:
-        return result_of(error, attempt)
-    return done(value, attempt)
+    started = time.monotonic()
+    with _sentry_scope():
+        try:
+            async with _django.async_job_scope():
+                value = finished(await handler(attempt), awaited=True)
+        except (KeyboardInterrupt, GeneratorExit):
+            raise
+        except BaseException as error:
+            return _logged(result_of(error, attempt), attempt, started)
+        return _logged(done(value, attempt), attempt, started)
+
+
+def _sentry_scope() -> AbstractContextManager[object]:
+    """Keeps one job's user, tags and breadcrumbs out of the next job's reports, if the application uses Sentry."""
+    scope: AbstractContextManager[object] = getattr(sys.modules.get("sentry_sdk"), "isolation_scope", nullcontext)()
+    return scope
+
+
+def _logged(result: Frame, attempt: Attempt, started: float) -> Frame:
+    if job_log.isEnabledFor(logging.INFO):
+        job_log.info("%s ended with %s after %.3f s.", attempt._describe(), result["outcome"],
+                     time.monotonic() - started)
+    return result
 
 
 def done(returned: object, attempt: Attempt) -> Frame:
     """A value that cannot be stored does not fail the job, whose work is done."""
     value = attempt._result_of(returned)
-    if value is None or attempt.job is None:
+    if attempt.job is None or (value is None and not attempt._was_skipped):
         return {"outcome": "done"}
+    if value is None:
+        return {"outcome": "done", "code": "result_not_json"}
     try:
-        if len(text := encode(value)) <= MAX_RESULT_BYTES:
+        if len(text := write(value)) <= MAX_RESULT_BYTES:
             return {"outcome": "done", "result": text.decode()}
-        code, why = "result_too_large", "has more than 256 KiB"
-    except Exception:
-        code, why = "result_not_json", "cannot be written as JSON"
+        code, why = "result_too_large", "it has more than 256 KiB"
+    except InvalidPayload as error:
+        code, why = "result_not_json", f"result{error.path} {error.problem.rstrip('.')}"
+    except Exception as error:
+        code, why = "result_not_json", f"writing it has raised {type(error).__name__}"
     if attempt.job not in _warned_jobs:
         _warned_jobs.add(attempt.job)
-        log.warning("The result of the job %r is not stored, because it %s.", attempt.job, why)
+        log.warning("The result of the job %r is not stored, because %s.", attempt.job, why)
     return {"outcome": "done", "code": code}
 
 
@@ -111,7 +136,12 @@ def result_of(error: BaseException, attempt: Attempt) -> Frame:
     if isinstance(error, ContentConflict):
         return Fail("content_conflict").result
     name = type(error).__name__
-    return {"outcome": "retry", "code": "exception", "detail": name, "exception": {"type": name}}
+    detail = path_of(type(error)) if attempt._names_modules else name
+    return {"outcome": "retry", "code": "exception", "detail": detail, "exception": {"type": name}}
+
+
+def path_of(kind: type) -> str:
+    return f"{kind.__module__}.{kind.__qualname__}".removeprefix("builtins.")[:200]
 
 
 def chosen_outcome(error: BaseException) -> Outcome | None:

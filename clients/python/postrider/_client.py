@@ -11,13 +11,14 @@ from typing import TYPE_CHECKING, Any, TypeVar, overload
 from zoneinfo import ZoneInfo
 
 from . import _job_rows, _program, _schedules
-from ._async_drivers import ASYNC
+from ._async_drivers import ASYNC, ASYNC_CALLS
 from ._attempt import Attempt
 from ._barrier import Barrier
 from ._calls import finished
 from ._drivers import SYNC, Operation, adapt
 from ._errors import Duration, Refused
 from ._event import Event, content_hash
+from ._event_types import EventType
 from ._inbox import Inbox
 from ._job_rows import JobInfo, Waiting
 from ._job_writes import Enqueued
@@ -39,8 +40,8 @@ class Client(SagaCalls):
     """Writes to Postrider's tables in transactions that the application has opened.
 
     `tx` is a connection of psycopg 2 or 3, sqlite3, PyMySQL or Django, or a Session or Connection of SQLAlchemy. The
-    methods that start with an extra `a` take a connection of asyncpg, or the asynchronous objects of psycopg 3 and
-    SQLAlchemy.
+    methods that start with an extra `a` take a connection of asyncpg or Django, or the asynchronous objects of
+    psycopg 3 and SQLAlchemy.
 
     `inject` adds the current trace context to a dictionary of headers, as `opentelemetry.propagate.inject` does.
     """
@@ -52,12 +53,22 @@ class Client(SagaCalls):
                                    stdout=subprocess.DEVNULL):
             raise _program.failure("migrate", code)
 
-    def emit(self, tx: object, type: str, payload: object = None, **options: "Unpack[EventOptions]") -> str:
-        """Writes an event and returns its id. The payload is sent as JSON, unless it is `bytes`."""
+    @overload
+    def emit(self, tx: object, type: EventType[P], payload: P, **options: "Unpack[EventOptions]") -> str: ...
+    @overload
+    def emit(self, tx: object, type: str, payload: object = None, **options: "Unpack[EventOptions]") -> str: ...
+    def emit(self, tx: object, type: EventType[Any] | str, payload: object = None,
+             **options: "Unpack[EventOptions]") -> str:
+        """Writes an event and returns its id. The payload is sent as JSON, unless it is `bytes` or has a codec."""
         return adapt(SYNC, tx, self._tables).run(self._emit(type, payload, options))
 
-    async def aemit(self, tx: object, type: str, payload: object = None, **options: "Unpack[EventOptions]") -> str:
-        return await adapt(ASYNC, tx, self._tables).run(self._emit(type, payload, options))
+    @overload
+    async def aemit(self, tx: object, type: EventType[P], payload: P, **options: "Unpack[EventOptions]") -> str: ...
+    @overload
+    async def aemit(self, tx: object, type: str, payload: object = None, **options: "Unpack[EventOptions]") -> str: ...
+    async def aemit(self, tx: object, type: EventType[Any] | str, payload: object = None,
+                    **options: "Unpack[EventOptions]") -> str:
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(self._emit(type, payload, options))
 
     @overload
     def enqueue(self, tx: object, job: Job[P], payload: P, **options: "Unpack[JobOptions]") -> str: ...
@@ -77,7 +88,7 @@ class Client(SagaCalls):
     async def aenqueue(self, tx: object, job: str, payload: object = None, **options: "Unpack[JobOptions]") -> str: ...
     async def aenqueue(self, tx: object, job: Job[Any] | str, payload: object = None,
                        **options: "Unpack[JobOptions]") -> str:
-        return await adapt(ASYNC, tx, self._tables).run(self._enqueue(job, payload, options))
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(self._enqueue(job, payload, options))
 
     @overload
     def try_enqueue(self, tx: object, job: Job[P], payload: P, **options: "Unpack[JobOptions]") -> Enqueued: ...
@@ -100,7 +111,7 @@ class Client(SagaCalls):
                            **options: "Unpack[JobOptions]") -> Enqueued: ...
     async def atry_enqueue(self, tx: object, job: Job[Any] | str, payload: object = None,
                            **options: "Unpack[JobOptions]") -> Enqueued:
-        return await adapt(ASYNC, tx, self._tables).run(self._try_enqueue(job, payload, options))
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(self._try_enqueue(job, payload, options))
 
     @overload
     def enqueue_many(self, tx: object, job: Job[P], payloads: Iterable[P],
@@ -121,31 +132,32 @@ class Client(SagaCalls):
                             **options: "Unpack[JobBatchOptions]") -> list[str]: ...
     async def aenqueue_many(self, tx: object, job: Job[Any] | str, payloads: Iterable[object],
                             **options: "Unpack[JobBatchOptions]") -> list[str]:
-        return await adapt(ASYNC, tx, self._tables).run(self._enqueue_many(job, payloads, options))
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(self._enqueue_many(job, payloads, options))
 
-    def emit_many(self, tx: object, type: str, payloads: Iterable[P], *, aggregate: AggregateOf[P] = None,
-                  **options: "Unpack[BatchOptions]") -> list[str]:
+    def emit_many(self, tx: object, type: EventType[P] | str, payloads: Iterable[P], *,
+                  aggregate: AggregateOf[P] = None, **options: "Unpack[BatchOptions]") -> list[str]:
         """Writes an event for each JSON payload, all or none, and returns their ids in order.
 
         `aggregate` is that of all events, or a function that returns the aggregate of a payload.
         """
         return adapt(SYNC, tx, self._tables).run(self._emit_many(type, payloads, aggregate, options))
 
-    async def aemit_many(self, tx: object, type: str, payloads: Iterable[P], *, aggregate: AggregateOf[P] = None,
-                         **options: "Unpack[BatchOptions]") -> list[str]:
-        return await adapt(ASYNC, tx, self._tables).run(self._emit_many(type, payloads, aggregate, options))
+    async def aemit_many(self, tx: object, type: EventType[P] | str, payloads: Iterable[P], *,
+                         aggregate: AggregateOf[P] = None, **options: "Unpack[BatchOptions]") -> list[str]:
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(self._emit_many(type, payloads, aggregate, options))
 
     def get_job(self, db: object, id: str | uuid.UUID) -> JobInfo | None:
         """Returns None if the job is unknown or purged. The connection need not have an open transaction."""
         return adapt(SYNC, db, self._tables).run_anywhere(_of_job(_job_rows.get, id))
 
     async def aget_job(self, db: object, id: str | uuid.UUID) -> JobInfo | None:
-        return await adapt(ASYNC, db, self._tables).run_anywhere(_of_job(_job_rows.get, id))
+        return await adapt(ASYNC_CALLS, db, self._tables).run_anywhere(_of_job(_job_rows.get, id))
 
     def wait_for_job(self, db: object, id: str | uuid.UUID, *, timeout: Duration | None = 30) -> Any:
         """Polls until the job has completed, and returns its result. No transaction may be open.
 
-        Raises JobFailed if the job ends in another way, TimeoutError, or LookupError if there is no such job.
+        Raises JobFailed if the job ends in another way, ResultNotStored, TimeoutError, or LookupError if there is no
+        such job.
         """
         driver = adapt(SYNC, db, self._tables)
         waiting = Waiting(id, timeout, driver.is_busy())
@@ -154,7 +166,7 @@ class Client(SagaCalls):
         return job.result
 
     async def await_for_job(self, db: object, id: str | uuid.UUID, *, timeout: Duration | None = 30) -> Any:
-        driver = adapt(ASYNC, db, self._tables)
+        driver = adapt(ASYNC_CALLS, db, self._tables)
         waiting = Waiting(id, timeout, await driver.is_busy())
         while not (job := waiting.if_completed(await driver.run_anywhere(waiting.poll))):
             await asyncio.sleep(waiting.pause)
@@ -165,7 +177,7 @@ class Client(SagaCalls):
         return adapt(SYNC, tx, self._tables).run(_of_job(_job_rows.cancel, id))
 
     async def acancel_job(self, tx: object, id: str | uuid.UUID) -> bool:
-        return await adapt(ASYNC, tx, self._tables).run(_of_job(_job_rows.cancel, id))
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(_of_job(_job_rows.cancel, id))
 
     def reschedule_job(self, tx: object, id: str | uuid.UUID, *, delay: Duration | None = None,
                        at: datetime | None = None) -> bool:
@@ -174,7 +186,7 @@ class Client(SagaCalls):
 
     async def areschedule_job(self, tx: object, id: str | uuid.UUID, *, delay: Duration | None = None,
                               at: datetime | None = None) -> bool:
-        return await adapt(ASYNC, tx, self._tables).run(_reschedule(id, delay, at))
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(_reschedule(id, delay, at))
 
     @overload
     def set_schedule(self, tx: object, name: str, job: Job[P], payload: P, *, cron: str,
@@ -201,7 +213,7 @@ class Client(SagaCalls):
                             timezone: str | ZoneInfo = "UTC", **options: "Unpack[ScheduleOptions]") -> None: ...
     async def aset_schedule(self, tx: object, name: str, job: Job[Any] | str, payload: object = None, *, cron: str,
                             timezone: str | ZoneInfo = "UTC", **options: "Unpack[ScheduleOptions]") -> None:
-        await adapt(ASYNC, tx, self._tables).run(Schedule.of(name, job, payload, cron, timezone, options).store)
+        await adapt(ASYNC_CALLS, tx, self._tables).run(Schedule.of(name, job, payload, cron, timezone, options).store)
 
     def delete_schedule(self, tx: object, name: str) -> bool:
         """Returns False if there is no such schedule. Jobs that it has already enqueued still run."""
@@ -210,7 +222,7 @@ class Client(SagaCalls):
 
     async def adelete_schedule(self, tx: object, name: str) -> bool:
         check_name("schedule", name)
-        return await adapt(ASYNC, tx, self._tables).run(lambda sql: _schedules.delete(sql, name))
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(lambda sql: _schedules.delete(sql, name))
 
     def claim(self, tx: object, event: Event, consumer: str, source: str = "default") -> bool:
         """Writes the event's receipt to the inbox. Returns False for a duplicate, which you should skip."""
@@ -219,7 +231,7 @@ class Client(SagaCalls):
 
     async def aclaim(self, tx: object, event: Event, consumer: str, source: str = "default") -> bool:
         receipt = Receipt(consumer, source, event.id, content_hash(event, with_headers=False))
-        return await adapt(ASYNC, tx, self._tables).run(lambda sql: sql.claim(receipt))
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(lambda sql: sql.claim(receipt))
 
     def answer(self, tx: object, command: Event, handler: Callable[[], object], kind: StepKind = "action") -> None:
         """Passes a saga command through the barrier, calls the handler if it must run, and writes the reply.
@@ -258,6 +270,8 @@ class Client(SagaCalls):
             except Exception:
                 driver.drive(inbox.after_failure)
                 raise
+        else:
+            attempt._was_skipped = True
 
     async def _aonce(self, attempt: Attempt, tx: object, handler: Callable[[Any], Awaitable[object]]) -> None:
         driver, inbox = adapt(ASYNC, tx, self._tables), Inbox(attempt.receipt)
@@ -269,6 +283,8 @@ class Client(SagaCalls):
             except Exception:
                 await driver.drive(inbox.after_failure)
                 raise
+        else:
+            attempt._was_skipped = True
 
     def _answer(self, command: Event, tx: object, handler: Callable[[Any], object], kind: StepKind) -> None:
         if "saga-replay" in command.headers:

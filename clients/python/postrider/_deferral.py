@@ -4,10 +4,10 @@ While the handler runs, `commit` sets a savepoint, `rollback` returns to it, and
 """
 
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
-from contextlib import asynccontextmanager, contextmanager, suppress
+from contextlib import AbstractContextManager, ExitStack, asynccontextmanager, contextmanager, nullcontext, suppress
 from typing import Any
 
-from ._errors import TransactionEnded
+from ._errors import TransactionEnded, hook_failed
 
 SET, RELEASE, ROLL_BACK = (f"{verb}SAVEPOINT postrider_commit" for verb in ("", "RELEASE ", "ROLLBACK TO "))
 
@@ -83,6 +83,48 @@ async def deferred_in_psycopg(connection: Any) -> AsyncIterator[object]:
     calls.check()
 
 
+class SessionEvents:
+    """Stands in for a session's `dispatch`, because SQLAlchemy reports the release of a savepoint as a commit."""
+
+    def __init__(self, session: Any, **hooks: Callable[[Any], object]) -> None:
+        vars(self).update(_session=session, _real=session.dispatch, _hooks=hooks)
+
+    def __getattr__(self, name: str) -> Any:
+        if name == "after_commit":
+            innermost = self._session.get_nested_transaction() or self._session.get_transaction()
+            if innermost is None or innermost.is_active:  # The handler is adding a listener.
+                return self._real.after_commit
+        return self._hooks[name] if name in self._hooks else getattr(self._real, name)
+
+    def __setattr__(self, name: str, value: object) -> None:
+        setattr(self._real, name, value)
+
+
+def with_hooks(session: Any, **hooks: Callable[[Any], object]) -> AbstractContextManager[None]:
+    events: Any = SessionEvents(session, **hooks)
+    return replaced(session, dispatch=events)
+
+
+@contextmanager
+def committing(session: Any, transaction: Any, *, is_final: bool) -> Iterator[None]:
+    """Encloses a handler, whose end has run `before_commit`. Only the final commit runs `after_commit`."""
+    errors: list[Exception] = []
+
+    def after_commit(_: object) -> None:
+        stack.close()
+        try:
+            session.dispatch.after_commit(session)
+        except Exception as error:  # It would leave the session in the middle of its commit.
+            errors.append(error)
+
+    with ExitStack() as stack, transaction:
+        yield
+        stack.enter_context(with_hooks(session, before_commit=nothing,
+                                       after_commit=after_commit if is_final else nothing))
+    if errors:
+        raise hook_failed(errors[0])
+
+
 @contextmanager
 def deferred_in_sqlalchemy(target: Any) -> Iterator[object]:
     """Uses nested transactions, because a failed flush rolls back the innermost one that SQLAlchemy knows of."""
@@ -111,10 +153,13 @@ def deferred_in_sqlalchemy(target: Any) -> Iterator[object]:
         current = begin()
 
     try:
-        with replaced(target, begin=begin, commit=commit, rollback=rollback, close=nothing):
-            yield target
-        calls.check()
-        current.commit()
+        with with_hooks(target, after_commit=nothing) if is_session else nullcontext():
+            with replaced(target, begin=begin, commit=commit, rollback=rollback, close=nothing):
+                yield target
+            calls.check()
+            is_all_committed = is_session and calls.committed and not (target.new or target.dirty or target.deleted)
+            with with_hooks(target, before_commit=nothing) if is_all_committed else nullcontext():
+                current.commit()
     except Exception:
         with suppress(Exception):  # A deadlock has already removed the savepoint.
             current.rollback()

@@ -8,9 +8,10 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, closing, contextmanager, nullcontext
 from typing import Any, TypeVar, cast
 
+from . import _django
 from ._database_errors import explained
-from ._deferral import Proxy, SqliteProxy, deferred_in_sqlalchemy, replaced, savepoint_methods
-from ._errors import Error, NoTransaction
+from ._deferral import Proxy, SqliteProxy, committing, deferred_in_sqlalchemy, replaced, savepoint_methods
+from ._errors import Error, NoTransaction, hook_failed
 from ._statements import INSERT_IGNORE, Dialect, Rows, Statements, Steps
 
 T = TypeVar("T")
@@ -127,10 +128,15 @@ class Driver:
         with savepoint_methods(self.execute) as methods, replaced(self.connection, **methods):
             yield self.connection
 
-    def transaction(self) -> AbstractContextManager[object]:
-        """Begins a transaction, and commits it unless the block raises."""
-        require_idle(self.in_transaction())
-        return self.begin()
+    def transaction(self, may_join: bool = False) -> AbstractContextManager[object]:
+        """Begins a handler's transaction, and commits it unless the block raises. In a test it can be a savepoint."""
+        is_open = self.in_transaction()
+        require_idle(is_open and not may_join)
+        return self.with_commit_hooks(is_open)
+
+    def with_commit_hooks(self, joins: bool) -> AbstractContextManager[object]:
+        """Runs the framework's hooks after the commit, and raises `hook_failed` for one that fails."""
+        return self.savepoint() if joins else self.begin()
 
     def begin(self) -> AbstractContextManager[object]:
         return self.bracket("BEGIN IMMEDIATE" if self.dialect == "sqlite" else "BEGIN", "COMMIT", "ROLLBACK")
@@ -284,6 +290,18 @@ class Django(Driver):
 
     savepoint = begin
 
+    @contextmanager
+    def with_commit_hooks(self, joins: bool) -> Iterator[None]:
+        commits: list[bool] = []
+        try:
+            with _django.running_commit_hooks([self.connection] * joins), self.begin():
+                self.connection.on_commit(lambda: commits.append(True))
+                yield
+        except Exception as error:
+            if commits:
+                raise hook_failed(error) from error
+            raise
+
 
 class SqlAlchemy(Driver):
     """A Session or a Connection."""
@@ -292,10 +310,16 @@ class SqlAlchemy(Driver):
 
     def __init__(self, connection: Any, tables: str) -> None:
         super().__init__(connection, tables)
-        self.dialect = DIALECTS[(connection if hasattr(connection, "dialect") else connection.get_bind()).dialect.name]
+        self.is_session = not hasattr(connection, "dialect")
+        self.dialect = DIALECTS[(connection.get_bind() if self.is_session else connection).dialect.name]
 
     def bind(self) -> Any:
-        return self.connection if hasattr(self.connection, "dialect") else self.connection.connection()
+        return self.connection.connection() if self.is_session else self.connection
+
+    def run(self, operation: Operation[T]) -> T:
+        if self.is_session and getattr(self.connection, "autobegin", False):
+            self.bind()  # Like `add`, a write begins the session's transaction, which the caller commits.
+        return super().run(operation)
 
     def is_busy(self) -> bool:
         return bool(self.connection.in_transaction())
@@ -331,7 +355,12 @@ class SqlAlchemy(Driver):
 
     def savepoint(self) -> AbstractContextManager[object]:
         # Unlike a plain SAVEPOINT, this also discards the objects that the session has not flushed yet.
-        return cast(AbstractContextManager[object], self.connection.begin_nested())
+        nested: AbstractContextManager[object] = self.connection.begin_nested()
+        return committing(self.connection, nested, is_final=False) if self.is_session else nested
+
+    def with_commit_hooks(self, joins: bool) -> AbstractContextManager[object]:
+        transaction: AbstractContextManager[object] = self.connection.begin_nested() if joins else self.begin()
+        return committing(self.connection, transaction, is_final=True) if self.is_session else transaction
 
     def deferring_commits(self) -> AbstractContextManager[object]:  # type: ignore[override]
         return deferred_in_sqlalchemy(self.connection)

@@ -51,6 +51,21 @@ class ProgramError(Error):
     """The `postrider` program is missing or has failed. It has written the reason to standard error."""
 
 
+class ResultNotStored(Error):
+    """The job has completed, but what its handler returned was not stored."""
+
+
+class InvalidPayload(ValueError, TypeError):
+    """A value does not fit its type, or would not arrive as it was sent."""
+
+    def __init__(self, problem: str, path: str = "") -> None:
+        super().__init__(problem, path)
+        self.problem, self.path = problem, path
+
+    def __str__(self) -> str:
+        return f"payload{self.path} {self.problem}"
+
+
 Reason = str | int | Enum | BaseException | None
 
 
@@ -103,6 +118,17 @@ class Fail(Outcome):
         super().__init__("fail", code, detail)
 
 
+class UnreadablePayload(InvalidPayload, Fail):
+    """A stored payload does not fit its type. No retry would change that, so it makes a dead letter."""
+
+    def __init__(self, problem: str, path: str = "") -> None:
+        super().__init__(problem, path)
+        self.result = Fail("invalid_payload", str(self)).result
+
+    def __reduce__(self) -> tuple[object, ...]:
+        return type(self), (self.problem, self.path)
+
+
 class Snooze(Outcome):
     """Runs the job again after `delay`, without using an attempt."""
 
@@ -115,6 +141,13 @@ class Cancelled(Outcome):
 
     def __init__(self) -> None:
         super().__init__("cancelled")
+
+
+def hook_failed(error: Exception) -> Fail:
+    """A retry would find the work done and complete the job, which would hide the failure."""
+    failure = Fail("commit_hook_failed", f"The work is committed, but a hook has then raised {type(error).__name__}.")
+    failure.__cause__ = error
+    return failure
 
 
 class Refused(Exception):

@@ -1,13 +1,10 @@
 """Events as a consumer sees them."""
 
-import datetime
-import decimal
 import hashlib
 import json
 import os
 import time
-import uuid
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import cached_property
@@ -55,20 +52,7 @@ def content_hash(event: Event, *, with_headers: bool) -> bytes:
     return hashlib.sha256(b"".join(parts)).digest()
 
 
-def json_encoder(convert: Callable[[object], object]) -> json.JSONEncoder:
-    return json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=convert)
-
-
-def to_string(value: object) -> str:
-    """Converts the column types that JSON lacks. A Decimal becomes a string, because a float would lose digits."""
-    if isinstance(value, datetime.date | datetime.time):
-        return value.isoformat()
-    if isinstance(value, decimal.Decimal | uuid.UUID):
-        return str(value)
-    raise TypeError(f"A value of type {type(value).__name__} cannot be written as JSON. Convert it first.")
-
-
-to_json = json_encoder(to_string).encode
+to_json = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode
 
 
 def new_id() -> str:

@@ -7,14 +7,17 @@ import uuid
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, Literal, cast
+from typing import TYPE_CHECKING, Any, Literal, cast
 
-from ._errors import Duration, Error
+from ._errors import Duration, Error, ResultNotStored
 from ._policy import duration_ms
 from ._statements import Due, Statements, Steps, text_of, time_of
 
 Status = Literal["pending", "dispatched", "completed", "failed", "discarded", "cancelled"]
 OPEN = ("pending", "dispatched")
+DROPPED_RESULTS = {"result_too_large": "it has more than 256 KiB",
+                   "result_not_json": "it is not JSON, or was lost in a crash after the commit of `inbox`",
+                   "result_not_stored": "the database lacks a migration or a privilege"}
 
 
 @dataclass(frozen=True)
@@ -38,8 +41,24 @@ class JobInfo:
     finished_at: datetime | None
     payload: Any = field(repr=False)
     """Parsed JSON. It is None if the payload is not JSON."""
-    result: Any = field(repr=False)
-    """What the handler has returned, as parsed JSON."""
+    result: Any = field(repr=False, compare=False)
+    """What the handler has returned, as parsed JSON. Reading it raises ResultNotStored if `result_dropped` is true."""
+
+    @property
+    def result_dropped(self) -> bool:
+        """Whether the job has completed without storing what its handler returned."""
+        return self.status == "completed" and self.error_code in DROPPED_RESULTS
+
+    def __post_init__(self) -> None:
+        if self.result_dropped:
+            object.__delattr__(self, "result")
+
+    if not TYPE_CHECKING:
+        def __getattr__(self, name: str) -> Any:
+            if name != "result":
+                raise AttributeError(f"'JobInfo' object has no attribute {name!r}")
+            raise ResultNotStored(f"The job {self.name} {self.id} has completed, but its result was not stored, because"
+                                  f" {DROPPED_RESULTS[self.error_code]}.")
 
 
 class JobFailed(Error):

@@ -1,13 +1,13 @@
 """Definitions of jobs."""
 
-import json
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
-from ._event import Event, new_id, to_json
-from ._payloads import InvalidPayload, check_arrival, encode, plain, reader_of
+from ._errors import InvalidPayload
+from ._event import Event, new_id
 from ._policy import JobDefaults, check_job, check_keywords, policy_of
 from ._statements import Due, NewJob
+from ._values import JsonCodec, encode
 
 if TYPE_CHECKING:
     from typing import Unpack
@@ -21,8 +21,8 @@ class Job(Generic[P]):
     Pass it in place of the name to `enqueue` and to `Worker.job`. The type is a dataclass, a TypedDict, a Pydantic
     model, or a type of JSON such as `list[int]`. Without a type, the job has no payload.
 
-    `enqueue` raises InvalidPayload for a payload that does not fit. If a worker gets one, the job becomes a dead letter
-    with the code `invalid_payload`.
+    `enqueue` raises InvalidPayload for a payload that would not arrive equal. If a worker gets one that does not fit,
+    the job becomes a dead letter with the code `invalid_payload`.
     """
 
     @overload
@@ -34,29 +34,20 @@ class Job(Generic[P]):
         check_job(name, defaults)
         policy_of({**defaults, "serial_key": "each call can give one"})
         self.name, self._defaults = name, defaults
-        self._read = None if payload is None else reader_of(payload, {})
+        self._codec = None if payload is None else JsonCodec(payload)
 
     def __repr__(self) -> str:
         return f"Job({self.name!r})"
 
     def _encode(self, payload: P) -> bytes:
-        """Reads the result back, so that the caller gets the error that the worker would get."""
-        if self._read is None:
-            if payload is not None:
-                raise InvalidPayload("must be None, because the job has no payload type")
-            return b"{}"
-        body = to_json(plain(payload)).encode()
-        check_arrival(payload, self._decode(body))
-        return body
+        if self._codec:
+            return self._codec.encode(payload)
+        if payload is not None:
+            raise InvalidPayload("must be None, because the job has no payload type")
+        return b"{}"
 
     def _decode(self, body: bytes) -> P:
-        if self._read is None:
-            return cast(P, None)
-        try:
-            value = json.loads(body)
-        except (ValueError, RecursionError):
-            raise InvalidPayload("is not JSON") from None
-        return cast(P, self._read(value))
+        return self._codec.decode(body) if self._codec else cast(P, None)
 
 
 def name_of(job: Job[Any] | str) -> str:

@@ -44,6 +44,8 @@ class JobRun:
     error: BaseException | None = None
     """What the handler has raised."""
     payload: Any = None
+    result_dropped: bool = False
+    """Whether the job has completed without storing what its handler returned."""
 
 
 class Row(NamedTuple):
@@ -117,10 +119,10 @@ class LocalQueue:
         if len(self.runs) == self.max_runs:
             raise Error(f"Jobs are still due after {self.max_runs} attempts, such as {row.job!r}. If they do not"
                         " enqueue each other without end, raise max_runs.")
-        [columns] = yield (f"SELECT {EVENT_COLUMNS} FROM {sql.tables}outbox_events WHERE seq ="
-                           f" (SELECT event_seq FROM {sql.tables}outbox_deliveries WHERE id = {sql.cast('uuid')})",
-                           (row.id,))
-        attempt = MadeUpAttempt[Any](_run_frame(row, event_of(columns)))
+        [(created_at, *columns)] = yield (
+            f"SELECT {sql.time_text('created_at')}, {EVENT_COLUMNS} FROM {sql.tables}outbox_events WHERE seq ="
+            f" (SELECT event_seq FROM {sql.tables}outbox_deliveries WHERE id = {sql.cast('uuid')})", (row.id,))
+        attempt = MadeUpAttempt[Any](_run_frame(row, event_of(columns), text_of(created_at)))
         attempt._test_connection = self.db
         started = Started(row, attempt, handler_of(self.worker, attempt))
         yield from self._dispatch(sql, started)
@@ -187,7 +189,8 @@ class LocalQueue:
             yield (f"INSERT INTO {sql.tables}outbox_job_results (delivery_id, result) VALUES ({sql.cast('uuid')}, ?)",
                    (row.id, stored))
         self.runs.append(JobRun(row.id, row.job, attempt.number, result["outcome"], verdict.status,
-                                stored and json.loads(stored), started.error, _payload_of(attempt)))
+                                stored and json.loads(stored), started.error, _payload_of(attempt),
+                                verdict.outcome == "done" and bool(verdict.code)))
         return self.runs[-1]
 
     def _record(self, sql: Statements, started: Started, verdict: Verdict) -> Steps[None]:
@@ -210,13 +213,13 @@ class LocalQueue:
             self.waits[row.id] = Wait(verdict.delay_ms, time_of(due))
 
 
-def _run_frame(row: Row, event: Event) -> Frame:
+def _run_frame(row: Row, event: Event, created_at: str) -> Frame:
     kind, key = event.aggregate or (None, None)
     return {"job": row.job, "queue": row.queue, "delivery_id": row.id, "dispatch_id": new_id(),
             "attempt": row.attempts + 1, "last_attempt": row.attempts >= len(json.loads(row.retry_delays)),
             "timeout_ms": row.timeout_ms, "checkpoint": bytes(row.checkpoint).decode() if row.checkpoint else None,
             "event": {"id": event.id, "type": event.type, "headers": event.headers, "content_type": event.content_type,
-                      "aggregate_type": kind, "aggregate_id": key,
+                      "aggregate_type": kind, "aggregate_id": key, "created_at": created_at,
                       "payload_base64": base64.b64encode(event.body).decode()}}
 
 

@@ -1,17 +1,20 @@
 """Calls handlers in tests, which need neither a database nor the program for it."""
 
 import asyncio
+import base64
 import contextvars
 import importlib
 from collections.abc import Awaitable, Callable, Mapping
-from contextlib import closing
+from contextlib import closing, nullcontext
 from typing import Any, TypeVar, cast, overload
 
 from . import _django
+from ._async_drivers import entered_by
 from ._attempt import Attempt, AttemptPayload, Frame, Handler, Link
 from ._calls import finished, is_async
 from ._errors import Duration
-from ._event import JSON, current_event, new_id
+from ._event import JSON, Event, content_hash, current_event, new_id
+from ._event_types import EventType
 from ._jobs import Job, body_of, name_of, options_of
 from ._worker import Worker
 
@@ -67,6 +70,22 @@ def make_attempt(job: Job[Any] | str, payload: object = None, *, number: int = 1
     return attempt
 
 
+def make_message(type: EventType[P], payload: P, *, number: int = 1, is_last: bool = False,
+                 headers: Mapping[str, str] | None = None) -> MadeUpAttempt[P]:
+    """Like `make_attempt`, for the handler of a typed event. Its payload has been through the codec."""
+    event = Event(new_id(), type.name, type._encode(payload), {}, None, type.codec.content_type)
+    kind, key = (type.aggregate and type.aggregate(payload)) or (None, None)
+    attempt = MadeUpAttempt[P]({
+        "attempt": number, "last_attempt": is_last,
+        "receipt": {"consumer": "test", "source": "default", "message_id": event.id,
+                    "content_hash": content_hash(event, with_headers=False).hex()},
+        "event": {"id": event.id, "type": event.type, "payload_base64": base64.b64encode(event.body).decode(),
+                  "headers": dict(headers or {}), "content_type": event.content_type, "aggregate_type": kind,
+                  "aggregate_id": str(key)}})
+    attempt.payload = type.decode(attempt)
+    return attempt
+
+
 def run_handler(worker: Worker, attempt: Attempt, db: object = None) -> Any:
     """Calls the worker's handler of the attempt on this thread, with its middleware and its error hooks.
 
@@ -86,7 +105,8 @@ async def arun_handler(worker: Worker, attempt: Attempt, db: object = None) -> A
 def handler_of(worker: Worker, attempt: Attempt) -> Handler:
     if handler := worker._wrapped_handler(attempt._run):
         return handler
-    raise LookupError(f"The worker has no handler for the job {attempt.job!r}.")
+    raise LookupError(f"The worker has no handler for the job {attempt.job!r}." if attempt.job else
+                      f"The worker has no handler for the message type {attempt.type!r}.")
 
 
 class Caller:
@@ -110,7 +130,8 @@ class Caller:
 
 def _call_plain(handler: Handler, attempt: Attempt) -> object:
     current_event.set(attempt)
-    return attempt._result_of(finished(handler(attempt)))
+    with _django.running_commit_hooks():
+        return attempt._result_of(finished(handler(attempt)))
 
 
 async def acall(handler: Handler, attempt: Attempt) -> object:
@@ -122,7 +143,9 @@ async def acall(handler: Handler, attempt: Attempt) -> object:
         return call(_call_plain, handler, attempt)
     token = current_event.set(attempt)
     try:
-        result = await cast(Callable[[Attempt], Awaitable[object]], handler)(attempt)
+        async with (entered_by(_django.in_thread, _django.running_commit_hooks) if _django.configured_db()
+                    else nullcontext()):
+            result = await cast(Callable[[Attempt], Awaitable[object]], handler)(attempt)
         return attempt._result_of(finished(result, awaited=True))
     finally:
         current_event.reset(token)

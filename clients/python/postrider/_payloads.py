@@ -1,11 +1,10 @@
-"""Converts between a payload's declared type and JSON. No message quotes the payload, because it gets stored."""
+"""Reads JSON as a declared type. No message quotes the payload, because it gets stored."""
 
 import dataclasses
 import datetime
 import decimal
 import enum
 import json
-import math
 import re
 import types
 import typing
@@ -14,21 +13,10 @@ from collections import abc
 from collections.abc import Callable
 from typing import Any
 
-from ._event import json_encoder, to_json, to_string
+from ._errors import InvalidPayload
 
 Reader = Callable[[Any], Any]
 """Takes parsed JSON, and returns a value of one type or raises InvalidPayload."""
-
-
-class InvalidPayload(ValueError):
-    """A payload does not fit the type of its job."""
-
-    def __init__(self, problem: str, path: str = "") -> None:
-        super().__init__(problem, path)
-        self.problem, self.path = problem, path
-
-    def __str__(self) -> str:
-        return f"payload{self.path} {self.problem}"
 
 
 def _at(step: str, read: Reader, value: object) -> Any:
@@ -57,8 +45,17 @@ def _read_text(kind: Any, text: str) -> Any:
     return _built(kind, lambda: kind(text))
 
 
-def _is_model(kind: object) -> bool:
+def is_model(kind: object) -> bool:
     return hasattr(kind, "model_validate_json")
+
+
+def is_record(kind: object) -> bool:
+    return isinstance(kind, type) and (dataclasses.is_dataclass(kind) or is_model(kind))
+
+
+def step_to(key: object) -> str:
+    """A part of a path. It shows a key only if that looks like the name of a field."""
+    return f".{key}" if isinstance(key, str) and re.fullmatch(r"[A-Za-z_]\w{0,39}", key, re.ASCII) else "[*]"
 
 
 def _read_model(kind: Any, value: object) -> Any:
@@ -66,8 +63,7 @@ def _read_model(kind: Any, value: object) -> Any:
         return kind.model_validate_json(json.dumps(value))
     except ValueError as error:
         first = error.errors()[0] if hasattr(error, "errors") else {"loc": (), "type": type(error).__name__}
-        path = "".join(f"[{part}]" if isinstance(part, int) else f".{part}" if re.fullmatch(r"[A-Za-z_]\w{0,39}", part)
-                       else "[*]" for part in first["loc"])
+        path = "".join(f"[{part}]" if isinstance(part, int) else step_to(part) for part in first["loc"])
         raise InvalidPayload(f"is invalid: {first['type']}", path) from None
 
 
@@ -78,13 +74,36 @@ def _read_choice(choices: dict[Any, Any], value: object) -> Any:
     raise InvalidPayload(f"must be one of {', '.join(map(repr, choices))}")
 
 
+def ignored_fields(value: Any, read: Any) -> int:
+    """Counts the fields of parsed JSON that the value which was read from it has no place for."""
+    if isinstance(value, list) and isinstance(read, list | tuple):
+        return sum(map(ignored_fields, value, read))
+    if not isinstance(value, dict) or read is value:
+        return 0
+    if is_model(type(read)):
+        kept = {name: getattr(read, name) for name in read.model_fields_set}
+    elif dataclasses.is_dataclass(read):
+        kept = {field.name: getattr(read, field.name) for field in dataclasses.fields(read)
+                if field.init and field.name in value}
+    else:
+        kept = read if isinstance(read, dict) else value
+    return max(len(value) - len(kept), 0) + sum(ignored_fields(value[key], kept[key]) for key in kept if key in value)
+
+
 def _read_union(readers: list[Reader], value: object) -> Any:
-    errors = []
+    """Prefers the type that ignores the fewest fields, because a smaller type fits the JSON of a larger one."""
+    errors, fits = [], []
     for read in readers:
         try:
-            return read(value)
+            fit = read(value)
         except InvalidPayload as error:
             errors.append(error)
+            continue
+        if not (ignored := ignored_fields(value, fit)):
+            return fit
+        fits.append((ignored, fit))
+    if fits:
+        return min(fits, key=lambda each: each[0])[1]
     raise max(errors, key=lambda error: len(error.path))
 
 
@@ -158,69 +177,10 @@ def reader_of(kind: Any, known: dict[object, Reader]) -> Reader:
     if origin is typing.Literal or isinstance(kind, enum.EnumMeta):
         choices = {each.value if isinstance(each, enum.Enum) else each: each for each in arguments or kind}
         return lambda value: _read_choice(choices, value)
-    if _is_model(kind):
+    if is_model(kind):
         return lambda value: _read_model(kind, value)
     if origin is None and (dataclasses.is_dataclass(kind) or hasattr(kind, "__required_keys__")):
         return known.get(kind) or _record_reader(kind, known)
     if reader := _container_reader(origin or kind, arguments, known):
         return reader
     raise TypeError(f"A payload cannot hold the type {kind!r}. Use a Pydantic model for it.")
-
-
-def plain(value: Any) -> object:
-    """Returns a value that `to_json` accepts."""
-    if isinstance(value, enum.Enum):
-        return plain(value.value)
-    if _is_model(type(value)):
-        text = value.model_dump_json(by_alias=True, round_trip=True, warnings=False)
-        if '"**********"' in text and _read_model(type(value), json.loads(text)).model_dump() != value.model_dump():
-            raise InvalidPayload("has a secret field, which Pydantic would replace with asterisks")
-        return json.loads(text)
-    if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        return {field.name: plain(getattr(value, field.name)) for field in dataclasses.fields(value) if field.init}
-    if isinstance(value, abc.Mapping):
-        return {key if type(key) in (str, int) else json.loads(to_json(plain(key))): plain(each)
-                for key, each in value.items()}
-    if isinstance(value, set | frozenset):  # An idempotency key needs the same bytes each time.
-        return sorted(map(plain, value), key=to_json)
-    return [plain(each) for each in value] if isinstance(value, list | tuple) else value
-
-
-def check_arrival(sent: Any, read: Any, path: str = "") -> None:
-    """Refuses a value that Pydantic has dropped without an error on its way through JSON.
-
-    It does not compare the values themselves, because validators may change them.
-    """
-    if read is None and isinstance(sent, float) and not math.isfinite(sent):
-        raise InvalidPayload("is not a finite number", path)
-    if _is_model(type(read)) and isinstance(sent, type(read)):
-        for name, field in type(read).model_fields.items():
-            if field.exclude or not hasattr(sent, name):
-                continue
-            before, after = getattr(sent, name), getattr(read, name)
-            if name not in read.model_fields_set and before != after:
-                raise InvalidPayload("would not reach the handler, because the model writes it under another name than"
-                                     " it reads. Give the field one alias for both.", f"{path}.{name}")
-            check_arrival(before, after, f"{path}.{name}")
-    elif dataclasses.is_dataclass(read) and isinstance(sent, type(read)):
-        for name in (each.name for each in dataclasses.fields(read) if each.init):
-            check_arrival(getattr(sent, name), getattr(read, name), f"{path}.{name}")
-    elif isinstance(sent, abc.Mapping) and isinstance(read, abc.Mapping):
-        for key in sent.keys() & read.keys():
-            check_arrival(sent[key], read[key], f"{path}[*]")
-    elif isinstance(sent, list | tuple) and isinstance(read, list | tuple) and len(sent) == len(read):
-        for index, each in enumerate(sent):
-            check_arrival(each, read[index], f"{path}[{index}]")
-
-
-def _convert(value: object) -> object:
-    is_record = _is_model(type(value)) or (dataclasses.is_dataclass(value) and not isinstance(value, type))
-    return plain(value) if is_record or isinstance(value, enum.Enum) else to_string(value)
-
-
-_ENCODER = json_encoder(_convert)
-
-
-def encode(payload: object) -> bytes:
-    """Encodes a payload or a result that has no declared type."""
-    return b"{}" if payload is None else _ENCODER.encode(payload).encode()

@@ -8,9 +8,9 @@ from typing import Any
 from ._attempt import Attempt, Handler
 from ._calls import chosen_outcome, finished, is_async, log
 from ._drivers import unsuppressed
-from ._errors import Fail
+from ._errors import Fail, InvalidPayload
+from ._event_types import EventType
 from ._jobs import Job
-from ._payloads import InvalidPayload
 
 Middleware = Callable[[Attempt], AbstractContextManager[object]]
 """Returns a context manager in which the handler runs, whether that is a plain or an `async` function."""
@@ -29,9 +29,10 @@ class Pipeline:
         self.middleware: list[Middleware] = []
         self.error_hooks: list[ErrorHook] = []
         self.definitions: dict[str, Job[Any]] = {}
+        self.event_types: dict[str, EventType[Any]] = {}
 
     def around(self, handler: Callable[[Attempt], Any]) -> Handler:
-        if not (self.middleware or self.error_hooks or self.definitions):
+        if not (self.middleware or self.error_hooks or self.definitions or self.event_types):
             return handler
 
         def plain(attempt: Attempt) -> object:
@@ -63,11 +64,13 @@ class Pipeline:
         try:
             if definition := self.definitions.get(attempt.job or ""):
                 attempt.payload = definition._decode(attempt.body)
+            elif attempt.job is None and (event_type := self.event_types.get(attempt.type)):
+                attempt.payload = event_type.decode(attempt)
         except InvalidPayload as error:
             failure = Fail("invalid_payload", str(error))
             failure.__cause__ = error
             return failure
-        except Exception as error:  # The application's own validator is broken.
+        except Exception as error:  # The application's own validator is broken, or a codec asks for a retry.
             return error
         return None
 

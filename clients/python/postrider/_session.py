@@ -30,9 +30,11 @@ class Session:
     """All methods but `forward_signal` run on the event loop."""
 
     def __init__(self, prepare: "Callable[[Frame, Session], tuple[Attempt, Handler | None]]",
-                 child: Child | None, idle_timeout: Duration | None, keep_process: bool) -> None:
+                 is_last_result: Callable[[], bool], child: Child | None, idle_timeout: Duration | None,
+                 keep_process: bool) -> None:
         self.loop, self.thread = asyncio.get_running_loop(), threading.current_thread()
         self.prepare, self.child, self.idle_timeout, self.keep_process = prepare, child, idle_timeout, keep_process
+        self.is_last_result = is_last_result
         self.idle_timer: asyncio.TimerHandle | None = None
         self.running: dict[int, Attempt] = {}
         self.tasks: dict[int, asyncio.Task[Frame]] = {}
@@ -147,6 +149,8 @@ class Session:
 
     def finish(self, attempt_id: int, result: Frame) -> None:
         del self.running[attempt_id]
+        if self.is_last_result():
+            self.stop()  # It precedes the result, so that the free slot fetches no further job.
         self.send({"type": "result", "id": attempt_id, **result})
         self.watch_idleness()
 

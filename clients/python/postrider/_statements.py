@@ -54,9 +54,9 @@ class Due(NamedTuple):
             raise TypeError(f"`at` must be a datetime with a time zone, not {type(at).__name__}.")
         if at is not None and (delay is not None or at.utcoffset() is None):
             raise ValueError("Give either a delay or a datetime with a time zone.")
-        if delay is not None and not 0 <= milliseconds(delay) <= MAX_DELAY_MS:
-            raise ValueError("delay must be between 0 and 10 years.")
-        return None if at is None and delay is None else cls(at, milliseconds(delay or 0))
+        if delay is not None and milliseconds(delay) > MAX_DELAY_MS:
+            raise ValueError("delay can be at most 10 years.")
+        return None if at is None and delay is None else cls(at, max(milliseconds(delay or 0), 0))
 
     def utc_text(self) -> str:
         assert self.at

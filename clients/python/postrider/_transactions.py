@@ -2,6 +2,7 @@
 
 import asyncio
 import functools
+import importlib
 import inspect
 import threading
 import weakref
@@ -17,14 +18,18 @@ from contextlib import (
 )
 from typing import Any, TypeVar
 
+from . import _django
 from ._async_drivers import ASYNC, aunsuppressed
 from ._attempt import Attempt, Handler
+from ._calls import finished
 from ._drivers import SYNC, Django, adapt, try_adapt, unsuppressed
 from ._errors import Error
 from ._progress import HeldProgress
 
 Tx = TypeVar("Tx")
 Connect = Callable[[], AbstractContextManager[Tx] | AbstractAsyncContextManager[Tx]]
+
+NEEDS_ASYNC_CONNECTION = "An async handler under inbox or saga_step needs an asynchronous connection, or Django's."
 
 _slots: "weakref.WeakKeyDictionary[object, Any]" = weakref.WeakKeyDictionary()
 _sqlite_turn = threading.RLock()
@@ -65,32 +70,47 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
     is_async = inspect.iscoroutinefunction(handler)
     slots = slots_of(connect, asyncio.Semaphore if is_async else threading.Semaphore)
 
-    def wrapper(attempt: Attempt) -> None:
+    def call_in_transaction(attempt: Attempt, manager: Callable[[], Any], call: Callable[[Any], object]) -> None:
         with ExitStack() as stack:
-            if slots:
+            if slots and not is_async:
                 stack.enter_context(slots)
-            tx = stack.enter_context(unsuppressed(connection_for(attempt, connect, SYNC)))
+            tx = stack.enter_context(unsuppressed(manager()))
             driver = adapt(SYNC, tx, tables)
+            if is_async and not isinstance(driver, Django):
+                raise TypeError(NEEDS_ASYNC_CONNECTION)
             if driver.dialect == "sqlite":
                 stack.enter_context(_sqlite_turn)
             held = HeldProgress(attempt.job_id, driver.dialect)
-            joins = attempt._joins_transaction and driver.in_transaction()
-            with holding_progress(attempt, held), driver.savepoint() if joins else driver.transaction():
-                run(attempt, tx, functools.partial(handler, attempt))
+            with holding_progress(attempt, held), driver.transaction(attempt._joins_transaction):
+                run(attempt, tx, call)
         if held.fields:
             with suppress(Error):  # The work is committed, whatever becomes of its progress.
                 attempt.update(**held.fields)
+
+    def wrapper(attempt: Attempt) -> None:
+        call_in_transaction(attempt, lambda: connection_for(attempt, connect, SYNC), lambda tx: handler(attempt, tx))
+
+    async def call_in_django(attempt: Attempt, manager: Any) -> None:
+        """Django has no asynchronous transactions. A thread holds this one, and runs the handler's queries."""
+        async def call(tx: object) -> object:
+            return finished(await handler(attempt, tx), awaited=True)
+
+        if not _django.configured_db():
+            raise TypeError(NEEDS_ASYNC_CONNECTION)
+        on_loop = importlib.import_module("asgiref.sync").async_to_sync
+        await _django.in_thread(lambda: call_in_transaction(attempt, lambda: manager, on_loop(call)))
 
     async def async_wrapper(attempt: Attempt) -> None:
         async with AsyncExitStack() as stack:
             if slots:
                 await stack.enter_async_context(slots)
-            tx = await stack.enter_async_context(aunsuppressed(connection_for(attempt, connect, ASYNC)))
+            if not hasattr(manager := connection_for(attempt, connect, ASYNC), "__aenter__"):
+                return await call_in_django(attempt, manager)
+            tx = await stack.enter_async_context(aunsuppressed(manager))
             driver = adapt(ASYNC, tx, tables)
             held = HeldProgress(attempt.job_id, driver.dialect)
-            joins = attempt._joins_transaction and await driver.in_transaction()
             with holding_progress(attempt, held):
-                async with driver.savepoint() if joins else driver.transaction():
+                async with driver.transaction(attempt._joins_transaction):
                     await arun(attempt, tx, functools.partial(handler, attempt))
         if held.fields:
             with suppress(Error):

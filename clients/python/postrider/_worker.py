@@ -6,11 +6,12 @@ import os
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
-from . import _program
+from . import _django, _program
 from ._attempt import Attempt, Frame, Handler
 from ._calls import is_async
 from ._errors import Duration, Error
 from ._event import to_json
+from ._event_types import EventType, type_of
 from ._jobs import Job, name_of
 from ._pipeline import ErrorHook, Middleware, Pipeline
 from ._process import JOBS_WERE_RELEASED, StopSignals, is_imported_by_multiprocessing, take_standard_streams
@@ -49,6 +50,8 @@ class Worker:
         self._pipeline = Pipeline()
         self._sagas: dict[str, SagaDefinition[Any, Any]] = {}
         self._schedules: dict[str, Schedule] = {}
+        self._jobs_left: int | None = None
+        """The number of results after which the worker stops, if there is a limit."""
 
     @overload
     def job(self, name: Job[P], *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
@@ -111,9 +114,19 @@ class Worker:
         self._pipeline.error_hooks.append(hook)
         return hook
 
-    def message(self, type: str) -> Callable[[H], H]:
+    @overload
+    def message(self, type: EventType[P]) -> Callable[[Callable[[Attempt[P]], R]], Callable[[Attempt[P]], R]]: ...
+    @overload
+    def message(self, type: str) -> Callable[[H], H]: ...
+    def message(self, type: EventType[Any] | str) -> Callable[[H], H]:
         """Registers the handler of a type of received message. "*" matches all types that have no handler."""
-        return lambda handler: self._register("message", type, handler)
+        def register(handler: H) -> H:
+            self._register("message", type_of(type), handler)
+            if isinstance(type, EventType):
+                self._pipeline.event_types[type.name] = type
+            return handler
+
+        return register
 
     def saga(self, name: str, connect: Connect[Tx], *, version: int = 1, queue: str | None = None,
              announce: bool = False) -> SagaDecorator[Tx]:
@@ -204,6 +217,12 @@ class Worker:
     def _prepare(self, run: Frame, session: Session) -> tuple[Attempt, Handler | None]:
         return Attempt(run, session), self._wrapped_handler(run)
 
+    def _count_result(self) -> bool:
+        if not self._jobs_left:
+            return False
+        self._jobs_left -= 1
+        return self._jobs_left == 0
+
     def _run_until_signal(self, serving: Any) -> None:
         async def main() -> StopSignals:
             loop = asyncio.get_running_loop()
@@ -224,6 +243,7 @@ class Worker:
                      idle_timeout: Duration | None) -> None:
         if is_imported_by_multiprocessing():
             return
+        _django.refuse_green_threads()
         if len(self._schedules) > MAX_SCHEDULES or len(to_json(self._declared()).encode()) > MAX_SCHEDULES_BYTES:
             raise ValueError("A worker can declare 1000 schedules with 900 kB in total. Use set_schedule for more.")
         child = None
@@ -234,7 +254,7 @@ class Worker:
             child = _program.Child(_program.command(words, *self._names), environment)
             assert child.process.stdout and child.process.stdin
             pipes = child.process.stdout, child.process.stdin
-        session = Session(self._prepare, child, idle_timeout, self._keep_process)
+        session = Session(self._prepare, self._count_result, child, idle_timeout, self._keep_process)
         self._sessions.add(session)
         serving = asyncio.ensure_future(session.serve(*pipes, self._concurrency, self._declared()))
         cancellation = None

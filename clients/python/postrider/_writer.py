@@ -10,16 +10,16 @@ from . import _job_writes
 from ._drivers import Operation
 from ._errors import Duration
 from ._event import JSON, Event, content_hash, current_event, new_id, trace_headers
+from ._event_types import Aggregate, EventType, type_of
 from ._job_writes import Enqueued
 from ._jobs import Job, body_of, new_job, options_of
-from ._payloads import encode
 from ._policy import JobDefaults, check_headers, check_keywords, whole_number
 from ._statements import Due, Key, NewJob, check_names
+from ._values import encode
 
 MAX_BATCH_ROWS, MAX_BATCH_BYTES = 100_000, 64 << 20
 
 P = TypeVar("P")
-Aggregate = tuple[str, str | int | uuid.UUID]
 AggregateOf = Aggregate | Callable[[P], Aggregate | None] | None
 
 
@@ -73,14 +73,23 @@ class Writer:
         if "traceparent" not in event.headers:
             event.headers = self._trace(current_event.get()) | dict(event.headers)
 
-    def _emit(self, type: str, payload: object, options: EventOptions) -> Operation[str]:
+    def _emit(self, type: EventType[Any] | str, payload: object, options: EventOptions) -> Operation[str]:
         _check_options(options, EventOptions)
-        aggregate, is_binary = _aggregate_of(options), isinstance(payload, bytes)
-        event = Event(str(uuid.UUID(str(options["id"]))) if options.get("id") else new_id(), type,
-                      payload if isinstance(payload, bytes) else encode(payload), options.get("headers") or {},
-                      aggregate, options.get("content_type") or ("application/octet-stream" if is_binary else JSON))
+        if isinstance(type, EventType):
+            if options.get("content_type"):
+                raise TypeError("The content type of a typed event comes from its codec.")
+            body, content_type = type._encode(payload), type.codec.content_type
+            if type.aggregate and options.get("aggregate") is None:
+                options = {**options, "aggregate": type.aggregate(payload)}
+        elif isinstance(payload, bytes):
+            body, content_type = payload, options.get("content_type") or "application/octet-stream"
+        else:
+            body, content_type = encode(payload), options.get("content_type") or JSON
+        aggregate = _aggregate_of(options)
+        event = Event(str(uuid.UUID(str(options["id"]))) if options.get("id") else new_id(), type_of(type), body,
+                      options.get("headers") or {}, aggregate, content_type)
         kind, key = event.aggregate or (None, None)
-        check_names(type=type or "", aggregate_type=kind, aggregate_id=key, content_type=event.content_type)
+        check_names(type=event.type or "", aggregate_type=kind, aggregate_id=key, content_type=event.content_type)
         if options.get("version") is not None and not aggregate:
             raise ValueError("version needs an aggregate.")
         if options.get("version") is not None:
@@ -89,19 +98,24 @@ class Writer:
         self._add_trace(event)
         return lambda sql: sql.emit(event, options.get("version"), due, idempotency)
 
-    def _emit_many(self, type: str, payloads: Iterable[P], aggregate: AggregateOf[P],
+    def _emit_many(self, type: EventType[P] | str, payloads: Iterable[P], aggregate: AggregateOf[P],
                    options: BatchOptions) -> Operation[list[str]]:
         _check_options(options, BatchOptions)
-        check_names(type=type or "")
+        check_names(type=type_of(type) or "")
+        body_of_event: Callable[[P], bytes] = encode
+        if isinstance(type, EventType):
+            if type._has_own_codec:
+                raise TypeError("A batch holds JSON, so it takes no event with a codec. Emit the events one by one.")
+            body_of_event, aggregate = type._encode, aggregate or type.aggregate
         due = Due.of(options.get("at"), options.get("delay"))
-        template = Event("", type, b"", options.get("headers") or {})
+        template = Event("", type_of(type), b"", options.get("headers") or {})
         self._add_trace(template)
 
         def event_of(payload: P) -> Event:
             own = _aggregate_of({"aggregate": aggregate(payload) if callable(aggregate) else aggregate})
             if own:
                 check_names(aggregate_type=own[0], aggregate_id=own[1])
-            return Event(new_id(), type, encode(payload), template.headers, own)
+            return Event(new_id(), template.type, body_of_event(payload), template.headers, own)
 
         events = _batch_of(payloads, event_of)
         return lambda sql: _job_writes.emit_many(sql, events, due)

@@ -22,7 +22,9 @@ def upgrade(to: int, *, client: Client | None = None) -> None:
         raise Error("Postrider must read the database to know which steps it lacks, so it cannot run with --sql."
                     " Use `postrider migrate --print` to get its SQL.")
     connection, client = op.get_bind(), client or Client()
-    _schema.apply(connection, DIALECTS[connection.dialect.name], client.schema, client.prefix, to)
+    dialect = DIALECTS[connection.dialect.name]
+    _schema.refuse_second_set(_schema.executor(connection), dialect, client.schema, client.prefix)
+    _schema.apply(connection, dialect, client.schema, client.prefix, to)
 
 
 def filters(*, client: Client | None = None, include_name: Callable[..., bool] | None = None,

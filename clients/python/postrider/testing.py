@@ -9,7 +9,7 @@ from ._client import Client
 from ._drivers import SYNC, SqlAlchemy, adapt
 from ._event import Event
 from ._local_queue import JobRun
-from ._made_up import MadeUpAttempt, arun_handler, make_attempt, run_handler
+from ._made_up import MadeUpAttempt, arun_handler, make_attempt, make_message, run_handler
 from ._run_jobs import arun_jobs, run_jobs
 from ._sagas.testing import (
     Failure,
@@ -27,7 +27,7 @@ from ._statements import EVENT_COLUMNS, Statements, Steps, event_of
 __all__ = [
     "Failure", "JobRun", "MadeUpAttempt", "Mismatch", "SagaRun", "aassert_events", "acheck_histories",
     "afail_each_step", "arun_handler", "arun_jobs", "arun_saga", "assert_events", "check_histories", "create_tables",
-    "fail_each_step", "make_attempt", "run_handler", "run_jobs", "run_saga",
+    "fail_each_step", "make_attempt", "make_message", "run_handler", "run_jobs", "run_saga",
 ]
 
 

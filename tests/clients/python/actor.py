@@ -153,11 +153,12 @@ class Sqlalchemy(Sqlite3):
                "mysql": f"mysql+pymysql://{URL.netloc}{URL.path}"}[DIALECT]
         if DRIVER == "sqlalchemy_connector":
             url = url.replace("pymysql", "mysqlconnector")
+        begins = MODE != "requests"  # Otherwise every write is in a transaction.
         if IS_ASYNC:
-            self.connect = ext.async_sessionmaker(ext.create_async_engine(url))
+            self.connect = ext.async_sessionmaker(ext.create_async_engine(url), autobegin=begins)
         else:
             self.engine = sqlalchemy.create_engine(url)
-            self.connect = orm.sessionmaker(self.engine)
+            self.connect = orm.sessionmaker(self.engine, autobegin=begins)
 
     def begin(self, session):
         return session.begin()
@@ -278,7 +279,7 @@ class Requests:
 
     def get_job(self, id):
         job = self.call("get_job", id)
-        return job and {name: getattr(job, name)
+        return job and {name: None if name == "result" and job.result_dropped else getattr(job, name)
                         for name in ("id", "name", "queue", "status", "attempts", "result", "error_code")}
 
     def cancel_job(self, id):

@@ -34,6 +34,15 @@ postrider.enqueue_many(db, SHIP, [Mail("a")])  # type: ignore[misc]
 postrider.set_schedule(db, "a", SEND, Order(id=1), cron="@daily")  # type: ignore[misc]
 make_attempt(SHIP, Order(id=1)).payload.to  # type: ignore[attr-defined]  # noqa: B018
 
+SENT = postrider.EventType("sent", Mail, aggregate=lambda mail: ("mail", mail.to))
+postrider.emit(db, SENT, Mail("a"))
+postrider.emit(db, SENT, Order(id=1))  # type: ignore[misc]
+postrider.EventType("sent", Mail, codec=postrider.JsonCodec(Order))  # type: ignore[misc]
+
+
+@worker.message(SENT)  # type: ignore[arg-type]
+def sent(message: postrider.Attempt[Order]) -> None: ...
+
 
 @worker.job(SEND)
 def send(job: postrider.Attempt[Mail]) -> str:

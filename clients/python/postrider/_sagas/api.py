@@ -1,6 +1,5 @@
 """The object that a saga's function gets, and the definition that a worker runs."""
 
-import dataclasses
 import functools
 import inspect
 import json
@@ -12,10 +11,11 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 from .._attempt import Attempt, Handler
 from .._calls import is_async
 from .._errors import Duration, Fail
-from .._payloads import check_arrival, reader_of
+from .._payloads import is_record, reader_of
 from .._pipeline import Pipeline
 from .._policy import duration_ms, whole_number
 from .._statements import Steps, check_names
+from .._values import check_read_back
 from .._writer import Writer
 from .journal import Journal, parse_reply
 from .runtime import AsyncRuntime, Runtime, run_now
@@ -119,11 +119,7 @@ def _record_type_of_input(function: Callable[..., object]) -> type | None:
             hint = typing.get_type_hints(function).get(kind[0].name)
         except NameError:
             return None
-    return hint if _is_record(hint) else None
-
-
-def _is_record(kind: object) -> bool:
-    return isinstance(kind, type) and (dataclasses.is_dataclass(kind) or hasattr(kind, "model_validate_json"))
+    return hint if is_record(hint) else None
 
 
 def _reader(kind: type | None) -> Callable[[str], Any]:
@@ -136,16 +132,18 @@ def _reader(kind: type | None) -> Callable[[str], Any]:
 @functools.lru_cache(maxsize=256)
 def _presumed_reader(kind: type) -> Callable[[str], Any]:
     try:
-        return _reader(kind if _is_record(kind) else None)
+        return _reader(kind if is_record(kind) else None)
     except TypeError:  # No saga can declare this type.
         return json.loads
 
 
 def input_json(what: str, saga: SagaDefinition[Any, Any] | str, input: object) -> str:
-    """Reads the input back, so that no field is dropped. A saga known only by name is presumed to declare its type."""
-    text, kind = json_of(what, input), cast(type, type(input))
-    read = saga._read_input if isinstance(saga, SagaDefinition) else _presumed_reader(kind)
-    check_arrival(input, read(text))
+    """Reads the input back, so that it cannot change. A saga known only by name is presumed to declare its type."""
+    is_defined = isinstance(saga, SagaDefinition)
+    read = saga._read_input if isinstance(saga, SagaDefinition) else _presumed_reader(cast(type, type(input)))
+    text = json_of(what, input, is_declared=is_defined and read is not json.loads)
+    if read is not json.loads:
+        check_read_back(input, read(text), text)
     return text
 
 
@@ -185,7 +183,7 @@ class BaseSaga:
         if not callable(action) or not (undo is None or callable(undo)):
             raise TypeError("A step's action and its undo must be functions.")
         read = _reader(returns)
-        entry = await self._reach(kind(self._turn, name, action, undo, read,
+        entry = await self._reach(kind(self._turn, name, action, undo, read, returns is not None,
                                        retry_delays=_delays("retry_delays", retry_delays),
                                        undo_retry_delays=_delays("undo_retry_delays", undo_retry_delays)))
         return read(entry.result)

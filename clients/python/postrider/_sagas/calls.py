@@ -2,7 +2,7 @@
 
 from typing import Any, TypeVar, overload
 
-from .._async_drivers import ASYNC
+from .._async_drivers import ASYNC_CALLS
 from .._drivers import SYNC, Operation, adapt
 from .._event import new_id
 from .._statements import Statements, Steps, check_names
@@ -38,7 +38,7 @@ class SagaCalls(Writer):
                           queue: str | None = None) -> str: ...
     async def astart_saga(self, tx: object, saga: AnySaga, key: SagaKey, input: object = None, *,
                           queue: str | None = None) -> str:
-        return await adapt(ASYNC, tx, self._tables).run(self._start(saga, key, input, queue))
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(self._start(saga, key, input, queue))
 
     def signal(self, tx: object, saga: AnySaga, key: SagaKey, name: str, value: object = True, *,
                idempotency_key: str | None = None, queue: str | None = None) -> None:
@@ -47,21 +47,21 @@ class SagaCalls(Writer):
 
     async def asignal(self, tx: object, saga: AnySaga, key: SagaKey, name: str, value: object = True, *,
                       idempotency_key: str | None = None, queue: str | None = None) -> None:
-        await adapt(ASYNC, tx, self._tables).run(self._signal(saga, key, name, value, idempotency_key, queue))
+        await adapt(ASYNC_CALLS, tx, self._tables).run(self._signal(saga, key, name, value, idempotency_key, queue))
 
     def cancel_saga(self, tx: object, saga: AnySaga, key: SagaKey, *, queue: str | None = None) -> None:
         """Asks a saga to undo its steps. That has no effect once it has passed its pivot or has finished."""
         adapt(SYNC, tx, self._tables).run(self._send(saga, key, (CANCEL, "done", "", "null"), queue))
 
     async def acancel_saga(self, tx: object, saga: AnySaga, key: SagaKey, *, queue: str | None = None) -> None:
-        await adapt(ASYNC, tx, self._tables).run(self._send(saga, key, (CANCEL, "done", "", "null"), queue))
+        await adapt(ASYNC_CALLS, tx, self._tables).run(self._send(saga, key, (CANCEL, "done", "", "null"), queue))
 
     def get_saga(self, db: object, saga: AnySaga, key: SagaKey) -> SagaInfo | None:
         """Returns a saga's state and result, or None if it has not started or was purged. It needs no transaction."""
         return adapt(SYNC, db, self._tables).run_anywhere(self._info(saga, key))
 
     async def aget_saga(self, db: object, saga: AnySaga, key: SagaKey) -> SagaInfo | None:
-        return await adapt(ASYNC, db, self._tables).run_anywhere(self._info(saga, key))
+        return await adapt(ASYNC_CALLS, db, self._tables).run_anywhere(self._info(saga, key))
 
     def _start(self, saga: AnySaga, key: SagaKey, input: object, queue: str | None) -> Operation[str]:
         arguments = name_of(saga), key_text(key), input_json("A saga's input", saga, input), _queue_of(saga, queue)

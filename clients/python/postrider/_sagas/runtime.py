@@ -67,8 +67,7 @@ class Runtime:
             if self.driver.dialect == "sqlite":
                 stack.enter_context(_sqlite_turn)
             stack.enter_context(holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)))
-            joins = self.attempt._joins_transaction and self.driver.in_transaction()
-            stack.enter_context(self.driver.savepoint() if joins else self.driver.transaction())
+            stack.enter_context(self.driver.transaction(self.attempt._joins_transaction))
             if hasattr(self.driver, "bind") and not self.driver.in_transaction():  # SQLAlchemy begins lazily.
                 raise no_transaction(NO_AUTOCOMMIT)
             yield
@@ -115,9 +114,8 @@ class AsyncRuntime(Runtime):
             self.connection = await self._async_stack.enter_async_context(
                 aunsuppressed(connection_for(self.attempt, self.connect, ASYNC)))
             self.driver = adapt(ASYNC, self.connection, self.tables)
-        joins = self.attempt._joins_transaction and await self.driver.in_transaction()
         with holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)):
-            async with self.driver.savepoint() if joins else self.driver.transaction():
+            async with self.driver.transaction(self.attempt._joins_transaction):
                 if not await self.driver.in_transaction():
                     raise no_transaction(NO_AUTOCOMMIT)
                 yield

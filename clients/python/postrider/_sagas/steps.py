@@ -8,9 +8,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
-from .._errors import Cancelled, Fail, Outcome, Refused
-from .._payloads import InvalidPayload, check_arrival
+from .._errors import Cancelled, Fail, InvalidPayload, Outcome, Refused
 from .._statements import MAX_DELAY_MS, Reply, Steps
+from .._values import check_read_back
 from .journal import STEP, UNDO, Child, Journal, parse_reply
 from .turn import Interrupted, Stop, Stuck, Turn, snooze
 from .values import (
@@ -101,6 +101,7 @@ class UserCode(Step):
     action: Callable[..., object]
     compensation: Callable[..., object] | None
     read: Callable[[str], object]
+    has_declared_result: bool
 
     @property
     def has_undo(self) -> bool:
@@ -183,16 +184,18 @@ class UserCode(Step):
                 raise Stuck("handler_failed", self.name,
                             "The step's undo has returned a function, which has not run. Call it.")
             return "null"
-        result = self.turn.encode_result(self.name, value)
+        result = self.turn.encode_result(self.name, value, is_declared=self.has_declared_result)
+        if not self.has_declared_result:
+            return result
         try:
             arrived = self.read(result)
         except Exception:  # The function gets this error after the result is stored, so the action need not run again.
             return result
         try:
-            check_arrival(value, arrived)
+            check_read_back(value, arrived, result)
         except InvalidPayload as error:
-            raise Stuck("invalid_result", self.name, "A field of the result would be lost on its way through JSON."
-                                                     " Change the model, and resume the saga.", error) from None
+            raise Stuck("invalid_result", self.name, "The result would change on its way through JSON."
+                                                     " Change its type, and resume the saga.", error) from None
         return result
 
 

@@ -383,12 +383,12 @@ class Turn:
                                                 " `await`, or define the saga with `async def`.")
         return value
 
-    def encode_result(self, step: str, value: object) -> str:
+    def encode_result(self, step: str, value: object, *, is_declared: bool = False) -> str:
         value = self.check_returned(step, value)
         try:
             # A lambda around `execute` returns a cursor without meaning to.
-            result = json_of("A result", None if hasattr(type(value), "fetchone") else value)
-        except (TypeError, ValueError, RecursionError) as error:
+            result = json_of("A result", None if hasattr(type(value), "fetchone") else value, is_declared=is_declared)
+        except ValueError as error:
             raise Stuck("invalid_result", step, f"A result of the type {type(value).__name__} is not JSON of at most"
                                                 " 1 MiB. Change the code, and resume the saga.", error) from None
         return self.check_size(step, result) if step else result

@@ -9,8 +9,8 @@ from typing import Any, Literal, NamedTuple
 
 from .._errors import Refused
 from .._event import to_json
-from .._payloads import encode
 from .._statements import CONTROL_CHARACTER, check_names
+from .._values import write
 
 MIB = 1024 * 1024
 MAX_STEPS = 5000
@@ -148,8 +148,8 @@ def key_text(key: object) -> str:
     return str(key)
 
 
-def json_of(what: str, value: object) -> str:
-    body = b"null" if value is None else encode(value)
+def json_of(what: str, value: object, *, is_declared: bool = False) -> str:
+    body = write(value, is_declared=is_declared)
     if len(body) > MAX_VALUE_BYTES:
         raise ValueError(f"{what} can have at most 1 MiB of JSON. Store it elsewhere, and pass its id.")
     return body.decode()

@@ -64,6 +64,19 @@ def missing_statements(query: Execute, dialect: str, schema: str, prefix: str, t
             if not (has_own_outbox and VIEW_STATEMENT.match(sql))]
 
 
+def refuse_second_set(query: Execute, dialect: str, schema: str, prefix: str) -> None:
+    """A tool that migrates each tenant's schema in turn would create tables in which no worker looks for jobs."""
+    if dialect != "postgres" or schema:
+        return
+    rows = query("SELECT schemaname, schemaname = current_schema() FROM pg_tables WHERE tablename ="
+                 f" '{prefix}postrider_schema' AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path'"
+                 " AND source = 'session') ORDER BY 1")
+    if rows and not any(is_current for _, is_current in rows):
+        raise Error(f"Postrider's tables are in the schema {rows[0][0]}, and this migration would create a second set"
+                    " in the schema to which it has set search_path. No worker would run the jobs there. Name the"
+                    ' schema: give the client `schema`, or in Django set POSTRIDER["SCHEMA"].')
+
+
 def executor(connection: Any) -> Execute:
     """Runs statements as they are, so that no driver takes a % or a colon in them for a parameter."""
     def with_sqlalchemy(sql: str) -> Sequence[Sequence[Any]]:

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 from .._client import Client
 from .._worker import Worker
 from . import _app
-from ._app import connect, enqueue
+from ._app import aenqueue, connect, enqueue
 
-__all__ = ["client", "connect", "enqueue", "worker"]
+__all__ = ["aenqueue", "client", "connect", "enqueue", "worker"]
 
 client: Client
 worker: Worker

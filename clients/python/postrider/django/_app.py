@@ -2,16 +2,18 @@
 
 import functools
 import importlib
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, nullcontext
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
 from django.conf import settings
 from django.db import connections, transaction
 from django.utils.module_loading import autodiscover_modules
 
+from .. import _django, middleware
 from .._attempt import Frame, Handler
 from .._client import Client
 from .._drivers import django_connection
+from .._errors import NoTransaction
 from .._jobs import Job
 from .._worker import Worker
 from .._writer import JobOptions
@@ -37,19 +39,23 @@ class ProjectWorker(Worker):
         handler = super()._find(run)
         if handler or not run.get("job") or not task_settings():
             return handler
-        from .tasks import handler_of  # Only a project with TASKS has that framework.
+        from ._task_runs import handler_of  # Only a project with TASKS has that framework.
 
         return handler_of(run["job"])
 
 
 @functools.cache
 def client() -> Client:
-    return Client(schema=options().SCHEMA, prefix=options().PREFIX)
+    inject = importlib.import_module("opentelemetry.propagate").inject if options().OPENTELEMETRY else None
+    return Client(schema=options().SCHEMA, prefix=options().PREFIX, inject=inject)
 
 
 @functools.cache
 def worker() -> Worker:
-    return ProjectWorker(concurrency=options().CONCURRENCY, schema=options().SCHEMA, prefix=options().PREFIX)
+    made = ProjectWorker(concurrency=options().CONCURRENCY, schema=options().SCHEMA, prefix=options().PREFIX)
+    if options().OPENTELEMETRY:
+        made.use(middleware.opentelemetry())
+    return made
 
 
 def loaded_worker() -> Worker:
@@ -82,7 +88,23 @@ def enqueue(job: str, payload: object = None, **job_options: "Unpack[JobOptions]
 def enqueue(job: Any, payload: object = None, **job_options: "Unpack[JobOptions]") -> str:
     """Writes a job as `save` writes a row: in the open transaction, or else in one of its own. Returns its id."""
     connection = connections[options().DATABASE]
-    if connection.in_atomic_block:
+    aliases = [each.alias for each in _django.atomic_connections()
+               if not all(getattr(block, "_from_testcase", False) for block in each.atomic_blocks)]
+    if aliases and connection.alias not in aliases:
+        raise NoTransaction(
+            f"The open transaction is on the database {aliases[0]!r}, but Postrider's tables are on"
+            f" {connection.alias!r}, so the job would survive a rollback. Put atomic(using={connection.alias!r})"
+            f" around the block, or enqueue in transaction.on_commit(..., using={aliases[0]!r}).")
+    with nullcontext() if connection.in_atomic_block else transaction.atomic(connection.alias):
         return client().enqueue(connection, job, payload, **job_options)
-    with transaction.atomic(connection.alias):
-        return client().enqueue(connection, job, payload, **job_options)
+
+
+@overload
+async def aenqueue(job: Job[P], payload: P, **job_options: "Unpack[JobOptions]") -> str: ...
+@overload
+async def aenqueue(job: Job[None], **job_options: "Unpack[JobOptions]") -> str: ...
+@overload
+async def aenqueue(job: str, payload: object = None, **job_options: "Unpack[JobOptions]") -> str: ...
+async def aenqueue(job: Any, payload: object = None, **job_options: "Unpack[JobOptions]") -> str:
+    """Writes a job as `asave` writes a row. See `enqueue`."""
+    return await _django.in_thread(lambda: enqueue(job, payload, **job_options))

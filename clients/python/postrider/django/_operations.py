@@ -1,5 +1,6 @@
 """The operation of which the app's migrations consist."""
 
+from django.db import router
 from django.db.backends.base.schema import BaseDatabaseSchemaEditor
 from django.db.migrations.operations.base import Operation
 from django.db.migrations.state import ProjectState
@@ -23,10 +24,11 @@ class ApplySteps(Operation):
     def database_forwards(self, app_label: str, schema_editor: BaseDatabaseSchemaEditor, from_state: ProjectState,
                           to_state: ProjectState) -> None:
         connection, chosen = schema_editor.connection, options()
-        if connection.alias != chosen.DATABASE:
+        if connection.alias != chosen.DATABASE or not router.allow_migrate(connection.alias, app_label):
             return
-        for sql in _schema.missing_statements(_schema.executor(connection), DIALECTS[connection.vendor],
-                                              chosen.SCHEMA, chosen.PREFIX, self.to):
+        place = _schema.executor(connection), DIALECTS[connection.vendor], chosen.SCHEMA, chosen.PREFIX
+        _schema.refuse_second_set(*place)
+        for sql in _schema.missing_statements(*place, self.to):
             schema_editor.execute(sql, params=None)
 
     def database_backwards(self, app_label: str, schema_editor: BaseDatabaseSchemaEditor, from_state: ProjectState,

@@ -1,5 +1,6 @@
 """Reads the setting POSTRIDER, and turns an entry of DATABASES into a URL for the program."""
 
+import functools
 import os
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, fields
@@ -8,11 +9,13 @@ from urllib.parse import quote, urlencode
 
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
-from django.db import connections
+from django.db import connections, router
 
 # Django's own options for PostgreSQL. All others are libpq's.
 NOT_FOR_LIBPQ = {"assume_role", "client_encoding", "context", "cursor_factory", "isolation_level", "pool",
                  "prepare_threshold", "server_side_binding"}
+NOT_POSTGRES = ("django.db.backends.sqlite3", "django.db.backends.mysql")
+MYSQL_LOGIN = {"user": "USER", "password": "PASSWORD", "database": "NAME", "host": "HOST", "port": "PORT"}
 MYSQL_TLS = {"VERIFY_IDENTITY": "verify", "VERIFY_CA": "verify_ca", "REQUIRED": "required", "PREFERRED": "preferred",
              "DISABLED": "off"}
 
@@ -26,6 +29,7 @@ class Options:
     QUEUES: Sequence[str] = ()
     CONCURRENCY: int = 10
     IMPORTS: Sequence[str] = ()
+    OPENTELEMETRY: bool = False
 
 
 def options() -> Options:
@@ -36,10 +40,23 @@ def options() -> Options:
     for key in ("QUEUES", "IMPORTS"):
         if isinstance(given.get(key), str):
             raise ImproperlyConfigured(f'POSTRIDER["{key}"] must be a list of names, not one string.')
-    chosen = Options(**given)
+    defaults: dict[str, Any] = {}
+    if "DATABASE" not in given and settings.DATABASE_ROUTERS:
+        defaults["DATABASE"] = routed_database(tuple(map(str, settings.DATABASE_ROUTERS)))
+    if any(name.partition(".")[0] == "django_tenants" for name in settings.INSTALLED_APPS) and settings.DATABASES.get(
+            (defaults | given).get("DATABASE", "default"), {}).get("ENGINE") not in NOT_POSTGRES:
+        defaults["SCHEMA"] = getattr(settings, "PUBLIC_SCHEMA_NAME", "public")  # A tenant's search path has no effect.
+    chosen = Options(**defaults | given)
     if chosen.DATABASE not in settings.DATABASES:
         raise ImproperlyConfigured(f'POSTRIDER["DATABASE"] is {chosen.DATABASE!r}, which is not in DATABASES.')
     return chosen
+
+
+@functools.cache
+def routed_database(_routers: tuple[str, ...]) -> str:
+    """The database to which the routers send the app. It is asked once, as an answer can depend on the tenant."""
+    aliases = sorted(settings.DATABASES, key=lambda alias: alias != "default")
+    return next((alias for alias in aliases if router.allow_migrate(alias, "postrider")), "default")
 
 
 def store_url() -> str:
@@ -54,9 +71,9 @@ def store_url() -> str:
             raise needs_store("A worker cannot open an SQLite database that is in memory or named by a URI.")
         return "sqlite:" + os.path.abspath(name)
     if connection.vendor == "postgresql":
-        return postgres_url(database)
+        return postgres_url(database, postgres_tls(connection))
     if connection.vendor == "mysql":
-        return mysql_url(database)
+        return mysql_url(database, connection.Database.__name__ == "pymysql")  # type: ignore[attr-defined]
     raise ImproperlyConfigured(f"Postrider supports PostgreSQL, MySQL, MariaDB and SQLite, not {connection.vendor}.")
 
 
@@ -72,8 +89,24 @@ def url(scheme: str, database: Mapping[str, Any], host: str, parameters: Mapping
     return f"{scheme}://{login}{address}/{quote(database['NAME'] or '', safe='')}" + (f"?{query}" if query else "")
 
 
-def postgres_url(database: Mapping[str, Any]) -> str:
+def postgres_tls(connection: Any) -> str | None:
+    """The `sslmode` that Django's connection has if nothing names one. The program's own default is stricter."""
+    given = connection.settings_dict["OPTIONS"]
+    if given.get("sslmode"):
+        return str(given["sslmode"])
+    if given.get("service") or os.environ.get("PGSERVICE"):  # Only libpq knows what the service file says.
+        with connection.temporary_connection():
+            info = connection.connection.info
+            return str((info.get_parameters() if hasattr(info, "get_parameters") else info.dsn_parameters)
+                       .get("sslmode", "prefer"))
+    if os.environ.get("PGSSLMODE") or (given.get("sslrootcert") or os.environ.get("PGSSLROOTCERT")) == "system":
+        return None
+    return "prefer"
+
+
+def postgres_url(database: Mapping[str, Any], sslmode: str | None) -> str:
     parameters = {key: value for key, value in database["OPTIONS"].items() if key not in NOT_FOR_LIBPQ}
+    parameters["sslmode"] = sslmode
     if role := database["OPTIONS"].get("assume_role"):
         escaped = role.replace("\\", "\\\\").replace(" ", "\\ ")
         parameters["options"] = f"{parameters.get('options', '')} -c role={escaped}".strip()
@@ -83,12 +116,18 @@ def postgres_url(database: Mapping[str, Any]) -> str:
     return url("postgresql", database, host, parameters)
 
 
-def mysql_url(database: Mapping[str, Any]) -> str:
-    given, host = database["OPTIONS"], database["HOST"] or "localhost"
+def mysql_url(database: Mapping[str, Any], is_pymysql: bool) -> str:
+    given = database["OPTIONS"]
+    database = {**database, **{key: given[name] for name, key in MYSQL_LOGIN.items() if name in given}}
+    host = database["HOST"] or "localhost"
     ssl = given.get("ssl") or {}
     if given.keys() & {"read_default_file", "read_default_group"} or not isinstance(ssl, Mapping) or "cert" in ssl:
         raise needs_store("A worker cannot use MySQL's option files, an SSL context or a client certificate.")
-    mode = given.get("ssl_mode")
-    parameters = {"socket": host if host.startswith("/") else given.get("unix_socket"),
-                  "tls": mode and MYSQL_TLS.get(mode.upper(), mode), "tls_ca": ssl.get("ca") or given.get("ssl_ca")}
+    ca = ssl.get("ca") or given.get("ssl_ca")
+    socket = host if host.startswith("/") else given.get("unix_socket")
+    checks_host = given.get("ssl_verify_identity") or (is_pymysql and ssl.get("ca") and ssl.get("check_hostname", True))
+    mode = given.get("ssl_mode") or (  # What Django's driver does. The program's own default is stricter.
+        "verify" if checks_host else "verify_ca" if ca or given.get("ssl_verify_cert") else "required" if ssl else
+        None if socket else "preferred")
+    parameters = {"socket": socket, "tls": mode and MYSQL_TLS.get(mode.upper(), mode), "tls_ca": ca}
     return url("mysql", database, "localhost" if host.startswith("/") else host, parameters)

@@ -1,11 +1,15 @@
+import logging
+import sys
 from argparse import ArgumentParser
 from typing import Any
 
+from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 from django.db import connections
 
-from postrider import ProgramError
-from postrider.django import _app, _settings
+from postrider import Error
+from postrider._calls import job_log, log
+from postrider.django import _app, _settings, _supervisor
 
 
 class Command(BaseCommand):
@@ -19,17 +23,39 @@ class Command(BaseCommand):
         parser.add_argument("--relay", action="store_true", help="Also deliver events to their routes.")
         parser.add_argument("--idle-timeout", type=float, metavar="SECONDS",
                             help="Exit when no job has run for this long.")
+        parser.add_argument("--reload", action="store_true", help="Restart when the code changes, for development.")
+        parser.add_argument("--processes", type=int, metavar="COUNT",
+                            help="Run this many worker processes, and replace those that crash or reach --max-jobs.")
+        parser.add_argument("--max-jobs", type=int, metavar="COUNT",
+                            help="Stop the process gracefully when this many attempts have ended.")
         parser.add_argument("further", nargs="*", metavar="-- OPTION", help="Further options of `postrider worker`.")
 
     def handle(self, *args: str, **options: Any) -> None:
-        worker = _app.loaded_worker()
-        if options["concurrency"] is not None:
-            if not 1 <= options["concurrency"] <= 1000:
-                raise CommandError("--concurrency must be from 1 to 1000.")
-            worker._concurrency = options["concurrency"]
+        for name, maximum in (("concurrency", 1000), ("processes", 1000), ("max_jobs", 10**9)):
+            if options[name] is not None and not 1 <= options[name] <= maximum:
+                raise CommandError(f"--{name.replace('_', '-')} must be from 1 to {maximum}.")
+        child = _supervisor.child_number()
+        if child is None and (options["processes"] or options["reload"]):
+            connections.close_all()
+            sys.exit(_supervisor.Supervisor(options["processes"] or 1, options["reload"]).run())
+        worker, store = _app.loaded_worker(), _settings.store_url()
+        worker._jobs_left = options["max_jobs"]
+        worker._concurrency = min(options["concurrency"] or worker._concurrency, options["max_jobs"] or sys.maxsize)
+        if options["verbosity"] > (0 if settings.DEBUG else 1):
+            show_finished_jobs()
         connections.close_all()
         try:
-            worker.work(_settings.store_url(), queues=options["queue"] or _app.queues(), args=options["further"],
-                        idle_timeout=options["idle_timeout"], relay=options["relay"])
-        except ProgramError as error:
+            worker.work(store, queues=options["queue"] or _app.queues(), args=options["further"],
+                        idle_timeout=options["idle_timeout"], relay=options["relay"] and not child)
+        except Error as error:
             raise CommandError(error) from error
+        if child is not None and worker._jobs_left == 0:
+            sys.exit(_supervisor.REPLACE_ME)
+
+
+def show_finished_jobs() -> None:
+    """Leaves it to the setting LOGGING if that gives Postrider's loggers a level."""
+    if not (log.level or job_log.level):
+        job_log.setLevel(logging.INFO)
+    if not job_log.hasHandlers():
+        job_log.addHandler(logging.StreamHandler())

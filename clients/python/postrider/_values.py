@@ -1,0 +1,227 @@
+"""Writes values by the rule of docs/reference/values.md: a value arrives as it was sent, or it is refused."""
+
+import dataclasses
+import datetime
+import decimal
+import enum
+import json
+import math
+import re
+import typing
+import uuid
+from collections.abc import Iterator, Mapping
+from typing import Any, Generic, TypeVar, cast
+
+from ._errors import InvalidPayload
+from ._event import JSON, to_json
+from ._payloads import ignored_fields, is_model, is_record, reader_of, step_to
+
+P = TypeVar("P")
+SURROGATE = re.compile("[\ud800-\udfff]")
+CONSTANT_FACTORIES = (list, dict, set, frozenset, tuple)
+
+
+def _parts(value: Any) -> Iterator[tuple[Any, Any]]:
+    """The keys, indexes or names of what a container or a record sends, each with its value."""
+    if isinstance(value, Mapping):
+        yield from value.items()
+    elif isinstance(value, list | tuple | set | frozenset):
+        yield from enumerate(value)
+    elif is_model(type(value)):
+        yield from ((name, vars(value)[name]) for name, field in type(value).model_fields.items()
+                    if not field.exclude and name in vars(value))
+        yield from (value.model_extra or {}).items()
+    elif is_record(type(value)):
+        yield from ((field.name, getattr(value, field.name)) for field in dataclasses.fields(value) if field.init)
+
+
+def _inside(container: object, key: object, error: InvalidPayload) -> InvalidPayload:
+    step = f"[{key}]" if isinstance(container, list | tuple | set | frozenset) else step_to(key)
+    return InvalidPayload(error.problem, step + error.path)
+
+
+def _check_scalar(value: object) -> None:
+    if isinstance(value, str) and not value.isascii() and SURROGATE.search(value):
+        raise InvalidPayload("has a string that is not valid Unicode, such as half of an emoji")
+    if isinstance(value, float) and not math.isfinite(value):
+        raise InvalidPayload("is not a finite number")
+
+
+def _is_untouched(field: Any, value: object) -> bool:
+    """Whether a reader restores the value if it is left out. A constant stays, because it tells types apart."""
+    if typing.get_origin(field.annotation) is typing.Literal and len(typing.get_args(field.annotation)) == 1:
+        return False
+    if field.default_factory is not None:
+        return field.default_factory in CONSTANT_FACTORIES and not value
+    return value is field.default or (_has_equality(value) and _is_equal(value, field.default))
+
+
+def _unset_fields(value: Any) -> dict[Any, Any]:
+    """Returns Pydantic's argument `exclude`. On the way, it refuses numbers that Pydantic would turn into null."""
+    _check_scalar(value)
+    fields, unset = type(value).model_fields if is_model(type(value)) else {}, dict[Any, Any]()
+    if fields and type(value).__pydantic_root_model__:
+        return _unset_fields(value.root)
+    for key, each in _parts(value):
+        try:
+            inner = _unset_fields(each)
+        except InvalidPayload as error:
+            raise _inside(value, key, error) from None
+        if key in fields and key not in value.model_fields_set and _is_untouched(fields[key], each):
+            unset[key] = True
+        elif inner:
+            unset[key] = inner
+    return unset
+
+
+def _model_form(model: Any, is_declared: bool) -> object:
+    unset = _unset_fields(model)
+    try:
+        text = model.model_dump_json(by_alias=True, round_trip=True, warnings=False,
+                                     exclude=unset if is_declared and unset else None)
+    except ValueError as error:
+        raise InvalidPayload(f"has a field that {type(model).__name__} cannot write as JSON") from error
+    if '"**********"' in text and reader_of(type(model), {})(json.loads(text)).model_dump() != model.model_dump():
+        raise InvalidPayload("has a secret field, which Pydantic would replace with asterisks")
+    return json.loads(text)
+
+
+def _key_form(key: object) -> str:
+    form = _form(key, False, False)
+    if isinstance(form, list | dict):
+        raise InvalidPayload(f"has a key of the type {type(key).__name__}, which cannot be written as a string")
+    return form if isinstance(form, str) else to_json(form)
+
+
+def _form(value: Any, is_declared: bool, has_type: bool) -> object:
+    """Returns the JSON form. `has_type` is also true in the fields of a dataclass, which declares their types."""
+    if isinstance(value, enum.Enum):
+        return _form(value.value, is_declared, has_type)
+    if value is None or isinstance(value, str | int | float):
+        _check_scalar(value)
+        return value
+    if isinstance(value, dict | list | tuple | Mapping):
+        pass
+    elif isinstance(value, datetime.date | datetime.time):
+        return value.isoformat()
+    elif isinstance(value, decimal.Decimal | uuid.UUID):  # A float would lose digits.
+        return str(value)
+    elif is_model(type(value)):
+        return _model_form(value, is_declared)
+    elif is_record(type(value)):
+        has_type = True
+    elif not (has_type and isinstance(value, set | frozenset)):
+        raise InvalidPayload(f"has the type {type(value).__name__}, which cannot be written as JSON. Convert it first.")
+    forms = {}
+    for key, each in _parts(value):
+        try:
+            forms[key] = _form(each, is_declared, has_type)
+        except InvalidPayload as error:
+            raise _inside(value, key, error) from error.__cause__
+    if isinstance(value, list | tuple):
+        return list(forms.values())
+    if isinstance(value, set | frozenset):  # An idempotency key needs the same bytes each time.
+        return sorted(forms.values(), key=to_json)
+    fields = {key if type(key) is str and key.isascii() else _key_form(key): each for key, each in forms.items()}
+    if len(fields) < len(forms):
+        raise InvalidPayload("has two keys that become the same string")
+    return fields
+
+
+def write(value: object, *, is_declared: bool = False) -> bytes:
+    try:
+        return to_json(_form(value, is_declared, is_declared)).encode()
+    except RecursionError:
+        raise InvalidPayload("contains itself, or is nested too deeply") from None
+
+
+def encode(payload: object) -> bytes:
+    """Encodes a payload that has no declared type."""
+    return b"{}" if payload is None else write(payload)
+
+
+def _has_equality(value: object) -> bool:
+    return any("__eq__" in vars(kind) for kind in type(value).__mro__[:-1])
+
+
+def _is_equal(sent: Any, read: Any) -> bool:
+    if isinstance(sent, datetime.datetime | datetime.time):  # In the hour that repeats, == never holds across zones.
+        return isinstance(read, datetime.datetime | datetime.time) and sent.isoformat() == read.isoformat()
+    if type(sent) is type(read) and not isinstance(sent, enum.Enum):
+        if isinstance(sent, decimal.Decimal) and sent.is_nan():
+            return bool(read.is_nan())
+        if not _has_equality(sent):  # Only its own serializer knows what it consists of.
+            return True
+    try:
+        return bool(sent == read)
+    except (ValueError, TypeError):  # An array compares item by item.
+        return type(sent) is type(read)
+
+
+def _class_of(value: object) -> object:
+    """Pydantic makes a class of its own for each parameter of a generic model."""
+    return getattr(type(value), "__pydantic_generic_metadata__", {}).get("origin") or type(value)
+
+
+def _compare(sent: Any, read: Any) -> None:
+    """Refuses a value that differs from what was read back from its JSON."""
+    has_parts = True
+    if is_record(type(sent)):
+        fits = _class_of(sent) is _class_of(read)
+    elif isinstance(sent, Mapping):
+        fits = isinstance(read, Mapping)
+    elif isinstance(sent, list | tuple):
+        fits = isinstance(read, list if isinstance(sent, list) else (list, tuple))
+    elif _is_equal(sent, read):
+        return
+    else:
+        fits, has_parts = type(sent) is type(read), False
+    if not fits:
+        raise InvalidPayload(f"would arrive as {type(read).__name__}, not as {type(sent).__name__}. Declare a type"
+                             " that tells them apart, or send the type that would arrive.")
+    if not has_parts:
+        raise InvalidPayload("would arrive changed. A validator may convert it a second time, or its field may be"
+                             " written under another name than it is read.")
+    before, after = dict(_parts(sent)), dict(_parts(read))
+    if dataclasses.is_dataclass(sent):
+        for field in dataclasses.fields(sent):
+            if field.compare and not field.init:
+                before[field.name], after[field.name] = getattr(sent, field.name, None), getattr(read, field.name, None)
+    for key, each in before.items():
+        try:
+            if key not in after:
+                raise InvalidPayload("would not arrive, because the declared type has no place for it")
+            _compare(each, after[key])
+        except InvalidPayload as error:
+            raise _inside(sent, key, error) from None
+    if len(after) > len(before) and not is_model(type(sent)):
+        raise InvalidPayload("would arrive with more items than it has")
+
+
+def check_read_back(sent: object, read: object, body: str | bytes) -> None:
+    """A dictionary that is given for a record is its input, which the receiver validates and converts once."""
+    if not (isinstance(sent, Mapping) and is_record(type(read))):
+        _compare(sent, read)
+    elif not is_model(type(read)) and ignored_fields(json.loads(body), read):
+        raise InvalidPayload(f"has a field that {type(read).__name__} does not have")
+
+
+class JsonCodec(Generic[P]):
+    """Writes and reads a declared type as plain JSON. It refuses a value that would not be read back equal."""
+
+    content_type = JSON
+
+    def __init__(self, payload: type[P]) -> None:
+        self._read = reader_of(payload, {})
+
+    def encode(self, payload: P) -> bytes:
+        body = write(payload, is_declared=True)
+        check_read_back(payload, self.decode(body), body)
+        return body
+
+    def decode(self, body: bytes) -> P:
+        try:
+            value = json.loads(body)
+        except (ValueError, RecursionError):
+            raise InvalidPayload("is not JSON") from None
+        return cast(P, self._read(value))

@@ -1,0 +1,364 @@
+"""The rule of docs/reference/values.md and typed events, without a database server."""
+
+import concurrent.futures
+import dataclasses
+import datetime
+import decimal
+import enum
+import functools
+import json
+import operator
+import os
+import random
+import sqlite3
+import uuid
+import zlib
+import zoneinfo
+from contextlib import nullcontext
+from typing import Annotated, Any, Literal, TypedDict
+
+import pydantic
+from python_api_test import HERE, WithDatabase
+
+import postrider
+from postrider import EventType, InvalidPayload, Job, JsonCodec, ResultNotStored
+from postrider.testing import assert_events, make_message, run_handler, run_jobs, run_saga
+
+TABLE = json.loads((HERE / "tables/values.json").read_text())
+FullRefund, Closed, Reopened = (dataclasses.make_dataclass(name, [("order", int)])
+                                for name in ("FullRefund", "Closed", "Reopened"))
+PartRefund = dataclasses.make_dataclass("PartRefund", [("order", int), ("amount", str)])
+Meeting = dataclasses.make_dataclass("Meeting", [("at", datetime.datetime)])
+Note = dataclasses.make_dataclass("Note", [("extra", Any)])
+Refund, Change = FullRefund | PartRefund, Closed | Reopened
+
+
+class Patch(pydantic.BaseModel):
+    name: str | None = None
+    email: str | None = None
+
+
+class Price(pydantic.BaseModel):
+    cents: Annotated[int, pydantic.AfterValidator(lambda euros: euros * 100)]
+
+
+def cycle(_):
+    items = []
+    items.append(items)
+    return items
+
+
+NOTATION = {"$integer": int, "$float": float, "$time": datetime.datetime.fromisoformat, "$decimal": decimal.Decimal,
+            "$uuid": uuid.UUID, "$cut": lambda text: text + "\ud83d", "$cut_key": lambda text: {text + "\ud83d": 1},
+            "$set": set, "$entries": dict, "$promise": lambda _: concurrent.futures.Future(), "$cycle": cycle,
+            "$function": lambda _: print, "$opaque": lambda _: object()}
+
+
+def value_of(written):
+    if isinstance(written, list):
+        return list(map(value_of, written))
+    if not isinstance(written, dict):
+        return written
+    if "$record" in written:
+        return globals()[written["$record"]](**value_of(written["fields"]))
+    if (tag := next(iter(written), None)) in NOTATION:
+        return NOTATION[tag](written[tag])
+    return {key: value_of(each) for key, each in written.items()}
+
+
+def cases(section):
+    return [case for case in TABLE[section] if "python" in case.get("only", ["python"])]
+
+
+def described(value, sequence=None):
+    """Tells apart what == does not: True and 1, and which fields of a model are set."""
+    if isinstance(value, pydantic.BaseModel):
+        return type(value), described(vars(value), sequence), value.model_fields_set
+    if dataclasses.is_dataclass(value):
+        return type(value), described(vars(value), sequence)
+    if isinstance(value, dict):
+        return {described(key): described(each, sequence) for key, each in value.items()}
+    if isinstance(value, list | tuple):
+        return sequence or type(value), [described(each, sequence) for each in value]
+    return type(value), value.isoformat() if isinstance(value, datetime.datetime) else value
+
+
+class Channels(WithDatabase):
+    """Each method sends a value in one way, and returns what has arrived."""
+
+    def setUp(self):
+        super().setUp()
+        self.numbers = iter(range(10**6))
+
+    def as_payload(self, value, kind=None):
+        name, seen = f"job{next(self.numbers)}", []
+        job = name if kind is None else Job(name, kind)
+        self.worker.job(job)(lambda attempt: seen.append(attempt.payload))
+        postrider.enqueue(self.db, job, value)
+        run_jobs(self.worker, self.db, raise_errors=True)
+        return seen[0]
+
+    def as_event(self, value, kind=None):
+        event = "sent" if kind is None else EventType("sent", kind)
+        with assert_events(self.db, "sent") as events:
+            postrider.emit(self.db, event, value)
+        self.stored = events[0].body
+        return events[0].payload if kind is None else event.decode(events[0])
+
+    def as_result(self, value):
+        self.worker.job(name := f"job{next(self.numbers)}")(lambda _: value)
+        job_id = postrider.enqueue(self.db, name)
+        run_jobs(self.worker, self.db, raise_errors=True)
+        return postrider.get_job(self.db, job_id).result
+
+    def in_saga(self, function, value):
+        saga = self.worker.saga(f"saga{next(self.numbers)}", nullcontext)(function)
+        run_saga(self.worker, self.db, saga, "key", value)
+        if postrider.get_saga(self.db, saga, "key").stuck_reason == "invalid_result":
+            raise InvalidPayload("has stopped the saga")
+
+    def as_saga_input(self, value, kind=None):
+        def function(saga, given):
+            seen.append(given)
+
+        seen, function.__annotations__["given"] = [], kind
+        self.in_saga(function, value)
+        return seen[0]
+
+    def as_step_result(self, value, kind=None):
+        seen = []
+        self.in_saga(lambda saga, _: seen.append(saga.step("step", lambda _: value, returns=kind)), None)
+        return seen[0]
+
+
+class Table(Channels):
+    def check_stored(self, case, stored):
+        if "instant" in case:
+            self.assertEqual(*(datetime.datetime.fromisoformat(each["at"]) for each in (stored, case["instant"])))
+        else:
+            self.assertEqual(described(stored), described(json.loads(case["json"])))
+
+    def check_refused(self, case, send, *arguments):
+        with self.assertRaises(ResultNotStored if send == self.as_result else InvalidPayload) as caught:
+            send(value_of(case["send"]), *arguments)
+        if send not in (self.as_result, self.as_step_result):
+            self.assertRegex(caught.exception.path, "^" + case["refused"].replace("[", r"\["))
+
+    def test_a_value_without_a_type_arrives_as_its_json_form_or_is_refused(self):
+        for case in cases("untyped"):
+            for send in (self.as_payload, self.as_event, self.as_result, self.as_saga_input, self.as_step_result):
+                with self.subTest(case["name"], way=send.__name__):
+                    if "refused" in case:
+                        self.check_refused(case, send)
+                    else:
+                        self.check_stored(case, send(value_of(case["send"])))
+
+    def test_a_value_of_a_declared_type_arrives_equal_or_is_refused(self):
+        for case in cases("typed"):
+            kind, sent = globals()[case["type"]], None if "refused" in case else value_of(case["send"])
+            for send in (self.as_event, self.as_payload, self.as_step_result,
+                         *[self.as_saga_input] * isinstance(kind, type)):
+                with self.subTest(case["name"], way=send.__name__):
+                    if "refused" in case:
+                        self.check_refused(case, send, kind)
+                        continue
+                    arrived = send(sent, kind)
+                    self.assertEqual(described(arrived.model_dump() if "arrives" in case else arrived),
+                                     described(case.get("arrives", sent)))
+                    self.check_stored(case, json.loads(self.stored))
+
+    def test_what_other_clients_have_stored_is_read(self):
+        for case in cases("stored"):
+            with self.subTest(case["name"]):
+                read = JsonCodec(globals()[case["type"]] if "type" in case else Any).decode(case["json"].encode())
+                self.assertEqual(read, value_of(case["arrives"]))
+
+    def test_a_result_that_was_not_stored_is_not_read_as_none(self):
+        for case in TABLE["results"]:
+            with self.subTest(case):
+                name, result = f"job{next(self.numbers)}", json.loads(case["result"] or "null")
+                returned = postrider.Fail() if case["status"] == "failed" else result
+                self.worker.job(name)(lambda _, returned=returned: returned)
+                job_id = postrider.enqueue(self.db, name)
+                run_jobs(self.worker, self.db)
+                self.db.execute("UPDATE outbox_deliveries SET failure_code = ? WHERE id = ?", (case["code"], job_id))
+                self.db.commit()
+                job = postrider.get_job(self.db, job_id)
+                self.assertEqual(job.result_dropped, case["dropped"])
+                if case["dropped"]:
+                    self.assertRaises(ResultNotStored, getattr, job, "result")
+                    self.assertRaises(ResultNotStored, postrider.wait_for_job, self.db, job_id)
+                else:
+                    self.assertEqual(job.result, result)
+                self.db.execute("BEGIN")
+
+    def test_the_result_of_a_handler_that_inbox_has_skipped_counts_as_not_stored(self):
+        once = postrider.inbox(nullcontext)(lambda job, db: "the invoice")
+
+        @self.worker.job("bill")
+        def bill(job):
+            once(job)
+            if job.number == 1:
+                raise OSError("as if the process had crashed after the commit")
+
+        job_id = postrider.enqueue(self.db, "bill")
+        self.assertEqual([run.result_dropped for run in run_jobs(self.worker, self.db, advance=5)], [False, True])
+        self.assertRaises(ResultNotStored, getattr, postrider.get_job(self.db, job_id), "result")
+
+
+class PartialUpdates(Channels):
+    def test_only_what_a_reader_cannot_restore_is_written(self):
+        class Item(pydantic.BaseModel):
+            kind: Literal["item"] = "item"
+            state: Literal["new", "old"] = "new"
+            tax: float = 10.5
+            tags: list[str] = []
+            id: uuid.UUID = pydantic.Field(default_factory=uuid.uuid4)
+            parts: dict[str, list[Patch]] = pydantic.Field(default_factory=dict)
+
+        for item, written in ((Item(tax=10.5), {"tax": 10.5}),
+                              (Item(parts={"a": [Patch(), Patch(name="A")]}), {"parts": {"a": [{}, {"name": "A"}]}})):
+            self.assertEqual(self.as_event(item, Item), item)
+            self.assertEqual(json.loads(self.stored), {"kind": "item", "id": str(item.id), **written})
+        item.tags.append("added in place")
+        self.assertEqual(self.as_event(item, Item).tags, ["added in place"])
+        self.assertEqual(self.as_event(Patch(name="A")), {"name": "A", "email": None})
+
+
+class Color(enum.Enum):
+    RED, GREEN = "red", 2
+
+
+SCALARS = {
+    int: [0, 1, -7, 2**53 + 1, -2**70], bool: [True, False], type(None): [None],
+    float: [0.1, -2.5e300, 1.0, float("nan"), float("inf")],
+    str: ["", "red", "1", "é😀\0", "\ud83d", "2030-01-02", str(uuid.UUID(int=7))],
+    decimal.Decimal: [decimal.Decimal("5.00"), decimal.Decimal("1E+30")], uuid.UUID: [uuid.UUID(int=7)],
+    datetime.date: [datetime.date(2030, 1, 2)], datetime.time: [datetime.time(3, 4, 5, 6)], Color: list(Color),
+    datetime.datetime: [datetime.datetime(2030, 1, 2), datetime.datetime(2030, 1, 2, 3, 4, 5, 6, datetime.UTC),
+                        datetime.datetime(2030, 10, 27, 2, 30, fold=1, tzinfo=zoneinfo.ZoneInfo("Europe/Berlin"))],
+    Literal["a", 1]: ["a", 1], Any: [None, 1, {"a": [1.5]}, {1: 2}, datetime.date(2030, 1, 2), {1}]}
+
+
+def generated(rng, depth):
+    """Returns a type, and a function that makes a value of it."""
+    shape = rng.choice(["scalar"] if depth == 0 else
+                       ["scalar", "list", "tuple", "set", "dict", "union", "union", "dataclass", "model", "typed"])
+    if shape in ("scalar", "set"):
+        kind = rng.choice([each for each in SCALARS if shape == "scalar" or each is not Any])
+        if shape == "set":
+            return frozenset[kind], lambda: frozenset(rng.choices(SCALARS[kind], k=2))
+        return kind, lambda: rng.choice(SCALARS[kind])
+    kinds, makers = zip(*(generated(rng, depth - 1) for _ in range(rng.randint(1, 3))), strict=True)
+    if shape == "list":
+        return list[kinds[0]], lambda: [makers[0]() for _ in range(rng.randint(0, 2))]
+    if shape == "tuple":
+        return tuple[kinds], lambda: tuple(make() for make in makers)
+    if shape == "dict":
+        key = rng.choice([str, int, uuid.UUID, Color, datetime.date])
+        return dict[key, kinds[0]], lambda: {each: makers[0]() for each in rng.choices(SCALARS[key], k=2)}
+    if shape == "union":
+        return functools.reduce(operator.or_, kinds), lambda: rng.choice(makers)()
+    fields = dict(zip("abc", kinds, strict=False))
+    if shape == "model":
+        kind = pydantic.create_model("Model", **{name: (each, None) for name, each in fields.items()})
+        return kind, lambda: kind.model_construct(**{name: make() for name, make in zip(fields, makers, strict=True)
+                                                     if rng.random() < 0.7})
+    kind = TypedDict("Typed", fields) if shape == "typed" else dataclasses.make_dataclass("Record", fields.items())
+    return kind, lambda: kind(**{name: make() for name, make in zip(fields, makers, strict=True)})
+
+
+class Property(Channels):
+    def test_any_value_of_a_declared_type_arrives_equal_or_is_refused(self):
+        arrivals, count = 0, int(os.environ.get("VALUE_SEEDS", "600"))
+        for seed in range(count):
+            with self.subTest(seed=seed):
+                try:
+                    kind, make = generated(random.Random(seed), 3)
+                except pydantic.PydanticUserError:  # Before Python 3.12, a model cannot hold this TypedDict.
+                    continue
+                sent = make()
+                try:
+                    arrived = self.as_payload(sent, kind)
+                except InvalidPayload:
+                    continue
+                arrivals += described(arrived) == described(sent)
+                # The one documented exception: in a union with a list, a tuple can arrive as that.
+                self.assertEqual(described(arrived, list), described(sent, list))
+        self.assertGreater(arrivals, count // 2)
+
+
+@dataclasses.dataclass
+class Order:
+    id: int
+    total: decimal.Decimal
+
+
+# [codec]
+class Compressed:
+    content_type, json = "application/zlib", postrider.JsonCodec(Order)
+
+    def encode(self, order):
+        return zlib.compress(self.json.encode(order))
+
+    def decode(self, body):
+        return self.json.decode(zlib.decompress(body))
+# [codec]
+
+
+class WithRegistry(Compressed):
+    def decode(self, body):
+        if body == b"later":
+            raise postrider.Retry("registry_down")
+        return super().decode(body)
+
+
+ORDER = Order(7, decimal.Decimal("25.00"))
+PLACED = EventType("order.placed", Order, aggregate=lambda order: ("order", order.id))
+PACKED = EventType("order.packed", Order, codec=WithRegistry())
+
+
+class TypedEvents(WithDatabase):
+    def test_the_definition_gives_the_aggregate_and_the_content_type(self):
+        with assert_events(self.db, *["order.placed"] * 3, "order.packed") as events:
+            postrider.emit(self.db, PLACED, ORDER)
+            postrider.emit(self.db, PLACED, ORDER, aggregate=("cart", 1))
+            postrider.emit_many(self.db, PLACED, [ORDER])
+            postrider.emit(self.db, PACKED, ORDER)
+        self.assertEqual([(event.aggregate, event.content_type) for event in events], [
+            (("order", "7"), "application/json"), (("cart", "1"), "application/json"),
+            (("order", "7"), "application/json"), (None, "application/zlib")])
+        self.assertEqual(events[0].body, b'{"id":7,"total":"25.00"}')
+        self.assertEqual([PLACED.decode(events[2]), PACKED.decode(events[3])], [ORDER] * 2)
+        self.assertRaises(InvalidPayload, PACKED.decode, events[0])
+
+    def test_a_mistake_writes_nothing(self):
+        with assert_events(self.db):
+            for error, call in ((InvalidPayload, lambda: postrider.emit(self.db, PACKED, Order("7", 1))),
+                                (InvalidPayload, lambda: postrider.emit_many(self.db, PLACED, [ORDER, Order(8, "1")])),
+                                (TypeError, lambda: postrider.emit(self.db, PLACED, ORDER, content_type="text/plain")),
+                                (TypeError, lambda: postrider.emit_many(self.db, PACKED, [ORDER])),
+                                (TypeError, lambda: EventType("a", Order, codec=zlib)),
+                                (TypeError, lambda: EventType("a", sqlite3.Connection))):
+                self.assertRaises(error, call)
+
+    def test_a_handler_gets_the_payload_or_does_not_run(self):
+        self.worker.message(PACKED)(postrider.inbox(nullcontext)(lambda message, db: message.payload))
+        self.assertEqual(run_handler(self.worker, make_message(PACKED, ORDER), self.db), ORDER)
+        for body, outcome, code, detail in (
+                (b"c4n4ry", "fail", "invalid_payload", "payload cannot be decoded: error"),
+                (zlib.compress(b'{"id":7}'), "fail", "invalid_payload", "payload.total is missing"),
+                (b"later", "retry", "registry_down", None)):
+            (message := make_message(PACKED, ORDER)).body = body
+            with self.assertRaises((postrider.Fail, postrider.Retry)) as caught:
+                run_handler(self.worker, message, self.db)
+            self.assertEqual(caught.exception.result,
+                             {"outcome": outcome, "code": code, "detail": detail, "delay_ms": None})
+
+    def test_a_job_whose_event_does_not_fit_is_a_dead_letter(self):
+        self.worker.job("order.placed")(PLACED.decode)
+        job_id = postrider.enqueue(self.db, "order.placed", {"id": "c4n4ry", "total": "1"})
+        run_jobs(self.worker, self.db)
+        job = postrider.get_job(self.db, job_id)
+        self.assertEqual((job.status, job.error_code, job.error_detail),
+                         ("failed", "invalid_payload", "payload.id must be int, not str"))
