@@ -25,6 +25,7 @@ postrider_library(base
     sigpipe_guard.hpp
     text.hpp text.cpp
     timestamp_text.hpp timestamp_text.cpp
+    try.hpp
     url.hpp url.cpp
     utf8.hpp utf8.cpp
     uuid_text.hpp

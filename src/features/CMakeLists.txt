@@ -1,16 +1,31 @@
 # One folder for each feature, with its commands, logic, views, SQL and background work. They form
 # one library, and all their statements are in "features_sql.hpp".
 
-# postrider_feature(<folder> SOURCES <file>... [SQL <file>...])
+# These features are compiled in the unity file of another one, because each file spends seconds on
+# instantiating the JSON library. Names in their unnamed namespaces must therefore differ.
+set(unit_of_common sagas)
+set(unit_of_config schema)
+set(unit_of_dead access)
+set(unit_of_excerpts retention)
+set(unit_of_housekeeping retention)
+set(unit_of_route_health routes)
+set(unit_of_verify access)
+set(unit_of_worker jobs)
+
+# postrider_feature(<folder> [USES <feature>...] SOURCES <file>... [SQL <file>...])
 #
-# A unity file never mixes two features, so their unnamed namespaces are independent.
+# A feature may include `common` and the features in USES. scripts/lint-tree checks this, and that
+# no features use each other.
 function(postrider_feature name)
-  postrider_parse(postrider_feature "" "SOURCES;SQL")
+  postrider_parse(postrider_feature "" "USES;SOURCES;SQL")
   list(TRANSFORM arg_SOURCES PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/")
   set_property(GLOBAL APPEND PROPERTY POSTRIDER_FEATURE_SOURCES ${arg_SOURCES})
   list(TRANSFORM arg_SQL PREPEND "${name}/")
   set_property(GLOBAL APPEND PROPERTY POSTRIDER_FEATURE_SQL ${arg_SQL})
 
+  if(DEFINED unit_of_${name})
+    set(name ${unit_of_${name}})
+  endif()
   set(batch_size 40)
   if(CMAKE_UNITY_BUILD_BATCH_SIZE)
     set(batch_size ${CMAKE_UNITY_BUILD_BATCH_SIZE})

@@ -17,6 +17,7 @@
 #include "features/schema/commands.hpp"
 #include "features/status/commands.hpp"
 #include "features/verify/commands.hpp"
+#include "features/worker/commands.hpp"
 
 namespace postrider::cli {
 
@@ -26,7 +27,7 @@ std::vector<FeatureGroup> all_features() {
       {"Event commands",
        {events_feature(), excerpts_feature(), relay_feature(), dead_feature(), routes_feature(),
         replay_feature()}},
-      {"Job commands", {jobs_feature(), schedules_feature()}},
+      {"Job commands", {jobs_feature(), worker_feature(), schedules_feature()}},
       {"Inbox and saga commands", {inbox_feature(), sagas_feature()}},
       {"Monitoring commands", {status_feature()}},
       {"Administration commands", {retention_feature(), access_feature(), verify_feature()}},

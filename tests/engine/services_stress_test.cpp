@@ -26,7 +26,7 @@
 #include "features/relay/hosted_relay.hpp"
 #include "features/relay/relay_backlog.hpp"
 #include "features/replay/replay_service.hpp"
-#include "features/routes/route_recorder.hpp"
+#include "features/route_health/route_recorder.hpp"
 #include "features/status/backlog_watch.hpp"
 #include "features/status/stored_failures.hpp"
 #include "observe/service_failures.hpp"

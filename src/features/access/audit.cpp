@@ -3,47 +3,38 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <nlohmann/json.hpp>
 
 #include "base/digest.hpp"
-#include "cli/json_text.hpp"
 #include "cli/session.hpp"
-#include "cli/table.hpp"
 #include "features/access/commands.hpp"
+#include "features/common/fields.hpp"
 #include "features/common/time_window.hpp"
 
 namespace postrider::cli {
 namespace {
 
+Fields audit_fields(const AuditRecord& record) {
+  Fields fields;
+  fields.add_serial("id", record.id);
+  fields.add("at", record.at);
+  fields.add("who", record.who);
+  fields.add("action", record.action);
+  fields.add("object", record.object);
+  fields.add("reason", record.reason);
+  fields.add("detail", record.detail);
+  return fields;
+}
+
 std::string audit_json(const std::vector<AuditRecord>& records, std::optional<std::int64_t> next) {
-  using Json = nlohmann::ordered_json;
-  Json json{{"records", Json::array()}, {"next", nullptr}};
-  for (const auto& record : records) {
-    json["records"].push_back({{"id", std::to_string(record.id)},
-                               {"at", json_if(record.at)},
-                               {"who", record.who},
-                               {"action", record.action},
-                               {"object", record.object},
-                               {"reason", record.reason},
-                               {"detail", record.detail}});
-  }
+  nlohmann::ordered_json json{{"records", rows_json(records, audit_fields)}, {"next", nullptr}};
   if (next) json["next"] = std::to_string(*next);
   return printed(json);
 }
 
 std::string audit_text(const std::vector<AuditRecord>& records, const Console& console) {
   if (records.empty()) return "No audit records.\n";
-  Table table({{"id", true}, {"at"}, {"who"}, {"action"}, {"object"}, {"reason"}, {"detail"}});
-  for (const auto& record : records) {
-    table.add({{std::to_string(record.id)},
-               {text_if(record.at)},
-               {record.who},
-               {record.action},
-               {record.object},
-               {record.reason},
-               {record.detail}});
-  }
-  return table.text(console);
+  return rows_table(records, audit_fields,
+                    {"id", "at", "who", "action", "object", "reason", "detail"}, console);
 }
 
 // Seals are kept for years: this encoding must not change.
@@ -105,9 +96,11 @@ ExitCode run_audit(const Call<AuditOptions>& options, Console& console) {
   const auto window = time_window_of(chosen.since, chosen.until, tables);
   if (!window) return console.fail("audit", window.error());
   const auto operations = session.backend().operations();
-  const auto page = numbered_page_in_window(
-      *window, &AuditRecord::at, chosen.after.value_or(std::numeric_limits<std::int64_t>::max()),
-      static_cast<std::size_t>(chosen.limit), [&](std::int64_t below, std::size_t limit) {
+  const auto page = numbered_page<AuditRecord>(
+      chosen.after.value_or(std::numeric_limits<std::int64_t>::max()),
+      static_cast<std::size_t>(chosen.limit), !window->is_open(),
+      [&](const AuditRecord& record) { return window->contains(record.at); },
+      [&](std::int64_t below, std::size_t limit) {
         return operations->audit_records(below, limit, session.deadline());
       });
   if (!page) return console.fail("audit", page.error());

@@ -9,7 +9,6 @@
 #include <fmt/ranges.h>
 
 #include "features/access/roles.hpp"
-#include "features/common/statements.hpp"
 #include "store/common/sql_names.hpp"
 
 namespace postrider::maintenance {
@@ -41,14 +40,14 @@ std::map<std::string, std::string> privilege_lists(const Rights& rights) {
 
 class GrantPlanner {
  public:
-  GrantPlanner(SqlSession& session, std::string table_prefix)
-      : session_(session), table_prefix_(std::move(table_prefix)) {}
+  GrantPlanner(Tables& database, std::string table_prefix)
+      : database_(database), table_prefix_(std::move(table_prefix)) {}
 
   Result<GrantPlan> plan(const std::string& role_prefix) {
     if (auto read = read_tables(); !read) return read.error();
-    const auto mysql = run(session_, "grants_without_triggers", {}, {SqlType::integer});
+    const auto mysql = database_.values<std::int64_t>("grants_without_triggers");
     if (!mysql) return mysql.error();
-    mysql_ = !mysql->rows.empty();
+    mysql_ = !mysql->empty();
     for (const auto name : role_names) {
       auto planned = plan_role(role_prefix + std::string(name), needed_by(name));
       if (!planned) return planned.error();
@@ -61,16 +60,16 @@ class GrantPlanner {
 
  private:
   Result<void> read_tables() {
-    const auto found = run(session_, "grants_tables", {}, {SqlType::text, SqlType::text});
+    const auto found = database_.select<std::string, std::string>("grants_tables");
     if (!found) return found.error();
     std::set<std::string> ours;
     for (const auto name : role_names) {
-      for (const auto& right : rights_needed(name, session_.dialect()))
+      for (const auto& right : rights_needed(name, database_.dialect()))
         ours.insert(table_prefix_ + right.table);
     }
-    for (const auto& row : found->rows) {
-      if (ours.contains(text_of(row[0]))) tables_.insert(text_of(row[0]));
-      schema_ = text_of(row[1]);
+    for (const auto& [table, schema] : *found) {
+      if (ours.contains(table)) tables_.insert(table);
+      schema_ = schema;
     }
     if (tables_.empty()) {
       return grants_refused(ErrorCode::config_invalid,
@@ -82,7 +81,7 @@ class GrantPlanner {
 
   [[nodiscard]] Rights needed_by(std::string_view name) const {
     Rights needed;
-    auto rights = rights_needed(name, session_.dialect());
+    auto rights = rights_needed(name, database_.dialect());
     if (mysql_) rights.merge(rights_needed_on_mysql(name));
     for (auto right : rights) {
       right.table.insert(0, table_prefix_);
@@ -93,23 +92,23 @@ class GrantPlanner {
 
   Result<Rights> held_by(const std::string& role) {
     const auto found =
-        run(session_, "grants_held", {{":role", role}}, std::vector(3, SqlType::text));
+        database_.select<std::string, std::string, std::string>("grants_held", {{":role", role}});
     if (!found) return found.error();
     Rights held;
-    for (const auto& row : found->rows) {
-      Right right{text_of(row[0]), text_of(row[1]), text_of(row[2])};
+    for (const auto& [table, privilege, column] : *found) {
+      Right right{table, privilege, column};
       if (right.table.empty() || tables_.contains(right.table)) held.insert(std::move(right));
     }
     return held;
   }
 
   Result<void> plan_role(const std::string& role, const Rights& needed) {
-    const auto found = run(session_, "grants_role", {{":role", role}}, {SqlType::text});
+    const auto found = database_.values<std::string>("grants_role", {{":role", role}});
     if (!found) return found.error();
     const auto held = held_by(role);
     if (!held) return held.error();
     plan_.roles.push_back(role);
-    if (found->rows.empty()) {
+    if (found->empty()) {
       plan_.statements.push_back("CREATE ROLE " + role);
       plan_.findings.push_back(
           {"role_missing", FindingSeverity::error, role, "there is no such role.",
@@ -154,7 +153,7 @@ class GrantPlanner {
       statements.push_back(fmt::format("GRANT {} ON {}{} TO {}", list, qualifier, table, role));
   }
 
-  SqlSession& session_;
+  Tables& database_;
   const std::string table_prefix_;
   std::string schema_;            // quoted by the server; empty on MariaDB
   std::set<std::string> tables_;  // ours that exist
@@ -164,7 +163,7 @@ class GrantPlanner {
 
 }  // namespace
 
-Result<GrantPlan> plan_grants(SagaStore& database, const SchemaNames& names,
+Result<GrantPlan> plan_grants(Database& database, const SchemaNames& names,
                               const std::string& role_prefix, Deadline deadline) {
   SchemaNames roles;
   roles.prefix = role_prefix;
@@ -174,15 +173,15 @@ Result<GrantPlan> plan_grants(SagaStore& database, const SchemaNames& names,
                                       "of a-z, 0-9 and '_'. Choose another.",
                                       store::most_prefix_bytes));
   }
-  return in_transaction<GrantPlan>(database, deadline, [&](SqlSession& session) {
-    if (session.dialect() != SqlDialect::sqlite)
-      return GrantPlanner(session, names.prefix).plan(role_prefix);
+  return transact(database, deadline, [&](Tables& tables) {
+    if (tables.dialect() != SqlDialect::sqlite)
+      return GrantPlanner(tables, names.prefix).plan(role_prefix);
     return Result<GrantPlan>(grants_refused(
         ErrorCode::unsupported, "SQLite has no roles. Set the owner and mode of its file."));
   });
 }
 
-Result<void> apply_grants(std::unique_ptr<SagaStore> database, const GrantPlan& plan,
+Result<void> apply_grants(std::unique_ptr<Database> database, const GrantPlan& plan,
                           Deadline deadline) {
   return database->transact(deadline, [&](const SagaTransaction& open) -> Result<void> {
     for (std::size_t i = 0; i < plan.statements.size(); ++i) {

@@ -7,7 +7,8 @@
 #include <vector>
 
 #include <postrider/diagnosis.hpp>
-#include <postrider/saga/store.hpp>
+
+#include "features/common/tables.hpp"
 
 namespace postrider::maintenance {
 
@@ -23,13 +24,13 @@ struct GrantPlan {
 ///
 /// Errors: `unsupported` on SQLite; `config_invalid` for a prefix that is no identifier, and before
 ///   the first migration; those of the database.
-Result<GrantPlan> plan_grants(SagaStore& database, const SchemaNames& names,
+Result<GrantPlan> plan_grants(Database& database, const SchemaNames& names,
                               const std::string& role_prefix, Deadline deadline);
 
 /// One transaction on PostgreSQL. On MariaDB each statement commits; plan again after a failure.
 ///
 /// Ownership: takes the connection, which remembers statements that do not outlive `plan`.
-Result<void> apply_grants(std::unique_ptr<SagaStore> database, const GrantPlan& plan,
+Result<void> apply_grants(std::unique_ptr<Database> database, const GrantPlan& plan,
                           Deadline deadline);
 
 }  // namespace postrider::maintenance

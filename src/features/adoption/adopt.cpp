@@ -13,7 +13,6 @@
 #include "features/adoption/preview.hpp"
 #include "features/adoption/reading_session.hpp"
 #include "features/common/time_window.hpp"
-#include "features/events/inspection.hpp"
 #include "store/common/schema_change.hpp"
 
 namespace postrider::cli {
@@ -24,11 +23,11 @@ Deadline adoption_deadline() {
   return Deadline::after(std::chrono::minutes(10));
 }
 
-Operator adoption_operator(const MigrateOptions& options) {
+Operator adoption_operator(const AdoptOptions& options) {
   return {operator_name(options.operator_name), options.reason};
 }
 
-Result<adoption::AdoptionRequest> adoption_request_of(const MigrateOptions& options,
+Result<adoption::AdoptionRequest> adoption_request_of(const AdoptOptions& options,
                                                       const Session& session) {
   auto tables = tables_of(session);
   const auto window = time_window_of(options.since, "", tables);
@@ -59,7 +58,7 @@ Result<void> change_adoption(const Session& session, Console& console,
 }
 
 /// Returns whether to go on in spite of the concerns.
-bool accepts_concerns(const MigrateOptions& options, const std::vector<std::string>& concerns,
+bool accepts_concerns(const AdoptOptions& options, const std::vector<std::string>& concerns,
                       Console& console) {
   for (const auto& concern : concerns)
     console.note(fmt::format("postrider: warning: {}\n", harmless(concern)));
@@ -73,7 +72,7 @@ bool accepts_concerns(const MigrateOptions& options, const std::vector<std::stri
 
 }  // namespace
 
-ExitCode adopt_table(const MigrateOptions& options, const Session& session,
+ExitCode adopt_table(const AdoptOptions& options, const Session& session,
                      const std::function<ExitCode()>& migrate_up, Console& console) {
   const auto& names = session.settings().names;
   const auto request = adoption_request_of(options, session);
@@ -108,7 +107,7 @@ ExitCode adopt_table(const MigrateOptions& options, const Session& session,
   return ExitCode::ok;
 }
 
-ExitCode release_table(const MigrateOptions& options, const Session& session, Console& console) {
+ExitCode release_table(const AdoptOptions& options, const Session& session, Console& console) {
   const auto table = options.release.value_or("");
   const auto& names = session.settings().names;
   const auto done = change_adoption(session, console, [&](SqlSession& open) -> Result<void> {

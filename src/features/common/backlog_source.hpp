@@ -21,7 +21,7 @@ struct BacklogSource {
   const config::Settings& settings;
   const registry::Backend& backend;
   /// Prefer this to a connection from `backend`, because a daemon asks every few seconds.
-  inspect::Tables& tables;
+  Tables& tables;
   Timestamp now;  ///< It is the database's time.
   /// Counting jobs reads a whole table, so this is null where nobody has needed the counts.
   const JobStatus* jobs = nullptr;

@@ -4,10 +4,10 @@
 
 #include <optional>
 #include <string>
-#include <vector>
 
 #include <postrider/event.hpp>
-#include <postrider/saga/store.hpp>
+
+#include "features/common/tables.hpp"
 
 namespace postrider::inspect {
 
@@ -25,9 +25,7 @@ struct TimeWindow {
 /// Returns the parameters of the SQL word `{event_filter}`, followed by `more`. An empty type or
 /// aggregate id selects all. The database may compare more loosely than the caller, who therefore
 /// checks each row again.
-[[nodiscard]] std::vector<SqlParameter> event_filter(const std::string& type,
-                                                     const Aggregate& aggregate,
-                                                     const TimeWindow& written,
-                                                     const std::vector<SqlParameter>& more);
+[[nodiscard]] SqlParameters event_filter(const std::string& type, const Aggregate& aggregate,
+                                         const TimeWindow& written, const SqlParameters& more);
 
 }  // namespace postrider::inspect

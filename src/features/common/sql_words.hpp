@@ -59,6 +59,17 @@ inline constexpr auto all = std::to_array<store::Placeholder>({
     {"{find}", "instr", "strpos", "instr"},
     {"{for_update}", "", "FOR NO KEY UPDATE", "FOR UPDATE"},
     {"{id}", ":id", "CAST(CAST(:id AS text) AS uuid)", ":id"},
+    // For `verify`.
+    {"{mark}", "p.mark", "concat_ws(';', p.position, p.in_flight, p.server_identity)", "p.mark"},
+    {"{last_seq}", "SELECT seq FROM sqlite_sequence WHERE name = '{prefix}outbox_events'",
+     "pg_sequence_last_value('{schema}{prefix}outbox_events_seq')",
+     "/*M! SELECT next_not_cached_value - 1 FROM {prefix}outbox_events_seq */"
+     " /*!80400 SELECT auto_increment - 1 FROM information_schema.tables"
+     " WHERE table_schema = database() AND table_name = '{prefix}outbox_events' */"},
+    {"{slot}", "NULL", "CAST(e.slot AS bigint)", "e.slot"},
+    {"{xid}", "0", "CAST(CAST(e.xid AS text) AS bigint)", "0"},
+    {"{retries}", "json_array_length(d.retry_delays)",
+     "json_array_length(CAST(d.retry_delays AS json))", "json_length(d.retry_delays)"},
 });
 
 }  // namespace postrider::sql_words

@@ -1,29 +1,82 @@
 #include "features/common/tables.hpp"
 
-#include "features/common/statements.hpp"
+#include "features/common/sql_words.hpp"
+#include "features_sql.hpp"
+#include "store/common/dialect_texts.hpp"
 
-namespace postrider::inspect {
+namespace postrider {
+namespace {
 
-Result<std::vector<SqlRow>> Tables::select(std::string_view name,
-                                           std::vector<SqlParameter> parameters,
-                                           std::vector<SqlType> columns) {
-  auto answer = reader_->select(
-      maintenance::statement(dialect(), name, std::move(parameters), std::move(columns)),
-      Deadline::after(timeout_));
-  if (!answer) return answer.error();
-  return std::move(answer->rows);
+const store::DialectTexts& feature_statements() {
+  static const store::DialectTexts texts(sql::features::statements, sql_words::all);
+  return texts;
 }
 
-// SQLite runs in this process, so its clock is ours.
+}  // namespace
+
+Result<SqlAnswer> Tables::run(std::string_view name, SqlParameters parameters,
+                              std::vector<SqlType> columns) {
+  const auto call =
+      feature_statements().call(name, dialect(), std::move(parameters), std::move(columns));
+  auto answer =
+      session_ != nullptr ? session_->run(call) : reader_->select(call, Deadline::after(timeout_));
+  if (answer) return answer;
+  // A store quotes a statement that is not one of its own; the name is enough.
+  auto& message = answer.error().message;
+  if (const auto at = message.find(call.text); at != std::string::npos)
+    message.replace(at, call.text.size(), name);
+  return answer;
+}
+
+Result<std::int64_t> Tables::execute(std::string_view name, SqlParameters parameters) {
+  const auto answer = POSTRIDER_TRY(run(name, std::move(parameters), {}));
+  return answer.affected;
+}
+
 Result<Timestamp> Tables::now() {
-  if (dialect() == SqlDialect::sqlite) return system_clock().wall();
-  const auto rows = select("clock", {}, {SqlType::time});
-  if (!rows) return rows.error();
-  return std::get<Timestamp>(rows->at(0).at(0));
+  // SQLite runs in this process, so a reader need not ask it.
+  if (session_ == nullptr && dialect() == SqlDialect::sqlite) return system_clock().wall();
+  const auto times = POSTRIDER_TRY(values<Timestamp>("clock"));
+  return times.at(0);
+}
+
+Result<bool> Tables::has_migration(std::string name) {
+  const auto number =
+      POSTRIDER_TRY(first<std::int64_t>("migration_number", {{":name", std::move(name)}}));
+  return number.has_value();
+}
+
+Result<void> Tables::audit(const Operator& who, std::string action, std::string object,
+                           std::string detail) {
+  const auto time = POSTRIDER_TRY(now());
+  POSTRIDER_TRY(execute("audit_append", {{":now", time},
+                                         {":who", who.name},
+                                         {":action", std::move(action)},
+                                         {":object", std::move(object)},
+                                         {":reason", who.reason},
+                                         {":detail", std::move(detail)}}));
+  return {};
+}
+
+Result<void> Tables::overwrite_freed_pages() {
+  if (dialect() == SqlDialect::sqlite) POSTRIDER_TRY(execute("overwrite_freed_pages"));
+  return {};
+}
+
+SqlDialect Tables::dialect() const {
+  return session_ != nullptr ? session_->dialect() : reader_->dialect();
+}
+
+Tables tables_of(const cli::Session& session) {
+  return {session.backend().table_reader(), session.settings().relay.store_timeout};
+}
+
+std::string_view statement_text(SqlDialect dialect, std::string_view name) {
+  return feature_statements().at(name, dialect);
 }
 
 bool is_table_unavailable(const Error& error) {
   return error.code == ErrorCode::schema_mismatch || error.code == ErrorCode::permission_denied;
 }
 
-}  // namespace postrider::inspect
+}  // namespace postrider

@@ -10,16 +10,15 @@
 namespace postrider::cli {
 
 Result<inspect::TimeWindow> time_window_of(const std::string& since, const std::string& until,
-                                           inspect::Tables& tables) {
+                                           Tables& tables) {
   constexpr milliseconds max_age = std::chrono::years(1000);
   inspect::TimeWindow window;
   for (const auto& [given, option, end] : {std::tuple(&since, "--since", &window.since),
                                            std::tuple(&until, "--until", &window.until)}) {
     if (given->empty()) continue;
     if (const auto age = config::parse_duration(*given)) {
-      const auto now = tables.now();
-      if (!now) return now.error();
-      *end = *now - std::min(*age, max_age);
+      const auto now = POSTRIDER_TRY(tables.now());
+      *end = now - std::min(*age, max_age);
     } else if (const auto time = config::parse_time(*given)) {
       *end = *time;
     } else {

@@ -13,14 +13,13 @@
 #include <postrider/delivery.hpp>
 
 #include "features/common/event_filter.hpp"
-#include "features/events/inspection.hpp"
+#include "features/common/tables.hpp"
 
 namespace postrider::cli {
 
 /// Each string is a time, a duration before the database's present time, or empty.
 [[nodiscard]] Result<inspect::TimeWindow> time_window_of(const std::string& since,
-                                                         const std::string& until,
-                                                         inspect::Tables& tables);
+                                                         const std::string& until, Tables& tables);
 
 /// Returns when a delivery finished, or else was dispatched, or else is due.
 [[nodiscard]] inline Timestamp listed_time(const Delivery& delivery) {
@@ -59,20 +58,20 @@ struct NumberedPage {
   std::optional<std::int64_t> next;  ///< The id after which to continue, if there may be more.
 };
 
-/// Does the same for a list that is paged by the rows' numeric `id`, with `fetch(after, limit)`.
-template <class Row, class Fetch>
-Result<NumberedPage<Row>> numbered_page_in_window(const inspect::TimeWindow& window,
-                                                  Timestamp Row::*time, std::int64_t after,
-                                                  std::size_t limit, Fetch fetch) {
+/// Does the same for a list that is paged by the rows' numeric `id`, with `fetch(after, limit)`. It
+/// keeps the rows for which `matches(row)` is true, and reads larger pages if `is_filtered`.
+template <class Row, class Matches, class Fetch>
+Result<NumberedPage<Row>> numbered_page(std::int64_t after, std::size_t limit, bool is_filtered,
+                                        Matches matches, Fetch fetch) {
   const auto deadline = Deadline::after(std::chrono::seconds(10));
-  const auto step = window.is_open() ? limit : std::max<std::size_t>(limit, 1000);
+  const auto step = is_filtered ? std::max<std::size_t>(limit, 1000) : limit;
   NumberedPage<Row> found{{}, after};
   while (found.next && !deadline.passed()) {
     auto rows = fetch(*found.next, step);
     if (!rows) return rows.error();
     for (auto& row : *rows) {
       found.next = row.id;
-      if (window.contains(row.*time)) found.rows.push_back(std::move(row));
+      if (matches(row)) found.rows.push_back(std::move(row));
       if (found.rows.size() == limit) return found;
     }
     if (rows->size() < step) found.next.reset();

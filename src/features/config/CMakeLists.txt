@@ -1,5 +1,6 @@
 # `init` and `config`.
 postrider_feature(config
+  USES routes sagas
   SOURCES
     commands.hpp commands.cpp
     config.cpp

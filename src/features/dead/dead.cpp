@@ -10,9 +10,9 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/typed_text.hpp"
+#include "features/common/fields.hpp"
 #include "features/common/time_window.hpp"
 #include "features/dead/commands.hpp"
-#include "observe/log.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -73,71 +73,32 @@ bool selects(const DeadOptions& options) {
          options.ambiguous.has_value() || !options.since.empty() || !options.until.empty();
 }
 
-std::string finished(const Delivery& delivery) {
-  return delivery.finished_at ? observe::time_text(*delivery.finished_at) : "";
+Fields letter_fields(const DeadLetter& letter) {
+  const auto& delivery = letter.delivery;
+  Fields fields;
+  fields.add("id", delivery.id);
+  fields.add("event_id", delivery.event_id);
+  fields.add("event_seq", delivery.event_seq);
+  fields.add("event_type", letter.event_type);
+  fields.add_or_null("aggregate", letter.aggregate_key);
+  fields.add("route", delivery.route);
+  fields.add("status", delivery.status);
+  fields.add("on_failed", delivery.on_failed);
+  fields.add("attempts", delivery.attempts);
+  fields.add("generation", delivery.generation);
+  fields.add("failure_code", delivery.failure_code);
+  fields.add("failure_detail", delivery.failure_detail);
+  fields.add("ambiguous", delivery.ambiguous)
+      .detailed_as(delivery.ambiguous ? "yes: it may have arrived" : "no");
+  fields.add("finished_at", delivery.finished_at);
+  return fields;
 }
 
 std::string table_of(const std::vector<DeadLetter>& letters, const Console& console) {
-  Table table({{"id"},
-               {"route"},
-               {"type"},
-               {"aggregate"},
-               {"code"},
-               {"attempts", true},
-               {"ambiguous"},
-               {"failed at"}});
-  for (const auto& letter : letters) {
-    const auto& delivery = letter.delivery;
-    table.add({{delivery.id.value().to_string()},
-               {delivery.route},
-               {letter.event_type},
-               {letter.aggregate_key},
-               {delivery.failure_code},
-               {std::to_string(delivery.attempts)},
-               {delivery.ambiguous ? "yes" : "no"},
-               {finished(delivery)}});
-  }
-  return table.text(console);
-}
-
-Json json_of(const DeadLetter& letter) {
-  const auto& delivery = letter.delivery;
-  Json json;
-  json["id"] = delivery.id.value().to_string();
-  json["event_id"] = delivery.event_id.value().to_string();
-  json["event_seq"] = std::to_string(delivery.event_seq.value());
-  json["event_type"] = letter.event_type;
-  json["aggregate"] = letter.aggregate_key.empty() ? Json(nullptr) : Json(letter.aggregate_key);
-  json["route"] = delivery.route;
-  json["status"] = to_string(delivery.status);
-  json["on_failed"] = to_string(delivery.on_failed);
-  json["attempts"] = delivery.attempts;
-  json["generation"] = delivery.generation;
-  json["failure_code"] = delivery.failure_code;
-  json["failure_detail"] = delivery.failure_detail;
-  json["ambiguous"] = delivery.ambiguous;
-  json["finished_at"] = delivery.finished_at ? Json(finished(delivery)) : Json(nullptr);
-  return json;
-}
-
-std::string details_of(const DeadLetter& letter, const Console& console) {
-  const auto& delivery = letter.delivery;
-  Table table({{"field"}, {"value"}});
-  table.add({{"id"}, {delivery.id.value().to_string()}});
-  table.add({{"event_id"}, {delivery.event_id.value().to_string()}});
-  table.add({{"event_seq"}, {std::to_string(delivery.event_seq.value())}});
-  table.add({{"event_type"}, {letter.event_type}});
-  table.add({{"aggregate"}, {letter.aggregate_key}});
-  table.add({{"route"}, {delivery.route}});
-  table.add({{"status"}, {std::string(to_string(delivery.status))}});
-  table.add({{"on_failed"}, {std::string(to_string(delivery.on_failed))}});
-  table.add({{"attempts"}, {std::to_string(delivery.attempts)}});
-  table.add({{"generation"}, {std::to_string(delivery.generation)}});
-  table.add({{"failure_code"}, {delivery.failure_code}});
-  table.add({{"failure_detail"}, {delivery.failure_detail}});
-  table.add({{"ambiguous"}, {delivery.ambiguous ? "yes: it may have arrived" : "no"}});
-  table.add({{"finished_at"}, {finished(delivery)}});
-  return table.text(console);
+  return rows_table(letters, letter_fields,
+                    {"id", "route", "event_type AS type", "aggregate", "failure_code AS code",
+                     "attempts", "ambiguous", "finished_at AS failed at"},
+                    console);
 }
 
 // Rows that one transaction changes: a settle of a relay waits for as long.
@@ -412,9 +373,7 @@ ExitCode run_dead_list(const Call<DeadOptions>& options, Console& console) {
   }
   if (options.flags.json) {
     Json page;
-    page["dead_letters"] = Json::array();
-    for (const auto& letter : *letters)
-      page["dead_letters"].push_back(json_of(letter));
+    page["dead_letters"] = rows_json(*letters, letter_fields);
     page["next"] = next.empty() ? Json(nullptr) : Json(next);
     console.print(printed(options.flags.page ? page : page["dead_letters"]));
   } else if (letters->empty()) {
@@ -441,8 +400,8 @@ ExitCode run_dead_show(const Call<DeadOptions>& options, Console& console) {
                      "there is no such dead letter. `postrider dead list` shows them.");
     return ExitCode::data;
   }
-  console.print(options.flags.json ? printed(json_of(letters->front()))
-                                   : details_of(letters->front(), console));
+  const auto fields = letter_fields(letters->front());
+  console.print(options.flags.json ? printed(fields.json()) : fields.details(console));
   return ExitCode::ok;
 }
 

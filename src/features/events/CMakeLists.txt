@@ -1,5 +1,6 @@
 # `emit`, `events` and `deliveries`: where an event is, and why it waits.
 postrider_feature(events
+  USES route_health
   SOURCES
     commands.hpp commands.cpp
     deliveries.cpp
@@ -12,7 +13,6 @@ postrider_feature(events
     events.cpp
     incident_view.hpp incident_view.cpp
     inspection.hpp inspection.cpp
-    pending_delivery.hpp pending_delivery.cpp
     reasons.hpp reasons.cpp
     timeline.hpp timeline.cpp
   SQL sql/deliveries.sql sql/events.sql)

@@ -8,7 +8,8 @@
 #include "features/events/commands.hpp"
 #include "features/events/delivery_view.hpp"
 #include "features/events/incident_view.hpp"
-#include "features/events/pending_delivery.hpp"
+#include "features/events/inspection.hpp"
+#include "features/route_health/health_report.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -20,33 +21,85 @@ Result<DeliveryFilter> filter_of(const DeliveriesOptions& options) {
   filter.due = options.due;
   filter.history = options.history;
   filter.limit = static_cast<std::size_t>(options.limit);
-  if (!options.aggregate.empty()) {
-    auto aggregate = aggregate_of(options.aggregate);
-    if (!aggregate) return aggregate.error();
-    filter.aggregate = std::move(aggregate).value();
-  }
+  if (!options.aggregate.empty()) filter.aggregate = POSTRIDER_TRY(aggregate_of(options.aggregate));
   if (!options.event.empty()) {
-    const auto id = id_of(options.event, "an event");
-    if (!id) return id.error();
-    filter.event = EventId(*id);
+    const auto id = POSTRIDER_TRY(id_of(options.event, "an event"));
+    filter.event = EventId(id);
   }
   if (!options.after.empty()) {
-    const auto id = id_of(options.after, "a delivery");
-    if (!id) return id.error();
-    filter.after = DeliveryId(*id);
+    const auto id = POSTRIDER_TRY(id_of(options.after, "a delivery"));
+    filter.after = DeliveryId(id);
   }
   return filter;
 }
 
 std::string page_json(const DeliveryPage& page) {
   nlohmann::ordered_json json;
-  json["deliveries"] = deliveries_json(page.deliveries);
+  json["deliveries"] = rows_json(page.deliveries, delivery_fields);
   json["next"] = page.next ? nlohmann::ordered_json(page.next->value().to_string())
                            : nlohmann::ordered_json(nullptr);
   return printed(json);
 }
 
-ExitCode run_pending_change(inspect::PendingChange change, fmt::format_string<std::string> done,
+enum class PendingChange : std::uint8_t {
+  discard,   ///< gives it up, so that later events of its aggregate can go
+  make_due,  ///< ends the wait for its next attempt
+};
+
+Error change_refused(std::string message, ErrorCode code = ErrorCode::invalid_argument) {
+  return {code, Disposition::reject, std::move(message), "inspect", ""};
+}
+
+Result<void> check_pending(Tables& tables, const std::string& id, PendingChange change,
+                           Timestamp now) {
+  const auto found = POSTRIDER_TRY(
+      tables.select<std::string, std::string, Timestamp>("deliveries_state", {{":id", id}}));
+  if (found.empty()) {
+    return change_refused("there is no such delivery. `postrider deliveries` lists them.",
+                          ErrorCode::not_found);
+  }
+  const auto& [status, kind, available_at] = found.front();
+  const bool discards = change == PendingChange::discard;
+  if (status == "failed") {
+    return change_refused(fmt::format("this is a dead letter. Run `postrider dead {} {}`.",
+                                      discards ? "discard" : "retry", id));
+  }
+  if (status == "held") {
+    return change_refused(
+        "no route matches this event. Add a route, or set relay.unrouted = \"discard\".");
+  }
+  if (kind == "job") {
+    return change_refused(
+        fmt::format("this is a job. Use `postrider job {}`.", discards ? "cancel" : "reschedule"));
+  }
+  if (status != "pending") {
+    return change_refused(
+        fmt::format("the delivery is {}, and only a pending one can be changed.", status));
+  }
+  if (discards || available_at <= now) return {};
+  return change_refused(
+      fmt::format("the application has delayed the event until {}. Wait, or discard the delivery.",
+                  inspect::time_in_words(available_at)));
+}
+
+/// Applies `change` and audits it, in one transaction. A relay notices at its next lease renewal.
+Result<void> change_pending(Database& database, const DeliveryId& id, PendingChange change,
+                            const Operator& who, Deadline deadline) {
+  const auto id_text = id.value().to_string();
+  const bool discards = change == PendingChange::discard;
+  return transact(database, deadline, [&](Tables& tables) -> Result<void> {
+    // With these locks, no relay can settle the delivery between the check and the change.
+    POSTRIDER_TRY(tables.execute("partitions_lock"));
+    const auto now = POSTRIDER_TRY(tables.now());
+    POSTRIDER_TRY(check_pending(tables, id_text, change, now));
+    POSTRIDER_TRY(tables.execute(discards ? "deliveries_discard_pending" : "deliveries_make_due",
+                                 {{":now", now}, {":id", id_text}}));
+    POSTRIDER_TRY(tables.execute("partitions_bump"));
+    return tables.audit(who, discards ? "delivery_discard" : "delivery_retry", id_text, "");
+  });
+}
+
+ExitCode run_pending_change(PendingChange change, fmt::format_string<std::string> done,
                             const Call<DeliveriesOptions>& options, Console& console) {
   const auto& chosen = options.flags;
   const auto id = id_of(chosen.id, "a delivery");
@@ -54,8 +107,8 @@ ExitCode run_pending_change(inspect::PendingChange change, fmt::format_string<st
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const Operator who{operator_name(chosen.operator_name), chosen.reason};
-  const auto changed = inspect::change_pending(*session.backend().saga_store(), DeliveryId(*id),
-                                               change, who, session.deadline());
+  const auto changed = change_pending(*session.backend().saga_store(), DeliveryId(*id), change, who,
+                                      session.deadline());
   if (!changed) return console.fail(options.command, changed.error());
   console.print(fmt::format(done, id->to_string()));
   return ExitCode::ok;
@@ -112,23 +165,23 @@ ExitCode run_deliveries_show(const Call<DeliveriesOptions>& options, Console& co
   const auto& delivery = page->deliveries.front();
   const auto reasons = Inspection(session).reasons_of(delivery);
   if (!reasons) return console.fail("deliveries show", reasons.error());
-  auto json = delivery_json(delivery);
+  const auto fields = delivery_fields(delivery);
+  auto json = fields.json();
   json["reasons"] = reasons_json(*reasons);
   console.print(options.flags.json ? printed(json)
-                                   : delivery_text(delivery, console) + reasons_text(*reasons));
+                                   : fields.details(console) + reasons_text(*reasons));
   return ExitCode::ok;
 }
 
 ExitCode run_deliveries_discard(const Call<DeliveriesOptions>& options, Console& console) {
   return run_pending_change(
-      inspect::PendingChange::discard,
+      PendingChange::discard,
       "Discarded delivery {}. A relay that is sending it now may still deliver it.\n", options,
       console);
 }
 
 ExitCode run_deliveries_retry(const Call<DeliveriesOptions>& options, Console& console) {
-  return run_pending_change(inspect::PendingChange::make_due, "Delivery {} is due now.\n", options,
-                            console);
+  return run_pending_change(PendingChange::make_due, "Delivery {} is due now.\n", options, console);
 }
 
 }  // namespace postrider::cli

@@ -1,19 +1,7 @@
 #include "features/events/delivery_view.hpp"
 
-#include <nlohmann/json.hpp>
-
-#include "cli/json_text.hpp"
-#include "cli/table.hpp"
-#include "observe/log.hpp"
-
 namespace postrider::cli {
 namespace {
-
-using Json = nlohmann::ordered_json;
-
-std::string aggregate_text(const ListedDelivery& listed) {
-  return listed.aggregate ? aggregate_key(*listed.aggregate) : "";
-}
 
 std::string status_text(const ListedDelivery& listed) {
   const std::string status(to_string(listed.delivery.status));
@@ -32,100 +20,48 @@ Style style_of(const ListedDelivery& listed) {
   }
 }
 
-// The one time that matters in this status.
-std::string when(const Delivery& delivery) {
-  if (delivery.finished_at) return observe::time_text(*delivery.finished_at);
-  if (delivery.status == DeliveryStatus::dispatched) {
-    return text_if(delivery.delivery_timeout_at);
-  }
-  return observe::time_text(delivery.available_at);
-}
-
 }  // namespace
 
+std::string status_time_text(const Delivery& delivery) {
+  if (delivery.finished_at) return text_if(delivery.finished_at);
+  if (delivery.status == DeliveryStatus::dispatched) return text_if(delivery.delivery_timeout_at);
+  return text_if(delivery.available_at);
+}
+
+Fields delivery_fields(const ListedDelivery& listed) {
+  const auto& delivery = listed.delivery;
+  Fields fields;
+  fields.add("id", delivery.id);
+  fields.add("event_id", delivery.event_id);
+  fields.add("event_seq", delivery.event_seq);
+  fields.add("event_type", listed.event_type);
+  fields.add_or_null("aggregate", listed.aggregate ? aggregate_key(*listed.aggregate) : "");
+  fields.add("route", delivery.route);
+  fields.add("status", delivery.status).shown_as(status_text(listed)).styled(style_of(listed));
+  fields.add("current", listed.current).not_in_details();
+  fields.add("attempts", delivery.attempts);
+  fields.add("retries_allowed", delivery.retry_delays.size()).labelled("retries allowed");
+  fields.add("timeout_ms", delivery.timeout).labelled("timeout");
+  fields.add("on_failed", delivery.on_failed);
+  fields.add("generation", delivery.generation);
+  fields.add("available_at", delivery.available_at);
+  fields.add("dispatched_at", delivery.dispatched_at);
+  fields.add("delivery_timeout_at", delivery.delivery_timeout_at);
+  fields.add("finished_at", delivery.finished_at);
+  fields.add("failure_code", delivery.failure_code);
+  fields.add("failure_detail", delivery.failure_detail);
+  fields.add("ambiguous", delivery.ambiguous)
+      .detailed_as(delivery.ambiguous ? "yes: it may have arrived" : "no");
+  fields.add_column("time", status_time_text(delivery));
+  return fields;
+}
+
 std::string deliveries_text(const std::vector<ListedDelivery>& deliveries, const Console& console) {
-  Table table({{"id"},
-               {"event seq", true},
-               {"route"},
-               {"type"},
-               {"aggregate"},
-               {"status"},
-               {"attempts", true},
-               {"generation", true},
-               {"due, deadline or finished"},
-               {"code"}});
-  for (const auto& listed : deliveries) {
-    const auto& delivery = listed.delivery;
-    table.add({{delivery.id.value().to_string()},
-               {std::to_string(delivery.event_seq.value())},
-               {delivery.route},
-               {listed.event_type},
-               {aggregate_text(listed)},
-               {status_text(listed), style_of(listed)},
-               {std::to_string(delivery.attempts)},
-               {std::to_string(delivery.generation)},
-               {when(delivery)},
-               {delivery.failure_code}});
-  }
-  return table.text(console);
-}
-
-Json deliveries_json(const std::vector<ListedDelivery>& deliveries) {
-  auto json = Json::array();
-  for (const auto& listed : deliveries)
-    json.push_back(delivery_json(listed));
-  return json;
-}
-
-std::string delivery_text(const ListedDelivery& listed, const Console& console) {
-  const auto& delivery = listed.delivery;
-  Table table({{"field"}, {"value"}});
-  table.add({{"id"}, {delivery.id.value().to_string()}});
-  table.add({{"event_id"}, {delivery.event_id.value().to_string()}});
-  table.add({{"event_seq"}, {std::to_string(delivery.event_seq.value())}});
-  table.add({{"event_type"}, {listed.event_type}});
-  table.add({{"aggregate"}, {aggregate_text(listed)}});
-  table.add({{"route"}, {delivery.route}});
-  table.add({{"status"}, {status_text(listed), style_of(listed)}});
-  table.add({{"attempts"}, {std::to_string(delivery.attempts)}});
-  table.add({{"retries allowed"}, {std::to_string(delivery.retry_delays.size())}});
-  table.add({{"timeout"}, {age_text(delivery.timeout)}});
-  table.add({{"on_failed"}, {std::string(to_string(delivery.on_failed))}});
-  table.add({{"generation"}, {std::to_string(delivery.generation)}});
-  table.add({{"available_at"}, {observe::time_text(delivery.available_at)}});
-  table.add({{"dispatched_at"}, {text_if(delivery.dispatched_at)}});
-  table.add({{"delivery_timeout_at"}, {text_if(delivery.delivery_timeout_at)}});
-  table.add({{"finished_at"}, {text_if(delivery.finished_at)}});
-  table.add({{"failure_code"}, {delivery.failure_code}});
-  table.add({{"failure_detail"}, {delivery.failure_detail}});
-  table.add({{"ambiguous"}, {delivery.ambiguous ? "yes: it may have arrived" : "no"}});
-  return table.text(console);
-}
-
-Json delivery_json(const ListedDelivery& listed) {
-  const auto& delivery = listed.delivery;
-  Json json;
-  json["id"] = delivery.id.value().to_string();
-  json["event_id"] = delivery.event_id.value().to_string();
-  json["event_seq"] = std::to_string(delivery.event_seq.value());
-  json["event_type"] = listed.event_type;
-  json["aggregate"] = listed.aggregate ? Json(aggregate_text(listed)) : Json(nullptr);
-  json["route"] = delivery.route;
-  json["status"] = to_string(delivery.status);
-  json["current"] = listed.current;
-  json["attempts"] = delivery.attempts;
-  json["retries_allowed"] = delivery.retry_delays.size();
-  json["timeout_ms"] = delivery.timeout.count();
-  json["on_failed"] = to_string(delivery.on_failed);
-  json["generation"] = delivery.generation;
-  json["available_at"] = observe::time_text(delivery.available_at);
-  json["dispatched_at"] = json_if(delivery.dispatched_at);
-  json["delivery_timeout_at"] = json_if(delivery.delivery_timeout_at);
-  json["finished_at"] = json_if(delivery.finished_at);
-  json["failure_code"] = delivery.failure_code;
-  json["failure_detail"] = delivery.failure_detail;
-  json["ambiguous"] = delivery.ambiguous;
-  return json;
+  return rows_table(
+      deliveries, delivery_fields,
+      {"id", "event_seq AS event seq", "route", "event_type AS type", "aggregate", "status",
+       "attempts", "generation", "time AS due, deadline or finished", "failure_code AS code"},
+      console);
 }
 
 }  // namespace postrider::cli

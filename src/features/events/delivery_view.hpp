@@ -5,19 +5,17 @@
 #include <string>
 #include <vector>
 
-#include <nlohmann/json_fwd.hpp>
-
 #include <postrider/listing.hpp>
 
-#include "cli/console.hpp"
+#include "features/common/fields.hpp"
 
 namespace postrider::cli {
 
 [[nodiscard]] std::string deliveries_text(const std::vector<ListedDelivery>& deliveries,
                                           const Console& console);
-[[nodiscard]] nlohmann::ordered_json deliveries_json(const std::vector<ListedDelivery>& deliveries);
+[[nodiscard]] Fields delivery_fields(const ListedDelivery& listed);
 
-[[nodiscard]] std::string delivery_text(const ListedDelivery& delivery, const Console& console);
-[[nodiscard]] nlohmann::ordered_json delivery_json(const ListedDelivery& delivery);
+/// Returns the one time that matters in the delivery's status.
+[[nodiscard]] std::string status_time_text(const Delivery& delivery);
 
 }  // namespace postrider::cli

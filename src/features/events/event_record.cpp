@@ -13,6 +13,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "base/try.hpp"
 #include "config/suggestion.hpp"
 #include "config/time_text.hpp"
 #include "config/typed_text.hpp"
@@ -108,11 +109,11 @@ class RecordReader {
   Result<NewEvent> event() {
     if (!fault_.empty()) return refused(fault_);
     NewEvent event;
-    if (auto read = read_id(event); !read) return read.error();
-    if (auto read = read_aggregate(event); !read) return read.error();
-    if (auto read = read_version(event); !read) return read.error();
-    if (auto read = read_available_at(event); !read) return read.error();
-    if (auto read = read_payload(event); !read) return read.error();
+    POSTRIDER_TRY(read_id(event));
+    POSTRIDER_TRY(read_aggregate(event));
+    POSTRIDER_TRY(read_version(event));
+    POSTRIDER_TRY(read_available_at(event));
+    POSTRIDER_TRY(read_payload(event));
     const auto* type = text("type");
     if (type == nullptr) return refused("type is missing. Specify the event's type.");
     event.type = *type;

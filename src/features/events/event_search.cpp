@@ -3,15 +3,11 @@
 #include <algorithm>
 #include <charconv>
 
-#include "features/common/statements.hpp"
 #include "store/common/headers_codec.hpp"
 #include "store/common/sql_names.hpp"
 
 namespace postrider::inspect {
 namespace {
-
-using maintenance::nullable;
-using maintenance::text_of;
 
 // A query reads this many numbers. The span adapts, so that no query holds a snapshot for long.
 constexpr std::int64_t min_span = 1000;
@@ -71,21 +67,27 @@ DeliverySummary summary_of_rank(std::int64_t rank, bool routed) {
   return rank == 1 ? DeliverySummary::discarded : DeliverySummary::done;
 }
 
-FoundEvent event_in(const SqlRow& row) {
-  FoundEvent found;
+struct Candidate {
+  EventSummary event;
+  std::string id;
+  std::optional<std::string> aggregate_type;
+  std::string aggregate_id;
+  std::int64_t rank = 0;
+  std::string header_prefix;
+};
+
+auto candidate_columns(Candidate& row) {
+  auto& event = row.event;
+  return std::tie(event.seq, row.id, row.aggregate_type, row.aggregate_id, event.aggregate_version,
+                  event.type, event.content_type, event.payload_bytes, event.created_at,
+                  event.available_at, event.routed_at, row.rank, row.header_prefix);
+}
+
+FoundEvent event_in(const Candidate& row) {
+  FoundEvent found{row.event, summary_of_rank(row.rank, row.event.routed_at.has_value())};
   auto& event = found.summary;
-  event.seq = Seq(std::get<std::int64_t>(row[0]));
-  if (const auto id = Uuid::parse(text_of(row[1]))) event.id = EventId(*id);
-  if (nullable<std::string>(row[2])) event.aggregate = Aggregate{text_of(row[2]), text_of(row[3])};
-  event.aggregate_version = nullable<std::int64_t>(row[4]);
-  event.type = text_of(row[5]);
-  event.content_type = text_of(row[6]);
-  event.payload_bytes = nullable<std::int64_t>(row[7]).value_or(0);
-  event.created_at = nullable<Timestamp>(row[8]).value_or(Timestamp());
-  event.available_at = nullable<Timestamp>(row[9]);
-  event.routed_at = nullable<Timestamp>(row[10]);
-  found.delivery =
-      summary_of_rank(nullable<std::int64_t>(row[11]).value_or(0), event.routed_at.has_value());
+  if (const auto id = Uuid::parse(row.id)) event.id = EventId(*id);
+  if (row.aggregate_type) event.aggregate = Aggregate{*row.aggregate_type, row.aggregate_id};
   event.state = event.routed_at ? EventState::routed : EventState::unrouted;
   if (found.delivery == DeliverySummary::held) event.state = EventState::held;
   return found;
@@ -97,15 +99,15 @@ class EventScan {
   EventScan(Tables& tables, EventQuery query) : tables_(tables), query_(std::move(query)) {}
 
   Result<SearchResult> run(const std::function<void(int)>& on_progress) {
-    if (auto narrowed = narrow_to_id(); !narrowed) return narrowed.error();
-    const auto bounds = tables_.select("events_bounds", {}, {SqlType::integer, SqlType::integer});
-    if (!bounds) return bounds.error();
-    const auto newest = nullable<std::int64_t>(bounds->at(0)[1]).value_or(0);
-    floor_ = std::max(query_.above, nullable<std::int64_t>(bounds->at(0)[0]).value_or(1) - 1);
+    POSTRIDER_TRY(narrow_to_id());
+    const auto bounds =
+        POSTRIDER_TRY(tables_.select<std::optional<std::int64_t>, std::int64_t>("events_bounds"));
+    const auto [oldest, newest] = bounds.at(0);
+    floor_ = std::max(query_.above, oldest.value_or(1) - 1);
     high_ = std::min(query_.up_to, newest);
     const auto begun = system_clock().steady();
     while (high_ > floor_) {
-      if (auto read = read_slice(); !read) return read.error();
+      POSTRIDER_TRY(read_slice());
       if (high_ <= floor_ && result_.events.size() <= query_.limit) break;
       result_.percent = static_cast<int>(100 * static_cast<double>(newest - high_) /
                                          static_cast<double>(newest - floor_));
@@ -131,16 +133,14 @@ class EventScan {
     const auto typed = Uuid::parse(query_.text.value_or(""));
     if (!query_.id && !typed) return {};
     const auto id = query_.id ? query_.id->value() : *typed;
-    const auto rows =
-        tables_.select("events_seq_of", {{":id", id.to_string()}}, {SqlType::integer});
-    if (!rows) return rows.error();
-    if (rows->empty()) {
+    const auto seq =
+        POSTRIDER_TRY(tables_.first<std::int64_t>("events_seq_of", {{":id", id.to_string()}}));
+    if (!seq) {
       if (query_.id) query_.up_to = 0;
       return {};
     }
-    const auto seq = std::get<std::int64_t>(rows->front()[0]);
-    query_.above = std::max(query_.above, seq - 1);
-    query_.up_to = std::min(query_.up_to, seq);
+    query_.above = std::max(query_.above, *seq - 1);
+    query_.up_to = std::min(query_.up_to, *seq);
     if (typed && *typed == id) query_.text.reset();
     return {};
   }
@@ -151,17 +151,15 @@ class EventScan {
     const auto wanted = std::min(query_.limit - result_.events.size(), max_candidates - 1) + 1;
     const auto limit = inexact ? max_candidates : wanted;
     const auto begun = system_clock().steady();
-    const auto rows = select_candidates(low, limit);
-    if (!rows) return rows.error();
+    const auto rows = POSTRIDER_TRY(select_candidates(low, limit));
     const auto took = system_clock().steady() - begun;
-    for (const auto& row : *rows) {
+    for (const auto& row : rows) {
       auto found = event_in(row);
-      const auto fits = is_match(found.summary, text_of(row[12]));
-      if (!fits) return fits.error();
-      if (*fits) result_.events.push_back(std::move(found));
+      const auto fits = POSTRIDER_TRY(is_match(found.summary, row.header_prefix));
+      if (fits) result_.events.push_back(std::move(found));
     }
-    if (rows->size() == limit) {
-      high_ = std::get<std::int64_t>(rows->back()[0]) - 1;
+    if (rows.size() == limit) {
+      high_ = rows.back().event.seq.value() - 1;
       return {};
     }
     if (took < fast_query) span_ = std::min(span_ * 2, max_span);
@@ -172,19 +170,18 @@ class EventScan {
   Result<void> skip_to(std::int64_t high) {
     high_ = high;
     if (high_ <= floor_) return {};
-    const auto rows = tables_.select("events_newest_up_to", {{":high", high}}, {SqlType::integer});
-    if (!rows) return rows.error();
-    high_ = rows->empty() ? floor_ : std::get<std::int64_t>(rows->front()[0]);
+    const auto newest =
+        POSTRIDER_TRY(tables_.first<std::int64_t>("events_newest_up_to", {{":high", high}}));
+    high_ = newest.value_or(floor_);
     return {};
   }
 
-  Result<std::vector<SqlRow>> select_candidates(std::int64_t low, std::size_t limit) {
+  Result<std::vector<Candidate>> select_candidates(std::int64_t low, std::size_t limit) {
     const auto header = query_.header.value_or(std::pair<std::string, std::string>());
     const auto free_text = query_.text.value_or("");
     const auto patterns = value_patterns(query_.header ? header.second : free_text);
     const char* name = query_.aggregate ? "events_search_aggregate" : "events_search";
     if (query_.state == EventState::held) name = "events_search_held";
-    using enum SqlType;
     return tables_.select(
         name,
         event_filter(query_.type.value_or(""), query_.aggregate.value_or(Aggregate{}),
@@ -200,7 +197,7 @@ class EventScan {
                       {":after_space", patterns.after_space},
                       {":text", free_text},
                       {":text_seq", seq_in(free_text)}}),
-        {integer, text, text, text, integer, text, text, integer, time, time, time, integer, text});
+        candidate_columns);
   }
 
   Result<bool> is_match(const EventSummary& event, const std::string& header_prefix) {
@@ -212,9 +209,8 @@ class EventScan {
     if (!query_.header && !query_.text) return true;
     auto headers = headers_in(header_prefix);
     if (header_prefix.size() >= header_prefix_size) {
-      auto whole = read_headers(tables_, event.seq);
-      if (!whole) return whole.error();
-      headers = std::move(whole->headers);
+      auto whole = POSTRIDER_TRY(read_headers(tables_, event.seq));
+      headers = std::move(whole.headers);
     }
     if (query_.header) {
       const auto found = headers.find(query_.header->first);
@@ -262,19 +258,18 @@ Result<SearchResult> search_events(Tables& tables, const EventQuery& query,
 
 Result<StoredHeaders> read_headers(Tables& tables, Seq seq) {
   const auto rows =
-      tables.select("events_headers", {{":seq", seq.value()}}, {SqlType::text, SqlType::integer});
-  if (!rows) return rows.error();
-  if (rows->empty()) return StoredHeaders{};
-  const auto& row = rows->front();
-  return StoredHeaders{headers_in(text_of(row[0])),
-                       !nullable<std::string>(row[0]) && nullable<std::int64_t>(row[1]) == 0};
+      POSTRIDER_TRY(tables.select<std::optional<std::string>, std::optional<std::int64_t>>(
+          "events_headers", {{":seq", seq.value()}}));
+  if (rows.empty()) return StoredHeaders{};
+  const auto& [headers, payload_bytes] = rows.front();
+  return StoredHeaders{headers_in(headers.value_or("")), !headers && payload_bytes == 0};
 }
 
 std::string search_index_sql(SqlDialect dialect, const SchemaNames& names) {
   if (dialect == SqlDialect::mariadb) {
     return "-- No index is needed: the key on the aggregate's version serves these searches.\n";
   }
-  auto sql = store::substitute_names(maintenance::statement(dialect, "events_index").text, names);
+  auto sql = store::substitute_names(statement_text(dialect, "events_index"), names);
   sql.erase(sql.find_last_not_of(";\n") + 1);
   return sql + ";\n";
 }

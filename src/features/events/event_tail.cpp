@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "features/common/statements.hpp"
-
 namespace postrider::inspect {
 namespace {
 
@@ -18,25 +16,23 @@ constexpr milliseconds history_timeout{2000};
 }  // namespace
 
 Result<std::vector<FoundEvent>> EventTail::start() {
-  const auto bounds = tables_.select("events_bounds", {}, {SqlType::integer, SqlType::integer});
-  if (!bounds) return bounds.error();
-  const auto newest = maintenance::nullable<std::int64_t>(bounds->at(0)[1]).value_or(0);
+  const auto bounds = POSTRIDER_TRY(tables_.select<std::int64_t, std::int64_t>("events_bounds"));
+  const auto [oldest, newest] = bounds.at(0);
   gaps_ = {Gap{std::max<std::int64_t>(newest - initial_numbers, 0), INT64_MAX, {}}};
-  if (auto skipped = advance(false); !skipped) return skipped;
+  POSTRIDER_TRY(advance(false));
 
   auto history = query_;
   history.up_to = std::min(history.up_to, gaps_.back().low);
   if (!history.timeout) history.timeout = history_timeout;
-  auto found = search_events(tables_, history);
-  if (!found) return found.error();
+  auto found = POSTRIDER_TRY(search_events(tables_, history));
   // An event that has just filled a gap is left to the next poll.
-  std::erase_if(found->events, [&](const FoundEvent& event) {
+  std::erase_if(found.events, [&](const FoundEvent& event) {
     const auto seq = event.summary.seq.value();
     return std::ranges::any_of(gaps_,
                                [&](const Gap& gap) { return seq > gap.low && seq <= gap.high; });
   });
-  std::ranges::reverse(found->events);
-  return std::move(found->events);
+  std::ranges::reverse(found.events);
+  return std::move(found.events);
 }
 
 Result<std::vector<FoundEvent>> EventTail::poll() {
@@ -50,15 +46,13 @@ Result<std::vector<FoundEvent>> EventTail::advance(bool with_matches) {
   std::vector<Gap> left;
   bool behind = false;
   for (const auto& gap : gaps_) {
-    const auto numbers = visible_in(gap);
-    if (!numbers) return numbers.error();
-    if (with_matches) {
-      if (auto added = add_matches(*numbers, matches); !added) return added.error();
-    }
-    behind |= std::ssize(*numbers) == numbers_per_poll;
-    if (numbers->empty() && now - gap.since > gap_lifetime) continue;
+    const auto numbers = POSTRIDER_TRY(tables_.values<std::int64_t>(
+        "events_numbers", {{":low", gap.low}, {":high", gap.high}, {":limit", numbers_per_poll}}));
+    if (with_matches) POSTRIDER_TRY(add_matches(numbers, matches));
+    behind |= std::ssize(numbers) == numbers_per_poll;
+    if (numbers.empty() && now - gap.since > gap_lifetime) continue;
     auto low = gap.low;
-    for (const auto seq : *numbers) {
+    for (const auto seq : numbers) {
       if (seq > low + 1) left.push_back({low, seq - 1, gap.since});
       low = seq;
     }
@@ -70,17 +64,6 @@ Result<std::vector<FoundEvent>> EventTail::advance(bool with_matches) {
   return matches;
 }
 
-Result<std::vector<std::int64_t>> EventTail::visible_in(const Gap& gap) {
-  const auto rows = tables_.select(
-      "events_numbers", {{":low", gap.low}, {":high", gap.high}, {":limit", numbers_per_poll}},
-      {SqlType::integer});
-  if (!rows) return rows.error();
-  std::vector<std::int64_t> numbers;
-  for (const auto& row : *rows)
-    numbers.push_back(std::get<std::int64_t>(row[0]));
-  return numbers;
-}
-
 // The search has a later snapshot. What it sees beside `numbers` is in a gap, for the next poll.
 Result<void> EventTail::add_matches(const std::vector<std::int64_t>& numbers,
                                     std::vector<FoundEvent>& matches) {
@@ -90,9 +73,8 @@ Result<void> EventTail::add_matches(const std::vector<std::int64_t>& numbers,
   range.up_to = std::min(range.up_to, numbers.back());
   range.limit = SIZE_MAX;
   range.timeout.reset();
-  const auto found = search_events(tables_, range);
-  if (!found) return found.error();
-  for (auto event = found->events.rbegin(); event != found->events.rend(); ++event) {
+  const auto found = POSTRIDER_TRY(search_events(tables_, range));
+  for (auto event = found.events.rbegin(); event != found.events.rend(); ++event) {
     if (std::ranges::binary_search(numbers, event->summary.seq.value())) matches.push_back(*event);
   }
   return {};

@@ -31,7 +31,6 @@ class EventTail {
     Instant since = {};
   };
 
-  Result<std::vector<std::int64_t>> visible_in(const Gap& gap);
   Result<void> add_matches(const std::vector<std::int64_t>& numbers,
                            std::vector<FoundEvent>& matches);
   Result<std::vector<FoundEvent>> advance(bool with_matches);

@@ -2,12 +2,10 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <nlohmann/json.hpp>
 
 #include "base/base64.hpp"
 #include "base/utf8.hpp"
-#include "cli/json_text.hpp"
-#include "cli/table.hpp"
+#include "features/common/fields.hpp"
 #include "features/events/delivery_view.hpp"
 #include "features/events/incident_view.hpp"
 #include "observe/log.hpp"
@@ -17,25 +15,6 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-Json json_of(const EventSummary& event, inspect::DeliverySummary delivery) {
-  Json json;
-  json["seq"] = std::to_string(event.seq.value());
-  json["id"] = event.id.value().to_string();
-  json["type"] = event.type;
-  json["aggregate_type"] = event.aggregate ? Json(event.aggregate->type) : Json(nullptr);
-  json["aggregate_id"] = event.aggregate ? Json(event.aggregate->id) : Json(nullptr);
-  json["aggregate_version"] =
-      event.aggregate_version ? Json(std::to_string(*event.aggregate_version)) : Json(nullptr);
-  json["state"] = to_string(event.state);
-  json["content_type"] = event.content_type;
-  json["payload_bytes"] = event.payload_bytes;
-  json["created_at"] = observe::time_text(event.created_at);
-  json["available_at"] = json_if(event.available_at);
-  json["routed_at"] = json_if(event.routed_at);
-  json["delivery"] = inspect::name_of(delivery);
-  return json;
-}
-
 Style style_of(EventState state) {
   return state == EventState::held ? Style::yellow : Style::plain;
 }
@@ -44,6 +23,29 @@ Table::Cell delivery_summary_cell(inspect::DeliverySummary delivery) {
   using enum inspect::DeliverySummary;
   const auto style = delivery == held || delivery == waiting ? Style::yellow : Style::plain;
   return {std::string(inspect::name_of(delivery)), delivery == failed ? Style::red : style};
+}
+
+Fields event_fields(const inspect::FoundEvent& found) {
+  const auto& event = found.summary;
+  const auto aggregate = event.aggregate.value_or(Aggregate());
+  const auto delivery = delivery_summary_cell(found.delivery);
+  Fields fields;
+  fields.add("seq", event.seq);
+  fields.add("id", event.id);
+  fields.add("type", event.type);
+  fields.add("aggregate_type", aggregate.type).null_if(!event.aggregate);
+  fields.add("aggregate_id", aggregate.id).null_if(!event.aggregate);
+  fields.add_or_null("aggregate_version",
+                     event.aggregate_version ? std::to_string(*event.aggregate_version) : "");
+  fields.add("state", event.state).styled(style_of(event.state));
+  fields.add("content_type", event.content_type);
+  fields.add("payload_bytes", event.payload_bytes);
+  fields.add("created_at", event.created_at);
+  fields.add("available_at", event.available_at);
+  fields.add("routed_at", event.routed_at);
+  fields.add("delivery", delivery.text).styled(delivery.style);
+  fields.add_column("aggregate", event.aggregate ? aggregate_key(aggregate) : "");
+  return fields;
 }
 
 // A table's cells are harmless on a terminal, whatever they hold; what is no text stays whole as
@@ -59,32 +61,15 @@ void add_payload(Table& table, const std::string& payload) {
 }  // namespace
 
 std::string events_text(const std::vector<inspect::FoundEvent>& events, const Console& console) {
-  Table table({{"seq", true},
-               {"id"},
-               {"type"},
-               {"aggregate"},
-               {"state"},
-               {"delivery"},
-               {"bytes", true},
-               {"created at"}});
-  for (const auto& [event, delivery] : events) {
-    table.add({{std::to_string(event.seq.value())},
-               {event.id.value().to_string()},
-               {event.type},
-               {event.aggregate ? aggregate_key(*event.aggregate) : ""},
-               {std::string(to_string(event.state)), style_of(event.state)},
-               delivery_summary_cell(delivery),
-               {std::to_string(event.payload_bytes)},
-               {observe::time_text(event.created_at)}});
-  }
-  return table.text(console);
+  return rows_table(events, event_fields,
+                    {"seq", "id", "type", "aggregate", "state", "delivery",
+                     "payload_bytes AS bytes", "created_at AS created at"},
+                    console);
 }
 
 std::string events_json(const inspect::SearchResult& result) {
   Json json;
-  json["events"] = Json::array();
-  for (const auto& [event, delivery] : result.events)
-    json["events"].push_back(json_of(event, delivery));
+  json["events"] = rows_json(result.events, event_fields);
   json["next"] = result.next ? Json(std::to_string(result.next->value())) : Json(nullptr);
   const auto* cut = result.timed_out ? "timeout" : "limit";
   json["search"]["cut"] = result.next ? Json(cut) : Json(nullptr);
@@ -95,8 +80,7 @@ std::string events_json(const inspect::SearchResult& result) {
 std::string followed_event_line(const inspect::FoundEvent& event, bool json) {
   const auto& summary = event.summary;
   if (json) {
-    return json_of(summary, event.delivery).dump(-1, ' ', true, Json::error_handler_t::replace) +
-           "\n";
+    return event_fields(event).json().dump(-1, ' ', true, Json::error_handler_t::replace) + "\n";
   }
   return harmless(fmt::format("{}  {}  {}  {}  {}", observe::time_text(summary.created_at),
                               summary.seq.value(), summary.id.value().to_string(), summary.type,
@@ -132,7 +116,7 @@ std::string event_text(const ShownEvent& shown, const Console& console) {
 
 std::string event_json(const ShownEvent& shown) {
   const auto& event = shown.event;
-  auto json = json_of(event.summary, shown.delivery);
+  auto json = event_fields({event.summary, shown.delivery}).json();
   json["header_names"] = event.header_names;
   json["malformed"] = event.malformed.empty() ? Json(nullptr) : Json(event.malformed);
   if (event.payload && first_invalid_utf8(*event.payload)) {
@@ -140,7 +124,7 @@ std::string event_json(const ShownEvent& shown) {
   } else if (event.payload) {
     json["payload"] = *event.payload;
   }
-  json["deliveries"] = deliveries_json(shown.deliveries);
+  json["deliveries"] = rows_json(shown.deliveries, delivery_fields);
   json["routes_recorded"] = shown.timeline.routes_recorded;
   json["timeline"] = timeline_json(shown.timeline);
   return printed(json);

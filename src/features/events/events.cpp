@@ -31,11 +31,7 @@ Error unusable_search(std::string message) {
 
 Result<void> add_content_conditions(const EventsOptions& options, inspect::EventQuery& query) {
   query.type = if_given(options.type);
-  if (!options.aggregate.empty()) {
-    auto aggregate = aggregate_of(options.aggregate);
-    if (!aggregate) return aggregate.error();
-    query.aggregate = std::move(aggregate).value();
-  }
+  if (!options.aggregate.empty()) query.aggregate = POSTRIDER_TRY(aggregate_of(options.aggregate));
   if (!options.header.empty()) {
     const auto equals = options.header.find('=');
     if (equals == 0 || equals == std::string::npos) {
@@ -52,15 +48,13 @@ Result<void> add_content_conditions(const EventsOptions& options, inspect::Event
   return {};
 }
 
-Result<inspect::EventQuery> event_query_of(const Call<EventsOptions>& all,
-                                           inspect::Tables& tables) {
+Result<inspect::EventQuery> event_query_of(const Call<EventsOptions>& all, Tables& tables) {
   const auto& options = all.flags;
   inspect::EventQuery query;
-  if (auto added = add_content_conditions(options, query); !added) return added.error();
+  POSTRIDER_TRY(add_content_conditions(options, query));
   if (!options.id.empty()) {
-    const auto id = id_of(options.id, "an event");
-    if (!id) return id.error();
-    query.id = EventId(*id);
+    const auto id = POSTRIDER_TRY(id_of(options.id, "an event"));
+    query.id = EventId(id);
   }
   if (!options.state.empty()) query.state = parse_event_state(options.state);
   query.above = options.above.value_or(0);
@@ -70,17 +64,12 @@ Result<inspect::EventQuery> event_query_of(const Call<EventsOptions>& all,
     query.up_to = std::min(query.up_to, *options.seq);
   }
   query.limit = static_cast<std::size_t>(options.limit);
-  if (!options.scan_timeout.empty()) {
-    const auto timeout = duration_of(options.scan_timeout, "--scan-timeout");
-    if (!timeout) return timeout.error();
-    query.timeout = *timeout;
-  }
+  if (!options.scan_timeout.empty())
+    query.timeout = POSTRIDER_TRY(duration_of(options.scan_timeout, "--scan-timeout"));
   if (all.database.inherited != nullptr) {
     query.timeout = std::min(query.timeout.value_or(api_scan_timeout), max_api_scan_timeout);
   }
-  const auto window = time_window_of(options.since, options.until, tables);
-  if (!window) return window.error();
-  query.written = *window;
+  query.written = POSTRIDER_TRY(time_window_of(options.since, options.until, tables));
   return query;
 }
 
@@ -91,7 +80,7 @@ std::string search_progress_bar(int percent) {
                      percent);
 }
 
-ExitCode list_events(const inspect::EventQuery& query, inspect::Tables& tables, bool json,
+ExitCode list_events(const inspect::EventQuery& query, Tables& tables, bool json,
                      Console& console) {
   const auto slow_at = Deadline::after(slow_search);
   const auto found = inspect::search_events(
@@ -115,7 +104,7 @@ ExitCode list_events(const inspect::EventQuery& query, inspect::Tables& tables, 
   return ExitCode::ok;
 }
 
-ExitCode follow_events(const inspect::EventQuery& query, inspect::Tables& tables, bool json,
+ExitCode follow_events(const inspect::EventQuery& query, Tables& tables, bool json,
                        StopSignals& signals, Console& console) {
   inspect::EventTail tail(tables, query);
   auto batch = tail.start();
@@ -140,7 +129,7 @@ ExitCode follow_events(const inspect::EventQuery& query, inspect::Tables& tables
 }
 
 /// Finds the event whose id or seq is `given`.
-Result<inspect::SearchResult> find_shown_event(const std::string& given, inspect::Tables& tables) {
+Result<inspect::SearchResult> find_shown_event(const std::string& given, Tables& tables) {
   inspect::EventQuery query;
   const auto text = config::trimmed(given);
   const auto seq = config::is_digits(text) ? config::parse_integer(text) : std::nullopt;
@@ -148,9 +137,8 @@ Result<inspect::SearchResult> find_shown_event(const std::string& given, inspect
     query.above = *seq - 1;
     query.up_to = *seq;
   } else {
-    const auto id = id_of(given, "an event");
-    if (!id) return id.error();
-    query.id = EventId(*id);
+    const auto id = POSTRIDER_TRY(id_of(given, "an event"));
+    query.id = EventId(id);
   }
   return inspect::search_events(tables, query);
 }
@@ -158,27 +146,22 @@ Result<inspect::SearchResult> find_shown_event(const std::string& given, inspect
 Result<std::optional<ShownEvent>> read_shown_event(const EventsOptions& options,
                                                    const Session& session) {
   Inspection inspection(session);
-  const auto found = find_shown_event(options.id, inspection.tables());
-  if (!found) return found.error();
-  if (found->events.empty()) return std::optional<ShownEvent>();
-  const auto& event = found->events.front();
+  const auto found = POSTRIDER_TRY(find_shown_event(options.id, inspection.tables()));
+  if (found.events.empty()) return std::optional<ShownEvent>();
+  const auto& event = found.events.front();
   const auto operations = session.backend().operations();
-  const auto detail = operations->event(event.summary.id, options.payload, session.deadline());
-  if (!detail) return detail.error();
-  const auto& stored = *detail;
+  const auto stored =
+      POSTRIDER_TRY(operations->event(event.summary.id, options.payload, session.deadline()));
   if (!stored) return std::optional<ShownEvent>();
   DeliveryFilter all;
   all.event = event.summary.id;
   all.history = true;
   all.limit = most_listed;
-  const auto page = operations->deliveries(all, std::nullopt, session.deadline());
-  if (!page) return page.error();
-  auto explainer = inspection.explainer();
-  if (!explainer) return explainer.error();
-  const auto timeline =
-      inspect::timeline_of(inspection.tables(), *explainer, stored->summary, page->deliveries);
-  if (!timeline) return timeline.error();
-  return std::optional(ShownEvent{*stored, event.delivery, page->deliveries, *timeline});
+  const auto page = POSTRIDER_TRY(operations->deliveries(all, std::nullopt, session.deadline()));
+  auto explainer = POSTRIDER_TRY(inspection.explainer());
+  const auto timeline = POSTRIDER_TRY(
+      inspect::timeline_of(inspection.tables(), explainer, stored->summary, page.deliveries));
+  return std::optional(ShownEvent{*stored, event.delivery, page.deliveries, timeline});
 }
 
 }  // namespace

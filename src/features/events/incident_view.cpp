@@ -1,19 +1,13 @@
 #include "features/events/incident_view.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
-#include "cli/json_text.hpp"
-#include "cli/table.hpp"
+#include "features/common/fields.hpp"
 
 namespace postrider::cli {
 namespace {
 
 using Json = nlohmann::ordered_json;
-
-Json null_if_empty(const std::string& text) {
-  return text.empty() ? Json(nullptr) : Json(text);
-}
 
 std::string reason_lines(const inspect::Reasons& reasons, const std::string& label) {
   std::string text;
@@ -31,6 +25,33 @@ Style timeline_style(const std::string& state) {
   return state == "delivered" || state == "completed" ? Style::green : Style::plain;
 }
 
+Fields reason_fields(const inspect::Reason& reason) {
+  Fields fields;
+  fields.add("code", reason.code);
+  fields.add("text", reason.text);
+  fields.add("until", reason.until);
+  fields.add_or_null("delivery_id", reason.delivery_id);
+  fields.add_or_null("event_id", reason.event_id);
+  fields.add("commands", reason.commands);
+  return fields;
+}
+
+Fields timeline_fields(const inspect::TimelineEntry& entry) {
+  const auto delivery = entry.delivery.value_or(Delivery());
+  Fields fields;
+  fields.add("route", entry.route).shown_as(entry.route.empty() ? "(no route)" : entry.route);
+  fields.add_or_null("to", entry.address);
+  fields.add("kind", std::string(entry.is_job ? "job" : "publish"));
+  fields.add("state", entry.state).styled(timeline_style(entry.state));
+  fields.add("at", entry.at);
+  fields.add("delivery_id", delivery.id).null_if(!entry.delivery);
+  fields.add("attempts", delivery.attempts);
+  fields.add("failure_code", delivery.failure_code);
+  fields.add("failure_detail", delivery.failure_detail);
+  fields.add("reasons", reasons_json(entry.reasons));
+  return fields;
+}
+
 std::string describe_stuck(const inspect::StuckSagas& stuck) {
   return fmt::format("Saga {} has {} stuck in the state {}: {}.", stuck.saga,
                      counted(stuck.instances, "instance"), stuck.state, stuck.reason);
@@ -43,57 +64,25 @@ std::string reasons_text(const inspect::Reasons& reasons) {
 }
 
 Json reasons_json(const inspect::Reasons& reasons) {
-  auto list = Json::array();
-  for (const auto& reason : reasons) {
-    Json json;
-    json["code"] = reason.code;
-    json["text"] = reason.text;
-    json["until"] = json_if(reason.until);
-    json["delivery_id"] = null_if_empty(reason.delivery_id);
-    json["event_id"] = null_if_empty(reason.event_id);
-    json["commands"] = reason.commands;
-    list.push_back(std::move(json));
-  }
-  return list;
+  return rows_json(reasons, reason_fields);
 }
 
 std::string timeline_text(const inspect::Timeline& timeline, const Console& console) {
   if (timeline.entries.empty())
     return "No delivery is stored, and the event's routes are unknown.\n";
-  Table table({{"route"}, {"state"}, {"at"}, {"to"}});
   std::string explanations;
-  for (const auto& entry : timeline.entries) {
-    table.add({{entry.route.empty() ? "(no route)" : entry.route},
-               {entry.state, timeline_style(entry.state)},
-               {text_if(entry.at)},
-               {entry.address}});
+  for (const auto& entry : timeline.entries)
     explanations += reason_lines(entry.reasons, entry.route.empty() ? "" : entry.route + ": ");
-  }
   if (!timeline.routes_recorded) {
     explanations +=
         "The routes at that time were not recorded, so the current routes are assumed.\n";
   }
-  return table.text(console) + (explanations.empty() ? "" : "\n") + explanations;
+  return rows_table(timeline.entries, timeline_fields, {"route", "state", "at", "to"}, console) +
+         (explanations.empty() ? "" : "\n") + explanations;
 }
 
 Json timeline_json(const inspect::Timeline& timeline) {
-  auto list = Json::array();
-  for (const auto& entry : timeline.entries) {
-    const auto delivery = entry.delivery.value_or(Delivery());
-    Json json;
-    json["route"] = entry.route;
-    json["to"] = null_if_empty(entry.address);
-    json["kind"] = entry.is_job ? "job" : "publish";
-    json["state"] = entry.state;
-    json["at"] = json_if(entry.at);
-    json["delivery_id"] = entry.delivery ? Json(delivery.id.value().to_string()) : Json(nullptr);
-    json["attempts"] = delivery.attempts;
-    json["failure_code"] = delivery.failure_code;
-    json["failure_detail"] = delivery.failure_detail;
-    json["reasons"] = reasons_json(entry.reasons);
-    list.push_back(std::move(json));
-  }
-  return list;
+  return rows_json(timeline.entries, timeline_fields);
 }
 
 Json route_health_json(const inspect::RouteHealth& health) {

@@ -4,10 +4,6 @@
 
 namespace postrider::cli {
 
-inspect::Tables tables_of(const Session& session) {
-  return {session.backend().table_reader(), session.settings().relay.store_timeout};
-}
-
 std::string shown_destination(const Route& route) {
   if (route.job && route.destination.empty()) return "queue " + route.job->queue;
   return registry::displayed(route.destination);
@@ -22,11 +18,9 @@ Result<inspect::Explainer> Inspection::explainer() {
 }
 
 Result<inspect::Reasons> Inspection::reasons_of(const ListedDelivery& listed) {
-  auto state = explainer();
-  if (!state) return state.error();
-  auto explanation = state->explain(listed);
-  if (!explanation) return explanation.error();
-  return std::move(explanation->reasons);
+  auto state = POSTRIDER_TRY(explainer());
+  auto explanation = POSTRIDER_TRY(state.explain(listed));
+  return std::move(explanation.reasons);
 }
 
 }  // namespace postrider::cli

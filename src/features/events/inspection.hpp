@@ -11,9 +11,6 @@
 
 namespace postrider::cli {
 
-/// Connects at the first query.
-[[nodiscard]] inspect::Tables tables_of(const Session& session);
-
 /// Returns what may be shown of a route's destination, even if its secrets were not looked up.
 [[nodiscard]] std::string shown_destination(const Route& route);
 
@@ -23,14 +20,14 @@ class Inspection {
   explicit Inspection(const Session& session)
       : session_(session), tables_(tables_of(session)), jobs_(session.backend().job_operations()) {}
 
-  [[nodiscard]] inspect::Tables& tables() { return tables_; }
+  [[nodiscard]] Tables& tables() { return tables_; }
   /// The result borrows from this object.
   Result<inspect::Explainer> explainer();
   Result<inspect::Reasons> reasons_of(const ListedDelivery& listed);
 
  private:
   const Session& session_;
-  inspect::Tables tables_;
+  Tables tables_;
   std::unique_ptr<JobOperations> jobs_;
 };
 

@@ -5,8 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "features/common/statements.hpp"
-
 namespace postrider::inspect {
 namespace {
 
@@ -22,18 +20,8 @@ struct Blocker {
   std::string failure_code;
 };
 
-Result<std::vector<Blocker>> select_blockers(Tables& tables, std::string_view name,
-                                             std::vector<SqlParameter> parameters) {
-  using enum SqlType;
-  using maintenance::text_of;
-  const auto rows = tables.select(name, std::move(parameters), {text, text, integer, text, text});
-  if (!rows) return rows.error();
-  std::vector<Blocker> blockers;
-  for (const auto& row : *rows) {
-    blockers.push_back({text_of(row[0]), text_of(row[1]), std::get<std::int64_t>(row[2]),
-                        text_of(row[3]), text_of(row[4])});
-  }
-  return blockers;
+auto blocker_columns(Blocker& row) {
+  return std::tie(row.delivery_id, row.event_id, row.seq, row.status, row.failure_code);
 }
 
 Reason blocked_by(const Blocker& blocker, Reason reason) {
@@ -80,19 +68,17 @@ Reason no_route_reason() {
           {"postrider route list"}};
 }
 
-Reason pause_reason(const SqlRow& row) {
-  using maintenance::text_of;
-  const auto route = text_of(row[0]);
-  const auto since = time_in_words(std::get<Timestamp>(row[4]));
+Reason pause_reason(const std::string& route, const std::string& state, const std::string& who,
+                    const std::string& why, Timestamp paused_at) {
+  const auto since = time_in_words(paused_at);
   const auto resume = "postrider route resume " + route;
-  if (text_of(row[1]) == "stopped") {
+  if (state == "stopped") {
     return {"route_stopped",
             fmt::format("Route {} was stopped at {} by a failed delivery.", route, since),
             {"postrider dead list --route " + route, resume}};
   }
   return {"route_paused",
-          fmt::format("Route {} was paused at {} by {}{}.", route, since, text_of(row[2]),
-                      in_brackets(text_of(row[3]))),
+          fmt::format("Route {} was paused at {} by {}{}.", route, since, who, in_brackets(why)),
           {resume}};
 }
 
@@ -105,35 +91,31 @@ void append_reasons(Reasons& reasons, const Reasons& more) {
 Result<Explainer> Explainer::read(Tables& tables, JobOperations& jobs, RecordedRoutes configured,
                                   milliseconds timeout) {
   Explainer explainer(tables, jobs, timeout);
-  const auto now = tables.now();
-  if (!now) return now.error();
-  explainer.now_ = *now;
-  const auto running = is_relay_running(tables, *now);
-  if (!running) return running.error();
-  explainer.relay_running_ = *running;
+  const auto now = POSTRIDER_TRY(tables.now());
+  explainer.now_ = now;
+  explainer.relay_running_ = POSTRIDER_TRY(is_relay_running(tables, now));
   explainer.configured_routes_ = std::move(configured);
-  if (auto routes = explainer.read_routes(); !routes) return routes.error();
+  POSTRIDER_TRY(explainer.read_routes());
   return explainer;
 }
 
 Result<void> Explainer::read_routes() {
-  using enum SqlType;
-  const auto recorded = routes_at(*tables_, now_);
-  if (!recorded) return recorded.error();
+  const auto recorded = POSTRIDER_TRY(routes_at(*tables_, now_));
   const bool use_record = relay_running_ || configured_routes_.empty();
-  current_routes_ = use_record ? recorded->value_or(configured_routes_) : configured_routes_;
+  current_routes_ = use_record ? recorded.value_or(configured_routes_) : configured_routes_;
 
-  const auto paused = tables_->select("routes_paused", {}, {text, text, text, text, time});
-  if (!paused) return paused.error();
-  for (const auto& row : *paused)
-    pauses_.emplace(maintenance::text_of(row[0]), pause_reason(row));
-  const auto throttled = tables_->select("routes_throttled", {{":now", now_}}, {text, time});
-  if (!throttled) return throttled.error();
-  for (const auto& row : *throttled)
-    throttles_.emplace(maintenance::text_of(row[0]), std::get<Timestamp>(row[1]));
-  auto health = read_route_health(*tables_);
-  if (!health) return health.error();
-  health_ = std::move(health).value();
+  const auto paused =
+      POSTRIDER_TRY(tables_->select<std::string, std::string, std::string, std::string, Timestamp>(
+          "routes_paused"));
+  for (const auto& [route, state, who, why, since] : paused)
+    pauses_.emplace(route, pause_reason(route, state, who, why, since));
+
+  const auto throttled =
+      POSTRIDER_TRY(tables_->select<std::string, Timestamp>("routes_throttled", {{":now", now_}}));
+  for (const auto& [route, until] : throttled)
+    throttles_.emplace(route, until);
+
+  health_ = POSTRIDER_TRY(read_route_health(*tables_));
   return {};
 }
 
@@ -209,9 +191,7 @@ void Explainer::add_wait(const Delivery& delivery, bool is_job, Reasons& reasons
 
 Result<Explanation> Explainer::explain(const ListedDelivery& listed) {
   const auto& delivery = listed.delivery;
-  const auto job = jobs_->job(delivery.id, Deadline::after(timeout_));
-  if (!job) return job.error();
-  const auto& detail = *job;
+  const auto detail = POSTRIDER_TRY(jobs_->job(delivery.id, Deadline::after(timeout_)));
   Explanation explanation{detail.has_value(), {}};
   if (delivery.status == DeliveryStatus::held) {
     explanation.reasons = of_unrouted("");
@@ -220,11 +200,8 @@ Result<Explanation> Explainer::explain(const ListedDelivery& listed) {
     append_reasons(explanation.reasons, of_route(delivery.route));
   } else if (delivery.status == DeliveryStatus::dispatched) {
     explanation.reasons = of_dispatched(delivery, explanation.is_job);
-  } else if (delivery.status == DeliveryStatus::pending) {
-    auto reasons = detail ? of_pending_job(*detail) : of_pending(delivery);
-    if (!reasons) return reasons.error();
-    explanation.reasons = std::move(reasons).value();
-  }
+  } else if (delivery.status == DeliveryStatus::pending)
+    explanation.reasons = POSTRIDER_TRY(detail ? of_pending_job(*detail) : of_pending(delivery));
   return explanation;
 }
 
@@ -251,12 +228,11 @@ Result<Reasons> Explainer::of_pending(const Delivery& delivery) {
   Reasons reasons;
   std::vector<Blocker> heads;
   if (delivery.ordering_key) {
-    auto found = select_blockers(*tables_, "deliveries_head",
-                                 {{":route", delivery.route},
-                                  {":ordering_key", *delivery.ordering_key},
-                                  {":seq", delivery.event_seq.value()}});
-    if (!found) return found.error();
-    heads = std::move(found).value();
+    heads = POSTRIDER_TRY(tables_->select("deliveries_head",
+                                          {{":route", delivery.route},
+                                           {":ordering_key", *delivery.ordering_key},
+                                           {":seq", delivery.event_seq.value()}},
+                                          blocker_columns));
   }
   // A dead letter needs an operator. Any other head usually waits for the route's own reasons.
   const bool halted = !heads.empty() && heads.front().status == "failed";
@@ -277,21 +253,21 @@ Result<Reasons> Explainer::of_pending(const Delivery& delivery) {
 }
 
 Result<Reasons> Explainer::of_pending_job(const JobDetail& job) {
-  using enum SqlType;
-  const auto rows =
-      tables_->select("queues_state", {{":queue", job.queue}}, {time, text, text, integer});
-  if (!rows) return rows.error();
-  const auto queue = rows->empty() ? SqlRow(4) : rows->front();
+  auto rows = POSTRIDER_TRY(
+      tables_
+          ->select<std::optional<Timestamp>, std::string, std::string, std::optional<std::int64_t>>(
+              "queues_state", {{":queue", job.queue}}));
+  rows.resize(1);  // A queue that nobody has paused or limited has no row.
+  const auto& [paused_at, paused_by, why, rate_limit] = rows.front();
   Reasons reasons;
-  if (const auto paused_at = maintenance::nullable<Timestamp>(queue[0])) {
-    reasons.push_back(
-        {"queue_paused",
-         fmt::format("Queue {} was paused at {} by {}{}.", job.queue, time_in_words(*paused_at),
-                     maintenance::text_of(queue[1]), in_brackets(maintenance::text_of(queue[2]))),
-         {"postrider queue resume " + job.queue}});
+  if (paused_at) {
+    reasons.push_back({"queue_paused",
+                       fmt::format("Queue {} was paused at {} by {}{}.", job.queue,
+                                   time_in_words(*paused_at), paused_by, in_brackets(why)),
+                       {"postrider queue resume " + job.queue}});
   }
   add_wait(job.delivery, true, reasons);
-  if (auto added = add_serial_key(job, reasons); !added) return added.error();
+  POSTRIDER_TRY(add_serial_key(job, reasons));
   if (job.transport == JobTransport::broker) {
     append_reasons(reasons, of_route(job.delivery.route));
     add_missing_relay(reasons);
@@ -299,7 +275,7 @@ Result<Reasons> Explainer::of_pending_job(const JobDetail& job) {
     return added.error();
   }
   if (!reasons.empty()) return reasons;
-  if (maintenance::nullable<std::int64_t>(queue[3])) {
+  if (rate_limit) {
     return Reasons{Reason{"rate_limited",
                           fmt::format("It is due, and queue {} has a rate limit.", job.queue),
                           {fmt::format("postrider queue limit {} off", job.queue)}}};
@@ -310,15 +286,15 @@ Result<Reasons> Explainer::of_pending_job(const JobDetail& job) {
 
 Result<void> Explainer::add_serial_key(const JobDetail& job, Reasons& reasons) {
   if (!job.serial_key) return {};
-  const auto ahead = select_blockers(*tables_, "jobs_ahead",
-                                     {{":queue", job.queue},
-                                      {":serial_key", *job.serial_key},
-                                      {":seq", job.delivery.event_seq.value()},
-                                      {":id", job.delivery.id.value().to_string()},
-                                      {":limit", std::int64_t{job.serial_limit}}});
-  if (!ahead) return ahead.error();
-  if (ahead->empty() || std::ssize(*ahead) < job.serial_limit) return {};
-  const auto& holder = ahead->front();
+  const auto ahead = POSTRIDER_TRY(tables_->select("jobs_ahead",
+                                                   {{":queue", job.queue},
+                                                    {":serial_key", *job.serial_key},
+                                                    {":seq", job.delivery.event_seq.value()},
+                                                    {":id", job.delivery.id.value().to_string()},
+                                                    {":limit", std::int64_t{job.serial_limit}}},
+                                                   blocker_columns));
+  if (ahead.empty() || std::ssize(ahead) < job.serial_limit) return {};
+  const auto& holder = ahead.front();
   reasons.push_back(blocked_by(
       holder,
       {"serial_key_held",
@@ -330,13 +306,13 @@ Result<void> Explainer::add_serial_key(const JobDetail& job, Reasons& reasons) {
 }
 
 Result<void> Explainer::add_missing_worker(const JobDetail& job, Reasons& reasons) {
-  const auto workers = jobs_->workers(false, std::nullopt, Deadline::after(timeout_));
-  if (!workers) return workers.error();
+  const auto workers =
+      POSTRIDER_TRY(jobs_->workers(false, std::nullopt, Deadline::after(timeout_)));
   const auto serves_queue = [&](const ListedWorker& worker) {
     return worker.info.state == WorkerState::running && worker.last_seen_age < max_worker_silence &&
            std::ranges::count(worker.info.queues, job.queue) > 0;
   };
-  if (std::ranges::any_of(*workers, serves_queue)) return {};
+  if (std::ranges::any_of(workers, serves_queue)) return {};
   reasons.push_back({"no_worker",
                      fmt::format("No running worker serves queue {}.", job.queue),
                      {fmt::format("postrider worker --queue {} --exec COMMAND", job.queue)}});

@@ -9,8 +9,8 @@
 
 #include <postrider/job_operations.hpp>
 
-#include "features/routes/health_report.hpp"
-#include "features/routes/route_history.hpp"
+#include "features/route_health/health_report.hpp"
+#include "features/route_health/route_history.hpp"
 
 namespace postrider::inspect {
 

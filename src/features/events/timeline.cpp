@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/try.hpp"
 #include "features/events/event_search.hpp"
 
 namespace postrider::inspect {
@@ -27,16 +28,15 @@ const char* timeline_state(DeliveryStatus status, bool is_job) {
 }
 
 Result<TimelineEntry> stored_entry(Explainer& explainer, const ListedDelivery& listed) {
-  auto explanation = explainer.explain(listed);
-  if (!explanation) return explanation.error();
+  auto explanation = POSTRIDER_TRY(explainer.explain(listed));
   const auto& delivery = listed.delivery;
   TimelineEntry entry;
   entry.route = delivery.route;
-  entry.is_job = explanation->is_job;
+  entry.is_job = explanation.is_job;
   entry.state = timeline_state(delivery.status, entry.is_job);
   entry.at = delivery.finished_at ? delivery.finished_at : delivery.dispatched_at;
   entry.delivery = delivery;
-  entry.reasons = std::move(explanation->reasons);
+  entry.reasons = std::move(explanation.reasons);
   return entry;
 }
 
@@ -86,18 +86,17 @@ bool matches_without_headers(Route route, const Event& event) {
 Result<void> add_inferred_entries(Tables& tables, const Explainer& explainer,
                                   const EventSummary& summary, const RecordedRoutes& routes,
                                   std::vector<TimelineEntry>& entries) {
-  const auto stored = read_headers(tables, summary.seq);
-  if (!stored) return stored.error();
+  const auto stored = POSTRIDER_TRY(read_headers(tables, summary.seq));
   Event event;
   event.type = summary.type;
   event.aggregate = summary.aggregate;
-  event.headers = stored->headers;
+  event.headers = stored.headers;
   for (const auto& recorded : routes) {
     const auto& route = recorded.route;
     if (std::ranges::count(entries, route.name, &TimelineEntry::route) > 0) continue;
     if (matches(route, event)) {
       entries.push_back(inferred_entry(explainer, summary, route));
-    } else if (stored->erased && summary.routed_at && matches_without_headers(route, event)) {
+    } else if (stored.erased && summary.routed_at && matches_without_headers(route, event)) {
       entries.push_back(erased_entry(route));
     }
   }
@@ -120,20 +119,17 @@ Result<Timeline> timeline_of(Tables& tables, Explainer& explainer, const EventSu
   auto& entries = timeline.entries;
   for (const auto& listed : deliveries) {
     if (!listed.current) continue;
-    auto entry = stored_entry(explainer, listed);
-    if (!entry) return entry.error();
-    entries.push_back(std::move(entry).value());
+    auto entry = POSTRIDER_TRY(stored_entry(explainer, listed));
+    entries.push_back(std::move(entry));
   }
   auto routes = explainer.current_routes();
   if (!bypassed_routes(deliveries)) {
     if (event.routed_at) {
-      const auto recorded = routes_at(tables, *event.routed_at);
-      if (!recorded) return recorded.error();
-      timeline.routes_recorded = recorded->has_value();
-      routes = recorded->value_or(routes);
+      const auto recorded = POSTRIDER_TRY(routes_at(tables, *event.routed_at));
+      timeline.routes_recorded = recorded.has_value();
+      routes = recorded.value_or(routes);
     }
-    auto added = add_inferred_entries(tables, explainer, event, routes, entries);
-    if (!added) return added.error();
+    POSTRIDER_TRY(add_inferred_entries(tables, explainer, event, routes, entries));
   }
   for (auto& entry : entries) {
     for (const auto& recorded : routes) {

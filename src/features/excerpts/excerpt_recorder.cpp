@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/try.hpp"
+
 namespace postrider::cli {
 namespace {
 
@@ -133,9 +135,8 @@ void ExcerptRecorder::write_waiting(Instant now) {
 }
 
 Result<void> check_excerpt_table(const Session& session) {
-  const auto found = maintenance::read_excerpts(*session.backend().saga_store(), Seq(), EventId(),
-                                                session.deadline());
-  if (!found) return found.error();
+  POSTRIDER_TRY(maintenance::read_excerpts(*session.backend().saga_store(), Seq(), EventId(),
+                                           session.deadline()));
   return {};
 }
 

@@ -35,7 +35,7 @@ class ExcerptRecorder final : public service::Service {
  private:
   void write_waiting(Instant now);
 
-  const std::unique_ptr<SagaStore> database_;
+  const std::unique_ptr<Database> database_;
   observe::Log& log_;
   bool was_failing_ = false;
   std::optional<Instant> orphans_due_;

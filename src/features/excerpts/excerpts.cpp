@@ -6,32 +6,12 @@
 #include <postrider/outcome.hpp>
 
 #include "base/utf8.hpp"
-#include "features/common/statements.hpp"
 
 namespace postrider::maintenance {
 namespace {
 
-using ExcerptWork = std::function<Result<void>(SqlSession&)>;
-
-Result<void> with_excerpt_table(SagaStore& database, Deadline deadline, const ExcerptWork& work) {
-  auto done = database.transact(deadline,
-                                [&](const SagaTransaction& open) { return work(open.session()); });
-  if (!done && done.error().code == ErrorCode::schema_mismatch) {
-    done.error().message = "this database has no table for excerpts yet. Run `postrider migrate`.";
-  }
-  return done;
-}
-
-/// Runs a statement that deletes excerpts, and leaves no copy in SQLite's free pages.
-Result<void> delete_excerpts(SagaStore& database, Deadline deadline, const ExcerptWork& work) {
-  auto done = with_excerpt_table(database, deadline, [&](SqlSession& session) -> Result<void> {
-    if (session.dialect() == SqlDialect::sqlite) {
-      if (auto set = run(session, "overwrite_freed_pages"); !set) return set.error();
-    }
-    return work(session);
-  });
-  if (!done && done.error().code == ErrorCode::schema_mismatch) return {};
-  return done;
+auto excerpt_columns(Excerpt& row) {
+  return std::tie(row.route, row.failed_at, row.code, row.text);
 }
 
 std::string storable_text(std::string_view bytes) {
@@ -49,7 +29,7 @@ std::string storable_text(std::string_view bytes) {
 
 class ExcerptPurger final : public Purger {
  public:
-  ExcerptPurger(std::unique_ptr<Purger> inner, std::function<std::unique_ptr<SagaStore>()> connect)
+  ExcerptPurger(std::unique_ptr<Purger> inner, std::function<std::unique_ptr<Database>()> connect)
       : inner_(std::move(inner)), connect_(std::move(connect)) {}
 
   Result<PurgeSlice> purge(const PurgeRequest& request, const std::optional<Operator>& who,
@@ -66,72 +46,60 @@ class ExcerptPurger final : public Purger {
 
  private:
   std::unique_ptr<Purger> inner_;
-  std::function<std::unique_ptr<SagaStore>()> connect_;
+  std::function<std::unique_ptr<Database>()> connect_;
   bool has_purged_ = false;  ///< events, since the last orphans were deleted
 };
 
 }  // namespace
 
-Result<void> store_excerpts(SagaStore& database, std::span<const Excerpt> excerpts,
+Result<void> delete_excerpts(Database& database, Deadline deadline,
+                             const std::function<Result<void>(Tables&)>& work) {
+  auto done = transact(database, deadline, [&](Tables& tables) -> Result<void> {
+    POSTRIDER_TRY(tables.overwrite_freed_pages());
+    return work(tables);
+  });
+  if (!done && done.error().code == ErrorCode::schema_mismatch) return {};
+  return done;
+}
+
+Result<void> store_excerpts(Database& database, std::span<const Excerpt> excerpts,
                             Deadline deadline) {
-  return delete_excerpts(database, deadline, [&](SqlSession& session) -> Result<void> {
-    const auto now = database_time(session);
-    if (!now) return now.error();
+  return delete_excerpts(database, deadline, [&](Tables& tables) -> Result<void> {
+    const auto now = POSTRIDER_TRY(tables.now());
     for (const auto& excerpt : excerpts) {
       const auto seq = excerpt.event_seq.value();
-      auto done = run(session, "excerpts_forget", {{":seq", seq}, {":route", excerpt.route}});
-      if (!done) return done.error();
-      done = run(session, "excerpts_add",
-                 {{":seq", seq},
-                  {":route", excerpt.route},
-                  {":id", excerpt.event_id.value().to_string()},
-                  {":now", *now},
-                  {":code", excerpt.code},
-                  {":excerpt", storable_text(excerpt.text)}});
-      if (!done) return done.error();
+      POSTRIDER_TRY(tables.execute("excerpts_forget", {{":seq", seq}, {":route", excerpt.route}}));
+      POSTRIDER_TRY(tables.execute("excerpts_add", {{":seq", seq},
+                                                    {":route", excerpt.route},
+                                                    {":id", excerpt.event_id.value().to_string()},
+                                                    {":now", now},
+                                                    {":code", excerpt.code},
+                                                    {":excerpt", storable_text(excerpt.text)}}));
     }
     return {};
   });
 }
 
-Result<std::vector<Excerpt>> read_excerpts(SagaStore& database, Seq seq, const EventId& id,
+Result<std::vector<Excerpt>> read_excerpts(Database& database, Seq seq, const EventId& id,
                                            Deadline deadline) {
-  std::vector<Excerpt> excerpts;
-  auto done = with_excerpt_table(database, deadline, [&](SqlSession& session) -> Result<void> {
-    const auto found =
-        run(session, "excerpts_of_event", {{":seq", seq.value()}, {":id", id.value().to_string()}},
-            {SqlType::text, SqlType::time, SqlType::text, SqlType::text});
-    if (!found) return found.error();
-    for (const auto& row : found->rows) {
-      excerpts.push_back({seq, id, text_of(row[0]), text_of(row[2]), text_of(row[3]),
-                          std::get<Timestamp>(row[1])});
-    }
-    return {};
+  auto found = transact(database, deadline, [&](Tables& tables) {
+    return tables.select("excerpts_of_event",
+                         {{":seq", seq.value()}, {":id", id.value().to_string()}}, excerpt_columns);
   });
-  if (!done) return std::move(done).error();
-  return excerpts;
+  if (!found && found.error().code == ErrorCode::schema_mismatch)
+    found.error().message = "this database has no table for excerpts yet. Run `postrider migrate`.";
+  return found;
 }
 
-Result<void> erase_excerpts(SagaStore& database, const ErasureFilter& filter, Seq after, Seq last,
-                            Deadline deadline) {
-  return delete_excerpts(database, deadline, [&](SqlSession& session) -> Result<void> {
-    auto selection = erasure_selection(session, filter, after, last);
-    if (!selection) return selection.error();
-    const auto done = run(session, "excerpts_erase", std::move(selection).value());
-    if (!done) return done.error();
+Result<void> delete_orphaned_excerpts(Database& database, Deadline deadline) {
+  return delete_excerpts(database, deadline, [](Tables& tables) -> Result<void> {
+    POSTRIDER_TRY(tables.execute("excerpts_delete_orphans"));
     return {};
   });
 }
 
-Result<void> delete_orphaned_excerpts(SagaStore& database, Deadline deadline) {
-  return delete_excerpts(database, deadline, [](SqlSession& session) -> Result<void> {
-    if (const auto done = run(session, "excerpts_delete_orphans"); !done) return done.error();
-    return {};
-  });
-}
-
-std::unique_ptr<Purger> with_excerpt_retention(
-    std::unique_ptr<Purger> purger, std::function<std::unique_ptr<SagaStore>()> connect) {
+std::unique_ptr<Purger> with_excerpt_retention(std::unique_ptr<Purger> purger,
+                                               std::function<std::unique_ptr<Database>()> connect) {
   return std::make_unique<ExcerptPurger>(std::move(purger), std::move(connect));
 }
 

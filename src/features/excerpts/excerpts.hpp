@@ -13,9 +13,8 @@
 
 #include <postrider/ids.hpp>
 #include <postrider/purger.hpp>
-#include <postrider/saga/store.hpp>
 
-#include "features/retention/erasure.hpp"
+#include "features/common/tables.hpp"
 
 namespace postrider::maintenance {
 
@@ -30,23 +29,23 @@ struct Excerpt {
 
 /// Replaces earlier excerpts of the same events and routes. The text is stored as valid UTF-8, with
 /// no control characters but line feeds.
-Result<void> store_excerpts(SagaStore& database, std::span<const Excerpt> excerpts,
+Result<void> store_excerpts(Database& database, std::span<const Excerpt> excerpts,
                             Deadline deadline);
 
-/// One for each route that has one, sorted by route.
-Result<std::vector<Excerpt>> read_excerpts(SagaStore& database, Seq seq, const EventId& id,
+/// Returns one for each route that has one, sorted by route. They do not name the event again.
+Result<std::vector<Excerpt>> read_excerpts(Database& database, Seq seq, const EventId& id,
                                            Deadline deadline);
 
-/// Deletes the excerpts of the events in (`after`, `last`] that `filter` selects, finished or not.
-Result<void> erase_excerpts(SagaStore& database, const ErasureFilter& filter, Seq after, Seq last,
-                            Deadline deadline);
+/// Runs a statement that deletes excerpts, and leaves no copy in SQLite's free pages.
+Result<void> delete_excerpts(Database& database, Deadline deadline,
+                             const std::function<Result<void>(Tables&)>& work);
 
 /// Deletes the excerpts of events that no longer exist.
-Result<void> delete_orphaned_excerpts(SagaStore& database, Deadline deadline);
+Result<void> delete_orphaned_excerpts(Database& database, Deadline deadline);
 
 /// A purger that deletes orphaned excerpts at the end of each sweep over the events, unless its
 /// role lacks the privilege. A connection from `connect` lasts for that one statement.
 [[nodiscard]] std::unique_ptr<Purger> with_excerpt_retention(
-    std::unique_ptr<Purger> purger, std::function<std::unique_ptr<SagaStore>()> connect);
+    std::unique_ptr<Purger> purger, std::function<std::unique_ptr<Database>()> connect);
 
 }  // namespace postrider::maintenance

@@ -1,5 +1,6 @@
 # Job recovery, schedules and retention in a process that is not the active relay.
 postrider_feature(housekeeping
+  USES retention
   SOURCES
     duties.hpp duties.cpp
     findings.hpp findings.cpp

@@ -7,6 +7,7 @@
 
 #include <postrider/saga/retention.hpp>
 
+#include "base/try.hpp"
 #include "core/job_keeper.hpp"
 #include "core/purge_plan.hpp"
 #include "engine/schedule_engine.hpp"
@@ -88,15 +89,13 @@ class JobRecovery final : public service::Service {
   Result<core::KeeperInput> execute(core::KeeperAction call, const Clock& clock) {
     if (auto* find = std::get_if<core::keeper_action::FindLost>(&call)) {
       find->request.now = clock.database_override();
-      auto lost = store_->lost(find->request, host_.session.deadline());
-      if (!lost) return lost.error();
-      return core::KeeperInput(core::keeper_input::Found{std::move(lost).value()});
+      auto lost = POSTRIDER_TRY(store_->lost(find->request, host_.session.deadline()));
+      return core::KeeperInput(core::keeper_input::Found{std::move(lost)});
     }
     auto& request = std::get<core::keeper_action::Record>(call).request;
     request.now = clock.database_override();
-    auto answers = store_->record(request, host_.session.deadline());
-    if (!answers) return answers.error();
-    return core::KeeperInput(core::keeper_input::Recorded{std::move(answers).value()});
+    auto answers = POSTRIDER_TRY(store_->record(request, host_.session.deadline()));
+    return core::KeeperInput(core::keeper_input::Recorded{std::move(answers)});
   }
 
   const DutyContext host_;

@@ -145,17 +145,11 @@ ObstacleText describe(core::RetentionObstacle obstacle) {
 }
 
 Result<std::vector<Finding>> examine(const cli::Session& session) {
-  inspect::Tables tables(session.backend().table_reader(), session.settings().relay.store_timeout);
-  const Select select = [&](std::string_view name, std::vector<SqlType> columns) {
-    return tables.select(name, {}, std::move(columns));
-  };
-  auto leases = read_leases(select);
-  if (!leases) return leases.error();
-  if (leases->state.relay_has_lease || !leases->has_table) return std::vector<Finding>();
-  auto stored = read_registrations(select);
-  if (!stored) return stored.error();
-  return HousekeepingExamination(session, std::move(leases->state), std::move(stored).value())
-      .run();
+  auto tables = tables_of(session);
+  auto leases = POSTRIDER_TRY(read_leases(tables));
+  if (leases.state.relay_has_lease || !leases.has_table) return std::vector<Finding>();
+  auto stored = POSTRIDER_TRY(read_registrations(tables));
+  return HousekeepingExamination(session, std::move(leases.state), std::move(stored)).run();
 }
 
 }  // namespace postrider::housekeeping

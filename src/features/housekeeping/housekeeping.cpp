@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "core/purge_plan.hpp"
-#include "features/common/statements.hpp"
 #include "features/common/tables.hpp"
 #include "features/housekeeping/duties.hpp"
 #include "features/housekeeping/findings.hpp"
@@ -50,7 +49,7 @@ class Planner final : public service::Service {
     if (!settles_at_) settles_at_ = now + settling_time;
     const auto database = host_.session.backend().saga_store();
     auto round = plan_round(*database, now, true);
-    if (!round && inspect::is_table_unavailable(round.error())) {
+    if (!round && is_table_unavailable(round.error())) {
       warn_of_missing_grant(round.error());
       round = plan_round(*database, now, false);
     }
@@ -70,12 +69,12 @@ class Planner final : public service::Service {
   // Other processes of this configuration renew the row at their next step.
   void finish(const service::Context& /*context*/) override {
     if (!is_registered_) return;
-    static_cast<void>(host_.session.backend().saga_store()->transact(
-        Deadline::after(leaving_timeout), [&](const SagaTransaction& open) -> Result<void> {
-          if (auto left = write(open.session(), "housekeeping_leave", {}); !left)
-            return left.error();
-          return release_retention(open.session());
-        }));
+    static_cast<void>(transact(*host_.session.backend().saga_store(),
+                               Deadline::after(leaving_timeout),
+                               [&](Tables& tables) -> Result<void> {
+                                 POSTRIDER_TRY(write(tables, "housekeeping_leave", {}));
+                                 return release_retention(tables);
+                               }));
   }
 
   [[nodiscard]] service::Backoff backoff(const Error& /*error*/) const override {
@@ -96,67 +95,59 @@ class Planner final : public service::Service {
     Published published;
   };
 
-  Result<Round> plan_round(SagaStore& database, Instant now, bool with_table) {
-    const auto work = [&](SqlSession& session) -> Result<Round> {
-      auto leases = read_leases(select_in(session));
-      if (!leases) return leases.error();
-      auto& state = leases->state;
+  Result<Round> plan_round(Database& database, Instant now, bool with_table) {
+    const auto work = [&](Tables& tables) -> Result<Round> {
+      auto leases = POSTRIDER_TRY(read_leases(tables));
+      auto& state = leases.state;
       const auto until = state.now + std::max(3 * interval_, minimum_registration_time);
       Round round;
       round.relay_has_lease = state.relay_has_lease;
-      round.is_registered = with_table && leases->has_table;
-      if (round.is_registered) {
-        auto registrations = renew_registration(session, own_, state.now, until);
-        if (!registrations) return registrations.error();
-        state.registrations = std::move(registrations).value();
-      }
+      round.is_registered = with_table && leases.has_table;
+      if (round.is_registered)
+        state.registrations = POSTRIDER_TRY(renew_registration(tables, own_, state.now, until));
       if (duty_services_.empty()) return round;
       round.plan = core::plan_housekeeping(own_, state);
       if (!round.is_registered) return round;
-      if (auto done = publish(session, round, state.now, until, now); !done) return done.error();
+      POSTRIDER_TRY(publish(tables, round, state.now, until, now));
       return round;
     };
-    return maintenance::in_transaction<Round>(database, Deadline::after(planning_timeout), work);
+    return transact(database, Deadline::after(planning_timeout), work);
   }
 
-  Result<void> publish(SqlSession& session, Round& round, Timestamp at, Timestamp until,
+  Result<void> publish(Tables& tables, Round& round, Timestamp at, Timestamp until,
                        Instant now) const {
     const auto& duties = *host_.duties;
     auto& published = round.published;
     published.recovers = round.plan.recovers_jobs && !duties.failed_at(Duty::recovery);
     published.fires = !own_.schedules.empty() && !duties.failed_at(Duty::schedules);
     // A process takes its word back only once, because another one of its row may do the work.
-    const auto tell = [&](std::string_view statement, bool does, bool did) -> Result<bool> {
-      if (!does && !did) return false;
-      return write(session, statement, {{":until", does ? until : at}});
-    };
-    auto done = tell("housekeeping_set_recovery", published.recovers, published_.recovers);
-    if (done) done = tell("housekeeping_set_schedules", published.fires, published_.fires);
-    if (!done) return done.error();
+    if (published.recovers || published_.recovers)
+      POSTRIDER_TRY(write(tables, "housekeeping_set_recovery",
+                          {{":until", published.recovers ? until : at}}));
+    if (published.fires || published_.fires)
+      POSTRIDER_TRY(
+          write(tables, "housekeeping_set_schedules", {{":until", published.fires ? until : at}}));
 
     const auto failed_at = duties.failed_at(Duty::retention);
     round.plan.purges &= !failed_at || now >= *failed_at + core::PurgePlan::sweep_interval;
-    if (!round.plan.purges) return published_.purges ? release_retention(session) : Result<void>();
-    const auto leased = write(session, "housekeeping_lease_retention",
-                              {{":purger", process_id_}, {":now", at}, {":until", until}});
-    if (!leased) return leased.error();
-    published.purges = round.plan.purges = *leased;
+    if (!round.plan.purges) return published_.purges ? release_retention(tables) : Result<void>();
+    const auto leased =
+        POSTRIDER_TRY(write(tables, "housekeeping_lease_retention",
+                            {{":purger", process_id_}, {":now", at}, {":until", until}}));
+    published.purges = round.plan.purges = leased > 0;
     return {};
   }
 
-  Result<void> release_retention(SqlSession& session) const {
-    const auto done = write(session, "housekeeping_release_retention", {{":purger", process_id_}});
-    if (!done) return done.error();
+  Result<void> release_retention(Tables& tables) const {
+    POSTRIDER_TRY(write(tables, "housekeeping_release_retention", {{":purger", process_id_}}));
     return {};
   }
 
-  /// Runs a statement on this process's row, and returns whether it has changed it.
-  Result<bool> write(SqlSession& session, std::string_view statement,
-                     std::vector<SqlParameter> parameters) const {
+  /// Runs a statement on this process's row, and returns the number of changed rows.
+  Result<std::int64_t> write(Tables& tables, std::string_view statement,
+                             SqlParameters parameters) const {
     parameters.push_back({":id", id_});
-    const auto answer = maintenance::run(session, statement, std::move(parameters));
-    if (!answer) return answer.error();
-    return answer->affected > 0;
+    return tables.execute(statement, std::move(parameters));
   }
 
   /// Without news of the others, recovering jobs is safe and deleting rows is not.

@@ -10,13 +10,9 @@
 #include <fmt/ranges.h>
 
 #include "base/digest.hpp"
-#include "features/common/statements.hpp"
 
 namespace postrider::housekeeping {
 namespace {
-
-using maintenance::nullable;
-using maintenance::text_of;
 
 /// In the order of `core::ProcessKind`.
 constexpr std::array<std::string_view, 4> process_names{"relay", "relay_without_routes", "worker",
@@ -27,7 +23,7 @@ SqlValue period_value(const std::optional<milliseconds>& period) {
   return std::int64_t{period->count()};
 }
 
-std::vector<SqlParameter> settings_parameters(const core::Registration& own) {
+SqlParameters settings_parameters(const core::Registration& own) {
   return {{":process", std::string(process_names.at(static_cast<std::size_t>(own.kind)))},
           {":name", own.name},
           {":dead_after_ms", std::int64_t{own.dead_after.count()}},
@@ -39,25 +35,18 @@ std::vector<SqlParameter> settings_parameters(const core::Registration& own) {
           {":schedules", fmt::format("{}", fmt::join(own.schedules, " "))}};
 }
 
-StoredRegistration registration_in(const SqlRow& row) {
-  core::Registration settings;
-  // A kind from a later version is treated like a worker, so its periods are still respected.
-  const auto* const name = std::ranges::find(process_names, text_of(row[1]));
-  if (name != process_names.end())
-    settings.kind = static_cast<core::ProcessKind>(name - process_names.begin());
-  settings.name = text_of(row[2]);
-  settings.dead_after = milliseconds(std::get<std::int64_t>(row[3]));
-  for (std::size_t index = 0; index < settings.periods.size(); ++index) {
-    if (const auto period = nullable<std::int64_t>(row[4 + index]))
-      settings.periods.at(index) = milliseconds(*period);
-  }
-  settings.archives = std::get<std::int64_t>(row[8]) != 0;
-  std::istringstream hashes(text_of(row[9]));
-  for (std::string hash; hashes >> hash;)
-    settings.schedules.insert(hash);
-  settings.live_until = std::get<Timestamp>(row[10]);
-  return {text_of(row[0]), std::move(settings), nullable<Timestamp>(row[11]),
-          nullable<Timestamp>(row[12]), nullable<Timestamp>(row[13])};
+struct RegistrationRow {
+  StoredRegistration stored;
+  std::string process;
+  std::string schedules;
+};
+
+auto registration_columns(RegistrationRow& row) {
+  auto& own = row.stored.settings;
+  return std::tie(row.stored.id, row.process, own.name, own.dead_after, own.periods[0],
+                  own.periods[1], own.periods[2], own.periods[3], own.archives, row.schedules,
+                  own.live_until, row.stored.recovers_until, row.stored.fires_until,
+                  row.stored.purges_until);
 }
 
 }  // namespace
@@ -90,59 +79,50 @@ core::Registration registration_of(const config::Loaded& loaded, core::ProcessKi
 std::string id_of(const core::Registration& registration) {
   std::string text;
   for (const auto& [name, value] : settings_parameters(registration)) {
-    const auto number = nullable<std::int64_t>(value);
-    text += (number ? std::to_string(*number) : text_of(value)) + "\n";
+    if (const auto* const number = std::get_if<std::int64_t>(&value))
+      text += std::to_string(*number);
+    if (const auto* const word = std::get_if<std::string>(&value)) text += *word;
+    text += '\n';
   }
   return fmt::format("{:02x}", fmt::join(sha256({text}), ""));
 }
 
-Select select_in(SqlSession& session) {
-  return [&session](std::string_view name,
-                    std::vector<SqlType> columns) -> Result<std::vector<SqlRow>> {
-    auto answer = maintenance::run(session, name, {}, std::move(columns));
-    if (!answer) return answer.error();
-    return std::move(answer->rows);
-  };
+Result<Leases> read_leases(Tables& tables) {
+  const auto rows = POSTRIDER_TRY(tables.select<Timestamp, bool, bool, bool>("housekeeping_state"));
+  const auto [now, is_leased, was_leased, has_table] = rows.at(0);
+  return Leases{{now, is_leased, was_leased}, has_table};
 }
 
-Result<Leases> read_leases(const Select& select) {
-  using enum SqlType;
-  const auto rows = select("housekeeping_state", {time, integer, integer, integer});
-  if (!rows) return rows.error();
-  const auto& row = rows->at(0);
-  const auto any = [&](std::size_t column) { return std::get<std::int64_t>(row[column]) > 0; };
-  return Leases{{std::get<Timestamp>(row[0]), any(1), any(2)}, any(3)};
-}
-
-Result<std::vector<StoredRegistration>> read_registrations(const Select& select) {
-  using enum SqlType;
-  const auto rows =
-      select("housekeeping_list", {text, text, text, integer, integer, integer, integer, integer,
-                                   integer, text, time, time, time, time});
-  if (!rows) return rows.error();
+Result<std::vector<StoredRegistration>> read_registrations(Tables& tables) {
+  auto rows = POSTRIDER_TRY(tables.select("housekeeping_list", {}, registration_columns));
   std::vector<StoredRegistration> stored;
-  for (const auto& row : *rows)
-    stored.push_back(registration_in(row));
+  for (auto& row : rows) {
+    auto& settings = stored.emplace_back(std::move(row.stored)).settings;
+    // A kind from a later version is treated like a worker, so its periods are still respected.
+    const auto* const name = std::ranges::find(process_names, row.process);
+    if (name != process_names.end())
+      settings.kind = static_cast<core::ProcessKind>(name - process_names.begin());
+    std::istringstream hashes(row.schedules);
+    for (std::string hash; hashes >> hash;)
+      settings.schedules.insert(hash);
+  }
   return stored;
 }
 
-Result<std::vector<core::Registration>> renew_registration(SqlSession& session,
+Result<std::vector<core::Registration>> renew_registration(Tables& tables,
                                                            const core::Registration& own,
                                                            Timestamp now, Timestamp until) {
   auto parameters = settings_parameters(own);
   parameters.push_back({":id", id_of(own)});
   parameters.push_back({":until", until});
-  const auto renewed = maintenance::run(session, "housekeeping_register", std::move(parameters));
-  if (!renewed) return renewed.error();
-  auto stored = read_registrations(select_in(session));
-  if (!stored) return stored.error();
+  POSTRIDER_TRY(tables.execute("housekeeping_register", std::move(parameters)));
+  auto stored = POSTRIDER_TRY(read_registrations(tables));
   std::vector<core::Registration> left;
-  for (auto& other : *stored) {
+  for (auto& other : stored) {
     if (core::supersedes(own, other.settings, now)) {
       const auto deleted =
-          maintenance::run(session, "housekeeping_forget", {{":id", other.id}, {":now", now}});
-      if (!deleted) return deleted.error();
-      if (deleted->affected > 0) continue;
+          POSTRIDER_TRY(tables.execute("housekeeping_forget", {{":id", other.id}, {":now", now}}));
+      if (deleted > 0) continue;
     }
     left.push_back(std::move(other.settings));
   }

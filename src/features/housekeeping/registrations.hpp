@@ -3,16 +3,13 @@
 /// The table `outbox_housekeeping`, in which each configuration registers its settings and the work
 /// that its processes do.
 
-#include <functional>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
-
-#include <postrider/saga/store.hpp>
 
 #include "config/load.hpp"
 #include "core/housekeeping_plan.hpp"
+#include "features/common/tables.hpp"
 
 namespace postrider::housekeeping {
 
@@ -36,18 +33,12 @@ struct Leases {
   bool has_table = false;
 };
 
-/// Runs a statement of housekeeping.sql. Both a transaction and a `TableReader` can.
-using Select =
-    std::function<Result<std::vector<SqlRow>>(std::string_view name, std::vector<SqlType> columns)>;
-
-[[nodiscard]] Result<Leases> read_leases(const Select& select);
-[[nodiscard]] Result<std::vector<StoredRegistration>> read_registrations(const Select& select);
+[[nodiscard]] Result<Leases> read_leases(Tables& tables);
+[[nodiscard]] Result<std::vector<StoredRegistration>> read_registrations(Tables& tables);
 
 /// Stores `own` as live until `until`, deletes the registrations that it supersedes, and returns
 /// those that are left, including its own.
 [[nodiscard]] Result<std::vector<core::Registration>> renew_registration(
-    SqlSession& session, const core::Registration& own, Timestamp now, Timestamp until);
-
-[[nodiscard]] Select select_in(SqlSession& session);
+    Tables& tables, const core::Registration& own, Timestamp now, Timestamp until);
 
 }  // namespace postrider::housekeeping

@@ -1,5 +1,6 @@
 # `receive` and `inbox`.
 postrider_feature(inbox
+  USES housekeeping relay sagas status
   SOURCES
     commands.hpp commands.cpp
     inbox.cpp

@@ -1,15 +1,13 @@
 #include <algorithm>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <postrider/inbox_operations.hpp>
 
 #include "base/base64.hpp"
 #include "base/utf8.hpp"
-#include "cli/json_text.hpp"
 #include "cli/session.hpp"
-#include "cli/table.hpp"
+#include "features/common/fields.hpp"
 #include "features/common/time_window.hpp"
 #include "features/inbox/commands.hpp"
 #include "features/inbox/inbox_backlog.hpp"
@@ -24,107 +22,80 @@ constexpr std::size_t search_page = 1'000;
 constexpr std::size_t max_selected = 1'000'000;  // This bounds the memory of one command.
 constexpr std::size_t shown_matches = 20;
 
-Json json_of(const ReceiverReport& report) {
-  const auto number = [](const auto& value) { return value ? Json(*value) : Json(); };
-  return {{"consumer", report.consumer},
-          {"queue", report.queue},
-          {"process", report.process},
-          {"state", report.state},
-          {"state_age_ms", report.state_age.count()},
-          {"lag", number(report.lag)},
-          {"processed", report.processed},
-          {"duplicates", report.duplicates},
-          {"failed", report.failed},
-          {"mean_duration_ms", number(report.mean_duration_ms)},
-          {"detail", report.detail}};
+Fields report_fields(const ReceiverReport& report) {
+  Fields fields;
+  fields.add("consumer", report.consumer);
+  fields.add("queue", report.queue);
+  fields.add("process", report.process);
+  fields.add("state", report.state);
+  fields.add("state_age_ms", report.state_age);
+  fields.add("lag", report.lag);
+  fields.add("processed", report.processed);
+  fields.add("duplicates", report.duplicates);
+  fields.add("failed", report.failed);
+  fields.add("mean_duration_ms", report.mean_duration_ms);
+  fields.add("detail", report.detail);
+  return fields;
 }
 
-Json json_of(const StoredCounts& backlog) {
-  return {{"consumer", backlog.consumer},
-          {"source", backlog.source},
-          {"pending", backlog.pending},
-          {"failed", backlog.failed},
-          {"oldest_received_at", json_if(backlog.oldest_received_at)},
-          {"queue", backlog.queue},
-          {"behind", backlog.behind}};
+Fields stored_count_fields(const StoredCounts& counts) {
+  Fields fields;
+  fields.add("consumer", counts.consumer);
+  fields.add("source", counts.source);
+  fields.add("pending", counts.pending);
+  fields.add("failed", counts.failed);
+  fields.add("oldest_received_at", counts.oldest_received_at);
+  fields.add("queue", counts.queue);
+  fields.add("behind", counts.behind);
+  return fields;
 }
 
-Json json_of(const InboxEntry& entry) {
-  const auto& key = entry.place.ordering_key;
-  const auto version = entry.place.version;
-  const bool pending = entry.status == InboxStatus::pending;
-  return {{"id", std::to_string(entry.id)},
-          {"consumer", entry.consumer},
-          {"source", entry.source},
-          {"message_id", entry.message_id},
-          {"type", entry.type},
-          {"ordering_key", key.empty() ? Json() : Json(key)},
-          {"version", version == InboxPlace::unchecked ? Json() : Json(version)},
-          {"status", std::string(to_string(entry.status))},
-          {"attempts", entry.attempts},
-          {"failure_code", entry.failure_code},
-          {"available_at", pending ? json_if(entry.available_at) : Json()},
-          {"received_at", json_if(entry.received_at)},
-          {"queue", entry.place.queue},
-          {"failure_detail", entry.failure_detail}};
+Fields entry_fields(const InboxEntry& entry) {
+  const auto& place = entry.place;
+  Fields fields;
+  fields.add_serial("id", entry.id);
+  fields.add("consumer", entry.consumer);
+  fields.add("source", entry.source);
+  fields.add("message_id", entry.message_id);
+  fields.add("type", entry.type);
+  fields.add_or_null("ordering_key", place.ordering_key);
+  fields.add("version", place.version).null_if(place.version == InboxPlace::unchecked);
+  fields.add("status", entry.status);
+  fields.add("attempts", entry.attempts);
+  fields.add("failure_code", entry.failure_code);
+  fields.add("available_at", entry.available_at).null_if(entry.status != InboxStatus::pending);
+  fields.add("received_at", entry.received_at);
+  fields.add("queue", place.queue);
+  fields.add("failure_detail", entry.failure_detail);
+  return fields;
 }
 
 /// Never the value of a header, which may be a secret.
-Json json_of(const StoredMessage& stored, bool with_payload) {
-  auto json = json_of(stored.entry);
-  json["topic"] = harmless(stored.message.topic);
-  json["header_names"] = Json::array();
+Fields message_fields(const StoredMessage& stored, bool with_payload) {
+  std::vector<std::string> header_names;
   for (const auto& header : stored.message.headers)
-    json["header_names"].push_back(harmless(header.first));
+    header_names.push_back(harmless(header.first));
   const auto& payload = stored.message.body;
-  json["payload_bytes"] = payload.size();
+  auto fields = entry_fields(stored.entry);
+  fields.add("topic", harmless(stored.message.topic));
+  fields.add("header_names", header_names);
+  fields.add("payload_bytes", payload.size());
   if (with_payload && first_invalid_utf8(payload)) {
-    json["payload_base64"] = encode_base64(payload);
+    fields.add("payload_base64", encode_base64(payload));
   } else if (with_payload) {
-    json["payload"] = payload;
+    fields.add("payload", payload);
   }
-  return json;
+  return fields;
 }
 
-template <class T>
-Json array_of(const std::vector<T>& items) {
-  auto array = Json::array();
-  for (const auto& item : items)
-    array.push_back(json_of(item));
-  return array;
-}
-
-Table::Cell cell_of(const Json& value) {
-  if (value.is_null()) return {""};
-  return {value.is_string() ? value.get<std::string>() : value.dump()};
-}
-
-/// Each column shows the member of its name.
-std::string table_of(const Json& rows, const std::vector<Table::Column>& columns,
-                     const Console& console) {
-  if (rows.empty()) return "There are no stored messages to show.\n";
-  Table table(columns);
-  for (const auto& row : rows) {
-    std::vector<Table::Cell> cells;
-    cells.reserve(columns.size());
-    for (const auto& column : columns)
-      cells.push_back(cell_of(row.at(column.name)));
-    table.add(std::move(cells));
-  }
-  return table.text(console);
-}
+constexpr const char* no_messages = "There are no stored messages to show.\n";
 
 std::string messages_table(const std::vector<InboxEntry>& entries, const Console& console) {
-  return table_of(array_of(entries),
-                  {{"id", true},
-                   {"consumer"},
-                   {"type"},
-                   {"ordering_key"},
-                   {"status"},
-                   {"attempts", true},
-                   {"failure_code"},
-                   {"failure_detail"}},
-                  console);
+  if (entries.empty()) return no_messages;
+  return rows_table(entries, entry_fields,
+                    {"id", "consumer", "type", "ordering_key", "status", "attempts", "failure_code",
+                     "failure_detail"},
+                    console);
 }
 
 /// Finds the messages that the filters of a command select.
@@ -136,20 +107,12 @@ class MessageSearch {
 
   /// Returns early after some seconds, with the id at which to continue.
   Result<NumberedPage<InboxEntry>> page(std::int64_t after, std::size_t limit) {
-    const auto deadline = Deadline::after(std::chrono::seconds(10));
-    const auto step = chosen_.has_filter() ? std::max(limit, search_page) : limit;
-    NumberedPage<InboxEntry> found{{}, after};
-    while (found.next && !deadline.passed()) {
-      auto rows = inbox_.list({chosen_.consumer, status_, *found.next, step}, session_.deadline());
-      if (!rows) return rows.error();
-      for (auto& row : *rows) {
-        found.next = row.id;
-        if (matches(row)) found.rows.push_back(std::move(row));
-        if (found.rows.size() == limit) return found;
-      }
-      if (rows->size() < step) found.next.reset();
-    }
-    return found;
+    return numbered_page<InboxEntry>(
+        after, limit, chosen_.has_filter(),
+        [this](const InboxEntry& entry) { return matches(entry); },
+        [this](std::int64_t next, std::size_t step) {
+          return inbox_.list({chosen_.consumer, status_, next, step}, session_.deadline());
+        });
   }
 
  private:
@@ -179,22 +142,20 @@ Result<Selection> select_messages(const InboxOptions& chosen, InboxOperations& i
     if (selection.first.size() < shown_matches) selection.first.push_back(entry);
   };
   for (const auto id : chosen.ids) {
-    const auto stored = inbox.get(id, session.deadline());
-    if (!stored) return stored.error();
-    add(stored->entry);
+    const auto stored = POSTRIDER_TRY(inbox.get(id, session.deadline()));
+    add(stored.entry);
   }
   if (!chosen.ids.empty()) return selection;
   auto tables = tables_of(session);
-  const auto window = time_window_of(chosen.since, chosen.until, tables);
-  if (!window) return window.error();
-  MessageSearch search(chosen, InboxStatus::failed, *window, inbox, session);
+  const auto window = POSTRIDER_TRY(time_window_of(chosen.since, chosen.until, tables));
+  MessageSearch search(chosen, InboxStatus::failed, window, inbox, session);
   const auto wanted =
       std::min(max_selected, static_cast<std::size_t>(chosen.change_limit.value_or(max_selected)));
   for (std::optional<std::int64_t> after = 0; after && selection.ids.size() < wanted;) {
-    const auto page = search.page(*after, std::min(search_page, wanted - selection.ids.size()));
-    if (!page) return page.error();
-    std::ranges::for_each(page->rows, add);
-    after = page->next;
+    const auto page =
+        POSTRIDER_TRY(search.page(*after, std::min(search_page, wanted - selection.ids.size())));
+    std::ranges::for_each(page.rows, add);
+    after = page.next;
   }
   return selection;
 }
@@ -280,32 +241,20 @@ ExitCode run_inbox_status(const Call<InboxOptions>& options, Console& console) {
   if (!stored) return console.fail("inbox status", stored.error());
   const auto reports = read_receiver_reports(tables);
   if (!reports) return console.fail("inbox status", reports.error());
-  const auto consumers = array_of(*stored);
-  const auto receivers = array_of(*reports);
   if (options.flags.json) {
-    console.print(printed({{"consumers", consumers}, {"receivers", receivers}}));
+    console.print(printed({{"consumers", rows_json(*stored, stored_count_fields)},
+                           {"receivers", rows_json(*reports, report_fields)}}));
     return ExitCode::ok;
   }
-  console.print(table_of(consumers,
-                         {{"consumer"},
-                          {"source"},
-                          {"queue"},
-                          {"pending", true},
-                          {"behind", true},
-                          {"failed", true},
-                          {"oldest_received_at"}},
-                         console));
-  if (receivers.empty()) return ExitCode::ok;
-  console.print("\n" + table_of(receivers,
-                                {{"consumer"},
-                                 {"queue"},
-                                 {"process"},
-                                 {"state"},
-                                 {"lag", true},
-                                 {"processed", true},
-                                 {"mean_duration_ms", true},
-                                 {"detail"}},
-                                console));
+  const Fields::Columns counts{
+      "consumer", "source", "queue", "pending", "behind", "failed", "oldest_received_at"};
+  console.print(stored->empty() ? no_messages
+                                : rows_table(*stored, stored_count_fields, counts, console));
+  if (reports->empty()) return ExitCode::ok;
+  console.print("\n" + rows_table(*reports, report_fields,
+                                  {"consumer", "queue", "process", "state", "lag", "processed",
+                                   "mean_duration_ms", "detail"},
+                                  console));
   return ExitCode::ok;
 }
 
@@ -324,7 +273,7 @@ ExitCode run_inbox_list(const Call<InboxOptions>& options, Console& console) {
       MessageSearch(chosen, status, *window, *inbox, session).page(chosen.after, chosen.limit);
   if (!page) return console.fail("inbox list", page.error());
   if (chosen.json) {
-    console.print(printed({{"messages", array_of(page->rows)},
+    console.print(printed({{"messages", rows_json(page->rows, entry_fields)},
                            {"next", page->next ? Json(std::to_string(*page->next)) : Json()}}));
     return ExitCode::ok;
   }
@@ -341,11 +290,8 @@ ExitCode run_inbox_show(const Call<InboxOptions>& options, Console& console) {
   const auto stored =
       session.backend().inbox_operations()->get(options.flags.id, session.deadline());
   if (!stored) return console.fail("inbox show", stored.error());
-  const auto json = json_of(*stored, options.flags.payload);
-  Table table({{"field"}, {"value"}});
-  for (const auto& member : json.items())
-    table.add({{member.key()}, cell_of(member.value())});
-  console.print(options.flags.json ? printed(json) : table.text(console));
+  const auto fields = message_fields(*stored, options.flags.payload);
+  console.print(options.flags.json ? printed(fields.json()) : fields.details(console));
   return ExitCode::ok;
 }
 

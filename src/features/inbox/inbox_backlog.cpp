@@ -16,23 +16,28 @@ namespace {
 
 using observe::Backlog;
 
+auto count_columns(StoredCounts& row) {
+  return std::tie(row.consumer, row.source, row.pending, row.failed, row.behind,
+                  row.oldest_received_at, row.oldest_due_at, row.last_dead_letter);
+}
+
 void add_sentence(std::string& text, const std::string& sentence) {
   text += (text.empty() ? "" : " ") + sentence;
 }
 
-Result<void> add_stored(const StoredCounts& counts, inspect::Tables& tables, Backlog& backlog) {
+Result<void> add_stored(const StoredCounts& counts, BacklogSource& source, Backlog& backlog) {
   backlog.waiting += counts.pending;
   backlog.failed += counts.failed;
-  backlog.oldest_age = std::max(backlog.oldest_age, counts.oldest_due_age);
+  if (counts.oldest_due_at)
+    backlog.oldest_age =
+        std::max(backlog.oldest_age, std::optional(source.age_of(*counts.oldest_due_at)));
   if (!counts.last_dead_letter) return {};
-  const auto rows =
-      tables.select("inbox_failure_code", {{":id", *counts.last_dead_letter}}, {SqlType::text});
-  if (!rows) return rows.error();
-  if (rows->empty()) return {};
+  const auto code = POSTRIDER_TRY(
+      source.tables.first<std::string>("inbox_failure_code", {{":id", *counts.last_dead_letter}}));
+  if (!code) return {};
   add_sentence(backlog.last_failure,
                fmt::format("Message {} has failed with {}. Messages that wait behind others: {}.",
-                           *counts.last_dead_letter, std::get<std::string>(rows->front()[0]),
-                           counts.behind));
+                           *counts.last_dead_letter, *code, counts.behind));
   backlog.advice = "`postrider inbox list --status failed` shows the dead letters.";
   return {};
 }
@@ -61,47 +66,29 @@ void add_receivers(const std::vector<ReceiverReport>& reports, Backlog& backlog)
 
 }  // namespace
 
-Result<std::vector<StoredCounts>> count_stored_messages(inspect::Tables& tables) {
-  using enum SqlType;
-  const auto now = tables.now();
-  if (!now) return now.error();
-  const auto rows = tables.select("inbox_stored_counts", {{":now", *now}},
-                                  {text, text, integer, integer, integer, time, time, integer});
-  if (!rows) return rows.error();
-  std::vector<StoredCounts> all;
-  for (const auto& row : *rows) {
-    auto stored_under = split_inbox_source(std::get<std::string>(row[1]));
-    auto& counts = all.emplace_back();
-    counts.consumer = std::get<std::string>(row[0]);
+Result<std::vector<StoredCounts>> count_stored_messages(Tables& tables) {
+  const auto now = POSTRIDER_TRY(tables.now());
+  auto all = POSTRIDER_TRY(tables.select("inbox_stored_counts", {{":now", now}}, count_columns));
+  for (auto& counts : all) {
+    auto stored_under = split_inbox_source(counts.source);
     counts.source = std::move(stored_under.source);
     counts.queue = std::move(stored_under.queue);
-    counts.pending = std::get<std::int64_t>(row[2]);
-    counts.failed = std::get<std::int64_t>(row[3]);
-    counts.behind = std::get<std::int64_t>(row[4]);
-    if (const auto* const at = std::get_if<Timestamp>(&row[5])) counts.oldest_received_at = *at;
-    if (const auto* const at = std::get_if<Timestamp>(&row[6]))
-      counts.oldest_due_age = std::chrono::floor<milliseconds>(*now - *at);
-    if (const auto* const id = std::get_if<std::int64_t>(&row[7])) counts.last_dead_letter = *id;
   }
   return all;
 }
 
 Result<Backlogs> read_inbox_backlogs(BacklogSource& source) {
-  const auto stored = count_stored_messages(source.tables);
-  if (!stored) return stored.error();
-  const auto reports = read_receiver_reports(source.tables);
-  if (!reports) return reports.error();
+  const auto stored = POSTRIDER_TRY(count_stored_messages(source.tables));
+  const auto reports = POSTRIDER_TRY(read_receiver_reports(source.tables));
 
   const auto name_of = [](const auto& each) {
     return each.queue.empty() ? each.consumer : each.consumer + '/' + each.queue;
   };
   std::map<std::string, Backlog> by_name;
-  for (const auto& counts : *stored) {
-    const auto added = add_stored(counts, source.tables, by_name[name_of(counts)]);
-    if (!added) return added.error();
-  }
+  for (const auto& counts : stored)
+    POSTRIDER_TRY(add_stored(counts, source, by_name[name_of(counts)]));
   std::map<std::string, std::vector<ReceiverReport>> receivers;
-  for (const auto& report : *reports)
+  for (const auto& report : reports)
     receivers[name_of(report)].push_back(report);
   for (const auto& [name, of_queue] : receivers)
     add_receivers(of_queue, by_name[name]);

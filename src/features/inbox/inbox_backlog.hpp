@@ -21,11 +21,11 @@ struct StoredCounts {
   std::int64_t failed = 0;
   std::int64_t behind = 0;  ///< those of `pending` that wait for an earlier message
   Timestamp oldest_received_at;
-  std::optional<milliseconds> oldest_due_age;
+  std::optional<Timestamp> oldest_due_at;
   std::optional<std::int64_t> last_dead_letter;  ///< its id
 };
 
-Result<std::vector<StoredCounts>> count_stored_messages(inspect::Tables& tables);
+Result<std::vector<StoredCounts>> count_stored_messages(Tables& tables);
 
 /// Returns one backlog for each queue of each consumer that has stored messages or receivers.
 Result<Backlogs> read_inbox_backlogs(BacklogSource& source);

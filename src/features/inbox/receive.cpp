@@ -12,6 +12,7 @@
 #include <postrider/receiver.hpp>
 #include <postrider/saga/received.hpp>
 
+#include "base/try.hpp"
 #include "config/secret_files.hpp"
 #include "daemon/handler_choice.hpp"
 #include "daemon/hardening.hpp"
@@ -81,14 +82,12 @@ struct MessageSource {
 };
 
 Result<MessageSource> open_webhook_source(const config::ReceiveSettings& settings) {
-  const auto address = admin::parse_listen_address(settings.listen);
-  if (!address) return address.error();
+  const auto address = POSTRIDER_TRY(admin::parse_listen_address(settings.listen));
   auto keys = WebhookKeys::parse(settings.webhook_secrets);
   if (!keys) return admin::config_error("receive.webhook_secrets: " + keys.error().message);
-  auto listener = receive::listen_for_webhooks(
-      {*address, settings.certificate_file, settings.key_file}, std::move(keys).value());
-  if (!listener) return listener.error();
-  return MessageSource{listener->url, std::move(listener->consumer)};
+  auto listener = POSTRIDER_TRY(receive::listen_for_webhooks(
+      {address, settings.certificate_file, settings.key_file}, std::move(keys).value()));
+  return MessageSource{listener.url, std::move(listener.consumer)};
 }
 
 Result<MessageSource> open_message_source(const config::ReceiveSettings& settings) {
@@ -107,9 +106,8 @@ Result<MessageSource> open_message_source(const config::ReceiveSettings& setting
                                                  std::chrono::minutes(5), std::chrono::hours(24));
   options.kafka.properties.insert(options.kafka.properties.begin(),
                                   fmt::format("max.poll.interval.ms: {}", handover.count()));
-  const auto found = registry::find_consumer(settings.from, options);
-  if (!found) return found.error();
-  return MessageSource{found->shown_url, found->consumer()};
+  const auto found = POSTRIDER_TRY(registry::find_consumer(settings.from, options));
+  return MessageSource{found.shown_url, found.consumer()};
 }
 
 /// A broker's consumer reads the files of [receive] again before each connection.
@@ -117,11 +115,9 @@ Result<MessageSource> open_rotating_source(const config::Settings& settings) {
   auto source = open_message_source(settings.receive);
   if (!source || !settings.receive.listen.empty()) return source;
   const auto remake = [settings]() -> Result<std::unique_ptr<Consumer>> {
-    const auto now = config::reread(settings, "receive");
-    if (!now) return now.error();
-    auto next = open_message_source(now->receive);
-    if (!next) return next.error();
-    return std::move(next->consumer);
+    const auto now = POSTRIDER_TRY(config::reread(settings, "receive"));
+    auto next = POSTRIDER_TRY(open_message_source(now.receive));
+    return std::move(next.consumer);
   };
   source->consumer = registry::with_rotation(std::move(source->consumer),
                                              config::files_of(settings, "receive"), remake);
@@ -136,7 +132,7 @@ receive::DeliveryHandler saga_feeder(const std::shared_ptr<const Sagas>& sagas,
     const auto message = saga_message(delivery.event);
     const auto applied =
         store->transact(session.deadline(), [&](const SagaTransaction& open) -> Result<void> {
-          if (const auto handled = sagas->handle(open, message); !handled) return handled.error();
+          POSTRIDER_TRY(sagas->handle(open, message));
           return {};
         });
     if (!applied) return applied.error();
@@ -174,20 +170,17 @@ class ReceiveRun {
     receiver.prefetch = given.prefetch;
     receiver.prefetch_bytes = given.prefetch_bytes;
     receiver.queue = given.inbox_queue;
-    auto decoder = make_decoder(given.layout);
-    if (!decoder) return decoder.error();
-    receiver.decode = std::move(decoder).value();
+    receiver.decode = POSTRIDER_TRY(make_decoder(given.layout));
     if (const auto faults = validate(receiver); !faults.empty())
       return admin::config_error(faults.front());
-    if (auto usable = check_inbox(); !usable) return usable;
-    auto source = open_rotating_source(session_.settings());
-    if (!source) return source.error();
-    if (receiver.queue.empty()) receiver.queue = name_for(source->consumer->traits().queue);
+    POSTRIDER_TRY(check_inbox());
+    auto source = POSTRIDER_TRY(open_rotating_source(session_.settings()));
+    if (receiver.queue.empty()) receiver.queue = name_for(source.consumer->traits().queue);
     auto ready = options_.flags.sagas.empty() ? start_handler(receiver.concurrency) : load_sagas();
     if (ready) ready = monitor_.start(settings_.metrics.worker_listen, settings_);
     if (ready) ready = telemetry_.start();
     if (!ready) return ready;
-    return receive_until_stopped(receiver, std::move(source).value());
+    return receive_until_stopped(receiver, std::move(source));
   }
 
  private:
@@ -202,30 +195,26 @@ class ReceiveRun {
   }
 
   Result<void> load_sagas() {
-    auto loaded = load_orchestrator(options_.flags.sagas);
-    if (!loaded) return loaded.error();
-    make_handler_ = [this, sagas = *loaded] { return saga_feeder(sagas, session_); };
+    auto loaded = POSTRIDER_TRY(load_orchestrator(options_.flags.sagas));
+    make_handler_ = [this, sagas = loaded] { return saga_feeder(sagas, session_); };
     handler_name_ = std::string("sagas");
     return {};
   }
 
   /// A handler behind --stdio may lower `concurrency`.
   Result<void> start_handler(std::size_t& concurrency) {
-    auto choice = choose_handler(options_.flags, session_, attempts_, log_, signals_);
-    if (!choice) return choice.error();
-    choice->slots = concurrency;
-    choice->stdio_options.slots = settings_.receive.concurrency;
-    choice->stdio_options.max_requested_slots = concurrency;
-    const auto runner = registry::find_runner(*choice);
-    if (!runner) return runner.error();
-    const auto slots = dispatcher_.open(*runner);
-    if (!slots) return slots.error();
-    concurrency = *slots;
-    if (!choice->exec.empty()) attempts_.start(dispatcher_);
+    auto choice =
+        POSTRIDER_TRY(choose_handler(options_.flags, session_, attempts_, log_, signals_));
+    choice.slots = concurrency;
+    choice.stdio_options.slots = settings_.receive.concurrency;
+    choice.stdio_options.max_requested_slots = concurrency;
+    const auto runner = POSTRIDER_TRY(registry::find_runner(choice));
+    concurrency = POSTRIDER_TRY(dispatcher_.open(runner));
+    if (!choice.exec.empty()) attempts_.start(dispatcher_);
     make_handler_ = [this]() -> receive::DeliveryHandler {
       return [this](const receive::Delivery& delivery) { return dispatcher_.handle(delivery); };
     };
-    handler_name_ = registry::runner_name(*choice);
+    handler_name_ = registry::runner_name(choice);
     return {};
   }
 

@@ -40,9 +40,9 @@ struct ReceiverReport {
 };
 
 /// Also deletes the rows of crashed receivers that this one replaces, and all that are a day old.
-Result<void> write_receiver_report(SqlSession& session, const ReceiverReport& report);
-Result<void> delete_receiver_report(SqlSession& session, const std::string& id);
+Result<void> write_receiver_report(Tables& tables, const ReceiverReport& report);
+Result<void> delete_receiver_report(Tables& tables, const std::string& id);
 /// Returns none if the table is not there yet, or may not be read.
-Result<std::vector<ReceiverReport>> read_receiver_reports(inspect::Tables& tables);
+Result<std::vector<ReceiverReport>> read_receiver_reports(Tables& tables);
 
 }  // namespace postrider::cli

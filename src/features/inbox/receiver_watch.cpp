@@ -32,12 +32,12 @@ class ReceiverReporter final : public service::Service {
   Result<service::Next> step(const service::Context& context) override {
     const auto report = watch_.latest();
     if (report.state.empty()) return service::Next::when_woken();
-    const auto written = store_->transact(session_.deadline(), [&](const SagaTransaction& open) {
-      return write_receiver_report(open.session(), report);
+    const auto written = transact(*store_, session_.deadline(), [&](Tables& tables) {
+      return write_receiver_report(tables, report);
     });
     has_row_ = has_row_ || written.ok();
     // The receiver works without this table, which a later migration or grant may add.
-    if (!written && inspect::is_table_unavailable(written.error()))
+    if (!written && is_table_unavailable(written.error()))
       return service::Next::at(context.now() + std::chrono::minutes(1));
     if (!written) return written.error();
     return service::Next::at(context.now() + receiver_report_interval);
@@ -45,15 +45,15 @@ class ReceiverReporter final : public service::Service {
 
   void finish(const service::Context& /*context*/) override {
     if (!has_row_) return;
-    (void)store_->transact(Deadline::after(last_report_timeout), [&](const SagaTransaction& open) {
-      return delete_receiver_report(open.session(), watch_.latest().id);
+    (void)transact(*store_, Deadline::after(last_report_timeout), [&](Tables& tables) {
+      return delete_receiver_report(tables, watch_.latest().id);
     });
   }
 
  private:
   const ReceiverWatch& watch_;
   const Session& session_;
-  const std::unique_ptr<SagaStore> store_ = session_.backend().saga_store();
+  const std::unique_ptr<Database> store_ = session_.backend().saga_store();
   bool has_row_ = false;
 };
 

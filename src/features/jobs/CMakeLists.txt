@@ -1,7 +1,7 @@
-# `job`, `queue`, `worker` and `attempt`.
+# `job` and `queue`.
 postrider_feature(jobs
+  USES events
   SOURCES
-    attempt.cpp
     backlog.cpp
     commands.hpp commands.cpp
     job.cpp
@@ -11,6 +11,4 @@ postrider_feature(jobs
     job_view.hpp job_view.cpp
     job_writing.hpp job_writing.cpp
     queue.cpp
-    worker.cpp
-    worker_list.cpp
   SQL sql/job_backlog.sql sql/jobs.sql)

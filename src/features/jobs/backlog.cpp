@@ -5,7 +5,6 @@
 
 #include "config/suggestion.hpp"
 #include "features/common/backlog_source.hpp"
-#include "features/common/statements.hpp"
 #include "features/jobs/commands.hpp"
 
 namespace postrider::cli {
@@ -27,23 +26,19 @@ std::string advice_for_unknown_job(const std::string& job, const JobStatus* stat
 
 /// Reports jobs whose name is misspelt, or whose handler has not been deployed.
 Result<Backlogs> read_jobs_without_handler(BacklogSource& source) {
-  using enum SqlType;
-  const auto rows = source.tables.select(
-      "jobs_without_handler",
-      {{":since", source.now - refusal_window}, {":until", source.now + refusal_window}},
-      {text, text, integer, integer});
-  if (!rows) return rows.error();
+  const auto rows =
+      POSTRIDER_TRY(source.tables.select<std::string, std::string, std::int64_t, std::int64_t>(
+          "jobs_without_handler",
+          {{":since", source.now - refusal_window}, {":until", source.now + refusal_window}}));
   Backlogs backlogs;
-  for (const auto& row : *rows) {
-    const auto job = maintenance::text_of(row[0]);
-    backlogs.push_back(
-        {.feature = "unknown_jobs",
-         .name = job,
-         .waiting = std::get<std::int64_t>(row[2]),
-         .blocked = std::get<std::int64_t>(row[3]) >= refusals_until_stuck,
-         .last_failure = fmt::format("The workers of the queue {} have no handler for this job.",
-                                     maintenance::text_of(row[1])),
-         .advice = advice_for_unknown_job(job, source.jobs)});
+  for (const auto& [job, queue, waiting, refusals] : rows) {
+    backlogs.push_back({.feature = "unknown_jobs",
+                        .name = job,
+                        .waiting = waiting,
+                        .blocked = refusals >= refusals_until_stuck,
+                        .last_failure = fmt::format(
+                            "The workers of the queue {} have no handler for this job.", queue),
+                        .advice = advice_for_unknown_job(job, source.jobs)});
   }
   return backlogs;
 }
@@ -69,14 +64,10 @@ Result<Backlogs> read_queue_backlogs(BacklogSource& source) {
   }
   for (auto& backlog : backlogs) {
     if (backlog.failed == 0) continue;
-    const auto rows = source.tables.select("jobs_last_failure", {{":queue", backlog.name}},
-                                           {SqlType::text, SqlType::text});
-    if (!rows) return rows.error();
-    for (const auto& row : *rows) {
-      backlog.last_failure =
-          fmt::format("The job {} has failed ({}).", maintenance::text_of(row[0]),
-                      maintenance::text_of(row[1]));
-    }
+    const auto rows = POSTRIDER_TRY(source.tables.select<std::string, std::string>(
+        "jobs_last_failure", {{":queue", backlog.name}}));
+    for (const auto& [job, code] : rows)
+      backlog.last_failure = fmt::format("The job {} has failed ({}).", job, code);
   }
   return backlogs;
 }
@@ -86,9 +77,8 @@ Result<Backlogs> read_queue_backlogs(BacklogSource& source) {
 Result<Backlogs> read_job_backlogs(BacklogSource& source) {
   auto backlogs = read_queue_backlogs(source);
   if (!backlogs) return backlogs;
-  auto unknown = read_jobs_without_handler(source);
-  if (!unknown) return unknown;
-  backlogs->insert(backlogs->end(), unknown->begin(), unknown->end());
+  auto unknown = POSTRIDER_TRY(read_jobs_without_handler(source));
+  backlogs->insert(backlogs->end(), unknown.begin(), unknown.end());
   return backlogs;
 }
 

@@ -12,7 +12,6 @@
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
-#include "daemon/handler_options.hpp"
 
 namespace postrider::cli {
 
@@ -59,34 +58,11 @@ struct QueueOptions {
   std::string operator_name;
 };
 
-/// `worker` and `worker list`.
-struct WorkerCommandOptions : HandlerOptions {
-  std::vector<std::string> queues;  ///< "mail", "mail:3"
-  std::string from;                 ///< URL of a broker
-  std::string from_queue;
-  std::optional<std::int64_t> concurrency;
-  std::string name;
-  bool ended = false;
-  bool json = false;
-};
-
-/// What a handler in any language says of its attempt.
-struct AttemptOptions {
-  std::string delivery;  ///< empty: of the environment, as the next one
-  std::string dispatch;
-  std::string duration;
-  int percent = 0;
-  std::optional<std::string> note;
-  std::string checkpoint;
-  bool json = false;
-};
-
 /// Adds the options that say how a job runs. `on_worker_death` is the default that the help names.
 void add_job_policy_options(Command app, JobOptions& chosen, const std::string& on_worker_death);
 /// Returns a checked request. An event without a type is called as its job.
 [[nodiscard]] Result<EnqueueRequest> enqueue_request_of(const JobOptions& options);
 
-ExitCode run_worker_list(const Call<WorkerCommandOptions>& options, Console& console);
 ExitCode run_job_enqueue(const Call<JobOptions>& options, Console& console);
 ExitCode run_job_list(const Call<JobOptions>& options, Console& console);
 ExitCode run_job_show(const Call<JobOptions>& options, Console& console);
@@ -98,11 +74,6 @@ ExitCode run_queue_list(const Call<QueueOptions>& options, Console& console);
 ExitCode run_queue_pause(const Call<QueueOptions>& options, Console& console);
 ExitCode run_queue_resume(const Call<QueueOptions>& options, Console& console);
 ExitCode run_queue_limit(const Call<QueueOptions>& options, Console& console);
-ExitCode run_worker(const Call<WorkerCommandOptions>& options, Console& console);
-ExitCode run_attempt_current(const Call<AttemptOptions>& options, Console& console);
-ExitCode run_attempt_extend(const Call<AttemptOptions>& options, Console& console);
-ExitCode run_attempt_progress(const Call<AttemptOptions>& options, Console& console);
-ExitCode run_attempt_checkpoint(const Call<AttemptOptions>& options, Console& console);
 
 [[nodiscard]] Result<std::vector<observe::Backlog>> read_job_backlogs(BacklogSource& source);
 [[nodiscard]] Feature jobs_feature();

@@ -10,6 +10,7 @@
 #include "cli/table.hpp"
 #include "features/common/time_window.hpp"
 #include "features/events/incident_view.hpp"
+#include "features/events/inspection.hpp"
 #include "features/jobs/commands.hpp"
 #include "features/jobs/job_view.hpp"
 
@@ -26,9 +27,8 @@ Result<JobFilter> job_filter_of(const JobOptions& options) {
   if (!options.status.empty()) filter.status = parse_delivery_status(options.status);
   filter.limit = static_cast<std::size_t>(options.limit);
   if (options.after.empty()) return filter;
-  const auto id = id_of(options.after, "a job");
-  if (!id) return id.error();
-  filter.after = DeliveryId(*id);
+  const auto id = POSTRIDER_TRY(id_of(options.after, "a job"));
+  filter.after = DeliveryId(id);
   return filter;
 }
 
@@ -36,10 +36,9 @@ Result<JobFilter> job_filter_of(const JobOptions& options) {
 Result<JobPage> find_jobs(JobFilter filter, const JobOptions& options, const Session& session) {
   const auto operations = session.backend().job_operations();
   auto tables = tables_of(session);
-  const auto window = time_window_of(options.since, options.until, tables);
-  if (!window) return window.error();
-  if (!window->is_open()) {
-    return page_in_window(*window, &JobPage::jobs, filter, [&](const JobFilter& next) {
+  const auto window = POSTRIDER_TRY(time_window_of(options.since, options.until, tables));
+  if (!window.is_open()) {
+    return page_in_window(window, &JobPage::jobs, filter, [&](const JobFilter& next) {
       return operations->jobs(next, session.deadline());
     });
   }
@@ -53,9 +52,7 @@ Result<JobPage> find_jobs(JobFilter filter, const JobOptions& options, const Ses
 
 std::string job_page_json(const JobPage& page) {
   nlohmann::ordered_json json;
-  json["jobs"] = nlohmann::ordered_json::array();
-  for (const auto& job : page.jobs)
-    json["jobs"].push_back(job_json(job));
+  json["jobs"] = rows_json(page.jobs, job_fields);
   json["next"] = page.next ? nlohmann::ordered_json(page.next->value().to_string())
                            : nlohmann::ordered_json(nullptr);
   return printed(json);

@@ -9,7 +9,7 @@
 #include "cli/given_event.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
-#include "features/common/statements.hpp"
+#include "features/common/tables.hpp"
 #include "features/jobs/commands.hpp"
 #include "features/jobs/job_writing.hpp"
 
@@ -27,9 +27,8 @@ Result<std::vector<milliseconds>> delays_of(const std::string& given, std::strin
   if (given == "none") return delays;
   for (std::size_t begin = 0; begin <= given.size();) {
     const auto end = std::min(given.find(',', begin), given.size());
-    const auto delay = duration_of(given.substr(begin, end - begin), option);
-    if (!delay) return delay.error();
-    delays.push_back(*delay);
+    const auto delay = POSTRIDER_TRY(duration_of(given.substr(begin, end - begin), option));
+    delays.push_back(delay);
     begin = end + 1;
   }
   return delays;
@@ -48,17 +47,16 @@ Result<std::vector<milliseconds>> retry_delays_of(const JobOptions& options) {
     delays.resize(retries, delays.back());
     return delays;
   }
-  const auto bounds = delays_of(*options.backoff, "--backoff");
-  if (!bounds) return bounds.error();
-  if (bounds->empty() || bounds->size() > 2 || bounds->front() > bounds->back()) {
+  const auto bounds = POSTRIDER_TRY(delays_of(*options.backoff, "--backoff"));
+  if (bounds.empty() || bounds.size() > 2 || bounds.front() > bounds.back()) {
     return unusable_job_option(
         "--backoff takes the first delay and optionally the longest one, "
         "such as 1s or 1s,10m.");
   }
   const auto longest =
-      bounds->size() == 2 ? bounds->back() : std::max(bounds->front(), default_max_backoff);
+      bounds.size() == 2 ? bounds.back() : std::max(bounds.front(), default_max_backoff);
   delays.clear();
-  for (auto delay = bounds->front(); delays.size() < retries;
+  for (auto delay = bounds.front(); delays.size() < retries;
        delay += std::min(delay, longest - delay))
     delays.push_back(delay);
   return delays;
@@ -68,9 +66,7 @@ Result<std::vector<milliseconds>> retry_delays_of(const JobOptions& options) {
 Result<void> read_duration(const std::optional<std::string>& given, std::string_view option,
                            milliseconds& value) {
   if (!given) return {};
-  const auto duration = duration_of(*given, option);
-  if (!duration) return duration.error();
-  value = *duration;
+  value = POSTRIDER_TRY(duration_of(*given, option));
   return {};
 }
 
@@ -90,7 +86,7 @@ Result<void> read_policy(const JobOptions& options, EnqueueRequest& request) {
   }
   request.replace = options.replace;
   request.timeout = JobPolicy::default_timeout;
-  if (auto read = read_duration(options.timeout, "--timeout", request.timeout); !read) return read;
+  POSTRIDER_TRY(read_duration(options.timeout, "--timeout", request.timeout));
   policy.timeout_limit = std::max(policy.timeout_limit, request.timeout);
   return read_duration(options.timeout_limit, "--timeout-limit", policy.timeout_limit);
 }
@@ -105,10 +101,9 @@ std::string answer_json(const EnqueueAnswer& answer, bool replaces) {
 
 /// Returns the lines that are not blank, each checked as the payload of `event`.
 Result<std::vector<std::string>> payload_lines(const std::string& given, NewEvent event) {
-  const auto text = payload_of(given);
-  if (!text) return text.error();
+  const auto text = POSTRIDER_TRY(payload_of(given));
   std::vector<std::string> payloads;
-  std::string_view rest = *text;
+  std::string_view rest = text;
   for (int number = 1; !rest.empty(); ++number) {
     auto line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
@@ -135,27 +130,24 @@ ExitCode enqueue_batch(const JobOptions& options, EnqueueRequest request, const 
   const auto random = system_random();
   IdGenerator generator(system_clock(), *random);
   using Ids = std::vector<std::string>;
-  const auto write_all = [&](SqlSession& open) -> Result<Ids> {
-    const auto now = maintenance::database_time(open);
-    if (!now) return now.error();
+  const auto write_all = [&](Tables& tables) -> Result<Ids> {
+    const auto now = POSTRIDER_TRY(tables.now());
     Ids ids;
     for (const auto& payload : *payloads) {
       request.event.payload = payload;
       const auto id = generator.next();
-      if (auto written = write_job(open, request, id, *now); !written) return written.error();
+      POSTRIDER_TRY(write_job(tables, request, id, now));
       ids.push_back(id.to_string());
     }
     if (ids.empty()) return ids;
-    const auto audited = maintenance::write_audit(
-        open, {operator_name(options.operator_name), options.reason}, "job_enqueue", ids.front(),
-        fmt::format("{} {}, {} jobs", options.target_queue, options.name, ids.size()));
-    if (!audited) return audited.error();
+    POSTRIDER_TRY(tables.audit(
+        {operator_name(options.operator_name), options.reason}, "job_enqueue", ids.front(),
+        fmt::format("{} {}, {} jobs", options.target_queue, options.name, ids.size())));
     return ids;
   };
   const auto timeout =
       session.settings().relay.store_timeout + batch_time_per_job * std::ssize(*payloads);
-  const auto ids = maintenance::in_transaction<Ids>(*session.backend().saga_store(),
-                                                    Deadline::after(timeout), write_all);
+  const auto ids = transact(*session.backend().saga_store(), Deadline::after(timeout), write_all);
   if (!ids) return console.fail("job enqueue", ids.error());
   std::string lines;
   for (const auto& id : *ids)
@@ -170,21 +162,15 @@ Result<EnqueueRequest> enqueue_request_of(const JobOptions& options) {
   EnqueueRequest request;
   auto given = options.event;
   if (given.type.empty()) given.type = options.name;
-  const auto due = due_of(given.available_at, given.delay);
-  if (!due) return due.error();
-  request.due = *due;
+  request.due = POSTRIDER_TRY(due_of(given.available_at, given.delay));
   given.available_at.reset();
   given.delay.reset();
-  if (auto read = read_policy(options, request); !read) return read.error();
-  auto delays = retry_delays_of(options);
-  if (!delays) return delays.error();
-  request.retry_delays = std::move(delays).value();
+  POSTRIDER_TRY(read_policy(options, request));
+  request.retry_delays = POSTRIDER_TRY(retry_delays_of(options));
   // Names and bounds first: what is said of a job without a name is that it has none.
   request.event.type = "any";
-  if (auto checked = check(request); !checked) return checked.error();
-  auto event = event_of(given);
-  if (!event) return event.error();
-  request.event = std::move(event).value();
+  POSTRIDER_TRY(check(request));
+  request.event = POSTRIDER_TRY(event_of(given));
   if (const auto jitter = options.jitter.value_or(options.backoff ? default_backoff_jitter : 0))
     request.event.headers[std::string(retry_jitter_header)] = std::to_string(jitter);
   return request;

@@ -11,8 +11,7 @@
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
-#include "features/common/statements.hpp"
-#include "features/events/inspection.hpp"
+#include "features/common/tables.hpp"
 #include "features/jobs/commands.hpp"
 
 namespace postrider::cli {
@@ -29,19 +28,19 @@ struct StoredResult {
   [[nodiscard]] bool is_open() const { return status == "pending" || status == "dispatched"; }
 };
 
+auto result_columns(StoredResult& row) {
+  return std::tie(row.id, row.status, row.code, row.json);
+}
+
 /// Returns nothing if there is no such job.
-Result<std::optional<StoredResult>> await_result(inspect::Tables& tables, const Uuid& id,
+Result<std::optional<StoredResult>> await_result(Tables& tables, const Uuid& id,
                                                  Deadline deadline) {
-  using maintenance::text_of;
   for (;; std::this_thread::sleep_for(result_poll_interval)) {
     const auto rows =
-        tables.select("job_result", {{":id", id.to_string()}}, std::vector(4, SqlType::text));
-    if (!rows) return rows.error();
-    if (rows->empty()) return std::optional<StoredResult>();
-    const auto& row = rows->front();
-    StoredResult found{text_of(row[0]), text_of(row[1]), text_of(row[2]),
-                       maintenance::nullable<std::string>(row[3])};
-    if (!found.is_open() || deadline.passed()) return std::optional(std::move(found));
+        POSTRIDER_TRY(tables.select("job_result", {{":id", id.to_string()}}, result_columns));
+    if (rows.empty()) return std::optional<StoredResult>();
+    const auto& found = rows.front();
+    if (!found.is_open() || deadline.passed()) return std::optional(found);
   }
 }
 

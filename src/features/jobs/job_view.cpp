@@ -6,13 +6,9 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <nlohmann/json.hpp>
 
 #include "base/worker_version.hpp"
-#include "cli/json_text.hpp"
-#include "cli/table.hpp"
 #include "config/duration.hpp"
-#include "observe/log.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -45,31 +41,17 @@ std::optional<milliseconds> later(std::optional<milliseconds> a, std::optional<m
   return std::max(*a, *b);
 }
 
-Json age_or_null(std::optional<milliseconds> age) {
-  return age ? Json(age->count()) : Json(nullptr);
+Fields with_counts(Fields fields, const JobCounts& row) {
+  for (const auto& [name, member, alarm] : job_counts)
+    fields.add(name, row.*member).styled(row.*member == 0 ? Style::plain : alarm);
+  fields.add("oldest_due_age_ms", row.oldest_due_age).shown_as(age_text(row.oldest_due_age));
+  fields.add("oldest_dispatched_age_ms", row.oldest_dispatched_age)
+      .shown_as(age_text(row.oldest_dispatched_age));
+  return fields;
 }
 
-std::vector<Table::Cell> cells_of_counts(const JobCounts& row) {
-  std::vector<Table::Cell> cells{{row.queue}, {row.job}};
-  for (const auto& count : job_counts) {
-    const auto value = row.*count.member;
-    cells.push_back({std::to_string(value), value == 0 ? Style::plain : count.alarm});
-  }
-  cells.push_back({age_text(row.oldest_due_age)});
-  cells.push_back({age_text(row.oldest_dispatched_age)});
-  return cells;
-}
-
-std::string counts_text(const std::vector<JobCounts>& jobs, const Console& console) {
-  std::vector<Table::Column> columns{{"queue"}, {"job"}};
-  for (const auto& count : job_counts)
-    columns.push_back({count.name, true});
-  columns.push_back({"oldest due", true});
-  columns.push_back({"oldest dispatched", true});
-  Table table(std::move(columns));
-  for (const auto& row : jobs)
-    table.add(cells_of_counts(row));
-  return table.text(console);
+Fields count_fields(const JobCounts& row) {
+  return with_counts(Fields().add("queue", row.queue).add("job", row.job), row);
 }
 
 // One queue with the sums of its jobs.
@@ -97,28 +79,44 @@ std::vector<QueueRow> queue_rows(const JobStatus& status) {
   return sorted;
 }
 
-Json state_json(const QueueState& state) {
-  Json json;
-  json["queue"] = state.queue;
-  json["paused"] = state.paused_at.has_value();
-  json["paused_at"] = json_if(state.paused_at);
-  json["paused_by"] = state.paused_at ? Json(state.paused_by) : Json(nullptr);
-  json["reason"] = state.reason;
-  json["rate_limit"] = state.rate_limit ? Json(state.rate_limit->limit) : Json(nullptr);
-  json["rate_period_ms"] =
-      state.rate_limit ? Json(state.rate_limit->period.count()) : Json(nullptr);
-  return json;
+Fields state_fields(const QueueState& state) {
+  const bool paused = state.paused_at.has_value();
+  const auto rate = state.rate_limit.value_or(RateLimit());
+  Fields fields;
+  fields.add("queue", state.queue);
+  fields.add("paused", paused)
+      .shown_as(paused ? "paused" : "active")
+      .styled(paused ? Style::yellow : Style::green);
+  fields.add("paused_at", state.paused_at);
+  fields.add("paused_by", state.paused_by).null_if(!paused);
+  fields.add("reason", state.reason);
+  fields.add("rate_limit", rate.limit).null_if(!state.rate_limit);
+  fields.add("rate_period_ms", rate.period).null_if(!state.rate_limit);
+  fields.add_column("rate", state.rate_limit ? rate_text(rate) : "");
+  return fields;
 }
 
-Json counts_json(const JobCounts& row) {
-  Json json;
-  json["queue"] = row.queue;
-  json["job"] = row.job;
-  for (const auto& count : job_counts)
-    json[count.name] = row.*count.member;
-  json["oldest_due_age_ms"] = age_or_null(row.oldest_due_age);
-  json["oldest_dispatched_age_ms"] = age_or_null(row.oldest_dispatched_age);
-  return json;
+Fields queue_fields(const QueueRow& row) {
+  return with_counts(state_fields(row.state), row.counts);
+}
+
+Fields worker_fields(const ListedWorker& worker) {
+  const auto& info = worker.info;
+  const auto [version, stuck] = WorkerVersion::parse(info.version);
+  Fields fields;
+  fields.add("id", info.id);
+  fields.add("name", info.name);
+  fields.add("state", info.state)
+      .styled(info.state == WorkerState::dead ? Style::red : Style::plain);
+  fields.add("queues", info.queues).shown_as(fmt::format("{}", fmt::join(info.queues, ", ")));
+  fields.add("running", worker.running);
+  fields.add("last_seen_age_ms", worker.last_seen_age);
+  fields.add("started_at", worker.started_at);
+  fields.add("host", info.host);
+  fields.add("pid", info.pid);
+  fields.add("version", version);
+  fields.add("stuck", stuck).styled(stuck > 0 ? Style::red : Style::plain);
+  return fields;
 }
 
 }  // namespace
@@ -129,7 +127,14 @@ std::string rate_text(const RateLimit& rate_limit) {
 
 std::string job_status_text(const JobStatus& status, const Console& console) {
   std::string text;
-  if (!status.jobs.empty()) text += counts_text(status.jobs, console);
+  if (!status.jobs.empty()) {
+    text = rows_table(
+        status.jobs, count_fields,
+        {"queue", "job", "due", "delayed", "dispatched", "overdue", "completed", "failed",
+         "discarded", "cancelled", "retries", "deaths", "snoozes", "interruptions",
+         "oldest_due_age_ms AS oldest due", "oldest_dispatched_age_ms AS oldest dispatched"},
+        console);
+  }
   for (const auto& queue : status.queues) {
     if (queue.paused_at) {
       text += fmt::format("queue {} is paused. See `postrider queue resume`.\n", queue.queue);
@@ -142,103 +147,32 @@ std::string job_status_text(const JobStatus& status, const Console& console) {
 }
 
 Json job_status_json(const JobStatus& status) {
-  Json json;
-  json["jobs"] = Json::array();
-  for (const auto& row : status.jobs)
-    json["jobs"].push_back(counts_json(row));
-  json["queues"] = Json::array();
-  for (const auto& state : status.queues)
-    json["queues"].push_back(state_json(state));
-  return json;
+  return {{"jobs", rows_json(status.jobs, count_fields)},
+          {"queues", rows_json(status.queues, state_fields)}};
 }
 
 std::string queues_text(const JobStatus& status, const Console& console) {
-  Table table({{"queue"},
-               {"state"},
-               {"rate"},
-               {"due", true},
-               {"delayed", true},
-               {"dispatched", true},
-               {"failed", true},
-               {"oldest due", true},
-               {"reason"}});
-  for (const auto& [state, counts] : queue_rows(status)) {
-    const bool paused = state.paused_at.has_value();
-    table.add({{state.queue},
-               {paused ? "paused" : "active", paused ? Style::yellow : Style::green},
-               {state.rate_limit ? rate_text(*state.rate_limit) : ""},
-               {std::to_string(counts.due)},
-               {std::to_string(counts.delayed)},
-               {std::to_string(counts.dispatched)},
-               {std::to_string(counts.failed), counts.failed == 0 ? Style::plain : Style::red},
-               {age_text(counts.oldest_due_age)},
-               {state.reason}});
-  }
-  return table.empty() ? "" : table.text(console);
+  const auto rows = queue_rows(status);
+  if (rows.empty()) return "";
+  return rows_table(rows, queue_fields,
+                    {"queue", "paused AS state", "rate", "due", "delayed", "dispatched", "failed",
+                     "oldest_due_age_ms AS oldest due", "reason"},
+                    console);
 }
 
 Json queues_json(const JobStatus& status) {
-  auto json = Json::array();
-  for (const auto& [state, counts] : queue_rows(status)) {
-    auto each = state_json(state);
-    for (const auto& count : job_counts)
-      each[count.name] = counts.*count.member;
-    each["oldest_due_age_ms"] = age_or_null(counts.oldest_due_age);
-    each["oldest_dispatched_age_ms"] = age_or_null(counts.oldest_dispatched_age);
-    json.push_back(std::move(each));
-  }
-  return json;
+  return rows_json(queue_rows(status), queue_fields);
 }
 
 std::string workers_text(const std::vector<ListedWorker>& workers, const Console& console) {
-  Table table({{"id"},
-               {"name"},
-               {"state"},
-               {"queues"},
-               {"running", true},
-               {"stuck", true},
-               {"last seen", true},
-               {"started_at"},
-               {"host"},
-               {"pid", true},
-               {"version"}});
-  for (const auto& worker : workers) {
-    const auto& info = worker.info;
-    const auto [version, stuck] = WorkerVersion::parse(info.version);
-    table.add({{info.id.value().to_string()},
-               {info.name},
-               {std::string(to_string(info.state)),
-                info.state == WorkerState::dead ? Style::red : Style::plain},
-               {fmt::format("{}", fmt::join(info.queues, ", "))},
-               {std::to_string(worker.running)},
-               {std::to_string(stuck), stuck > 0 ? Style::red : Style::plain},
-               {age_text(worker.last_seen_age)},
-               {observe::time_text(worker.started_at)},
-               {info.host},
-               {std::to_string(info.pid)},
-               {version}});
-  }
-  return table.text(console);
+  return rows_table(workers, worker_fields,
+                    {"id", "name", "state", "queues", "running", "stuck",
+                     "last_seen_age_ms AS last seen", "started_at", "host", "pid", "version"},
+                    console);
 }
 
 Json workers_json(const std::vector<ListedWorker>& workers) {
-  auto json = Json::array();
-  for (const auto& worker : workers) {
-    const auto& info = worker.info;
-    const auto [version, stuck] = WorkerVersion::parse(info.version);
-    json.push_back({{"id", info.id.value().to_string()},
-                    {"name", info.name},
-                    {"state", to_string(info.state)},
-                    {"queues", info.queues},
-                    {"running", worker.running},
-                    {"last_seen_age_ms", worker.last_seen_age.count()},
-                    {"started_at", observe::time_text(worker.started_at)},
-                    {"host", info.host},
-                    {"pid", info.pid},
-                    {"version", version},
-                    {"stuck", stuck}});
-  }
-  return json;
+  return rows_json(workers, worker_fields);
 }
 
 }  // namespace postrider::cli

@@ -5,17 +5,15 @@
 #include <string>
 #include <vector>
 
-#include <nlohmann/json_fwd.hpp>
-
 #include <postrider/job_operations.hpp>
 
-#include "cli/console.hpp"
+#include "features/common/fields.hpp"
 
 namespace postrider::cli {
 
 [[nodiscard]] std::string jobs_text(const std::vector<JobDetail>& jobs, const Console& console);
 [[nodiscard]] std::string job_text(const JobDetail& job, const Console& console);
-[[nodiscard]] nlohmann::ordered_json job_json(const JobDetail& job);
+[[nodiscard]] Fields job_fields(const JobDetail& job);
 /// With the history of its failures.
 [[nodiscard]] nlohmann::ordered_json shown_job_json(const JobDetail& job);
 

@@ -3,7 +3,6 @@
 #include <string>
 #include <vector>
 
-#include "features/common/statements.hpp"
 #include "store/common/durations_codec.hpp"
 #include "store/common/hooks_codec.hpp"
 
@@ -14,8 +13,7 @@ SqlValue sql_text_or_null(const std::string& text) {
   return text.empty() ? SqlValue() : SqlValue(text);
 }
 
-std::vector<SqlParameter> job_columns(const EnqueueRequest& request, const Uuid& id,
-                                      Timestamp now) {
+SqlParameters job_columns(const EnqueueRequest& request, const Uuid& id, Timestamp now) {
   const auto& policy = request.policy;
   return {{":id", id.to_string()},
           {":job", policy.job},
@@ -36,23 +34,19 @@ std::vector<SqlParameter> job_columns(const EnqueueRequest& request, const Uuid&
 
 }  // namespace
 
-Result<bool> write_job(SqlSession& session, const EnqueueRequest& request, const Uuid& id,
+Result<bool> write_job(Tables& tables, const EnqueueRequest& request, const Uuid& id,
                        Timestamp now) {
   const auto& policy = request.policy;
   if (!policy.unique_key.empty()) {
-    const auto open = maintenance::run(session, "job_with_unique_key",
-                                       {{":job", policy.job}, {":unique_key", policy.unique_key}},
-                                       {SqlType::integer});
-    if (!open) return open.error();
-    if (!open->rows.empty()) return false;
+    const auto open = POSTRIDER_TRY(tables.values<std::int64_t>(
+        "job_with_unique_key", {{":job", policy.job}, {":unique_key", policy.unique_key}}));
+    if (!open.empty()) return false;
   }
   auto event = request.event;
   event.id = EventId(id);
-  if (auto added = session.add({&event, 1}); !added) return added.error();
-  auto done =
-      maintenance::run(session, "job_mark_event_routed", {{":now", now}, {":id", id.to_string()}});
-  if (done) done = maintenance::run(session, "job_insert", job_columns(request, id, now));
-  if (!done) return done.error();
+  POSTRIDER_TRY(tables.session().add({&event, 1}));
+  POSTRIDER_TRY(tables.execute("job_mark_event_routed", {{":now", now}, {":id", id.to_string()}}));
+  POSTRIDER_TRY(tables.execute("job_insert", job_columns(request, id, now)));
   return true;
 }
 

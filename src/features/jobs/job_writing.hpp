@@ -5,7 +5,8 @@
 #include <optional>
 
 #include <postrider/job_operations.hpp>
-#include <postrider/saga/store.hpp>
+
+#include "features/common/tables.hpp"
 
 namespace postrider::cli {
 
@@ -13,7 +14,7 @@ namespace postrider::cli {
 /// has the unique key.
 ///
 /// Requires: `request` passes `check`, and has neither an aggregate nor `replace`.
-[[nodiscard]] Result<bool> write_job(SqlSession& session, const EnqueueRequest& request,
-                                     const Uuid& id, Timestamp now);
+[[nodiscard]] Result<bool> write_job(Tables& tables, const EnqueueRequest& request, const Uuid& id,
+                                     Timestamp now);
 
 }  // namespace postrider::cli

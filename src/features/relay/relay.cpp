@@ -8,6 +8,7 @@
 #include <postrider/relay.hpp>
 #include <postrider/saga/retention.hpp>
 
+#include "base/try.hpp"
 #include "cli/session.hpp"
 #include "daemon/daemon.hpp"
 #include "daemon/hardening.hpp"
@@ -25,8 +26,8 @@
 #include "features/relay/relay_summary.hpp"
 #include "features/replay/replay_service.hpp"
 #include "features/retention/purger.hpp"
+#include "features/route_health/route_recorder.hpp"
 #include "features/routes/destinations.hpp"
-#include "features/routes/route_recorder.hpp"
 #include "features/sagas/saga.hpp"
 #include "features/status/backlog_watch.hpp"
 #include "features/status/stored_failures.hpp"
@@ -263,7 +264,7 @@ class RelayRun {
   }
 
   Result<void> start(service::Runner& runner, service::Services& services) {
-    if (auto started = telemetry_.start(); !started) return started;
+    POSTRIDER_TRY(telemetry_.start());
     return runner.start(std::exchange(services, {}));
   }
 

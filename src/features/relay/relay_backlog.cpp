@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/try.hpp"
 #include "features/config/config_findings.hpp"
 #include "features/status/status_view.hpp"
 
@@ -24,16 +25,16 @@ std::shared_ptr<service::Service> removed_routes_service(const Session& session,
 Result<bool> is_work_left(const Session& session, const DrainReport& drain,
                           const PausedRoutes& paused) {
   if (drain.drained && paused.empty()) return false;
-  const auto status = session.backend().operations()->status(std::nullopt, session.deadline());
-  if (!status) return status.error();
-  if (status->events.unrouted > total_of(*status).held) return true;
+  const auto status =
+      POSTRIDER_TRY(session.backend().operations()->status(std::nullopt, session.deadline()));
+  if (status.events.unrouted > total_of(status).held) return true;
   const auto is_unfinished = [&](const std::string& name) {
     if (drain.drained) return paused.contains(name);
     return std::ranges::any_of(session.settings().routes, [&](const auto& configured) {
       return configured.route.name == name && !configured.route.job;
     });
   };
-  return std::ranges::any_of(status->routes, [&](const DeliveryCounts& counts) {
+  return std::ranges::any_of(status.routes, [&](const DeliveryCounts& counts) {
     return counts.due + counts.overdue > 0 && is_unfinished(counts.route);
   });
 }

@@ -1,5 +1,6 @@
 # `replay`, and the background work that sends replays.
 postrider_feature(replay
+  USES events routes
   SOURCES
     archive_file.hpp archive_file.cpp
     backlog.cpp

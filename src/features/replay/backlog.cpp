@@ -4,37 +4,30 @@
 #include <fmt/format.h>
 
 #include "features/common/backlog_source.hpp"
-#include "features/common/statements.hpp"
 #include "features/replay/commands.hpp"
 #include "features/replay/replay.hpp"
 
 namespace postrider::cli {
 
 Result<Backlogs> read_replay_backlogs(BacklogSource& source) {
-  using enum SqlType;
-  const auto rows = source.tables.select(
-      "replays_backlog", {}, {integer, text, text, integer, text, time, integer, integer});
-  if (!rows) return rows.error();
+  const auto rows = POSTRIDER_TRY(
+      source.tables.select<std::int64_t, std::string, std::string, std::int64_t, std::string,
+                           Timestamp, bool, std::int64_t>("replays_backlog"));
   Backlogs backlogs;
-  for (const auto& row : *rows) {
-    const auto number = [&row](std::size_t column) {
-      return maintenance::nullable<std::int64_t>(row[column]).value_or(0);
-    };
-    const auto id = number(0);
+  for (const auto& [id, route, state, left, detail, since, is_paused, first_in_line] : rows) {
     observe::Backlog backlog{.feature = "replay",
-                             .name = fmt::format("{} to {}", id, maintenance::text_of(row[1])),
-                             .waiting = std::max<std::int64_t>(number(3), 0),
-                             .paused = number(6) > 0,
-                             .last_failure = maintenance::text_of(row[4]),
+                             .name = fmt::format("{} to {}", id, route),
+                             .waiting = std::max<std::int64_t>(left, 0),
+                             .paused = is_paused,
+                             .last_failure = detail,
                              .advice = fmt::format("See `postrider replay show {}`.", id)};
-    const bool has_failed = maintenance::text_of(row[2]) == replay::state::failed;
+    const bool has_failed = state == replay::state::failed;
     backlog.blocked = has_failed || backlog.last_failure.starts_with(replay::obstacle_opening);
     if (has_failed) {
       backlog.advice = fmt::format(
           "Run `postrider replay resume {0}`, or `postrider replay cancel {0}` to give it up.", id);
-    } else if (number(7) == id) {
-      backlog.oldest_age =
-          source.age_of(maintenance::nullable<Timestamp>(row[5]).value_or(source.now));
+    } else if (first_in_line == id) {
+      backlog.oldest_age = source.age_of(since);
     }
     backlogs.push_back(std::move(backlog));
   }

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include <postrider/route.hpp>
-#include <postrider/table_reader.hpp>
 
+#include "features/common/tables.hpp"
 #include "features/replay/archive_file.hpp"
 #include "features/replay/replay.hpp"
 
@@ -33,18 +33,19 @@ struct Batch {
   std::int64_t end = 0;  ///< The next batch starts after this seq. A batch may be empty.
 };
 
+struct ReplayedRow;
+
 class EventReader {
  public:
   enum class Purpose { count, send };
 
   /// Ownership: borrows `tables` and `route`. A reader that only counts may omit payloads.
-  EventReader(TableReader& tables, const Route& route, Selection selection,
-              const ArchiveSource& archive, Purpose purpose);
+  EventReader(Tables& tables, const Route& route, Selection selection, const ArchiveSource& archive,
+              Purpose purpose);
 
   /// Reads the next events in (after, last]. One call examines a bounded number of rows and returns
   /// about `max_events` events and 8 MiB at most, plus one event.
-  [[nodiscard]] Result<Batch> next(std::int64_t after, std::int64_t last, std::size_t max_events,
-                                   Deadline deadline);
+  [[nodiscard]] Result<Batch> next(std::int64_t after, std::int64_t last, std::size_t max_events);
 
   [[nodiscard]] LeftOut left_out() const;
 
@@ -54,16 +55,14 @@ class EventReader {
     std::int64_t end = 0;
   };
 
-  [[nodiscard]] std::vector<SqlParameter> range(std::int64_t after, std::int64_t last,
-                                                const std::vector<SqlParameter>& more) const;
-  Result<Extent> table_batch_end(std::int64_t after, std::int64_t last, std::size_t max_events,
-                                 Deadline deadline);
-  Result<SqlAnswer> read_rows(std::int64_t after, std::int64_t last, Deadline deadline);
-  void add_row(SqlRow& row, Batch& batch);
+  [[nodiscard]] SqlParameters range(std::int64_t after, std::int64_t last,
+                                    const SqlParameters& more) const;
+  Result<Extent> table_batch_end(std::int64_t after, std::int64_t last, std::size_t max_events);
+  void add_row(ReplayedRow& row, Batch& batch);
   Result<void> add_archived(std::int64_t after, Batch& batch);
   [[nodiscard]] bool is_selected(const Event& event) const;
 
-  TableReader& tables_;
+  Tables& tables_;
   const Route& route_;
   Selection selection_;
   Route type_filter_;
@@ -76,7 +75,7 @@ class EventReader {
 /// call should have been routed by now.
 class BacklogProbe {
  public:
-  [[nodiscard]] Result<bool> relays_are_behind(TableReader& tables, Deadline deadline);
+  [[nodiscard]] Result<bool> relays_are_behind(Tables& tables);
 
  private:
   std::int64_t newest_seq_ = 0;

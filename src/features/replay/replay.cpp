@@ -6,12 +6,12 @@
 
 #include "cli/given.hpp"
 #include "cli/table.hpp"
-#include "config/suggestion.hpp"
 #include "features/common/time_window.hpp"
 #include "features/replay/commands.hpp"
 #include "features/replay/replay_service.hpp"
 #include "features/replay/replay_table.hpp"
 #include "features/replay/replay_view.hpp"
+#include "features/routes/destinations.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -21,27 +21,17 @@ Error replay_refused(std::string message) {
 }
 
 Result<const Route*> find_replay_route(const config::Settings& settings, const std::string& name) {
-  std::vector<std::string> names;
-  for (const auto& each : settings.routes) {
-    names.push_back(each.route.name);
-    if (each.route.name != name) continue;
-    const auto obstacle = replay_obstacle(each.route);
-    if (obstacle.empty()) return &each.route;
-    return replay_refused(fmt::format("the route {} {}.", name, obstacle));
-  }
-  const auto near = config::nearest(name, names);
-  return replay_refused(
-      fmt::format("there is no route '{}'. {}", harmless(name),
-                  near ? "Did you mean " + *near + "?" : "`postrider route list` shows them."));
+  const auto* const found = POSTRIDER_TRY(find_route(settings, name));
+  const auto obstacle = replay_obstacle(found->route);
+  if (obstacle.empty()) return &found->route;
+  return replay_refused(fmt::format("the route {} {}.", name, obstacle));
 }
 
-Result<replay::Selection> replay_selection_of(const ReplayOptions& options,
-                                              inspect::Tables tables) {
-  const auto window =
-      time_window_of(options.since, options.until.empty() ? "0s" : options.until, tables);
-  if (!window) return window.error();
-  replay::Selection selection{std::max(window->since.value_or(Timestamp()), Timestamp()),
-                              *window->until,
+Result<replay::Selection> replay_selection_of(const ReplayOptions& options, Tables& tables) {
+  const auto window = POSTRIDER_TRY(
+      time_window_of(options.since, options.until.empty() ? "0s" : options.until, tables));
+  replay::Selection selection{std::max(window.since.value_or(Timestamp()), Timestamp()),
+                              *window.until,
                               options.type,
                               {},
                               options.archive,
@@ -50,11 +40,10 @@ Result<replay::Selection> replay_selection_of(const ReplayOptions& options,
   if (selection.since > selection.until)
     return replay_refused("--since is later than --until, or in the future. Check both times.");
   if (!options.aggregate.empty()) {
-    const auto aggregate = aggregate_of(options.aggregate);
-    if (!aggregate) return aggregate.error();
-    if (aggregate->id.empty())
+    const auto aggregate = POSTRIDER_TRY(aggregate_of(options.aggregate));
+    if (aggregate.id.empty())
       return replay_refused("the aggregate's id is empty. Write TYPE/ID, such as order/1.");
-    selection.aggregate = *aggregate;
+    selection.aggregate = aggregate;
   }
   return selection;
 }
@@ -70,9 +59,9 @@ class ReplayCommand {
 
   ExitCode run(ExitCode (ReplayCommand::*action)()) {
     if (const auto failed = session_.open(Needs::store, console_)) return *failed;
-    tables_ = session_.backend().table_reader();
+    tables_ = tables_of(session_);
     database_ = session_.backend().saga_store();
-    const auto installed = replay::has_replay_table(*tables_, session_.deadline());
+    const auto installed = tables_->has_migration("create_replays");
     if (!installed) return fail(installed.error());
     if (*installed) return (this->*action)();
     console_.complain(name_, "the database has no table for replays yet. Run `postrider migrate`.");
@@ -103,7 +92,7 @@ class ReplayCommand {
     replay::ReplayFilter filter;
     filter.route = options_.route;
     filter.limit = options_.limit + 1;
-    auto rows = replay::list_replays(*tables_, filter, session_.deadline());
+    auto rows = replay::list_replays(*tables_, filter);
     if (!rows) return fail(rows.error());
     const bool more = std::ssize(*rows) > options_.limit;
     if (more) rows->pop_back();
@@ -112,7 +101,7 @@ class ReplayCommand {
     return ExitCode::ok;
   }
 
-  ExitCode show() { return report(read(options_.id)); }
+  ExitCode show() { return report(replay::read_replay(*tables_, options_.id)); }
 
   ExitCode cancel() {
     return report(replay::cancel_replay(*database_, options_.id, who(), session_.deadline()));
@@ -131,31 +120,27 @@ class ReplayCommand {
 
   /// Counts the selected events, and finds the range of seqs that the relay has to read.
   Result<replay::Replay> plan() {
-    const auto route = find_replay_route(session_.settings(), options_.route);
-    if (!route) return route.error();
-    const auto selection = replay_selection_of(options_, tables_of(session_));
-    if (!selection) return selection.error();
+    const auto route = POSTRIDER_TRY(find_replay_route(session_.settings(), options_.route));
+    const auto selection = POSTRIDER_TRY(replay_selection_of(options_, *tables_));
 
     replay::Replay request;
     request.route = options_.route;
-    request.selection = *selection;
-    request.skip_failed = options_.skip_failed || (*route)->on_failed == OnFailed::skip;
+    request.selection = selection;
+    request.skip_failed = options_.skip_failed || route->on_failed == OnFailed::skip;
     request.rate = options_.rate;
     request.created_by = who().name;
     request.reason = options_.reason;
-    replay::EventReader reader(*tables_, **route, *selection,
-                               archive_source_of(session_.settings()),
+    replay::EventReader reader(*tables_, *route, selection, archive_source_of(session_.settings()),
                                replay::EventReader::Purpose::count);
     constexpr auto end = std::numeric_limits<std::int64_t>::max();
     constexpr std::size_t batch_events = 2000;
     for (std::int64_t after = 0; after < end;) {
-      const auto batch = reader.next(after, end, batch_events, session_.deadline());
-      if (!batch) return batch.error();
-      after = batch->end;
-      if (!batch->events.empty()) {
-        if (request.total == 0) request.progress.done_seq = batch->events.front()->seq.value() - 1;
-        request.last_seq = batch->events.back()->seq.value();
-        request.total += std::ssize(batch->events);
+      const auto batch = POSTRIDER_TRY(reader.next(after, end, batch_events));
+      after = batch.end;
+      if (!batch.events.empty()) {
+        if (request.total == 0) request.progress.done_seq = batch.events.front()->seq.value() - 1;
+        request.last_seq = batch.events.back()->seq.value();
+        request.total += std::ssize(batch.events);
       }
       console_.progress(fmt::format("Counting: {} so far", counted(request.total, "event")));
     }
@@ -176,14 +161,6 @@ class ReplayCommand {
     return ExitCode::ok;
   }
 
-  Result<replay::Replay> read(std::int64_t id) {
-    const auto rows = replay::list_replays(*tables_, {id, id}, session_.deadline());
-    if (!rows) return rows.error();
-    if (!rows->empty()) return rows->front();
-    return replay_refused(
-        fmt::format("there is no replay {}. `postrider replay list` shows them.", id));
-  }
-
   /// Prints the replay. With --wait, it first shows the progress until the replay has ended.
   ExitCode report(Result<replay::Replay> row) {
     constexpr milliseconds refresh_interval{250};
@@ -193,7 +170,7 @@ class ReplayCommand {
       console_.progress(fmt::format("{} of {} sent{}", row->progress.sent, row->total,
                                     row->progress.detail.empty() ? "" : " (retrying)"));
       std::this_thread::sleep_for(refresh_interval);
-      row = read(row->id);
+      row = replay::read_replay(*tables_, row->id);
     }
     console_.end_progress();
     if (!row) return fail(row.error());
@@ -211,8 +188,8 @@ class ReplayCommand {
   const ReplayOptions& options_;
   Console& console_;
   Session session_;
-  std::unique_ptr<TableReader> tables_;
-  std::unique_ptr<SagaStore> database_;
+  std::optional<Tables> tables_;
+  std::unique_ptr<Database> database_;
   replay::LeftOut left_out_;
 };
 

@@ -51,8 +51,8 @@ class ReplayRun final : public service::Service {
         route_(route),
         connections_(std::move(connections)),
         options_(options),
-        reader_(*connections_.tables, route, replay_.selection, options.archive,
-                EventReader::Purpose::send),
+        tables_(*connections_.tables, options.store_timeout),
+        reader_(tables_, route, replay_.selection, options.archive, EventReader::Purpose::send),
         sender_(limited_by(route, connections_.publisher->traits()), replay_circuit, *random_),
         cursor_(replay_) {
     options_.on_start(replay_);
@@ -65,13 +65,13 @@ class ReplayRun final : public service::Service {
     if (is_over()) return release(context);
     // A relay that was frozen learns here that it has lost the lease.
     if (context.now() >= next_renewal_) {
-      if (auto saved = save(options_.lease_time, context); !saved) return saved.error();
+      POSTRIDER_TRY(save(options_.lease_time, context));
       if (is_over()) return Next::at_once();
     }
     if (wants_batch(context.now())) {
-      if (auto ended = end_batch(context); !ended) return ended.error();
+      POSTRIDER_TRY(end_batch(context));
       if (!is_over() && context.now() >= next_batch_) {
-        if (auto read = read_batch(context); !read) return read.error();
+        POSTRIDER_TRY(read_batch(context));
         return Next::at_once();
       }
     }
@@ -113,8 +113,7 @@ class ReplayRun final : public service::Service {
     const auto began = context.now();
     const auto size =
         std::clamp<std::int64_t>(replay_.rate / batches_per_second, 1, max_batch_events);
-    auto batch = reader_.next(cursor_.read_seq(), replay_.last_seq, static_cast<std::size_t>(size),
-                              store_deadline());
+    auto batch = reader_.next(cursor_.read_seq(), replay_.last_seq, static_cast<std::size_t>(size));
     if (!batch) {
       if (batch.error().disposition == Disposition::retry) return batch.error();
       obstacle_ = batch.error();
@@ -136,14 +135,12 @@ class ReplayRun final : public service::Service {
   Result<void> end_batch(const Context& context) {
     if (!reading_time_) return {};
     const auto began = context.now();
-    if (batch_events_ > 0) {
-      if (auto saved = save(options_.lease_time, context); !saved) return saved;
-    }
+    if (batch_events_ > 0) POSTRIDER_TRY(save(options_.lease_time, context));
     const auto now = context.now();
     next_batch_ = std::max(next_batch_, now + *reading_time_ + (now - began));
     reading_time_.reset();
     if (now < next_probe_) return {};
-    const auto behind = probe_.relays_are_behind(*connections_.tables, store_deadline());
+    const auto behind = probe_.relays_are_behind(tables_);
     next_probe_ = context.now() + probe_interval;
     if (!behind) return behind.error();
     if (*behind) next_batch_ = std::max(next_batch_, next_probe_);
@@ -191,7 +188,7 @@ class ReplayRun final : public service::Service {
 
     if (is_complete()) replay_.state = state::completed;
     if (cursor_.has_failed()) replay_.state = state::failed;
-    if (auto saved = save(milliseconds(0), context); !saved) return saved.error();
+    POSTRIDER_TRY(save(milliseconds(0), context));
     released_ = true;
     if (!obstacle_) {
       options_.on_end(replay_);
@@ -225,6 +222,7 @@ class ReplayRun final : public service::Service {
   const RunConnections connections_;
   const RunOptions& options_;
   const std::unique_ptr<Random> random_ = system_random();
+  Tables tables_;
   EventReader reader_;
   core::OrderedSender sender_;
   ReplayCursor cursor_;

@@ -7,10 +7,9 @@
 
 #include <postrider/publisher.hpp>
 #include <postrider/route.hpp>
-#include <postrider/saga/store.hpp>
-#include <postrider/table_reader.hpp>
 
 #include "core/ordered_sender.hpp"
+#include "features/common/tables.hpp"
 #include "features/replay/archive_file.hpp"
 #include "features/replay/replay.hpp"
 #include "service/service.hpp"
@@ -31,7 +30,7 @@ struct RunOptions {
 /// A run has connections of its own, so live events never queue behind replayed ones.
 struct RunConnections {
   std::unique_ptr<TableReader> tables;
-  std::unique_ptr<SagaStore> database;
+  std::unique_ptr<Database> database;
   std::unique_ptr<Publisher> publisher;
 };
 

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/try.hpp"
 #include "features/events/event_record.hpp"
 #include "features/replay/replay_run.hpp"
 #include "features/replay/replay_table.hpp"
@@ -67,7 +68,7 @@ class ReplayService final : public service::Service {
         options_(run_options_of(session.settings(), log)),
         routes_(std::move(routes)),
         backend_(session.backend()),
-        tables_(backend_.table_reader()) {}
+        tables_(backend_.table_reader(), poll_timeout()) {}
 
   Result<service::Next> step(const service::Context& context) override {
     if (!runs_) {
@@ -75,7 +76,7 @@ class ReplayService final : public service::Service {
                       options_.on_error(error);
                     }});
     }
-    if (auto polled = poll(); !polled) return polled.error();
+    POSTRIDER_TRY(poll());
     return service::Next::at(context.now() + poll_interval_);
   }
 
@@ -86,25 +87,24 @@ class ReplayService final : public service::Service {
   }
 
  private:
-  [[nodiscard]] Deadline deadline() const {
-    return Deadline::after(std::min(options_.store_timeout, max_poll_timeout));
+  [[nodiscard]] milliseconds poll_timeout() const {
+    return std::min(options_.store_timeout, max_poll_timeout);
   }
 
   Result<void> poll() {
     if (!has_table_) {
-      const auto found = replay::has_replay_table(*tables_, deadline());
-      if (!found) return found.error();
-      if (!*found) return {};
+      const auto found = POSTRIDER_TRY(tables_.has_migration("create_replays"));
+      if (!found) return {};
     }
     replay::ReplayFilter filter;
     filter.state = replay::state::running;
-    const auto replays = replay::list_replays(*tables_, filter, deadline());
+    const auto replays = replay::list_replays(tables_, filter);
     has_table_ = replays.ok();
     if (!replays) return replays.error();
     for (auto each = replays->rbegin(); each != replays->rend(); ++each) {
       if (runs_->size() >= max_concurrent_replays) break;
       if (!each->may_send() || each->is_leased() || runs_->is_running(run_name(*each))) continue;
-      if (auto started = start(*each); !started) return started;
+      POSTRIDER_TRY(start(*each));
     }
     return {};
   }
@@ -114,11 +114,11 @@ class ReplayService final : public service::Service {
         routes_, [&](const ReplayRoute& each) { return each.route.name == seen.route; });
     if (target == routes_.end()) return {};  // Another relay may have this route.
     auto database = backend_.saga_store();
-    const auto taken = take_lease(*database, seen, relay_name_, options_.lease_time, deadline());
-    if (!taken) return taken.error();
-    if (!taken->has_value()) return {};
+    const auto taken = POSTRIDER_TRY(take_lease(*database, seen, relay_name_, options_.lease_time,
+                                                Deadline::after(poll_timeout())));
+    if (!taken.has_value()) return {};
     return runs_->start(make_run(
-        **taken, target->route,
+        *taken, target->route,
         {backend_.table_reader(), std::move(database), target->make_publisher()}, options_));
   }
 
@@ -127,7 +127,7 @@ class ReplayService final : public service::Service {
   const replay::RunOptions options_;
   const std::vector<ReplayRoute> routes_;
   const registry::Backend backend_;
-  const std::unique_ptr<TableReader> tables_;
+  Tables tables_;
   bool has_table_ = false;
   std::optional<service::Runner> runs_;
 };

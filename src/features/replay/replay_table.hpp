@@ -9,10 +9,7 @@
 #include <string>
 #include <vector>
 
-#include <postrider/operations.hpp>
-#include <postrider/saga/store.hpp>
-#include <postrider/table_reader.hpp>
-
+#include "features/common/tables.hpp"
 #include "features/replay/replay.hpp"
 
 namespace postrider::replay {
@@ -25,28 +22,25 @@ struct ReplayFilter {
   std::int64_t limit = 10'000;
 };
 
-/// Whether the database has been migrated far enough to have the table.
-[[nodiscard]] Result<bool> has_replay_table(TableReader& reader, Deadline deadline);
-
 /// Returns the newest replays first.
-[[nodiscard]] Result<std::vector<Replay>> list_replays(TableReader& reader,
-                                                       const ReplayFilter& filter,
-                                                       Deadline deadline);
+[[nodiscard]] Result<std::vector<Replay>> list_replays(Tables& tables, const ReplayFilter& filter);
+/// Errors: `invalid_argument` if there is no such replay.
+[[nodiscard]] Result<Replay> read_replay(Tables& tables, std::int64_t id);
 
 /// Stores a new replay and returns it with its id. Removes ended replays beyond the newest 1,000.
 /// `description` is the filter in words, for the audit.
-[[nodiscard]] Result<Replay> create_replay(SagaStore& database, const Replay& request,
+[[nodiscard]] Result<Replay> create_replay(Database& database, const Replay& request,
                                            const std::string& description, Deadline deadline);
 
 /// Both return the changed replay. Errors: `invalid_argument` if there is no such replay, or if its
 /// state does not allow the change.
-[[nodiscard]] Result<Replay> cancel_replay(SagaStore& database, std::int64_t id,
-                                           const Operator& who, Deadline deadline);
-[[nodiscard]] Result<Replay> resume_replay(SagaStore& database, std::int64_t id, bool skip_failed,
+[[nodiscard]] Result<Replay> cancel_replay(Database& database, std::int64_t id, const Operator& who,
+                                           Deadline deadline);
+[[nodiscard]] Result<Replay> resume_replay(Database& database, std::int64_t id, bool skip_failed,
                                            const Operator& who, Deadline deadline);
 
 /// Takes the lease and returns the current row, or nothing if another relay was faster.
-[[nodiscard]] Result<std::optional<Replay>> take_lease(SagaStore& database, const Replay& seen,
+[[nodiscard]] Result<std::optional<Replay>> take_lease(Database& database, const Replay& seen,
                                                        const std::string& relay,
                                                        milliseconds lease_time, Deadline deadline);
 
@@ -54,7 +48,7 @@ struct ReplayFilter {
 /// stores its state if that is completed or failed, unless the replay was cancelled.
 ///
 /// Returns the row as it was before, or nothing if another relay has the lease now.
-[[nodiscard]] Result<std::optional<Replay>> save_progress(SagaStore& database, const Replay& held,
+[[nodiscard]] Result<std::optional<Replay>> save_progress(Database& database, const Replay& held,
                                                           milliseconds lease_time,
                                                           Deadline deadline);
 

@@ -1,10 +1,8 @@
 #include "features/replay/replay_view.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
-#include "cli/json_text.hpp"
-#include "cli/table.hpp"
+#include "features/common/fields.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -40,39 +38,38 @@ std::string replay_explanation(const replay::Replay& row) {
   return "It starts when a relay with this route picks it up. Relays do that with --loop.";
 }
 
-nlohmann::ordered_json replay_selection_json(const replay::Replay& row) {
-  using Document = nlohmann::ordered_json;
+Fields with_selection(Fields fields, const replay::Replay& row) {
   const auto& selection = row.selection;
-  Document json;
-  json["route"] = row.route;
-  json["since"] = selection.since == Timestamp() ? Document() : json_if(selection.since);
-  json["until"] = json_if(selection.until);
-  json["type"] = selection.type.empty() ? Document() : Document(selection.type);
-  json["aggregate"] =
-      selection.aggregate.id.empty() ? Document() : Document(aggregate_key(selection.aggregate));
-  json["archive"] = selection.with_archive;
-  json["include_discarded"] = selection.with_discarded;
-  json["include_empty"] = selection.with_empty;
-  json["skip_failed"] = row.skip_failed;
-  json["rate"] = row.rate;
-  json["total"] = row.total;
-  return json;
+  fields.add("route", row.route);
+  fields.add("since", selection.since).null_if(selection.since == Timestamp());
+  fields.add("until", selection.until);
+  fields.add_or_null("type", selection.type);
+  fields.add_or_null("aggregate",
+                     selection.aggregate.id.empty() ? "" : aggregate_key(selection.aggregate));
+  fields.add("archive", selection.with_archive);
+  fields.add("include_discarded", selection.with_discarded);
+  fields.add("include_empty", selection.with_empty);
+  fields.add("skip_failed", row.skip_failed);
+  fields.add("rate", row.rate);
+  fields.add("total", row.total);
+  return fields;
 }
 
-nlohmann::ordered_json replay_document(const replay::Replay& row) {
-  nlohmann::ordered_json json;
-  json["id"] = row.id;
-  json["state"] = shown_replay_state(row);
-  json.update(replay_selection_json(row));
-  json["sent"] = row.progress.sent;
-  json["failed"] = row.progress.failed;
-  json["detail"] = replay_explanation(row);
-  json["relay"] = row.relay;
-  json["created_by"] = row.created_by;
-  json["reason"] = row.reason;
-  json["created_at"] = json_if(row.created_at);
-  json["updated_at"] = json_if(row.updated_at);
-  return json;
+Fields replay_fields(const replay::Replay& row) {
+  Fields fields;
+  fields.add("id", row.id);
+  fields.add("state", shown_replay_state(row))
+      .styled(row.state == replay::state::failed ? Style::red : Style::plain);
+  fields = with_selection(std::move(fields), row);
+  fields.add("sent", row.progress.sent);
+  fields.add("failed", row.progress.failed);
+  fields.add("detail", replay_explanation(row));
+  fields.add("relay", row.relay);
+  fields.add("created_by", row.created_by);
+  fields.add("reason", row.reason);
+  fields.add("created_at", row.created_at);
+  fields.add("updated_at", row.updated_at);
+  return fields;
 }
 
 }  // namespace
@@ -128,43 +125,22 @@ std::string replay_text(const replay::Replay& row) {
 
 std::string replays_text(const std::vector<replay::Replay>& rows, const Console& console) {
   if (rows.empty()) return "There are no replays.\n";
-  Table table({{"id", true},
-               {"route"},
-               {"state"},
-               {"sent", true},
-               {"failed", true},
-               {"total", true},
-               {"started"},
-               {"by"}});
-  for (const auto& row : rows) {
-    table.add(
-        {{std::to_string(row.id)},
-         {row.route},
-         {shown_replay_state(row), row.state == replay::state::failed ? Style::red : Style::plain},
-         {std::to_string(row.progress.sent)},
-         {std::to_string(row.progress.failed)},
-         {std::to_string(row.total)},
-         {text_if(row.created_at)},
-         {row.created_by}});
-  }
-  return table.text(console);
+  return rows_table(rows, replay_fields,
+                    {"id", "route", "state", "sent", "failed", "total", "created_at AS started",
+                     "created_by AS by"},
+                    console);
 }
 
 std::string replay_json(const replay::Replay& row) {
-  return printed(replay_document(row));
+  return printed(replay_fields(row).json());
 }
 
 std::string replays_json(const std::vector<replay::Replay>& rows, bool more) {
-  nlohmann::ordered_json json;
-  json["replays"] = nlohmann::ordered_json::array();
-  for (const auto& row : rows)
-    json["replays"].push_back(replay_document(row));
-  json["more"] = more;
-  return printed(json);
+  return printed({{"replays", rows_json(rows, replay_fields)}, {"more", more}});
 }
 
 std::string replay_start_json(const replay::Replay& row, const replay::LeftOut& left_out) {
-  auto json = row.id == 0 ? replay_selection_json(row) : replay_document(row);
+  auto json = (row.id == 0 ? with_selection({}, row) : replay_fields(row)).json();
   if (row.id == 0) json["id"] = nullptr;
   json["left_out"] = {{"undelivered", left_out.undelivered},
                       {"discarded", left_out.discarded},

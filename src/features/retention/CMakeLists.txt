@@ -1,5 +1,6 @@
 # `purge` and `erase`, with the archive.
 postrider_feature(retention
+  USES excerpts
   SOURCES
     archive.hpp archive.cpp
     commands.hpp commands.cpp

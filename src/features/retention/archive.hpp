@@ -6,12 +6,13 @@
 
 #include <postrider/publisher.hpp>
 #include <postrider/purger.hpp>
-#include <postrider/saga/store.hpp>
+
+#include "features/common/tables.hpp"
 
 namespace postrider::maintenance {
 
 /// The event with this number. It is null if the row is gone or is no valid event.
-Result<std::shared_ptr<Event>> read_stored_event(SagaStore& database, Seq seq, Deadline deadline);
+Result<std::shared_ptr<Event>> read_stored_event(Database& database, Seq seq, Deadline deadline);
 
 /// A purger that deletes an event only after `archive` has confirmed it. What is no event, and dry
 /// runs, are left to `plain`.
@@ -20,7 +21,7 @@ Result<std::shared_ptr<Event>> read_stored_event(SagaStore& database, Seq seq, D
 /// twice. An event that can never be archived, such as one with malformed headers, stays.
 /// Errors: also `unavailable` when the archive fails; nothing of that slice is deleted.
 [[nodiscard]] std::unique_ptr<Purger> make_archiving_purger(std::unique_ptr<Purger> plain,
-                                                            std::unique_ptr<SagaStore> database,
+                                                            std::unique_ptr<Database> database,
                                                             std::unique_ptr<Publisher> archive);
 
 }  // namespace postrider::maintenance

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "features/common/statements.hpp"
 #include "features/excerpts/excerpts.hpp"
 
 namespace postrider::maintenance {
@@ -27,71 +26,75 @@ bool names_one_of(const std::set<std::string>& saga_ids, const std::string& head
   return id != parsed.end() && id->is_string() && saga_ids.contains(id->get<std::string>());
 }
 
-Result<Candidates> find_candidates(SqlSession& session, const ErasureFilter& filter, Seq after,
+/// The parameters by which a statement selects the events in (`after`, `last`] that fit `filter`.
+Result<SqlParameters> erasure_selection(Tables& tables, const ErasureFilter& filter, Seq after,
+                                        Seq last) {
+  const auto now = tables.now();
+  if (!now) return now.error();
+  const auto aggregate = filter.aggregate.value_or(Aggregate{});
+  return SqlParameters{{":after", after.value()},
+                       {":last", last.value()},
+                       {":before", *now - filter.older_than.value_or(any_age)},
+                       {":aggregate_type", aggregate.type},
+                       {":aggregate_id", aggregate.id}};
+}
+
+Result<Candidates> find_candidates(Tables& tables, const ErasureFilter& filter, Seq after,
                                    Seq last) {
-  auto selection = erasure_selection(session, filter, after, last);
+  auto selection = erasure_selection(tables, filter, after, last);
   if (!selection) return selection.error();
   selection->push_back({":with_headers", std::int64_t{filter.saga_ids ? 1 : 0}});
   const auto found =
-      run(session, "erasure_candidates", std::move(selection).value(),
-          {SqlType::integer, SqlType::time, SqlType::text, SqlType::text, SqlType::text});
+      tables.select<std::int64_t, std::optional<Timestamp>, std::string, std::string, std::string>(
+          "erasure_candidates", std::move(selection).value());
   if (!found) return found.error();
+
   Candidates candidates;
-  for (const auto& row : found->rows) {
-    if (filter.saga_ids && !names_one_of(*filter.saga_ids, text_of(row[4]))) continue;
-    const auto status = text_of(row[2]);
-    const bool finished = nullable<Timestamp>(row[1]) && status.empty();
-    (finished ? candidates.finished : candidates.unfinished).insert(std::get<std::int64_t>(row[0]));
-    const auto delivery = Uuid::parse(text_of(row[3]));
+  for (const auto& [seq, routed_at, status, delivery_id, headers] : *found) {
+    if (filter.saga_ids && !names_one_of(*filter.saga_ids, headers)) continue;
+    (routed_at && status.empty() ? candidates.finished : candidates.unfinished).insert(seq);
+    const auto delivery = Uuid::parse(delivery_id);
     if (delivery && status == "failed") candidates.dead_letters.emplace_back(*delivery);
   }
   return candidates;
 }
 
-Result<void> clear_content(SqlSession& session, const std::set<std::int64_t>& seqs,
+Result<void> clear_content(Tables& tables, const std::set<std::int64_t>& seqs,
                            const ErasureFilter& filter, const Operator& who) {
   for (const auto seq : seqs) {
     for (const auto* statement : {"erasure_clear_event", "erasure_clear_checkpoints"}) {
-      if (auto done = run(session, statement, {{":seq", seq}}); !done) return done.error();
+      if (auto done = tables.execute(statement, {{":seq", seq}}); !done) return done.error();
     }
   }
   const auto& aggregate = filter.aggregate;
-  return write_audit(session, who, "erase",
-                     aggregate ? fmt::format("{}/{}", aggregate->type, aggregate->id) : "events",
-                     fmt::format("{} events", seqs.size()));
+  return tables.audit(who, "erase",
+                      aggregate ? fmt::format("{}/{}", aggregate->type, aggregate->id) : "events",
+                      fmt::format("{} events", seqs.size()));
 }
 
-Result<void> delete_results(SqlSession& session, const ErasureFilter& filter, Seq after, Seq last) {
-  auto found = run(session, "has_job_results_and_schedules", {}, {SqlType::integer});
-  if (found && !found->rows.empty()) {
-    auto selection = erasure_selection(session, filter, after, last);
-    if (!selection) return selection.error();
-    found = run(session, "erasure_results", std::move(selection).value(), {SqlType::text});
-  }
-  if (!found) return found.error();
-  for (const auto& row : found->rows) {
-    const auto done = run(session, "erasure_delete_result", {{":id", row[0]}});
-    if (!done) return done.error();
-  }
+Result<void> delete_results(Tables& tables, const ErasureFilter& filter, Seq after, Seq last) {
+  const auto has_table = POSTRIDER_TRY(tables.has_migration("create_job_results_and_schedules"));
+  if (!has_table) return {};
+  const auto selection = POSTRIDER_TRY(erasure_selection(tables, filter, after, last));
+  const auto ids = POSTRIDER_TRY(tables.values<std::string>("erasure_results", selection));
+  for (const auto& id : ids)
+    POSTRIDER_TRY(tables.execute("erasure_delete_result", {{":id", id}}));
   return {};
+}
+
+/// Deletes the excerpts of the events in (`after`, `last`] that `filter` selects, finished or not.
+Result<void> erase_excerpts(Database& database, const ErasureFilter& filter, Seq after, Seq last,
+                            Deadline deadline) {
+  return delete_excerpts(database, deadline, [&](Tables& tables) -> Result<void> {
+    const auto selection = POSTRIDER_TRY(erasure_selection(tables, filter, after, last));
+    POSTRIDER_TRY(tables.execute("excerpts_erase", selection));
+    return {};
+  });
 }
 
 }  // namespace
 
-Result<std::vector<SqlParameter>> erasure_selection(SqlSession& session,
-                                                    const ErasureFilter& filter, Seq after,
-                                                    Seq last) {
-  const auto now = database_time(session);
-  if (!now) return now.error();
-  const auto aggregate = filter.aggregate.value_or(Aggregate{});
-  return std::vector<SqlParameter>{{":after", after.value()},
-                                   {":last", last.value()},
-                                   {":before", *now - filter.older_than.value_or(any_age)},
-                                   {":aggregate_type", aggregate.type},
-                                   {":aggregate_id", aggregate.id}};
-}
-
-Result<ErasureSlice> erase_slice(SagaStore& database, const ErasureFilter& filter, Seq after,
+Result<ErasureSlice> erase_slice(Database& database, const ErasureFilter& filter, Seq after,
                                  const std::optional<Operator>& who, Deadline deadline) {
   // To the statement an empty id means all aggregates, and an unset shell variable makes one.
   if (filter.aggregate && filter.aggregate->id.empty()) {
@@ -99,31 +102,25 @@ Result<ErasureSlice> erase_slice(SagaStore& database, const ErasureFilter& filte
                  "the aggregate's id is empty. Write TYPE/ID, such as order/1.", "erase", ""};
   }
   std::set<std::int64_t> cleared;
-  const auto work = [&](SqlSession& session) -> Result<ErasureSlice> {
-    const auto end =
-        run(session, "erasure_slice_end",
-            {{":after", after.value()}, {":limit", erasure_slice_rows}}, {SqlType::integer});
-    if (!end) return end.error();
-    const auto last = nullable<std::int64_t>(end->rows.at(0).at(0));
+  const auto work = [&](Tables& tables) -> Result<ErasureSlice> {
+    const auto last = POSTRIDER_TRY(tables.first<std::int64_t>(
+        "erasure_slice_end", {{":after", after.value()}, {":limit", erasure_slice_rows}}));
     if (!last) return ErasureSlice{};
-    const auto found = find_candidates(session, filter, after, Seq(*last));
+    const auto found = find_candidates(tables, filter, after, Seq(*last));
     if (!found) return found.error();
     cleared = found->finished;
-    if (who && session.dialect() == SqlDialect::sqlite) {
-      if (auto set = run(session, "overwrite_freed_pages"); !set) return set.error();
-    }
     if (who) {
-      if (auto done = delete_results(session, filter, after, Seq(*last)); !done)
-        return done.error();
+      POSTRIDER_TRY(tables.overwrite_freed_pages());
+      if (auto done = delete_results(tables, filter, after, Seq(*last)); !done) return done.error();
     }
     if (who && !found->finished.empty()) {
-      if (auto done = clear_content(session, found->finished, filter, *who); !done)
+      if (auto done = clear_content(tables, found->finished, filter, *who); !done)
         return done.error();
     }
     return ErasureSlice{std::ssize(found->finished), std::ssize(found->unfinished),
                         found->dead_letters, Seq(*last)};
   };
-  auto slice = in_transaction<ErasureSlice>(database, deadline, work);
+  auto slice = transact(database, deadline, work);
   if (!slice || !who) return slice;
   if (filter.saga_ids && slice->last) {
     for (const auto seq : cleared) {

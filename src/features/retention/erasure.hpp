@@ -10,7 +10,8 @@
 #include <vector>
 
 #include <postrider/operations.hpp>
-#include <postrider/saga/store.hpp>
+
+#include "features/common/tables.hpp"
 
 namespace postrider::maintenance {
 
@@ -28,14 +29,9 @@ struct ErasureSlice {
   std::optional<Seq> last;               ///< `after` of the next slice; nothing: there is none
 };
 
-/// The parameters by which a statement selects the events in (`after`, `last`] that fit `filter`.
-Result<std::vector<SqlParameter>> erasure_selection(SqlSession& session,
-                                                    const ErasureFilter& filter, Seq after,
-                                                    Seq last);
-
 /// Works on the next 1000 events behind `after` in one transaction, with a record in the audit.
 /// Without `who` it only counts.
-Result<ErasureSlice> erase_slice(SagaStore& database, const ErasureFilter& filter, Seq after,
+Result<ErasureSlice> erase_slice(Database& database, const ErasureFilter& filter, Seq after,
                                  const std::optional<Operator>& who, Deadline deadline);
 
 }  // namespace postrider::maintenance

@@ -6,13 +6,11 @@
 #include <fmt/format.h>
 
 #include "cli/fair_turns.hpp"
-#include "features/common/statements.hpp"
+#include "features/common/tables.hpp"
 #include "saga/code_journal.hpp"
 
 namespace postrider::cli {
 namespace {
-
-using maintenance::in_transaction;
 
 constexpr std::int64_t saga_page_rows = 200;
 
@@ -23,11 +21,10 @@ class SagaEraser {
       : session_(session), who_(who), database_(session.backend().saga_store()) {}
 
   Result<SagaErasure> erase_family(const std::string& name, const std::string& key) {
-    const auto root =
-        in_transaction<SagaInstance>(*database_, session_.deadline(), [&](SqlSession& open) {
-          return saga_sql::SagaTables(open, system_clock())
-              .get(core::derived_id("saga", name, key));
-        });
+    const auto root = transact(*database_, session_.deadline(), [&](Tables& open) {
+      return saga_sql::SagaTables(open.session(), system_clock())
+          .get(core::derived_id("saga", name, key));
+    });
     if (!root) return root.error();
     std::multimap<std::string, std::string> children;
     const auto listed = for_each_row(
@@ -40,9 +37,8 @@ class SagaEraser {
     for (std::vector pending{root->id}; !pending.empty();) {
       const auto id = pending.back();
       pending.pop_back();
-      const auto is_erased = erase(id);
-      if (!is_erased) return is_erased.error();
-      if (!*is_erased) continue;
+      const auto is_erased = POSTRIDER_TRY(erase(id));
+      if (!is_erased) continue;
       totals_.finished.insert(id);
       for (auto [child, end] = children.equal_range(id); child != end; ++child)
         pending.push_back(child->second);
@@ -52,7 +48,7 @@ class SagaEraser {
 
   Result<SagaErasure> erase_older_than(milliseconds age) {
     const auto now =
-        in_transaction<Timestamp>(*database_, session_.deadline(), maintenance::database_time);
+        transact(*database_, session_.deadline(), [](Tables& open) { return open.now(); });
     if (!now) return now.error();
     const auto listed =
         for_each_row("journal_finished", Timestamp(), *now - age, {SqlType::text, SqlType::time},
@@ -74,14 +70,13 @@ class SagaEraser {
       saga_sql::Parameters parameters{
           {":since", since}, {":after", after}, {":limit", saga_page_rows}};
       if (before) parameters.push_back({":before", *before});
-      const auto rows = in_transaction<std::vector<SqlRow>>(
-          *database_, session_.deadline(),
-          [&](SqlSession& open) { return saga_sql::query(open, statement, parameters, columns); });
+      const auto rows = transact(*database_, session_.deadline(), [&](Tables& open) {
+        return saga_sql::query(open.session(), statement, parameters, columns);
+      });
       if (!rows) return rows.error();
       if (rows->empty()) return {};
-      for (const auto& row : *rows) {
-        if (auto visited = visit(row); !visited) return visited;
-      }
+      for (const auto& row : *rows)
+        POSTRIDER_TRY(visit(row));
       after = saga_sql::as_text(rows->back().front());
       since = saga_sql::as_time(rows->back().back());
       turns_.next();
@@ -91,18 +86,14 @@ class SagaEraser {
   /// False if the saga still needs its data.
   Result<bool> erase(const std::string& id) {
     using saga_sql::Erasure;
-    const auto outcome = in_transaction<Erasure>(
-        *database_, session_.deadline(), [&](SqlSession& open) -> Result<Erasure> {
-          if (who_ && open.dialect() == SqlDialect::sqlite) {
-            if (auto set = maintenance::run(open, "overwrite_freed_pages"); !set)
-              return set.error();
-          }
-          saga_sql::SagaTables tables(open, system_clock());
+    const auto outcome =
+        transact(*database_, session_.deadline(), [&](Tables& open) -> Result<Erasure> {
+          if (who_) POSTRIDER_TRY(open.overwrite_freed_pages());
+          saga_sql::SagaTables tables(open.session(), system_clock());
           auto done = saga_sql::CodeJournal(tables).erase(id, !who_);
           if (!done && done.error().code == ErrorCode::not_found) return Erasure::done_before;
           if (!done || !who_ || *done != Erasure::done) return done;
-          if (auto noted = maintenance::write_audit(open, *who_, "erase", id, "1 saga"); !noted)
-            return noted.error();
+          POSTRIDER_TRY(open.audit(*who_, "erase", id, "1 saga"));
           return done;
         });
     if (!outcome) return outcome.error();
@@ -113,7 +104,7 @@ class SagaEraser {
 
   const Session& session_;
   const std::optional<Operator>& who_;
-  std::unique_ptr<SagaStore> database_;
+  std::unique_ptr<Database> database_;
   FairTurns turns_{system_clock()};
   SagaErasure totals_;
 };

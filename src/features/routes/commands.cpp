@@ -1,7 +1,7 @@
 #include "features/routes/commands.hpp"
 
 #include "cli/command.hpp"
-#include "features/routes/health_report.hpp"
+#include "features/route_health/health_report.hpp"
 #include "observe/sampler.hpp"
 
 namespace postrider::cli {
@@ -115,7 +115,7 @@ void declare_routes_commands(Command program) {
 }
 
 void sample_route_health(const SampleSource& source, observe::Sample& sample) {
-  inspect::Tables tables(source.tables, source.deadline.remaining());
+  Tables tables(source.tables, source.deadline.remaining());
   if (auto routes = inspect::read_route_health(tables)) sample.route_health = *routes;
 }
 

@@ -9,6 +9,10 @@
 
 namespace postrider::cli {
 
+/// Errors: `invalid_argument`, which suggests a similar name.
+[[nodiscard]] Result<const config::RouteSettings*> find_route(const config::Settings& settings,
+                                                              const std::string& name);
+
 [[nodiscard]] registry::DestinationOptions options_of(const config::RouteSettings& settings);
 
 /// Returns the address of a route as every viewer may see it. References such as `${NAME}` stay as

@@ -7,10 +7,10 @@
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
-#include "config/suggestion.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
 #include "features/routes/commands.hpp"
+#include "features/routes/destinations.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -67,14 +67,9 @@ std::string list_json(const inspect::Explainer& explainer) {
 
 // A misspelt name would pause a route that nobody has. Without a configuration nothing is known.
 bool is_known(const config::Settings& settings, const std::string& name, Console& console) {
-  std::vector<std::string> names;
-  for (const auto& each : settings.routes)
-    names.push_back(each.route.name);
-  if (names.empty() || contains(names, name)) return true;
-  const auto near = config::nearest(name, names);
-  console.complain("route", fmt::format("there is no route '{}'. {}", harmless(name),
-                                        near ? "Did you mean " + *near + "?"
-                                             : "`postrider route list` shows them."));
+  const auto found = find_route(settings, name);
+  if (found || settings.routes.empty()) return true;
+  console.complain("route", found.error().message);
   return false;
 }
 

@@ -7,13 +7,14 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "base/try.hpp"
 #include "cli/given.hpp"
 #include "cli/given_event.hpp"
 #include "cli/json_text.hpp"
 #include "cli/table.hpp"
-#include "config/suggestion.hpp"
 #include "features/retention/archive.hpp"
 #include "features/routes/commands.hpp"
+#include "features/routes/destinations.hpp"
 #include "features/routes/route_probe.hpp"
 
 namespace postrider::cli {
@@ -59,16 +60,14 @@ std::string mismatch_of(const Route& route, const Event& event) {
 
 Result<std::shared_ptr<const Event>> stored_event(const Session& session,
                                                   const std::string& given) {
-  const auto id = id_of(given, "an event");
-  if (!id) return id.error();
-  const auto found = session.backend().operations()->event(EventId(*id), false, session.deadline());
-  if (!found) return found.error();
-  if (!*found) return unusable_test("there is no such event. `postrider events` lists them.");
-  const auto event = maintenance::read_stored_event(*session.backend().saga_store(),
-                                                    (*found)->summary.seq, session.deadline());
-  if (!event) return event.error();
-  if (*event == nullptr) return unusable_test("the event is malformed. See `events show`.");
-  return std::shared_ptr<const Event>(*event);
+  const auto id = POSTRIDER_TRY(id_of(given, "an event"));
+  const auto found =
+      POSTRIDER_TRY(session.backend().operations()->event(EventId(id), false, session.deadline()));
+  if (!found) return unusable_test("there is no such event. `postrider events` lists them.");
+  const auto event = POSTRIDER_TRY(maintenance::read_stored_event(
+      *session.backend().saga_store(), found->summary.seq, session.deadline()));
+  if (event == nullptr) return unusable_test("the event is malformed. See `events show`.");
+  return std::shared_ptr<const Event>(event);
 }
 
 /// The event that the flags describe. One that is sent is marked with a header.
@@ -76,32 +75,18 @@ Result<std::shared_ptr<const Event>> described_event(const RouteOptions& options
   auto described = options.event;
   if (described.type.empty()) described.type = test_event_type;
   if (described.payload.empty()) described.payload = "{}";
-  auto given = event_of(described);
-  if (!given) return given.error();
+  auto given = POSTRIDER_TRY(event_of(described));
   const auto random = system_random();
   auto event = std::make_shared<Event>();
   event->id = EventId(IdGenerator(system_clock(), *random).next());
-  event->aggregate = given->aggregate;
-  event->type = given->type;
-  event->payload = std::move(given->payload);
-  event->content_type = given->content_type;
-  event->headers = std::move(given->headers);
+  event->aggregate = given.aggregate;
+  event->type = given.type;
+  event->payload = std::move(given.payload);
+  event->content_type = given.content_type;
+  event->headers = std::move(given.headers);
   event->created_at = system_clock().wall();
   if (options.send) event->headers.emplace("postrider-test", "true");
   return std::shared_ptr<const Event>(std::move(event));
-}
-
-Result<const config::RouteSettings*> named_route(const config::Settings& settings,
-                                                 const std::string& name) {
-  std::vector<std::string> names;
-  for (const auto& each : settings.routes) {
-    if (each.route.name == name) return &each;
-    names.push_back(each.route.name);
-  }
-  const auto near = config::nearest(name, names);
-  return unusable_test(
-      fmt::format("there is no route '{}'. {}", harmless(name),
-                  near ? "Did you mean " + *near + "?" : "`postrider route list` shows them."));
 }
 
 class RouteTestRun {
@@ -114,10 +99,8 @@ class RouteTestRun {
     if (routes.empty()) return unusable_test("no route is configured. Add one, or use --to.");
     const bool has_event = !options_.event.type.empty() || !options_.event_id.empty();
     if (has_event || options_.send) {
-      auto event = options_.event_id.empty() ? described_event(options_)
-                                             : stored_event(session_, options_.event_id);
-      if (!event) return event.error();
-      event_ = std::move(event).value();
+      event_ = POSTRIDER_TRY(options_.event_id.empty() ? described_event(options_)
+                                                       : stored_event(session_, options_.event_id));
     }
     RouteTestReport report;
     for (const auto& each : routes) {
@@ -128,26 +111,23 @@ class RouteTestRun {
       }
     }
     if (options_.name.empty()) return report;
-    auto probe = test_named_route();
-    if (!probe) return probe.error();
-    report.probes.push_back(std::move(probe).value());
+    auto probe = POSTRIDER_TRY(test_named_route());
+    report.probes.push_back(std::move(probe));
     return report;
   }
 
  private:
   [[nodiscard]] Result<RouteProbe> test_named_route() const {
-    const auto found = named_route(session_.settings(), options_.name);
-    if (!found) return found.error();
-    const auto& route = **found;
+    const auto found = POSTRIDER_TRY(find_route(session_.settings(), options_.name));
+    const auto& route = *found;
     if (!options_.send) return probe_route(session_, route, event_.get(), timeout_);
     if (route.route.job) {
       return unusable_test("this route creates jobs. Test it with `postrider job enqueue`.");
     }
     // The record comes first, so nothing is sent unrecorded.
-    const auto recorded = session_.backend().operations()->record_in_audit(
+    POSTRIDER_TRY(session_.backend().operations()->record_in_audit(
         "route_test", options_.name, {operator_name(options_.operator_name), options_.reason},
-        std::nullopt, session_.deadline());
-    if (!recorded) return recorded.error();
+        std::nullopt, session_.deadline()));
     return send_test_event(session_, route, event_, timeout_);
   }
 

@@ -1,5 +1,6 @@
 # `schedule`, and the firing of job schedules in a worker.
 postrider_feature(schedules
+  USES jobs
   SOURCES
     backlog.cpp
     commands.hpp commands.cpp

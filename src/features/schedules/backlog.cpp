@@ -4,7 +4,6 @@
 #include <postrider/schedule.hpp>
 
 #include "features/common/backlog_source.hpp"
-#include "features/common/statements.hpp"
 #include "features/schedules/commands.hpp"
 #include "features/schedules/job_schedule_table.hpp"
 
@@ -13,11 +12,9 @@ namespace postrider::cli {
 // Only late schedules have a backlog.
 // A schedule of the database that is not configured here may have been removed on purpose.
 Result<Backlogs> read_schedule_backlogs(BacklogSource& source) {
-  using enum SqlType;
   Backlogs backlogs;
-  const auto troubled = list_troubled_job_schedules(source.tables, source.now);
-  if (!troubled) return troubled.error();
-  for (const auto& each : *troubled) {
+  const auto troubled = POSTRIDER_TRY(list_troubled_job_schedules(source.tables, source.now));
+  for (const auto& each : troubled) {
     const bool is_late = each.problem.empty();
     backlogs.push_back({.feature = "job_schedules",
                         .name = each.schedule.name,
@@ -29,16 +26,17 @@ Result<Backlogs> read_schedule_backlogs(BacklogSource& source) {
                                           : "Set it again, or run `postrider schedule delete`."});
   }
   if (source.settings.schedules.empty()) return backlogs;
-  const auto rows = source.tables.select("schedules_backlog", {}, {text, text, time});
-  if (!rows) return rows.error();
+  const auto rows =
+      POSTRIDER_TRY(source.tables.select<std::string, std::string, std::optional<Timestamp>>(
+          "schedules_backlog"));
   for (const auto& configured : source.settings.schedules) {
     const auto& schedule = configured.schedule;
-    const auto row = std::ranges::find(
-        *rows, schedule.name, [](const SqlRow& each) { return maintenance::text_of(each[0]); });
-    if (row == rows->end() || maintenance::text_of((*row)[1]) != definition_hash(schedule))
-      continue;
-    const auto slot =
-        next_slot(schedule, maintenance::nullable<Timestamp>((*row)[2]).value_or(source.now));
+    const auto row =
+        std::ranges::find(rows, schedule.name, [](const auto& each) { return std::get<0>(each); });
+    if (row == rows.end()) continue;
+    const auto& [name, hash, decided_until] = *row;
+    if (hash != definition_hash(schedule)) continue;
+    const auto slot = next_slot(schedule, decided_until.value_or(source.now));
     if (!slot || source.now - *slot < Schedule::on_time) continue;
     backlogs.push_back({.feature = "schedules",
                         .name = schedule.name,

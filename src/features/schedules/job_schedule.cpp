@@ -11,6 +11,7 @@
 #include <postrider/schedule.hpp>
 
 #include "base/timestamp_text.hpp"
+#include "base/try.hpp"
 #include "base/utf8.hpp"
 #include "values/job_check.hpp"
 #include "values/job_hooks.hpp"
@@ -118,9 +119,7 @@ Result<void> read_options(const std::string& text, EnqueueRequest& request) {
   fields.read("serial_limit", policy.serial_limit);
   fields.read("unique_key", policy.unique_key);
   fields.read("headers", request.event.headers);
-  if (const auto* hooks = fields.find("hooks")) {
-    if (auto read = read_hooks(*hooks, policy.hooks); !read) return read;
-  }
+  if (const auto* hooks = fields.find("hooks")) POSTRIDER_TRY(read_hooks(*hooks, policy.hooks));
   return fields.finish();
 }
 
@@ -154,8 +153,8 @@ Result<void> read_declared(const nlohmann::json& object, JobSchedule& schedule) 
   if (!object.is_object()) return fields.finish();  // The protocol ignores unknown fields.
   for (const auto& field : object.items())
     static_cast<void>(fields.find(field.key()));
-  if (auto read = fields.finish(); !read) return read;
-  if (const auto job = job_of(schedule, Timestamp()); !job) return job.error();
+  POSTRIDER_TRY(fields.finish());
+  POSTRIDER_TRY(job_of(schedule, Timestamp()));
   return {};
 }
 
@@ -166,16 +165,16 @@ Error unusable_declaration(std::string message) {
 }  // namespace
 
 Result<EnqueueRequest> job_of(const JobSchedule& schedule, Timestamp slot) {
-  if (auto checked = check_definition(schedule); !checked) return checked.error();
+  POSTRIDER_TRY(check_definition(schedule));
   EnqueueRequest request;
-  if (auto read = read_options(schedule.options, request); !read) return read.error();
+  POSTRIDER_TRY(read_options(schedule.options, request));
   request.policy.job = schedule.job;
   request.policy.queue = schedule.queue;
   request.event.type = schedule.job;
   request.event.payload = schedule.payload;
   request.event.headers[std::string(schedule_header)] = schedule.name;
   request.event.headers[std::string(slot_header)] = timestamp_text(slot);
-  if (auto checked = check(request); !checked) return checked.error();
+  POSTRIDER_TRY(check(request));
   return request;
 }
 

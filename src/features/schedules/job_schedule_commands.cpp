@@ -8,7 +8,7 @@
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
-#include "features/common/statements.hpp"
+#include "features/common/tables.hpp"
 #include "features/schedules/commands.hpp"
 #include "features/schedules/job_schedule_table.hpp"
 
@@ -20,11 +20,10 @@ Result<JobSchedule> new_schedule_of(const NewScheduleOptions& options) {
   if (job.name.empty()) job.name = options.schedule;
   if (job.on_worker_death.empty()) job.on_worker_death = "retry";
   if (job.event.payload.empty()) job.event.payload = "{}";
-  const auto request = enqueue_request_of(job);
-  if (!request) return request.error();
-  JobSchedule schedule{options.schedule,      options.cron,         options.time_zone,     job.name,
-                       request->policy.queue, options_of(*request), request->event.payload};
-  if (const auto checked = job_of(schedule, Timestamp()); !checked) return checked.error();
+  const auto request = POSTRIDER_TRY(enqueue_request_of(job));
+  JobSchedule schedule{options.schedule,     options.cron,        options.time_zone,    job.name,
+                       request.policy.queue, options_of(request), request.event.payload};
+  POSTRIDER_TRY(job_of(schedule, Timestamp()));
   return schedule;
 }
 
@@ -32,37 +31,29 @@ Result<JobSchedule> new_schedule_of(const NewScheduleOptions& options) {
 
 Result<bool> change_job_schedule(const Session& session, const std::string& verb,
                                  const ScheduleOptions& chosen) {
-  const auto change = [&](SqlSession& open) -> Result<bool> {
-    std::vector<SqlParameter> parameters{{":name", chosen.name}};
-    const auto now = maintenance::database_time(open);
-    if (!now) return now.error();
-    if (verb != "delete") parameters.push_back({":now", *now});
-    const auto done = maintenance::run(open, "job_schedules_" + verb, std::move(parameters));
-    if (!done) return done.error();
-    if (done->affected == 0) return false;
-    const auto audited =
-        maintenance::write_audit(open, {operator_name(chosen.operator_name), chosen.reason},
-                                 "schedule_" + verb, chosen.name, "");
-    if (!audited) return audited.error();
+  const auto change = [&](Tables& tables) -> Result<bool> {
+    SqlParameters parameters{{":name", chosen.name}};
+    const auto now = POSTRIDER_TRY(tables.now());
+    if (verb != "delete") parameters.push_back({":now", now});
+    const auto done = POSTRIDER_TRY(tables.execute("job_schedules_" + verb, std::move(parameters)));
+    if (done == 0) return false;
+    POSTRIDER_TRY(tables.audit({operator_name(chosen.operator_name), chosen.reason},
+                               "schedule_" + verb, chosen.name, ""));
     return true;
   };
-  return maintenance::in_transaction<bool>(*session.backend().saga_store(), session.deadline(),
-                                           change);
+  return transact(session, change);
 }
 
 ExitCode run_job_schedule_now(const Session& session, const ScheduleOptions& chosen,
                               Console& console) {
-  const auto read = [&](SqlSession& open) -> Result<EnqueueRequest> {
-    const auto now = maintenance::database_time(open);
-    if (!now) return now.error();
-    const auto schedule = read_job_schedule(open, chosen.name);
-    if (!schedule) return schedule.error();
-    if (*schedule) return job_of(**schedule, *now);
+  const auto read = [&](Tables& tables) -> Result<EnqueueRequest> {
+    const auto now = POSTRIDER_TRY(tables.now());
+    const auto schedule = POSTRIDER_TRY(read_job_schedule(tables, chosen.name));
+    if (schedule) return job_of(*schedule, now);
     return Error{ErrorCode::not_found, Disposition::reject, "the schedule has just been deleted.",
                  "schedule", ""};
   };
-  const auto job = maintenance::in_transaction<EnqueueRequest>(*session.backend().saga_store(),
-                                                               session.deadline(), read);
+  const auto job = transact(session, read);
   if (!job) return console.fail("schedule run", job.error());
   const auto answer = session.backend().job_operations()->enqueue(
       *job, {operator_name(chosen.operator_name), chosen.reason}, std::nullopt, session.deadline());
@@ -88,17 +79,14 @@ ExitCode run_schedule_set(const Call<NewScheduleOptions>& options, Console& cons
   if (!schedule) return console.fail("schedule set", schedule.error());
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto store = [&](const SagaTransaction& open) -> Result<void> {
-    const auto now = maintenance::database_time(open.session());
-    if (!now) return now.error();
-    auto stored = store_job_schedule(open.session(), *schedule, std::nullopt, Replacing::any, *now);
-    if (!stored) return stored;
-    return maintenance::write_audit(
-        open.session(), {operator_name(chosen.operator_name), chosen.reason}, "schedule_set",
-        schedule->name,
+  const auto store = [&](Tables& tables) -> Result<void> {
+    const auto now = POSTRIDER_TRY(tables.now());
+    POSTRIDER_TRY(store_job_schedule(tables, *schedule, std::nullopt, Replacing::any, now));
+    return tables.audit(
+        {operator_name(chosen.operator_name), chosen.reason}, "schedule_set", schedule->name,
         fmt::format("{} {} {}", schedule->job, schedule->cron, schedule->time_zone));
   };
-  if (const auto done = session.backend().saga_store()->transact(session.deadline(), store); !done)
+  if (const auto done = transact(session, store); !done)
     return console.fail("schedule set", done.error());
   console.print(fmt::format("Set schedule \"{}\". Any running worker fires it.\n", schedule->name));
   return ExitCode::ok;

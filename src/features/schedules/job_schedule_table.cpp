@@ -7,134 +7,114 @@
 #include <postrider/schedule.hpp>
 
 #include "core/schedule_plan.hpp"
-#include "features/common/statements.hpp"
 #include "features/jobs/job_writing.hpp"
 
 namespace postrider::cli {
 namespace {
 
-using maintenance::nullable;
-
 /// A schedule without a further slot is looked at again after this long.
 constexpr milliseconds idle_schedule_interval = std::chrono::hours(24 * 365);
 
-/// Reads the name, cron, time_zone, job and queue with which each statement's columns begin.
-JobSchedule job_schedule_in(const SqlRow& row) {
-  using maintenance::text_of;
-  return {text_of(row[0]), text_of(row[1]), text_of(row[2]), text_of(row[3]), text_of(row[4])};
+auto definition_columns(JobSchedule& row) {
+  return std::tie(row.name, row.cron, row.time_zone, row.job, row.queue, row.options, row.payload);
 }
 
-JobSchedule whole_job_schedule_in(const SqlRow& row) {
-  auto schedule = job_schedule_in(row);
-  schedule.options = maintenance::text_of(row[5]);
-  schedule.payload = maintenance::text_of(row[6]);
-  return schedule;
+auto state_columns(JobScheduleState& row) {
+  auto& schedule = row.schedule;
+  return std::tie(schedule.name, schedule.cron, schedule.time_zone, schedule.job, schedule.queue,
+                  row.next_at, row.declared_until, row.paused_at, row.last_slot_at, row.last_job_id,
+                  row.problem);
 }
 
-Result<std::vector<JobScheduleState>> select_job_schedules(inspect::Tables& tables,
+struct LockedSchedule {
+  JobSchedule schedule;
+  Timestamp decided_until;
+  Timestamp next_at;
+  std::optional<Timestamp> paused_at;
+};
+
+auto locked_columns(LockedSchedule& row) {
+  return std::tuple_cat(definition_columns(row.schedule),
+                        std::tie(row.decided_until, row.next_at, row.paused_at));
+}
+
+Result<std::vector<JobScheduleState>> select_job_schedules(Tables& tables,
                                                            std::string_view statement,
-                                                           std::vector<SqlParameter> parameters) {
-  using enum SqlType;
-  std::vector<JobScheduleState> states;
-  // Asking first leaves no error in the server's log.
-  auto rows = tables.select("has_job_results_and_schedules", {}, {integer});
-  if (rows && !rows->empty()) {
-    rows = tables.select(statement, std::move(parameters),
-                         {text, text, text, text, text, time, time, time, time, text, text});
-  }
-  if (!rows && inspect::is_table_unavailable(rows.error())) return states;
-  if (!rows) return rows.error();
-  for (const auto& row : *rows) {
-    states.push_back({job_schedule_in(row), std::get<Timestamp>(row[5]),
-                      nullable<Timestamp>(row[6]), nullable<Timestamp>(row[7]),
-                      nullable<Timestamp>(row[8]), maintenance::text_of(row[9]),
-                      maintenance::text_of(row[10])});
-  }
-  return states;
+                                                           SqlParameters parameters) {
+  const auto has_table = tables.has_migration("create_job_results_and_schedules");
+  if (has_table && !*has_table) return std::vector<JobScheduleState>();
+  auto rows = has_table ? tables.select(statement, std::move(parameters), state_columns)
+                        : has_table.error();
+  if (!rows && is_table_unavailable(rows.error())) return std::vector<JobScheduleState>();
+  return rows;
 }
 
 }  // namespace
 
-Result<std::vector<JobScheduleState>> list_job_schedules(inspect::Tables& tables) {
+Result<std::vector<JobScheduleState>> list_job_schedules(Tables& tables) {
   return select_job_schedules(tables, "job_schedules_list", {});
 }
 
-Result<std::vector<JobScheduleState>> list_troubled_job_schedules(inspect::Tables& tables,
-                                                                  Timestamp now) {
+Result<std::vector<JobScheduleState>> list_troubled_job_schedules(Tables& tables, Timestamp now) {
   return select_job_schedules(tables, "job_schedules_troubled",
                               {{":before", now - Schedule::on_time}});
 }
 
-Result<std::optional<JobSchedule>> read_job_schedule(SqlSession& session, const std::string& name) {
-  const auto found = maintenance::run(session, "job_schedules_get", {{":name", name}},
-                                      std::vector(7, SqlType::text));
-  if (!found) return found.error();
-  if (found->rows.empty()) return std::optional<JobSchedule>();
-  return std::optional(whole_job_schedule_in(found->rows.front()));
+Result<std::optional<JobSchedule>> read_job_schedule(Tables& tables, const std::string& name) {
+  const auto found =
+      POSTRIDER_TRY(tables.select("job_schedules_get", {{":name", name}}, definition_columns));
+  return found.empty() ? std::optional<JobSchedule>() : found.front();
 }
 
-Result<void> store_job_schedule(SqlSession& session, const JobSchedule& schedule,
+Result<void> store_job_schedule(Tables& tables, const JobSchedule& schedule,
                                 std::optional<Timestamp> declared_until, Replacing replacing,
                                 Timestamp now) {
-  std::vector<SqlParameter> columns{
-      {":name", schedule.name},
-      {":cron", schedule.cron},
-      {":time_zone", schedule.time_zone},
-      {":job", schedule.job},
-      {":queue", schedule.queue},
-      {":options", schedule.options},
-      {":payload", schedule.payload},
-      {":until", declared_until ? SqlValue(*declared_until) : SqlValue()}};
+  SqlParameters columns{
+      {":name", schedule.name},           {":cron", schedule.cron},
+      {":time_zone", schedule.time_zone}, {":job", schedule.job},
+      {":queue", schedule.queue},         {":options", schedule.options},
+      {":payload", schedule.payload},     {":until", value_or_null(declared_until)}};
   if (declared_until) {
-    const auto renewed = maintenance::run(session, "job_schedules_renew", columns);
-    if (!renewed) return renewed.error();
-    if (renewed->affected > 0) return {};
+    const auto renewed = POSTRIDER_TRY(tables.execute("job_schedules_renew", columns));
+    if (renewed > 0) return {};
   }
   columns.push_back({":now", now});
-  auto done = maintenance::run(session, "job_schedules_insert", columns);
+  POSTRIDER_TRY(tables.execute("job_schedules_insert", columns));
   columns.push_back({":replacing", replacing == Replacing::any ? "any" : "undeclared"});
-  if (done) done = maintenance::run(session, "job_schedules_redefine", columns);
-  if (!done) return done.error();
+  POSTRIDER_TRY(tables.execute("job_schedules_redefine", columns));
   return {};
 }
 
-Result<JobScheduleRun> fire_job_schedule(SqlSession& session, const std::string& name,
+Result<JobScheduleRun> fire_job_schedule(Tables& tables, const std::string& name,
                                          const Uuid& job_id) {
-  std::vector columns(7, SqlType::text);
-  columns.insert(columns.end(), 3, SqlType::time);
-  const auto found = maintenance::run(session, "job_schedules_lock", {{":name", name}}, columns);
-  if (!found) return found.error();
+  const auto found =
+      POSTRIDER_TRY(tables.select("job_schedules_lock", {{":name", name}}, locked_columns));
   JobScheduleRun run;
-  run.is_locked = found->rows.empty();
+  run.is_locked = found.empty();
   if (run.is_locked) return run;
-  const auto now = maintenance::database_time(session);
-  if (!now) return now.error();
-  const auto& row = found->rows.front();
-  if (std::get<Timestamp>(row[8]) > *now || nullable<Timestamp>(row[9])) return run;
+  const auto now = POSTRIDER_TRY(tables.now());
+  const auto& row = found.front();
+  if (row.next_at > now || row.paused_at) return run;
 
-  const auto schedule = whole_job_schedule_in(row);
-  const auto slots = schedule::Slots::make(schedule.cron, schedule.time_zone);
-  if (!slots) return slots.error();
-  auto decided_until = std::get<Timestamp>(row[7]);
-  const auto due = core::due_slots(*slots, decided_until, *now, 1);
+  const auto& schedule = row.schedule;
+  const auto slots = POSTRIDER_TRY(schedule::Slots::make(schedule.cron, schedule.time_zone));
+  auto decided_until = row.decided_until;
+  const auto due = core::due_slots(slots, decided_until, now, 1);
   if (!due.latest.empty()) decided_until = due.latest.back();
-  const auto job = job_of(schedule, decided_until);
-  if (!job) return job.error();
+  const auto job = POSTRIDER_TRY(job_of(schedule, decided_until));
   if (!due.latest.empty()) {
-    const auto written = write_job(session, *job, job_id, *now);
-    if (!written) return written.error();
-    if (*written) run.slot = decided_until;
-    run.skipped_slots = due.older + (*written ? 0 : 1);
+    const auto written = POSTRIDER_TRY(write_job(tables, job, job_id, now));
+    if (written) run.slot = decided_until;
+    run.skipped_slots = due.older + (written ? 0 : 1);
   }
-  const auto next = slots->next(std::max(*now, decided_until));
-  const auto moved =
-      maintenance::run(session, "job_schedules_advance",
-                       {{":name", name},
-                        {":decided_until", decided_until},
-                        {":next_at", next.value_or(*now + idle_schedule_interval)},
-                        {":slot_at", run.slot ? SqlValue(*run.slot) : SqlValue()},
-                        {":job_id", run.slot ? SqlValue(job_id.to_string()) : SqlValue()}});
-  if (!moved) return moved.error();
+  const auto next = slots.next(std::max(now, decided_until));
+  POSTRIDER_TRY(
+      tables.execute("job_schedules_advance",
+                     {{":name", name},
+                      {":decided_until", decided_until},
+                      {":next_at", next.value_or(now + idle_schedule_interval)},
+                      {":slot_at", value_or_null(run.slot)},
+                      {":job_id", run.slot ? SqlValue(job_id.to_string()) : SqlValue()}}));
   return run;
 }
 

@@ -1,13 +1,11 @@
 #pragma once
 /// \file
-/// The table `outbox_job_schedules`. A function that takes a session runs in its transaction.
+/// The table `outbox_job_schedules`. The functions that change it need a transaction.
 
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
-
-#include <postrider/saga/store.hpp>
 
 #include "features/common/tables.hpp"
 #include "features/schedules/job_schedule.hpp"
@@ -31,20 +29,20 @@ struct JobScheduleState {
 };
 
 /// Returns the rows by name, or none if the database lacks the table or the role cannot read it.
-[[nodiscard]] Result<std::vector<JobScheduleState>> list_job_schedules(inspect::Tables& tables);
+[[nodiscard]] Result<std::vector<JobScheduleState>> list_job_schedules(Tables& tables);
 /// The same for the first rows that are not paused, and are late or have a problem.
-[[nodiscard]] Result<std::vector<JobScheduleState>> list_troubled_job_schedules(
-    inspect::Tables& tables, Timestamp now);
+[[nodiscard]] Result<std::vector<JobScheduleState>> list_troubled_job_schedules(Tables& tables,
+                                                                                Timestamp now);
 
 /// Returns nothing if there is no such schedule.
-[[nodiscard]] Result<std::optional<JobSchedule>> read_job_schedule(SqlSession& session,
+[[nodiscard]] Result<std::optional<JobSchedule>> read_job_schedule(Tables& tables,
                                                                    const std::string& name);
 
 /// Which definition of the same name `store_job_schedule` replaces.
 enum class Replacing : std::uint8_t { any, undeclared };
 
 /// `declared_until` is empty for a schedule that no worker declares.
-[[nodiscard]] Result<void> store_job_schedule(SqlSession& session, const JobSchedule& schedule,
+[[nodiscard]] Result<void> store_job_schedule(Tables& tables, const JobSchedule& schedule,
                                               std::optional<Timestamp> declared_until,
                                               Replacing replacing, Timestamp now);
 
@@ -58,7 +56,7 @@ struct JobScheduleRun {
 /// It does nothing if the schedule is not due, and waits for no other worker.
 ///
 /// Errors: also those of `job_of`.
-[[nodiscard]] Result<JobScheduleRun> fire_job_schedule(SqlSession& session, const std::string& name,
+[[nodiscard]] Result<JobScheduleRun> fire_job_schedule(Tables& tables, const std::string& name,
                                                        const Uuid& job_id);
 
 }  // namespace postrider::cli

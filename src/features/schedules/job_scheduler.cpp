@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/utf8.hpp"
-#include "features/common/statements.hpp"
 #include "features/schedules/job_schedule_table.hpp"
 
 namespace postrider::cli {
@@ -80,31 +79,26 @@ Result<service::Next> JobScheduler::step(const service::Context& context) {
 Result<void> JobScheduler::take_declarations() {
   const MutexLock lock(mutex_);
   if (!has_new_hello_) return {};
-  auto parsed = parse_declared_schedules(hello_);
-  if (!parsed) return parsed.error();
+  auto parsed = POSTRIDER_TRY(parse_declared_schedules(hello_));
   has_new_hello_ = false;
-  declared_ = std::move(parsed).value();
+  declared_ = std::move(parsed);
   is_new_ = true;
   return {};
 }
 
-Result<void> JobScheduler::renew(SagaStore& database) {
+Result<void> JobScheduler::renew(Database& database) {
   const auto replacing = is_new_ ? Replacing::any : Replacing::undeclared;
   for (std::span rest(declared_); !rest.empty();) {
     const auto some = rest.first(std::min(rest.size(), renewals_per_transaction));
     rest = rest.subspan(some.size());
-    const auto store_all = [&](const SagaTransaction& open) -> Result<void> {
-      const auto now = maintenance::database_time(open.session());
-      if (!now) return now.error();
-      const auto until = *now + std::max(4 * interval_, min_declaration_time);
-      for (const auto& schedule : some) {
-        auto stored = store_job_schedule(open.session(), schedule, until, replacing, *now);
-        if (!stored) return stored;
-      }
+    const auto store_all = [&](Tables& tables) -> Result<void> {
+      const auto now = POSTRIDER_TRY(tables.now());
+      const auto until = now + std::max(4 * interval_, min_declaration_time);
+      for (const auto& schedule : some)
+        POSTRIDER_TRY(store_job_schedule(tables, schedule, until, replacing, now));
       return {};
     };
-    if (auto done = database.transact(Deadline::after(scheduler_timeout), store_all); !done)
-      return done;
+    POSTRIDER_TRY(transact(database, Deadline::after(scheduler_timeout), store_all));
   }
   is_new_ = false;
   return {};
@@ -117,12 +111,11 @@ Result<milliseconds> JobScheduler::poll(const service::Context& context) {
     done = renew(*database);  // If an application holds one row, the others still fire.
     renew_at_ = context.now() + interval_ / 2;
   }
-  const auto upcoming = maintenance::in_transaction<Upcoming>(
-      *database, Deadline::after(scheduler_timeout),
-      [&](SqlSession& session) { return read_upcoming(session); });
+  const auto upcoming = transact(*database, Deadline::after(scheduler_timeout),
+                                 [&](Tables& tables) { return read_upcoming(tables); });
   // A role that was granted before the upgrade cannot read the table. If there are schedules,
   // `check` reports them as late.
-  if (!upcoming && declared_.empty() && inspect::is_table_unavailable(upcoming.error()))
+  if (!upcoming && declared_.empty() && is_table_unavailable(upcoming.error()))
     return problem_retry_interval;
   if (!upcoming) return upcoming.error();
   auto wait = upcoming->wait;
@@ -141,28 +134,22 @@ Result<milliseconds> JobScheduler::poll(const service::Context& context) {
   return wait;
 }
 
-Result<JobScheduler::Upcoming> JobScheduler::read_upcoming(SqlSession& session) const {
+Result<JobScheduler::Upcoming> JobScheduler::read_upcoming(Tables& tables) const {
   Upcoming upcoming{{}, interval_};
-  auto found = maintenance::run(session, "has_job_results_and_schedules", {}, {SqlType::integer});
-  if (!found) return found.error();
-  if (found->rows.empty()) return upcoming;
-  const auto now = maintenance::database_time(session);
-  if (!now) return now.error();
-  found = maintenance::run(session, "job_schedules_upcoming", {{":before", *now + interval_}},
-                           {SqlType::text, SqlType::time, SqlType::time});
-  if (!found) return found.error();
-  for (const auto& row : found->rows) {
-    const auto name = maintenance::text_of(row[0]);
-    const auto declared_until = maintenance::nullable<Timestamp>(row[2]);
+  const auto has_table = POSTRIDER_TRY(tables.has_migration("create_job_results_and_schedules"));
+  if (!has_table) return upcoming;
+  const auto now = POSTRIDER_TRY(tables.now());
+  const auto found = POSTRIDER_TRY(tables.select<std::string, Timestamp, std::optional<Timestamp>>(
+      "job_schedules_upcoming", {{":before", now + interval_}}));
+  for (const auto& [name, next_at, declared_until] : found) {
     if (declared_until && !std::ranges::binary_search(declared_, name, {}, &JobSchedule::name)) {
-      const auto before = *now - undeclared_retention;
+      const auto before = now - undeclared_retention;
       if (*declared_until >= before) continue;
-      const auto deleted = maintenance::run(session, "job_schedules_delete_undeclared",
-                                            {{":name", name}, {":before", before}});
-      if (!deleted) return deleted.error();
+      POSTRIDER_TRY(tables.execute("job_schedules_delete_undeclared",
+                                   {{":name", name}, {":before", before}}));
       continue;
     }
-    const auto wait = std::chrono::ceil<milliseconds>(std::get<Timestamp>(row[1]) - *now);
+    const auto wait = std::chrono::ceil<milliseconds>(next_at - now);
     if (wait > milliseconds(0)) {
       upcoming.wait = std::min(upcoming.wait, wait);
       break;
@@ -172,14 +159,13 @@ Result<JobScheduler::Upcoming> JobScheduler::read_upcoming(SqlSession& session) 
   return upcoming;
 }
 
-Result<bool> JobScheduler::fire(SagaStore& database, const std::string& name) {
+Result<bool> JobScheduler::fire(Database& database, const std::string& name) {
   const auto id = ids_.next();
-  const auto run = maintenance::in_transaction<JobScheduleRun>(
-      database, Deadline::after(scheduler_timeout),
-      [&](SqlSession& session) { return fire_job_schedule(session, name, id); });
+  const auto run = transact(database, Deadline::after(scheduler_timeout),
+                            [&](Tables& tables) { return fire_job_schedule(tables, name, id); });
   if (!run) {
     if (!concerns_one_schedule(run.error())) return run.error();
-    if (auto noted = set_aside(database, name, run.error()); !noted) return noted.error();
+    POSTRIDER_TRY(set_aside(database, name, run.error()));
     return true;
   }
   Notice notice;
@@ -200,7 +186,7 @@ Result<bool> JobScheduler::fire(SagaStore& database, const std::string& name) {
   return !run->is_locked;
 }
 
-Result<void> JobScheduler::set_aside(SagaStore& database, const std::string& name,
+Result<void> JobScheduler::set_aside(Database& database, const std::string& name,
                                      const Error& error) {
   Notice notice;
   notice.kind = NoticeKind::schedule_failed;
@@ -208,17 +194,15 @@ Result<void> JobScheduler::set_aside(SagaStore& database, const std::string& nam
   notice.code = to_string(error.code);
   notice.detail = clean_text(error.message, max_problem_bytes);
   observer_.notice(notice);
-  const auto note = [&](const SagaTransaction& open) -> Result<void> {
-    const auto now = maintenance::database_time(open.session());
-    if (!now) return now.error();
-    const auto noted = maintenance::run(open.session(), "job_schedules_set_problem",
-                                        {{":problem", notice.detail},
-                                         {":next_at", *now + problem_retry_interval},
-                                         {":name", name}});
-    if (!noted) return noted.error();
+  const auto note = [&](Tables& tables) -> Result<void> {
+    const auto now = POSTRIDER_TRY(tables.now());
+    POSTRIDER_TRY(
+        tables.execute("job_schedules_set_problem", {{":problem", notice.detail},
+                                                     {":next_at", now + problem_retry_interval},
+                                                     {":name", name}}));
     return {};
   };
-  return database.transact(Deadline::after(scheduler_timeout), note);
+  return transact(database, Deadline::after(scheduler_timeout), note);
 }
 
 }  // namespace postrider::cli

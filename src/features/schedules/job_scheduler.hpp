@@ -12,10 +12,10 @@
 #include <vector>
 
 #include <postrider/observer.hpp>
-#include <postrider/saga/store.hpp>
 
 #include "base/mutex.hpp"
 #include "cli/session.hpp"
+#include "features/common/tables.hpp"
 #include "features/schedules/job_schedule.hpp"
 #include "service/service.hpp"
 
@@ -44,12 +44,12 @@ class JobScheduler final : public service::Service {
   };
 
   Result<void> take_declarations();
-  Result<void> renew(SagaStore& database);
+  Result<void> renew(Database& database);
   Result<milliseconds> poll(const service::Context& context);
-  Result<Upcoming> read_upcoming(SqlSession& session) const;
+  Result<Upcoming> read_upcoming(Tables& tables) const;
   /// Returns false if the row was locked.
-  Result<bool> fire(SagaStore& database, const std::string& name);
-  Result<void> set_aside(SagaStore& database, const std::string& name, const Error& error);
+  Result<bool> fire(Database& database, const std::string& name);
+  Result<void> set_aside(Database& database, const std::string& name, const Error& error);
 
   const Session& session_;
   Observer& observer_;

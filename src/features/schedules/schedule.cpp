@@ -7,7 +7,7 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/suggestion.hpp"
-#include "features/events/inspection.hpp"
+#include "features/common/tables.hpp"
 #include "features/schedules/commands.hpp"
 #include "features/schedules/job_schedule_table.hpp"
 #include "features/schedules/schedule_view.hpp"

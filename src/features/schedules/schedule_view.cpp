@@ -5,10 +5,8 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <nlohmann/json.hpp>
 
-#include "cli/json_text.hpp"
-#include "cli/table.hpp"
+#include "features/common/fields.hpp"
 #include "features/schedules/job_schedule_table.hpp"
 
 namespace postrider::cli {
@@ -59,6 +57,25 @@ ShownSchedule shown(const Schedule& schedule, const ScheduleState& state, Timest
     made.next_slot_at = next_slot(schedule, std::max(now, state.decided_until));
   }
   return made;
+}
+
+Fields schedule_fields(const ShownSchedule& schedule) {
+  const auto& state = schedule.state;
+  Fields fields;
+  fields.add("schedule", state.name);
+  fields.add("state", schedule.standing).styled(style_of(schedule.standing));
+  fields.add("cron", state.cron);
+  fields.add("time_zone", state.time_zone);
+  fields.add("type", state.type);
+  fields.add("missed", state.missed);
+  fields.add("next_slot_at", schedule.next_slot_at);
+  fields.add("last_slot_at", state.last_slot_at);
+  fields.add("last_event_id", state.last_event_id);
+  fields.add("paused_at", state.paused_at);
+  fields.add("paused_by", state.paused_by).null_if(!state.paused_at);
+  fields.add("reason", state.reason);
+  if (!schedule.queue.empty()) fields.add("job", state.type).add("queue", schedule.queue);
+  return fields;
 }
 
 std::vector<std::string_view> names_of(const std::vector<ShownSchedule>& schedules,
@@ -139,53 +156,14 @@ ShownSchedule shown_job_schedule(const JobScheduleState& stored, Timestamp now) 
 }
 
 std::string schedules_text(const std::vector<ShownSchedule>& schedules, const Console& console) {
-  Table table({{"schedule"},
-               {"state"},
-               {"cron"},
-               {"time_zone"},
-               {"type"},
-               {"next run"},
-               {"last run"},
-               {"last event"},
-               {"reason"}});
-  for (const auto& [standing, state, next, queue] : schedules) {
-    table.add({{state.name},
-               {std::string(to_string(standing)), style_of(standing)},
-               {state.cron},
-               {state.time_zone},
-               {state.type},
-               {text_if(next)},
-               {text_if(state.last_slot_at)},
-               {state.last_event_id ? state.last_event_id->value().to_string() : ""},
-               {state.reason}});
-  }
-  return table.text(console);
+  return rows_table(schedules, schedule_fields,
+                    {"schedule", "state", "cron", "time_zone", "type", "next_slot_at AS next run",
+                     "last_slot_at AS last run", "last_event_id AS last event", "reason"},
+                    console);
 }
 
 Json schedules_json(const std::vector<ShownSchedule>& schedules) {
-  auto json = Json::array();
-  for (const auto& [standing, state, next, queue] : schedules) {
-    Json each;
-    each["schedule"] = state.name;
-    each["state"] = to_string(standing);
-    each["cron"] = state.cron;
-    each["time_zone"] = state.time_zone;
-    each["type"] = state.type;
-    each["missed"] = to_string(state.missed);
-    each["next_slot_at"] = json_if(next);
-    each["last_slot_at"] = json_if(state.last_slot_at);
-    each["last_event_id"] =
-        state.last_event_id ? Json(state.last_event_id->value().to_string()) : Json(nullptr);
-    each["paused_at"] = json_if(state.paused_at);
-    each["paused_by"] = state.paused_at ? Json(state.paused_by) : Json(nullptr);
-    each["reason"] = state.reason;
-    if (!queue.empty()) {
-      each["job"] = state.type;
-      each["queue"] = queue;
-    }
-    json.push_back(std::move(each));
-  }
-  return json;
+  return rows_json(schedules, schedule_fields);
 }
 
 std::string schedule_status_text(const std::vector<ShownSchedule>& schedules) {

@@ -1,5 +1,6 @@
 # `migrate`, `source` and `insert-mode`.
 postrider_feature(schema
+  USES access adoption
   SOURCES
     commands.hpp commands.cpp
     giving_way.hpp

@@ -4,35 +4,23 @@
 
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
+#include "features/adoption/adopt.hpp"
 
 namespace postrider::cli {
 
-struct MigrateOptions {
+struct MigrateOptions : AdoptOptions {
   bool grants = false;
-  bool print = false;
   bool status = false;
   std::optional<int> down_to;
   bool even_with_rows = false;
-  std::optional<std::string> adopt;
-  bool with_rows = false;
   std::optional<std::string> write;  ///< a folder, or a path with {number} and {name}
   std::optional<int> from_step;
   std::optional<int> to_step;
   bool without_view = false;
-  std::vector<std::string> map;  ///< FIELD=COLUMN pairs for `adopt`
-  bool delete_rows = false;
-  std::optional<std::string> release;
-  std::string since;
-  std::string renamed_from;
-  bool dry_run = false;
-  bool yes = false;
-  std::string reason;
-  std::string operator_name;
 };
 
 struct SourceCommandOptions {

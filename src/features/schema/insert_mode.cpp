@@ -7,6 +7,7 @@
 
 #include <postrider/saga/store.hpp>
 
+#include "base/try.hpp"
 #include "cli/session.hpp"
 #include "features/schema/commands.hpp"
 #include "features/schema/giving_way.hpp"
@@ -38,23 +39,21 @@ Result<std::string> apply_insert_mode(SqlSession& session, const SourceCommandOp
         "and "
         "MySQL never does.");
   }
-  const auto now =
-      session.run({"insert_mode_read", read_insert_mode, {}, {SqlType::text, SqlType::text}});
-  if (!now) return now.error();
-  const auto& row = now->rows.at(0);
+  const auto now = POSTRIDER_TRY(
+      session.run({"insert_mode_read", read_insert_mode, {}, {SqlType::text, SqlType::text}}));
+  const auto& row = now.rows.at(0);
   const auto mode = std::get<std::string>(row[0]);
   if (wanted.name.empty() || wanted.name == mode) return mode;
   if (std::holds_alternative<std::monostate>(row[1])) {
     return insert_mode_refused("This schema has no insert modes yet. Run `postrider migrate`.");
   }
-  if (auto limited = store::limit_lock_wait(session); !limited) return limited.error();
-  const auto changed = session.run({"insert_mode_set",
-                                    set_insert_mode,
-                                    {{":who", operator_name(wanted.operator_name)},
-                                     {":mode", wanted.name},
-                                     {":reason", wanted.reason}},
-                                    {}});
-  if (!changed) return changed.error();
+  POSTRIDER_TRY(store::limit_lock_wait(session));
+  POSTRIDER_TRY(session.run({"insert_mode_set",
+                             set_insert_mode,
+                             {{":who", operator_name(wanted.operator_name)},
+                              {":mode", wanted.name},
+                              {":reason", wanted.reason}},
+                             {}}));
   return wanted.name;
 }
 
@@ -67,9 +66,7 @@ ExitCode run_insert_mode(const Call<SourceCommandOptions>& options, Console& con
   const auto done = giving_way(console, [&] {
     return session.backend().saga_store()->transact(
         session.deadline(), [&](const SagaTransaction& transaction) -> Result<void> {
-          auto applied = apply_insert_mode(transaction.session(), options.flags);
-          if (!applied) return applied.error();
-          mode = std::move(applied).value();
+          mode = POSTRIDER_TRY(apply_insert_mode(transaction.session(), options.flags));
           return {};
         });
   });

@@ -14,7 +14,7 @@
 #include "cli/table.hpp"
 #include "features/access/grants.hpp"
 #include "features/adoption/adopt.hpp"
-#include "features/common/statements.hpp"
+#include "features/common/tables.hpp"
 #include "features/schema/commands.hpp"
 #include "features/schema/giving_way.hpp"
 
@@ -130,10 +130,9 @@ Result<void> record_migration(const Call<MigrateOptions>& options, const Session
                               int to) {
   if (to == 0 || !options.api_caller.empty()) return {};
   const Operator who{operator_name(options.flags.operator_name), options.flags.reason};
-  return session.backend().saga_store()->transact(
-      Deadline::after(migration_patience), [&](const SagaTransaction& transaction) {
-        return maintenance::write_audit(transaction.session(), who, "migrate", "schema",
-                                        fmt::format("from {} to {}", from, to));
+  return transact(
+      *session.backend().saga_store(), Deadline::after(migration_patience), [&](Tables& tables) {
+        return tables.audit(who, "migrate", "schema", fmt::format("from {} to {}", from, to));
       });
 }
 
@@ -188,8 +187,7 @@ $$)";
   return session.backend().saga_store()->transact(
       Deadline::after(migration_patience), [&](const SagaTransaction& transaction) -> Result<void> {
         if (transaction.session().dialect() != SqlDialect::postgres) return {};
-        const auto done = transaction.session().run({"events_pack_pages", pack, {}, {}});
-        if (!done) return done.error();
+        POSTRIDER_TRY(transaction.session().run({"events_pack_pages", pack, {}, {}}));
         return {};
       });
 }

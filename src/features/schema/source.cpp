@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "base/try.hpp"
 #include "cli/session.hpp"
 #include "features/schema/commands.hpp"
 #include "features/schema/giving_way.hpp"
@@ -34,9 +35,7 @@ ExitCode change_source(const Call<SourceCommandOptions>& options, Console& conso
   const auto done = giving_way(console, [&]() -> Result<void> {
     const auto deadline =
         source == EventSource::wal ? Deadline::after(slot_patience) : session.deadline();
-    const auto applied = (*setup.*change.apply)(source, who, deadline);
-    if (!applied) return applied.error();
-    changed = *applied;
+    changed = POSTRIDER_TRY((*setup.*change.apply)(source, who, deadline));
     return {};
   });
   if (!done) return console.fail(options.command, done.error());

@@ -1,5 +1,6 @@
 # `status`, `check`, `doctor`, `top` and `serve`, with the alerts and the dashboard's overview.
 postrider_feature(status
+  USES access adoption config events housekeeping jobs routes schedules
   SOURCES
     backlog_watch.hpp backlog_watch.cpp
     backlogs.hpp backlogs.cpp

@@ -5,9 +5,8 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
-#include "cli/table.hpp"
+#include "features/common/fields.hpp"
 #include "features/status/stored_failures.hpp"
 #include "observe/sampler.hpp"
 
@@ -27,6 +26,21 @@ std::string backlog_state(const Backlog& backlog) {
   if (backlog.is_stuck()) return "stuck";
   if (backlog.paused) return "paused";
   return backlog.failed > 0 || !backlog.last_failure.empty() ? "failing" : "ok";
+}
+
+Fields backlog_fields(const Backlog& backlog) {
+  const auto state = backlog_state(backlog);
+  const auto alarm = state == "stuck" ? Style::red : Style::yellow;
+  Fields fields;
+  fields.add("feature", backlog.feature);
+  fields.add("name", backlog.name);
+  fields.add("state", state).styled(state == "ok" ? Style::plain : alarm);
+  fields.add("waiting", backlog.waiting);
+  fields.add("failed", backlog.failed).styled(backlog.failed > 0 ? Style::red : Style::plain);
+  fields.add("oldest_age_ms", backlog.oldest_age).shown_as(age_text(backlog.oldest_age));
+  fields.add_or_null("last_failure", backlog.last_failure);
+  fields.add_or_null("advice", backlog.advice);
+  return fields;
 }
 
 /// Returns nothing if all is well.
@@ -49,7 +63,7 @@ std::string backlog_problem(const Backlog& backlog, milliseconds max_age) {
 }  // namespace
 
 BacklogReport collect_backlogs(const config::Settings& settings, const registry::Backend& backend,
-                               inspect::Tables& tables, const JobStatus* jobs) {
+                               Tables& tables, const JobStatus* jobs) {
   const auto now = tables.now();
   if (!now) return {{unreadable_backlog("database", now.error())}, {}};
   BacklogSource source{settings, backend, tables, *now, jobs};
@@ -75,27 +89,19 @@ BacklogReport collect_backlogs(const config::Settings& settings, const registry:
 }
 
 void sample_backlogs(const SampleSource& source, observe::Sample& sample) {
-  inspect::Tables tables(source.tables, source.settings.relay.store_timeout);
+  Tables tables(source.tables, source.settings.relay.store_timeout);
   sample.backlogs =
       collect_backlogs(source.settings, source.backend, tables, &sample.jobs).backlogs;
 }
 
 std::string backlogs_text(const Backlogs& backlogs, const Console& console) {
-  Table table(
-      {{"feature"}, {"name"}, {"state"}, {"waiting", true}, {"failed", true}, {"oldest", true}});
-  for (const auto& backlog : backlogs) {
-    if (backlog.has_own_checks) continue;
-    const auto state = backlog_state(backlog);
-    const auto alarm = state == "stuck" ? Style::red : Style::yellow;
-    table.add({{backlog.feature},
-               {backlog.name},
-               {state, state == "ok" ? Style::plain : alarm},
-               {std::to_string(backlog.waiting)},
-               {std::to_string(backlog.failed), backlog.failed > 0 ? Style::red : Style::plain},
-               {age_text(backlog.oldest_age)}});
-  }
-  if (table.empty()) return {};
-  return "\n" + table.text(console) +
+  auto shown = backlogs;
+  std::erase_if(shown, [](const Backlog& backlog) { return backlog.has_own_checks; });
+  if (shown.empty()) return {};
+  return "\n" +
+         rows_table(shown, backlog_fields,
+                    {"feature", "name", "state", "waiting", "failed", "oldest_age_ms AS oldest"},
+                    console) +
          backlog_problems_text(backlogs, observe::max_backlog_age, console);
 }
 
@@ -113,23 +119,7 @@ std::string backlog_problems_text(const Backlogs& backlogs, milliseconds max_age
 }
 
 nlohmann::ordered_json backlogs_json(const Backlogs& backlogs) {
-  using Document = nlohmann::ordered_json;
-  const auto text_or_null = [](const std::string& text) {
-    return text.empty() ? Document() : Document(text);
-  };
-  auto json = Document::array();
-  for (const auto& backlog : backlogs) {
-    json.push_back(
-        {{"feature", backlog.feature},
-         {"name", backlog.name},
-         {"state", backlog_state(backlog)},
-         {"waiting", backlog.waiting},
-         {"failed", backlog.failed},
-         {"oldest_age_ms", backlog.oldest_age ? Document(backlog.oldest_age->count()) : Document()},
-         {"last_failure", text_or_null(backlog.last_failure)},
-         {"advice", text_or_null(backlog.advice)}});
-  }
-  return json;
+  return rows_json(backlogs, backlog_fields);
 }
 
 std::vector<Finding> backlog_findings(const BacklogReport& report) {

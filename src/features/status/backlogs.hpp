@@ -23,8 +23,8 @@ struct BacklogReport {
 /// A feature whose tables do not exist yet reports nothing. One that cannot be read for another
 /// reason is reported as blocked.
 [[nodiscard]] BacklogReport collect_backlogs(const config::Settings& settings,
-                                             const registry::Backend& backend,
-                                             inspect::Tables& tables, const JobStatus* jobs);
+                                             const registry::Backend& backend, Tables& tables,
+                                             const JobStatus* jobs);
 void sample_backlogs(const SampleSource& source, observe::Sample& sample);
 
 /// Both leave out the backlogs that have checks of their own, and are empty if none is left.

@@ -6,10 +6,8 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <nlohmann/json.hpp>
 
-#include "cli/json_text.hpp"
-#include "cli/table.hpp"
+#include "features/common/fields.hpp"
 #include "features/jobs/job_view.hpp"
 
 namespace postrider::cli {
@@ -54,19 +52,15 @@ std::vector<DeliveryCounts> rows_of(const Status& status, const std::vector<std:
   return sorted;
 }
 
-std::string shown_name(const std::string& route) {
-  return route.empty() ? "(no route)" : route;
-}
-
-std::vector<Table::Cell> cells_of(const DeliveryCounts& row) {
-  std::vector<Table::Cell> cells{{shown_name(row.route)}};
-  for (const auto& count : counts) {
-    const auto value = row.*count.member;
-    cells.push_back({std::to_string(value), value == 0 ? Style::plain : count.alarm});
-  }
-  cells.push_back({age_text(row.oldest_due_age)});
-  cells.push_back({age_text(row.oldest_dispatched_age)});
-  return cells;
+Fields route_fields(const DeliveryCounts& row) {
+  Fields fields;
+  fields.add("route", row.route).shown_as(row.route.empty() ? "(no route)" : row.route);
+  for (const auto& [name, member, alarm] : counts)
+    fields.add(name, row.*member).styled(row.*member == 0 ? Style::plain : alarm);
+  fields.add("oldest_due_age_ms", row.oldest_due_age).shown_as(age_text(row.oldest_due_age));
+  fields.add("oldest_dispatched_age_ms", row.oldest_dispatched_age)
+      .shown_as(age_text(row.oldest_dispatched_age));
+  return fields;
 }
 
 std::string events_text(const EventCounts& events, const Console& console) {
@@ -79,16 +73,14 @@ std::string events_text(const EventCounts& events, const Console& console) {
 
 std::string routes_text(const Status& status, const std::vector<std::string>& routes,
                         const Console& console) {
-  std::vector<Table::Column> columns{{"route"}};
-  for (const auto& count : counts)
-    columns.push_back({count.name, true});
-  columns.push_back({"oldest due", true});
-  columns.push_back({"oldest dispatched", true});
-  Table table(std::move(columns));
-  for (const auto& row : rows_of(status, routes))
-    table.add(cells_of(row));
-  table.add(cells_of(total_of(status)));
-  return table.text(console);
+  auto rows = rows_of(status, routes);
+  rows.push_back(total_of(status));
+  return rows_table(
+      rows, route_fields,
+      {"route", "held", "due", "delayed", "dispatched", "overdue", "completed", "failed",
+       "discarded", "cancelled", "retries", "oldest_due_age_ms AS oldest due",
+       "oldest_dispatched_age_ms AS oldest dispatched"},
+      console);
 }
 
 // One line per relay: a table of 64 partitions would say the same 64 times.
@@ -140,16 +132,6 @@ Json age_json(std::optional<milliseconds> age) {
   return age ? Json(age->count()) : Json(nullptr);
 }
 
-Json route_json(const DeliveryCounts& row) {
-  Json json;
-  json["route"] = row.route;
-  for (const auto& count : counts)
-    json[count.name] = row.*count.member;
-  json["oldest_due_age_ms"] = age_json(row.oldest_due_age);
-  json["oldest_dispatched_age_ms"] = age_json(row.oldest_dispatched_age);
-  return json;
-}
-
 }  // namespace
 
 std::vector<std::string> route_names(const config::Settings& settings) {
@@ -196,10 +178,8 @@ std::string status_json(const Status& status, const JobStatus& jobs,
   json["events"]["total"] = status.events.total;
   json["events"]["unrouted"] = status.events.unrouted;
   json["events"]["oldest_unrouted_age_ms"] = age_json(status.events.oldest_unrouted_age);
-  json["routes"] = Json::array();
-  for (const auto& row : rows_of(status, routes))
-    json["routes"].push_back(route_json(row));
-  json["total"] = route_json(total_of(status));
+  json["routes"] = rows_json(rows_of(status, routes), route_fields);
+  json["total"] = route_fields(total_of(status)).json();
   json["total"].erase("route");
   json.update(job_status_json(jobs));
   json["partitions"] = Json::array();

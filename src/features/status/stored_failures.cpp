@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "features/common/statements.hpp"
 #include "observe/service_failures.hpp"
 
 namespace postrider::cli {
@@ -37,9 +36,8 @@ class FailureRecorder final : public service::Service {
     if (failures != written_ || (!failures.empty() && now >= refresh_at_)) {
       const auto done = write(failures, now);
       if (!done) {
-        return service::Next::at(now + (inspect::is_table_unavailable(done.error())
-                                            ? failure_lifetime
-                                            : failure_write_timeout));
+        return service::Next::at(
+            now + (is_table_unavailable(done.error()) ? failure_lifetime : failure_write_timeout));
       }
       written_ = std::move(failures);
       refresh_at_ = now + failure_refresh_interval;
@@ -53,9 +51,8 @@ class FailureRecorder final : public service::Service {
 
  private:
   Result<void> write(const Failures& failures, Instant now) const {
-    const auto replace = [&](const SagaTransaction& open) -> Result<void> {
-      const auto time = maintenance::database_time(open.session());
-      if (!time) return time.error();
+    const auto replace = [&](Tables& tables) -> Result<void> {
+      const auto time = POSTRIDER_TRY(tables.now());
       // A replica of the same name may have stored the failures of other services.
       std::set<std::string> services;
       for (const auto* const list : {&written_, &failures}) {
@@ -63,31 +60,29 @@ class FailureRecorder final : public service::Service {
           services.insert(failure.service);
       }
       for (const auto& each : services) {
-        const auto deleted = maintenance::run(open.session(), "service_failures_delete",
-                                              {{":service", each},
-                                               {":relay", process_},
-                                               {":expired", Timestamp(*time - failure_lifetime)}});
-        if (!deleted) return deleted.error();
+        POSTRIDER_TRY(tables.execute("service_failures_delete",
+                                     {{":service", each},
+                                      {":relay", process_},
+                                      {":expired", Timestamp(time - failure_lifetime)}}));
       }
       for (const auto& failure : failures) {
         const auto age = std::chrono::floor<milliseconds>(now - failure.since);
-        const auto inserted =
-            maintenance::run(open.session(), "service_failures_insert",
-                             {{":service", failure.service},
-                              {":relay", process_},
-                              {":detail", failure.detail},
-                              {":needs_operator", std::int64_t{failure.needs_operator ? 1 : 0}},
-                              {":since", Timestamp(*time - age)},
-                              {":reported_at", *time}});
-        if (!inserted) return inserted.error();
+        POSTRIDER_TRY(
+            tables.execute("service_failures_insert",
+                           {{":service", failure.service},
+                            {":relay", process_},
+                            {":detail", failure.detail},
+                            {":needs_operator", std::int64_t{failure.needs_operator ? 1 : 0}},
+                            {":since", Timestamp(time - age)},
+                            {":reported_at", time}}));
       }
       return {};
     };
-    return connect_()->transact(Deadline::after(failure_write_timeout), replace);
+    return transact(*connect_(), Deadline::after(failure_write_timeout), replace);
   }
 
   const std::string process_;
-  const std::function<std::unique_ptr<SagaStore>()> connect_;
+  const std::function<std::unique_ptr<Database>()> connect_;
   Failures written_;
   Instant refresh_at_;
 };
@@ -99,14 +94,10 @@ std::shared_ptr<service::Service> failure_recorder(const Session& session, std::
 }
 
 Result<void> add_stored_failures(BacklogSource& source, Backlogs& backlogs) {
-  using enum SqlType;
-  const auto rows = source.tables.select("service_failures_list",
-                                         {{":expired", Timestamp(source.now - failure_lifetime)}},
-                                         {text, text, text, integer, time});
-  if (!rows) return rows.error();
-  for (const auto& row : *rows) {
-    const auto service = maintenance::text_of(row[0]);
-    const auto relay = maintenance::text_of(row[1]);
+  const auto rows =
+      POSTRIDER_TRY(source.tables.select<std::string, std::string, std::string, bool, Timestamp>(
+          "service_failures_list", {{":expired", Timestamp(source.now - failure_lifetime)}}));
+  for (const auto& [service, relay, detail, needs_operator, since] : rows) {
     const auto colon = service.find(':');
     const auto feature = service.substr(0, colon);
     const auto name = colon == std::string::npos ? "on " + relay : service.substr(colon + 1);
@@ -116,10 +107,10 @@ Result<void> add_stored_failures(BacklogSource& source, Backlogs& backlogs) {
       backlog = backlogs.insert(
           backlog, {.feature = feature, .name = name, .advice = "See the log of " + relay + "."});
     }
-    const auto age = source.age_of(maintenance::nullable<Timestamp>(row[4]).value_or(source.now));
+    const auto age = source.age_of(since);
     backlog->oldest_age = std::max(backlog->oldest_age, std::optional(age));
-    backlog->blocked = backlog->blocked || std::get<std::int64_t>(row[3]) != 0;
-    backlog->last_failure = maintenance::text_of(row[2]);
+    backlog->blocked = backlog->blocked || needs_operator;
+    backlog->last_failure = detail;
   }
   return {};
 }

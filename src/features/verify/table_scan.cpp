@@ -1,64 +1,38 @@
 #include "features/verify/table_scan.hpp"
 
-#include <array>
 #include <limits>
 #include <utility>
 
-#include "features_sql.hpp"
-#include "store/common/dialect_texts.hpp"
+#include "features/common/tables.hpp"
 
 namespace postrider::verify {
 namespace {
 
-using SqlType::integer;
-using SqlType::text;
-
 /// Events per statement, and the most orphans that one statement reports.
 constexpr std::int64_t page_rows = 2000;
 
-constexpr auto placeholders = std::to_array<store::Placeholder>({
-    {"{mark}", "p.mark", "concat_ws(';', p.position, p.in_flight, p.server_identity)", "p.mark"},
-    {"{last_seq}", "SELECT seq FROM sqlite_sequence WHERE name = '{prefix}outbox_events'",
-     "pg_sequence_last_value('{schema}{prefix}outbox_events_seq')",
-     "/*M! SELECT next_not_cached_value - 1 FROM {prefix}outbox_events_seq */"
-     " /*!80400 SELECT auto_increment - 1 FROM information_schema.tables"
-     " WHERE table_schema = database() AND table_name = '{prefix}outbox_events' */"},
-    {"{slot}", "NULL", "CAST(e.slot AS bigint)", "e.slot"},
-    {"{xid}", "0", "CAST(CAST(e.xid AS text) AS bigint)", "0"},
-    {"{retries}", "json_array_length(d.retry_delays)",
-     "json_array_length(CAST(d.retry_delays AS json))", "json_length(d.retry_delays)"},
-});
+/// An event with one of its deliveries, or with an empty one.
+struct ScannedRow {
+  checker::StoredEvent event;
+  std::uint64_t xid = 0;
+  checker::StoredDelivery delivery;
+  std::string on_failed;
+};
 
-template <class T>
-std::optional<T> nullable(const SqlValue& value) {
-  if (const auto* held = std::get_if<T>(&value)) return *held;
-  return std::nullopt;
-}
-
-/// Tolerates NULL: in a damaged database no constraint can be relied on.
-template <class T>
-T value_of(const SqlValue& value) {
-  return nullable<T>(value).value_or(T());
-}
-
-checker::StoredDelivery delivery_of(const SqlRow& row) {
-  return {.route = value_of<std::string>(row[8]),
-          .event_id = value_of<std::string>(row[9]),
-          .status = value_of<std::string>(row[10]),
-          .generation = value_of<std::int64_t>(row[11]),
-          .current = value_of<std::int64_t>(row[12]) != 0,
-          .attempts = value_of<std::int64_t>(row[13]),
-          .retries = value_of<std::int64_t>(row[14]),
-          .halts = value_of<std::string>(row[15]) == "halt",
-          .ordering_key = nullable<std::string>(row[16]),
-          .dispatched_at = nullable<Timestamp>(row[17]),
-          .finished_at = nullable<Timestamp>(row[18])};
+auto scanned_columns(ScannedRow& row) {
+  auto& event = row.event;
+  auto& delivery = row.delivery;
+  return std::tie(event.seq, event.id, event.aggregate_type, event.aggregate_id, event.slot,
+                  event.created_at, event.routed_at, row.xid, delivery.route, delivery.event_id,
+                  delivery.status, delivery.generation, delivery.current, delivery.attempts,
+                  delivery.retries, row.on_failed, delivery.ordering_key, delivery.dispatched_at,
+                  delivery.finished_at);
 }
 
 class TableScan {
  public:
   TableScan(TableReader& reader, milliseconds timeout, const RecordSink& sink)
-      : reader_(reader), timeout_(timeout), sink_(sink) {}
+      : reader_(reader), tables_(reader, timeout), sink_(sink) {}
 
   Result<std::vector<std::string>> run() {
     if (auto read = read_partitions(); !read) return read.error();
@@ -68,47 +42,31 @@ class TableScan {
   }
 
  private:
-  using Rows = Result<std::vector<SqlRow>>;
-
-  Rows select(std::string_view name, std::vector<SqlParameter> parameters,
-              std::vector<SqlType> columns) {
-    static const store::DialectTexts texts(sql::features::statements, placeholders);
-    const auto sql = texts.at(name, reader_.dialect());
-    auto answer = reader_.select({name, sql, std::move(parameters), std::move(columns)},
-                                 Deadline::after(timeout_));
-    if (answer) return std::move(answer->rows);
-    // A store quotes a statement that is not one of its own; the name is enough.
-    auto& message = answer.error().message;
-    if (const auto at = message.find(sql); at != std::string::npos)
-      message.replace(at, sql.size(), name);
-    return answer.error();
-  }
-
-  Rows unless_forbidden(const char* table, Rows rows) {
+  template <class Rows>
+  Result<Rows> unless_forbidden(const char* table, Result<Rows> rows) {
     if (rows || rows.error().code != ErrorCode::permission_denied) return rows;
     skipped_.emplace_back(table);
-    return std::vector<SqlRow>();
+    return Rows();
   }
 
   Result<void> read_partitions() {
-    const auto rows = select("verify_partitions", {}, {integer, text, SqlType::time});
+    const auto rows =
+        tables_.select<std::int64_t, std::string, std::optional<Timestamp>>("verify_partitions");
     if (!rows) return rows.error();
-    const auto bounds = select("verify_bounds", {}, {SqlType::time, integer, integer});
+    const auto bounds = tables_.select<Timestamp, std::int64_t, bool>("verify_bounds");
     if (!bounds) return bounds.error();
     const auto drawn =
-        unless_forbidden("outbox_events_seq", select("verify_sequence", {}, {integer}));
+        unless_forbidden("outbox_events_seq", tables_.values<std::int64_t>("verify_sequence"));
     if (!drawn) return drawn.error();
 
-    end_ = value_of<std::int64_t>(bounds->at(0)[1]);
-    slot_is_generated_ = value_of<std::int64_t>(bounds->at(0)[2]) != 0;
     checker::StoredPartitions table;
-    table.now = value_of<Timestamp>(bounds->at(0)[0]);
-    if (!drawn->empty()) table.last_seq = value_of<std::int64_t>(drawn->at(0)[0]);
-    for (const auto& row : *rows) {
+    std::tie(table.now, end_, slot_is_generated_) = bounds->at(0);
+    if (!drawn->empty()) table.last_seq = drawn->front();
+    for (const auto& [number, mark, leased_until] : *rows) {
       auto& partition = table.partitions.emplace_back();
-      partition.partition = value_of<std::int64_t>(row[0]);
-      partition.leased_until = nullable<Timestamp>(row[2]);
-      progress_.push_back(reader_.progress_of(value_of<std::string>(row[1])));
+      partition.partition = number;
+      partition.leased_until = leased_until;
+      progress_.push_back(reader_.progress_of(mark));
       if (progress_.back()) partition.position = progress_.back()->position;
     }
     sink_(table);
@@ -119,9 +77,9 @@ class TableScan {
     std::int64_t after = 0;
     while (after < end_) {
       const auto page =
-          select("verify_page_end", {{":after", after}, {":rows", page_rows}}, {integer});
+          tables_.first<std::int64_t>("verify_page_end", {{":after", after}, {":rows", page_rows}});
       if (!page) return page.error();
-      const auto last = nullable<std::int64_t>(page->at(0)[0]).value_or(end_);
+      const auto last = page->value_or(end_);
       if (auto read = read_events(after, last); !read) return read;
       if (auto read = read_orphan_deliveries(after, last); !read) return read;
       after = last;
@@ -130,33 +88,23 @@ class TableScan {
   }
 
   Result<void> read_events(std::int64_t after, std::int64_t last) {
-    constexpr auto at = SqlType::time;
-    const auto rows =
-        select("verify_events", {{":after", after}, {":last", last}},
-               {integer, text, text, text, integer, at, at, integer,  // the event
-                text, text, text, integer, integer, integer, integer, text, text, at, at});
+    auto rows =
+        tables_.select("verify_events", {{":after", after}, {":last", last}}, scanned_columns);
     if (!rows) return rows.error();
     for (auto row = rows->begin(); row != rows->end();) {
       auto event = event_of(*row);
-      for (; row != rows->end() && value_of<std::int64_t>(row->front()) == event.seq; ++row) {
-        auto delivery = delivery_of(*row);
-        if (!delivery.status.empty()) event.deliveries.push_back(std::move(delivery));
+      for (; row != rows->end() && row->event.seq == event.seq; ++row) {
+        row->delivery.halts = row->on_failed == "halt";
+        if (!row->delivery.status.empty()) event.deliveries.push_back(std::move(row->delivery));
       }
       sink_(std::move(event));
     }
     return {};
   }
 
-  [[nodiscard]] checker::StoredEvent event_of(const SqlRow& row) const {
-    checker::StoredEvent event;
-    event.seq = value_of<std::int64_t>(row[0]);
-    event.id = value_of<std::string>(row[1]);
-    event.aggregate_type = nullable<std::string>(row[2]);
-    event.aggregate_id = nullable<std::string>(row[3]);
-    event.slot = nullable<std::int64_t>(row[4]);
-    event.created_at = value_of<Timestamp>(row[5]);
-    event.routed_at = nullable<Timestamp>(row[6]);
-    event.passed = is_passed(event, static_cast<std::uint64_t>(value_of<std::int64_t>(row[7])));
+  [[nodiscard]] checker::StoredEvent event_of(const ScannedRow& row) const {
+    auto event = row.event;
+    event.passed = is_passed(event, row.xid);
     if (slot_is_generated_) event.slot.reset();  // It has another hash, and cannot be wrong.
     return event;
   }
@@ -169,26 +117,26 @@ class TableScan {
   }
 
   Result<void> read_orphan_deliveries(std::int64_t after, std::int64_t last) {
-    const auto rows =
-        select("verify_orphan_deliveries",
-               {{":after", after}, {":last", last}, {":rows", page_rows}}, {integer, text});
+    const auto rows = tables_.select<std::int64_t, std::string>(
+        "verify_orphan_deliveries", {{":after", after}, {":last", last}, {":rows", page_rows}});
     if (!rows) return rows.error();
-    for (const auto& row : *rows)
-      sink_(checker::OrphanDelivery{value_of<std::int64_t>(row[0]), value_of<std::string>(row[1])});
+    for (const auto& [seq, route] : *rows)
+      sink_(checker::OrphanDelivery{seq, route});
     return {};
   }
 
   Result<void> read_orphan_locks() {
     const auto rows = unless_forbidden(
-        "saga_locks", select("verify_orphan_locks", {{":rows", page_rows}}, {text, text}));
+        "saga_locks",
+        tables_.select<std::string, std::string>("verify_orphan_locks", {{":rows", page_rows}}));
     if (!rows) return rows.error();
-    for (const auto& row : *rows)
-      sink_(checker::OrphanLock{value_of<std::string>(row[0]), value_of<std::string>(row[1])});
+    for (const auto& [resource, saga_id] : *rows)
+      sink_(checker::OrphanLock{resource, saga_id});
     return {};
   }
 
   TableReader& reader_;
-  milliseconds timeout_;
+  Tables tables_;
   const RecordSink& sink_;
   std::vector<std::optional<ReadProgress>> progress_;  // by partition
   bool slot_is_generated_ = false;

@@ -9,8 +9,12 @@ SELECT {now};
 INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)
 VALUES (:now, :who, :action, :object, :reason, :detail);
 
--- name: has_job_results_and_schedules
--- A row if migration 017 has been applied. Reads the record of migrations.
+-- name: migration_number
+-- A row if the migration has been applied. Reads the record of migrations.
 SELECT number
 FROM {schema}{prefix}postrider_schema
-WHERE name = 'create_job_results_and_schedules';
+WHERE name = :name;
+
+-- name: overwrite_freed_pages_sqlite
+-- Without it, erased bytes stay in the file until their page is used again.
+PRAGMA secure_delete = ON;

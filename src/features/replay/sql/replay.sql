@@ -1,11 +1,5 @@
 -- Replays, and the events that they read. sql_words.hpp defines the words in braces.
 
--- name: replays_installed
--- 1 if the database has the table. Asking this way leaves no error in the server's log.
-SELECT count(*)
-FROM {schema}{prefix}postrider_schema
-WHERE name = 'create_replays';
-
 -- name: replays_read
 -- Each replay with whether its route is paused and which replay of the route has its turn. The
 -- table has about a thousand rows at most.

@@ -1,10 +1,6 @@
 -- Erasure and the archive. An event is finished when it is routed and none of its deliveries is
 -- open or a dead letter.
 
--- name: overwrite_freed_pages_sqlite
--- Without it, erased bytes stay in the file until their page is used again.
-PRAGMA secure_delete = ON;
-
 -- name: erasure_slice_end
 -- NULL behind the last event. Primary key.
 SELECT max(s.seq)

@@ -1,8 +1,6 @@
-#include "features/routes/route_history.hpp"
+#include "features/route_health/route_history.hpp"
 
 #include <nlohmann/json.hpp>
-
-#include "features/common/statements.hpp"
 
 namespace postrider::inspect {
 namespace {
@@ -44,42 +42,29 @@ std::optional<RecordedRoutes> decode_routes(const std::string& text) {
   }
 }
 
-Result<void> trim_history(SqlSession& session) {
-  const auto expired = maintenance::run(session, "history_first_expired",
-                                        {{":kept", kept_configurations}}, {SqlType::time});
-  if (!expired) return expired.error();
-  if (expired->rows.empty()) return {};
-  const auto deleted =
-      maintenance::run(session, "history_delete", {{":at", expired->rows.front()[0]}});
-  if (!deleted) return deleted.error();
+}  // namespace
+
+Result<void> record_routes(Tables& tables, const RecordedRoutes& routes, const std::string& relay,
+                           Timestamp started_at) {
+  const auto encoded = encode_routes(routes);
+  const auto latest =
+      POSTRIDER_TRY(tables.select<Timestamp, std::string>("history_at", {{":at", end_of_history}}));
+  for (const auto& [since, stored] : latest) {
+    if (since >= started_at || stored == encoded) return {};
+  }
+  POSTRIDER_TRY(tables.execute(
+      "history_insert", {{":started_at", started_at}, {":relay", relay}, {":routes", encoded}}));
+  const auto expired = POSTRIDER_TRY(
+      tables.first<Timestamp>("history_first_expired", {{":kept", kept_configurations}}));
+  if (expired) POSTRIDER_TRY(tables.execute("history_delete", {{":at", *expired}}));
   return {};
 }
 
-}  // namespace
-
-Result<void> record_routes(SqlSession& session, const RecordedRoutes& routes,
-                           const std::string& relay, Timestamp started_at) {
-  const auto encoded = encode_routes(routes);
-  const auto latest = maintenance::run(session, "history_at", {{":at", end_of_history}},
-                                       {SqlType::time, SqlType::text});
-  if (!latest) return latest.error();
-  if (!latest->rows.empty()) {
-    const auto& row = latest->rows.front();
-    const bool superseded = std::get<Timestamp>(row[0]) >= started_at;
-    if (superseded || maintenance::text_of(row[1]) == encoded) return {};
-  }
-  const auto inserted =
-      maintenance::run(session, "history_insert",
-                       {{":started_at", started_at}, {":relay", relay}, {":routes", encoded}});
-  if (!inserted) return inserted.error();
-  return trim_history(session);
-}
-
 Result<std::optional<RecordedRoutes>> routes_at(Tables& tables, Timestamp time) {
-  const auto rows = tables.select("history_at", {{":at", time}}, {SqlType::time, SqlType::text});
+  const auto rows = tables.select<Timestamp, std::string>("history_at", {{":at", time}});
   if (!rows && !is_table_unavailable(rows.error())) return rows.error();
   if (!rows || rows->empty()) return std::optional<RecordedRoutes>();
-  return decode_routes(maintenance::text_of(rows->front()[1]));
+  return decode_routes(std::get<std::string>(rows->front()));
 }
 
 }  // namespace postrider::inspect

@@ -12,7 +12,7 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "daemon/attempt_socket.hpp"
-#include "features/jobs/commands.hpp"
+#include "features/worker/commands.hpp"
 
 namespace postrider::cli {
 namespace {

@@ -2,8 +2,8 @@
 
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
-#include "features/jobs/commands.hpp"
 #include "features/jobs/job_view.hpp"
+#include "features/worker/commands.hpp"
 
 namespace postrider::cli {
 

@@ -1,10 +1,9 @@
-#include "features/routes/route_recorder.hpp"
+#include "features/route_health/route_recorder.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "features/common/statements.hpp"
-#include "features/routes/health_report.hpp"
+#include "features/route_health/health_report.hpp"
 
 namespace postrider::inspect {
 namespace {
@@ -28,13 +27,12 @@ Timestamp on_database_clock(Timestamp steady_epoch, Instant instant) {
 
 /// Returns the database's time at the epoch of the steady clock. Each measurement errs towards the
 /// past, so a lease is never dated after the first event that was routed under it.
-Result<Timestamp> measure_steady_epoch(SqlSession& session, const Clock& clock) {
+Result<Timestamp> measure_steady_epoch(Tables& tables, const Clock& clock) {
   auto best = Timestamp::min();
   for (int measurement = 0; measurement < 3; ++measurement) {
-    const auto now = maintenance::database_time(session);
-    if (!now) return now.error();
+    const auto now = POSTRIDER_TRY(tables.now());
     const auto elapsed = clock.steady().time_since_epoch();
-    best = std::max(best, Timestamp(*now - std::chrono::ceil<std::chrono::microseconds>(elapsed)));
+    best = std::max(best, Timestamp(now - std::chrono::ceil<std::chrono::microseconds>(elapsed)));
   }
   return best;
 }
@@ -101,9 +99,8 @@ void RouteRecorder::write_changes(bool is_last) {
     if (!is_last && batch.changes.cleanup_at > clock_.steady())
       std::swap(changes_.cleanup_at, batch.changes.cleanup_at);
   }
-  const auto written = options_.connect()->transact(
-      Deadline::after(write_timeout),
-      [&](const SagaTransaction& open) { return write(open.session(), batch); });
+  const auto written = transact(*options_.connect(), Deadline::after(write_timeout),
+                                [&](Tables& tables) { return write(tables, batch); });
   has_failed_ = !written;
   auto pause = write_interval;
   if (has_failed_) {
@@ -123,44 +120,37 @@ void RouteRecorder::put_back(const Changes& changes) {
   if (!changes_.cleanup_at) changes_.cleanup_at = changes.cleanup_at;
 }
 
-Result<void> RouteRecorder::write(SqlSession& session, const Batch& batch) const {
+Result<void> RouteRecorder::write(Tables& tables, const Batch& batch) const {
   const auto& changes = batch.changes;
-  const auto epoch = measure_steady_epoch(session, clock_);
-  if (!epoch) return epoch.error();
+  const auto epoch = POSTRIDER_TRY(measure_steady_epoch(tables, clock_));
   if (changes.lease_gained_at) {
     // SQLite stores routed_at in whole milliseconds.
     const Timestamp started_at =
-        std::chrono::floor<milliseconds>(on_database_clock(*epoch, *changes.lease_gained_at));
-    auto recorded = record_routes(session, options_.routes, options_.relay, started_at);
-    if (!recorded) return recorded;
+        std::chrono::floor<milliseconds>(on_database_clock(epoch, *changes.lease_gained_at));
+    POSTRIDER_TRY(record_routes(tables, options_.routes, options_.relay, started_at));
   }
-  const auto found = maintenance::run(session, "health_routes", {}, {SqlType::text});
-  if (!found) return found.error();
-  std::set<std::string> stored;
-  for (const auto& row : found->rows)
-    stored.insert(maintenance::text_of(row[0]));
+  const auto stored = POSTRIDER_TRY(tables.values<std::string>("health_routes"));
   for (const auto& route : stored) {
     const bool affected = changes.cleanup_at.has_value() || changes.routes.contains(route);
     if (!affected || batch.outages.contains(route)) continue;
-    const auto deleted = maintenance::run(session, "health_delete", {{":route", route}});
-    if (!deleted) return deleted.error();
+    POSTRIDER_TRY(tables.execute("health_delete", {{":route", route}}));
   }
   for (const auto& [route, outage] : batch.outages) {
     if (!changes.routes.contains(route)) continue;
-    auto written = write_outage(session, route, outage, stored.contains(route), *epoch);
-    if (!written) return written;
+    POSTRIDER_TRY(
+        write_outage(tables, route, outage, std::ranges::count(stored, route) > 0, epoch));
   }
   return {};
 }
 
-Result<void> RouteRecorder::write_outage(SqlSession& session, const std::string& route,
+Result<void> RouteRecorder::write_outage(Tables& tables, const std::string& route,
                                          const Outage& outage, bool exists,
                                          Timestamp steady_epoch) const {
   const auto configured = std::ranges::find_if(
       options_.routes, [&](const RecordedRoute& each) { return each.route.name == route; });
   SqlValue next_probe_at;
   if (outage.probe_at) next_probe_at = on_database_clock(steady_epoch, *outage.probe_at);
-  std::vector<SqlParameter> parameters{
+  SqlParameters parameters{
       {":route", route},
       {":state", std::string(state_for_code(outage.code))},
       {":code", outage.code},
@@ -170,9 +160,7 @@ Result<void> RouteRecorder::write_outage(SqlSession& session, const std::string&
       {":next_probe_at", next_probe_at},
       {":reported_at", on_database_clock(steady_epoch, clock_.steady())}};
   if (!exists) parameters.push_back({":since", on_database_clock(steady_epoch, outage.since)});
-  const auto written =
-      maintenance::run(session, exists ? "health_update" : "health_insert", std::move(parameters));
-  if (!written) return written.error();
+  POSTRIDER_TRY(tables.execute(exists ? "health_update" : "health_insert", std::move(parameters)));
   return {};
 }
 

@@ -13,7 +13,7 @@
 #include <postrider/observer.hpp>
 
 #include "base/mutex.hpp"
-#include "features/routes/route_history.hpp"
+#include "features/route_health/route_history.hpp"
 #include "service/service.hpp"
 
 namespace postrider::inspect {
@@ -21,7 +21,7 @@ namespace postrider::inspect {
 struct RouteRecorderOptions {
   std::string relay;  ///< its name
   RecordedRoutes routes;
-  std::function<std::unique_ptr<SagaStore>()> connect;
+  std::function<std::unique_ptr<Database>()> connect;
   /// Called once, from the recorder's thread, if the tables are missing or not granted.
   std::function<void(const Error&)> on_unavailable;
 };
@@ -61,8 +61,8 @@ class RouteRecorder final : public Observer, public service::Service {
   /// The last write includes a cleanup that is not due yet.
   void write_changes(bool is_last);
   void put_back(const Changes& changes);
-  Result<void> write(SqlSession& session, const Batch& batch) const;
-  Result<void> write_outage(SqlSession& session, const std::string& route, const Outage& outage,
+  Result<void> write(Tables& tables, const Batch& batch) const;
+  Result<void> write_outage(Tables& tables, const std::string& route, const Outage& outage,
                             bool exists, Timestamp steady_epoch) const;
 
   const RouteRecorderOptions options_;
