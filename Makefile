@@ -45,11 +45,15 @@ build: ## Build the program: build/release/bin/postrider (the default)
 	$(configure)
 	$(build_targets) all
 
+# It builds a part of the library, with the flags and in the folder of the other targets, which reuse it.
 demo: ## Install what is needed, build, and show two services, a relay between them, and faults
-	scripts/install-deps run build
-	$(configure)
-	$(build_targets) postrider example_demo
+	scripts/install-deps library
+	$(configure) -DPOSTRIDER_BUILD_PROGRAM=OFF
+	$(build_targets) example_demo
 	build/$(PRESET)/examples/demo
+	@echo
+	@echo 'Next, run `make dist`. It builds the postrider program and its packages, in about 15 minutes on'
+	@echo 'two cores. "Install" in README.md goes on from there.'
 
 dist: dist-native ## Build the tarball, .deb, image, wheels and npm packages: build/dist; ARCH=arm64 adds arm64
 ifdef cross
@@ -177,7 +181,7 @@ bench-peers: ## Measure beside Debezium, River, graphile-worker and a poller; B=
 	$(build_targets) postrider
 	POSTRIDER=build/$(PRESET)/bin/postrider bench/peers/run $(B)
 
-analyze: ## Sanitizers on core, engine, services, runners and stores, and clang-tidy on core and engine
+analyze: ## Sanitizers on core, engine, services, runners and stores, and clang's warnings on core and engine
 	scripts/install-deps run build test lint
 	scripts/analyze
 

@@ -144,8 +144,8 @@ endif()
 if(postrider_missing)
   list(JOIN postrider_missing ", " missing)
   message(FATAL_ERROR "Libraries not found: ${missing}.\n"
-                      "On Debian run `scripts/install-deps build`; elsewhere install the packages "
-                      "that scripts/packages/build.txt names.")
+                      "Run `scripts/install-deps run build`. It installs them on Debian, and "
+                      "lists the packages on other systems.")
 endif()
 
 set(POSTRIDER_HAS_EXAMPLES OFF)
