@@ -63,6 +63,17 @@ class Lint(unittest.TestCase):
     def test_faults_in_new_cpp_python_and_shell_files_are_found(self):
         self.assert_each_is_found(FAULTY)
 
+    def test_cpp_files_are_read_together_unless_their_private_names_clash(self):
+        self.release()
+        private = "namespace {{\nconstexpr int {} = 1;\n}}\nint {}() {{ return 1; }}\nint main() {{}}\n"
+        self.write({f"{folder}/a.cpp": (private.format(constant, function), "") for folder, constant, function in (
+            ("one", "same", "FirstName"), ("two", "same", "SecondName"), ("zero", "other", "ThirdName"))})
+        done = self.lint()
+        self.assertIn("2 of 2 checks failed", done.stdout)
+        self.assertNotIn("redefinition", done.stdout)
+        for function in "FirstName", "SecondName", "ThirdName":
+            self.assertIn(f"invalid case style for function '{function}'", done.stdout)
+
     def test_older_files_and_moved_ones_are_left_alone_and_tests_need_no_types(self):
         self.write(FAULTY)
         self.release()
