@@ -1,5 +1,6 @@
 """The helpers for Alembic, and examples/fastapi_app, on the database that CLIENT_STORE names."""
 
+import contextlib
 import os
 import shutil
 import socket
@@ -44,6 +45,28 @@ class Helpers(unittest.TestCase):
             self.assertRaisesRegex(postrider.Error, "second set", postrider.alembic.upgrade, 18)
             postrider.alembic.upgrade(18, client=postrider.Client(schema="public"))
         self.assertEqual(db.sql("SELECT tablename FROM pg_tables WHERE schemaname = 'acme'"), [])
+
+    @unittest.skipUnless(KIND == "postgres", "Only PostgreSQL has a search path.")
+    def test_a_write_to_the_tables_of_a_tenant_is_refused(self):
+        db = Database(self)
+        db.cli("migrate")
+        db.cli("migrate", "--schema=acme")
+        writes = [lambda client, tx: client.emit(tx, "a"), lambda client, tx: client.emit(tx, "a", aggregate=("a", 1)),
+                  lambda client, tx: client.emit(tx, "a", idempotency_key="k"),
+                  lambda client, tx: client.enqueue(tx, "a"), lambda client, tx: client.enqueue(tx, "a", timeout=5),
+                  lambda client, tx: client.enqueue(tx, "a", timeout=5, idempotency_key="k"),
+                  lambda client, tx: client.enqueue_many(tx, "a", [1]),
+                  lambda client, tx: client.emit_many(tx, "a", [1]),
+                  lambda client, tx: client.start_saga(tx, "a", 1),
+                  lambda client, tx: client.set_schedule(tx, "a", "a", cron="@daily")]
+        for number, write in enumerate(writes):
+            for path, schema, is_refused in (("acme, public", "", True), ("acme, public", "public", False),
+                                             ("empty, public", "", False), ("acme", "", False)):
+                with self.subTest(number, path=path, schema=schema), db.engine.connect() as tx:
+                    tx.exec_driver_sql(f"SET LOCAL search_path = {path}")
+                    refusal = self.assertRaisesRegex(postrider.Error, "two sets")
+                    with refusal if is_refused else contextlib.nullcontext():
+                        write(postrider.Client(schema=schema), tx)
 
 
 @unittest.skipUnless(KIND in ("sqlite", "postgres"), "The example has asynchronous drivers for these only.")

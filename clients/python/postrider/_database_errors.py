@@ -2,10 +2,11 @@
 
 import re
 
-from ._errors import SchemaOutdated
+from ._errors import Error, SchemaOutdated
 
 MISSING_OBJECT = {"42P01", "42703", "42883", "3F000", "1146", "1054"}
 MYSQL_ACCESS_DENIED = {"1142", "1143"}
+TWO_SETS = "The search path has two sets of Postrider tables"
 SCHEMA_STEPS = {"postrider_enqueue_jobs": 17, "postrider_emit_events": 17, "outbox_job_results": 17,
                 "outbox_job_schedules": 17,
                 "postrider_enqueue": 13, "saga_": 7, "outbox_deliveries": 4, "inbox_receipts": 3,
@@ -29,7 +30,12 @@ def is_denied(error: Exception) -> bool:
 
 
 def explained(error: Exception, sql: str) -> Exception:
-    """Returns SchemaOutdated if the statement has failed for lack of a table or function, and otherwise the error."""
+    """Returns the client's own error if the statement has not found the right tables, and otherwise the error."""
+    if f'"{TWO_SETS}"' in str(error):  # An ORM may quote the statement, but only PostgreSQL uses double quotes.
+        hidden = Error(f"{TWO_SETS}, so this write could go where no worker looks. Name the worker's schema, as in"
+                       ' postrider.Client(schema="public"), or in Django in POSTRIDER["SCHEMA"].')
+        hidden.__cause__ = error
+        return hidden
     needed = next(((name, step) for name, step in SCHEMA_STEPS.items() if name in sql), None)
     is_missing = codes_of(error) & MISSING_OBJECT or re.match(
         r"(\(sqlite3\.\w+\) )?(no such (table|column)|table \S+ has no column)", str(error))

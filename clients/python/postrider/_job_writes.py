@@ -43,7 +43,7 @@ def try_enqueue(sql: Statements, job: NewJob, key: Key | None) -> Steps[Enqueued
 def enqueue_many(sql: Statements, job: NewJob, events: Sequence[Event]) -> Steps[list[str]]:
     """All jobs have the options, the name and the headers of `job`, which has no unique key."""
     if events and sql.dialect == "postgres":
-        yield f"SELECT count(*) FROM {_enqueue_jobs(sql)}", _arguments(job, events)
+        yield f"SELECT count(*) FROM {_enqueue_jobs(sql)} WHERE {sql.may_add_work}", _arguments(job, events)
     elif events:
         yield from sql.all_or_nothing(_insert_jobs(sql, job, events))
     return [event.id for event in events]
@@ -55,7 +55,8 @@ def emit_many(sql: Statements, events: Sequence[Event], due: Due | None) -> Step
         rows = [{"id": event.id, "payload": event.body.decode(), **shared,
                  **dict(zip(("aggregate_type", "aggregate_id"), event.aggregate or (), strict=False))}
                 for event in events]
-        yield f"SELECT {sql.tables}postrider_emit_events({sql.cast('jsonb')})", (to_json(rows),)
+        yield (f"SELECT {sql.tables}postrider_emit_events({sql.cast('jsonb')}) WHERE {sql.may_add_work}",
+               (to_json(rows),))
     elif events:
         yield from sql.all_or_nothing(_insert_events(sql, events, due))
     return [event.id for event in events]

@@ -45,6 +45,8 @@ class Schedule(NamedTuple):
         return cls(name, cron, zone, new.event.type, new.queue, settings, new.event.body.decode())
 
     def store(self, sql: Statements) -> Steps[None]:
+        if sql.dialect == "postgres":
+            yield f"SELECT {sql.may_add_work}", ()
         now, now_values = sql.time(Due())
         alias, old, new, conflict = (("", "", "VALUES({})", "ON DUPLICATE KEY UPDATE") if sql.dialect == "mysql" else
                                      (" AS s", "s.", "excluded.{}", "ON CONFLICT (name) DO UPDATE SET"))

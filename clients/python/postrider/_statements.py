@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any, Literal, NamedTuple, TypeVar
 
+from ._database_errors import TWO_SETS
 from ._errors import ContentConflict, Duration, Error, Fail, KeyReused, TransactionEnded, milliseconds
 from ._event import JSON, Event, to_json
 
@@ -172,14 +173,25 @@ class Statements:
     def key_column(self) -> str:
         return "`key`" if self.dialect == "mysql" else "key"
 
+    @property
+    def may_add_work(self) -> str:
+        """A condition for PostgreSQL. It fails its statement if the search path puts a tenant's copy of the tables
+        before those in `public`, where workers look by default."""
+        if "." in self.tables:
+            return "true"
+        events = f"{self.tables}outbox_events"
+        return ("CASE WHEN NOT 'public' = ANY (current_schemas(false)) THEN true"
+                f" WHEN to_regclass('{events}') <> to_regclass('public.{events}')"
+                f" THEN current_setting('{TWO_SETS}') = '' ELSE true END")
+
     def with_key(self, key: Key | None, event_id: str, sql: str, values: tuple[object, ...],
                  suffix: str = "") -> Statement:
         """Makes one PostgreSQL statement, which inserts the key and runs `sql` only if the key is new."""
         if key is None:
-            return sql, values
+            return f"{sql} WHERE {self.may_add_work}", values
         target, key_values = self.key_row(key, event_id)
         return (f"WITH claimed AS (INSERT INTO {self.tables}{target} ON CONFLICT DO NOTHING RETURNING 1)"
-                f" {sql} WHERE EXISTS (SELECT FROM claimed){suffix}", (*key_values, *values))
+                f" {sql} WHERE EXISTS (SELECT FROM claimed) AND {self.may_add_work}{suffix}", (*key_values, *values))
 
     def earlier_event(self, key: Key) -> Steps[str]:
         """Returns the id that an earlier call has stored under the key."""
