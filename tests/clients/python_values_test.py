@@ -332,6 +332,24 @@ class TypedEvents(WithDatabase):
         self.assertEqual([PLACED.decode(events[2]), PACKED.decode(events[3])], [ORDER] * 2)
         self.assertRaises(InvalidPayload, PACKED.decode, events[0])
 
+    def test_the_example_of_the_guide(self):
+        tx, worker = self.db, self.worker
+        # [events]
+        @dataclasses.dataclass
+        class Order:
+            id: int
+            total: decimal.Decimal
+
+        order_placed = postrider.EventType("order.placed", Order, aggregate=lambda order: ("order", order.id))
+
+        postrider.emit(tx, order_placed, Order(7, decimal.Decimal("25.00")))
+
+        @worker.message(order_placed)
+        def reserve(attempt: postrider.Attempt[Order]) -> decimal.Decimal:
+            return attempt.payload.total
+        # [events]
+        self.assertEqual(run_handler(worker, make_message(PLACED, ORDER)), ORDER.total)
+
     def test_a_mistake_writes_nothing(self):
         with assert_events(self.db):
             for error, call in ((InvalidPayload, lambda: postrider.emit(self.db, PACKED, Order("7", 1))),
