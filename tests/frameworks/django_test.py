@@ -71,6 +71,13 @@ class Router:
 DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "main.db"}, "jobs": DATABASES["default"]}
 DATABASE_ROUTERS = ["mysite.settings.Router"]
 """
+TENANTS = """
+DATABASES["default"]["ENGINE"] = "django_tenants.postgresql_backend"
+DATABASE_ROUTERS = ["django_tenants.routers.TenantSyncRouter"]
+SHARED_APPS, TENANT_APPS = ["django_tenants", "django.contrib.contenttypes", *INSTALLED_APPS], ["postrider.django"]
+INSTALLED_APPS, POSTRIDER = SHARED_APPS, {}
+TENANT_MODEL = TENANT_DOMAIN_MODEL = "accounts.Account"
+"""
 
 
 class Project(unittest.TestCase):
@@ -227,6 +234,31 @@ class Project(unittest.TestCase):
         self.assertIn("routed", self.manage("postrider", "job", "list"))
         self.assertIn("routed", self.db.cli("job", "list", *(f"--{key.lower()}={name}"
                                                              for key, name in self.names.items())))
+
+    @unittest.skipUnless(KIND == "postgres", "Only PostgreSQL has a search path.")
+    def test_a_tenant_gets_no_tables_of_its_own_and_writes_to_the_shared_ones(self):
+        self.configure("POSTRIDER = {}")
+        self.db.cli("migrate")
+        self.db.sql("CREATE SCHEMA acme")
+        self.assertIn("would create a second set", self.manage("shell", "--command", textwrap.dedent("""
+            from django.core.management import call_command
+            from django.db import connection
+            connection.cursor().execute("SET search_path = acme")
+            call_command("migrate", "postrider")"""), code=1))
+        self.db.cli("migrate", "--schema=acme")  # An earlier version has left these.
+        self.configure(TENANTS)
+        self.shell("""
+            from django_tenants.utils import schema_context
+            from postrider.django import enqueue
+            with schema_context("acme"):
+                enqueue("invoice")""")
+        self.assertEqual(self.db.sql("SELECT job FROM public.outbox_deliveries"), [("invoice",)])
+
+    @unittest.skipUnless(KIND == "postgres", "It is the same on every database.")
+    def test_work_refuses_to_start_under_gevent(self):
+        manage = self.project / "manage.py"
+        manage.write_text("from gevent import monkey\nmonkey.patch_all()\n" + manage.read_text())
+        self.assertIn("needs real threads", self.manage("work", code=1))
 
     def test_migrate_continues_the_steps_of_the_program_and_keeps_the_tables_when_reversed(self):
         names = [f"--{key.lower()}={name}" for key, name in self.names.items()]
