@@ -20,7 +20,7 @@ set_tests_properties(lint_tree_self_test lint_docs_self_test lint_messages_self_
 set_property(GLOBAL PROPERTY POSTRIDER_FIXTURE_FOLDERS "")
 
 # Helpers and suites stand before the tests that ask whether they are there.
-foreach(folder IN ITEMS run servers conformance unit core engine backends telegram brokers consumers
+foreach(folder IN ITEMS run servers conformance unit core engine backends cost telegram brokers consumers
                         kafka runners outbox compile_fail scenarios simulation models process scale
                         protocol aws
                         cli mail operate released security adoption chaos fuzz examples sagas package

@@ -1,0 +1,39 @@
+# How much the loops read, counted on each database: see cost_suite.hpp.
+
+postrider_suite(cost_suite
+  SOURCES
+    cost_suite.hpp cost_suite.cpp
+    counted_database.hpp
+    relay_costs.cpp
+    ../conformance/store_builders.cpp
+  DEPENDS base values)
+
+if(TARGET postrider_store_sqlite)
+  postrider_test(sqlite_cost_test
+    LABEL conformance
+    SOURCES counted_sqlite.cpp ../backends/sqlite_database.cpp
+    DEPENDS cost_suite store_sqlite postrider_dep_sqlite3
+    ONE_PROCESS ON)
+endif()
+
+if(TARGET postrider_store_postgres)
+  postrider_test(postgres_cost_test
+    LABEL conformance
+    SOURCES counted_postgres.cpp
+    DEPENDS cost_suite test_postgres_database
+    ONE_PROCESS ON)
+  postrider_use_servers(postgres_cost_test postgres)
+endif()
+
+if(TARGET postrider_store_mariadb)
+  postrider_test(mariadb_cost_test
+    LABEL conformance
+    PART mariadb
+    SOURCES counted_mariadb.cpp
+    DEPENDS cost_suite test_mariadb_database
+    ONE_PROCESS ON)
+  postrider_use_servers(mariadb_cost_test mariadb)
+  postrider_test_on_mysql(mariadb_cost_test conformance "*")
+  # They read the counters of the whole server.
+  set_tests_properties(mariadb_cost_test mysql/mariadb_cost_test PROPERTIES RUN_SERIAL ON)
+endif()
