@@ -1,4 +1,5 @@
-// How many rows the server reads to find the due deliveries of one busy aggregate.
+// How many rows the server reads to find the due deliveries of one busy aggregate, with the
+// statement for a database before step 019. The folder tests/cost counts the others.
 
 #include "store/mariadb/mariadb_due.hpp"
 
@@ -48,7 +49,7 @@ class MariadbDue : public ::testing::Test {
                        .now = std::nullopt};
     for (int partition = 0; partition < connection.partitions(); ++partition)
       request.partitions.emplace_back(partition);
-    auto batch = read_due(connection, request).value();
+    auto batch = scan_due(connection, request).value();
 
     std::int64_t reads = 0;
     const auto counters = connection.prepare("reads",

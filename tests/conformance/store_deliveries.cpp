@@ -401,5 +401,53 @@ TEST_P(StoreConformance, Due_deliveries_of_skipped_keys_leave_room_for_the_other
   EXPECT_THAT(ids_of(relay.due(request)), ElementsAre(quiet.id, keyless.id));
 }
 
+TEST_P(StoreConformance, Timers_of_one_key_that_become_due_out_of_order_leave_in_order) {
+  Claimant relay(*store_, clock_);
+  relay.lease();
+  const auto first = store_delivery(*store_, relay, order_event("1"), due_in(milliseconds(30)));
+  const auto second = store_delivery(*store_, relay, order_event("1"), due_in(milliseconds(10)));
+  const auto third = store_delivery(*store_, relay, order_event("1"), due_in(milliseconds(50)));
+
+  clock_.advance(milliseconds(20));
+  EXPECT_THAT(relay.due().deliveries, IsEmpty());
+  clock_.advance(milliseconds(20));
+  EXPECT_THAT(ids_of(relay.due()), ElementsAre(first.id, second.id));
+  relay.settle(updating(relay.settle_request(), {update_of(first, DeliveryStatus::completed)}));
+  clock_.advance(milliseconds(20));
+  EXPECT_THAT(ids_of(relay.due()), ElementsAre(second.id, third.id));
+}
+
+TEST_P(StoreConformance, A_late_result_frees_the_deliveries_that_earlier_polls_have_passed) {
+  Claimant relay(*store_, clock_);
+  relay.lease();
+  const auto order = "\xd1\x8f \"'\\ ";
+  const auto head =
+      store_delivery(*store_, relay, order_event(order), with_status(DeliveryStatus::dispatched));
+  const auto follower = store_delivery(*store_, relay, order_event(order));
+  clock_.advance(milliseconds(1));
+  EXPECT_THAT(relay.due().deliveries, IsEmpty());
+
+  relay.settle(updating(relay.settle_request(), {update_of(head, DeliveryStatus::completed)}));
+
+  EXPECT_THAT(ids_of(relay.due()), ElementsAre(follower.id));
+}
+
+TEST_P(StoreConformance, Deliveries_are_found_and_block_while_the_schema_is_rolled_back) {
+  const auto migrator = harness_->open_migrator();
+  Claimant relay(*store_, clock_);
+  relay.lease();
+  store_delivery(*store_, relay, order_event("1"), dead());
+  store_delivery(*store_, relay, order_event("1"));
+  const auto free = store_delivery(*store_, relay, order_event("2"));
+  EXPECT_THAT(ids_of(relay.due()), ElementsAre(free.id));
+
+  if (migrator) value_of(migrator->down(18, false, soon()));
+  add(*store_, {order_event("1")});
+  EXPECT_THAT(relay.claim().open_heads, SizeIs(1));
+  EXPECT_THAT(ids_of(relay.due()), ElementsAre(free.id));
+  if (migrator) value_of(migrator->up(std::nullopt, soon()));
+  EXPECT_THAT(ids_of(relay.due()), ElementsAre(free.id));
+}
+
 }  // namespace
 }  // namespace postrider::testing

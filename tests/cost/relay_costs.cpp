@@ -157,8 +157,8 @@ Turn start_sweep(Database& database, ManualClock& clock) {
 
 Turn start_purge(Database& database, ManualClock& clock) {
   return [purger = std::shared_ptr(database.open_purger()), &clock, after = Seq()]() mutable {
-    const PurgeRequest request{Kept::events, Retention::least, after,
-                               cost_batch,   false,            clock.wall()};
+    const PurgeRequest request{Kept::events, Retention::least, after, cost_batch,
+                               false,        clock.wall()};
     after = value_of(purger->purge(request, std::nullopt, soon())).last;
   };
 }

@@ -2,6 +2,7 @@ postrider_library(store_common
   SOURCES
     dialect_texts.hpp dialect_texts.cpp
     attempt_check.hpp
+    due_finder.hpp due_finder.cpp
     durations_codec.cpp
     event_row.cpp
     headers_codec.cpp
@@ -9,7 +10,9 @@ postrider_library(store_common
     job_results.hpp
     job_without_event.hpp
     usable_schema.hpp
+    open_rows.hpp
     outbox_writing.cpp
+    route_lines.hpp route_lines.cpp
     schema_change.hpp schema_change.cpp
     serial_backlog.hpp
     sql_names.cpp

@@ -91,6 +91,10 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
                "e.seq, e.id, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type, "
                "coalesce(e.payload, e.payload_bytes) AS payload, e.content_type, e.headers, "
                "e.created_at, {event_available_at} AS available_at"),
+    everywhere("{open_row_columns}",
+               "d.id, d.event_seq, d.ordering_key, d.status, "
+               "CASE d.status WHEN 'dispatched' THEN d.delivery_timeout_at ELSE d.available_at END "
+               "AS due_at, d.attempts"),
     everywhere("{delivery_columns}",
                "d.id, d.event_seq, d.event_id, d.route, d.ordering_key, d.status, d.attempts, "
                "d.retry_delays, d.timeout_ms, d.on_failed, d.dispatch_id, d.available_at, "

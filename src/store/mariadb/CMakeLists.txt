@@ -9,6 +9,7 @@ postrider_library(store_mariadb
     mariadb_factories.cpp
     mariadb_lease.hpp mariadb_lease.cpp
     mariadb_migrator.cpp
+    mariadb_open_rows.hpp mariadb_open_rows.cpp
     mariadb_outbox.cpp
     mariadb_plugins.hpp mariadb_plugins.cpp
     mariadb_query.hpp mariadb_query.cpp
@@ -35,6 +36,7 @@ postrider_embed_sql(store_mariadb
     sql/inbox.sql
     sql/job_sessions.sql
     sql/keys.sql
+    sql/lines.sql
     sql/partitions.sql
     sql/roster.sql
     sql/schema.sql

@@ -31,20 +31,7 @@ constexpr int most_probes = 16;
 /// Then a call returns how far it has come, so that leases are renewed while history is passed.
 constexpr int max_looks = 100;
 
-}  // namespace
-
-std::string missing_condition(const ReadPosition& position) {
-  if (position.missing.empty()) return "FALSE";
-  std::string condition = "(";
-  for (const auto& missing : position.missing) {
-    if (condition.size() > 1) condition += " OR ";
-    fmt::format_to(std::back_inserter(condition), "e.seq BETWEEN {} AND {}", missing.first,
-                   missing.last);
-  }
-  return condition += ')';
-}
-
-Result<std::vector<OpenHead>> list_heads(MariadbConnection& connection, const HeadKeys& keys) {
+Result<std::vector<OpenHead>> scan_heads(MariadbConnection& connection, const HeadKeys& keys) {
   std::vector<OpenHead> heads;
   {
     auto any = connection.query(statements::heads_exist);
@@ -61,8 +48,29 @@ Result<std::vector<OpenHead>> list_heads(MariadbConnection& connection, const He
   return heads;
 }
 
-ClaimReader::ClaimReader(MariadbConnection& connection, const ClaimRequest& request)
+}  // namespace
+
+std::string missing_condition(const ReadPosition& position) {
+  if (position.missing.empty()) return "FALSE";
+  std::string condition = "(";
+  for (const auto& missing : position.missing) {
+    if (condition.size() > 1) condition += " OR ";
+    fmt::format_to(std::back_inserter(condition), "e.seq BETWEEN {} AND {}", missing.first,
+                   missing.last);
+  }
+  return condition += ')';
+}
+
+Result<std::vector<OpenHead>> list_heads(MariadbConnection& connection, LineIndex& index,
+                                         const HeadKeys& keys) {
+  return index.read([&] { return MariadbOpenRows(connection).open_heads(keys); },
+                    [&] { return scan_heads(connection, keys); });
+}
+
+ClaimReader::ClaimReader(MariadbConnection& connection, LineIndex& index,
+                         const ClaimRequest& request)
     : connection_(connection),
+      index_(index),
       request_(request),
       limit_(std::clamp<std::size_t>(request.limit, 1, most_events)),
       partitions_(numbers_of(request.partitions)) {}
@@ -86,7 +94,7 @@ Result<ClaimedBatch> ClaimReader::read(Deadline deadline) {
   HeadKeys keys;
   for (const auto& claimed : batch_.events)
     keys.add(*claimed.event);
-  auto heads = list_heads(connection_, keys);
+  auto heads = list_heads(connection_, index_, keys);
   if (!heads) return heads.error();
   batch_.open_heads = std::move(heads).value();
   return std::move(batch_);

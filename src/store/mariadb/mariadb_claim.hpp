@@ -10,6 +10,7 @@
 #include <postrider/store.hpp>
 
 #include "store/mariadb/mariadb_connection.hpp"
+#include "store/mariadb/mariadb_open_rows.hpp"
 #include "store/mariadb/mariadb_read_mark.hpp"
 #include "store/mariadb/mariadb_rows.hpp"
 #include "store/sql/outbox/settling.hpp"
@@ -18,7 +19,7 @@ namespace postrider::store::mariadb {
 
 /// Of `keys`, the pairs with a blocking delivery. Requires: the connection is ready.
 [[nodiscard]] Result<std::vector<OpenHead>> list_heads(MariadbConnection& connection,
-                                                       const HeadKeys& keys);
+                                                       LineIndex& index, const HeadKeys& keys);
 
 /// An SQL condition on `e.seq` that all late rows meet, and no other.
 [[nodiscard]] std::string missing_condition(const ReadPosition& position);
@@ -26,7 +27,7 @@ namespace postrider::store::mariadb {
 /// One call of `claim`. Requires: the connection is ready.
 class ClaimReader {
  public:
-  ClaimReader(MariadbConnection& connection, const ClaimRequest& request);
+  ClaimReader(MariadbConnection& connection, LineIndex& index, const ClaimRequest& request);
 
   Result<ClaimedBatch> read(Deadline deadline);
 
@@ -45,6 +46,7 @@ class ClaimReader {
   [[nodiscard]] std::int64_t now_ms() const;
 
   MariadbConnection& connection_;
+  LineIndex& index_;
   const ClaimRequest& request_;
   std::size_t limit_;
   std::vector<std::int64_t> partitions_;

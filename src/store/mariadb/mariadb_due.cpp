@@ -28,16 +28,32 @@ class DueReader {
         limit_(std::clamp<std::size_t>(request.limit, 1, most_due)),
         partitions_(numbers_of(request.partitions)) {}
 
-  Result<DueBatch> read() {
+  Result<DueBatch> scan() {
     for (const auto step : {&DueReader::find_due, &DueReader::read_events, &DueReader::find_next}) {
       if (auto done = (this->*step)(); !done) return done.error();
     }
+    return finish();
+  }
+
+  Result<DueBatch> fetch(const DueRows& found) {
+    if (!found.rows.empty()) {
+      auto rows = connection_.query(statements::lines_fetch);
+      if (auto taken = take(rows.bind_list(":ids", ids_of(found.rows))); !taken)
+        return taken.error();
+      if (auto read = read_events(); !read) return read.error();
+    }
+    batch_.more = batch_.more || found.more;
+    batch_.next_in = found.next_in;
+    return finish();
+  }
+
+ private:
+  DueBatch finish() {
     // What did not fit is due already.
     if (batch_.more) batch_.next_in = milliseconds::zero();
     return std::move(batch_);
   }
 
- private:
   MariadbQuery query(std::string_view statement) {
     auto rows = connection_.query(statement);
     rows.bind(":now", now_).bind_list(":routes", request_.routes);
@@ -46,7 +62,6 @@ class DueReader {
     return rows;
   }
 
-  /// A prefix in the order of events keeps every run unbroken.
   Result<void> find_due() {
     auto rows = query(statements::deliveries_due);
     rows.bind(":limit", static_cast<std::int64_t>(limit_) + 1);
@@ -55,6 +70,11 @@ class DueReader {
     const bool all_partitions = std::cmp_equal(asked.size(), connection_.options().partitions);
     rows.bind(":all_partitions", std::int64_t{all_partitions ? 1 : 0});
     rows.bind_list(":skipped_keys", request_.skipped_keys);
+    return take(rows);
+  }
+
+  /// A prefix in the order of events keeps every run unbroken.
+  Result<void> take(Query& rows) {
     std::size_t bytes = 0;
     while (!batch_.more && rows.next()) {
       bytes += static_cast<std::size_t>(rows.integer(due_length_column));
@@ -117,13 +137,25 @@ class DueReader {
 
 }  // namespace
 
-Result<DueBatch> read_due(MariadbConnection& connection, const DueRequest& request) {
-  const auto now = connection.now(request.now);
-  if (!now) return now.error();
-  return DueReader(connection, request, *now).read();
+Result<DueBatch> read_due(MariadbConnection& connection, DueFinder& finder,
+                          const DueRequest& request) {
+  auto start = connection.query(statements::lines_start);
+  if (!start.next()) return start.result().error();
+  const auto now = request.now.value_or(start.time(0).value_or(Timestamp()));
+  MariadbOpenRows reader(connection);
+  const auto found = finder.find(reader, request, {now, start.integer(1), connection.partitions()});
+  if (!found) return found.error();
+  return DueReader(connection, request, now).fetch(*found);
 }
 
-Result<HeldBatch> read_held(MariadbConnection& connection, const HeldRequest& request) {
+Result<DueBatch> scan_due(MariadbConnection& connection, const DueRequest& request) {
+  const auto now = connection.now(request.now);
+  if (!now) return now.error();
+  return DueReader(connection, request, *now).scan();
+}
+
+Result<HeldBatch> read_held(MariadbConnection& connection, LineIndex& index,
+                            const HeldRequest& request) {
   const auto now = connection.now(request.now);
   if (!now) return now.error();
   const int partitions = connection.options().partitions;
@@ -144,7 +176,7 @@ Result<HeldBatch> read_held(MariadbConnection& connection, const HeldRequest& re
     }
     if (auto read = rows.result(); !read) return read.error();
   }
-  auto heads = list_heads(connection, keys);
+  auto heads = list_heads(connection, index, keys);
   if (!heads) return heads.error();
   batch.open_heads = std::move(heads).value();
   return batch;

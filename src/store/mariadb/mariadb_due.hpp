@@ -4,16 +4,22 @@
 
 #include <postrider/store.hpp>
 
+#include "store/common/due_finder.hpp"
 #include "store/mariadb/mariadb_connection.hpp"
+#include "store/mariadb/mariadb_open_rows.hpp"
 
 namespace postrider::store::mariadb {
 
 /// Order: by event seq; of every (route, ordering key) an unbroken run from its head on.
 /// Requires: the connection is ready.
-[[nodiscard]] Result<DueBatch> read_due(MariadbConnection& connection, const DueRequest& request);
+[[nodiscard]] Result<DueBatch> read_due(MariadbConnection& connection, DueFinder& finder,
+                                        const DueRequest& request);
+
+/// The same for a database before step 019. It reads every open row that cannot be sent.
+[[nodiscard]] Result<DueBatch> scan_due(MariadbConnection& connection, const DueRequest& request);
 
 /// Requires: the connection is ready.
-[[nodiscard]] Result<HeldBatch> read_held(MariadbConnection& connection,
+[[nodiscard]] Result<HeldBatch> read_held(MariadbConnection& connection, LineIndex& index,
                                           const HeldRequest& request);
 
 }  // namespace postrider::store::mariadb

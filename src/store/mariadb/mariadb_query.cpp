@@ -229,7 +229,16 @@ MariadbQuery& MariadbQuery::end_tuple() {
   return *this;
 }
 
+MariadbQuery& MariadbQuery::end_part() {
+  parts_ += parts_.empty() ? "(" : "\nUNION ALL (";
+  render(text_.substr(0, text_.find_last_not_of(";\n") + 1), parts_);
+  parts_ += ')';
+  bound_.clear();
+  return *this;
+}
+
 std::string MariadbQuery::render() const {
+  if (!parts_.empty()) return parts_;
   std::string sql;
   if (tuples_.empty()) {
     std::size_t size = text_.size();

@@ -102,6 +102,9 @@ class MariadbQuery : public Query {
   MariadbQuery& end_tuple();
   /// How much text the ended tuples are.
   [[nodiscard]] std::size_t tuples_size() const { return tuples_.size(); }
+  /// Of a SELECT: ends one part of a UNION ALL with what is bound; the next one begins with nothing
+  /// bound.
+  MariadbQuery& end_part();
 
   bool next() override;
   [[nodiscard]] Result<void> result() const override;
@@ -125,6 +128,7 @@ class MariadbQuery : public Query {
   std::string_view name_;
   std::map<std::string, std::string, std::less<>> bound_;
   std::string tuples_;  ///< ended, with commas between them
+  std::string parts_;   ///< ended, with UNION ALL between them
   bool sent_ = false;
   ResultRows rows_;
   char** row_ = nullptr;

@@ -75,18 +75,22 @@ class MariadbStore final : public Store {
     if (auto opened = connection_.ready(deadline); !opened) return opened.error();
     MariadbSweptTable table(connection_, {request.settled, request.partitions});
     return sweep_.claim(request, table, [&](const ClaimRequest& asked) {
-      return ClaimReader(connection_, asked).read(deadline);
+      return ClaimReader(connection_, line_index_, asked).read(deadline);
     });
   }
 
   Result<DueBatch> due(const DueRequest& request, Deadline deadline) override {
     if (auto opened = connection_.ready(deadline); !opened) return opened.error();
-    return read_due(connection_, request);
+    const auto scan = [&] {
+      due_ = {};  // It does not learn what the scan returns.
+      return scan_due(connection_, request);
+    };
+    return line_index_.read([&] { return read_due(connection_, due_, request); }, scan);
   }
 
   Result<HeldBatch> held(const HeldRequest& request, Deadline deadline) override {
     if (auto opened = connection_.ready(deadline); !opened) return opened.error();
-    return read_held(connection_, request);
+    return read_held(connection_, line_index_, request);
   }
 
   Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
@@ -96,6 +100,7 @@ class MariadbStore final : public Store {
     auto settled = connection_.write(deadline, [&] {
       return apply_settle(connection_, request, std::exchange(marking_, Marking::by_rows));
     });
+    due_.on_settle(request, settled.ok());
     if (settled) marking_ = Marking::by_runs;
     return settled;
   }
@@ -132,6 +137,8 @@ class MariadbStore final : public Store {
   MariadbConnection connection_;
   std::int32_t session_lock_;
   Sweep sweep_;
+  LineIndex line_index_;
+  DueFinder due_;
   Marking marking_ = Marking::by_runs;
   std::int64_t held_session_ = 0;           ///< the one that holds the lock
   std::optional<SessionState> renewed_in_;  ///< none after a settle, a release or an error

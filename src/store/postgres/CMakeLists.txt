@@ -22,6 +22,7 @@ postrider_library(store_postgres
     postgres_job_rows.hpp postgres_job_rows.cpp
     postgres_job_store.cpp
     postgres_migrator.cpp
+    postgres_open_rows.hpp postgres_open_rows.cpp
     postgres_outbox.cpp
     postgres_purger.cpp
     postgres_read_mark.cpp
@@ -63,6 +64,7 @@ postrider_embed_sql(store_postgres
     sql/job_positions.sql
     sql/jobs.sql
     sql/keys.sql
+    sql/lines.sql
     sql/partitions.sql
     sql/roster.sql
     sql/routes.sql

@@ -7,6 +7,7 @@
 #include "store/common/event_row.hpp"
 #include "store/postgres/postgres_claim.hpp"
 #include "store/postgres/postgres_dead_entries.hpp"
+#include "store/postgres/postgres_open_rows.hpp"
 #include "store/postgres/postgres_rows.hpp"
 
 namespace postrider::store::postgres {
@@ -75,9 +76,56 @@ DueDelivery read_due_row(const Rows& rows, int row, int partitions) {
   return due;
 }
 
+DueBatch read_due_rows(const Rows& rows, int first_row, const DueRequest& request, int partitions) {
+  DueBatch batch;
+  const auto limit = static_cast<std::size_t>(row_limit(request.limit)) - 1;
+  std::size_t bytes = 0;
+  for (int row = first_row; row < rows.size() && !batch.more; ++row) {
+    auto due = read_due_row(rows, row, partitions);
+    bytes += due.event->payload.size() + rows.text(row, due_headers_column).size();
+    // A prefix in the order of events keeps every run unbroken.
+    batch.more = batch.deliveries.size() == limit || (row > first_row && bytes > request.bytes);
+    if (!batch.more) batch.deliveries.push_back(std::move(due));
+  }
+  return batch;
+}
+
 }  // namespace
 
 void DueReader::on_settle(const SettleRequest& request, bool answered) {
+  finder_.on_settle(request, answered);
+  scan_.on_settle(request, answered);
+}
+
+Result<DueBatch> DueReader::read(PostgresConnection& connection, const DueRequest& request,
+                                 Deadline deadline) {
+  const int partitions = connection.options().partitions;
+  Call start{"lines_start"};
+  start.parameters.time_if(request.now);
+  const auto started = connection.read({&start, 1}, deadline);
+  if (!started) return started.error();
+  const auto& row = started->front();
+  if (!row.boolean(0, 2)) {
+    finder_ = {};
+    return scan_.read(connection, request, deadline);
+  }
+
+  PostgresOpenRows reader(connection, deadline);
+  const auto found =
+      finder_.find(reader, request, {row.time(0, 0), row.any_integer(0, 1), partitions});
+  if (!found) return found.error();
+  if (found->rows.empty()) return DueBatch{{}, found->more, found->next_in};
+  Call fetch{"lines_fetch"};
+  fetch.parameters.texts(ids_of(found->rows)).integer(byte_limit(request.bytes));
+  const auto fetched = connection.read({&fetch, 1}, deadline);
+  if (!fetched) return fetched.error();
+  auto batch = read_due_rows(fetched->front(), 0, request, partitions);
+  batch.more = batch.more || found->more;
+  batch.next_in = found->next_in;
+  return batch;
+}
+
+void DueScan::on_settle(const SettleRequest& request, bool answered) {
   for (const auto& delivery : request.deliveries)
     position_ = std::min(position_, delivery.event_seq.value());
   if (answered || request.deliveries.empty()) return;
@@ -85,8 +133,8 @@ void DueReader::on_settle(const SettleRequest& request, bool answered) {
   distrusts_until_ = system_clock().steady() + late_settle_timeout;
 }
 
-Result<std::vector<Rows>> DueReader::read_rows(PostgresConnection& connection,
-                                               const DueRequest& request, Deadline deadline) {
+Result<std::vector<Rows>> DueScan::read_rows(PostgresConnection& connection,
+                                             const DueRequest& request, Deadline deadline) {
   const int partitions = connection.options().partitions;
   if (system_clock().steady() >= read_front_at_) position_ = 0;
   for (;;) {
@@ -109,23 +157,13 @@ Result<std::vector<Rows>> DueReader::read_rows(PostgresConnection& connection,
   }
 }
 
-Result<DueBatch> DueReader::read(PostgresConnection& connection, const DueRequest& request,
-                                 Deadline deadline) {
+Result<DueBatch> DueScan::read(PostgresConnection& connection, const DueRequest& request,
+                               Deadline deadline) {
   const int partitions = connection.options().partitions;
   const auto results = read_rows(connection, request, deadline);
   if (!results) return results.error();
 
-  DueBatch batch;
-  const auto& rows = results->at(0);
-  const auto limit = static_cast<std::size_t>(row_limit(request.limit)) - 1;
-  std::size_t bytes = 0;
-  for (int row = 1; row < rows.size() && !batch.more; ++row) {
-    auto due = read_due_row(rows, row, partitions);
-    bytes += due.event->payload.size() + rows.text(row, due_headers_column).size();
-    // A prefix in the order of events keeps every run unbroken.
-    batch.more = batch.deliveries.size() == limit || (row > 1 && bytes > request.bytes);
-    if (!batch.more) batch.deliveries.push_back(std::move(due));
-  }
+  auto batch = read_due_rows(results->at(0), 1, request, partitions);
   const auto& next = results->at(1);
   if (!next.is_null(0, 1)) batch.next_in = until(next.time(0, 1), next.time(0, 0));
   return batch;

@@ -1,7 +1,6 @@
 #pragma once
 /// \file
-/// Reading of stored deliveries: `Store::due` and `Store::held`. One round trip each, and one more
-/// for the heads of held events when anything blocks.
+/// Reading of stored deliveries: `Store::due` and `Store::held`.
 
 #include <cstdint>
 #include <string>
@@ -9,18 +8,20 @@
 
 #include <postrider/store.hpp>
 
+#include "store/common/due_finder.hpp"
 #include "store/postgres/postgres_connection.hpp"
 
 namespace postrider::store::postgres {
 
-/// Reads due deliveries. While the front of their index is slow (see postgres_dead_entries.hpp), it
-/// starts at the lowest event that had an open delivery in the previous call.
+/// Reads due deliveries from a database before step 019, with a statement that examines every open
+/// row that cannot be sent. While the front of their index is slow (see postgres_dead_entries.hpp),
+/// it starts at the lowest event that had an open delivery in the previous call.
 ///
 /// Skipping a delivery could break its aggregate's order, so the position must be exact. In the
 /// partitions that a relay owns, only its own settles and `dead retry` add open deliveries. It
 /// hears of the former through `on_settle`, and sees the latter and every change of owner in the
 /// snapshot that it reads. Once a second it reads from the front in any case.
-class DueReader {
+class DueScan {
  public:
   [[nodiscard]] Result<DueBatch> read(PostgresConnection& connection, const DueRequest& request,
                                       Deadline deadline);
@@ -35,6 +36,19 @@ class DueReader {
   std::string version_;        // of the partitions, when the position was found
   Instant read_front_at_{};
   Instant distrusts_until_{};
+};
+
+/// Reads due deliveries with a `DueFinder` wherever the indexes of step 019 exist.
+class DueReader {
+ public:
+  [[nodiscard]] Result<DueBatch> read(PostgresConnection& connection, const DueRequest& request,
+                                      Deadline deadline);
+  /// `answered` is false if the settle has failed, and so may still commit.
+  void on_settle(const SettleRequest& request, bool answered);
+
+ private:
+  DueFinder finder_;
+  DueScan scan_;
 };
 
 [[nodiscard]] Result<HeldBatch> read_held(PostgresConnection& connection,

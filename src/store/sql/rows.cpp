@@ -133,6 +133,17 @@ ReadDelivery read_delivery_columns(const Query& row) {
   return read;
 }
 
+// A time that cannot be read makes the row due, so that the relay can fail it as malformed.
+OpenRow open_row_in(const Query& row) {
+  return {row.text(0),
+          row.integer(1),
+          row.text(2),
+          Partition(0),
+          parse_delivery_status(row.text(3)).value_or(DeliveryStatus::failed),
+          row.time(4).value_or(Timestamp()),
+          row.integer(5) > 0};
+}
+
 milliseconds until(Timestamp at, Timestamp now) {
   return std::max(std::chrono::ceil<milliseconds>(at - now), milliseconds::zero());
 }

@@ -10,6 +10,7 @@
 #include <postrider/store.hpp>
 
 #include "store/common/event_row.hpp"
+#include "store/common/open_rows.hpp"
 #include "store/sql/connection.hpp"
 
 namespace postrider::store {
@@ -41,6 +42,10 @@ struct ReadDelivery {
 };
 
 [[nodiscard]] ReadDelivery read_delivery_columns(const Query& row);
+
+/// Reads the columns `{open_row_columns}`. The partition is 0.
+[[nodiscard]] OpenRow open_row_in(const Query& row);
+inline constexpr int open_row_columns = 6;
 
 /// Reads the columns `crashes` and `probe_seq`. They begin at 6 in `partitions_list`.
 [[nodiscard]] Suspicion read_suspicion(const Query& row, int first_column = 6);

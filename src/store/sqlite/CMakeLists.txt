@@ -26,6 +26,7 @@ postrider_embed_sql(store_sqlite
     sql/heads.sql
     sql/inbox.sql
     sql/keys.sql
+    sql/lines.sql
     sql/partitions.sql
     sql/schema.sql
     sql/sweep.sql)

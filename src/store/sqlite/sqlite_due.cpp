@@ -1,7 +1,5 @@
 #include "store/sqlite/sqlite_due.hpp"
 
-#include <algorithm>
-#include <map>
 #include <utility>
 
 #include "base/timestamp_text.hpp"
@@ -14,202 +12,130 @@ namespace {
 
 namespace statements = sql::store_sqlite;
 
-/// A row that may be attempted, before its payload is read.
-struct Candidate {
-  std::int64_t event_seq = 0;
-  const std::string* route = nullptr;
-  bool overdue = false;
-};
+Result<void> append_rows(Query& query, OpenRows& rows) {
+  while (query.next())
+    rows.push_back(open_row_in(query));
+  return query.result();
+}
 
-class DueReader {
+class SqliteOpenRows final : public OpenRowReader {
  public:
-  DueReader(SqliteConnection& connection, const DueRequest& request, Timestamp now)
-      : connection_(connection),
-        request_(request),
-        now_(now),
-        limit_(std::max<std::size_t>(request.limit, 1)),
-        now_text_(timestamp_text(now)) {}
+  explicit SqliteOpenRows(SqliteConnection& connection) : connection_(connection) {}
 
-  Result<DueBatch> read() {
-    for (const auto& route : request_.routes) {
-      if (auto done = find_pending(route); !done) return done.error();
-      if (auto done = find_overdue(route); !done) return done.error();
-      if (auto done = find_next_deadline(route); !done) return done.error();
+  Result<std::vector<OpenRows>> by_time(std::span<const TimeRange> ranges) override {
+    std::vector<OpenRows> found;
+    for (const auto& range : ranges) {
+      auto query = connection_.query(statements::lines_by_time);
+      const auto after_time = range.after.is_front() ? "" : timestamp_text(range.after.at);
+      query.bind(":route", range.route).bind(":after_time", after_time);
+      query.bind(":after_seq", range.after.seq).bind(":until", range.until);
+      query.bind(":limit", static_cast<std::int64_t>(range.limit));
+      if (auto read = append_rows(query, found.emplace_back()); !read) return read.error();
     }
-    cut_to_limit();
-    if (auto done = read_rows(); !done) return done.error();
-    // What did not fit is due already.
-    if (batch_.more) batch_.next_in = milliseconds::zero();
-    return std::move(batch_);
+    return found;
+  }
+
+  Result<OpenRows> of_keys(const std::string& route, std::span<const std::string> keys,
+                           std::size_t per_key) override {
+    OpenRows rows;
+    for (const auto& key : keys) {
+      auto query = of_route(statements::lines_of_keys, route, per_key);
+      if (auto read = append_rows(query.bind(":key", key), rows); !read) return read.error();
+    }
+    return rows;
+  }
+
+  Result<OpenRows> of_ids(std::span<const std::string> ids) override {
+    OpenRows rows;
+    for (const auto& id : ids) {
+      auto query = connection_.query(statements::lines_of_ids);
+      if (auto read = append_rows(query.bind(":id", id), rows); !read) return read.error();
+    }
+    return rows;
+  }
+
+  Result<OpenRows> after_key(const std::string& route, const std::string& key,
+                             std::size_t limit) override {
+    return of_route(statements::lines_after_key, route, limit).bind(":key", key).all(&open_row_in);
+  }
+
+  Result<OpenRows> without_key(const std::string& route, std::int64_t after_seq,
+                               std::size_t limit) override {
+    auto query = of_route(statements::lines_without_key, route, limit);
+    return query.bind(":after_seq", after_seq).all(&open_row_in);
   }
 
  private:
-  /// How far the unbroken run of a key reaches; a broken one takes no more.
-  struct Run {
-    std::int64_t last_seq = 0;
-    bool broken = false;
-  };
-
-  Result<void> find_pending(const std::string& route) {
-    std::map<std::string, Run, std::less<>> runs;
-    for (const auto& key : request_.skipped_keys)
-      runs[key].broken = true;
-    std::size_t found = 0;
-    auto rows = connection_.query(statements::deliveries_pending);
-    rows.bind(":route", route);
-    while (rows.next()) {
-      auto free = is_free(route, rows, runs);
-      if (!free) return free.error();
-      if (!*free) continue;
-      if (found++ == limit_) {
-        batch_.more = true;
-        break;
-      }
-      candidates_.push_back({rows.integer(0), &route, false});
-    }
-    return rows.result();
-  }
-
-  /// Whether the row is due and everything before it in its key is in the result.
-  Result<bool> is_free(const std::string& route, const SqliteQuery& row,
-                       std::map<std::string, Run, std::less<>>& runs) {
-    const auto key = row.optional_text(2);
-    const auto available_at = row.text(1);
-    if (!key) return is_due(available_at);
-
-    Run& run = runs[*key];
-    if (run.broken) return false;
-    const std::int64_t seq = row.integer(0);
-    auto next = next_blocking(route, *key, run.last_seq);
-    if (!next) return next.error();
-    run.last_seq = seq;
-    // Pending rows come in order, so a blocking one in between is dispatched or dead.
-    run.broken = *next != seq || !is_due(available_at);
-    return !run.broken;
-  }
-
-  /// Notes when a row that only waits for its time will be due.
-  bool is_due(const std::string& available_at) {
-    if (available_at <= now_text_) return true;
-    note_time(available_at);
-    return false;
-  }
-
-  Result<std::int64_t> next_blocking(const std::string& route, const std::string& key,
-                                     std::int64_t after) {
-    auto head = connection_.query(statements::heads_next);
-    head.bind(":route", route).bind(":ordering_key", key).bind(":after", after);
-    if (head.next()) return head.integer(0);
-    if (auto read = head.result(); !read) return read.error();
-    return std::int64_t{0};
-  }
-
-  Result<void> find_overdue(const std::string& route) {
-    std::size_t found = 0;
-    auto rows = connection_.query(statements::deliveries_overdue);
-    rows.bind(":route", route).bind(":now", now_text_);
-    rows.bind(":limit", static_cast<std::int64_t>(limit_) + 1);
-    while (rows.next()) {
-      if (found++ == limit_) {
-        batch_.more = true;
-        break;
-      }
-      candidates_.push_back({rows.integer(0), &route, true});
-    }
-    return rows.result();
-  }
-
-  Result<void> find_next_deadline(const std::string& route) {
-    auto deadline = connection_.query(statements::deliveries_next_deadline);
-    deadline.bind(":route", route).bind(":now", now_text_);
-    if (deadline.next() && !deadline.is_null(0)) note_time(deadline.text(0));
-    return deadline.result();
-  }
-
-  void note_time(const std::string& text) {
-    const auto at = parse_timestamp(text);
-    if (!at) return;
-    const auto wait = until(*at, now_);
-    batch_.next_in = std::min(batch_.next_in.value_or(wait), wait);
-  }
-
-  /// A prefix by seq keeps every run unbroken.
-  void cut_to_limit() {
-    std::stable_sort(candidates_.begin(), candidates_.end(),
-                     [](const auto& a, const auto& b) { return a.event_seq < b.event_seq; });
-    if (candidates_.size() <= limit_) return;
-    candidates_.resize(limit_);
-    batch_.more = true;
-  }
-
-  Result<void> read_rows() {
-    std::size_t bytes = 0;
-    for (const auto& candidate : candidates_) {
-      DueDelivery due;
-      if (auto done = read_delivery_of(candidate, due); !done) return done;
-      auto weight = read_event_of(candidate, due);
-      if (!weight) return weight.error();
-      bytes += *weight;
-      if (!batch_.deliveries.empty() && bytes > request_.bytes) {
-        batch_.more = true;
-        return {};
-      }
-      batch_.deliveries.push_back(std::move(due));
-    }
-    return {};
-  }
-
-  Result<std::size_t> read_event_of(const Candidate& candidate, DueDelivery& due) {
-    auto& cached = events_[candidate.event_seq];
-    if (!cached.event) {
-      auto read = event_by_seq(connection_, Seq(candidate.event_seq));
-      if (!read) return read.error();
-      cached = std::move(read).value();
-    }
-    // Other programs open the file with foreign keys off unless they ask for them.
-    if (!cached.event || cached.event->id != due.delivery.event_id) {
-      set_event_missing(due);
-      return std::size_t{0};
-    }
-    due.event = cached.event;
-    if (!cached.malformed.empty()) due.malformed = cached.malformed;
-    return content_bytes(*cached.event);
-  }
-
-  Result<void> read_delivery_of(const Candidate& candidate, DueDelivery& due) {
-    auto row = connection_.query(statements::deliveries_get);
-    row.bind(":event_seq", candidate.event_seq).bind(":route", *candidate.route);
-    if (!row.next()) return missing(row);
-    auto read = read_delivery_columns(row);
-    due.delivery = std::move(read.delivery);
-    due.partition = only_partition;
-    due.overdue = candidate.overdue;
-    due.malformed = std::move(read.malformed);
-    return {};
-  }
-
-  static Error missing(const SqliteQuery& row) {
-    if (auto read = row.result(); !read) return read.error();
-    return {ErrorCode::storage_failed, Disposition::stop,
-            "an index refers to a row of outbox_deliveries that does not exist. Run PRAGMA "
-            "integrity_check, and restore the file if it reports errors.",
-            "sqlite", ""};
+  SqliteQuery of_route(std::string_view statement, const std::string& route, std::size_t limit) {
+    auto query = connection_.query(statement);
+    query.bind(":route", route).bind(":limit", static_cast<std::int64_t>(limit));
+    return query;
   }
 
   SqliteConnection& connection_;
-  const DueRequest& request_;
-  Timestamp now_;
-  std::size_t limit_;
-  std::string now_text_;
-  std::vector<Candidate> candidates_;
-  std::map<std::int64_t, ReadEvent> events_;  ///< one event may go by several routes
-  DueBatch batch_;
 };
+
+Result<DueDelivery> read_delivery(SqliteConnection& connection, const OpenRow& open) {
+  auto row = connection.query(statements::deliveries_get);
+  if (!row.bind(":id", open.id).next()) {
+    if (auto read = row.result(); !read) return read.error();
+    return Error{ErrorCode::storage_failed, Disposition::stop,
+                 "an index refers to a row of outbox_deliveries that does not exist. Run PRAGMA "
+                 "integrity_check, and restore the file if it reports errors.",
+                 "sqlite", ""};
+  }
+  auto read = read_delivery_columns(row);
+  DueDelivery due;
+  due.delivery = std::move(read.delivery);
+  due.partition = only_partition;
+  due.overdue = open.status == DeliveryStatus::dispatched;
+  due.malformed = std::move(read.malformed);
+  return due;
+}
+
+Result<DueBatch> read_batch(SqliteConnection& connection, const DueRows& found,
+                            std::size_t max_bytes) {
+  DueBatch batch{{}, found.more, found.next_in};
+  std::size_t bytes = 0;
+  ReadEvent read;  // One event may go by several routes.
+  for (const auto& open : found.rows) {
+    auto due = read_delivery(connection, open);
+    if (!due) return due.error();
+    if (!read.event || read.event->seq != Seq(open.seq)) {
+      auto next = event_by_seq(connection, Seq(open.seq));
+      if (!next) return next.error();
+      read = std::move(next).value();
+    }
+    // Other programs open the file with foreign keys off unless they ask for them.
+    if (!read.event || read.event->id != due->delivery.event_id) {
+      set_event_missing(*due);
+    } else {
+      due->event = read.event;
+      if (!read.malformed.empty()) due->malformed = read.malformed;
+      bytes += content_bytes(*read.event);
+    }
+    if (!batch.deliveries.empty() && bytes > max_bytes) {
+      batch.more = true;
+      break;
+    }
+    batch.deliveries.push_back(std::move(due).value());
+  }
+  // What did not fit is due already.
+  if (batch.more) batch.next_in = milliseconds::zero();
+  return batch;
+}
 
 }  // namespace
 
-Result<DueBatch> read_due(SqliteConnection& connection, const DueRequest& request, Timestamp now) {
-  return DueReader(connection, request, now).read();
+Result<DueBatch> read_due(SqliteConnection& connection, DueFinder& finder,
+                          const DueRequest& request, Timestamp now) {
+  auto start = connection.query(statements::lines_start);
+  const auto version = first_integer(start);
+  if (!version) return version.error();
+  SqliteOpenRows reader(connection);
+  const auto found = finder.find(reader, request, {now, version->value_or(0)});
+  if (!found) return found.error();
+  return read_batch(connection, *found, request.bytes);
 }
 
 }  // namespace postrider::store::sqlite

@@ -68,8 +68,9 @@ class SqliteStore final : public Store {
 
   Result<DueBatch> due(const DueRequest& request, Deadline deadline) override {
     if (!names_only_partition(request.partitions)) return DueBatch{};
-    return connection_.read_at(request.now, deadline,
-                               [&](Timestamp now) { return read_due(connection_, request, now); });
+    return connection_.read_at(request.now, deadline, [&](Timestamp now) {
+      return read_due(connection_, due_, request, now);
+    });
   }
 
   Result<HeldBatch> held(const HeldRequest& request, Deadline deadline) override {
@@ -79,9 +80,11 @@ class SqliteStore final : public Store {
 
   Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
     assert_leases(request);
-    return connection_.write_at(request.now, deadline, [&](Timestamp now) {
+    auto settled = connection_.write_at(request.now, deadline, [&](Timestamp now) {
       return apply_settle(connection_, request, now);
     });
+    due_.on_settle(request, settled.ok());
+    return settled;
   }
 
  private:
@@ -97,6 +100,7 @@ class SqliteStore final : public Store {
   SqliteConnection connection_;
   OutboxIds ids_;
   Sweep sweep_;
+  DueFinder due_;
 };
 
 Result<LeaseGrant> SqliteStore::take_lease(const LeaseRequest& request) {

@@ -75,6 +75,7 @@ WHERE id = :id
   AND dispatch_id <=> :expected_dispatch_id;
 
 -- name: deliveries_due
+-- For a database before step 019, which lacks the index of lines.sql.
 -- What may be attempted now, in the order of events, and what is overdue; no payload, only its
 -- length. A pending row is due when its time has come and nothing before it in its key holds it
 -- back: an earlier one that is dispatched, dead, not due yet, or of a partition that is not asked

@@ -1,4 +1,5 @@
--- Heads: which delivery stands first for a (route, ordering key).
+-- Heads: which delivery stands first for a (route, ordering key). These statements are for a
+-- database before step 019, which lacks the index of lines.sql.
 
 -- name: heads_list
 -- Of these ordering keys, the pairs with a blocking delivery. Index: outbox_deliveries_heads_idx.

@@ -148,6 +148,7 @@ WHERE id = ANY ($1::uuid[])
   AND coalesce(status = 'held', false);
 
 -- name: deliveries_due
+-- For a database before step 019, which lacks the indexes of lines.sql.
 -- What may be attempted now, and what was handed over and has not been answered in time, with its
 -- event, in the order of events: of each (route, ordering key) an unbroken run from its head on. A
 -- run is broken by a pending row that has to wait, by a taken row whose answer is awaited, and by a

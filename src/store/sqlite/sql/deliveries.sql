@@ -78,46 +78,11 @@ WHERE id = :id
   AND status = :expected_status
   AND dispatch_id IS :expected_dispatch_id;
 
--- name: deliveries_pending
--- The pending rows of one route in the order in which they may leave. Index alone:
--- outbox_deliveries_pending. The caller decides from it who is at the head.
--- Only here: row by row; PostgreSQL works on sets.
-SELECT d.event_seq, d.available_at, d.ordering_key
-FROM {prefix}outbox_deliveries AS d
-WHERE d.status = 'pending'
-  AND d.kind = 'publish'
-  AND d.route = :route
-ORDER BY d.event_seq;
-
--- name: deliveries_overdue
--- Dispatched rows of one route whose deadline has passed. Index: outbox_deliveries_dispatched.
--- Only here: row by row; PostgreSQL works on sets.
-SELECT d.event_seq
-FROM {prefix}outbox_deliveries AS d
-WHERE d.status = 'dispatched'
-  AND d.kind = 'publish'
-  AND d.route = :route
-  AND d.delivery_timeout_at <= :now
-ORDER BY d.delivery_timeout_at
-LIMIT :limit;
-
--- name: deliveries_next_deadline
--- The nearest deadline that has not passed. Index: outbox_deliveries_dispatched.
--- Only here: row by row; PostgreSQL works on sets.
-SELECT min(d.delivery_timeout_at)
-FROM {prefix}outbox_deliveries AS d
-WHERE d.status = 'dispatched'
-  AND d.kind = 'publish'
-  AND d.route = :route
-  AND d.delivery_timeout_at > :now;
-
 -- name: deliveries_get
--- The latest delivery of an event on a route. Index: outbox_deliveries_current.
+-- One delivery. Primary key.
 SELECT {delivery_columns}
 FROM {prefix}outbox_deliveries AS d
-WHERE d.current = 1
-  AND d.event_seq = :event_seq
-  AND d.route = :route;
+WHERE d.id = :id;
 
 -- name: deliveries_list_status
 -- The same for a status that has an index of its own; their rows are sorted. Indexes:
