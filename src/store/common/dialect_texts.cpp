@@ -51,6 +51,8 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
 
     // Plans.
     {"{by_primary_key}", "", "", "FORCE INDEX (PRIMARY)"},
+    // The primary key of events. SQLite would scan another index if the table was analysed small.
+    {"{by_seq}", "NOT INDEXED", "", "{by_primary_key}"},
     {"{by_index}", "", "", "FORCE INDEX ({prefix}@)"},
     // The table of events, joined to the deliveries `d` row by row and never as a whole.
     {"{events_of_deliveries}", "{prefix}outbox_events",

@@ -3,8 +3,9 @@
 
 -- name: heads_exist
 -- Whether any delivery with a key blocks: mostly none does, and nothing more is asked then.
--- Not by EXISTS: after an outage the planner would expect a hit at once in any index. The second
--- column is the number of index entries that it has read; see postgres_dead_entries.hpp.
+-- Not by EXISTS: after an outage the planner would expect a hit at once in any index. Not by min(),
+-- for which it would read a whole index that it believes to be empty. The second column is the number
+-- of index entries that it has read; see postgres_dead_entries.hpp.
 -- Only here: one query answers for a whole batch; SQLite looks key by key.
 SELECT h.found, h.read_after - h.read_before AS entries
 FROM (
@@ -13,17 +14,21 @@ FROM (
       AS read_before,
     coalesce(
       (
-        SELECT min(d.ordering_key)
+        SELECT d.ordering_key
         FROM {schema}{prefix}outbox_deliveries AS d
         WHERE d.current
           AND d.status = 'pending'
-          AND d.ordering_key IS NOT NULL),
+          AND d.ordering_key IS NOT NULL
+        ORDER BY d.ordering_key
+        LIMIT 1),
       (
-        SELECT min(d.ordering_key)
+        SELECT d.ordering_key
         FROM {schema}{prefix}outbox_deliveries AS d
         WHERE d.current
           AND d.ordering_key IS NOT NULL
-          AND (d.status = 'dispatched' OR (d.status = 'failed' AND d.on_failed = 'halt'))))
+          AND (d.status = 'dispatched' OR (d.status = 'failed' AND d.on_failed = 'halt'))
+        ORDER BY d.ordering_key
+        LIMIT 1))
     IS NOT NULL AS found,
     pg_stat_get_xact_tuples_returned(i.waiting) + pg_stat_get_xact_tuples_returned(i.taken)
       AS read_after

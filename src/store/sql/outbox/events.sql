@@ -30,7 +30,7 @@ SELECT coalesce(max(s.seq), :after),
   coalesce(min({least}(s.created_at, coalesce(s.routed_at, s.created_at))) <= :before, 0)
 FROM (
   SELECT e.seq, e.created_at, e.routed_at
-  FROM {schema}{prefix}outbox_events AS e {by_primary_key}
+  FROM {schema}{prefix}outbox_events AS e {by_seq}
   WHERE e.seq > :after
   ORDER BY e.seq
   LIMIT :limit) AS s;
@@ -39,7 +39,7 @@ FROM (
 -- Which events of a slice are routed, completed long enough ago, and have nothing open or dead.
 -- Primary key; per event the unique key on (event_seq, route, generation).
 SELECT e.seq
-FROM {schema}{prefix}outbox_events AS e {by_primary_key}
+FROM {schema}{prefix}outbox_events AS e {by_seq}
 WHERE e.seq > :after
   AND e.seq <= :last
   AND e.routed_at <= :before
@@ -56,7 +56,7 @@ ORDER BY e.seq;
 -- name: events_lock
 -- Locks events that are about to be deleted, and skips those that are locked. Primary key.
 SELECT e.seq
-FROM {schema}{prefix}outbox_events AS e {by_primary_key}
+FROM {schema}{prefix}outbox_events AS e {by_seq}
 WHERE e.seq {in :seqs}
 ORDER BY e.seq
 {skip_locked};
@@ -80,7 +80,7 @@ WHERE e.id = :id;
 -- name: events_bound
 -- The last row that a search for people looks at: the one :examine rows behind :after. Primary key.
 SELECT e.seq
-FROM {schema}{prefix}outbox_events AS e {by_primary_key}
+FROM {schema}{prefix}outbox_events AS e {by_seq}
 WHERE e.seq < :after
 ORDER BY e.seq DESC
 LIMIT 1 OFFSET :examine;
@@ -94,7 +94,7 @@ SELECT {event_summary},
     FROM {schema}{prefix}outbox_deliveries AS d
     WHERE d.event_seq = e.seq
       AND d.status = 'held') AS held
-FROM {schema}{prefix}outbox_events AS e {by_primary_key}
+FROM {schema}{prefix}outbox_events AS e {by_seq}
 WHERE e.seq < :after
   AND e.seq >= :floor
   AND (:type IS NULL OR e.type = :type)

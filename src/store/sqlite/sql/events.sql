@@ -16,7 +16,7 @@ VALUES (
 -- The next events that are neither routed nor held. Index: outbox_events_unrouted, and for the
 -- held rows outbox_deliveries_held. The caller stops reading at its bound of bytes.
 SELECT {event_columns}
-FROM {prefix}outbox_events AS e
+FROM {prefix}outbox_events AS e INDEXED BY {prefix}outbox_events_unrouted
 WHERE e.seq > :after
   AND e.routed_at IS NULL
   AND NOT EXISTS (
@@ -33,8 +33,8 @@ LIMIT :limit;
 -- outbox_deliveries_held, then the primary key; the plus keeps the index on id out of the plan.
 SELECT {event_columns},
   d.id AS delivery_id
-FROM {prefix}outbox_deliveries AS d
-  INNER JOIN {prefix}outbox_events AS e ON e.seq = d.event_seq AND +e.id = d.event_id
+FROM {prefix}outbox_deliveries AS d INDEXED BY {prefix}outbox_deliveries_held
+  CROSS JOIN {prefix}outbox_events AS e ON e.seq = d.event_seq AND +e.id = d.event_id
 WHERE d.status = 'held'
   AND d.event_seq > :after
 ORDER BY d.event_seq
@@ -43,7 +43,7 @@ LIMIT :limit;
 -- name: events_last_seq
 -- How far the table reaches; 0 when it is empty. Primary key.
 SELECT coalesce(max(seq), 0)
-FROM {prefix}outbox_events;
+FROM {prefix}outbox_events NOT INDEXED;
 
 -- name: events_unrouted_ids
 -- The events of a run of numbers that nobody has marked yet. Primary key.

@@ -7,14 +7,14 @@
 -- Only here: PostgreSQL asks for a whole batch at once.
 WITH RECURSIVE blocking_routes (route) AS (
   SELECT min(d.route)
-  FROM {prefix}outbox_deliveries AS d
+  FROM {prefix}outbox_deliveries AS d INDEXED BY {prefix}outbox_deliveries_blocking
   WHERE d.current = 1
     AND (d.status IN ('pending', 'dispatched') OR (d.status = 'failed' AND d.on_failed = 'halt'))
     AND d.kind = 'publish'
   UNION ALL
   SELECT (
     SELECT min(d.route)
-    FROM {prefix}outbox_deliveries AS d
+    FROM {prefix}outbox_deliveries AS d INDEXED BY {prefix}outbox_deliveries_blocking
     WHERE d.current = 1
       AND (d.status IN ('pending', 'dispatched') OR (d.status = 'failed' AND d.on_failed = 'halt'))
       AND d.kind = 'publish'
@@ -31,7 +31,7 @@ ORDER BY route;
 -- outbox_deliveries_blocking.
 -- Only here: PostgreSQL asks for a whole batch at once.
 SELECT d.event_seq
-FROM {prefix}outbox_deliveries AS d
+FROM {prefix}outbox_deliveries AS d INDEXED BY {prefix}outbox_deliveries_blocking
 WHERE d.current = 1
   AND (d.status IN ('pending', 'dispatched') OR (d.status = 'failed' AND d.on_failed = 'halt'))
   AND d.kind = 'publish'

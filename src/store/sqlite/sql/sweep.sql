@@ -4,7 +4,7 @@
 -- Returns the last number that was drawn and the highest seq. SQLite's own table; primary key.
 SELECT
   (SELECT coalesce(max(s.seq), 0) FROM sqlite_sequence AS s WHERE s.name = '{prefix}outbox_events'),
-  (SELECT coalesce(max(e.seq), 0) FROM {prefix}outbox_events AS e);
+  (SELECT coalesce(max(e.seq), 0) FROM {prefix}outbox_events AS e NOT INDEXED);
 
 -- name: events_sweep
 -- Examines the newest unrouted rows of a slice, and returns the columns of `SweptRows`. Index:
@@ -22,7 +22,7 @@ FROM (
       WHERE d.event_seq = e.seq
         AND d.event_id = e.id
         AND d.status = 'held') AS passed_over
-  FROM {prefix}outbox_events AS e
+  FROM {prefix}outbox_events AS e INDEXED BY {prefix}outbox_events_unrouted
   WHERE e.seq > :above
     AND e.seq <= :up_to
     AND e.routed_at IS NULL
