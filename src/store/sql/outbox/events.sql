@@ -37,20 +37,22 @@ FROM (
 
 -- name: events_purgeable
 -- Which events of a slice are routed, completed long enough ago, and have nothing open or dead.
--- Primary key; per event the unique key on (event_seq, route, generation).
+-- Primary key; per event the unique key on (event_seq, route, generation). MySQL would turn NOT EXISTS
+-- into a join that reads all deliveries, if it believed them to be few.
 SELECT e.seq
 FROM {schema}{prefix}outbox_events AS e {by_seq}
 WHERE e.seq > :after
   AND e.seq <= :last
   AND e.routed_at <= :before
-  AND NOT EXISTS (
+  AND (
     SELECT 1
-    FROM {schema}{prefix}outbox_deliveries AS d
+    FROM {schema}{prefix}outbox_deliveries AS d {by_index outbox_deliveries_generation_key}
     WHERE d.event_seq = e.seq
       AND (
         d.status IN ('held', 'pending', 'dispatched')
         OR (d.status = 'failed' AND d.current = 1)
-        OR d.finished_at > :before))
+        OR d.finished_at > :before)
+    LIMIT 1) IS NULL
 ORDER BY e.seq;
 
 -- name: events_lock
