@@ -149,8 +149,8 @@ class Frameworks(NodeTest):
 
     def test_nest(self):
         folder = self.project("nest")
-        self.node(*COMPILE, "--strict", "--skipLibCheck", "--target", "es2022", "--module", "nodenext", "--types", "node",
-                  "--experimentalDecorators", "--emitDecoratorMetadata", "main.ts", folder=folder)
+        self.node(*COMPILE, "--strict", "--skipLibCheck", "--target", "es2022", "--module", "nodenext", "--types",
+                  "node", "--experimentalDecorators", "--emitDecoratorMetadata", "main.ts", folder=folder)
         self.assert_finishes_its_job_at_sigterm(folder, "main.js")
 
     def test_schema_tools_leave_the_tables_alone(self):
