@@ -31,10 +31,12 @@ Headers content_headers(const ReceivedEvent& event, const IncomingMessage& messa
   return content;
 }
 
-ContentHash hash_of(const ReceivedEvent& envelope, const std::string& payload, Headers headers) {
+ContentHash hash_of(const ReceivedEvent& envelope, const std::string& payload, Headers headers,
+                    const std::optional<Aggregate>& tenant = std::nullopt) {
   NewEvent content;
   content.type = envelope.type;
-  content.aggregate = envelope.aggregate;
+  // Stored receipts have the tenant in the place of a missing aggregate.
+  content.aggregate = envelope.aggregate ? envelope.aggregate : tenant;
   content.content_type = envelope.content_type;
   content.headers = std::move(headers);
   content.payload = payload;
@@ -88,8 +90,9 @@ Arrival identify(IncomingMessage message, Result<ReceivedEvent> event,
                  const ReceiverOptions& options) {
   Arrival arrival;
   if (const auto usable = event ? check_storable(*event) : Result<void>(event.error())) {
-    arrival.identity = {options.consumer, options.source, event->id,
-                        hash_of(*event, event->payload, content_headers(*event, message))};
+    arrival.identity = {
+        options.consumer, options.source, event->id,
+        hash_of(*event, event->payload, content_headers(*event, message), tenant_of(message))};
     arrival.place = place_of(*event, options.versions);
     if (!event->id_scope.empty())
       arrival.place.receipt_source = name_for(options.source + '#' + event->id_scope);

@@ -264,11 +264,12 @@ std::optional<Aggregate> aggregate_for_key(std::string key) {
   return Aggregate{"key", name_for(std::move(key))};
 }
 
-std::optional<Aggregate> usual_aggregate(const IncomingMessage& message, std::string key) {
+std::optional<Aggregate> usual_aggregate(const IncomingMessage& message, std::string key,
+                                         bool key_gives_order) {
   Aggregate named{first_of(message.headers, {"postrider-aggregate-type"}),
                   first_of(message.headers, {"postrider-aggregate-id"})};
   if (!named.type.empty() || !named.id.empty()) return named;
-  if (key.empty()) key = message.key;
+  if (key.empty() && key_gives_order) key = message.key;
   return aggregate_for_key(std::move(key));
 }
 
@@ -327,7 +328,8 @@ Result<ReceivedEvent> decode_with(const ParsedLayout& layout, const IncomingMess
   } else {
     auto named =
         first_of(headers, {"ce_partitionkey", "ce-partitionkey", "cloudEvents_partitionkey"});
-    event.aggregate = usual_aggregate(message, named.empty() ? cloud_event.partition_key : named);
+    event.aggregate = usual_aggregate(message, named.empty() ? cloud_event.partition_key : named,
+                                      !tenant_of(message));
   }
   event.headers = headers;
   event.payload = message.body;
@@ -369,6 +371,10 @@ Headers distinguishing_parts(const ReceivedEvent& event, const IncomingMessage& 
   return {};
 }
 
+std::optional<Aggregate> tenant_of(const IncomingMessage& message) {
+  return aggregate_for_key(first_of(message.properties, {"tenant"}));
+}
+
 std::optional<ReceivedEvent> former_envelope(const IncomingMessage& message) {
   const auto& headers = message.headers;
   ReceivedEvent event;
@@ -377,7 +383,7 @@ std::optional<ReceivedEvent> former_envelope(const IncomingMessage& message) {
   event.type = first_of(headers, {"postrider-type", "ce_type", "ce-type", "cloudEvents_type"});
   event.aggregate = usual_aggregate(
       message,
-      first_of(headers, {"ce_partitionkey", "ce-partitionkey", "cloudEvents_partitionkey"}));
+      first_of(headers, {"ce_partitionkey", "ce-partitionkey", "cloudEvents_partitionkey"}), true);
   event.content_type = first_of(headers, {"content-type", "Content-Type"});
   return event;
 }

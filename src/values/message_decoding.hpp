@@ -20,6 +20,9 @@ namespace postrider {
 [[nodiscard]] Headers distinguishing_parts(const ReceivedEvent& event,
                                            const IncomingMessage& message);
 
+/// Returns the broker's key in the form of an aggregate, if it names a tenant and gives no order.
+[[nodiscard]] std::optional<Aggregate> tenant_of(const IncomingMessage& message);
+
 /// Returns the id, type and aggregate that version 0.1 read from `message`. Its receipts are
 /// stored under these.
 [[nodiscard]] std::optional<ReceivedEvent> former_envelope(const IncomingMessage& message);

@@ -12,6 +12,22 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
+TEST(Arrival, A_key_that_names_a_tenant_gives_no_order_and_keeps_the_receipt) {
+  const ReceiverOptions options;
+  IncomingMessage ordered;
+  ordered.position = "1";
+  ordered.key = "tenant-7";
+  auto fair = ordered;
+  fair.properties["tenant"] = fair.key;
+
+  const auto in_group = identify(ordered, decode_message(ordered), options);
+  const auto of_tenant = identify(fair, decode_message(fair), options);
+
+  EXPECT_EQ(in_group.place.ordering_key, "key/tenant-7");
+  EXPECT_EQ(of_tenant.place.ordering_key, "");
+  EXPECT_EQ(of_tenant.identity.content_hash, in_group.identity.content_hash);
+}
+
 class ReceiverCoreTest : public ::testing::Test {
  protected:
   ReceiverCoreTest() {

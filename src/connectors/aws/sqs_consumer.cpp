@@ -61,14 +61,14 @@ void unwrap_notification(IncomingMessage& message) {
     message.properties["subject"] = std::move(subject);
 }
 
-IncomingMessage incoming_message(const Json& received, const std::string& queue) {
+IncomingMessage incoming_message(const Json& received, const Address& queue) {
   const auto& system_attributes = json_field(received, "Attributes");
   IncomingMessage message;
   message.headers = attributes_of(received, "StringValue");
   message.body = json_string(received, "Body");
   message.key = json_string(system_attributes, "MessageGroupId");
   message.redelivered = json_string(system_attributes, "ApproximateReceiveCount") != "1";
-  message.topic = queue;
+  message.topic = queue.name;
   message.position = json_string(received, "MessageId");
   message.properties = {{"broker", "sqs"}, {"message_id", message.position}};
   for (const auto& [name, attribute] : {std::pair{"timestamp", "SentTimestamp"},
@@ -80,6 +80,8 @@ IncomingMessage incoming_message(const Json& received, const std::string& queue)
     if (auto value = json_string(system_attributes, attribute); !value.empty())
       message.properties[name] = std::move(value);
   }
+  // Only a FIFO queue orders a group. A standard queue uses it to be fair to tenants.
+  if (!queue.is_fifo() && !message.key.empty()) message.properties["tenant"] = message.key;
   for (auto& [name, base64] : attributes_of(received, "BinaryValue"))
     message.properties["header_base64." + name] = std::move(base64);
   unwrap_notification(message);
@@ -175,7 +177,7 @@ class QueueReader final : public pull::Subscription {
     for (const auto& received : json_field(json, "Messages")) {
       const auto id = json_string(received, "MessageId");
       receipts_[id] = json_string(received, "ReceiptHandle");
-      fetched.entries.push_back({id, id, incoming_message(received, client_.address().name)});
+      fetched.entries.push_back({id, id, incoming_message(received, client_.address())});
     }
     return fetched;
   }
