@@ -37,6 +37,15 @@ class Adoption:
         self.assertNotIn("INDEX", self.adopt(table="outbox"))
         self.assertEqual(self.findings(), {})
 
+    def test_an_index_that_finds_the_unsent_rows_but_gives_no_order_is_not_enough(self):
+        self.sql(f"""CREATE TABLE app_outbox (id varchar(36) PRIMARY KEY, event_type varchar(99), payload {self.JSON},
+                       created_at {self.TIME} NULL, published_at {self.TIME} NULL)""")
+        self.sql("CREATE INDEX app_outbox_unsent ON app_outbox (published_at)")
+        index = self.adopt().splitlines()[-1].strip(" ;")
+        self.assertIn("created_at", index)
+        self.sql(index)
+        self.assertNotIn("INDEX", self.adopt())
+
     def test_old_rows_wait_for_with_rows_and_ids_are_stable(self):
         self.create_outbox()
         self.insert(1)

@@ -8,6 +8,7 @@ postrider_feature(adoption
     backlogs.cpp
     commands.hpp
     history_check.hpp history_check.cpp
+    mover_connections.hpp mover_connections.cpp
     preview.hpp preview.cpp
     reading_session.hpp
     row_event.hpp row_event.cpp

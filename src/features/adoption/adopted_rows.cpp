@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "daemon/service_reporter.hpp"
+#include "features/adoption/mover_connections.hpp"
 #include "features/adoption/reading_session.hpp"
 #include "features/adoption/row_mover.hpp"
 
@@ -17,6 +18,7 @@ namespace {
 
 using adoption::AdoptionRecord;
 using adoption::MovedBatch;
+using adoption::MoverConnections;
 using service::Next;
 
 constexpr milliseconds adoptions_refresh_interval{10'000};
@@ -26,9 +28,12 @@ constexpr milliseconds mover_minimum_pause{10};
 constexpr milliseconds mover_maximum_pause{200};
 /// An idle mover pauses this many times as long as its poll took, which matters without an index.
 constexpr int mover_idle_factor = 10;
+/// A table whose batch takes this long is slow. It is shorter than any wait for a lock.
+constexpr milliseconds slow_batch_time{200};
 /// Rows that stay locked for this long are reported, because their table may have no time column.
 constexpr milliseconds max_blocked_time{60'000};
-/// How long a single pass waits for progress while a row is suspected of causing failures.
+/// How long a single pass waits for progress while the table is locked, or a row is suspected of
+/// causing failures.
 constexpr milliseconds max_pass_stall{15'000};
 
 /// Returns the tables whose rows the relay moves.
@@ -59,11 +64,12 @@ void warn_of_unreadable_adoptions(observe::Log& log) {
 /// Moves the rows of one table, and logs what goes wrong.
 class TableMover final : public service::Service {
  public:
-  TableMover(const Session& session, observe::Log& log, const AdoptionRecord& record)
+  TableMover(const Session& session, MoverConnections& connections, observe::Log& log,
+             const AdoptionRecord& record)
       : Service("adoption:" + record.table),
         session_(session),
         log_(log),
-        database_(session.backend().saga_store()),
+        connections_(connections),
         mover_(record, *random_) {}
 
   [[nodiscard]] const AdoptionRecord& record() const { return mover_.record(); }
@@ -80,10 +86,9 @@ class TableMover final : public service::Service {
       mover_.forget_table();
       next_refresh_ = start + adoptions_refresh_interval;
     }
-    const auto batch = move_batch(context.clock);
+    const auto batch = move_batch(context.clock, context.stop);
     const auto end = context.now();
-    pause_ = std::max(pause_after(batch, std::chrono::ceil<milliseconds>(end - start)),
-                      time_until_retry(end));
+    pause_ = std::max(pause_after(batch), time_until_retry(end));
     if (failure_) return *failure_;
     return Next::at(end + pause_);
   }
@@ -96,9 +101,14 @@ class TableMover final : public service::Service {
   /// Moves what is unsent now.
   Result<void> drain(const Clock& clock, StopSignals& signals) {
     for (auto last_progress = clock.steady();;) {
-      const auto batch = move_batch(clock);
+      const auto batch = move_batch(clock, {});
       const auto now = clock.steady();
       if (batch.moved > 0 || !batch.invalid.empty()) last_progress = now;
+      if (batch.lock_timeout) {
+        if (now - last_progress >= max_pass_stall || signals.wait_for(mover_maximum_pause))
+          return *batch.lock_timeout;
+        continue;
+      }
       // A row may be the cause, and the others must not wait for it at every run.
       const bool probes = failure_ && now - last_progress < max_pass_stall &&
                           core::failure_cause(*failure_) == core::FailureCause::unclear;
@@ -109,8 +119,15 @@ class TableMover final : public service::Service {
   }
 
  private:
-  MovedBatch move_batch(const Clock& clock) {
-    auto batch = mover_.move(*database_, clock, session_.deadline());
+  MovedBatch move_batch(const Clock& clock, const std::stop_token& stop) {
+    MovedBatch batch;
+    const bool had_turn =
+        connections_.use(spent_ >= slow_batch_time, stop, [&](SagaStore& database) {
+          const auto start = clock.steady();
+          batch = mover_.move(database, clock, session_.deadline());
+          spent_ = std::chrono::ceil<milliseconds>(clock.steady() - start);
+        });
+    if (!had_turn) return batch;
     for (const auto& row : batch.invalid) {
       log_.write(Severity::error, "adopted_row_invalid",
                  {{"table", record().table}, {"key", row.key}, {"detail", row.problem}});
@@ -122,8 +139,8 @@ class TableMover final : public service::Service {
     if (!failure && batch.is_blocked) failure = failure_;
     if (!failure && blocked_since_ && clock.steady() - *blocked_since_ > max_blocked_time) {
       failure = adoption::adoption_refused(
-          "unsent rows have been locked for over a minute. End the transaction that holds them, "
-          "such as that of the application's own poller.",
+          "the table or its unsent rows have been locked for over a minute. End the transaction "
+          "that holds the lock, such as that of the application's own poller.",
           ErrorCode::busy);
     }
     if (failure && (!failure_ || failure_->code != failure->code)) {
@@ -138,25 +155,26 @@ class TableMover final : public service::Service {
     return std::chrono::ceil<milliseconds>(std::max(mover_.retry_at(), now) - now);
   }
 
-  milliseconds pause_after(const MovedBatch& batch, milliseconds spent) {
+  milliseconds pause_after(const MovedBatch& batch) {
     const auto longest = std::min(mover_maximum_pause, session_.settings().relay.sleep);
     idle_pause_ = batch.moved > 0
                       ? mover_minimum_pause
                       : std::max(std::min(2 * idle_pause_, longest), mover_minimum_pause);
     if (batch.more) return milliseconds(0);
-    if (batch.moved > 0 || batch.failure) return idle_pause_;
-    return std::clamp(mover_idle_factor * spent, idle_pause_, adoptions_refresh_interval);
+    if (batch.moved > 0 || batch.failure || batch.lock_timeout) return idle_pause_;
+    return std::clamp(mover_idle_factor * spent_, idle_pause_, adoptions_refresh_interval);
   }
 
   const Session& session_;
   observe::Log& log_;
-  std::unique_ptr<SagaStore> database_;
+  MoverConnections& connections_;
   std::unique_ptr<Random> random_ = system_random();
   adoption::RowMover mover_;
   std::atomic<bool> is_retired_ = false;
   Instant next_refresh_;
   milliseconds idle_pause_ = mover_minimum_pause;
   milliseconds pause_{0};
+  milliseconds spent_{0};  // in the last batch, without the wait for a connection
   std::optional<Instant> blocked_since_;
   std::optional<Error> failure_;
 };
@@ -165,7 +183,10 @@ class TableMover final : public service::Service {
 class AdoptedTables final : public service::Service {
  public:
   AdoptedTables(const Session& session, observe::Log& log)
-      : Service("adopted_tables"), session_(session), log_(log) {}
+      : Service("adopted_tables"),
+        session_(session),
+        log_(log),
+        connections_(session.backend().saga_store) {}
 
   Result<Next> step(const service::Context& context) override {
     const auto next = Next::at(context.now() + adoptions_refresh_interval);
@@ -183,7 +204,7 @@ class AdoptedTables final : public service::Service {
     if (!runner_) runner_.emplace(context.clock, service_reporter(log_));
     for (const auto& record : *records) {
       if (std::ranges::find(movers_, record, &TableMover::record) != movers_.end()) continue;
-      auto mover = std::make_shared<TableMover>(session_, log_, record);
+      auto mover = std::make_shared<TableMover>(session_, connections_, log_, record);
       if (auto started = runner_->start(mover); !started) return started.error();
       movers_.push_back(std::move(mover));
     }
@@ -202,6 +223,7 @@ class AdoptedTables final : public service::Service {
  private:
   const Session& session_;
   observe::Log& log_;
+  MoverConnections connections_;
   std::vector<std::shared_ptr<TableMover>> movers_;
   std::optional<service::Runner> runner_;
   bool warned_of_privileges_ = false;
@@ -216,10 +238,11 @@ Result<void> move_adopted_rows(const Session& session, StopSignals& signals, obs
     warn_of_unreadable_adoptions(log);
     return {};
   }
+  MoverConnections connections(session.backend().saga_store);
   Result<void> first;
   for (const auto& record : *records) {
     if (signals.wait_for(milliseconds(0))) break;
-    auto drained = TableMover(session, log, record).drain(system_clock(), signals);
+    auto drained = TableMover(session, connections, log, record).drain(system_clock(), signals);
     if (first) first = std::move(drained);
   }
   return first;

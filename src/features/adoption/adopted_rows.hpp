@@ -16,8 +16,8 @@ namespace postrider::cli {
 [[nodiscard]] Result<void> move_adopted_rows(const Session& session, StopSignals& signals,
                                              observe::Log& log);
 
-/// For `relay --loop`: runs a service named `adoption:TABLE`, with its own connection, for each
-/// table whose rows the relay moves. Ownership: borrows `session` and `log`.
+/// For `relay --loop`: runs a service named `adoption:TABLE` for each table whose rows the relay
+/// moves. They share a few connections. Ownership: borrows `session` and `log`.
 [[nodiscard]] std::shared_ptr<service::Service> adopted_rows_service(const Session& session,
                                                                      observe::Log& log);
 

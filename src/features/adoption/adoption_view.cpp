@@ -90,7 +90,7 @@ std::string adoption_result_text(const adoption::AdoptionPlan& plan) {
 std::string adoption_index_text(const adoption::AdoptionPlan& plan) {
   const auto index = adoption::RowSql(plan.table).missing_index();
   if (!index) return "";
-  return fmt::format("Each poll reads the whole table until you add an index:\n  {};\n",
+  return fmt::format("Each poll reads more rows than it sends until you add an index:\n  {};\n",
                      harmless(*index));
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 #include "features/adoption/row_event.hpp"
@@ -10,8 +11,9 @@
 namespace postrider::adoption {
 namespace {
 
-/// How many rows are searched for one that can be moved, when the first ones are all held.
+/// These bound the keys that one search reads in a backlog.
 constexpr std::size_t max_searched_rows = 100 * max_batch_rows;
+constexpr std::size_t max_searched_bytes = 4U << 20U;
 /// The batch may have failed because its own time was over.
 constexpr std::chrono::seconds set_aside_timeout{10};
 
@@ -28,7 +30,9 @@ RowMover::RowMover(AdoptionRecord record, Random& random)
 
 MovedBatch RowMover::move(SagaStore& database, const Clock& clock, Deadline deadline) {
   Attempt attempt{clock.steady()};
+  bool is_repeated = false;
   const auto done = database.transact(deadline, [&](const SagaTransaction& open) {
+    if (std::exchange(is_repeated, true)) search_ = {};  // The rollback has undone its progress.
     attempt = {clock.steady()};
     return move_in(open.session(), attempt);
   });
@@ -45,45 +49,66 @@ MovedBatch RowMover::move(SagaStore& database, const Clock& clock, Deadline dead
 }
 
 Result<void> RowMover::move_in(SqlSession& session, Attempt& attempt) {
+  if (session.dialect() != SqlDialect::sqlite) {
+    if (auto set = run_named(session, "adoption_limit_waits"); !set) return set.error();
+  }
   if (!table_) {
     auto opened = open_adopted_table(session, record_);
     if (!opened) return opened.error();
     table_ = std::move(opened).value();
   }
+  // The turn costs a write, so an idle poll does without. A long search is not worth it without.
+  const bool turn_first = looks_far_ || !search_.rows.empty();
+  auto turn = turn_first ? take_turn(session) : Result<bool>(true);
+  if (!turn || !*turn) return turn ? Result<void>() : turn.error();
   UnsentRows unsent(session, *table_);
+  const bool looked_far = looks_far_;
+  if (auto found = search(unsent, session.dialect()); !found) return found;
+  attempt.is_idle = search_.rows.empty();
+  if (attempt.is_idle) return {};
+  if (!turn_first) turn = take_turn(session);
+  if (!turn || !*turn) {
+    search_ = {};
+    return turn ? Result<void>() : turn.error();
+  }
+
+  while (!search_.rows.empty() && attempt.chosen.empty()) {
+    if (auto chosen = choose_from_front(unsent, attempt); !chosen) return chosen;
+  }
+  if (attempt.chosen.empty()) {
+    const bool is_old = !search_.last_moved_key.empty();
+    attempt.batch.is_blocked = !is_old && search_.has_held_rows;
+    attempt.batch.more = is_old || (search_.is_cut && !looked_far);
+    return {};
+  }
+  attempt.batch.more = !search_.rows.empty() || search_.is_cut || search_.has_held_rows;
+  return move_chosen(session, unsent, attempt);
+}
+
+Result<void> RowMover::search(UnsentRows& unsent, SqlDialect dialect) {
+  // If that row is unsent again, the table's keys have started over and name other rows now.
+  if (!search_.rows.empty() && !search_.last_moved_key.empty()) {
+    const auto reused = unsent.count_unsent({search_.last_moved_key});
+    if (!reused) return reused.error();
+    if (*reused == 0) return {};
+  }
   // SQLite uses keys again by default. On other databases, this statement could wait for a writer.
-  if (session.dialect() == SqlDialect::sqlite) {
+  if (dialect == SqlDialect::sqlite) {
     if (auto done = unsent.forget_finished_skips(); !done) return done;
   }
   const auto limit = looks_far_ ? max_searched_rows : max_batch_rows;
   auto rows = unsent.find(limit);
   if (!rows) return rows.error();
-  attempt.is_idle = rows->empty();
-  if (attempt.is_idle) {
-    looks_far_ = false;
-    return {};
+  search_ = {};
+  std::size_t bytes = 0;
+  for (auto& row : *rows) {
+    if (bytes >= max_searched_bytes) break;
+    bytes += row.key.size() + row.skip_key.size();
+    search_.rows.push_back(std::move(row));
   }
-  const auto turn = take_turn(session);
-  if (!turn) return turn.error();
-  if (!*turn) return {};
-
-  std::size_t searched = 0;
-  while (searched < rows->size() && attempt.chosen.empty()) {
-    const auto part =
-        std::span(*rows).subspan(searched, std::min(max_batch_rows, rows->size() - searched));
-    searched += part.size();
-    if (auto locked = unsent.lock(part); !locked) return locked;
-    choose_among(part, attempt);
-  }
-  if (attempt.chosen.empty()) {
-    attempt.batch.is_blocked = true;
-    attempt.batch.more = !looks_far_ && rows->size() == limit;
-    looks_far_ = rows->size() >= max_batch_rows;
-    return {};
-  }
-  looks_far_ = searched > max_batch_rows;
-  attempt.batch.more = rows->size() == limit || rows->size() > attempt.chosen.size();
-  return move_chosen(session, unsent, attempt);
+  search_.is_cut = rows->size() == limit || search_.rows.size() < rows->size();
+  looks_far_ = rows->size() >= max_batch_rows;
+  return {};
 }
 
 Result<bool> RowMover::take_turn(SqlSession& session) {
@@ -99,22 +124,42 @@ Result<bool> RowMover::take_turn(SqlSession& session) {
   return true;
 }
 
-void RowMover::choose_among(std::span<const UnsentRow> rows, Attempt& attempt) const {
-  auto& held = attempt.held_aggregates;
-  std::vector<const UnsentRow*> free_rows;
+Result<void> RowMover::choose_from_front(UnsentRows& unsent, Attempt& attempt) {
+  auto& rows = search_.rows;
+  const auto end =
+      rows.begin() + static_cast<std::ptrdiff_t>(std::min(max_batch_rows, rows.size()));
+  std::vector<UnsentRow> front(std::make_move_iterator(rows.begin()), std::make_move_iterator(end));
+  rows.erase(rows.begin(), end);
+  if (auto locked = unsent.lock(front); !locked) return locked;
+
+  auto& held = search_.held_aggregates;
+  const auto hold = [&](const UnsentRow& row) {
+    search_.has_held_rows = true;
+    if (!row.ordering_key.empty()) held.insert(row.ordering_key);
+  };
+  std::vector<UnsentRow*> free_rows;
   std::vector<core::BatchItem> items;
-  for (const auto& row : rows) {
-    if (!row.is_ours && !row.ordering_key.empty()) held.insert(row.ordering_key);
-    if (!row.is_ours || held.contains(row.ordering_key)) continue;
+  for (auto& row : front) {
+    if (!row.is_unsent) continue;
+    if (!row.is_ours || held.contains(row.ordering_key)) {
+      hold(row);
+      continue;
+    }
     free_rows.push_back(&row);
     items.push_back({row.skip_key, row.ordering_key, row.bytes});
   }
   for (const auto at : isolator_.choose(items, attempt.now))
-    attempt.chosen.push_back(*free_rows[at]);
+    attempt.chosen.push_back(*std::exchange(free_rows[at], nullptr));
+  std::erase(free_rows, nullptr);
   // If none was chosen, the search goes on, and later rows must not overtake these.
-  for (const auto& item : items) {
-    if (!item.ordering_key.empty()) held.insert(item.ordering_key);
+  for (auto row = free_rows.rbegin(); row != free_rows.rend(); ++row) {
+    if (attempt.chosen.empty()) {
+      hold(**row);
+    } else {
+      rows.push_front({(*row)->key, (*row)->skip_key});
+    }
   }
+  return {};
 }
 
 Result<void> RowMover::move_chosen(SqlSession& session, UnsentRows& unsent, Attempt& attempt) {
@@ -138,6 +183,7 @@ Result<void> RowMover::move_chosen(SqlSession& session, UnsentRows& unsent, Atte
   }
   attempt.batch.moved = std::ssize(events);
   if (events.empty()) return {};
+  search_.last_moved_key = keys.back();
   if (auto done = unsent.add(std::move(events)); !done) return done;
   return unsent.finish(record_.method, keys);
 }
@@ -146,12 +192,19 @@ MovedBatch RowMover::after_failure(SagaStore& database, const Attempt& attempt, 
                                    Instant now) {
   using Ruling = core::BatchIsolator::Ruling;
   table_.reset();
+  search_ = {};
+  looks_far_ = false;
+  MovedBatch batch;
+  if (error.code == ErrorCode::busy && error.origin != "sqlite") {
+    batch.is_blocked = true;
+    batch.lock_timeout = std::move(error);
+    return batch;
+  }
   if (is_refusal_of_a_row(error)) error.disposition = Disposition::reject;
   std::vector<std::string> ids;
   for (const auto& row : attempt.chosen)
     ids.push_back(row.skip_key);
   auto ruling = isolator_.on_failure(ids, error, now);
-  MovedBatch batch;
   if (ruling == Ruling::set_aside) {
     const auto& row = attempt.chosen.front();
     const auto done = database.transact(

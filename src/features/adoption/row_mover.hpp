@@ -3,15 +3,16 @@
 /// Moves the unsent rows of an adopted table into `outbox_events`.
 ///
 /// One transaction writes the events and marks or deletes their rows, so a crash neither loses nor
-/// repeats a row. There is no position to get ahead of a late commit: each batch asks for whatever
-/// is unsent. The mover never waits for a row that the application has locked, and
-/// `core::BatchIsolator` decides what follows a failure.
+/// repeats a row. There is no position to get ahead of a late commit: each search asks for whatever
+/// is unsent. In a backlog, one search reads the keys of many batches, because the database may
+/// have to sort all unsent rows for it. The mover never waits for a row that the application has
+/// locked, and `core::BatchIsolator` decides what follows a failure.
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,8 @@ struct MovedBatch {
   bool is_blocked = false;  ///< Rows wait, but all are locked or are behind one that must wait.
   /// What keeps rows from being moved. With row level security, others may have been moved.
   std::optional<Error> failure;
+  /// The whole table is locked, as during a change of its schema. `is_blocked` is set too.
+  std::optional<Error> lock_timeout;
 };
 
 /// Thread safety: one thread at a time.
@@ -53,20 +56,31 @@ class RowMover {
   void forget_table() { table_.reset(); }
 
  private:
+  /// The rows of the last search that are still to be moved. A row that must wait leaves it, and so
+  /// do the later rows of its aggregate. The next search finds them again.
+  struct Search {
+    std::deque<UnsentRow> rows = {};
+    std::set<std::string> held_aggregates = {};
+    std::string last_moved_key = {};
+    bool is_cut = false;  ///< More rows may be unsent.
+    bool has_held_rows = false;
+  };
+
   /// What one transaction has done so far. It is still known after a failure.
   struct Attempt {
     Instant now;
     MovedBatch batch = {};
     std::vector<UnsentRow> chosen = {};
     std::vector<std::string> moved = {};
-    std::set<std::string> held_aggregates = {};
     bool is_idle = false;
   };
 
   Result<void> move_in(SqlSession& session, Attempt& attempt);
+  /// Keeps the last search if it is still valid, and otherwise starts another.
+  Result<void> search(UnsentRows& unsent, SqlDialect dialect);
   /// Returns false if another relay has its turn.
   Result<bool> take_turn(SqlSession& session);
-  void choose_among(std::span<const UnsentRow> rows, Attempt& attempt) const;
+  Result<void> choose_from_front(UnsentRows& unsent, Attempt& attempt);
   Result<void> move_chosen(SqlSession& session, UnsentRows& unsent, Attempt& attempt);
   MovedBatch after_failure(SagaStore& database, const Attempt& attempt, Error error, Instant now);
   Result<void> set_aside(SqlSession& session, const UnsentRow& row, const std::string& problem);
@@ -74,7 +88,8 @@ class RowMover {
   AdoptionRecord record_;
   core::BatchIsolator isolator_;
   std::optional<AdoptedTable> table_;  // read again after an error, as its columns may have changed
-  bool looks_far_ = false;
+  Search search_;
+  bool looks_far_ = false;  // The last search found a whole batch or more.
 };
 
 }  // namespace postrider::adoption

@@ -124,6 +124,7 @@ Result<void> UnsentRows::lock(std::span<UnsentRow> rows) {
         auto& row = *at->second;
         row.ordering_key = string_in(each[1]);
         row.bytes = static_cast<std::size_t>(std::get<std::int64_t>(each[2]));
+        row.is_unsent = true;
         row.is_ours |= locking;
       }
     }
@@ -193,16 +194,22 @@ Result<void> UnsentRows::finish(AdoptionMethod method, const std::vector<std::st
   auto changed = done->affected;
   // A row counts as updated even if a trigger has kept its old value. It would be sent for ever.
   if (method == AdoptionMethod::mark && changed == std::ssize(keys)) {
-    const auto left = run_by_key("adopted_unmarked", "SELECT count(*) FROM " + table_by_key(), keys,
-                                 "AND " + row_.unsent(), {SqlType::integer});
+    const auto left = count_unsent(keys);
     if (!left) return left.error();
-    changed -= std::get<std::int64_t>(left->rows.at(0).at(0));
+    changed -= *left;
   }
   if (changed == std::ssize(keys)) return {};
   return adoption_refused(fmt::format(
       "marking {} rows of {} changed {}, so nothing was moved. Check that the key is unique, and "
       "that no trigger or row security policy is in the way.",
       keys.size(), table_.name(), changed));
+}
+
+Result<std::int64_t> UnsentRows::count_unsent(const std::vector<std::string>& keys) {
+  const auto counted = run_by_key("adopted_unmarked", "SELECT count(*) FROM " + table_by_key(),
+                                  keys, "AND " + row_.unsent(), {SqlType::integer});
+  if (!counted) return counted.error();
+  return std::get<std::int64_t>(counted->rows.at(0).at(0));
 }
 
 Result<void> UnsentRows::forget_finished_skips() {

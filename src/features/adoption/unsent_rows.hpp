@@ -3,6 +3,7 @@
 /// The statements with which the relay finds, locks, reads and finishes rows of an adopted table.
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <span>
 #include <string>
@@ -23,7 +24,8 @@ struct UnsentRow {
   std::string skip_key;
   std::string ordering_key = {};
   std::size_t bytes = 0;
-  bool is_ours = false;  ///< This transaction has locked it.
+  bool is_unsent = false;  ///< Nobody has sent, deleted or delayed it since it was found.
+  bool is_ours = false;    ///< This transaction has locked it.
 };
 
 /// Ownership: borrows the open transaction and the table.
@@ -43,6 +45,7 @@ class UnsentRows {
   Result<void> add(std::vector<NewEvent> events);
   /// Marks or deletes the rows.
   Result<void> finish(AdoptionMethod method, const std::vector<std::string>& keys);
+  Result<std::int64_t> count_unsent(const std::vector<std::string>& keys);
   /// Forgets skipped rows that have been sent or deleted, because their keys may be used again.
   Result<void> forget_finished_skips();
 

@@ -350,8 +350,8 @@ class TableWatch {
     if (*rows < rows_worth_an_index) return {};
     health_.other_findings.push_back(
         {"adoption_index_missing", FindingSeverity::warning, name_,
-         "no index covers the unsent rows.",
-         "Each poll reads the whole table, so the relay polls less often.", *index});
+         "no index has the unsent rows in their order.",
+         "Each poll reads more rows than it sends, so the relay polls less often.", *index});
     return {};
   }
 

@@ -46,7 +46,8 @@ TableColumn column_in(const SqlRow& row) {
           .unique = !uniqueness.empty(),
           .counter = string_in(row[7]) == "counter",
           .has_zone = string_in(row[7]) == "instant",
-          .index = string_in(row[6])};
+          .index = string_in(row[6]),
+          .sorted_by = split_words(string_in(row[10]), ',')};
 }
 
 std::string without_quotes(std::string name) {
@@ -57,7 +58,7 @@ std::string without_quotes(std::string name) {
 Result<SqlAnswer> read_columns(SqlSession& session, const std::string& name) {
   const auto read = [&](const std::string& spelled) {
     return run_named(session, "adoption_columns", {{":table", spelled}},
-                     std::vector(10, SqlType::text));
+                     std::vector(11, SqlType::text));
   };
   if (session.dialect() != SqlDialect::postgres) return read(without_quotes(name));
   auto found = read(name);

@@ -37,6 +37,8 @@ struct TableColumn {
   bool counter = false;   ///< The database numbers the rows in this column.
   bool has_zone = false;  ///< The time is an instant, and not the reading of a local clock.
   std::string index;      ///< an index that helps to search by this column; may be empty
+  /// The columns in whose order an index gives the rows that have one value in this column.
+  std::vector<std::string> sorted_by = {};
 };
 
 /// What PostgreSQL's row level security means for the connected role.

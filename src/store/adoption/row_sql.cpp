@@ -1,5 +1,6 @@
 #include "store/adoption/row_sql.hpp"
 
+#include <algorithm>
 #include <cctype>
 #include <chrono>
 #include <vector>
@@ -347,14 +348,26 @@ std::string RowSql::order() const {
 
 std::optional<std::string> RowSql::missing_index() const {
   const auto* sent = column("sent");
-  if (sent == nullptr || !sent->index.empty()) return std::nullopt;
+  const auto* first = column(order_field());
+  const bool is_found = sent == nullptr || !sent->index.empty();
+  const bool is_sorted =
+      first == nullptr || (sent == nullptr ? first->unique || !first->index.empty()
+                                           : std::ranges::count(sent->sorted_by, first->name) > 0);
+  // MySQL cannot index a whole TEXT column.
+  const bool can_sort =
+      first != nullptr && (dialect_ != SqlDialect::mariadb || first->kind != ColumnKind::text);
+  if (is_found && (is_sorted || !can_sort)) return std::nullopt;
   const RowSql bare(*table_, "");
-  const auto index = quoted(short_table_name(table_->name()) + "_unsent");
-  if (dialect_ == SqlDialect::mariadb)
-    return fmt::format("CREATE INDEX {} ON {} ({})", index, table_name(), bare.value(*sent));
-  return fmt::format("CREATE INDEX {}{} ON {} ({}) WHERE {}",
+  // An index that only finds the rows may have the first name already.
+  const auto index =
+      quoted(short_table_name(table_->name()) + (is_found ? "_unsent_order" : "_unsent"));
+  auto columns = bare.value(order_field().empty() ? "key" : order_field());
+  if (dialect_ == SqlDialect::mariadb && sent != nullptr)
+    columns = bare.value(*sent) + (can_sort && !first->primary ? ", " + columns : "");
+  const bool is_partial = dialect_ != SqlDialect::mariadb && sent != nullptr;
+  return fmt::format("CREATE INDEX {}{} ON {} ({}){}",
                      dialect_ == SqlDialect::postgres ? "CONCURRENTLY " : "", index, table_name(),
-                     bare.value(order_field().empty() ? "key" : order_field()), bare.unsent());
+                     columns, is_partial ? " WHERE " + bare.unsent() : "");
 }
 
 }  // namespace postrider::adoption

@@ -60,8 +60,8 @@ class RowSql {
   [[nodiscard]] std::string_view order_field() const;
   /// The list for ORDER BY.
   [[nodiscard]] std::string order() const;
-  /// The CREATE INDEX that lets the relay find unsent rows quickly. Nothing if there is such an
-  /// index, or no column `sent`.
+  /// The CREATE INDEX that gives the relay the unsent rows in their order. Nothing if there is such
+  /// an index.
   [[nodiscard]] std::optional<std::string> missing_index() const;
 
  private:

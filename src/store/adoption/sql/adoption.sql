@@ -74,7 +74,17 @@ SELECT
     WHEN NOT row_security_active(c.oid) OR (policies.reads AND policies.updates) THEN 'sees all'
     WHEN policies.reads THEN 'read only'
     ELSE 'hides rows'
-  END AS table_trait
+  END AS table_trait,
+  (
+    -- An index gives no order after a column that is searched with IS NULL.
+    SELECT string_agg(CAST(o.attname AS text), ',')
+    FROM pg_index AS i
+      INNER JOIN pg_attribute AS o ON o.attrelid = c.oid
+    WHERE i.indrelid = c.oid
+      AND (
+        (o.attnum = i.indkey[0]
+          AND strpos(pg_get_expr(i.indpred, c.oid), CAST(a.attname AS text)) > 0)
+        OR (o.attnum = i.indkey[1] AND i.indkey[0] = a.attnum AND t.typcategory <> 'D'))) AS sorted_by
 FROM pg_class AS c
   CROSS JOIN LATERAL (
     SELECT
@@ -124,7 +134,21 @@ SELECT
     WHEN c.extra LIKE '%auto_increment%' THEN 'counter'
   END,
   t.engine,
-  CASE WHEN version() NOT LIKE '%MariaDB%' THEN 'mysql' END
+  CASE WHEN version() NOT LIKE '%MariaDB%' THEN 'mysql' END,
+  (
+    -- InnoDB ends each index with the primary key.
+    SELECT group_concat(o.column_name)
+    FROM information_schema.statistics AS s
+      CROSS JOIN information_schema.statistics AS o
+    WHERE s.table_schema = database()
+      AND s.table_name = :table
+      AND s.column_name = c.column_name
+      AND s.seq_in_index = 1
+      AND o.table_schema = database()
+      AND o.table_name = :table
+      AND (
+        (o.index_name = s.index_name AND o.seq_in_index = 2)
+        OR (o.index_name = 'PRIMARY' AND o.seq_in_index = 1)))
 FROM information_schema.columns AS c
   CROSS JOIN information_schema.tables AS t
 WHERE c.table_schema = database()
@@ -161,7 +185,16 @@ SELECT
   CASE WHEN c.pk = 1 AND NOT t.wr AND lower(c.type) = 'integer' AND NOT EXISTS (
     SELECT 1 FROM pragma_table_info(t.name) AS k WHERE k.pk > 1) THEN 'counter' END,
   CASE WHEN NOT t.wr THEN 'rowid' END,
-  NULL
+  NULL,
+  (
+    -- Each index ends with the rowid, which a key that is a counter stands for.
+    SELECT group_concat(coalesce(o.name, (SELECT k.name FROM pragma_table_info(t.name) AS k WHERE k.pk = 1)))
+    FROM sqlite_master AS i
+      CROSS JOIN pragma_index_xinfo(i.name) AS o
+    WHERE i.type = 'index'
+      AND i.tbl_name = t.name
+      AND instr(substr(i.sql, instr(i.sql, '(')), c.name) > 0
+      AND o.seqno <= 1)
 FROM pragma_table_list AS t
   CROSS JOIN pragma_table_info(t.name) AS c
 WHERE t.schema = 'main'
@@ -308,6 +341,14 @@ UNION ALL
 SELECT 1
 FROM (SELECT created_at FROM {schema}{prefix}outbox_events ORDER BY seq DESC LIMIT 1) AS newest
 WHERE created_at > {now_plus_ms -300000};
+
+-- name: adoption_limit_waits_postgres
+-- A table that is locked as a whole must not keep a connection that others share. No table.
+SELECT set_config('lock_timeout', '250', true);
+
+-- name: adoption_limit_waits_mariadb
+-- The same, for the session. MySQL has no shorter limit.
+SET SESSION lock_wait_timeout = 1, innodb_lock_wait_timeout = 1;
 
 -- name: adoption_lock_postgres
 -- Makes this relay the only one that moves rows of the table, which keeps their order. So the locks
