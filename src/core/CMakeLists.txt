@@ -18,6 +18,7 @@ postrider_library(core
     job_route.hpp job_route.cpp
     job_verdict.hpp job_verdict.cpp
     keeper_steps.hpp
+    locked_rows.hpp
     message_blame.hpp message_blame.cpp
     ordered_sender.hpp ordered_sender.cpp
     outage.hpp

@@ -33,7 +33,7 @@ std::optional<Instant> JobKeeper::wake_at() const {
   if (!ends_.empty()) return std::max(now_, store_at_);
   if (stopping_) return std::nullopt;
   auto at = continuous_ || !lost_looked_ ? lost_at_ : Instant::max();
-  at = std::min(at, reroute_at_);
+  at = std::min({at, reroute_at_, locked_.next_at().value_or(at)});
   for (const auto& route : routes_) {
     const auto look = next_look(route);
     const bool has_room = route.circuit.allowance(look, route.in_flight, route.route.window) > 0;
@@ -73,6 +73,7 @@ void JobKeeper::on(keeper_input::Found& found) {
   store_backoff_.reset();
   shared_crashes_.on_found(found.batch);
   for (const auto& lost : found.batch.attempts) {
+    if (locked_.contains(lost.dispatch_id)) continue;
     if (shared_crashes_.includes(lost)) {
       ends_.push_back({judge_suspect(lost.job, lost.dispatch_id, WorkerDeath{}, lost.worker),
                        notice_about(lost.job, lost.dispatch_id), true});
@@ -221,7 +222,8 @@ void JobKeeper::take_outcome(const MessageOutcome& answered) {
 void JobKeeper::decide(const Job& job, const DispatchId& dispatch, const AttemptEnd& end,
                        const std::optional<WorkerId>& worker) {
   ends_.push_back({judge_job(job, dispatch, end, worker), notice_about(job, dispatch),
-                   std::holds_alternative<WorkerDeath>(end)});
+                   std::holds_alternative<WorkerDeath>(end),
+                   std::holds_alternative<TimedOut>(end)});
 }
 
 // The destination was at fault, so no attempt is used. A worker that has the task all the same
@@ -238,6 +240,11 @@ void JobKeeper::take_back(const Attempt& attempt, std::string_view code) {
 
 // Else somebody was faster: another keeper, or the worker itself.
 void JobKeeper::take_answer(End& end, RecordAnswer answer) {
+  const auto dispatch = end.update.dispatch_id;
+  if (answer == RecordAnswer::locked && !end.timed_out && !locked_.is_full())
+    return locked_.on_locked(dispatch, std::move(end), 0, now_);
+  locked_.forget(dispatch);
+  if (answer == RecordAnswer::locked) ++locked_timeouts_;
   if (answer == RecordAnswer::cancel_requested) {
     end.update = cancelled_instead(std::move(end.update));
     ends_.push_back(std::move(end));
@@ -260,12 +267,15 @@ void JobKeeper::plan() {
 }
 
 bool JobKeeper::ask_record() {
+  for (auto& end : locked_.take_due(now_))
+    ends_.push_back(std::move(end));
   if (ends_.empty()) return false;
   const auto count = std::min(ends_.size(), most_per_call);
   const auto last = ends_.begin() + static_cast<std::ptrdiff_t>(count);
   recording_.assign(std::make_move_iterator(ends_.begin()), std::make_move_iterator(last));
   ends_.erase(ends_.begin(), last);
   keeper_action::Record record;
+  record.request.skip_locked = true;
   for (const auto& end : recording_)
     record.request.updates.push_back(end.update);
   call_ = StoreCall::record;
@@ -286,8 +296,10 @@ bool JobKeeper::ask_reroute() {
 bool JobKeeper::ask_find_lost() {
   if (stopping_ || now_ < lost_at_ || (!continuous_ && lost_looked_)) return false;
   call_ = StoreCall::find_lost;
+  // The locked ones are found again, and must not hide the others.
+  const auto limit = most_per_call + locked_.waiting() + std::exchange(locked_timeouts_, 0);
   actions_.emplace_back(
-      keeper_action::FindLost{{options_.dead_after, most_per_call, {}, watch_.cutoffs(now_)}});
+      keeper_action::FindLost{{options_.dead_after, limit, {}, watch_.cutoffs(now_)}});
   return true;
 }
 

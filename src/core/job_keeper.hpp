@@ -11,6 +11,9 @@
 /// A task that was taken back has a new dispatch id when it is sent again; should the first copy
 /// have arrived after all, the worker finds it stale.
 ///
+/// A result whose row is locked waits apart and is tried again. A timeout does not: the attempt's
+/// worker may be waiting for the same lock, so a later search decides.
+///
 /// No lease is needed: several keepers may work at once, as every change names its dispatch.
 
 #include <cstddef>
@@ -29,6 +32,7 @@
 #include "core/database_watch.hpp"
 #include "core/job_isolation.hpp"
 #include "core/keeper_steps.hpp"
+#include "core/locked_rows.hpp"
 
 namespace postrider::core {
 
@@ -87,6 +91,7 @@ class JobKeeper {
     JobUpdate update;
     Notice about;
     bool died = false;
+    bool timed_out = false;
   };
 
   void on(keeper_input::Begin& begin);
@@ -128,6 +133,8 @@ class JobKeeper {
   SharedCrashes shared_crashes_;
   std::vector<End> ends_;       // to be recorded
   std::vector<End> recording_;  // what the store was given
+  LockedRows<End> locked_;
+  std::size_t locked_timeouts_ = 0;  // since the last search
 
   StoreCall call_ = StoreCall::none;
   std::size_t handing_out_ = 0;  // the route of the open hand-out

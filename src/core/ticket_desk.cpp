@@ -10,6 +10,8 @@ namespace {
 
 // Of a ticket whose connection is gone: there is nothing to acknowledge until it comes again.
 constexpr TicketTag no_tag{};
+// After this long, a ticket whose row is locked is acknowledged.
+constexpr milliseconds max_unacknowledged_lock{1000};
 
 bool is_same(const Ticket& one, const Ticket& other) {
   return one.dispatch_id == other.dispatch_id && one.delivery_id == other.delivery_id &&
@@ -48,9 +50,16 @@ void TicketDesk::forget_connection() {
   }
   for (auto& [dispatch, ticket] : held_)
     ticket.tag = no_tag;
+  // Some of these were acknowledged, and do not come again.
+  for (auto& ticket : locked_.take_due(Instant::max())) {
+    ticket.tag = no_tag;
+    waiting_.push_back({std::move(ticket), false});
+  }
 }
 
 void TicketDesk::give_back_waiting() {
+  for (const auto& entry : waiting_)
+    locked_.forget(entry.ticket.dispatch_id);
   std::erase_if(waiting_, [](const Entry& entry) { return !entry.again; });
 }
 
@@ -64,7 +73,8 @@ std::vector<StartRequest> TicketDesk::ask(std::size_t most, WorkerId worker) {
   std::vector<StartRequest> requests;
   while (!waiting_.empty() && requests.size() < most) {
     const auto& [ticket, again] = waiting_.front();
-    requests.push_back({worker, ticket.delivery_id, ticket.dispatch_id, ticket.job, {}, again});
+    requests.push_back(
+        {worker, ticket.delivery_id, ticket.dispatch_id, ticket.job, {}, again, true});
     asked_.push_back(std::move(waiting_.front()));
     waiting_.pop_front();
   }
@@ -95,6 +105,18 @@ void TicketDesk::put_back_after_failure() {
   waiting_.insert(waiting_.begin(), std::make_move_iterator(asked_.begin()),
                   std::make_move_iterator(asked_.end()));
   asked_.clear();
+}
+
+void TicketDesk::on_locked(Ticket ticket, Instant now) {
+  const auto dispatch = ticket.dispatch_id;
+  if (locked_.has_waited(dispatch, max_unacknowledged_lock, now) && !locked_.is_full())
+    acknowledge(std::exchange(ticket.tag, no_tag));
+  locked_.on_locked(dispatch, std::move(ticket), 0, now);
+}
+
+void TicketDesk::retry_locked(Instant now) {
+  for (auto& ticket : locked_.take_due(now))
+    waiting_.push_back({std::move(ticket), false});
 }
 
 std::size_t TicketDesk::give_up_doubtful() {

@@ -13,7 +13,11 @@
 /// the new tag over, so that one dispatch is never run twice in one worker. A ticket that names the
 /// dispatch of another job is no copy: it must not stand in the way of the right one.
 ///
-/// Memory is bounded by the prefetch of the source.
+/// A ticket whose job's row is locked steps aside, and is asked for again. If the lock lasts, it is
+/// acknowledged early, so that it does not take the place of others. Should the worker then end
+/// first, the attempt waits for its deadline.
+///
+/// Memory is bounded by the prefetch of the source, and by the bound of `LockedRows`.
 
 #include <cstddef>
 #include <deque>
@@ -25,6 +29,8 @@
 #include <postrider/ids.hpp>
 #include <postrider/job_store_values.hpp>
 #include <postrider/task_source_values.hpp>
+
+#include "core/locked_rows.hpp"
 
 namespace postrider::core {
 
@@ -56,6 +62,14 @@ class TicketDesk {
   /// The first of those that are left may have been started, and the others were not asked for.
   void put_back_after_failure();
 
+  /// The row of a ticket that was asked for is locked.
+  void on_locked(Ticket ticket, Instant now);
+  /// The store has given any other answer.
+  void on_unlocked(const Ticket& ticket) { locked_.forget(ticket.dispatch_id); }
+  /// Lets the locked tickets whose pause is over wait again.
+  void retry_locked(Instant now);
+  [[nodiscard]] std::optional<Instant> next_retry() const { return locked_.next_at(); }
+
   /// Forgets those that may have been started, and says how many they were.
   std::size_t give_up_doubtful();
 
@@ -78,6 +92,7 @@ class TicketDesk {
 
   std::deque<Entry> waiting_;
   std::deque<Entry> asked_;
+  LockedRows<Ticket> locked_;
   std::map<DispatchId, Ticket> held_;
   std::vector<TicketTag> to_acknowledge_;
 };

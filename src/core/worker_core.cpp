@@ -105,7 +105,8 @@ void WorkerCore::on(worker_input::Recorded& recorded) {
   const auto ends = std::exchange(recording_, {});
   for (std::size_t i = 0; i < ends.size(); ++i)
     take_answer(ends[i], recorded.answers[i]);
-  take_plan_.wake(now_);
+  const auto is_locked = [](RecordAnswer answer) { return answer == RecordAnswer::locked; };
+  if (!std::ranges::all_of(recorded.answers, is_locked)) take_plan_.wake(now_);
 }
 
 void WorkerCore::on(worker_input::TakeFailed& failed) {
@@ -149,6 +150,7 @@ void WorkerCore::on_end_refused(const Error& error) {
     one_by_one_ -= std::min<std::size_t>(one_by_one_, 1);
     ++report_.unrecorded;
     tickets_.release(recording_.front().update.dispatch_id);
+    locked_ends_.forget(recording_.front().update.dispatch_id);
     auto notice = recording_.front().about;
     notice.kind = NoticeKind::store_failed;
     notice.code = to_string(error.code);
@@ -171,6 +173,7 @@ void WorkerCore::on(worker_input::Beaten& beaten) {
   beat_backoff_.reset();
   signed_off_ = signing_off_;
   starts_await_beat_ = false;
+  updates_wait_ = beaten.updates_wait;
   if (!beaten.answer.known) return on_declared_dead();
   last_beat_ = beaten.asked_at;
   isolated_ = false;
@@ -221,6 +224,7 @@ void WorkerCore::on(worker_input::Extended& extended) {
   const auto found = attempts_.find(extended.dispatch_id);
   if (found == attempts_.end()) return;
   found->second.deadline = extended.asked_at + extended.until_timeout;
+  updates_wait_ |= extended.locked;
   if (!found->second.overdue) plan_hold(found->second);
   set_timer(found);
 }

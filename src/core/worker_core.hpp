@@ -27,7 +27,8 @@
 /// acknowledged once the end of its attempt is recorded; see ticket_desk.hpp.
 ///
 /// Memory is bounded: at most `slots` attempts, and twice as many ends that are not recorded. While
-/// ends cannot be recorded, or the running jobs hold `batch_bytes`, nothing more is taken.
+/// ends cannot be recorded, or the running jobs hold `batch_bytes`, nothing more is taken. An end
+/// whose row is locked waits apart, under a bound of its own; see locked_rows.hpp.
 
 #include <cstddef>
 #include <cstdint>
@@ -50,6 +51,7 @@
 #include "core/handler_circuit.hpp"
 #include "core/handler_watch.hpp"
 #include "core/job_isolation.hpp"
+#include "core/locked_rows.hpp"
 #include "core/take_plan.hpp"
 #include "core/ticket_desk.hpp"
 #include "core/worker_steps.hpp"
@@ -84,7 +86,7 @@ class WorkerCore {
   [[nodiscard]] const WorkerInfo& info() const noexcept { return info_; }
   /// Attempts whose end has not been reported, those whose end is decided included.
   [[nodiscard]] std::size_t running() const noexcept { return attempts_.size(); }
-  /// Ends that are not recorded yet.
+  /// Ends that are not recorded yet, except those that wait for a locked row.
   [[nodiscard]] std::size_t unrecorded() const noexcept {
     return ends_.size() + recording_.size() + signalled_.size();
   }
@@ -128,6 +130,8 @@ class WorkerCore {
   // A service manager signals the worker and its commands in no particular order. A command that
   // such a signal has ended counts as crashed only if the worker is not stopped within this time.
   static constexpr milliseconds stop_signal_window{500};
+  // A result that has waited this long for a locked row is reported.
+  static constexpr milliseconds lock_warning_time{5000};
   // As many rows as one transaction should hold.
   static constexpr std::size_t most_ends_per_record = 1000;
   // Where calls overlap: so long after a call the next one of its kind waits for company, as the
@@ -173,6 +177,7 @@ class WorkerCore {
     EndKind kind = EndKind::reported;
     Notice about;
     bool told = false;  // that it changed nothing
+    bool told_of_lock = false;
   };
 
   // An attempt that a stop signal from outside has ended, during its `stop_signal_window`.
@@ -227,6 +232,7 @@ class WorkerCore {
   void enforce(Attempts::iterator attempt);
   void set_timer(Attempts::iterator attempt);
   void take_answer(const End& end, RecordAnswer answer);
+  void on_result_locked(End end);
   void on_accepted(const End& end);
   [[nodiscard]] NoticeKind count_pending(EndKind kind);
   void tell_stale(const Notice& about);
@@ -276,6 +282,8 @@ class WorkerCore {
   void plan();
   void watch_isolation();
   void watch_slow_attempts();
+  void watch_locks();
+  [[nodiscard]] bool waits_for_lock() const;
   void progress_stop();
   void become_quiet();
   void become_stopping();
@@ -316,8 +324,9 @@ class WorkerCore {
   std::set<std::pair<Instant, DispatchId>> timers_;  // one of each attempt that has one
   std::deque<End> ends_;                             // to be recorded
   std::vector<End> recording_;                       // what the store was given
-  std::deque<Signalled> signalled_;                  // oldest first
-  std::size_t running_bytes_ = 0;                    // of `attempts_`
+  LockedRows<End> locked_ends_;
+  std::deque<Signalled> signalled_;  // oldest first
+  std::size_t running_bytes_ = 0;    // of `attempts_`
   HandlerCircuit handler_;
   HandlerWatch watch_;
   JobIsolation suspects_;
@@ -349,7 +358,9 @@ class WorkerCore {
   Instant beat_at_{};
   std::optional<Instant> last_beat_;  // when the last one that succeeded was asked for
   Backoff beat_backoff_;
-  bool isolated_ = false;  // no heartbeat for so long that all were asked to stop
+  bool isolated_ = false;       // no heartbeat for so long that all were asked to stop
+  bool updates_wait_ = false;   // see `worker_input::Beaten`
+  bool lock_reported_ = false;  // by the last heartbeat
   bool signing_off_ = false;
   bool signed_off_ = false;
 

@@ -278,7 +278,10 @@ void WorkerCore::set_timer(Attempts::iterator attempt) {
 
 void WorkerCore::take_answer(const End& end, RecordAnswer answer) {
   if (answer != RecordAnswer::cancel_requested) tickets_.release(end.update.dispatch_id);
+  if (answer != RecordAnswer::locked) locked_ends_.forget(end.update.dispatch_id);
   switch (answer) {
+    case RecordAnswer::locked:
+      return on_result_locked(end);
     case RecordAnswer::recorded:
     case RecordAnswer::repeated:
       return on_accepted(end);
@@ -302,6 +305,25 @@ void WorkerCore::take_answer(const End& end, RecordAnswer answer) {
   const auto running = attempts_.find(end.update.dispatch_id);
   if (running != attempts_.end()) running->second.told = true;
   tell_stale(end.about);
+}
+
+// Its ticket is acknowledged already, because a broker sends only a few that are not.
+void WorkerCore::on_result_locked(End end) {
+  const auto dispatch = end.update.dispatch_id;
+  if (is_stopping() && now_ >= record_until_) {
+    ++report_.unrecorded;
+    return locked_ends_.forget(dispatch);
+  }
+  if (!end.told_of_lock && locked_ends_.has_waited(dispatch, lock_warning_time, now_)) {
+    end.told_of_lock = true;
+    tell_about(end.about, NoticeKind::result_locked,
+               "the result is recorded once another transaction releases the job's row; look for "
+               "an open transaction that has replaced or cancelled the job");
+  }
+  auto bytes = end.update.result_json.size();
+  for (const auto& event : end.update.events)
+    bytes += event.payload.size();
+  locked_ends_.on_locked(dispatch, std::move(end), bytes, now_);
 }
 
 void WorkerCore::on_accepted(const End& end) {

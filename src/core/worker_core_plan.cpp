@@ -13,6 +13,7 @@ void WorkerCore::plan() {
   decide_signalled();
   watch_isolation();
   watch_slow_attempts();
+  watch_locks();
   watch_handler();
   advance_suspect();
   progress_stop();
@@ -30,6 +31,20 @@ void WorkerCore::plan() {
 void WorkerCore::watch_slow_attempts() {
   const auto slow = [this](const auto& entry) { return is_slow(entry.second); };
   if (concurrency_.is_raised() && std::ranges::any_of(attempts_, slow)) concurrency_.reset();
+}
+
+// ---- rows that another transaction has locked
+
+void WorkerCore::watch_locks() {
+  for (auto& end : locked_ends_.take_due(now_))
+    ends_.push_back(std::move(end));
+  if (!is_stopping()) tickets_.retry_locked(now_);
+  if (waits_for_lock() && !lock_reported_) beat_at_ = std::min(beat_at_, now_);
+}
+
+// A stored deadline may pass meanwhile, and a job reaper could be first when the lock ends.
+bool WorkerCore::waits_for_lock() const {
+  return updates_wait_ || locked_ends_.has_lasting_lock();
 }
 
 // ---- a worker that nobody hears of: others will give its jobs away, so it ends them before
@@ -115,7 +130,7 @@ void WorkerCore::call_store() {
 
 // While ends cannot be recorded nothing is taken.
 bool WorkerCore::records_first() const {
-  return records_.backoff.failing() && unrecorded() > 0;
+  return (records_.backoff.failing() && unrecorded() > 0) || locked_ends_.is_full();
 }
 
 bool WorkerCore::may_call(const Calls& calls) const {
@@ -141,6 +156,7 @@ void WorkerCore::ask_record() {
                     std::make_move_iterator(ends_.begin() + count));
   ends_.erase(ends_.begin(), ends_.begin() + count);
   RecordRequest request;
+  request.skip_locked = true;
   request.updates.reserve(recording_.size());
   for (const auto& end : recording_)
     request.updates.push_back(end.update);
@@ -220,7 +236,8 @@ void WorkerCore::beat() {
   beat_at_ = now_ + options_.heartbeat;
   HeartbeatRequest request;
   request.worker = info_;
-  request.worker.version = WorkerVersion{info_.version, watch_.stuck()}.text();
+  lock_reported_ = waits_for_lock();
+  request.worker.version = WorkerVersion{info_.version, watch_.stuck(), lock_reported_}.text();
   request.running = current_attempts();
   actions_.emplace_back(worker_action::Beat{std::move(request), holds()});
 }
@@ -232,7 +249,8 @@ bool WorkerCore::nothing_runs() const {
 }
 
 bool WorkerCore::all_is_recorded() const {
-  return !takes_.open && !records_.open && unrecorded() == 0 && tickets_are_settled();
+  return !takes_.open && !records_.open && unrecorded() + locked_ends_.waiting() == 0 &&
+         tickets_are_settled();
 }
 
 void WorkerCore::finish() {
@@ -250,6 +268,7 @@ std::optional<Instant> WorkerCore::wake_at() const {
   if (!timers_.empty()) consider(timers_.begin()->first);
   if (!signalled_.empty()) consider(signalled_.front().until);
   if (const auto paused = handler_.paused_until(now_)) consider(*paused);
+  if (const auto retry = locked_ends_.next_at()) consider(*retry);
   if (const auto faults = faults_wake_at()) consider(*faults);
   if (const auto tickets = tickets_wake_at()) consider(*tickets);
   if (!beat_open_ && !signed_off_) consider(beat_at_);

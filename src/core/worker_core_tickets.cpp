@@ -139,6 +139,7 @@ void WorkerCore::on(worker_input::TicketsStarted& started) {
 
 void WorkerCore::take_up_ticket(const Ticket& ticket,
                                 worker_input::TicketsStarted::Answer& answer) {
+  if (answer.start.kind != StartAnswer::Kind::locked) tickets_.on_unlocked(ticket);
   switch (answer.start.kind) {
     case StartAnswer::Kind::started: {
       tickets_.hold(ticket);
@@ -159,6 +160,8 @@ void WorkerCore::take_up_ticket(const Ticket& ticket,
                            "dropped; check what else publishes to this queue");
     case StartAnswer::Kind::worker_gone:
       return on_worker_gone(ticket);
+    case StartAnswer::Kind::locked:
+      return tickets_.on_locked(ticket, now_);
   }
 }
 
@@ -198,6 +201,8 @@ bool WorkerCore::tickets_are_settled() const {
 std::optional<Instant> WorkerCore::tickets_wake_at() const {
   std::optional<Instant> wake;
   if (startable() > 0) wake = starts_.at;
+  if (const auto retry = tickets_.next_retry(); retry && !is_stopping())
+    wake = std::min(*retry, wake.value_or(*retry));
   if (source_is_wanted()) wake = std::min(source_at_, wake.value_or(source_at_));
   return wake;
 }

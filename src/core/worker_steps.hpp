@@ -58,6 +58,7 @@ struct RecordFailed {
 struct Beaten {
   HeartbeatAnswer answer;
   Instant asked_at{};
+  bool updates_wait = false;  ///< A locked row keeps an update of an attempt from being written.
 };
 struct BeatFailed {
   Error error;
@@ -67,6 +68,7 @@ struct Extended {
   DispatchId dispatch_id;
   milliseconds until_timeout{0};
   Instant asked_at{};
+  bool locked = false;  ///< The new deadline is not stored yet, because the row is locked.
 };
 /// An attempt has ended.
 struct Ended {

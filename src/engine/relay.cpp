@@ -47,6 +47,7 @@ class Relay::Impl {
                     std::move(purger), std::move(scaling));
     // `random` is for one thread, so each other one has its own.
     if (jobs) {
+      engine_->defer_locked_jobs();
       keeper_random_ = seeded_random(random.next());
       keeper_.emplace(std::move(jobs), std::move(brokers), options, clock, *keeper_random_,
                       observer_, std::move(job_routes));

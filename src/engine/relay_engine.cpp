@@ -296,6 +296,7 @@ void RelayEngine::execute(core::action::TakeHeld& held) {
 }
 
 void RelayEngine::execute(core::action::Settle& settle) {
+  settle.request.defer_locked_jobs = defers_locked_jobs_;
   ask_store<core::input::Settled>(std::move(settle.request), std::mem_fn(&Store::settle));
 }
 

@@ -30,6 +30,9 @@ class RelayEngine {
   RelayEngine(const RelayEngine&) = delete;
   RelayEngine& operator=(const RelayEngine&) = delete;
 
+  /// See `SettleRequest::defer_locked_jobs`. Requires: it is called before the first pass.
+  void defer_locked_jobs() noexcept { defers_locked_jobs_ = true; }
+
   Result<PassReport> run_once();
   Result<DrainReport> drain(std::optional<std::size_t> max_passes);
   Result<LoopReport> run();
@@ -97,6 +100,7 @@ class RelayEngine {
   unsigned store_failures_ = 0;  // in a row
   std::optional<ErrorCode> store_failure_cause_;
   bool closed_ = false;
+  bool defers_locked_jobs_ = false;
 };
 
 }  // namespace postrider::engine

@@ -12,12 +12,11 @@ constexpr milliseconds longest_store_wait{10'000};
 constexpr milliseconds first_schedule_wait{1'000};
 constexpr milliseconds longest_schedule_wait{60'000};
 
-// Whether no other schedule would fare better.
+// Whether no other schedule would fare better. A lock may be on the aggregate of this one alone.
 bool concerns_the_store(const Error& error) {
   switch (error.code) {
     case ErrorCode::unavailable:
     case ErrorCode::timeout:
-    case ErrorCode::busy:
     case ErrorCode::commit_unknown:
     case ErrorCode::auth_failed:
     case ErrorCode::permission_denied:

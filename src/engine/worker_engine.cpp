@@ -220,9 +220,9 @@ void WorkerEngine::execute(core::worker_action::Record& record) {
   record.request.now = clock_.database_override();
   auto& lane = lanes_->records ? *lanes_->records : lanes_->takes;
   auto& records = record_store_ ? *record_store_ : *store_;
-  lane.ask([&store = records, request = std::move(record.request),
+  lane.ask([&store = records, &desk = desk_, request = std::move(record.request),
             deadline = store_deadline()]() -> core::WorkerInput {
-    auto answers = store.record(request, deadline);
+    auto answers = desk.record(store, request, deadline);
     if (!answers) return core::worker_input::RecordFailed{std::move(answers).error()};
     return core::worker_input::Recorded{std::move(answers).value()};
   });
@@ -231,16 +231,22 @@ void WorkerEngine::execute(core::worker_action::Record& record) {
 void WorkerEngine::execute(core::worker_action::Beat& beat) {
   own_start_.set(beat.request.worker.id);  // before anybody can read it in the table
   beat.request.now = clock_.database_override();
-  for (auto& hold : beat.holds)
+  for (auto& hold : beat.holds) {
     hold.now = beat.request.now;
-  lanes_->beats.ask([&store = *beat_store_, request = std::move(beat.request),
+    hold.skip_locked = true;
+  }
+  lanes_->beats.ask([&store = *beat_store_, &desk = desk_, request = std::move(beat.request),
                      holds = std::move(beat.holds), deadline = store_deadline(),
                      asked_at = clock_.steady()]() -> core::WorkerInput {
     auto answer = store.heartbeat(request, deadline);
     if (!answer) return core::worker_input::BeatFailed{std::move(answer).error()};
-    for (const auto& hold : holds)
-      if (!store.touch(hold, deadline)) break;
-    return core::worker_input::Beaten{std::move(answer).value(), asked_at};
+    bool updates_wait = desk.write_deferred(deadline);
+    for (const auto& hold : holds) {
+      const auto state = store.touch(hold, deadline);
+      if (!state) break;
+      updates_wait |= state->locked;
+    }
+    return core::worker_input::Beaten{std::move(answer).value(), asked_at, updates_wait};
   });
 }
 

@@ -153,7 +153,7 @@ if(TARGET postrider_store_postgres AND TARGET postrider_store_conformance)
     SOURCES
       postgres_job_harness.hpp postgres_job_harness.cpp
       postgres_job_store_test.cpp
-    DEPENDS test_postgres_database job_store_conformance
+    DEPENDS test_postgres_database job_store_conformance job_lock_conformance
     ONE_PROCESS ON)
   postrider_use_servers(postgres_job_store_test postgres)
   postrider_test(postgres_reads_test
@@ -202,7 +202,7 @@ if(TARGET postrider_store_mariadb AND TARGET postrider_store_conformance)
     PART mariadb
     SOURCES mariadb_jobs_test.cpp
     DEPENDS test_mariadb_database job_store_conformance job_operations_conformance
-            schedule_store_conformance
+            job_lock_conformance schedule_store_conformance
     ONE_PROCESS ON)
   postrider_use_servers(mariadb_jobs_test mariadb)
   postrider_test_on_mysql(mariadb_store_test conformance "*/prefixed")

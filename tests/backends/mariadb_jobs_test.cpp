@@ -6,6 +6,7 @@
 #include "backends/mariadb_database.hpp"
 #include "backends/reused_database.hpp"
 #include "conformance/common_builders.hpp"
+#include "conformance/job_locks.hpp"
 #include "conformance/job_operations.hpp"
 #include "store/common/durations_codec.hpp"
 #include "store/mariadb/mariadb_connection.hpp"
@@ -43,8 +44,11 @@ class OneQuery : private OwnConnection, public MariadbQuery {
   }
 };
 
-class MariadbJobs final : public JobStoreHarness {
+class MariadbJobs final : public JobStoreHarness, public RowLocks {
  public:
+  OpenTransaction begin_transaction() override { return begin_on(database_.open_session()); }
+  std::string deliveries_table() const override { return "app_outbox_deliveries"; }
+
   std::unique_ptr<JobStore> open_job_store() override {
     return make_mariadb_job_store(database_.options());
   }

@@ -9,11 +9,12 @@
 
 #include "backends/postgres_database.hpp"
 #include "backends/reused_database.hpp"
+#include "conformance/job_locks.hpp"
 
 namespace postrider::testing {
 
 /// Requires: `why_no_postgres` is empty.
-class PostgresJobStoreHarness final : public JobStoreHarness {
+class PostgresJobStoreHarness final : public JobStoreHarness, public RowLocks {
  public:
   explicit PostgresJobStoreHarness(const PostgresOptions& options = {})
       : reused_(options), session_(database_.open_session()) {}
@@ -32,6 +33,8 @@ class PostgresJobStoreHarness final : public JobStoreHarness {
   std::optional<EventId> plant_malformed_event() override;
   std::shared_ptr<void> lock_database() override;
   bool lose_connections() override;
+  OpenTransaction begin_transaction() override { return begin_on(database_.open_session()); }
+  std::string deliveries_table() const override { return table("outbox_deliveries"); }
 
   [[nodiscard]] const PostgresDatabase& database() const { return database_; }
   [[nodiscard]] PostgresSession& session() { return *session_; }

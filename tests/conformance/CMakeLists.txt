@@ -35,6 +35,10 @@ postrider_suite(job_store_conformance
     skip_list.hpp
   DEPENDS base values)
 
+postrider_suite(job_lock_conformance
+  SOURCES job_locks.hpp job_locks.cpp store_builders.cpp
+  DEPENDS base values)
+
 postrider_suite(job_operations_conformance
   SOURCES job_hooks.cpp job_operations.hpp job_operations.cpp
   DEPENDS base values)

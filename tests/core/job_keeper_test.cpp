@@ -175,6 +175,33 @@ TEST(JobKeeper, F136_an_overdue_job_that_a_person_wants_cancelled_is_cancelled) 
   EXPECT_EQ(keeping.notices_[0].kind, NoticeKind::job_cancelled);
 }
 
+TEST(JobKeeper, a_timeout_whose_row_is_locked_is_left_to_a_later_search_that_looks_further) {
+  Keeping keeping;
+  keeping.give(keeper_input::Begin{true});
+  const auto limit = keeping.take<keeper_action::FindLost>().request.limit;
+  keeping.give(keeper_input::Found{lost(false)});
+  (void)keeping.only_update();
+  keeping.give(keeper_input::Recorded{{RecordAnswer::locked}});
+  keeping.pass(seconds(1));
+  EXPECT_EQ(keeping.take<keeper_action::FindLost>().request.limit, limit + 1);
+  EXPECT_TRUE(keeping.is_idle());
+}
+
+TEST(JobKeeper, a_crash_whose_row_is_locked_is_recorded_later_and_once) {
+  Keeping keeping;
+  keeping.begin();
+  keeping.give(keeper_input::Found{lost(true, true)});
+  (void)keeping.only_update();
+  keeping.give(keeper_input::Recorded{{RecordAnswer::locked}});
+  (void)keeping.take<keeper_action::FindLost>();
+  keeping.give(keeper_input::Found{lost(true)});
+  EXPECT_TRUE(keeping.is_idle());
+  keeping.pass(milliseconds(10));
+  EXPECT_EQ(keeping.only_update().dispatch_id, kept_dispatch(1));
+  keeping.give(keeper_input::Recorded{{RecordAnswer::recorded}});
+  EXPECT_EQ(keeping.notices_.size(), 1U);
+}
+
 TEST(JobKeeper, it_looks_again_at_once_while_there_is_more_and_else_after_its_period) {
   Keeping keeping;
   keeping.begin();

@@ -439,6 +439,52 @@ TEST(WorkerCore, F136_a_job_that_may_not_wait_again_is_recorded_as_cancelled) {
   EXPECT_EQ(script.stop_and_report().cancelled, 1U);
 }
 
+TEST(WorkerCore, Results_whose_rows_are_locked_wait_apart_and_are_recorded_later) {
+  WorkerScript script;
+  script.begin();
+  for (std::uint64_t number = 1; number <= 20; ++number) {
+    script.give(worker_input::Woken{});
+    script.answer_take({task_numbered(number)});
+    script.end(number);
+    script.settle_takes();
+    ASSERT_TRUE(script.take<worker_action::Record>().request.skip_locked);
+    script.give(worker_input::Recorded{{RecordAnswer::locked}});
+  }
+  EXPECT_EQ(script.core_.unrecorded(), 0U);
+
+  std::string version;
+  for (int step = 0; step < 100; ++step) {
+    script.advance(milliseconds(100));
+    script.settle_takes();
+    if (script.wants<worker_action::Record>()) script.record(RecordAnswer::locked);
+    if (!script.wants<worker_action::Beat>()) continue;
+    version = script.take<worker_action::Beat>().request.worker.version;
+    script.give(script.alive());
+  }
+  EXPECT_EQ(version, "+locked");
+  EXPECT_EQ(script.told(NoticeKind::result_locked).size(), 20U);
+
+  script.advance(milliseconds(600));
+  EXPECT_EQ(script.record().size(), 20U);
+  EXPECT_EQ(script.stop_and_report().completed, 20U);
+}
+
+TEST(WorkerCore, A_stop_waits_for_a_locked_row_only_as_long_as_for_the_database) {
+  WorkerScript script;
+  script.run({1});
+  script.end(1);
+  script.record(RecordAnswer::locked);
+  script.give(worker_input::Stop{});
+  const auto limit = script.clock_.steady() + script.options_.grace + script.options_.hard_grace;
+  for (int step = 0; step < 10'000 && !script.wants<worker_action::Done>(); ++step) {
+    script.advance(milliseconds(500));
+    script.settle();
+    if (script.wants<worker_action::Record>()) script.record(RecordAnswer::locked);
+  }
+  EXPECT_GE(script.clock_.steady(), limit);
+  EXPECT_EQ(script.take<worker_action::Done>().report.unrecorded, 1U);
+}
+
 TEST(WorkerCore, F132_two_different_results_of_one_dispatch_are_an_error) {
   WorkerScript script;
   script.run({1});

@@ -178,6 +178,35 @@ TEST(WorkerTickets, An_end_that_becomes_a_cancellation_is_acknowledged_with_that
   EXPECT_THAT(script.acknowledged(), ElementsAre(1U));
 }
 
+TEST(WorkerTickets, A_result_whose_row_is_locked_holds_no_ticket) {
+  TicketScript script;
+  script.run_tickets({1});
+  script.end(1);
+  script.record(RecordAnswer::locked);
+  EXPECT_THAT(script.acknowledged(), ElementsAre(1U));
+}
+
+TEST(WorkerTickets, A_ticket_whose_row_is_locked_steps_aside_and_runs_later) {
+  TicketScript script;
+  script.begin_with_source();
+  script.offer({1});
+  EXPECT_TRUE(script.answer_starts(Kind::locked)[0].skip_locked);
+  script.offer({2});
+  EXPECT_EQ(script.answer_starts()[0].dispatch_id, dispatch_numbered(2));
+  EXPECT_TRUE(script.acknowledged().empty());
+
+  script.advance(seconds(1));
+  script.answer_starts(Kind::locked);
+  EXPECT_THAT(script.acknowledged(), ElementsAre(1U));
+
+  script.advance(seconds(1));
+  EXPECT_EQ(script.answer_starts()[0].dispatch_id, dispatch_numbered(1));
+  EXPECT_EQ(script.starts(), 2U);
+  script.end(1);
+  script.record();
+  EXPECT_TRUE(script.acknowledged().empty());
+}
+
 TEST(WorkerTickets, An_end_that_the_store_refuses_for_good_holds_no_ticket) {
   TicketScript script;
   script.run_tickets({1});

@@ -102,7 +102,7 @@ Fields queue_fields(const QueueRow& row) {
 
 Fields worker_fields(const ListedWorker& worker) {
   const auto& info = worker.info;
-  const auto [version, stuck] = WorkerVersion::parse(info.version);
+  const auto [version, stuck, waits_for_lock] = WorkerVersion::parse(info.version);
   Fields fields;
   fields.add("id", info.id);
   fields.add("name", info.name);

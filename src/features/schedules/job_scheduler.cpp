@@ -25,6 +25,16 @@ bool concerns_one_schedule(const Error& error) {
   return error.disposition == Disposition::reject;
 }
 
+bool is_row_lock(const Error& error) {
+  return error.code == ErrorCode::busy && error.origin != "sqlite";
+}
+
+Result<void> limit_lock_waits(Tables& tables) {
+  if (tables.dialect() == SqlDialect::sqlite) return {};
+  POSTRIDER_TRY(tables.execute("job_schedules_limit_waits"));
+  return {};
+}
+
 Error with_scheduler_advice(Error error) {
   if (error.code == ErrorCode::permission_denied) {
     error.message = "a worker needs the database role `jobs` for schedules in code. The cause: " +
@@ -87,21 +97,35 @@ Result<void> JobScheduler::take_declarations() {
 }
 
 Result<void> JobScheduler::renew(Database& database) {
-  const auto replacing = is_new_ ? Replacing::any : Replacing::undeclared;
+  Result<void> first;
   for (std::span rest(declared_); !rest.empty();) {
     const auto some = rest.first(std::min(rest.size(), renewals_per_transaction));
     rest = rest.subspan(some.size());
-    const auto store_all = [&](Tables& tables) -> Result<void> {
-      const auto now = POSTRIDER_TRY(tables.now());
-      const auto until = now + std::max(4 * interval_, min_declaration_time);
-      for (const auto& schedule : some)
-        POSTRIDER_TRY(store_job_schedule(tables, schedule, until, replacing, now));
-      return {};
-    };
-    POSTRIDER_TRY(transact(database, Deadline::after(scheduler_timeout), store_all));
+    auto done = store_declared(database, some);
+    if (done) continue;
+    if (!is_row_lock(done.error())) return done;
+    for (const auto& schedule : some) {
+      if (some.size() > 1) done = store_declared(database, {&schedule, 1});
+      if (!done && !is_row_lock(done.error())) return done;
+      if (first) first = done;
+    }
   }
-  is_new_ = false;
-  return {};
+  if (first) is_new_ = false;
+  return first;
+}
+
+Result<void> JobScheduler::store_declared(Database& database,
+                                          std::span<const JobSchedule> schedules) {
+  const auto replacing = is_new_ ? Replacing::any : Replacing::undeclared;
+  const auto store_all = [&](Tables& tables) -> Result<void> {
+    POSTRIDER_TRY(limit_lock_waits(tables));
+    const auto now = POSTRIDER_TRY(tables.now());
+    const auto until = now + std::max(4 * interval_, min_declaration_time);
+    for (const auto& schedule : schedules)
+      POSTRIDER_TRY(store_job_schedule(tables, schedule, until, replacing, now));
+    return {};
+  };
+  return transact(database, Deadline::after(scheduler_timeout), store_all);
 }
 
 Result<milliseconds> JobScheduler::poll(const service::Context& context) {
@@ -111,8 +135,8 @@ Result<milliseconds> JobScheduler::poll(const service::Context& context) {
     done = renew(*database);  // If an application holds one row, the others still fire.
     renew_at_ = context.now() + interval_ / 2;
   }
-  const auto upcoming = transact(*database, Deadline::after(scheduler_timeout),
-                                 [&](Tables& tables) { return read_upcoming(tables); });
+  auto upcoming = transact(*database, Deadline::after(scheduler_timeout),
+                           [&](Tables& tables) { return read_upcoming(tables); });
   // A role that was granted before the upgrade cannot read the table. If there are schedules,
   // `check` reports them as late.
   if (!upcoming && declared_.empty() && is_table_unavailable(upcoming.error()))
@@ -120,11 +144,16 @@ Result<milliseconds> JobScheduler::poll(const service::Context& context) {
   if (!upcoming) return upcoming.error();
   auto wait = upcoming->wait;
   const auto stop_at = context.now() + interval_;
-  for (const auto& name : upcoming->due) {
+  auto& due = upcoming->due;
+  std::erase_if(blocked_, [&](const auto& name) { return std::ranges::count(due, name) == 0; });
+  std::stable_partition(due.begin(), due.end(),
+                        [&](const auto& name) { return !blocked_.contains(name); });
+  for (const auto& name : due) {
     if (context.stop.stop_requested() || context.now() > stop_at) return milliseconds(0);
     const auto fired = fire(*database, name);
     if (!fired) {
       done = fired.error();  // It may have waited for an application, so the others get their turn.
+      blocked_.insert(name);
       continue;
     }
     // Firing has moved `next_at`, which the next step reads.
@@ -162,7 +191,10 @@ Result<JobScheduler::Upcoming> JobScheduler::read_upcoming(Tables& tables) const
 Result<bool> JobScheduler::fire(Database& database, const std::string& name) {
   const auto id = ids_.next();
   const auto run = transact(database, Deadline::after(scheduler_timeout),
-                            [&](Tables& tables) { return fire_job_schedule(tables, name, id); });
+                            [&](Tables& tables) -> Result<JobScheduleRun> {
+                              POSTRIDER_TRY(limit_lock_waits(tables));
+                              return fire_job_schedule(tables, name, id);
+                            });
   if (!run) {
     if (!concerns_one_schedule(run.error())) return run.error();
     POSTRIDER_TRY(set_aside(database, name, run.error()));

@@ -7,6 +7,8 @@
 /// the stored definition, and later ones only replace a definition that nobody renews any more.
 
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,6 +47,7 @@ class JobScheduler final : public service::Service {
 
   Result<void> take_declarations();
   Result<void> renew(Database& database);
+  Result<void> store_declared(Database& database, std::span<const JobSchedule> schedules);
   Result<milliseconds> poll(const service::Context& context);
   Result<Upcoming> read_upcoming(Tables& tables) const;
   /// Returns false if the row was locked.
@@ -57,6 +60,7 @@ class JobScheduler final : public service::Service {
   const std::unique_ptr<Random> random_ = system_random();
   IdGenerator ids_{system_clock(), *random_};
   std::vector<JobSchedule> declared_;  // by name
+  std::set<std::string> blocked_;      // those that are due, and have failed to fire
   bool is_new_ = false;                // `declared_` has not been stored yet
   Instant renew_at_ = Instant::min();
 

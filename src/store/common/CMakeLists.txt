@@ -3,6 +3,8 @@ postrider_library(store_common
     dialect_texts.hpp dialect_texts.cpp
     attempt_check.hpp
     due_finder.hpp due_finder.cpp
+    brief_lock_waits.hpp
+    deferred_jobs.hpp deferred_jobs.cpp
     durations_codec.cpp
     event_row.cpp
     headers_codec.cpp

@@ -259,17 +259,23 @@ Result<void> MariadbConnection::limit_statements() {
   std::int64_t limit = least_statement_limit_ms;
   while (limit < needed)
     limit *= 2;
-  if (limit == statement_limit_ms_) return {};
+  if (limit == statement_limit_ms_ && has_brief_waits_ == wants_brief_waits_) return {};
   // MySQL limits only SELECT by its time, and other statements by how long they wait for locks.
-  const auto set =
-      mysql_ ? fmt::format(
-                   "SET SESSION max_execution_time = {0}, lock_wait_timeout = {1},"
-                   " innodb_lock_wait_timeout ="
-                   " least(cast({1} AS UNSIGNED), @@global.innodb_lock_wait_timeout)",
-                   std::min<std::int64_t>(limit, 1'000'000'000),
-                   std::min<std::int64_t>((limit + 999) / 1000, 1'000'000))
+  const auto seconds = std::min<std::int64_t>((limit + 999) / 1000, 1'000'000);
+  auto set =
+      mysql_ ? fmt::format("SET SESSION max_execution_time = {}, lock_wait_timeout = {}",
+                           std::min<std::int64_t>(limit, 1'000'000'000), seconds)
              : fmt::format("SET SESSION max_statement_time = {}.{:03}", limit / 1000, limit % 1000);
+  set += ", innodb_lock_wait_timeout = ";
+  if (wants_brief_waits_) {
+    set += '1';  // MySQL has no shorter one.
+  } else if (mysql_) {
+    set += fmt::format("least(cast({} AS UNSIGNED), @@global.innodb_lock_wait_timeout)", seconds);
+  } else {
+    set += "DEFAULT";
+  }
   if (auto done = run_text(set, "session settings"); !done) return done;
+  has_brief_waits_ = wants_brief_waits_;
   statement_limit_ms_ = limit;
   return {};
 }

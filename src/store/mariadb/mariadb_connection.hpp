@@ -37,6 +37,7 @@ class MariadbConnection final : public Connection, private Executor {
   /// Connects when there is no connection, or when the one there is was closed by the other side.
   /// Until the next call, waiting ends at `deadline`.
   Result<void> ready(Deadline deadline) override;
+  void limit_lock_waits(bool brief) noexcept override { wants_brief_waits_ = brief; }
   [[nodiscard]] Dialect dialect() const override {
     return mysql_ ? Dialect::mysql : Dialect::mariadb;
   }
@@ -114,7 +115,9 @@ class MariadbConnection final : public Connection, private Executor {
   Deadline deadline_;
   bool mysql_ = false;
   bool orders_events_ = true;
-  int silence_limit_s_ = 0;  ///< 0: none
+  bool wants_brief_waits_ = false;
+  bool has_brief_waits_ = false;  ///< in the server's session
+  int silence_limit_s_ = 0;       ///< 0: none
   std::int64_t changes_ = 0;
   std::int64_t session_ = 0;
   std::int64_t statement_limit_ms_ = 0;

@@ -3,6 +3,8 @@
 
 #include <postrider/store/mariadb.hpp>
 
+#include "store/common/brief_lock_waits.hpp"
+#include "store/common/deferred_jobs.hpp"
 #include "store/mariadb/mariadb_claim.hpp"
 #include "store/mariadb/mariadb_connection.hpp"
 #include "store/mariadb/mariadb_due.hpp"
@@ -97,8 +99,11 @@ class MariadbStore final : public Store {
     renewed_in_.reset();
     // Whatever follows a failure goes by rows: `write` repeats a conflict, and the caller repeats a
     // commit in doubt, whose events may all be routed.
-    auto settled = connection_.write(deadline, [&] {
-      return apply_settle(connection_, request, std::exchange(marking_, Marking::by_rows));
+    auto settled = deferral_.settle(request, [&](const SettleRequest& asked, bool brief) {
+      const BriefLockWaits waits(connection_, brief);
+      return connection_.write(deadline, [&] {
+        return apply_settle(connection_, asked, std::exchange(marking_, Marking::by_rows));
+      });
     });
     due_.on_settle(request, settled.ok());
     if (settled) marking_ = Marking::by_runs;
@@ -139,6 +144,7 @@ class MariadbStore final : public Store {
   Sweep sweep_;
   LineIndex line_index_;
   DueFinder due_;
+  JobDeferral deferral_;
   Marking marking_ = Marking::by_runs;
   std::int64_t held_session_ = 0;           ///< the one that holds the lock
   std::optional<SessionState> renewed_in_;  ///< none after a settle, a release or an error

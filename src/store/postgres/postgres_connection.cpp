@@ -40,6 +40,7 @@ constexpr std::string_view division_by_zero = "22012";
 /// statement, and a statement less long than the call.
 constexpr int lock_share_percent = 60;
 constexpr int statement_share_percent = 80;
+constexpr std::int64_t brief_lock_wait_ms = 250;
 
 using ResultOwner = std::unique_ptr<pg_result, decltype(&PQclear)>;
 
@@ -61,12 +62,14 @@ Result<void> check_options(const PostgresOptions& options) {
   return validate(options.names, SchemaSupport::optional);
 }
 
-Parameters limits(Deadline deadline) {
+Parameters limits(Deadline deadline, bool brief_lock_waits) {
   const auto share = [&](int percent) {
-    return std::to_string(std::max<std::int64_t>(deadline.remaining().count() * percent / 100, 1));
+    return std::max<std::int64_t>(deadline.remaining().count() * percent / 100, 1);
   };
+  auto lock_wait = share(lock_share_percent);
+  if (brief_lock_waits) lock_wait = std::min(lock_wait, brief_lock_wait_ms);
   Parameters parameters;
-  parameters.text(share(lock_share_percent)).text(share(statement_share_percent));
+  parameters.text(std::to_string(lock_wait)).text(std::to_string(share(statement_share_percent)));
   return parameters;
 }
 
@@ -233,7 +236,7 @@ Result<std::vector<Rows>> PostgresConnection::write(std::span<const Call> calls,
   std::vector<Call> all;
   all.reserve(calls.size() + 3);
   all.push_back({begin_statement});
-  all.push_back({limits_statement, limits(deadline)});
+  all.push_back({limits_statement, limits(deadline, brief_lock_waits_)});
   all.insert(all.end(), calls.begin(), calls.end());
   all.push_back({commit_statement});
   auto rows = exchange(all, Syncs::at_end, deadline);
@@ -248,7 +251,8 @@ Result<std::vector<Rows>> PostgresConnection::write(std::span<const Call> calls,
 
 Result<void> PostgresConnection::begin(Deadline deadline) {
   if (auto opened = open(deadline); !opened) return opened;
-  const std::vector<Call> calls = {{begin_statement}, {limits_statement, limits(deadline)}};
+  const std::vector<Call> calls = {{begin_statement},
+                                   {limits_statement, limits(deadline, brief_lock_waits_)}};
   auto begun = exchange(calls, Syncs::at_end, deadline);
   if (begun) return {};
   rollback(deadline);

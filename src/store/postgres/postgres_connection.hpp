@@ -97,6 +97,9 @@ class PostgresConnection {
   /// `deadline`. A failure costs a second one for the rollback.
   Result<std::vector<Rows>> write(std::span<const Call> calls, Deadline deadline);
 
+  /// See `BriefLockWaits`.
+  void limit_lock_waits(bool brief) noexcept { brief_lock_waits_ = brief; }
+
   /// A transaction with decisions in between: `begin`, any number of `run` and `run_script`,
   /// `commit`. After an error it is rolled back.
   Result<void> begin(Deadline deadline);
@@ -156,6 +159,7 @@ class PostgresConnection {
   SchemaNames names_;
   std::optional<std::int32_t> lock_key_;
   bool locked_ = false;
+  bool brief_lock_waits_ = false;
   std::int64_t session_ = 0;
   std::string error_detail_;
 };

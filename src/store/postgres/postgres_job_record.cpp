@@ -42,6 +42,11 @@ class Recording {
   }
 
  private:
+  struct Running {
+    bool has_worker = false;
+    bool cancel_requested = false;
+  };
+
   /// Of each dispatch the first update counts. In the order of rows, so that two callers with the
   /// same rows wait for each other and never in a ring.
   void choose_first_ones() {
@@ -80,6 +85,7 @@ class Recording {
     texts(&JobUpdate::failure_detail);
     texts(&JobUpdate::result);
     parameters.booleans(array_of(first_, [](const auto& row) { return row.unless_started; }));
+    parameters.boolean(request_.skip_locked);
     return call;
   }
 
@@ -185,7 +191,8 @@ class Recording {
     for (int row = 0; row < rows.size(); ++row) {
       if (rows.is_null(row, 2)) continue;
       if (rows.text(row, 1) == "dispatched") {
-        if (rows.boolean(row, 6)) wanted_cancelled_.insert(DispatchId(rows.uuid(row, 2)));
+        running_.emplace(DispatchId(rows.uuid(row, 2)),
+                         Running{!rows.is_null(row, 4), rows.boolean(row, 6)});
       } else if (!rows.is_null(row, 5)) {
         results_.emplace(DispatchId(rows.uuid(row, 2)), std::string(rows.text(row, 5)));
       }
@@ -205,9 +212,12 @@ class Recording {
   }
 
   [[nodiscard]] RecordAnswer compare(const JobUpdate& update) const {
-    const bool pending = update.status == DeliveryStatus::pending;
-    if (pending && wanted_cancelled_.contains(update.dispatch_id)) {
-      return RecordAnswer::cancel_requested;
+    if (const auto found = running_.find(update.dispatch_id); found != running_.end()) {
+      const auto [has_worker, cancel_requested] = found->second;
+      if (cancel_requested && update.status == DeliveryStatus::pending)
+        return RecordAnswer::cancel_requested;
+      const bool applies = !(has_worker && update.unless_started);
+      return applies && request_.skip_locked ? RecordAnswer::locked : RecordAnswer::stale;
     }
     const auto stored = results_.find(update.dispatch_id);
     if (stored == results_.end()) return RecordAnswer::stale;
@@ -220,7 +230,7 @@ class Recording {
   const RecordRequest& request_;
   std::vector<const JobUpdate*> first_;
   std::unordered_set<DispatchId> applied_;
-  std::unordered_set<DispatchId> wanted_cancelled_;      // and still running
+  std::unordered_map<DispatchId, Running> running_;
   std::unordered_map<DispatchId, std::string> results_;  // of dispatches that have ended
 };
 

@@ -7,6 +7,7 @@
 #include <postrider/store/postgres.hpp>
 
 #include "store/common/attempt_check.hpp"
+#include "store/common/brief_lock_waits.hpp"
 #include "store/common/headers_codec.hpp"
 #include "store/common/storable_text.hpp"
 #include "store/postgres/postgres_connection.hpp"
@@ -16,6 +17,8 @@
 #include "store/postgres/postgres_job_rows.hpp"
 #include "store/postgres/postgres_rows.hpp"
 #include "store/postgres/postgres_session.hpp"
+#include "store/sql/jobs/job_recording.hpp"
+#include "store/sql/jobs/job_rerouting.hpp"
 
 namespace postrider {
 namespace store::postgres {
@@ -28,7 +31,9 @@ Call start_call(const StartRequest& request) {
   Call call{"jobs_start"};
   call.parameters.time_if(request.now).uuid(request.worker.value());
   call.parameters.uuid(request.delivery_id.value()).uuid(request.dispatch_id.value());
-  call.parameters.text(storable_text(request.job)).boolean(request.again);
+  call.parameters.text(storable_text(request.job))
+      .boolean(request.again)
+      .boolean(request.skip_locked);
   return call;
 }
 
@@ -39,20 +44,21 @@ StartAnswer::Kind judge_start(const Rows& rows, const StartRequest& request) {
     return StartAnswer::Kind::stale;
   }
   if (rows.text(0, 3) != request.job) return StartAnswer::Kind::wrong_job;
-  return rows.is_null(0, 4) ? StartAnswer::Kind::worker_gone : StartAnswer::Kind::taken;
+  const bool is_ours = request.again && rows.uuid_if(0, 4) == request.worker.value();
+  if (rows.is_null(0, 4) || (is_ours && request.skip_locked)) return StartAnswer::Kind::worker_gone;
+  return StartAnswer::Kind::taken;
 }
 
-Call touch_call(const AttemptUpdate& update) {
-  const bool only_asks = !update.extend && !update.percent && !update.note && !update.checkpoint;
+Call touch_call(const AttemptUpdate& update, bool only_asks) {
   Call call{only_asks ? "jobs_attempt" : "jobs_touch"};
   auto& parameters = call.parameters;
   parameters.time_if(update.now);
   parameters.uuid(update.delivery_id.value()).uuid(update.dispatch_id.value());
-  if (only_asks) return call;
   update.extend ? parameters.integer(update.extend->count()) : parameters.null();
+  if (only_asks) return call;
   update.percent ? parameters.small_integer(*update.percent) : parameters.null();
   update.note ? parameters.text(storable_text(*update.note)) : parameters.null();
-  parameters.text_if(update.checkpoint);
+  parameters.text_if(update.checkpoint).boolean(update.skip_locked);
   return call;
 }
 
@@ -198,6 +204,12 @@ class PostgresJobStore final : public JobStore {
       answer.kind = StartAnswer::Kind::started;
       answer.task = read_task(results->at(0), 0);
     }
+    if (answer.kind != StartAnswer::Kind::worker_gone || !request.skip_locked) return answer;
+    Call lives{"workers_live"};
+    lives.parameters.uuid(request.worker.value());
+    const auto worker = connection_.read({&lives, 1}, deadline);
+    if (!worker) return worker.error();
+    if (!worker->at(0).empty()) answer.kind = StartAnswer::Kind::locked;
     return answer;
   }
 
@@ -206,6 +218,8 @@ class PostgresJobStore final : public JobStore {
   }
 
   Result<std::size_t> reroute(const RerouteRequest& request, Deadline deadline) override {
+    PostgresSession session(connection_);
+    if (auto done = deferred_.release(session, request, deadline); !done) return done.error();
     Call call{"jobs_reroute"};
     call.parameters.text(request.route).text(request.queue).text(to_string(request.transport));
     call.parameters.integer(bounded(request.limit, most_lost));
@@ -217,21 +231,26 @@ class PostgresJobStore final : public JobStore {
   Result<std::vector<RecordAnswer>> record(const RecordRequest& request,
                                            Deadline deadline) override {
     // A taker with an old snapshot locks rows that run by now, until its end, and may wait for a
-    // slot that this call is about to free: then one of the two is ended.
+    // slot that this call is about to free: then one of the two is ended. A row that was
+    // locked just after jobs_record had looked at it is skipped in the next try.
     for (int tries = 1;; ++tries) {
+      const bool is_brief = request.skip_locked && tries == 1;
+      const BriefLockWaits waits(connection_, is_brief);
       auto answers = record_ends(connection_, ids_, request, deadline);
       if (answers || tries == max_tries) return answers;
-      if (answers.error().native_code != deadlock_detected) return answers;
+      const bool met_lock = is_brief && answers.error().code == ErrorCode::busy;
+      if (!met_lock && answers.error().native_code != deadlock_detected) return answers;
     }
   }
 
   Result<AttemptState> touch(const AttemptUpdate& update, Deadline deadline) override {
     if (auto checked = check_attempt(update, traits().name); !checked) return checked.error();
-    const auto results = connection_.write(std::vector<Call>{touch_call(update)}, deadline);
-    if (!results) return results.error();
-    const auto& rows = results->at(0);
-    if (rows.empty()) return AttemptState();
-    return AttemptState{true, rows.boolean(0, 0), until(rows.time(0, 1), rows.time(0, 2))};
+    const bool writes = jobs::writes(update);
+    auto state = ask_attempt(touch_call(update, !writes), deadline);
+    if (!state || state->current || !writes || !update.skip_locked) return state;
+    state = ask_attempt(touch_call(update, true), deadline);
+    if (state) state->locked = state->current;
+    return state;
   }
 
   Result<LostBatch> lost(const LostRequest& request, Deadline deadline) override {
@@ -269,6 +288,14 @@ class PostgresJobStore final : public JobStore {
   void wake() noexcept override { listener_.wake(); }
 
  private:
+  Result<AttemptState> ask_attempt(const Call& call, Deadline deadline) {
+    const auto results = connection_.write({&call, 1}, deadline);
+    if (!results) return results.error();
+    const auto& rows = results->at(0);
+    if (rows.empty()) return AttemptState();
+    return AttemptState{true, rows.boolean(0, 0), until(rows.time(0, 1), rows.time(0, 2))};
+  }
+
   /// Of a take whose COMMIT was not answered: its jobs, if it was committed, would otherwise wait
   /// for their deadlines with a worker that does not know them.
   Result<TaskBatch> find_taken(const TakeRequest& request, Deadline deadline) {
@@ -292,6 +319,7 @@ class PostgresJobStore final : public JobStore {
   std::vector<Uuid> doubtful_;  // dispatches that a take may have made
   WorkerId doubtful_taker_;
   JobFetcher fetcher_{connection_};
+  jobs::DeferredJobs deferred_;
 };
 
 }  // namespace

@@ -47,6 +47,7 @@ class PostgresSession final : public Connection, private CallSender {
     return known_migrations();
   }
   Result<void> ready(Deadline deadline) override;
+  void limit_lock_waits(bool brief) noexcept override { native_.limit_lock_waits(brief); }
   std::unique_ptr<Query> prepare(std::string_view name, std::string_view sql) override {
     return make_query(name, sql);
   }

@@ -8,6 +8,8 @@
 #include <postrider/store/postgres.hpp>
 #include <postrider/store/postgres_scaling.hpp>
 
+#include "store/common/brief_lock_waits.hpp"
+#include "store/common/deferred_jobs.hpp"
 #include "store/common/outbox_writing.hpp"
 #include "store/postgres/postgres_claim.hpp"
 #include "store/postgres/postgres_connection.hpp"
@@ -159,7 +161,10 @@ class PostgresStore final : public Store {
   }
 
   Result<SettleResult> settle(const SettleRequest& request, Deadline deadline) override {
-    auto settled = apply_settle(*connection_, request, mark_, deadline);
+    auto settled = deferral_.settle(request, [&](const SettleRequest& asked, bool brief) {
+      const BriefLockWaits waits(*connection_, brief);
+      return apply_settle(*connection_, asked, mark_, deadline);
+    });
     due_.on_settle(request, settled.ok());
     // A plain RAISE EXCEPTION in somebody's trigger refuses a row, as a constraint does.
     if (settled || settled.error().native_code != "P0001") return settled;
@@ -230,6 +235,7 @@ class PostgresStore final : public Store {
   const std::shared_ptr<PostgresConnection> connection_;
   const Mark mark_;
   std::optional<ServerIdentity> leased_on_;  // by the last lease
+  JobDeferral deferral_;
   std::int64_t highest_token_ = 0;
   std::unique_ptr<Random> random_;
   IdGenerator ids_{system_clock(), *random_};

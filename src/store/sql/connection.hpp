@@ -94,6 +94,9 @@ class Connection : public Session {
   /// The steps of this database's schema, in ascending order.
   [[nodiscard]] virtual std::span<const Migration> migrations() const = 0;
 
+  /// See `BriefLockWaits`. SQLite has only the lock of the whole file, and ignores this.
+  virtual void limit_lock_waits(bool /*brief*/) noexcept {}
+
   /// Runs `body`, which returns a Result, in one transaction. Its error rolls back. After a
   /// deadlock it may run again.
   template <class Body>

@@ -49,6 +49,14 @@ FROM {schema}{prefix}outbox_job_schedules AS s
 WHERE s.name = :name
 {skip_locked};
 
+-- name: job_schedules_limit_waits_postgres
+-- An application may hold a schedule's row, or the unique key of its job. No table.
+SELECT set_config('lock_timeout', '250', true);
+
+-- name: job_schedules_limit_waits_mariadb
+-- The same, for the session. MySQL has no shorter limit.
+SET SESSION innodb_lock_wait_timeout = 1;
+
 -- name: job_schedules_advance
 -- In the transaction that has locked the row and enqueued the job. Primary key.
 UPDATE {schema}{prefix}outbox_job_schedules

@@ -166,6 +166,20 @@ WHERE d.current = 1
     (d.status = 'dispatched' AND d.delivery_timeout_at > :now)
     OR (d.status = 'pending' AND d.available_at > :now));
 
+-- name: deliveries_locked_jobs
+-- Locks the jobs of these events, and returns the events of those that another transaction has
+-- locked. Unique index on (event_seq, route, generation), then the primary key.
+-- Only here: it is a part of events_purge on PostgreSQL, and SQLite has one writer.
+SELECT d.event_seq
+FROM {prefix}outbox_deliveries AS d FORCE INDEX ({prefix}outbox_deliveries_generation_key)
+WHERE d.event_seq IN :seqs
+  AND d.kind = 'job'
+  AND (
+    SELECT l.status
+    FROM {prefix}outbox_deliveries AS l FORCE INDEX (PRIMARY)
+    WHERE l.id = d.id
+    FOR UPDATE SKIP LOCKED) IS NULL;
+
 -- name: deliveries_delete_mariadb
 -- As events_delete_mariadb. Unique index on (event_seq, route, generation).
 DELETE d

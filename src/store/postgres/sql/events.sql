@@ -239,12 +239,25 @@ old AS MATERIALIZED (
       OFFSET 0)
   ORDER BY e.seq
   FOR UPDATE OF e SKIP LOCKED),
+free AS MATERIALIZED (
+  -- An application that tries to cancel a finished job locks its row.
+  SELECT o.seq
+  FROM old AS o
+  EXCEPT
+  SELECT d.event_seq
+  FROM {schema}{prefix}outbox_deliveries AS d
+  WHERE d.event_seq = ANY (ARRAY(SELECT o.seq FROM old AS o))
+    AND CASE WHEN d.kind = 'job' THEN NOT EXISTS (
+      SELECT 1
+      FROM {schema}{prefix}outbox_deliveries AS l
+      WHERE l.id = d.id
+      FOR UPDATE SKIP LOCKED) END),
 deliveries AS (
   DELETE FROM {schema}{prefix}outbox_deliveries AS d
-  WHERE d.event_seq = ANY (ARRAY(SELECT o.seq FROM old AS o))),
+  WHERE d.event_seq = ANY (ARRAY(SELECT o.seq FROM free AS o))),
 events AS (
   DELETE FROM {schema}{prefix}outbox_events AS e
-  WHERE e.seq = ANY (ARRAY(SELECT o.seq FROM old AS o))
+  WHERE e.seq = ANY (ARRAY(SELECT o.seq FROM free AS o))
   RETURNING e.seq),
 audited AS (
   INSERT INTO {schema}{prefix}postrider_audit (at, who, action, object, reason, detail)

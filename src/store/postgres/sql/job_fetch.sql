@@ -413,18 +413,9 @@ heads AS MATERIALIZED (
   SELECT a.route, a.place, h.queue, h.available_at, h.id
   FROM unnest($routes) WITH ORDINALITY AS a (route, place)
     {{join_lanes a.route}}
+    CROSS JOIN clock AS c
     CROSS JOIN LATERAL (
-      SELECT d.queue, d.available_at, d.id
-      FROM {schema}{prefix}outbox_deliveries AS d
-      WHERE d.route = a.route
-        AND {{pending 'broker'}}
-        AND d.available_at <= (SELECT c.now FROM clock AS c)
-        AND (d.available_at, d.id) >= (
-          coalesce(g.available_at, '-infinity'),
-          coalesce(g.id, '00000000-0000-0000-0000-000000000000'))
-        AND {{not_paused d q}}
-      ORDER BY d.available_at, d.id
-      LIMIT 1) AS h),
+      {{first_of_route}}) AS h),
 buckets AS MATERIALIZED (
   SELECT
     q.queue,
@@ -541,17 +532,7 @@ SELECT
         UNION ALL
         SELECT {{next_token_at}}
         FROM (
-          SELECT d.queue
-          FROM {schema}{prefix}outbox_deliveries AS d
-          WHERE d.route = a.route
-            AND {{pending 'broker'}}
-            AND d.available_at <= c.now
-            AND (d.available_at, d.id) >= (
-              coalesce(g.available_at, '-infinity'),
-              coalesce(g.id, '00000000-0000-0000-0000-000000000000'))
-            AND {{not_paused d p}}
-          ORDER BY d.available_at, d.id
-          LIMIT 1) AS h
+          {{first_of_route}}) AS h
           INNER JOIN {schema}{prefix}outbox_queues AS q ON q.queue = h.queue
         WHERE q.rate_limit IS NOT NULL) AS n
     WHERE n.next_at > c.now) AS next_at

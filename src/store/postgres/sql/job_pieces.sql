@@ -33,6 +33,24 @@ WHERE e.seq = {{job}}.event_seq
 -- piece: now
 coalesce($now, clock_timestamp())
 
+-- piece: row_is_free
+-- Locks the job `d`, unless another transaction has locked it.
+EXISTS (
+  SELECT 1
+  FROM {schema}{prefix}outbox_deliveries AS l
+  WHERE l.id = d.id
+  FOR NO KEY UPDATE SKIP LOCKED)
+
+-- piece: extended_deadline
+-- The deadline of the job `d` after an extension of $4 milliseconds, which may be null.
+greatest(
+  d.delivery_timeout_at,
+  least(
+    c.now + $4::bigint * interval '1 ms',
+    CASE
+      WHEN $4::bigint IS NOT NULL THEN d.dispatched_at + d.timeout_limit_ms * interval '1 ms'
+    END))
+
 -- piece: pending transport
 d.status = 'pending' AND d.transport = {{transport}}
 
@@ -42,6 +60,39 @@ NOT EXISTS (
   FROM {schema}{prefix}outbox_queues AS {{alias}}
   WHERE {{alias}}.queue = {{job}}.queue
     AND {{alias}}.paused_at IS NOT NULL)
+
+-- piece: first_of_route
+-- The first due job of the route `a` from its lane `g` on whose queue is not paused. If the last due
+-- job is paused too, the route has hardly any other queue, and the search ends early.
+SELECT f.queue, f.available_at, f.id
+FROM (
+  SELECT d.queue, d.available_at, d.id
+  FROM {schema}{prefix}outbox_deliveries AS d
+  WHERE d.route = a.route
+    AND {{pending 'broker'}}
+    AND d.available_at <= c.now
+    AND (d.available_at, d.id) >= (
+      coalesce(g.available_at, '-infinity'),
+      coalesce(g.id, '00000000-0000-0000-0000-000000000000'))
+  ORDER BY d.available_at, d.id
+  LIMIT (
+    SELECT 64
+    FROM {schema}{prefix}outbox_queues AS q
+    WHERE q.paused_at IS NOT NULL
+      AND q.queue = (
+        SELECT d.queue
+        FROM {schema}{prefix}outbox_deliveries AS d
+        WHERE d.route = a.route
+          AND {{pending 'broker'}}
+          AND d.available_at <= c.now
+          AND (d.available_at, d.id) >= (
+            coalesce(g.available_at, '-infinity'),
+            coalesce(g.id, '00000000-0000-0000-0000-000000000000'))
+        ORDER BY d.available_at DESC, d.id DESC
+        LIMIT 1))) AS f
+WHERE (SELECT q.paused_at FROM {schema}{prefix}outbox_queues AS q WHERE q.queue = f.queue) IS NULL
+ORDER BY f.available_at, f.id
+LIMIT 1
 
 -- piece: lane_parameters
 -- A lane is a queue and a priority, or a broker route. If these arrays are not empty, they list the

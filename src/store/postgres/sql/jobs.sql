@@ -73,7 +73,8 @@ WHERE d.id = ANY (ARRAY(SELECT l.id FROM locked AS l));
 
 -- name: jobs_start
 -- Gives the dispatch $4 of delivery $3, of job $5, to worker $2, and returns it as a task; with $6
--- also when that worker has started it already. No row: see jobs_get. Primary key.
+-- also when that worker has started it already. With $7 it skips a locked row. No row: see
+-- jobs_get. Primary key.
 -- Only here: works on sets; SQLite goes row by row.
 WITH started AS (
   UPDATE {schema}{prefix}outbox_deliveries AS d
@@ -86,6 +87,7 @@ WITH started AS (
     AND d.dispatch_id = $4::uuid
     AND d.job = $5::text
     AND (d.worker IS NULL OR ($6::boolean AND d.worker = $2::uuid))
+    AND (NOT $7::boolean OR {{row_is_free}})
     AND EXISTS (
       SELECT 1
       FROM {schema}{prefix}outbox_workers AS w
@@ -107,7 +109,9 @@ WHERE d.id = ANY ($1::uuid[]);
 -- name: jobs_record
 -- Ends the dispatches that are still running, and no others (compare-and-set): returns those.
 -- Pending again, a row keeps its dispatch and its result, so that the same end told twice is known;
--- one that a person wants cancelled does not become pending. Primary key.
+-- one that a person wants cancelled does not become pending. With $14 it skips locked rows.
+-- Locking first costs a tenth more, and is left out for a row that only its own, committed writer has
+-- ever locked. The caller handles a lock that is taken in between. Primary key.
 -- Only here: works on sets; SQLite goes row by row.
 UPDATE {schema}{prefix}outbox_deliveries AS d
 SET status = n.status,
@@ -140,6 +144,7 @@ WHERE d.id = ANY (ARRAY[n.id])
   AND d.dispatch_id = n.dispatch_id
   AND (d.worker IS NULL OR NOT n.unless_started)
   AND (d.cancel_requested_at IS NULL OR n.status <> 'pending')
+  AND (NOT $14::boolean OR d.xmax = '0' OR d.xmax = d.xmin OR {{row_is_free}})
 RETURNING d.dispatch_id;
 
 -- name: jobs_keep_results
@@ -180,16 +185,10 @@ SELECT set_config('postrider.ordering', 'off', true);
 -- name: jobs_touch
 -- Writes what a running attempt says, while it is current. An extension counts from now, ends at the
 -- route's limit and takes no time away. $2 delivery, $3 dispatch, $4 extension in milliseconds, $5
--- percent, $6 note, $7 checkpoint; null leaves as it is. Primary key.
+-- percent, $6 note, $7 checkpoint; null leaves as it is. With $8 it skips a locked row. Primary key.
 -- Only here: works on sets; SQLite goes row by row.
 UPDATE {schema}{prefix}outbox_deliveries AS d
-SET delivery_timeout_at = greatest(
-    d.delivery_timeout_at,
-    least(
-      c.now + $4::bigint * interval '1 ms',
-      CASE
-        WHEN $4::bigint IS NOT NULL THEN d.dispatched_at + d.timeout_limit_ms * interval '1 ms'
-      END)),
+SET delivery_timeout_at = {{extended_deadline}},
   percent = coalesce($5::integer, d.percent),
   note = coalesce($6::text, d.note),
   checkpoint = coalesce($7::bytea, d.checkpoint)
@@ -199,12 +198,13 @@ FROM (
 WHERE d.id = $2::uuid
   AND d.status = c.status
   AND d.dispatch_id = $3::uuid
+  AND (NOT $8::boolean OR {{row_is_free}})
 RETURNING d.cancel_requested_at IS NOT NULL AS cancel_requested, d.delivery_timeout_at, c.now;
 
 -- name: jobs_attempt
--- The same for an attempt that only asks.
+-- The same answer for an attempt that only asks, or whose row is locked.
 -- Only here: works on sets; SQLite goes row by row.
-SELECT d.cancel_requested_at IS NOT NULL AS cancel_requested, d.delivery_timeout_at, c.now
+SELECT d.cancel_requested_at IS NOT NULL AS cancel_requested, {{extended_deadline}}, c.now
 FROM {schema}{prefix}outbox_deliveries AS d
   CROSS JOIN (
     SELECT coalesce($1::timestamptz, clock_timestamp()) AS now, 'dispatched' AS status
@@ -217,7 +217,7 @@ WHERE d.id = $2::uuid
 -- Attempts that nobody will end, $2 at most: of dead workers, then overdue ones. `holders` jumps
 -- from worker to worker in outbox_jobs_worker_idx, so that those that live cost one probe each,
 -- however many jobs they run. Overdue ones: outbox_deliveries_timeout_idx. $3 and $4 are the cutoffs
--- of deadline and dispatch, or null.
+-- of deadline and dispatch, or null. See worker_version.hpp for workers that wait for a lock.
 -- Only here: works on sets; SQLite goes row by row.
 WITH RECURSIVE clock AS MATERIALIZED (
   SELECT coalesce($1::timestamptz, clock_timestamp()) AS now),
@@ -265,6 +265,13 @@ overdue AS MATERIALIZED (
     AND d.kind = 'job'
     AND (d.worker IS NULL OR d.dispatched_at >= coalesce($4::timestamptz, '-infinity'))
     AND (d.worker IS NULL OR d.worker NOT IN (SELECT g.worker FROM gone AS g))
+    AND NOT EXISTS (
+      SELECT 1
+      FROM {schema}{prefix}outbox_workers AS w
+      WHERE w.id = d.worker
+        AND w.state IN ('running', 'quiet', 'stopping')
+        AND w.version LIKE '%+locked%'
+      OFFSET 0)
   ORDER BY d.delivery_timeout_at
   LIMIT $2::bigint),
 lost AS MATERIALIZED (
@@ -315,6 +322,14 @@ SET version = excluded.version,
 WHERE w.state IN ('running', 'quiet', 'stopping')
   OR (w.state = 'stopped' AND excluded.state = 'stopped')
 RETURNING w.id;
+
+-- name: workers_live
+-- A row if worker $1 may run jobs. Primary key.
+-- Only here: the other stores ask this before each start.
+SELECT 1
+FROM {schema}{prefix}outbox_workers AS w
+WHERE w.id = $1::uuid
+  AND w.state IN ('running', 'quiet', 'stopping');
 
 -- name: jobs_running
 -- What worker $1 runs, and what of it a person wants to stop. Index: outbox_jobs_worker_idx.

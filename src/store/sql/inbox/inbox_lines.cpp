@@ -47,6 +47,13 @@ std::string cursor_line_of(Time time) {
   return std::to_string(time.time_since_epoch().count()) + '\n';
 }
 
+/// A scan serves all lines, so it must not wait for the handler of one.
+Result<std::vector<std::int64_t>> lock_free_rows(Session& session,
+                                                 const std::vector<std::int64_t>& ids) {
+  if (ids.empty()) return ids;
+  return integers_of(session.named("inbox_messages_lock_free").bind_list(":ids", ids));
+}
+
 /// Adds the due rows that are first in their lines, and parks the other due rows that it has read.
 /// It starts at `since`, and moves that to the first row.
 Result<void> collect_due(Session& session, const InboxScan& request, const std::string& source,
@@ -70,9 +77,11 @@ Result<void> collect_due(Session& session, const InboxScan& request, const std::
     if (auto read = rows.result(); !read) return read;
     result.more = result.more || count >= request.limit;
   }
-  if (behind.empty()) return {};
+  const auto parked = lock_free_rows(session, behind);
+  if (!parked) return parked.error();
+  if (parked->empty()) return {};
   auto park = session.named("inbox_messages_park");
-  return park.bind_list(":ids", behind).bind(":delay_ms", parking_time.count()).run();
+  return park.bind_list(":ids", *parked).bind(":delay_ms", parking_time.count()).run();
 }
 
 /// Checks the lines that follow the key `after`, and returns the key at which to go on. The rest
@@ -149,6 +158,9 @@ Result<bool> wake_line(Session& session, const InboxMessage& identity, const Inb
   const auto line = read_line(session, identity, place, halt);
   if (!line) return line.error();
   if (!line->head_id || !line->head_parked) return false;
+  const auto head = lock_free_rows(session, {*line->head_id});
+  if (!head) return head.error();
+  if (head->empty()) return false;
   if (auto woken = wake_message(session, *line->head_id); !woken) return woken.error();
   return session.changes() > 0;
 }

@@ -99,6 +99,13 @@ FROM (
   LIMIT :limit) AS m
 ORDER BY m.available_at;
 
+-- name: inbox_messages_lock_free
+-- Locks those of these rows that no handler's transaction has locked. Primary key.
+SELECT m.id
+FROM {schema}{prefix}inbox_messages AS m {by_primary_key}
+WHERE m.id {in :ids}
+{skip_locked};
+
 -- name: inbox_messages_park
 -- For due rows that are not first in their lines. Primary key.
 UPDATE {schema}{prefix}inbox_messages {by_primary_key}

@@ -1,10 +1,12 @@
 #include "store/sql/jobs/job_recording.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 
 #include "base/assert.hpp"
+#include "store/common/brief_lock_waits.hpp"
 #include "store/common/storable_text.hpp"
 #include "store/sql/jobs/job_rows.hpp"
 
@@ -13,6 +15,8 @@ namespace {
 
 /// Longer than any limit of a route, and short enough for arithmetic in microseconds.
 constexpr milliseconds most_extension = std::chrono::hours(24 * 365);
+/// Each try of a result that meets a locked gap costs all others a second.
+constexpr milliseconds gap_retry_interval{5000};
 
 template <class Update>
 void bind_attempt(Query& row, const Update& update) {
@@ -20,8 +24,8 @@ void bind_attempt(Query& row, const Update& update) {
   row.bind(":dispatch_id", update.dispatch_id.value().to_string());
 }
 
-/// Why a row could not be recorded.
-Result<RecordAnswer> answer_late(Connection& connection, const JobUpdate& update) {
+/// Why a row could not be recorded, or what it says if it was skipped.
+Result<RecordAnswer> answer_late(Connection& connection, const JobUpdate& update, bool skipped) {
   auto row = connection.named("jobs_recorded");
   row.bind(":id", update.delivery_id.value().to_string());
   if (!row.next()) {
@@ -33,6 +37,7 @@ Result<RecordAnswer> answer_late(Connection& connection, const JobUpdate& update
   const bool running = row.integer(2) != 0;
   const bool waits = update.status == DeliveryStatus::pending;
   if (running && waits && row.integer(3) != 0) return RecordAnswer::cancel_requested;
+  if (running && skipped) return RecordAnswer::locked;
   if (running || row.is_null(1)) return RecordAnswer::stale;
   return row.text(1) == storable_text(update.result) ? RecordAnswer::repeated
                                                      : RecordAnswer::conflict;
@@ -190,9 +195,54 @@ Result<RecordAnswer> record_end(Connection& connection, const JobUpdate& update,
     row.bind(":finished_at", now);
   }
   if (auto done = row.run(); !done) return done.error();
-  if (connection.changes() == 0) return answer_late(connection, update);
+  if (connection.changes() == 0) return answer_late(connection, update, false);
   if (auto done = write_more(connection, update, ids, now); !done) return done.error();
   return RecordAnswer::recorded;
+}
+
+Result<std::vector<RecordAnswer>> SkippingRecorder::record(Connection& connection,
+                                                           const RecordRequest& request,
+                                                           IdGenerator& ids, Deadline deadline) {
+  std::erase_if(passed_over_, [](const auto& entry) { return entry.second.passed(); });
+  const BriefLockWaits waits(connection);
+  for (;;) {
+    const auto known = passed_over_.size();
+    auto answers =
+        connection.write(deadline, [&] { return record_free(connection, request, ids); });
+    if (answers || passed_over_.size() == known) return answers;
+  }
+}
+
+Result<std::vector<RecordAnswer>> SkippingRecorder::record_free(Connection& connection,
+                                                                const RecordRequest& request,
+                                                                IdGenerator& ids) {
+  std::vector<std::string> wanted;
+  wanted.reserve(request.updates.size());
+  for (const auto& update : request.updates)
+    wanted.push_back(update.delivery_id.value().to_string());
+  std::map<std::string, std::string> names_by_id;  // the keys for `passed_over_`
+  auto now = request.now;
+  auto rows = connection.named("jobs_lock_all_free");
+  rows.bind_list(":ids", wanted);
+  while (rows.next()) {
+    names_by_id.emplace(rows.text(0), rows.text(rows.integer(2) != 0 ? 1 : 0));
+    if (!now) now = rows.time(3);
+  }
+  if (auto read = rows.result(); !read) return read.error();
+
+  std::vector<RecordAnswer> answers;
+  answers.reserve(wanted.size());
+  for (const auto& update : request.updates) {
+    const auto locked = names_by_id.find(wanted[answers.size()]);
+    const bool skips = locked == names_by_id.end() || passed_over_.contains(locked->second);
+    const auto answer = skips ? answer_late(connection, update, true)
+                              : record_end(connection, update, ids, now.value_or(Timestamp()));
+    if (!answer && !skips && answer.error().code == ErrorCode::busy)
+      passed_over_.emplace(locked->second, Deadline::after(gap_retry_interval));
+    if (!answer) return answer.error();
+    answers.push_back(*answer);
+  }
+  return answers;
 }
 
 bool writes(const AttemptUpdate& update) noexcept {
@@ -219,6 +269,12 @@ Result<AttemptState> touch_attempt(Connection& connection, const AttemptUpdate& 
     state.until_timeout = until(deadline.value_or(stored), now);
   }
   if (!writes(update)) return state;
+  if (update.skip_locked) {
+    const auto is_free = lock_if_free(connection, update.delivery_id.value().to_string());
+    if (!is_free) return is_free.error();
+    state.locked = !*is_free;
+    if (state.locked) return state;
+  }
 
   auto row = connection.named("jobs_touch");
   bind_attempt(row, update);

@@ -3,8 +3,14 @@
 #include <string>
 #include <vector>
 
+#include "store/common/brief_lock_waits.hpp"
+#include "store/common/deferred_jobs.hpp"
+#include "store/sql/jobs/job_rows.hpp"
+
 namespace postrider::store::jobs {
 namespace {
+
+constexpr milliseconds deferred_release_time{1000};
 
 Result<bool> queue_has_worker(Connection& connection, const std::string& queue) {
   auto row = connection.named("workers_of_queue");
@@ -35,13 +41,60 @@ Result<std::vector<std::string>> find_misrouted(Connection& connection,
   return ids;
 }
 
+/// Returns false if the job's key is still locked.
+Result<bool> release_deferred_job(Connection& connection, const RerouteRequest& request,
+                                  const std::string& id, Deadline deadline) {
+  const auto uuid = Uuid::parse(id);
+  if (!uuid) return uuid.error();
+  const auto change = [&](std::string_view statement) {
+    return connection.write(deadline, [&] {
+      auto row = connection.named(statement);
+      row.bind_id(":id", *uuid).bind(":code", deferred_job_code);
+      if (row.has(":route"))
+        row.bind(":route", request.route).bind(":transport", to_string(request.transport));
+      return row.run();
+    });
+  };
+  auto done = change("jobs_release_deferred");
+  if (!done && done.error().code == ErrorCode::already_exists)
+    done = change("jobs_delete_deferred");
+  if (!done && done.error().code != ErrorCode::busy) return done.error();
+  return done.ok();
+}
+
 }  // namespace
+
+Result<void> DeferredJobs::release(Connection& connection, const RerouteRequest& request,
+                                   Deadline deadline) {
+  const auto route = deferred_route(request.route);
+  const auto until = Deadline::after(deferred_release_time);
+  auto& skipped = skipped_[request.route];
+  for (;;) {
+    if (auto ready = connection.ready(deadline); !ready) return ready;
+    auto rows = connection.named("jobs_deferred");
+    rows.bind(":route", route).bind(":limit", static_cast<std::int64_t>(request.limit));
+    const auto ids = texts_of(rows.bind(":skipped", skipped));
+    if (!ids) return ids.error();
+    const BriefLockWaits waits(connection);
+    for (const auto& id : *ids) {
+      if (until.passed() && &id != &ids->front()) return {};
+      const auto released = release_deferred_job(connection, request, id, deadline);
+      if (!released) return released.error();
+      if (!*released) ++skipped;
+    }
+    if (ids->size() < request.limit) skipped = 0;
+    if (ids->size() < request.limit || until.passed()) return {};
+  }
+}
 
 Result<std::size_t> reroute_jobs(Connection& connection, const RerouteRequest& request) {
   const auto ids = find_misrouted(connection, request);
   if (!ids) return ids.error();
   std::size_t moved = 0;
   for (const auto& id : *ids) {
+    const auto is_free = lock_if_free(connection, id);
+    if (!is_free) return is_free.error();
+    if (!*is_free) continue;
     auto row = connection.named("jobs_reroute");
     row.bind(":id", id).bind(":transport", to_string(request.transport));
     if (auto done = row.run(); !done) return done.error();

@@ -133,4 +133,11 @@ Result<ReadEvent> TaskReader::event_of(const Job& job) {
   return missing;
 }
 
+Result<bool> lock_if_free(Connection& connection, const std::string& id) {
+  if (connection.dialect() == Dialect::sqlite) return true;
+  const auto locked = texts_of(connection.named("jobs_lock_if_free").bind(":id", id));
+  if (!locked) return locked.error();
+  return !locked->empty();
+}
+
 }  // namespace postrider::store::jobs

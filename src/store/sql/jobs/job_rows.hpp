@@ -27,6 +27,9 @@ struct DispatchedJob {
 /// From a row of the statements in jobs.sql that say so.
 [[nodiscard]] DispatchedJob read_dispatched_job(const Query& row);
 
+/// Locks a job's row. Returns false if there is none, or if another transaction has locked it.
+[[nodiscard]] Result<bool> lock_if_free(Connection& connection, const std::string& id);
+
 /// Puts events to the jobs of one batch.
 class TaskReader {
  public:

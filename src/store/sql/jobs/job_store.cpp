@@ -96,6 +96,10 @@ class SqlJobStore final : public JobStore {
   }
 
   Result<std::size_t> reroute(const RerouteRequest& request, Deadline deadline) override {
+    if (has_server(*connection_)) {
+      if (auto done = deferred_.release(*connection_, request, deadline); !done)
+        return done.error();
+    }
     return connection_->write(deadline, [&] { return reroute_jobs(*connection_, request); });
   }
 
@@ -141,6 +145,8 @@ class SqlJobStore final : public JobStore {
  private:
   Result<std::vector<RecordAnswer>> record_all(const RecordRequest& request, Deadline deadline) {
     using Answers = std::vector<RecordAnswer>;
+    if (request.skip_locked && has_server(*connection_))
+      return recorder_.record(*connection_, request, ids_, deadline);
     return connection_->write_at(request.now, deadline, [&](Timestamp now) -> Result<Answers> {
       Answers answers;
       answers.reserve(request.updates.size());
@@ -183,6 +189,8 @@ class SqlJobStore final : public JobStore {
   IdGenerator ids_{system_clock(), *random_};
   SkippedRanges skipped_by_queue_;
   SkippedRanges skipped_by_route_;
+  SkippingRecorder recorder_;
+  DeferredJobs deferred_;
 };
 
 Result<HeartbeatAnswer> SqlJobStore::beat(const HeartbeatRequest& request) {

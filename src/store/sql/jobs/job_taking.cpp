@@ -13,6 +13,8 @@ namespace {
 /// left. A route has one queue unless its configuration was changed, and then a walk over all rows
 /// of the other one would cost more than it finds.
 constexpr std::size_t most_passed_over = 1000;
+/// The same if the route's last due row is of that queue too.
+constexpr std::size_t passed_over_in_one_queue = 50;
 
 /// The job, locked, while this dispatch of it is current.
 Result<std::optional<DispatchedJob>> get_dispatched(Connection& connection, const std::string& id,
@@ -50,7 +52,7 @@ class JobTaking {
       if (*paused) continue;
       const auto wanted = std::min(share.at_most, limit_ - batch_.tasks.size());
       DueQueue jobs(connection_, share.queue, request.ageing, now_, wanted, skipped_);
-      if (auto taken = take_from(jobs, wanted, 0); !taken) return taken.error();
+      if (auto taken = take_from(jobs, wanted, ""); !taken) return taken.error();
     }
     return finish();
   }
@@ -61,7 +63,7 @@ class JobTaking {
       const auto wanted = limit_ - batch_.tasks.size();
       DueRange::Place place{"jobs_due_by_route", "jobs_next_due_by_route", "", 0, route};
       DueRange jobs(connection_, std::move(place), now_, wanted, skipped_);
-      if (auto taken = take_from(jobs, wanted, most_passed_over); !taken) return taken.error();
+      if (auto taken = take_from(jobs, wanted, route); !taken) return taken.error();
     }
     return finish();
   }
@@ -81,8 +83,18 @@ class JobTaking {
     too_many    ///< is due, and does not fit
   };
 
+  /// Whether rows of other queues may follow `held`. `route` is empty when a queue is read.
+  Result<bool> may_pass_over(const DueJob& held, const std::string& route, std::size_t passed) {
+    if (route.empty() || passed == most_passed_over) return false;
+    if (passed != passed_over_in_one_queue) return true;
+    auto row = connection_.named("jobs_last_due_by_route");
+    const auto last = texts_of(row.bind(":route", route).bind(":now", now_));
+    if (!last) return last.error();
+    return !last->empty() && last->front() != held.queue;
+  }
+
   template <class DueJobs>
-  Result<void> take_from(DueJobs& jobs, std::size_t wanted, std::size_t may_pass_over) {
+  Result<void> take_from(DueJobs& jobs, std::size_t wanted, const std::string& route) {
     std::size_t passed_over = 0;
     for (std::size_t taken = 0;;) {
       const auto job = jobs.front();
@@ -91,7 +103,11 @@ class JobTaking {
       const auto verdict = consider(**job, taken == wanted || has_enough_bytes());
       if (!verdict) return verdict.error();
       if (*verdict == Verdict::too_many) return {};
-      if (*verdict == Verdict::held && passed_over++ == may_pass_over) return {};
+      if (*verdict == Verdict::held) {
+        const auto goes_on = may_pass_over(**job, route, passed_over++);
+        if (!goes_on) return goes_on.error();
+        if (!*goes_on) return {};
+      }
       if (*verdict == Verdict::dispatched) ++taken;
       jobs.pop(*verdict == Verdict::waits  ? Passed::blocked
                : *verdict == Verdict::held ? Passed::held
@@ -127,12 +143,9 @@ class JobTaking {
 
   Result<Verdict> dispatch(const DueJob& job, std::optional<std::int64_t> serial_slot) {
     // Waiting for an application's transaction would stop all workers, which fetch in turns.
-    if (connection_.dialect() != Dialect::sqlite) {
-      auto lock = connection_.named("jobs_lock_for_dispatch");
-      const auto locked = lock.bind(":id", job.id).all([](const Query&) { return 1; });
-      if (!locked) return locked.error();
-      if (locked->empty()) return Verdict::withdrawn;
-    }
+    const auto is_free = lock_if_free(connection_, job.id);
+    if (!is_free) return is_free.error();
+    if (!*is_free) return Verdict::withdrawn;
     const auto dispatch_id = ids_.next().to_string();
     auto row = connection_.named("jobs_dispatch");
     row.bind(":id", job.id).bind(":dispatch_id", dispatch_id).bind(":now", now_);
@@ -205,10 +218,18 @@ Result<StartAnswer> start_job(Connection& connection, const StartRequest& reques
   using Kind = StartAnswer::Kind;
   const auto id = request.delivery_id.value().to_string();
   const auto dispatch_id = request.dispatch_id.value().to_string();
+  if (!request.skip_locked) {
+    if (auto done = connection.named("jobs_lock").bind(":id", id).run(); !done) return done.error();
+  }
   auto found = get_dispatched(connection, id, dispatch_id);
   if (!found) return found.error();
   auto& dispatched = *found;
-  if (!dispatched) return StartAnswer{Kind::stale, std::nullopt};
+  if (!dispatched) {
+    auto row = connection.named("jobs_attempt");
+    const bool is_current = row.bind(":id", id).bind(":dispatch_id", dispatch_id).next();
+    if (auto read = row.result(); !read) return read.error();
+    return StartAnswer{is_current ? Kind::locked : Kind::stale, std::nullopt};
+  }
   if (dispatched->job.job != request.job) return StartAnswer{Kind::wrong_job, std::nullopt};
   const bool is_ours = request.again && dispatched->worker == request.worker;
   if (dispatched->worker && !is_ours) return StartAnswer{Kind::taken, std::nullopt};

@@ -1,5 +1,6 @@
 -- Jobs: deliveries that complete when a worker reports, the workers, and the queues.
--- For SQLite and MariaDB. PostgreSQL shares only the purge of workers: its own work on sets.
+-- For SQLite and MariaDB. PostgreSQL works on sets, and shares only the release of deferred jobs and
+-- the purge of workers.
 --
 -- Statements that return a dispatched job all give the columns of `read_dispatched_job`, in its
 -- order. A dispatch counts as a death until its end is recorded.
@@ -49,6 +50,17 @@ WHERE d.status = 'pending'
 ORDER BY d.available_at, d.id
 LIMIT :limit;
 
+-- name: jobs_last_due_by_route
+-- The queue of the last due row of one broker route. Index: outbox_jobs_hand_out.
+SELECT d.queue
+FROM {prefix}outbox_deliveries AS d {by_index outbox_jobs_hand_out_idx}
+WHERE d.status = 'pending'
+  AND d.transport = 'broker'
+  AND d.route = :route
+  AND d.available_at <= :now
+ORDER BY d.available_at DESC, d.id DESC
+LIMIT 1;
+
 -- name: jobs_next_due_by_route
 -- When the first delayed row of one broker route becomes due. Index: outbox_jobs_hand_out.
 SELECT min(d.available_at)
@@ -92,7 +104,14 @@ WHERE d.serial_slot IS NOT NULL
   AND d.serial_key = :serial_key
 ORDER BY d.serial_slot;
 
--- name: jobs_lock_for_dispatch
+-- name: jobs_lock
+-- Waits for the row. Primary key.
+SELECT d.id
+FROM {prefix}outbox_deliveries AS d
+WHERE d.id = :id
+{for_update};
+
+-- name: jobs_lock_if_free
 -- No row while an application's transaction cancels, moves or replaces the job. Primary key.
 SELECT d.id
 FROM {prefix}outbox_deliveries AS d
@@ -118,7 +137,7 @@ WHERE id = :id
   AND available_at <= :now;
 
 -- name: jobs_get_dispatched
--- A job while this dispatch of it is current. Primary key.
+-- A job while this dispatch of it is current, unless its row is locked. Primary key.
 SELECT d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
   d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
   d.interruptions, d.cancel_requested_at, d.dispatch_id, d.delivery_timeout_at, d.worker,
@@ -128,7 +147,7 @@ WHERE d.id = :id
   AND d.status = 'dispatched'
   AND d.dispatch_id = :dispatch_id
   AND d.kind = 'job'
-{for_update};
+{skip_locked};
 
 -- name: jobs_start
 -- Gives a dispatch that a broker has delivered to the first worker that asks. Primary key.
@@ -239,7 +258,8 @@ ORDER BY d.{row_order}
 LIMIT :limit;
 
 -- name: jobs_overdue
--- Attempts whose deadline has passed, the oldest first. Index: outbox_jobs_timeout.
+-- Attempts whose deadline has passed, the oldest first. See worker_version.hpp for workers that wait
+-- for a lock. Index: outbox_jobs_timeout.
 SELECT d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
   d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
   d.interruptions, d.cancel_requested_at, d.dispatch_id, d.delivery_timeout_at, d.worker,
@@ -249,6 +269,11 @@ WHERE d.status = 'dispatched'
   AND d.kind = 'job'
   AND d.delivery_timeout_at <= :deadline
   AND (d.worker IS NULL OR d.dispatched_at >= :dispatched_since)
+  AND coalesce((
+    SELECT w.version NOT LIKE '%+locked%'
+    FROM {prefix}outbox_workers AS w
+    WHERE w.id = d.worker
+      AND w.state IN ('running', 'quiet', 'stopping')), 1)
 ORDER BY d.delivery_timeout_at, d.{row_order}
 LIMIT :limit;
 
@@ -301,6 +326,36 @@ WHERE id = :id
   AND transport <> :transport
   AND worker IS NULL
   AND cancel_requested_at IS NULL;
+
+-- name: jobs_deferred
+-- The jobs that a settle has set aside; see deferred_jobs.hpp. Index: outbox_jobs_hand_out.
+SELECT d.id
+FROM {schema}{prefix}outbox_deliveries AS d {by_index outbox_jobs_hand_out_idx}
+WHERE d.status = 'pending'
+  AND d.transport = 'broker'
+  AND d.route = :route
+ORDER BY d.available_at, d.id
+LIMIT :limit OFFSET :skipped;
+
+-- name: jobs_release_deferred
+-- Gives such a job its names back. It fails if the job is a duplicate. To assign the status wakes
+-- the workers. MariaDB assigns from left to right. Primary key.
+UPDATE {schema}{prefix}outbox_deliveries
+SET job = failure_detail,
+  route = :route,
+  transport = :transport,
+  failure_code = '',
+  failure_detail = '',
+  status = 'pending'
+WHERE id = :id
+  AND finished_at IS NULL
+  AND failure_code = :code;
+
+-- name: jobs_delete_deferred
+-- For one that is a duplicate. Primary key.
+DELETE FROM {schema}{prefix}outbox_deliveries
+WHERE id = :id
+  AND failure_code = :code;
 
 -- name: workers_of_queue
 -- A live worker that takes a queue from the database. Index: outbox_workers_alive.

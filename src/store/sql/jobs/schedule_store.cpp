@@ -1,5 +1,6 @@
 #include <utility>
 
+#include "store/common/brief_lock_waits.hpp"
 #include "store/sql/audit.hpp"
 #include "store/sql/factories.hpp"
 #include "store/sql/schema.hpp"
@@ -60,6 +61,8 @@ class SqlScheduleStore final : public ScheduleStore {
   }
 
   Result<FireAnswer> fire(const FireRequest& request, Deadline deadline) override {
+    // An application may hold the event's aggregate, and other schedules are due as well.
+    const BriefLockWaits waits(*connection_);
     return connection_->write_at(request.now, deadline, [&](Timestamp now) -> Result<FireAnswer> {
       const auto decided = decide(request);
       if (!decided) return decided.error();

@@ -106,6 +106,13 @@ class SqlPurger final : public Purger {
     if (!seen_again) return seen_again.error();
     std::vector<std::int64_t> seqs;
     std::ranges::set_intersection(*locked, *seen_again, std::back_inserter(seqs));
+    if (!seqs.empty() && writer_->dialect() != Dialect::sqlite) {
+      const auto busy =
+          integers_of(writer_->named("deliveries_locked_jobs").bind_list(":seqs", seqs));
+      if (!busy) return busy.error();
+      for (const auto seq : *busy)
+        std::erase(seqs, seq);
+    }
     if (seqs.empty()) return std::int64_t{0};
     for (const auto* statement : {"deliveries_delete", "events_delete"}) {
       auto done = writer_->named(statement).bind_list(":seqs", seqs).run();
