@@ -1,11 +1,15 @@
 // The whole policy of jobs: what each end of an attempt makes of its row.
 #include "core/job_verdict.hpp"
 
+#include <cstdint>
+#include <fstream>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
 
 namespace postrider::core {
 namespace {
@@ -42,12 +46,6 @@ Job cancelled_by_a_person(Job job) {
   return job;
 }
 
-Job snoozed(int snoozes) {
-  auto job = with_two_delays(0);
-  job.snoozes = snoozes;
-  return job;
-}
-
 const WorkerDeath segfault{11, std::nullopt, false};
 const WorkerDeath out_of_memory{9, std::nullopt, true};
 const WorkerDeath clean_exit{0, 0, false};
@@ -81,84 +79,54 @@ void expect(const Judged& row) {
   EXPECT_FALSE(update.result.empty());
 }
 
+JobOutcome outcome_of(const nlohmann::json& end) {
+  using Kind = JobOutcome::Kind;
+  const std::map<std::string, Kind> kinds = {
+      {"done", Kind::done}, {"retry", Kind::retry}, {"fail", Kind::fail}, {"snooze", Kind::snooze}};
+  JobOutcome outcome;
+  outcome.kind = kinds.at(end.at("outcome").get<std::string>());
+  outcome.code = end.value("code", "");
+  outcome.detail = end.value("detail", "");
+  if (end.contains("delay_ms"))
+    outcome.delay = milliseconds(end.at("delay_ms").get<std::int64_t>());
+  return outcome;
+}
+
+// The clients' test workers are tested with the same table.
 TEST(JobVerdict, What_a_handler_reports_becomes_the_row) {
-  const auto retry = JobOutcome::retry("shop_closed", "opens at nine");
-  const auto own_delay = JobOutcome::retry_in(seconds(7), "shop_closed");
-  const auto fail = JobOutcome::fail("no_such_order");
-  const auto snooze = JobOutcome::snooze(seconds(30));
-  const std::vector<Judged> rows = {
-      {"done completes", with_two_delays(0), JobOutcome::done(), Status::completed, 0, {}, ""},
-      {"done completes after failures",
-       with_two_delays(2),
-       JobOutcome::done(),
-       Status::completed,
-       2,
-       {},
-       ""},
-      {"R_184: the first retry waits the first delay", with_two_delays(0), retry, Status::pending,
-       1, seconds(60), "shop_closed"},
-      {"R_191: the second retry waits the second delay", with_two_delays(1), retry, Status::pending,
-       2, seconds(120), "shop_closed"},
-      {"R_191: the third failure is final",
-       with_two_delays(2),
-       retry,
-       Status::failed,
-       3,
-       {},
-       "shop_closed"},
-      {"R_192: without delays the first failure is final",
-       job_with_delays({}),
-       retry,
-       Status::failed,
-       1,
-       {},
-       "shop_closed"},
-      {"J_17: attempts that are used up stay used up",
-       with_two_delays(9),
-       retry,
-       Status::failed,
-       10,
-       {},
-       "shop_closed"},
-      {"a delay of the handler's own takes the place of the next one", with_two_delays(0),
-       own_delay, Status::pending, 1, seconds(7), "shop_closed"},
-      {"but makes no attempt more",
-       with_two_delays(2),
-       own_delay,
-       Status::failed,
-       3,
-       {},
-       "shop_closed"},
-      {"R_185: fail is final with retries left",
-       with_two_delays(0),
-       fail,
-       Status::failed,
-       1,
-       {},
-       "no_such_order"},
-      {"JT_26: snooze uses no attempt", snoozed(0), snooze, Status::pending, 0, seconds(30), "", 0,
-       1},
-      {"JT_26: the last snooze", snoozed(JobOutcome::most_snoozes - 1), snooze, Status::pending, 0,
-       seconds(30), "", 0, JobOutcome::most_snoozes},
-      {"JT_26: one too many has failed",
-       snoozed(JobOutcome::most_snoozes),
-       snooze,
-       Status::failed,
-       1,
-       {},
-       "snoozed_too_often",
-       0,
-       JobOutcome::most_snoozes},
-      {"cancelled without a request is cancelled",
-       with_two_delays(0),
-       JobOutcome::cancelled(),
-       Status::cancelled,
-       0,
-       {},
-       "cancelled"},
-  };
-  for (const auto& row : rows)
-    expect(row);
+  std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/tests/clients/tables/verdicts.json");
+  const auto rows = nlohmann::json::parse(file).at("rows");
+  ASSERT_FALSE(rows.empty());
+  for (const auto& row : rows) {
+    const auto& given = row.at("job");
+    auto job = job_with_delays({});
+    for (const auto& delay : given.at("retry_delays_ms"))
+      job.retry_delays.emplace_back(delay.get<std::int64_t>());
+    given.at("attempts").get_to(job.attempts);
+    given.at("snoozes").get_to(job.snoozes);
+    given.at("cancel_requested").get_to(job.cancel_requested);
+
+    const auto update = judge_job(job, some_dispatch, outcome_of(row.at("end")));
+
+    nlohmann::json verdict = {{"status", std::string(to_string(update.status))},
+                              {"attempts", update.attempts},
+                              {"snoozes", update.snoozes},
+                              {"due_in_ms", update.available_in.count()},
+                              {"code", update.failure_code},
+                              {"detail", update.failure_detail}};
+    if (update.status != Status::pending && update.available_in == milliseconds::zero())
+      verdict["due_in_ms"] = nullptr;
+    EXPECT_EQ(verdict.dump(), row.at("verdict").dump()) << row.at("name").dump();
+  }
+}
+
+// The tables' constraints refuse such a row, so the clients' test workers cannot meet it.
+TEST(JobVerdict, J_17_attempts_that_are_used_up_stay_used_up) {
+  expect({"", with_two_delays(9), JobOutcome::retry("closed"), Status::failed, 10, {}, "closed"});
+}
+
+TEST(JobVerdict, Cancelled_without_a_request_is_cancelled) {
+  expect({"", with_two_delays(0), JobOutcome::cancelled(), Status::cancelled, 0, {}, "cancelled"});
 }
 
 TEST(JobVerdict, What_nobody_reported_becomes_the_row) {
@@ -295,10 +263,6 @@ TEST(JobVerdict, A_death_follows_the_policy_of_its_job) {
 TEST(JobVerdict, J_11_after_a_cancel_request_everything_but_done_cancels) {
   const auto job = cancelled_by_a_person(with_two_delays(0));
   const std::vector<Judged> rows = {
-      {"it finished first", job, JobOutcome::done(), Status::completed, 0, {}, ""},
-      {"retry", job, JobOutcome::retry("x"), Status::cancelled, 0, {}, "cancelled"},
-      {"fail", job, JobOutcome::fail("x"), Status::cancelled, 0, {}, "cancelled"},
-      {"snooze", job, JobOutcome::snooze(seconds(1)), Status::cancelled, 0, {}, "cancelled"},
       {"cancelled", job, JobOutcome::cancelled(), Status::cancelled, 0, {}, "cancelled"},
       {"timed out", job, TimedOut{}, Status::cancelled, 0, {}, "cancelled"},
       {"interrupted", job, Interrupted{}, Status::cancelled, 0, {}, "cancelled"},
