@@ -10,9 +10,10 @@ from harness import Receiver, eventually
 
 # Fields of the JSON output whose values do not depend on the time of asking.
 STABLE = {"id", "event_id", "seq", "type", "status", "state", "route", "attempts", "job", "queue", "name", "key",
-          "version", "consumer", "message_id", "created_at", "action", "who", "reason", "priority"}
+          "version", "consumer", "message_id", "created_at", "action", "who", "reason", "priority", "result",
+          "payload"}
 # A later schema has another version, and what a worker or saga is called depends on its age.
-CHANGING = {("status", "version"), ("worker list", "state"), ("saga list", "reason")}
+CHANGING = {("status", "version"), ("worker list", "state"), ("saga list", "reason"), ("saga show", "reason")}
 
 
 def differences(old, new, command, path=""):
@@ -22,7 +23,8 @@ def differences(old, new, command, path=""):
             if field not in new:
                 yield f"{path}.{field} is gone"
             elif field in STABLE and (command, field) not in CHANGING and not isinstance(value, dict | list):
-                if new[field] != value and value != "throttled":  # A throttle ends by itself.
+                # A throttle ends by itself, and a schedule ages while nothing runs.
+                if new[field] not in (value, "late", "not declared by a worker") and value != "throttled":
                     yield f"{path}.{field} was {value!r} and is {new[field]!r}"
             else:
                 yield from differences(value, new[field], command, f"{path}.{field}")
@@ -36,7 +38,7 @@ def differences(old, new, command, path=""):
 
 
 class StoredData:
-    listings, states = release.LISTINGS, release.STATES
+    states = release.STATES
 
     def restore(self, folder):
         dump = (folder / f"{self.STORE}.sql").read_text()
@@ -63,11 +65,17 @@ class StoredData:
             self.assertEqual(set(self.query(query)), states, query)
 
     def compare_the_json_output(self):
-        for command in self.listings:
+        for command in self.recorded.keys() - {"recorded", "archive"}:
             now = self.cli_json(*shlex.split(command))
-            if command == "audit":  # The releases did not record migrations.
-                now["records"] = [each for each in now["records"] if each["action"] != "migrate"]
-            self.assertEqual(list(differences(self.recorded[command], now, command)), [], command)
+            if command == "audit":  # This test's own migration has added a record.
+                for output in now, self.recorded[command]:
+                    output["records"] = [each for each in output["records"] if each["action"] != "migrate"]
+            if command == "status":  # Which backlogs are listed, and in which state, depends on their age.
+                for output in now, self.recorded[command]:
+                    output["backlogs"] = {f"{each['feature']} {each['name']}": each | {"state": None}
+                                          for each in output.get("backlogs", [])}
+            name = " ".join(command.split()[:2])
+            self.assertEqual(list(differences(self.recorded[command], now, name)), [], command)
 
     def relay_until(self, condition):
         eventually(lambda: self.cli("relay") is not None and condition())
@@ -139,12 +147,12 @@ class StoredData:
         self.compare_the_archive_format()
         self.assertEqual(self.query("SELECT max(number) FROM postrider_schema"), ["7"])
 
-    def restore_schema_13(self):
-        self.listings, self.states = release.LISTINGS + release.LISTINGS_13, release.STATES | release.STATES_13
+    def restore_schema_13(self, folder="schema13"):
+        self.states = release.STATES | release.STATES_13
         self.endpoints = {name: self.enterContext(Receiver()) for name in release.ENDPOINTS}
         if self.STORE == "postgres":
             self.environment["POSTRIDER_RELAY_MARK"] = "cursor"
-        return self.restore(release.HERE / "schema13")
+        return self.restore(release.HERE / folder)
 
     def finish_the_features_of_schema_13(self):
         """Each adopted table has an unsent row 4, and the replays have three events each."""
@@ -165,7 +173,6 @@ class StoredData:
         self.assertEqual(self.query("SELECT id FROM deleted"), [])
 
     def finish_the_work_of_schema_13(self):
-        self.compare_the_json_output()
         self.finish_the_deliveries()
         self.finish_the_features_of_schema_13()
         self.finish_the_jobs()
@@ -175,12 +182,65 @@ class StoredData:
 
     def test_the_database_of_schema_13(self):
         self.migrate_and_compare_every_row(self.restore_schema_13())
+        self.compare_the_json_output()
         self.finish_the_work_of_schema_13()
 
     def test_the_database_of_schema_13_works_before_it_is_migrated(self):
         self.restore_schema_13()
+        self.compare_the_json_output()
         self.finish_the_work_of_schema_13()
         self.assertEqual(self.query("SELECT max(number) FROM postrider_schema"), ["13"])
+
+    def restore_schema_18(self):
+        tables = self.restore_schema_13("schema18")
+        self.states |= release.STATES_18
+        return tables
+
+    def finish_the_sagas_as_code_and_their_jobs(self, shop):
+        """Today's client goes on with the journals of the released one. No step may take effect again."""
+        (self.folder / "repaired").touch()
+        shop.run("signal", "to_approve=true", "to_refuse=false", "parent_to_refuse=false",
+                 f"{shop.saga_id('parent')}/parts/1=true")
+        shop.reply("booking")
+        shop.reply("undoing")
+        shipped = ["shipped", "to_approve", "signalled", "booking", "asleep", "new", "early", "late", "part"]
+        undone = ["undone", "to_refuse", "undoing", "parent_to_refuse", "part"]
+        expected = [*(f"{name} taken" for name in {*shipped, *undone, "parent"}),
+                    *(f"{name} shipped" for name in shipped), *(f"{name} untaken" for name in undone),
+                    "parent shipped+early+late", "part recalled"]
+        shop.work_until({
+            "SELECT saga_key FROM saga_instances WHERE fingerprint = 'code' AND finished_at IS NULL": [],
+            "SELECT effect FROM effects": expected,
+            # Two results are recorded. The others come from the retried job and from the schedule that is not paused.
+            "SELECT DISTINCT result FROM outbox_job_results": [f'{{"sum":{each}}}' for each in (3, 7, 11, 60)]})
+
+    def finish_the_messages(self, shop):
+        self.cli("inbox", "retry", "--consumer", "crm", "--yes")
+        receiver = shop.receive("cat >> messages.jsonl")
+        for name in "first", "fourth":
+            shop.post(receiver, name)
+        eventually(lambda: not self.query("SELECT id FROM inbox_messages WHERE consumer = 'crm'"), 0.2)
+        receiver.stop()
+        self.assertEqual([message["id"] for message in self.lines_of("messages")], ["second", "third", "fourth"])
+
+    def finish_the_work_of_schema_18(self):
+        self.compare_the_json_output()
+        # However old the data is by now, no worker or receiver may purge it during the test.
+        self.environment["POSTRIDER_WORKER_HOUSEKEEPING"] = "false"
+        shop = release.Shop(self)
+        self.finish_the_sagas_as_code_and_their_jobs(shop)
+        self.finish_the_messages(shop)
+        self.finish_the_work_of_schema_13()
+        self.assertIn("retried", self.endpoints["search"].accepted)
+
+    def test_the_database_of_schema_18(self):
+        self.migrate_and_compare_every_row(self.restore_schema_18())
+        self.finish_the_work_of_schema_18()
+
+    def test_the_database_of_schema_18_works_before_it_is_migrated(self):
+        self.restore_schema_18()
+        self.finish_the_work_of_schema_18()
+        self.assertEqual(self.query("SELECT max(number) FROM postrider_schema"), ["18"])
 
 
 class Sqlite(StoredData, empty_databases.Sqlite):

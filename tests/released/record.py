@@ -1,7 +1,7 @@
 """Records what a release writes and offers, into the folder schemaN of its schema version.
 
-Run it once for each release, and never change the result. It needs pg_dump and mariadb-dump, and a
-build of that release with its servers running:
+Run it once for each release, and never change the result. It needs pg_dump and mariadb-dump, and the
+tree and a build of that release, with its servers running:
 
     cmake --build --preset release --target record-inbox
     ctest --test-dir build/release -R '^(postgres|mariadb|mysql)_up$'
@@ -123,7 +123,6 @@ class Recording:
         unknown = self.start_trip("needs_version")
         release.configure(self, saga_version=2)
         self.reply(unknown, *booked)
-        release.configure(self)
 
     def write_archive(self):
         self.cli("emit", "--type", "hotel.listed", "--aggregate", "hotel/1", "--header", "a=b", "--payload", "{}")
@@ -163,6 +162,8 @@ class Recording:
         self.cli("replay", "show", self.replay(), "--wait", code=1)
         self.cli("emit", "--type", "search.refused", "--id", release.LISTINGS_13[-1].split()[-1], "--key", "shop/13")
         self.await_rows("SELECT route FROM outbox_excerpts", {"search"})
+        self.cli("emit", "--type", "search.retried", "--id", release.RETRIED_EVENT, "--payload", "retried")
+        self.await_rows(f"SELECT status FROM outbox_deliveries WHERE event_id = '{release.RETRIED_EVENT}'", {"failed"})
 
         for name, status, count in (("down", 503, 1), ("throttled", 429, 1), ("failing", 500, 64)):
             self.endpoints[name].status = status
@@ -174,24 +175,82 @@ class Recording:
         for table in ADOPTED:
             self.write_row(table, 4)
 
+    def add(self, *numbers, **more):
+        payload = json.dumps({"numbers": numbers} | more)
+        return self.cli("job", "enqueue", "add", "--queue", "shop", "--payload", payload).strip()
+
+    def work_in_the_shop(self, shop):
+        shop.work_until({"SELECT id FROM outbox_deliveries WHERE queue = 'shop' AND status IN ('pending', 'dispatched')"
+                         " AND (serial_key IS NOT NULL OR job = 'add')": []})
+
+    def write_sagas_as_code_and_results(self, shop):
+        """Each saga's key says where it is left, or how it is to end."""
+        def start(**plans):
+            shop.run("start", *(json.dumps({"name": name} | plan) for name, plan in plans.items()))
+
+        self.query("CREATE TABLE effects (effect text)")
+        start(shipped={"approved": True}, undone={"approved": False}, to_approve={}, to_refuse={}, signalled={},
+              booking={"hotel": True, "approved": True}, undoing={"hotel": True, "approved": False},
+              parent={"approved": True, "parts": [{"name": "early", "approved": True}, {"name": "late"}]},
+              parent_to_refuse={"parts": [{"name": "part", "approved": True}]})
+        self.add(1, 2)
+        repaired, _ = self.add(3, 4, needs_repair=True), self.add(5, 6, needs_repair=True)
+        self.work_in_the_shop(shop)
+        shop.reply("undoing")
+        start(asleep={"sleep": 120, "approved": True})
+        (self.folder / "repaired").touch()
+        self.cli("dead", "retry", repaired, "--yes", "--operator", "ops")
+        self.work_in_the_shop(shop)
+        shop.run("signal", "signalled=true")
+        start(new={"approved": True})
+
+    def write_messages(self, shop):
+        """`first` is processed, `second` is a dead letter, and `third` is stored behind it."""
+        receiver = shop.receive("grep --quiet first")
+        for name in "first", "second", "third":
+            shop.post(receiver, name)
+        self.await_rows("SELECT status FROM inbox_messages WHERE consumer = 'crm'", {"failed", "pending"})
+        receiver.stop()
+
+    def leave_retries_and_schedules(self):
+        for delivery in self.query("SELECT id FROM outbox_deliveries WHERE status = 'failed'"
+                                   f" AND (queue = 'shop' OR event_id = '{release.RETRIED_EVENT}')"):
+            self.cli("dead", "retry", delivery, "--yes", "--operator", "ops")
+        for name, number in ("minutely", 60), ("paused", 61):
+            self.cli("schedule", "set", name, "--cron", "* * * * *", "--job", "add", "--queue", "shop",
+                     "--payload", json.dumps({"numbers": [number]}), "--operator", "ops")
+        self.cli("schedule", "pause", "paused", "--operator", "ops")
+
+    def listings(self):
+        jobs = self.query("SELECT delivery_id FROM outbox_job_results")
+        sagas = self.query("SELECT id FROM saga_instances WHERE saga_key IN ('shipped', 'undoing', 'parent')")
+        [message] = self.query("SELECT id FROM inbox_messages WHERE consumer = 'crm' AND status = 'failed'")
+        return [*release.LISTINGS, *release.LISTINGS_13, *(f"job result {job}" for job in jobs),
+                *(f"saga show {saga} --data" for saga in sagas), f"inbox show {message} --payload"]
+
     def test_record(self):
         release.configure(self)
         self.cli("migrate")
         self.write_archive()
         self.write_orders()
         self.write_jobs()
+        shop = release.Shop(self)
+        self.write_sagas_as_code_and_results(shop)
+        self.write_messages(shop)
         self.write_sagas()
         self.write_features_of_schema_13()
+        release.configure(self)  # Only now, because a relay with version 1 would resume the saga `needs_version`.
         self.cli("schedule", "run", "leap", "--operator", "ops")
         self.run_program(BUILD / "bin/record-inbox", self.STORE, *self.inbox_address())
         self.cli("emit", "--type", "order.unread", "--aggregate", "order/9", "--payload", "unread")
         self.leave_a_running_job()
-        for query, states in (release.STATES | release.STATES_13).items():
+        self.leave_retries_and_schedules()
+        for query, states in (release.STATES | release.STATES_13 | release.STATES_18).items():
             self.assertEqual(set(self.query(query)), states, query)
 
         FOLDER.mkdir(exist_ok=True)
         (FOLDER / f"{self.STORE}.sql").write_text(self.dump())
-        outputs = {command: self.cli_json(*shlex.split(command)) for command in release.LISTINGS + release.LISTINGS_13}
+        outputs = {command: self.cli_json(*shlex.split(command)) for command in self.listings()}
         for name in ("recorded", "archive"):
             outputs[name] = list(map(json.loads, (self.folder / f"{name}.jsonl").read_text().splitlines()))
         lines = (f"{json.dumps(name)}: {json.dumps(output)}" for name, output in outputs.items())

@@ -1,8 +1,15 @@
 """What record.py and the tests of recorded releases have in common."""
 
+import base64
 import hashlib
+import hmac
+import json
 import pathlib
 import re
+import sys
+import time
+
+from harness import BUILD, PATIENCE, SOURCE, Client, eventually
 
 HERE = pathlib.Path(__file__).resolve().parent
 RELEASES = sorted(HERE.glob("schema*"))
@@ -35,6 +42,70 @@ STATES_13 = {
 }
 # Each of these routes takes the events that begin with its name. All but the first are left in the state of that name.
 ENDPOINTS = ["search", "down", "failing", "throttled"]
+
+# What schema 18 has in addition. The sagas are those of shop.py, and the messages are those of the consumer `crm`.
+STATES_18 = {
+    "SELECT DISTINCT state FROM saga_barrier": {"open", "done", "refused", "undone"},
+    "SELECT DISTINCT state FROM saga_instances WHERE fingerprint = 'code'":
+        {"running", "waiting", "compensating", "completed", "compensated"},
+    "SELECT name FROM outbox_job_schedules": {"declared", "minutely", "paused"},
+    "SELECT status FROM inbox_messages WHERE consumer = 'crm'": {"pending", "failed"},
+    "SELECT kind FROM outbox_deliveries WHERE generation = 2 AND status = 'pending'": {"job", "publish"},
+    "SELECT kind FROM outbox_deliveries WHERE generation = 2 AND status = 'completed'": {"job"},
+}
+RETRIED_EVENT = "01900000-0000-7000-8000-000000000018"
+
+
+class Shop:
+    """Runs shop.py and a receiver of webhooks in a deployment. The client is that of the tested program's tree."""
+
+    def __init__(self, deployment):
+        self.deployment = deployment
+        self.command = [sys.executable, "-B", HERE / "shop.py"]
+        deployment.environment |= {
+            "POSTRIDER": str(BUILD / "bin/postrider"), "PYTHONPATH": str(SOURCE / "clients/python"),
+            "POSTRIDER_WORKER_POLL": "50ms", "POSTRIDER_RECEIVE_WEBHOOK_SECRETS": deployment.environment["HOOK_SECRET"]}
+
+    def run(self, *words):
+        self.deployment.run_program(*self.command, *words)
+
+    def work_until(self, expected):
+        """Runs the worker until each statement has returned exactly its rows."""
+        log = self.deployment.folder / "shop.log"
+        with log.open("w") as file:
+            worker = self.deployment.spawn(*self.command, "work", stderr=file)
+        for statement, rows in expected.items():
+            try:
+                eventually(lambda statement=statement, rows=rows:
+                           sorted(self.deployment.query(statement)) == sorted(rows), 0.2)
+            except AssertionError:
+                self.deployment.assertCountEqual(self.deployment.query(statement), rows, log.read_text())
+        worker.terminate()
+        worker.wait(PATIENCE)
+
+    def saga_id(self, key):
+        return self.deployment.query(f"SELECT id FROM saga_instances WHERE saga_key = '{key}'")[0]
+
+    def reply(self, key):
+        """Answers the command that the saga waits for."""
+        [saga] = self.deployment.query(f"SELECT progress FROM saga_instances WHERE saga_key = '{key}'")
+        self.deployment.cli("saga", "reply", self.saga_id(key), "--command-id", json.loads(saga)["wait"]["command"],
+                            "--answer", "ok")
+
+    def receive(self, script):
+        return self.deployment.start("receive", "--listen", "127.0.0.1:0", "--consumer", "crm",
+                                     "--retry-delays", "none", "--exec", "sh", "-c", script)
+
+    def post(self, receiver, name):
+        """Sends a message of the aggregate customer/1."""
+        key = base64.b64decode(self.deployment.environment["HOOK_SECRET"].removeprefix("whsec_"))
+        now, body = str(int(time.time())), json.dumps(name)
+        signature = base64.b64encode(hmac.digest(key, f"{name}.{now}.{body}".encode(), "sha256")).decode()
+        response = Client(receiver.started["from"]).request("POST", "/", body, {
+            "webhook-id": name, "webhook-timestamp": now, "webhook-signature": f"v1,{signature}",
+            "postrider-type": "customer.changed", "postrider-aggregate-type": "customer",
+            "postrider-aggregate-id": "1"})
+        self.deployment.assertEqual(response.status, 200)
 
 
 def endpoint_routes(endpoints):
