@@ -9,6 +9,7 @@ postrider_library(core
     circuit.hpp circuit.cpp
     crash_watch.hpp crash_watch.cpp
     culprit_search.hpp
+    due_plan.hpp
     inbox_verdict.hpp inbox_verdict.cpp
     database_watch.hpp database_watch.cpp
     handler_circuit.hpp handler_circuit.cpp
@@ -19,7 +20,9 @@ postrider_library(core
     job_verdict.hpp job_verdict.cpp
     keeper_steps.hpp
     locked_rows.hpp
+    lease_guard.hpp lease_guard.cpp
     message_blame.hpp message_blame.cpp
+    namesake_watch.hpp
     ordered_sender.hpp ordered_sender.cpp
     outage.hpp
     outcome_rules.hpp
@@ -37,7 +40,9 @@ postrider_library(core
     relay_core_runs.cpp
     relay_core_sharing.cpp
     relay_core_store.cpp
+    relay_items.hpp relay_items.cpp
     relay_steps.hpp
+    route_lag.hpp route_lag.cpp
     route_queue.hpp route_queue.cpp
     saga_decisions.hpp saga_decisions.cpp
     saga_machine.hpp saga_machine.cpp

@@ -7,6 +7,7 @@ namespace postrider::core {
 namespace {
 
 constexpr const char* throttled_reason = "throttled";
+constexpr const char* suspect_reason = "route_suspect";
 
 }  // namespace
 
@@ -16,6 +17,10 @@ bool Circuit::throttled() const noexcept {
 
 bool Circuit::down() const noexcept {
   return state_ != State::closed && !blocked_ && !suspect_ && reason_ != throttled_reason;
+}
+
+bool Circuit::suspect() const noexcept {
+  return suspect_ && !blocked_ && reason_ == suspect_reason;
 }
 
 std::size_t Circuit::allowance(Instant now, std::size_t in_flight,
@@ -44,13 +49,13 @@ Circuit::Change Circuit::on_confirmed() noexcept {
 
 Circuit::Change Circuit::on_failed(Instant now) {
   remember(true);
-  if (state_ == State::probing && suspect_) return open(now + next_wait(), "route_suspect");
+  if (state_ == State::probing && suspect_) return open(now + next_wait(), suspect_reason);
   if (state_ == State::probing) return close();
   const bool jumped =
       answers_ >= remembered_answers && failures_.count() >= suspect_failures && !suspect_;
   if (state_ != State::closed || !jumped) return Change::none;
   suspect_ = true;
-  return open(now + next_wait(), "route_suspect");
+  return open(now + next_wait(), suspect_reason);
 }
 
 Circuit::Change Circuit::on_outage(Instant now, std::string reason) {
@@ -123,6 +128,19 @@ Notice probe_notice(const Route& route, const Circuit& circuit, Instant now) {
   notice.route = route.name;
   notice.code = circuit.reason();
   notice.wait = std::chrono::ceil<milliseconds>(circuit.probe_at() - now);
+  return notice;
+}
+
+Notice change_notice(const Route& route, const Circuit& circuit, Circuit::Change change,
+                     std::string_view detail, Instant now) {
+  const bool paused = change == Circuit::Change::paused;
+  Notice notice;
+  notice.kind = paused ? NoticeKind::route_paused : NoticeKind::route_resumed;
+  notice.route = route.name;
+  notice.code = circuit.blocked() ? "blocked" : circuit.reason();
+  if (circuit.blocked()) return notice;
+  if (paused) notice.detail = detail;
+  if (circuit.throttled()) notice.wait = std::chrono::ceil<milliseconds>(circuit.probe_at() - now);
   return notice;
 }
 

@@ -16,6 +16,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include <postrider/clock.hpp>
@@ -60,7 +61,13 @@ class Circuit {
   [[nodiscard]] bool backs_off(Instant now) const noexcept {
     return state_ == State::open && now < probe_at_ && down();
   }
-  /// Ends that wait. Requires: `backs_off(now)`.
+  /// Tells whether the route is paused because most messages failed, and by nothing else.
+  [[nodiscard]] bool suspect() const noexcept;
+  /// Tells whether a suspect route waits for its next probe.
+  [[nodiscard]] bool holds_back(Instant now) const noexcept {
+    return state_ == State::open && now < probe_at_ && suspect();
+  }
+  /// Ends the wait. Requires: `backs_off(now)` or `holds_back(now)`.
   void probe_now(Instant now) noexcept { probe_at_ = now; }
 
   /// Tells, once, that the next probe has been put off for the reason that was already reported.
@@ -73,7 +80,7 @@ class Circuit {
   void on_submitted() noexcept;
   /// The destination took a message.
   Change on_confirmed() noexcept;
-  /// The destination answered and did not take the message.
+  /// The destination did not take the message, and did not say that the message was at fault.
   Change on_failed(Instant now);
   /// The destination as a whole is down.
   Change on_outage(Instant now, std::string reason);
@@ -81,7 +88,7 @@ class Circuit {
   Change on_throttled(Instant now, milliseconds after);
   /// The wait is over, or a person has ended it.
   Change end_throttle() noexcept;
-  /// One of the destination's many targets is dead or busy, which is no failure of the route.
+  /// The destination has refused one message or target as such, which is no failure of the route.
   Change on_target_failed() noexcept;
   /// A person or a dead letter keeps the route from sending, or lets it send again.
   Change set_blocked(bool blocked) noexcept;
@@ -109,5 +116,8 @@ class Circuit {
 
 /// Returns the notice that `route` is still paused, with the time to its next probe.
 [[nodiscard]] Notice probe_notice(const Route& route, const Circuit& circuit, Instant now);
+/// Returns the notice that `route` was paused or resumed. Requires: `change` is not `none`.
+[[nodiscard]] Notice change_notice(const Route& route, const Circuit& circuit,
+                                   Circuit::Change change, std::string_view detail, Instant now);
 
 }  // namespace postrider::core

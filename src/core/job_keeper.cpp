@@ -7,6 +7,7 @@
 #include "base/assert.hpp"
 #include "core/job_notices.hpp"
 #include "core/job_verdict.hpp"
+#include "core/outcome_rules.hpp"
 
 namespace postrider::core {
 
@@ -205,7 +206,7 @@ void JobKeeper::take_outcome(const MessageOutcome& answered) {
     case OutcomeKind::rejected:
     case OutcomeKind::gone:
       decide(attempt.job, attempt.dispatch_id, SendRefused{outcome.code, outcome.detail});
-      return note_circuit(route, route.circuit.on_failed(now_));
+      return note_circuit(route, inform_circuit(route.circuit, outcome, route.route, now_));
     case OutcomeKind::unknown:
       take_back(attempt, outcome.code);
       if (!outcome.connection_lost) return note_circuit(route, route.circuit.on_failed(now_));

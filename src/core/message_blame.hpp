@@ -58,6 +58,8 @@ class MessageBlame {
                                       Instant now);
   /// The message got no answer, and that was taken for an outage.
   void on_unanswered(const Attempt& attempt);
+  /// The message was refused while the route was suspect.
+  void on_refused(const Attempt& attempt) { remember(attempt, "", false); }
 
   [[nodiscard]] Rank rank(const Event& event, const Delivery* row) const;
   /// Tells whether any message has failed since the last confirmation.

@@ -17,11 +17,17 @@ namespace postrider::core {
   return outcome.answered && outcome.connection_lost && route.on_unknown == OnUnknown::retry;
 }
 
+/// Tells whether the destination has said that its refusal concerns only this message or its
+/// target. However many there are, such refusals say nothing about the route.
+[[nodiscard]] inline bool concerns_message(const Outcome& outcome, const Route& route) noexcept {
+  return outcome.target_only || outcome.kind == OutcomeKind::rejected ||
+         (outcome.kind == OutcomeKind::gone && !route.one_address);
+}
+
 /// Tells the circuit what an outcome says about the destination as a whole.
 inline Circuit::Change inform_circuit(Circuit& circuit, const Outcome& outcome, const Route& route,
                                       Instant now) {
-  if (outcome.target_only || (outcome.kind == OutcomeKind::gone && !route.one_address))
-    return circuit.on_target_failed();
+  if (concerns_message(outcome, route)) return circuit.on_target_failed();
   switch (outcome.kind) {
     case OutcomeKind::confirmed:
       return circuit.on_confirmed();

@@ -20,17 +20,9 @@ RelayCore::RelayCore(std::string owner, RelayOptions options, std::vector<Route>
   for (auto& route : routes) {
     std::optional<JobRoute> job;
     if (route.job) job.emplace(route);
-    routes_.push_back({std::move(route),
-                       std::move(job),
-                       Circuit(policy, random),
-                       StarvationWatch(options_.settle_patience),
-                       {},
-                       0,
-                       {},
-                       {},
-                       {},
-                       false,
-                       std::nullopt});
+    RouteLag lag(route.name, options_.settle_patience);
+    routes_.push_back({std::move(route), std::move(job), Circuit(policy, random),
+                       StarvationWatch(options_.settle_patience), std::move(lag)});
   }
 }
 
@@ -60,10 +52,9 @@ void RelayCore::on(input::Begin& begin) {
   round_until_.reset();
   wants_ = {true, wants_.held, true, true};
   claim_at_ = now_;
-  due_at_ = now_;
+  due_.restart(now_);
   mark_overdue_at_ = now_ + most_mark_interval;
   more_events_ = true;
-  more_due_ = true;
 }
 
 void RelayCore::on(input::Tick&) {}
@@ -86,7 +77,7 @@ void RelayCore::on(input::Leased& leased) {
   foreign_partitions_ = !leased.grant.foreign.empty();
   renew_at_ = next_renewal(leased);
   if (leased.membership) follow_group(*leased.membership);
-  look_for_namesake(leased);
+  notify(namesake_.on_leases(leased.grant.foreign, leased.asked_at));
   if (holdings_.empty()) trouble_.on_standing_by();
   const auto& paused = leased.grant.paused_routes;
   for (auto& state : routes_) {
@@ -150,50 +141,9 @@ void RelayCore::take_leases(const LeaseGrant& grant) {
   }
   for (const auto partition : missing)
     drop_partition(partition);
-  tell_of_partitions(NoticeKind::lease_gained, gained, crashes);
-  tell_of_partitions(NoticeKind::lease_lost, missing);
+  notify(partitions_notice(NoticeKind::lease_gained, gained, crashes));
+  notify(partitions_notice(NoticeKind::lease_lost, missing));
   tell_of_suspicion();
-}
-
-// One notice for all of them: a relay that starts may gain hundreds.
-void RelayCore::tell_of_partitions(NoticeKind kind, const std::vector<Partition>& partitions,
-                                   int crashes) {
-  if (partitions.empty()) return;
-  Notice notice;
-  notice.kind = kind;
-  if (partitions.size() == 1) notice.partition = partitions.front();
-  notice.detail =
-      std::to_string(partitions.size()) + (partitions.size() == 1 ? " partition" : " partitions");
-  if (crashes > 0) {
-    notice.crashes = crashes;
-    notice.detail += " from an owner that did not release the lease";
-  }
-  notify(std::move(notice));
-}
-
-// Names are labels, so both go on working; but logs and `status` cannot tell them apart.
-void RelayCore::look_for_namesake(const input::Leased& leased) {
-  const auto& foreign = leased.grant.foreign;
-  const auto found = std::find_if(foreign.begin(), foreign.end(),
-                                  [&](const auto& lease) { return is_namesake(lease.owner); });
-  if (namesake_.told || found == foreign.end()) return;
-  const auto end = leased.asked_at + found->remaining;
-  if (namesake_.owner != found->owner) namesake_ = {found->owner, end};
-  if (end <= namesake_.first_end + options_.lease_time) return;
-  namesake_.told = true;
-  Notice notice;
-  notice.kind = NoticeKind::name_shared;
-  notice.detail = "another relay is running under the name '" + options_.name +
-                  "'; give each relay a unique [relay] name";
-  notify(std::move(notice));
-}
-
-// An owner is a name, a hyphen and a UUID.
-bool RelayCore::is_namesake(const std::string& owner) const {
-  constexpr std::size_t uuid_length = 36;
-  const auto& name = options_.name;
-  return owner != owner_ && owner.size() == name.size() + 1 + uuid_length &&
-         owner.starts_with(name + "-");
 }
 
 void RelayCore::gain_partition(const GrantedLease& granted) {
@@ -201,8 +151,7 @@ void RelayCore::gain_partition(const GrantedLease& granted) {
   reading_.gain(granted.lease.partition, granted.mark);
   reread_up_to_ = highest_read_;
   claim_at_ = now_;
-  due_at_ = now_;
-  routes_to_read_.clear();
+  due_.restart(now_);
   wants_.held = true;
   held_after_ = {};
 }
@@ -241,7 +190,6 @@ void RelayCore::take_arrived() {
 void RelayCore::on(input::TookDue& took) {
   POSTRIDER_ASSERT(call_ == StoreCall::due);
   call_ = StoreCall::none;
-  took_due_at_ = now_;
   auto& batch = took.batch;
   const auto rows_before = rows_in_memory_.size();
   if (batch.more && !batch.deliveries.empty()) {  // Known rows may be all that the poll returned.
@@ -252,11 +200,9 @@ void RelayCore::on(input::TookDue& took) {
   for (auto& due : batch.deliveries)
     take_delivery(due, batch.more);
   report_.more = report_.more || batch.more;
-  more_due_ = batch.more;
   if (batch.next_in) note_next_due(*batch.next_in);
-  due_at_ = std::min(due_at_, now_ + batch.next_in.value_or(options_.sleep));
-  // Where none could be taken up, asking again at once would bring the same rows.
-  if (batch.more) due_at_ = rows_in_memory_.size() == rows_before ? now_ + settle_delay : now_;
+  if (!batch.more) follow_polled_routes();
+  due_.on_answer(batch, rows_in_memory_.size() > rows_before, now_);
 }
 
 void RelayCore::on(input::TookHeld& took) {
@@ -290,7 +236,7 @@ void RelayCore::on(input::Settled& settled) {
     draft_ = std::move(draft);
     for (const auto partition : settled.result.lost)
       drop_partition(partition);
-    tell_of_partitions(NoticeKind::lease_lost, settled.result.lost);
+    notify(partitions_notice(NoticeKind::lease_lost, settled.result.lost));
     tell_of_suspicion();
     // The other partitions may be lost as well, and under global order what is left of a lane would
     // pass what was dropped: nothing is sent until the store has said who owns what.
@@ -302,7 +248,7 @@ void RelayCore::on(input::Settled& settled) {
 }
 
 void RelayCore::on_committed(const SettleDraft& draft, const SettleResult& result) {
-  if (draft.size() > 0) trouble_.on_committed(more_events_ || more_due_);
+  if (draft.size() > 0) trouble_.on_committed(more_events_ || due_.has_more());
   for (const auto& event : draft.events)
     reading_.on_settled(event.batch);
   for (const auto& row : draft.lane_rows)
@@ -318,13 +264,12 @@ void RelayCore::on_committed(const SettleDraft& draft, const SettleResult& resul
   }
   crash_watch_.on_stored(draft.suspicions);
   tell_of_suspicion();
-  for (const auto& id : result.stale_deliveries) {
-    Notice notice;
-    notice.kind = NoticeKind::result_stale;
-    notice.delivery_id = id;
-    notice.detail =
-        "the delivery was changed by another process or an operator; this result is not recorded";
-    notify(std::move(notice));
+  for (const auto& id : result.stale_deliveries)
+    notify(stale_result_notice(id));
+  for (auto& state : routes_) {
+    if (!state.lag.parks() || draft.deliveries.empty()) continue;
+    state.passed_over = true;
+    if (state.rows == 0 && !state.circuit.paused()) due_.poll_by(now_);
   }
 }
 
@@ -358,17 +303,23 @@ void RelayCore::on(input::Outcomes& arrived) {
 }
 
 void RelayCore::on(input::Purged& purged) {
-  if (auto notice = purge_.on_slice(purged.slice, now_)) notify(*std::move(notice));
+  notify(purge_.on_slice(purged.slice, now_));
 }
 
 void RelayCore::on(input::PurgeFailed& failed) {
-  if (auto notice = purge_.on_failure(failed.error, now_)) notify(*std::move(notice));
+  notify(purge_.on_failure(failed.error, now_));
 }
 
 // What is in flight becomes an orphan, and what was not settled is read again by the next pass.
 void RelayCore::on(input::Abandon&) {
   POSTRIDER_ASSERT(active_ && call_ == StoreCall::none);
   end_pass();
+}
+
+void RelayCore::on(input::Released&) {
+  POSTRIDER_ASSERT(!active_);
+  leaving_ = partitions();
+  (void)hand_over();
 }
 
 // A defect, no outage: the pass ends with it, and what was in flight stays in the table.
@@ -383,6 +334,10 @@ void RelayCore::on(input::PublisherFailed& failed) {
   routes_[failed.route].in_flight = 0;
   error_ = std::move(failed.error);
   wants_ = {};
+}
+
+void RelayCore::notify(std::optional<Notice> notice) {
+  if (notice) actions_.emplace_back(action::Notify{*std::move(notice)});
 }
 
 void RelayCore::note_next_due(milliseconds wait) {

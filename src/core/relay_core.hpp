@@ -41,12 +41,16 @@
 #include "core/circuit.hpp"
 #include "core/crash_watch.hpp"
 #include "core/culprit_search.hpp"
+#include "core/due_plan.hpp"
 #include "core/job_route.hpp"
 #include "core/message_blame.hpp"
+#include "core/namesake_watch.hpp"
 #include "core/poll_pace.hpp"
 #include "core/purge_plan.hpp"
 #include "core/reading.hpp"
+#include "core/relay_items.hpp"
 #include "core/relay_steps.hpp"
+#include "core/route_lag.hpp"
 #include "core/route_queue.hpp"
 #include "core/send_ahead.hpp"
 #include "core/settle_draft.hpp"
@@ -82,7 +86,8 @@ class RelayCore {
   [[nodiscard]] std::size_t in_flight() const noexcept { return attempts_.size(); }
 
  private:
-  using EntryId = std::uint64_t;
+  using Entry = RelayEntry;
+  using Item = RelayItem;
   using OpenHeads = std::set<OpenHead>;
 
   static constexpr std::size_t all_partitions = 1U << 20U;
@@ -95,50 +100,8 @@ class RelayCore {
   static constexpr milliseconds mark_interval{1000};
   /// After this time it does not wait for claims and settles any more.
   static constexpr milliseconds most_mark_interval{2000};
-  /// Nor does a look for due rows that is so late.
-  static constexpr milliseconds most_due_delay{100};
   /// A foreign lease that is about to end is not asked for more often than this.
   static constexpr milliseconds least_lease_wait{20};
-
-  // One event that was claimed and is not settled.
-  struct Entry {
-    std::shared_ptr<const Event> event;
-    Partition partition;
-    std::size_t bytes = 0;
-    Reading::BatchNumber batch = 0;
-    std::optional<DeliveryId> held_row;  // it was held; then it is in no batch
-    bool stays_unrouted = false;         // it becomes held
-    FewItems undecided;
-    std::vector<NewDelivery> rows;  // to be stored when all is decided
-    bool has_jobs = false;          // among the rows: workers wait for them
-    std::vector<ItemId>
-        lane_heads;  // items of `rows` that block their lanes once these are drafted
-  };
-
-  // Why an item is not sent when its turn comes: a row of it is stored instead.
-  struct RowInstead {
-    std::optional<Outcome> outcome;  // it cannot be sent, or its result did not come in time
-    milliseconds delay{0};           // it is not to be sent before this time has passed
-    bool kills_relays = false;       // it is not to be sent any more
-  };
-
-  // One delivery in memory.
-  struct Item {
-    std::shared_ptr<const Event> event;
-    Partition partition;
-    std::size_t bytes = 0;
-    std::size_t route = 0;
-    std::optional<std::string> key;
-    std::optional<EntryId> entry;                   // of a delivery that has no row yet
-    std::shared_ptr<const Delivery> row;            // of one that has; large, and most have none
-    std::shared_ptr<const RowInstead> row_instead;  // the same
-    bool queued = false;                            // it stands in its route's queue
-    int attempts = 0;
-    bool ambiguous = false;
-    bool maybe_duplicate = false;      // it was ambiguous already when its last attempt left
-    std::optional<AttemptId> attempt;  // set while in flight
-    std::optional<DispatchId> dispatch_id;
-  };
 
   struct Doubtful {
     ItemId item = 0;
@@ -164,16 +127,17 @@ class RelayCore {
     std::optional<JobRoute> job;  // then nothing of it is ever queued or sent
     Circuit circuit;
     StarvationWatch due_watch;
-    RouteQueue queue;
+    RouteLag lag;
+    RouteQueue queue{};
     std::size_t in_flight = 0;
-    std::vector<Doubtful> doubtful;  // unknown, and it is open who was at fault
-    std::vector<ItemId> returned;    // heads to be put back into the queue
-    AttemptId last_answered;         // the newest attempt that the destination itself answered
+    std::vector<Doubtful> doubtful{};  // unknown, and it is open who was at fault
+    std::vector<ItemId> returned{};    // heads to be put back into the queue
+    AttemptId last_answered{};         // the newest attempt that the destination itself answered
     bool lost_connection = false;
-    std::optional<Instant> probed_for_rows;  // the probe time for which stored rows were looked up
-    bool throttle_stored = false;            // by our last settle, or as the last grant had it
-    std::size_t rows = 0;                    // its share of `rows_in_memory_`
-    bool passed_over = false;                // by the last look for due rows, because of those
+    std::optional<Instant> probed_for_rows{};  // the last probe for which rows were polled
+    bool throttle_stored = false;              // by our last settle, or as the last grant had it
+    std::size_t rows = 0;                      // its share of `rows_in_memory_`
+    bool passed_over = false;                  // by the last look for due rows, because of those
     bool rows_left_behind = false;  // a limit cut the last poll that returned rows of this route
     SendAhead send_ahead{};
     MessageBlame blame{};
@@ -186,13 +150,6 @@ class RelayCore {
     std::int64_t generation = 0;
   };
 
-  // Another relay under our name, which may be a dead one until its lease is renewed.
-  struct Namesake {
-    std::string owner;
-    Instant first_end{};  // of its lease, when it was seen first
-    bool told = false;
-  };
-
   // What the pass still wants from the store.
   struct Wants {
     bool lease = false;
@@ -200,8 +157,6 @@ class RelayCore {
     bool due = false;
     bool claim = false;
   };
-
-  enum class StoreCall : std::uint8_t { none, lease, held, due, claim, settle };
 
   // --- relay_core.cpp: inputs
   void on(input::Begin& begin);
@@ -218,26 +173,22 @@ class RelayCore {
   void on(input::Purged& purged);
   void on(input::PurgeFailed& failed);
   void on(input::Abandon&);
+  void on(input::Released&);
   void on(input::PublisherFailed& failed);
   void take_arrived();
   void take_leases(const LeaseGrant& grant);
   void follow_throttle(RouteState& state, const std::vector<Throttle>& stored);
   void gain_partition(const GrantedLease& granted);
-  void tell_of_partitions(NoticeKind kind, const std::vector<Partition>& partitions,
-                          int crashes = 0);
-  void look_for_namesake(const input::Leased& leased);
-  [[nodiscard]] bool is_namesake(const std::string& owner) const;
   void on_committed(const SettleDraft& draft, const SettleResult& result);
   [[nodiscard]] bool is_being_stopped(const std::string& route) const;
   void note_next_due(milliseconds wait);
-  void notify(Notice notice) { actions_.emplace_back(action::Notify{std::move(notice)}); }
+  void notify(std::optional<Notice> notice);
 
   // --- relay_core_intake.cpp: events and stored deliveries come into memory, and leave it
   // unsettled
   void take_event(ClaimedEvent& claimed, Reading::BatchNumber batch,
                   std::optional<DeliveryId> held_row, const OpenHeads& open_heads);
   [[nodiscard]] ItemId add_item(EntryId id, const Entry& entry, std::size_t route);
-  void tell_of_dropped_hooks(const Entry& entry, const NewDelivery& row);
   void add_job(EntryId id, const RouteState& state, const ClaimedEvent& claimed);
   void take_unrouted(EntryId id);
   [[nodiscard]] static std::shared_ptr<const RowInstead> instead(RowInstead reason);
@@ -278,14 +229,9 @@ class RelayCore {
   void complete_entries();
   void complete_entry(Entry& entry);
   void erase_item(ItemId id);
-  void record_sent(const Item& item);
-  void record_error(const Item& item, const Outcome& outcome);
-  void record_error(PassError error);
   void note_circuit(RouteState& state, Circuit::Change change, std::string_view detail = {});
-  [[nodiscard]] Notice notice_about(NoticeKind kind, const Item& item) const;
-  [[nodiscard]] static Notice notice_about(NoticeKind kind, const Entry& entry);
+  [[nodiscard]] const Route& route_of(const Item& item) const { return routes_[item.route].route; }
   [[nodiscard]] NewDelivery new_row(const Item& item, DeliveryStatus status) const;
-  [[nodiscard]] DeliveryUpdate new_update(const Item& item, DeliveryStatus status) const;
   [[nodiscard]] const std::vector<milliseconds>& retry_delays(const Item& item) const;
   [[nodiscard]] OnFailed on_failed(const Item& item) const;
 
@@ -325,6 +271,7 @@ class RelayCore {
   void finish_if_done();
   void end_pass();
   [[nodiscard]] bool may_submit() const;
+  [[nodiscard]] bool awaits_settles() const;
   /// Of a job route: makes jobs.
   [[nodiscard]] bool may_send(const RouteState& state) const;
   [[nodiscard]] bool any_route_wants_events() const;
@@ -335,6 +282,7 @@ class RelayCore {
   void on_unavailable(ItemId id, AttemptId attempt, const Outcome& outcome);
   [[nodiscard]] MessageBlame::Rank rank_of(ItemId id) const;
   [[nodiscard]] ItemId best_probe(const RouteState& state) const;
+  [[nodiscard]] bool is_free_to_try(ItemId id) const;
   void probe_early(RouteState& state);
   void turn_to_another_probe(RouteState& state);
   [[nodiscard]] bool seeks_probe(const RouteState& state) const;
@@ -350,8 +298,11 @@ class RelayCore {
   [[nodiscard]] std::vector<ItemId> end_run(AttemptId attempt);
   void complete_followers(const std::vector<ItemId>& run, std::size_t confirmed);
 
-  // --- relay_core_fairness.cpp: a busy aggregate must not starve the others
+  // --- relay_core_fairness.cpp: a busy aggregate or a slow route must not starve the others
   void watch_for_starvation();
+  void park_slow_routes();
+  [[nodiscard]] bool parks_at_intake(ItemId id) const;
+  void follow_polled_routes();
   void store_busy_lanes(RouteState& state);
   bool ask_past_busy_lanes();
   [[nodiscard]] bool make_room_for_rows(std::size_t route);
@@ -365,8 +316,7 @@ class RelayCore {
   bool ask_settle();
   bool ask_held();
   [[nodiscard]] bool has_room_for_rows() const;
-  void choose_routes_to_read();
-  [[nodiscard]] std::vector<std::string> next_routes_to_read();
+  void begin_due_round();
   bool ask_due();
   bool ask_overdue_rows();
   bool look_for_rows();
@@ -409,6 +359,7 @@ class RelayCore {
 
   ByteBudget bytes_;
   StarvationWatch claim_watch_{options_.settle_patience / 4};
+  ReadingDelay reading_delay_{options_.settle_patience};
   std::vector<RouteState> routes_;
   IdTable<ItemId, Item> items_;
   IdTable<EntryId, Entry> entries_;
@@ -424,7 +375,7 @@ class RelayCore {
 
   std::map<Partition, Holding> holdings_;
   bool foreign_partitions_ = false;
-  Namesake namesake_;
+  NamesakeWatch namesake_{options_};
   Instant lease_until_{};
   Instant renew_at_{};
   std::size_t share_ = 0;           // of the partitions; none until the group is known
@@ -449,10 +400,8 @@ class RelayCore {
   Instant mark_overdue_at_{};
 
   PurgePlan purge_;
-  // Whether the last look at each was cut by a limit; what has not been looked at yet may be long.
-  bool more_events_ = true;
-  bool more_due_ = true;
-  std::vector<std::string> routes_to_read_;  // the rest of a look for due rows, route by route
+  DuePlan due_;
+  bool more_events_ = true;  // a limit cut the last claim, or there has been none
 
   Instant now_{};  // of the step that is being taken
   bool active_ = false;
@@ -464,8 +413,6 @@ class RelayCore {
   bool claim_before_settle_ = false;     // reading's turn, in continuous mode
   Seq held_after_;
   Instant claim_at_{};  // continuous mode: when to look again
-  Instant due_at_{};
-  Instant took_due_at_{};
   std::optional<Error> error_;
   PassReport report_;
   std::vector<Action> actions_;

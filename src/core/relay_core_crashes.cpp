@@ -151,8 +151,8 @@ bool RelayCore::kills_relays(const Item& item) {
 void RelayCore::quarantine(ItemId id) {
   auto& item = items_.at(id);
   item.ambiguous = true;
-  record_error(item,
-               Outcome::unknown(std::string(relay_crashed), std::string(relay_crashed_detail)));
+  add_error(report_, item, route_of(item),
+            Outcome::unknown(std::string(relay_crashed), std::string(relay_crashed_detail)));
   fail_item(id, {Verdict::Kind::failed,
                  item.attempts,
                  {},

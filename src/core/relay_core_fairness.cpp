@@ -1,5 +1,6 @@
 // Keeps a busy aggregate from starving the others. Its new events become stored deliveries, and its
-// stored deliveries are left out when the relay reads those of other aggregates.
+// stored deliveries are left out when the relay reads those of other aggregates. The events of a
+// slow route become stored deliveries too, as route_lag.hpp explains.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -10,7 +11,12 @@ namespace postrider::core {
 
 void RelayCore::watch_for_starvation() {
   const bool reads = continuous_ && may_read() && trouble_.limit() > 1;
-  claim_watch_.set_blocked(reads && !crash_watch_.alone() && !has_room(), now_);
+  const bool lacks_room = reads && !crash_watch_.alone() && !has_room();
+  claim_watch_.set_blocked(lacks_room, now_);
+  // A slow database is no fault of a route.
+  reading_delay_.set_blocked(lacks_room && routes_.size() > 1 && may_submit() && !awaits_settles(),
+                             now_);
+  if (reading_delay_.expires(now_)) park_slow_routes();
   const bool starved = claim_watch_.expires(now_);
   const auto has_failed = [&](ItemId id) { return rank_of(id) == MessageBlame::Rank::tried; };
   for (auto& state : routes_) {
@@ -22,6 +28,63 @@ void RelayCore::watch_for_starvation() {
                              (state.queue.has_ready() || state.in_flight > 0) &&
                              std::ranges::all_of(state.queue.ready(), has_failed);
     state.due_watch.set_blocked((flows && hides_rows && crash_watch_.calm()) || lacks_probe, now_);
+    const bool has_backlog = reads && state.rows > 0 && state.rows_left_behind;
+    notify(state.lag.watch(has_backlog, state.circuit.paused(), now_));
+  }
+}
+
+void RelayCore::park_slow_routes() {
+  std::vector<RouteLoad> loads;
+  for (const auto& state : routes_) {
+    const bool is_busy = state.in_flight > 0 || state.queue.has_ready() || !state.doubtful.empty();
+    loads.push_back({0, 0, is_busy, state.circuit.paused()});
+  }
+  RouteLoad total{entries_.size()};
+  for (const auto id : entries_.ids()) {
+    const auto& entry = entries_.at(id);
+    total.bytes += entry.bytes;
+    for (const auto item : entry.undecided) {
+      ++loads[items_.at(item).route].events;
+      loads[items_.at(item).route].bytes += entry.bytes;
+    }
+  }
+  for (const auto route : find_slow_routes(loads, total)) {
+    notify(routes_[route].lag.start_parking(now_));
+    const auto is_on_route = [&](ItemId item) { return items_.at(item).route == route; };
+    for (const auto id : entries_.ids()) {
+      const auto* const entry = entries_.find(id);
+      if (entry == nullptr || std::ranges::none_of(entry->undecided, is_on_route)) continue;
+      (void)store_late_with_heads(id);
+      complete_entries();
+    }
+    reading_delay_.set_blocked(false, now_);
+    reading_delay_.on_relieved();
+  }
+}
+
+// An event never passes one without a row, whichever of its key's two lanes that one is in. A
+// paused route needs probes: any message in an outage, and another type while it is suspect.
+bool RelayCore::parks_at_intake(ItemId id) const {
+  const auto& item = items_.at(id);
+  const auto& state = routes_[item.route];
+  if (item.key && state.queue.is_parking(*item.key)) return true;
+  if (!state.lag.parks() || !continuous_ || crash_watch_.alone()) return false;
+  if (state.circuit.suspect() ? rank_of(id) == MessageBlame::Rank::untried_type
+                              : state.circuit.paused())
+    return false;
+  return !item.key || !state.queue.head(*item.key) ||
+         !items_.at(state.queue.lane(*item.key).back()).entry;
+}
+
+// Requires: the poll has returned all that is due.
+void RelayCore::follow_polled_routes() {
+  for (auto& state : routes_) {
+    const auto& name = state.route.name;
+    if (!state.lag.is_behind() || state.rows > options_.batch / 4) continue;
+    if (std::ranges::count(due_.polled(), name) > 0 &&
+        std::ranges::count(draft_.deliveries, name, &NewDelivery::route) == 0) {
+      notify(state.lag.on_drained(now_));
+    }
   }
 }
 
@@ -36,7 +99,7 @@ void RelayCore::store_busy_lanes(RouteState& state) {
     store_head(lane.front());
     complete_entries();
     state.passed_over = true;
-    due_at_ = now_;
+    due_.poll_by(now_);
   }
 }
 

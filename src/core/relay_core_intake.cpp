@@ -22,43 +22,6 @@ bool route_takes(const Route& route, const ClaimedEvent& claimed) {
                                    : matches(route, claimed.event->type);
 }
 
-NewDelivery held_row_of(const Event& event, Partition partition, DeliveryId id) {
-  NewDelivery row;
-  row.id = id;
-  row.event_seq = event.seq;
-  row.event_id = event.id;
-  row.partition = partition;
-  row.status = DeliveryStatus::held;
-  return row;
-}
-
-// With the default policy of a route, which counts once the dead letter is retried.
-NewDelivery unrouted_dead_letter(const Event& event, Partition partition, DeliveryId id) {
-  const Route defaults;
-  auto row = held_row_of(event, partition, id);
-  row.route = unrouted_route;
-  row.ordering_key = ordering_key(defaults.order, event);
-  row.retry_delays = defaults.retry_delays;
-  row.timeout = defaults.timeout;
-  row.on_failed = OnFailed::skip;
-  fail(row, "no_route",
-       "No route matches this type. To send it, add a route named \"unrouted\" and retry it.");
-  return row;
-}
-
-Notice failure_notice(Notice about_event, const NewDelivery& row) {
-  about_event.route = row.route;
-  about_event.delivery_id = row.id;
-  about_event.code = row.failure_code;
-  about_event.detail = row.failure_detail;
-  return about_event;
-}
-
-PassError pass_error_of(const NewDelivery& row) {
-  return {row.route,        row.event_seq,     row.event_id, OutcomeKind::rejected,
-          row.failure_code, row.failure_detail};
-}
-
 }  // namespace
 
 bool RelayCore::any_route_matches(const ClaimedEvent& claimed) const {
@@ -115,24 +78,15 @@ void RelayCore::add_job(EntryId id, const RouteState& state, const ClaimedEvent&
   if (!claimed.malformed.empty()) fail(row, undecodable, claimed.malformed);
   if (trouble_.blames(row.event_seq)) fail(row, SettleTrouble::refused_code, trouble_.reason());
   if (row.status == DeliveryStatus::failed) {
-    ++report_.failed;
-    draft_.notices.push_back(failure_notice(notice_about(NoticeKind::delivery_failed, entry), row));
-    record_error(pass_error_of(row));
+    draft_.notices.push_back(failure_notice(entry, row));
+    add_failure(report_, row);
   } else {
     ++report_.jobs;
   }
-  if (state.job->drops_hooks(*entry.event)) tell_of_dropped_hooks(entry, row);
+  if (state.job->drops_hooks(*entry.event))
+    draft_.notices.push_back(dropped_hooks_notice(entry, row));
   entry.rows.push_back(std::move(row));
   entry.has_jobs = true;
-}
-
-void RelayCore::tell_of_dropped_hooks(const Entry& entry, const NewDelivery& row) {
-  auto notice = notice_about(NoticeKind::hooks_dropped, entry);
-  notice.route = row.route;
-  notice.delivery_id = row.id;
-  notice.detail = "the job's event comes from a chain of " + std::to_string(JobHooks::most_depth) +
-                  " hooks, which may be a loop; no hook event is written for this job";
-  draft_.notices.push_back(std::move(notice));
 }
 
 ItemId RelayCore::add_item(EntryId id, const Entry& entry, std::size_t route) {
@@ -148,20 +102,19 @@ ItemId RelayCore::add_item(EntryId id, const Entry& entry, std::size_t route) {
 
 void RelayCore::take_unrouted(EntryId id) {
   auto& entry = entries_.at(id);
-  auto notice = notice_about(NoticeKind::event_held, entry);
+  auto notice = entry_notice(NoticeKind::event_held, entry);
   if (options_.unrouted == Unrouted::discard) {
     ++report_.discarded;
     notice.kind = NoticeKind::event_discarded;
     notice.detail = "no route matches this type";
   } else if (options_.unrouted == Unrouted::fail) {
-    ++report_.failed;
-    const auto& row = entry.rows.emplace_back(
-        unrouted_dead_letter(*entry.event, entry.partition, DeliveryId(ids_->next())));
-    notice = failure_notice(notice_about(NoticeKind::delivery_failed, entry), row);
-    record_error(pass_error_of(row));
+    const auto& row =
+        entry.rows.emplace_back(unrouted_dead_letter(entry, DeliveryId(ids_->next())));
+    notice = failure_notice(entry, row);
+    add_failure(report_, row);
   } else {
     ++report_.held;
-    entry.rows.push_back(held_row_of(*entry.event, entry.partition, DeliveryId(ids_->next())));
+    entry.rows.push_back(held_row_of(entry, DeliveryId(ids_->next())));
     entry.stays_unrouted = true;
     notice.detail = "no route matches this type; the event is held until one does";
   }
@@ -169,7 +122,7 @@ void RelayCore::take_unrouted(EntryId id) {
   complete_.push_back(id);
 }
 
-std::shared_ptr<const RelayCore::RowInstead> RelayCore::instead(RowInstead reason) {
+std::shared_ptr<const RowInstead> RelayCore::instead(RowInstead reason) {
   return std::make_shared<const RowInstead>(std::move(reason));
 }
 
@@ -186,7 +139,12 @@ void RelayCore::enter_queue(ItemId id, const ClaimedEvent& claimed, const OpenHe
   } else if (claimed.delay) {
     item.row_instead = instead({std::nullopt, *claimed.delay});
   }
-  if (contains(open_heads, state.route.name, item.key)) state.queue.block(*item.key);
+  if (parks_at_intake(id)) {
+    if (!item.key) return become_behind(id);
+    item.key = state.queue.start_parking(*item.key);
+  } else if (contains(open_heads, state.route.name, item.key)) {
+    state.queue.block(*item.key);
+  }
   item.queued = true;
   if (state.queue.push(id, item.key) == RouteQueue::Place::behind) become_behind(id);
 }
@@ -325,7 +283,7 @@ void RelayCore::forget_unsettled() {
   items_.clear();
   entries_.clear();
   rows_in_memory_.clear();
-  routes_to_read_.clear();
+  due_.cancel_round();
   complete_.clear();
   partly_decided_.clear();
   alone_.reset();

@@ -26,7 +26,8 @@ void RelayCore::on_outcome(MessageOutcome& arrived) {
   item.attempt.reset();
   --routes_[item.route].in_flight;
   bytes_.remove_in_flight(item.route, item.bytes);
-  if (arrived.outcome.kind != OutcomeKind::confirmed) record_error(item, arrived.outcome);
+  if (arrived.outcome.kind != OutcomeKind::confirmed)
+    add_error(report_, item, route_of(item), arrived.outcome);
   if (is_gateway_outage(arrived.outcome, routes_[item.route].route)) {
     item.ambiguous = true;
     arrived.outcome = Outcome::unavailable(arrived.outcome.code, arrived.outcome.detail);
@@ -69,6 +70,7 @@ void RelayCore::on_answer(ItemId id, AttemptId attempt, const Outcome& outcome) 
     return;
   }
   tell_circuit(state, outcome);
+  if (state.circuit.suspect()) state.blame.on_refused({*item.event, attempt, item.row.get()});
   const bool outage =
       outcome.kind == OutcomeKind::unavailable || outcome.kind == OutcomeKind::throttled;
   if (!outage) state.last_answered = std::max(state.last_answered, attempt);
@@ -160,7 +162,7 @@ void RelayCore::stop_route(const Item& item, const std::string& code, const std:
   auto& state = routes_[item.route];
   draft_.stopped_routes.push_back(state.route.name);
   note_circuit(state, state.circuit.set_blocked(true));
-  auto notice = notice_about(NoticeKind::route_stopped, item);
+  auto notice = item_notice(NoticeKind::route_stopped, item, route_of(item));
   notice.code = code;
   notice.detail = detail;
   draft_.notices.push_back(std::move(notice));
@@ -169,14 +171,16 @@ void RelayCore::stop_route(const Item& item, const std::string& code, const std:
 void RelayCore::complete_item(ItemId id) {
   auto& item = items_.at(id);
   const auto& route = routes_[item.route].route;
-  if (!continuous_) record_sent(item);
+  if (!continuous_) add_sent(report_, item, route);
   if (item.row) {
-    auto& notice = draft_.notices.emplace_back(notice_about(NoticeKind::delivery_completed, item));
+    auto& notice = draft_.notices.emplace_back(
+        item_notice(NoticeKind::delivery_completed, item, route_of(item)));
     if (item.maybe_duplicate) notice.code = "maybe_duplicate";
     update_row(id, new_update(item, DeliveryStatus::completed), false);
     return;
   }
   const EntryId entry = *item.entry;
+  entries_.at(entry).was_sent = true;
   // Where duplicates hurt, the row is how a person finds what may be doubled or missing.
   const bool in_question = item.ambiguous && route.on_unknown != OnUnknown::retry;
   if (route.record == Record::all || in_question) {
@@ -192,12 +196,12 @@ void RelayCore::retry_item(ItemId id, const Verdict& verdict) {
   ++report_.retried;
   note_next_due(verdict.wait);
   item.attempts = verdict.attempts;
-  auto notice = notice_about(NoticeKind::retry_scheduled, item);
+  auto notice = item_notice(NoticeKind::retry_scheduled, item, route_of(item));
   notice.code = verdict.code;
   notice.detail = verdict.detail;
   notice.wait = verdict.wait;
   draft_.notices.push_back(std::move(notice));
-  due_at_ = std::min(due_at_, now_ + verdict.wait);
+  due_.poll_by(now_ + verdict.wait);
   if (item.row) {
     auto update = new_update(item, DeliveryStatus::pending);
     update.available_in = verdict.wait;
@@ -217,7 +221,7 @@ void RelayCore::fail_item(ItemId id, const Verdict& verdict) {
   auto& item = items_.at(id);
   ++report_.failed;
   item.attempts = verdict.attempts;
-  auto notice = notice_about(NoticeKind::delivery_failed, item);
+  auto notice = item_notice(NoticeKind::delivery_failed, item, route_of(item));
   notice.code = verdict.code;
   notice.detail = verdict.detail;
   draft_.notices.push_back(std::move(notice));
@@ -253,7 +257,7 @@ void RelayCore::leave_row(ItemId id) {
   const auto item = items_.at(id);
   POSTRIDER_ASSERT(item.row && item.queued);
   if (item.ambiguous && !item.row->ambiguous) {
-    draft_.updates.push_back(new_update(item, DeliveryStatus::pending));
+    draft_.update(item.route, new_update(item, DeliveryStatus::pending));
   }
   if (item.key) {
     advance_blocked_lane(item.route, *item.key, id);
@@ -267,6 +271,7 @@ void RelayCore::write_row(ItemId id, NewDelivery row, bool blocks) {
   auto& item = items_.at(id);
   const EntryId entry_id = *item.entry;
   auto& entry = entries_.at(entry_id);
+  entry.was_sent = entry.was_sent || item.dispatch_id.has_value();
   entry.rows.push_back(std::move(row));
   if (!item.key) {
     erase_item(id);
@@ -281,7 +286,7 @@ void RelayCore::write_row(ItemId id, NewDelivery row, bool blocks) {
 
 void RelayCore::update_row(ItemId id, DeliveryUpdate update, bool blocks) {
   const auto item = items_.at(id);
-  draft_.updates.push_back(std::move(update));
+  draft_.update(item.route, std::move(update));
   auto& queue = routes_[item.route].queue;
   if (item.key && blocks) {
     queue.on_row_drafted(*item.key);
@@ -361,7 +366,7 @@ void RelayCore::complete_entry(Entry& entry) {
   if (!entry.stays_unrouted) {
     draft_.routed.push_back({entry.event->seq, entry.partition, entry.event->id});
   }
-  if (!entry.held_row) draft_.events.push_back({entry.partition, entry.batch});
+  if (!entry.held_row) draft_.events.push_back({entry.partition, entry.batch, entry.was_sent});
   if (entry.held_row) draft_.released.push_back({entry.partition, *entry.held_row});
   for (auto& row : entry.rows)
     draft_.deliveries.push_back(std::move(row));
@@ -384,100 +389,19 @@ void RelayCore::erase_item(ItemId id) {
     rows_in_memory_.erase(item.row->id);
     bytes_.remove_row(item.route, item.bytes);
     auto& state = routes_[item.route];
-    if (--state.rows == 0 && state.passed_over) due_at_ = now_;
+    if (--state.rows == 0 && state.passed_over) due_.poll_by(now_);
   }
   items_.erase(id);
-}
-
-void RelayCore::record_sent(const Item& item) {
-  const auto& route = routes_[item.route].route.name;
-  ++report_.confirmed[route];
-  if (report_.sent.size() >= PassReport::most_sent) return;
-  report_.sent.push_back({item.event->seq, item.event->id, route});
-}
-
-void RelayCore::record_error(const Item& item, const Outcome& outcome) {
-  record_error({routes_[item.route].route.name, item.event->seq, item.event->id, outcome.kind,
-                outcome.code, outcome.detail});
-}
-
-void RelayCore::record_error(PassError error) {
-  if (report_.errors.size() >= PassReport::most_errors) {
-    ++report_.errors_left_out;
-    return;
-  }
-  report_.errors.push_back(std::move(error));
 }
 
 void RelayCore::note_circuit(RouteState& state, Circuit::Change change, std::string_view detail) {
   if (state.circuit.take_postponement()) notify(probe_notice(state.route, state.circuit, now_));
   if (change == Circuit::Change::none) return;
-  Notice notice;
-  notice.kind =
-      change == Circuit::Change::paused ? NoticeKind::route_paused : NoticeKind::route_resumed;
-  notice.route = state.route.name;
-  notice.code = state.circuit.blocked() ? "blocked" : state.circuit.reason();
-  if (change == Circuit::Change::paused && !state.circuit.blocked()) notice.detail = detail;
-  if (state.circuit.throttled() && !state.circuit.blocked()) {
-    notice.wait = std::chrono::ceil<milliseconds>(state.circuit.probe_at() - now_);
-  }
-  notify(std::move(notice));
-}
-
-Notice RelayCore::notice_about(NoticeKind kind, const Item& item) const {
-  Notice notice;
-  notice.kind = kind;
-  notice.route = routes_[item.route].route.name;
-  notice.event_id = item.event->id;
-  notice.event_seq = item.event->seq;
-  notice.event_type = item.event->type;
-  if (item.row) notice.delivery_id = item.row->id;
-  notice.dispatch_id = item.dispatch_id;
-  notice.attempts = item.attempts;
-  notice.partition = item.partition;
-  return notice;
-}
-
-Notice RelayCore::notice_about(NoticeKind kind, const Entry& entry) {
-  Notice notice;
-  notice.kind = kind;
-  notice.event_id = entry.event->id;
-  notice.event_seq = entry.event->seq;
-  notice.event_type = entry.event->type;
-  notice.partition = entry.partition;
-  return notice;
+  notify(change_notice(state.route, state.circuit, change, detail, now_));
 }
 
 NewDelivery RelayCore::new_row(const Item& item, DeliveryStatus status) const {
-  const auto& route = routes_[item.route].route;
-  NewDelivery row;
-  row.id = DeliveryId(ids_->next());
-  row.event_seq = item.event->seq;
-  row.event_id = item.event->id;
-  row.partition = item.partition;
-  row.route = route.name;
-  row.ordering_key = item.key;
-  row.status = status;
-  row.attempts = item.attempts;
-  row.retry_delays = route.retry_delays;
-  row.timeout = route.timeout;
-  row.on_failed = route.on_failed;
-  row.dispatch_id = item.dispatch_id;
-  row.ambiguous = item.ambiguous;
-  return row;
-}
-
-DeliveryUpdate RelayCore::new_update(const Item& item, DeliveryStatus status) const {
-  DeliveryUpdate update;
-  update.id = item.row->id;
-  update.partition = item.partition;
-  update.expected_status = item.row->status;
-  update.expected_dispatch_id = item.row->dispatch_id;
-  update.status = status;
-  update.attempts = item.attempts;
-  update.dispatch_id = item.dispatch_id ? item.dispatch_id : item.row->dispatch_id;
-  update.ambiguous = item.ambiguous;
-  return update;
+  return first_row(item, route_of(item), DeliveryId(ids_->next()), status);
 }
 
 const std::vector<milliseconds>& RelayCore::retry_delays(const Item& item) const {

@@ -116,18 +116,12 @@ void RelayCore::store_in_flight(ItemId id) {
   auto& item = items_.at(id);
   const EntryId entry_id = *std::exchange(item.entry, std::nullopt);
   auto row = new_row(item, DeliveryStatus::dispatched);
-  Delivery stored;
-  stored.id = row.id;
-  stored.route = row.route;
-  stored.status = row.status;
-  stored.retry_delays = row.retry_delays;
-  stored.on_failed = row.on_failed;
-  stored.dispatch_id = row.dispatch_id;
   rows_in_memory_.emplace(row.id, id);
   ++routes_[item.route].rows;
   bytes_.add_row(item.route, item.bytes);
-  item.row = std::make_shared<const Delivery>(std::move(stored));
+  item.row = as_stored(row);
   auto& entry = entries_.at(entry_id);
+  entry.was_sent = true;
   entry.rows.push_back(std::move(row));
   if (item.key) {
     entry.lane_heads.push_back(id);
@@ -143,13 +137,20 @@ bool RelayCore::may_submit() const {
   return !stopping_ && !error_ && now_ < lease_until_;
 }
 
+// What was sent and is not settled is what a crash repeats. In a loop, events that were only parked
+// do not count, or storing one route's backlog would stop the others.
+bool RelayCore::awaits_settles() const {
+  const auto limit = 2 * options_.batch;
+  if (draft_.size() + (settling_ ? settling_->size() : 0) < limit) return false;
+  return !continuous_ || draft_.count_sent() + (settling_ ? settling_->count_sent() : 0) >= limit;
+}
+
 void RelayCore::submit_ready() {
   if (!may_submit()) return;
   for (auto& state : routes_)
     probe_early(state);
   if (crash_watch_.alone()) return submit_alone();
-  // What was sent and is not settled is what a crash repeats.
-  if (draft_.size() + (settling_ ? settling_->size() : 0) >= 2 * options_.batch) return;
+  if (awaits_settles()) return;
   for (std::size_t route = 0; route < routes_.size(); ++route)
     submit_on(route);
 }
@@ -201,7 +202,7 @@ void RelayCore::store_instead(ItemId id) {
   if (reason.kills_relays) return quarantine(id);
   if (reason.outcome) {
     items_.at(id).ambiguous |= reason.outcome->kind == OutcomeKind::unknown;
-    record_error(items_.at(id), *reason.outcome);
+    add_error(report_, items_.at(id), route_of(items_.at(id)), *reason.outcome);
     decide(id, *reason.outcome, false);
   } else {
     note_next_due(reason.delay);
@@ -232,8 +233,17 @@ void RelayCore::park_paused_routes() {
       continue;
     }
     if (may_probe_alone(state)) continue;
-    while (state.queue.has_ready())
-      park(state.queue.take_ready());
+    const bool keeps_trying = continuous_ && state.circuit.suspect() && !crash_watch_.alone();
+    std::vector<ItemId> kept;
+    while (state.queue.has_ready()) {
+      const auto id = state.queue.take_ready();
+      if (keeps_trying && is_free_to_try(id)) {
+        kept.push_back(id);
+      } else {
+        park(id);
+      }
+    }
+    state.queue.give_back(kept);
   }
 }
 
@@ -315,9 +325,10 @@ std::optional<Instant> RelayCore::wake_at() const {
   if (!partly_decided_.empty()) consider(partly_decided_.front().first);
   if (!continuous_ || !may_read()) return wake;
   if (has_room() && any_route_wants_events()) consider(claim_at_);
-  if (has_room_for_rows() && draft_.empty()) consider(due_at_);
+  if (has_room_for_rows() && draft_.empty()) consider(due_.due_at());
   if (const auto due_at = purge_.due_at(); due_at && may_purge()) consider(*due_at);
   if (const auto deadline = claim_watch_.deadline()) consider(*deadline);
+  if (const auto deadline = reading_delay_.deadline()) consider(*deadline);
   for (const auto& state : routes_) {
     const auto& circuit = state.circuit;
     const auto deadline = state.due_watch.deadline();

@@ -29,7 +29,17 @@ void RelayCore::on_unavailable(ItemId id, AttemptId attempt, const Outcome& outc
 MessageBlame::Rank RelayCore::rank_of(ItemId id) const {
   const auto& item = items_.at(id);
   if (item.row_instead) return MessageBlame::Rank::tried;  // it is never sent
-  return routes_[item.route].blame.rank(*item.event, item.row.get());
+  const auto& state = routes_[item.route];
+  if (item.attempts > 0 && state.circuit.suspect()) return MessageBlame::Rank::tried;
+  return state.blame.rank(*item.event, item.row.get());
+}
+
+// That a route is suspect is only a guess, so first attempts go on, one at a time. A message that
+// its first failure would make a dead letter waits, unless none of its type has failed.
+bool RelayCore::is_free_to_try(ItemId id) const {
+  const auto rank = rank_of(id);
+  return rank == MessageBlame::Rank::untried_type ||
+         (rank == MessageBlame::Rank::untried && !retry_delays(items_.at(id)).empty());
 }
 
 // Requires: a delivery is ready.
@@ -38,10 +48,14 @@ ItemId RelayCore::best_probe(const RouteState& state) const {
 }
 
 void RelayCore::probe_early(RouteState& state) {
-  if (!state.circuit.backs_off(now_) || state.in_flight > 0 || !state.queue.has_ready()) return;
-  if (!state.blame.deserves_early_probe(MessageBlame::Rank::untried_type)) return;
+  if (state.in_flight > 0 || !state.queue.has_ready()) return;
+  const bool suspect = state.circuit.holds_back(now_);
+  const auto is_deserved = [&](MessageBlame::Rank rank) {
+    return state.circuit.backs_off(now_) && state.blame.deserves_early_probe(rank);
+  };
+  if (!suspect && !is_deserved(MessageBlame::Rank::untried_type)) return;
   const auto probe = best_probe(state);
-  if (!state.blame.deserves_early_probe(rank_of(probe))) return;
+  if (suspect ? !is_free_to_try(probe) : !is_deserved(rank_of(probe))) return;
   // One at a time, the probe would wait for older events and keep its route from being parked. Then
   // nothing would be settled before the event that kills relays.
   const auto has_older = [&](const RouteState& other) {
@@ -49,23 +63,32 @@ void RelayCore::probe_early(RouteState& state) {
            items_.at(other.queue.next_ready()).event->seq < items_.at(probe).event->seq;
   };
   if (crash_watch_.alone() && std::ranges::any_of(routes_, has_older)) return;
-  state.blame.on_early_probe();
+  if (!suspect) state.blame.on_early_probe();
   state.circuit.probe_now(now_);
   state.queue.move_to_front(probe);
 }
 
 // If one message is what the destination cannot take, the next probe has to be another, or the
-// route would never come back. Messages that have all been tried take turns.
+// route would never come back. Messages that have all been tried take turns. Bad messages come in
+// bursts, so every other probe of a longer pause is the newest untried one.
 void RelayCore::turn_to_another_probe(RouteState& state) {
-  if (!state.circuit.paused() || state.circuit.openings() <= 1 || !state.queue.has_ready()) return;
-  state.queue.rotate(state.circuit.openings() - 1);
-  state.queue.move_to_front(best_probe(state));
+  const auto openings = state.circuit.openings();
+  if (!state.circuit.paused() || openings <= 1 || !state.queue.has_ready()) return;
+  state.queue.rotate(openings - 1);
+  auto probe = best_probe(state);
+  if (openings >= 4 && openings % 2 == 0 && rank_of(probe) == MessageBlame::Rank::untried) {
+    for (const auto id : state.queue.ready()) {
+      if (id > probe && rank_of(id) == MessageBlame::Rank::untried) probe = id;
+    }
+  }
+  state.queue.move_to_front(probe);
 }
 
 // ---- finding a message to probe with
 
 bool RelayCore::seeks_probe(const RouteState& state) const {
-  if (!state.circuit.down() || !state.blame.has_failures()) return false;
+  if (!state.blame.has_failures() || !(state.circuit.down() || state.circuit.suspect()))
+    return false;
   return state.route.order != Order::global &&
          (continuous_ || state.in_flight > 0 || state.queue.has_ready());
 }

@@ -27,7 +27,8 @@ std::size_t RelayCore::partitions_wanted() const {
 Instant RelayCore::next_renewal(const input::Leased& leased) const {
   // What others own may become free at any time.
   const bool watching = foreign_partitions_ || holdings_.empty();
-  auto at = leased.asked_at +
+  // A standby whose call had to wait gives the owner time to renew, as that may have waited too.
+  auto at = (holdings_.empty() ? now_ : leased.asked_at) +
             (watching ? std::min(options_.sleep, options_.lease_renewal) : options_.lease_renewal);
   for (const auto& lease : leased.grant.foreign)
     at = std::min(at, now_ + std::max(lease.remaining, least_lease_wait));
@@ -69,7 +70,7 @@ std::vector<Lease> RelayCore::hand_over() {
     leases.push_back({partition, holdings_.at(partition).token});
     drop_partition(partition);
   }
-  tell_of_partitions(NoticeKind::lease_handed_over, leaving);
+  notify(partitions_notice(NoticeKind::lease_handed_over, leaving));
   return leases;
 }
 

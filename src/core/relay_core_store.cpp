@@ -97,24 +97,31 @@ bool RelayCore::ask_held() {
   return true;
 }
 
-void RelayCore::choose_routes_to_read() {
-  for (auto& state : routes_) {
+// A route waits until its rows have left memory and their updates are committed, or the poll would
+// return them again. After a crash each route is read by itself: in a common batch the backlog of
+// one that is down would hide the row that kills relays on another, from every successor again.
+void RelayCore::begin_due_round() {
+  DuePlan::Routes together;
+  DuePlan::Routes apart;
+  auto next_at = now_ + options_.sleep;
+  for (std::size_t route = 0; route < routes_.size(); ++route) {
+    auto& state = routes_[route];
     state.passed_over = state.rows > 0;
     if (state.job || state.passed_over || !may_send(state)) continue;
-    routes_to_read_.push_back(state.route.name);
-    state.rows_left_behind = false;
+    if (draft_.updated_routes.contains(route)) {
+      next_at = std::min(next_at, due_.due_at());
+      continue;
+    }
+    const bool has_backlog = std::exchange(state.rows_left_behind, false) && continuous_;
+    (has_backlog || !crash_watch_.calm() ? apart : together).push_back(state.route.name);
     if (state.circuit.paused()) state.probed_for_rows = state.circuit.probe_at();
   }
-}
-
-// After a crash each route is read by itself. In a common batch the backlog of a route that is down
-// would hide the row that kills relays on another one, from every successor again.
-std::vector<std::string> RelayCore::next_routes_to_read() {
-  if (routes_to_read_.empty()) choose_routes_to_read();
-  if (crash_watch_.calm() || routes_to_read_.empty()) return std::exchange(routes_to_read_, {});
-  std::vector first{routes_to_read_.front()};
-  routes_to_read_.erase(routes_to_read_.begin());
-  return first;
+  const auto expect = [&](const auto& unseen) {
+    if (unseen.available_in.count() > 0) next_at = std::min(next_at, now_ + unseen.available_in);
+  };
+  std::ranges::for_each(draft_.deliveries, expect);
+  std::ranges::for_each(draft_.updates, expect);
+  due_.begin_round(std::move(together), apart, next_at);
 }
 
 bool RelayCore::ask_due() {
@@ -122,24 +129,17 @@ bool RelayCore::ask_due() {
 }
 
 // The look waits for a moment in which nothing is drafted, and a drain has none: retries would wait
-// for its end. Only a drafted update is really in its way, as that row would be read as it was.
+// for its end.
 bool RelayCore::ask_overdue_rows() {
-  // However long a look takes, the others have their turn after it.
-  const auto overdue_at = std::max(due_at_, took_due_at_) + most_due_delay;
-  if (!continuous_ || now_ < overdue_at || !crash_watch_.calm()) return false;
-  return may_read() && has_room_for_rows() && draft_.updates.empty() && !settling_ &&
-         look_for_rows();
+  if (!continuous_ || !due_.is_overdue(now_) || crash_watch_.alone()) return false;
+  return may_read() && has_room_for_rows() && !settling_ && look_for_rows();
 }
 
 bool RelayCore::look_for_rows() {
+  if (!due_.is_in_round()) begin_due_round();
   DueRequest request;
-  request.routes = next_routes_to_read();
-  wants_.due = !routes_to_read_.empty();
-  more_due_ = more_due_ && !request.routes.empty();
-  due_at_ = now_ + options_.sleep;  // what happens before the answer may bring it forward
-  for (const auto& unseen : draft_.deliveries) {
-    if (unseen.available_in.count() > 0) due_at_ = std::min(due_at_, now_ + unseen.available_in);
-  }
+  if (due_.is_in_round()) request.routes = due_.next_poll();
+  wants_.due = due_.is_in_round();
   if (request.routes.empty()) return false;
   ask_for_rows(std::move(request));
   return true;
@@ -158,14 +158,14 @@ void RelayCore::ask_for_rows(DueRequest request) {
 // or a destination that hangs would hold up the rows of all others until its timeout.
 bool RelayCore::has_room_for_rows() const {
   if (rows_in_memory_.empty()) return true;
-  if (!continuous_ || !crash_watch_.calm()) return false;
+  if (!continuous_ || crash_watch_.alone()) return false;
   return std::any_of(routes_.begin(), routes_.end(),
                      [](const RouteState& state) { return !state.job && state.rows == 0; });
 }
 
 bool RelayCore::due_is_wanted() const {
   if (!may_read()) return false;
-  if (!routes_to_read_.empty()) return true;
+  if (due_.is_in_round()) return true;
   if (!has_room_for_rows()) return false;
   if (wants_.due) return draft_.empty() && !settling_;
   if (!continuous_) return false;
@@ -173,7 +173,7 @@ bool RelayCore::due_is_wanted() const {
     return state.circuit.paused() && may_send(state) && state.in_flight == 0 && state.rows == 0 &&
            state.probed_for_rows != state.circuit.probe_at();
   });
-  return (probe || now_ >= due_at_) && draft_.empty();
+  return (probe || now_ >= due_.due_at()) && draft_.empty();
 }
 
 bool RelayCore::ask_claim() {
@@ -204,8 +204,7 @@ std::size_t RelayCore::claim_limit() const {
 // Reading and settling take turns while both have work: what was read leaves while the batch before
 // it is settled. Held events are older than any that a claim returns, so they come first.
 bool RelayCore::ask_claim_in_turn() {
-  return claim_before_settle_ && !settling_ && !wants_.held && routes_to_read_.empty() &&
-         ask_claim();
+  return claim_before_settle_ && !settling_ && !wants_.held && !due_.is_in_round() && ask_claim();
 }
 
 // When no route may send or needs a probe, nothing is read: the events are safe where they are.
@@ -260,7 +259,7 @@ void RelayCore::ask_purge() {
 // Partition 0 stands for all: whoever owns it deletes for everybody.
 bool RelayCore::may_purge() const {
   if (!continuous_ || stopping_ || error_ || now_ >= lease_until_) return false;
-  return holdings_.contains(Partition(0)) && !more_events_ && !more_due_;
+  return holdings_.contains(Partition(0)) && !more_events_ && !due_.has_more();
 }
 
 }  // namespace postrider::core

@@ -6,6 +6,7 @@
 /// at a time: the next one only after the answer to the last, or its failure, was given as input.
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <variant>
@@ -20,6 +21,8 @@
 #include <postrider/store_values.hpp>
 
 namespace postrider::core {
+
+enum class StoreCall : std::uint8_t { none, lease, held, due, claim, settle };
 
 namespace input {
 
@@ -67,6 +70,8 @@ struct PurgeFailed {
 };
 /// End the pass now: whoever drives waits no longer for what is in flight.
 struct Abandon {};
+/// Between two passes: whoever drives has released all leases.
+struct Released {};
 /// The publisher of the route with this index broke its contract: it threw. No outcome of what it
 /// has in flight will come.
 struct PublisherFailed {
@@ -79,7 +84,7 @@ struct PublisherFailed {
 using Input = std::variant<input::Begin, input::Tick, input::Stop, input::Leased, input::Claimed,
                            input::TookDue, input::TookHeld, input::Settled, input::StoreFailed,
                            input::Outcomes, input::Purged, input::PurgeFailed, input::Abandon,
-                           input::PublisherFailed, input::Woken>;
+                           input::PublisherFailed, input::Woken, input::Released>;
 
 namespace action {
 

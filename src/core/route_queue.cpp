@@ -10,6 +10,13 @@ void erase(FewItems& items, ItemId item) {
   items.erase(std::remove(items.begin(), items.end(), item), items.end());
 }
 
+std::string RouteQueue::start_parking(const std::string& key) {
+  has_parked_ = true;
+  auto lane = parking_lane(key);
+  block(lane);
+  return lane;
+}
+
 RouteQueue::Place RouteQueue::push(ItemId item, const Key& key) {
   if (!key) {
     ready_.push_back(item);

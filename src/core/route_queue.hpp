@@ -9,6 +9,9 @@
 /// become rows too, strictly one after the other, because a row must never be committed before the
 /// row of its predecessor: after a crash it would be sent first. The lane stays blocked until the
 /// last of these rows is committed; from then on claims see them in the database.
+///
+/// While a route is behind, its new events become rows in a blocked *parking lane* of their key.
+/// They need not wait for the stored deliveries that the key's ordinary lane is sending.
 
 #include <cstddef>
 #include <cstdint>
@@ -43,6 +46,13 @@ class RouteQueue {
     waiting,  ///< behind the head of its lane
     behind,   ///< it is the head of a blocked lane and has to become a row
   };
+
+  /// Tells whether the parking lane of `key` has deliveries or uncommitted rows.
+  [[nodiscard]] bool is_parking(const std::string& key) const {
+    return has_parked_ && lanes_.contains(parking_lane(key));
+  }
+  /// Blocks the parking lane of `key`, and returns that lane's key.
+  [[nodiscard]] std::string start_parking(const std::string& key);
 
   /// Appends to the lane of `key`.
   Place push(ItemId item, const Key& key);
@@ -102,11 +112,16 @@ class RouteQueue {
   using Lanes = boost::unordered_map<std::string, Lane, std::hash<std::string>>;
 #endif
 
+  // An ordering key is UTF-8, so none starts like this.
+  [[nodiscard]] static std::string parking_lane(const std::string& key) {
+    return '\xff' + key;
+  }
   [[nodiscard]] std::optional<ItemId> move_up(Lanes::iterator found);
   void erase_if_idle(Lanes::iterator lane);
 
   std::deque<ItemId> ready_;
-  Lanes lanes_;  // its order is arbitrary, so no decision may depend on it
+  Lanes lanes_;              // its order is arbitrary, so no decision may depend on it
+  bool has_parked_ = false;  // spares other routes a lookup per event
 };
 
 }  // namespace postrider::core

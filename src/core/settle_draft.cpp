@@ -29,6 +29,11 @@ std::vector<T> take_of(std::vector<T>& things, Partition partition) {
 
 }  // namespace
 
+std::size_t SettleDraft::count_sent() const noexcept {
+  const auto sent = std::ranges::count_if(events, &SettledEvent::was_sent);
+  return static_cast<std::size_t>(sent) + released.size() + updates.size();
+}
+
 SettleDraft SettleDraft::take_marks_after(Seq seq) {
   POSTRIDER_ASSERT(only_marks() && routed.size() == events.size());
   const auto all = std::exchange(*this, {});
@@ -65,6 +70,7 @@ void SettleDraft::append(SettleDraft later) {
   move_behind(events, later.events);
   move_behind(lane_rows, later.lane_rows);
   move_behind(notices, later.notices);
+  updated_routes.merge(later.updated_routes);
   put(later.suspicions);
   for (const auto& asked : later.throttles)
     throttle(asked);
@@ -75,6 +81,7 @@ SettleDraft::Removed SettleDraft::remove(Partition partition) {
   erase_of(routed, partition);
   erase_of(deliveries, partition);
   erase_of(updates, partition);
+  if (updates.empty()) updated_routes.clear();
   erase_of(suspicions, partition);
   erase_of(released, partition);
   std::erase_if(notices, [&](const Notice& notice) { return notice.partition == partition; });

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,6 +20,7 @@ struct SettleDraft {
   struct SettledEvent {
     Partition partition;
     Reading::BatchNumber batch = 0;
+    bool was_sent = false;
   };
   struct ReleasedRow {
     Partition partition;
@@ -36,9 +38,10 @@ struct SettleDraft {
   std::vector<ReleasedRow> released;
   std::vector<std::string> stopped_routes;
   std::vector<Throttle> throttles;
-  std::vector<SettledEvent> events;  ///< of a batch, settled by this commit
-  std::vector<LaneRow> lane_rows;    ///< open rows that become visible to claims
-  std::vector<Notice> notices;       ///< true once this is committed
+  std::vector<SettledEvent> events;      ///< of a batch, settled by this commit
+  std::vector<LaneRow> lane_rows;        ///< open rows that become visible to claims
+  std::vector<Notice> notices;           ///< true once this is committed
+  std::set<std::size_t> updated_routes;  ///< those of `updates`, by index
   std::vector<PartitionSuspicion> suspicions;
   /// Stored by a settle of its own, as it holds for other partitions than a batch touches.
   std::optional<Reading::Storable> mark;
@@ -51,12 +54,19 @@ struct SettleDraft {
     return routed.size() + deliveries.size() + updates.size();
   }
 
+  /// Returns how many events and stored deliveries a crash would send again.
+  [[nodiscard]] std::size_t count_sent() const noexcept;
+
   /// Events of batches are marked as routed, and nothing else happens.
   [[nodiscard]] bool only_marks() const noexcept {
     return deliveries.empty() && updates.empty() && released.empty() && stopped_routes.empty() &&
            throttles.empty() && notices.empty() && suspicions.empty() && !mark;
   }
 
+  void update(std::size_t route, DeliveryUpdate change) {
+    updated_routes.insert(route);
+    updates.push_back(std::move(change));
+  }
   /// Takes out the events after `seq`. Requires: `only_marks()`.
   [[nodiscard]] SettleDraft take_marks_after(Seq seq);
   /// In place of what this draft would store on the same partitions.

@@ -73,6 +73,7 @@ RelayEngine::RelayEngine(std::unique_ptr<Store> store, std::vector<RouteBinding>
                          Observer& observer, std::unique_ptr<Purger> purger, RelayScaling scaling)
     : store_(std::move(store)),
       purger_(std::move(purger)),
+      renewer_(store_->make_lease_renewer()),
       scaling_(std::move(scaling)),
       options_(limited_to(std::move(options), purger_.get(), scaling_.roster.get())),
       clock_(clock),
@@ -150,7 +151,8 @@ Result<LoopReport> RelayEngine::loop_until_stopped() {
     const auto wait = next_backoff();
     note_store_failed(*end.error, wait);
     if (scaling_.waker) woken_ = true;  // so that no wake-up cuts the back-off short
-    pause(wait);
+    // Other relays poll for free partitions once per renewal.
+    back_off(hand_over() ? std::max(wait, 3 * options_.lease_renewal) : wait);
   }
   return loop;
 }
@@ -167,6 +169,7 @@ Result<void> RelayEngine::close() {
   }
   store_lane_.stop();
   if (purge_lane_) purge_lane_->stop();
+  if (renewal_lane_) renewal_lane_->stop();
   if (scaling_.waker) scaling_.waker->stop();
   if (scaling_.roster) scaling_.roster->leave();
   const auto leases = core_.leases();
@@ -191,6 +194,7 @@ RelayEngine::End RelayEngine::drive(core::input::Begin begin) {
       inputs_.pop();
       take_step(std::move(input));
     } else if (!end_) {
+      guard_leases();
       const bool woken = woken_.exchange(false);
       if (woken) inputs_.emplace(core::input::Woken{});
       await_reports(woken ? milliseconds::zero() : patience());
@@ -245,7 +249,8 @@ void RelayEngine::take_purge_answer() {
 }
 
 milliseconds RelayEngine::patience() const {
-  return patience_until(core_.wake_at(), clock_.steady());
+  const auto now = clock_.steady();
+  return std::min(patience_until(core_.wake_at(), now), patience_until(guard_at(), now));
 }
 
 Deadline RelayEngine::store_deadline() const {
@@ -253,13 +258,20 @@ Deadline RelayEngine::store_deadline() const {
 }
 
 void RelayEngine::take_answer(core::Input answer) {
-  if (!std::holds_alternative<core::input::StoreFailed>(answer)) note_store_recovered();
+  if (std::holds_alternative<core::input::StoreFailed>(answer)) {
+    guard_.on_failure(clock_.steady());
+  } else {
+    const auto* const leased = std::get_if<core::input::Leased>(&answer);
+    leased != nullptr ? on_leased(leased->grant) : guard_.on_answer();
+    note_store_recovered();
+  }
   take_step(std::move(answer));
 }
 
 // `call` makes an `Answer` of the store's result; a failure is the same for all.
 template <class Answer, class Request, class Call>
-void RelayEngine::ask_store(Request request, Call call) {
+void RelayEngine::ask_store(core::StoreCall kind, Request request, Call call) {
+  guard_.on_call(kind, clock_.steady());
   request.now = clock_.database_override();
   store_lane_.ask([&store = *store_, request = std::move(request), call,
                    deadline = store_deadline()]() -> core::Input {
@@ -270,7 +282,9 @@ void RelayEngine::ask_store(Request request, Call call) {
 }
 
 void RelayEngine::execute(core::action::Lease& lease) {
+  guard_.on_call(core::StoreCall::lease, clock_.steady());
   lease.request.now = clock_.database_override();
+  lease_request_ = lease.request;
   store_lane_.ask([&store = *store_, roster = scaling_.roster.get(), asked = std::move(lease),
                    asked_at = clock_.steady(), deadline = store_deadline()]() -> core::Input {
     auto leased = renew_leases(store, roster, asked, deadline);
@@ -284,20 +298,24 @@ void RelayEngine::execute(core::action::Lease& lease) {
 }
 
 void RelayEngine::execute(core::action::Claim& claim) {
-  ask_store<core::input::Claimed>(std::move(claim.request), std::mem_fn(&Store::claim));
+  ask_store<core::input::Claimed>(core::StoreCall::claim, std::move(claim.request),
+                                  std::mem_fn(&Store::claim));
 }
 
 void RelayEngine::execute(core::action::TakeDue& due) {
-  ask_store<core::input::TookDue>(std::move(due.request), std::mem_fn(&Store::due));
+  ask_store<core::input::TookDue>(core::StoreCall::due, std::move(due.request),
+                                  std::mem_fn(&Store::due));
 }
 
 void RelayEngine::execute(core::action::TakeHeld& held) {
-  ask_store<core::input::TookHeld>(std::move(held.request), std::mem_fn(&Store::held));
+  ask_store<core::input::TookHeld>(core::StoreCall::held, std::move(held.request),
+                                   std::mem_fn(&Store::held));
 }
 
 void RelayEngine::execute(core::action::Settle& settle) {
   settle.request.defer_locked_jobs = defers_locked_jobs_;
-  ask_store<core::input::Settled>(std::move(settle.request), std::mem_fn(&Store::settle));
+  ask_store<core::input::Settled>(core::StoreCall::settle, std::move(settle.request),
+                                  std::mem_fn(&Store::settle));
 }
 
 void RelayEngine::execute(core::action::Purge& purge) {
@@ -324,6 +342,55 @@ void RelayEngine::execute(core::action::Done& done) {
 
 void RelayEngine::pause(milliseconds wait) {
   if (!stop_requested_) await_reports(wait);  // outcomes of a failed pass come late
+}
+
+// The guard's renewals interrupt the wait, and must not end it.
+void RelayEngine::back_off(milliseconds wait) {
+  if (!renewer_) return pause(wait);
+  const auto end = Deadline::after(wait);
+  while (!stop_requested_ && !end.passed()) {
+    guard_leases();
+    await_reports(std::min(end.remaining(), patience()));
+  }
+}
+
+// ---- keeping the leases while the store is slow or fails
+
+// The coordinator asks for each renewal, so a relay that is stuck loses its leases. A failure needs
+// no report: the store's own call says what is wrong, and the core never relies on these renewals.
+void RelayEngine::guard_leases() {
+  if (renewal_lane_) (void)renewal_lane_->take_answer();
+  const auto at = guard_at();
+  if (!at || clock_.steady() < *at) return;
+  if (const auto notice = guard_.on_renewing(clock_.steady())) observer_.notice(*notice);
+  if (!renewal_lane_) renewal_lane_.emplace([this] { reports_.interrupt(); });
+  lease_request_.now = clock_.database_override();
+  renewal_lane_->ask([&renewer = *renewer_, request = lease_request_] {
+    return renewer.renew(request, Deadline::after(request.lease_time / 2)).ok();
+  });
+}
+
+// The second connection and its thread are needed only until the core renews again.
+void RelayEngine::on_leased(const LeaseGrant& grant) {
+  guard_.on_leased(!grant.leases.empty());
+  if (!renewal_lane_ || renewal_lane_->open()) return;
+  renewal_lane_.reset();
+  renewer_ = store_->make_lease_renewer();
+}
+
+std::optional<Instant> RelayEngine::guard_at() const {
+  if (!renewer_ || (renewal_lane_ && renewal_lane_->open())) return std::nullopt;
+  return guard_.renew_at();
+}
+
+// A release lets another relay try without counting a crash.
+bool RelayEngine::hand_over() {
+  if (!guard_.should_hand_over()) return false;
+  if (!store_->release(core_.leases(), Deadline::after(release_patience))) return false;
+  if (scaling_.roster) scaling_.roster->leave();
+  guard_.on_handed_over();
+  take_step(core::input::Released{});
+  return true;
 }
 
 // ---- one notice per change of the store's state, or of the cause of its failure

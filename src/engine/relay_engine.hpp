@@ -4,7 +4,8 @@
 ///
 /// Publishing, deciding and the database overlap, because publishers and the store have threads of
 /// their own; the store has one connection and one call at a time, so that what a claim sees
-/// follows what a settle wrote. Only what deletes old rows has a connection beside it.
+/// follows what a settle wrote. Purges have a connection beside it, and so has the renewal of
+/// leases during a slow call.
 
 #include <atomic>
 #include <cstddef>
@@ -15,6 +16,7 @@
 
 #include <postrider/relay.hpp>
 
+#include "core/lease_guard.hpp"
 #include "core/relay_core.hpp"
 #include "engine/call_lane.hpp"
 #include "engine/publisher_lane.hpp"
@@ -62,7 +64,7 @@ class RelayEngine {
   void execute(core::action::Notify& notify);
   void execute(core::action::Done& done);
   template <class Answer, class Request, class Call>
-  void ask_store(Request request, Call call);
+  void ask_store(core::StoreCall kind, Request request, Call call);
   void take_answer(core::Input answer);
   void await_reports(milliseconds patience);
   void take_purge_answer();
@@ -71,12 +73,18 @@ class RelayEngine {
   [[nodiscard]] milliseconds patience() const;
   [[nodiscard]] Deadline store_deadline() const;
   void pause(milliseconds wait);
+  void back_off(milliseconds wait);
+  void guard_leases();
+  void on_leased(const LeaseGrant& grant);
+  [[nodiscard]] std::optional<Instant> guard_at() const;
+  bool hand_over();
   void note_store_failed(const Error& error, milliseconds wait);
   void note_store_recovered();
   [[nodiscard]] milliseconds next_backoff();
 
   const std::unique_ptr<Store> store_;
-  const std::unique_ptr<Purger> purger_;  // null: nothing is ever deleted
+  const std::unique_ptr<Purger> purger_;   // null: nothing is ever deleted
+  std::unique_ptr<LeaseRenewer> renewer_;  // null: a slow call may cost the leases
   const RelayScaling scaling_;
   const RelayOptions options_;
   const Clock& clock_;
@@ -84,10 +92,13 @@ class RelayEngine {
   Observer& observer_;
   IdGenerator ids_;
   core::RelayCore core_;
+  core::LeaseGuard guard_{options_};
+  LeaseRequest lease_request_;  // the last one
   LaneReports reports_;
   std::vector<std::unique_ptr<PublisherLane>> lanes_;  // by route; null: it makes jobs
   CallLane<core::Input> store_lane_;
   std::optional<CallLane<core::Input>> purge_lane_;  // with a purger
+  std::optional<CallLane<bool>> renewal_lane_;       // during a slow call
 
   std::queue<core::Input> inputs_;
   std::optional<End> end_;

@@ -131,6 +131,9 @@ class MeteredStore final : public Store {
     }
     return result;
   }
+  std::unique_ptr<LeaseRenewer> make_lease_renewer() const override {
+    return inner_->make_lease_renewer();
+  }
 
  private:
   const std::unique_ptr<Store> inner_;

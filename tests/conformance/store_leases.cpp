@@ -97,6 +97,30 @@ TEST_P(StoreConformance, A_renewal_counts_from_its_own_time) {
   EXPECT_EQ(grant.foreign.at(0).remaining, seconds(10));
 }
 
+TEST_P(StoreConformance, A_renewer_extends_the_leases_of_its_owner_and_takes_no_others) {
+  const auto renewer = store_->make_lease_renewer();
+  if (!renewer) return;  // A store need not have one.
+  const auto renew = [&](const char* owner) {
+    const LeaseRequest request{owner, Claimant::lease_time, 1024, clock_.wall()};
+    return renewer->renew(request, Deadline::after(seconds(30))).ok();
+  };
+  ASSERT_TRUE(renew("relay-2"));
+  Claimant first(*store_, clock_, "relay-1");
+  ASSERT_THAT(first.lease().leases, SizeIs(partitions_of(*store_)));
+  const auto before = first.leases();
+  clock_.advance(seconds(20));
+
+  ASSERT_TRUE(renew("relay-1"));
+
+  clock_.advance(seconds(20));
+  const auto other_store = harness_->open_store();
+  const auto grant = Claimant(*other_store, clock_, "relay-2").lease();
+  EXPECT_THAT(grant.leases, IsEmpty());
+  EXPECT_EQ(grant.foreign.at(0).remaining, seconds(10));
+  first.lease();
+  EXPECT_EQ(first.leases(), before);
+}
+
 TEST_P(StoreConformance, A_lease_that_ran_out_is_taken_over_with_a_higher_token) {
   Claimant first(*store_, clock_, "relay-1");
   first.lease();

@@ -2,7 +2,7 @@ postrider_test(core_unit_test
   LABEL unit
   SOURCES script.hpp byte_budget_test.cpp circuit_test.cpp crash_watch_test.cpp
     culprit_search_test.cpp message_blame_test.cpp starvation_watch_test.cpp
-    purge_plan_test.cpp reading_test.cpp
+    lease_guard_test.cpp purge_plan_test.cpp reading_test.cpp route_lag_test.cpp
     relay_core_test.cpp relay_core_crashes_test.cpp relay_core_drain_test.cpp
     relay_core_races_test.cpp
     relay_core_sharing_test.cpp route_queue_test.cpp verdict_test.cpp

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/outcome_rules.hpp"
+
 namespace postrider::core {
 namespace {
 
@@ -133,6 +135,27 @@ TEST_F(CircuitTest, Single_failures_among_successes_do_not_make_a_route_suspect)
     (void)circuit_.on_confirmed();
   }
   EXPECT_FALSE(circuit_.paused());
+}
+
+TEST_F(CircuitTest, Refusals_that_concern_their_message_never_make_a_route_suspect) {
+  auto mailbox_full = Outcome::refused("smtp_452", "");
+  mailbox_full.target_only = true;
+  for (const auto& outcome : {Outcome::rejected("http_400", ""), mailbox_full}) {
+    for (int i = 0; i < 1000; ++i)
+      EXPECT_EQ(inform_circuit(circuit_, outcome, Route(), now_), Change::none);
+  }
+}
+
+TEST_F(CircuitTest, A_route_is_no_longer_merely_suspect_when_its_destination_goes_down) {
+  while (!circuit_.paused())
+    (void)inform_circuit(circuit_, Outcome::refused("http_404", ""), Route(), now_);
+  EXPECT_TRUE(circuit_.holds_back(now_));
+  circuit_.probe_now(now_);
+  circuit_.on_submitted();
+  (void)circuit_.on_outage(now_, "down");
+
+  EXPECT_FALSE(circuit_.suspect());
+  EXPECT_FALSE(circuit_.holds_back(now_));
 }
 
 TEST_F(CircuitTest, A_suspect_route_resumes_only_with_a_success) {

@@ -117,6 +117,11 @@ TEST_F(MailRefusals, Mails_to_one_refused_recipient_are_related) {
     EXPECT_EQ(refuse(mail, "ann@x"), refused);
 }
 
+TEST_F(MailRefusals, A_full_mailbox_concerns_only_its_mail_and_an_unlisted_reply_may_not) {
+  EXPECT_TRUE(judge(result_of("RCPT TO:<a@x>", "452 4.2.2 Mailbox full"), 0).target_only);
+  EXPECT_FALSE(judge(result_of("RCPT TO:<b@x>", "450 Not now"), 1).target_only);
+}
+
 TEST_F(MailRefusals, Throttling_backs_off_and_a_mail_that_is_always_throttled_steps_aside) {
   const auto slow_down = result_of("DATA", "451 4.7.500 Server busy");
   EXPECT_EQ(judge(slow_down, 0).after, std::chrono::seconds(1));

@@ -33,10 +33,12 @@ Outcome judge(const DeliveryReport& report, bool fail_unknown_topic) {
   if (error.disposition == Disposition::retry) return Outcome::unavailable(code, detail);
   if (report.alone) return Outcome::rejected(code, detail);
   // The fault may be a neighbour's, which must not make a dead letter of this record.
-  return Outcome::refused(
+  auto refusal = Outcome::refused(
       batch_refused,
       fmt::format("{:.60}: the record's batch was refused with {}. Its retry is sent by itself.",
                   report.topic, error.native_code));
+  refusal.target_only = true;
+  return refusal;
 }
 
 }  // namespace postrider::kafka

@@ -31,7 +31,10 @@ Outcome RefusalHistory::judge(const SendResult& result, const EventId& event,
   if (result.outcome.kind == OutcomeKind::throttled) {
     return judge_throttle(result, records_[id], now);
   }
-  return result.cause == Cause::unlisted ? judge_unlisted(result, id, recipient) : result.outcome;
+  if (result.cause == Cause::unlisted) return judge_unlisted(result, id, recipient);
+  auto outcome = result.outcome;
+  outcome.target_only = outcome.kind == OutcomeKind::refused && result.cause == Cause::mail;
+  return outcome;
 }
 
 Outcome RefusalHistory::judge_unlisted(const SendResult& result, const std::string& event,

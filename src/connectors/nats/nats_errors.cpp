@@ -141,8 +141,10 @@ const ErrorRow& find_jetstream_error(std::int64_t code, std::string_view descrip
 Outcome outcome_of_failure(const ErrorRow& row) {
   if (row.reason == overloaded.reason) return Outcome::throttled(overload_pause, row.sentence);
   // Other subjects still have room, so the route goes on.
-  if (row.reason == subject_full.reason) return Outcome::refused(row.reason, row.sentence);
-  return row.outcome();
+  if (row.reason != subject_full.reason) return row.outcome();
+  auto refusal = Outcome::refused(row.reason, row.sentence);
+  refusal.target_only = true;
+  return refusal;
 }
 
 }  // namespace postrider::nats

@@ -111,6 +111,8 @@ std::string health_report_text(const inspect::HealthReport& report, const Consol
   std::string text;
   for (const auto& health : report.routes)
     text += console.styled(Style::red, harmless(inspect::describe_health(health))) + "\n";
+  for (const auto& behind : report.behind)
+    text += console.styled(Style::yellow, harmless(inspect::describe_lag(behind))) + "\n";
   if (!report.sagas) return text;
   for (const auto& stuck : *report.sagas) {
     text += console.styled(Style::red, harmless(describe_stuck(stuck))) +

@@ -27,6 +27,28 @@ std::string describe_probe(const RouteHealth& health) {
   return fmt::format(" The next probe is due at {}.", time_in_words(*health.next_probe_at));
 }
 
+Result<HealthReport> read_route_rows(Tables& tables) {
+  auto rows = tables.select("health_list", {}, health_columns);
+  HealthReport report;
+  if (!rows && !is_table_unavailable(rows.error())) return rows.error();
+  if (!rows || rows->empty()) return report;
+  const auto now = POSTRIDER_TRY(tables.now());
+  const auto running = POSTRIDER_TRY(is_relay_running(tables, now));
+  for (auto& health : *rows) {
+    health.age = std::max(std::chrono::floor<milliseconds>(now - health.since), milliseconds(0));
+    health.stale = !running;
+    const bool wait_is_over =
+        health.state == route_state::throttled && health.next_probe_at.value_or(now) <= now;
+    if (!wait_is_over) {
+      report.routes.push_back(std::move(health));
+    } else if (!health.stale && health.route.starts_with(behind_prefix)) {
+      health.route.erase(0, behind_prefix.size());
+      report.behind.push_back(std::move(health));
+    }
+  }
+  return report;
+}
+
 }  // namespace
 
 Result<bool> is_relay_running(Tables& tables, Timestamp now) {
@@ -36,25 +58,12 @@ Result<bool> is_relay_running(Tables& tables, Timestamp now) {
 }
 
 Result<std::vector<RouteHealth>> read_route_health(Tables& tables) {
-  auto rows = tables.select("health_list", {}, health_columns);
-  std::vector<RouteHealth> routes;
-  if (!rows && !is_table_unavailable(rows.error())) return rows.error();
-  if (!rows || rows->empty()) return routes;
-  const auto now = POSTRIDER_TRY(tables.now());
-  const auto running = POSTRIDER_TRY(is_relay_running(tables, now));
-  for (auto& health : *rows) {
-    health.age = std::max(std::chrono::floor<milliseconds>(now - health.since), milliseconds(0));
-    health.stale = !running;
-    const bool wait_is_over =
-        health.state == route_state::throttled && health.next_probe_at.value_or(now) <= now;
-    if (!wait_is_over) routes.push_back(std::move(health));
-  }
-  return routes;
+  auto report = POSTRIDER_TRY(read_route_rows(tables));
+  return std::move(report.routes);
 }
 
 Result<HealthReport> read_health(Tables& tables) {
-  auto routes = POSTRIDER_TRY(read_route_health(tables));
-  HealthReport report{std::move(routes), std::nullopt};
+  auto report = POSTRIDER_TRY(read_route_rows(tables));
   const auto now = POSTRIDER_TRY(tables.now());
   const auto rows = tables.select("sagas_stuck", {{":overdue", Timestamp(now - saga_timer_grace)}},
                                   stuck_columns);
@@ -73,6 +82,13 @@ std::string describe_health(const RouteHealth& health) {
   if (!cause.ends_with('.')) cause += '.';
   return fmt::format("Route {} ({}) has been {} since {}: {}{}", health.route, health.address,
                      health.state, time_in_words(health.since), cause, describe_probe(health));
+}
+
+std::string describe_lag(const RouteHealth& behind) {
+  return fmt::format(
+      "Route {} has been behind since {}: its destination is slower than its events arrive, so "
+      "they wait as due deliveries.",
+      behind.route, time_in_words(behind.since));
 }
 
 std::string time_in_words(Timestamp time) {

@@ -20,6 +20,10 @@ inline constexpr std::string_view failing = "failing";  ///< it answers, and ref
 inline constexpr std::string_view throttled = "throttled";
 }  // namespace route_state
 
+/// A route that is behind has a row of its own, under its name with this prefix. It is stored as
+/// throttled without a probe time, which readers of outages pass over.
+inline constexpr std::string_view behind_prefix = "behind:";
+
 using observe::RouteHealth;
 
 struct StuckSagas {
@@ -32,6 +36,7 @@ struct StuckSagas {
 struct HealthReport {
   std::vector<RouteHealth> routes;
   std::optional<std::vector<StuckSagas>> sagas;  ///< not set if the role may not read them
+  std::vector<RouteHealth> behind = {};          ///< healthy, but slower than their events
 };
 
 /// Returns the unhealthy routes by name, and none if their table is unavailable.
@@ -41,6 +46,7 @@ Result<bool> is_relay_running(Tables& tables, Timestamp now);
 
 /// Returns sentences such as "Route stream has been down since …".
 [[nodiscard]] std::string describe_health(const RouteHealth& health);
+[[nodiscard]] std::string describe_lag(const RouteHealth& behind);
 /// Formats a time to the second, for a sentence.
 [[nodiscard]] std::string time_in_words(Timestamp time);
 

@@ -15,9 +15,10 @@ constexpr milliseconds retry_interval{2000};
 constexpr milliseconds unavailable_interval{60'000};
 // A new relay gets this long to find a destination down itself, which keeps the outage's start.
 constexpr milliseconds cleanup_delay{2000};
+constexpr std::string_view behind_code = "behind";
 
 std::string_view state_for_code(std::string_view code) {
-  if (code == "throttled") return route_state::throttled;
+  if (code == "throttled" || code == behind_code) return route_state::throttled;
   return code == "route_suspect" ? route_state::failing : route_state::down;
 }
 
@@ -44,6 +45,16 @@ RouteRecorder::RouteRecorder(RouteRecorderOptions options, Observer& next, const
 
 void RouteRecorder::notice(const Notice& notice) {
   next_.notice(notice);
+  const bool is_behind = notice.kind == NoticeKind::route_behind;
+  if (!is_behind && notice.kind != NoticeKind::route_caught_up) return record(notice);
+  Notice lag;
+  lag.kind = is_behind ? NoticeKind::route_paused : NoticeKind::route_resumed;
+  lag.route = std::string(behind_prefix) + notice.route;
+  lag.code = behind_code;
+  record(lag);
+}
+
+void RouteRecorder::record(const Notice& notice) {
   // The code "blocked" is a pause by an operator or a dead letter, which is stored elsewhere.
   const bool outage = notice.kind == NoticeKind::probe_scheduled ||
                       (notice.kind == NoticeKind::route_paused && notice.code != "blocked");

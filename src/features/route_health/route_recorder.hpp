@@ -55,6 +55,7 @@ class RouteRecorder final : public Observer, public service::Service {
     std::map<std::string, Outage> outages;
   };
 
+  void record(const Notice& notice);
   void note_outage(const Notice& notice) POSTRIDER_REQUIRES(mutex_);
   /// Returns when the next write is due, or nothing if all is written.
   [[nodiscard]] std::optional<Instant> write_due_at();

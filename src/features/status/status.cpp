@@ -1,3 +1,6 @@
+#include <algorithm>
+#include <string>
+
 #include <nlohmann/json.hpp>
 
 #include "cli/json_text.hpp"
@@ -33,6 +36,10 @@ ExitCode run_status(const Call<StatusOptions>& options, Console& console) {
   }
   auto json = nlohmann::ordered_json::parse(status_json(*status, *jobs, routes, schedules));
   json["route_health"] = route_health_json(health->routes);
+  for (auto& route : json["routes"]) {
+    const auto name = route["route"].get<std::string>();
+    route["behind"] = std::ranges::count(health->behind, name, &inspect::RouteHealth::route) > 0;
+  }
   json["stuck_sagas"] = nullptr;
   if (health->sagas) json["stuck_sagas"] = count_stuck(*health->sagas);
   json["backlogs"] = backlogs_json(backlogs);

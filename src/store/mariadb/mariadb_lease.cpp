@@ -182,7 +182,51 @@ class Leasing {
   std::vector<std::int64_t> gained_;
 };
 
+/// Each statement is a transaction of its own, so a relay that freezes here locks nothing.
+class MariadbLeaseRenewer final : public LeaseRenewer {
+ public:
+  explicit MariadbLeaseRenewer(MariadbOptions options) : connection_(std::move(options)) {}
+
+  Result<void> renew(const LeaseRequest& request, Deadline deadline) override {
+    if (auto opened = connection_.ready(deadline); !opened) return opened;
+    const auto now = connection_.now(request.now);
+    if (!now) return now.error();
+    const auto unlocked = unlocked_partitions(request.owner);
+    if (!unlocked) return unlocked.error();
+    if (auto extended = extend(*unlocked, request, *now); !extended) return extended;
+    std::vector<std::int64_t> locked;
+    auto rows = connection_.query(statements::partitions_list);
+    while (rows.next()) {
+      const auto row = read_row(rows);
+      if (row.owner == request.owner && !contains(*unlocked, row.partition))
+        locked.push_back(row.partition.value());
+    }
+    if (auto listed = rows.result(); !listed) return listed;
+    return extend(locked, request, *now);
+  }
+
+ private:
+  Result<std::vector<std::int64_t>> unlocked_partitions(const std::string& owner) {
+    auto rows = connection_.query(statements::partitions_unlocked);
+    return integers_of(rows.bind(":owner", owner));
+  }
+
+  Result<void> extend(const std::vector<std::int64_t>& partitions, const LeaseRequest& request,
+                      Timestamp now) {
+    if (partitions.empty()) return {};
+    auto rows = connection_.query(statements::partitions_extend);
+    rows.bind_list(":partitions", partitions).bind(":owner", request.owner);
+    return rows.bind(":leased_until", now + request.lease_time).run();
+  }
+
+  MariadbConnection connection_;
+};
+
 }  // namespace
+
+std::unique_ptr<LeaseRenewer> make_renewer(MariadbOptions options) {
+  return std::make_unique<MariadbLeaseRenewer>(std::move(options));
+}
 
 Result<LeaseGrant> take_leases(MariadbConnection& connection, const LeaseRequest& request,
                                std::optional<std::int32_t> session_lock, Renewal renewal) {

@@ -1,8 +1,10 @@
 #pragma once
 /// \file
-/// Who owns which partitions. The caller holds the write transaction.
+/// Who owns which partitions. The callers of `take_leases` and `release_leases` hold the write
+/// transaction.
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 
@@ -29,5 +31,7 @@ enum class Renewal : std::uint8_t {
 /// Releases those of the leases whose tokens are current, in one statement. Requires: there is one.
 [[nodiscard]] Result<void> release_leases(MariadbConnection& connection,
                                           std::span<const Lease> leases);
+
+[[nodiscard]] std::unique_ptr<LeaseRenewer> make_renewer(MariadbOptions options);
 
 }  // namespace postrider::store::mariadb

@@ -110,6 +110,10 @@ class MariadbStore final : public Store {
     return settled;
   }
 
+  std::unique_ptr<LeaseRenewer> make_lease_renewer() const override {
+    return make_renewer(connection_.options());
+  }
+
  private:
   /// The session's number, and whether it holds the lock.
   using SessionState = std::pair<std::int64_t, bool>;

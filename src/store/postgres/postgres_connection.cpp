@@ -4,6 +4,7 @@
 #include <poll.h>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -217,7 +218,8 @@ Result<std::vector<Rows>> PostgresConnection::read_snapshot(std::vector<Call> ca
                                                             Deadline deadline) {
   if (auto opened = open(deadline); !opened) return opened.error();
   const auto in_snapshot = std::ssize(calls);
-  calls.insert(calls.begin(), {snapshot_statement});
+  // A statement that the server ends is named exactly, and leaves the session usable.
+  calls.insert(calls.begin(), {{snapshot_statement}, {limits_statement, limits(deadline, false)}});
   calls.push_back({"session_end_snapshot"});
   calls.insert(calls.end(), afterwards.begin(), afterwards.end());
   auto rows = exchange(calls, Syncs::at_end, deadline);
@@ -225,7 +227,7 @@ Result<std::vector<Rows>> PostgresConnection::read_snapshot(std::vector<Call> ca
     rollback(deadline);
     return rows;
   }
-  rows->erase(rows->begin());
+  rows->erase(rows->begin(), rows->begin() + 2);
   rows->erase(rows->begin() + in_snapshot);
   return rows;
 }
@@ -412,7 +414,9 @@ Result<std::vector<Rows>> PostgresConnection::receive(const std::vector<Answer>&
     const auto doing =
         answer.statement.empty() ? std::string_view("the end of a transaction") : answer.statement;
     if (auto there = await_result(doing, stage, deadline); !there) {
-      return first_error ? *first_error : there.error();
+      if (first_error) return *first_error;
+      if (!deadline.passed()) return there.error();
+      return deadline_passed(name_unanswered({&answer, &awaited.back() + 1}, doing), stage);
     }
     ResultOwner result(PQgetResult(connection_.get()), &PQclear);
     const auto status = PQresultStatus(result.get());
@@ -437,6 +441,19 @@ Result<std::vector<Rows>> PostgresConnection::receive(const std::vector<Answer>&
   }
   if (first_error) return *first_error;
   return rows;
+}
+
+/// The server sends the answers of a pipeline together, so any statement before the next
+/// synchronization may be the slow one. Those that only begin or end a transaction are left out.
+std::string PostgresConnection::name_unanswered(std::span<const Answer> answers,
+                                                std::string_view first) {
+  std::vector<std::string_view> names;
+  for (const auto& answer : answers) {
+    if (answer.statement.empty()) break;
+    const bool is_known = std::ranges::count(names, answer.statement) > 0;
+    if (!is_known && !answer.statement.starts_with("session_")) names.push_back(answer.statement);
+  }
+  return names.empty() ? std::string(first) : fmt::format("{}", fmt::join(names, " or "));
 }
 
 Result<void> PostgresConnection::await_result(std::string_view doing, Stage when_lost,

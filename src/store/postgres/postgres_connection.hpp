@@ -90,7 +90,7 @@ class PostgresConnection {
   /// `commit` in that one. For reading.
   Result<std::vector<Rows>> read(std::span<const Call> calls, Deadline deadline);
   /// Runs `calls` in one snapshot, and `afterwards` in a later transaction, all in one round trip.
-  /// Returns the rows of both. For reading.
+  /// Returns the rows of both. The server's timeouts are set from `deadline`. For reading.
   Result<std::vector<Rows>> read_snapshot(std::vector<Call> calls, std::span<const Call> afterwards,
                                           Deadline deadline);
   /// Runs all calls in one transaction, in one round trip, with the server's timeouts set from
@@ -140,6 +140,8 @@ class PostgresConnection {
   [[nodiscard]] bool send_unprepared(std::span<const Call> calls, std::vector<Answer>& awaited);
   Result<std::vector<Rows>> receive(const std::vector<Answer>& awaited, Stage when_lost,
                                     Deadline deadline);
+  [[nodiscard]] static std::string name_unanswered(std::span<const Answer> answers,
+                                                   std::string_view first);
   /// Waits until the next result is there. Errors: a lost connection or a passed deadline, after
   /// which the connection is closed.
   Result<void> await_result(std::string_view doing, Stage when_lost, Deadline deadline);

@@ -67,6 +67,25 @@ LeaseGrant read_grant(const Rows& rows, const std::string& owner) {
   return grant;
 }
 
+class PostgresLeaseRenewer final : public LeaseRenewer {
+ public:
+  explicit PostgresLeaseRenewer(PostgresOptions options)
+      : connection_(std::move(options), Use::relay) {}
+
+  Result<void> renew(const LeaseRequest& request, Deadline deadline) override {
+    for (const auto* statement : {"partitions_extend_unlocked", "partitions_extend_locked"}) {
+      Call call{statement};
+      call.parameters.time_if(request.now).text(request.owner).integer(request.lease_time.count());
+      const auto extended = connection_.write(std::vector<Call>{std::move(call)}, deadline);
+      if (!extended) return extended.error();
+    }
+    return {};
+  }
+
+ private:
+  PostgresConnection connection_;
+};
+
 class PostgresStore final : public Store {
  public:
   PostgresStore(std::shared_ptr<PostgresConnection> connection, Mark mark)
@@ -171,6 +190,10 @@ class PostgresStore final : public Store {
     auto refusal = settled.error();
     if (refusal.disposition == Disposition::retry) refusal.disposition = Disposition::reject;
     return refusal;
+  }
+
+  std::unique_ptr<LeaseRenewer> make_lease_renewer() const override {
+    return std::make_unique<PostgresLeaseRenewer>(connection_->options());
   }
 
  private:

@@ -98,6 +98,9 @@ class WalStore final : public Store {
   Result<HeldBatch> held(const HeldRequest& request, Deadline deadline) override {
     return table_->held(request, deadline);
   }
+  std::unique_ptr<LeaseRenewer> make_lease_renewer() const override {
+    return table_->make_lease_renewer();
+  }
 
   /// The slot goes with partition 0, and is looked after at every renewal.
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {

@@ -24,6 +24,22 @@ bool names_only_partition(const std::vector<Partition>& partitions) {
   return std::find(partitions.begin(), partitions.end(), only_partition) != partitions.end();
 }
 
+/// SQLite's leases depend on no session, and a settle locks the whole database. So a second store
+/// that takes no partition does all that is needed.
+class SqliteLeaseRenewer final : public LeaseRenewer {
+ public:
+  explicit SqliteLeaseRenewer(std::unique_ptr<Store> store) : store_(std::move(store)) {}
+
+  Result<void> renew(const LeaseRequest& request, Deadline deadline) override {
+    const auto grant = store_->lease({request.owner, request.lease_time, 0, request.now}, deadline);
+    if (!grant) return grant.error();
+    return {};
+  }
+
+ private:
+  std::unique_ptr<Store> store_;
+};
+
 class SqliteStore final : public Store {
  public:
   explicit SqliteStore(SqliteOptions options)
@@ -46,7 +62,10 @@ class SqliteStore final : public Store {
   }
 
   Result<LeaseGrant> lease(const LeaseRequest& request, Deadline deadline) override {
-    return connection_.write(deadline, [&] { return take_lease(request); });
+    const auto allowed = deadline.remaining();
+    return connection_.write(deadline, [&] {
+      return take_lease(request, request.now ? milliseconds(0) : allowed - deadline.remaining());
+    });
   }
 
   Result<void> release(std::span<const Lease> leases, Deadline deadline) override {
@@ -87,9 +106,15 @@ class SqliteStore final : public Store {
     return settled;
   }
 
+  std::unique_ptr<LeaseRenewer> make_lease_renewer() const override {
+    return std::make_unique<SqliteLeaseRenewer>(
+        std::make_unique<SqliteStore>(connection_.options()));
+  }
+
  private:
-  Result<LeaseGrant> take_lease(const LeaseRequest& request);
-  Result<void> renew_or_take(const LeaseRequest& request, Timestamp now, bool& gained);
+  Result<LeaseGrant> take_lease(const LeaseRequest& request, milliseconds waited);
+  Result<void> renew_or_take(const LeaseRequest& request, Timestamp now, milliseconds waited,
+                             bool& gained);
   Result<LeaseGrant> read_grant(const LeaseRequest& request, Timestamp now, bool gained);
   Result<ClaimedBatch> read_claim(const ClaimRequest& request);
   Result<void> read_events(const ClaimRequest& request, std::int64_t after, Timestamp now,
@@ -103,16 +128,18 @@ class SqliteStore final : public Store {
   DueFinder due_;
 };
 
-Result<LeaseGrant> SqliteStore::take_lease(const LeaseRequest& request) {
+Result<LeaseGrant> SqliteStore::take_lease(const LeaseRequest& request, milliseconds waited) {
   const auto now = connection_.now(request.now);
   if (!now) return now.error();
   bool gained = false;
-  if (auto done = renew_or_take(request, *now, gained); !done) return done.error();
+  if (auto done = renew_or_take(request, *now, waited, gained); !done) return done.error();
   return read_grant(request, *now, gained);
 }
 
 /// A lease of another owner that ran out is taken with the next token; the own one goes on.
-Result<void> SqliteStore::renew_or_take(const LeaseRequest& request, Timestamp now, bool& gained) {
+/// While this call `waited` for the write lock, the other owner could not renew either.
+Result<void> SqliteStore::renew_or_take(const LeaseRequest& request, Timestamp now,
+                                        milliseconds waited, bool& gained) {
   const auto bind_owner = [&](SqliteQuery& row) {
     row.bind(":partition", std::int64_t{only_partition.value()}).bind(":owner", request.owner);
     row.bind(":leased_until", now + request.lease_time);
@@ -123,7 +150,7 @@ Result<void> SqliteStore::renew_or_take(const LeaseRequest& request, Timestamp n
   if (connection_.changes() > 0 || request.at_most == 0) return {};
   auto taking = connection_.query(statements::partitions_take);
   bind_owner(taking);
-  taking.bind(":now", now);
+  taking.bind(":now", Timestamp(now - waited));
   taking.bind(":latest_end", now + most_lease_time);
   auto taken = taking.run();
   gained = taken.ok() && connection_.changes() > 0;

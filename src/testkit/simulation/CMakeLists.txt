@@ -2,6 +2,7 @@
 postrider_library(simulation
   OPTIMIZE -O1
   SOURCES
+    bystander_world.cpp
     checker.hpp checker.cpp
     choices.hpp choices.cpp
     event_log.hpp event_log.cpp

@@ -89,7 +89,9 @@ void RelayWorld::step(Process& relay, core::Input input) {
       if (!submit(relay, *messages)) return;
     } else if (std::holds_alternative<action::Done>(asked)) {
       end_pass(relay);
-    } else if (!std::holds_alternative<action::Notify>(asked)) {
+    } else if (const auto* told = std::get_if<action::Notify>(&asked)) {
+      if (told->notice.kind == NoticeKind::route_behind) history_.reach(Situation::route_behind);
+    } else {
       relay.calls.push_back({relay.name, std::move(asked), host_clock_.steady()});
     }
   }

@@ -75,6 +75,7 @@ const std::vector<World>& all_worlds() {
         "skip_locked_per_row",
         "range_over_gaps",
         "range_as_watermark"}},
+      {"bystander", play_bystander_world, 0, {"slow_route_fills_memory"}},
   };
   return worlds;
 }

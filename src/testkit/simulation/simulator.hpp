@@ -38,6 +38,7 @@ enum class Situation : std::uint8_t {
   late_commit_claimed,
   message_blamed,
   failure_within_run,
+  route_behind,
   // worker
   result_of_stale_dispatch,
   result_repeated,
@@ -97,6 +98,7 @@ inline constexpr auto situation_names =
                                      "late_commit_claimed",
                                      "message_blamed",
                                      "failure_within_run",
+                                     "route_behind",
                                      "result_of_stale_dispatch",
                                      "result_repeated",
                                      "attempts_overlap",

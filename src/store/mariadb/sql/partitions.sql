@@ -24,6 +24,25 @@ SET leased_until = if(`partition` <= :up_to, :leased_until, leased_until),
 WHERE `partition` IN :partitions
   AND owner = :owner;
 
+-- name: partitions_unlocked
+-- The owner's rows that no settle has locked at this moment. Reads all partitions.
+-- Only here: PostgreSQL finds and extends them in one statement.
+SELECT p.`partition`
+FROM {prefix}outbox_partitions AS p FORCE INDEX (PRIMARY)
+WHERE p.owner = :owner
+ORDER BY p.`partition`
+FOR UPDATE SKIP LOCKED;
+
+-- name: partitions_extend
+-- Extends leases from a second connection, and detaches them from the session of the first. It may
+-- have waited for a lock, so it never shortens one. Primary key.
+-- Only here: PostgreSQL finds and extends them in one statement.
+UPDATE {prefix}outbox_partitions FORCE INDEX (PRIMARY)
+SET leased_until = greatest(leased_until, :leased_until),
+  session_lock = NULL
+WHERE `partition` IN :partitions
+  AND owner = :owner;
+
 -- name: partitions_free
 -- Of these partitions, those that may be taken: no owner, a lease that ran out, or an owner whose
 -- session is gone. A lease that ends later than any may last was written before the clock was set

@@ -77,6 +77,42 @@ FROM {schema}{prefix}outbox_partitions AS p
   LEFT JOIN leased AS l ON l.partition = p.partition
 ORDER BY p.partition;
 
+-- name: partitions_extend_unlocked
+-- Extends the owner's leases from a second connection, and detaches them from the session of the
+-- first. It passes over the rows that a settle has locked, which nobody can take meanwhile.
+-- Primary key.
+-- Only here: the other databases do this with their statements for a renewal.
+UPDATE {schema}{prefix}outbox_partitions AS p
+SET leased_until = coalesce($1::timestamptz, clock_timestamp()) + $3::bigint * interval '1 ms',
+  session_lock = NULL
+FROM (
+  SELECT o.partition
+  FROM {schema}{prefix}outbox_partitions AS o
+  WHERE o.owner = $2::text
+  ORDER BY o.partition
+  FOR NO KEY UPDATE SKIP LOCKED) AS held
+WHERE p.partition = held.partition;
+
+-- name: partitions_extend_locked
+-- Waits for the rows that partitions_extend_unlocked has passed over, to be first in line when the
+-- settle ends. Those are the rows that still have a session, or less than half a lease time left.
+-- Primary key.
+-- Only here: the other databases do this with their statements for a renewal.
+UPDATE {schema}{prefix}outbox_partitions AS p
+SET leased_until = coalesce($1::timestamptz, clock_timestamp()) + $3::bigint * interval '1 ms',
+  session_lock = NULL
+FROM (
+  SELECT o.partition
+  FROM {schema}{prefix}outbox_partitions AS o
+  WHERE o.owner = $2::text
+    AND (
+      o.session_lock IS NOT NULL
+      OR o.leased_until
+        < coalesce($1::timestamptz, clock_timestamp()) + $3::bigint / 2 * interval '1 ms')
+  ORDER BY o.partition
+  FOR NO KEY UPDATE) AS held
+WHERE p.partition = held.partition;
+
 -- name: partitions_release
 -- Ends leases; tokens and marks stay, and nobody has died. The rows are locked in their order.
 -- Primary key.

@@ -1,0 +1,81 @@
+#pragma once
+/// \file
+/// When a relay polls for due deliveries, and for which routes.
+///
+/// A poll returns the oldest rows of its routes, so one route's backlog would hide the rows of the
+/// others. A *round* therefore has one poll for each route with a backlog, and one for the rest.
+
+#include <algorithm>
+#include <deque>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <postrider/clock.hpp>
+#include <postrider/store_values.hpp>
+
+namespace postrider::core {
+
+class DuePlan {
+ public:
+  using Routes = std::vector<std::string>;
+
+  /// After this time, a poll no longer waits for claims and settles.
+  static constexpr milliseconds max_delay{100};
+  /// The pause after a poll whose rows were all known, as the next one would bring the same.
+  static constexpr milliseconds repeat_delay{25};
+
+  [[nodiscard]] Instant due_at() const noexcept { return due_at_; }
+  /// However long a poll takes, other calls have their turn after it.
+  [[nodiscard]] bool is_overdue(Instant now) const noexcept {
+    return now >= std::max(due_at_, answered_at_) + max_delay;
+  }
+  /// Tells whether a limit cut the last poll. Before the first one, a backlog is assumed.
+  [[nodiscard]] bool has_more() const noexcept { return has_more_; }
+  [[nodiscard]] bool is_in_round() const noexcept { return !round_.empty(); }
+  /// The routes of the open poll, if it belongs to a round.
+  [[nodiscard]] const Routes& polled() const noexcept { return polled_; }
+
+  void restart(Instant now) {
+    round_.clear();
+    due_at_ = now;
+    has_more_ = true;
+  }
+  void poll_by(Instant at) noexcept { due_at_ = std::min(due_at_, at); }
+
+  /// `next_at` is when the following round is due, unless something brings it forward.
+  void begin_round(Routes together, const Routes& apart, Instant next_at) {
+    if (!together.empty()) round_.push_back(std::move(together));
+    for (const auto& route : apart)
+      round_.push_back({route});
+    has_more_ = has_more_ && is_in_round();
+    due_at_ = next_at;
+  }
+  /// Returns the routes of the next poll. Requires: `is_in_round()`.
+  [[nodiscard]] const Routes& next_poll() {
+    polled_ = std::move(round_.front());
+    round_.pop_front();
+    return polled_;
+  }
+  /// `took_rows` tells whether any row of the batch was new to the relay.
+  void on_answer(const DueBatch& batch, bool took_rows, Instant now) {
+    polled_.clear();
+    answered_at_ = now;
+    has_more_ = batch.more;
+    if (batch.next_in) poll_by(now + *batch.next_in);
+    if (batch.more) due_at_ = took_rows ? now : now + repeat_delay;
+  }
+  void cancel_round() {
+    round_.clear();
+    polled_.clear();
+  }
+
+ private:
+  std::deque<Routes> round_;
+  Routes polled_;
+  Instant due_at_{};
+  Instant answered_at_{};
+  bool has_more_ = true;
+};
+
+}  // namespace postrider::core
