@@ -196,6 +196,8 @@ void RelayCore::on(input::TookDue& took) {
     const auto route = route_by_name(batch.deliveries.front().delivery.route);
     if (route) routes_[*route].rows_left_behind = true;
   }
+  // The store is still searching past blocked rows, and the next process would begin anew.
+  if (!continuous_ && !stopping_ && batch.more && batch.deliveries.empty()) wants_.due = true;
   drop_known_rows(batch.deliveries);
   for (auto& due : batch.deliveries)
     take_delivery(due, batch.more);

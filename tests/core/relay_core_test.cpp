@@ -457,6 +457,20 @@ TEST(RelayCore, Old_rows_are_purged_when_nothing_more_waits_to_be_read) {
   EXPECT_TRUE(script.was_told(NoticeKind::rows_purged));
 }
 
+TEST(RelayCore, A_pass_polls_again_while_the_store_is_searching_past_blocked_deliveries) {
+  Script script;
+  script.begin();
+  (void)script.take<action::TakeDue>();
+  DueBatch searching;
+  searching.more = true;
+
+  script.give(input::TookDue{searching});
+
+  (void)script.take<action::TakeDue>();
+  script.give(input::TookDue{});
+  EXPECT_TRUE(script.wants<action::Claim>());
+}
+
 TEST(RelayCore, Due_deliveries_that_wait_hold_a_purge_back) {
   Script script;
   script.begin(true);
