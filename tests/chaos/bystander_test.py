@@ -151,7 +151,7 @@ class OnPostgres(PostgresStatements, SlowRoute, ProgramTest):
 
 class ThroughPgBouncer(PostgresStatements, ProgramTest):
     def relay_url(self):
-        port = free_port()
+        port = self.enterContext(free_port())
         self.folder.chmod(0o755)
         (self.folder / "pool.ini").write_text(
             f"[databases]\n* = host=127.0.0.1 port={self.port} user=postgres\n"
