@@ -4,9 +4,11 @@ postrider_suite(cost_suite
   SOURCES
     cost_suite.hpp cost_suite.cpp
     counted_database.hpp
+    inbox_costs.cpp
+    job_costs.cpp
     relay_costs.cpp
     ../conformance/store_builders.cpp
-  DEPENDS base values)
+  DEPENDS base values store_sql)
 
 if(TARGET postrider_store_sqlite)
   postrider_test(sqlite_cost_test

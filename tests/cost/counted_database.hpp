@@ -11,6 +11,8 @@
 #include <postrider/purger.hpp>
 #include <postrider/store.hpp>
 
+#include "store/sql/factories.hpp"
+
 namespace postrider::testing {
 
 class CountedDatabase {
@@ -36,6 +38,8 @@ class CountedDatabase {
   [[nodiscard]] virtual std::unique_ptr<JobStore> open_job_store() const = 0;
   [[nodiscard]] virtual std::unique_ptr<Operations> open_operations() const = 0;
   [[nodiscard]] virtual std::unique_ptr<Purger> open_purger() const = 0;
+  /// For the code that works on any SQL database.
+  [[nodiscard]] virtual store::SharedConnection open_connection() const = 0;
 };
 
 /// Each test program links one definition. It returns null if its server is not installed.

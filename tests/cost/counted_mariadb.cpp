@@ -3,6 +3,7 @@
 
 #include "backends/mariadb_database.hpp"
 #include "cost/counted_database.hpp"
+#include "store/mariadb/mariadb_connection.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -41,6 +42,9 @@ class CountedMariadb final : public CountedDatabase {
   }
   std::unique_ptr<Purger> open_purger() const override {
     return make_mariadb_purger(database_.options());
+  }
+  store::SharedConnection open_connection() const override {
+    return std::make_shared<store::mariadb::MariadbConnection>(database_.options());
   }
 
  private:

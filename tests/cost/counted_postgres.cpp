@@ -6,6 +6,7 @@
 
 #include "backends/postgres_database.hpp"
 #include "cost/counted_database.hpp"
+#include "store/postgres/postgres_session.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -42,6 +43,10 @@ class CountedPostgres final : public CountedDatabase {
   }
   std::unique_ptr<Purger> open_purger() const override {
     return make_postgres_purger(database_.options());
+  }
+  store::SharedConnection open_connection() const override {
+    return std::make_shared<store::postgres::PostgresSession>(database_.options(),
+                                                              store::postgres::Use::relay);
   }
 
  private:

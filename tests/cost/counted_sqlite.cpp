@@ -2,6 +2,7 @@
 
 #include "backends/sqlite_database.hpp"
 #include "cost/counted_database.hpp"
+#include "store/sqlite/sqlite_connection.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -56,6 +57,10 @@ class CountedSqlite final : public CountedDatabase {
   }
   std::unique_ptr<Purger> open_purger() const override {
     return make_sqlite_purger(database_->options());
+  }
+  store::SharedConnection open_connection() const override {
+    return std::make_shared<store::sqlite::SqliteConnection>(database_->options(),
+                                                             store::sqlite::Access::read_write);
   }
 
  private:

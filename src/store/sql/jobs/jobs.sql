@@ -1,6 +1,6 @@
 -- Jobs: deliveries that complete when a worker reports, the workers, and the queues.
--- For SQLite and MariaDB. PostgreSQL works on sets, and shares only the release of deferred jobs and
--- the purge of workers.
+-- For SQLite and MariaDB. PostgreSQL works on sets, and shares only the release of deferred jobs
+-- and the purge of workers.
 --
 -- Statements that return a dispatched job all give the columns of `read_dispatched_job`, in its
 -- order. A dispatch counts as a death until its end is recorded.
@@ -236,13 +236,24 @@ WHERE d.status = 'dispatched'
   AND d.worker IS NOT NULL
   AND d.worker = :worker;
 
+-- name: jobs_running_sqlite
+-- The same. SQLite would read the table if one worker had all jobs when it was analysed. Index:
+-- outbox_jobs_worker.
+SELECT d.dispatch_id, d.cancel_requested_at
+FROM {prefix}outbox_deliveries AS d INDEXED BY {prefix}outbox_jobs_worker
+WHERE d.status = 'dispatched'
+  AND d.worker = :worker;
+
 -- name: jobs_next_worker
--- The next worker that has attempts in its hands. Index: outbox_jobs_worker.
-SELECT min(d.worker)
-FROM {prefix}outbox_deliveries AS d
+-- The next worker that has attempts in its hands. For min(), MySQL would read them all. Index:
+-- outbox_jobs_worker.
+SELECT d.worker
+FROM {prefix}outbox_deliveries AS d {by_index outbox_jobs_worker_idx}
 WHERE d.status = 'dispatched'
   AND d.worker IS NOT NULL
-  AND d.worker > :after;
+  AND d.worker > :after
+ORDER BY d.worker
+LIMIT 1;
 
 -- name: jobs_of_worker
 -- The attempts that a dead worker leaves behind. Index: outbox_jobs_worker.
@@ -258,13 +269,13 @@ ORDER BY d.{row_order}
 LIMIT :limit;
 
 -- name: jobs_overdue
--- Attempts whose deadline has passed, the oldest first. See worker_version.hpp for workers that wait
--- for a lock. Index: outbox_jobs_timeout.
+-- Attempts whose deadline has passed, the oldest first. See worker_version.hpp for workers that
+-- wait for a lock. Index: outbox_jobs_timeout.
 SELECT d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
   d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
   d.interruptions, d.cancel_requested_at, d.dispatch_id, d.delivery_timeout_at, d.worker,
   d.checkpoint, d.hooks, d.failure_code, d.serial_key
-FROM {prefix}outbox_deliveries AS d
+FROM {prefix}outbox_deliveries AS d {by_index outbox_deliveries_timeout_idx}
 WHERE d.status = 'dispatched'
   AND d.kind = 'job'
   AND d.delivery_timeout_at <= :deadline

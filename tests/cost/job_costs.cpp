@@ -1,0 +1,237 @@
+// The loops of workers, job reapers and schedules, on backlogs of jobs.
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "conformance/common_builders.hpp"
+#include "cost/cost_suite.hpp"
+#include "store/sql/factories.hpp"
+
+namespace postrider::testing {
+namespace {
+
+using JobDatabase = CountedDatabase;
+
+/// Writes `count` jobs. Half of them are for the queue "mail", and the others for the broker of the
+/// route "broker", whose queue is "sms".
+void write_jobs(JobDatabase& database, int count, Columns columns = {}) {
+  columns.insert({{"kind", "'job'"},
+                  {"job", "'send'"},
+                  {"route", "CASE n % 2 WHEN 0 THEN 'direct' ELSE 'broker' END"},
+                  {"queue", "CASE n % 2 WHEN 0 THEN 'mail' ELSE 'sms' END"},
+                  {"transport", "CASE n % 2 WHEN 0 THEN 'database' ELSE 'broker' END"},
+                  {"priority", "0"},
+                  {"on_failed", "'skip'"},
+                  {"on_worker_death", "'retry'"},
+                  {"max_deaths", "2"},
+                  {"timeout_limit_ms", "60000"}});
+  write_deliveries(database, count, std::move(columns));
+}
+
+Columns with_serial_key(Columns columns = {}) {
+  columns.insert({{"serial_key", "'tenant'"}, {"serial_limit", "1"}});
+  return columns;
+}
+
+void write_paused_queues(JobDatabase& database, int n) {
+  write_jobs(database, n);
+  for (const std::string queue : {"mail", "sms"}) {
+    database.run("INSERT INTO outbox_queues (queue, paused_at, paused_by) VALUES ('" + queue +
+                 "', " + long_ago(database) + ", 'test')");
+  }
+}
+
+void write_running_jobs(JobDatabase& database, int n) {
+  const std::string worker = "'00000000-0000-7000-8000-000000000001'";
+  database.run(
+      "INSERT INTO outbox_workers (id, name, host, pid, version, queues, state, started_at, "
+      "last_seen_at) VALUES (" +
+      worker + ", 'w', 'h', 1, '1', '[]', 'running', " + long_ago(database) + ", " +
+      far_ahead(database) + ")");
+  write_jobs(database, n,
+             {{"status", "'dispatched'"},
+              {"worker", worker},
+              {"dispatch_id", "id"},
+              {"dispatched_at", long_ago(database)},
+              {"delivery_timeout_at", far_ahead(database)}});
+}
+
+std::vector<Shape> job_shapes() {
+  return {
+      {"timers",
+       [](JobDatabase& database, int n) {
+         write_jobs(database, n, {{"available_at", far_ahead(database)}});
+       }},
+      {"due_with_many_keys",
+       [](JobDatabase& database, int n) {
+         const auto key = numbered(database, "key");
+         write_jobs(database, n, {{"unique_key", key}, {"serial_key", key}, {"serial_limit", "1"}});
+       }},
+      {"due_with_one_serial_key",
+       [](JobDatabase& database, int n) { write_jobs(database, n, with_serial_key()); }},
+      {"behind_a_retry_of_a_serial_key",
+       [](JobDatabase& database, int n) {
+         write_jobs(database, 2, with_serial_key({{"available_at", far_ahead(database)}}));
+         write_jobs(database, n, with_serial_key());
+       }},
+      {"paused_queue", &write_paused_queues},
+      {"running", &write_running_jobs},
+      {"finished",
+       [](JobDatabase& database, int n) {
+         write_jobs(database, n,
+                    with_serial_key({{"status", "'completed'"},
+                                     {"unique_key", "'key'"},
+                                     {"finished_at", long_ago(database)}}));
+       }},
+  };
+}
+
+/// A worker or a job reaper. Its time hardly moves, because a store reads a backlog behind a serial
+/// key again from time to time, at a bounded rate: see serial_backlog.hpp.
+struct JobClient {
+  JobClient(const JobDatabase& database, const ManualClock& clock)
+      : store(database.open_job_store()), now(clock.wall()) {
+    worker.id = WorkerId(fresh_uuid());
+    worker.name = worker.host = "cost";
+  }
+
+  void beat(const std::vector<Task>& tasks = {}) {
+    HeartbeatRequest request{worker, {}, now};
+    for (const auto& task : tasks)
+      request.running.push_back(task.dispatch_id);
+    EXPECT_TRUE(value_of(store->heartbeat(request, soon())).lost.empty());
+  }
+
+  void complete(const std::vector<Task>& tasks) {
+    RecordRequest request{{}, now, true};
+    for (const auto& task : tasks) {
+      auto& update = request.updates.emplace_back();
+      update.delivery_id = task.job.delivery_id;
+      update.dispatch_id = task.dispatch_id;
+      update.result = "done";
+      update.result_json = "1";
+    }
+    for (const auto answer : value_of(store->record(request, soon())))
+      EXPECT_TRUE(answer == RecordAnswer::recorded);
+  }
+
+  std::unique_ptr<JobStore> store;
+  Timestamp now;
+  WorkerInfo worker;
+};
+
+void fetch_and_record(JobClient& client) {
+  const TakeRequest request{
+      client.worker.id, {{"mail", cost_batch}}, cost_batch, milliseconds(0), client.now};
+  const auto tasks = value_of(client.store->take(request, soon())).tasks;
+  client.beat(tasks);
+  for (const auto& task : tasks) {
+    AttemptUpdate update;
+    update.delivery_id = task.job.delivery_id;
+    update.dispatch_id = task.dispatch_id;
+    update.percent = 1;
+    update.now = client.now;
+    update.skip_locked = true;
+    EXPECT_TRUE(value_of(client.store->touch(update, soon())).current);
+  }
+  client.complete(tasks);
+}
+
+void hand_out_and_start(JobClient& client) {
+  const auto tasks =
+      value_of(client.store->hand_out({{"broker"}, cost_batch, client.now}, soon())).tasks;
+  for (const auto& task : tasks) {
+    const StartRequest request{
+        client.worker.id, task.job.delivery_id, task.dispatch_id, "send", client.now, false, true};
+    EXPECT_TRUE(value_of(client.store->start(request, soon())).task);
+  }
+  client.complete(tasks);
+}
+
+void find_lost_attempts(JobClient& client) {
+  const LostRequest request{std::chrono::hours(1), cost_batch, client.now};
+  EXPECT_TRUE(value_of(client.store->lost(request, soon())).attempts.empty());
+}
+
+void check_routes(JobClient& client) {
+  for (const auto& request :
+       {RerouteRequest{"direct", "mail", JobTransport::database, cost_batch, client.now},
+        RerouteRequest{"broker", "sms", JobTransport::broker, cost_batch, client.now}}) {
+    EXPECT_EQ(value_of(client.store->reroute(request, soon())), 0U);
+  }
+}
+
+/// The first turns are not counted, because the store learns of the backlog in them.
+auto of_job_client(void (*turn)(JobClient&)) {
+  return [turn](JobDatabase& database, ManualClock& clock) -> Turn {
+    const auto client = std::make_shared<JobClient>(database, clock);
+    const auto step = [client, turn] {
+      client->now += milliseconds(1);
+      turn(*client);
+    };
+    client->beat();
+    for (int i = 0; i < 4; ++i)
+      step();
+    return step;
+  };
+}
+
+Turn start_job_purge(JobDatabase& database, ManualClock& clock) {
+  return [purger = std::shared_ptr(database.open_purger()), &clock, after = Seq()]() mutable {
+    PurgeRequest request{Kept::events, Retention::least, after, cost_batch, false, clock.wall()};
+    after = value_of(purger->purge(request, std::nullopt, soon())).last;
+    request.kept = Kept::workers;
+    request.after = Seq();
+    value_of(purger->purge(request, std::nullopt, soon()));
+  };
+}
+
+Turn start_schedule(JobDatabase& database, ManualClock& clock) {
+  Schedule schedule;
+  schedule.name = "report";
+  schedule.cron = "* * * * *";
+  schedule.type = "report.due";
+  const std::shared_ptr schedules = store::make_schedule_store(database.open_connection());
+  expect_ok(schedules->register_all({{schedule}, clock.wall()}, soon()));
+  return [schedules, schedule, &clock] {
+    const auto now = clock.wall();
+    const auto state = value_of(schedules->states(now, soon())).schedules.at(0);
+    const FireRequest request{state.name,
+                              state.definition_hash,
+                              state.decided_until,
+                              now,
+                              {{now, event_of(schedule, now)}},
+                              now};
+    EXPECT_TRUE(value_of(schedules->fire(request, soon())).fired);
+  };
+}
+
+std::vector<Loop> job_loops() {
+  return {
+      {"fetch, heartbeat, update and record", of_job_client(&fetch_and_record)},
+      {"hand out and start", of_job_client(&hand_out_and_start)},
+      {"find lost attempts", of_job_client(&find_lost_attempts)},
+      {"reroute", of_job_client(&check_routes)},
+      {"purge", &start_job_purge},
+      {"schedule", &start_schedule},
+  };
+}
+
+/// Only the index of deadlines has the dispatched jobs on PostgreSQL and SQLite, so the search for
+/// those that a route has left in its former broker reads all of them.
+std::vector<CostCase> job_cases() {
+  auto cases = cost_cases(job_shapes(), job_loops());
+  for (auto& [shape, loops] : cases) {
+    for (auto& loop : loops)
+      loop.reads_all = shape.name == "running" && loop.name == "reroute";
+  }
+  return cases;
+}
+
+INSTANTIATE_TEST_SUITE_P(Jobs, Cost, ::testing::ValuesIn(job_cases()),
+                         ::testing::PrintToStringParamName());
+
+}  // namespace
+}  // namespace postrider::testing
