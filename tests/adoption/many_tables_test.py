@@ -10,16 +10,17 @@ class ManyTables:
     def test_locked_tables_delay_no_other_and_all_share_four_connections(self):
         relay = self.start("relay", "--loop")
         for table in self.TABLES:
-            self.sql(f"CREATE TABLE {table} (id {self.SERIAL} PRIMARY KEY, event_type varchar(99), payload {self.JSON}, "
-                     f"published_at {self.TIME} NULL)")
+            self.sql(f"CREATE TABLE {table} (id {self.SERIAL} PRIMARY KEY, event_type varchar(99), "
+                     f"payload {self.JSON}, published_at {self.TIME} NULL)")
         self.sql("INSERT INTO outbox_events (type, payload) VALUES ('order.a', '\"first\"')")
         eventually(self.lines)
         without_tables = self.sql(self.CONNECTIONS)[0][0]
         self.assertEqual(relay.stop(), 0)
         self.adopt(table=self.TABLES[0])
         for table in self.TABLES[1:]:
-            self.sql("INSERT INTO outbox_adoptions (table_name, method, mapping) SELECT replace(table_name, ?, ?), method, "
-                     "mapping FROM outbox_adoptions WHERE table_name LIKE ?", self.TABLES[0], table, "%" + self.TABLES[0])
+            self.sql("INSERT INTO outbox_adoptions (table_name, method, mapping) "
+                     "SELECT replace(table_name, ?, ?), method, mapping FROM outbox_adoptions WHERE table_name LIKE ?",
+                     self.TABLES[0], table, "%" + self.TABLES[0])
         for table in self.TABLES:
             self.sql(f"INSERT INTO {table} (event_type, payload) VALUES ('order.a', '\"{table}\"')")
         locked, free = self.TABLES[:6], self.TABLES[6:]

@@ -83,7 +83,8 @@ class LockedJobs:
     def run_bystanders(self):
         (self.folder / "payloads").write_text("{}\n" * 20)
         self.enqueue("other", "--payloads", "@payloads")
-        eventually(lambda: not self.sql("SELECT 1 FROM outbox_deliveries WHERE job = 'other' AND status <> 'completed'"))
+        unfinished = "SELECT 1 FROM outbox_deliveries WHERE job = 'other' AND status <> 'completed'"
+        eventually(lambda: not self.sql(unfinished))
 
     def insert_keyed_job(self, name, key):
         """Enqueues in the application's transaction, as a client does."""
@@ -125,8 +126,8 @@ class LockedJobs:
     def abandon(self):
         """Returns a job that a dead worker has left behind."""
         job = self.enqueue("lost", "--queue", "unserved")
-        self.sql("""UPDATE outbox_deliveries SET dispatch_id = id, worker = id, dispatched_at = '2001-01-01', deaths = 1,
-                    delivery_timeout_at = '2001-01-02', status = 'dispatched' WHERE id = ?""", job)
+        self.sql("""UPDATE outbox_deliveries SET dispatch_id = id, worker = id, dispatched_at = '2001-01-01',
+                    deaths = 1, delivery_timeout_at = '2001-01-02', status = 'dispatched' WHERE id = ?""", job)
         return job
 
     def await_reaper(self):
@@ -171,7 +172,8 @@ class LockedJobs:
         rolled_back.execute("ROLLBACK")
         committed.execute("COMMIT")
 
-        jobs = "SELECT unique_key, job, route, transport, status, failure_code FROM outbox_deliveries WHERE kind = 'job'"
+        jobs = """SELECT unique_key, job, route, transport, status, failure_code FROM outbox_deliveries
+                  WHERE kind = 'job'"""
         eventually(lambda: not self.sql(jobs + " AND job <> 'reindex'"))
         self.assertEqual(self.sql(jobs + " ORDER BY 1"),
                          [(key, "reindex", route, "database", "pending", "")
