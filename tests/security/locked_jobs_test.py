@@ -111,7 +111,7 @@ class LockedJobs:
             self.finish_held(outcome="done")
             self.run_bystanders()
             jobs += pair
-            eventually(lambda: len(list(self.folder.glob("ended-*"))) == len(jobs))
+            eventually(lambda ended=jobs: len(list(self.folder.glob("ended-*"))) == len(ended))
             (self.folder / "go").unlink()
         eventually(lambda: self.sql("SELECT 1 FROM outbox_workers WHERE version LIKE '%+locked'"))
         self.assertNotIn("locked", self.cli_json("worker", "list")[0]["version"])
