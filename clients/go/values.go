@@ -75,7 +75,7 @@ func findLoss(value reflect.Value, depth int) *loss {
 	}
 	facts := factsOf(value.Type())
 	if facts.hasOwnForm || facts.pointerHasOwnForm && value.CanAddr() {
-		return nil
+		return findFieldBesideEmbeddedForm(value)
 	}
 	switch value.Kind() {
 	case reflect.String:
@@ -100,6 +100,46 @@ func findLoss(value reflect.Value, depth int) *loss {
 		return findLossInMap(value, depth)
 	case reflect.Struct:
 		return findLossInStruct(value, facts, depth)
+	}
+	return nil
+}
+
+// findFieldBesideEmbeddedForm finds what a struct loses by inheriting the MarshalJSON or MarshalText
+// of an embedded type. Reflection cannot tell an inherited method, so it compares what both write.
+func findFieldBesideEmbeddedForm(value reflect.Value) *loss {
+	value = reflect.Indirect(value)
+	if value.Kind() != reflect.Struct || !value.CanInterface() {
+		return nil
+	}
+	embedded, beside := -1, []int(nil)
+	for i := 0; i < value.NumField(); i++ {
+		field := value.Type().Field(i)
+		switch facts := factsOf(field.Type); {
+		case !field.IsExported():
+		case field.Anonymous && embedded < 0 && (facts.hasOwnForm || facts.pointerHasOwnForm):
+			embedded = i
+		case field.Tag.Get("json") != "-" && field.Name != "Valid" && !value.Field(i).IsZero():
+			beside = append(beside, i)
+		}
+	}
+	if embedded < 0 || beside == nil {
+		return nil
+	}
+	sent, arrived := reflect.New(value.Type()), reflect.New(value.Type())
+	sent.Elem().Set(value)
+	whole, err := json.Marshal(sent.Interface())
+	part, _ := json.Marshal(sent.Elem().Field(embedded).Addr().Interface())
+	if err != nil || !bytes.Equal(whole, part) {
+		return nil
+	}
+	if value.Field(embedded).Kind() != reflect.Pointer { // An inherited method would get a nil receiver.
+		_ = json.Unmarshal(whole, arrived.Interface()) // The struct's own UnmarshalJSON may derive the fields.
+	}
+	for _, i := range beside {
+		if arrived.Elem().Field(i).IsZero() {
+			return &loss{"." + value.Type().Field(i).Name, "would be dropped, because the embedded " +
+				value.Type().Field(embedded).Name + " writes the whole struct; give the embedded field a name"}
+		}
 	}
 	return nil
 }

@@ -88,12 +88,26 @@ class Session(unittest.TestCase):
     def engine(self):
         return sqlalchemy.create_engine(self.url, poolclass=sqlalchemy.NullPool)
 
-    def test_each_hook_runs_once_and_after_commit_follows_the_real_commit(self):
+    def test_before_commit_runs_at_each_commit_and_after_commit_follows_the_real_one(self):
         for wrapper in (client.inbox, client.saga_step):
-            for body in (add, commit, survive_a_failed_flush):
+            for body, unflushed in ((add, [1]), (commit, [1, 0]), (survive_a_failed_flush, [1, 0])):
                 with self.subTest(wrapper=wrapper.__name__, body=body.__name__):
                     self.handle(body, wrapper)
-                    self.assertEqual(self.seen, [("before", 1), ("after", 1)])
+                    self.assertEqual(self.seen, [*(("before", each) for each in unflushed), ("after", 1)])
+
+    def test_before_commit_sees_the_work_that_follows_the_last_commit(self):
+        def write_collected(session):
+            session.add_all(Effect(name=name) for name in session.info.pop("collected", []))
+
+        def body(session):
+            commit(session)
+            add(session)
+            session.flush()
+            session.info["collected"] = ["announcement"]
+
+        event.listen(self.kind, "before_commit", write_collected)
+        self.handle(body)
+        self.assertEqual(self.committed(), 3)
 
     def test_a_block_of_the_handler_announces_nothing(self):
         self.handle(begin)

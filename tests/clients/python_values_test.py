@@ -15,7 +15,7 @@ import uuid
 import zlib
 import zoneinfo
 from contextlib import nullcontext
-from typing import Annotated, Any, Literal, TypedDict
+from typing import Annotated, Any, Literal, NewType, TypedDict
 
 import pydantic
 from python_api_test import HERE, WithDatabase
@@ -159,6 +159,9 @@ class Table(Channels):
             for send in (self.as_event, self.as_payload, self.as_step_result,
                          *[self.as_saga_input] * isinstance(kind, type)):
                 with self.subTest(case["name"], way=send.__name__):
+                    if send == self.as_step_result and case["name"] == "a field that the type does not have":
+                        self.assertEqual(send(case["send"], kind), kind(7))  # The journal keeps the whole value.
+                        continue
                     if "refused" in case:
                         self.check_refused(case, send, kind)
                         continue
@@ -204,6 +207,37 @@ class Table(Channels):
         job_id = postrider.enqueue(self.db, "bill")
         self.assertEqual([run.result_dropped for run in run_jobs(self.worker, self.db, advance=5)], [False, True])
         self.assertRaises(ResultNotStored, getattr, postrider.get_job(self.db, job_id), "result")
+
+
+class EverydayValues(Channels):
+    def test_a_step_may_return_parsed_json_of_which_its_type_reads_a_part(self):
+        response, order = {"id": 7, "total": "25.00", "livemode": False}, Order(7, decimal.Decimal("25.00"))
+        self.assertEqual(self.as_step_result(response, Order), order)
+        self.assertEqual(self.as_step_result([response], list[Order]), [order])
+        self.assertEqual(self.as_step_result("25.00", decimal.Decimal), order.total)
+        self.assertRaises(InvalidPayload, self.as_step_result, {"total": order.total}, dict[str, Any])
+
+    def test_a_computed_field_is_sent_if_no_type_computes_it_again(self):
+        @dataclasses.dataclass
+        class Line:
+            count: int
+            total: int = dataclasses.field(init=False)
+            unassigned: int = dataclasses.field(init=False, compare=True)
+            cache: object = dataclasses.field(init=False, compare=False, default_factory=object)
+            _lock: object = dataclasses.field(init=False, default_factory=object)
+
+            def __post_init__(self):
+                self.total = self.count * 5
+
+        for send in (self.as_payload, self.as_event, self.as_result, self.as_step_result):
+            self.assertEqual(send(Line(2)), {"count": 2, "total": 10})
+        self.assertEqual((self.as_event(Line(2), Line).total, self.stored), (10, b'{"count":2}'))
+
+    def test_a_key_may_have_any_type_of_integers(self):
+        level = enum.IntEnum("Level", "LOW HIGH")
+        for kind, key in ((NewType("UserId", int), 7), (level, level.HIGH), (Literal[1, 2], 2)):
+            (arrived,) = self.as_payload({key: "a"}, dict[kind, str])
+            self.assertIs(arrived, key)
 
 
 class PartialUpdates(Channels):

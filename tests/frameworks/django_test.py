@@ -235,6 +235,13 @@ class Project(unittest.TestCase):
         self.assertIn("routed", self.db.cli("job", "list", *(f"--{key.lower()}={name}"
                                                              for key, name in self.names.items())))
 
+    def test_the_database_in_the_settings_needs_no_consent_of_a_router(self):
+        self.configure(ROUTER + """
+Router.allow_migrate = lambda self, db, app_label, **_: db == "default"
+POSTRIDER = {**globals().get("POSTRIDER", {}), "DATABASE": "jobs"}""")
+        self.manage("migrate", "--database=jobs")
+        self.shell("from postrider.django import enqueue; enqueue('named')")
+
     @unittest.skipUnless(KIND == "postgres", "Only PostgreSQL has a search path.")
     def test_a_tenant_gets_no_tables_of_its_own_and_writes_to_the_shared_ones(self):
         self.configure("POSTRIDER = {}")

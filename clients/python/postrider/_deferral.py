@@ -157,9 +157,7 @@ def deferred_in_sqlalchemy(target: Any) -> Iterator[object]:
             with replaced(target, begin=begin, commit=commit, rollback=rollback, close=nothing):
                 yield target
             calls.check()
-            is_all_committed = is_session and calls.committed and not (target.new or target.dirty or target.deleted)
-            with with_hooks(target, before_commit=nothing) if is_all_committed else nullcontext():
-                current.commit()
+            current.commit()
     except Exception:
         with suppress(Exception):  # A deadlock has already removed the savepoint.
             current.rollback()

@@ -4,6 +4,7 @@ import dataclasses
 import datetime
 import decimal
 import enum
+import functools
 import json
 import re
 import types
@@ -107,6 +108,16 @@ def _read_union(readers: list[Reader], value: object) -> Any:
     raise max(errors, key=lambda error: len(error.path))
 
 
+def _read_key(kind: object, read: Reader, text: str) -> Any:
+    """JSON has made a string of an integer key, whose type may also be a NewType, an enumeration or a literal."""
+    try:
+        return read(text)
+    except InvalidPayload:
+        if kind is not int and not re.fullmatch(r"-?\d+", text):
+            raise
+    return read(_built(int, lambda: int(text)))
+
+
 def _read_tuple(readers: list[Reader], value: Any) -> tuple[Any, ...]:
     if len(_checked(value, "a list", list)) != len(readers):
         raise InvalidPayload(f"must have {len(readers)} items")
@@ -150,7 +161,7 @@ def _container_reader(origin: Any, arguments: tuple[Any, ...], known: dict[objec
     if origin in (dict, abc.Mapping):
         key_type, item_type = arguments or (str, Any)
         item = reader_of(item_type, known)
-        key: Reader = (lambda text: _built(int, lambda: int(text))) if key_type is int else reader_of(key_type, known)
+        key = functools.partial(_read_key, key_type, reader_of(key_type, known))
         return lambda value: {_at("[*]", key, name): _at("[*]", item, each)
                               for name, each in _checked(value, "an object", dict).items()}
     return None

@@ -4,6 +4,7 @@ import dataclasses
 import datetime
 import decimal
 import enum
+import itertools
 import json
 import math
 import re
@@ -33,6 +34,13 @@ def _parts(value: Any) -> Iterator[tuple[Any, Any]]:
         yield from (value.model_extra or {}).items()
     elif is_record(type(value)):
         yield from ((field.name, getattr(value, field.name)) for field in dataclasses.fields(value) if field.init)
+
+
+def _computed_parts(value: Any) -> Iterator[tuple[str, Any]]:
+    """The public fields of a dataclass that its constructor does not take. Only a declared type can compute them."""
+    for field in dataclasses.fields(value) if dataclasses.is_dataclass(value) else ():
+        if field.compare and not field.init and not field.name.startswith("_") and hasattr(value, field.name):
+            yield field.name, getattr(value, field.name)
 
 
 def _inside(container: object, key: object, error: InvalidPayload) -> InvalidPayload:
@@ -113,7 +121,7 @@ def _form(value: Any, is_declared: bool, has_type: bool) -> object:
     elif not (has_type and isinstance(value, set | frozenset)):
         raise InvalidPayload(f"has the type {type(value).__name__}, which cannot be written as JSON. Convert it first.")
     forms = {}
-    for key, each in _parts(value):
+    for key, each in _parts(value) if is_declared else itertools.chain(_parts(value), _computed_parts(value)):
         try:
             forms[key] = _form(each, is_declared, has_type)
         except InvalidPayload as error:
@@ -196,6 +204,15 @@ def _compare(sent: Any, read: Any) -> None:
             raise _inside(sent, key, error) from None
     if len(after) > len(before) and not is_model(type(sent)):
         raise InvalidPayload("would arrive with more items than it has")
+
+
+def is_parsed_json(value: object) -> bool:
+    """Whether the value consists only of the types that `json.loads` returns."""
+    if type(value) is dict:
+        return all(type(key) is str and is_parsed_json(each) for key, each in value.items())
+    if type(value) is list:
+        return all(map(is_parsed_json, value))
+    return value is None or type(value) in (str, int, float, bool)
 
 
 def check_read_back(sent: object, read: object, body: str | bytes) -> None:

@@ -146,11 +146,20 @@ function difference(sent: unknown, direct: unknown, arrived: unknown): Path | un
   return undefined;
 }
 
+/** Ignores what a schema generates, such as a random default. That differs in `repeated`, a repetition of `first`. */
+function isSameOutput(first: unknown, second: unknown, repeated: unknown): boolean {
+  if (isDeepStrictEqual(first, second)) return true;
+  if (typeof first !== typeof second || isDeepStrictEqual(first, repeated)) return false;
+  const [children, others] = [childrenOf(opened(first)), opened(second)];
+  return children.length === childrenOf(others).length &&
+    children.every(([key, child]) => isSameOutput(child, childOf(others, key), childOf(opened(repeated), key)));
+}
+
 /** Compares a payload with what the schema makes of its JSON. What a schema adds or converts is no difference. */
 class Comparison {
   private hasConverted = false;
-  /** The places of the fields that the schema's output lacks. */
-  private readonly missing: Path[] = [];
+  /** The fields that the schema's output lacks. A list has many, so one of each place and shape stands for all. */
+  private readonly missing = new Map<string, Path>();
 
   constructor(
     private readonly schema: StandardSchema, private readonly payload: unknown, private readonly json: string,
@@ -160,9 +169,8 @@ class Comparison {
   check(): void {
     this.collect(this.payload, this.arrived, []);
     if (this.hasConverted) this.checkConverted();
-    // Zod's objects and unions strip unknown fields. One field of each place is enough, as a list has many.
-    const places = new Map(this.missing.map((path) => [path.filter((key) => typeof key === "string").join(), path]));
-    const ignored = [...places.values()].find((path) => this.isIgnored(path));
+    // Zod's objects and unions strip unknown fields.
+    const ignored = [...this.missing.values()].find((path) => this.isIgnored(path));
     if (!ignored) return;
     throw new InvalidPayload(`payload${pathText(ignored)} would not arrive, because the schema ignores it. Declare or` +
       " remove the field. In a union, give each member a field with a constant value.");
@@ -174,7 +182,10 @@ class Comparison {
     const hasFields = isPlainObject(arrived) && !Array.isArray(sent);
     for (const [key, value] of childrenOf(sent)) {
       if (value === undefined || typeof value === "function") continue;
-      if (hasFields && !Object.hasOwn(arrived, key)) this.missing.push([...path, key]);
+      if (hasFields && !Object.hasOwn(arrived, key)) {
+        const place = [...path, key].filter((step) => typeof step === "string");
+        this.missing.set(JSON.stringify([place, Object.keys(arrived)]), [...path, key]);
+      }
       if (isObject(value) || typeof value === "bigint") this.collect(value, childOf(arrived, key), [...path, key]);
     }
   }
@@ -198,7 +209,7 @@ class Comparison {
     try {
       const output = drive(restored(this.schema, without));
       if (types.isPromise(output)) output.catch(() => undefined);
-      return isDeepStrictEqual(output, this.arrived);
+      return isSameOutput(this.arrived, output, readPayload(this.schema, this.json));
     } catch {
       return false;
     }

@@ -132,6 +132,19 @@ test("a schema may convert, rename and add, and may describe the JSON form", asy
   assert.equal(await defineEvent("a", { schema: z.number() }).decode(earlier), 1e20);
 });
 
+test("a stripped field is refused beside a generated default, and in any item of a list", () => {
+  let count = 0;
+  const Keyed = FullRefund.extend({ key: z.int().default(() => count++) });
+  const refund = jobOf(z.union([Keyed, Keyed.extend({ amount: z.string() })]));
+  assert.throws(() => enqueue(db, refund, { order: 7, amount: "5.00" }), refusal("payload.amount would not arrive"));
+
+  const Salted = z.object({ word: z.string().optional() }).transform(({ word }) => ({ hash: word && word + count++ }));
+  assert.doesNotThrow(() => enqueue(db, jobOf(Salted), { word: "a" }));
+
+  const list = jobOf(z.array(z.union([z.object({ id: z.int() }), Salted])));
+  assert.throws(() => enqueue(db, list, [{ id: 1, word: "a" }, { word: "b" }]), refusal("payload[0].word would not"));
+});
+
 test("any generated value of a generated type arrives equal, or is refused at the call", async () => {
   let seed = Number(process.env.SEED ?? 1);
   const below = (limit: number) => ((seed = (Math.imul(seed, 1103515245) + 12345) >>> 0) >>> 8) % limit;
@@ -246,6 +259,7 @@ test("a handler gets the payload of an event's definition", async () => {
   assert.equal(await runHandler(worker, makeMessage("order.placed", JSON.parse(last("payload")))), "25.00");
   await assert.rejects(runHandler(worker, makeMessage("order.placed", { id: 7 })), refusal("payload.total"));
   const message = makeMessage(packed, ORDER);
+  db.exec("COMMIT"); // inbox begins a transaction of its own.
   worker.message(packed, inbox(db, ({ payload }) => payload.at));
   assert.deepEqual([await runHandler(worker, message), await runHandler(worker, message)], [ORDER.at, undefined]);
 });

@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 
 from .._errors import Cancelled, Fail, InvalidPayload, Outcome, Refused
 from .._statements import MAX_DELAY_MS, Reply, Steps
-from .._values import check_read_back
+from .._values import check_read_back, is_parsed_json
 from .journal import STEP, UNDO, Child, Journal, parse_reply
 from .turn import Interrupted, Stop, Stuck, Turn, snooze
 from .values import (
@@ -185,7 +185,8 @@ class UserCode(Step):
                             "The step's undo has returned a function, which has not run. Call it.")
             return "null"
         result = self.turn.encode_result(self.name, value, is_declared=self.has_declared_result)
-        if not self.has_declared_result:
+        # Parsed JSON, such as an API's response, is stored whole, and the declared type reads what it needs.
+        if not self.has_declared_result or is_parsed_json(value):
             return result
         try:
             arrived = self.read(result)

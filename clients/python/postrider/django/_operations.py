@@ -1,5 +1,6 @@
 """The operation of which the app's migrations consist."""
 
+from django.conf import settings
 from django.db import router
 from django.db.backends.base.schema import BaseDatabaseSchemaEditor
 from django.db.migrations.operations.base import Operation
@@ -24,7 +25,8 @@ class ApplySteps(Operation):
     def database_forwards(self, app_label: str, schema_editor: BaseDatabaseSchemaEditor, from_state: ProjectState,
                           to_state: ProjectState) -> None:
         connection, chosen = schema_editor.connection, options()
-        if connection.alias != chosen.DATABASE or not router.allow_migrate(connection.alias, app_label):
+        is_named = "DATABASE" in getattr(settings, "POSTRIDER", {})
+        if connection.alias != chosen.DATABASE or not (is_named or router.allow_migrate(connection.alias, app_label)):
             return
         place = _schema.executor(connection), DIALECTS[connection.vendor], chosen.SCHEMA, chosen.PREFIX
         _schema.refuse_second_set(*place)

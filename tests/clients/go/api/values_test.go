@@ -189,6 +189,28 @@ func TestAValueThatWouldNotArriveIsRefused(t *testing.T) {
 	}
 }
 
+type (
+	booking struct {
+		time.Time
+		Room string
+	}
+	nullTime struct {
+		time.Time
+		Valid bool
+	}
+	labelledTime booking
+)
+
+func (l labelledTime) MarshalJSON() ([]byte, error) { return json.Marshal(l.Room + l.String()) }
+
+func TestAnEmbeddedTypeMustNotHideTheFieldsBesideIt(t *testing.T) {
+	now := time.Now()
+	for _, got := range []string{refusalOf(booking{now, "A"}), refusalOf[any]([]*booking{{now, "A"}})} {
+		equal(t, []any{got, strings.Contains(got, ".Room would be dropped")}, []any{got, true})
+	}
+	equal(t, refusalOf([]any{booking{Time: now}, nullTime{now, true}, labelledTime{now, "A"}}), "false <nil>")
+}
+
 func TestAValidatorThatConvertsRunsOnceOnWhatArrives(t *testing.T) {
 	worker, charge := quietWorker(), postrider.Define[*price]("charge")
 	charge.Handle(worker, func(_ context.Context, job *postrider.Job[*price]) error { return job.SetResult(job.Payload.Cents) })
