@@ -108,6 +108,8 @@ class MariadbDoctor final : public Doctor {
                             &MariadbDoctor::find_passed_over, &MariadbDoctor::examine_rows}) {
       if (auto done = (this->*look)(examination, diagnosis.findings); !done) return done.error();
     }
+    if (auto done = other_tables_.check(connection_, diagnosis.findings); !done)
+      return done.error();
     return diagnosis;
   }
 
@@ -172,6 +174,7 @@ class MariadbDoctor final : public Doctor {
     return examination.deep ? check_contradictions(connection_, findings) : Result<void>();
   }
 
+  OtherTables other_tables_;
   MariadbConnection connection_;
   const Clock& clock_;
 };

@@ -74,7 +74,8 @@ class PostgresDoctor final : public Doctor {
       if (!found) return found.error();
       check(*found, examination, findings);
     }
-    return examine_schema(server, examination, deadline, diagnosis);
+    if (auto done = examine_schema(server, examination, deadline, diagnosis); !done) return done;
+    return other_tables_.check(shared_, findings);
   }
 
   /// Without tables there is nothing more to look at.
@@ -221,6 +222,7 @@ class PostgresDoctor final : public Doctor {
     return std::move(results->front());
   }
 
+  OtherTables other_tables_;
   PostgresConnection connection_;
   PostgresSession shared_{connection_};
   const Clock& clock_;

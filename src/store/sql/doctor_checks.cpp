@@ -35,6 +35,46 @@ Result<void> check_contradictions(Session& session, std::vector<Finding>& findin
   return {};
 }
 
+Result<void> OtherTables::check(Session& session, std::vector<Finding>& findings) {
+  std::vector<std::string> qualifiers;
+  auto rows = session.named("schema_other_sets");
+  while (rows.next())
+    qualifiers.push_back(rows.text(0));
+  if (auto read = rows.result(); !read) return read;
+  for (const auto& qualifier : qualifiers) {
+    const auto checked = check_one(session, qualifier, findings);
+    // That set may be incomplete, or closed to this role.
+    if (!checked && checked.error().code != ErrorCode::schema_mismatch &&
+        checked.error().code != ErrorCode::permission_denied)
+      return checked.error();
+  }
+  return {};
+}
+
+Result<void> OtherTables::check_one(Session& session, const std::string& qualifier,
+                                    std::vector<Finding>& findings) {
+  std::string text(texts_.at("schema_unseen_work", session.dialect()));
+  for (const std::string_view ours : {"{schema}{prefix}", "{prefix}"}) {
+    for (auto at = text.find(ours); at != std::string::npos; at = text.find(ours, at))
+      text.replace(at, ours.size(), qualifier);
+  }
+  const auto row = session.prepare("schema_unseen_work", *statements_.insert(text).first);
+  if (!row->next()) return row->result();
+  const bool jobs = row->integer(0) != 0;
+  const bool events = row->integer(1) != 0;
+  if (!jobs && !events) return {};
+  findings.push_back(
+      {"work_in_other_tables", FindingSeverity::warning, qualifier + "outbox_events",
+       fmt::format("a second set of Postrider's tables holds {}{}{}.",
+                   jobs ? "jobs that no worker serves" : "", jobs && events ? " and " : "",
+                   events ? "events that no relay serves" : ""),
+       "This configuration does not read those tables, so the work waits unseen. A search path for "
+       "each tenant, or a writer with another schema or prefix, can cause this.",
+       "Give writers, workers and relays the same schema and prefix. Then run a worker and a relay "
+       "with the names of the second set until it is empty."});
+  return {};
+}
+
 Result<StoredMarks> read_stored_marks(Session& session) {
   StoredMarks marks;
   auto rows = session.named("partitions_list");

@@ -2,6 +2,8 @@
 /// \file
 /// The checks of `postrider doctor` that are the same on several databases.
 
+#include <set>
+#include <string>
 #include <vector>
 
 #include <postrider/diagnosis.hpp>
@@ -17,6 +19,20 @@ Result<void> check_clocks(Session& session, const Clock& clock, const Examinatio
 
 /// Looks for deliveries that contradict their events. It reads the whole table of deliveries.
 Result<void> check_contradictions(Session& session, std::vector<Finding>& findings);
+
+/// Looks for further sets of Postrider's tables, under another schema or prefix, in which work
+/// waits that nobody serves. It must outlive the session, which keeps its statements.
+class OtherTables {
+ public:
+  Result<void> check(Session& session, std::vector<Finding>& findings);
+
+ private:
+  Result<void> check_one(Session& session, const std::string& qualifier,
+                         std::vector<Finding>& findings);
+
+  DialectTexts texts_ = shared_statements();
+  std::set<std::string> statements_;
+};
 
 /// Returns the read marks in `partitions_list` of SQLite and MariaDB.
 [[nodiscard]] Result<StoredMarks> read_stored_marks(Session& session);

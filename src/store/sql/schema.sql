@@ -71,3 +71,55 @@ SELECT count(*)
 FROM {schema}{prefix}outbox_deliveries AS d
 WHERE d.current = {true}
   AND d.status IN ('held', 'pending', 'dispatched', 'failed');
+
+-- name: schema_other_sets_sqlite
+-- The prefixes of further sets of our tables. SQLite's own table of tables.
+SELECT substr(name, 1, length(name) - length('postrider_schema'))
+FROM sqlite_master
+WHERE type = 'table'
+  AND name GLOB '*postrider_schema'
+  AND name NOT GLOB '*[^a-z0-9_]*'
+  AND name <> '{prefix}postrider_schema'
+ORDER BY name;
+
+-- name: schema_other_sets_postgres
+-- The quoted schemas and the prefixes of further sets of our tables. The catalog.
+SELECT quote_ident(n.nspname) || '.' || left(c.relname, -length('postrider_schema'))
+FROM pg_class AS c
+  INNER JOIN pg_namespace AS n ON n.oid = c.relnamespace
+WHERE c.relkind = 'r'
+  AND c.relname ~ '^([a-z_][a-z0-9_]*)?postrider_schema$'
+  AND n.nspname ~ '^[-\w .]+$'
+  AND '"' || n.nspname || '".' || c.relname <> '{schema}{prefix}postrider_schema'
+ORDER BY n.nspname, c.relname;
+
+-- name: schema_other_sets_mariadb
+-- The prefixes of further sets of our tables. The server's own table of tables.
+SELECT left(table_name, length(table_name) - length('postrider_schema'))
+FROM information_schema.tables
+WHERE table_schema = database()
+  AND table_name REGEXP '^([a-z_][a-z0-9_]*)?postrider_schema$'
+  AND table_name <> '{prefix}postrider_schema'
+ORDER BY table_name;
+
+-- name: schema_unseen_work
+-- Whether jobs wait without a live worker, and events without a relay. It runs on another set's
+-- tables. Indexes: outbox_jobs_take, outbox_events_unrouted.
+SELECT
+  CASE WHEN EXISTS (
+    SELECT 1
+    FROM {schema}{prefix}outbox_deliveries AS d
+    WHERE d.status = 'pending'
+      AND d.transport = 'database')
+  AND NOT EXISTS (
+    SELECT 1
+    FROM {schema}{prefix}outbox_workers AS w
+    WHERE w.state = 'running'
+      AND w.last_seen_at > {now_plus_ms -60000}) THEN 1 ELSE 0 END,
+  CASE WHEN EXISTS (
+    SELECT 1
+    FROM {unrouted_events})
+  AND NOT EXISTS (
+    SELECT 1
+    FROM {schema}{prefix}outbox_partitions AS p
+    WHERE p.leased_until > {now}) THEN 1 ELSE 0 END;

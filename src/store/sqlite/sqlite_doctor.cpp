@@ -120,6 +120,8 @@ class SqliteDoctor final : public Doctor {
     check_sizes(path_, examination, diagnosis.findings);
     if (auto done = examine_file(around, diagnosis); !done) return done.error();
     if (auto done = examine_schema(examination, diagnosis.findings); !done) return done.error();
+    if (auto done = other_tables_.check(connection_, diagnosis.findings); !done)
+      return done.error();
     return diagnosis;
   }
 
@@ -232,6 +234,7 @@ class SqliteDoctor final : public Doctor {
   }
 
   std::string path_;
+  OtherTables other_tables_;
   SqliteConnection connection_;
   Look look_;
 };
