@@ -1,5 +1,6 @@
 """Postrider's schema beside an application's own tables and migration tool, on every database."""
 
+import json
 import subprocess
 
 import servers
@@ -7,6 +8,9 @@ from harness import PATIENCE, Deployment, need
 
 
 class OwnMigrations:
+    SECOND_SET = ["--prefix", "acme_"]
+    DROP_ALL, DROP = "", "DROP TABLE {};"
+
     def setUp(self):
         super().setUp()
         self.cli("migrate", "--down-to", "0")
@@ -60,6 +64,35 @@ class OwnMigrations:
             self.assert_delivers()
         self.assertEqual(self.sql("SELECT count(*) FROM outbox_events"), [(3,)])
 
+    def test_migrate_recognises_what_is_left_after_a_tool_has_dropped_the_tables(self):
+        self.cli("migrate")
+        self.assert_delivers()
+        self.run_script(self.DROP_ALL + "".join(self.DROP.format(name) for (name,) in self.sql(self.BASE_TABLES)))
+
+        self.cli("migrate")
+
+        self.assert_delivers()
+        self.cli("job", "enqueue", "welcome", "--queue", "default")
+        self.assertEqual(self.sql("SELECT count(*) FROM outbox"), [(2,)])
+        self.cli("migrate", "--down-to", "0", "--even-with-rows")
+        self.assertEqual(self.sql(self.TABLES), [])
+
+    def test_doctor_finds_work_that_waits_in_a_second_set_of_tables(self):
+        def found():
+            findings = json.loads(self.cli("doctor", "--format", "json"))["findings"]
+            return [str(each) for each in findings if each["code"] == "work_in_other_tables"]
+
+        self.cli("migrate")
+        self.cli("migrate", *self.SECOND_SET)
+        self.cli("job", "enqueue", "welcome", "--queue", "default")
+        self.assertEqual(found(), [])
+
+        self.cli("job", "enqueue", "welcome", "--queue", "default", *self.SECOND_SET)
+        self.assertRegex("".join(found()), "acme.outbox_events.*holds jobs that no worker serves[.]")
+
+        self.cli("emit", "--type", "order.placed", *self.SECOND_SET)
+        self.assertIn("serves and events that no relay serves", "".join(found()))
+
     def test_a_name_clash_is_reported_before_anything_is_changed(self):
         self.run_script("CREATE TABLE saga_history (note text);")
 
@@ -98,6 +131,7 @@ class OwnMigrations:
 class OnSqlite(OwnMigrations, Deployment):
     ABSENT, GRANTS = "sqlite:absent/app.db", []
     TABLES = "SELECT name FROM sqlite_master WHERE name NOT LIKE 'sqlite%'"
+    BASE_TABLES = TABLES + " AND type = 'table'"
     CLASHES = {"the index inbox_receipts_age": "CREATE INDEX inbox_receipts_age ON notes (n);",
                "the trigger outbox_insert": "CREATE TRIGGER outbox_insert AFTER INSERT ON notes BEGIN SELECT 1; END;"}
 
@@ -108,6 +142,9 @@ class OnSqlite(OwnMigrations, Deployment):
 class OnPostgres(OwnMigrations, servers.Postgres):
     GRANTS = ["--grants"]
     TABLES = "SELECT table_name FROM information_schema.tables WHERE table_schema = 'public'"
+    BASE_TABLES = TABLES + " AND table_type = 'BASE TABLE'"
+    DROP = "DROP TABLE {} CASCADE;"
+    SECOND_SET = ["--schema", "acme"]
     CLASHES = {"the index outbox_keys_pkey": "CREATE INDEX outbox_keys_pkey ON notes (n);",
                "the function postrider_enqueue": "CREATE FUNCTION postrider_enqueue() RETURNS int RETURN 1;"}
 
@@ -122,6 +159,8 @@ class OnPostgres(OwnMigrations, servers.Postgres):
 class OnMariadb(OwnMigrations, servers.Mariadb):
     GRANTS = ["--grants"]
     TABLES = "SELECT table_name FROM information_schema.tables WHERE table_schema = database()"
+    BASE_TABLES = TABLES + " AND table_type = 'BASE TABLE'"
+    DROP_ALL = "SET foreign_key_checks = 0;"
     CLASHES = {"the trigger outbox_events_normalize":
                "CREATE TRIGGER outbox_events_normalize BEFORE INSERT ON notes FOR EACH ROW SET NEW.n = 1;"}
 

@@ -54,6 +54,29 @@ std::string part_created_by(std::string_view line) {
   return has(" FUNCTION ") ? "function" : "";
 }
 
+/// Whether `body` is `written` with any text in place of its placeholders. Tools that run printed
+/// migrations may change the white space.
+bool is_body(std::string written, std::string body) {
+  const auto is_space = [](char c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t'; };
+  std::erase_if(written, is_space);
+  std::erase_if(body, is_space);
+  std::size_t at = 0;
+  for (std::string_view rest = written; !rest.empty(); take_until(rest, "}")) {
+    const auto piece = take_until(rest, "{");
+    at = body.find(piece, at);
+    if (at == std::string::npos) return false;
+    at += piece.size();
+  }
+  return true;
+}
+
+/// Replaces `from` where it begins a line.
+void replace_beginnings(std::string& script, std::string_view from, std::string_view to) {
+  const auto line = fmt::format("\n{}", from);
+  for (auto at = script.find(line); at != std::string::npos; at = script.find(line, at + 1))
+    script.replace(at + 1, from.size(), to);
+}
+
 /// Divides a script by whether `selects` holds for the first line of a statement. Returns the
 /// selected statements and the rest.
 template <class Predicate>
@@ -77,8 +100,13 @@ void SchemaObjects::read_script(int step, std::string_view sql) {
   Object* table = nullptr;
   for (auto line : lines_in(sql)) {
     if (line.starts_with(')')) table = nullptr;
-    if (const auto part = part_created_by(line); !part.empty())
-      created_parts_.emplace(object_in(line), Object{part, {}, "", step});
+    const auto part = part_created_by(line);
+    if (!part.empty()) created_parts_.emplace(object_in(line), Object{part, {}, "", step});
+    if (part == "function") {
+      auto rest = sql.substr(static_cast<std::size_t>(line.data() - sql.data()));
+      take_until(rest, "$$");
+      created_functions_.emplace(object_in(line), take_until(rest, "$$"));
+    }
     if (table != nullptr && line.starts_with("  ")) {
       line.remove_prefix(line.starts_with("  `") || line.starts_with("  \"") ? 3 : 2);
       if (auto column = leading_name(line); !column.empty()) table->columns.insert(column);
@@ -101,7 +129,7 @@ std::string SchemaObjects::names() const {
 void SchemaObjects::add_existing(const std::string& name, const std::string& kind,
                                  const std::string& detail) {
   if (kind == "trigger") existing_triggers_[name] = detail;
-  if (kind == "function") existing_functions_.insert(name);
+  if (kind == "function") existing_functions_.emplace(name, detail);
   if (kind == "trigger" || kind == "function") return;
   auto& object = existing_[name];
   if (kind == "column") {
@@ -125,8 +153,7 @@ SchemaObjects::Owner SchemaObjects::owner_of(const std::string& name) const {
   return ours ? Owner::postrider : Owner::application;
 }
 
-// An index or a trigger is ours if its table is, and a function if our first tables and all
-// functions of its step are there.
+// An index or a trigger is ours if its table is, and a function if a migration has its body.
 std::optional<std::string> SchemaObjects::clash_with(const std::string& name,
                                                      const Object& part) const {
   const auto full_name = prefix_ + name;
@@ -140,13 +167,12 @@ std::optional<std::string> SchemaObjects::clash_with(const std::string& name,
     return found->second.kind;
   }
   if (part.kind == "function") {
-    const auto is_missing = [&](const auto& other) {
-      return other.second.step == part.step && other.second.kind == "function" &&
-             !existing_functions_.contains(prefix_ + other.first);
-    };
-    if (!existing_functions_.contains(full_name)) return std::nullopt;
-    if (has_objects_of(1) && std::ranges::none_of(created_parts_, is_missing)) return std::nullopt;
-    return part.kind;
+    const auto [first, last] = created_functions_.equal_range(name);
+    for (const auto& existing : existing_functions_) {
+      const auto has_body = [&](const auto& ours) { return is_body(ours.second, existing.second); };
+      if (existing.first == full_name && std::none_of(first, last, has_body)) return part.kind;
+    }
+    return std::nullopt;
   }
   if (name == trigger_of_outbox_view && view_name_is_taken()) return std::nullopt;
   const auto found = existing_triggers_.find(full_name);
@@ -197,7 +223,14 @@ std::string SchemaObjects::up_script(int step, std::string_view sql) const {
   const auto owner = owner_of(outbox_view);
   const bool with_view = owner == Owner::postrider ||
                          (owner == Owner::nobody && step == created_.at(outbox_view).step);
-  return with_view ? std::string(sql) : without_outbox_view(sql);
+  auto script = with_view ? std::string(sql) : without_outbox_view(sql);
+  if (!existing_functions_.empty())
+    replace_beginnings(script, "CREATE FUNCTION ", "CREATE OR REPLACE FUNCTION ");
+  // The sequence is kept, so that no number is given out twice.
+  replace_beginnings(script, "CREATE SEQUENCE {", "CREATE SEQUENCE IF NOT EXISTS {");
+  if (owner == Owner::postrider && step == created_.at(outbox_view).step && !has_objects_of(step))
+    script.insert(0, "DROP VIEW {schema}{prefix}outbox;\n");
+  return script;
 }
 
 std::string SchemaObjects::down_script(std::string_view sql) const {

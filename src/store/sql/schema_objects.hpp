@@ -29,7 +29,7 @@ class SchemaObjects {
 
   /// Takes a row of `schema_objects`. `kind` is "table", "view" with its definition as `detail`,
   /// "sequence", "column" with its name as `detail`, "index" or "trigger" with its table as
-  /// `detail`, "function", or any other kind of object.
+  /// `detail`, "function" with its body as `detail`, or any other kind of object.
   void add_existing(const std::string& name, const std::string& kind, const std::string& detail);
 
   /// Checks the names of all steps up to `target` that are not `applied`.
@@ -46,6 +46,8 @@ class SchemaObjects {
   [[nodiscard]] bool view_name_is_taken() const;
 
   /// Returns the script of `step` without the statements about a view `outbox` that is not ours.
+  /// It takes over the functions, sequence and view that a tool left when it dropped our tables.
+  /// Requires: `check_names` has passed.
   [[nodiscard]] std::string up_script(int step, std::string_view sql) const;
   /// Does the same, and also leaves out the DROP of every other object that is not ours.
   [[nodiscard]] std::string down_script(std::string_view sql) const;
@@ -71,7 +73,8 @@ class SchemaObjects {
   std::map<std::string, Object> created_parts_;  // indexes, triggers and functions
   // Triggers and functions do not share their names with tables. A trigger has its table as value.
   std::map<std::string, std::string> existing_triggers_;
-  std::set<std::string> existing_functions_;
+  std::multimap<std::string, std::string> existing_functions_;  // with their bodies
+  std::multimap<std::string, std::string> created_functions_;   // with each body that they have had
 };
 
 /// Returns `sql` without the statements about the view `outbox`.

@@ -46,7 +46,7 @@ FROM objects AS o
   LEFT JOIN pg_index AS i ON i.indexrelid = o.oid
   LEFT JOIN pg_class AS t ON t.oid = i.indrelid
 UNION ALL
-SELECT p.proname::text, 'function', ''
+SELECT p.proname::text, 'function', p.prosrc
 FROM pg_proc AS p
   INNER JOIN pg_namespace AS n ON n.oid = p.pronamespace
 WHERE '"' || n.nspname || '".' = '{schema}'
