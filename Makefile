@@ -164,7 +164,7 @@ docs: ## Build the documentation site, with search and the clients' reference: b
 	scripts/install-deps run build test lint
 	scripts/build-docs
 
-bench: ## Measure against pollers and bare clients, in nine minutes; B="--only writer" for one block
+bench: ## Measure against pollers and bare clients; B="--only writer" for one block
 	scripts/install-deps run build test
 	scripts/fetch-kafka
 	scripts/fetch-mysql

@@ -34,6 +34,7 @@ postrider_bench(bench
   SOURCES
     bench_main.cpp
     machine.hpp machine.cpp
+    bystander_block.cpp
     daemon_block.cpp
     drain_block.cpp rewind.hpp
     mysql_block.cpp
@@ -47,6 +48,11 @@ add_dependencies(bench bench-drain bench-sagas bench-writer postrider)
 file(GENERATE OUTPUT "${PROJECT_BINARY_DIR}/bench/bench-receive"
      CONTENT "#!/bin/sh
 exec \"$('${PROJECT_SOURCE_DIR}/scripts/fetch-venv' producers --where)\" -B '${CMAKE_CURRENT_SOURCE_DIR}/receive.py' \"$@\"
+"
+     FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
+file(GENERATE OUTPUT "${PROJECT_BINARY_DIR}/bench/bench-bystander"
+     CONTENT "#!/bin/sh
+exec /usr/bin/python3 -B '${CMAKE_CURRENT_SOURCE_DIR}/bystander.py' \"$@\"
 "
      FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
 target_compile_options(bench PRIVATE -O0)  # It only starts the others.

@@ -57,7 +57,7 @@ void Run::say(const std::string& line) const {
   std::cerr << line << std::endl;
 }
 
-nlohmann::json Run::run_program(const std::vector<std::string>& arguments) {
+nlohmann::json Run::run_program(const std::vector<std::string>& arguments, int slowness) {
   auto all = arguments;
   all.front() = programs_ + "/" + all.front();
   const auto output = folder_.file("output");
@@ -65,7 +65,7 @@ nlohmann::json Run::run_program(const std::vector<std::string>& arguments) {
   testing::ChildProcess program(all, {{"PATH", "/usr/bin:/bin"}}, output);
   const std::chrono::seconds timeout(60 + sizes_.large / 15'000 +
                                      sizes_.pairs * (10 + sizes_.small / 10'000));
-  const int code = program.wait(timeout);
+  const int code = program.wait(timeout * slowness);
   if (code != 0) {
     std::ifstream file(output);
     const std::string said((std::istreambuf_iterator<char>(file)), {});
@@ -111,6 +111,7 @@ std::vector<Run::Block> Run::blocks() {
           {"sqlite", &Run::measure_sqlite},
           {"mysql", &Run::measure_mysql},
           {"destinations", &Run::measure_publishers},
+          {"bystander", &Run::measure_bystander},
           {"large_table", &Run::measure_large_table}};
 }
 

@@ -15,7 +15,7 @@
 
 namespace postrider::bench {
 
-/// How much is measured. The defaults keep a whole run under nine minutes on two cores.
+/// How much is measured.
 struct Sizes {
   std::int64_t small = 150'000;
   std::int64_t large = 1'000'000;
@@ -67,8 +67,9 @@ class Run {
   static std::vector<Block> blocks();
   /// Records what `measurement` throws as a failure of `name`.
   void attempt(const std::string& name, const std::function<void()>& measurement);
-  /// Starts a program and reads the JSON line that it prints. Throws when it fails.
-  nlohmann::json run_program(const std::vector<std::string>& arguments);
+  /// Starts a program and reads the JSON line that it prints. Throws when it fails. `slowness`
+  /// multiplies its timeout.
+  nlohmann::json run_program(const std::vector<std::string>& arguments, int slowness = 1);
   /// Adds the pairs to those that were already reported under this name.
   void report(const Figure& figure);
   void report_pairs(const std::string& unit, const nlohmann::json& pairs_by_name);
@@ -93,6 +94,7 @@ class Run {
   void measure_start(const std::string& database);
   void measure_replay();
   // Each of these has a file of its own.
+  void measure_bystander();
   void measure_mysql();
   void measure_publishers();
   void measure_receive();
