@@ -11,6 +11,16 @@ namespace postrider {
 namespace store::sqlite {
 namespace {
 
+/// The shell and several drivers refuse to edit SQLite's table of tables, so scripts for other
+/// tools leave that out.
+std::string without_schema_edits(std::string_view sql) {
+  constexpr std::string_view last = "PRAGMA writable_schema = RESET;\n";
+  std::string script(sql);
+  if (const auto begin = script.find("PRAGMA writable_schema = ON;"); begin != std::string::npos)
+    script.erase(begin, script.find(last) + last.size() - begin);
+  return script;
+}
+
 /// Each step is one transaction.
 class SqliteMigrator final : public SqlMigrator {
  public:
@@ -25,6 +35,13 @@ class SqliteMigrator final : public SqlMigrator {
   }
   std::string render(std::string_view sql) const override {
     return substitute_names(sql, writer_.names());
+  }
+  /// A copy of the file alone then has the schema. Another program's open transaction may prevent
+  /// that, but a file in use must not be copied anyway.
+  Result<void> around_all(Deadline deadline, const Work& work) override {
+    if (auto done = work(); !done) return done;
+    if (auto opened = writer_.ready(deadline); !opened) return opened;
+    return writer_.run_script("PRAGMA wal_checkpoint(PASSIVE);", "write the log into the file");
   }
   Result<void> around_step(Deadline deadline, const Work& work) override {
     return writer_.write(deadline, work);
@@ -77,7 +94,8 @@ Result<MigrationScripts> sqlite_migration_scripts(const SqliteOptions& options, 
     return store::substitute_names(text, options.names);
   };
   return MigrationScripts{
-      store::scripts_of(reader.migrations(), with_view, sql::store_sqlite::schema_create, render),
+      store::scripts_of(reader.migrations(), with_view, sql::store_sqlite::schema_create, render,
+                        without_schema_edits),
       ""};
 }
 
