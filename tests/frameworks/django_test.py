@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -62,6 +63,16 @@ from accounts.models import Account
 @client.inbox(connect)
 async def note(job, db):
     await Account.objects.acreate(email=f"first {os.getpid()} {job.id}")
+"""
+HELD_JOBS = """
+import os, time
+from postrider.django import worker
+
+@worker.job("held")
+def held(job):
+    print(f"held by {os.getpid()}\\n", end="", flush=True)
+    while not os.path.exists("go_on"):
+        time.sleep(0.05)
 """
 ROUTER = """
 class Router:
@@ -212,6 +223,27 @@ class Project(unittest.TestCase):
             enqueue()
             eventually(lambda: log().count("ended with done") == 4)
         self.assertEqual(notes()[-1][0], "second")
+
+    def test_further_changes_let_a_job_finish_and_a_process_that_a_signal_has_stopped_is_replaced(self):
+        def run_job(number):
+            self.db.cli("job", "enqueue", "held", "--queue=default",
+                        *(f"--{key.lower()}={name}" for key, name in self.names.items()))
+            eventually(lambda: log().count("held by") == number)
+
+        (source := self.project / "accounts/sagas.py").write_text(HELD_JOBS)
+        self.configure("DEBUG = True")
+        self.manage("migrate")
+        with self.working("--reload") as log:
+            run_job(1)
+            for count in (1, 2, 3):
+                source.touch()
+                eventually(lambda count=count: log().count("has changed") >= count)
+            (self.project / "go_on").touch()
+            eventually(lambda: "ended with done" in log())
+            self.assertEqual(log().count("held by"), 1)
+            run_job(2)
+            os.kill(int(re.findall(r"held by (\d+)", log())[-1]), signal.SIGTERM)
+            eventually(lambda: log().count("worker_started") == 3)
 
     def test_the_worker_connects_as_django_does(self):
         given = {"postgres": [{}, {"sslmode": "require"}],

@@ -52,6 +52,7 @@ class Worker:
         self._schedules: dict[str, Schedule] = {}
         self._jobs_left: int | None = None
         """The number of results after which the worker stops, if there is a limit."""
+        self._was_signalled = False
 
     @overload
     def job(self, name: Job[P], *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
@@ -228,6 +229,7 @@ class Worker:
             loop = asyncio.get_running_loop()
 
             def on_signal(hurry: bool) -> None:
+                self._was_signalled = True
                 loop.call_soon_threadsafe(self.stop)
                 for session in list(self._sessions):
                     session.forward_signal(hurry)

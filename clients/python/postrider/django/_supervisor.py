@@ -19,7 +19,7 @@ from ._app import loaded_worker
 
 VARIABLE = "_POSTRIDER_WORK_CHILD"
 REPLACE_ME = 3
-"""The exit code of a child that has reached --max-jobs."""
+"""The exit code of a child that has reached --max-jobs, or that a signal has stopped."""
 POLL_SECONDS, RELOAD_SECONDS, CRASH_PAUSE_SECONDS = 0.1, 1, 1
 
 
@@ -79,11 +79,16 @@ class Supervisor:
                     self._on_exit(number, code)
             if not self._is_stopping and self._sources and (path := self._sources.changed_file()):
                 print(f"{path} has changed, so the worker restarts.", file=sys.stderr)
-                self._due, self._code = dict.fromkeys(range(self._count), 0.0), 0
-                self._terminate()
+                self._restart()
             if self._is_stopping:
                 self._due.clear()
         return self._code
+
+    def _restart(self) -> None:
+        for number, child in self._children.items():
+            if number not in self._due:  # It is already stopping, and a second signal would cut its jobs short.
+                child.terminate()
+        self._due, self._code = dict.fromkeys(range(self._count), 0.0), 0
 
     def _start(self, number: int) -> None:
         del self._due[number]
@@ -110,8 +115,5 @@ class Supervisor:
 
     def _stop(self, _number: int, _frame: FrameType | None) -> None:
         self._is_stopping = True
-        self._terminate()
-
-    def _terminate(self) -> None:
         for child in list(self._children.values()):
             child.terminate()

@@ -49,7 +49,7 @@ class Command(BaseCommand):
                         idle_timeout=options["idle_timeout"], relay=options["relay"] and not child)
         except Error as error:
             raise CommandError(error) from error
-        if child is not None and worker._jobs_left == 0:
+        if child is not None and (worker._jobs_left == 0 or worker._was_signalled):
             sys.exit(_supervisor.REPLACE_ME)
 
 
