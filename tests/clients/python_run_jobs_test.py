@@ -13,6 +13,7 @@ import unittest
 import urllib.parse
 
 import contract_test
+import pydantic
 from contract_test import DIALECT, PATIENCE, PREFIX, SCHEMA
 
 import postrider
@@ -25,6 +26,11 @@ logging.getLogger("postrider").addHandler(logging.NullHandler())
 def setUpModule():
     global db
     db = contract_test.Database()
+
+
+class Patch(pydantic.BaseModel):
+    name: str | None = None
+    email: str | None = None
 
 
 def never_connect():
@@ -107,6 +113,29 @@ class InTransaction:
                          [("first", 2, "completed"), ("second", 1, "completed")])
         self.assertEqual(await self.run_jobs(advance=600), [("elsewhere", 1, "completed"), ("late", 1, "completed")])
         self.assertEqual((await self.call("get_job", first)).result, ["first", "é"])
+
+    async def test_each_way_of_writing_keeps_an_update_partial(self):
+        job, event, seen = postrider.Job("patch", Patch), postrider.EventType("patched", Patch), []
+        patches = [Patch(name="A"), Patch(name="A", email=None), Patch(email=None)]
+        sent = [each.model_fields_set for each in patches]
+
+        @self.worker.job(job)
+        def handler(attempt):
+            if attempt.number == 1:
+                raise postrider.Retry
+            seen.append((attempt.payload.model_fields_set, attempt.headers))
+
+        options = {"headers": {"a": "b"}, "serial_key": "k", "retry_delays": [1]}
+        await self.call("enqueue_many", job, patches, **options)
+        for patch in (patches[2], patches[0]):
+            await self.call("enqueue", job, patch, unique_key="u", replace=True, **options)
+        await self.run_jobs(advance=60)
+        self.assertEqual(seen, [(fields, {"a": "b"}) for fields in (*sent, sent[0])])
+        recording = getattr(testing, self.prefix + "assert_events")(self.tx, *["patched"] * 3, client=client)
+        async with contextlib.AsyncExitStack() as stack:
+            events = await resolved((stack.enter_async_context if self.prefix else stack.enter_context)(recording))
+            await self.call("emit_many", event, patches)
+        self.assertEqual([event.decode(each).model_fields_set for each in events], sent)
 
     async def test_a_failed_statement_of_a_handler_leaves_the_transaction_usable(self):
         async def asynchronous(job):

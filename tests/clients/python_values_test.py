@@ -22,7 +22,7 @@ from python_api_test import HERE, WithDatabase
 
 import postrider
 from postrider import EventType, InvalidPayload, Job, JsonCodec, ResultNotStored
-from postrider.testing import assert_events, make_message, run_handler, run_jobs, run_saga
+from postrider.testing import assert_events, make_attempt, make_message, run_handler, run_jobs, run_saga
 
 TABLE = json.loads((HERE / "tables/values.json").read_text())
 FullRefund, Closed, Reopened = (dataclasses.make_dataclass(name, [("order", int)])
@@ -240,23 +240,76 @@ class EverydayValues(Channels):
             self.assertIs(arrived, key)
 
 
-class PartialUpdates(Channels):
-    def test_only_what_a_reader_cannot_restore_is_written(self):
-        class Item(pydantic.BaseModel):
-            kind: Literal["item"] = "item"
-            state: Literal["new", "old"] = "new"
-            tax: float = 10.5
-            tags: list[str] = []
-            id: uuid.UUID = pydantic.Field(default_factory=uuid.uuid4)
-            parts: dict[str, list[Patch]] = pydantic.Field(default_factory=dict)
+class Item(pydantic.BaseModel):
+    kind: Literal["item"] = "item"
+    tax_rate: float = pydantic.Field(10.5, alias="taxRate")
+    tags: list[str] = []
+    id: uuid.UUID = pydantic.Field(default_factory=uuid.uuid4)
+    parts: dict[str, list[Patch]] = pydantic.Field(default_factory=dict)
 
-        for item, written in ((Item(tax=10.5), {"tax": 10.5}),
-                              (Item(parts={"a": [Patch(), Patch(name="A")]}), {"parts": {"a": [{}, {"name": "A"}]}})):
-            self.assertEqual(self.as_event(item, Item), item)
-            self.assertEqual(json.loads(self.stored), {"kind": "item", "id": str(item.id), **written})
+
+class PartialUpdates(Channels):
+    def sent(self, value, kind):
+        with assert_events(self.db, "sent") as events:
+            postrider.emit(self.db, EventType("sent", kind), value)
+        return events[0]
+
+    def test_the_payload_has_all_fields_and_a_header_names_the_unset_ones(self):
+        item = Item(taxRate=10.5, parts={"c4n4ry": [Patch(), Patch(name="A")], "b": []})
+        event = self.sent(item, Item)
+        self.assertEqual(event.body.decode(), item.model_dump_json(by_alias=True))
+        self.assertEqual(json.loads(event.headers["pydantic-unset"]),
+                         {"kind": 1, "tags": 1, "id": 1, "parts": [0, [{"name": 1, "email": 1}, {"email": 1}]]})
+        for send in (self.as_event, self.as_payload):
+            self.assertEqual(described(send(item, Item)), described(item))
+        self.assertEqual(self.sent(Patch(name="A", email=None), Patch).headers, {})
         item.tags.append("added in place")
-        self.assertEqual(self.as_event(item, Item).tags, ["added in place"])
-        self.assertEqual(self.as_event(Patch(name="A")), {"name": "A", "email": None})
+        self.assertEqual(self.as_event(item, Item).model_dump(exclude_unset=True)["tags"], ["added in place"])
+        self.assertEqual(self.as_payload({"parts": {"a": [Patch()]}}, Item).parts["a"][0].model_fields_set, set())
+
+    def test_a_default_of_another_type_and_any_key_of_pydantic_are_sent(self):
+        class Export(pydantic.BaseModel):
+            to: pydantic.HttpUrl = "https://example.com"
+            formats: set[str] = []
+            tags: Annotated[list[str] | None, pydantic.AfterValidator(lambda tags: tags or [])] = None
+            parts: dict[datetime.timedelta, Patch]
+
+        sent = Export(parts={datetime.timedelta(2): Patch(), datetime.timedelta(1): Patch(name=None)})
+        self.assertEqual(self.as_payload(sent, Export).model_dump(exclude_unset=True),
+                         sent.model_dump(exclude_unset=True))
+
+    def test_a_reader_with_another_type_gets_every_value(self):
+        class Newer(pydantic.BaseModel):
+            phone: str = ""
+            email: str | None = None
+            name: str | None
+
+        event = self.sent(Patch(), Patch)
+        self.assertEqual(EventType("sent", Newer).decode(event).model_fields_set, {"name"})
+        event.body = b'{"name":"A","email":"a@example.com"}'  # Another client has copied the headers.
+        self.assertEqual(EventType("sent", Patch).decode(event).model_fields_set, {"name", "email"})
+        damaged = dataclasses.replace(event, headers={"pydantic-unset": "c4n4ry"})
+        self.assertRaisesRegex(InvalidPayload, "cannot be read", EventType("sent", Patch).decode, damaged)
+
+    def test_the_header_of_a_long_list_is_small_or_the_call_is_refused(self):
+        rng, shapes = random.Random(1), [Patch(), Patch(name="A"), Patch(email=None), Patch(name="A", email="a")]
+        self.assertEqual(self.sent(shapes[1:2] * 1000, list[Patch]).headers, {"pydantic-unset": '[{"email":1}]'})
+        mixed = rng.choices(shapes, k=1000)
+        self.assertEqual(described(self.as_payload(mixed, list[Patch])), described(mixed))
+        with assert_events(self.db), self.assertRaisesRegex(InvalidPayload, "7 KiB. Split it"):
+            postrider.emit(self.db, EventType("sent", list[Patch]), rng.choices(shapes, k=20_000))
+
+    def test_an_idempotency_key_does_not_cover_the_header(self):
+        first = postrider.enqueue(self.db, "patch", {"name": "A", "email": None}, idempotency_key="k")
+        self.assertEqual(postrider.enqueue(self.db, Job("patch", Patch), Patch(name="A"), idempotency_key="k"), first)
+
+    def test_a_codec_and_the_helpers_for_tests_keep_an_update_partial(self):
+        class Packed(Compressed):
+            json = JsonCodec(Patch)
+
+        for attempt in (make_message(EventType("patched", Patch, codec=Packed()), Patch(name="A"), headers={"a": "b"}),
+                        make_attempt(Job("patch", Patch), Patch(name="A"), headers={"a": "b"})):
+            self.assertEqual((attempt.payload.model_fields_set, attempt.headers), ({"name"}, {"a": "b"}))
 
 
 class Color(enum.Enum):

@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
 
 from ._errors import Duration, Error, milliseconds
-from ._event import Event, content_hash
+from ._event import UNSET_HEADER, Event, content_hash
 from ._progress import HeldProgress
 from ._statements import Receipt
 
@@ -50,7 +50,9 @@ class Attempt(Event, Generic[AttemptPayload]):
         event = run["event"]
         body = event["payload"].encode() if "payload" in event else base64.b64decode(event["payload_base64"])
         aggregate = (event["aggregate_type"], event["aggregate_id"]) if event.get("aggregate_type") else None
-        super().__init__(event["id"], event["type"], body, event["headers"], aggregate, event["content_type"])
+        headers = dict(event["headers"])
+        self._unset = headers.pop(UNSET_HEADER, None)  # A handler may pass its headers on with another payload.
+        super().__init__(event["id"], event["type"], body, headers, aggregate, event["content_type"])
         self.number: int = run["attempt"]
         self.is_last: bool = run["last_attempt"]
         self.job: str | None = run.get("job")

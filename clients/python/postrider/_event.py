@@ -13,6 +13,8 @@ from urllib.parse import unquote
 
 JSON = "application/json"
 TRACE_HEADERS = ("traceparent", "tracestate")
+UNSET_HEADER = "pydantic-unset"
+"""Some routes drop a header whose name starts with postrider-."""
 
 
 @dataclass
@@ -30,6 +32,10 @@ class Event:
         """The body, parsed as JSON. An empty body is None."""
         return json.loads(self.body) if self.body else None
 
+    @cached_property
+    def _unset(self) -> str | None:
+        return self.headers.get(UNSET_HEADER)
+
 
 current_event: ContextVar[Event | None] = ContextVar("postrider_event", default=None)
 """The event whose handler is running. Whatever the handler writes inherits its trace context."""
@@ -45,7 +51,7 @@ def content_hash(event: Event, *, with_headers: bool) -> bytes:
         encoded = text.encode()
         return b"%d:%b" % (len(encoded), encoded)
 
-    headers = sorted(event.headers.items()) if with_headers else []
+    headers = sorted(each for each in event.headers.items() if each[0] != UNSET_HEADER) if with_headers else []
     parts = [part(event.type), b"".join(map(part, event.aggregate)) if event.aggregate else b"-",
              part(event.content_type), part(str(len(headers))),
              *(part(name) + part(value) for name, value in headers), b"%d:" % len(event.body), event.body]

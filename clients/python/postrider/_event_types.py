@@ -1,12 +1,13 @@
 """Definitions of events."""
 
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any, Generic, Protocol, TypeVar
 
 from ._errors import InvalidPayload, Outcome, UnreadablePayload
 from ._event import Event
 from ._statements import check_names
+from ._unset import restore_unset, with_unset
 from ._values import JsonCodec
 
 P = TypeVar("P")
@@ -32,6 +33,7 @@ class EventType(Generic[P]):
     def __init__(self, name: str, payload: type[P], *, codec: Codec[P] | None = None,
                  aggregate: Callable[[P], Aggregate | None] | None = None) -> None:
         self.name, self.aggregate, self._has_own_codec = name, aggregate, codec is not None
+        self._kind = payload
         self.codec: Codec[P] = JsonCodec(payload) if codec is None else codec
         if not all(hasattr(self.codec, each) for each in ("content_type", "encode", "decode")):
             raise TypeError("A codec needs the attribute content_type, and the methods encode and decode.")
@@ -47,7 +49,8 @@ class EventType(Generic[P]):
         if event.type != self.name:
             raise UnreadablePayload(f"belongs to an event of another type than {self.name}")
         try:
-            return self.codec.decode(event.body)
+            payload = self.codec.decode(event.body)
+            restore_unset(payload, event._unset)
         except Outcome:
             raise
         except InvalidPayload as error:
@@ -56,12 +59,13 @@ class EventType(Generic[P]):
             if not self._has_own_codec:  # The application's validator is broken, which a deployment can fix.
                 raise
             raise UnreadablePayload(f"cannot be decoded: {type(error).__name__}") from error
+        return payload
 
-    def _encode(self, payload: P) -> bytes:
+    def _encode(self, payload: P, headers: Mapping[str, str]) -> tuple[bytes, Mapping[str, str]]:
         body: object = self.codec.encode(payload)
         if not isinstance(body, bytes | bytearray | memoryview):
             raise TypeError(f"The codec of {self.name} must return bytes, not {type(body).__name__}.")
-        return bytes(body)
+        return bytes(body), with_unset(headers, payload, self._kind)
 
 
 def type_of(event: EventType[Any] | str) -> str:

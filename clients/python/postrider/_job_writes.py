@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from ._errors import Error
-from ._event import Event, to_json
+from ._event import UNSET_HEADER, Event, to_json
 from ._statements import Due, Key, NewJob, Statements, Steps, headers_column, text_of
 
 STATEMENT_ROWS = 500
@@ -41,7 +41,7 @@ def try_enqueue(sql: Statements, job: NewJob, key: Key | None) -> Steps[Enqueued
 
 
 def enqueue_many(sql: Statements, job: NewJob, events: Sequence[Event]) -> Steps[list[str]]:
-    """All jobs have the options, the name and the headers of `job`, which has no unique key."""
+    """All jobs have the options and the name of `job`, which has no unique key."""
     if events and sql.dialect == "postgres":
         yield f"SELECT count(*) FROM {_enqueue_jobs(sql)} WHERE {sql.may_add_work}", _arguments(job, events)
     elif events:
@@ -51,8 +51,8 @@ def enqueue_many(sql: Statements, job: NewJob, events: Sequence[Event]) -> Steps
 
 def emit_many(sql: Statements, events: Sequence[Event], due: Due | None) -> Steps[list[str]]:
     if events and sql.dialect == "postgres":
-        shared = _time_fields(due, "available_at") | {"headers": headers_column(events[0]), "type": events[0].type}
-        rows = [{"id": event.id, "payload": event.body.decode(), **shared,
+        shared = _time_fields(due, "available_at") | {"type": events[0].type}
+        rows = [{"id": event.id, "payload": event.body.decode(), "headers": headers_column(event), **shared,
                  **dict(zip(("aggregate_type", "aggregate_id"), event.aggregate or (), strict=False))}
                 for event in events]
         yield (f"SELECT {sql.tables}postrider_emit_events({sql.cast('jsonb')}) WHERE {sql.may_add_work}",
@@ -77,8 +77,9 @@ def _enqueue_jobs(sql: Statements) -> str:
 
 def _arguments(job: NewJob, events: Sequence[Event]) -> tuple[str, str]:
     options = {"job": job.event.type, "queue": job.queue, "replace": job.replace, **_time_fields(job.due, "run_at")}
-    return (to_json([{"id": event.id, "payload": event.body.decode()} for event in events]),
-            to_json(options | options_of(job)))
+    rows = [{"id": event.id, "payload": event.body.decode(),
+             **({} if event.headers is job.event.headers else {"headers": event.headers})} for event in events]
+    return to_json(rows), to_json(options | options_of(job))
 
 
 def _time_fields(due: Due | None, name: str) -> dict[str, object]:
@@ -88,10 +89,10 @@ def _time_fields(due: Due | None, name: str) -> dict[str, object]:
 def _parts(events: Sequence[Event]) -> Iterator[Sequence[Event]]:
     start, size, shared = 0, 0, len(to_json(events[0].headers)) + 1000
     for index, event in enumerate(events):
-        size += len(event.body) + shared
+        size += (own := len(event.body) + shared + 2 * len(event.headers.get(UNSET_HEADER, "")))
         if index > start and (index - start == STATEMENT_ROWS or size > STATEMENT_BYTES):
             yield events[start:index]
-            start, size = index, len(event.body) + shared
+            start, size = index, own
     yield events[start:]
 
 

@@ -7,6 +7,7 @@ from ._errors import InvalidPayload
 from ._event import Event, new_id
 from ._policy import JobDefaults, check_job, check_keywords, policy_of
 from ._statements import Due, NewJob
+from ._unset import restore_unset, with_unset
 from ._values import JsonCodec, encode
 
 if TYPE_CHECKING:
@@ -33,7 +34,7 @@ class Job(Generic[P]):
         check_keywords(defaults, JobDefaults)
         check_job(name, defaults)
         policy_of({**defaults, "serial_key": "each call can give one"})
-        self.name, self._defaults = name, defaults
+        self.name, self._defaults, self._kind = name, defaults, payload
         self._codec = None if payload is None else JsonCodec(payload)
 
     def __repr__(self) -> str:
@@ -46,8 +47,10 @@ class Job(Generic[P]):
             raise InvalidPayload("must be None, because the job has no payload type")
         return b"{}"
 
-    def _decode(self, body: bytes) -> P:
-        return self._codec.decode(body) if self._codec else cast(P, None)
+    def _decode(self, event: Event) -> P:
+        payload = self._codec.decode(event.body) if self._codec else cast(P, None)
+        restore_unset(payload, event._unset)
+        return payload
 
 
 def name_of(job: Job[Any] | str) -> str:
@@ -56,8 +59,10 @@ def name_of(job: Job[Any] | str) -> str:
     return job.name if isinstance(job, Job) else job
 
 
-def body_of(job: Job[Any] | str, payload: object) -> bytes:
-    return job._encode(payload) if isinstance(job, Job) else encode(payload)
+def event_of(job: Job[Any] | str, payload: object, headers: Mapping[str, str]) -> Event:
+    if not isinstance(job, Job):
+        return Event(new_id(), name_of(job), encode(payload), headers)
+    return Event(new_id(), job.name, job._encode(payload), with_unset(headers, payload, job._kind))
 
 
 def options_of(job: Job[Any] | str, given: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -77,7 +82,8 @@ def new_job(job: Job[Any] | str, payload: object, options: Mapping[str, Any], *,
     if replace and options.get("unique_key") is None:
         raise ValueError("replace needs a unique_key.")
     policy = policy_of(options)
-    event = Event(new_id(), name, b"" if is_template else body_of(job, payload), options.get("headers") or {})
+    headers = options.get("headers") or {}
+    event = Event(new_id(), name, b"", headers) if is_template else event_of(job, payload, headers)
     return NewJob(event, options.get("queue", "default"), Due.of(options.get("at"), options.get("delay")),
                   options.get("unique_key"), options.get("serial_key"), int(options.get("priority", 0)),
                   options.get("max_attempts") and int(options["max_attempts"]), policy, replace,

@@ -15,7 +15,7 @@ from ._calls import finished, is_async
 from ._errors import Duration
 from ._event import JSON, Event, content_hash, current_event, new_id
 from ._event_types import EventType
-from ._jobs import Job, body_of, name_of, options_of
+from ._jobs import Job, event_of, options_of
 from ._worker import Worker
 
 P = TypeVar("P")
@@ -59,28 +59,29 @@ def make_attempt(job: str, payload: object = None, *, number: int = 1, is_last: 
 def make_attempt(job: Job[Any] | str, payload: object = None, *, number: int = 1, is_last: bool = False,
                  checkpoint: str | None = None, headers: Mapping[str, str] | None = None) -> MadeUpAttempt[Any]:
     """Returns an attempt to pass to a handler or to `run_handler`. Its payload has been through JSON."""
-    name, job_id = name_of(job), new_id()
+    event = event_of(job, payload, headers or {})
+    name, job_id = event.type, event.id
     attempt = MadeUpAttempt[Any]({
         "job": name, "queue": options_of(job, {}).get("queue", "default"), "delivery_id": job_id, "attempt": number,
         "last_attempt": is_last, "checkpoint": checkpoint,
-        "event": {"id": job_id, "type": name, "payload": body_of(job, payload).decode(),
-                  "headers": dict(headers or {}), "content_type": JSON}})
+        "event": {"id": job_id, "type": name, "payload": event.body.decode(),
+                  "headers": event.headers, "content_type": JSON}})
     if isinstance(job, Job):
-        attempt.payload = job._decode(attempt.body)
+        attempt.payload = job._decode(attempt)
     return attempt
 
 
 def make_message(type: EventType[P], payload: P, *, number: int = 1, is_last: bool = False,
                  headers: Mapping[str, str] | None = None) -> MadeUpAttempt[P]:
     """Like `make_attempt`, for the handler of a typed event. Its payload has been through the codec."""
-    event = Event(new_id(), type.name, type._encode(payload), {}, None, type.codec.content_type)
+    event = Event(new_id(), type.name, *type._encode(payload, headers or {}), None, type.codec.content_type)
     kind, key = (type.aggregate and type.aggregate(payload)) or (None, None)
     attempt = MadeUpAttempt[P]({
         "attempt": number, "last_attempt": is_last,
         "receipt": {"consumer": "test", "source": "default", "message_id": event.id,
                     "content_hash": content_hash(event, with_headers=False).hex()},
         "event": {"id": event.id, "type": event.type, "payload_base64": base64.b64encode(event.body).decode(),
-                  "headers": dict(headers or {}), "content_type": event.content_type, "aggregate_type": kind,
+                  "headers": event.headers, "content_type": event.content_type, "aggregate_type": kind,
                   "aggregate_id": str(key)}})
     attempt.payload = type.decode(attempt)
     return attempt

@@ -63,7 +63,7 @@ class Pipeline:
         """Runs first, so that middleware sees the typed payload. The error is raised later, inside the middleware."""
         try:
             if definition := self.definitions.get(attempt.job or ""):
-                attempt.payload = definition._decode(attempt.body)
+                attempt.payload = definition._decode(attempt)
             elif attempt.job is None and (event_type := self.event_types.get(attempt.type)):
                 attempt.payload = event_type.decode(attempt)
         except InvalidPayload as error:

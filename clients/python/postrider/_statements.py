@@ -302,12 +302,14 @@ class Statements:
         return text_of(job_id)
 
     def events_insert(self, events: Sequence[Event], time_column: str, due: Due | None) -> Statement:
-        """On MySQL and SQLite, inserts JSON events that have the same headers."""
-        (time, time_values), headers = self.time(due), headers_column(events[0])
+        """On MySQL and SQLite, inserts JSON events."""
+        time, time_values = self.time(due)
+        shared = headers_column(events[0])
         return (f"INSERT INTO {self.tables}outbox_events (id, type, aggregate_type, aggregate_id, headers, payload,"
                 f" {time_column}) VALUES " + ", ".join([f"(?, ?, ?, ?, ?, ?, {time})"] * len(events)),
                 tuple(value for event in events for value in (
-                    event.id, event.type, *(event.aggregate or (None, None)), headers, event.body.decode(),
+                    event.id, event.type, *(event.aggregate or (None, None)),
+                    shared if event.headers is events[0].headers else headers_column(event), event.body.decode(),
                     *time_values)))
 
     def jobs_target(self, job: NewJob, event_ids: Sequence[str]) -> Statement:

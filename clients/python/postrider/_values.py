@@ -10,7 +10,7 @@ import math
 import re
 import typing
 import uuid
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sized
 from typing import Any, Generic, TypeVar, cast
 
 from ._errors import InvalidPayload
@@ -22,7 +22,7 @@ SURROGATE = re.compile("[\ud800-\udfff]")
 CONSTANT_FACTORIES = (list, dict, set, frozenset, tuple)
 
 
-def _parts(value: Any) -> Iterator[tuple[Any, Any]]:
+def parts_of(value: Any) -> Iterator[tuple[Any, Any]]:
     """The keys, indexes or names of what a container or a record sends, each with its value."""
     if isinstance(value, Mapping):
         yield from value.items()
@@ -61,7 +61,18 @@ def _is_untouched(field: Any, value: object) -> bool:
         return False
     if field.default_factory is not None:
         return field.default_factory in CONSTANT_FACTORIES and not value
+    return is_default(field, value)
+
+
+def is_default(field: Any, value: object) -> bool:
     return value is field.default or (_has_equality(value) and _is_equal(value, field.default))
+
+
+def is_converted_default(default: object, read: object) -> bool:
+    """Pydantic does not validate a default, so only its reader turns a string into a URL, or None into []."""
+    if default is None:
+        return isinstance(read, Sized) and len(read) == 0
+    return type(read) is not type(default)
 
 
 def _unset_fields(value: Any) -> dict[Any, Any]:
@@ -70,7 +81,7 @@ def _unset_fields(value: Any) -> dict[Any, Any]:
     fields, unset = type(value).model_fields if is_model(type(value)) else {}, dict[Any, Any]()
     if fields and type(value).__pydantic_root_model__:
         return _unset_fields(value.root)
-    for key, each in _parts(value):
+    for key, each in parts_of(value):
         try:
             inner = _unset_fields(each)
         except InvalidPayload as error:
@@ -82,11 +93,11 @@ def _unset_fields(value: Any) -> dict[Any, Any]:
     return unset
 
 
-def _model_form(model: Any, is_declared: bool) -> object:
+def _model_form(model: Any, omits_unset: bool) -> object:
     unset = _unset_fields(model)
     try:
         text = model.model_dump_json(by_alias=True, round_trip=True, warnings=False,
-                                     exclude=unset if is_declared and unset else None)
+                                     exclude=unset if omits_unset and unset else None)
     except ValueError as error:
         raise InvalidPayload(f"has a field that {type(model).__name__} cannot write as JSON") from error
     if '"**********"' in text and reader_of(type(model), {})(json.loads(text)).model_dump() != model.model_dump():
@@ -94,17 +105,17 @@ def _model_form(model: Any, is_declared: bool) -> object:
     return json.loads(text)
 
 
-def _key_form(key: object) -> str:
-    form = _form(key, False, False)
+def key_form(key: object) -> str:
+    form = _form(key, False, False, False)
     if isinstance(form, list | dict):
         raise InvalidPayload(f"has a key of the type {type(key).__name__}, which cannot be written as a string")
     return form if isinstance(form, str) else to_json(form)
 
 
-def _form(value: Any, is_declared: bool, has_type: bool) -> object:
+def _form(value: Any, is_declared: bool, has_type: bool, omits_unset: bool) -> object:
     """Returns the JSON form. `has_type` is also true in the fields of a dataclass, which declares their types."""
     if isinstance(value, enum.Enum):
-        return _form(value.value, is_declared, has_type)
+        return _form(value.value, is_declared, has_type, omits_unset)
     if value is None or isinstance(value, str | int | float):
         _check_scalar(value)
         return value
@@ -115,30 +126,31 @@ def _form(value: Any, is_declared: bool, has_type: bool) -> object:
     elif isinstance(value, decimal.Decimal | uuid.UUID):  # A float would lose digits.
         return str(value)
     elif is_model(type(value)):
-        return _model_form(value, is_declared)
+        return _model_form(value, omits_unset)
     elif is_record(type(value)):
         has_type = True
     elif not (has_type and isinstance(value, set | frozenset)):
         raise InvalidPayload(f"has the type {type(value).__name__}, which cannot be written as JSON. Convert it first.")
     forms = {}
-    for key, each in _parts(value) if is_declared else itertools.chain(_parts(value), _computed_parts(value)):
+    for key, each in parts_of(value) if is_declared else itertools.chain(parts_of(value), _computed_parts(value)):
         try:
-            forms[key] = _form(each, is_declared, has_type)
+            forms[key] = _form(each, is_declared, has_type, omits_unset)
         except InvalidPayload as error:
             raise _inside(value, key, error) from error.__cause__
     if isinstance(value, list | tuple):
         return list(forms.values())
     if isinstance(value, set | frozenset):  # An idempotency key needs the same bytes each time.
         return sorted(forms.values(), key=to_json)
-    fields = {key if type(key) is str and key.isascii() else _key_form(key): each for key, each in forms.items()}
+    fields = {key if type(key) is str and key.isascii() else key_form(key): each for key, each in forms.items()}
     if len(fields) < len(forms):
         raise InvalidPayload("has two keys that become the same string")
     return fields
 
 
-def write(value: object, *, is_declared: bool = False) -> bytes:
+def write(value: object, *, is_declared: bool = False, omits_unset: bool = False) -> bytes:
+    """`omits_unset` leaves out a model's unset fields. It suits only a value that the same Python type reads back."""
     try:
-        return to_json(_form(value, is_declared, is_declared)).encode()
+        return to_json(_form(value, is_declared, is_declared, omits_unset)).encode()
     except RecursionError:
         raise InvalidPayload("contains itself, or is nested too deeply") from None
 
@@ -190,11 +202,15 @@ def _compare(sent: Any, read: Any) -> None:
     if not has_parts:
         raise InvalidPayload("would arrive changed. A validator may convert it a second time, or its field may be"
                              " written under another name than it is read.")
-    before, after = dict(_parts(sent)), dict(_parts(read))
+    before, after = dict(parts_of(sent)), dict(parts_of(read))
     if dataclasses.is_dataclass(sent):
         for field in dataclasses.fields(sent):
             if field.compare and not field.init:
                 before[field.name], after[field.name] = getattr(sent, field.name, None), getattr(read, field.name, None)
+    if is_model(type(sent)):
+        for key in (before.keys() & after.keys()) - sent.model_fields_set:
+            if is_converted_default(before[key], after[key]):
+                before[key] = after[key]
     for key, each in before.items():
         try:
             if key not in after:

@@ -9,10 +9,10 @@ from typing import Any, TypedDict, TypeVar
 from . import _job_writes
 from ._drivers import Operation
 from ._errors import Duration
-from ._event import JSON, Event, content_hash, current_event, new_id, trace_headers
+from ._event import JSON, UNSET_HEADER, Event, content_hash, current_event, new_id, trace_headers
 from ._event_types import Aggregate, EventType, type_of
 from ._job_writes import Enqueued
-from ._jobs import Job, body_of, new_job, options_of
+from ._jobs import Job, event_of, new_job, options_of
 from ._policy import JobDefaults, check_headers, check_keywords, whole_number
 from ._statements import Due, Key, NewJob, check_names
 from ._values import encode
@@ -75,10 +75,11 @@ class Writer:
 
     def _emit(self, type: EventType[Any] | str, payload: object, options: EventOptions) -> Operation[str]:
         _check_options(options, EventOptions)
+        headers = options.get("headers") or {}
         if isinstance(type, EventType):
             if options.get("content_type"):
                 raise TypeError("The content type of a typed event comes from its codec.")
-            body, content_type = type._encode(payload), type.codec.content_type
+            (body, headers), content_type = type._encode(payload, headers), type.codec.content_type
             if type.aggregate and options.get("aggregate") is None:
                 options = {**options, "aggregate": type.aggregate(payload)}
         elif isinstance(payload, bytes):
@@ -87,7 +88,7 @@ class Writer:
             body, content_type = encode(payload), options.get("content_type") or JSON
         aggregate = _aggregate_of(options)
         event = Event(str(uuid.UUID(str(options["id"]))) if options.get("id") else new_id(), type_of(type), body,
-                      options.get("headers") or {}, aggregate, content_type)
+                      headers, aggregate, content_type)
         kind, key = event.aggregate or (None, None)
         check_names(type=event.type or "", aggregate_type=kind, aggregate_id=key, content_type=event.content_type)
         if options.get("version") is not None and not aggregate:
@@ -102,22 +103,23 @@ class Writer:
                    options: BatchOptions) -> Operation[list[str]]:
         _check_options(options, BatchOptions)
         check_names(type=type_of(type) or "")
-        body_of_event: Callable[[P], bytes] = encode
         if isinstance(type, EventType):
             if type._has_own_codec:
                 raise TypeError("A batch holds JSON, so it takes no event with a codec. Emit the events one by one.")
-            body_of_event, aggregate = type._encode, aggregate or type.aggregate
+            aggregate = aggregate or type.aggregate
         due = Due.of(options.get("at"), options.get("delay"))
         template = Event("", type_of(type), b"", options.get("headers") or {})
         self._add_trace(template)
 
-        def event_of(payload: P) -> Event:
+        def own_event(payload: P) -> Event:
             own = _aggregate_of({"aggregate": aggregate(payload) if callable(aggregate) else aggregate})
             if own:
                 check_names(aggregate_type=own[0], aggregate_id=own[1])
-            return Event(new_id(), template.type, body_of_event(payload), template.headers, own)
+            body, headers = (type._encode(payload, template.headers) if isinstance(type, EventType)
+                             else (encode(payload), template.headers))
+            return Event(new_id(), template.type, body, headers, own)
 
-        events = _batch_of(payloads, event_of)
+        events = _batch_of(payloads, own_event)
         return lambda sql: _job_writes.emit_many(sql, events, due)
 
     def _enqueue(self, job: Job[Any] | str, payload: object, options: JobOptions) -> Operation[str]:
@@ -146,17 +148,17 @@ class Writer:
         template = new.event
         template.headers = new.headers()
         self._add_trace(template)
-        events = _batch_of(payloads, lambda each: Event(new_id(), template.type, body_of(job, each), template.headers))
+        events = _batch_of(payloads, lambda each: event_of(job, each, template.headers))
         return lambda sql: _job_writes.enqueue_many(sql, new, events)
 
 
-def _batch_of(payloads: Iterable[P], event_of: Callable[[P], Event]) -> list[Event]:
+def _batch_of(payloads: Iterable[P], make: Callable[[P], Event]) -> list[Event]:
     if isinstance(payloads, str | bytes | Mapping):
         raise TypeError(f"payloads must be a list of payloads, not {type(payloads).__name__}.")
     events, size = list[Event](), 0
     for payload in payloads:
-        events.append(event_of(payload))
-        size += len(events[-1].body)
+        events.append(make(payload))
+        size += len(events[-1].body) + len(events[-1].headers.get(UNSET_HEADER, ""))
         if len(events) > MAX_BATCH_ROWS or size > MAX_BATCH_BYTES:
             raise ValueError("One call can write up to 100,000 payloads with 64 MiB in total. Split the batch.")
     return events
