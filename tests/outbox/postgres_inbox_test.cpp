@@ -116,7 +116,7 @@ TEST_F(PostgresInboxTest, R148_a_second_consumer_waits_for_the_first_and_learns_
         value_of(inbox_.process(shop_->handle(), message(end), [&] { shop_->insert_order(); })),
         InboxResult::processed);
     InboxResult second{};
-    std::thread waiting([&] { second = value_of(deliver(other, message(end))); });
+    std::thread waiting([&, id = end] { second = value_of(deliver(other, message(id))); });
     await_lock(other.handle());
     shop_->app().must(end);
     waiting.join();
