@@ -113,7 +113,7 @@ class Judgement {
   void complete(const JobOutcome& outcome) {
     update_.status = DeliveryStatus::completed;
     if (outcome.code == job_code::result_not_json) {
-      set_failure({job_code::result_not_json, "the handler sent no JSON result to store"});
+      set_failure({job_code::result_not_json, "the result is not JSON, or was lost in a crash"});
     } else if (outcome.code == job_code::result_too_large ||
                outcome.result.size() > JobOutcome::max_result_bytes) {
       set_failure({job_code::result_too_large, "the result exceeds 256 KiB, so it was dropped"});

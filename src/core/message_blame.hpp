@@ -58,8 +58,12 @@ class MessageBlame {
                                       Instant now);
   /// The message got no answer, and that was taken for an outage.
   void on_unanswered(const Attempt& attempt);
-  /// The message was refused while the route was suspect.
-  void on_refused(const Attempt& attempt) { remember(attempt, "", false); }
+  /// The message was refused while the route was suspect. A final refusal allows no retry.
+  void on_refused(const Attempt& attempt, bool is_final) {
+    remember(attempt, "", false);
+    refusals_are_final_ = is_final;
+  }
+  [[nodiscard]] bool refusals_are_final() const noexcept { return refusals_are_final_; }
 
   [[nodiscard]] Rank rank(const Event& event, const Delivery* row) const;
   /// Tells whether any message has failed since the last confirmation.
@@ -94,6 +98,7 @@ class MessageBlame {
   std::uint64_t period_ = 1;  // changes whenever `failures_` starts again
   AttemptId last_confirmed_;
   Instant flapping_until_{};
+  bool refusals_are_final_ = false;
 };
 
 }  // namespace postrider::core

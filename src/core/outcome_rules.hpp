@@ -18,9 +18,11 @@ namespace postrider::core {
 }
 
 /// Tells whether the destination has said that its refusal concerns only this message or its
-/// target. However many there are, such refusals say nothing about the route.
+/// target. However many there are, such refusals say nothing about the route. A missing queue or
+/// topic is no such statement, even if the route is set to reject the messages for it.
 [[nodiscard]] inline bool concerns_message(const Outcome& outcome, const Route& route) noexcept {
-  return outcome.target_only || outcome.kind == OutcomeKind::rejected ||
+  const bool lacks_address = outcome.code == "unroutable" || outcome.code == "unknown_topic";
+  return outcome.target_only || (outcome.kind == OutcomeKind::rejected && !lacks_address) ||
          (outcome.kind == OutcomeKind::gone && !route.one_address);
 }
 

@@ -70,7 +70,11 @@ void RelayCore::on_answer(ItemId id, AttemptId attempt, const Outcome& outcome) 
     return;
   }
   tell_circuit(state, outcome);
-  if (state.circuit.suspect()) state.blame.on_refused({*item.event, attempt, item.row.get()});
+  if (state.circuit.suspect()) {
+    const bool is_final =
+        outcome.kind == OutcomeKind::rejected && !concerns_message(outcome, state.route);
+    state.blame.on_refused({*item.event, attempt, item.row.get()}, is_final);
+  }
   const bool outage =
       outcome.kind == OutcomeKind::unavailable || outcome.kind == OutcomeKind::throttled;
   if (!outage) state.last_answered = std::max(state.last_answered, attempt);

@@ -38,8 +38,11 @@ MessageBlame::Rank RelayCore::rank_of(ItemId id) const {
 // its first failure would make a dead letter waits, unless none of its type has failed.
 bool RelayCore::is_free_to_try(ItemId id) const {
   const auto rank = rank_of(id);
+  const auto& item = items_.at(id);
+  const bool would_be_retried =
+      !retry_delays(item).empty() && !routes_[item.route].blame.refusals_are_final();
   return rank == MessageBlame::Rank::untried_type ||
-         (rank == MessageBlame::Rank::untried && !retry_delays(items_.at(id)).empty());
+         (rank == MessageBlame::Rank::untried && would_be_retried);
 }
 
 // Requires: a delivery is ready.

@@ -40,11 +40,13 @@ std::string schema_text(MariadbSession& session) {
   add("columns",
       "SELECT concat(table_name, '.', column_name), column_type, coalesce(collation_name, ''), "
       "IF(is_nullable = 'NO', 'not null', ''), coalesce(column_default, ''), "
-      "coalesce(generation_expression, '') FROM information_schema.columns "
+      "replace(coalesce(generation_expression, ''), '_ascii', '_utf8mb4') "
+      "FROM information_schema.columns "
       "WHERE table_schema = database() ORDER BY table_name, ordinal_position");
-  // MySQL 8.4 and 9 print different character sets for the same literal.
+  // MySQL prints different character sets for the same literal, by its version and after an ALTER.
   add("rules",
-      "SELECT table_name, constraint_name, replace(check_clause, '_binary', '_utf8mb4') "
+      "SELECT table_name, constraint_name, "
+      "replace(replace(check_clause, '_binary', '_utf8mb4'), '_ascii', '_utf8mb4') "
       "FROM information_schema.check_constraints "
       "/*!80400 JOIN information_schema.table_constraints USING (constraint_schema, "
       "constraint_name) */ "

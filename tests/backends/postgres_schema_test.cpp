@@ -425,7 +425,7 @@ TEST(PostgresSchema, A_slice_of_a_purge_reads_its_own_rows_only) {
 
   EXPECT_THAT(plan, HasSubstr("Index Cond: ((seq > $3) AND (seq <= ")) << plan;
   EXPECT_THAT(plan, HasSubstr("Index Cond: (event_seq = e_1.seq)")) << plan;
-  for (const auto* join : {"Merge", "Hash", "Seq Scan"}) {
+  for (const auto* join : {"Merge", "Hash ", "hashed", "Seq Scan"}) {
     EXPECT_THAT(plan, ::testing::Not(HasSubstr(join))) << plan;
   }
 }

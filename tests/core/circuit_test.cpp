@@ -146,6 +146,12 @@ TEST_F(CircuitTest, Refusals_that_concern_their_message_never_make_a_route_suspe
   }
 }
 
+TEST_F(CircuitTest, Rejections_for_a_missing_queue_make_a_route_suspect) {
+  for (int i = 0; i < 64; ++i)
+    (void)inform_circuit(circuit_, Outcome::rejected("unroutable", ""), Route(), now_);
+  EXPECT_TRUE(circuit_.suspect());
+}
+
 TEST_F(CircuitTest, A_route_is_no_longer_merely_suspect_when_its_destination_goes_down) {
   while (!circuit_.paused())
     (void)inform_circuit(circuit_, Outcome::refused("http_404", ""), Route(), now_);

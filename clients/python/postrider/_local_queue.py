@@ -20,7 +20,7 @@ from ._statements import EVENT_COLUMNS, Due, Statements, Steps, event_of, text_o
 from ._worker import Worker
 
 MAX_SNOOZES = 1000
-DROPPED_RESULTS = {"result_not_json": "the handler sent no JSON result to store",
+DROPPED_RESULTS = {"result_not_json": "the result is not JSON, or was lost in a crash",
                    "result_too_large": "the result exceeds 256 KiB, so it was dropped"}
 MILLISECOND = timedelta(milliseconds=1)
 
