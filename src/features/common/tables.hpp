@@ -90,6 +90,7 @@ class Tables {
     }
   }
 
+  // NOLINTBEGIN(bugprone-branch-clone): discarded branches look alike.
   template <class T>
   static void read(SqlValue& value, T& column) {
     if (std::holds_alternative<std::monostate>(value)) {
@@ -102,8 +103,10 @@ class Tables {
       column = std::get<T>(std::move(value));
     }
   }
+  // NOLINTEND(bugprone-branch-clone)
 
   template <class Row, class... Columns, class Tie>
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): it is moved, in a dependent call.
   Result<std::vector<Row>> rows(std::string_view name, SqlParameters parameters, Tie tie) {
     auto answer = run(name, std::move(parameters), {type_of<Columns>()...});
     if (!answer) return answer.error();
