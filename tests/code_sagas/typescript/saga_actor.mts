@@ -10,8 +10,8 @@ import {
 import { fromDrizzle } from "postrider/adapters";
 
 // The suite's lines have integers that JSON.parse would round.
-const json: { parse<T>(text: string): T; stringify(value: unknown): string } =
-  createRequire(import.meta.url)("./node_modules/postrider/dist/sagas/json.js");
+const json: { parse<T>(text: string): T; stringify(value: unknown, root: string): string } =
+  createRequire(import.meta.url)("./node_modules/postrider/dist/json.js");
 
 const [mode, driver] = process.argv.slice(2);
 const store = process.env.ACTOR_STORE!;
@@ -75,7 +75,7 @@ const backend = await backendOf();
 
 async function ask<T>(question: object): Promise<T> {
   const suite = connect(Number(process.env.ACTOR_PORT), "127.0.0.1");
-  suite.write(`${json.stringify(question)}\n`);
+  suite.write(`${json.stringify(question, "question")}\n`);
   return json.parse(await text(suite));
 }
 
@@ -211,7 +211,7 @@ async function serveRequests(): Promise<void> {
       });
       if (request.rollback) throw rollBack;
     }).catch((error) => error === rollBack || Promise.reject(error));
-    console.log(json.stringify(response));
+    console.log(json.stringify(response, "response"));
   }
 }
 
