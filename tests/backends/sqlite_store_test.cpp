@@ -157,6 +157,7 @@ TEST(SqliteClaim, A_row_that_cannot_be_read_is_handed_on_with_its_reason) {
   SqliteDatabase database;
   RawConnection raw(database.path());
   raw.must("PRAGMA ignore_check_constraints = ON");
+  raw.must("DROP TRIGGER outbox_events_hold_json");
   raw.must("INSERT INTO outbox_events (type, headers) VALUES ('nested', '{\"a\":{}}')");
   raw.must("INSERT INTO outbox_events (type, headers) VALUES ('broken', '{')");
   raw.must("INSERT INTO outbox_events (type, id) VALUES ('id', 'no uuid')");
