@@ -82,6 +82,7 @@ TEST_P(Cost, Follows_the_batch_and_not_the_backlog) {
       const auto report = loop.name + " with " + statistics + " statistics reads " +
                           std::to_string(at_n) + " at N and " + std::to_string(at_10_n) +
                           " at 10 N";
+      // NOLINTNEXTLINE(concurrency-mt-unsafe)
       if (std::getenv("POSTRIDER_PRINT_COSTS") != nullptr) std::cout << report << '\n';
       const auto limit = at_n * (loop.reads_all ? growth : 1) * tolerated_factor + tolerated_reads;
       if (at_10_n > limit) ADD_FAILURE() << report;
@@ -109,6 +110,7 @@ std::string numbers_to(int count) {
   for (int unit = 1; unit <= count; unit *= 10) {
     const auto name = "d" + std::to_string(unit);
     sum += " + " + name + ".d * " + std::to_string(unit);
+    // NOLINTNEXTLINE(performance-inefficient-string-concatenation)
     tables += (tables.empty() ? "" : ", ") + digits + ") AS " + name;
   }
   return "(SELECT " + sum + " AS n FROM " + tables + " WHERE " + sum +
