@@ -3,11 +3,12 @@
 import contextlib
 import json
 import os
+import re
 import threading
 
 from lopsided_test import Endpoint
-from servers import (PROGRAM, Mariadb, Mysql, Postgres, ProgramTest, Sqlite, database_server,
-                     eventually, free_port, need, running)
+from servers import (PROGRAM, SOURCE, Mariadb, Mysql, Postgres, ProgramTest, Sqlite,
+                     database_server, eventually, free_port, need, running)
 
 KEYS, BACKLOG = 30, 600
 
@@ -116,7 +117,10 @@ class SlowStatement(Deployment):
 
         self.assertEqual(self.leases(), before)
         self.assertIn("store_slow", self.log("owner"))
-        self.assertRegex(self.log("owner"), r"store_failed.*\b(deliveries|events|heads|sweep)_")
+        statements = {name for file in SOURCE.glob("src/store/**/*.sql")
+                      for name in re.findall(r"^-- name: (\w+_\w+)", file.read_text(), re.MULTILINE)}
+        failure = next(line for line in self.log("owner").splitlines() if "store_failed" in line)
+        self.assertTrue(statements & set(re.findall(r"\w+", json.loads(failure)["detail"])), failure)
 
     def test_a_settle_that_outlasts_the_lease_costs_no_partition(self):
         self.start_owner_and_standby("1m")
