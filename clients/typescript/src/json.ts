@@ -5,7 +5,7 @@ import { types } from "node:util";
 
 /** Stands before a long integer while it passes through JSON.parse as a string. */
 const MARK = randomUUID();
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]* ?/g;
 
 type Scalar = string | number | boolean | null | undefined | void;
 type Plain = Scalar | readonly Plain[] | { readonly [key: string]: Plain };
@@ -31,11 +31,37 @@ export const isWord = (text: unknown): text is string => typeof text === "string
 export const pathText = (path: Path) =>
   path.map((key) => (typeof key === "number" ? `[${key}]` : isWord(key) ? `.${key}` : "[*]")).join("");
 
-/** An integer beyond Number.MAX_SAFE_INTEGER becomes a bigint. */
-export function parse(text: string): unknown {
+/** How integers beyond Number.MAX_SAFE_INTEGER are written, so that a number and a bigint each arrive as such. */
+export interface LongIntegers {
+  write(value: number | bigint): string;
+  isBigint(token: string): boolean;
+}
+
+/** True for the digits that JavaScript prints for some number, such as 1700000000123456800. */
+const isPrintedNumber = (digits: string) => String(Number(digits)) === digits;
+
+/**
+ * Payloads, results and replies have the text of JSON.stringify, which integer fields in other languages read. A bigint
+ * with the digits of a number is followed by a space, which other readers ignore.
+ */
+const AS_DIGITS: LongIntegers = {
+  write: (value) => (typeof value === "bigint" && isPrintedNumber(String(value)) ? `${value} ` : String(value)),
+  isBigint: (token) => !isPrintedNumber(token),
+};
+
+/** In a saga's journal all long digits are a bigint, and a number has an exponent. Stored sagas depend on that. */
+export const IN_JOURNAL: LongIntegers = {
+  write: (value) => (typeof value === "bigint" ? String(value) : value.toExponential()),
+  isBigint: () => true,
+};
+
+export const parseStored = (text: string) => parse(text, IN_JOURNAL);
+
+export function parse(text: string, integers = AS_DIGITS): unknown {
   if (!/(?<![\d."])\d{16}/.test(text)) return JSON.parse(text);
+  const isLong = (token: string) => /^-?\d+ ?$/.test(token) && !Number.isSafeInteger(Number(token));
   const marked = text.replace(STRING_OR_NUMBER, (token) =>
-    (/^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${MARK}${token}"` : token));
+    (isLong(token) && integers.isBigint(token) ? `"${MARK}${token}"` : token));
   return JSON.parse(marked, (_, value: unknown) =>
     (typeof value === "string" && value.startsWith(MARK) ? BigInt(value.slice(MARK.length)) : value));
 }
@@ -44,8 +70,8 @@ export function parse(text: string): unknown {
  * Throws {@link InvalidPayload} if JSON would lose a part of the value, whose name is `root`. With `hasSchema`, a Set
  * becomes an array and a Map an object, and the caller checks that the schema restores them.
  */
-export function stringify(value: unknown, root: string, hasSchema = false): string {
-  return new Writer(root, hasSchema).write(value) ?? "null";
+export function stringify(value: unknown, root: string, hasSchema = false, integers = AS_DIGITS): string {
+  return new Writer(root, hasSchema, integers).write(value) ?? "null";
 }
 
 /** Under Jest, a plain object can have the prototype of another realm. */
@@ -66,7 +92,9 @@ class Writer {
   /** The functions of a class's instance are its methods and not its content. The result of a query has some. */
   private instances = 0;
 
-  constructor(private readonly root: string, private readonly hasSchema: boolean) {}
+  constructor(
+    private readonly root: string, private readonly hasSchema: boolean, private readonly integers: LongIntegers,
+  ) {}
 
   /** Returns undefined for what is left out. */
   write(given: unknown): string | undefined {
@@ -75,10 +103,9 @@ class Writer {
       case "string":
         return this.string(value);
       case "number":
-        if (!Number.isFinite(value)) this.refuse("A number that is NaN or infinite");
-        // Without an exponent it would be read as a bigint.
-        return Math.abs(value) > Number.MAX_SAFE_INTEGER ? value.toExponential() : String(value);
       case "bigint":
+        if (typeof value === "number" && !Number.isFinite(value)) this.refuse("A number that is NaN or infinite");
+        return Math.abs(Number(value)) > Number.MAX_SAFE_INTEGER ? this.integers.write(value) : String(value);
       case "boolean":
         return String(value);
       case "object":

@@ -30,10 +30,10 @@ const TIME = /^[+-]?\d{4,6}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/;
 /** For each type that a validator can expect, how its JSON form is restored. Any other value stays as it is. */
 const RESTORERS: [expected: RegExp, restore: (form: unknown) => unknown][] = [
   [/\bdate\b/i, (form) => (typeof form === "string" && TIME.test(form) ? new Date(form) : form)],
-  [/\bbigint\b/i, (form) => (Number.isSafeInteger(form) ? BigInt(form as number) : form)],
+  // Beyond 2^53, a number prints the digits that were sent, although its exact value can be another.
+  [/\bbigint\b/i, (form) => (typeof form === "number" && /^-?\d+$/.test(String(form)) ? BigInt(String(form)) : form)],
   [/\bset\b/i, (form) => (Array.isArray(form) ? new Set(form) : form)],
   [/\bmap\b/i, (form) => (isPlainObject(form) ? new Map(Object.entries(form)) : form)],
-  // JSON.stringify writes a large float as an integer.
   [/\bnumber\b/i, (form) => (typeof form === "bigint" && String(Number(form)) === String(form) ? Number(form) : form)],
 ];
 

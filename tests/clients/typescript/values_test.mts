@@ -50,6 +50,7 @@ const SCHEMAS: Record<string, z.ZodType> = {
   Patch: z.object({ name: z.string().nullish(), email: z.string().nullish() }),
   Price: z.object({ cents: z.int().transform((euros) => euros * 100) }),
   Note: z.object({ extra: z.any() }),
+  Ticket: z.object({ id: z.bigint() }),
 };
 const jobOf = (schema: z.ZodType) => defineJob("a", { schema });
 const expected = (row: { json?: string; instant?: object }) => row.json?.replace("\\u2028", "\u2028") ?? JSON.stringify(row.instant);
@@ -70,7 +71,7 @@ for (const [key, row] of rowsOf("untyped").entries()) {
     startSaga(db, "a", key, value);
     const result = db.prepare("SELECT result FROM outbox_job_results WHERE delivery_id = ?").pluck().get(id);
     const input = db.prepare("SELECT saga_data FROM saga_instances WHERE saga_key = ?").pluck().get(String(key));
-    assert.deepEqual([payload, result, input], Array(3).fill(expected(row)));
+    assert.deepEqual([payload, result, input], [expected(row), expected(row), row.in_saga ?? expected(row)]);
     const form = row.instant || /\$undefined/.test(JSON.stringify(row.send)) ? JSON.parse(expected(row)) : value;
     assert.deepEqual([await arrival("a", value), getJob(db, id)?.result], [form, form]);
   });
@@ -156,7 +157,7 @@ test("any generated value of a generated type arrives equal, or is refused at th
     [z.string(), text], [z.boolean(), () => pick(true, false)], [z.null(), () => null],
     [z.number(), () => pick(0, -1.5, 0.1 + 0.2, 2 ** 53, 1e20, 5e-324, 7, NaN)],
     [z.bigint(), () => pick(7n, -(2n ** 63n), 10n ** 20n)], [z.date(), () => new Date(below(2 ** 24) * 1e6 - 1e12)],
-    [z.unknown(), () => pick<unknown>(1, "a", [null], { a: [] }, new Date(0), new Set([1]), 7n, Promise.resolve())],
+    [z.unknown(), () => pick<unknown>(1, 2 ** 60, 10n ** 18n, "a", [null], { a: [] }, new Date(0), new Set([1]), 7n, Promise.resolve())],
   ];
   function kind(depth: number): Kind {
     if (depth === 0) return pick(...scalars);

@@ -4,7 +4,7 @@ import { Event, newId } from "../event.js";
 import { type NewJob, type Statements, textOf } from "../statements.js";
 import type { Statement, Steps } from "../steps.js";
 import { type JobOptions, newJob } from "../writes.js";
-import { parse } from "../json.js";
+import { parseStored } from "../json.js";
 import {
   cleanCode, derive, type Entry, type Instance, isFinished, type Line, MAX_VALUE_BYTES, type Progress, type SagaInfo,
   type SagaState,
@@ -270,8 +270,8 @@ export class Journal {
     if (!instance) return undefined;
     const { saga: name, key, state, version, failureCode, stuckReason, progress } = instance;
     const row = state === "completed" && !progress.erased ? yield* this.row(id, RESULT) : undefined;
-    return { id, name, key, state, version, finished: isFinished(state), result: row && parse(row[3]), failureCode,
-      stuckReason, waitingFor: progress.wait?.step };
+    return { id, name, key, state, version, finished: isFinished(state), result: row && parseStored(row[3]),
+      failureCode, stuckReason, waitingFor: progress.wait?.step };
   }
 
   // What a turn writes.

@@ -8,7 +8,7 @@ import type { Pipeline } from "../pipeline.js";
 import { describeError, type Logger } from "../results.js";
 import type { Steps } from "../steps.js";
 import { type Journal, replyOf, UNDO } from "./journal.js";
-import { parse } from "../json.js";
+import { parseStored } from "../json.js";
 import { Ledger } from "./ledger.js";
 import { type AnyDatabase, Runtime } from "./runtime.js";
 import { Saga } from "./saga.js";
@@ -81,7 +81,7 @@ export class Runner {
 
   call(turn: Turn): unknown {
     const { body } = this;
-    return body(new Saga<never>(turn), parse(turn.ledger.instance.input) as never);
+    return body(new Saga<never>(turn), parseStored(turn.ledger.instance.input) as never);
   }
 
   async report(text: string, error: unknown, attempt: Attempt): Promise<void> {

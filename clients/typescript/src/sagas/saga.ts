@@ -3,12 +3,12 @@
 import type { Attempt } from "../attempt.js";
 import type { Exactly } from "../jobs.js";
 import { checkFunction, checkOptions, numberIn } from "../options.js";
-import { parse } from "../json.js";
+import { parseStored } from "../json.js";
 import { Call, Children, type Delays, Pivot, type Step, Wait } from "./steps.js";
 import type { Turn } from "./turn.js";
 import { OutsideStep, TransactionStep } from "./user_steps.js";
 import {
-  type AnySaga, checkName, checkQueue, type Code, type Entry, jsonOf, MAX_DELAY_MS, nameOf, type SagaDefinition,
+  type AnySaga, checkName, checkQueue, type Code, type Entry, MAX_DELAY_MS, messageOf, nameOf, type SagaDefinition,
   type Stored,
 } from "./values.js";
 
@@ -98,7 +98,7 @@ export class Saga<Tx = unknown> {
     }
     return this.#reach(new Call(this.#turn, name, delaysOf(options, []), {
       type: checkName("A command's type", command, 255),
-      payload: jsonOf("A command", payload ?? {}),
+      payload: messageOf("A command", payload ?? {}),
       undoType: options.undo == null ? undefined : checkName("The undo of a call", options.undo, 255),
       timeoutMs: timeoutOf(options),
     }));
@@ -154,7 +154,7 @@ export class Saga<Tx = unknown> {
   ): Promise<Stored<Output>>;
   child<Output = unknown>(name: string, saga: string, input?: unknown, options?: ChildOptions): Promise<Output>;
   child(name: string, saga: AnySaga, input?: unknown, options: ChildOptions = {}): Promise<unknown> {
-    const first = ({ result }: Entry) => (parse(result) as unknown[] | null)?.[0] ?? null;
+    const first = ({ result }: Entry) => (parseStored(result) as unknown[] | null)?.[0] ?? null;
     return this.#reach(this.#children(name, saga, [input], options), first);
   }
 
@@ -176,7 +176,7 @@ export class Saga<Tx = unknown> {
     return new Children(this.#turn, name, child, [...inputs], queue);
   }
 
-  #reach<T>(step: Step, read = (entry: Entry) => parse(entry.result)): Promise<T> {
+  #reach<T>(step: Step, read = (entry: Entry) => parseStored(entry.result)): Promise<T> {
     const turn = this.#turn;
     checkName("A step's name", step.name);
     turn.runner.rehearsal?.intercept(step);
@@ -216,7 +216,7 @@ const timeLeft = (what: string, ms: unknown) => duration(what, typeof ms === "nu
 const timeoutOf = ({ timeoutMs }: { timeoutMs?: number }) =>
   (timeoutMs == null ? undefined : timeLeft("timeoutMs", timeoutMs));
 
-const signalOf = ({ code, result }: Entry) => (code ? { name: code, value: parse(result) } : undefined);
+const signalOf = ({ code, result }: Entry) => (code ? { name: code, value: parseStored(result) } : undefined);
 
 function delaysOf({ retryDelaysMs, undoRetryDelaysMs }: StepOptions<unknown>, byDefault: number[]): Delays {
   const check = (name: string, delays: unknown) => {

@@ -21,7 +21,7 @@ import { Postponed, Stuck } from "./stops.js";
 import { Turn } from "./turn.js";
 import { UserStep } from "./user_steps.js";
 import {
-  type AnySaga, cleanCode, type Entry, idOf, type Instance, jsonOf, type Kind, MAX_DELAY_MS, nameOf,
+  type AnySaga, cleanCode, type Entry, idOf, type Instance, type Kind, MAX_DELAY_MS, messageOf, nameOf,
   type SagaDefinition, type SagaInfo, type SagaKey, type Stored,
 } from "./values.js";
 
@@ -258,7 +258,7 @@ class Rehearsal {
     if (answer === null) return;
     yield* journal.storeReply(instance.saga, instance.id, id, answer instanceof Refused
       ? { isOk: false, code: cleanCode(answer.code), payload: "null" }
-      : { isOk: true, code: "", payload: jsonOf("A reply", answer) });
+      : { isOk: true, code: "", payload: messageOf("A reply", answer) });
   }
 }
 

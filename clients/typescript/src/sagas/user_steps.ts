@@ -7,7 +7,7 @@ import type { Outcome } from "../results.js";
 import { transactionEnded } from "../statements.js";
 import type { Flow, Steps } from "../steps.js";
 import type { Journal } from "./journal.js";
-import { parse } from "../json.js";
+import { parseStored } from "../json.js";
 import type { Open } from "./runtime.js";
 import { type Delays, type Owner, Step } from "./steps.js";
 import { Interrupted, Stop, Stuck } from "./stops.js";
@@ -47,7 +47,7 @@ export abstract class UserStep extends Step {
   protected codeFor({ status, result }: Entry, isUndo: boolean): (given: unknown) => unknown {
     const { action, compensation } = this;
     if (!isUndo) return (given) => action(given);
-    return (given) => compensation?.(given, status === "ok" || result !== "null" ? parse(result) : undefined);
+    return (given) => compensation?.(given, status === "ok" || result !== "null" ? parseStored(result) : undefined);
   }
 
   resultOf(value: unknown, isUndo: boolean): string {

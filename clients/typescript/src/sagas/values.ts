@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { Refused } from "../errors.js";
-import { type Json, stringify } from "../json.js";
+import { IN_JOURNAL, type Json, stringify } from "../json.js";
 import { checkOptions } from "../options.js";
 import { checkJob } from "../policy.js";
 import { textOf } from "../reasons.js";
@@ -169,8 +169,12 @@ export function keyText(key: SagaKey): string {
   return checkName("A saga's key", String(key), 255);
 }
 
-export function jsonOf(what: string, value: unknown): string {
-  const json = stringify(value, "value");
+export const jsonOf = (what: string, value: unknown) => bounded(what, stringify(value, "value", false, IN_JOURNAL));
+
+/** A command or a reply is written as the payload of an event. */
+export const messageOf = (what: string, value: unknown) => bounded(what, stringify(value, "value"));
+
+function bounded(what: string, json: string): string {
   if (Buffer.byteLength(json) <= MAX_VALUE_BYTES) return json;
   throw new RangeError(`${what} can have at most 1 MiB of JSON. Store it elsewhere, and pass its id.`);
 }
