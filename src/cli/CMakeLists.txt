@@ -17,6 +17,7 @@ postrider_library(cli
     finding_view.hpp finding_view.cpp
     given.hpp given.cpp
     given_event.hpp given_event.cpp
+    guesses.hpp guesses.cpp
     json_text.hpp json_text.cpp
     openapi.cpp
     options.hpp

@@ -4,6 +4,7 @@
 
 #include "admin/http.hpp"
 #include "cli/command_tree.hpp"
+#include "cli/guesses.hpp"
 
 namespace postrider::cli {
 
@@ -13,6 +14,7 @@ Flag Flag::between(Bounds bounds) {
 }
 
 Flag Flag::one_of(const std::set<std::string>& words) {
+  option_->transform([words](const std::string& word) { return own_term(word, words); });
   return Flag(option_->check(CLI::IsMember(words).description("")));
 }
 

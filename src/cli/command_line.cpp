@@ -7,6 +7,7 @@
 #include <array>
 
 #include "cli/command_tree.hpp"
+#include "cli/guesses.hpp"
 #include "config/typed_text.hpp"
 
 namespace postrider::cli {
@@ -41,7 +42,7 @@ std::string one_line(std::string text) {
 
 UsageError usage_error(const std::string& what, const std::string& command) {
   auto why = one_line(what);
-  if (!why.ends_with('.')) why += '.';
+  if (!why.ends_with('.') && !why.ends_with('?')) why += '.';
   return {why + " Run `postrider" + (command.empty() ? "" : " " + command) + " --help`."};
 }
 
@@ -114,14 +115,17 @@ std::variant<ParsedCommand, HelpText, UsageError> parse_command_line(int count,
   }
   CommandTree tree;
   read_numbers_as_decimal(tree.app);
-  const std::vector<std::string> words(arguments, arguments + count);
+  const auto words = respell({arguments, arguments + count}, tree);
   const auto own = end_of_own_words(words, tree);
   try {
-    tree.app.parse(static_cast<int>(own), arguments);
+    // CLI11 takes the words in reverse, without the program's name.
+    tree.app.parse(std::vector<std::string>(words.rend() - static_cast<std::ptrdiff_t>(own),
+                                            words.rend() - 1));
   } catch (const CLI::CallForHelp&) {
     return help_of(tree.app);
   } catch (const CLI::ParseError& error) {
-    return usage_error(error.what(), innermost(tree.app).second);
+    const auto unknown = describe_unknown_word(tree);
+    return usage_error(unknown.empty() ? error.what() : unknown, innermost(tree.app).second);
   }
   const auto [command, name] = innermost(tree.app);
   tree.arguments.invocation.command = name;

@@ -161,6 +161,43 @@ TEST_F(CliTest, what_cannot_be_understood_ends_with_64_and_one_line) {
   }
 }
 
+TEST_F(CliTest, a_guess_with_one_meaning_does_what_it_means) {
+  prepare();
+  ASSERT_EQ(shop_.run({"job", "enqueue", "ship", "--queue", "shipping"}).code, 0);
+  using Words = std::vector<std::string>;
+  const std::vector<std::pair<Words, Words>> rows = {
+      {{"help"}, {"--help"}},
+      {{"help", "job", "list"}, {"job", "list", "--help"}},
+      {{"help", "jobs"}, {"job", "--help"}},
+      {{"jobs", "--format", "json"}, {"job", "list", "--format", "json"}},
+      {{"jobs", "list", "--status", "running"}, {"job", "list", "--status", "dispatched"}},
+      {{"schedules"}, {"schedule", "list"}},
+      {{"events", "list", "--format", "json"}, {"events", "--format", "json"}},
+      {{"deliveries", "list", "--status", "dead"}, {"deliveries", "--status", "failed"}},
+  };
+  for (const auto& [guess, meant] : rows) {
+    const auto result = shop_.run(guess);
+    EXPECT_EQ(result.code, 0) << ::testing::PrintToString(guess) << result.err;
+    EXPECT_EQ(result.out, shop_.run(meant).out) << ::testing::PrintToString(guess);
+  }
+}
+
+TEST_F(CliTest, another_guess_gets_a_suggestion) {
+  const std::vector<std::pair<std::vector<std::string>, std::string>> rows = {
+      {{"statsu"}, "There is no command 'statsu'. Did you mean `postrider status`?"},
+      {{"relays"}, "Did you mean `postrider relay`?"},
+      {{"job", "lsit"}, "Did you mean `postrider job list`?"},
+      {{"pause", "mail"}, "`postrider route pause` or `postrider queue pause`"},
+      {{"job", "list", "--queu=c4n4ry"}, "There is no option --queu. Did you mean --queue?"},
+      {{"--store", "sqlite:a.db", "status"}, "Put --store after `postrider status`."},
+  };
+  for (const auto& [guess, suggestion] : rows) {
+    const auto result = shop_.run(guess);
+    EXPECT_EQ(result.code, 64) << ::testing::PrintToString(guess);
+    EXPECT_THAT(result.err, HasSubstr(suggestion));
+  }
+}
+
 TEST_F(CliTest, R_219_sleep_takes_a_whole_number_from_1_to_3600) {
   prepare();
   for (const auto* text : {"0", "3601", "-1", "1.5", "soon", "", "1s"}) {
