@@ -20,8 +20,8 @@ var (
 	cronFields = []cronField{{"minute", 0, 59, nil}, {"hour", 0, 23, nil}, {"day of the month", 1, 31, nil},
 		{"month", 1, 12, strings.Fields("jan feb mar apr may jun jul aug sep oct nov dec")},
 		{"day of the week", 0, 7, strings.Fields("sun mon tue wed thu fri sat")}}
-	cronNickname = regexp.MustCompile(`^@(hourly|daily|weekly|monthly|yearly)$`)
-	cronPart     = regexp.MustCompile(`^(?:(\w+)|(?:\*|(\w+)-(\w+))(?:/(\d+))?)$`)
+	cronNickname = regexp.MustCompile(`^@(hourly|daily|midnight|weekly|monthly|yearly|annually)$`)
+	cronPart     = regexp.MustCompile(`^(?:(\w+)|\*|(\w+)-(\w+))(?:/(\d+))?$`)
 )
 
 func checkCron(expression string) error {
@@ -37,7 +37,7 @@ func checkCron(expression string) error {
 		for _, part := range strings.Split(words[i], ",") {
 			bits := field.read(part)
 			if values[i] |= bits; bits == 0 {
-				return invalid(fmt.Sprintf("the %s %q of Cron must be *, N or N-M from %d to %d, and only * and N-M can have a /STEP",
+				return invalid(fmt.Sprintf("the %s %q of Cron must be *, N or N-M from %d to %d, with or without a /STEP",
 					field.name, part, field.minimum, field.maximum))
 			}
 		}
@@ -61,7 +61,9 @@ func (f cronField) read(part string) (bits uint64) {
 	}
 	first, last := f.minimum, f.maximum
 	if match[1] != "" {
-		first, last = f.value(match[1]), f.value(match[1])
+		if first = f.value(match[1]); match[4] == "" {
+			last = first
+		}
 	} else if match[2] != "" {
 		if first, last = f.value(match[2]), f.value(match[3]); match[3] == "sun" && last == 0 && first > 0 {
 			last = 7

@@ -45,9 +45,10 @@ struct Nickname {
 };
 
 constexpr std::array nicknames{
-    Nickname{"@hourly", "0 * * * *"}, Nickname{"@daily", "0 0 * * *"},
-    Nickname{"@weekly", "0 0 * * 0"}, Nickname{"@monthly", "0 0 1 * *"},
-    Nickname{"@yearly", "0 0 1 1 *"},
+    Nickname{"@hourly", "0 * * * *"},   Nickname{"@daily", "0 0 * * *"},
+    Nickname{"@weekly", "0 0 * * 0"},   Nickname{"@monthly", "0 0 1 * *"},
+    Nickname{"@yearly", "0 0 1 1 *"},   Nickname{"@annually", "0 0 1 1 *"},
+    Nickname{"@midnight", "0 0 * * *"},
 };
 
 Error refused(std::string message) {
@@ -128,8 +129,8 @@ class FieldReader {
     if (!first) return first.error();
     if (dash == std::string_view::npos) {
       if (slash == std::string_view::npos) return bits(*first, *first, 1);
-      return wrong(
-          part, fmt::format("has a step and no range. Write {}-{}/{}.", base, field_->most, step));
+      // A week ends on Saturday here, so that MON/2 has no Sunday.
+      return bits(*first, field_->most == 7 ? std::max(*first, 6) : field_->most, step);
     }
     return range(part, *first, base.substr(dash + 1), step);
   }

@@ -4,9 +4,9 @@
 ///
 ///   minute 0-59, hour 0-23, day of month 1-31, month 1-12 or JAN-DEC, day of week 0-7 or SUN-SAT
 ///
-/// A field is `*`, a value, a range `a-b`, or a list of these; a `*` and a range may have a step,
-/// as in `*/15`. 0 and 7 are both Sunday. `@hourly`, `@daily`, `@weekly`, `@monthly` and `@yearly`
-/// stand for whole expressions.
+/// A field is `*`, a value, a range `a-b`, or a list of these; each may have a step, as in `*/15`,
+/// and a value with a step runs to the field's end. 0 and 7 are both Sunday. `@hourly`, `@daily`,
+/// `@midnight`, `@weekly`, `@monthly`, `@yearly` and `@annually` stand for whole expressions.
 ///
 /// Days: when both fields of days are restricted, a day that fits either one matches, as in every
 /// cron; a field that begins with `*` does not count as restricted.

@@ -85,6 +85,10 @@ INSTANTIATE_TEST_SUITE_P(
                       Match{"@weekly", "2026-01-04 00:00", "2026-01-11 00:00"},
                       Match{"@Monthly ", "2026-01-01 00:00", "2026-02-01 00:00"},
                       Match{"@yearly", "2026-01-01 00:00", "2027-01-01 00:00"},
+                      Match{"@annually", "2026-01-01 00:00", "2027-01-01 00:00"},
+                      Match{"@midnight", "2026-01-01 00:00", "2026-01-02 00:00"},
+                      Match{"35/20 * * * *", "2026-01-01 00:35", "2026-01-01 00:55"},
+                      Match{"0 0 * * FRI/2", "2026-01-02 00:00", "2026-01-09 00:00"},
                       // Thursdays among leap days, over the year 2100, which has none.
                       Match{"0 0 29 2 */4", "2032-02-29 00:00", "2052-02-29 00:00"}));
 
@@ -121,7 +125,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{"0 jan * * *", "the hour 'jan' cannot be used"},
         Refusal{"30-10 * * * *", "the minute '30-10' goes backwards. Write two ranges"},
         Refusal{"0 0 * * FRI-MON", "goes backwards"},
-        Refusal{"5/15 * * * *", "has a step and no range. Write 5-59/15."},
+        Refusal{"60/15 * * * *", "the minute '60' cannot be used"},
         Refusal{"*/0 * * * *", "has a step that is not 1 to 59"},
         Refusal{"*/60 * * * *", "has a step that is not 1 to 59"},
         Refusal{"*/x * * * *", "has a step that is not"}, Refusal{"*/ * * * *", "has a step"},

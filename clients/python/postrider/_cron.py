@@ -4,9 +4,9 @@ import re
 import zoneinfo
 from typing import NamedTuple
 
-NICKNAMES = ("@hourly", "@daily", "@weekly", "@monthly", "@yearly")
+NICKNAMES = ("@hourly", "@daily", "@midnight", "@weekly", "@monthly", "@yearly", "@annually")
 DAYS_OF_MONTHS = (31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31)
-PART = re.compile(r"(?:\*|(\w+)-(\w+))(?:/([0-9]+))?|(\w+)", re.ASCII)
+PART = re.compile(r"(?:\*|(\w+)(?:-(\w+))?)(?:/([0-9]+))?", re.ASCII)
 
 
 class Field(NamedTuple):
@@ -26,7 +26,8 @@ class Field(NamedTuple):
     def values(self, part: str) -> range:
         if not (match := PART.fullmatch(part)):
             raise ValueError(f"The cron expression's {self.name} {part!r} is invalid. Write *, 5, 9-17 or */15.")
-        start, end, step = match[1] or match[4], match[2] or match[4], int(match[3] or 1)
+        start, step = match[1], int(match[3] or 1)
+        end = match[2] or (str(self.maximum) if match[3] else start)
         first, last = (self.number(start), self.number(end)) if start else (self.minimum, self.maximum)
         if match[2] == "sun" and first > 0:
             last = 7

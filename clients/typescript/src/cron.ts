@@ -1,6 +1,6 @@
 /** Checks a cron expression and a time zone, so that a mistake is refused before it is stored. */
 
-const NICKNAMES = ["@hourly", "@daily", "@weekly", "@monthly", "@yearly"];
+const NICKNAMES = ["@hourly", "@daily", "@midnight", "@weekly", "@monthly", "@yearly", "@annually"];
 const DAYS_OF_MONTHS = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 type Field = [name: string, minimum: number, maximum: number, words?: string[]];
@@ -20,8 +20,8 @@ function valuesOf([name, minimum, maximum, words = []]: Field, part: string): nu
     const value = words.includes(text) ? minimum + words.indexOf(text) : /^\d+$/.test(text) ? Number(text) : NaN;
     return value >= minimum && value <= maximum ? value : refuse();
   };
-  const [, from, to, every = "1", single] = /^(?:(?:\*|(\w+)-(\w+))(?:\/(\d+))?|(\w+))$/.exec(part) ?? refuse();
-  const [start, end, step] = [from ?? single, to ?? single, Number(every)];
+  const [, start, to, every] = /^(?:\*|(\w+)(?:-(\w+))?)(?:\/(\d+))?$/.exec(part) ?? refuse();
+  const [end, step] = [to ?? (every ? undefined : start), Number(every ?? 1)];
   const first = start ? number(start) : minimum;
   const last = to === "sun" && words.includes(to) && first > 0 ? 7 : end ? number(end) : maximum;
   if (first > last || step < 1 || step > maximum) refuse();

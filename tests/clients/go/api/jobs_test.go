@@ -59,10 +59,11 @@ func TestAScheduleIsCheckedAsTheWorkerChecksIt(t *testing.T) {
 		quietWorker().Schedule(schedule)
 		return
 	}
-	for _, cron := range []string{"@Daily", "*/15 9-17 * JAN,jul FRI-SUN", "0 0 29 2 *", "0 0 30 2 MON", " 0\t0 1-31/2 * 7"} {
+	for _, cron := range []string{"@Daily", "*/15 9-17 * JAN,jul FRI-SUN", "0 0 29 2 *", "0 0 30 2 MON", " 0\t0 1-31/2 * 7",
+		"@midnight", "@annually", "0/10 * * * MON/2", "0 0 30 2/2 *"} {
 		equal(t, []any{cron, isAccepted(postrider.Schedule{Cron: cron, TimeZone: "Asia/Tokyo"})}, []any{cron, true})
 	}
-	for _, cron := range []string{"", "@reboot", "* * * *", "0 * * * * *", "60 * * * *", "5/5 * * * *", "*/0 * * * *",
+	for _, cron := range []string{"", "@reboot", "* * * *", "0 * * * * *", "60 * * * *", "60/5 * * * *", "*/0 * * * *",
 		"9-5 * * * *", "0 0 30 2 *", "0 0 L * *", "0 0 0 * *", "1,,2 * * * *", "0-sun * * * *", "0 0 * * 1-x"} {
 		equal(t, []any{cron, isAccepted(postrider.Schedule{Cron: cron})}, []any{cron, false})
 	}
