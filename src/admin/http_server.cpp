@@ -117,11 +117,9 @@ struct WorkPool {
 struct Shared {
   explicit Shared(const ServerOptions& options)
       : max_body_bytes(options.max_body_bytes),
-        accept_chunked(options.accept_chunked),
         commands{asio::thread_pool(options.command_threads)} {}
 
   const std::size_t max_body_bytes;
-  const bool accept_chunked;
   Handler handler;
   std::size_t streams = 0;
   std::optional<asio::ssl::context> tls;
@@ -204,11 +202,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
     with_body_ = request.method != "HEAD";
     if (!with_body_) request.method = "GET";
     // One framing only, so that no proxy can disagree with us about where a request ends.
-    const bool chunked = shared_.accept_chunked && !request.headers.contains("content-length") &&
+    const bool chunked = !request.headers.contains("content-length") &&
                          lower_case(request.header("transfer-encoding")) == "chunked";
     if ((request.headers.contains("transfer-encoding") && !chunked) ||
         request.header("content-length").find(',') != std::string_view::npos) {
-      return write(problem(400, "Send the body with one Content-Length."));
+      return write(problem(400, "Send the body either in chunks or with one Content-Length."));
     }
     request_ = std::move(request);
     answer();

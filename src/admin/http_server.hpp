@@ -40,7 +40,6 @@ struct ServerOptions {
   std::string key_file = {};
   std::size_t max_body_bytes = 64U << 10U;  ///< enough for about 1,500 ids
   std::size_t command_threads = 4;
-  bool accept_chunked = false;  ///< otherwise a body must have a Content-Length
 };
 
 /// Serves until it is destroyed. That drops all connections, and waits for deferred work that

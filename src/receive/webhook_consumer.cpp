@@ -155,7 +155,6 @@ class WebhookConsumer final : public Consumer {
 Result<WebhookListener> listen_for_webhooks(admin::ServerOptions options, WebhookKeys keys) {
   options.max_body_bytes = max_webhook_bytes;
   options.command_threads = request_threads;
-  options.accept_chunked = true;
   auto consumer = std::make_unique<WebhookConsumer>(std::move(keys));
   auto url = consumer->listen(options);
   if (!url) return url.error();
