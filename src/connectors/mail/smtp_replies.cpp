@@ -26,6 +26,8 @@ constexpr ReplyMeaning blocked{Cause::account,
 constexpr ReplyMeaning unproven{
     Cause::account,
     "The sender's domain failed a check. Check its SPF, DKIM, DMARC and PTR records."};
+constexpr ReplyMeaning no_passwords{
+    Cause::account, "It no longer accepts a login by password. Log in with OAuth instead."};
 constexpr ReplyMeaning server_trouble{Cause::account, "The server has a fault. See its log."};
 
 struct ReplyRow {
@@ -48,6 +50,8 @@ constexpr auto reply_table = std::to_array<ReplyRow>({
     {"4.7.1", "too many recipients from", &too_fast},
     {"4.3.0", "queue file write error", &server_trouble},
     {"5.5.2", "need fully-qualified address", &of_mail},
+    // Microsoft 365 and Gmail give 5.7.30 different meanings.
+    {"", "basic authentication is", &no_passwords},
     // Gmail
     {"5.4.5", "", &over_quota},
     {"4.7.28", "", &too_fast},
