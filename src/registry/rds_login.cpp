@@ -53,7 +53,8 @@ AwsUrl without_aws_parameters(const std::string& url) {
 
 #if POSTRIDER_BUILT_AWS
 
-/// Returns "eu-west-1" for "shop.abc.eu-west-1.rds.amazonaws.com", and nothing for other hosts.
+/// Returns "eu-west-1" for "shop.abc.eu-west-1.rds.amazonaws.com", and nothing for other hosts,
+/// such as the writer endpoint of a global database.
 std::string region_in_host(std::string_view host) {
   auto end = host.find(".rds.amazonaws.com");
   if (constexpr std::string_view china = ".amazonaws.com.cn";
@@ -61,7 +62,8 @@ std::string region_in_host(std::string_view host) {
     end = host.size() - china.size();  // There the region follows "rds".
   if (end == std::string_view::npos) return {};
   host = host.substr(0, end);
-  return std::string(host.substr(host.rfind('.') + 1));
+  const auto region = host.substr(host.rfind('.') + 1);
+  return region == "global" ? std::string() : std::string(region);
 }
 
 Result<std::string> region_of_database(const AwsUrl& given, std::string_view host) {

@@ -90,6 +90,17 @@ class Tokens(WithKeys, Deployment):
         self.assert_token("mysql", mysql_password, "a b+é@c", "eu-west-1", "&aws_region=eu-west-1",
                           AWS_SESSION_TOKEN="c4n4ry/session+token==")
 
+    def test_the_region_comes_from_the_host_unless_that_is_global(self):
+        server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        server.settimeout(PATIENCE)
+        for place, region in (("abc.eu-west-1", "eu-west-1"), ("global-abc.global", "us-east-1")):
+            # With hostaddr, the name is not looked up.
+            status = self.spawn(BUILD / "bin/postrider", "status", "--store",
+                                f"postgresql://relay@shop.{place}.rds.amazonaws.com:{server.getsockname()[1]}/shop"
+                                "?aws_iam=true&hostaddr=127.0.0.1&sslmode=disable", stderr=subprocess.DEVNULL)
+            self.assertIn(f"/{region}/rds-db/", next_token(server, postgres_password)[1]["X-Amz-Credential"])
+            status.kill()
+
     def test_a_url_for_which_no_token_can_be_made_is_refused(self):
         for url, reason in (("postgresql://a:c4n4ry@127.0.0.1:1/d?aws_iam=true", "no password"),
                             ("postgresql://a@127.0.0.1:1/d?aws_iam=true&port=2", "one host"),
