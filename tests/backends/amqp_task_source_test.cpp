@@ -299,7 +299,10 @@ TEST_F(AmqpTaskSourceTest, F71_a_black_hole_is_noticed_by_the_heartbeat) {
 TEST_F(AmqpTaskSourceTest, A_queue_that_is_deleted_ends_the_connection_with_its_reason) {
   const auto source = open();
   session().delete_queue(name_);
-  EXPECT_THAT(loss(*source).message, HasSubstr("no such queue"));
+  EXPECT_EQ(loss(*source).disposition, Disposition::retry) << "a timeout cancels in the same way";
+  const auto reopened = source->open(prefetch, soon());
+  ASSERT_FALSE(reopened);
+  EXPECT_THAT(reopened.error().message, HasSubstr("no such queue"));
   session().declare_queue(name_);
   EXPECT_TRUE(source->open(prefetch, soon()));
 }

@@ -79,6 +79,8 @@ const struct {
      OutcomeKind::unavailable},
     {consumer, 406, ErrorCode::unavailable, Disposition::retry, "unacknowledged_too_long",
      OutcomeKind::unavailable},
+    {consumer, 30, ErrorCode::unavailable, Disposition::retry, "consumer_cancelled",
+     OutcomeKind::unavailable},
 
     {library, -0x01, ErrorCode::internal, Disposition::retry, "no_memory",
      OutcomeKind::unavailable},

@@ -81,6 +81,9 @@ constexpr auto rows = std::to_array<ErrorRow>({
      "unacknowledged_too_long",
      "RabbitMQ closed the channel, most often because a job ran for longer than its "
      "consumer_timeout; raise it above the longest timeout of these jobs."},
+    {consumer, consumer_cancelled, ErrorCode::unavailable, Disposition::retry, "consumer_cancelled",
+     "RabbitMQ cancelled the consumer, because its queue was deleted or moved, or a job ran for "
+     "longer than consumer_timeout; if this repeats, raise that above the longest timeout."},
 
     {library, AMQP_STATUS_NO_MEMORY, internal, Disposition::retry, "no_memory",
      "There is not enough memory for the connection; give the process more memory, or reduce the "

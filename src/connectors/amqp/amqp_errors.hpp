@@ -19,6 +19,9 @@ enum class ErrorSource : std::uint8_t {
   library,   ///< status of rabbitmq-c, negative
 };
 
+/// A basic.cancel from the broker has no reply code, so its method number stands in for one.
+inline constexpr int consumer_cancelled = 30;
+
 struct ErrorRow {
   ErrorSource source;
   int native_code;

@@ -98,8 +98,9 @@ Result<void> Subscription::understand_method(const amqp_method_t& method) {
   if (const auto closure = link_->closure_of(method)) {
     return native_error(ErrorSource::consumer, closure->reply_code);
   }
-  if (method.id == AMQP_BASIC_CANCEL_METHOD) {  // the queue was deleted, or has moved
-    return native_error(ErrorSource::consumer, AMQP_NOT_FOUND);
+  // The broker gives no reason. If the queue is gone, the next subscription finds that out.
+  if (method.id == AMQP_BASIC_CANCEL_METHOD) {
+    return native_error(ErrorSource::consumer, consumer_cancelled);
   }
   if (method.id == AMQP_QUEUE_DECLARE_OK_METHOD) {
     ready_count_ = static_cast<const amqp_queue_declare_ok_t*>(method.decoded)->message_count;
