@@ -201,7 +201,7 @@ class BadInput(WithDatabase):
                          lambda: postrider.enqueue_many(self.db, "a", iter(lambda: "x" * 2**20, None)),
                          lambda: postrider.reschedule_job(self.db, uuid.uuid4()), schedule("a b"),
                          schedule(payload="x" * 65536), schedule(timezone="Europe/Berlyn"), schedule(timezone="../a"),
-                         *(schedule(cron=cron) for cron in ("", "* * * * * *", "60 * * * *", "5/2 * * * *", "@reboot",
+                         *(schedule(cron=cron) for cron in ("", "* * * * * *", "60 * * * *", "5/ * * * *", "@reboot",
                                                             "*/0 * * * *", "0 0 30 2 *", "0 0 * * 5-1", "0 0 L * *",
                                                             "0,,1 * * * *", "* * * * *\n")),
                          lambda: run_jobs(self.worker, self.db, advance=-1)]}
@@ -310,6 +310,7 @@ class Middleware(unittest.TestCase):
         span = exporter.get_finished_spans()[0]
         self.assertEqual((span.name, span.context.trace_id, span.parent.span_id, span.attributes["error.type"]),
                          ("process plain", 1, 2, "KeyError"))
+        self.assertEqual(span.attributes["messaging.operation.name"], "process")
         self.assertNotIn("c4n4ry", span.to_json())
         self.assertFalse(trace.get_current_span().get_span_context().is_valid)
 

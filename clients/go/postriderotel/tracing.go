@@ -43,6 +43,7 @@ func Middleware(provider trace.TracerProvider) postrider.Middleware {
 			ctx, span := tracer.Start(ctx, "process "+name, trace.WithSpanKind(trace.SpanKindConsumer),
 				trace.WithAttributes(
 					attribute.String("messaging.system", "postrider"),
+					attribute.String("messaging.operation.name", "process"),
 					attribute.String("messaging.operation.type", "process"),
 					attribute.String("messaging.destination.name", destination),
 					attribute.String("messaging.message.id", id),

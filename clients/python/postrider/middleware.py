@@ -45,7 +45,8 @@ def opentelemetry(tracer_provider: object = None) -> Middleware:
     @contextmanager
     def middleware(attempt: Attempt) -> Iterator[None]:
         fields = log_fields(attempt)
-        attributes = {"messaging.system": "postrider", "messaging.operation.type": "process",
+        attributes = {"messaging.system": "postrider",
+                      "messaging.operation.name": "process", "messaging.operation.type": "process",
                       "messaging.destination.name": fields["queue"], "messaging.message.id": fields["job_id"],
                       "postrider.attempt": attempt.number}
         token = context.attach(propagate.extract(dict(attempt.headers)))  # This includes the baggage.

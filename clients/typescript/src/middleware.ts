@@ -59,8 +59,8 @@ export function openTelemetry<Context>(api: OpenTelemetryApi<Context>): Middlewa
   return (attempt, next) => {
     const { job, jobId, queue } = fieldsOf(attempt);
     const attributes = {
-      "messaging.system": "postrider", "messaging.operation.type": "process", "messaging.destination.name": queue,
-      "messaging.message.id": jobId, "postrider.attempt": attempt.number,
+      "messaging.system": "postrider", "messaging.operation.name": "process", "messaging.operation.type": "process",
+      "messaging.destination.name": queue, "messaging.message.id": jobId, "postrider.attempt": attempt.number,
     };
     const parent = api.propagation.extract(api.context.active(), attempt.headers);
     const options = { kind: api.SpanKind.CONSUMER, attributes };

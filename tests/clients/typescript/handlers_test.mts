@@ -170,4 +170,5 @@ test("a job's span continues the trace of the code that has enqueued it", async 
     ["process first", request.spanContext().spanId, api.SpanStatusCode.UNSET],
     ["process second", first.spanContext().spanId, api.SpanStatusCode.ERROR]]);
   assert.deepEqual([second.attributes["error.type"], second.events], ["TypeError", []]);
+  assert.equal(second.attributes["messaging.operation.name"], "process");
 });

@@ -51,7 +51,8 @@ func TestAnAttemptIsAChildOfTheSpanThatEnqueuedIt(t *testing.T) {
 		t.Fatalf("%+v", tracetest.SpanStubFromReadOnlySpan(span))
 	} else if !strings.Contains(passedOn["traceparent"], span.SpanContext().SpanID().String()) {
 		t.Fatalf("the handler passes on %v", passedOn)
-	} else if text := fmt.Sprint(span.Attributes(), span.Events()); strings.Contains(text, "c4n4ry") {
+	} else if text := fmt.Sprint(span.Attributes(), span.Events()); strings.Contains(text, "c4n4ry") ||
+		!strings.Contains(text, "messaging.operation.name") {
 		t.Fatal(text)
 	}
 	if _, err := worker.Call(ctx, postrider.NewJob{Name: "a"}, postrider.CallOptions{}); err != nil || recorder.Ended()[1].Parent().IsValid() {
