@@ -1,6 +1,7 @@
 """The Helm chart against a real API server. There is no kubelet: the test runs each pod's command itself."""
 
 import base64
+import http.client
 import json
 import os
 import socket
@@ -176,15 +177,34 @@ class Chart(Deployment):
         probes = [container[f"{probe}Probe"]["httpGet"]["path"] for probe in ("startup", "liveness", "readiness")]
         for path in [*probes, "/metrics"]:
             eventually(lambda path=path: Client(daemon.started["metrics"]).get(path).status == 200)
+        return daemon
+
+    def dashboard_status(self, daemon, host, token):
+        connection = http.client.HTTPSConnection(
+            "127.0.0.1", int(daemon.started["admin"].rpartition(":")[2]), timeout=PATIENCE,
+            context=ssl.create_default_context(cafile=self.folder / "tls.crt"))
+        self.addCleanup(connection.close)
+        connection.request("GET", "/api/v1/status", headers={"Host": host, "Authorization": f"Bearer {token}"})
+        return connection.getresponse().status
 
     def test_a_release_migrates_first_and_its_pods_pass_the_restricted_policy_and_work(self):
         self.start_cluster()
         store = f"sqlite:{self.folder}/cluster.db"
         self.create(f"{CORE}/secrets", {"metadata": {"name": "postrider"}, "stringData": {
             "store-url": store, "to": "file:out", "webhook": "whsec_" + "c4n4ry00" * 4}})
+        self.run_program("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                         "-subj", "/CN=dashboard", "-addext", "subjectAltName=IP:127.0.0.1",
+                         "-keyout", "tls.key", "-out", "tls.crt")
+        self.create(f"{CORE}/secrets", {"metadata": {"name": "tls"}, "stringData": {
+            name: (self.folder / name).read_text() for name in ("tls.crt", "tls.key")}})
+        self.create("/apis/scheduling.k8s.io/v1/priorityclasses", {"metadata": {"name": "high"}, "value": 1000})
+        token = json.loads(self.cli("token", "ann", "--format", "json"))
         self.create(f"{CORE}/secrets", {"metadata": {"name": "wrong"}, "stringData": {"store-url": "nowhere"}})
         values = {
-            "config": ROUTE,
+            "config": ROUTE.replace("[admin]", f'[admin]\ntokens = ["{token["entry"]}"]'),
+            "defaults": {"priorityClassName": "high", "sidecars": [{"name": "proxy", "image": "proxy"}],
+                         "initContainers": [{"name": "wait", "image": "wait"}]},
+            "dashboard": {"enabled": True, "tlsSecret": "tls", "hosts": ["jobs.example.com"]},
             "workers": {
                 "mail": {"args": ["--queue", "mail", "--exec", "touch", "mailed"]},
                 "shop": {"command": [sys.executable, "-B", "-c", APPLICATION], "image": {"repository": "shop"},
@@ -199,6 +219,11 @@ class Chart(Deployment):
                            ("receiver-hooks", "receiver")):
             self.run_pod(name, kind)
         self.assertEqual(self.get(f"{CORE}/services/app-receiver-hooks")["spec"]["ports"][0]["port"], 8080)
+        self.assertEqual(self.get(f"{CORE}/services/app-dashboard")["spec"]["ports"][0]["targetPort"], "https")
+        dashboard = self.run_pod("dashboard", "serve")
+        for host in ("app-dashboard.shop.svc:7678", "jobs.example.com"):
+            self.assertEqual(self.dashboard_status(dashboard, host, token["token"]), 200)
+        self.assertEqual(self.dashboard_status(dashboard, "jobs.example.com", "wrong"), 401)
         event = self.cli("emit", "--type", "order.placed").strip()
         self.cli("job", "enqueue", "send", "--queue", "mail")
         self.cli("job", "enqueue", "greet", "--queue", "default")
@@ -239,9 +264,47 @@ class Chart(Deployment):
                      for _, spec in sorted(specs.items())]
         self.assertEqual(read_only, [False, True, True])
 
+    def pods(self, values):
+        return {each["metadata"]["name"]: each["spec"]["template"]["spec"]
+                for each in self.render(values) if each["kind"] in ("Job", "Deployment")}
+
+    def test_a_digest_pins_only_the_image_that_it_belongs_to(self):
+        digest = "sha256:" + "ab" * 32
+        pods = self.pods({"defaults": {"image": {"tag": "1", "digest": digest}},
+                          "workers": {"shop": {"command": ["work"], "image": {"repository": "shop"}}}})
+        self.assertEqual({name: pod["containers"][0]["image"] for name, pod in pods.items()}, {
+            "app-migration": f"postrider:1@{digest}", "app-relay": f"postrider:1@{digest}",
+            "app-worker-shop": "shop:1"})
+
+    def test_a_sidecar_starts_first_and_lets_the_migration_complete(self):
+        pods = self.pods({"defaults": {"initContainers": [{"name": "wait", "image": "wait"}],
+                                       "sidecars": [{"name": "proxy", "image": "proxy"}]}})
+        for pod in pods.values():
+            self.assertEqual([(each["name"], each.get("restartPolicy")) for each in pod["initContainers"]],
+                             [("proxy", "Always"), ("wait", None)])
+            self.assertEqual(len(pod["containers"]), 1)
+
+    def test_with_ipv6_every_address_is_an_ipv6_one(self):
+        pods = self.pods({"ipv6": True, "dashboard": {"enabled": True, "tlsSecret": "tls"},
+                          "receivers": {"hooks": {"args": [], "webhookPort": 8080}}})
+        self.assertEqual({variable["value"] for pod in pods.values() for variable in pod["containers"][0]["env"]
+                          if variable["name"].endswith("_LISTEN")}, {"[::]:7678", "[::]:7679", "[::]:8080"})
+
+    def test_the_pod_monitor_selects_every_daemon_and_its_port(self):
+        rendered = self.render({"workers": {"a": {"args": []}}, "metrics": {"podMonitor": {
+            "enabled": True, "labels": {"release": "monitoring"}, "endpoint": {"interval": "10s"}}}})
+        [monitor] = [each for each in rendered if each["kind"] == "PodMonitor"]
+        self.assertEqual(monitor["metadata"]["labels"]["release"], "monitoring")
+        self.assertEqual(monitor["spec"]["podMetricsEndpoints"], [{"port": "metrics", "interval": "10s"}])
+        for pod in (each["spec"]["template"] for each in rendered if each["kind"] == "Deployment"):
+            self.assertLessEqual(monitor["spec"]["selector"]["matchLabels"].items(), pod["metadata"]["labels"].items())
+            self.assertEqual(pod["spec"]["containers"][0]["ports"][0]["name"], "metrics")
+
     def test_a_mistake_in_the_values_is_refused_by_name(self):
         for values, word in (({"relay": {"replica": 3}}, "replica"), ({"worker": {}}, "worker"),
                              ({"workers": {"mail": {}}}, "args"), ({"workers": {"Mail": {"args": []}}}, "Mail"),
+                             ({"dashboard": {"enabled": True}}, "tlsSecret"),
+                             ({"defaults": {"image": {"digest": "abc"}}}, "digest"),
                              ({"workers": {"m" * 60: {"args": []}}}, "longer than 63")):
             with self.subTest(values):
                 self.assertIn(word, self.render(values, code=1))

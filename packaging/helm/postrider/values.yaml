@@ -3,12 +3,16 @@
 # The content of postrider.toml, without the store. Every process reads it.
 config: ""
 
-# What every pod gets. The relay, the migration, and each worker and receiver can set any of these
-# keys for itself: maps are merged, and other values are replaced.
+# Pods listen on IPv6 as well as IPv4. Set it in a cluster whose pods have IPv6 addresses.
+ipv6: false
+
+# What every pod gets. Each component can set any of these keys for itself: maps are merged, and
+# other values are replaced.
 defaults:
   image:
     repository: postrider
     tag: ""  # The default is the chart's version.
+    digest: ""  # For example sha256:…. It takes precedence over the tag.
     pullPolicy: IfNotPresent
   imagePullSecrets: []
   # An existing Secret. Its keys become files in /run/secrets/postrider, and the key `store-url` has
@@ -24,7 +28,12 @@ defaults:
   envFrom: []
   volumes: []
   volumeMounts: []
+  # Containers that run for as long as the program does, such as a database proxy.
+  sidecars: []
+  # They run to their end after the sidecars have started, and before the program starts.
+  initContainers: []
   serviceAccountName: ""
+  priorityClassName: ""
   podAnnotations: {}
   podLabels: {}
   nodeSelector: {}
@@ -46,6 +55,11 @@ metrics:
   # Every pod of the cluster may read the metrics. To prevent that, set this to false and give
   # admin.tokens in the configuration.
   anonymous: true
+  # For the Prometheus Operator.
+  podMonitor:
+    enabled: false
+    labels: {}
+    endpoint: {}  # Further fields of the endpoint, such as interval or authorization.
 
 # It runs before each installation and upgrade, which go on only if it succeeds.
 migration:
@@ -54,6 +68,17 @@ migration:
 
 relay:
   enabled: true
+
+# `postrider serve` behind a Service. The configuration must have admin.tokens.
+dashboard:
+  enabled: false
+  tlsSecret: ""  # An existing Secret with tls.crt and tls.key.
+  hosts: []  # The names by which users reach it, besides the Service's own. They replace admin.hosts.
+  port: 7678
+  replicas: 1
+  service:
+    type: ClusterIP
+    annotations: {}
 
 # Each entry is a Deployment. `args` follow `postrider worker`; `command` instead starts an
 # application that uses a client.

@@ -44,16 +44,25 @@ spec:
   selector:
     matchLabels:
       {{- include "postrider.selector" . | nindent 6 }}
-{{- with $values.webhookPort }}
+{{- if or $values.webhookPort $values.tlsSecret }}
 ---
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "postrider.metadata" $ | nindent 2 }}
+  {{- include "postrider.metadata" . | nindent 2 }}
+  annotations: {{ dig "service" "annotations" dict $values | toJson }}
 spec:
+  type: {{ dig "service" "type" "ClusterIP" $values }}
+  {{- if .root.Values.ipv6 }}
+  ipFamilyPolicy: PreferDualStack
+  {{- end }}
   selector:
-    {{- include "postrider.selector" $ | nindent 4 }}
+    {{- include "postrider.selector" . | nindent 4 }}
   ports:
-    - {name: webhooks, port: {{ int . }}, targetPort: webhooks}
+    {{- if $values.webhookPort }}
+    - {name: webhooks, port: {{ int $values.webhookPort }}, targetPort: webhooks}
+    {{- else }}
+    - {name: https, port: {{ int $values.port }}, targetPort: https, appProtocol: https}
+    {{- end }}
 {{- end }}
 {{- end -}}
