@@ -28,7 +28,9 @@ class CountedMariadb final : public CountedDatabase {
     database_.replace_rows(initial_rows_);
   }
 
-  void analyze() override { run("ANALYZE TABLE outbox_events, outbox_deliveries, inbox_messages"); }
+  void analyze() override {
+    run("ANALYZE TABLE outbox_events, outbox_deliveries, outbox_job_schedules, inbox_messages");
+  }
 
   void start_count() override { before_ = reads(); }
   std::int64_t end_count() override { return reads() - before_; }

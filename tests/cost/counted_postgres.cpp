@@ -29,7 +29,9 @@ class CountedPostgres final : public CountedDatabase {
         "UNION SELECT indexrelid FROM pg_stat_user_indexes)");
   }
 
-  void analyze() override { run("ANALYZE outbox_events, outbox_deliveries, inbox_messages"); }
+  void analyze() override {
+    run("ANALYZE outbox_events, outbox_deliveries, outbox_job_schedules, inbox_messages");
+  }
 
   void start_count() override { before_ = reads(); }
   std::int64_t end_count() override { return reads() - before_; }

@@ -12,7 +12,7 @@
 namespace postrider::cli {
 namespace {
 
-/// A schedule without a further slot is looked at again after this long.
+/// A schedule that is paused or has no further slot is looked at again after this long.
 constexpr milliseconds idle_schedule_interval = std::chrono::hours(24 * 365);
 
 auto definition_columns(JobSchedule& row) {
@@ -94,7 +94,12 @@ Result<JobScheduleRun> fire_job_schedule(Tables& tables, const std::string& name
   if (run.is_locked) return run;
   const auto now = POSTRIDER_TRY(tables.now());
   const auto& row = found.front();
-  if (row.next_at > now || row.paused_at) return run;
+  if (row.next_at > now) return run;
+  if (row.paused_at) {
+    POSTRIDER_TRY(tables.execute("job_schedules_postpone",
+                                 {{":name", name}, {":next_at", now + idle_schedule_interval}}));
+    return run;
+  }
 
   const auto& schedule = row.schedule;
   const auto slots = POSTRIDER_TRY(schedule::Slots::make(schedule.cron, schedule.time_zone));

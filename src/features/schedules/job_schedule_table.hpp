@@ -53,7 +53,8 @@ struct JobScheduleRun {
 };
 
 /// Enqueues the job of the latest slot that has come, with the id `job_id`, and moves `next_at` on.
-/// It does nothing if the schedule is not due, and waits for no other worker.
+/// It does nothing if the schedule is not due, and waits for no other worker. For a paused schedule
+/// it only moves `next_at`, so that polls no longer read the row.
 ///
 /// Errors: also those of `job_of`.
 [[nodiscard]] Result<JobScheduleRun> fire_job_schedule(Tables& tables, const std::string& name,

@@ -31,7 +31,6 @@ LIMIT 20;
 SELECT s.name, s.next_at, s.declared_until
 FROM {schema}{prefix}outbox_job_schedules AS s
 WHERE s.next_at <= :before
-  AND s.paused_at IS NULL
 ORDER BY s.next_at, s.name
 LIMIT 10000;
 
@@ -65,6 +64,12 @@ SET decided_until = :decided_until,
   last_slot_at = coalesce(:slot_at, last_slot_at),
   last_job_id = coalesce(:job_id, last_job_id),
   problem = NULL
+WHERE name = :name;
+
+-- name: job_schedules_postpone
+-- For a paused schedule, which resuming makes due again. Primary key.
+UPDATE {schema}{prefix}outbox_job_schedules
+SET next_at = :next_at
 WHERE name = :name;
 
 -- name: job_schedules_set_problem
@@ -139,4 +144,5 @@ WHERE name = :name;
 -- Unless a worker has declared it again meanwhile. Primary key.
 DELETE FROM {schema}{prefix}outbox_job_schedules
 WHERE name = :name
-  AND declared_until < :before;
+  AND declared_until < :before
+  AND paused_at IS NULL;
