@@ -80,6 +80,8 @@ def described(value, sequence=None):
         return {described(key): described(each, sequence) for key, each in value.items()}
     if isinstance(value, list | tuple):
         return sequence or type(value), [described(each, sequence) for each in value]
+    if sequence and type(value) in (int, decimal.Decimal):
+        return "exact number", value
     return type(value), value.isoformat() if isinstance(value, datetime.datetime) else value
 
 
@@ -233,6 +235,11 @@ class EverydayValues(Channels):
             self.assertEqual(send(Line(2)), {"count": 2, "total": 10})
         self.assertEqual((self.as_event(Line(2), Line).total, self.stored), (10, b'{"count":2}'))
 
+    def test_a_dictionary_of_a_union_does_not_become_its_model(self):
+        with self.assertRaisesRegex(InvalidPayload, "would arrive as Patch, not as dict"):
+            self.as_payload({"name": "A"}, Patch | dict[str, str])
+        self.assertEqual(self.as_payload({"name": "A"}, Patch | None), Patch(name="A"))
+
     def test_a_key_may_have_any_type_of_integers(self):
         level = enum.IntEnum("Level", "LOW HIGH")
         for kind, key in ((NewType("UserId", int), 7), (level, level.HIGH), (Literal[1, 2], 2)):
@@ -370,7 +377,7 @@ class Property(Channels):
                 except InvalidPayload:
                     continue
                 arrivals += described(arrived) == described(sent)
-                # The one documented exception: in a union with a list, a tuple can arrive as that.
+                # The documented exceptions: in a union, a tuple can arrive as a list, and an integer as a Decimal.
                 self.assertEqual(described(arrived, list), described(sent, list))
         self.assertGreater(arrivals, count // 2)
 

@@ -15,7 +15,7 @@ from typing import Any, Generic, TypeVar, cast
 
 from ._errors import InvalidPayload
 from ._event import JSON, to_json
-from ._payloads import ignored_fields, is_model, is_record, reader_of, step_to
+from ._payloads import admits_mapping, ignored_fields, is_model, is_record, reader_of, step_to
 
 P = TypeVar("P")
 SURROGATE = re.compile("[\ud800-\udfff]")
@@ -231,9 +231,12 @@ def is_parsed_json(value: object) -> bool:
     return value is None or type(value) in (str, int, float, bool)
 
 
-def check_read_back(sent: object, read: object, body: str | bytes) -> None:
-    """A dictionary that is given for a record is its input, which the receiver validates and converts once."""
-    if not (isinstance(sent, Mapping) and is_record(type(read))):
+def check_read_back(sent: object, read: object, body: str | bytes, declared: object = None) -> None:
+    """A dictionary that is given for a record is its input, which the receiver validates and converts once.
+
+    It is not, if the declared type is a union that also admits a dictionary.
+    """
+    if not (isinstance(sent, Mapping) and is_record(type(read))) or admits_mapping(declared):
         _compare(sent, read)
     elif not is_model(type(read)) and ignored_fields(json.loads(body), read):
         raise InvalidPayload(f"has a field that {type(read).__name__} does not have")
@@ -245,11 +248,11 @@ class JsonCodec(Generic[P]):
     content_type = JSON
 
     def __init__(self, payload: type[P]) -> None:
-        self._read = reader_of(payload, {})
+        self._declared, self._read = payload, reader_of(payload, {})
 
     def encode(self, payload: P) -> bytes:
         body = write(payload, is_declared=True)
-        check_read_back(payload, self.decode(body), body)
+        check_read_back(payload, self.decode(body), body, self._declared)
         return body
 
     def decode(self, body: bytes) -> P:

@@ -183,7 +183,7 @@ class BaseSaga:
         if not callable(action) or not (undo is None or callable(undo)):
             raise TypeError("A step's action and its undo must be functions.")
         read = _reader(returns)
-        entry = await self._reach(kind(self._turn, name, action, undo, read, returns is not None,
+        entry = await self._reach(kind(self._turn, name, action, undo, read, returns,
                                        retry_delays=_delays("retry_delays", retry_delays),
                                        undo_retry_delays=_delays("undo_retry_delays", undo_retry_delays)))
         return read(entry.result)

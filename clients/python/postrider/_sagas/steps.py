@@ -101,7 +101,7 @@ class UserCode(Step):
     action: Callable[..., object]
     compensation: Callable[..., object] | None
     read: Callable[[str], object]
-    has_declared_result: bool
+    returns: type | None
 
     @property
     def has_undo(self) -> bool:
@@ -184,16 +184,16 @@ class UserCode(Step):
                 raise Stuck("handler_failed", self.name,
                             "The step's undo has returned a function, which has not run. Call it.")
             return "null"
-        result = self.turn.encode_result(self.name, value, is_declared=self.has_declared_result)
+        result = self.turn.encode_result(self.name, value, is_declared=self.returns is not None)
         # Parsed JSON, such as an API's response, is stored whole, and the declared type reads what it needs.
-        if not self.has_declared_result or is_parsed_json(value):
+        if self.returns is None or is_parsed_json(value):
             return result
         try:
             arrived = self.read(result)
         except Exception:  # The function gets this error after the result is stored, so the action need not run again.
             return result
         try:
-            check_read_back(value, arrived, result)
+            check_read_back(value, arrived, result, self.returns)
         except InvalidPayload as error:
             raise Stuck("invalid_result", self.name, "The result would change on its way through JSON."
                                                      " Change its type, and resume the saga.", error) from None
