@@ -98,7 +98,7 @@ class Tokens(WithKeys, Deployment):
             status = self.spawn(BUILD / "bin/postrider", "status", "--store",
                                 f"postgresql://relay@shop.{place}.rds.amazonaws.com:{server.getsockname()[1]}/shop"
                                 "?aws_iam=true&hostaddr=127.0.0.1&sslmode=disable", stderr=subprocess.DEVNULL)
-            self.assertIn(f"/{region}/rds-db/", next_token(server, postgres_password)[1]["X-Amz-Credential"])
+            self.assertIn(f"%2F{region}%2Frds-db", next_token(server, postgres_password)[1]["X-Amz-Credential"])
             status.kill()
 
     def test_a_url_for_which_no_token_can_be_made_is_refused(self):
