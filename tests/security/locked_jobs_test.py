@@ -1,7 +1,7 @@
 """An open transaction that has locked a job's row, or holds its unique key, delays only that job."""
 
+import itertools
 import json
-import uuid
 
 import servers
 from harness import eventually
@@ -34,6 +34,7 @@ for frame in map(json.loads, sys.stdin):
     elif frame["type"] == "run":
         say(type="result", id=frame["id"], outcome="done")
 """
+NUMBERS = itertools.count(1)
 JOB_ROUTE = """
     [[routes]]
     name = "index"
@@ -87,8 +88,8 @@ class LockedJobs:
         eventually(lambda: not self.sql(unfinished))
 
     def insert_keyed_job(self, name, key):
-        """Enqueues in the application's transaction, as a client does."""
-        job = str(uuid.uuid4())
+        """Enqueues in the application's transaction, as a client does. MariaDB locks the gap below the id."""
+        job = f"00e3c6a0-0000-7000-8000-{next(NUMBERS):012}"
         self.application.execute("INSERT INTO outbox_events (id, type, payload, created_at, routed_at) "
                                  "VALUES (%s, %s, '{}', '2001-01-01', '2001-01-01')", [job, name])
         self.application.execute(f"""
