@@ -58,10 +58,15 @@ class KilledRelays(ProgramTest):
         rows = self.sql.run("SELECT count(*) FROM outbox_partitions WHERE owner IS NOT NULL GROUP BY owner")
         return [count for (count,) in rows]
 
-    def await_more_deliveries(self) -> None:
+    def await_more_deliveries(self, writers: list[concurrent.futures.Future[None]]) -> None:
         routed = "outbox_events WHERE routed_at IS NOT NULL"
         goal = self.sql.count(routed) + 100
-        eventually(lambda: self.sql.count(routed) >= goal)
+        try:
+            eventually(lambda: self.sql.count(routed) >= goal)
+        except AssertionError:
+            errors = {repr(writer.exception()) for writer in writers if writer.done()}
+            self.fail(f"{self.sql.count(routed)} of {self.sql.count('outbox_events')} events are routed. "
+                      f"Writers failed with {errors}. Sessions: {self.sql.run('SHOW PROCESSLIST')}")
 
     def first_copies(self) -> dict[int, list[int]]:
         """A killed relay may leave half a line, so the payloads are found without parsing."""
@@ -79,7 +84,7 @@ class KilledRelays(ProgramTest):
             end.callback(stop.set)
             writers = [pool.submit(self.write_until, stop, seed) for seed in range(WRITERS)]
             for kill in range(KILLS):
-                self.await_more_deliveries()
+                self.await_more_deliveries(writers)
                 relays.pop(0).kill()
                 relays.append(self.relay(f"successor-{kill}"))
         for writer in writers:
