@@ -28,7 +28,7 @@ TEST(SmtpReplies, A_refused_login_blames_the_password_only_without_another_cause
       {"554 Sending suspended for this account", "may not send now"},
       {"454 4.7.0 Temporary authentication failure", "not accepting mail now"},
       {"550 5.7.30 Basic authentication is not supported for Client Submission.", "OAuth"},
-      {"535 5.7.139 Authentication unsuccessful, basic authentication is disabled.", "OAuth"},
+      {"535 5.7.139 Authentication unsuccessful, basic authentication is disabled.", "oauth_"},
       {"535 5.7.8 Authentication failed", "Check user and password"}};
   for (const auto& [reply, advice] : table) {
     Dialogue dialogue;
