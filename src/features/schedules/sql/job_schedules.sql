@@ -34,6 +34,14 @@ WHERE s.next_at <= :before
 ORDER BY s.next_at, s.name
 LIMIT 10000;
 
+-- name: job_schedules_upcoming_mariadb
+-- The same. After many schedules have moved on, the optimizer would read the table.
+SELECT s.name, s.next_at, s.declared_until
+FROM {prefix}outbox_job_schedules AS s FORCE INDEX ({prefix}outbox_job_schedules_next_idx)
+WHERE s.next_at <= :before
+ORDER BY s.next_at, s.name
+LIMIT 10000;
+
 -- name: job_schedules_get
 -- Primary key.
 SELECT s.name, s.cron, s.time_zone, s.job, s.queue, s.options, s.payload
