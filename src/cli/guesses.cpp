@@ -48,6 +48,13 @@ bool is_listing(const CLI::App& command) {
          command_named(command, "list") == nullptr;
 }
 
+// Any other word may be a URL with a password, or hold a terminal's control characters.
+bool can_be_quoted(std::string_view word) {
+  return word.find_first_not_of(
+             "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") ==
+         std::string_view::npos;
+}
+
 std::string quoted_command(const CLI::App& command) {
   return fmt::format("`postrider {}`", full_name(command));
 }
@@ -124,6 +131,8 @@ std::string describe_unknown_word(const CommandTree& tree) {
     const auto unknown = command->remaining();
     if (unknown.empty()) continue;
     const auto& word = unknown.front();
+    if (!can_be_quoted(word.starts_with("--") ? word.substr(0, word.find('=')) : word))
+      return "An argument is not expected here. A database's URL must follow --store.";
     if (word.starts_with("--") && word.size() > 2) return unknown_option(*path.back(), word);
     if (word.starts_with('-') || commands_below(*command).empty()) return {};
     return unknown_command(*command, word);

@@ -189,12 +189,15 @@ TEST_F(CliTest, another_guess_gets_a_suggestion) {
       {{"job", "lsit"}, "Did you mean `postrider job list`?"},
       {{"pause", "mail"}, "`postrider route pause` or `postrider queue pause`"},
       {{"job", "list", "--queu=c4n4ry"}, "There is no option --queu. Did you mean --queue?"},
+      {{"postgres://ann:c4n4ry@host/shop"}, "must follow --store"},
+      {{"status", "postgres://ann:c4n4ry@host/shop"}, "must follow --store"},
       {{"--store", "sqlite:a.db", "status"}, "Put --store after `postrider status`."},
   };
   for (const auto& [guess, suggestion] : rows) {
     const auto result = shop_.run(guess);
     EXPECT_EQ(result.code, 64) << ::testing::PrintToString(guess);
     EXPECT_THAT(result.err, HasSubstr(suggestion));
+    EXPECT_THAT(result.err, ::testing::Not(HasSubstr("c4n4ry")));
   }
 }
 
