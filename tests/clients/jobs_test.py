@@ -169,7 +169,7 @@ class FirstDriver(EveryDriver):
             for name in ("a b", "a" * 256):
                 with self.subTest(name), self.refused("invalid"):
                     self.actor("enqueue_many", name, payloads=[{}])
-            for fields in ({"cron": "61 * * * *"}, {"cron": "* * * *"}, {"cron": "5/2 * * * *"},
+            for fields in ({"cron": "61 * * * *"}, {"cron": "* * * *"}, {"cron": "5/0 * * * *"},
                            {"cron": "@daily", "time_zone": "Europe/Atlantis"}):
                 with self.subTest(fields), self.refused("invalid"):
                     self.actor("set_schedule", "a", job=JOB, payload={}, **fields)
