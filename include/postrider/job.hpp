@@ -26,6 +26,7 @@
 #include <vector>
 
 #include <postrider/clock.hpp>
+#include <postrider/error_text.hpp>
 #include <postrider/event.hpp>
 #include <postrider/ids.hpp>
 
@@ -199,6 +200,9 @@ struct JobOutcome {
   /// With `done`: JSON that is stored as the job's result, or empty. It is payload data, so it must
   /// never be logged. Set it with `done_with`.
   std::string result = {};
+  /// With `retry` and `fail`: why, in words that may quote the payload. Set it with
+  /// `ErrorText::of`. It is no part of comparisons.
+  ErrorText error = {};
 
   // What is given is cleaned: valid UTF-8 without control characters, of a bounded length, and a
   // delay within its bounds. An empty code becomes handler_error.
@@ -213,7 +217,10 @@ struct JobOutcome {
   [[nodiscard]] static JobOutcome snooze(milliseconds delay);
   [[nodiscard]] static JobOutcome cancelled();
 
-  friend bool operator==(const JobOutcome&, const JobOutcome&) = default;
+  friend bool operator==(const JobOutcome& left, const JobOutcome& right) {
+    return left.kind == right.kind && left.code == right.code && left.detail == right.detail &&
+           left.delay == right.delay && left.result == right.result;
+  }
 };
 
 [[nodiscard]] std::string_view to_string(JobOutcome::Kind kind) noexcept;

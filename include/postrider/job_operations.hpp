@@ -78,6 +78,9 @@ struct JobStatus {
 };
 
 /// A job's row. Never its payload or the bytes of its checkpoint.
+///
+/// When an operator retries a failed job, it gets a new row with a new id: its next generation. The
+/// id of any generation stands for the job in `JobOperations`, and means its latest row.
 struct JobDetail {
   Delivery delivery;
   std::string job;
@@ -103,7 +106,10 @@ struct JobDetail {
   std::string event_type;
   std::optional<Aggregate> aggregate;
   JobHooks hooks;
-  std::vector<JobFailure> failures;  ///< of `job` alone: the latest ones, oldest first
+  /// Of `job` alone: the latest ones of each generation, oldest first.
+  std::vector<JobFailure> failures;
+  DeliveryId first_id = {};  ///< the id that the job got when it was enqueued
+  Timestamp created_at = {};
 };
 
 /// Which jobs are meant. All fields that are set must hold.
@@ -114,6 +120,8 @@ struct JobFilter {
   std::optional<DeliveryId> after;      ///< the last one of the page before: only older ones
   std::size_t limit = 100;              ///< 1 to `most_listed`
   std::size_t examine = most_examined;  ///< rows looked at for one page, 1 to `most_examined`
+  /// If it is not empty, the page has these rows, and no other field applies.
+  std::vector<DeliveryId> rows = {};
 };
 
 /// Newest first, that is, by falling id.

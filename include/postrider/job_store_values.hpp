@@ -146,6 +146,7 @@ struct JobFailure {
   std::string code;
   std::string detail;
   std::optional<WorkerId> worker;  ///< that ran it, when it is known
+  int generation = 1;              ///< grows each time that an operator retries the job
   friend bool operator==(const JobFailure&, const JobFailure&) = default;
 };
 
@@ -174,6 +175,8 @@ struct JobUpdate {
   std::string result;
   /// The handler's `JobOutcome::result`, or empty. It is stored if the update is applied.
   std::string result_json = {};
+  /// The handler's `JobOutcome::error`. It is stored with the failure, if `keeps_failure` is set.
+  ErrorText error = {};
 };
 
 struct RecordRequest {

@@ -14,6 +14,7 @@
 
 #include <postrider/clock.hpp>
 #include <postrider/consumer_values.hpp>
+#include <postrider/error_text.hpp>
 #include <postrider/event.hpp>
 #include <postrider/result.hpp>
 
@@ -96,6 +97,9 @@ struct ReceiverOptions {
   /// The name under which it stores messages. Only receivers of the same queue process those.
   /// Empty: the consumer's own name for what it reads. At most 255 bytes.
   std::string queue = {};
+
+  /// Whether the message and the stack trace of a handler's exception are stored with the message.
+  bool keep_errors = true;
 };
 
 /// Every fault of `options` at once, one sentence each.
@@ -140,6 +144,7 @@ struct InboxVerdict {
   milliseconds delay{0};     ///< until it is due
   bool leaves_line = false;  ///< nothing has to wait for it
   std::string detail = {};   ///< why, for an operator
+  ErrorText error = {};      ///< of the handler; it may quote the payload
 };
 
 /// A row of `inbox_messages`, without the message itself.
@@ -162,6 +167,7 @@ struct StoredMessage {
   InboxEntry entry;
   IncomingMessage message;      ///< key, headers and body as they were delivered
   bool version_waived = false;  ///< a person has overruled the version check
+  ErrorText error = {};         ///< of the latest failure
 };
 
 /// What is stored of a message and of its line.

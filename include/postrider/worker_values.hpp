@@ -35,6 +35,8 @@ struct WorkerOptions {
   /// while more jobs are due and every job succeeds within 25 ms. It must be 0 with a source of
   /// tasks.
   std::size_t base_concurrency = 0;
+  /// Whether the message and the stack trace of a failed attempt are stored for operators.
+  bool keep_errors = true;
 };
 
 /// Every fault of `options` at once, one sentence each; empty when they can be used. A worker with

@@ -56,6 +56,9 @@ struct ExecOptions {
   bool excerpts = false;
   /// Every exit code other than 0 means retry, as 75 does.
   bool retry_all = false;
+  /// Report the end of a failed command's output as `JobOutcome::error`. There is none with
+  /// `ExecOutput::inherit`.
+  bool keep_errors = true;
 };
 
 /// Every fault of `options` at once, one sentence each; empty when they can be used.

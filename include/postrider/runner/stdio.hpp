@@ -45,6 +45,9 @@ struct StdioOptions {
   std::function<bool()> shutting_down;
   /// Receives the `schedules` of each `hello` as JSON, or an empty string if there are none.
   std::function<void(std::string_view json)> declare_schedules = {};
+
+  /// If it is false, the handler is told not to store the errors of saga steps.
+  bool keep_errors = true;
 };
 
 /// Starts or connects to the handler, and waits for its `hello` or for a shutdown.

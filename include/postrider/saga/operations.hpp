@@ -27,6 +27,7 @@ struct SagaFilter {
   /// Inclusive bounds on the time at which an instance started.
   std::optional<Timestamp> since = {};
   std::optional<Timestamp> until = {};
+  std::string after = {};  ///< the id of the last instance of the previous page
 };
 
 struct SagaDetail {
