@@ -11,7 +11,7 @@
 ///      │             ├──▶ failed ──▶ discarded (a person)                 │
 ///      │             ├──▶ cancelled (a person asked while it ran)         │
 ///      │             └──▶ retry, snooze, interruption, death under a cap ─┘
-///      └──▶ cancelled (a person)
+///      └──▶ cancelled (a person, or it has expired)
 ///
 /// Every arrow that leaves dispatched names the dispatch and changes nothing when another one has
 /// taken its place.
@@ -54,6 +54,7 @@ enum class JobTransport : std::uint8_t {
 /// other event. Empty: nobody is told.
 ///
 /// A job that ends as cancelled tells nothing, nor does one that failed before it was dispatched.
+/// The exception is a job that has expired, which writes its `failed_event`.
 /// The payload is described in docs/learn/jobs.md.
 struct JobHooks {
   /// How many hooks may stand between an event and the one that no job wrote: at this depth a job
@@ -85,6 +86,7 @@ struct JobPolicy {
   static constexpr std::size_t max_job_name_bytes = 255;
   static constexpr milliseconds default_timeout = std::chrono::minutes(10);
   static constexpr milliseconds most_timeout = std::chrono::hours(24 * 7);
+  static constexpr milliseconds max_expires_after = std::chrono::hours(24 * 365);
 
   /// What handlers are bound to: 1 to 255 of a-z, A-Z, 0-9, '_', '-', '.', ':'.
   std::string job;
@@ -94,7 +96,7 @@ struct JobPolicy {
   /// With `OnWorkerDeath::retry`: the death after so many others is final. 0 to `most_max_deaths`.
   /// With either policy, 0 also fails a job that only shared the crashed process with others.
   int max_deaths = 2;
-  /// Lower goes first; within one priority the due time decides, then the id.
+  /// Lower goes first. Within one priority keys take turns; else the due time decides, then the id.
   int priority = 0;
   /// Jobs of one queue with equal keys run in the order of their events, at most `serial_limit` at
   /// once; one that waits for its retry is still in front of the next. A template of text, {type},
@@ -111,6 +113,13 @@ struct JobPolicy {
   /// timeout, at most `most_timeout`.
   milliseconds timeout_limit = std::chrono::hours(24);
   JobHooks hooks;
+  /// Within a queue and a priority, jobs with different keys take turns, so that one tenant's
+  /// backlog does not delay the others. The key sets no limit and no order. A template like
+  /// `serial_key`. A job without it takes its turns under its serial key.
+  std::string fairness_key = {};
+  /// No attempt starts later than this after the job was first due; the job is cancelled with the
+  /// code `expired` instead. At most `max_expires_after`. Zero: the job never expires.
+  milliseconds expires_after{0};
 
   friend bool operator==(const JobPolicy&, const JobPolicy&) = default;
 };
@@ -175,6 +184,7 @@ struct Task {
   std::string malformed;          ///< why the event cannot be read; empty when it can
   /// Set if the task is a received message and not a job.
   std::shared_ptr<const TaskReceipt> receipt = {};
+  bool expired = false;  ///< The job's expiry time has passed, so it must not be started.
 };
 
 /// What a handler says of its attempt.
@@ -284,6 +294,8 @@ inline constexpr std::string_view crash_suspect = "crash_suspect";
 inline constexpr std::string_view crash_suspect_again = "crash_suspect_again";
 /// The job was cancelled in favour of a newer one with the same unique key.
 inline constexpr std::string_view replaced = "replaced";
+/// The job was cancelled because it had not started by its expiry time.
+inline constexpr std::string_view expired = "expired";
 /// The job has completed, but its result was dropped. `result_not_stored` means that the database
 /// lacks the table of results, or the worker lacks the privilege to write it.
 inline constexpr std::string_view result_too_large = "result_too_large";

@@ -110,6 +110,8 @@ struct JobDetail {
   std::vector<JobFailure> failures;
   DeliveryId first_id = {};  ///< the id that the job got when it was enqueued
   Timestamp created_at = {};
+  std::optional<std::string> fairness_key = {};  ///< of `job` alone
+  std::optional<Timestamp> expires_at = {};      ///< of `job` alone
 };
 
 /// Which jobs are meant. All fields that are set must hold.
@@ -147,7 +149,7 @@ struct DueTime {
 struct EnqueueRequest {
   /// `available_at` must be empty: `due` says when the job begins.
   NewEvent event;
-  /// `serial_key` and `unique_key` are taken as they are, not as templates.
+  /// Its keys are taken as they are, not as templates.
   JobPolicy policy;
   std::vector<milliseconds> retry_delays = Route{}.retry_delays;
   milliseconds timeout = Route{}.timeout;

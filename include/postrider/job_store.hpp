@@ -53,11 +53,13 @@ class JobStore {
   /// Dispatches due jobs of `JobTransport::database` to a worker and returns them with their
   /// events, each counted as a death until its end is recorded.
   ///
-  /// Order: by priority, due time and id within a queue. Of one serial key at most `serial_limit`
-  ///   are dispatched, and none before an earlier open one. Nobody waits for rows that another
-  ///   worker is taking, but takers of a queue with a rate, or of one key with a limit above 1, may
-  ///   come one after the other. A worker that has been declared dead, or is unknown, takes
-  ///   nothing.
+  /// Order: by priority, due time and id within a queue, except that the keys of one priority take
+  ///   turns over the calls of one object. Of one serial key at most `serial_limit` are dispatched,
+  ///   and none before an earlier open one. Nobody waits for rows that another worker is taking,
+  ///   but takers of a queue with a rate, or of one key with a limit above 1, may come one after
+  ///   the other. A worker that has been declared dead, or is unknown, takes nothing.
+  /// Expiry: a job whose time has passed is dispatched with `Task::expired`, also by `start` and
+  ///   `hand_out`. The caller ends it without running it.
   /// Cost: of what is returned, whatever waits, is delayed or has ended. A store may remember a
   ///   backlog that waits behind serial keys and skip it. A job that is written with a due time
   ///   inside that backlog is then found late, when the store checks the backlog again.
@@ -94,7 +96,8 @@ class JobStore {
   virtual Result<AttemptState> touch(const AttemptUpdate& update, Deadline deadline) = 0;
 
   /// Finds attempts that nobody will end, of dead workers first. Changes no job: whoever asks
-  /// records their ends. However many run well, none that is lost hides behind them.
+  /// records their ends. However many run well, none that is lost hides behind them. It also finds
+  /// the pending jobs that have expired, whatever their queue and due time.
   virtual Result<LostBatch> lost(const LostRequest& request, Deadline deadline) = 0;
 
   /// Waits until something may have become due in one of these queues, `wake` was called, or the

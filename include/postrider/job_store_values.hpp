@@ -177,6 +177,9 @@ struct JobUpdate {
   std::string result_json = {};
   /// The handler's `JobOutcome::error`. It is stored with the failure, if `keeps_failure` is set.
   ErrorText error = {};
+  /// Cancels a job of `LostBatch::expired` if it is still pending. `dispatch_id`, the status and
+  /// the counts are ignored, and the answer is `recorded` or `stale`.
+  bool ends_waiting_job = false;
 };
 
 struct RecordRequest {
@@ -264,6 +267,8 @@ struct LostBatch {
   std::optional<Timestamp> at = {};
   /// When the database server started, if the store has a server and uses its clock.
   std::optional<Timestamp> server_started_at = {};
+  /// Pending jobs whose expiry time has passed, up to `LostRequest::limit` of them.
+  std::vector<Job> expired = {};
 };
 
 }  // namespace postrider

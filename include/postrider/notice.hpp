@@ -78,6 +78,7 @@ enum class NoticeKind : std::uint8_t {
   route_caught_up,       ///< info: its events are sent directly again
   store_slow,            ///< warning: a store call takes so long that leases are renewed beside it
   result_locked,  ///< warning: a job's result waits, because its row has been locked for long
+  job_expired,    ///< warning: a job had not started in time, and was cancelled
 };
 
 [[nodiscard]] std::string_view to_string(NoticeKind kind) noexcept;

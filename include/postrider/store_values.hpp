@@ -194,8 +194,9 @@ struct HeldBatch {
 
 /// What a delivery of a job has beside the others.
 struct NewJob {
-  JobPolicy policy;  ///< with `serial_key` and `unique_key` filled in for this event; may be empty
+  JobPolicy policy;  ///< with its keys filled in for this event; they may be empty
   JobTransport transport = JobTransport::database;
+  std::optional<Timestamp> expires_at = {};  ///< from `policy.expires_after`
 };
 
 /// A delivery row to be stored by a settle. One whose unique key is taken is not stored, and

@@ -124,6 +124,8 @@ std::string_view to_string(NoticeKind kind) noexcept {
       return "store_slow";
     case NoticeKind::result_locked:
       return "result_locked";
+    case NoticeKind::job_expired:
+      return "job_expired";
   }
   return "delivery_completed";
 }
@@ -195,6 +197,7 @@ Severity severity_of(NoticeKind kind) noexcept {
     case NoticeKind::handler_unresponsive:
     case NoticeKind::result_dropped:
     case NoticeKind::result_locked:
+    case NoticeKind::job_expired:
     case NoticeKind::route_behind:
     case NoticeKind::store_slow:
       return Severity::warning;
