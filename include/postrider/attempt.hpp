@@ -9,6 +9,7 @@
 #include <stop_token>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <postrider/clock.hpp>
 #include <postrider/ids.hpp>
@@ -17,6 +18,12 @@
 #include <postrider/result.hpp>
 
 namespace postrider {
+
+/// An attempt has begun, or waits for something that it needs before it can begin.
+struct StartReport {
+  DispatchId dispatch_id;
+  bool started = true;
+};
 
 /// The seam between attempts that run and their rows. A worker makes one and hands it to whatever
 /// runs its jobs.
@@ -29,6 +36,11 @@ class AttemptDesk {
   /// Blocking: on the database, and on attempts that ask at the same time.
   /// Errors: of the database, and `timeout`. It is not known then whether the attempt is current.
   [[nodiscard]] virtual Result<AttemptState> touch(AttemptUpdate update) = 0;
+
+  /// See `JobRunnerTraits::reports_starts`. An attempt that ends at once needs no report.
+  ///
+  /// Blocking: never.
+  virtual void note_starts(const std::vector<StartReport>& /*reports*/) {}
 };
 
 /// A failure of this attempt would be final, as no retry delay is left.

@@ -197,6 +197,8 @@ struct JobOutcome {
     cancelled,  ///< it saw the request and stopped
   };
   static constexpr int most_snoozes = 1000;
+  /// The limit for a payload that cannot be read. It is an hour, at 15 seconds each.
+  static constexpr int most_payload_snoozes = 240;
   static constexpr std::size_t code_bytes = 64;     ///< longer codes are cut
   static constexpr std::size_t detail_bytes = 200;  ///< longer details are cut
   static constexpr milliseconds most_delay = std::chrono::hours(24 * 30);
@@ -288,6 +290,11 @@ inline constexpr std::string_view snoozed_too_often = "snoozed_too_often";
 inline constexpr std::string_view cancelled = "cancelled";
 inline constexpr std::string_view no_handler = "no_handler";
 inline constexpr std::string_view undecodable = "undecodable";
+/// Codes of a snooze that is not the job's fault: the handler gave the job back before it began,
+/// its transaction lost the database, or this version of the handler cannot read its payload.
+inline constexpr std::string_view not_started = "not_started";
+inline constexpr std::string_view database_failed = "database_failed";
+inline constexpr std::string_view invalid_payload = "invalid_payload";
 inline constexpr std::string_view key_too_long = "key_too_long";
 /// The job shared a process with others when that process crashed or froze, once or repeatedly.
 inline constexpr std::string_view crash_suspect = "crash_suspect";

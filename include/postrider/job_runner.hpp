@@ -6,6 +6,7 @@
 /// Thread safety: any thread; `poll` from one at a time.
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,6 +30,10 @@ struct JobRunnerTraits {
   /// `close` ends the process in which attempts are stuck, although `kill` cannot. The worker then
   /// stops with an error when stuck attempts keep it from working, so that both are restarted.
   bool restarts_when_stuck = false;
+  /// An attempt may wait after `start`. The runner tells `AttemptDesk::note_starts` when it begins.
+  bool reports_starts = false;
+  /// Applies to the queues whose `QueueShare::concurrency` is 0.
+  std::map<std::string, std::size_t> queue_concurrency = {};
 };
 
 /// How one attempt ended.
@@ -71,6 +76,10 @@ class JobRunner {
   /// Returns false while the process that runs the attempts does not answer. The worker then
   /// fetches nothing. Blocking: never.
   [[nodiscard]] virtual bool responsive() const noexcept { return true; }
+
+  /// With `reports_starts`: asks for an attempt back. If it has not begun, it ends as a snooze with
+  /// the code `not_started`. Otherwise nothing happens.
+  virtual void recall(const DispatchId& /*dispatch*/) {}
 };
 
 }  // namespace postrider

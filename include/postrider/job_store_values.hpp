@@ -180,6 +180,8 @@ struct JobUpdate {
   /// Cancels a job of `LostBatch::expired` if it is still pending. `dispatch_id`, the status and
   /// the counts are ignored, and the answer is `recorded` or `stale`.
   bool ends_waiting_job = false;
+  /// Pending: the job has not started, so its due time stays and `available_in` is ignored.
+  bool keeps_place = false;
 };
 
 struct RecordRequest {

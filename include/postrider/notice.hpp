@@ -79,6 +79,7 @@ enum class NoticeKind : std::uint8_t {
   store_slow,            ///< warning: a store call takes so long that leases are renewed beside it
   result_locked,  ///< warning: a job's result waits, because its row has been locked for long
   job_expired,    ///< warning: a job had not started in time, and was cancelled
+  worker_slowed,  ///< warning: jobs keep losing the database, so the worker runs fewer at once
 };
 
 [[nodiscard]] std::string_view to_string(NoticeKind kind) noexcept;

@@ -14,6 +14,8 @@ namespace postrider {
 struct QueueShare {
   std::string queue;
   int weight = 1;  ///< 1 to 100: its share of free slots while several queues have work
+  /// The most jobs of this queue that the worker runs at once, up to 1000. 0: no limit of its own.
+  std::size_t concurrency = 0;
 };
 
 struct WorkerOptions {

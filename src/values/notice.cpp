@@ -126,6 +126,8 @@ std::string_view to_string(NoticeKind kind) noexcept {
       return "result_locked";
     case NoticeKind::job_expired:
       return "job_expired";
+    case NoticeKind::worker_slowed:
+      return "worker_slowed";
   }
   return "delivery_completed";
 }
@@ -198,6 +200,7 @@ Severity severity_of(NoticeKind kind) noexcept {
     case NoticeKind::result_dropped:
     case NoticeKind::result_locked:
     case NoticeKind::job_expired:
+    case NoticeKind::worker_slowed:
     case NoticeKind::route_behind:
     case NoticeKind::store_slow:
       return Severity::warning;

@@ -27,8 +27,9 @@ void check_queues(std::vector<std::string>& faults, const std::vector<QueueShare
                     queues.size(), most_queues));
   }
   std::set<std::string_view> seen;
-  for (const auto& [queue, weight] : queues) {
+  for (const auto& [queue, weight, concurrency] : queues) {
     check_queue_name(faults, queue);
+    check_count(faults, fmt::format("the concurrency of queue '{}'", queue), concurrency, 0, 1000);
     check_number(faults, fmt::format("the weight of queue '{}'", queue), weight, 1, most_weight);
     if (!seen.insert(queue).second) {
       faults.push_back(

@@ -350,6 +350,7 @@ TEST(Words, Every_notice_has_the_word_of_its_enumerator_and_its_severity) {
       {N::result_dropped, "result_dropped", Severity::warning},
       {N::result_locked, "result_locked", Severity::warning},
       {N::job_expired, "job_expired", Severity::warning},
+      {N::worker_slowed, "worker_slowed", Severity::warning},
       {N::route_behind, "route_behind", Severity::warning},
       {N::route_caught_up, "route_caught_up", Severity::info},
       {N::store_slow, "store_slow", Severity::warning},
