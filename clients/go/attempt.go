@@ -39,6 +39,9 @@ type Attempt struct {
 	result    atomic.Pointer[jobResult]
 	oneUpdate sync.Mutex
 	state     chan *frame // receives the answer to the update in flight; guarded by session.mutex
+	start     startState
+	// isRecallable is true if none of the job's own code runs before its first transaction.
+	isRecallable, hasTransacted atomic.Bool
 }
 
 // updateReceiver is the session with Postrider, or what replaces it in a test.

@@ -72,6 +72,14 @@ func (c *attemptContext) setTimeout(milliseconds int64) {
 	}
 }
 
+// restart lets the timeout count from now, unless the handler has extended it beyond that.
+func (c *attemptContext) restart() {
+	timeout := c.attempt.run.TimeoutMs
+	if deadline, _ := c.Deadline(); time.Until(deadline).Milliseconds() < timeout {
+		c.setTimeout(timeout)
+	}
+}
+
 // stop ends the context, with DeadlineExceeded if its deadline has come and otherwise with Canceled.
 // Postrider has started its clock before it fetched the job, so its deadline is a little earlier.
 func (c *attemptContext) stop() {

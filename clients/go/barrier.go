@@ -23,11 +23,14 @@ type verdict struct {
 
 // SagaStep wraps the handler of a saga command, so that Answer runs it in a transaction.
 // The handler of a Question can be nil.
+//
+//go:noinline
 func (c *Client[Tx]) SagaStep(kind StepKind,
 	handler func(ctx context.Context, tx Tx, command *Attempt) (any, error)) Handler {
 	return func(ctx context.Context, command *Attempt) error {
-		return c.inTransaction(ctx, command, func(tx Tx) error {
+		return c.inWatchedTransaction(ctx, command, func(tx Tx, watch *outageWatch) error {
 			return c.Answer(ctx, tx, &command.Event, kind, func() (payload any, err error) {
+				watch.hasCalledHandler = true
 				err = c.deferringCommits(tx, func(tx Tx) error {
 					payload, err = handler(ctx, tx, command)
 					return err

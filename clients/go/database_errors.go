@@ -1,8 +1,12 @@
 package postrider
 
 import (
+	"database/sql"
+	"database/sql/driver"
 	"errors"
 	"fmt"
+	"io"
+	"net"
 	"regexp"
 	"strings"
 )
@@ -61,4 +65,30 @@ func explained(err error, statement string) error {
 		}
 	}
 	return err
+}
+
+var (
+	conflictPattern = regexp.MustCompile(`\b(SQLSTATE (40001|40P01)|Error (1020|1205|1213)|database is locked)\b`)
+	outagePattern   = regexp.MustCompile(`\b(SQLSTATE (57P0[123]|0800[036]|25006|53100)|Error (1053|1290|1927|2006|2013)|` +
+		`conn closed)\b|\binvalid connection$`)
+)
+
+func errorMatches(pattern *regexp.Regexp, err error) bool {
+	var coded interface{ SQLState() string }
+	if errors.As(err, &coded) {
+		return pattern.MatchString("SQLSTATE " + coded.SQLState())
+	}
+	return err != nil && pattern.MatchString(err.Error())
+}
+
+func isConflict(err error) bool { return errorMatches(conflictPattern, err) }
+
+func isOutage(err error) bool {
+	return errors.Is(err, driver.ErrBadConn) || errors.Is(err, sql.ErrConnDone) || errorMatches(outagePattern, err)
+}
+
+// isNetworkError does not say which connection has failed.
+func isNetworkError(err error) bool {
+	var failed *net.OpError
+	return errors.As(err, &failed) && !failed.Timeout() || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF)
 }

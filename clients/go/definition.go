@@ -79,23 +79,25 @@ func withPayload[P any](job NewJob, payload P) NewJob {
 }
 
 // Handle registers the handler of the job. A job whose payload cannot be decoded or is invalid
-// becomes a dead letter with the code invalid_payload. Unknown fields are ignored, so that a newer
+// waits for a newer worker, with the code invalid_payload. Unknown fields are ignored, so that a newer
 // version of the application can add some. Handle panics if the job already has a handler.
 func (d Definition[P]) Handle(worker *Worker, handler JobHandler[P]) {
 	if handler == nil || d.Name() == "" {
 		panic("postrider: Handle needs a handler, and a Definition that comes from Define")
 	}
 	worker.addQueue(d.defaults.Queue)
-	worker.Job(d.Name(), func(ctx context.Context, attempt *Attempt) error {
+	worker.Job(d.Name(), recallableIfTransactional(handler, func(ctx context.Context, attempt *Attempt) error {
 		payload, err := JSONCodec[P]{}.Decode(attempt.Body)
 		if err != nil {
 			return err
 		}
 		return handler(ctx, &Job[P]{attempt, payload})
-	})
+	}))
 }
 
 // Inbox is Client.Inbox for the handler of a Definition.
+//
+//go:noinline
 func Inbox[Tx, P any](client *Client[Tx], handler func(ctx context.Context, tx Tx, job *Job[P]) error) JobHandler[P] {
 	return func(ctx context.Context, job *Job[P]) error {
 		return client.Inbox(func(ctx context.Context, tx Tx, _ *Attempt) error {
@@ -164,10 +166,10 @@ func undecodable(err error) error {
 	case errors.As(err, &mismatch):
 		found, _, _ := strings.Cut(mismatch.Value, " ") // A number is followed by its value.
 		path := strings.TrimSuffix("payload."+mismatch.Field, ".")
-		return Fail("invalid_payload", fmt.Sprintf("%s must be %v, which this JSON %s is not", path, mismatch.Type, found))
+		return unreadable(fmt.Sprintf("%s must be %v, which this JSON %s is not", path, mismatch.Type, found))
 	case errors.As(err, &syntax):
-		return Fail("invalid_payload", fmt.Sprintf("the payload is not JSON, at byte %d", syntax.Offset))
+		return unreadable(fmt.Sprintf("the payload is not JSON, at byte %d", syntax.Offset))
 	}
 	detail := fmt.Sprintf("a field's own decoder has refused the payload with %T; see the worker's log", err)
-	return fmt.Errorf("%w: %v", Fail("invalid_payload", detail), err)
+	return fmt.Errorf("%w: %v", unreadable(detail), err)
 }

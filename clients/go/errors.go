@@ -35,6 +35,8 @@ var (
 type outcome struct {
 	kind, code, detail string
 	delay              time.Duration
+	// isUnreadable marks a failure that a newer worker may not have, because it can read the payload.
+	isUnreadable bool
 }
 
 func (o *outcome) Error() string { return "postrider: " + o.kind + " " + o.code }
@@ -44,19 +46,23 @@ func (o *outcome) Is(target error) bool { return target == ErrInvalid && o.code 
 
 // Retry returns an error that uses an attempt and runs the handler again after delay, or after the
 // next retry delay if delay is 0. The code is a short word such as "smtp_busy"; longer text counts
-// as detail. Both are stored and logged, so keep personal data out of them. To log a cause without
-// storing it, wrap the outcome: fmt.Errorf("%w: %v", postrider.Retry("smtp_busy", "", 0), err).
+// as detail. Both are stored and logged, so keep personal data out of them. To keep a cause as the
+// job's error, wrap the outcome: fmt.Errorf("%w: %v", postrider.Retry("smtp_busy", "", 0), err).
 func Retry(code, detail string, delay time.Duration) error {
 	if delay < 0 { // It has passed.
 		delay = time.Millisecond
 	}
-	return &outcome{"retry", code, detail, delay}
+	return &outcome{kind: "retry", code: code, detail: detail, delay: delay}
 }
 
 // Fail returns an error that makes the job or message a dead letter without further attempts.
 // The arguments are those of Retry.
 func Fail(code, detail string) error {
 	return &outcome{kind: "fail", code: code, detail: detail}
+}
+
+func unreadable(detail string) error {
+	return &outcome{kind: "fail", code: "invalid_payload", detail: detail, isUnreadable: true}
 }
 
 // Snooze returns an error that runs the job again after delay, without using an attempt.

@@ -83,14 +83,15 @@ func (d EventDefinition[P]) NewMany(payloads []P) []NewEvent {
 }
 
 // Decode returns the payload of an event. It fails for an event of another type, and for a payload
-// that does not fit. A handler that returns that error makes a dead letter with the code invalid_payload.
+// that does not fit. A handler that returns that error leaves its job or message to a newer worker,
+// with the code invalid_payload.
 func (d EventDefinition[P]) Decode(event *Event) (payload P, err error) {
 	if event.Type != d.eventType || d.eventType == "" {
-		return payload, Fail("invalid_payload", "the event does not have the type "+d.eventType)
+		return payload, unreadable("the event does not have the type " + d.eventType)
 	}
 	var chosen *outcome
 	if payload, err = d.options.Codec.Decode(event.Body); err != nil && !errors.As(err, &chosen) {
-		err = fmt.Errorf("%w: %v", Fail("invalid_payload", "the codec has returned "+typeOfCause(err)), err)
+		err = fmt.Errorf("%w: %v", unreadable("the codec has returned "+typeOfCause(err)), err)
 	}
 	return payload, err
 }
@@ -100,16 +101,18 @@ func (d EventDefinition[P]) Handle(worker *Worker, handler MessageHandler[P]) {
 	if handler == nil || d.eventType == "" {
 		panic("postrider: Handle needs a handler, and an EventDefinition that comes from DefineEvent")
 	}
-	worker.Message(d.eventType, func(ctx context.Context, attempt *Attempt) error {
+	worker.Message(d.eventType, recallableIfTransactional(handler, func(ctx context.Context, attempt *Attempt) error {
 		payload, err := d.Decode(&attempt.Event)
 		if err != nil {
 			return err
 		}
 		return handler(ctx, &Message[P]{attempt, payload})
-	})
+	}))
 }
 
 // MessageInbox is Client.Inbox for the handler of an EventDefinition.
+//
+//go:noinline
 func MessageInbox[Tx, P any](client *Client[Tx],
 	handler func(ctx context.Context, tx Tx, message *Message[P]) error) MessageHandler[P] {
 	return func(ctx context.Context, message *Message[P]) error {

@@ -9,10 +9,12 @@ var unfinishedHash = make([]byte, 32)
 // Inbox wraps a handler in a transaction with a receipt, so that its changes happen once per job
 // or message. Its checkpoints are saved when that transaction has committed. The handler leaves the
 // commit to Inbox: with pgx its own Commit is deferred, and with database/sql the attempt fails.
+//
+//go:noinline
 func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Attempt) error) Handler {
 	return func(ctx context.Context, attempt *Attempt) error {
 		receipt, mayLookFinished := attempt.receipt(), false
-		err := c.inTransaction(ctx, attempt, func(tx Tx) error {
+		err := c.inWatchedTransaction(ctx, attempt, func(tx Tx, watch *outageWatch) error {
 			sql := c.statements(ctx, tx)
 			if !sql.claim(receipt) {
 				if sql.err == nil && attempt.JobID != "" { // The earlier attempt has lost its result.
@@ -24,6 +26,7 @@ func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Att
 			if sql.guard("postrider_inbox"); sql.err != nil {
 				return sql.err
 			}
+			watch.hasCalledHandler = true
 			sql.fail(c.deferringCommits(tx, func(tx Tx) error { return handler(ctx, tx, attempt) }))
 			if sql.unguard("postrider_inbox"); isMarked {
 				sql.storeHash(receipt, receipt.contentHash)

@@ -4,13 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"log"
-	"strings"
 )
 
-const maxCauses = 100
-
-// resultOf judges what a handler has returned. An error's message can quote the payload, so it goes
-// to the application's log, and Postrider gets only its type.
+// resultOf judges what a handler has returned. An error's message can quote the payload, so the
+// detail, which Postrider logs, has only its type.
 func (w *Worker) resultOf(attempt *Attempt, err error) *outgoing {
 	if err == nil {
 		if result := attempt.result.Load(); result != nil {
@@ -19,36 +16,25 @@ func (w *Worker) resultOf(attempt *Attempt, err error) *outgoing {
 		return &outgoing{Outcome: "done"}
 	}
 	var chosen *outcome
-	var panicked *PanicError
-	switch {
-	case errors.As(err, &chosen):
-		if err != error(chosen) { // The handler has wrapped the outcome, to say more.
+	if errors.As(err, &chosen) {
+		result := &outgoing{Outcome: chosen.kind, Code: clip(chosen.code, 200), Detail: clip(chosen.detail, 200),
+			DelayMs: chosen.delay.Milliseconds(), isUnreadable: chosen.isUnreadable}
+		if err != error(chosen) { // The outcome is wrapped, to say more.
 			w.logf("%s returned: %+v", attempt.describe(), err)
+			if chosen.kind != "snooze" {
+				result.Exception = errorTextOf(err)
+			}
 		}
-		return &outgoing{Outcome: chosen.kind, Code: clip(chosen.code, 200), Detail: clip(chosen.detail, 200),
-			DelayMs: chosen.delay.Milliseconds()}
-	case errors.As(err, &panicked):
-		w.logf("%s failed: %v\n\n%s", attempt.describe(), err, panicked.Stack)
-		return exceptionResult("panic")
-	case attempt.hasStoppedWith(err): // Postrider knows why it has asked the handler to stop.
+		return result
+	} else if attempt.hasStoppedWith(err) { // Postrider knows why it has asked the handler to stop.
 		return &outgoing{Outcome: "cancelled"}
 	}
-	text, cause := fmt.Sprintf("%+v", err), err
-	for depth := 0; depth < maxCauses && errors.Unwrap(cause) != nil; depth++ {
-		cause = errors.Unwrap(cause)
-		if message := fmt.Sprint(cause); !strings.Contains(text, message) {
-			text += "\nCaused by: " + message
-		}
-	}
-	w.logf("%s failed: %s", attempt.describe(), text)
+	w.logf("%s failed: %s", attempt.describe(), describeError(err))
+	text := errorTextOf(err)
 	if errors.Is(err, ErrContentConflict) {
-		return &outgoing{Outcome: "fail", Code: "content_conflict"}
+		return &outgoing{Outcome: "fail", Code: "content_conflict", Exception: text}
 	}
-	return exceptionResult(fmt.Sprintf("%T", cause))
-}
-
-func exceptionResult(kind string) *outgoing {
-	return &outgoing{Outcome: "retry", Code: "exception", Detail: kind, Exception: &exception{kind}}
+	return &outgoing{Outcome: "retry", Code: "exception", Detail: text.Type, Exception: text}
 }
 
 func (w *Worker) logf(format string, values ...any) {

@@ -108,6 +108,7 @@ func (h *sagaHandler) replyType() string { return "saga." + h.name + ".reply" }
 
 // handle runs a turn, fires a timer or stores a reply.
 func (h *sagaHandler) handle(ctx context.Context, attempt *Attempt) error {
+	attempt.isRecallable.Store(true)
 	t := newTurn(ctx, h, attempt)
 	var job sagaJob
 	switch {

@@ -3,12 +3,6 @@ package postrider
 import (
 	"bytes"
 	"context"
-	"database/sql"
-	"database/sql/driver"
-	"errors"
-	"io"
-	"net"
-	"regexp"
 	"runtime"
 	"runtime/debug"
 	"time"
@@ -116,30 +110,4 @@ func afterGrace(parent context.Context) (context.Context, context.CancelFunc) {
 		}
 	}()
 	return ctx, cancel
-}
-
-var (
-	conflictPattern = regexp.MustCompile(`\b(SQLSTATE (40001|40P01)|Error (1020|1205|1213)|database is locked)\b`)
-	outagePattern   = regexp.MustCompile(`\b(SQLSTATE (57P0[123]|0800[036]|25006|53100)|Error (1053|1290|1927|2006|2013)|` +
-		`conn closed)\b|\binvalid connection$`)
-)
-
-func errorMatches(pattern *regexp.Regexp, err error) bool {
-	var coded interface{ SQLState() string }
-	if errors.As(err, &coded) {
-		return pattern.MatchString("SQLSTATE " + coded.SQLState())
-	}
-	return err != nil && pattern.MatchString(err.Error())
-}
-
-func isConflict(err error) bool { return errorMatches(conflictPattern, err) }
-
-func isOutage(err error) bool {
-	return errors.Is(err, driver.ErrBadConn) || errors.Is(err, sql.ErrConnDone) || errorMatches(outagePattern, err)
-}
-
-// isNetworkError does not say which connection has failed.
-func isNetworkError(err error) bool {
-	var failed *net.OpError
-	return errors.As(err, &failed) && !failed.Timeout() || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF)
 }

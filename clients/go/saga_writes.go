@@ -55,6 +55,8 @@ func (t *sagaTurn) unfenced(work workKind, body func(*journal) error) error {
 	switch err = firstError(failure, err); {
 	case err == nil || stopOf(err) != nil:
 		return err
+	case err == errNotStarted:
+		return interrupted(err)
 	case isConflict(err):
 		return snoozed("database_conflict", 200*time.Millisecond)
 	case !isOurs && !isOutage(err) && (failure != nil || !isNetworkError(err)):

@@ -19,6 +19,8 @@ const (
 	// How long cancelled handlers may take to return once Postrider has gone.
 	cancelTimeout    = 5 * time.Second
 	maxReportedNames = 1000
+	// During a rolling deployment, a newer worker may have the handler or be able to read the payload.
+	newerWorkerDelayMs = 15_000
 )
 
 // frame has the fields of all frames that Postrider sends; see docs/reference/handler-protocol.md.
@@ -50,9 +52,10 @@ type frame struct {
 		Topic         string            `json:"topic"`
 		Properties    map[string]string `json:"properties"`
 	} `json:"event"`
-	Current         bool   `json:"current"`
-	CancelRequested bool   `json:"cancel_requested"`
-	Error           string `json:"error"`
+	Current         bool     `json:"current"`
+	CancelRequested bool     `json:"cancel_requested"`
+	Error           string   `json:"error"`
+	Features        []string `json:"features"`
 }
 
 // outgoing has the fields of all frames that a handler sends.
@@ -67,18 +70,19 @@ type outgoing struct {
 	Code        string     `json:"code,omitempty"`
 	Detail      string     `json:"detail,omitempty"`
 	DelayMs     int64      `json:"delay_ms,omitempty"`
-	Exception   *exception `json:"exception,omitempty"`
+	Exception   *errorText `json:"exception,omitempty"`
 	Percent     int        `json:"percent,omitempty"`
 	Note        string     `json:"note,omitempty"`
 	Checkpoint  string     `json:"checkpoint,omitempty"`
 	ExtendMs    int64      `json:"extend_ms,omitempty"`
 	Result      string     `json:"result,omitempty"`
 
-	Schedules []*scheduleRow `json:"schedules,omitempty"`
-}
+	IDs              []int64        `json:"ids,omitempty"`
+	Starts           bool           `json:"starts,omitempty"`
+	QueueConcurrency map[string]int `json:"queue_concurrency,omitempty"`
+	Schedules        []*scheduleRow `json:"schedules,omitempty"`
 
-type exception struct {
-	Type string `json:"type"`
+	isUnreadable bool
 }
 
 // session is one connection to Postrider.
@@ -93,6 +97,9 @@ type session struct {
 	running map[int64]*Attempt
 	unsent  []*outgoing
 	missing map[string]bool // the names that were logged as having no handler
+	// reportsStarts is false until Postrider has said that it knows the frames started and waiting.
+	reportsStarts bool
+	unreported    []int64
 }
 
 // runSession returns when the input has ended, and so have the handlers that still ran. The program
@@ -101,7 +108,7 @@ func runSession(ctx context.Context, worker *Worker, program *os.Process, input 
 	s := &session{worker: worker, values: ctx, wake: make(chan struct{}, 1),
 		closed: make(chan struct{}), running: map[int64]*Attempt{}, missing: map[string]bool{}}
 	hello := &outgoing{Type: "hello", Protocol: 1, Concurrency: worker.Concurrency, Ping: true,
-		Schedules: worker.schedules}
+		Starts: true, QueueConcurrency: worker.QueueConcurrency, Schedules: worker.schedules}
 	if !worker.KeepProcess {
 		hello.Pid = os.Getpid()
 	}
@@ -153,8 +160,13 @@ func (s *session) write(output io.Writer) {
 
 func (s *session) send(message *outgoing) {
 	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.enqueue(message)
+}
+
+// enqueue needs the mutex.
+func (s *session) enqueue(message *outgoing) {
 	s.unsent = append(s.unsent, message)
-	s.mutex.Unlock()
 	select {
 	case s.wake <- struct{}{}:
 	default:
@@ -202,7 +214,7 @@ func (s *session) dispatch(received *frame) {
 	case "run":
 		s.start(received)
 	case "ready":
-		s.ready.Store(true)
+		s.onReady(received.Features)
 	case "ping":
 		s.send(&outgoing{Type: "pong"})
 	case "exit":
@@ -212,13 +224,26 @@ func (s *session) dispatch(received *frame) {
 	}
 }
 
+func (s *session) onReady(features []string) {
+	s.mutex.Lock()
+	s.reportsStarts = isOneOf("starts", features...)
+	s.mutex.Unlock()
+	s.ready.Store(true)
+	if len(s.worker.QueueConcurrency) > 0 && !isOneOf("queue_concurrency", features...) {
+		s.worker.logf("QueueConcurrency has no effect, because the postrider program is too old. Upgrade it.")
+	}
+}
+
 // notify passes a frame to the attempt that it names.
 func (s *session) notify(received *frame) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	attempt := s.running[received.ID]
 	if attempt != nil && received.Type == "cancel" {
+		attempt.start.giveBack()
 		attempt.context.stop()
+	} else if attempt != nil && received.Type == "recall" {
+		attempt.start.giveBack()
 	} else if attempt != nil && received.Type == "state" && attempt.state != nil {
 		attempt.state <- received
 		attempt.state = nil
@@ -249,6 +274,7 @@ func (s *session) start(run *frame) {
 	attempt.context = newAttemptContext(s.values, attempt)
 	s.mutex.Lock()
 	s.running[run.ID] = attempt
+	s.noteStart(attempt)
 	s.mutex.Unlock()
 	go s.call(attempt)
 }
@@ -263,9 +289,14 @@ func (s *session) call(attempt *Attempt) {
 	}()
 	if handler := s.worker.find(attempt.run); handler != nil {
 		result = s.worker.resultOf(attempt, s.worker.invoke(attempt.context, attempt, handler))
-	} else if job := attempt.run.Job; job != "" { // During a rolling deployment, a newer worker may have the handler.
+		if result.isUnreadable && attempt.Name != "" {
+			result.Outcome, result.DelayMs = "snooze", newerWorkerDelayMs
+		} else if result.isUnreadable {
+			result.Outcome = "retry"
+		}
+	} else if job := attempt.run.Job; job != "" {
 		s.reportMissing("The job %q has no handler, so it waits for a worker that has one.", job)
-		result = &outgoing{Outcome: "snooze", Code: "no_handler", DelayMs: 15_000}
+		result = &outgoing{Outcome: "snooze", Code: "no_handler", DelayMs: newerWorkerDelayMs}
 	} else {
 		s.reportMissing("The message type %q has no handler, so its messages are set aside as dead letters.", attempt.Type)
 		result = &outgoing{Outcome: "fail", Code: "no_handler"}

@@ -34,8 +34,7 @@ func (c *Client[Tx]) maxTransactions() int {
 	return defaultMaxTransactions
 }
 
-// takeSlot waits until a transaction may begin. The wait does not count towards the attempt's
-// timeout, except on SQLite, where the running transaction keeps Postrider from storing that.
+// takeSlot waits until a transaction may begin. The attempt's timeout counts from its first one.
 func (c *Client[Tx]) takeSlot(ctx context.Context, attempt *Attempt) error {
 	c.slots.once.Do(func() { c.slots.taken = make(chan struct{}, c.maxTransactions()) })
 	select {
@@ -43,6 +42,30 @@ func (c *Client[Tx]) takeSlot(ctx context.Context, attempt *Attempt) error {
 		return nil
 	default:
 	}
+	session, isInWorker := attempt.session.(*session)
+	if !isInWorker || attempt.hasTransacted.Load() {
+		return c.awaitSlotInJob(ctx, attempt)
+	}
+	recall, isKnown := session.setWaiting(attempt, true)
+	if !isKnown {
+		return c.awaitSlotInJob(ctx, attempt)
+	}
+	select {
+	case c.slots.taken <- struct{}{}:
+		attempt.context.restart()
+		session.setWaiting(attempt, false)
+		return nil
+	case <-recall:
+		return errNotStarted
+	case <-ctx.Done():
+		session.setWaiting(attempt, false)
+		return ctx.Err()
+	}
+}
+
+// awaitSlotInJob extends the attempt's timeout by the wait, except on SQLite, where the running
+// transaction keeps Postrider from storing that.
+func (c *Client[Tx]) awaitSlotInJob(ctx context.Context, attempt *Attempt) error {
 	timeout, since := defaultTimeout, time.Now()
 	if attempt.run != nil {
 		timeout = time.Duration(attempt.run.TimeoutMs) * time.Millisecond
@@ -106,7 +129,7 @@ func (c *Client[Tx]) InTransaction(ctx context.Context, body func(tx Tx) error) 
 	return begin(ctx, body)
 }
 
-// inTransaction runs the body of Inbox or SagaStep in a new transaction.
+// inTransaction runs the body of Inbox, of SagaStep or of a saga's turn in a new transaction.
 func (c *Client[Tx]) inTransaction(ctx context.Context, attempt *Attempt, body func(Tx) error) error {
 	begin, isJoined := c.beginner(ctx)
 	if !isJoined {
@@ -115,6 +138,7 @@ func (c *Client[Tx]) inTransaction(ctx context.Context, attempt *Attempt, body f
 		}
 		begin = c.releasingSlot(begin)
 	}
+	attempt.hasTransacted.Store(true)
 	held := &heldProgress{holdsAll: c.driver.Dialect == SQLite && attempt.JobID != "", stopped: ctx.Err}
 	err := func() error {
 		defer attempt.held.Store(attempt.held.Swap(held))

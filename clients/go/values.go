@@ -195,14 +195,14 @@ func (JSONCodec[P]) ContentType() string { return jsonType }
 func (JSONCodec[P]) Encode(payload P) ([]byte, error) { return encodeTyped("payload", payload) }
 
 // Decode ignores unknown fields, and calls the payload's method Validate if it has one. A handler
-// that returns its error makes a dead letter with the code invalid_payload.
+// that returns its error leaves its job or message to a newer worker, with the code invalid_payload.
 func (JSONCodec[P]) Decode(body []byte) (payload P, err error) {
 	if err := decodePayload(body, &payload); err != nil {
 		return payload, undecodable(err)
 	} else if isNullFor[P](body) {
-		return payload, Fail("invalid_payload", "the payload must not be null")
+		return payload, unreadable("the payload must not be null")
 	} else if err := validate(&payload); err != nil {
-		return payload, Fail("invalid_payload", err.Error())
+		return payload, unreadable(err.Error())
 	}
 	return payload, nil
 }

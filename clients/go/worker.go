@@ -22,6 +22,8 @@ type Worker struct {
 	Schema, Prefix string
 	// Concurrency is the number of handlers that run at once, 100 if zero.
 	Concurrency int
+	// QueueConcurrency is the maximum number of jobs that run at once from each named queue.
+	QueueConcurrency map[string]int
 	// Args holds further options for the command that Work or Receive starts.
 	Args []string
 	// Relay makes that command also deliver events to the routes of its configuration.
@@ -139,5 +141,5 @@ func register(handlers *map[string]Handler, name string, handler Handler) {
 	if (*handlers)[name] != nil {
 		panic("postrider: " + name + " already has a handler")
 	}
-	(*handlers)[name] = handler
+	(*handlers)[name] = recallableIfTransactional(handler, handler)
 }

@@ -64,10 +64,10 @@ set(on_postgres postgres mysql:clients sqlite:clients mariadb:mariadb)
 # Some tests of these suites run only on SQLite.
 set(on_postgres_and_sqlite postgres sqlite mysql:clients mariadb:mariadb)
 foreach(language python typescript go)
-  client_tests(${language} ${language} ON ${on_both} RUN contract_test transactions_test)
+  client_tests(${language} ${language} ON ${on_both} RUN contract_test transactions_test starts_test)
   # On MySQL, `make test` uses only the first driver.
   client_tests(${language}.all_drivers ${language} ON mysql:clients
-               RUN contract_test transactions_test jobs_test)
+               RUN contract_test transactions_test starts_test jobs_test)
   client_test(${language}.protocol ${language}_client ""
               "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py" ${${language}_handler})
 endforeach()
@@ -76,7 +76,7 @@ client_tests(typescript.jobs typescript ON ${on_postgres} RUN jobs_test)
 client_tests(go.jobs go ON mysql postgres:clients sqlite:clients mariadb:mariadb RUN jobs_test)
 if(postgres IN_LIST stores)
   client_test(python.other_drivers.postgres postgres "CLIENT_LANGUAGE=python;CLIENT_STORE=postgres" PART clients
-              -m unittest -v -k psycopg2 -k asyncpg contract_test transactions_test jobs_test)
+              -m unittest -v -k psycopg2 -k asyncpg contract_test transactions_test starts_test jobs_test)
 endif()
 client_test(python.api "" "" -m unittest -v python_api_test python_values_test)
 client_test(python.more_values "" "VALUE_SEEDS=20000" PART clients -m unittest python_values_test.Property)

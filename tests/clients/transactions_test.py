@@ -4,7 +4,7 @@ After its first effect, a handler runs the `steps` of its payload. `once STEP` a
 
     write NAME    inserts another effect         sql TEXT     runs a statement
     begin         as the driver's users do       ignore TEXT  runs a statement, and swallows its error
-    commit        as the driver's users do       pool         queries the pool on another connection
+    commit        as the driver's users do       pool [TEXT]  runs a statement on another connection
     rollback      as the driver's users do       checkpoint   saves the checkpoint `saved`
     progress      reports 50 percent             resume       inserts the effect `from CHECKPOINT`, if there is one
     retry         asks for a retry at once       refuse       refuses the saga step

@@ -16,6 +16,7 @@ from ._drivers import (
     Django,
     Operation,
     SqlAlchemy,
+    is_broken,
     no_transaction,
     percent_style,
     require_idle,
@@ -60,6 +61,15 @@ class AsyncPsycopg:
 
     def __init__(self, connection: Any, tables: str) -> None:
         self.connection, self.tables = connection, tables
+
+    def pool(self) -> object:
+        return None
+
+    async def watch(self) -> Callable[[], bool]:
+        return self._is_broken
+
+    def _is_broken(self) -> bool:
+        return is_broken(self.connection)
 
     async def in_transaction(self) -> bool:
         async with synchronized(self.connection):
@@ -116,6 +126,12 @@ class AsyncPsycopg:
 
 
 class Asyncpg(AsyncPsycopg):
+    def _is_broken(self) -> bool:
+        try:
+            return bool(self.connection.is_closed())
+        except Exception:  # The pool has taken the broken connection back.
+            return True
+
     async def in_transaction(self) -> bool:
         return bool(self.connection.is_in_transaction())
 
@@ -152,6 +168,12 @@ class AsyncSqlAlchemy:
         self.connection = connection
         self.sync = SqlAlchemy(getattr(connection, "sync_session", None) or connection.sync_connection, tables)
         self.dialect = self.sync.dialect
+
+    def pool(self) -> object:
+        return self.sync.pool()
+
+    async def watch(self) -> Callable[[], bool]:
+        return cast(Callable[[], bool], await self.connection.run_sync(lambda _: self.sync.watch()))
 
     async def in_transaction(self) -> bool:
         return bool(await self.connection.run_sync(lambda _: self.sync.in_transaction()))

@@ -30,6 +30,7 @@ class Link(Protocol):
     thread: threading.Thread
 
     async def ask(self, update: Frame) -> Frame: ...
+    def report_again(self, attempt: "Attempt") -> None: ...
 
 
 class Attempt(Event, Generic[AttemptPayload]):
@@ -45,6 +46,15 @@ class Attempt(Event, Generic[AttemptPayload]):
     """True if `inbox` has found the receipt of an earlier attempt, whose result is lost."""
     _names_modules = False
     """True if an exception's type is stored together with its module."""
+    _is_recallable = False
+    """True if none of the job's own code runs before its first transaction."""
+    _has_transacted = False
+    _is_waiting = False
+    """True while it waits for its first transaction."""
+    _is_reported = False
+    """True once Postrider has been told whether it waits."""
+    _recall: Callable[[], object] | None = None
+    """Ends the attempt's wait, as long as it can be given back."""
 
     def __init__(self, run: Frame, session: Link) -> None:
         event = run["event"]
@@ -110,6 +120,12 @@ class Attempt(Event, Generic[AttemptPayload]):
     async def _ask(self, fields: Frame) -> Frame:
         async with self._one_update:
             return await self._session.ask({"type": "update", "id": self._run["id"], **fields})
+
+    def _set_waiting(self, is_waiting: bool) -> None:
+        """The loop sets `_is_reported` before it reads `_is_waiting`, so one of the two threads sees the change."""
+        self._is_waiting = is_waiting
+        if self._is_reported:
+            self._session.report_again(self)
 
     def _result_of(self, returned: object) -> object:
         """A function that `inbox` has decorated returns None, and leaves the handler's result here."""

@@ -13,10 +13,13 @@ from typing import Any
 
 from . import _django
 from ._attempt import Attempt, Frame
+from ._error_text import error_text
 from ._errors import ContentConflict, Fail, InvalidPayload, Outcome, Refused
 from ._values import write
 
 MAX_RESULT_BYTES = 256 * 1024
+# During a rolling deployment, a newer worker may have the handler or be able to read the payload.
+FOR_A_NEWER_WORKER: Frame = {"outcome": "snooze", "delay_ms": 15_000}
 log = logging.getLogger("postrider")
 job_log = logging.getLogger("postrider.jobs")
 _warned_jobs: set[str] = set()
@@ -72,7 +75,7 @@ def call_sync(handler: Callable[[Attempt], object], attempt: Attempt) -> Frame:
             with _django.job_scope():
                 value = finished(handler(attempt))
         except BaseException as error:  # Even sys.exit() in a handler ends only its attempt.
-            return _logged(result_of(error, attempt), attempt, started)
+            return _logged(_failed(error, attempt), attempt, started)
         return _logged(done(value, attempt), attempt, started)
 
 
@@ -85,7 +88,7 @@ async def call_async(handler: Callable[[Attempt], Any], attempt: Attempt) -> Fra
         except (KeyboardInterrupt, GeneratorExit):
             raise
         except BaseException as error:
-            return _logged(result_of(error, attempt), attempt, started)
+            return _logged(_failed(error, attempt), attempt, started)
         return _logged(done(value, attempt), attempt, started)
 
 
@@ -96,7 +99,7 @@ def _sentry_scope() -> AbstractContextManager[object]:
 
 
 def _logged(result: Frame, attempt: Attempt, started: float) -> Frame:
-    if job_log.isEnabledFor(logging.INFO):
+    if job_log.isEnabledFor(logging.INFO) and result.get("code") != "not_started":
         job_log.info("%s ended with %s after %.3f s.", attempt._describe(), result["outcome"],
                      time.monotonic() - started)
     return result
@@ -123,21 +126,32 @@ def done(returned: object, attempt: Attempt) -> Frame:
     return {"outcome": "done", "code": code}
 
 
+def _failed(error: BaseException, attempt: Attempt) -> Frame:
+    """Unlike a test, a real worker may be followed by a newer one."""
+    result, outcome = result_of(error, attempt), chosen_outcome(error)
+    if outcome and outcome._is_unreadable:
+        return result | (FOR_A_NEWER_WORKER if attempt.job else {"outcome": "retry"})
+    return result
+
+
 def result_of(error: BaseException, attempt: Attempt) -> Frame:
-    """An exception's message can quote the payload, so Postrider gets only its type."""
+    """An exception's message can quote the payload, so `detail`, which Postrider logs, has only its type."""
     error = chosen_outcome(error) or error
     if isinstance(error, Outcome):
         if error.__cause__:
             log.warning("%s raised %s.", attempt._describe(), type(error).__name__, exc_info=error)
-        return error.result
+        cause = error.__cause__ or (None if error.__suppress_context__ else error.__context__)
+        if cause is None or error.result["outcome"] not in ("retry", "fail"):
+            return error.result
+        return error.result | {"exception": error_text(cause, error)}
     if isinstance(error, asyncio.CancelledError) and attempt.cancelled.is_set():
         return {"outcome": "cancelled"}
     log.error("%s failed.", attempt._describe(), exc_info=error)
+    exception = error_text(error)
     if isinstance(error, ContentConflict):
-        return Fail("content_conflict").result
-    name = type(error).__name__
-    detail = path_of(type(error)) if attempt._names_modules else name
-    return {"outcome": "retry", "code": "exception", "detail": detail, "exception": {"type": name}}
+        return Fail("content_conflict").result | {"exception": exception}
+    detail = path_of(type(error)) if attempt._names_modules else exception["type"]
+    return {"outcome": "retry", "code": "exception", "detail": detail, "exception": exception}
 
 
 def path_of(kind: type) -> str:

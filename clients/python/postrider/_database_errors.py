@@ -6,6 +6,9 @@ from ._errors import Error, SchemaOutdated
 
 MISSING_OBJECT = {"42P01", "42703", "42883", "3F000", "1146", "1054"}
 MYSQL_ACCESS_DENIED = {"1142", "1143"}
+CONFLICTS = {"40001", "40P01", "1020", "1205", "1213"}
+OUTAGES = {"57P01", "57P02", "57P03", "08000", "08003", "08006", "25006", "53100", "1053", "1290", "1927", "2006",
+           "2013"}
 TWO_SETS = "The search path has two sets of Postrider tables"
 SCHEMA_STEPS = {"postrider_enqueue_jobs": 17, "postrider_emit_events": 17, "outbox_job_results": 17,
                 "outbox_job_schedules": 17,
@@ -27,6 +30,29 @@ def codes_of(error: BaseException | None) -> set[str]:
 
 def is_denied(error: Exception) -> bool:
     return bool(codes_of(error) & MYSQL_ACCESS_DENIED)
+
+
+def is_conflict(error: BaseException) -> bool:
+    return bool(codes_of(error) & CONFLICTS) or _driver_says(error, "database is locked")
+
+
+def is_outage(error: BaseException) -> bool:
+    return bool(codes_of(error) & OUTAGES) or _driver_says(error, r"connection (is|was) (closed|lost)|server closed")
+
+
+def is_lost_connection(error: BaseException) -> bool:
+    """For an error that only the connection of one transaction can have caused."""
+    return is_outage(error) or isinstance(error, ConnectionError) or _driver_says(error, r"consuming input|\bSSL\b")
+
+
+def is_unavailable(error: BaseException) -> bool:
+    """For an error from connecting or from BEGIN. It is False for a mistake in the code that opens the transaction."""
+    names = {kind.__name__ for kind in type(error).__mro__}
+    return not names.isdisjoint({"OperationalError", "InterfaceError", "PostgresError", "TimeoutError", "OSError"})
+
+
+def _driver_says(error: BaseException, pattern: str) -> bool:
+    return type(error).__name__ in ("OperationalError", "InterfaceError") and bool(re.search(pattern, str(error)))
 
 
 def explained(error: Exception, sql: str) -> Exception:

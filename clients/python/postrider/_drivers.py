@@ -19,6 +19,7 @@ Operation = Callable[[Statements], Steps[T]]
 
 DIALECTS: dict[str, Dialect] = {"postgresql": "postgres", "mysql": "mysql", "mariadb": "mysql", "sqlite": "sqlite"}
 PSYCOPG_IDLE = 0
+PSYCOPG2_BROKEN = 2
 MYSQL_IN_TRANSACTION = 1
 _savepoint_numbers = itertools.count()
 
@@ -67,6 +68,12 @@ def synchronized(connection: Any) -> Any:
     return connection.pipeline() if connection.pgconn.pipeline_status else nullcontext()
 
 
+def is_broken(connection: Any) -> bool:
+    """Whether a connection of psycopg 2 or 3 or of PyMySQL has found its server gone. It sends nothing."""
+    return bool(getattr(connection, "broken", False) or getattr(connection, "closed", 0) == PSYCOPG2_BROKEN
+                or not getattr(connection, "open", True))
+
+
 class Driver:
     """A synchronous connection. The defaults are those of the DB-API."""
 
@@ -78,6 +85,14 @@ class Driver:
 
     def in_transaction(self) -> bool:
         raise NotImplementedError
+
+    def pool(self) -> object:
+        """The pool from which this object has yet to take its connection, if there is one."""
+        return None
+
+    def watch(self) -> Callable[[], bool]:
+        """In a transaction, returns a function that tells whether its connection has broken."""
+        return lambda: is_broken(self.connection)
 
     def cursor(self) -> Any:
         return self.connection.cursor()
@@ -271,6 +286,14 @@ class Django(Driver):
         super().__init__(connection, tables)
         self.dialect = DIALECTS[connection.vendor]
 
+    def pool(self) -> object:
+        return getattr(self.connection, "pool", None) if self.connection.connection is None else None
+
+    def watch(self) -> Callable[[], bool]:
+        raw = self.connection.connection  # mysqlclient knows of a loss only by a ping.
+        return lambda: not self.connection.closed_in_transaction and (
+            is_broken(raw) or (self.dialect == "mysql" and not self.connection.is_usable()))
+
     def is_busy(self) -> bool:
         return bool(self.connection.in_atomic_block or not self.connection.get_autocommit())
 
@@ -315,6 +338,13 @@ class SqlAlchemy(Driver):
 
     def bind(self) -> Any:
         return self.connection.connection() if self.is_session else self.connection
+
+    def pool(self) -> object:
+        return getattr(self.connection.get_bind(), "pool", None) if self.is_session else None
+
+    def watch(self) -> Callable[[], bool]:
+        bind = self.bind()  # A session connects only now.
+        return lambda: bool(bind.invalidated)
 
     def run(self, operation: Operation[T]) -> T:
         if self.is_session and getattr(self.connection, "autobegin", False):

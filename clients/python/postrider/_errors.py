@@ -79,6 +79,8 @@ def text_of(reason: object) -> str | None:
 
 class Outcome(Exception):
     result: dict[str, object] = {"outcome": "retry"}  # for a subclass that does not call __init__
+    _is_unreadable = False
+    """True for a failure that a newer worker may not have, because it can read the payload."""
 
     def __init__(self, outcome: str, code: Reason = None, detail: Reason = None, delay: Duration | None = None) -> None:
         super().__init__(code or outcome)
@@ -102,7 +104,7 @@ class Retry(Outcome):
     """Uses an attempt and runs the handler again, after `delay` or the next retry delay.
 
     `code` is a short word such as "smtp_busy", or a number. Longer text counts as `detail`. Both are stored, and
-    Postrider logs them. An exception goes to the logger "postrider", and only its type is stored.
+    Postrider logs them. An exception goes to the logger "postrider", and is stored as the job's error.
     """
 
     def __init__(self, code: Reason = None, detail: Reason = None, *, delay: Duration | None = None) -> None:
@@ -119,7 +121,9 @@ class Fail(Outcome):
 
 
 class UnreadablePayload(InvalidPayload, Fail):
-    """A stored payload does not fit its type. No retry would change that, so it makes a dead letter."""
+    """A stored payload does not fit its type, so its job or message waits for a worker that can read it."""
+
+    _is_unreadable = True
 
     def __init__(self, problem: str, path: str = "") -> None:
         super().__init__(problem, path)
@@ -134,6 +138,28 @@ class Snooze(Outcome):
 
     def __init__(self, delay: Duration) -> None:
         super().__init__("snooze", delay=delay)
+
+
+class Postponed(Snooze):
+    """A snooze of the client itself, which tells operators its reason."""
+
+    def __init__(self, code: str, delay: Duration) -> None:
+        super().__init__(delay)
+        self.result["code"] = code
+
+
+class NotStarted(Postponed):
+    """Postrider has recalled an attempt before any of its job's code has run."""
+
+    def __init__(self) -> None:
+        super().__init__("not_started", 0.001)
+
+
+class DatabaseFailed(Postponed):
+    """A handler's transaction could not begin, or has lost its connection."""
+
+    def __init__(self) -> None:
+        super().__init__("database_failed", 1)
 
 
 class Cancelled(Outcome):

@@ -23,7 +23,7 @@ class Job(Generic[P]):
     model, or a type of JSON such as `list[int]`. Without a type, the job has no payload.
 
     `enqueue` raises InvalidPayload for a payload that would not arrive equal. If a worker gets one that does not fit,
-    the job becomes a dead letter with the code `invalid_payload`.
+    the job waits for a newer worker, with the code `invalid_payload`.
     """
 
     @overload

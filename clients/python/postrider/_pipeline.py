@@ -68,7 +68,7 @@ class Pipeline:
                 attempt.payload = event_type.decode(attempt)
         except InvalidPayload as error:
             failure = Fail("invalid_payload", str(error))
-            failure.__cause__ = error
+            failure.__cause__, failure._is_unreadable = error, True
             return failure
         except Exception as error:  # The application's own validator is broken, or a codec asks for a retry.
             return error

@@ -1,6 +1,7 @@
 """One connection to the `postrider` program, by the protocol of docs/reference/handler-protocol.md."""
 
 import asyncio
+import atexit
 import collections
 import contextlib
 import contextvars
@@ -8,26 +9,28 @@ import json
 import os
 import sys
 import threading
+import time
 from collections.abc import Callable
 from typing import IO
 
 from . import _pipes
 from ._attempt import Attempt, Frame, Handler
-from ._calls import Threads, call_async, call_sync, is_async, log, result_of
-from ._errors import Duration, Fail, milliseconds
+from ._calls import FOR_A_NEWER_WORKER, Threads, call_async, call_sync, is_async, log, result_of
+from ._errors import Duration, Fail, NotStarted, milliseconds
 from ._event import current_event
 from ._process import StopRequests, end_process, flush_output
 from ._program import Child
+from ._starts import Starts
 
 FIRST_FETCH_SECONDS = 10
 CANCEL_SECONDS = 5
+MAX_TURN_SECONDS = 0.05
+EXIT_SECONDS = 1
 MAX_REPORTED_NAMES = 1000
-# During a rolling deployment, a newer worker may have the handler.
-NO_JOB_HANDLER: Frame = {"outcome": "snooze", "code": "no_handler", "delay_ms": 15_000}
 
 
 class Session:
-    """All methods but `forward_signal` run on the event loop."""
+    """All methods but `forward_signal`, `report_again` and `on_exit` run on the event loop."""
 
     def __init__(self, prepare: "Callable[[Frame, Session], tuple[Attempt, Handler | None]]",
                  is_last_result: Callable[[], bool], child: Child | None, idle_timeout: Duration | None,
@@ -46,20 +49,26 @@ class Session:
         self.loop_is_woken = False
         self.cancellations = StopRequests()
         self.missing: set[str] = set()
-        self.ready = self.closed = False
+        self.starts = Starts(self.send)
+        self.turn_began, self.next_turn = time.monotonic(), asyncio.Lock()
+        self.pid = os.getpid()
+        self.ready = self.closed = self.limits_queues = False
 
-    async def serve(self, input: IO[bytes], output: IO[bytes], concurrency: int, schedules: list[Frame]) -> None:
+    async def serve(self, input: IO[bytes], output: IO[bytes], hello: Frame) -> None:
+        """`hello` has the worker's own fields of that frame."""
         reader = asyncio.StreamReader(limit=sys.maxsize // 4)
         self.pipes = await _pipes.connect(reader, input, output)
-        self.output.insert(0, encode({"type": "hello", "protocol": 1, "concurrency": concurrency, "ping": True,
-                                      "pid": None if self.keep_process else os.getpid(),
-                                      "schedules": schedules or None}))
+        self.output.insert(0, encode({"type": "hello", "protocol": 1, "ping": True, "starts": True,
+                                      "pid": None if self.keep_process else self.pid, **hello}))
+        self.limits_queues = bool(hello["queue_concurrency"])
         self.flush()
+        atexit.register(self.on_exit)
         try:
             while (line := await self.read_line(reader)).endswith(b"\n"):
                 self.dispatch(json.loads(line))
         finally:
             self.closed = True
+            atexit.unregister(self.on_exit)
             for attempt_id in list(self.running):
                 self.cancel(attempt_id)
             for state in self.states.values():
@@ -86,6 +95,8 @@ class Session:
                 self.start(frame)
             case "cancel":
                 self.cancel(frame["id"])
+            case "recall":
+                self.recall(frame["id"])
             case "state":
                 if (state := self.states.pop(frame["id"], None)) and not state.done():
                     state.set_result(frame)
@@ -94,8 +105,13 @@ class Session:
             case "exit":
                 self.exit_if_busy()
             case "ready":
-                self.ready = True
-                self.watch_idleness(FIRST_FETCH_SECONDS)
+                self.on_ready(frame.get("features") or [])
+
+    def on_ready(self, features: list[str]) -> None:
+        self.ready, self.starts.is_enabled = True, "starts" in features
+        if self.limits_queues and "queue_concurrency" not in features:
+            log.warning("queue_concurrency has no effect, because the postrider program is too old. Upgrade it.")
+        self.watch_idleness(FIRST_FETCH_SECONDS)
 
     def start(self, run: Frame) -> None:
         attempt_id = run["id"]
@@ -109,7 +125,8 @@ class Session:
         context = contextvars.copy_context()
         context.run(current_event.set, attempt)
         if is_async(handler):
-            task = self.tasks[attempt_id] = context.run(self.loop.create_task, call_async(handler, attempt))
+            self.turn_began = time.monotonic()
+            task = self.tasks[attempt_id] = context.run(self.loop.create_task, self.call(attempt_id, attempt, handler))
             task.add_done_callback(lambda _: self.finish_task(attempt_id))
             return
 
@@ -120,10 +137,36 @@ class Session:
                 with contextlib.suppress(RuntimeError):  # The loop is closed.
                     self.loop.call_soon_threadsafe(self.finish_threads)
 
+        self.starts.add(attempt_id, attempt)
         try:
             self.threads.submit(call, busy_threads)
         except RuntimeError as no_thread:
             self.finish(attempt_id, result_of(no_thread, attempt))
+
+    async def call(self, attempt_id: int, attempt: Attempt, handler: Handler) -> Frame:
+        if self.next_turn.locked() or time.monotonic() - self.turn_began >= MAX_TURN_SECONDS:
+            attempt._recall = self.tasks[attempt_id].cancel
+            try:
+                await self.await_turn(attempt)
+            except asyncio.CancelledError:
+                return NotStarted().result
+            finally:
+                attempt._recall = None
+        self.starts.add(attempt_id, attempt)
+        return await call_async(handler, attempt)
+
+    async def await_turn(self, attempt: Attempt) -> None:
+        """Handlers that block the loop would hold back their results and hide their starts, if it never paused."""
+        async with self.next_turn:
+            if time.monotonic() - self.turn_began >= MAX_TURN_SECONDS:
+                await asyncio.sleep(0.001)
+                self.turn_began = time.monotonic()
+                self.starts.report([attempt])
+                self.flush()
+
+    def report_again(self, attempt: Attempt) -> None:
+        with contextlib.suppress(RuntimeError):  # The loop is closed.
+            self.loop.call_soon_threadsafe(self.starts.report, [attempt])
 
     def report_missing(self, run: Frame) -> None:
         name = run.get("job") or run["event"]["type"]
@@ -131,7 +174,7 @@ class Session:
             self.missing.add(name)
             log.warning("The job %r has no handler, so it waits for a worker that has one." if run.get("job") else
                         "The message type %r has no handler, so its messages are set aside as dead letters.", name)
-        result = NO_JOB_HANDLER if run.get("job") else Fail("no_handler").result
+        result = FOR_A_NEWER_WORKER | {"code": "no_handler"} if run.get("job") else Fail("no_handler").result
         self.send({"type": "result", "id": run["id"], **result})
 
     def finish_threads(self) -> None:
@@ -149,12 +192,18 @@ class Session:
 
     def finish(self, attempt_id: int, result: Frame) -> None:
         del self.running[attempt_id]
-        if self.is_last_result():
+        self.starts.remove(attempt_id)
+        if result.get("code") != "not_started" and self.is_last_result():
             self.stop()  # It precedes the result, so that the free slot fetches no further job.
         self.send({"type": "result", "id": attempt_id, **result})
         self.watch_idleness()
 
+    def recall(self, attempt_id: int) -> None:
+        if (attempt := self.running.get(attempt_id)) and (recall := attempt._recall):
+            recall()
+
     def cancel(self, attempt_id: int) -> None:
+        self.recall(attempt_id)
         if attempt := self.running.get(attempt_id):
             attempt.cancelled.set()
         if task := self.tasks.get(attempt_id):
@@ -174,7 +223,20 @@ class Session:
             self.idle_timer = self.loop.call_later(max(milliseconds(self.idle_timeout) / 1000, minimum), self.stop)
 
     def stop(self) -> None:
+        """Writes at once, because the application may end the process without waiting for the worker."""
         self.send({"type": "stop"})
+        self.flush()
+
+    def on_exit(self) -> None:
+        """The application exits without having stopped its worker. No handler can cause that, so it is no crash."""
+        if os.getpid() != self.pid or self.loop.is_closed():
+            return
+        if not self.loop.is_running():
+            return self.stop()
+        is_written = threading.Event()
+        for step in (self.stop, is_written.set):
+            self.loop.call_soon_threadsafe(step)
+        is_written.wait(EXIT_SECONDS)
 
     def on_cancelled(self) -> None:
         request = self.cancellations.add()
@@ -205,7 +267,7 @@ class Session:
             self.loop.call_soon(self.flush)
 
     def flush(self) -> None:
-        if self.pipes and not self.closed:
+        if self.pipes and self.output and not self.closed:
             self.pipes.write("".join(self.output).encode(errors="replace"))
             self.output.clear()
 

@@ -1,11 +1,8 @@
 """Opens the transaction of a handler under `inbox` or `saga_step`."""
 
-import asyncio
 import functools
 import importlib
 import inspect
-import threading
-import weakref
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import (
     AbstractAsyncContextManager,
@@ -24,23 +21,14 @@ from ._attempt import Attempt, Handler
 from ._calls import finished
 from ._drivers import SYNC, Django, adapt, try_adapt, unsuppressed
 from ._errors import Error
+from ._outages import OutageWatch
 from ._progress import HeldProgress
+from ._slots import aslot, slot, slots_of, slots_of_method, turn_of
 
 Tx = TypeVar("Tx")
 Connect = Callable[[], AbstractContextManager[Tx] | AbstractAsyncContextManager[Tx]]
 
 NEEDS_ASYNC_CONNECTION = "An async handler under inbox or saga_step needs an asynchronous connection, or Django's."
-
-_slots: "weakref.WeakKeyDictionary[object, Any]" = weakref.WeakKeyDictionary()
-_sqlite_turn = threading.RLock()
-"""SQLite has one writer. Handlers wait here, because its own wait ends with "database is locked" after 5 s."""
-
-
-def slots_of(connect: Callable[[], Any], semaphore: Callable[[int], Any]) -> Any:
-    """Leaves one connection of a pool free, or handlers that also query the pool would wait for each other."""
-    pool = getattr(connect, "__self__", None)
-    size = pool.get_max_size() if pool and hasattr(pool, "get_max_size") else getattr(pool, "max_size", None)
-    return _slots.setdefault(pool, semaphore(max(size - 1, 1))) if isinstance(size, int) and size > 0 else None
 
 
 def connection_for(attempt: Attempt, connect: Callable[[], Any], adapters: Mapping[str, Any]) -> Any:
@@ -57,7 +45,7 @@ def connection_for(attempt: Attempt, connect: Callable[[], Any], adapters: Mappi
 
 @contextmanager
 def holding_progress(attempt: Attempt, held: HeldProgress) -> Iterator[None]:
-    outer, attempt._held = attempt._held, held
+    outer, attempt._held, attempt._has_transacted = attempt._held, held, True
     try:
         yield
     finally:
@@ -68,21 +56,25 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
                    arun: Callable[..., Awaitable[None]], handler: Callable[[Attempt, Any], Any]) -> Handler:
     """`run` and `arun` take the attempt, the connection, and a function that calls the handler with a connection."""
     is_async = inspect.iscoroutinefunction(handler)
-    slots = slots_of(connect, asyncio.Semaphore if is_async else threading.Semaphore)
 
     def call_in_transaction(attempt: Attempt, manager: Callable[[], Any], call: Callable[[Any], object]) -> None:
-        with ExitStack() as stack:
-            if slots and not is_async:
-                stack.enter_context(slots)
+        def watched(given: object) -> object:
+            watch.is_in_handler = True
+            result = call(given)
+            watch.is_in_handler = False
+            return result
+
+        with OutageWatch(attempt) as watch, ExitStack() as stack:
+            stack.enter_context(slot(slots_of_method(connect), attempt))
             tx = stack.enter_context(unsuppressed(manager()))
             driver = adapt(SYNC, tx, tables)
             if is_async and not isinstance(driver, Django):
                 raise TypeError(NEEDS_ASYNC_CONNECTION)
-            if driver.dialect == "sqlite":
-                stack.enter_context(_sqlite_turn)
+            stack.enter_context(slot(turn_of(driver.dialect) or slots_of(driver.pool()), attempt))
             held = HeldProgress(attempt.job_id, driver.dialect)
-            with holding_progress(attempt, held), driver.transaction(attempt._joins_transaction):
-                run(attempt, tx, call)
+            stack.enter_context(holding_progress(attempt, held))
+            with driver.transaction(attempt._joins_transaction), watch.begun(driver.watch()):
+                run(attempt, tx, watched)
         if held.fields:
             with suppress(Error):  # The work is committed, whatever becomes of its progress.
                 attempt.update(**held.fields)
@@ -101,19 +93,34 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
         await _django.in_thread(lambda: call_in_transaction(attempt, lambda: manager, on_loop(call)))
 
     async def async_wrapper(attempt: Attempt) -> None:
+        async def watched(given: object) -> object:
+            watch.is_in_handler = True
+            result = await handler(attempt, given)
+            watch.is_in_handler = False
+            return result
+
         async with AsyncExitStack() as stack:
-            if slots:
-                await stack.enter_async_context(slots)
+            await stack.enter_async_context(aslot(slots_of_method(connect), attempt))
             if not hasattr(manager := connection_for(attempt, connect, ASYNC), "__aenter__"):
                 return await call_in_django(attempt, manager)
+            watch = stack.enter_context(OutageWatch(attempt))
             tx = await stack.enter_async_context(aunsuppressed(manager))
             driver = adapt(ASYNC, tx, tables)
+            await stack.enter_async_context(aslot(turn_of(driver.dialect) or slots_of(driver.pool()), attempt))
             held = HeldProgress(attempt.job_id, driver.dialect)
-            with holding_progress(attempt, held):
-                async with driver.transaction(attempt._joins_transaction):
-                    await arun(attempt, tx, functools.partial(handler, attempt))
+            stack.enter_context(holding_progress(attempt, held))
+            async with driver.transaction(attempt._joins_transaction):
+                with watch.begun(await driver.watch()):
+                    await arun(attempt, tx, watched)
         if held.fields:
             with suppress(Error):
                 await attempt.aupdate(**held.fields)
 
-    return functools.wraps(handler)(async_wrapper if is_async else wrapper)
+    wrapped: Handler = functools.wraps(handler)(async_wrapper if is_async else wrapper)
+    vars(wrapped)["_transactional"] = wrapped
+    return wrapped
+
+
+def is_transactional(handler: Handler | None) -> bool:
+    """False for a function around `inbox`, which may do something before the transaction. `wraps` copies the mark."""
+    return getattr(handler, "_transactional", False) is handler

@@ -3,7 +3,7 @@
 import asyncio
 import inspect
 import os
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
 from . import _django, _program
@@ -18,7 +18,7 @@ from ._process import JOBS_WERE_RELEASED, StopSignals, is_imported_by_multiproce
 from ._sagas.api import SagaDecorator, SagaDefinition
 from ._schedules import Schedule, ScheduleOptions
 from ._session import Session
-from ._transactions import Connect, Tx
+from ._transactions import Connect, Tx, is_transactional
 from ._writer import Writer
 
 if TYPE_CHECKING:
@@ -38,13 +38,16 @@ class Worker:
     A handler succeeds by returning. It can raise Retry, Fail, Snooze or Cancelled. Any other exception goes to
     the logger "postrider", and the handler is retried.
 
+    `queue_concurrency` limits the jobs that run at once from each named queue, as in {"reports": 2}.
+
     A handler that still runs when the worker has stopped could overlap its job's next attempt, so the worker then ends
     the process with exit code 75. `keep_process` prevents that.
     """
 
     def __init__(self, *, concurrency: int = 10, schema: str = "", prefix: str = "",
-                 keep_process: bool = False) -> None:
+                 keep_process: bool = False, queue_concurrency: Mapping[str, int] | None = None) -> None:
         self._concurrency, self._names, self._keep_process = concurrency, (schema, prefix), keep_process
+        self._queue_concurrency = dict(queue_concurrency or {})
         self._handlers: dict[tuple[str, str], Handler] = {}
         self._sessions: set[Session] = set()
         self._pipeline = Pipeline()
@@ -216,7 +219,10 @@ class Worker:
         return None if handler is None else self._pipeline.around(handler)
 
     def _prepare(self, run: Frame, session: Session) -> tuple[Attempt, Handler | None]:
-        return Attempt(run, session), self._wrapped_handler(run)
+        attempt, handler = Attempt(run, session), self._find(run)
+        if is_transactional(handler):
+            attempt._is_recallable = True
+        return attempt, None if handler is None else self._pipeline.around(handler)
 
     def _count_result(self) -> bool:
         if not self._jobs_left:
@@ -258,7 +264,9 @@ class Worker:
             pipes = child.process.stdout, child.process.stdin
         session = Session(self._prepare, self._count_result, child, idle_timeout, self._keep_process)
         self._sessions.add(session)
-        serving = asyncio.ensure_future(session.serve(*pipes, self._concurrency, self._declared()))
+        serving = asyncio.ensure_future(session.serve(*pipes, {
+            "concurrency": self._concurrency, "queue_concurrency": self._queue_concurrency or None,
+            "schedules": self._declared() or None}))
         cancellation = None
         try:
             while not serving.done():

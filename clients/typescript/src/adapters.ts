@@ -5,6 +5,7 @@
  * `sagaStep`, whose handler then gets the library's own transaction.
  */
 
+import { EventEmitter } from "node:events";
 import type { Orm } from "./drivers.js";
 import { PostriderError } from "./errors.js";
 import { type Dialect, isRead } from "./steps.js";
@@ -30,6 +31,19 @@ const adapter = <Tx>({ native, begin, nest, wrap, ...parts }: Parts<Tx>): Orm<Tx
 
 function unsupported(library: string, databases: string): never {
   throw new TypeError(`The adapter for ${library} supports ${databases}.`);
+}
+
+/** Libraries have their pool in fields that their types do not declare, and that a version may lack. */
+const fieldAt = (root: unknown, ...path: string[]) =>
+  path.reduce((value, name) => (value as Record<string, unknown> | null | undefined)?.[name], root);
+
+const ignore = () => undefined;
+
+/** pg ends the process if a connection breaks and nobody listens. The query or the commit reports the loss anyway. */
+function surviveErrors(connection: unknown): void {
+  if (connection instanceof EventEmitter && !connection.listeners("error").includes(ignore)) {
+    connection.on("error", ignore);
+  }
 }
 
 /** Returns the text around the placeholders, and a value for each placeholder. */
@@ -59,6 +73,7 @@ export function fromDrizzle<Tx>(db: DrizzleDatabase<Tx>, sql: DrizzleSql): Orm<T
     library: "Drizzle",
     native: db,
     dialect,
+    pool: () => fieldAt(db, "session", "client"),
     isTransaction: () => "rollback" in db,
     query(text, given) {
       const [strings, values] = split(dialect, text, given);
@@ -66,7 +81,10 @@ export function fromDrizzle<Tx>(db: DrizzleDatabase<Tx>, sql: DrizzleSql): Orm<T
       const params = values.map((value) => sql.param(value));
       return db.execute(sql(Object.assign(strings, { raw: strings }), ...params) as never);
     },
-    begin: (body) => db.transaction(body),
+    begin: (body) => db.transaction((tx) => {
+      surviveErrors(fieldAt(tx, "session", "client"));
+      return body(tx);
+    }),
     wrap: (tx) => fromDrizzle(tx as DrizzleDatabase<Tx>, sql),
   });
 }
@@ -113,6 +131,7 @@ export function fromKnex<Tx>(knex: KnexDatabase<Tx>): Orm<Tx> {
     library: "knex",
     native: knex,
     dialect,
+    pool: () => fieldAt(knex, "client", "pool"),
     isTransaction: () => knex.isTransaction === true && !trx.isCompleted?.(),
     committed: () => trx.isCompleted?.() && trx.executionPromise,
     query(text, given) {
@@ -143,6 +162,7 @@ export function fromTypeOrm<Manager extends TypeOrmManager>(given: Manager | { m
     library: "TypeORM",
     native: manager,
     dialect: dialects[manager.connection.options.type] ?? unsupported("TypeORM", "PostgreSQL and MySQL"),
+    pool: () => fieldAt(manager.connection, "driver", "master") ?? fieldAt(manager.connection, "driver", "pool"),
     isTransaction: () => manager.queryRunner?.isTransactionActive === true,
     query: (sql, values) => manager.query(sql, values),
     begin: (body) => manager.transaction(body as never),
@@ -166,6 +186,10 @@ export function fromSequelize<Tx>(sequelize: SequelizeDatabase<Tx>, transaction?
     library: "Sequelize",
     native: transaction,
     dialect,
+    pool() {
+      const pool = fieldAt(sequelize, "connectionManager", "pool");
+      return fieldAt(pool, "write") ?? pool;
+    },
     isTransaction: () => Boolean(transaction) && !(transaction as { finished?: string }).finished,
     query(text, given) {
       const [strings, values] = split(dialect, text, given);
@@ -198,6 +222,7 @@ export function fromPostgresJs<Tx>(sql: PostgresJsDatabase<Tx> | (Tx & PostgresJ
     library: "postgres.js",
     native: sql,
     dialect: "postgres",
+    pool: () => sql,
     isTransaction: () => "savepoint" in sql,
     query: (text, values) => sql.unsafe(text, values as never),
     begin: (body) => (sql as PostgresJsDatabase<Tx>).begin(body as never),

@@ -42,6 +42,8 @@ export interface State {
 /** The session with Postrider, or what replaces it in a test. */
 export interface UpdateReceiver {
   ask(id: number, fields: object): Promise<State>;
+  /** Says that the attempt waits for its first transaction, or no longer does. It is false if Postrider cannot tell. */
+  reportWait?(id: number, isWaiting: boolean): boolean;
 }
 
 /** One run of a handler, together with the job's or the message's event. */
@@ -63,6 +65,14 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   writesAfterCancellation: boolean | undefined;
   /** @internal True if `inbox` has skipped the handler, whose result an earlier attempt has lost. */
   wasDuplicate: boolean | undefined;
+  /** @internal True if none of the job's own code runs before its first transaction. */
+  isRecallable: boolean | undefined;
+  /** @internal True once its first transaction has begun. */
+  hasTransacted: boolean | undefined;
+  /** @internal True if the job's own code begins in a later microtask than the attempt. */
+  isCalledLater: boolean | undefined;
+  /** @internal Ends the attempt's wait for its first transaction, if it can still be given back. */
+  recall: (() => void) | undefined;
   /** A message's topic, subject, routing key, stream or queue. It is undefined for a job. */
   readonly topic: string | undefined;
   /** What the broker says about a message, such as its `partition` or `correlation_id`. */
@@ -114,6 +124,11 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   }
 
   /** @internal */
+  reportWait(isWaiting: boolean): boolean {
+    return this.#session.reportWait?.(this.#run.id, isWaiting) ?? false;
+  }
+
+  /** @internal */
   get timeoutMs(): number {
     return this.#run.timeout_ms;
   }
@@ -135,6 +150,7 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
 
   /** @internal */
   cancel(): void {
+    this.recall?.();
     (this.#controller ??= new AbortController()).abort();
   }
 }

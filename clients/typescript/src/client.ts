@@ -18,12 +18,14 @@ import {
 import type { Exactly, Job } from "./jobs.js";
 import { stringify } from "./json.js";
 import { checkFunction, checkOptions, checkOptionsLeniently, numberIn } from "./options.js";
+import { OutageWatch } from "./outages.js";
 import { type Names, start } from "./program.js";
 import { finished } from "./results.js";
 import { Journal } from "./sagas/journal.js";
 import { cancelSaga, type SendOptions, sendSignal, type SignalOptions, startSaga } from "./sagas/senders.js";
 import { type AnySaga, idOf, type SagaDefinition, type SagaInfo, type SagaKey, type Stored } from "./sagas/values.js";
 import { deleteSchedule, newSchedule, type ScheduleOptions, setSchedule } from "./schedules.js";
+import { transactionalHandlers } from "./slots.js";
 import { type NewJob, Statements } from "./statements.js";
 import { type Dialect, drive, type Flow, type Steps } from "./steps.js";
 import { type Database, type Proof, Transactions } from "./transactions.js";
@@ -38,7 +40,7 @@ export interface ClientOptions extends Names {
   inject?: (headers: Record<string, string>) => void;
   /**
    * The number of handlers under `inbox` and `sagaStep` that may be in a transaction at once. By default it is one
-   * less than the size of their pool, and 4 if they get their transactions from a function.
+   * less than the size of their pool, and 4 with Kysely, Prisma or a function, which do not show their pool.
    */
   maxTransactions?: number;
 }
@@ -363,11 +365,22 @@ export class Client {
   ): Handler<Payload> {
     checkFunction("The handler", handler);
     const own = (tx: Tx) => (isOrm(database) ? (tx as Orm<Tx>).native : tx);
-    return (attempt) => {
+    const wrapped: Handler<Payload> = async (attempt) => {
       const proof: Proof = {};
-      const call = (given: Tx) => handler(attempt, own(given));
-      return this.#transactions.run(database, attempt, (tx) => flow(tx, attempt, call, proof), proof);
+      const watch = new OutageWatch(attempt);
+      const call = (given: Tx) => {
+        watch.hasCalledHandler = true;
+        return handler(attempt, own(given));
+      };
+      try {
+        const body = (tx: Tx) => watch.around(tx, flow(tx, attempt, call, proof));
+        return await this.#transactions.run(database, attempt, body, proof);
+      } catch (error) {
+        throw watch.judge(error);
+      }
     };
+    transactionalHandlers.add(wrapped);
+    return wrapped;
   }
 
   /** Returns the handler's result, or nothing for a duplicate. */

@@ -36,15 +36,31 @@ export const isConflict = (error: unknown) =>
   /(^|Code: `)(40001|40P01|1020|1205|1213|P2034|SQLITE_BUSY\w*)($|`)/m.test(describe(error));
 
 const OUTAGE_CODES =
-  /(^|Code: `)(57P0[123]|0800[036]|25006|53100|1053|1290|1927|2006|2013|4031|P10(01|17)|CONNECTION_CLOSED)($|`)/m;
+  /(^|Code: `)(57P0[123]|0800[036]|25006|53100|1053|1290|1927|2006|2013|4031|450(09|13)|P10(01|17)|CONNECTION_CLOSED)($|`)/m;
+/** knex puts the statement and a dash before the driver's message. */
 const LOST_CONNECTION =
-  /^(PROTOCOL_CONNECTION_LOST|Connection terminated|Client has encountered a connection error)|in closed state/m;
+  /(^| - )(PROTOCOL_CONNECTION_LOST|Connection terminated|Client has encountered a connection error)|in closed state/m;
 
 export const isOutage = (error: unknown) =>
   [OUTAGE_CODES, LOST_CONNECTION].some((each) => each.test(describe(error)));
 
 /** Drivers pass these on from Node.js, and so do the clients of other systems. */
 export const isSocketError = (error: unknown) => /^(ECONNRESET|ECONNREFUSED|EPIPE|ETIMEDOUT)$/m.test(describe(error));
+
+/** For an error that only the connection of one transaction can have caused. */
+export const isLostConnection = (error: unknown) => isOutage(error) || isSocketError(error) ||
+  /query runner (was )?already released/i.test(describe(error)); // TypeORM releases a connection that breaks.
+
+/** PostgreSQL's answer to any statement after one that has failed. */
+export const isInFailedTransaction = (error: unknown) => /^25P02$|current transaction is aborted/m.test(describe(error));
+
+/** For an error from connecting or from BEGIN. It is false for a mistake in the code that opens the transaction. */
+export function isUnavailable(error: unknown): boolean {
+  if (isLostConnection(error)) return true;
+  if ([TypeError, ReferenceError, RangeError, PostriderError].some((mistake) => error instanceof mistake)) return false;
+  const { code, parent } = (error ?? {}) as Record<string, unknown>;
+  return Boolean(code ?? parent) || /connect|pool|time(d )?out/i.test(describe(error));
+}
 
 /** Returns an error with advice if the statement has failed for a known reason, and otherwise the error itself. */
 export function explained(error: unknown, sql: string): unknown {

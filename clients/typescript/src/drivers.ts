@@ -27,6 +27,8 @@ export interface Orm<Tx> extends Queryable {
   readonly committed?: () => unknown;
   /** @internal In a transaction, runs `body` in a nested one, whose hooks the library runs when that ends. */
   readonly nested?: (body: (tx: Orm<Tx>) => Promise<void>) => PromiseLike<unknown>;
+  /** @internal Returns the pool behind the library's database, if the library shows it. */
+  readonly pool?: () => unknown;
   isTransaction(): boolean;
   /** Calls `body` in a new transaction, and commits unless it rejects. */
   transaction(body: (tx: Orm<Tx>) => Promise<void>): PromiseLike<unknown>;
@@ -62,6 +64,8 @@ export const isSqlite = (tx: object): tx is SqliteDatabase => "inTransaction" in
 
 export const isAdapter = (tx: object): tx is Queryable =>
   "dialect" in tx && ["postgres", "mysql", "sqlite"].includes(tx.dialect as string);
+
+export const isOnSqlite = (tx: Transaction) => isSqlite(tx) || (isAdapter(tx) && tx.dialect === "sqlite");
 
 export const isOrm = <Tx>(database: object | Orm<Tx>): database is Orm<Tx> =>
   isAdapter(database) && "library" in database && "native" in database;

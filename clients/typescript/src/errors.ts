@@ -42,7 +42,7 @@ class Failure<Options extends { detail?: string; cause?: unknown }> extends Erro
 /**
  * Throw this to use an attempt and run the handler again, after `delayMs` or the next retry delay.
  * The first argument is a short code such as "smtp_busy", or a number. Longer text counts as `detail`. Both are stored,
- * and Postrider logs them. An error, there or as `cause`, goes to the worker's logger, and only its type is stored.
+ * and Postrider logs them. An error, there or as `cause`, goes to the worker's logger and is the job's error.
  */
 export class Retry extends Failure<{ detail?: string; delayMs?: number; cause?: unknown }> {
   /** @internal */

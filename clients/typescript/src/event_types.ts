@@ -13,7 +13,7 @@ import { checkNames } from "./statements.js";
 export interface Codec<Input, Output = Input> {
   readonly contentType: string;
   encode(payload: Input): Uint8Array;
-  /** An error makes the message a dead letter, unless it is `Retry`. */
+  /** An error counts as `invalid_payload`, unless it is `Retry` or `Fail`. */
   decode(body: Uint8Array): Output | PromiseLike<Output>;
 }
 
@@ -30,10 +30,10 @@ export interface EventType<Input, Output = Input> extends Readonly<EventTypeOpti
   decode(event: Event): Promise<Output>;
 }
 
-/** If a handler lets it pass, another attempt would fail in the same way. */
+/** If a handler lets it pass, the job or message waits for a worker that can read it. */
 class Undecodable extends InvalidPayload {
   [OUTCOME](): object {
-    return { outcome: "fail", code: "invalid_payload", detail: textOf(this.message) };
+    return { outcome: "fail", code: "invalid_payload", detail: textOf(this.message), isUnreadable: true };
   }
 }
 

@@ -28,8 +28,8 @@ export type NameIfChanged<Payload> = [Json<Payload>] extends [Payload] ? never :
  * `enqueue` and to `Worker.job`.
  *
  * With a `schema`, `enqueue` throws `InvalidPayload` for a payload that does not fit or would not arrive whole. If a
- * worker gets one that does not fit, the job becomes a dead letter with the code `invalid_payload`. Without a schema,
- * the handler gets the payload's JSON form, in which a Date is a string.
+ * worker gets one that does not fit, the job waits for a newer worker, with the code `invalid_payload`. Without a
+ * schema, the handler gets the payload's JSON form, in which a Date is a string.
  */
 export function defineJob<Input, Output>(
   name: string,

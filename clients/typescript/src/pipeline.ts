@@ -26,8 +26,16 @@ export function isFailure(error: unknown, attempt: Attempt): boolean {
 
 /** Gives the attempt the payload that `decode` has returned. */
 export function decoding(decode: (attempt: Attempt) => Promise<unknown>, handler: Handler): Handler {
-  return async (attempt) =>
-    handler(Object.defineProperty(attempt, "payload", { value: await decode(attempt), configurable: true }));
+  return async (attempt) => {
+    attempt.isCalledLater = true;
+    return handler(Object.defineProperty(attempt, "payload", { value: await decode(attempt), configurable: true }));
+  };
+}
+
+class Unreadable extends Fail {
+  override [OUTCOME](): object {
+    return { ...super[OUTCOME](), isUnreadable: true };
+  }
 }
 
 export async function decodeJob({ schema }: Job<never, unknown>, attempt: Attempt): Promise<unknown> {
@@ -35,7 +43,7 @@ export async function decodeJob({ schema }: Job<never, unknown>, attempt: Attemp
     return await readPayload(schema, attempt.text);
   } catch (error) {
     if (!(error instanceof InvalidPayload)) throw error;
-    throw new Fail("invalid_payload", { detail: error.message, cause: error });
+    throw new Unreadable("invalid_payload", { detail: error.message, cause: error });
   }
 }
 
@@ -46,6 +54,7 @@ export class Pipeline {
   around(handler: Handler, logger: Logger): Handler {
     if (this.middleware.length + this.errorHooks.length === 0) return handler;
     return (attempt) => {
+      attempt.isCalledLater = this.middleware.length > 0;
       const reported = new Set<unknown>();
       // Errors are reported where they arise, so that the hooks run in the scopes of the middleware around it.
       const runFrom = async (depth: number): Promise<unknown> => {

@@ -13,6 +13,26 @@ function onSignal(signal: NodeJS.Signals): void {
   for (const watcher of watchers) watcher.request(process.listenerCount(signal) === 1 ? signal : undefined);
 }
 
+const exitHooks = new Set<(isBySignal: boolean) => void>();
+
+function onExit(code: number): void {
+  const isBySignal = SIGNALS.some((signal) => code === 128 + constants.signals[signal]);
+  for (const hook of exitHooks) hook(isBySignal);
+}
+
+/**
+ * Calls `hook` if the process exits, with true if its exit code is that of a stop signal. Returns how to remove it.
+ * @internal
+ */
+export function atExit(hook: (isBySignal: boolean) => void): () => void {
+  if (exitHooks.size === 0) process.on("exit", onExit);
+  exitHooks.add(hook);
+  return () => {
+    exitHooks.delete(hook);
+    if (exitHooks.size === 0) process.off("exit", onExit);
+  };
+}
+
 /**
  * Counts the requests to stop one worker. The first two call `stop`, and the third ends the process.
  * @internal

@@ -1,12 +1,12 @@
-/** Turns whatever a handler throws into a result. An error can quote the payload, so Postrider gets only its type. */
+/** Turns whatever a handler throws into a result. An error can quote the payload, so `detail` has only its type. */
 
-import { inspect, types } from "node:util";
+import { types } from "node:util";
 import type { Attempt } from "./attempt.js";
+import { describeError, type ErrorText, errorText, isError } from "./error_text.js";
 import { ContentConflict, Refused } from "./errors.js";
 import { InvalidPayload, stringify } from "./json.js";
 import { OUTCOME, typeName } from "./reasons.js";
 
-const MAX_CAUSES = 10;
 const MAX_RESULT_BYTES = 256 * 1024;
 
 /** The fields of the frame `result`. */
@@ -15,8 +15,10 @@ export interface Outcome {
   code?: string;
   detail?: string;
   delay_ms?: number;
-  exception?: { type: string };
+  exception?: Partial<ErrorText>;
   result?: string;
+  /** Marks a failure that a newer worker may not have. It is not sent. */
+  isUnreadable?: true;
 }
 
 /** A job whose handler has returned is complete, even if the value cannot be stored. */
@@ -61,34 +63,19 @@ export function defaultLogger(): Logger {
   return { warn: (message) => console.warn(message), error, debug: isDevelopment ? error : undefined };
 }
 
-const isError = (value: unknown): value is Error => value instanceof Error || types.isNativeError(value);
-
-/** Unlike inspect, the stacks leave out an error's own fields, where drivers keep the values of a query. */
-export function describeError(error: unknown, seen = new Set<unknown>()): string {
-  if (!isError(error)) return inspect(error);
-  seen.add(error);
-  const causes = [error.cause, ...(error instanceof AggregateError ? (error.errors as unknown[]) : [])];
-  // Sequelize replaces the stack with one that lacks the message.
-  let text = error.stack?.includes(error.message) ? error.stack : `${String(error)}\n${error.stack ?? ""}`;
-  for (const cause of causes) {
-    if (cause === undefined || seen.has(cause) || seen.size >= MAX_CAUSES) continue;
-    text += `\nCaused by: ${describeError(cause, seen)}`;
-  }
-  return text;
-}
-
 function judge(error: unknown, attempt: Attempt, logger: Logger): Outcome {
   const outcome = isError(error) && (error as { [OUTCOME]?: () => Outcome })[OUTCOME]?.();
   if (outcome) {
     const { cause } = error;
-    if (cause !== undefined) logger.warn(`${attempt.describe()} threw ${typeName(error)}: ${describeError(cause)}`);
-    return outcome;
+    if (cause === undefined) return outcome;
+    logger.warn(`${attempt.describe()} threw ${typeName(error)}: ${describeError(cause)}`);
+    return outcome.outcome === "snooze" ? outcome : { ...outcome, exception: errorText(cause, error) };
   }
   if (isError(error) && error.name === "AbortError" && attempt.signal.aborted) return { outcome: "cancelled" };
   logger.error(`${attempt.describe()} failed: ${describeError(error)}`);
-  if (error instanceof ContentConflict) return { outcome: "fail", code: "content_conflict" };
-  const type = typeName(error);
-  return { outcome: "retry", code: "exception", detail: type, exception: { type } };
+  const exception = errorText(error);
+  if (error instanceof ContentConflict) return { outcome: "fail", code: "content_conflict", exception };
+  return { outcome: "retry", code: "exception", detail: exception.type, exception };
 }
 
 /**

@@ -5,16 +5,24 @@ import type { Attempt, Handler, RunFrame, State } from "./attempt.js";
 import { currentTrace } from "./event.js";
 import { JOBS_WERE_RELEASED } from "./process.js";
 import { doneWith, finished, type Logger, type Outcome, resultOf } from "./results.js";
+import { Starts } from "./starts.js";
 
 const FIRST_FETCH_MS = 10_000;
 const CANCEL_MS = 5000;
 const MAX_TURN_MS = 50;
 const MAX_REPORTED_NAMES = 1000;
+const NOT_STARTED: Outcome = { outcome: "snooze", code: "not_started", delay_ms: 1 };
+/** During a rolling deployment, a newer worker may have the handler or be able to read the payload. */
+const FOR_A_NEWER_WORKER = { outcome: "snooze", delay_ms: 15_000 } as const;
+
+/** A callback of nextTick that a microtask has added runs after all microtasks. */
+const afterMicrotasks = () => new Promise((resolve) => queueMicrotask(() => process.nextTick(resolve)));
 
 type Frame =
   | RunFrame
-  | { type: "ready" | "ping" | "exit" }
-  | { type: "cancel"; id: number }
+  | { type: "ready"; features?: string[] }
+  | { type: "ping" | "exit" }
+  | { type: "cancel" | "recall"; id: number }
   | ({ type: "state"; id: number } & State);
 
 interface SessionOptions {
@@ -22,13 +30,18 @@ interface SessionOptions {
   logger: Logger;
   idleTimeoutMs: number | undefined;
   keepProcess: boolean;
+  limitsQueues: boolean;
 }
 
 export class Session {
   ready = false;
+  /** The attempts whose handlers have not been called, because an earlier one blocks the event loop. */
+  private readonly queued = new Map<number, RunFrame>();
   private readonly running = new Map<number, Attempt>();
   private readonly states = new Map<number, (state: State) => void>();
   private readonly missing = new Set<string>();
+  private readonly starts = new Starts((frame) => this.send(frame), () => this.flush());
+  private isStarting = false;
   private unsent = "";
   private closed = false;
   private idleTimer: ReturnType<typeof setTimeout> | undefined;
@@ -50,18 +63,12 @@ export class Session {
         const lines = (chunk as string).split("\n");
         lines[0] = partial + lines[0];
         partial = lines.pop() ?? "";
-        let turnBegan = performance.now();
-        for (const line of lines) {
-          this.dispatch(JSON.parse(line) as Frame);
-          if (performance.now() - turnBegan < MAX_TURN_MS) continue;
-          // Handlers that compute would otherwise hold back their results until the whole batch is done.
-          await nextTurn();
-          this.flush();
-          turnBegan = performance.now();
-        }
+        for (const line of lines) this.dispatch(JSON.parse(line) as Frame);
+        if (!this.isStarting) void this.startQueued();
       }
     } finally {
       this.closed = true;
+      this.queued.clear();
       clearTimeout(this.idleTimer);
       for (const attempt of this.running.values()) attempt.cancel();
       for (const resolve of this.states.values()) resolve({});
@@ -77,13 +84,26 @@ export class Session {
     return new Promise((resolve) => this.states.set(id, resolve));
   }
 
+  reportWait(id: number, isWaiting: boolean): boolean {
+    if (isWaiting) this.starts.wait(id);
+    else this.starts.resume(id);
+    return this.starts.isEnabled;
+  }
+
+  /** Writes at once, because a framework may end the process in its own signal handler. */
+  stop(): void {
+    this.send({ type: "stop" });
+    this.flush();
+  }
+
   /** Frames that are sent in one turn of the event loop share a write. */
   send(frame: object): void {
     if (this.unsent === "") setImmediate(() => this.flush());
     this.unsent += `\x1e${JSON.stringify(frame)}\n`;
   }
 
-  private flush(): void {
+  flush(): void {
+    this.starts.reportStarted();
     if (!this.closed && this.unsent !== "") this.output.write(this.unsent);
     this.unsent = "";
   }
@@ -91,26 +111,59 @@ export class Session {
   private dispatch(frame: Frame): void {
     switch (frame.type) {
       case "run":
-        return void this.start(frame);
+        return void this.queued.set(frame.id, frame);
       case "ready":
-        this.ready = true;
-        return this.watchIdleness(FIRST_FETCH_MS);
+        return this.onReady(frame.features ?? []);
       case "cancel":
-        return this.running.get(frame.id)?.cancel();
+      case "recall":
+        if (this.queued.delete(frame.id)) return this.send({ type: "result", id: frame.id, ...NOT_STARTED });
+        return this.running.get(frame.id)?.[frame.type]?.();
       case "state":
         this.states.get(frame.id)?.(frame);
         return void this.states.delete(frame.id);
       case "ping":
         return this.send({ type: "pong" });
       case "exit":
+        this.queued.clear();
         return this.exitIfBusy();
     }
   }
 
-  private async start(run: RunFrame): Promise<void> {
-    const { id } = run;
-    const [attempt, handler] = this.options.prepare(run);
-    if (!handler) return this.reportMissing(run);
+  private onReady(features: string[]): void {
+    this.ready = true;
+    this.starts.isEnabled = features.includes("starts");
+    if (this.options.limitsQueues && !features.includes("queue_concurrency")) {
+      this.options.logger.warn("queueConcurrency has no effect, because the postrider program is too old. Upgrade it.");
+    }
+    this.watchIdleness(FIRST_FETCH_MS);
+  }
+
+  /** Handlers that compute would hold back their results and hide their starts, if the loop never paused. */
+  private async startQueued(): Promise<void> {
+    this.isStarting = true;
+    let [turnBegan, wasBlocked] = [performance.now(), false];
+    for (const [id, run] of this.queued) {
+      this.queued.delete(id);
+      const [attempt, handler] = this.options.prepare(run);
+      if (!handler) {
+        this.reportMissing(run);
+        continue;
+      }
+      this.starts.start(id);
+      if (wasBlocked) this.flush();
+      void this.call(id, attempt, handler);
+      if (attempt.isCalledLater && this.queued.size > 0) await afterMicrotasks();
+      wasBlocked = performance.now() - turnBegan >= MAX_TURN_MS;
+      if (!wasBlocked) continue;
+      await nextTurn();
+      this.flush();
+      await nextTurn(); // Only the second one follows a poll for input, which can have a recall.
+      turnBegan = performance.now();
+    }
+    this.isStarting = false;
+  }
+
+  private async call(id: number, attempt: Attempt, handler: Handler): Promise<void> {
     this.running.set(id, attempt);
     this.watchIdleness();
     const { logger } = this.options;
@@ -122,16 +175,19 @@ export class Session {
       const running = headers.traceparent ? currentTrace.run(headers, handler, attempt) : handler(attempt);
       end = doneWith(finished(await running), attempt, logger);
     } catch (error) {
-      end = resultOf(error, attempt, logger);
+      const { isUnreadable, ...failure } = resultOf(error, attempt, logger);
+      end = !isUnreadable ? failure : { ...failure, ...(attempt.job ? FOR_A_NEWER_WORKER : { outcome: "retry" }) };
     }
+    this.starts.end(id);
     this.send({ type: "result", id, ...end });
-    logger.debug?.(
-      `${attempt.describe()} ended with "${end.outcome}" after ${Math.round(performance.now() - began)} ms.`);
+    if (logger.debug && end.code !== NOT_STARTED.code) {
+      const ms = Math.round(performance.now() - began);
+      logger.debug(`${attempt.describe()} ended with "${end.outcome}" after ${ms} ms.`);
+    }
     this.running.delete(id);
     this.watchIdleness();
   }
 
-  /** During a rolling deployment, a newer worker may have the handler, so a job is snoozed. */
   private reportMissing({ id, job, event }: RunFrame): void {
     const name = JSON.stringify(job ?? event.type);
     if (!this.missing.has(name) && this.missing.size < MAX_REPORTED_NAMES) {
@@ -142,7 +198,7 @@ export class Session {
           : `The message type ${name} has no handler, so its messages are set aside as dead letters.`,
       );
     }
-    const outcome = job ? { outcome: "snooze", delay_ms: 15_000 } : { outcome: "fail" };
+    const outcome = job ? FOR_A_NEWER_WORKER : { outcome: "fail" };
     this.send({ type: "result", id, code: "no_handler", ...outcome });
   }
 
@@ -160,7 +216,7 @@ export class Session {
     if (idleTimeoutMs === undefined) return;
     clearTimeout(this.idleTimer);
     if (this.running.size === 0 && !this.closed) {
-      this.idleTimer = setTimeout(() => this.send({ type: "stop" }), Math.max(idleTimeoutMs, minimumMs));
+      this.idleTimer = setTimeout(() => this.stop(), Math.max(idleTimeoutMs, minimumMs));
     }
   }
 }

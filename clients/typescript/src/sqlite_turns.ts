@@ -1,27 +1,22 @@
-/** Lets handlers take turns on one connection of better-sqlite3, and keeps other code out of their transactions. */
+/** Keeps other code out of a handler's transaction on a connection of better-sqlite3. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { PostriderError } from "./errors.js";
 
 const ownDatabase = new AsyncLocalStorage<object>();
-/** The end of each connection's queue of transactions. */
-const queues = new WeakMap<object, Promise<unknown>>();
 /** The connections whose handler awaits something in its transaction. */
 const awaiting = new WeakSet<object>();
 
-export function takeTurn(db: object, body: () => unknown): Promise<void> {
-  const turn = Promise.resolve(queues.get(db)).then(async () => {
-    const result = ownDatabase.run(db, body);
-    if (result === undefined) return;
-    awaiting.add(db);
-    try {
-      await result;
-    } finally {
-      awaiting.delete(db);
-    }
-  });
-  queues.set(db, turn.catch(() => undefined));
-  return turn;
+/** The caller has the connection's only slot. */
+export async function withTurn(db: object, body: () => unknown): Promise<void> {
+  const result = ownDatabase.run(db, body);
+  if (result === undefined) return;
+  awaiting.add(db);
+  try {
+    await result;
+  } finally {
+    awaiting.delete(db);
+  }
 }
 
 export const isOthersTurn = (db: object) => awaiting.has(db) && ownDatabase.getStore() !== db;

@@ -1,10 +1,11 @@
 /** Opens the transaction of a handler under `inbox` or `sagaStep`. */
 
 import type { Attempt } from "./attempt.js";
-import { isAdapter, isOrm, isSqlite, type Orm, runAnywhere, type SqliteDatabase, type Transaction } from "./drivers.js";
+import { isOnSqlite, isOrm, isSqlite, type Orm, runAnywhere, type SqliteDatabase, type Transaction } from "./drivers.js";
 import { TransactionEnded } from "./errors.js";
 import { HeldProgress } from "./progress.js";
-import { takeTurn } from "./sqlite_turns.js";
+import { Slots, slotsFor, slotsOfPool } from "./slots.js";
+import { withTurn } from "./sqlite_turns.js";
 import { drive, type Flow, type Steps } from "./steps.js";
 
 /**
@@ -21,41 +22,6 @@ export type Database<Tx> =
 export interface Proof {
   find?: () => Steps<boolean>;
 }
-
-/** One less than the smallest default pool of the common ORMs, which is Sequelize's. */
-const TRANSACTIONS_OF_UNKNOWN_POOL = 4;
-
-/** Limits the transactions on a pool. If handlers held all its connections, none of them could query it. */
-class Slots {
-  private readonly waiting: (() => void)[] = [];
-
-  constructor(private free: number) {}
-
-  /** Waiting does not count towards the attempt's timeout. */
-  async take(attempt: Attempt): Promise<void> {
-    if (this.free > 0) return void this.free--;
-    const since = Date.now();
-    const extend = () => attempt.update({ extendMs: attempt.timeoutMs }).catch(() => false);
-    const timer = setInterval(extend, Math.min(Math.max(attempt.timeoutMs / 3, 100), 60_000));
-    await new Promise<void>((resolve) => this.waiting.push(resolve));
-    clearInterval(timer);
-    if (Date.now() - since > attempt.timeoutMs / 20) await extend();
-  }
-
-  give(): void {
-    const next = this.waiting.shift();
-    if (next) next();
-    else this.free++;
-  }
-}
-
-/** Where pg and mysql2 keep the size of a pool. */
-interface PoolSettings {
-  options?: { max?: number };
-  pool?: { config?: { connectionLimit?: number } };
-}
-
-const slotsByPool = new WeakMap<object, Slots>();
 
 /** The transactions of one client's handlers. */
 export class Transactions {
@@ -75,6 +41,7 @@ export class Transactions {
     let result: T | undefined;
     function* holdingProgress(tx: Tx): Flow<void> {
       const outer = attempt.held;
+      attempt.hasTransacted = true;
       attempt.held = held = new HeldProgress(isOnSqlite(tx) && attempt.jobId !== undefined);
       try {
         result = yield* body(tx);
@@ -85,14 +52,15 @@ export class Transactions {
     const start = async (tx: Transaction) => drive(holdingProgress(tx as Tx));
     if (attempt.testTransaction) {
       await inTestTransaction(database, attempt.testTransaction, start);
-    } else if (isSqlite(database)) {
-      await takeTurn(database, () => drive(inSqliteTransaction(database, holdingProgress(database as Tx))));
     } else {
+      attempt.isCalledLater ||= isSqlite(database);
       const slots = this.slotsOf(database);
       await slots.take(attempt);
       try {
         if (!attempt.writesAfterCancellation) attempt.signal.throwIfAborted();
-        if (typeof database === "function") await inFunction(database, attempt, start, proof);
+        if (isSqlite(database)) {
+          await withTurn(database, () => drive(inSqliteTransaction(database, holdingProgress(database as Tx))));
+        } else if (typeof database === "function") await inFunction(database, attempt, start, proof);
         else if (isOrm(database)) await inOrmTransaction(database, attempt, start);
         else await inPooledTransaction(database, start);
       } finally {
@@ -104,15 +72,11 @@ export class Transactions {
     return result as T;
   }
 
-  /** Functions and adapters are usually written in place around one pool, so all of them share a limit. */
   private slotsOf(database: object): Slots {
-    const { options, pool } = database as PoolSettings;
-    const size = options?.max ?? pool?.config?.connectionLimit;
-    const byDefault = size === undefined ? TRANSACTIONS_OF_UNKNOWN_POOL : size > 0 ? Math.max(size - 1, 1) : Infinity;
-    const key = typeof database === "function" || isOrm(database) || this.limit ? this : database;
-    const slots = slotsByPool.get(key) ?? new Slots(this.limit ?? byDefault);
-    slotsByPool.set(key, slots);
-    return slots;
+    if (isSqlite(database)) return slotsFor(database, 1, false); // A transaction would block the extension.
+    if (this.limit) return slotsFor(this, this.limit);
+    if (typeof database === "function") return slotsOfPool(undefined, this);
+    return isOrm(database) ? slotsOfPool(database.pool?.(), this) : slotsOfPool(database, database);
   }
 }
 
@@ -169,8 +133,6 @@ async function inFunction<Tx extends Transaction>(
   throw new TransactionEnded(
     "The transaction function has returned, but nothing was committed. It must await its commit, and pass errors on.");
 }
-
-const isOnSqlite = (tx: Transaction) => isSqlite(tx) || (isAdapter(tx) && tx.dialect === "sqlite");
 
 const turn = new Slots(1);
 let turnHolder: Attempt | undefined;

@@ -7,7 +7,7 @@ import type { EventType } from "./event_types.js";
 import type { Exactly, Job } from "./jobs.js";
 import { checkFunction, checkOptionsLeniently } from "./options.js";
 import { decodeJob, decoding, type ErrorHook, type Middleware, Pipeline } from "./pipeline.js";
-import { JOBS_WERE_RELEASED, StopSignals } from "./process.js";
+import { atExit, JOBS_WERE_RELEASED, StopSignals } from "./process.js";
 import { type Names, start } from "./program.js";
 import { defaultLogger, guarded, type Logger } from "./results.js";
 import { Runner, type SagaFunction, type SagaOptions } from "./sagas/runner.js";
@@ -15,6 +15,7 @@ import type { AnyDatabase } from "./sagas/runtime.js";
 import type { AnySaga, SagaDefinition } from "./sagas/values.js";
 import { newSchedule, type Schedule, type ScheduleOptions } from "./schedules.js";
 import { Session } from "./session.js";
+import { recallableIfTransactional } from "./slots.js";
 import type { Database } from "./transactions.js";
 import type { AnyEventType, AnyJob } from "./writes.js";
 
@@ -25,6 +26,8 @@ const SERVE_OPTIONS = ["store", "args", "relay", "signal"];
 export interface WorkerOptions extends Names {
   /** The number of handlers that run at once, by default 100. */
   concurrency?: number;
+  /** The maximum number of jobs that run at once from each named queue, as in `{ reports: 2 }`. */
+  queueConcurrency?: Readonly<Record<string, number>>;
   /** Receives the errors of handlers and a line for each attempt. By default they go to standard error. */
   logger?: Logger;
   /**
@@ -73,7 +76,7 @@ export class Worker {
   readonly logger: Logger;
 
   constructor(options: WorkerOptions = {}) {
-    checkOptionsLeniently(options, ["schema", "prefix", "concurrency", "logger", "keepProcess"]);
+    checkOptionsLeniently(options, ["schema", "prefix", "concurrency", "queueConcurrency", "logger", "keepProcess"]);
     this.#options = options;
     this.logger = guarded(options.logger ?? defaultLogger());
   }
@@ -88,7 +91,7 @@ export class Worker {
   job(job: AnyJob, given: Handler<never>, schedule?: ScheduleOptions): this {
     const name = typeof job === "string" ? job : job?.name;
     if (typeof name !== "string") throw new TypeError("A job is a name, or the result of defineJob.");
-    const handler = checkFunction("The handler", given) as Handler;
+    const handler = recallableIfTransactional(checkFunction("The handler", given) as Handler);
     if (schedule) this.schedule(name, job as string, undefined, schedule);
     if (typeof job === "string") return this.#register(this.#jobs, name, handler);
     if (job.defaults.queue) this.#queues.add(job.defaults.queue);
@@ -114,7 +117,7 @@ export class Worker {
   message<Payload>(type: EventType<never, Payload>, handler: Handler<Exactly<Payload>>): this;
   message<Payload = unknown>(type: string, handler: Handler<Payload>): this;
   message(type: AnyEventType, given: Handler<never>): this {
-    const handler = checkFunction("The handler", given) as Handler;
+    const handler = recallableIfTransactional(checkFunction("The handler", given) as Handler);
     if (typeof type === "string") return this.#register(this.#messages, type, handler);
     if (typeof type?.decode !== "function") throw new TypeError("A type is a string, or the result of defineEvent.");
     return this.#register(this.#messages, type.type, decoding(type.decode, handler));
@@ -192,7 +195,7 @@ export class Worker {
     const program = process.env.POSTRIDER_STDIO
       ? undefined
       : start([...words, ...(options.relay ? ["--relay"] : []), ...args, "--stdio", "-"], this.#options, variables);
-    const { concurrency, keepProcess = false } = this.#options;
+    const { concurrency, queueConcurrency, keepProcess = false } = this.#options;
     const session: Session = new Session(program?.child.stdin ?? process.stdout, {
       prepare: (run) => {
         const attempt = new Attempt(run, session);
@@ -201,13 +204,16 @@ export class Worker {
       logger: this.logger,
       idleTimeoutMs: program && options.idleTimeoutMs,
       keepProcess,
+      limitsQueues: Object.keys(queueConcurrency ?? {}).length > 0,
     });
     const schedules = this.#schedules.size > 0 ? [...this.#schedules.values()] : undefined;
     const pid = keepProcess ? undefined : process.pid;
-    session.send({ type: "hello", protocol: 1, concurrency, ping: true, pid, schedules });
+    session.send({ type: "hello", protocol: 1, concurrency, queue_concurrency: queueConcurrency, ping: true,
+      starts: true, pid, schedules });
+    const removeExitHook = atExit((isBySignal) => (isBySignal ? session.stop() : session.flush()));
     const signals = new StopSignals((hurry) => {
       if (hurry && session.ready) program?.hurry();
-      else session.send({ type: "stop" });
+      else session.stop();
     });
     const onAbort = () => {
       signals.request();
@@ -221,6 +227,7 @@ export class Worker {
       if (program && code !== 0 && code !== JOBS_WERE_RELEASED) throw program.failure(code);
     } finally {
       signal?.removeEventListener("abort", onAbort);
+      removeExitHook();
       signals.close();
     }
   }

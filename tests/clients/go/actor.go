@@ -208,6 +208,7 @@ func (a actor[Tx]) serveHandlers(ctx context.Context, mode string) error {
 			Job: postrider.NewJob{Name: valueJob.Name(), Queue: "ticks", Payload: map[string]string{"result": "tick"}}})
 		postrider.Define[valueOrder]("mail", postrider.JobOptions{Queue: "mail"}).Handle(worker, handleValue)
 	}
+	a.addStartHandlers(worker)
 	worker.Relay = os.Getenv("ACTOR_RELAY") != ""
 	if mode == "work" {
 		return worker.Work(ctx)

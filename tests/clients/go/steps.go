@@ -78,7 +78,10 @@ func (a actor[Tx]) takeStep(ctx context.Context, tx Tx, attempt *postrider.Attem
 	case "sql":
 		return a.exec(ctx, tx, text)
 	case "pool":
-		return a.driver.InTransaction(ctx, func(other Tx) error { return a.exec(ctx, other, "SELECT 1") })
+		if text == "" {
+			text = "SELECT 1"
+		}
+		return a.driver.InTransaction(ctx, func(other Tx) error { return a.exec(ctx, other, text) })
 	case "checkpoint":
 		return attempt.Update(postrider.Update{Checkpoint: "saved"})
 	case "progress":

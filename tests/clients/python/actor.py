@@ -2,12 +2,15 @@
 
 import asyncio
 import contextlib
+import dataclasses
 import datetime
 import inspect
 import json
 import os
+import signal
 import sqlite3
 import sys
+import threading
 import time
 import urllib.parse
 
@@ -20,6 +23,7 @@ NAMES = {"schema": os.environ["ACTOR_SCHEMA"], "prefix": os.environ["ACTOR_PREFI
 URL = urllib.parse.urlsplit(STORE)
 DIALECT = {"postgresql": "postgres", "mariadb": "mysql"}.get(URL.scheme, URL.scheme)
 IS_ASYNC = "async" in DRIVER
+POOL_SIZE = int(os.environ.get("ACTOR_POOL_SIZE", "0"))
 injected = {}
 client = postrider.Client(**NAMES, inject=lambda headers: headers.update(injected))
 
@@ -125,6 +129,8 @@ class Django(Pymysql):
         engine = {"postgres": "postgresql", "mysql": "mysql", "sqlite": "sqlite3"}[DIALECT]
         database = {"NAME": URL.path, "OPTIONS": {"timeout": 60}} if DIALECT == "sqlite" else {
             "NAME": URL.path[1:], "HOST": URL.hostname, "PORT": URL.port, "USER": URL.username}
+        if POOL_SIZE and DIALECT == "postgres":
+            database["OPTIONS"] = {"pool": {"min_size": POOL_SIZE}}
         settings.configure(DEBUG=True, DATABASES={"default": database | {"ENGINE": f"django.db.backends.{engine}"}})
         django.setup()
 
@@ -154,10 +160,11 @@ class Sqlalchemy(Sqlite3):
         if DRIVER == "sqlalchemy_connector":
             url = url.replace("pymysql", "mysqlconnector")
         begins = MODE != "requests"  # Otherwise every write is in a transaction.
+        size = {"pool_size": POOL_SIZE - 1, "max_overflow": 1} if POOL_SIZE else {}
         if IS_ASYNC:
-            self.connect = ext.async_sessionmaker(ext.create_async_engine(url), autobegin=begins)
+            self.connect = ext.async_sessionmaker(ext.create_async_engine(url, **size), autobegin=begins)
         else:
-            self.engine = sqlalchemy.create_engine(url)
+            self.engine = sqlalchemy.create_engine(url, **size)
             self.connect = orm.sessionmaker(self.engine, autobegin=begins)
 
     def begin(self, session):
@@ -174,9 +181,9 @@ class Sqlalchemy(Sqlite3):
 driver = {"sqlite3": Sqlite3, "psycopg": Psycopg, "psycopg_async": PsycopgAsync, "pymysql": Pymysql, "django": Django,
           "sqlalchemy": Sqlalchemy, "sqlalchemy_async": Sqlalchemy, "sqlalchemy_connector": Sqlalchemy,
           "psycopg_pipeline": PsycopgPipeline, "psycopg2": Psycopg2, "asyncpg": Asyncpg}[DRIVER]()
-if DRIVER == "psycopg" and "ACTOR_POOL_SIZE" in os.environ:
+if DRIVER == "psycopg" and POOL_SIZE:
     import psycopg_pool
-    pool = psycopg_pool.ConnectionPool(STORE, min_size=int(os.environ["ACTOR_POOL_SIZE"]), open=True)
+    pool = psycopg_pool.ConnectionPool(STORE, min_size=POOL_SIZE, open=True)
     driver.connect = pool.connection
 if "ACTOR_SWALLOWS" in os.environ:
     careful = driver.connect
@@ -378,7 +385,7 @@ def take_step(attempt, tx, verb, text=""):
                 return ignoring(driver.execute(tx, text)) if IS_ASYNC else driver.execute(tx, text)
         case "pool":
             with driver.connect() as other:
-                return driver.execute(other, "SELECT 1") and None
+                return driver.execute(other, text or "SELECT 1") and None
         case "abort":
             import psycopg
             raise psycopg.Rollback
@@ -433,8 +440,44 @@ async def async_effect(attempt, tx):
     return {"did": attempt.payload["name"]}
 
 
+@dataclasses.dataclass
+class Order:
+    name: str
+    steps: list[str] = dataclasses.field(default_factory=list)
+
+    def __getitem__(self, name):
+        return getattr(self, name)
+
+    def get(self, name, default=None):
+        return getattr(self, name, default)
+
+
+async def compute(attempt):
+    time.sleep(0.06)
+    return value(attempt)
+
+
+def broken(attempt):
+    try:
+        raise RuntimeError("the export failed") from KeyError(attempt.payload["text"])
+    except RuntimeError as error:
+        if attempt.payload.get("retry"):
+            raise postrider.Retry(error) from error
+        raise
+
+
+async def async_idle(_saga, _input):
+    pass
+
+
 def serve_handlers():
-    worker, handler = postrider.Worker(concurrency=4, **NAMES), async_effect if IS_ASYNC else effect
+    limits = {"default": int(os.environ["ACTOR_QUEUE_LIMIT"])} if "ACTOR_QUEUE_LIMIT" in os.environ else None
+    worker = postrider.Worker(concurrency=4, queue_concurrency=limits, **NAMES)
+    handler = async_effect if IS_ASYNC else effect
+    if DRIVER == "asyncpg" and POOL_SIZE:
+        import asyncpg
+        asyncio.set_event_loop(loop := asyncio.new_event_loop())
+        driver.connect = loop.run_until_complete(asyncpg.create_pool(STORE, min_size=1, max_size=POOL_SIZE)).acquire
     once = client.inbox(driver.connect)(handler)
 
     def lose_first_result(attempt):
@@ -455,7 +498,19 @@ def serve_handlers():
         worker.job(postrider.Job("mail", dict, queue="mail"))(value)
     worker.job("disconnect")(disconnect)
     worker.job("async_disconnect")(async_disconnect)
-    if MODE == "work":
+    worker.job(postrider.Job("typed", Order))(once)
+    worker.message(postrider.EventType("typed", Order))(once)
+    worker.saga("idle", driver.connect)(async_idle if IS_ASYNC else lambda _saga, _input: None)
+    worker.job("compute")(compute)
+    worker.job("broken")(broken)
+    if "ACTOR_EXITS" in os.environ:  # As in a web server, which knows nothing of the worker's thread.
+        signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+        threading.Thread(target=worker.work, daemon=True).start()
+        while True:
+            time.sleep(0.05)
+    elif DRIVER == "asyncpg" and POOL_SIZE:
+        loop.run_until_complete(worker.awork(STORE))
+    elif MODE == "work":
         worker.work(STORE, relay="ACTOR_RELAY" in os.environ)
     else:
         worker.receive(STORE, broker=os.environ["ACTOR_BROKER"], queue=os.environ["ACTOR_QUEUE"], consumer="billing")

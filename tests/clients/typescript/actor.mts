@@ -10,6 +10,7 @@ import pg from "pg";
 import * as postrider from "postrider";
 import { assertEvents, runJobs } from "postrider/testing";
 import { Webhook, WebhookVerificationError } from "standardwebhooks";
+import { z } from "zod";
 
 const [mode, driver] = process.argv.slice(2);
 const store = process.env.ACTOR_STORE!;
@@ -44,7 +45,7 @@ async function takeStep(attempt: postrider.Attempt<Order>, tx: postrider.Transac
     case "ignore":
       return Promise.allSettled([(async () => run(text))()]);
     case "pool":
-      return (backend.pool as pg.Pool).query("SELECT 1");
+      return (backend.pool as pg.Pool).query(text || "SELECT 1");
     case "checkpoint":
       return attempt.update({ checkpoint: "saved" });
     case "progress":
@@ -69,7 +70,7 @@ async function effect(attempt: postrider.Attempt<Order>, tx: postrider.Transacti
 
 // Each handler uses a method that only its own driver has, so the compiler checks that the type is inferred.
 function postgresBackend(): Backend {
-  const pool = new pg.Pool({ connectionString: store, allowExitOnIdle: true, max: poolSize });
+  const pool = new pg.Pool({ connectionString: store, allowExitOnIdle: true, max: poolSize }).on("error", () => {});
   return {
     pool,
     connect: () => pool.connect().then((tx) => [tx, (sql) => tx.query(sql)]),
@@ -107,12 +108,13 @@ function sqliteBackend(): Backend {
 function queryFunctionBackend(): Backend {
   const open = async (): Promise<postrider.Queryable & { end(): unknown }> => {
     if (dialect === "postgres") {
-      const db = new pg.Client(store);
+      const db = new pg.Client(store).on("error", () => {});
       await db.connect();
       return { dialect, end: () => db.end(), query: async (sql, values) => (await db.query(sql, values)).rows };
     }
     if (dialect === "mysql") {
       const db = await mysql.createConnection({ uri: store, rowsAsArray: true });
+      db.on("error", () => {});
       // As in Prisma, everything but the transaction's own begin and end is then a prepared statement.
       const send = (sql: string) => (driver === "preparing" && !/^(begin|commit|rollback)$/i.test(sql) ? "execute" : "query");
       return { dialect, end: () => db.end(), query: async (sql, values) => (await db[send(sql) as "query"](sql, values as []))[0] };
@@ -317,13 +319,27 @@ if (mode === "requests") {
 } else {
   // A second SQLite connection that waits for the lock would block the thread of the one that holds it.
   const concurrency = dialect === "sqlite" && driver === "query_function" ? 1 : 4;
-  const worker = new postrider.Worker({ ...names, concurrency });
+  const limit = Number(process.env.ACTOR_QUEUE_LIMIT);
+  const worker = new postrider.Worker({ ...names, concurrency, queueConcurrency: limit ? { default: limit } : undefined });
+  if (process.env.ACTOR_EXITS) process.on("SIGTERM", () => process.exit(0)); // As `next start` does.
   const once = backend.wrap();
   const loseFirstResult: postrider.Handler<Order> = async (attempt) => {
     await once(attempt);
     if (attempt.payload.then === "again" && attempt.number === 1) throw new postrider.Retry("lost", { delayMs: 10 });
   };
   worker.job("effect", loseFirstResult).message("*", loseFirstResult).job("app.tasks:value", value);
+  const schema = z.object({ name: z.string(), steps: z.array(z.string()).optional() });
+  worker.job(postrider.defineJob("typed", { schema }), once).message(postrider.defineEvent("typed", { schema }), once);
+  if (backend.pool) worker.saga("idle", backend.pool as pg.Pool, () => {});
+  worker.job(postrider.defineJob<Value>("compute"), ({ payload }) => {
+    appendFileSync(payload.log!, `${payload.name}\n`);
+    do Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60);
+    while (!existsSync(payload.gate!));
+  });
+  worker.job<{ text: string; retry?: boolean }>("broken", ({ payload }) => {
+    const error = new Error("the export failed", { cause: new RangeError(payload.text) });
+    throw payload.retry ? new postrider.Retry(error) : error;
+  });
   const cron = process.env.ACTOR_CRON;
   if (cron) {
     worker.schedule("tick", "app.tasks:value", { result: "tick" }, { cron, timeZone: "Europe/Berlin", queue: "ticks" });

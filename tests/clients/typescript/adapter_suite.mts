@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, test } from "node:test";
-import { type Attempt, defineJob, Event, NoTransaction, type Orm, Refused, Retry, Worker } from "postrider";
-import { runJobs } from "postrider/testing";
+import { type Attempt, defineJob, Event, NoTransaction, type Orm, Refused, Retry, Snooze, Worker } from "postrider";
+import { makeAttempt, runJobs } from "postrider/testing";
 import { client, connect, type Connection, dialect, empty, names, store } from "./database.mjs";
 
 export interface Library<Tx> {
@@ -17,6 +17,8 @@ export interface Library<Tx> {
   afterCommit?(tx: Tx, hook: () => void): unknown;
   /** True if it prepares every statement, which MySQL cannot do for a savepoint. */
   lacksSavepoints?: boolean;
+  /** The number of handlers that may be in a transaction at once, by default 9 for a pool of 10. */
+  slots?: number;
 }
 
 const AWKWARD = { text: "c4n4ry '\"\\ %s ? $1 $$ :p0 @ <é😀>" };
@@ -137,6 +139,40 @@ export function adapterSuite<Tx>(title: string, db: Orm<Tx>, library: Library<No
         ["again", "result_not_json"]);
       assert.deepEqual(await effects(), ["a", "b", "c", "d", "repeated", ...steps.slice(1)]);
       assert.equal(await count("@outbox_events WHERE type = 'effect.done'"), 5);
+    });
+
+    test("handlers leave one connection of the library's pool free", { skip: dialect === "sqlite" }, async () => {
+      const slots = library.slots ?? 9;
+      let [open, most] = [0, 0];
+      let letGo: () => void;
+      const isFull = new Promise<void>((resolve) => (letGo = resolve));
+      const once = client.inbox(db, async () => {
+        most = Math.max(most, ++open);
+        if (open === slots) setTimeout(letGo, 100);
+        await isFull;
+        open--;
+      });
+      await Promise.all(Array.from({ length: slots + 2 }, () => once(makeAttempt("a"))));
+      assert.equal(most, slots);
+    });
+
+    test("a transaction that loses its connection is put off", { skip: dialect === "sqlite" }, async () => {
+      for (const queriesAgain of [true, false]) {
+        const once = client.inbox(db, async ({ id }, tx) => {
+          await library.insert(tx, "a");
+          if (dialect === "postgres") {
+            await plain.column(`SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity
+              WHERE datname = current_database() AND state = 'idle in transaction'`);
+          } else {
+            await library.wrap(tx).query(`SELECT get_lock('${id}', 0) AS taken`, []);
+            await plain.column(`KILL ${await plain.column(`SELECT is_used_lock('${id}')`)}`);
+            await plain.column(`SELECT get_lock('${id}', 60)`);
+          }
+          if (queriesAgain) await library.insert(tx, "b");
+        });
+        await assert.rejects(once(makeAttempt("a")) as Promise<unknown>, Snooze);
+      }
+      assert.deepEqual(await effects(), []);
     });
 
     test("a saga's steps get the library's transaction, and are undone", async () => {

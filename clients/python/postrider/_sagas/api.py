@@ -71,6 +71,7 @@ class SagaDefinition(Generic[In, Out]):
         return (AsyncRuntime if self._is_async else Runtime)(attempt, self._connect, self._client._tables)
 
     async def _handle(self, attempt: Attempt) -> None:
+        attempt._is_recallable = True
         turn = Turn(self, self._runtime(attempt))
 
         async def write(operation: Callable[[Journal], Steps[None]]) -> None:

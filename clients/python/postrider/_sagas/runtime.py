@@ -5,8 +5,6 @@ A turn is written once, as coroutines. For a plain function none of them ever wa
 
 import asyncio
 import inspect
-import re
-import threading
 import time
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager, suppress
@@ -14,16 +12,13 @@ from typing import Any, TypeVar, cast
 
 from .._async_drivers import ASYNC, aunsuppressed
 from .._attempt import Attempt
-from .._database_errors import codes_of
 from .._drivers import SYNC, Operation, adapt, no_transaction, unsuppressed
 from .._progress import HeldProgress
-from .._transactions import _sqlite_turn, connection_for, holding_progress, slots_of
+from .._slots import aslot, slot, slots_of, slots_of_method, turn_of
+from .._transactions import connection_for, holding_progress
 
 T = TypeVar("T")
 
-CONFLICTS = {"40001", "40P01", "1020", "1205", "1213"}
-OUTAGES = {"57P01", "57P02", "57P03", "08000", "08003", "08006", "25006", "53100", "1053", "1290", "1927", "2006",
-           "2013"}
 NO_AUTOCOMMIT = "A saga needs a connection that is not in SQLAlchemy's AUTOCOMMIT mode."
 
 
@@ -33,18 +28,6 @@ def run_now(coroutine: Coroutine[Any, Any, T]) -> T:
     except StopIteration as end:
         return cast(T, end.value)
     raise AssertionError("The turn of a plain function never waits.")
-
-
-def is_conflict(error: BaseException) -> bool:
-    return bool(codes_of(error) & CONFLICTS) or _driver_says(error, "database is locked")
-
-
-def is_outage(error: BaseException) -> bool:
-    return bool(codes_of(error) & OUTAGES) or _driver_says(error, r"connection (is|was) (closed|lost)|server closed")
-
-
-def _driver_says(error: BaseException, pattern: str) -> bool:
-    return type(error).__name__ in ("OperationalError", "InterfaceError") and bool(re.search(pattern, str(error)))
 
 
 class Runtime:
@@ -59,13 +42,13 @@ class Runtime:
     @asynccontextmanager
     async def transaction(self) -> AsyncIterator[None]:
         if self.driver is None:
-            if slots := slots_of(self.connect, threading.Semaphore):
-                self._stack.enter_context(slots)
+            self._stack.enter_context(slot(slots_of_method(self.connect), self.attempt))
             self.connection = self._stack.enter_context(unsuppressed(connection_for(self.attempt, self.connect, SYNC)))
             self.driver = adapt(SYNC, self.connection, self.tables)
+            if self.driver.dialect != "sqlite":
+                self._stack.enter_context(slot(slots_of(self.driver.pool()), self.attempt))
         with ExitStack() as stack:
-            if self.driver.dialect == "sqlite":
-                stack.enter_context(_sqlite_turn)
+            stack.enter_context(slot(turn_of(self.driver.dialect), self.attempt))
             stack.enter_context(holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)))
             stack.enter_context(self.driver.transaction(self.attempt._joins_transaction))
             if hasattr(self.driver, "bind") and not self.driver.in_transaction():  # SQLAlchemy begins lazily.
@@ -109,16 +92,18 @@ class AsyncRuntime(Runtime):
     @asynccontextmanager
     async def transaction(self) -> AsyncIterator[None]:
         if self.driver is None:
-            if slots := slots_of(self.connect, asyncio.Semaphore):
-                await self._async_stack.enter_async_context(slots)
+            await self._async_stack.enter_async_context(aslot(slots_of_method(self.connect), self.attempt))
             self.connection = await self._async_stack.enter_async_context(
                 aunsuppressed(connection_for(self.attempt, self.connect, ASYNC)))
             self.driver = adapt(ASYNC, self.connection, self.tables)
-        with holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)):
-            async with self.driver.transaction(self.attempt._joins_transaction):
-                if not await self.driver.in_transaction():
-                    raise no_transaction(NO_AUTOCOMMIT)
-                yield
+            if self.driver.dialect != "sqlite":
+                await self._async_stack.enter_async_context(aslot(slots_of(self.driver.pool()), self.attempt))
+        async with aslot(turn_of(self.driver.dialect), self.attempt):
+            with holding_progress(self.attempt, HeldProgress(self.attempt.job_id, self.driver.dialect)):
+                async with self.driver.transaction(self.attempt._joins_transaction):
+                    if not await self.driver.in_transaction():
+                        raise no_transaction(NO_AUTOCOMMIT)
+                    yield
 
     async def release(self) -> None:
         self.driver = self.connection = None

@@ -8,11 +8,11 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
-from .._errors import Cancelled, Fail, InvalidPayload, Outcome, Refused
+from .._errors import Cancelled, Fail, InvalidPayload, Outcome, Postponed, Refused
 from .._statements import MAX_DELAY_MS, Reply, Steps
 from .._values import check_read_back, is_parsed_json
 from .journal import STEP, UNDO, Child, Journal, parse_reply
-from .turn import Interrupted, Stop, Stuck, Turn, snooze
+from .turn import Interrupted, Stop, Stuck, Turn
 from .values import (
     FINISHED,
     MAX_CHILD_RESULT_BYTES,
@@ -144,7 +144,7 @@ class UserCode(Step):
                 if turn.runtime.attempt.cancelled.is_set() and not isinstance(error, Refused):
                     raise Interrupted(Cancelled()) from None
                 if is_loop_closing() and not isinstance(error, Refused):
-                    raise Interrupted(snooze("loop_closed", 0.1)) from None
+                    raise Interrupted(Postponed("loop_closed", 0.1)) from None
                 await self.record_failure(entry, undoing, error)
 
     async def record_failure(self, entry: Entry, undoing: bool, error: BaseException) -> None:

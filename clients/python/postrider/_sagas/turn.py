@@ -8,13 +8,14 @@ from contextlib import asynccontextmanager
 from typing import Any, Protocol, TypeVar
 
 from .._calls import log
-from .._errors import Cancelled, Error, Outcome, Refused, Snooze
+from .._database_errors import is_conflict, is_outage
+from .._errors import Cancelled, Error, NotStarted, Outcome, Postponed, Refused
 from .._pipeline import Pipeline
 from .._statements import Due, Steps
 from .._writer import Writer
 from .captures import Captures
 from .journal import RESULT, STEP, UNDO, Journal, Row
-from .runtime import Runtime, is_conflict, is_outage
+from .runtime import Runtime
 from .values import (
     FINISHED,
     MAX_JOURNAL_BYTES,
@@ -90,17 +91,13 @@ class Stuck(Stop):
         self.reason, self.step, self.note, self.cause = reason, step, note, cause
 
 
-def snooze(code: str, seconds: float) -> Snooze:
-    outcome = Snooze(seconds)
-    outcome.result["code"] = code
-    return outcome
-
-
 def database_trouble(error: Exception) -> Interrupted:
+    if isinstance(error, NotStarted):
+        return Interrupted(error)
     if is_conflict(error):
-        return Interrupted(snooze("database_conflict", 0.2))
+        return Interrupted(Postponed("database_conflict", 0.2))
     log.error("A saga cannot use its database, and will try again.", exc_info=error)
-    return Interrupted(snooze("database_failed", 1 if is_outage(error) else 10))
+    return Interrupted(Postponed("database_failed", 1 if is_outage(error) else 10))
 
 
 class Turn:
@@ -356,7 +353,7 @@ class Turn:
         if self.runtime.attempt.cancelled.is_set():
             raise Interrupted(Cancelled())
         if time.monotonic() > self._ends_at:
-            raise Interrupted(snooze("long_turn", 0.001))
+            raise Interrupted(Postponed("long_turn", 0.001))
 
     def _suspend_if_waiting(self) -> None:
         if "wait" in self.progress:
@@ -433,7 +430,7 @@ class Turn:
             async with self.plain_transaction(has_user_code=has_user_code):
                 row_version, is_cancelled = await self.sql(lambda journal: journal.fence(before.id))
                 if row_version != before.row_version:
-                    raise Interrupted(snooze("saga_changed", 0.1))
+                    raise Interrupted(Postponed("saga_changed", 0.1))
                 self.is_cancelled = is_cancelled and not self.past_pivot
                 if new_work and self.is_cancelled:
                     raise TurnBack

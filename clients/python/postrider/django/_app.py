@@ -52,7 +52,8 @@ def client() -> Client:
 
 @functools.cache
 def worker() -> Worker:
-    made = ProjectWorker(concurrency=options().CONCURRENCY, schema=options().SCHEMA, prefix=options().PREFIX)
+    made = ProjectWorker(concurrency=options().CONCURRENCY, schema=options().SCHEMA, prefix=options().PREFIX,
+                         queue_concurrency=options().QUEUE_CONCURRENCY)
     if options().OPENTELEMETRY:
         made.use(middleware.opentelemetry())
     return made

@@ -28,6 +28,7 @@ class Options:
     STORE: str | None = None
     QUEUES: Sequence[str] = ()
     CONCURRENCY: int = 10
+    QUEUE_CONCURRENCY: Mapping[str, int] | None = None
     IMPORTS: Sequence[str] = ()
     OPENTELEMETRY: bool = False
 

@@ -1,9 +1,10 @@
 /** What a turn knows of its saga, and its writes behind the fence. */
 
+import { Postponed } from "../postponed.js";
 import type { Flow, Steps } from "../steps.js";
 import { type Change, type Journal, RESULT, rowOf } from "./journal.js";
 import type { Open, Runtime } from "./runtime.js";
-import { Interrupted, Postponed, Stuck, TurnBack } from "./stops.js";
+import { Interrupted, Stuck, TurnBack } from "./stops.js";
 import {
   type Entry, type Instance, type Line, MAX_JOURNAL_BYTES, type Progress, type SagaState, type WaitsFor,
 } from "./values.js";

@@ -2,10 +2,11 @@
 
 import type { Attempt } from "../attempt.js";
 import type { Client } from "../client.js";
+import { describeError } from "../error_text.js";
 import { Fail } from "../errors.js";
 import { checkFunction, checkOptions, integerIn } from "../options.js";
 import type { Pipeline } from "../pipeline.js";
-import { describeError, type Logger } from "../results.js";
+import type { Logger } from "../results.js";
 import type { Steps } from "../steps.js";
 import { type Journal, replyOf, UNDO } from "./journal.js";
 import { parseStored } from "../json.js";
@@ -67,6 +68,7 @@ export class Runner {
   }
 
   async handle(attempt: Attempt): Promise<void> {
+    attempt.isRecallable = true;
     const runtime = this.runtimeFor(attempt);
     try {
       await (attempt.type === `saga.${this.name}.reply` ? this.storeReply(runtime) : this.wake(runtime));

@@ -8,11 +8,14 @@ import type { Client } from "../client.js";
 import { isConflict, isOutage, isSocketError } from "../database_errors.js";
 import { deferringCommits } from "../deferral.js";
 import { connectionOf, isAdapter, isOrm, type Orm, perform, type Transaction } from "../drivers.js";
-import { describeError, type Logger } from "../results.js";
+import { describeError } from "../error_text.js";
+import { ping } from "../outages.js";
+import { NotStarted, Postponed } from "../postponed.js";
+import type { Logger } from "../results.js";
 import type { Flow, Steps } from "../steps.js";
 import type { Database } from "../transactions.js";
 import type { Journal } from "./journal.js";
-import { Interrupted, Postponed, Stop } from "./stops.js";
+import { Interrupted, Stop } from "./stops.js";
 
 export type AnyDatabase = Database<Transaction> | Orm<unknown>;
 
@@ -132,13 +135,10 @@ export class Runtime {
   }
 
   private interruption(error: unknown): Interrupted {
+    if (error instanceof NotStarted) return new Interrupted(error);
     if (isConflict(error)) return new Interrupted(new Postponed("database_conflict", 200));
     this.logger.error(`A saga cannot use its database, and will try again: ${describeError(error)}`);
     const delayMs = isOutage(error) || isSocketError(error) ? 1000 : 10_000;
     return new Interrupted(new Postponed("database_failed", delayMs, error));
   }
-}
-
-function* ping(): Steps<void> {
-  yield ["SELECT 1 AS one"];
 }

@@ -1,8 +1,5 @@
 /** The ways in which a turn ends before its function does. */
 
-import { Snooze } from "../errors.js";
-import { OUTCOME } from "../reasons.js";
-
 /** The saga's function never gets one: the step at which it stops does not settle. */
 export class Stop extends Error {}
 
@@ -23,17 +20,5 @@ export class Interrupted extends Stop {
 export class Stuck extends Stop {
   constructor(readonly reason: string, readonly step: string, readonly note: string, cause?: unknown) {
     super(note, cause === undefined ? undefined : { cause });
-  }
-}
-
-/** A snooze that tells operators its reason. `trouble` is the error of the database, if there was one. */
-export class Postponed extends Snooze {
-  constructor(private readonly code: string, delayMs: number, readonly trouble?: unknown) {
-    super(delayMs);
-  }
-
-  /** @internal */
-  override [OUTCOME](): object {
-    return { ...super[OUTCOME](), code: this.code };
   }
 }

@@ -13,11 +13,12 @@ import type { Steps } from "../steps.js";
 import type { Worker } from "../worker.js";
 import type { Journal } from "./journal.js";
 import { parse } from "../json.js";
+import { Postponed } from "../postponed.js";
 import { Ledger } from "./ledger.js";
 import type { Runner } from "./runner.js";
 import { sendSignal, startSaga } from "./senders.js";
 import { Call, type Step } from "./steps.js";
-import { Postponed, Stuck } from "./stops.js";
+import { Stuck } from "./stops.js";
 import { Turn } from "./turn.js";
 import { UserStep } from "./user_steps.js";
 import {

@@ -4,6 +4,7 @@ import { setImmediate as letOthersRun } from "node:timers/promises";
 import { types } from "node:util";
 import type { Attempt } from "../attempt.js";
 import { Refused } from "../errors.js";
+import { Postponed } from "../postponed.js";
 import { typeName } from "../reasons.js";
 import { finished } from "../results.js";
 import type { Steps } from "../steps.js";
@@ -11,7 +12,7 @@ import { Captures } from "./captures.js";
 import type { Journal } from "./journal.js";
 import type { Ledger } from "./ledger.js";
 import type { Step } from "./steps.js";
-import { Interrupted, Postponed, Stop, Stuck, Suspended, TurnBack } from "./stops.js";
+import { Interrupted, Stop, Stuck, Suspended, TurnBack } from "./stops.js";
 import { cleanCode, type Entry, jsonOf, MAX_STEPS, StepFailed } from "./values.js";
 
 const TURN_MS = 60_000;

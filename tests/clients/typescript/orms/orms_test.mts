@@ -25,7 +25,8 @@ const url = store.replace(/^mariadb/, "mysql");
 
 const kysely = new Kysely<{ effects: { name: string } }>({
   dialect: {
-    postgres: () => new PostgresDialect({ pool: new pg.Pool({ connectionString: url }) }),
+    postgres: () => new PostgresDialect({
+      pool: new pg.Pool({ connectionString: url }).on("connect", (client) => client.on("error", () => {})) }),
     mysql: () => new MysqlDialect({ pool: mysql.createPool(url) as never }),
     sqlite: () => new SqliteDialect({ database: new Sqlite(file, { timeout: 60_000 }) }),
   }[dialect](),
@@ -35,6 +36,7 @@ adapterSuite("Kysely", fromKysely(kysely), {
   transaction: (body) => kysely.transaction().execute(body),
   insert: (tx, name) => tx.insertInto("effects").values({ name }).execute(),
   close: () => kysely.destroy(),
+  slots: 4,
 });
 
 const knex = createKnex(dialect === "sqlite"
@@ -65,6 +67,7 @@ if (dialect !== "sqlite") {
     transaction: (body) => sequelize.transaction(body),
     insert: (transaction, name) => Effect.create({ name }, { transaction }),
     close: () => sequelize.close(),
+    slots: 4,
     afterCommit: (transaction, hook) => transaction.afterCommit(hook),
   });
 
@@ -75,6 +78,7 @@ if (dialect !== "sqlite") {
     transaction: (body) => prisma.$transaction(body, { timeout: 120_000, maxWait: 120_000 }),
     insert: (tx, name) => tx.effects.createMany({ data: [{ name }] }),
     close: () => prisma.$disconnect(),
+    slots: 4,
     lacksSavepoints: store.startsWith("mysql"),
   });
 }

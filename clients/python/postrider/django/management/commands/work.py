@@ -20,6 +20,9 @@ class Command(BaseCommand):
                             help="A queue to serve. It may be repeated. The default is the setting QUEUES, or else"
                                  " every queue that the project's definitions name.")
         parser.add_argument("--concurrency", type=int, help="The maximum number of concurrent jobs.")
+        parser.add_argument("--queue-concurrency", action="append", metavar="QUEUE=COUNT",
+                            help="The maximum number of concurrent jobs from one queue, in each process. It may be"
+                                 " repeated.")
         parser.add_argument("--relay", action="store_true", help="Also deliver events to their routes.")
         parser.add_argument("--idle-timeout", type=float, metavar="SECONDS",
                             help="Exit when no job has run for this long.")
@@ -44,8 +47,9 @@ class Command(BaseCommand):
         if options["verbosity"] > (0 if settings.DEBUG else 1):
             show_finished_jobs()
         connections.close_all()
+        limits = [f"--queue-concurrency={limit}" for limit in options["queue_concurrency"] or ()]
         try:
-            worker.work(store, queues=options["queue"] or _app.queues(), args=options["further"],
+            worker.work(store, queues=options["queue"] or _app.queues(), args=[*limits, *options["further"]],
                         idle_timeout=options["idle_timeout"], relay=options["relay"] and not child)
         except Error as error:
             raise CommandError(error) from error

@@ -1,0 +1,88 @@
+/** Limits the transactions on a pool. If handlers held all its connections, none of them could query it. */
+
+import type { Attempt, Handler } from "./attempt.js";
+import { NotStarted } from "./postponed.js";
+
+/** The handlers that `inbox` and `sagaStep` have returned. */
+export const transactionalHandlers = new WeakSet<object>();
+
+/** A function of the application around `inbox` may already have done something, which a recall would repeat. */
+export function recallableIfTransactional(handler: Handler): Handler {
+  if (!transactionalHandlers.has(handler)) return handler;
+  return (attempt) => {
+    attempt.isRecallable = true;
+    return handler(attempt);
+  };
+}
+
+export class Slots {
+  private readonly waiting = new Set<() => void>();
+
+  /** With `canExtend`, a wait that Postrider is not told of moves the attempt's deadline instead. */
+  constructor(private free: number, private readonly canExtend = true) {}
+
+  /** Rejects with {@link NotStarted} if the attempt is recalled while it waits. */
+  async take(attempt: Attempt): Promise<void> {
+    if (this.free > 0) return void this.free--;
+    if (attempt.hasTransacted || !attempt.reportWait(true)) return this.waitInJob(attempt);
+    try {
+      await new Promise<void>((resolve, reject) => {
+        this.waiting.add(resolve);
+        if (attempt.isRecallable) attempt.recall = () => void (this.waiting.delete(resolve) && reject(new NotStarted()));
+      });
+    } finally {
+      attempt.recall = undefined;
+    }
+    attempt.reportWait(false);
+  }
+
+  give(): void {
+    const [next] = this.waiting;
+    if (!next) return void this.free++;
+    this.waiting.delete(next);
+    next();
+  }
+
+  private async waitInJob(attempt: Attempt): Promise<void> {
+    const turn = new Promise<void>((resolve) => this.waiting.add(resolve));
+    if (!this.canExtend) return turn;
+    const since = Date.now();
+    const extend = () => attempt.update({ extendMs: attempt.timeoutMs }).catch(() => false);
+    const timer = setInterval(extend, Math.min(Math.max(attempt.timeoutMs / 3, 100), 60_000));
+    await turn;
+    clearInterval(timer);
+    if (Date.now() - since > attempt.timeoutMs / 20) await extend();
+  }
+}
+
+/** Where the drivers and the ORMs keep the size of a pool. */
+interface Pool {
+  pool?: Pool;
+  /** pg and postgres.js. */
+  options?: { max?: number };
+  /** mysql2, whose promise API has the pool in `pool`. */
+  config?: { connectionLimit?: number };
+  /** knex. */
+  max?: number;
+  /** Sequelize. */
+  maxSize?: number;
+}
+
+/** One less than the smallest default pool of the common ORMs, which is Sequelize's. */
+const TRANSACTIONS_OF_UNKNOWN_POOL = 4;
+
+const slotsByPool = new WeakMap<object, Slots>();
+
+export function slotsFor(key: object, count: number, canExtend = true): Slots {
+  const slots = slotsByPool.get(key) ?? new Slots(count, canExtend);
+  slotsByPool.set(key, slots);
+  return slots;
+}
+
+/** All pools whose size cannot be read share the slots of `otherwise`, because they are usually one and the same. */
+export function slotsOfPool(given: unknown, otherwise: object): Slots {
+  const pool = (given as Pool | undefined)?.pool ?? (given as Pool | undefined);
+  const size = Number(pool?.options?.max ?? pool?.config?.connectionLimit ?? pool?.max ?? pool?.maxSize);
+  if (!pool || Number.isNaN(size)) return slotsFor(otherwise, TRANSACTIONS_OF_UNKNOWN_POOL);
+  return slotsFor(pool, size > 0 ? Math.max(size - 1, 1) : Infinity);
+}

@@ -1,0 +1,234 @@
+"""What a client tells the program about starts, outages and errors, with the actors of contract_test.py.
+
+Most tests play the program's side of the handler protocol. They hold a handler in its transaction by leaving its
+`update` unanswered. The jobs `action` and `typed` are a saga step and an inbox handler, `effect` is a function around
+an inbox handler, `saga.idle` is a saga, and `compute` is `app.tasks:value` on a blocked event loop. `broken` fails with
+an error whose cause has the payload's `text`, and with `retry` it passes that error to Retry.
+"""
+
+import json
+import queue
+import socket
+import subprocess
+import threading
+import unittest
+import urllib.parse
+import uuid
+
+import contract_test
+from contract_test import DIALECT, DRIVERS, LANGUAGE, PATIENCE, Actor, Fixture, eventually, start_actor
+
+DISCONNECT = "KILL connection_id()" if DIALECT == "mysql" else "SELECT pg_terminate_backend(pg_backend_pid())"
+WITH_POOL = {"python": ["sqlalchemy", *["psycopg", "sqlalchemy_async", "django", "asyncpg"] * (DIALECT == "postgres")],
+             "typescript": ["pg", "mysql2"], "go": DRIVERS}[LANGUAGE]
+NOT_STARTED, DATABASE_FAILED = ("snooze", "not_started"), ("snooze", "database_failed")
+DONE, EXCEPTION = ("done", None), ("retry", "exception")
+
+
+def setUpModule():
+    global db
+    contract_test.setUpModule()
+    db = contract_test.db
+
+
+class Peer:
+    """The program's side of the protocol."""
+
+    def __init__(self, test, features=("starts", "queue_concurrency"), **variables):
+        self.test, self.frames, self.seen = test, queue.SimpleQueue(), []
+        self.log = test.enterContext((db.folder / "peer.log").open("w+"))
+        self.process = test.enterContext(start_actor("work", test.driver, variables | {"POSTRIDER_STDIO": "1"},
+                                                     stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.log))
+        reader = threading.Thread(target=self.read)
+        reader.start()
+        test.addCleanup(reader.join)
+        test.addCleanup(self.process.kill)
+        self.hello = self.expect("hello")
+        self.send({"type": "ready", "protocol": 1, "concurrency": 100, **({"features": features} if features else {})})
+
+    def read(self):
+        for line in self.process.stdout:
+            self.frames.put(line.partition("\x1e")[2])
+
+    def output(self):
+        return (db.folder / "peer.log").read_text()
+
+    def send(self, *frames):
+        self.process.stdin.write("".join(json.dumps(frame) + "\n" for frame in frames))
+        self.process.stdin.flush()
+
+    def expect(self, kind, attempt=None):
+        """Returns the first such frame that no earlier call has returned."""
+        while True:
+            for frame in self.seen:
+                if frame["type"] == kind and attempt in frame.get("ids", [frame.get("id")]):
+                    if "ids" in frame:
+                        frame["ids"].remove(attempt)
+                    else:
+                        self.seen.remove(frame)
+                    return frame
+            try:
+                text = self.frames.get(timeout=PATIENCE)
+            except queue.Empty:
+                self.test.fail(f"no {kind} for {attempt} after {self.seen}\n{self.output()}")
+            self.test.assertLess(len(text.encode()), 200_000)
+            self.seen.append(json.loads(text))
+
+    def outcome(self, attempt):
+        result = self.expect("result", attempt)
+        return result["outcome"], result.get("code")
+
+    def hold(self, attempt):
+        self.send(run(attempt, "typed", name="holder", steps=["progress"]))
+        self.expect("update", attempt)
+
+    def let_go(self, attempt):
+        self.send({"type": "state", "id": attempt, "current": True})
+
+
+def run(attempt, job, is_message=False, **payload):
+    key = str(uuid.uuid4())
+    headers = {"saga-id": key, "saga-step": "s", "saga-command-id": key, "saga-round": "0", "saga-reply-type": "r"}
+    identity = ({"receipt": {"consumer": "c", "source": "s", "message_id": key, "content_hash": "11" * 32}}
+                if is_message else {"job": job, "queue": "default", "delivery_id": key})
+    return {"type": "run", "id": attempt, "attempt": 1, "last_attempt": True, "timeout_ms": 600_000, **identity,
+            "event": {"id": key, "type": job, "content_type": "application/json", "payload": json.dumps(payload),
+                      "aggregate_type": None, "aggregate_id": None, "headers": headers if job == "action" else {}}}
+
+
+def recall(attempt):
+    return {"type": "recall", "id": attempt}
+
+
+class OnServer(Fixture):
+    def test_a_transaction_that_loses_its_connection_uses_no_attempt(self):
+        peer, steps = Peer(self), [f"sql {DISCONNECT}", "write b"]
+        lost = [run(1, "typed", name="a", steps=steps), run(2, "action", name="a", steps=steps),
+                run(3, "effect", name="a", steps=steps), run(4, "typed", is_message=True, name="a", steps=steps)]
+        if LANGUAGE != "go":  # The client's own statement finds the loss.
+            lost.append(run(5, "typed", name="a", steps=[f"ignore {DISCONNECT}"]))
+        for frame in lost:
+            peer.send(frame)
+            self.assertEqual(peer.outcome(frame["id"]), DATABASE_FAILED, peer.output())
+        peer.send(run(6, "typed", name="a", steps=["sql SELECT * FROM missing"]))
+        self.assertEqual(peer.outcome(6), EXCEPTION)
+        peer.send(lost[0] | {"id": 7, "event": lost[0]["event"] | {"payload": '{"name": "again"}'}})
+        self.assertEqual((peer.outcome(7), self.effects()), (DONE, ["again"]))
+
+    def test_a_transaction_that_cannot_begin_uses_no_attempt(self):
+        if self.driver == "gorm":
+            return  # The application cannot start without its database.
+        closed = self.enterContext(socket.socket())
+        closed.bind(("127.0.0.1", 0))
+        port = urllib.parse.urlsplit(db.url).port
+        peer = Peer(self, ACTOR_STORE=db.url.replace(f":{port}/", f":{closed.getsockname()[1]}/"))
+        peer.send(run(1, "typed", name="a"), run(2, "action", name="a"), run(3, "typed", is_message=True, name="a"))
+        self.assertEqual([peer.outcome(each) for each in (1, 2, 3)], [DATABASE_FAILED] * 3, peer.output())
+
+    def test_attempts_that_wait_for_the_pool_say_so_and_are_given_back_unless_their_code_has_begun(self):
+        if self.driver not in WITH_POOL:
+            return
+        peer = Peer(self, ACTOR_POOL_SIZE="2")
+        peer.hold(1)
+        peer.expect("started", 1)
+        waiting = [run(2, "typed", name="job"), run(3, "action", name="step"),
+                   run(4, "saga.idle", id=str(uuid.uuid4())),
+                   run(5, "typed", is_message=True, name="message"), run(6, "effect", name="wrapped"),
+                   run(7, "typed", name="last", steps=["progress"])]
+        for frame in waiting:
+            peer.send(frame)
+            peer.expect("waiting", frame["id"])
+
+        peer.send(*map(recall, (1, 6, 2, 3, 4, 5)))
+
+        self.assertEqual([peer.outcome(each) for each in (2, 3, 4, 5)], [NOT_STARTED] * 4)
+        peer.let_go(1)
+        peer.expect("update", 7)
+        peer.expect("started", 7)
+        peer.let_go(7)
+        self.assertEqual([peer.outcome(each) for each in (1, 6, 7)], [DONE] * 3)
+        self.assertEqual((self.effects(), peer.output()), (["holder", "wrapped", "last"], ""))
+
+
+class FirstDriver(Fixture):
+    def test_an_error_is_sent_with_its_stack_and_its_causes_and_within_a_bound(self):
+        peer = Peer(self)
+        peer.send(run(1, "broken", text="no such order"), run(2, "broken", text="é😀\0" * 200_000),
+                  run(3, "broken", text="down", retry=True))
+        short, long, chosen = (peer.expect("result", each)["exception"] for each in (1, 2, 3))
+        self.assertIn("the export failed", short["message"])
+        for words in ("the export failed", "no such order", *["actor."] * (LANGUAGE != "go")):
+            self.assertIn(words, short["stack"])
+        self.assertNotIn("traceback", short)
+        self.assertIn("down", chosen["stack"])
+        self.assertIn("the export failed", long["stack"])
+        self.assertNotIn("\ufffd", long["stack"])
+        self.assertLessEqual(len(long["stack"].encode()), 16 * 1024)
+
+    def test_a_payload_that_does_not_fit_is_left_to_a_newer_worker(self):
+        peer = Peer(self)
+        peer.send(run(1, "typed", name=7), run(2, "typed", is_message=True, name=7))
+        job, message = peer.expect("result", 1), peer.expect("result", 2)
+        self.assertEqual([job["outcome"], job["code"], job["delay_ms"], message["outcome"], message["code"]],
+                         ["snooze", "invalid_payload", 15_000, "retry", "invalid_payload"])
+        self.assertIn("payload.name", job["detail"].lower())
+
+    def test_an_older_program_gets_no_new_frames_and_the_limit_of_a_queue_is_not_dropped_silently(self):
+        peer, gate = Peer(self, features=None, ACTOR_QUEUE_LIMIT="2"), db.folder / "old"
+        self.assertEqual((peer.hello["starts"], peer.hello["queue_concurrency"]), (True, {"default": 2}))
+        peer.send(run(1, "app.tasks:value", gate=str(gate)))
+        with self.assertRaises(queue.Empty):
+            peer.frames.get(timeout=0.2)
+        gate.touch()
+        self.assertEqual((peer.outcome(1), peer.seen), (DONE, []))
+        self.assertIn("too old", peer.output())
+
+    @unittest.skipIf(LANGUAGE == "go", "it has no event loop")
+    def test_jobs_that_block_the_loop_report_one_by_one_and_can_be_recalled(self):
+        peer, log = Peer(self), db.folder / "computed"
+        gates = [db.folder / f"gate {each}" for each in range(3)]
+        peer.send(*(run(each, "compute", name=str(each), log=str(log), gate=str(gates[each])) for each in range(3)))
+        eventually(log.exists)
+        peer.send(recall(2))
+        gates[0].touch()
+        self.assertEqual(peer.outcome(0), DONE)
+        peer.expect("started", 1)
+        gates[1].touch()
+        self.assertEqual([peer.outcome(1), peer.outcome(2), log.read_text().split()], [DONE, NOT_STARTED, ["0", "1"]])
+
+    @unittest.skipIf(LANGUAGE == "go", "a Go application handles its signals itself")
+    def test_a_process_that_exits_at_a_signal_has_said_that_it_stops(self):
+        peer = Peer(self, ACTOR_EXITS="1")
+        peer.send(run(1, "app.tasks:value", gate=str(db.folder / "never")))
+        peer.expect("started", 1)
+        peer.process.terminate()
+        peer.expect("stop")
+        self.assertEqual(peer.process.wait(PATIENCE), 0)
+
+    def enqueue(self, job, payloads, **options):
+        actor = Actor(self.driver)
+        self.addCleanup(actor.close)
+        actor.write("enqueue_many", job, payloads=payloads, **options)
+
+    def jobs(self):
+        return db.sql("SELECT status, attempts FROM @outbox_deliveries")
+
+
+class FirstDriverOnServer(FirstDriver, OnServer):
+    def test_the_loss_of_another_connection_uses_an_attempt(self):
+        peer = Peer(self)
+        peer.send(run(1, "typed", name="a", steps=[f"pool {DISCONNECT}"]))
+        self.assertEqual(peer.outcome(1), EXCEPTION)
+
+    @unittest.skipUnless(DIALECT == "postgres", "a sequence remembers the first run")
+    def test_a_job_with_one_attempt_completes_after_it_has_lost_its_connection(self):
+        db.sql("CREATE SEQUENCE runs")
+        self.addCleanup(db.sql, "DROP SEQUENCE runs")
+        self.enqueue("typed", [{"name": "a", "steps": [f"sql {DISCONNECT} WHERE nextval('runs') = 1"]}], max_attempts=1)
+        self.run_jobs()
+        self.assertEqual((self.jobs(), self.effects()), ([("completed", 0)], ["a"]))
+
+
+for each in DRIVERS[:1] if DIALECT == "sqlite" else DRIVERS:
+    base = FirstDriver if DIALECT == "sqlite" else FirstDriverOnServer if each == DRIVERS[0] else OnServer
+    globals()[f"With_{each}"] = type(f"With_{each}", (base, unittest.TestCase), {"driver": each})
