@@ -18,17 +18,30 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A delivery or job of {{ $labels.route }} has been due for {{ $value | humanizeDuration }}."
+          summary: >-
+            {{ if eq $labels.route "@enqueue" }}A job{{ else }}A delivery or job of {{ $labels.route }}{{ end }}
+            has been due for {{ $value | humanizeDuration }}.
           runbook: docs/operate/runbooks.md#a-large-backlog
 
       - alert: PostriderNoRelay
-        expr: min by (job) (postrider_unowned_partitions) > 0
+        expr: >-
+          min by (job) (postrider_unowned_partitions) > 0
+          unless max by (job) (postrider_relay_needed) == 0
         for: 2m
         labels:
           severity: critical
         annotations:
           summary: "No relay owns {{ $value }} of the partitions."
           runbook: docs/operate/runbooks.md#no-relay-is-working
+
+      - alert: PostriderNoWorker
+        expr: max by (job, queue) (postrider_queue_unattended) == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Jobs are due in the queue {{ $labels.queue }}, and no worker serves it."
+          runbook: docs/operate/runbooks.md#a-queue-has-no-worker
 
       - alert: PostriderAbsent
         expr: absent(postrider_sample_success)
@@ -72,7 +85,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.route }} has {{ $value }} dead letters, which may hold up their aggregates."
+          summary: >-
+            {{ if eq $labels.route "@enqueue" }}{{ $value }} jobs have failed.{{ else }}{{ $labels.route }}
+            has {{ $value }} dead letters, which may hold up their aggregates.{{ end }}
           runbook: docs/operate/runbooks.md#dead-letters-and-poison-events
 
       - alert: PostriderInboxDeadLetters

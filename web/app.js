@@ -1,7 +1,7 @@
 // Navigation and updates: the overview is pushed by a stream, or polled while there is none; lists
 // are polled. A view is a function of the address's query that returns
 // {elements, load?(), update(overview, loaded), unfinished?(), destroy?()}. An address such as
-// #events/ID shows the `detail` view, which gets the id instead and has its own heading.
+// #events/ID shows the `detail` view, which gets the id first and has its own heading.
 
 import { get, session, subscribe } from './api.js';
 import { deadView, deliveriesView } from './deliveries.js';
@@ -9,20 +9,23 @@ import { signIn } from './dialogs.js';
 import { h, patch } from './dom.js';
 import { eventView, eventsView } from './events.js';
 import { jobView, jobsView } from './jobs.js';
-import { auditView, inboxView, queuesView } from './lists.js';
+import { auditView, inboxView } from './lists.js';
 import { overviewView } from './overview.js';
+import { queueView, queuesView } from './queues.js';
 import { routeView, routesView } from './routes.js';
 import { sagasView } from './sagas.js';
+import { schedulesView } from './schedules.js';
 
 const REFRESH_MS = 2500;
 const VIEWS = [
   { name: 'overview', title: 'Overview', make: overviewView },
+  { name: 'jobs', title: 'Jobs', make: jobsView, detail: jobView },
+  { name: 'queues', title: 'Queues', make: queuesView, detail: queueView },
+  { name: 'schedules', title: 'Schedules', make: schedulesView },
   { name: 'events', title: 'Events', make: eventsView, detail: eventView },
   { name: 'routes', title: 'Routes', make: routesView, detail: routeView },
   { name: 'deliveries', title: 'Deliveries', make: deliveriesView, under: 'routes' },
   { name: 'dead', title: 'Dead letters', make: deadView },
-  { name: 'jobs', title: 'Jobs', make: jobsView, detail: jobView },
-  { name: 'queues', title: 'Queues', make: queuesView },
   { name: 'inbox', title: 'Inbox', make: inboxView },
   { name: 'sagas', title: 'Sagas', make: sagasView },
   { name: 'audit', title: 'Audit', make: auditView },
@@ -110,7 +113,19 @@ async function refresh() {
   main.ariaBusy = 'false';
 }
 
+/** The link of `postrider dashboard` has its token in the fragment, which must not stay in the address. */
+function takeTokenFromAddress() {
+  const [, token] = location.hash.match(/^#token=(\w+)$/) ?? [];
+  if (!token) return;
+  session.token = token;
+  history.replaceState(null, '', '#overview');
+  document.querySelector('dialog')?.close();
+  stream?.controller.abort();
+  stream = null;
+}
+
 function navigate(event) {
+  takeTokenFromAddress();
   performance.mark('navigate');
   const [, name, id, query] = location.hash.match(/^#?([^/?]*)\/?([^?]*)\??(.*)/);
   const chosen = VIEWS.find((each) => each.name === name) ?? VIEWS[0];
@@ -120,7 +135,7 @@ function navigate(event) {
   document.title = [subject, chosen.title, 'Postrider'].filter(Boolean).join(' – ');
   redraw = null;
   view?.destroy?.();
-  view = subject ? chosen.detail(subject) : chosen.make(new URLSearchParams(query));
+  view = subject ? chosen.detail(subject, new URLSearchParams(query)) : chosen.make(new URLSearchParams(query));
   const first = subject
     ? h('a', { class: 'back muted', href: `#${chosen.name}` }, `← ${chosen.title}`)
     : h('h1', {}, chosen.title);

@@ -3,7 +3,7 @@
 import { get, post } from './api.js';
 import { confirmChange, operatorButton, pauseButton, toast } from './dialogs.js';
 import {
-  badge, countColumn, counted, eventLink, facts, h, jobLink, patch, prose, routeLink, table, timeColumn,
+  badge, countColumn, counted, eventLink, facts, h, isRoute, jobLink, patch, prose, routeLink, table, timeColumn,
 } from './dom.js';
 import { PAGE_ROWS, filterForm, filterInWords, filterOf, timeFields } from './fields.js';
 import { pagedView, pager } from './paging.js';
@@ -30,7 +30,7 @@ async function changeDead(change, selection, details) {
 
 async function changeOneDead(change, id) {
   const letter = await get(`dead/${id}`);
-  const rows = [['Route', letter.route], ['Event', letter.event_type], ['Aggregate', letter.aggregate]];
+  const rows = [['Route', isRoute(letter.route) && letter.route], ['Event', letter.event_type], ['Aggregate', letter.aggregate]];
   return changeDead(change, { ids: [id] }, facts(rows));
 }
 
@@ -67,10 +67,11 @@ export const reasonList = (reasons, subject) => reasons.map((reason) => h('div',
   reason.commands.map((command) => h('code', { class: 'command' }, command))));
 
 const EVENT_COLUMNS = [
-  ['Event', (row) => eventLink(row.event_id, row.event_type || row.event_id)],
+  ['Event', ({ id, route, event_id: event, event_type: type }) =>
+    (route && !isRoute(route) ? jobLink(id, `${type} (job)`) : eventLink(event, type || event))],
   ['Aggregate', 'aggregate'],
 ];
-const ROUTE_COLUMN = ['Route', (row) => (row.route ? routeLink(row.route) : null)];
+const ROUTE_COLUMN = ['Route', (row) => (isRoute(row.route) ? routeLink(row.route) : null)];
 const FAILURE_COLUMN = ['Failure', (row) => (row.failure_code
   ? [h('span', { title: row.failure_detail }, row.failure_code), ' ', row.ambiguous && badge('may have arrived')]
   : null)];

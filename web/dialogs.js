@@ -69,7 +69,8 @@ export const pauseButton = (noun, name, paused, consequence) => (paused
 
 export const signIn = () => ask({
   title: 'Sign in',
-  text: ['Create a token with ', h('code', {}, 'postrider token NAME --role operator'), '.'],
+  text: prose('Create a token with `postrider token NAME --role operator`. On your own machine, run '
+    + '`postrider dashboard` and open the link that it prints.'),
   field: 'Token',
   type: 'password',
   verb: 'Sign in',

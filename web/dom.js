@@ -76,7 +76,16 @@ export function table(name, columns, rows, empty) {
 export const card = (title, ...content) =>
   h('section', { class: 'card' }, h('h2', {}, title), content);
 
+export const tile = (title, value, note, alarming) => h('div', { class: 'card tile' }, title,
+  h('strong', { class: alarming && 'bad' }, value), h('span', { class: 'muted' }, note));
+
 export const link = (href, text) => h('a', { href }, text);
+export const queueLink = (name) => link(`#queues/${encodeURIComponent(name)}`, name);
+export const jobsLink = (filter, text) =>
+  link(`#jobs?${new URLSearchParams(Object.entries(filter).filter(([, value]) => value))}`, text);
+
+/** Jobs that were enqueued directly are stored under this name, which is not a route. */
+export const isRoute = (name) => Boolean(name) && name !== '@enqueue';
 export const routeLink = (name) => link(`#routes/${encodeURIComponent(name)}`, name);
 export const eventLink = (id, text) => link(`#events/${encodeURIComponent(id)}`, text);
 export const jobLink = (id, text) => link(`#jobs/${encodeURIComponent(id)}`, text);

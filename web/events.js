@@ -4,7 +4,7 @@ import { get } from './api.js';
 import { deadButtons, pendingButtons, reasonList } from './deliveries.js';
 import { excerptButton, payloadButton } from './dialogs.js';
 import {
-  badge, card, counted, eventLink, facts, h, heading, jobLink, link, patch, routeLink, table, timeColumn,
+  badge, card, counted, eventLink, facts, h, heading, isRoute, jobLink, link, patch, routeLink, table, timeColumn,
   timeline, utc,
 } from './dom.js';
 import { PAGE_ROWS, filterForm, filterOf, timeFields } from './fields.js';
@@ -75,10 +75,15 @@ function routeActions(event, entry, replayable) {
   return [replayButton(route, { ...only, include_discarded: true }, event.id)];
 }
 
+function routeTitle({ route }) {
+  if (isRoute(route)) return routeLink(route);
+  return route ? 'Job' : 'No route';
+}
+
 const routeEntry = (event, replayable) => (entry) => ({
   state: entry.state,
   at: entry.at,
-  title: [entry.route ? routeLink(entry.route) : 'No route', ' ', badge(entry.state)],
+  title: [routeTitle(entry), ' ', badge(entry.state)],
   content: [
     entry.to && h('p', { class: 'muted' }, entry.to),
     entry.failure_code && h('p', {}, `${counted(entry.attempts, 'failed attempt')}: `,

@@ -4,7 +4,7 @@ import { get, post } from './api.js';
 import { STATUSES, deadButtons, reasonList } from './deliveries.js';
 import { changeButton, confirmChange, excerptButton, operatorButton, payloadButton, resultButton } from './dialogs.js';
 import {
-  badge, card, countColumn, duration, eventLink, facts, h, heading, jobLink, link, patch, routeLink, timeColumn,
+  badge, card, countColumn, duration, eventLink, facts, h, heading, isRoute, jobLink, patch, queueLink, routeLink, timeColumn,
   timeline, utc,
 } from './dom.js';
 import { timeFields } from './fields.js';
@@ -64,10 +64,10 @@ function jobTimeline(job) {
   return timeline([created, ...failures, current]);
 }
 
-const jobDetails = (job, routes) => facts([
+const jobDetails = (job) => facts([
   ['Id', job.id],
-  ['Queue', link(`#jobs?${new URLSearchParams({ queue: job.queue })}`, job.queue)],
-  ['Route', routes.some(({ route }) => route === job.route) && routeLink(job.route)],
+  ['Queue', queueLink(job.queue)],
+  ['Route', isRoute(job.route) && routeLink(job.route)],
   ['Due', utc(job.available_at)],
   ['Priority', String(job.priority)],
   ['Timeout', duration(job.timeout_ms)],
@@ -83,10 +83,10 @@ export function jobView(id) {
   return {
     elements: [stack],
     load: () => get(`jobs/${encodeURIComponent(id)}`),
-    update: ({ status }, job) => patch(stack,
+    update: (overview, job) => patch(stack,
       heading([job.job, job.aggregate && ` · ${job.aggregate}`], badge(job.status), payloadButton(job.event_id),
         job.status === 'completed' && resultButton(job.id)),
       h('div', { class: 'columns' },
-        card('Timeline', jobTimeline(job)), card('Details', jobDetails(job, status?.routes ?? [])))),
+        card('Timeline', jobTimeline(job)), card('Details', jobDetails(job)))),
   };
 }

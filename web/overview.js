@@ -1,24 +1,51 @@
 // The first view: whether anything is wrong, and where.
 
 import { timeChart } from './charts.js';
-import { badge, card, countColumn, counted, duration, h, number, patch, prose, routeLink, table } from './dom.js';
+import {
+  badge, card, countColumn, counted, duration, h, isRoute, jobsLink, link, number, patch, prose, queueLink, routeLink,
+  table, tile,
+} from './dom.js';
+import { localPage } from './paging.js';
+import { isBehind, jobsChart, queueTiles, queuesCard, queuesOf } from './queues.js';
 import { healthInWords, healthOf, routesCard } from './routes.js';
 
 const LAG_LIMIT_MS = 5 * 60e3; // as the alert rule and `postrider check`
+const SHOWN_ROWS = 10;
 
 const isLeased = (partition) => partition.owner != null && partition.remaining_ms != null;
 
-// Failed jobs and sagas have findings of their own, with links.
-const isTroubled = ({ feature, state }) =>
-  state === 'stuck' || (state === 'failing' && !['jobs', 'sagas'].includes(feature));
+/** An application with only jobs or only an inbox is shown no routes and no relays. */
+export const usesEvents = (status) => status.needs_relay || status.partitions.some(isLeased)
+  || status.routes.some(({ route, held }) => held > 0 || isRoute(route));
 
-function findings(overview) {
+// Queues and failed sagas have findings of their own, with links.
+const isTroubled = ({ feature, state }) =>
+  feature !== 'jobs' && (state === 'stuck' || (state === 'failing' && feature !== 'sagas'));
+
+const lagOf = ({ events, routes }) => Math.max(events.oldest_unrouted_age_ms ?? 0,
+  ...routes.filter(({ route }) => isRoute(route)).map((each) => each.oldest_due_age_ms ?? 0));
+
+function addQueueFindings(queue, add) {
+  const name = queueLink(queue.queue);
+  if (queue.unattended) add('bad', 'No worker serves the queue ', name, `, which has ${counted(queue.due, 'job')} due.`);
+  else if (isBehind(queue)) add('bad', 'The queue ', name, ` is ${duration(queue.wait_ms)} behind.`);
+  if (queue.overdue) add('warn', `The deadline of ${counted(queue.overdue, 'running job')} has passed in `, name, '.');
+  for (const { job, failed } of queue.names.filter((each) => each.failed)) {
+    add('warn', jobsLink({ queue: queue.queue, job, status: 'failed' }, counted(failed, `failed ${job} job`)),
+      ' in the queue ', name, '.');
+  }
+  if (queue.paused) add('warn', 'The queue ', name, ' is paused.');
+}
+
+function findings(overview, queues) {
   const { status, reload_refused: refused } = overview;
   const { held, failed } = status.total;
   const found = [];
   const add = (tone, ...text) => found.push({ tone, text });
-  if (!status.partitions.some(isLeased)) add('bad', 'No relay is running.');
-  if (status.lag_ms > LAG_LIMIT_MS) add('bad', `Delivery is ${duration(status.lag_ms)} behind.`);
+  if (status.needs_relay && !status.partitions.some(isLeased)) {
+    add('bad', prose('No relay is running. Events wait until you start `postrider relay --loop`.'));
+  }
+  if (lagOf(status) > LAG_LIMIT_MS) add('bad', `Delivery is ${duration(lagOf(status))} behind.`);
   for (const health of status.routes.map(({ route }) => healthOf(overview, route)).filter(Boolean)) {
     add('bad', healthInWords(health));
   }
@@ -27,7 +54,9 @@ function findings(overview) {
       prose([work.last_failure, work.advice].filter(Boolean).join(' ')));
   }
   if (refused) add('warn', 'The last reload was refused; the log says why. The old configuration is in use.');
-  if (failed) add('warn', h('a', { href: '#dead' }, counted(failed, 'dead letter')), ' to retry or discard.');
+  if (status.routes.some((each) => isRoute(each.route) && each.failed)) {
+    add('warn', h('a', { href: '#dead' }, counted(failed, 'dead letter')), ' to retry or discard.');
+  }
   if (held) add('warn', h('a', { href: '#events?state=held' }, counted(held, 'event')), ' without a route.');
   if (status.inbox_failed) {
     add('warn', h('a', { href: '#inbox?status=failed' }, counted(status.inbox_failed, 'received message')), ' failed.');
@@ -36,18 +65,16 @@ function findings(overview) {
     add('warn', h('a', { href: '#sagas?stuck=true' }, counted(status.stuck_sagas, 'stuck saga')), ' to repair.');
   }
   for (const route of status.paused_routes) add('warn', 'The route ', routeLink(route), ' is paused.');
-  for (const { queue } of status.queues.filter((each) => each.paused)) {
-    add('warn', `The queue ${queue} is paused.`);
-  }
+  for (const queue of queues) addQueueFindings(queue, add);
   if (found.length === 0) add('good', 'Nothing needs attention.');
-  const worst = found.find((each) => each.tone === 'bad') ?? found[0];
-  return h('ul', { class: `banner ${worst.tone}` }, found.map(({ text }) => h('li', {}, text)));
+  found.sort((a, b) => (b.tone === 'bad') - (a.tone === 'bad'));
+  return h('ul', { class: `banner ${found[0].tone}` }, found.slice(0, SHOWN_ROWS).map(({ text }) => h('li', {}, text)),
+    found.length > SHOWN_ROWS && h('li', {}, `There are ${number(found.length - SHOWN_ROWS)} more findings.`));
 }
 
 function tiles({ status, history }) {
-  const tile = (title, value, note, alarming) => h('div', { class: 'card tile' }, title,
-    h('strong', { class: alarming && 'bad' }, value), h('span', { class: 'muted' }, note));
-  const { events, total, lag_ms: lag } = status;
+  const { events, total } = status;
+  const lag = lagOf(status);
   const rate = history.length ? number(history.at(-1).routed_per_second) : '–';
   return h('div', { class: 'tiles' },
     tile('Lag', duration(lag), 'longest current wait', lag > LAG_LIMIT_MS),
@@ -78,8 +105,9 @@ function relays({ status: { partitions } }) {
   ], rows, 'No relay holds a lease.'));
 }
 
-function backgroundWork({ status: { backlogs } }) {
-  return backlogs.length > 0 && card('Background work', table('Background work', [
+function backgroundWork({ status }, query) {
+  const { rows, pager } = localPage(status.backlogs.filter(({ feature }) => feature !== 'jobs'), query, 'work');
+  return rows.length > 0 && card('Background work', table('Background work', [
     ['Feature', 'feature'],
     ['Name', 'name'],
     ['State', (row) => badge(row.state)],
@@ -87,10 +115,17 @@ function backgroundWork({ status: { backlogs } }) {
     countColumn('Failed', 'failed', 'bad'),
     ['Oldest', (row) => duration(row.oldest_age_ms), 'end'],
     ['Last failure', 'last_failure'],
-  ], backlogs));
+  ], rows), pager);
 }
 
-export function overviewView() {
+/** The queues that need attention come first. */
+function mainQueues(queues) {
+  const rank = (queue) => [queue.unattended, isBehind(queue), queue.failed, queue.paused, queue.due, true].findIndex(Boolean);
+  return queuesCard([...queues].sort((a, b) => rank(a) - rank(b)).slice(0, SHOWN_ROWS),
+    queues.length > SHOWN_ROWS && h('p', { class: 'note' }, link('#queues', `Show all ${number(queues.length)} queues`)));
+}
+
+export function overviewView(query) {
   const charts = [
     timeChart('Throughput', [
       { label: 'Written', key: 'written_per_second', tone: 'muted', dashed: true },
@@ -99,16 +134,35 @@ export function overviewView() {
     timeChart('Lag', [{ label: 'Longest wait', key: 'lag_ms', tone: 'warn' }],
       { format: duration, least: 1000 }),
   ];
-  const summary = h('div', { class: 'stack' }, h('p', { class: 'empty' }, 'Waiting for the database…'));
-  const tables = h('div', { class: 'stack' });
+  const jobs = jobsChart();
+  const stack = (...children) => h('div', { class: 'stack' }, children);
+  const summary = stack(h('p', { class: 'empty' }, 'Waiting for the database…'));
+  const [eventTiles, routes, jobTiles, queueList, rest] = [stack(), stack(), stack(), stack(), stack()];
+  const eventPart = stack(eventTiles, h('div', { class: 'charts' }, charts.map((chart) => chart.element)), routes);
+  const jobPart = stack(jobTiles, jobs.element, queueList);
+  eventPart.hidden = true;
+  jobPart.hidden = true;
   return {
-    elements: [summary, h('div', { class: 'charts' }, charts.map((chart) => chart.element)), tables],
+    elements: [summary, eventPart, jobPart, rest],
     update(overview) {
-      charts.forEach((chart) => chart.update(overview.history));
-      if (!overview.status) return;
-      patch(summary, findings(overview), tiles(overview));
-      patch(tables, routesCard(overview), backgroundWork(overview), relays(overview));
+      const { status } = overview;
+      if (!status) return;
+      const queues = queuesOf(status);
+      eventPart.hidden = !usesEvents(status);
+      jobPart.hidden = queues.length === 0 && !eventPart.hidden;
+      patch(summary, findings(overview, queues));
+      if (!eventPart.hidden) {
+        charts.forEach((chart) => chart.update(overview.history));
+        patch(eventTiles, tiles(overview));
+        patch(routes, routesCard(overview));
+      }
+      if (!jobPart.hidden) {
+        jobs.update(status);
+        patch(jobTiles, queueTiles(queues));
+        patch(queueList, mainQueues(queues));
+      }
+      patch(rest, backgroundWork(overview, query), !eventPart.hidden && relays(overview));
     },
-    destroy: () => charts.forEach((chart) => chart.destroy()),
+    destroy: () => [...charts, jobs].forEach((chart) => chart.destroy()),
   };
 }

@@ -1,7 +1,7 @@
 // Lists that load one page at a time, and say when there is more.
 
 import { get } from './api.js';
-import { h, patch, table } from './dom.js';
+import { h, number, patch, table } from './dom.js';
 import { PAGE_ROWS, addressWith, filterForm, filterOf } from './fields.js';
 
 /** `links` are the labels of the links to the first and the next page. */
@@ -12,6 +12,21 @@ export function pager(filter, after, shown, next, links = ['Newest', 'Older']) {
     after && h('a', { href: addressWith(filter) }, links[0]),
     next && h('a', { href: addressWith({ ...filter, after: next }) }, links[1]),
   ];
+}
+
+/** Pages rows that are already loaded. `name` is the parameter of the address that holds the page. */
+export function localPage(all, query, name) {
+  const last = Math.max(0, Math.ceil(all.length / PAGE_ROWS) - 1);
+  const page = Math.min(Math.max(Number.parseInt(query.get(name), 10) || 0, 0), last);
+  const rows = all.slice(page * PAGE_ROWS, (page + 1) * PAGE_ROWS);
+  const to = (other, text) =>
+    h('a', { href: addressWith({ ...Object.fromEntries(query), [name]: other }), 'aria-label': `${text} of ${name}` }, text);
+  const shown = `${number(page * PAGE_ROWS + 1)} to ${number(page * PAGE_ROWS + rows.length)} of ${number(all.length)}`;
+  return {
+    rows,
+    pager: last > 0 && h('div', { class: 'pager note' }, h('span', { class: 'muted' }, shown),
+      page > 0 && to(page - 1, 'Previous page'), page < last && to(page + 1, 'Next page')),
+  };
 }
 
 export const pagedView = ({ path, member = path, fields = [], columns, links }) => (query) => {

@@ -5,7 +5,7 @@ import { timeChart } from './charts.js';
 import { DEAD_COLUMNS, WAITING_COLUMNS, reasonList } from './deliveries.js';
 import { openDialog, operatorButton, pauseButton } from './dialogs.js';
 import {
-  badge, card, countColumn, duration, h, heading, link, number, patch, prose, routeLink, table, utc,
+  badge, card, countColumn, duration, h, heading, isRoute, link, number, patch, prose, routeLink, table, utc,
 } from './dom.js';
 import { loadReplays, replayButton, replaysCard } from './replays.js';
 
@@ -41,7 +41,7 @@ export const routesCard = (overview, extraColumns = []) => card('Routes', table(
   countColumn('Dead', 'failed', 'bad'),
   ['Longest wait', (row) => duration(row.oldest_due_age_ms), 'end'],
   ['Action', (row) => routePauseButton(overview, row.route), 'end'],
-], overview.status?.routes.filter((row) => row.route) ?? [], 'No routes are configured.'));
+], overview.status?.routes.filter((row) => isRoute(row.route)) ?? [], 'No routes are configured.'));
 
 export function routesView() {
   const stack = h('div', { class: 'stack' });

@@ -29,7 +29,9 @@ struct Backlog {
   std::string advice = {};        ///< A sentence that says what to run.
   /// `check`, `doctor` and the alert rules judge this work under other names, by limits of its own.
   bool has_own_checks = false;
-  bool has_own_findings = false;  ///< The same, for `doctor` alone.
+  bool has_own_findings = false;             ///< The same, for `doctor` alone.
+  std::optional<std::int64_t> workers = {};  ///< The live workers of a queue.
+  bool unattended = false;                   ///< Items are due, and no process serves them.
 
   [[nodiscard]] bool is_stuck(milliseconds max_age = max_backlog_age) const {
     return blocked || (!paused && oldest_age > max_age);

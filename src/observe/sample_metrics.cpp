@@ -30,6 +30,9 @@ constexpr Metric due_age{"postrider_oldest_due_age_seconds",
 constexpr Metric route_paused{"postrider_route_paused", "1 if the route is paused."};
 constexpr Metric unowned_partitions{"postrider_unowned_partitions",
                                     "Partitions on which no relay holds a lease."};
+constexpr Metric relay_needed{
+    "postrider_relay_needed",
+    "1 if routes are configured, or if events or their deliveries are waiting, and otherwise 0."};
 constexpr Metric partition_backlog{
     "postrider_partition_backlog_events",
     "Unrouted events in the partition. On PostgreSQL, only the oldest 100,000 events are counted."};
@@ -38,6 +41,10 @@ constexpr Metric stored_jobs{"postrider_jobs", "Unfinished and failed jobs, by s
 constexpr Metric due_job_age{"postrider_oldest_due_job_age_seconds",
                              "How long the oldest due job has waited."};
 constexpr Metric queue_paused{"postrider_queue_paused", "1 if the queue is paused."};
+constexpr Metric queue_workers{"postrider_queue_workers", "Live workers that serve the queue."};
+constexpr Metric queue_unattended{
+    "postrider_queue_unattended",
+    "1 if jobs are due in a queue that is not paused and has no live worker, and otherwise 0."};
 constexpr Metric inbox_messages{"postrider_inbox_messages",
                                 "Messages that receivers have stored, by state."};
 constexpr Metric inbox_age{"postrider_oldest_inbox_message_age_seconds",
@@ -145,6 +152,11 @@ void add_sagas(Gauges& gauges, const std::vector<SagaCount>& counts) {
 
 void add_work(Gauges& gauges, const std::vector<Backlog>& backlogs) {
   for (const auto& backlog : backlogs) {
+    if (backlog.workers) {
+      const Labels queue{{"queue", backlog.name}};
+      gauges.set(queue_workers, *backlog.workers, queue);
+      gauges.set(queue_unattended, backlog.unattended ? 1 : 0, queue);
+    }
     Labels labels{{"feature", backlog.feature}, {"name", backlog.name}};
     gauges.set(work_age, backlog.oldest_age, labels);
     if (!backlog.has_own_checks)
@@ -165,6 +177,7 @@ std::string metrics_text(const std::optional<Sample>& sample) {
     gauges.set(sample_time, std::chrono::floor<milliseconds>(sample->at.time_since_epoch()));
     add_backlog(gauges, sample->status);
     add_partitions(gauges, sample->status.partitions);
+    gauges.set(relay_needed, sample->needs_relay ? 1 : 0);
     for (const auto& [partition, events] : sample->partition_backlog)
       gauges.set(partition_backlog, events, {{"partition", std::to_string(partition)}});
     add_jobs(gauges, sample->jobs);

@@ -48,6 +48,7 @@ struct Sample {
   std::vector<RouteHealth> route_health = {};
   std::map<std::string, double> confirmed = {};  ///< Messages per route, in this process.
   std::vector<Backlog> backlogs = {};
+  bool needs_relay = true;  ///< It is false where there are only jobs or only an inbox.
 };
 
 [[nodiscard]] Result<Sample> take_sample(Operations& operations, JobOperations& jobs,

@@ -78,11 +78,10 @@ void add_waiting(const JobStatus& status, const std::vector<ListedWorker>& worke
 
 void add_overdue(const std::string& queue, const QueueWork& work, std::vector<Finding>& findings) {
   if (work.overdue == 0) return;
-  findings.push_back(
-      {"jobs_overdue", FindingSeverity::warning, "queue " + queue,
-       fmt::format("the deadline of {} running jobs has passed.", work.overdue),
-       "They are retried only after their worker, or a running relay, has recorded the timeout.",
-       "If this persists, start `postrider relay --loop`, and see `postrider worker list`."});
+  findings.push_back({"jobs_overdue", FindingSeverity::warning, "queue " + queue,
+                      fmt::format("the deadline of {} running jobs has passed.", work.overdue),
+                      "They are retried only after a worker or a relay has recorded the timeout.",
+                      "If this persists, start a worker, and see `postrider worker list`."});
 }
 
 void add_silent(const ListedWorker& worker, std::vector<Finding>& findings) {

@@ -93,18 +93,22 @@ class Coverage(unittest.TestCase):
 class OnSqlite(Following, application.Sqlite):
     def test_the_readme(self):
         reader = self.reader("sqlite3 -bail app.db")
-        reader.follow(blocks_to_follow(README), {"   # runs until Ctrl-C": " &"})
-        self.assertEqual(self.payloads(), ['{"id":1}'])
+        reader.follow(blocks_to_follow(README), {"   # also relays events, until Ctrl-C": " &"})
         reader.run("sqlite3 -cmd '.timeout 60000' app.db 'SELECT item FROM shipments'", "lamp")
-        reader.run("postrider relay")
-        self.assertEqual(self.payloads(), ['{"id":1}'] * 2)
+        eventually(lambda: self.payloads() == ['{"id":1}'] * 2)
+        reader.run("postrider check; postrider doctor --strict")
 
     def test_a_binary_payload(self):
         self.reader().follow(blocks_to_follow("docs/how-to/avro-protobuf.md"))
 
     def test_getting_started(self):
-        self.reader().follow(blocks_to_follow(START))
+        reader = self.reader()
+        reader.follow(blocks_to_follow(START), {"postrider dashboard &": "postrider dashboard > link &"})
         self.assertEqual(len(self.payloads()), 2)
+        reader.run("postrider job list --status completed --format json", '"job": "welcome"')
+        reader.run("postrider status", "1 partition owned by")
+        self.assertIn("/#token=", eventually((self.home / "link").read_text))
+        reader.run("postrider check; postrider doctor --strict")
 
     def test_a_failing_command_or_an_unknown_block_fails_the_page(self):
         reader = self.reader()

@@ -108,5 +108,10 @@ class Browser(Deployment):
         self.enter("Token", self.tokens[role])
         self.see(f"the-{role} · {role}")
 
+    def chart_total(self, label):
+        """Returns the sum of a series in the chart of jobs, or None until it is drawn."""
+        return self.evaluate(f"""Object.values(Chart.instances).flatMap((chart) => chart.data.datasets)
+            .find((series) => series.label === '{label}')?.data.reduce((sum, point) => sum + point.y, 0)""")
+
     def screenshot(self, name):
         self.browser.save_screenshot(str(BUILD / "screenshots" / f"{name}.png"))

@@ -7,7 +7,7 @@ import sys
 from browser import Browser, Keys
 from harness import JOB_ROUTE, SAGA_ROUTE, SCHEDULE, SOURCE, Receiver, eventually
 
-VIEWS = ["Dead letters", "Events", "Routes", "Jobs", "Queues", "Inbox", "Sagas", "Audit", "Overview"]
+VIEWS = ["Dead letters", "Events", "Routes", "Jobs", "Queues", "Schedules", "Inbox", "Sagas", "Audit", "Overview"]
 SCREENS = [("small", (390, 844, "dark")), ("large", (1280, 900, "light"))]
 CODE_SAGA = """
 import sqlite3, postrider, postrider.testing
@@ -138,6 +138,23 @@ class Dashboard(Browser):
         self.use('//button[.="Pause"][@disabled]')
         self.click("Sign out")
         self.use('//dialog[@aria-label="Sign in"]')
+
+    def test_the_link_signs_in_and_only_jobs_need_a_worker_and_no_relay(self):
+        self.configure_only_jobs()
+        self.cli("job", "enqueue", "welcome", "--queue", "mail")
+        _, link, _ = self.start_dashboard()
+        self.use_screen(1280, 900, "light")
+        self.browser.get(link)
+        self.see("· operator", "No worker serves the queue mail, which has 1 job due.")
+        self.assertNotIn("token", self.browser.current_url)
+        self.screenshot("no-worker")
+
+        self.start("worker", "--queue", "mail", "--exec", "true")
+        self.see("Nothing needs attention.", "1 completed")
+        self.assertNotRegex(self.evaluate("document.querySelector('main').innerText"), "(?i)relay|route|@enqueue")
+        self.click("mail")
+        self.see("Jobs by name", "welcome", "1 worker")
+        eventually(lambda: self.chart_total("Completed") == 1)
 
     def test_S4_a_page_of_another_origin_changes_nothing(self):
         serve = self.start("serve")

@@ -7,6 +7,7 @@ import http.server
 import json
 import os
 import pathlib
+import re
 import shutil
 import socket
 import sqlite3
@@ -221,6 +222,10 @@ class Deployment(unittest.TestCase):
             statuses = ["400=rejected", "503=unavailable"]
             {more}""")
 
+    def configure_only_jobs(self):
+        path = self.folder / "postrider.toml"
+        path.write_text(path.read_text().partition("[[routes]]")[0])
+
     def run_program(self, *words, code=0, stdin=""):
         done = subprocess.run(words, cwd=self.folder, env=self.environment, input=stdin, text=True,
                               capture_output=True, timeout=3 * PATIENCE, check=False)
@@ -247,6 +252,13 @@ class Deployment(unittest.TestCase):
         self.addCleanup(lambda: keep_log(self, pathlib.Path(log.name).read_text(errors="replace")))
         token = self.tokens["admin"] if self.entries else None
         return Daemon(process, pathlib.Path(log.name), "receiver" if command == "receive" else command, token)
+
+    def start_dashboard(self):
+        """Returns the process, the link that it prints, and a client with the link's token."""
+        with tempfile.NamedTemporaryFile(dir=self.folder, delete=False) as output:
+            process = self.spawn("sh", "-c", 'exec "$0" dashboard >&2', BUILD / "bin/postrider", stderr=output)
+        link = eventually(lambda: re.search(r"(http\S+)/#token=(\w+)\n", pathlib.Path(output.name).read_text()))
+        return process, link[0].strip(), Client(link[1], link[2])
 
     def database(self):
         connection = sqlite3.connect(self.folder / "app.db", PATIENCE, isolation_level=None)

@@ -153,6 +153,23 @@ class Metrics(Deployment):
             daemon.await_metric("unowned_partitions", 0)
         self.assert_firing(replayed(serve=serve.metrics(), relay=relay.metrics()), [])
 
+    def test_only_jobs_fire_no_alert_until_their_worker_is_gone(self):
+        self.configure_only_jobs()
+        serve = self.start("serve")
+        worker = self.start("worker", "--queue", "mail", "--exec", "true")
+        serve.await_metric('queue_workers{queue="mail"}', 1)
+        self.assert_firing(replayed(serve=serve.metrics()), [])
+
+        worker.stop()
+        self.cli("job", "enqueue", "send", "--queue", "mail")
+        serve.await_metric('queue_unattended{queue="mail"}', 1)
+        self.assert_firing(replayed(serve=serve.metrics()), ["NoWorker"])
+
+        self.cli("queue", "pause", "mail")
+        self.emit()
+        serve.await_metric("relay_needed", 1)
+        self.assert_firing(replayed(serve=serve.metrics()), ["NoRelay"])
+
     def start_prometheus(self, *daemons):
         """Returns a function that evaluates an expression on what it scrapes from them."""
         job = {"job_name": "postrider", "scrape_interval": "2s",

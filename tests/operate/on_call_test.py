@@ -10,7 +10,7 @@ import psycopg2
 import pymysql
 
 import empty_databases
-from harness import BUILD, JOB_ROUTE, PATIENCE, SAGA_ROUTE, Receiver, eventually
+from harness import BUILD, JOB_ROUTE, LONG_AGO, PATIENCE, SAGA_ROUTE, Receiver, eventually
 
 
 def file_route(name, more=""):
@@ -199,6 +199,44 @@ class OnCall:
         self.assertEqual(codes(self.timeline(events[1])["ship"]), ["serial_key_held"])
         (self.folder / "go").touch()
         eventually(lambda: self.states(events[1]) == {"ship": "completed"})
+
+    def test_only_jobs_need_a_worker_and_no_relay_and_have_a_history(self):
+        self.configure_only_jobs()
+        for name, queue in (("ok", "mail"), ("bad", "mail"), ("ok", "other")):
+            self.cli("job", "enqueue", name, "--queue", queue, "--retry-delays", "1ms", "--payload", json.dumps(name),
+                     "--available-at", LONG_AGO)
+
+        def check(*words, code):
+            return [each["check"] for each in json.loads(self.cli("check", "--format", "json", *words, code=code))["checks"]
+                    if each["exceeded"]]
+
+        def queues():
+            return {each["name"]: (each["workers"], each["unattended"]) for each in self.cli_json("status")["backlogs"]}
+
+        def history(*words):
+            intervals = self.cli_json("queue", "history", *words)["intervals"]
+            return [sum(each[key] for each in intervals) for key in ("completed", "failed", "failed_attempts")]
+
+        status = self.cli("status")
+        self.assertIn("Queue mail has 2 jobs due, and no worker serves it.", status)
+        self.assertNotRegex(status, "relay|@enqueue")
+        self.assertEqual(check(code=1), ["due_age", "no_worker"])
+        self.assertEqual(check("--max-due-age", "36500d", code=0), [])
+        self.cli("queue", "pause", "other")
+        self.assertEqual(queues(), {"mail": (0, True), "other": (0, False)})
+
+        self.cli("queue", "resume", "other")
+        worker = self.start("worker", "--queue", "mail", "--queue", "other", "--exec",
+                            "sh", "-c", "! grep -q bad || exit 75")
+        worker.await_record("delivery_failed")
+        eventually(lambda: history() == [2, 1, 2])
+        self.assertEqual(queues(), {"mail": (1, False), "other": (1, False)})
+        self.assertEqual(history("--queue", "other", "--window", "7d"), [1, 0, 0])
+        self.assertIn("between 1m and 30d", self.cli("queue", "history", "--window", "1s", code=64))
+
+        self.query("INSERT INTO outbox_events (type, created_at) VALUES ('order.placed', '2020-01-01 00:00:00')")
+        self.assertIn("no_relay", check(code=1))
+        self.assertIn("no relay is running", self.cli("status"))
 
     def test_an_outage_is_seen_by_every_command_and_outlasts_a_restart(self):
         self.configure(f"""[[routes]]\nname = "chat"\nevents = ["chat.*"]\nto = "{self.receiver.url}/${{HOOK_PATH}}"

@@ -70,6 +70,22 @@ class Security(Deployment):
             if method == "POST":
                 self.assertEqual(api.post(concrete(path)).status, 403, path)
 
+    def test_S2_the_link_of_the_dashboard_is_an_operator_for_one_run_and_on_loopback_only(self):
+        event = self.emit(payload="canary")
+        self.configure("", 'hosts = ["example.org"]')
+        self.environment["POSTRIDER_ADMIN_LISTEN"] = "0.0.0.0:0"
+        process, _, api = self.start_dashboard()
+
+        self.assertTrue(api.url.startswith("http://127.0.0.1:"))
+        self.assertEqual(api.post(f"events/{event}/payload").json["payload"], "canary")
+        self.assertEqual(api.post("events/emit", type="a").status, 403)
+        for token in (None, self.tokens["admin"]):
+            self.assertEqual(Client(api.url, token).get("status").status, 401)
+        process.terminate()
+        self.assertEqual(process.wait(), 0)
+        self.assertEqual(Client(self.start_dashboard()[2].url, api.token).get("status").status, 401)
+        self.assertIn("loopback", self.cli("dashboard", "--listen", "0.0.0.0:0", code=64))
+
     def test_S3_guesses_learn_nothing_and_get_429_without_locking_out_valid_tokens(self):
         expired = self.add_token("gone", "--expires-in", "1ms")
         self.configure()

@@ -59,6 +59,8 @@ inline constexpr auto all = std::to_array<store::Placeholder>({
     {"{find}", "instr", "strpos", "instr"},
     {"{for_update}", "", "FOR NO KEY UPDATE", "FOR UPDATE"},
     {"{id}", ":id", "CAST(CAST(:id AS text) AS uuid)", ":id"},
+    {"{unix_seconds}", "CAST(strftime('%s', @) AS INTEGER)",
+     "CAST(floor(extract(epoch FROM @)) AS bigint)", "TIMESTAMPDIFF(SECOND, '1970-01-01', @)"},
     // For `verify`.
     {"{mark}", "p.mark", "concat_ws(';', p.position, p.in_flight, p.server_identity)", "p.mark"},
     {"{last_seq}", "SELECT seq FROM sqlite_sequence WHERE name = '{prefix}outbox_events'",

@@ -215,12 +215,14 @@ Reasons Explainer::of_dispatched(const Delivery& delivery, bool is_job) const {
                        {},
                        deadline});
   } else {
-    reasons.push_back({"overdue", fmt::format("Its result was due at {}. A relay will count the "
+    reasons.push_back({"overdue", fmt::format("Its result was due at {}. {} will count the "
                                               "attempt as timed out.",
-                                              time_in_words(deadline))});
+                                              time_in_words(deadline),
+                                              is_job ? "A worker or a relay" : "A relay")});
   }
-  if (!is_job) append_reasons(reasons, of_route(delivery.route));
-  if (!is_job || deadline < now_) add_missing_relay(reasons);
+  if (is_job) return reasons;
+  append_reasons(reasons, of_route(delivery.route));
+  add_missing_relay(reasons);
   return reasons;
 }
 

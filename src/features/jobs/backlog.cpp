@@ -1,11 +1,14 @@
 #include <algorithm>
+#include <map>
 #include <string>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include "config/suggestion.hpp"
 #include "features/common/backlog_source.hpp"
 #include "features/jobs/commands.hpp"
+#include "store/common/strings_codec.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -13,6 +16,8 @@ namespace {
 /// A job is refused every 15 seconds. Fewer refusals are normal during a rolling deployment.
 constexpr std::int64_t refusals_until_stuck = 4;
 constexpr milliseconds refusal_window = std::chrono::minutes(1);
+/// A worker that has been silent for longer does not count, even before it is declared dead.
+constexpr milliseconds max_heartbeat_age = std::chrono::minutes(1);
 
 std::string advice_for_unknown_job(const std::string& job, const JobStatus* status) {
   std::vector<std::string> known;
@@ -43,31 +48,78 @@ Result<Backlogs> read_jobs_without_handler(BacklogSource& source) {
   return backlogs;
 }
 
-Result<Backlogs> read_queue_backlogs(BacklogSource& source) {
-  Backlogs backlogs;
-  if (source.jobs == nullptr) return backlogs;
+using QueueBacklogs = std::map<std::string, observe::Backlog>;
+
+Result<void> add_queue_counts(BacklogSource& source, QueueBacklogs& queues) {
   for (const auto& counts : source.jobs->jobs) {
-    if (backlogs.empty() || backlogs.back().name != counts.queue) {
-      const bool paused = std::ranges::any_of(source.jobs->queues, [&](const QueueState& queue) {
-        return queue.queue == counts.queue && queue.paused_at.has_value();
-      });
-      backlogs.push_back({.feature = "jobs",
-                          .name = counts.queue,
-                          .paused = paused,
-                          .advice = "See `postrider job list` and `postrider worker list`.",
-                          .has_own_checks = true});
-    }
-    auto& backlog = backlogs.back();
+    auto& backlog = queues[counts.queue];
     backlog.waiting += counts.due;
     backlog.failed += counts.failed;
     backlog.oldest_age = std::max(backlog.oldest_age, counts.oldest_due_age);
   }
-  for (auto& backlog : backlogs) {
+  for (auto& [queue, backlog] : queues) {
     if (backlog.failed == 0) continue;
-    const auto rows = POSTRIDER_TRY(source.tables.select<std::string, std::string>(
-        "jobs_last_failure", {{":queue", backlog.name}}));
+    const auto rows = POSTRIDER_TRY(
+        source.tables.select<std::string, std::string>("jobs_last_failure", {{":queue", queue}}));
     for (const auto& [job, code] : rows)
       backlog.last_failure = fmt::format("The job {} has failed ({}).", job, code);
+  }
+  return {};
+}
+
+Result<void> add_queue_workers(BacklogSource& source, QueueBacklogs& queues) {
+  const auto lists = POSTRIDER_TRY(source.tables.values<std::string>(
+      "workers_live_queues", {{":since", source.now - max_heartbeat_age}}));
+  for (const auto& list : lists) {
+    const auto names = store::decode_strings(list);
+    if (!names) continue;
+    for (const auto& name : *names) {
+      auto& workers = queues[name].workers;
+      workers = workers.value_or(0) + 1;
+    }
+  }
+  return {};
+}
+
+Result<void> mark_unattended_queues(BacklogSource& source, QueueBacklogs& queues) {
+  const auto may_be_unattended = [](const auto& entry) {
+    return entry.second.waiting > 0 && !entry.second.workers;
+  };
+  if (source.jobs != nullptr && std::ranges::none_of(queues, may_be_unattended)) return {};
+  const auto rows = POSTRIDER_TRY(source.tables.select<std::string, std::int64_t, Timestamp>(
+      "jobs_due_by_queue", {{":now", source.now}}));
+  for (const auto& [queue, due, oldest] : rows) {
+    auto& backlog = queues[queue];
+    if (backlog.workers) continue;
+    backlog.unattended = true;
+    backlog.waiting = due;
+    backlog.oldest_age = source.age_of(oldest);
+  }
+  return {};
+}
+
+/// Without the counts of jobs, only the workers and the unattended queues are known.
+Result<Backlogs> read_queue_backlogs(BacklogSource& source) {
+  QueueBacklogs queues;
+  if (source.jobs != nullptr) {
+    POSTRIDER_TRY(add_queue_counts(source, queues));
+    for (const auto& state : source.jobs->queues)
+      queues[state.queue].paused = state.paused_at.has_value();
+  }
+  POSTRIDER_TRY(add_queue_workers(source, queues));
+  POSTRIDER_TRY(mark_unattended_queues(source, queues));
+  Backlogs backlogs;
+  for (auto& [queue, backlog] : queues) {
+    backlog.feature = "jobs";
+    backlog.name = queue;
+    backlog.workers = backlog.workers.value_or(0);
+    backlog.advice =
+        backlog.unattended
+            ? "Start a worker for it, or compare its name with `postrider worker list`."
+            : "See `postrider job list` and `postrider worker list`.";
+    backlog.has_own_checks = true;
+    backlog.has_own_findings = true;
+    backlogs.push_back(std::move(backlog));
   }
   return backlogs;
 }

@@ -1,4 +1,5 @@
-# `status`, `check`, `doctor`, `top` and `serve`, with the alerts and the dashboard's overview.
+# `status`, `check`, `doctor`, `top`, `dashboard` and `serve`, with the alerts and the data of the
+# dashboard's overview and charts.
 postrider_feature(status
   USES access adoption config events housekeeping jobs routes schedules
   SOURCES
@@ -6,11 +7,13 @@ postrider_feature(status
     backlogs.hpp backlogs.cpp
     check.cpp
     commands.hpp commands.cpp
+    dashboard.cpp
     doctor.cpp
     overview.hpp overview.cpp
+    queue_history.cpp
     serve.cpp
     status.cpp
     status_view.hpp status_view.cpp
     stored_failures.hpp stored_failures.cpp
     top.cpp
-  SQL sql/service_failures.sql)
+  SQL sql/queue_history.sql sql/service_failures.sql)

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "features/common/fields.hpp"
+#include "features/status/status_view.hpp"
 #include "features/status/stored_failures.hpp"
 #include "observe/sampler.hpp"
 
@@ -25,12 +26,13 @@ Backlog unreadable_backlog(std::string_view feature, const Error& error) {
 std::string backlog_state(const Backlog& backlog) {
   if (backlog.is_stuck()) return "stuck";
   if (backlog.paused) return "paused";
+  if (backlog.unattended) return "unattended";
   return backlog.failed > 0 || !backlog.last_failure.empty() ? "failing" : "ok";
 }
 
 Fields backlog_fields(const Backlog& backlog) {
   const auto state = backlog_state(backlog);
-  const auto alarm = state == "stuck" ? Style::red : Style::yellow;
+  const auto alarm = state == "stuck" || backlog.unattended ? Style::red : Style::yellow;
   Fields fields;
   fields.add("feature", backlog.feature);
   fields.add("name", backlog.name);
@@ -40,11 +42,17 @@ Fields backlog_fields(const Backlog& backlog) {
   fields.add("oldest_age_ms", backlog.oldest_age).shown_as(age_text(backlog.oldest_age));
   fields.add_or_null("last_failure", backlog.last_failure);
   fields.add_or_null("advice", backlog.advice);
+  fields.add("workers", backlog.workers);
+  fields.add("unattended", backlog.unattended);
   return fields;
 }
 
 /// Returns nothing if all is well.
 std::string backlog_problem(const Backlog& backlog, milliseconds max_age) {
+  if (backlog.unattended) {
+    return fmt::format("Queue {} has {} due, and no worker serves it.", backlog.name,
+                       counted(backlog.waiting, "job"));
+  }
   std::string problem;
   if (backlog.blocked) {
     problem = "needs an operator.";
@@ -92,16 +100,23 @@ void sample_backlogs(const SampleSource& source, observe::Sample& sample) {
   Tables tables(source.tables, source.settings.relay.store_timeout);
   sample.backlogs =
       collect_backlogs(source.settings, source.backend, tables, &sample.jobs).backlogs;
+  sample.needs_relay = needs_relay(sample.status, route_names(source.settings));
 }
 
 std::string backlogs_text(const Backlogs& backlogs, const Console& console) {
-  auto shown = backlogs;
-  std::erase_if(shown, [](const Backlog& backlog) { return backlog.has_own_checks; });
-  if (shown.empty()) return {};
-  return "\n" +
-         rows_table(shown, backlog_fields,
-                    {"feature", "name", "state", "waiting", "failed", "oldest_age_ms AS oldest"},
-                    console) +
+  Backlogs queues;
+  Backlogs others;
+  for (const auto& backlog : backlogs) {
+    if (backlog.workers) queues.push_back(backlog);
+    if (!backlog.has_own_checks) others.push_back(backlog);
+  }
+  const auto table = [&console](const Backlogs& rows, Fields::Columns columns) {
+    return rows.empty() ? std::string() : "\n" + rows_table(rows, backlog_fields, columns, console);
+  };
+  return table(queues, {"name AS queue", "state", "workers", "waiting AS due", "failed",
+                        "oldest_age_ms AS longest wait"}) +
+         table(others,
+               {"feature", "name", "state", "waiting", "failed", "oldest_age_ms AS oldest"}) +
          backlog_problems_text(backlogs, observe::max_backlog_age, console);
 }
 
@@ -111,7 +126,8 @@ std::string backlog_problems_text(const Backlogs& backlogs, milliseconds max_age
   for (const auto& backlog : backlogs) {
     const auto problem = backlog_problem(backlog, max_age);
     if (problem.empty()) continue;
-    const auto style = backlog.needs_attention(max_age) ? Style::red : Style::yellow;
+    const bool is_urgent = backlog.unattended || backlog.needs_attention(max_age);
+    const auto style = is_urgent ? Style::red : Style::yellow;
     text += fmt::format("{}{}{}\n", console.styled(style, harmless(problem)),
                         backlog.advice.empty() ? "" : " ", harmless(backlog.advice));
   }

@@ -27,7 +27,7 @@ struct BacklogReport {
                                              const JobStatus* jobs);
 void sample_backlogs(const SampleSource& source, observe::Sample& sample);
 
-/// Both leave out the backlogs that have checks of their own, and are empty if none is left.
+/// Both leave out the backlogs that have checks of their own, except for queues.
 [[nodiscard]] std::string backlogs_text(const Backlogs& backlogs, const Console& console);
 [[nodiscard]] std::string backlog_problems_text(const Backlogs& backlogs, milliseconds max_age,
                                                 const Console& console);

@@ -80,6 +80,32 @@ void add_feature_limits(const Backlogs& backlogs, milliseconds max_age, std::int
   }
 }
 
+// A minute covers a restart. A limit that was stated is meant for processes that run only now and
+// then, such as from cron, so it applies to these checks too.
+milliseconds max_unattended_age(bool is_stated, milliseconds limit) {
+  return std::max<milliseconds>(std::chrono::minutes(1), is_stated ? limit : milliseconds(0));
+}
+
+bool lacks_relay(const Status& status) {
+  return !has_relay(status) && status.events.unrouted > total_of(status).held;
+}
+
+void add_missing_workers(const Backlogs& backlogs, milliseconds max_age,
+                         std::vector<Threshold>& findings) {
+  std::optional<milliseconds> age;
+  for (const auto& backlog : backlogs) {
+    if (backlog.unattended) age = std::max(age, backlog.oldest_age);
+  }
+  if (age) findings.push_back(age_finding("no_worker", age, max_age));
+}
+
+std::string missing_relay_text(const Status& status, const config::Settings& settings,
+                               const Console& console) {
+  if (has_relay(status) || !needs_relay(status, route_names(settings))) return {};
+  return console.styled(Style::yellow, "No relay is running.") +
+         " Start `postrider relay --loop`.\n";
+}
+
 std::string text_of(const std::vector<Threshold>& findings, const Console& console) {
   Table table({{"check"}, {"found", true}, {"allowed", true}, {"result"}});
   for (const auto& finding : findings) {
@@ -108,8 +134,8 @@ std::string json_of(const std::vector<Threshold>& findings, bool exceeded) {
 }  // namespace
 
 ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
-  const auto unrouted_age = config::parse_duration(options.flags.max_unrouted_age);
-  const auto due_age = config::parse_duration(options.flags.max_due_age);
+  const auto unrouted_age = config::parse_duration(options.flags.max_unrouted_age.value_or("5m"));
+  const auto due_age = config::parse_duration(options.flags.max_due_age.value_or("15m"));
   if (!unrouted_age || !due_age) {
     console.complain(
         "check",
@@ -157,13 +183,21 @@ ExitCode run_check(const Call<CheckOptions>& options, Console& console) {
   const auto backlogs =
       collect_backlogs(session.settings(), session.backend(), tables, nullptr).backlogs;
   add_feature_limits(backlogs, *due_age, options.flags.max_failed, findings);
+  add_missing_workers(backlogs, max_unattended_age(options.flags.max_due_age.has_value(), *due_age),
+                      findings);
+  if (lacks_relay(*status)) {
+    findings.push_back(
+        age_finding("no_relay", status->events.oldest_unrouted_age,
+                    max_unattended_age(options.flags.max_unrouted_age.has_value(), *unrouted_age)));
+  }
   bool exceeded = false;
   for (const auto& finding : findings)
     exceeded |= finding.exceeded;
-  console.print(options.flags.json
-                    ? json_of(findings, exceeded)
-                    : text_of(findings, console) + health_report_text(*health, console) +
-                          backlog_problems_text(backlogs, *due_age, console));
+  console.print(options.flags.json ? json_of(findings, exceeded)
+                                   : text_of(findings, console) +
+                                         missing_relay_text(*status, session.settings(), console) +
+                                         health_report_text(*health, console) +
+                                         backlog_problems_text(backlogs, *due_age, console));
   return exceeded ? ExitCode::exceeded : ExitCode::ok;
 }
 

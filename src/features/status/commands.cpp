@@ -23,7 +23,9 @@ void add_check(Command app) {
   auto check = app.command("check", "Check the status against thresholds, for monitoring",
                            "  postrider check\n"
                            "  postrider check --max-unrouted-age 30s --max-failed 10\n\n"
-                           "The exit code is 1 if a threshold is exceeded, and otherwise 0.");
+                           "The exit code is 1 if a threshold is exceeded, and otherwise 0.\n"
+                           "Jobs without a worker may wait for 1m, or for a longer --max-due-age\n"
+                           "if you give one.");
   check.runs(run_check).get("/api/v1/check", Role::view,
                             {"max_unrouted_age", "max_due_age", "max_failed", "max_overdue",
                              "allow_paused", "max_down_age", "max_stuck_sagas"});
@@ -88,6 +90,34 @@ void add_serve(Command app) {
   serve.add_database();
 }
 
+void add_dashboard(Command app) {
+  auto& chosen = app.flags<ServeOptions>();
+  auto dashboard = app.command(
+      "dashboard", "Serve the dashboard on this machine, and print a link that signs you in",
+      "  postrider dashboard --store sqlite:app.db\n"
+      "  postrider dashboard --listen 127.0.0.1:8080\n\n"
+      "The link has an operator's token, which ends with this process. No other token is\n"
+      "accepted. For a team or for metrics, use `postrider serve`.");
+  dashboard.runs(run_dashboard);
+  dashboard.option("--listen", "ADDRESS:PORT", chosen.listen,
+                   "Loopback address to listen on [default: 127.0.0.1 and a free port]");
+  dashboard.add_database();
+}
+
+void add_queue_history(Command queue) {
+  auto& chosen = queue.flags<QueueHistoryOptions>();
+  auto history = queue.command("history", "Count completed and failed jobs over time",
+                               "  postrider queue history\n"
+                               "  postrider queue history --queue mail --window 24h\n\n"
+                               "This command reads all stored jobs.");
+  history.runs(run_queue_history).get("/api/v1/queues/history", Role::view, {"queue", "window"});
+  history.option("--queue", "QUEUE", chosen.queue, "Only the jobs of this queue");
+  history.option("--window", "DURATION", chosen.window,
+                 "How far to look back, from 1m to 30d, in 60 intervals [default: 1h]");
+  history.add_format(chosen.json);
+  history.add_database();
+}
+
 // The endpoints that no command stands behind.
 void add_documents(Command app) {
   using Kind = Endpoint::Kind;
@@ -114,7 +144,9 @@ void declare_status_commands(Command program) {
   add_check(program);
   add_doctor(program);
   add_top(program);
+  add_dashboard(program);
   add_serve(program);
+  add_queue_history(program.find("queue"));
   add_documents(program);
 }
 

@@ -17,8 +17,8 @@ struct StatusOptions {
 };
 
 struct CheckOptions {
-  std::string max_unrouted_age = "5m";
-  std::string max_due_age = "15m";
+  std::optional<std::string> max_unrouted_age;
+  std::optional<std::string> max_due_age;
   std::int64_t max_failed = 0;
   std::int64_t max_overdue = 0;
   std::string max_down_age = "0s";
@@ -43,6 +43,14 @@ struct ServeOptions {
   std::string listen;
 };
 
+struct QueueHistoryOptions {
+  std::string queue;
+  std::string window = "1h";
+  bool json = false;
+};
+
+ExitCode run_dashboard(const Call<ServeOptions>& options, Console& console);
+ExitCode run_queue_history(const Call<QueueHistoryOptions>& options, Console& console);
 ExitCode run_doctor(const Call<DoctorOptions>& options, Console& console);
 ExitCode run_serve(const Call<ServeOptions>& options, Console& console);
 ExitCode run_status(const Call<StatusOptions>& options, Console& console);

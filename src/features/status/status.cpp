@@ -43,6 +43,7 @@ ExitCode run_status(const Call<StatusOptions>& options, Console& console) {
   json["stuck_sagas"] = nullptr;
   if (health->sagas) json["stuck_sagas"] = count_stuck(*health->sagas);
   json["backlogs"] = backlogs_json(backlogs);
+  json["needs_relay"] = needs_relay(*status, routes);
   console.print(printed(json));
   return ExitCode::ok;
 }

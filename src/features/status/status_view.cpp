@@ -71,16 +71,19 @@ std::string events_text(const EventCounts& events, const Console& console) {
   return table.text(console);
 }
 
-std::string routes_text(const Status& status, const std::vector<std::string>& routes,
+// Jobs that were enqueued directly have no route, and are shown with their queues.
+std::string routes_text(Status status, const std::vector<std::string>& routes,
                         const Console& console) {
+  std::erase_if(status.routes, [](const auto& row) { return row.route == enqueue_route; });
   auto rows = rows_of(status, routes);
+  if (rows.empty()) return {};
   rows.push_back(total_of(status));
-  return rows_table(
-      rows, route_fields,
-      {"route", "held", "due", "delayed", "dispatched", "overdue", "completed", "failed",
-       "discarded", "cancelled", "retries", "oldest_due_age_ms AS oldest due",
-       "oldest_dispatched_age_ms AS oldest dispatched"},
-      console);
+  return "\n" + rows_table(rows, route_fields,
+                           {"route", "held", "due", "delayed", "dispatched", "overdue", "completed",
+                            "failed", "discarded", "cancelled", "retries",
+                            "oldest_due_age_ms AS oldest due",
+                            "oldest_dispatched_age_ms AS oldest dispatched"},
+                           console);
 }
 
 // One line per relay: a table of 64 partitions would say the same 64 times.
@@ -141,6 +144,19 @@ std::vector<std::string> route_names(const config::Settings& settings) {
   return names;
 }
 
+bool needs_relay(const Status& status, const std::vector<std::string>& routes) {
+  if (!routes.empty() || status.events.unrouted > total_of(status).held) return true;
+  return std::ranges::any_of(status.routes, [](const DeliveryCounts& row) {
+    return row.route != enqueue_route && row.due + row.delayed + row.dispatched > 0;
+  });
+}
+
+bool has_relay(const Status& status) {
+  return std::ranges::any_of(status.partitions, [](const PartitionState& partition) {
+    return !partition.owner.empty() && partition.remaining;
+  });
+}
+
 DeliveryCounts total_of(const Status& status) {
   DeliveryCounts total;
   total.route = "total";
@@ -156,10 +172,10 @@ DeliveryCounts total_of(const Status& status) {
 std::string status_text(const Status& status, const JobStatus& jobs,
                         const std::vector<std::string>& routes,
                         const std::vector<ShownSchedule>& schedules, const Console& console) {
-  auto text =
-      events_text(status.events, console) + "\n" + routes_text(status, routes, console) + "\n";
-  if (const auto shown = job_status_text(jobs, console); !shown.empty()) text += shown + "\n";
-  text += relays_text(status) + suspicion_text(status);
+  auto text = events_text(status.events, console) + routes_text(status, routes, console);
+  if (const auto shown = job_status_text(jobs, console); !shown.empty()) text += "\n" + shown;
+  if (has_relay(status) || needs_relay(status, routes))
+    text += "\n" + relays_text(status) + suspicion_text(status);
   if (!status.paused_routes.empty()) {
     text += fmt::format("paused: {}. See `postrider route resume`.\n",
                         fmt::join(status.paused_routes, ", "));

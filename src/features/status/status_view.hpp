@@ -23,6 +23,11 @@ namespace postrider::cli {
 
 [[nodiscard]] std::vector<std::string> route_names(const config::Settings& settings);
 
+/// Tells whether routes are configured, or events or their deliveries are waiting. An application
+/// with only jobs or only an inbox needs no relay.
+[[nodiscard]] bool needs_relay(const Status& status, const std::vector<std::string>& routes);
+[[nodiscard]] bool has_relay(const Status& status);
+
 /// The sum over all routes, under the name "total".
 [[nodiscard]] DeliveryCounts total_of(const Status& status);
 

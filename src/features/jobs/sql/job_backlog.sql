@@ -23,3 +23,23 @@ WHERE d.status = 'pending'
 GROUP BY d.job
 ORDER BY d.job
 LIMIT 20;
+
+-- name: workers_live_queues
+-- The queues of each worker that still fetches jobs. Reads the table of workers.
+SELECT w.queues
+FROM {schema}{prefix}outbox_workers AS w
+WHERE w.state = 'running'
+  AND w.last_seen_at >= :since;
+
+-- name: jobs_due_by_queue
+-- The jobs that a worker could fetch now. The workers of a broker's queue are not registered under
+-- its name, so its jobs are left out. Index: that of the fetch.
+SELECT d.queue, count(*), min(d.available_at)
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.status = 'pending'
+  AND d.transport = 'database'
+  AND d.available_at <= :now
+  AND d.queue NOT IN (
+    SELECT q.queue FROM {schema}{prefix}outbox_queues AS q WHERE q.paused_at IS NOT NULL)
+GROUP BY d.queue
+ORDER BY d.queue;
