@@ -84,6 +84,10 @@ std::vector<Key> worker_keys() {
                  "The queues to serve. A weight, as in \"mail:3\", gives a queue a larger share of "
                  "the concurrency."),
           K::texts, 1, 100, MEMBER(settings->worker_queues)),
+      key(worker("queue_concurrency",
+                 "The most jobs of a queue that one worker runs at once, as in \"reports=2\". A "
+                 "worker ignores the queues that it does not serve."),
+          K::texts, 1, 100, MEMBER(settings->worker_queue_concurrency)),
       expanding(key(worker("from", "The URL of a broker from which the worker also receives jobs."),
                     K::text, 1, 4096, MEMBER(settings->worker_source.url))),
       key(worker("from_queue", "The broker's queue. It is required with `from`."), K::text, 1, 255,

@@ -43,6 +43,7 @@ class Loader {
     read_store();
     read_route_without_file();
     read_worker_queues();
+    read_queue_concurrency();
     take_implied_settings();
     check_settings();
     check_schedules();
@@ -453,6 +454,25 @@ class Loader {
         }
       }
       loaded_.settings.worker.queues.push_back(std::move(share));
+    }
+  }
+
+  void read_queue_concurrency() {
+    for (const std::string_view text : loaded_.settings.worker_queue_concurrency) {
+      const auto name = text.substr(0, text.find('='));
+      const auto number = text.substr(std::min(name.size() + 1, text.size()));
+      std::size_t limit = 0;
+      const auto read = std::from_chars(number.data(), number.data() + number.size(), limit);
+      if (name.empty() || read.ptr != number.data() + number.size() || limit < 1 || limit > 1000) {
+        problem(origin_of(*request_, loaded_, "worker", "queue_concurrency"),
+                fmt::format("'{}' is not a queue with a number from 1 to 1000. Write it as "
+                            "reports=2.",
+                            text));
+        continue;
+      }
+      for (auto& share : loaded_.settings.worker.queues) {
+        if (share.queue == name) share.concurrency = limit;
+      }
     }
   }
 

@@ -153,7 +153,8 @@ struct Settings {
   milliseconds redelivery_horizon{0};      ///< no younger receipt may be purged; zero: not stated
   WorkerOptions worker;                    ///< `queues` are those of `worker_queues`
   std::vector<std::string> worker_queues;  ///< "mail", or "mail:3" with a weight
-  AmqpSourceOptions worker_source;         ///< its `url` may hold a secret; empty: there is none
+  std::vector<std::string> worker_queue_concurrency;  ///< such as "reports=2"
+  AmqpSourceOptions worker_source;  ///< its `url` may hold a secret; empty: there is none
   WorkerHttpSettings worker_http;
   ReceiveSettings receive;
   bool worker_keep_excerpts = false;

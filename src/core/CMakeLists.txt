@@ -67,4 +67,7 @@ postrider_library(core
     handler_watch.hpp handler_watch.cpp
     job_isolation.hpp job_isolation.cpp
     worker_core_faults.cpp
+    release_brake.hpp release_brake.cpp
+    start_line.hpp start_line.cpp
+    worker_core_starts.cpp
   DEPENDS base values schedule postrider_dep_boost)

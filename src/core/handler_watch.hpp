@@ -23,6 +23,7 @@ class HandlerWatch {
   void on_stuck_ended() { --stuck_; }
 
   [[nodiscard]] bool responsive() const { return !silent_since_; }
+  [[nodiscard]] std::optional<Instant> silent_since() const { return silent_since_; }
   [[nodiscard]] std::size_t stuck() const { return stuck_; }
   [[nodiscard]] bool restarts() const { return restarts_; }
   /// The process has been silent for long enough to tell an operator. Shorter pauses are normal

@@ -67,8 +67,8 @@ Obstacle check_version(std::int64_t version, std::optional<std::int64_t> last,
 
 namespace {
 
-InboxVerdict verdict_for(const InboxOutcome& outcome, int attempts,
-                         const ReceiverOptions& options) {
+InboxVerdict verdict_for(const InboxOutcome& outcome, int attempts, const ReceiverOptions& options,
+                         std::string_view last_code) {
   switch (outcome.kind) {
     case Kind::behind:
       return pending(inbox_code::behind, attempts);
@@ -87,8 +87,12 @@ InboxVerdict verdict_for(const InboxOutcome& outcome, int attempts,
     case Kind::undecodable:
       return failed(inbox_code::undecodable, attempts);
     case Kind::refused:
-      // Other messages ran in the process that failed, so this one is not charged, and runs alone.
-      if (outcome.code == job_code::crash_suspect) return pending(inbox_code::unfinished, attempts);
+      // Other messages ran in the process that failed, so this one is not charged. It runs alone
+      // if that has happened to it before.
+      if (outcome.code == job_code::crash_suspect) {
+        const bool again = last_code == outcome.code || last_code == inbox_code::unfinished;
+        return pending(again ? inbox_code::unfinished : job_code::crash_suspect, attempts);
+      }
       return retried(outcome.code, outcome.delay, attempts, options);
     case Kind::rejected:
       // A consumer seldom handles every type of its stream, and the others must not block it.
@@ -104,9 +108,9 @@ InboxVerdict verdict_for(const InboxOutcome& outcome, int attempts,
 }  // namespace
 
 InboxVerdict judge_message(const InboxOutcome& outcome, int attempts,
-                           const ReceiverOptions& options) {
+                           const ReceiverOptions& options, std::string_view last_code) {
   POSTRIDER_ASSERT(!outcome.settled());
-  auto verdict = verdict_for(outcome, attempts, options);
+  auto verdict = verdict_for(outcome, attempts, options, last_code);
   verdict.detail = outcome.detail;
   verdict.leaves_line = verdict.leaves_line || outcome.early;
   return verdict;

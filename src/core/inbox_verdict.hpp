@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include <postrider/receiver_values.hpp>
 
@@ -48,9 +49,10 @@ using Obstacle = std::optional<InboxOutcome::Kind>;
 [[nodiscard]] Obstacle check_version(std::int64_t version, std::optional<std::int64_t> last,
                                      const ReceiverOptions& options);
 
-/// `attempts` were made before this one. Requires: the outcome is not settled.
+/// `attempts` were made before this one, and left `last_code`. Requires: the outcome is not settled.
 [[nodiscard]] InboxVerdict judge_message(const InboxOutcome& outcome, int attempts,
-                                         const ReceiverOptions& options);
+                                         const ReceiverOptions& options,
+                                         std::string_view last_code = {});
 
 /// What is committed before a stored message is handled, and stays if the process dies of it. A
 /// dead letter when that has happened too often.

@@ -10,20 +10,42 @@ namespace postrider::core {
 namespace {
 
 constexpr std::size_t uuid_version_byte = 6;
+constexpr int crashes_until_probation = 3;
+constexpr int crashes_until_alone = 4;
+
+// Nothing is known, or it was SIGKILL or SIGTERM, which a shell reports as 128 more.
+bool may_come_from_outside(const WorkerDeath& death) {
+  if (death.out_of_memory) return false;
+  if (death.signal == 0 && !death.exit_code) return true;
+  const int signal = death.signal != 0 ? death.signal : *death.exit_code - 128;
+  return signal == 9 || signal == 15;
+}
 
 }  // namespace
 
-JobSuspicion suspicion_of(const Job& job) {
+int crashes_seen(const Job& job) {
   const auto& code = job.last_code;
-  if (code == job_code::crash_suspect) return JobSuspicion::once;
-  const bool strong = code == job_code::crash_suspect_again || code == job_code::worker_died ||
-                      code == job_code::out_of_memory || code == job_code::exited_without_result;
-  return strong ? JobSuspicion::strong : JobSuspicion::none;
+  if (code == job_code::crash_suspect) return 1;
+  if (code == job_code::crash_suspect_again) return std::max(job.interruptions, 2);
+  const bool own = code == job_code::worker_died || code == job_code::out_of_memory ||
+                   code == job_code::exited_without_result;
+  return own ? crashes_until_alone : 0;
 }
 
-std::string_view code_of(JobSuspicion suspicion) {
-  POSTRIDER_ASSERT(suspicion != JobSuspicion::none);
-  return suspicion == JobSuspicion::once ? job_code::crash_suspect : job_code::crash_suspect_again;
+JobSuspicion suspicion_of(const Job& job) {
+  const int crashes = crashes_seen(job);
+  if (crashes < crashes_until_probation) return JobSuspicion::none;
+  return crashes < crashes_until_alone ? JobSuspicion::brief : JobSuspicion::strong;
+}
+
+std::string_view suspect_code(int crashes) {
+  POSTRIDER_ASSERT(crashes > 0);
+  return crashes == 1 ? job_code::crash_suspect : job_code::crash_suspect_again;
+}
+
+bool is_forgiven(const Job& job, const WorkerDeath& death) {
+  return job.on_worker_death == OnWorkerDeath::retry && job.max_deaths > 0 &&
+         suspicion_of(job) != JobSuspicion::strong && may_come_from_outside(death);
 }
 
 WorkerId as_shared_process(const WorkerId& id) {
@@ -56,7 +78,7 @@ Task JobIsolation::start(Instant now) {
   auto task = std::exchange(waiting_, std::nullopt).value();
   task.until_timeout = std::min(task.until_timeout, left);
   running_ = task.dispatch_id;
-  alone_until_ = suspicion_of(task.job) == JobSuspicion::once ? now + probation : Instant::max();
+  alone_until_ = suspicion_of(task.job) == JobSuspicion::brief ? now + probation : Instant::max();
   one_by_one_ = true;
   return task;
 }
@@ -90,7 +112,9 @@ void SharedCrashes::on_found(const LostBatch& batch) {
 }
 
 bool SharedCrashes::includes(const LostAttempt& attempt) const {
-  return attempt.worker_died && attempt.worker && workers_.contains(*attempt.worker);
+  if (!attempt.worker_died || !attempt.worker) return false;
+  const auto& id = *attempt.worker;
+  return workers_.contains(id) || (as_shared_process(id) == id && is_forgiven(attempt.job, {}));
 }
 
 }  // namespace postrider::core

@@ -3,13 +3,16 @@
 /// Finds the job that crashes a process which runs many jobs at once.
 ///
 /// A crash with several jobs in the process charges none of them. Each becomes a *suspect*, which
-/// its reason code records, and runs alone next. A crash with one job in the process is that job's.
+/// its reason code records. Most crashes are nobody's fault, so the measures grow with the crashes
+/// that a job has seen in a row:
 ///
-///   none ──(shared crash)──▶ once ──(shared crash, or a crash of its own)──▶ strong
+///   1  it runs again at once, with all others
+///   2  the suspects are spread over `spread`, so that a third crash hits fewer of them
+///   3  `brief`: it has the process to itself for `probation`, and waits only for younger jobs
+///   4  `strong`: it runs alone, as does a job after a crash of its own
 ///
-/// Most suspects are innocent, and some run for hours. So `once` keeps the process to itself only
-/// for `probation`, and waits only for jobs that are younger than that. `strong` has no such limit.
-/// The suspicion ends with any result that the job's handler reports.
+/// A crash with one job in the process is that job's, unless it may have come from outside; see
+/// `is_forgiven`. The suspicion ends with any result that the job's handler reports.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,11 +26,19 @@
 
 namespace postrider::core {
 
-enum class JobSuspicion : std::uint8_t { none, once, strong };
+enum class JobSuspicion : std::uint8_t { none, brief, strong };
 
+/// The crashes that a job has seen in a row. From the second on it is the job's count of
+/// interruptions, so earlier releases bring its isolation forward.
+[[nodiscard]] int crashes_seen(const Job& job);
 [[nodiscard]] JobSuspicion suspicion_of(const Job& job);
-/// The reason code that keeps a suspicion. Requires: it is not `none`.
-[[nodiscard]] std::string_view code_of(JobSuspicion suspicion);
+/// The reason code of a job that has seen so many crashes. Requires: at least one.
+[[nodiscard]] std::string_view suspect_code(int crashes);
+
+/// Whether a job that was alone in a shared process is only a suspect of this crash. That is so if
+/// it may be retried, nothing shows that the process ended itself, and the job has not yet seen
+/// enough crashes to run alone.
+[[nodiscard]] bool is_forgiven(const Job& job, const WorkerDeath& death);
 
 /// A worker whose jobs share a process has a UUID of version 8 as its id. Whoever finds the jobs of
 /// a dead worker needs to know this, and learns nothing of that worker but its id.
@@ -36,6 +47,7 @@ enum class JobSuspicion : std::uint8_t { none, once, strong };
 /// A worker's side: it holds one suspect at a time, and fetches nothing beside it.
 class JobIsolation {
  public:
+  static constexpr milliseconds spread{5'000};
   static constexpr milliseconds probation{10'000};
 
   /// Whether a fetched job has to go back to its queue, because the worker has a suspect.
@@ -69,7 +81,7 @@ class JobIsolation {
   bool one_by_one_ = false;
 };
 
-/// A job reaper's side: tells which of the lost attempts shared a process with others.
+/// A job reaper's side: tells which of the lost attempts are only suspects of their crash.
 class SharedCrashes {
  public:
   void on_found(const LostBatch& batch);

@@ -14,8 +14,26 @@ namespace postrider::core {
 namespace {
 
 constexpr milliseconds least_delay{1};
-constexpr std::string_view suspect_detail =
-    "its process crashed or froze, so it runs alone next; no attempt was used";
+constexpr milliseconds longest_release_delay{60'000};
+constexpr std::string_view suspect_detail = "its process crashed or froze; no attempt was used";
+
+// From 0 to 1. The last bytes of a dispatch id are random.
+double random_share(const DispatchId& dispatch) {
+  const auto& bytes = dispatch.value().bytes();
+  return (bytes[14] * 256 + bytes[15]) / 65536.0;
+}
+
+bool is_released_again(const Job& job, std::string_view code) {
+  return job.last_code == code && job.snoozes + job.interruptions >= 2;
+}
+
+// It doubles from the third release on. The jitter separates jobs that fail because they meet.
+milliseconds release_delay(const Job& job, const DispatchId& dispatch, std::string_view code) {
+  if (!is_released_again(job, code)) return milliseconds::zero();
+  const int doublings = std::min(job.snoozes + job.interruptions - 1, 6);
+  const auto delay = std::min(milliseconds(1000 << doublings), longest_release_delay);
+  return delay - std::chrono::floor<milliseconds>(delay * random_share(dispatch) / 2);
+}
 
 // What went wrong, in words that are safe to store.
 struct Failure {
@@ -93,8 +111,8 @@ class Judgement {
     update_.result = job_code::interrupted;
     if (job_->cancel_requested) return cancel();
     ++update_.interruptions;
-    if (const auto suspicion = suspicion_of(*job_); suspicion != JobSuspicion::none)
-      return wait(milliseconds::zero(), {code_of(suspicion), std::string(suspect_detail)});
+    if (const int crashes = crashes_seen(*job_); crashes > 0)
+      return wait(milliseconds::zero(), {suspect_code(crashes), std::string(suspect_detail)});
     wait(milliseconds::zero(),
          {job_code::interrupted, "interrupted and returned to the queue by its worker"});
   }
@@ -134,10 +152,14 @@ class Judgement {
 
   void snooze(milliseconds delay, const Failure& why) {
     if (job_->cancel_requested) return cancel();
+    if (why.code == job_code::invalid_payload && job_->snoozes >= JobOutcome::most_payload_snoozes)
+      return fail(why);
     if (job_->snoozes >= JobOutcome::most_snoozes) {
       return fail({job_code::snoozed_too_often,
                    std::to_string(job_->snoozes) + " times; use retry, or longer delays"});
     }
+    if (why.code == job_code::database_failed || why.code == job_code::not_started)
+      delay = std::max(delay, release_delay(*job_, update_.dispatch_id, why.code));
     ++update_.snoozes;
     wait(bounded(delay), why);
   }
@@ -190,10 +212,45 @@ JobUpdate judge_suspect(const Job& job, const DispatchId& dispatch, const Attemp
                         const std::optional<WorkerId>& worker) {
   if (job.max_deaths == 0 && std::holds_alternative<WorkerDeath>(end))
     return judge_job(job, dispatch, end, worker);
-  auto suspect = job;
-  suspect.last_code =
-      code_of(suspicion_of(job) == JobSuspicion::none ? JobSuspicion::once : JobSuspicion::strong);
-  return judge_job(suspect, dispatch, Interrupted{}, worker);
+  auto update = judge_job(job, dispatch, Interrupted{}, worker);
+  if (update.status != DeliveryStatus::pending) return update;
+  const int crashes = crashes_seen(job) + 1;
+  update.failure_code = suspect_code(crashes);
+  update.failure_detail = suspect_detail;
+  if (crashes == 2) {
+    update.available_in =
+        std::chrono::floor<milliseconds>(JobIsolation::spread * random_share(dispatch));
+  }
+  return update;
+}
+
+JobUpdate judge_not_started(const Job& job, const DispatchId& dispatch, const WorkerId& worker) {
+  auto update = judge_job(job, dispatch, Interrupted{}, worker);
+  if (update.status != DeliveryStatus::pending) return update;
+  update.result = job_code::not_started;
+  update.interruptions = job.interruptions;
+  update.keeps_place = true;
+  update.failure_code = job.last_code;
+  update.failure_detail.clear();
+  return update;
+}
+
+JobUpdate judge_cut_off(const Job& job, const DispatchId& dispatch, const WorkerId& worker) {
+  auto update = judge_job(job, dispatch, Interrupted{}, worker);
+  if (update.failure_code != job_code::interrupted) return update;
+  update.available_in = release_delay(job, dispatch, job_code::database_failed);
+  update.failure_code = job_code::database_failed;
+  update.failure_detail = "its worker could not reach the database, and stopped it";
+  return update;
+}
+
+bool keeps_losing_database(const Job& job) {
+  return is_released_again(job, job_code::database_failed);
+}
+
+bool is_snooze(const AttemptEnd& end, std::string_view code) {
+  const auto* const outcome = std::get_if<JobOutcome>(&end);
+  return outcome != nullptr && outcome->kind == JobOutcome::Kind::snooze && outcome->code == code;
 }
 
 Job with_jitter(const Task& task) {
@@ -204,9 +261,7 @@ Job with_jitter(const Task& task) {
   const auto& text = header->second;
   int percent = 0;
   std::from_chars(text.data(), text.data() + text.size(), percent);
-  // The last bytes of a dispatch id are random.
-  const auto& bytes = task.dispatch_id.value().bytes();
-  const double share = (bytes[14] * 256 + bytes[15]) / 65536.0 * std::clamp(percent, 0, 100) / 100;
+  const double share = random_share(task.dispatch_id) * std::clamp(percent, 0, 100) / 100;
   auto& delay = job.retry_delays[static_cast<std::size_t>(job.attempts)];
   delay -= std::chrono::floor<milliseconds>(delay * share);
   return job;

@@ -3,6 +3,7 @@
 /// What becomes of a job after an attempt. The whole policy of jobs is this one function.
 
 #include <optional>
+#include <string_view>
 
 #include <postrider/job.hpp>
 #include <postrider/job_store_values.hpp>
@@ -14,7 +15,8 @@ namespace postrider::core {
 /// - done completes; fail fails; cancelled, and any end but done after a cancel request, cancels.
 /// - retry, timed out and a refused hand-over use an attempt: pending after the next delay (or the
 ///   handler's own) while one is left, else failed.
-/// - snooze uses none, at most `JobOutcome::most_snoozes` times.
+/// - snooze uses none, at most `JobOutcome::most_snoozes` times. With the code invalid_payload
+///   the job fails sooner, and keeps that code. With database_failed, repetitions wait longer.
 /// - interrupted uses none and is due at once.
 /// - a death follows `on_worker_death`: failed, or an attempt is used while `max_deaths` lasts.
 ///   Codes: worker_died with the signal in the detail, oom_killed, exited_without_result.
@@ -25,11 +27,25 @@ namespace postrider::core {
                                   const std::optional<WorkerId>& worker = std::nullopt);
 
 /// Judges an attempt whose process crashed or froze while it ran other jobs, too. Nobody knows
-/// which one was at fault, so the job is due at once and is charged nothing. Its code makes it run
-/// alone; see job_isolation.hpp. A job whose `max_deaths` is 0 must not run again after any crash,
+/// which one was at fault, so the job is charged nothing. Its code records the
+/// suspicion; see job_isolation.hpp. A job whose `max_deaths` is 0 must not run again after any crash,
 /// and fails.
 [[nodiscard]] JobUpdate judge_suspect(const Job& job, const DispatchId& dispatch,
                                       const AttemptEnd& end, const std::optional<WorkerId>& worker);
+
+/// Returns a job that has not begun to its place in the queue. Nothing is counted, and it keeps its
+/// code.
+[[nodiscard]] JobUpdate judge_not_started(const Job& job, const DispatchId& dispatch,
+                                          const WorkerId& worker);
+
+/// Releases a job that its worker has stopped because it could not reach the database.
+[[nodiscard]] JobUpdate judge_cut_off(const Job& job, const DispatchId& dispatch,
+                                      const WorkerId& worker);
+
+/// Whether the job's last dispatch lost the database, and it has been released before that, too.
+[[nodiscard]] bool keeps_losing_database(const Job& job);
+
+[[nodiscard]] bool is_snooze(const AttemptEnd& end, std::string_view code);
 
 /// Returns the task's job, with its next retry delay shortened by a random part if its event has
 /// the header `retry_jitter_header`.

@@ -12,8 +12,22 @@ TakePlan::TakePlan(const std::vector<QueueShare>& queues, milliseconds poll) : p
   queues_.reserve(queues.size());
   for (const auto& share : queues) {
     by_name_.emplace(share.queue, queues_.size());
-    queues_.push_back({share.queue, share.weight, 0, false, Instant::min()});
+    queues_.push_back({share.queue, share.weight, 0, false, Instant::min(), share.concurrency});
   }
+}
+
+std::size_t TakePlan::Queue::allowance() const {
+  return concurrency == 0 ? room : std::min(room, concurrency - std::min(open, concurrency));
+}
+
+void TakePlan::on_opened(const std::string& queue) {
+  if (const auto found = by_name_.find(queue); found != by_name_.end())
+    ++queues_[found->second].open;
+}
+
+void TakePlan::on_closed(const std::string& queue) {
+  if (const auto found = by_name_.find(queue); found != by_name_.end())
+    --queues_[found->second].open;
 }
 
 std::vector<QueueTake> TakePlan::ask(std::size_t free, Instant now) {
@@ -36,7 +50,7 @@ std::vector<std::size_t> TakePlan::due(Instant now) const {
   std::vector<std::size_t> due;
   for (std::size_t i = 0; i < queues_.size(); ++i) {
     const auto queue = (first_ + i) % queues_.size();
-    if (queues_[queue].look_at <= now) due.push_back(queue);
+    if (queues_[queue].look_at <= now && queues_[queue].allowance() > 0) due.push_back(queue);
   }
   return due;
 }
@@ -69,13 +83,18 @@ std::vector<TakePlan::Asked> TakePlan::share_out(const std::vector<std::size_t>&
 // The whole take is limited to what is free, so its parts may add up to more.
 void TakePlan::arrange(std::vector<Asked> shares) {
   std::size_t lent = 0;
-  for (const auto& share : shares)
-    if (queues_[share.queue].lends) lent += share.share;
+  for (auto& share : shares) {
+    const auto& queue = queues_[share.queue];
+    const auto usable = std::min(share.share, queue.allowance());
+    lent += queue.lends ? share.share : share.share - usable;
+    share.share = usable;
+  }
   std::vector<Asked> users;
   std::vector<Asked> without_share;
   for (auto& share : shares) {
     const bool lends = queues_[share.queue].lends;
     share.at_most = lends ? std::max<std::size_t>(share.share, 1) : share.share + lent;
+    share.at_most = std::min(share.at_most, queues_[share.queue].allowance());
     if (share.at_most == 0) continue;
     auto& list = !lends ? users : share.share > 0 ? asked_ : without_share;
     list.push_back(share);
@@ -136,10 +155,11 @@ void TakePlan::wake(Instant now) {
 }
 
 Instant TakePlan::next_at() const {
-  if (queues_.empty()) return Instant::max();
-  return std::min_element(queues_.begin(), queues_.end(),
-                          [](const Queue& a, const Queue& b) { return a.look_at < b.look_at; })
-      ->look_at;
+  auto next = Instant::max();
+  for (const auto& queue : queues_) {
+    if (queue.allowance() > 0) next = std::min(next, queue.look_at);
+  }
+  return next;
 }
 
 }  // namespace postrider::core

@@ -5,9 +5,12 @@
 /// While several queues have work each gets slots by its weight, over time also when only one slot
 /// is free at a time. A queue that had nothing at its last look *lends* its share: others may use
 /// it in the same take, but the lender comes first, so that new work in it is not kept waiting.
+/// A queue gets no more than its own concurrency and its room allow, and lends the rest.
 
 #include <cstddef>
+#include <limits>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <vector>
 
@@ -30,6 +33,16 @@ class TakePlan {
   /// What to take now into `free` slots; empty when no queue is to be looked at yet.
   [[nodiscard]] std::vector<QueueTake> ask(std::size_t free, Instant now);
 
+  /// The worker has got an attempt of this queue, or is rid of one.
+  void on_opened(const std::string& queue);
+  void on_closed(const std::string& queue);
+  /// `room_of` says how many more jobs of a queue the handler can take.
+  template <class RoomOf>
+  void set_rooms(const RoomOf& room_of) {
+    for (auto& queue : queues_)
+      queue.room = room_of(std::string_view(queue.name));
+  }
+
   /// What `ask` led to.
   void on_taken(const TaskBatch& batch, Instant now);
   void on_failed() noexcept { asked_.clear(); }
@@ -47,6 +60,11 @@ class TakePlan {
     int credit = 0;  // its claim on the next slot
     bool lends = false;
     Instant look_at{};
+    std::size_t concurrency = 0;  // 0: no limit of its own
+    std::size_t open = 0;
+    std::size_t room = std::numeric_limits<std::size_t>::max();
+
+    [[nodiscard]] std::size_t allowance() const;
   };
   struct Asked {
     std::size_t queue = 0;

@@ -26,10 +26,12 @@ WorkerCore::WorkerCore(WorkerInfo info, WorkerOptions options, Abilities abiliti
       can_kill_(abilities.can_kill),
       calls_overlap_(abilities.calls_overlap),
       shares_process_(abilities.shares_process),
+      reports_starts_(abilities.reports_starts),
       ids_(&ids),
       handler_(random),
       watch_(options_, slots_, abilities.restarts_when_stuck),
       concurrency_(options_.base_concurrency, slots_),
+      brake_(options_, slots_),
       take_plan_(options_.queues, options_.poll),
       takes_{{least_backoff, most_store_backoff, random}},
       records_{{least_backoff, most_store_backoff, random}},
@@ -174,6 +176,7 @@ void WorkerCore::on(worker_input::Beaten& beaten) {
   signed_off_ = signing_off_;
   starts_await_beat_ = false;
   updates_wait_ = beaten.updates_wait;
+  if (brake_.on_heartbeat(now_)) tell_slowed();
   if (!beaten.answer.known) return on_declared_dead();
   last_beat_ = beaten.asked_at;
   isolated_ = false;
@@ -223,9 +226,12 @@ void WorkerCore::on(worker_input::BeatFailed& failed) {
 void WorkerCore::on(worker_input::Extended& extended) {
   const auto found = attempts_.find(extended.dispatch_id);
   if (found == attempts_.end()) return;
-  found->second.deadline = extended.asked_at + extended.until_timeout;
+  auto& attempt = found->second;
+  const auto stored = extended.asked_at + extended.until_timeout;
   updates_wait_ |= extended.locked;
-  if (!found->second.overdue) plan_hold(found->second);
+  if (attempt.postponed && stored < attempt.deadline) return;
+  attempt.deadline = stored;
+  if (!attempt.overdue && attempt.job.serial) plan_hold(attempt);
   set_timer(found);
 }
 

@@ -14,7 +14,8 @@
 /// later; a job with a serial key gets that verdict only when it has ended, and so keeps its key.
 /// What dies because we asked it to is no dead worker. An attempt that neither stops nor can be
 /// killed is *stuck*, and keeps its slot; see handler_watch.hpp. Where attempts share a process, a
-/// job that is suspected of a crash runs alone; see job_isolation.hpp.
+/// job that is suspected of a crash runs alone; see job_isolation.hpp. Where the runner reports
+/// starts, an attempt waits in a line at first, and its timeout with it; see start_line.hpp.
 ///
 /// The life of a worker: running ─▶ quiet ─▶ stopping ─▶ killing ─▶ done. Whenever nothing runs any
 /// more it is done as soon as all ends are recorded and it has signed off.
@@ -36,6 +37,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -52,6 +54,8 @@
 #include "core/handler_watch.hpp"
 #include "core/job_isolation.hpp"
 #include "core/locked_rows.hpp"
+#include "core/release_brake.hpp"
+#include "core/start_line.hpp"
 #include "core/take_plan.hpp"
 #include "core/ticket_desk.hpp"
 #include "core/worker_steps.hpp"
@@ -67,6 +71,7 @@ class WorkerCore {
     bool calls_overlap = false;        ///< a take and a record may be open together
     bool shares_process = false;       ///< as in `JobRunnerTraits`
     bool restarts_when_stuck = false;  ///< as in `JobRunnerTraits`
+    bool reports_starts = false;       ///< as in `JobRunnerTraits`
   };
 
   /// Requires: options pass `validate`.
@@ -166,10 +171,24 @@ class WorkerCore {
     bool stuck = false;              // it has not stopped, and cannot be killed
     std::optional<Instant> hold_at;  // when heartbeats begin to extend its stored deadline
     bool held = false;               // they do
+    milliseconds timeout{0};
+    Instant last_deadline{};  // that the store would accept
+    bool by_ticket = false;
+    bool waits = false;      // it is known not to have begun
+    bool postponed = false;  // its deadline is later than the one that was stored
+    bool recalled = false;
+    bool cut_off = false;  // it was asked to stop because heartbeats fail
   };
   using Attempts = std::map<DispatchId, Attempt>;
 
-  enum class EndKind : std::uint8_t { reported, snoozed, died, released_by_stop, released };
+  enum class EndKind : std::uint8_t {
+    reported,
+    snoozed,
+    died,
+    released_by_stop,
+    released,
+    not_started
+  };
 
   // One decided end, until the store has it.
   struct End {
@@ -210,7 +229,8 @@ class WorkerCore {
   void give_up(const Error& error);
 
   // --- worker_core_attempts.cpp: attempts and their ends
-  void take_up(Task task, Instant asked_at, bool start);
+  void take_up(Task task, Instant asked_at, bool start, bool by_ticket = false);
+  void hand_over(Attempts::iterator attempt, Task task);
   [[nodiscard]] std::optional<AttemptEnd> end_before_start(const Task& task, Instant deadline,
                                                            bool start) const;
   void decide(const Job& job, const Notice& about, const AttemptEnd& end);
@@ -255,6 +275,16 @@ class WorkerCore {
   [[nodiscard]] std::optional<Instant> suspect_start_at() const;
   [[nodiscard]] std::optional<Instant> faults_wake_at() const;
   void tell_about(Notice about, NoticeKind kind, std::string detail);
+
+  // --- worker_core_starts.cpp: attempts that have not begun, and jobs that lose the database
+  void on(worker_input::Started& report);
+  void enter_line(Attempts::iterator attempt);
+  static void restart_timeout(Attempt& attempt, Instant from);
+  void recall_waiting();
+  void decide_not_started(const Job& job, const Notice& about);
+  [[nodiscard]] std::size_t room_in_line(std::string_view line) const;
+  void inform_brake(const Attempt& attempt, const AttemptEnd& end);
+  void tell_slowed();
 
   // --- worker_core_tickets.cpp: what comes by a source of tasks
   void on(worker_input::SourceOpened&);
@@ -318,6 +348,7 @@ class WorkerCore {
   const bool can_kill_;
   const bool calls_overlap_;
   const bool shares_process_;
+  const bool reports_starts_;
   IdGenerator* ids_;
 
   Attempts attempts_;                                // with the runner
@@ -331,6 +362,8 @@ class WorkerCore {
   HandlerWatch watch_;
   JobIsolation suspects_;
   AdaptiveConcurrency concurrency_;
+  ReleaseBrake brake_;
+  StartLine line_;
 
   TakePlan take_plan_;
   Calls takes_;

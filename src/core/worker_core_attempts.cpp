@@ -20,10 +20,12 @@ constexpr int snoozes_per_warning = 20;
 
 }  // namespace
 
-void WorkerCore::take_up(Task task, Instant asked_at, bool start) {
+void WorkerCore::take_up(Task task, Instant asked_at, bool start, bool by_ticket) {
   const auto dispatch = task.dispatch_id;
   if (attempts_.contains(dispatch)) return;
   const auto deadline = asked_at + task.until_timeout;
+  if (start && suspects_.turns_away(task.job))
+    return decide_not_started(task.job, notice_about(task));
   if (const auto end = end_before_start(task, deadline, start)) {
     decide(task.job, notice_about(task), *end);
     return;
@@ -33,16 +35,26 @@ void WorkerCore::take_up(Task task, Instant asked_at, bool start) {
   attempt.about = notice_about(task);
   attempt.started_at = now_;
   attempt.deadline = deadline;
+  attempt.timeout = task.until_timeout;
+  attempt.last_deadline = asked_at + std::max(task.job.timeout_limit, task.until_timeout);
+  attempt.by_ticket = by_ticket;
   attempt.bytes = task_bytes(task);
   running_bytes_ += attempt.bytes;
-  const bool waits = shares_process_ && suspicion_of(task.job) != JobSuspicion::none;
-  plan_hold(attempt);
-  if (waits) {
+  take_plan_.on_opened(task.job.queue);
+  attempt.waits = shares_process_ && suspicion_of(task.job) != JobSuspicion::none;
+  if (task.job.serial) plan_hold(attempt);
+  if (attempt.waits) {
     attempt.hold_at = now_ + std::min(options_.heartbeat, task.until_timeout / 2);
     attempt.deadline = Instant::max();
   }
-  set_timer(attempts_.emplace(dispatch, std::move(attempt)).first);
-  if (waits) return suspects_.admit(std::move(task), asked_at);
+  const auto added = attempts_.emplace(dispatch, std::move(attempt)).first;
+  if (!added->second.waits) return hand_over(added, std::move(task));
+  set_timer(added);
+  suspects_.admit(std::move(task), asked_at);
+}
+
+void WorkerCore::hand_over(Attempts::iterator attempt, Task task) {
+  reports_starts_ ? enter_line(attempt) : set_timer(attempt);
   handler_.on_started(now_);
   actions_.emplace_back(worker_action::Start{std::move(task)});
 }
@@ -51,7 +63,6 @@ std::optional<AttemptEnd> WorkerCore::end_before_start(const Task& task, Instant
                                                        bool start) const {
   const bool no_room = attempts_.size() >= slots_;
   if (!start || no_room || task.job.cancel_requested) return Interrupted{};
-  if (suspects_.turns_away(task.job)) return Interrupted{};
   if (deadline <= now_) return TimedOut{};
   if (!task.malformed.empty()) {
     return JobOutcome{JobOutcome::Kind::fail, std::string(job_code::undecodable), task.malformed,
@@ -64,17 +75,26 @@ void WorkerCore::on(worker_input::Ended& ended) {
   const auto found = attempts_.find(ended.dispatch_id);
   if (found == attempts_.end()) return;
   if (std::holds_alternative<WorkerDeath>(ended.end)) suspect_all();
-  const auto attempt = std::move(found->second);
+  auto attempt = std::move(found->second);
   if (attempt.stuck) watch_.on_stuck_ended();
   suspects_.on_ended(ended.dispatch_id);
   if (attempt.timer) timers_.erase({*attempt.timer, ended.dispatch_id});
   attempts_.erase(found);
   running_bytes_ -= attempt.bytes;
+  take_plan_.on_closed(attempt.job.queue);
+  line_.leave(ended.dispatch_id, now_);
   const auto end = end_of(attempt, std::move(ended.end));
   adapt_concurrency(attempt, end);
-  const bool reported = std::holds_alternative<JobOutcome>(end);
+  inform_brake(attempt, end);
+  if (const auto* const death = std::get_if<WorkerDeath>(&end); death != nullptr)
+    attempt.suspected |= shares_process_ && is_forgiven(attempt.job, *death);
+  const bool returned =
+      (attempt.recalled || attempt.stop_asked) && is_snooze(end, job_code::not_started);
+  const bool reported = std::holds_alternative<JobOutcome>(end) && !returned;
   if (attempt.decided) {
     if (reported) on_late_end(attempt);
+  } else if (returned && !attempt.lost) {
+    decide_not_started(attempt.job, attempt.about);
   } else if (attempt.overdue && !attempt.lost) {
     decide_unfinished(attempt, TimedOut{});
     if (reported) on_late_end(attempt);
@@ -128,7 +148,7 @@ void WorkerCore::give_back_for_handler(const Attempt& attempt, const AttemptEnd&
   decide(attempt.job, attempt.about, Interrupted{});
   if (auto& update = ends_.back().update; update.status == DeliveryStatus::pending) {
     update.available_in = delay;
-    if (!shares_process_ || suspicion_of(attempt.job) == JobSuspicion::none)
+    if (!shares_process_ || crashes_seen(attempt.job) == 0)
       update.failure_code = failure.failure_code;
     update.failure_detail = failure.failure_detail;
   }
@@ -254,7 +274,11 @@ void WorkerCore::enforce(Attempts::iterator attempt) {
     timed.held = true;
     beat_at_ = std::min(beat_at_, now_);
   }
-  if (current && !timed.overdue && timed.deadline <= now_) time_out(attempt);
+  const auto is_due = [&] { return current && !timed.overdue && timed.deadline <= now_; };
+  // A silent process may have begun it without being able to say so.
+  if (is_due() && line_.contains(attempt->first))
+    restart_timeout(timed, watch_.silent_since().value_or(now_));
+  if (is_due()) time_out(attempt);
   if (timed.kill_at && *timed.kill_at <= now_) can_kill_ ? kill(attempt) : mark_stuck(attempt);
   set_timer(attempt);
 }
@@ -327,6 +351,7 @@ void WorkerCore::on_result_locked(End end) {
 }
 
 void WorkerCore::on_accepted(const End& end) {
+  if (end.kind == EndKind::not_started && end.update.status == DeliveryStatus::pending) return;
   auto notice = notice_of_end(end.about, end.update);
   switch (end.update.status) {
     case DeliveryStatus::completed:
@@ -357,6 +382,7 @@ NoticeKind WorkerCore::count_pending(EndKind kind) {
       ++report_.released;
       return NoticeKind::job_released;
     case EndKind::released:
+    case EndKind::not_started:
       return NoticeKind::job_released;
     case EndKind::reported:
     case EndKind::died:

@@ -27,8 +27,16 @@ void WorkerCore::suspect_all() {
   }
 }
 
+// The report of a start can be lost in the crash, so a job that must never run twice is not spared.
 void WorkerCore::decide_unfinished(const Attempt& attempt, const AttemptEnd& end) {
+  const bool may_have_run = std::holds_alternative<WorkerDeath>(end) && attempt.job.max_deaths == 0;
+  if (attempt.waits && !may_have_run) return decide_not_started(attempt.job, attempt.about);
   if (attempt.suspected) return decide_suspect(attempt.job, attempt.about, end);
+  if (attempt.cut_off && !attempt.overdue && std::holds_alternative<Interrupted>(end)) {
+    return ends_.push_back({judge_cut_off(attempt.job, attempt.about.dispatch_id.value(), info_.id),
+                            is_stopping() ? EndKind::released_by_stop : EndKind::released,
+                            attempt.about});
+  }
   decide(attempt.job, attempt.about, attempt.overdue ? AttemptEnd(TimedOut{}) : end);
 }
 
@@ -50,10 +58,9 @@ void WorkerCore::time_out(Attempts::iterator attempt) {
   ask_to_stop(attempt, options_.kill_grace);
 }
 
-// A job reaper would end the attempt at its stored deadline, and so free its serial key. Most
-// attempts end long before that, and cost nothing here.
+// A job reaper would end the attempt at its stored deadline, although it has begun late or has to
+// keep its serial key. Most attempts end long before that, and cost nothing here.
 void WorkerCore::plan_hold(Attempt& attempt) const {
-  if (!attempt.job.serial) return;
   const auto left = attempt.deadline - now_;
   attempt.held = false;
   attempt.hold_at =
@@ -147,11 +154,11 @@ void WorkerCore::start_suspect(Attempts::iterator attempt) {
   if (started.held) started.hold_at = now_;
   started.started_at = now_;
   started.deadline = now_ + task.until_timeout;
-  set_timer(attempt);
-  handler_.on_started(now_);
+  started.waits = false;
+  started.postponed = true;
   tell_about(started.about, NoticeKind::job_isolated,
              "the job runs alone, because its process crashed or froze in its last attempt");
-  actions_.emplace_back(worker_action::Start{std::move(task)});
+  hand_over(attempt, std::move(task));
 }
 
 std::optional<Instant> WorkerCore::faults_wake_at() const {

@@ -17,6 +17,9 @@ void WorkerCore::plan() {
   watch_handler();
   advance_suspect();
   progress_stop();
+  recall_waiting();
+  brake_.advance(now_);
+  take_plan_.set_rooms([this](std::string_view queue) { return room_in_line(queue); });
   open_source();
   if (starts_first_) ask_starts();
   call_store();
@@ -58,6 +61,9 @@ void WorkerCore::watch_isolation() {
   isolated_ = true;
   const auto current = current_attempts().size();
   if (current == 0) return;
+  brake_.on_cut_off(attempts_.size() - line_.size(), now_);
+  for (auto& [dispatch, attempt] : attempts_)
+    attempt.cut_off |= !attempt.stop_asked;
   tell(NoticeKind::worker_isolated,
        std::to_string(current) +
            " running jobs are being stopped, because other workers may soon start them again; "
@@ -199,7 +205,7 @@ std::size_t WorkerCore::free_slots() const {
 std::size_t WorkerCore::empty_slots() const {
   const auto busy = attempts_.size() + taking_ + tickets_.asked();
   const auto held = busy + unrecorded();
-  const auto slots = concurrency_.limit();
+  const auto slots = std::min(concurrency_.limit(), brake_.limit());
   if (busy >= slots || held >= 2 * slots) return 0;
   if (!holds_slots_) return std::min(slots - busy, 2 * slots - held);
   // An end frees its serial slot only once it is recorded; a take in its place before that would
@@ -269,6 +275,8 @@ std::optional<Instant> WorkerCore::wake_at() const {
   if (!signalled_.empty()) consider(signalled_.front().until);
   if (const auto paused = handler_.paused_until(now_)) consider(*paused);
   if (const auto retry = locked_ends_.next_at()) consider(*retry);
+  if (const auto recall = line_.next_recall()) consider(*recall);
+  if (const auto rise = brake_.next_rise()) consider(*rise);
   if (const auto faults = faults_wake_at()) consider(*faults);
   if (const auto tickets = tickets_wake_at()) consider(*tickets);
   if (!beat_open_ && !signed_off_) consider(beat_at_);

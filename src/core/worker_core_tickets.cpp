@@ -105,7 +105,7 @@ std::size_t WorkerCore::startable() const {
   auto free = free_slots();
   const bool take_is_due = take_plan_.next_at() <= now_ && taking_ == 0;
   if (take_is_due) free = starts_first_ ? free - free / 2 : free / 2;
-  return std::min(free, most_starts_per_call);
+  return std::min({free, room_in_line(StartLine::broker_line), most_starts_per_call});
 }
 
 std::size_t WorkerCore::slots_for_takes() const {
@@ -145,7 +145,7 @@ void WorkerCore::take_up_ticket(const Ticket& ticket,
       tickets_.hold(ticket);
       const bool ours = starting_as_ == info_.id && last_beat_ && now_ < isolated_at();
       return take_up(std::move(answer.start.task).value(), answer.asked_at,
-                     ours && phase_ <= Phase::quiet);
+                     ours && phase_ <= Phase::quiet, true);
     }
     case StartAnswer::Kind::stale:
       return refuse_ticket(ticket, NoticeKind::task_stale,

@@ -70,6 +70,11 @@ struct Extended {
   Instant asked_at{};
   bool locked = false;  ///< The new deadline is not stored yet, because the row is locked.
 };
+/// An attempt has begun, or says that it waits.
+struct Started {
+  DispatchId dispatch_id;
+  bool started = true;
+};
 /// An attempt has ended.
 struct Ended {
   DispatchId dispatch_id;
@@ -108,7 +113,7 @@ using WorkerInput =
                  worker_input::RecordFailed, worker_input::Beaten, worker_input::BeatFailed,
                  worker_input::Extended, worker_input::Ended, worker_input::SourceOpened,
                  worker_input::SourceFailed, worker_input::Offered, worker_input::TicketsStarted,
-                 worker_input::Responsive>;
+                 worker_input::Responsive, worker_input::Started>;
 
 namespace worker_action {
 
@@ -129,6 +134,10 @@ struct Start {
   Task task;
 };
 struct RequestStop {
+  DispatchId dispatch_id;
+};
+/// Ask for it back, unless it has begun.
+struct Recall {
   DispatchId dispatch_id;
 };
 /// End it with all that it has started; without effect on a runner that cannot.
@@ -166,6 +175,6 @@ using WorkerAction =
                  worker_action::Start, worker_action::RequestStop, worker_action::Kill,
                  worker_action::Notify, worker_action::Done, worker_action::OpenSource,
                  worker_action::StartTickets, worker_action::Acknowledge,
-                 worker_action::CancelSource, worker_action::CloseSource>;
+                 worker_action::CancelSource, worker_action::CloseSource, worker_action::Recall>;
 
 }  // namespace postrider::core

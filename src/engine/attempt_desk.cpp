@@ -28,6 +28,19 @@ Result<AttemptState> StoreDesk::touch(AttemptUpdate update) {
   return state;
 }
 
+void StoreDesk::note_starts(const std::vector<StartReport>& reports) {
+  {
+    const MutexLock lock(mutex_);
+    starts_.insert(starts_.end(), reports.begin(), reports.end());
+  }
+  extended_();
+}
+
+std::vector<StartReport> StoreDesk::take_starts() {
+  const MutexLock lock(mutex_);
+  return std::exchange(starts_, {});
+}
+
 // Whoever holds the connection has an earlier deadline, so that nobody waits much longer than his
 // own.
 Result<AttemptState> StoreDesk::ask(AttemptUpdate update, Deadline deadline) {

@@ -29,6 +29,7 @@ class StoreDesk final : public AttemptDesk {
             std::function<void()> extended);
 
   [[nodiscard]] Result<AttemptState> touch(AttemptUpdate update) override;
+  void note_starts(const std::vector<StartReport>& reports) override;
 
   /// Tries to write the updates that are kept. Returns whether any is left.
   [[nodiscard]] bool write_deferred(Deadline deadline);
@@ -40,6 +41,8 @@ class StoreDesk final : public AttemptDesk {
 
   /// Deadlines that were moved since the last call, the latest of each attempt.
   [[nodiscard]] std::vector<core::worker_input::Extended> take_extensions();
+  /// Starts and waits that were reported since the last call, in order.
+  [[nodiscard]] std::vector<StartReport> take_starts();
 
  private:
   struct Deferred {
@@ -60,6 +63,7 @@ class StoreDesk final : public AttemptDesk {
   Mutex connection_;  // held while the database works: attempts queue up for the one connection
   Mutex mutex_;
   std::map<DispatchId, core::worker_input::Extended> extensions_ POSTRIDER_GUARDED_BY(mutex_);
+  std::vector<StartReport> starts_ POSTRIDER_GUARDED_BY(mutex_);
   std::map<DispatchId, Deferred> deferred_ POSTRIDER_GUARDED_BY(mutex_);
 };
 

@@ -180,8 +180,8 @@ Result<WorkReport> InboxProcessor::settle(Subject subject) {
     report.result =
         outcome->kind == Kind::processed ? InboxResult::processed : InboxResult::duplicate;
   } else {
-    const int attempts = subject.stored != nullptr ? subject.stored->entry.attempts : 0;
-    report.verdict = core::judge_message(*outcome, attempts, *options_);
+    const auto before = subject.stored != nullptr ? subject.stored->entry : InboxEntry();
+    report.verdict = core::judge_message(*outcome, before.attempts, *options_, before.failure_code);
     const auto deferred = in_transaction([&] { return defer(subject, *report.verdict); });
     if (!deferred) return deferred.error();
   }

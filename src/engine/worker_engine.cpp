@@ -29,6 +29,15 @@ std::vector<std::string> queues_of(const WorkerOptions& options) {
   return queues;
 }
 
+WorkerOptions with_queue_limits(WorkerOptions options, const JobRunnerTraits& runner) {
+  for (auto& share : options.queues) {
+    const auto wish = runner.queue_concurrency.find(share.queue);
+    if (share.concurrency == 0 && wish != runner.queue_concurrency.end())
+      share.concurrency = wish->second;
+  }
+  return options;
+}
+
 }  // namespace
 
 WorkerEngine::Lanes::Lanes(JobRunner& jobs, RunnerReports& reports)
@@ -138,10 +147,13 @@ WorkerInfo WorkerEngine::info_of_start() {
 
 Result<WorkerReport> WorkerEngine::work() {
   const auto traits = runner().traits();
-  const core::WorkerCore::Abilities abilities{traits.slots, traits.can_kill,
-                                              record_store_ != nullptr, traits.shares_process,
-                                              traits.restarts_when_stuck};
-  core_.emplace(info_of_start(), options_, abilities, ids_, random_);
+  const core::WorkerCore::Abilities abilities{traits.slots,
+                                              traits.can_kill,
+                                              record_store_ != nullptr,
+                                              traits.shares_process,
+                                              traits.restarts_when_stuck,
+                                              traits.reports_starts};
+  core_.emplace(info_of_start(), with_queue_limits(options_, traits), abilities, ids_, random_);
   open_lanes();
   take_step({core::worker_input::Begin{source_ != nullptr}});
   while (!done_)
@@ -186,6 +198,8 @@ void WorkerEngine::add_answers(std::vector<core::WorkerInput>& inputs) {
     if (auto answer = lanes_->records->take_answer()) inputs.push_back(*std::move(answer));
   }
   if (auto answer = lanes_->beats.take_answer()) inputs.push_back(*std::move(answer));
+  for (const auto& report : desk_.take_starts())
+    inputs.emplace_back(core::worker_input::Started{report.dispatch_id, report.started});
   for (auto& extension : desk_.take_extensions())
     inputs.emplace_back(extension);
   if (lanes_->tickets) lanes_->tickets->add_inputs(inputs);
@@ -256,6 +270,10 @@ void WorkerEngine::execute(core::worker_action::Start& start) {
 
 void WorkerEngine::execute(core::worker_action::RequestStop& stop) {
   runner().request_stop(stop.dispatch_id);
+}
+
+void WorkerEngine::execute(core::worker_action::Recall& recall) {
+  runner().recall(recall.dispatch_id);
 }
 
 void WorkerEngine::execute(core::worker_action::Kill& kill) {

@@ -61,6 +61,7 @@ class WorkerEngine {
   void execute(core::worker_action::Beat& beat);
   void execute(core::worker_action::Start& start);
   void execute(core::worker_action::RequestStop& stop);
+  void execute(core::worker_action::Recall& recall);
   void execute(core::worker_action::Kill& kill);
   void execute(core::worker_action::Notify& notify);
   void execute(core::worker_action::Done& done);

@@ -304,6 +304,8 @@ class MeteredRunner final : public JobRunner {
     const MutexLock lock(mutex_);
     for (const auto& report : reports) {
       const auto run = runs_.extract(report.dispatch_id);
+      const auto* const outcome = std::get_if<JobOutcome>(&report.end);
+      if (outcome != nullptr && outcome->code == job_code::not_started) continue;
       if (run) run.mapped().duration->Observe(in_seconds(now() - run.mapped().begun));
     }
     running_.Set(static_cast<double>(runs_.size()));
@@ -313,6 +315,7 @@ class MeteredRunner final : public JobRunner {
   JobRunnerTraits traits() const override { return inner_->traits(); }
   Result<void> check_job(std::string_view job) const override { return inner_->check_job(job); }
   void request_stop(const DispatchId& dispatch) override { inner_->request_stop(dispatch); }
+  void recall(const DispatchId& dispatch) override { inner_->recall(dispatch); }
   void kill(const DispatchId& dispatch) override { inner_->kill(dispatch); }
   bool responsive() const noexcept override { return inner_->responsive(); }
   void wake() noexcept override { inner_->wake(); }

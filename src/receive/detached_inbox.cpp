@@ -76,7 +76,11 @@ class DetachedInbox final : public InboxStore {
     }
     // The attempt of a stored message has been counted already.
     const int failed = locked_ ? std::max(locked_->attempts - 1, 0) : 0;
-    auto outcome = handler_({event, claimed_.value(), failed, [this] { renew_lease(); }});
+    const auto reaches_database = [this] {
+      return static_cast<bool>(database_->has_receipt(claimed_.value(), Deadline::after(timeout_)));
+    };
+    auto outcome =
+        handler_({event, claimed_.value(), failed, [this] { renew_lease(); }, reaches_database});
     handled_ = outcome && outcome->kind == JobOutcome::Kind::done;
     return outcome;
   }

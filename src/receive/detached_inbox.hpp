@@ -28,6 +28,8 @@ struct Delivery {
   int failed_attempts = 0;
   /// The handler calls this about once a second while it runs.
   std::function<void()> keep_alive;
+  /// Whether the receiver's own connection reaches the database now. Blocking: on the database.
+  std::function<bool()> reaches_database = [] { return true; };
 };
 
 /// Returns what `InboxStore::run_handler` returns.

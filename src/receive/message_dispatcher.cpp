@@ -19,6 +19,9 @@ namespace {
 
 constexpr milliseconds keep_alive_interval{1'000};
 constexpr milliseconds min_pause{100};
+// A message that is released more often than this, although the receiver reaches the database, may
+// be the cause. It then uses an attempt, so that it becomes visible and frees its thread.
+constexpr int free_releases = 4;
 
 /// The record of the event has fields for these.
 constexpr std::array<std::string_view, 6> envelope_headers{
@@ -83,6 +86,12 @@ Task task_of(const Delivery& delivery, const DispatchOptions& options) {
   return task;
 }
 
+bool is_release(const AttemptEnd& end) {
+  const auto* const outcome = std::get_if<JobOutcome>(&end);
+  return outcome != nullptr && outcome->kind == JobOutcome::Kind::snooze &&
+         (outcome->code == job_code::database_failed || outcome->code == job_code::not_started);
+}
+
 Result<JobOutcome> message_outcome(const RunnerReport& report, bool last_attempt, bool stopping) {
   if (std::holds_alternative<TimedOut>(report.end)) return JobOutcome::retry(job_code::timed_out);
   if (std::holds_alternative<Interrupted>(report.end)) return try_again();
@@ -93,6 +102,10 @@ Result<JobOutcome> message_outcome(const RunnerReport& report, bool last_attempt
   if (outcome == nullptr)
     return JobOutcome::retry(last_attempt ? job_code::worker_died : inbox_code::unfinished);
   if (outcome->kind == JobOutcome::Kind::cancelled) return JobOutcome::retry(job_code::cancelled);
+  if (is_release(report.end)) {
+    if (stopping) return try_again();
+    return JobOutcome::retry(outcome->code, outcome->detail);
+  }
   if (outcome->kind == JobOutcome::Kind::snooze)
     return JobOutcome::retry_in(outcome->delay.value_or(min_pause), "snoozed");
   auto result = *outcome;
@@ -125,21 +138,37 @@ Result<std::size_t> MessageDispatcher::open(const JobRunnerFactory& make_runner)
   auto runner = make_runner(*this);
   if (!runner) return runner.error();
   runner_ = std::move(runner).value();
+  traits_ = runner_->traits();
   collector_ = std::thread([this] { collect_reports(); });
-  return runner_->traits().slots;
+  return traits_.slots;
 }
 
 Result<JobOutcome> MessageDispatcher::handle(const Delivery& delivery) {
   const auto task = task_of(delivery, options_);
+  int releases = 0;
   for (auto wait = milliseconds(0); pause(wait);
        wait = std::clamp(wait * 2, min_pause, keep_alive_interval)) {
     const auto report = runner_->responsive() ? run_attempt(task, delivery) : frozen_report();
     note_availability(report, delivery);
+    if (is_release(report.end) && (releases < free_releases || !delivery.reaches_database())) {
+      if (!await_database(keep_alive_interval * (1 << releases), delivery)) break;
+      releases = std::min(releases + 1, free_releases);
+      continue;
+    }
     if (report.cause != EndCause::handler_unavailable)
       return message_outcome(report, task.job.last_attempt(), !pause(milliseconds(0)));
     delivery.keep_alive();
   }
   return try_again();
+}
+
+bool MessageDispatcher::await_database(milliseconds least, const Delivery& delivery) {
+  const auto until = Deadline::after(least);
+  while (pause(keep_alive_interval)) {
+    delivery.keep_alive();
+    if (until.passed() && delivery.reaches_database()) return true;
+  }
+  return false;
 }
 
 void MessageDispatcher::shut_down() {
@@ -164,6 +193,23 @@ Result<AttemptState> MessageDispatcher::touch(AttemptUpdate update) {
                       std::chrono::ceil<milliseconds>(attempt.deadline - now)};
 }
 
+void MessageDispatcher::note_starts(const std::vector<StartReport>& reports) {
+  const auto deadline = system_clock().steady() + options_.timeout;
+  const MutexLock lock(mutex_);
+  for (const auto& report : reports) {
+    const auto found = running_.find(report.dispatch_id);
+    if (found == running_.end()) continue;
+    found->second.started = report.started;
+    found->second.deadline = std::max(found->second.deadline, deadline);
+  }
+}
+
+// A silent process may have begun the attempt without being able to say so.
+void MessageDispatcher::wait_in_line(const DispatchId& id, Running& attempt, Instant now) {
+  if (runner_->responsive()) attempt.deadline = std::max(attempt.deadline, now + options_.timeout);
+  if (stop_at_ && !std::exchange(attempt.recalled, true)) runner_->recall(id);
+}
+
 void MessageDispatcher::collect_reports() {
   while (!closing_) {
     auto reports = runner_->poll(Deadline::after(std::chrono::minutes(1)));
@@ -183,7 +229,9 @@ RunnerReport MessageDispatcher::run_attempt(Task task, const Delivery& delivery)
   {
     const MutexLock lock(mutex_);
     id = task.dispatch_id = DispatchId(ids_.next());
-    running_.emplace(id, Running{system_clock().steady() + options_.timeout});
+    Running attempt{system_clock().steady() + options_.timeout};
+    attempt.started = !traits_.reports_starts;
+    running_.emplace(id, std::move(attempt));
   }
   runner_->start(std::move(task));
   while (true) {
@@ -204,13 +252,14 @@ std::optional<RunnerReport> MessageDispatcher::await_report(const DispatchId& id
       break;
     }
     if (now >= until) return std::nullopt;
+    if (!attempt.started) wait_in_line(id, attempt, now);
     const auto due =
         attempt.kill_at.value_or(std::min(attempt.deadline, stop_at_.value_or(Instant::max())));
     if (now < due) {
       changed_.wait_for(mutex_, std::chrono::ceil<milliseconds>(std::min(due, until) - now));
     } else if (attempt.kill_at) {
       attempt.kill_at = Instant::max();
-      attempt.stuck = runner_->traits().restarts_when_stuck;
+      attempt.stuck = traits_.restarts_when_stuck;
       attempt.stuck ? note_stuck(delivery) : runner_->kill(id);
     } else {
       attempt.timed_out = now >= attempt.deadline;
@@ -232,7 +281,7 @@ std::optional<RunnerReport> MessageDispatcher::await_report(const DispatchId& id
 
 void MessageDispatcher::suspect_all() {
   const auto runs = [](const auto& each) { return !each.second.report && !each.second.stuck; };
-  if (!runner_->traits().shares_process || std::ranges::count_if(running_, runs) < 2) return;
+  if (!traits_.shares_process || std::ranges::count_if(running_, runs) < 2) return;
   for (auto& each : running_) {
     const bool timed_out_earlier = each.second.timed_out && each.second.kill_at;
     if (runs(each) && !timed_out_earlier) each.second.suspected = true;
@@ -259,7 +308,7 @@ bool MessageDispatcher::gives_up() {
   const auto silence_limit = running_.empty() ? idle_silence_limit : options_.kill_grace;
   if ((stuck > 0 || running_.empty()) && silent_since_ && now >= *silent_since_ + silence_limit) {
     failure_ = frozen_handler_error();
-  } else if (stuck >= runner_->traits().slots) {
+  } else if (stuck >= traits_.slots) {
     failure_ = stuck_handlers_error();
   } else {
     return false;

@@ -42,7 +42,8 @@ class MessageDispatcher final : public AttemptDesk {
   /// Makes the runner. Returns how many threads may call `handle` at once.
   [[nodiscard]] Result<std::size_t> open(const JobRunnerFactory& make_runner);
 
-  /// Runs one attempt. While the handler is unavailable it waits, and uses no attempt.
+  /// Runs one attempt. While the handler or the database is unavailable it waits, and uses no
+  /// attempt.
   [[nodiscard]] Result<JobOutcome> handle(const Delivery& delivery);
 
   /// Whether the last attempt found the handler unavailable.
@@ -56,6 +57,7 @@ class MessageDispatcher final : public AttemptDesk {
 
   /// Only an extension has an effect, because a message has no progress or checkpoint.
   Result<AttemptState> touch(AttemptUpdate update) override;
+  void note_starts(const std::vector<StartReport>& reports) override;
 
  private:
   struct Running {
@@ -65,6 +67,8 @@ class MessageDispatcher final : public AttemptDesk {
     bool suspected = false;  ///< its process failed while it ran other messages, too
     bool stuck = false;      ///< it has not stopped and cannot be killed, so it keeps its slot
     std::optional<RunnerReport> report = {};
+    bool started = true;
+    bool recalled = false;
   };
 
   void collect_reports();
@@ -72,6 +76,9 @@ class MessageDispatcher final : public AttemptDesk {
   /// Waits for about a second at most, and stops or kills the attempt when that is due.
   [[nodiscard]] std::optional<RunnerReport> await_report(const DispatchId& id,
                                                          const Delivery& delivery);
+  void wait_in_line(const DispatchId& id, Running& attempt, Instant now) POSTRIDER_REQUIRES(mutex_);
+  /// Returns false if the receiver is shutting down.
+  [[nodiscard]] bool await_database(milliseconds least, const Delivery& delivery);
   void suspect_all() POSTRIDER_REQUIRES(mutex_);
   void note_stuck(const Delivery& delivery) POSTRIDER_REQUIRES(mutex_);
   /// Whether the receiver is shutting down, which this begins if the handlers can do no more work.
@@ -93,6 +100,7 @@ class MessageDispatcher final : public AttemptDesk {
   std::atomic<bool> unavailable_ = false;
   std::atomic<bool> closing_ = false;
   std::unique_ptr<JobRunner> runner_;
+  JobRunnerTraits traits_;
   std::thread collector_;
 };
 

@@ -74,7 +74,7 @@ class FaultsTest(ProgramTest):
 
 
 class EveryStore:
-    def test_the_jobs_of_a_killed_worker_run_alone_and_only_the_one_that_crashes_is_charged(self):
+    def test_the_jobs_of_a_killed_worker_run_again_and_only_the_one_that_crashes_is_charged(self):
         self.start_relay()
         jobs = [self.add(name, "--retry-delays", "none", until="go") for name in ("block", "crash", "block")]
         strict = self.add("block", "--on-worker-death", "fail", until="go")

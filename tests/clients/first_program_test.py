@@ -93,8 +93,6 @@ class FirstProgram(EmptyFolder):
             application = self.start()
             if kills % 5:  # The other kills come while it starts.
                 eventually(lambda before=welcomed: self.count("welcomed") > before, interval=0.005)
-            # A job that is alone at three crashes looks like their cause, and max_deaths makes it a dead letter.
-            eventually(lambda: not self.count("outbox_deliveries WHERE deaths > 1 AND status <> 'completed'"))
             time.sleep(random.uniform(0, random.choice([0.02, 0.3])))
             self.kill(application)
             kills += 1

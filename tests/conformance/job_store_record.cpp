@@ -96,6 +96,19 @@ TEST_P(JobStoreConformance, Pending_again_a_job_forgets_its_dispatch_and_keeps_w
   EXPECT_EQ(stored.result, "retry");
 }
 
+TEST_P(JobStoreConformance, A_job_that_has_not_started_keeps_its_place_in_the_queue) {
+  const auto first = plant();
+  const auto due = row(first).available_at;
+  auto update = ended(take_one(), DeliveryStatus::pending, "not_started");
+  update.keeps_place = true;
+  clock_.advance(seconds(1));
+
+  EXPECT_EQ(record(update), recorded);
+
+  EXPECT_EQ(row(first).available_at, due);
+  EXPECT_EQ(take_one().job.delivery_id, first);
+}
+
 TEST_P(JobStoreConformance, JT_17_an_interrupted_job_is_due_at_once) {
   const auto id = plant();
   const auto task = take_one();

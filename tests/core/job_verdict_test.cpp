@@ -95,7 +95,9 @@ JobOutcome outcome_of(const nlohmann::json& end) {
 // The clients' test workers are tested with the same table.
 TEST(JobVerdict, What_a_handler_reports_becomes_the_row) {
   std::ifstream file(POSTRIDER_TEST_SOURCE_DIR "/tests/clients/tables/verdicts.json");
-  const auto rows = nlohmann::json::parse(file).at("rows");
+  const auto table = nlohmann::json::parse(file);
+  auto rows = table.at("rows");
+  rows.insert(rows.end(), table.at("worker_rows").begin(), table.at("worker_rows").end());
   ASSERT_FALSE(rows.empty());
   for (const auto& row : rows) {
     const auto& given = row.at("job");

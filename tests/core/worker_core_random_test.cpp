@@ -421,6 +421,7 @@ class World {
     ASSERT_LE(running_.size(), concurrency);
   }
   void on(worker_action::RequestStop&) {}
+  void on(worker_action::Recall&) { ADD_FAILURE() << "this runner reports no starts"; }
   void on(worker_action::Kill& kill) {
     ASSERT_TRUE(can_kill_);
     const auto found = running_.find(kill.dispatch_id);

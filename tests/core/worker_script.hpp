@@ -62,10 +62,13 @@ inline const WorkerDeath terminated{15, std::nullopt, false};
 class WorkerScript {
  public:
   explicit WorkerScript(WorkerOptions options = four_slots(), bool can_kill = true,
-                        bool calls_overlap = false, bool shares_process = false)
+                        bool calls_overlap = false, bool shares_process = false,
+                        bool reports_starts = false)
       : options_(options),
         core_({WorkerId(numbered_uuid(0xF0, 1)), "worker", "", 0, "", {}, WorkerState::running},
-              options, {100, can_kill, calls_overlap, shares_process, shares_process && !can_kill},
+              options,
+              {100, can_kill, calls_overlap, shares_process, shares_process && !can_kill,
+               reports_starts},
               ids_, *random_) {}
 
   template <class Wanted>

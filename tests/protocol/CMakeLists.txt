@@ -22,6 +22,7 @@ endfunction()
 
 postrider_protocol_test(conformance jobs)
 postrider_protocol_test(bad_handlers_test jobs)
+postrider_protocol_test(starts_test jobs)
 postrider_protocol_test(receive_test.Sqlite consumers)
 if(TARGET postrider_store_postgres)
   postrider_protocol_test(receive_test.Postgres consumers postgres)

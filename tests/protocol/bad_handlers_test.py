@@ -2,38 +2,17 @@
 
 import json
 import signal
-import subprocess
 import sys
 
-from support import PROGRAM, REFERENCE_HANDLER, ProgramTest, is_running, post_webhook
+from support import RECEIVER, REFERENCE_HANDLER, WORKER, HandlerTest, is_running, post_webhook
 
-WORKER = [PROGRAM, "worker", "--queue", "conformance"]
 HELLO = r"""printf '\036{"type":"hello","protocol":1}\n'"""
 
 
-class BadHandlers(ProgramTest):
-    def connect(self, *words, **hello):
-        """This process is the handler. Returns the frame `ready`."""
-        self.worker = self.spawn(*WORKER, *words, "--stdio", "-", stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        self.enterContext(self.worker.popen.stdout)
-        self.enterContext(self.worker.popen.stdin)
-        self.send({"type": "hello", "protocol": 1} | hello)
-        return self.read()
-
-    def send(self, frame):
-        text = frame if isinstance(frame, bytes) else json.dumps(frame).encode()
-        self.worker.popen.stdin.write(b"\x1e" + text + b"\n")
-        self.worker.popen.stdin.flush()
-
-    def read(self):
-        return json.loads(self.worker.popen.stdout.readline())
-
-    def run_job(self, *words):
-        job = self.enqueue("any", *words)
-        return job, self.read()["id"]
-
+class BadHandlers(HandlerTest):
     def test_the_flag_overrides_the_handlers_concurrency_which_overrides_the_default(self):
-        self.assertEqual(self.connect(), {"type": "ready", "protocol": 1, "concurrency": 100})
+        self.assertEqual(self.connect(), {"type": "ready", "protocol": 1, "concurrency": 100,
+                                          "features": ["starts", "queue_concurrency"]})
         self.assertEqual(self.connect(concurrency=700)["concurrency"], 700)
         self.assertEqual(self.connect("--concurrency", "3", concurrency=700)["concurrency"], 3)
 
@@ -108,12 +87,7 @@ class BadHandlers(ProgramTest):
 
     def test_a_stuck_message_keeps_its_slot_and_the_receiver_exits_when_none_is_left(self):
         self.environment["POSTRIDER_WORKER_KILL_GRACE"] = "50ms"
-        self.worker = self.spawn(PROGRAM, "receive", "--listen", "127.0.0.1:0", "--consumer", "billing", "--timeout",
-                                 "300ms", "--retry-delays", "1ms", "--stdio", "-", stdin=subprocess.PIPE,
-                                 stdout=subprocess.PIPE)
-        self.enterContext(self.worker.popen.stdout)
-        self.enterContext(self.worker.popen.stdin)
-        self.send({"type": "hello", "protocol": 1, "concurrency": 2})
+        self.connect("--timeout", "300ms", "--retry-delays", "1ms", command=RECEIVER, concurrency=2)
         url = self.await_record(self.worker, "receiver_started")["from"]
         post_webhook(url, "first", b'{"type": "a"}')
         self.await_record(self.worker, "handler_stuck")

@@ -20,6 +20,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 SOURCE = HERE.parents[1]
 BUILD = pathlib.Path(os.environ.get("POSTRIDER_TEST_BUILD_DIR", SOURCE / "build/release"))
 PROGRAM = os.path.abspath(os.environ.get("POSTRIDER", BUILD / "bin/postrider"))
+WORKER = (PROGRAM, "worker", "--queue", "conformance")
+RECEIVER = (PROGRAM, "receive", "--listen", "127.0.0.1:0", "--consumer", "billing")
 REFERENCE_HANDLER = [sys.executable, "-B", str(HERE / "reference_handler.py")]
 TIMEOUT = 60  # seconds; a test that runs into it fails
 WEBHOOK_KEY = b"a key that only these tests use."
@@ -124,7 +126,7 @@ class ProgramTest(unittest.TestCase):
 
     def listen(self, *words):
         """Starts a receiver of webhooks, and returns it with its URL."""
-        receiver = self.spawn(PROGRAM, "receive", "--listen", "127.0.0.1:0", "--consumer", "billing", *words)
+        receiver = self.spawn(*RECEIVER, *words)
         return receiver, self.await_record(receiver, "receiver_started")["from"]
 
     def sql(self, statement, *values):
@@ -151,3 +153,25 @@ class ProgramTest(unittest.TestCase):
         job = self.enqueue("wait", *words)
         self.eventually((self.folder / self.job(job)["event_id"]).exists)
         return job
+
+
+class HandlerTest(ProgramTest):
+    def connect(self, *words, command=WORKER, **hello):
+        """This process is the handler. Returns the frame `ready`."""
+        self.worker = self.spawn(*command, *words, "--stdio", "-", stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.enterContext(self.worker.popen.stdout)
+        self.enterContext(self.worker.popen.stdin)
+        self.send({"type": "hello", "protocol": 1} | hello)
+        return self.read()
+
+    def send(self, frame):
+        text = frame if isinstance(frame, bytes) else json.dumps(frame).encode()
+        self.worker.popen.stdin.write(b"\x1e" + text + b"\n")
+        self.worker.popen.stdin.flush()
+
+    def read(self):
+        return json.loads(self.worker.popen.stdout.readline())
+
+    def run_job(self, *words):
+        job = self.enqueue("any", *words)
+        return job, self.read()["id"]

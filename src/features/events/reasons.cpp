@@ -268,6 +268,14 @@ Result<Reasons> Explainer::of_pending_job(const JobDetail& job) {
                                    time_in_words(*paused_at), paused_by, in_brackets(why)),
                        {"postrider queue resume " + job.queue}});
   }
+  if (job.delivery.failure_code == job_code::database_failed &&
+      job.snoozes + job.interruptions > 2) {
+    reasons.push_back({"released_repeatedly",
+                       fmt::format("It keeps losing the database, and has been released {} times "
+                                   "without using an attempt. Check the limits of the database "
+                                   "and its pooler.",
+                                   job.snoozes + job.interruptions)});
+  }
   add_wait(job.delivery, true, reasons);
   POSTRIDER_TRY(add_serial_key(job, reasons));
   if (job.transport == JobTransport::broker) {

@@ -84,6 +84,7 @@ class ExcerptRunner final : public JobRunner {
   JobRunnerTraits traits() const override { return inner_->traits(); }
   Result<void> check_job(std::string_view job) const override { return inner_->check_job(job); }
   void request_stop(const DispatchId& dispatch) override { inner_->request_stop(dispatch); }
+  void recall(const DispatchId& dispatch) override { inner_->recall(dispatch); }
   void kill(const DispatchId& dispatch) override { inner_->kill(dispatch); }
   bool responsive() const noexcept override { return inner_->responsive(); }
   void wake() noexcept override { inner_->wake(); }

@@ -29,21 +29,39 @@ std::string advice_for_unknown_job(const std::string& job, const JobStatus* stat
                      near ? "Did you mean " + *near + "? " : "", job);
 }
 
-/// Reports jobs whose name is misspelt, or whose handler has not been deployed.
-Result<Backlogs> read_jobs_without_handler(BacklogSource& source) {
-  const auto rows =
-      POSTRIDER_TRY(source.tables.select<std::string, std::string, std::int64_t, std::int64_t>(
-          "jobs_without_handler",
+observe::Backlog refused_backlog(const std::string& job, std::string_view code,
+                                 const std::string& queue, const JobStatus* status) {
+  if (code == job_code::no_handler) {
+    return {.feature = "unknown_jobs",
+            .name = job,
+            .last_failure =
+                fmt::format("The workers of the queue {} have no handler for this job.", queue),
+            .advice = advice_for_unknown_job(job, status)};
+  }
+  const bool unreadable = code == job_code::invalid_payload;
+  return {.feature = unreadable ? "unreadable_jobs" : "released_jobs",
+          .name = job,
+          .last_failure = fmt::format(
+              "The workers of the queue {} {}.", queue,
+              unreadable ? "cannot read this job's payload" : "lose the database in this job"),
+          .advice = fmt::format("{} See `postrider job list --job {}`.",
+                                unreadable ? "Deploy a handler that can."
+                                           : "Check the limits of the database and its pooler.",
+                                job)};
+}
+
+/// Reports jobs that use no attempt and do not get done: their name is misspelt, their handler has
+/// not been deployed, or they keep losing the database.
+Result<Backlogs> read_refused_jobs(BacklogSource& source) {
+  const auto rows = POSTRIDER_TRY(
+      source.tables.select<std::string, std::string, std::string, std::int64_t, std::int64_t>(
+          "jobs_refused",
           {{":since", source.now - refusal_window}, {":until", source.now + refusal_window}}));
   Backlogs backlogs;
-  for (const auto& [job, queue, waiting, refusals] : rows) {
-    backlogs.push_back({.feature = "unknown_jobs",
-                        .name = job,
-                        .waiting = waiting,
-                        .blocked = refusals >= refusals_until_stuck,
-                        .last_failure = fmt::format(
-                            "The workers of the queue {} have no handler for this job.", queue),
-                        .advice = advice_for_unknown_job(job, source.jobs)});
+  for (const auto& [job, code, queue, waiting, refusals] : rows) {
+    auto& backlog = backlogs.emplace_back(refused_backlog(job, code, queue, source.jobs));
+    backlog.waiting = waiting;
+    backlog.blocked = refusals >= refusals_until_stuck;
   }
   return backlogs;
 }
@@ -129,8 +147,8 @@ Result<Backlogs> read_queue_backlogs(BacklogSource& source) {
 Result<Backlogs> read_job_backlogs(BacklogSource& source) {
   auto backlogs = read_queue_backlogs(source);
   if (!backlogs) return backlogs;
-  auto unknown = POSTRIDER_TRY(read_jobs_without_handler(source));
-  backlogs->insert(backlogs->end(), unknown.begin(), unknown.end());
+  auto refused = POSTRIDER_TRY(read_refused_jobs(source));
+  backlogs->insert(backlogs->end(), refused.begin(), refused.end());
   return backlogs;
 }
 

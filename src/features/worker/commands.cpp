@@ -38,6 +38,10 @@ void add_worker(Command app) {
   worker.number("--concurrency", chosen.concurrency, {1, 1000},
                 "Maximum number of concurrent jobs, 1 to 1000 [default: 10; with --http, up to 50 "
                 "while jobs are quick]");
+  worker
+      .option("--queue-concurrency", "QUEUE=N", chosen.queue_concurrency,
+              "Maximum number of concurrent jobs of one queue; may be repeated")
+      .repeatable();
   worker.option("--name", "TEXT", chosen.name,
                 "Name of this worker in logs and status output [default: worker]");
   add_handler_options(worker, chosen);

@@ -16,8 +16,9 @@ namespace postrider::cli {
 
 /// `worker` and `worker list`.
 struct WorkerCommandOptions : HandlerOptions {
-  std::vector<std::string> queues;  ///< "mail", "mail:3"
-  std::string from;                 ///< URL of a broker
+  std::vector<std::string> queues;             ///< "mail", "mail:3"
+  std::vector<std::string> queue_concurrency;  ///< "reports=2"
+  std::string from;                            ///< URL of a broker
   std::string from_queue;
   std::optional<std::int64_t> concurrency;
   std::string name;

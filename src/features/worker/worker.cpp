@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <csignal>
 
 #include <fmt/format.h>
@@ -52,6 +53,8 @@ std::vector<config::Override> worker_overrides(const WorkerCommandOptions& optio
     if (!value.empty()) overrides.push_back({key, value, option});
   };
   add("worker.queues", fmt::format("{}", fmt::join(options.queues, ",")), "--queue");
+  add("worker.queue_concurrency", fmt::format("{}", fmt::join(options.queue_concurrency, ",")),
+      "--queue-concurrency");
   add("worker.from", options.from, "--from");
   add("worker.from_queue", options.from_queue, "--from-queue");
   add("worker.name", options.name, "--name");
@@ -66,6 +69,21 @@ std::vector<std::string> queue_names(const WorkerOptions& options) {
   for (const auto& share : options.queues)
     names.push_back(share.queue);
   return names;
+}
+
+/// A configuration may serve several workers, but on the command line another queue is a mistake.
+std::vector<std::string> option_faults(const WorkerCommandOptions& command,
+                                       const WorkerOptions& options, bool has_source) {
+  auto faults = validate(options, has_source);
+  for (const auto& limit : command.queue_concurrency) {
+    const auto queue = limit.substr(0, limit.find('='));
+    if (std::ranges::count(options.queues, queue, &QueueShare::queue) > 0) continue;
+    faults.push_back(fmt::format(
+        "--queue-concurrency names the queue '{}', which this worker does not serve. Correct the "
+        "name, or add the queue with --queue.",
+        queue));
+  }
+  return faults;
 }
 
 /// One run of the worker command, from the open session on.
@@ -90,7 +108,7 @@ class WorkerRun {
     options.batch_bytes = session_.settings().relay.batch_bytes;
     const auto& from = session_.settings().worker_source;
     const bool has_source = !from.url.empty() || !from.queue.empty();
-    if (const auto faults = validate(options, has_source); !faults.empty()) {
+    if (const auto faults = option_faults(command_, options, has_source); !faults.empty()) {
       for (const auto& fault : faults)
         console_.complain("worker", fault);
       return ExitCode::config;

@@ -22,6 +22,7 @@ void Conversation::start(Task task) {
     return effects_.reports.push_back(
         {task.dispatch_id, JobOutcome::fail(job_code::undecodable, written.error().message)});
   }
+  if (starts_expected_ && !hello_.reports_starts) effects_.starts.push_back({task.dispatch_id});
   attempts_.emplace(id, OpenAttempt{std::move(task), sent_total_ + unsent().size()});
 }
 
@@ -30,6 +31,11 @@ void Conversation::cancel(const DispatchId& dispatch) {
     outgoing_ += cancel_frame(attempt->first);
   if (std::erase_if(waiting_, [&](const Task& task) { return task.dispatch_id == dispatch; }) > 0)
     effects_.reports.push_back({dispatch, Interrupted{}});
+}
+
+void Conversation::recall(const DispatchId& dispatch) {
+  if (const auto attempt = find(dispatch); attempt != attempts_.end() && hello_.reports_starts)
+    outgoing_ += recall_frame(attempt->first);
 }
 
 void Conversation::receive(std::string_view bytes) {
@@ -73,6 +79,7 @@ void Conversation::disconnect(const AttemptEnd& end, EndCause cause, std::size_t
     give_back(task);
   phase_ = Phase::awaiting_hello;
   hello_ = {};
+  leaving_ = false;
   outgoing_.clear();
   sent_ = reply_bytes_ = 0;
   sent_total_ = 0;
@@ -113,6 +120,7 @@ void Conversation::on(const Hello& frame) {
                                 frame.protocol, protocol_version));
   }
   if (slots_ == 0) {
+    starts_expected_ = frame.reports_starts;
     slots_ = options_.slots.value_or(
         std::min(frame.concurrency.value_or(options_.default_slots), options_.max_requested_slots));
   }
@@ -149,8 +157,19 @@ void Conversation::on(const Update& frame) {
   effects_.updates.push_back({frame.id, std::move(change)});
 }
 
+void Conversation::on(const Starts& frame) {
+  if (!hello_.reports_starts) return on(Malformed{"Set starts in hello before you report them."});
+  for (const auto id : frame.ids) {
+    const auto attempt = attempts_.find(id);
+    if (attempt == attempts_.end() || attempt->second.started == frame.started) continue;
+    attempt->second.started = frame.started;
+    if (starts_expected_)
+      effects_.starts.push_back({attempt->second.task.dispatch_id, frame.started});
+  }
+}
+
 void Conversation::on(const Stop& /*frame*/) {
-  effects_.stop = true;
+  effects_.stop = leaving_ = true;
 }
 
 Conversation::Attempts::iterator Conversation::find(const DispatchId& dispatch) {

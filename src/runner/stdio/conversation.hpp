@@ -26,6 +26,7 @@ struct PendingUpdate {
 /// What the caller has to pass on.
 struct Effects {
   std::vector<RunnerReport> reports;
+  std::vector<StartReport> starts;
   std::vector<PendingUpdate> updates;
   std::string output;  ///< lines that the handler has printed
   bool stop = false;   ///< the handler has asked for a shutdown
@@ -44,6 +45,8 @@ class Conversation {
   [[nodiscard]] std::size_t slots() const { return slots_; }
   /// What the current handler has said of itself.
   [[nodiscard]] const Hello& hello() const { return hello_; }
+  /// The current handler has sent `stop`.
+  [[nodiscard]] bool is_leaving() const { return leaving_; }
   [[nodiscard]] bool has_waiting_tasks() const { return !waiting_.empty(); }
   [[nodiscard]] std::size_t open_attempts() const { return attempts_.size(); }
   [[nodiscard]] bool is_open(const DispatchId& dispatch) {
@@ -53,6 +56,7 @@ class Conversation {
   /// The task waits if the handler is not ready.
   void start(Task task);
   void cancel(const DispatchId& dispatch);
+  void recall(const DispatchId& dispatch);
   void ping() { outgoing_ += ping_frame; }
   void ask_to_exit() { outgoing_ += exit_frame; }
   void receive(std::string_view bytes);
@@ -76,6 +80,7 @@ class Conversation {
     Task task;
     std::uint64_t frame_end = 0;  ///< the position of its `run` frame's end in the byte stream
     bool updating = false;
+    std::optional<bool> started = {};       ///< as the handler has last reported it
     std::optional<JobOutcome> result = {};  ///< waits for its update, which may hold a checkpoint
   };
   using Attempts = std::unordered_map<AttemptId, OpenAttempt>;
@@ -85,6 +90,7 @@ class Conversation {
   void on(const Hello& frame);
   void on(const AttemptResult& frame);
   void on(const Update& frame);
+  void on(const Starts& frame);
   void on(const Stop& frame);
   void on(const Pong& /*frame*/) {}
 
@@ -100,6 +106,8 @@ class Conversation {
   Phase phase_ = Phase::awaiting_hello;
   Hello hello_;
   std::size_t slots_ = 0;
+  bool starts_expected_ = false;  // because the first handler has promised them
+  bool leaving_ = false;
   FrameSplitter splitter_;
   std::vector<Task> waiting_;
   Attempts attempts_;

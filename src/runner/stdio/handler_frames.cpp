@@ -105,6 +105,29 @@ bool is_nested_within(const json& value, int levels) {
                                     }));
 }
 
+std::map<std::string, std::size_t> queue_concurrency_of(FrameFields& fields) {
+  std::map<std::string, std::size_t> limits;
+  const auto* const given = fields.find("queue_concurrency");
+  if (given == nullptr) return limits;
+  const auto is_limit = [](const json& value) {
+    return value.is_number_integer() && value >= 1 && value <= max_concurrency;
+  };
+  if (!given->is_object() || !std::ranges::all_of(*given, is_limit)) {
+    fields.refuse("queue_concurrency must map names of queues to integers from 1 to 1000.");
+    return limits;
+  }
+  given->get_to(limits);
+  return limits;
+}
+
+HandlerFrame starts_of(const FrameFields& fields, bool started) {
+  const auto* const ids = fields.find("ids");
+  const auto is_id = [](const json& value) { return value.is_number_integer(); };
+  if (ids == nullptr || !ids->is_array() || !std::ranges::all_of(*ids, is_id))
+    return Malformed{"ids must be an array of the integer ids of run frames."};
+  return Starts{ids->get<std::vector<AttemptId>>(), started};
+}
+
 HandlerFrame hello_of(FrameFields& fields) {
   Hello hello;
   hello.protocol = fields.integer("protocol").value_or(0);
@@ -113,6 +136,10 @@ HandlerFrame hello_of(FrameFields& fields) {
         static_cast<std::size_t>(std::clamp<std::int64_t>(*wish, 1, max_concurrency));
   const auto* const pings = fields.find("ping");
   hello.answers_pings = pings != nullptr && *pings == true;
+  const auto* const starts = fields.find("starts");
+  hello.reports_starts = starts != nullptr && *starts == true;
+  if (hello.reports_starts && !hello.answers_pings) fields.refuse("starts needs ping. Set both.");
+  hello.queue_concurrency = queue_concurrency_of(fields);
   hello.pid = fields.integer("pid").value_or(0);
   if (const auto* const schedules = fields.find("schedules")) {
     if (!is_nested_within(*schedules, max_schedule_levels))
@@ -239,8 +266,10 @@ HandlerFrame parse_frame(std::string_view text) {
   if (type == "hello") return hello_of(fields);
   if (type == "stop") return Stop{};
   if (type == "pong") return Pong{};
+  if (type == "started" || type == "waiting") return starts_of(fields, type == "started");
   if (type != "result" && type != "update")
-    return Malformed{"The frame's type must be hello, result, update, pong or stop."};
+    return Malformed{
+        "The frame's type must be hello, started, waiting, result, update, pong or stop."};
   const auto id = fields.integer("id");
   if (!id) return Malformed{fmt::format("The {} lacks the integer id of its run frame.", type)};
   if (type == "update") return Update{*id, update_of(fields)};
@@ -267,12 +296,18 @@ Result<void> append_run(std::string& out, AttemptId id, const Task& task) {
 }
 
 std::string ready_frame(std::size_t concurrency) {
-  return fmt::format("{{\"type\":\"ready\",\"protocol\":{},\"concurrency\":{}}}\n",
-                     protocol_version, concurrency);
+  return fmt::format(
+      "{{\"type\":\"ready\",\"protocol\":{},\"concurrency\":{},"
+      "\"features\":[\"starts\",\"queue_concurrency\"]}}\n",
+      protocol_version, concurrency);
 }
 
 std::string cancel_frame(AttemptId id) {
   return fmt::format("{{\"type\":\"cancel\",\"id\":{}}}\n", id);
+}
+
+std::string recall_frame(AttemptId id) {
+  return fmt::format("{{\"type\":\"recall\",\"id\":{}}}\n", id);
 }
 
 std::string state_frame(AttemptId id, const Result<AttemptState>& state) {

@@ -5,10 +5,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include <postrider/job.hpp>
 #include <postrider/job_store_values.hpp>
@@ -27,6 +29,8 @@ struct Hello {
   bool answers_pings = false;
   std::int64_t pid = 0;   ///< of a parent that may be ended if its attempts do not stop
   std::string schedules;  ///< as JSON, or empty
+  bool reports_starts = false;
+  std::map<std::string, std::size_t> queue_concurrency = {};
 };
 struct HandlerException {
   std::string type;
@@ -41,12 +45,17 @@ struct Update {
   AttemptId id = 0;
   Result<AttemptUpdate> change;  ///< without the ids of the job and the dispatch
 };
+/// The frames `started` and `waiting`.
+struct Starts {
+  std::vector<AttemptId> ids;
+  bool started = true;
+};
 struct Stop {};
 struct Pong {};
 struct Malformed {
   std::string reason;
 };
-using HandlerFrame = std::variant<Malformed, Hello, AttemptResult, Update, Stop, Pong>;
+using HandlerFrame = std::variant<Malformed, Hello, AttemptResult, Update, Starts, Stop, Pong>;
 
 [[nodiscard]] HandlerFrame parse_frame(std::string_view text);
 
@@ -54,6 +63,7 @@ using HandlerFrame = std::variant<Malformed, Hello, AttemptResult, Update, Stop,
 Result<void> append_run(std::string& out, AttemptId id, const Task& task);
 [[nodiscard]] std::string ready_frame(std::size_t concurrency);
 [[nodiscard]] std::string cancel_frame(AttemptId id);
+[[nodiscard]] std::string recall_frame(AttemptId id);
 [[nodiscard]] std::string state_frame(AttemptId id, const Result<AttemptState>& state);
 [[nodiscard]] std::string error_frame(std::string_view code, std::string_view message);
 

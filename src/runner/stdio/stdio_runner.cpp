@@ -50,6 +50,7 @@ struct UpdateAnswer {
 struct Requests {
   std::vector<Task> starts;
   std::vector<DispatchId> stops;
+  std::vector<DispatchId> recalls;
   std::vector<DispatchId> kills;
   std::vector<UpdateAnswer> answers;
   bool close = false;
@@ -80,12 +81,15 @@ class StdioRunner final : public JobRunner {
 
   JobRunnerTraits traits() const override {
     const bool in_parent = options_.command.empty();
+    const MutexLock lock(mutex_);
     return {.name = "stdio",
             .slots = slots_,
             .crash_kills_worker = false,
             .can_kill = !in_parent,
             .shares_process = true,
-            .restarts_when_stuck = in_parent};
+            .restarts_when_stuck = in_parent,
+            .reports_starts = first_hello_.reports_starts,
+            .queue_concurrency = first_hello_.queue_concurrency};
   }
   bool responsive() const noexcept override { return responsive_; }
   /// The handler gets the name of the job, and answers `no_handler` if it does not know it.
@@ -96,6 +100,9 @@ class StdioRunner final : public JobRunner {
   }
   void request_stop(const DispatchId& dispatch) override {
     request([&](Requests& all) { all.stops.push_back(dispatch); });
+  }
+  void recall(const DispatchId& dispatch) override {
+    request([&](Requests& all) { all.recalls.push_back(dispatch); });
   }
   void kill(const DispatchId& dispatch) override {
     request([&](Requests& all) { all.kills.push_back(dispatch); });
@@ -205,6 +212,8 @@ class StdioRunner final : public JobRunner {
       conversation_.start(std::move(task));
     for (const auto& answer : asked.answers)
       conversation_.answer_update(answer.id, answer.state);
+    for (const auto& dispatch : asked.recalls)
+      conversation_.recall(dispatch);
     for (const auto& dispatch : asked.stops)
       conversation_.cancel(dispatch);
     for (const auto& dispatch : asked.kills) {
@@ -296,8 +305,8 @@ class StdioRunner final : public JobRunner {
     }
     // Supervisors often send their stop signal to the handler and the worker together.
     const auto is_stop = [](int signal) { return signal == SIGTERM || signal == SIGINT; };
-    const bool stopped =
-        is_child ? is_stop(status.signal) || is_stop(status.exit_code - 128) : shutting_down();
+    const bool stopped = conversation_.is_leaving() || shutting_down() ||
+                         (is_child && (is_stop(status.signal) || is_stop(status.exit_code - 128)));
     const WorkerDeath death{status.signal,
                             status.exit_code >= 0 ? std::optional(status.exit_code) : std::nullopt,
                             !killed_ && status.signal == SIGKILL && oom_.explains_death(oom_mark_)};
@@ -334,7 +343,9 @@ class StdioRunner final : public JobRunner {
   /// Only the first handler decides whether the worker starts.
   void conclude_greeting(Result<void> outcome) {
     const MutexLock lock(mutex_);
-    if (!greeting_) greeting_ = std::move(outcome);
+    if (greeting_) return;
+    greeting_ = std::move(outcome);
+    first_hello_ = conversation_.hello();
     changed_.notify_all();
   }
 
@@ -342,6 +353,7 @@ class StdioRunner final : public JobRunner {
     auto effects = conversation_.take_effects();
     watch_silence(effects.heard);
     write_to_standard_error(effects.output);
+    if (!effects.starts.empty()) desk_.note_starts(effects.starts);
     reports_.push(std::move(effects.reports));
     if (!effects.updates.empty()) {
       const MutexLock lock(mutex_);
@@ -362,12 +374,13 @@ class StdioRunner final : public JobRunner {
   BoundedQueue<RunnerReport> reports_{StdioOptions::max_slots};
   Bell bell_;
 
-  Mutex mutex_;
+  mutable Mutex mutex_;
   Condition changed_;
   Requests requests_ POSTRIDER_GUARDED_BY(mutex_);
   bool bell_rung_ POSTRIDER_GUARDED_BY(mutex_) = false;
   std::deque<PendingUpdate> updates_ POSTRIDER_GUARDED_BY(mutex_);
   std::optional<Result<void>> greeting_ POSTRIDER_GUARDED_BY(mutex_);
+  Hello first_hello_ POSTRIDER_GUARDED_BY(mutex_);
   bool closed_ POSTRIDER_GUARDED_BY(mutex_) = false;
 
   // These belong to the thread that owns the pipes.

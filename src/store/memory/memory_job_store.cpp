@@ -292,7 +292,7 @@ RecordAnswer record_end(Tables& tables, const JobUpdate& update, Timestamp now) 
   job.result = update.result;
   if (update.keeps_failure) keep_failure(job.failures, update, now);
   if (update.status == DeliveryStatus::pending) {
-    delivery.available_at = now + update.available_in;
+    if (!update.keeps_place) delivery.available_at = now + update.available_in;
     delivery.dispatched_at.reset();
     job.worker.reset();
   } else {

@@ -75,8 +75,10 @@ class Recording {
     counts(&JobUpdate::deaths);
     counts(&JobUpdate::snoozes);
     counts(&JobUpdate::interruptions);
-    parameters.integers(
-        array_of(first_, [](const auto& row) { return std::int64_t{row.available_in.count()}; }));
+    parameters.integers(array_of(first_, [](const auto& row) {
+      return std::int64_t{row.keeps_place ? -1
+                                          : std::max<std::int64_t>(row.available_in.count(), 0)};
+    }));
     const auto texts = [&](std::string JobUpdate::*member) {
       parameters.texts(
           array_of(first_, [&](const auto& row) { return storable_text(row.*member); }));

@@ -2,6 +2,8 @@
 
 #include <variant>
 
+#include "core/job_isolation.hpp"
+
 namespace postrider::simulation {
 namespace {
 
@@ -53,6 +55,8 @@ void JobChecker::see_change(SeenJob& job, Timestamp now) {
   }
   job.status = row.status;
   job.dispatch = row.dispatch_id;
+  job.due_at = row.available_at;
+  job.code = row.failure_code;
 }
 
 void JobChecker::check_dispatch(const SeenJob& job) {
@@ -74,6 +78,13 @@ void JobChecker::check_end(SeenJob& job, Timestamp now) {
   const auto* end = attempt != attempts_.end() && attempt->second ? &*attempt->second : nullptr;
   const auto* reported = std::get_if<JobOutcome>(end);
   const auto& code = row.failure_code;
+  if (job.columns->result == job_code::not_started) {
+    if (row.available_at != job.due_at) violate("G10", job, "loses its place before it has begun");
+    if (row.attempts > job.failures) violate("G10", job, "has used an attempt before it has begun");
+    return;
+  }
+  if (code == job_code::database_failed && job.columns->result != job_code::interrupted)
+    check_release(job, now);
   if (!job_is_open(row.status) && !job.columns->policy.hooks.empty()) ++hook_events_;
   if (row.status == DeliveryStatus::completed &&
       (reported == nullptr || reported->kind != JobOutcome::Kind::done)) {
@@ -93,6 +104,14 @@ void JobChecker::check_end(SeenJob& job, Timestamp now) {
   if (row.attempts > job.failures) violate("G10", job, "has used an attempt without failing");
 }
 
+void JobChecker::check_release(SeenJob& job, Timestamp now) {
+  if (job.columns->snoozes < ++job.releases) violate("G25", job, "is released without a count");
+  if (job.releases > 2 && job.code == job_code::database_failed &&
+      job.row->available_at < now + std::chrono::seconds(1)) {
+    violate("G25", job, "keeps losing the database at full speed");
+  }
+}
+
 void JobChecker::check_death(SeenJob& job, bool handler_died) {
   const bool worker_died =
       job.worker && tables_.workers().at(*job.worker).info.state == WorkerState::dead;
@@ -100,6 +119,12 @@ void JobChecker::check_death(SeenJob& job, bool handler_died) {
     violate("G14", job, "is charged with a crash that never happened");
   if (!worker_died && shared_crashes_.contains(job.dispatch.value()))
     violate("G14", job, "is charged with a crash that another job may have caused");
+  const bool was_killed =
+      worker_died && !handler_died && core::as_shared_process(*job.worker) == *job.worker;
+  if (was_killed && job.columns->policy.on_worker_death == OnWorkerDeath::retry &&
+      job.deaths == 0 && job.columns->interruptions < 4) {
+    violate("G14", job, "is charged with one of the first kills of its worker");
+  }
   if (job.row->status != DeliveryStatus::pending) return;
   history_.reach(Situation::death_retried);
   const auto& policy = job.columns->policy;

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -45,11 +46,15 @@ class JobChecker {
     std::optional<WorkerId> worker = {};
     int failures = 0;
     int deaths = 0;
+    int releases = 0;  // by a handler that has lost the database
+    Timestamp due_at = {};
+    std::string code = {};  // with which it was dispatched
   };
 
   void see_change(SeenJob& job, Timestamp now);
   void check_dispatch(const SeenJob& job);
   void check_end(SeenJob& job, Timestamp now);
+  void check_release(SeenJob& job, Timestamp now);
   void check_death(SeenJob& job, bool handler_died);
   void violate(std::string_view guarantee, const SeenJob& job, std::string_view what);
 

@@ -38,7 +38,7 @@ const std::vector<World>& all_worlds() {
        {"exit_zero_completes", "stale_result_accepted", "deaths_not_counted",
         "attempts_not_counted", "own_kill_is_death", "isolation_unnoticed", "ticket_run_twice",
         "outage_blames_workers", "lost_jobs_ignored", "absent_relay_trusted", "hook_not_written",
-        "serial_key_ignored"}},
+        "serial_key_ignored", "waiting_unreported", "releases_not_counted"}},
       {"inbox",
        play_inbox_world,
        200,

@@ -21,6 +21,16 @@ WorkerWorld::WorkerWorld(Run& run)
   draw_route();
   actors_.resize(workers_);
   draw_keepers();
+  draw_handler();
+}
+
+void WorkerWorld::draw_handler() {
+  transactions_ = abilities_.slots;
+  abilities_.reports_starts = abilities_.shares_process && choices_.chance(70);
+  if (!abilities_.reports_starts) return;
+  abilities_.slots = choices_.one_of({4U, 8U});
+  transactions_ = choices_.one_of({1U, 2U});
+  history_.note("handlers have {} transactions for {} slots", transactions_, abilities_.slots);
 }
 
 void WorkerWorld::draw_keepers() {
@@ -102,6 +112,7 @@ std::vector<RecordAnswer> WorkerWorld::record(RecordRequest request) {
   for (auto& update : request.updates) {
     if (run_.planted("deaths_not_counted")) update.deaths = 0;
     if (run_.planted("attempts_not_counted")) update.attempts = 0;
+    if (run_.planted("releases_not_counted")) update.snoozes = 0;
     if (run_.planted("hook_not_written")) update.events.clear();
     if (run_.planted("stale_result_accepted")) {
       update.dispatch_id =
@@ -186,7 +197,9 @@ void WorkerWorld::end_some_attempt() {
   auto& worker = choose_worker();
   if (worker.attempts.empty()) return;
   const auto index = choices_.below(worker.attempts.size());
-  if (!worker.attempts[index].hangs || worker.attempts[index].killed) end_attempt(worker, index);
+  const auto& attempt = worker.attempts[index];
+  const bool ends = attempt.begun_at ? !attempt.hangs : attempt.recalled || attempt.stop_asked;
+  if (ends || attempt.killed) end_attempt(worker, index);
 }
 
 void WorkerWorld::execute_late_call() {
@@ -239,6 +252,7 @@ void WorkerWorld::cancel_job() {
 void WorkerWorld::extend_deadline() {
   auto& worker = choose_worker();
   if (worker.attempts.empty() || database_is_down()) return;
+  if (!worker.attempts.front().begun_at) return;
   const auto& task = worker.attempts.front().task;
   history_.note("{} extends job {}", worker.name, task.job.event_seq.value());
   AttemptUpdate update;

@@ -1,7 +1,7 @@
 #pragma once
 /// \file
-/// Worker cores and job keepers as they are shipped, on a store in memory, with handlers that fail,
-/// hang and die, and a broker that loses and repeats tickets.
+/// Worker cores and job keepers as they are shipped, on a store in memory, with handlers that wait,
+/// fail, hang and die, and a broker that loses and repeats tickets.
 ///
 /// A job reaper belongs to a relay or to a worker. That of a worker ends with it, and works only
 /// when `core::plan_housekeeping` says so.
@@ -37,6 +37,10 @@ class WorkerWorld {
     bool hangs = false;  // until it is killed, or faults end
     bool stop_asked = false;
     bool killed = false;
+    bool recalled = false;
+    bool reported = false;                 // that it has begun, or that it waits
+    std::optional<Instant> begun_at = {};  // none while it waits for a transaction
+    Instant handed_at = {};
   };
   struct WorkerCall {
     core::WorkerAction action;
@@ -76,6 +80,7 @@ class WorkerWorld {
   void draw_options();
   void draw_route();
   void draw_keepers();
+  void draw_handler();
   void play_healed();
   void run_until_idle(Actor& actor);
   [[nodiscard]] std::optional<Instant> ready_at(const Actor& actor) const;
@@ -120,6 +125,9 @@ class WorkerWorld {
   void distort(core::WorkerInput& input) const;
   void check_isolation(const WorkerProcess& worker);
   void start_attempt(WorkerProcess& worker, Task task);
+  void report_starts(WorkerProcess& worker);
+  void check_timeouts(const WorkerProcess& worker, const RecordRequest& request);
+  void see_notice(const Notice& notice);
   void end_attempt(WorkerProcess& worker, std::size_t index);
   [[nodiscard]] AttemptEnd draw_end(const Attempt& attempt);
   void serve(WorkerProcess& worker, const WorkerCall& call);
@@ -159,8 +167,9 @@ class WorkerWorld {
   std::size_t workers_ = 1;
   bool keepers_loop_ = true;
   bool workers_reap_ = false;
-  Timestamp relay_left_at_{};    // when the relay beside reaping workers has gone away
-  unsigned broker_percent_ = 0;  // of jobs
+  Timestamp relay_left_at_{};     // when the relay beside reaping workers has gone away
+  std::size_t transactions_ = 0;  // attempts that a handler can begin at once
+  unsigned broker_percent_ = 0;   // of jobs
   unsigned serial_percent_ = 0;
   unsigned call_fault_percent_ = 0;
   unsigned handler_fault_percent_ = 0;

@@ -21,6 +21,12 @@ EndCause simulated_cause(const AttemptEnd& end) {
   return death != nullptr && death->signal == SIGTERM ? EndCause::stop_signal : EndCause::job;
 }
 
+JobOutcome snooze_for(std::string_view code) {
+  auto outcome = JobOutcome::snooze(milliseconds(1));
+  outcome.code = code;
+  return outcome;
+}
+
 core::WorkerInput failure_of(const core::WorkerAction& call) {
   if (std::holds_alternative<worker_action::Take>(call))
     return worker_input::TakeFailed{no_answer()};
@@ -75,7 +81,7 @@ void WorkerWorld::step(WorkerProcess& worker, core::WorkerInput input) {
   for (auto& asked : actions)
     perform(worker, std::move(asked));
   check_isolation(worker);
-  if (!worker.core->done()) return;
+  if (!worker.core->done()) return report_starts(worker);
   history_.note("{} ends", worker.name);
   start(worker);
 }
@@ -86,6 +92,11 @@ void WorkerWorld::perform(WorkerProcess& worker, core::WorkerAction asked) {
   } else if (const auto* request = std::get_if<worker_action::RequestStop>(&asked)) {
     for (auto& attempt : worker.attempts)
       attempt.stop_asked |= attempt.task.dispatch_id == request->dispatch_id;
+  } else if (const auto* recall = std::get_if<worker_action::Recall>(&asked)) {
+    for (auto& attempt : worker.attempts)
+      attempt.recalled |= attempt.task.dispatch_id == recall->dispatch_id;
+  } else if (const auto* notify = std::get_if<worker_action::Notify>(&asked)) {
+    see_notice(notify->notice);
   } else if (const auto* killing = std::get_if<worker_action::Kill>(&asked)) {
     history_.reach(Situation::attempt_killed);
     for (auto& attempt : worker.attempts)
@@ -100,9 +111,28 @@ void WorkerWorld::perform(WorkerProcess& worker, core::WorkerAction asked) {
     disconnect(worker);
   } else if (std::holds_alternative<worker_action::Take>(asked) && worker.stopping) {
     history_.violate("G27", "{} takes jobs while it stops", worker.name);
-  } else if (!std::holds_alternative<worker_action::Notify>(asked) &&
-             !std::holds_alternative<worker_action::Done>(asked)) {
+  } else if (!std::holds_alternative<worker_action::Done>(asked)) {
+    if (const auto* ends = std::get_if<worker_action::Record>(&asked))
+      check_timeouts(worker, ends->request);
     worker.calls.push_back({std::move(asked), run_.now()});
+  }
+}
+
+void WorkerWorld::see_notice(const Notice& notice) {
+  if (notice.kind == NoticeKind::worker_slowed) history_.reach(Situation::worker_slowed);
+  if (notice.kind == NoticeKind::job_isolated) history_.reach(Situation::suspect_isolated);
+}
+
+// A worker times out only what has begun.
+void WorkerWorld::check_timeouts(const WorkerProcess& worker, const RecordRequest& request) {
+  for (const auto& update : request.updates) {
+    if (update.result != job_code::timed_out || !abilities_.reports_starts) continue;
+    for (const auto& attempt : worker.attempts) {
+      if (attempt.task.dispatch_id != update.dispatch_id) continue;
+      if (!attempt.begun_at)
+        history_.violate("G10", "job {} times out while it waits",
+                         attempt.task.job.event_seq.value());
+    }
   }
 }
 
@@ -139,8 +169,26 @@ void WorkerWorld::start_attempt(WorkerProcess& worker, Task task) {
                      task.job.event_seq.value());
   }
   worker.attempts.push_back({std::move(task), choices_.chance(handler_fault_percent_ / 5)});
+  worker.attempts.back().handed_at = run_.now();
   if (worker.attempts.size() > abilities_.slots) {
     history_.violate("G25", "{} runs more jobs than it has slots", worker.name);
+  }
+}
+
+// The handler begins attempts in order, as its transactions allow. A report follows within the same
+// moment, and the step that it causes reports the next one.
+void WorkerWorld::report_starts(WorkerProcess& worker) {
+  std::size_t begun = 0;
+  for (auto& attempt : worker.attempts) {
+    const bool may_begin =
+        !attempt.begun_at && begun < transactions_ &&
+        (!abilities_.reports_starts || !(attempt.recalled || attempt.stop_asked));
+    if (may_begin) attempt.begun_at = run_.now();
+    begun += attempt.begun_at ? 1U : 0U;
+    const bool is_news = !std::exchange(attempt.reported, true) || may_begin;
+    if (!is_news || !abilities_.reports_starts) continue;
+    const bool started = may_begin || run_.planted("waiting_unreported");
+    return step(worker, worker_input::Started{attempt.task.dispatch_id, started});
   }
 }
 
@@ -148,6 +196,10 @@ void WorkerWorld::end_attempt(WorkerProcess& worker, std::size_t index) {
   const auto attempt = std::move(worker.attempts[index]);
   worker.attempts.erase(worker.attempts.begin() + static_cast<std::ptrdiff_t>(index));
   auto end = draw_end(attempt);
+  if (attempt.begun_at && attempt.begun_at > attempt.handed_at && !attempt.stop_asked &&
+      run_.now() > attempt.handed_at + route_.timeout) {
+    history_.reach(Situation::late_start_outlives_deadline);
+  }
   if (!attempt.killed) checker_.on_ended(attempt.task.dispatch_id, end);
   const auto* const reported = std::get_if<JobOutcome>(&end);
   const std::string_view unreported = attempt.killed ? "killed" : "died";
@@ -171,13 +223,19 @@ void WorkerWorld::end_attempt(WorkerProcess& worker, std::size_t index) {
 
 AttemptEnd WorkerWorld::draw_end(const Attempt& attempt) {
   if (attempt.killed) return WorkerDeath{SIGKILL, std::nullopt};
+  if (!attempt.begun_at && attempt.recalled) {
+    history_.reach(Situation::job_recalled);
+    return snooze_for(job_code::not_started);
+  }
+  if (!attempt.begun_at && attempt.stop_asked) return JobOutcome::cancelled();
   if (attempt.stop_asked && choices_.chance(50)) return JobOutcome::cancelled();
   if (!choices_.chance(handler_fault_percent_)) return JobOutcome::done();
   const auto retry = JobOutcome::retry(job_code::handler_error);
   return choices_.one_of<AttemptEnd>(
       {retry, retry, JobOutcome::fail(job_code::handler_error),
        JobOutcome::snooze(milliseconds(100)), WorkerDeath{SIGSEGV, std::nullopt}, WorkerDeath{0, 0},
-       WorkerDeath{SIGTERM, std::nullopt}, JobOutcome::retry(unreachable_handler)});
+       WorkerDeath{SIGTERM, std::nullopt}, JobOutcome::retry(unreachable_handler),
+       snooze_for(job_code::database_failed), snooze_for(job_code::database_failed)});
 }
 
 // ---- the database

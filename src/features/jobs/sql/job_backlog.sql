@@ -10,18 +10,29 @@ WHERE d.status = 'failed'
 ORDER BY d.event_seq DESC
 LIMIT 1;
 
--- name: jobs_without_handler
--- Names that a worker has just refused, with the number of jobs and the most refusals of one. Such a
--- job is due again within seconds, so an index of pending jobs rules out nearly all other rows.
-SELECT d.job, min(d.queue), count(*), max(d.snoozes)
-FROM {schema}{prefix}outbox_deliveries AS d
-WHERE d.status = 'pending'
-  AND d.transport = 'database'
-  AND d.available_at > :since
-  AND d.available_at < :until
-  AND d.failure_code = 'no_handler'
-GROUP BY d.job
-ORDER BY d.job
+-- name: jobs_refused
+-- Jobs that a worker has just refused or released, by name and code, with their number and the most
+-- releases of one. Such a job is due again within a minute, so an index of pending jobs rules out
+-- nearly all other rows. One that loses the database may spend most of its time with a worker.
+SELECT r.job, r.failure_code, min(r.queue), count(*), max(r.releases)
+FROM (
+  SELECT d.job, d.failure_code, d.queue,
+    d.snoozes + CASE d.failure_code WHEN 'database_failed' THEN d.interruptions ELSE 0 END AS releases
+  FROM {schema}{prefix}outbox_deliveries AS d
+  WHERE d.status = 'pending'
+    AND d.transport = 'database'
+    AND d.available_at > :since
+    AND d.available_at < :until
+    AND d.failure_code IN ('no_handler', 'invalid_payload', 'database_failed')
+  UNION ALL
+  SELECT d.job, d.failure_code, d.queue, d.snoozes + d.interruptions
+  FROM {schema}{prefix}outbox_deliveries AS d
+  WHERE d.status = 'dispatched'
+    AND d.worker IS NOT NULL
+    AND d.delivery_timeout_at IS NOT NULL
+    AND d.failure_code = 'database_failed') AS r
+GROUP BY r.job, r.failure_code
+ORDER BY r.job, r.failure_code
 LIMIT 20;
 
 -- name: workers_live_queues

@@ -110,6 +110,7 @@ WHERE d.id = ANY ($1::uuid[]);
 -- Ends the dispatches that are still running, and no others (compare-and-set): returns those.
 -- Pending again, a row keeps its dispatch and its result, so that the same end told twice is known;
 -- one that a person wants cancelled does not become pending. With $14 it skips locked rows.
+-- A negative delay keeps the due time.
 -- Locking first costs a tenth more, and is left out for a row that only its own, committed writer has
 -- ever locked. The caller handles a lock that is taken in between. Primary key.
 -- Only here: works on sets; SQLite goes row by row.
@@ -120,7 +121,8 @@ SET status = n.status,
   snoozes = n.snoozes,
   interruptions = n.interruptions,
   available_at = CASE
-    WHEN n.status = 'pending' THEN c.now + n.available_in_ms * interval '1 ms'
+    WHEN n.status = 'pending' AND n.available_in_ms >= 0
+      THEN c.now + n.available_in_ms * interval '1 ms'
     ELSE d.available_at
   END,
   dispatched_at = CASE WHEN n.status <> 'pending' THEN d.dispatched_at END,

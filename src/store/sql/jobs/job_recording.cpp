@@ -190,7 +190,7 @@ Result<RecordAnswer> record_end(Connection& connection, const JobUpdate& update,
       .bind(":result", storable_text(update.result))
       .bind(":unless_started", std::int64_t{update.unless_started ? 1 : 0});
   if (pending) {
-    row.bind(":available_at", now + update.available_in);
+    if (!update.keeps_place) row.bind(":available_at", now + update.available_in);
   } else {
     row.bind(":finished_at", now);
   }
