@@ -89,6 +89,11 @@ func (w *Worker) Receive(ctx context.Context, broker, queue, consumer string) er
 }
 
 func (w *Worker) serve(ctx context.Context, words []string, variables ...string) error {
+	for queue, limit := range w.QueueConcurrency {
+		if limit < 1 || limit > 1000 {
+			return invalid("the QueueConcurrency of " + queue + " must be from 1 to 1000")
+		}
+	}
 	if os.Getenv("POSTRIDER_STDIO") != "" {
 		output, err := takeStdout()
 		if err != nil {

@@ -213,6 +213,21 @@ class FirstDriver(Fixture):
     def jobs(self):
         return db.sql("SELECT status, attempts FROM @outbox_deliveries")
 
+    def test_a_worker_keeps_to_the_limit_of_a_queue(self):
+        log, gate = db.folder / "limited", db.folder / "limit"
+        self.enqueue("app.tasks:value", [{"name": "a", "log": str(log), "gate": str(gate)}] * 4)
+        with self.handlers("work", ACTOR_QUEUE_LIMIT="2"):
+            eventually(lambda: log.exists() and len(log.read_text().split()) >= 2)
+            self.assertCountEqual(self.jobs(), [("dispatched", 0), ("pending", 0)] * 2)
+            gate.touch()
+            eventually(lambda: self.jobs() == [("completed", 0)] * 4)
+
+    def test_a_limit_of_a_queue_that_is_out_of_range_is_refused(self):
+        with start_actor("work", self.driver, {"ACTOR_QUEUE_LIMIT": "1001"}, stderr=subprocess.PIPE) as process:
+            said = process.communicate(timeout=PATIENCE)[1]
+        self.assertEqual(process.returncode, 1)
+        self.assertRegex(said, "default.* 1 to 1,?000")
+
 
 class FirstDriverOnServer(FirstDriver, OnServer):
     def test_the_loss_of_another_connection_uses_an_attempt(self):

@@ -202,6 +202,12 @@ class Project(unittest.TestCase):
         listed = json.loads(self.manage("postrider", "job", "list", "--format=json"))
         self.assertEqual([job["status"] for job in listed["jobs"]], ["completed"] * 2)
 
+    def test_the_limits_of_queues_reach_the_program(self):
+        self.manage("migrate")
+        self.assertIn("mail", self.manage("work", "--queue-concurrency=mail=0", code=1))
+        self.configure('POSTRIDER = globals().get("POSTRIDER", {}) | {"QUEUE_CONCURRENCY": {"reports": 0}}')
+        self.assertIn("queue_concurrency", self.manage("work", code=1))
+
     def test_processes_are_replaced_after_their_jobs_and_after_a_change_of_the_code(self):
         def notes():
             return [email.split()[:2] for email, in self.db.sql("SELECT email FROM accounts_account ORDER BY id")]

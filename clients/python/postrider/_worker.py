@@ -14,6 +14,7 @@ from ._event import to_json
 from ._event_types import EventType, type_of
 from ._jobs import Job, name_of
 from ._pipeline import ErrorHook, Middleware, Pipeline
+from ._policy import whole_number
 from ._process import JOBS_WERE_RELEASED, StopSignals, is_imported_by_multiprocessing, take_standard_streams
 from ._sagas.api import SagaDecorator, SagaDefinition
 from ._schedules import Schedule, ScheduleOptions
@@ -47,7 +48,8 @@ class Worker:
     def __init__(self, *, concurrency: int = 10, schema: str = "", prefix: str = "",
                  keep_process: bool = False, queue_concurrency: Mapping[str, int] | None = None) -> None:
         self._concurrency, self._names, self._keep_process = concurrency, (schema, prefix), keep_process
-        self._queue_concurrency = dict(queue_concurrency or {})
+        self._queue_concurrency = {queue: whole_number(f"queue_concurrency[{queue!r}]", limit, 1, 1000)
+                                   for queue, limit in (queue_concurrency or {}).items()}
         self._handlers: dict[tuple[str, str], Handler] = {}
         self._sessions: set[Session] = set()
         self._pipeline = Pipeline()

@@ -5,7 +5,7 @@ import { Client, defaultClient } from "./client.js";
 import type { Orm, Transaction } from "./drivers.js";
 import type { EventType } from "./event_types.js";
 import type { Exactly, Job } from "./jobs.js";
-import { checkFunction, checkOptionsLeniently } from "./options.js";
+import { checkFunction, checkOptionsLeniently, integerIn } from "./options.js";
 import { decodeJob, decoding, type ErrorHook, type Middleware, Pipeline } from "./pipeline.js";
 import { atExit, JOBS_WERE_RELEASED, StopSignals } from "./process.js";
 import { type Names, start } from "./program.js";
@@ -77,6 +77,9 @@ export class Worker {
 
   constructor(options: WorkerOptions = {}) {
     checkOptionsLeniently(options, ["schema", "prefix", "concurrency", "queueConcurrency", "logger", "keepProcess"]);
+    for (const [queue, limit] of Object.entries(options.queueConcurrency ?? {})) {
+      integerIn(`queueConcurrency.${queue}`, limit, 1, 1000);
+    }
     this.#options = options;
     this.logger = guarded(options.logger ?? defaultLogger());
   }
