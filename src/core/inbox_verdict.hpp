@@ -49,7 +49,7 @@ using Obstacle = std::optional<InboxOutcome::Kind>;
 [[nodiscard]] Obstacle check_version(std::int64_t version, std::optional<std::int64_t> last,
                                      const ReceiverOptions& options);
 
-/// `attempts` were made before this one, and left `last_code`. Requires: the outcome is not settled.
+/// The `attempts` before this one have left `last_code`. Requires: the outcome is not settled.
 [[nodiscard]] InboxVerdict judge_message(const InboxOutcome& outcome, int attempts,
                                          const ReceiverOptions& options,
                                          std::string_view last_code = {});

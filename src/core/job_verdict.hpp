@@ -26,10 +26,9 @@ namespace postrider::core {
 [[nodiscard]] JobUpdate judge_job(const Job& job, const DispatchId& dispatch, const AttemptEnd& end,
                                   const std::optional<WorkerId>& worker = std::nullopt);
 
-/// Judges an attempt whose process crashed or froze while it ran other jobs, too. Nobody knows
-/// which one was at fault, so the job is charged nothing. Its code records the
-/// suspicion; see job_isolation.hpp. A job whose `max_deaths` is 0 must not run again after any crash,
-/// and fails.
+/// Judges an attempt whose process crashed or froze, maybe by no fault of this job. It is charged
+/// nothing, and its code records the suspicion; see job_isolation.hpp. A job whose `max_deaths` is
+/// 0 must not run again after any crash, and fails.
 [[nodiscard]] JobUpdate judge_suspect(const Job& job, const DispatchId& dispatch,
                                       const AttemptEnd& end, const std::optional<WorkerId>& worker);
 
