@@ -285,7 +285,7 @@ class Sqlite(EveryStore, FaultsTest):
 
     @unittest.skipIf(LANGUAGE != "typescript", "only JSON.stringify writes these as an empty object")
     def test_a_payload_whose_content_would_be_dropped_is_refused(self):
-        reasons = {"promise_payload": "A promise cannot", "map_payload": "A Map or a Set cannot"}
+        reasons = {"promise_payload": "A promise cannot be written", "map_payload": "A Map or a Set cannot"}
         jobs = {self.add(name, "--retry-delays", "none"): reason for name, reason in reasons.items()}
         app = self.start()
 

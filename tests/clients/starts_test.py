@@ -16,7 +16,7 @@ import urllib.parse
 import uuid
 
 import contract_test
-from contract_test import DIALECT, DRIVERS, LANGUAGE, PATIENCE, Actor, Fixture, eventually, start_actor
+from contract_test import DIALECT, DRIVERS, LANGUAGE, PATIENCE, SOURCE, Actor, Fixture, eventually, start_actor
 
 DISCONNECT = "KILL connection_id()" if DIALECT == "mysql" else "SELECT pg_terminate_backend(pg_backend_pid())"
 WITH_POOL = {"python": ["sqlalchemy", *["psycopg", "sqlalchemy_async", "django", "asyncpg"] * (DIALECT == "postgres")],
@@ -197,13 +197,14 @@ class FirstDriver(Fixture):
         self.assertEqual([peer.outcome(1), peer.outcome(2), log.read_text().split()], [DONE, NOT_STARTED, ["0", "1"]])
 
     @unittest.skipIf(LANGUAGE == "go", "a Go application handles its signals itself")
-    def test_a_process_that_exits_at_a_signal_has_said_that_it_stops(self):
-        peer = Peer(self, ACTOR_EXITS="1")
-        peer.send(run(1, "app.tasks:value", gate=str(db.folder / "never")))
-        peer.expect("started", 1)
-        peer.process.terminate()
-        peer.expect("stop")
-        self.assertEqual(peer.process.wait(PATIENCE), 0)
+    def test_a_process_that_exits_at_a_signal_has_not_crashed(self):
+        log = db.folder / "interrupted"
+        self.enqueue("app.tasks:value", [{"name": "a", "log": str(log), "gate": str(db.folder / "never")}])
+        with self.handlers("work", ACTOR_EXITS="1"):
+            eventually(log.exists)
+        eventually(lambda: self.jobs() != [("dispatched", 0)])
+        self.assertEqual(db.sql("SELECT status, attempts, deaths, interruptions FROM @outbox_deliveries"),
+                         [("pending", 0, 0, 1)])
 
     def enqueue(self, job, payloads, **options):
         actor = Actor(self.driver)
@@ -236,12 +237,25 @@ class FirstDriverOnServer(FirstDriver, OnServer):
         self.assertEqual(peer.outcome(1), EXCEPTION)
 
     @unittest.skipUnless(DIALECT == "postgres", "a sequence remembers the first run")
-    def test_a_job_with_one_attempt_completes_after_it_has_lost_its_connection(self):
+    def test_a_job_or_a_message_with_one_attempt_completes_after_it_has_lost_its_connection(self):
         db.sql("CREATE SEQUENCE runs")
         self.addCleanup(db.sql, "DROP SEQUENCE runs")
-        self.enqueue("typed", [{"name": "a", "steps": [f"sql {DISCONNECT} WHERE nextval('runs') = 1"]}], max_attempts=1)
+        payload = {"name": "a", "steps": [f"sql {DISCONNECT} WHERE nextval('runs') IN (1, 3)"]}
+        self.enqueue("typed", [payload], max_attempts=1)
         self.run_jobs()
         self.assertEqual((self.jobs(), self.effects()), ([("completed", 0)], ["a"]))
+
+        redis, folder = SOURCE / "scripts/servers/redis", db.folder / "redis"
+        url = subprocess.check_output([redis, "start", folder], text=True).strip()
+        self.addCleanup(subprocess.run, [redis, "stop", folder], check=True)
+        for command in (["XGROUP", "CREATE", "orders", "billing", "0", "MKSTREAM"],
+                        ["XADD", "orders", "*", "postrider-id", "m", "postrider-type", "typed", "payload",
+                         json.dumps(payload)]):
+            subprocess.run(["redis-cli", "-u", url, *command], check=True, capture_output=True)
+        with self.handlers("receive", ACTOR_BROKER=url, ACTOR_QUEUE="orders", POSTRIDER_RECEIVE_RETRY_DELAYS="none"):
+            eventually(lambda: len(self.effects()) == 2
+                       or db.sql("SELECT 1 FROM @inbox_messages WHERE status = 'failed'"))
+        self.assertEqual((self.effects(), db.sql("SELECT last_value FROM runs")), (["a", "a"], [(4,)]))
 
 
 for each in DRIVERS[:1] if DIALECT == "sqlite" else DRIVERS:

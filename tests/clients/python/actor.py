@@ -505,7 +505,7 @@ def serve_handlers():
     worker.job("broken")(broken)
     if "ACTOR_EXITS" in os.environ:  # As in a web server, which knows nothing of the worker's thread.
         signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-        threading.Thread(target=worker.work, daemon=True).start()
+        threading.Thread(target=worker.work, args=[STORE], daemon=True).start()
         while True:
             time.sleep(0.05)
     elif DRIVER == "asyncpg" and POOL_SIZE:
