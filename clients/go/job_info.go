@@ -25,7 +25,7 @@ const (
 
 // JobInfo is a job as it is stored.
 type JobInfo struct {
-	// ID differs from the one that was asked for if an operator has retried the job as a dead letter.
+	// The job keeps its ID when an operator retries it.
 	ID, Name, Queue string
 	Status          JobStatus
 	// Attempts counts the failed attempts. ErrorCode and ErrorDetail describe the last one.
@@ -39,6 +39,21 @@ type JobInfo struct {
 	Result json.RawMessage
 	// ResultDropped is true if the job has completed, but its result was not stored. ErrorCode says why.
 	ResultDropped bool
+	// Percent and Note are the progress that the handler has reported last, or zero.
+	Percent int
+	Note    string
+	// Errors has the latest failed attempts, oldest first.
+	Errors []JobError
+}
+
+// JobError is a failed attempt.
+type JobError struct {
+	// Attempt counts from 1 again after an operator has retried the job.
+	Attempt      int
+	FailedAt     time.Time
+	Code, Detail string
+	// Type, Message and Stack are empty if they were not stored. They can quote the payload.
+	Type, Message, Stack string
 }
 
 // IsFinished returns true if the job neither waits nor runs.
@@ -65,23 +80,15 @@ func (j *JobInfo) state() string {
 // GetJob returns a job, or ErrJobNotFound.
 func (c *Client[Tx]) GetJob(ctx context.Context, tx Tx, id string) (*JobInfo, error) {
 	sql := c.statements(ctx, tx)
-	times := sql.timeText("e.created_at") + ", " + sql.timeText("d.available_at") + ", " +
-		sql.timeText("d.dispatched_at") + ", " + sql.timeText("d.finished_at")
-	rows := sql.query("SELECT "+sql.text("d.id")+", d.job, d.queue, d.status, d.attempts, d.failure_code, d.failure_detail,"+
-		" d.priority, "+times+", e.payload, r.result FROM @outbox_deliveries AS asked"+
-		" JOIN @outbox_deliveries AS d ON d.event_seq = asked.event_seq AND d.route = asked.route"+
-		" JOIN @outbox_events AS e ON e.seq = d.event_seq LEFT JOIN @outbox_job_results AS r ON r.delivery_id = d.id"+
-		" WHERE asked.id = "+sql.cast("uuid")+" AND asked.kind = 'job' ORDER BY d.generation DESC LIMIT 1", sql.jobID(id))
+	jobs := sql.jobsOf(sql.query(sql.selectJobs()+" JOIN @outbox_deliveries AS asked"+
+		" ON asked.event_seq = d.event_seq AND asked.route = d.route"+
+		" WHERE asked.id = "+sql.cast("uuid")+" AND asked.kind = 'job' ORDER BY d.generation DESC LIMIT 1", sql.jobID(id)))
 	if sql.err != nil {
 		return nil, sql.err
-	} else if len(rows) == 0 {
+	} else if len(jobs) == 0 {
 		return nil, ErrJobNotFound
 	}
-	row := rows[0]
-	isDropped := JobStatus(row[3]) == JobCompleted && isOneOf(row[5], "result_too_large", "result_not_json", "result_not_stored")
-	return &JobInfo{row[0], row[1], row[2], JobStatus(row[3]), integer(row[4]), row[5], row[6], integer(row[7]),
-		parseTime(row[8]), parseTime(row[9]), parseTime(row[10]), parseTime(row[11]), rawJSON(row[12]), rawJSON(row[13]),
-		isDropped}, nil
+	return jobs[0], nil
 }
 
 // WaitForJob polls until a job has finished or ctx ends. If the job has finished without completing,
@@ -151,9 +158,19 @@ func (c *Client[Tx]) reschedule(ctx context.Context, tx Tx, id string, at time.T
 	return isFound, sql.err
 }
 
+// updateJob also finds a job that an operator has retried. That is in a later row, which has another ID.
 func (s *statements) updateJob(id, condition, assignments string, args ...any) bool {
 	where := " WHERE id = " + s.cast("uuid") + " AND kind = 'job' AND " + condition
-	return s.changeRow("UPDATE @outbox_deliveries SET "+assignments, args, "outbox_deliveries", where, s.jobID(id))
+	change := func(row string) bool {
+		return s.changeRow("UPDATE @outbox_deliveries SET "+assignments, args, "outbox_deliveries", where, row)
+	}
+	if id = s.jobID(id); change(id) {
+		return true
+	}
+	later := s.query("SELECT "+s.text("d.id")+" FROM @outbox_deliveries AS asked JOIN @outbox_deliveries AS d"+
+		" ON d.event_seq = asked.event_seq AND d.route = asked.route AND d.generation > asked.generation"+
+		" WHERE asked.id = "+s.cast("uuid")+" ORDER BY d.generation DESC LIMIT 1", id)
+	return len(later) > 0 && change(later[0][0])
 }
 
 // changeRow returns true if the condition, which has one placeholder, has matched a row of the table.

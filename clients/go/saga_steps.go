@@ -273,6 +273,9 @@ func (u *userCode) recordFailure(entry stepEntry, isUndo bool, err error) error 
 		t.logError(fmt.Sprintf("has failed to %s %q (attempt %d).", verb, u.name, entry.Attempts), err)
 	}
 	return t.fenced(oldWork, func(j *journal) error {
+		if chosen.kind != "snooze" {
+			t.storeError(j, u.name, err)
+		}
 		if chosen.kind == "fail" && (isUndo || !t.isPastPivot()) {
 			return u.giveUp(j, entry, isUndo, "failed", code, history...)
 		} else if !mayRetry {

@@ -265,6 +265,7 @@ func (t *sagaTurn) report(stop *sagaStop) error {
 		mark.Timer = t.instance.rowVersion + 1
 	}
 	err := t.fenced(oldWork, func(j *journal) error {
+		t.storeError(j, stop.step, stop.cause)
 		if t.write(j, change); mark.Timer != 0 {
 			j.enqueueTimer(&t.instance, doubled(mark.Turns-1, maxRecheck))
 		}

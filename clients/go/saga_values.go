@@ -23,6 +23,7 @@ const (
 
 	stepRows, signalRows, replyRows = "local/step/", "local/signal/", "local/reply/"
 	resultRow, cancelRow, undoRow   = "local/result", "local/cancel", "local/undo"
+	errorRows                       = "local/error/"
 
 	noTimer time.Duration = -1
 )

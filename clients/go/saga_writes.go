@@ -140,6 +140,17 @@ func (t *sagaTurn) changeFor(j *journal, entry *stepEntry, history []historyLine
 	return change
 }
 
+// storeError keeps an error for operators, in the transaction that records the failure.
+func (t *sagaTurn) storeError(j *journal, step string, err error) {
+	if err == nil || (t.attempt.run != nil && t.attempt.run.KeepErrors != nil && !*t.attempt.run.KeepErrors) {
+		return
+	}
+	const upsert = "ON CONFLICT (saga_id, step) DO UPDATE SET reply = excluded.reply, created_at = excluded.created_at"
+	j.exec("INSERT INTO @"+barrierColumns+" VALUES (?, ?, 'done', 0, '', ?, "+j.now()+") "+
+		j.pick(upsert, "ON DUPLICATE KEY UPDATE reply = VALUES(reply), created_at = VALUES(created_at)", upsert),
+		t.instance.id, errorRows+step, j.json(errorTextOf(err)))
+}
+
 // keepWaiting writes only if the saga was stuck, and has now got as far as it was.
 func (t *sagaTurn) keepWaiting(j *journal, entry stepEntry) error {
 	if t.instance.progress.Stuck != nil {

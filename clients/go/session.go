@@ -34,6 +34,7 @@ type frame struct {
 	LastAttempt bool   `json:"last_attempt"`
 	TimeoutMs   int64  `json:"timeout_ms"`
 	Checkpoint  string `json:"checkpoint"`
+	KeepErrors  *bool  `json:"keep_errors"`
 	Receipt     *struct {
 		Consumer    string `json:"consumer"`
 		Source      string `json:"source"`

@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include "cli/given.hpp"
 #include "config/duration.hpp"
@@ -45,6 +46,15 @@ Result<std::string> read_all(std::istream& stream, const std::string& name) {
   }
   if (content.size() > max_bytes) return too_large(name);
   return content;
+}
+
+/// Plain text has always been accepted under the default content type, so only a payload that
+/// begins like an object or an array is checked.
+bool is_broken_json(const NewEvent& event) {
+  const auto start = event.payload.find_first_not_of(" \t\r\n");
+  return event.content_type == "application/json" && start != std::string::npos &&
+         (event.payload[start] == '{' || event.payload[start] == '[') &&
+         !nlohmann::json::accept(event.payload);
 }
 
 }  // namespace
@@ -112,6 +122,11 @@ Result<NewEvent> event_of(const EventOptions& options) {
   if (!payload) return payload.error();
   event.payload = std::move(payload).value();
   if (auto checked = check(event); !checked) return checked.error();
+  if (is_broken_json(event)) {
+    return unusable_option(
+        "--payload is not valid JSON. Put names and strings in double quotes, and the whole "
+        "payload in single quotes for the shell, or give another --content-type.");
+  }
   return event;
 }
 

@@ -113,6 +113,10 @@ std::vector<Key> worker_keys() {
       key(worker("http_timeout",
                  "With --http, the timeout for the response. 0s means the job's timeout."),
           K::duration, 0, 7 * day, MEMBER(settings->worker_http.timeout)),
+      key(worker("keep_errors",
+                 "Whether a worker or a receiver stores the message and the stack trace of a "
+                 "failure for operators."),
+          K::boolean, 0, 0, MEMBER(settings->worker.keep_errors)),
       key(worker("keep_excerpts",
                  "Whether 4 KiB of a failed attempt's output (--exec) or response (--http) are "
                  "stored for `events excerpts`."),

@@ -112,6 +112,7 @@ InboxVerdict judge_message(const InboxOutcome& outcome, int attempts,
   POSTRIDER_ASSERT(!outcome.settled());
   auto verdict = verdict_for(outcome, attempts, options, last_code);
   verdict.detail = outcome.detail;
+  if (options.keep_errors) verdict.error = outcome.error;
   verdict.leaves_line = verdict.leaves_line || outcome.early;
   return verdict;
 }

@@ -33,6 +33,7 @@ struct InboxOutcome {
   std::optional<milliseconds> delay = {};  ///< the handler's, in place of the next retry delay
   std::string detail = {};
   bool early = false;  ///< it waits for a message that may be behind it in its line
+  ErrorText error = {};
 
   [[nodiscard]] bool settled() const { return kind == Kind::processed || kind == Kind::duplicate; }
 };

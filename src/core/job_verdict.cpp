@@ -75,6 +75,7 @@ class Judgement {
 
   void judge(const JobOutcome& outcome) {
     update_.result = result_of(outcome);
+    update_.error = outcome.error;
     const std::string_view code = outcome.code;
     const Failure failure{code.empty() ? job_code::handler_error : code, outcome.detail};
     switch (outcome.kind) {

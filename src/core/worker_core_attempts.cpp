@@ -193,6 +193,7 @@ bool WorkerCore::died_by_us(const Attempt& attempt, const WorkerDeath& death) {
 void WorkerCore::decide(const Job& job, const Notice& about, const AttemptEnd& end) {
   End decided;
   decided.update = judge_job(job, *about.dispatch_id, end, info_.id);
+  if (!options_.keep_errors) decided.update.error = {};
   decided.about = about;
   const auto* outcome = std::get_if<JobOutcome>(&end);
   if (outcome != nullptr && outcome->kind == JobOutcome::Kind::snooze) {
@@ -344,7 +345,7 @@ void WorkerCore::on_result_locked(End end) {
                "the result is recorded once another transaction releases the job's row; look for "
                "an open transaction that has replaced or cancelled the job");
   }
-  auto bytes = end.update.result_json.size();
+  auto bytes = end.update.result_json.size() + end.update.error.bytes();
   for (const auto& event : end.update.events)
     bytes += event.payload.size();
   locked_ends_.on_locked(dispatch, std::move(end), bytes, now_);

@@ -108,6 +108,7 @@ Result<registry::RunnerChoice> choose_handler(const HandlerOptions& command, con
   choice.stdio = !command.stdio.empty();
   choice.stdio_options = stdio_options(command.stdio, log, signals);
   choice.stdio_options.withheld = choice.exec_withheld;
+  choice.stdio_options.keep_errors = session.settings().worker.keep_errors;
   choice.stdio_options.environment = choice.exec_environment;
   choice.stdio_options.environment.erase(attempt_socket_variable);
   return choice;

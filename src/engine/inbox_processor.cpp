@@ -42,8 +42,11 @@ bool is_other_content(const Error& error) {
 
 InboxOutcome outcome_of(const JobOutcome& handled) {
   if (handled.kind == JobOutcome::Kind::done) return {Kind::processed};
-  return {handled.kind == JobOutcome::Kind::retry ? Kind::refused : Kind::rejected, handled.code,
-          handled.delay, handled.detail};
+  return {.kind = handled.kind == JobOutcome::Kind::retry ? Kind::refused : Kind::rejected,
+          .code = handled.code,
+          .delay = handled.delay,
+          .detail = handled.detail,
+          .error = handled.error};
 }
 
 InboxOutcome outcome_of_error(const Error& error) {

@@ -115,13 +115,20 @@ Result<std::vector<SagaInstance>> SagaOperations::list(const SagaTransaction& tr
   SagaTables tables(transaction, *clock_);
   const auto now = tables.now();
   if (!now) return now.error();
+  auto until = filter.until;
+  if (!filter.after.empty()) {
+    const auto last = tables.get(filter.after);
+    if (!last) return last.error();
+    until = last->started_at;
+  }
   auto found = tables.instances(
       "saga_list", {{":saga", filter.saga},
                     {":key", filter.key},
                     {":state", std::string(filter.state ? to_string(*filter.state) : "")},
                     {":overdue", filter.stuck ? SqlValue(*now - saga_timer_grace) : SqlValue()},
                     {":since", filter.since ? SqlValue(*filter.since) : SqlValue()},
-                    {":until", filter.until ? SqlValue(*filter.until) : SqlValue()},
+                    {":until", until ? SqlValue(*until) : SqlValue()},
+                    {":after", filter.after},
                     {":limit", filter.limit}});
   if (!found) return found;
   for (auto& instance : *found)

@@ -65,7 +65,9 @@ JobOutcome job_outcome_of(const std::exception_ptr& thrown) {
   } catch (const std::bad_alloc&) {
     return out_of_memory();
   } catch (const std::exception& error) {
-    return failed_with(&typeid(error));
+    auto outcome = failed_with(&typeid(error));
+    outcome.error = ErrorText::of(outcome.detail, error.what());
+    return outcome;
   } catch (...) {
     return failed_with(abi::__cxa_current_exception_type());
   }

@@ -7,12 +7,13 @@ in the queue `ticks`, and handles the definition `mail`, which names the queue `
 """
 
 import json
+import subprocess
 import unittest
 import uuid
 
 import contract_test
-from contract_test import AWKWARD, DRIVERS, JOB_COLUMNS, KIND, Actor, Fixture, seconds_ahead
-from harness import PATIENCE, eventually
+from contract_test import AWKWARD, DRIVERS, JOB_COLUMNS, KIND, NAMES, Actor, Fixture, seconds_ahead
+from harness import BUILD, PATIENCE, eventually
 
 JOB = "app.tasks:value"
 EAGER = {"POSTRIDER_WORKER_HEARTBEAT": "200ms", "POSTRIDER_WORKER_POLL": "50ms"}
@@ -121,6 +122,44 @@ class EveryDriver(Jobs):
             self.assertFalse(self.actor.write("cancel_job", id=job))
             self.assertFalse(self.actor.write("reschedule_job", id=job, delay_ms=1))
         self.assertIsNone(self.actor.write("get_job", id=str(uuid.uuid4())))
+
+    def test_a_retried_job_keeps_its_id_and_its_errors_and_is_listed_once(self):
+        job, others = self.enqueue(unique_key="k"), [self.enqueue(queue="mail") for _ in range(3)]
+        self.actor.write("enqueue", "saga.order", payload={}, queue="mail")
+        worker = subprocess.Popen([BUILD / "bin/postrider", "worker", f"--store={db.url}", *NAMES, "--queue=default",
+                                   "--exec", "sh", "-c", "echo é; echo boom; exit 1"], cwd=db.folder,
+                                  stderr=subprocess.DEVNULL)
+        self.addCleanup(worker.wait)
+        self.addCleanup(worker.terminate)
+        self.await_status(job, "failed")
+        worker.terminate()
+        worker.wait(PATIENCE)
+        self.assertEqual(self.listed(status="failed"), [job])
+        db.cli("job", "retry", job)
+        db.sql("UPDATE @outbox_deliveries SET percent = 40, note = 'page 2' WHERE generation = 2")
+
+        self.assertEqual(self.job(job, "id", "status", "percent", "note", "errors"),
+                         [job, "pending", 40, "page 2", [[1, "exit_1", "", "boom", "é\nboom"]]])
+        self.assertEqual([self.listed(status="failed"), self.listed(key="k"), self.listed(queue="mail", limit=2)],
+                         [[], [job], others[::-1]])
+        self.assertEqual([len(self.listed(name=name)) for name in (JOB, "saga.order", "app")], [4, 1, 0])
+        self.assertTrue(self.actor.write("reschedule_job", id=job, delay_ms=HOUR_MS))
+        self.assertEqual([self.actor.write("cancel_job", id=job) for _ in range(2)], [True, False])
+        self.assertEqual(self.job(job, "status"), ["cancelled"])
+
+        db.sql("ALTER TABLE @outbox_job_errors RENAME TO @outbox_hidden")
+        self.addCleanup(db.sql, "ALTER TABLE @outbox_hidden RENAME TO @outbox_job_errors")
+        with self.actor.transaction():
+            self.assertEqual(self.actor("get_job", id=job)["errors"], [])
+            for wrong in ({"limit": 1001}, {"status": "it's"}, {"after": "1 OR 1"}):
+                with self.subTest(wrong), self.refused("invalid"):
+                    self.actor("list_jobs", filter=wrong)
+            self.actor("enqueue", "kept")
+
+    def listed(self, **chosen):
+        """The ids on all pages."""
+        page = self.actor.write("list_jobs", filter=chosen)
+        return page["ids"] + (self.listed(**chosen | {"after": page["next"]}) if page["next"] else [])
 
     def test_a_schedule_is_set_changed_and_deleted_with_the_transaction(self):
         def stored():

@@ -133,6 +133,44 @@ class Retention(Case):
                                      " OR payload LIKE ?)", f'%"{flow.key}"%', f"%{flow.id}%"), [])
         self.assertEqual([flow.request("get")[name] for name in ("state", "result")], ["completed", None])
 
+    def test_the_errors_of_steps_and_of_the_function_are_stored_unless_that_is_off_and_are_erased(self):
+        def errors(flow):
+            return json.loads(self.db.cli("saga", "errors", flow.id, "--format=json"))["errors"]
+
+        self.worker(queue := self.own_queue(), POSTRIDER_WORKER_KEEP_ERRORS="false")
+        kept, dropped = (self.flow(step("a", retry_ms=[1, 1]), BUG, **where).plan("a", "error", "error").start()
+                         for where in ({}, {"queue": queue}))
+        for flow in (kept, dropped):
+            flow.is_stuck("handler_failed")
+        of_step, of_function = errors(kept)
+        self.assertEqual((of_step["step"], of_function["step"], errors(dropped)), ("a", "", []))
+        self.assertIn("c4n4ry", of_step["message"])
+        self.assertIn("c4n4ry", of_step["stack"])
+        self.assertNotIn("c4n4ry", "".join(self.db.cli("saga", view, kept.id, "--format=json")
+                                           for view in ("show", "trace")))
+        for flow in (kept, dropped):
+            flow.cancel()
+            flow.ends("cancelled", "cancelled")
+        self.db.sql("INSERT INTO @outbox_job_results (delivery_id, result)"
+                    " SELECT id, '4711' FROM @outbox_deliveries WHERE serial_key = ? LIMIT 1", dropped.id)
+        self.db.cli("erase", f"--saga=flow/{kept.key}", "--yes")
+        self.assertEqual(errors(kept), [])
+        self.assertEqual(len(self.db.sql("SELECT 1 FROM @outbox_job_results WHERE result = '4711'")), 1)
+
+    def test_the_timer_of_an_unfinished_saga_cannot_be_cancelled(self):
+        flow = self.flow(wait("go", timeout_ms=10**7)).start()
+        flow.waits_at("go")
+        selection = f"--payload-contains={flow.id}", "--status=pending", "--name=saga.", "--format=json"
+        flow.settles()
+        [timer] = json.loads(self.db.cli("job", "list", *selection))["jobs"]
+        self.db.cli("job", "cancel", timer["id"], codes=(65,))
+        answer = json.loads(self.db.cli("job", "cancel", *selection, "--yes"))
+        self.assertEqual(answer["changed"], 0)
+        self.assertIn("postrider saga cancel", answer["detail"])
+        flow.signal("go")
+        flow.ends("completed")
+        self.db.cli("job", "cancel", timer["id"])
+
     def test_a_purge_spares_a_child_until_its_parent_goes_and_leaves_no_row(self):
         flow, child = self.family()
         self.db.cli("saga", "purge", "--older-than=1ms")

@@ -184,11 +184,13 @@ class Project(unittest.TestCase):
             from django_tasks.exceptions import TaskResultDoesNotExist
             good, bad = second_time.get_result({ids[0]!r}), broken.get_result({ids[1]!r})
             print(good.status, good.return_value, good.attempts, good.task.priority, good.kwargs == dict(value=[2**60]))
-            print(bad.status, bad.attempts, bad.errors[0].exception_class.__name__)
+            print(bad.status, bad.attempts, bad.errors[0].exception_class.__name__,
+                  [", in broken" in error.traceback for error in bad.errors])
             try:
                 broken.get_result("nonsense")
             except TaskResultDoesNotExist:
-                print("unknown")""").splitlines(), [f"SUCCESSFUL [{2**60}] 2 5 True", "FAILED 2 KeyError", "unknown"])
+                print("unknown")""").splitlines(), [f"SUCCESSFUL [{2**60}] 2 5 True",
+                                            "FAILED 2 KeyError [True, True]", "unknown"])
 
     def test_work_serves_the_queue_of_a_task_and_a_dead_connection_uses_no_attempt(self):
         (self.project / "accounts/tasks.py").write_text(RECONNECTING_JOBS)

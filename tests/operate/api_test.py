@@ -51,6 +51,8 @@ class Api(Deployment):
                 continue
             with self.subTest(path):
                 id_ = [ids[path.split("/")[3]]] if "{id}" in path else []
+                if path.endswith("schedules/{name}"):
+                    path, id_ = path.replace("{name}", "{id}"), ["leap"]
                 if path.endswith("/graph"):
                     path, id_ = path + "?name={id}", ["place_order"]
                 answer = api.get(path.replace("{id}", "".join(id_)))
@@ -84,7 +86,14 @@ class Api(Deployment):
             ("replays/{id}/resume", "1", {"skip_failed": True}, "replay_resume"),
             ("jobs/{id}/reschedule", ids["jobs"], {"delay": "2h"}, "job_reschedule"),
             ("jobs/{id}/result", ids["jobs"], {}, "result_view"),
+            ("jobs/{id}/errors", ids["jobs"], {}, "error_view"),
+            ("inbox/{id}/errors", "1", {}, "error_view"),
+            ("sagas/{id}/errors", ids["sagas"], {}, "error_view"),
+            ("jobs/search", "", {"payload_contains": "a"}, "job_search"),
+            ("jobs/retry", "", {"error_contains": "a", "yes": True}, "job_search"),
             ("jobs/{id}/cancel", ids["jobs"], {}, "job_cancel"),
+            ("jobs/rerun", "", {"ids": [ids["jobs"]]}, "job_rerun"),
+            ("jobs/cancel", "", {"queue": "parcels", "yes": True}, "job_cancel"),
             ("jobs/enqueue", "", {"name": "ship", "queue": "parcels", "priority": -1}, "job_enqueue"),
             ("inbox/retry", "", {"ids": [1]}, "inbox_retry"),
             ("inbox/discard", "", {"ids": [2]}, "inbox_discard"),
@@ -157,7 +166,7 @@ class Api(Deployment):
             self.assertEqual(api.post("jobs/enqueue", name="a", queue="b", payload=payload).status, 400)
 
         for payload in ("{}", "[1, 2]", "[]", "[@postrider.toml]", '"@postrider.toml"'):
-            event = api.post("events/emit", type="a", payload=payload).json["message"]
+            event = api.post("events/emit", type="a", payload=payload, content_type="text/plain").json["message"]
             self.assertEqual(api.post(f"events/{event}/payload").json["payload"], payload)
 
     def open_stream(self, api):

@@ -165,7 +165,7 @@ class Security(Deployment):
         api = self.start("relay", "--loop", "--log-level", "debug")
         Client(api.url, "canary").get("status")
 
-        seen = [api.get(path.format(id=id_)).text for method, path, _ in api.endpoints()
+        seen = [api.get(path.format(id=id_, name=id_)).text for method, path, _ in api.endpoints()
                 for id_ in (letter["id"], letter["event_id"]) if method == "GET"]
         self.entries.append(api.token)  # pasted in the place of its hash
         self.configure()

@@ -37,6 +37,15 @@ def differences(old, new, command, path=""):
         yield f"{path} was {old!r} and is {new!r}"
 
 
+def one_row_per_job(rows):
+    """Releases listed each generation of a retried job under an id of its own, in the order of those ids."""
+    jobs = {}
+    for row in sorted(rows, key=lambda each: each["generation"]):
+        place = int(row["event_seq"]), row["route"]
+        jobs[place] = row | {"id": jobs.get(place, row)["id"]}
+    return [jobs[place] for place in sorted(jobs, reverse=True)]
+
+
 class StoredData:
     states = release.STATES
 
@@ -74,6 +83,8 @@ class StoredData:
                 for output in now, self.recorded[command]:
                     output["backlogs"] = {f"{each['feature']} {each['name']}": each | {"state": None}
                                           for each in output.get("backlogs", [])}
+            if command == "job list":
+                self.recorded[command]["jobs"] = one_row_per_job(self.recorded[command]["jobs"])
             name = " ".join(command.split()[:2])
             self.assertEqual(list(differences(self.recorded[command], now, name)), [], command)
 

@@ -21,7 +21,7 @@ from ._errors import (
 )
 from ._event import Event, verify_webhook
 from ._event_types import Codec, EventType
-from ._job_rows import JobFailed, JobInfo
+from ._job_rows import JobError, JobFailed, JobInfo, JobPage
 from ._job_writes import Enqueued
 from ._jobs import Job
 from ._policy import Backoff
@@ -39,6 +39,7 @@ try_enqueue, atry_enqueue = _default.try_enqueue, _default.atry_enqueue
 enqueue_many, aenqueue_many = _default.enqueue_many, _default.aenqueue_many
 emit_many, aemit_many = _default.emit_many, _default.aemit_many
 get_job, aget_job = _default.get_job, _default.aget_job
+list_jobs, alist_jobs = _default.list_jobs, _default.alist_jobs
 wait_for_job, await_for_job = _default.wait_for_job, _default.await_for_job
 cancel_job, acancel_job = _default.cancel_job, _default.acancel_job
 reschedule_job, areschedule_job = _default.reschedule_job, _default.areschedule_job
@@ -54,12 +55,13 @@ inbox, saga_step = _default.inbox, _default.saga_step
 
 __all__ = [
     "AsyncSaga", "Attempt", "Backoff", "Cancelled", "Client", "Codec", "ContentConflict", "Enqueued", "Error", "Event",
-    "EventType", "Fail", "InvalidPayload", "Job", "JobFailed", "JobInfo", "JsonCodec", "KeyReused", "NoTransaction",
-    "ProgramError", "Refused", "ResultNotStored", "Retry", "Saga", "SagaDefinition", "SagaInfo", "SchemaOutdated",
-    "Signal", "Snooze", "StepFailed", "TransactionEnded", "Worker", "aanswer", "acancel_job", "acancel_saga", "aclaim",
-    "adelete_schedule", "aemit", "aemit_many", "aenqueue", "aenqueue_many", "aget_job", "aget_saga", "answer",
-    "areschedule_job", "aset_schedule", "asignal", "astart_saga", "atry_enqueue", "await_for_job", "cancel_job",
-    "cancel_saga", "claim", "delete_schedule", "django_connection", "emit", "emit_many", "enqueue", "enqueue_many",
-    "get_job", "get_saga", "inbox", "migrate", "reschedule_job", "saga_step", "set_schedule", "signal", "start_saga",
-    "try_enqueue", "verify_webhook", "wait_for_job",
+    "EventType", "Fail", "InvalidPayload", "Job", "JobError", "JobFailed", "JobInfo", "JobPage", "JsonCodec",
+    "KeyReused", "NoTransaction", "ProgramError", "Refused", "ResultNotStored", "Retry", "Saga", "SagaDefinition",
+    "SagaInfo", "SchemaOutdated", "Signal", "Snooze", "StepFailed", "TransactionEnded", "Worker", "aanswer",
+    "acancel_job", "acancel_saga", "aclaim", "adelete_schedule", "aemit", "aemit_many", "aenqueue", "aenqueue_many",
+    "aget_job", "aget_saga", "alist_jobs", "answer", "areschedule_job", "aset_schedule", "asignal", "astart_saga",
+    "atry_enqueue", "await_for_job", "cancel_job", "cancel_saga", "claim", "delete_schedule", "django_connection",
+    "emit", "emit_many", "enqueue", "enqueue_many", "get_job", "get_saga", "inbox", "list_jobs", "migrate",
+    "reschedule_job", "saga_step", "set_schedule", "signal", "start_saga", "try_enqueue", "verify_webhook",
+    "wait_for_job",
 ]

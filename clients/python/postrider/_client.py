@@ -20,7 +20,7 @@ from ._errors import Duration, Refused
 from ._event import Event, content_hash
 from ._event_types import EventType
 from ._inbox import Inbox
-from ._job_rows import JobInfo, Waiting
+from ._job_rows import JobFilter, JobInfo, JobPage, Waiting
 from ._job_writes import Enqueued
 from ._jobs import Job
 from ._policy import check_name
@@ -152,6 +152,16 @@ class Client(SagaCalls):
 
     async def aget_job(self, db: object, id: str | uuid.UUID) -> JobInfo | None:
         return await adapt(ASYNC_CALLS, db, self._tables).run_anywhere(_of_job(_job_rows.get, id))
+
+    def list_jobs(self, db: object, **options: "Unpack[JobFilter]") -> JobPage:
+        """Returns a page of the jobs that match all options, newest first. It needs no transaction.
+
+        It reads the table until the page is full, so a filter that few jobs match is slow, except `status="failed"`.
+        """
+        return adapt(SYNC, db, self._tables).run_anywhere(lambda sql: _job_rows.page(sql, options))
+
+    async def alist_jobs(self, db: object, **options: "Unpack[JobFilter]") -> JobPage:
+        return await adapt(ASYNC_CALLS, db, self._tables).run_anywhere(lambda sql: _job_rows.page(sql, options))
 
     def wait_for_job(self, db: object, id: str | uuid.UUID, *, timeout: Duration | None = 30) -> Any:
         """Polls until the job has completed, and returns its result. No transaction may be open.

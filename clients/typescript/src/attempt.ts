@@ -18,6 +18,7 @@ export interface RunFrame {
   last_attempt: boolean;
   timeout_ms: number;
   checkpoint?: string | null;
+  keep_errors?: boolean;
   receipt?: { consumer: string; source: string; message_id: string; content_hash: string };
   event: {
     id: string;
@@ -57,6 +58,8 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   readonly jobId: string | undefined;
   /** What an earlier attempt has saved with {@link update}. */
   readonly checkpoint: string | undefined;
+  /** @internal False if a saga must not store the errors of its steps. */
+  readonly keepsErrors: boolean;
   /** @internal */
   held: HeldProgress | undefined;
   /** @internal The open transaction that was given to `runJobs`. Handlers join it instead of beginning their own. */
@@ -89,6 +92,7 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
     super(id, type, payload ?? Buffer.from(payload_base64 ?? "", "base64"), headers, aggregate, content_type);
     this.number = run.attempt;
     this.isLast = run.last_attempt;
+    this.keepsErrors = run.keep_errors !== false;
     this.job = run.job;
     this.queue = run.queue;
     this.jobId = run.delivery_id ?? undefined;

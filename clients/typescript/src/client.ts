@@ -13,7 +13,8 @@ import { contentHash, currentTrace, Event, JSON_TYPE, newId, traceHeaders } from
 import type { EventType } from "./event_types.js";
 import { Inbox } from "./inbox.js";
 import {
-  cancelJob, getJob, JobFailed, jobIdOf, type JobInfo, JobNotFound, replaceJob, rescheduleJob, WaitTimeout,
+  cancelJob, getJob, JobFailed, type JobFilter, jobIdOf, type JobInfo, JobNotFound, type JobPage, listJobs, replaceJob,
+  rescheduleJob, WaitTimeout,
 } from "./job_operations.js";
 import type { Exactly, Job } from "./jobs.js";
 import { stringify } from "./json.js";
@@ -179,6 +180,14 @@ export class Client {
   /** Returns undefined for a job that is unknown or purged. It needs no transaction, and also takes a pool. */
   getJob<Db extends Transaction>(db: Db, id: string): Result<Db, JobInfo | undefined> {
     return this.runAnywhere(db, (sql) => getJob(sql, jobIdOf(id)));
+  }
+
+  /**
+   * Returns a page of the jobs that match the filter, newest first. Like `getJob`, it also takes a pool. It reads the
+   * table until the page is full, so a filter that few jobs match is slow, except for the status "failed".
+   */
+  listJobs<Db extends Transaction>(db: Db, filter: JobFilter = {}): Result<Db, JobPage> {
+    return this.runAnywhere(db, (sql) => listJobs(sql, filter));
   }
 
   /**

@@ -1,20 +1,34 @@
-/** Replaces, reads, cancels and reschedules a job, as docs/reference/job-contracts.md defines. */
+/** Replaces, reads, lists, cancels and reschedules jobs, as docs/reference/job-contracts.md defines. */
 
-import { noTransaction } from "./database_errors.js";
-import { PostriderError } from "./errors.js";
+import { isDenied, noTransaction } from "./database_errors.js";
+import { PostriderError, SchemaOutdated } from "./errors.js";
 import { parse } from "./json.js";
-import { digestOf, type Due, type NewJob, type Statements, textOf } from "./statements.js";
-import { PROCEED, type Statement, type Steps } from "./steps.js";
+import { checkOptions, integerIn } from "./options.js";
+import { checkNames, digestOf, type Due, type NewJob, type Statements, textOf } from "./statements.js";
+import { PROCEED, type Rows, type Statement, type Steps } from "./steps.js";
 
 const OPEN = "status IN ('pending', 'dispatched')";
 const MAX_REPLACE_TRIES = 10;
+const STATUSES = ["pending", "dispatched", "completed", "failed", "discarded", "cancelled"];
 const RESULT_CODES = ["result_too_large", "result_not_json", "result_not_stored"];
 
 /** A job is open while it is "pending" or "dispatched", which means running. The other states are final. */
 export type JobStatus = "pending" | "dispatched" | "completed" | "failed" | "discarded" | "cancelled";
 
+/** A failed attempt. `type`, `message` and `stack` are empty if they were not stored, and can quote the payload. */
+export interface JobError {
+  /** It counts from 1 again after an operator has retried the job. */
+  attempt: number;
+  failedAt: Date;
+  code: string;
+  detail: string;
+  type: string;
+  message: string;
+  stack: string;
+}
+
 export interface JobInfo<Result = unknown> {
-  /** A retry of a dead letter gives the job a new id. */
+  /** The job keeps it when an operator retries it. */
   id: string;
   name: string;
   queue: string;
@@ -35,6 +49,30 @@ export interface JobInfo<Result = unknown> {
   runAt: Date;
   startedAt: Date | undefined;
   finishedAt: Date | undefined;
+  /** The progress that the handler has reported last. */
+  percent: number | undefined;
+  note: string | undefined;
+  /** The latest failed attempts, oldest first. */
+  errors: JobError[];
+}
+
+export interface JobFilter {
+  queue?: string;
+  /** Without it, the jobs that drive sagas are left out. */
+  name?: string;
+  status?: JobStatus;
+  /** The unique key or the serial key. */
+  key?: string;
+  /** From 1 to 1000. The default is 100. */
+  limit?: number;
+  /** The `next` of the previous page. */
+  after?: string;
+}
+
+export interface JobPage {
+  jobs: JobInfo[];
+  /** It is undefined on the last page. */
+  next: string | undefined;
 }
 
 /** The job that `waitForJob` has waited for is a dead letter, or was cancelled, replaced or discarded. */
@@ -79,30 +117,110 @@ function readTime(sql: Statements, column: string): string {
     : `timestampdiff(MICROSECOND, '1970-01-01', ${column}) DIV 1000`);
 }
 
-export function* getJob<Result>(sql: Statements, id: string): Steps<JobInfo<Result> | undefined> {
+const dateOf = (sql: Statements, time: unknown) =>
+  new Date(sql.dialect === "sqlite" ? textOf(time) : Number(textOf(time)));
+
+function selectJobs(sql: Statements): string {
+  const jobs = `${sql.tables}outbox_deliveries`;
   const times = ["e.created_at", "d.available_at", "d.dispatched_at", "d.finished_at"]
     .map((column) => `${readTime(sql, column)} AS ${column.slice(2)}`);
-  const [row] = yield [
-    `SELECT ${sql.text("d.id")} AS id, d.job, d.queue, d.status, d.attempts, d.priority, d.failure_code,
-       d.failure_detail, e.payload, r.result, ${times.join(", ")}
-     FROM ${sql.tables}outbox_deliveries AS asked
-       JOIN ${sql.tables}outbox_deliveries AS d ON d.event_seq = asked.event_seq AND d.route = asked.route
-       JOIN ${sql.tables}outbox_events AS e ON e.seq = d.event_seq
-       LEFT JOIN ${sql.tables}outbox_job_results AS r ON r.delivery_id = d.id
+  const firstId = `CASE d.generation WHEN 1 THEN d.id ELSE (SELECT g.id FROM ${jobs} AS g
+    WHERE g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1) END`;
+  return `SELECT ${sql.text(firstId)} AS id, d.job, d.queue, d.status, d.attempts, d.priority, d.failure_code,
+      d.failure_detail, e.payload, r.result, ${times.join(", ")}, d.percent, d.note, d.generation,
+      ${sql.text("d.event_seq")} AS event_seq, d.route
+    FROM ${jobs} AS d
+      LEFT JOIN ${sql.tables}outbox_events AS e ON e.seq = d.event_seq
+      LEFT JOIN ${sql.tables}outbox_job_results AS r ON r.delivery_id = d.id`;
+}
+
+export function* getJob<Result>(sql: Statements, id: string): Steps<JobInfo<Result> | undefined> {
+  const rows = yield [
+    `${selectJobs(sql)}
+       JOIN ${sql.tables}outbox_deliveries AS asked ON asked.event_seq = d.event_seq AND asked.route = d.route
      WHERE asked.id = ${sql.cast("uuid")} AND asked.kind = 'job'
      ORDER BY d.generation DESC LIMIT 1`,
     [id],
   ];
-  if (!row) return undefined;
-  const [latest, name, queue, status, attempts, priority, code, detail] = row.slice(0, 8).map(textOf);
+  return (yield* jobsOf<Result>(sql, rows))[0];
+}
+
+export function* listJobs(sql: Statements, filter: JobFilter): Steps<JobPage> {
+  checkOptions(filter, ["queue", "name", "status", "key", "limit", "after"]);
+  const { queue, name, status, key, after } = filter;
+  checkNames({ queue, name, key });
+  if (status !== undefined && !STATUSES.includes(status)) {
+    throw new RangeError(`status must be one of ${STATUSES.join(", ")}.`);
+  }
+  const limit = integerIn("limit", filter.limit ?? 100, 1, 1000);
+  const [, seq, route] = /^(\d{1,18}):(.+)$/.exec(after ?? "") ?? [];
+  if (after !== undefined && !seq) throw new RangeError("after must be the `next` of the previous page.");
+  const conditions: Statement[] = [
+    [`d.kind = 'job' AND d.current${sql.dialect === "postgres" ? "" : " = 1"}`],
+    name ? ["d.job = ?", [name]] : ["substr(d.job, 1, 5) <> 'saga.'"],
+  ];
+  if (queue) conditions.push(["d.queue = ?", [queue]]);
+  if (status) conditions.push([`d.status = '${status}'`]);
+  if (key) conditions.push(["(d.unique_key = ? OR d.serial_key = ?)", [key, key]]);
+  if (seq) conditions.push([`d.event_seq <= ${seq} AND (d.event_seq < ${seq} OR d.route < ?)`, [route]]);
+  const rows = yield [
+    `${selectJobs(sql)} WHERE ${conditions.map(([text]) => text).join(" AND ")}
+     ORDER BY d.event_seq DESC, d.route DESC LIMIT ${limit + 1}`,
+    conditions.flatMap(([, values = []]) => values),
+  ];
+  const next = rows.length > limit ? rows[limit - 1]?.slice(-2).map(textOf).join(":") : undefined;
+  return { jobs: yield* jobsOf(sql, rows.slice(0, limit)), next };
+}
+
+function* jobsOf<Result>(sql: Statements, rows: Rows): Steps<JobInfo<Result>[]> {
+  const haveFailed = rows.filter((row) => Number(row[4]) > 0 || Number(row[16]) > 1).map(([id]) => textOf(id));
+  const errors = new Map(haveFailed.map((id): [string, JobError[]] => [id, []]));
+  for (const [id, attempt, time, ...words] of yield* failuresOf(sql, haveFailed)) {
+    const [code = "", detail = "", type = "", message = "", stack = ""] = words.map((each) => textOf(each ?? ""));
+    errors.get(textOf(id))
+      ?.push({ attempt: Number(attempt), failedAt: dateOf(sql, time), code, detail, type, message, stack });
+  }
+  // MySQL can run out of memory when it sorts long texts.
+  for (const each of errors.values()) each.sort((a, b) => +a.failedAt - +b.failedAt || a.attempt - b.attempt);
+  return rows.map((row) => jobOf(sql, row, errors.get(textOf(row[0])) ?? []));
+}
+
+/** Finds none without the table or the privilege. PostgreSQL is asked first, because an error ends its transaction. */
+function* failuresOf(sql: Statements, ids: string[]): Steps<Rows> {
+  const [jobs, failures, texts] =
+    ["deliveries", "job_failures", "job_errors"].map((name) => `${sql.tables}outbox_${name}`);
+  const readable = [failures, texts].map((table) => `has_table_privilege(to_regclass('${table}'), 'SELECT')`);
+  if (ids.length === 0) return [];
+  if (sql.dialect === "postgres" && (yield [`SELECT 1 AS one WHERE ${readable.join(" AND ")}`]).length === 0) return [];
+  try {
+    return yield [
+      `SELECT ${sql.text("g.id")} AS id, f.attempt, ${readTime(sql, "f.failed_at")} AS failed_at, f.code, f.detail,
+         x.type, x.message, x.stack
+       FROM ${jobs} AS g
+         JOIN ${jobs} AS d ON d.event_seq = g.event_seq AND d.route = g.route
+         JOIN ${failures} AS f ON f.delivery_id = d.id
+         LEFT JOIN ${texts} AS x ON x.delivery_id = f.delivery_id AND x.dispatch_id = f.dispatch_id
+       WHERE g.id IN (${ids.map(() => sql.cast("uuid")).join(", ")})`,
+      ids,
+    ];
+  } catch (error) {
+    if (error instanceof SchemaOutdated || isDenied(error)) return [];
+    throw error;
+  }
+}
+
+function jobOf<Result>(sql: Statements, row: unknown[], errors: JobError[]): JobInfo<Result> {
+  const [id, name, queue, status, attempts, priority, code, detail] = row.slice(0, 8).map(textOf);
   const [payload, result] = row.slice(8, 10).map(parsed);
-  const [createdAt, runAt, startedAt, finishedAt] = row.slice(10).map((time) =>
-    (time === null ? undefined : new Date(sql.dialect === "sqlite" ? textOf(time) : Number(textOf(time)))));
+  const [createdAt, runAt, startedAt, finishedAt] =
+    row.slice(10, 14).map((time) => (time === null ? undefined : dateOf(sql, time)));
+  const [percent, note] = row.slice(14, 16);
   const resultDropped = status === "completed" && RESULT_CODES.includes(code ?? "");
   const job = {
-    id: latest, name, queue, status, attempts: Number(attempts), priority: Number(priority), payload, result,
+    id, name, queue, status, attempts: Number(attempts), priority: Number(priority), payload, result,
     errorCode: code || undefined, errorDetail: detail || undefined, createdAt, runAt, startedAt, finishedAt,
-    resultDropped,
+    resultDropped, percent: percent === null ? undefined : Number(percent), note: textOf(note ?? "") || undefined,
+    errors,
   } as JobInfo<Result>;
   // The field is not enumerable, so that the job can still be copied and logged.
   return !resultDropped ? job : Object.defineProperty(job, "result", { enumerable: false, get() {
@@ -118,18 +236,30 @@ function ending(sql: Statements, code: string, also: string): string {
     status = CASE status WHEN 'pending' THEN 'cancelled' ELSE status END`;
 }
 
+/** A job that an operator has retried is in a later row, which has another id. */
+function* changeJob(sql: Statements, id: string, [set, values]: Statement, state: string): Steps<boolean> {
+  const jobs = `${sql.tables}outbox_deliveries`;
+  const change = (row: string) => sql.changeRow("outbox_deliveries", [`UPDATE ${jobs} ${set}`, values],
+    [`id = ${sql.cast("uuid")} AND kind = 'job' AND ${state}`, [row]]);
+  if (yield* change(id)) return true;
+  const [later] = yield [
+    `SELECT ${sql.text("d.id")} AS id FROM ${jobs} AS asked
+       JOIN ${jobs} AS d ON d.event_seq = asked.event_seq AND d.route = asked.route AND d.generation > asked.generation
+     WHERE asked.id = ${sql.cast("uuid")} ORDER BY d.generation DESC LIMIT 1`,
+    [id],
+  ];
+  return later !== undefined && (yield* change(textOf(later[0])));
+}
+
 export function cancelJob(sql: Statements, id: string): Steps<boolean> {
   const set = ending(sql, "cancelled", `cancel_requested_at = coalesce(cancel_requested_at, ${sql.now})`);
-  return sql.changeRow("outbox_deliveries", [`UPDATE ${sql.tables}outbox_deliveries ${set}`],
-    [`id = ${sql.cast("uuid")} AND kind = 'job' AND ${OPEN}`, [id]]);
+  return changeJob(sql, id, [set], OPEN);
 }
 
 export function rescheduleJob(sql: Statements, id: string, due: Due): Steps<boolean> {
   if (due === undefined) throw new RangeError("Give `at` or delayMs.");
   const [time, ...values] = sql.time(due);
-  return sql.changeRow("outbox_deliveries",
-    [`UPDATE ${sql.tables}outbox_deliveries SET available_at = ${time}`, values],
-    [`id = ${sql.cast("uuid")} AND kind = 'job' AND status = 'pending'`, [id]]);
+  return changeJob(sql, id, [`SET available_at = ${time}`, values], "status = 'pending'");
 }
 
 /** For MySQL and SQLite. On PostgreSQL, a function does the same. */

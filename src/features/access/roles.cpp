@@ -33,6 +33,7 @@ constexpr TableRights rights_by_table[] = {
   {"outbox_throttles",        {"",    "SIU",  "",    "",     "",     "S", "S", "SD",   ""}},
   {"outbox_targets",          {"",    "SIU",  "",    "",     "",     "",  "S", "SD",   ""}},
   {"outbox_job_failures",     {"",    "SID",  "SID", "",     "",     "S", "S", "SID",  "SID"}},
+  {"outbox_job_errors",       {"",    "S",    "I",   "",     "",     "",  "S", "SD",   "SI"}},
   {"outbox_job_results",      {"",    "S",    "I",   "",     "",     "",  "S", "SD",   "SI"}},
   {"outbox_job_schedules",    {"",    "s",    "S",   "",     "",     "s", "S", "SIUD", "SIUD"}},
   {"outbox_excerpts",         {"",    "SID",  "SID", "",     "",     "",  "S", "SID",  "SID"}},

@@ -2,8 +2,11 @@
 postrider_feature(common
   SOURCES
     backlog_source.hpp
+    error_view.hpp error_view.cpp
     event_filter.hpp event_filter.cpp
     fields.hpp fields.cpp
+    paging.hpp paging.cpp
+    saga_work.hpp saga_work.cpp
     sql_words.hpp
     tables.hpp tables.cpp
     time_window.hpp time_window.cpp

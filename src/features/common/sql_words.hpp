@@ -45,11 +45,71 @@ inline constexpr std::string_view has_value = R"((
     OR {find}(e.headers, :after_colon) > 0
     OR {find}(e.headers, :after_space) > 0))";
 
+// The columns of a job that a search has found; see job_search.cpp.
+inline constexpr std::string_view found_job = R"(d.event_seq, d.route, CAST(d.id AS CHAR(36)),
+  CAST({first_job_id} AS CHAR(36)), d.status, substr(d.job, 1, 5))";
+
+// An empty parameter switches its condition off. MySQL would take a space for an empty string, so
+// lengths are compared. The event is read last, and only if a condition needs it. It is read by a
+// scalar subquery, because PostgreSQL may answer EXISTS by hashing the whole table.
+inline constexpr std::string_view job_conditions = R"(d.event_seq >= :low
+  AND d.event_seq <= :high
+  AND d.kind = 'job'
+  AND {current}
+  AND (length(:queue) = 0 OR d.queue = :queue)
+  AND (length(:job) = 0 OR d.job = :job)
+  AND (length(:name) = 0 OR {find}(lower(d.job), lower(:name)) > 0)
+  AND (length(:status) = 0 OR d.status = :status)
+  AND (length(:code) = 0 OR d.failure_code = :code)
+  AND (
+    length(:by_time) = 0
+    OR coalesce(d.finished_at, d.dispatched_at, d.available_at) BETWEEN :since AND :until)
+  AND (
+    length(:action) = 0
+    OR (:action = 'cancel' AND d.status IN ('pending', 'dispatched'))
+    OR (:action = 'rerun' AND d.status IN ('completed', 'cancelled', 'discarded'))
+    OR (:action = 'retry' AND d.status = 'failed')
+    OR (:action = 'retry' AND d.status = 'pending' AND d.attempts > 0 AND d.available_at > :now))
+  AND (
+    length(:by_event) = 0
+    OR (
+      SELECT 1
+      FROM {schema}{prefix}outbox_events AS e
+      WHERE e.seq = d.event_seq
+        AND (
+          length(:key) = 0 OR d.unique_key = :key OR d.serial_key = :key OR e.aggregate_id = :key
+          OR (e.aggregate_type = :key_type AND e.aggregate_id = :key_id))
+        AND (length(:header) = 0 OR {find}(e.headers, :header) > 0)
+        AND (
+          length(:payload) = 0
+          OR {find}(e.payload, :payload) > 0
+          OR (length(:escaped_payload) > 0 AND {find}(e.payload, :escaped_payload) > 0))) = 1))";
+
+// A command's output has no type, and is searched as a whole.
+inline constexpr std::string_view job_error_conditions = R"(d.event_seq >= :low
+  AND d.event_seq <= :high
+  AND d.attempts > 0
+  AND {current}
+  AND (
+    {find}(lower(d.failure_detail), lower(:text)) > 0
+    OR (
+      SELECT count(*)
+      FROM {schema}{prefix}outbox_job_errors AS r
+      WHERE r.delivery_id = d.id
+        AND (
+          {find}(lower(r.message), lower(:text)) > 0
+          OR (length(r.type) = 0 AND {find}(lower(r.stack), lower(:text)) > 0))) > 0))";
+
 inline constexpr auto all = std::to_array<store::Placeholder>({
     {"{event_columns}", event_columns, event_columns, event_columns},
     {"{event_filter}", event_filter, event_filter, event_filter},
     {"{event_conditions}", event_conditions, event_conditions, event_conditions},
     {"{has_value}", has_value, has_value, has_value},
+    {"{found_job}", found_job, found_job, found_job},
+    {"{job_conditions}", job_conditions, job_conditions, job_conditions},
+    {"{job_error_conditions}", job_error_conditions, job_error_conditions, job_error_conditions},
+    {"{by_failed_index}", "INDEXED BY {prefix}outbox_deliveries_dead", "",
+     "FORCE INDEX ({prefix}outbox_deliveries_status_idx)"},
     {"{payload_size}", "coalesce(length(CAST(e.payload AS BLOB)), length(e.payload_bytes), 0)",
      "CAST(coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0) AS bigint)",
      "coalesce(octet_length(e.payload), octet_length(e.payload_bytes), 0)"},
@@ -58,9 +118,10 @@ inline constexpr auto all = std::to_array<store::Placeholder>({
     {"{current}", "d.current = 1", "d.current", "d.current = 1"},
     {"{find}", "instr", "strpos", "instr"},
     {"{for_update}", "", "FOR NO KEY UPDATE", "FOR UPDATE"},
-    {"{id}", ":id", "CAST(CAST(:id AS text) AS uuid)", ":id"},
     {"{unix_seconds}", "CAST(strftime('%s', @) AS INTEGER)",
      "CAST(floor(extract(epoch FROM @)) AS bigint)", "TIMESTAMPDIFF(SECOND, '1970-01-01', @)"},
+    {"{uuid}", "@", "CAST(CAST(@ AS text) AS uuid)", "@"},
+    {"{id}", ":id", "{uuid :id}", ":id"},
     // For `verify`.
     {"{mark}", "p.mark", "concat_ws(';', p.position, p.in_flight, p.server_identity)", "p.mark"},
     {"{last_seq}", "SELECT seq FROM sqlite_sequence WHERE name = '{prefix}outbox_events'",

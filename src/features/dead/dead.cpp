@@ -49,6 +49,17 @@ Result<DeadFilter> filter_of(const DeadOptions& options) {
   return filter;
 }
 
+/// A job keeps the id of its first row, so that id means whichever generation is dead now.
+Result<DeadFilter> with_latest_rows(DeadFilter filter, const Session& session) {
+  auto tables = tables_of(session);
+  for (auto& id : filter.ids) {
+    const auto latest = POSTRIDER_TRY(
+        tables.first<std::string>("latest_row_of_job", {{":id", id.value().to_string()}}));
+    if (const auto row = Uuid::parse(latest.value_or(""))) id = DeliveryId(*row);
+  }
+  return filter;
+}
+
 /// Returns up to `filter.limit` dead letters that failed in `window`. Fewer mean that none is left.
 Result<std::vector<DeadLetter>> letters_in_window(Operations& operations, DeadFilter filter,
                                                   const inspect::TimeWindow& window,
@@ -348,6 +359,8 @@ ExitCode run_change(const DeadLetterChange& change, const Call<DeadOptions>& opt
   if (!filter) return console.fail(change.command, filter.error());
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
+  filter = with_latest_rows(*filter, session);
+  if (!filter) return console.fail(change.command, filter.error());
   return ChangeRun(change, dead, std::move(filter).value(), session, console).run();
 }
 
@@ -393,7 +406,9 @@ ExitCode run_dead_show(const Call<DeadOptions>& options, Console& console) {
   if (!filter) return console.fail("dead show", filter.error());
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto letters = session.backend().operations()->dead_letters(*filter, session.deadline());
+  const auto latest = with_latest_rows(*filter, session);
+  if (!latest) return console.fail("dead show", latest.error());
+  const auto letters = session.backend().operations()->dead_letters(*latest, session.deadline());
   if (!letters) return console.fail("dead show", letters.error());
   if (letters->empty()) {
     console.complain("dead show",

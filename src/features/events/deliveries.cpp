@@ -4,6 +4,7 @@
 #include "cli/given.hpp"
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
+#include "features/common/saga_work.hpp"
 #include "features/common/time_window.hpp"
 #include "features/events/commands.hpp"
 #include "features/events/delivery_view.hpp"
@@ -82,6 +83,15 @@ Result<void> check_pending(Tables& tables, const std::string& id, PendingChange 
                   inspect::time_in_words(available_at)));
 }
 
+Result<void> check_no_saga_timer(Tables& tables, const std::string& id) {
+  const auto events =
+      POSTRIDER_TRY(tables.select<Seq, std::string>("deliveries_event", {{":id", id}}));
+  for (const auto& [seq, type] : events) {
+    if (type.ends_with(".timer")) return check_no_saga_needs(tables, type, seq);
+  }
+  return {};
+}
+
 /// Applies `change` and audits it, in one transaction. A relay notices at its next lease renewal.
 Result<void> change_pending(Database& database, const DeliveryId& id, PendingChange change,
                             const Operator& who, Deadline deadline) {
@@ -92,6 +102,7 @@ Result<void> change_pending(Database& database, const DeliveryId& id, PendingCha
     POSTRIDER_TRY(tables.execute("partitions_lock"));
     const auto now = POSTRIDER_TRY(tables.now());
     POSTRIDER_TRY(check_pending(tables, id_text, change, now));
+    if (discards) POSTRIDER_TRY(check_no_saga_timer(tables, id_text));
     POSTRIDER_TRY(tables.execute(discards ? "deliveries_discard_pending" : "deliveries_make_due",
                                  {{":now", now}, {":id", id_text}}));
     POSTRIDER_TRY(tables.execute("partitions_bump"));

@@ -125,6 +125,9 @@ void add_inbox_commands(Command app) {
   show.runs(run_inbox_show).get("/api/v1/inbox/{id}", Role::view);
   show.option("id", "ID", chosen.id, "The message's id, as shown by `inbox list`").required();
   show.flag("--payload", chosen.payload, "Include the payload");
+  auto errors = add("errors", "Print a message's latest error, which may be confidential", "17");
+  errors.runs(run_inbox_errors).post("/api/v1/inbox/{id}/errors", Role::operate);
+  errors.option("id", "ID", chosen.id, "The message's id, as shown by `inbox list`").required();
   const Command::Parameters selection{"ids",   "reason", "consumer", "queue", "type",    "code",
                                       "since", "until",  "limit",    "all",   "dry_run", "yes"};
   auto retry = add("retry", "Retry messages now, with a new set of attempts",

@@ -63,6 +63,7 @@ struct InboxOptions {
 ExitCode run_inbox_status(const Call<InboxOptions>& options, Console& console);
 ExitCode run_inbox_list(const Call<InboxOptions>& options, Console& console);
 ExitCode run_inbox_show(const Call<InboxOptions>& options, Console& console);
+ExitCode run_inbox_errors(const Call<InboxOptions>& options, Console& console);
 ExitCode run_inbox_retry(const Call<InboxOptions>& options, Console& console);
 ExitCode run_inbox_discard(const Call<InboxOptions>& options, Console& console);
 ExitCode run_receive(const Call<ReceiveCommandOptions>& options, Console& console);

@@ -7,6 +7,7 @@
 #include "base/base64.hpp"
 #include "base/utf8.hpp"
 #include "cli/session.hpp"
+#include "features/common/error_view.hpp"
 #include "features/common/fields.hpp"
 #include "features/common/time_window.hpp"
 #include "features/inbox/commands.hpp"
@@ -292,6 +293,24 @@ ExitCode run_inbox_show(const Call<InboxOptions>& options, Console& console) {
   if (!stored) return console.fail("inbox show", stored.error());
   const auto fields = message_fields(*stored, options.flags.payload);
   console.print(options.flags.json ? printed(fields.json()) : fields.details(console));
+  // The API always asks for JSON, which a viewer may read, so that has no error text.
+  if (!options.flags.json && !stored->error.empty())
+    console.print("\n" + error_text({"The latest error:", {}, stored->error}, console));
+  return ExitCode::ok;
+}
+
+ExitCode run_inbox_errors(const Call<InboxOptions>& options, Console& console) {
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto stored =
+      session.backend().inbox_operations()->get(options.flags.id, session.deadline());
+  if (!stored) return console.fail("inbox errors", stored.error());
+  const auto id = std::to_string(options.flags.id);
+  const auto code = audit_error_view("inbox " + id, options, console);
+  if (code != ExitCode::ok) return code;
+  std::vector<ShownError> errors;
+  if (!stored->error.empty()) errors.push_back({"The latest error:", {}, stored->error});
+  print_errors(id, errors, options.flags.json, console);
   return ExitCode::ok;
 }
 

@@ -166,6 +166,7 @@ class ReceiveRun {
     receiver.source = given.source;
     receiver.retry_delays = given.retry_delays;
     receiver.halt_on_failure = given.halt_on_failure;
+    receiver.keep_errors = settings_.worker.keep_errors;
     receiver.concurrency = given.concurrency.value_or(default_receive_concurrency);
     receiver.prefetch = given.prefetch;
     receiver.prefetch_bytes = given.prefetch_bytes;

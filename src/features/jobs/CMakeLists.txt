@@ -5,10 +5,14 @@ postrider_feature(jobs
     backlog.cpp
     commands.hpp commands.cpp
     job.cpp
+    job_batches.hpp job_batches.cpp
+    job_bulk.cpp
     job_detail_view.cpp
     job_enqueue.cpp
+    job_list.hpp job_list.cpp
     job_result.cpp
+    job_search.hpp job_search.cpp
     job_view.hpp job_view.cpp
     job_writing.hpp job_writing.cpp
     queue.cpp
-  SQL sql/job_backlog.sql sql/jobs.sql)
+  SQL sql/job_backlog.sql sql/job_changes.sql sql/job_search.sql sql/jobs.sql)

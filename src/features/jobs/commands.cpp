@@ -70,41 +70,128 @@ void add_job_enqueue(Command job) {
   enqueue.add_database();
 }
 
+void add_job_filters(Command app, JobSearchOptions& chosen) {
+  app.option("--queue", "QUEUE", chosen.queue, "Filter by queue");
+  app.option("--job", "JOB", chosen.job, "Filter by job name");
+  app.option("--name", "TEXT", chosen.name, "Filter by a part of the job name, in any case");
+  app.option("--key", "KEY", chosen.key,
+             "Filter by unique key, serial key, aggregate id or aggregate TYPE/ID");
+  app.option("--status", "STATUS", chosen.status,
+             "Filter by status: pending, dispatched (or running), completed, failed, discarded or "
+             "cancelled")
+      .one_of(
+          {"pending", "dispatched", "running", "completed", "failed", "discarded", "cancelled"});
+  app.option("--code", "CODE", chosen.code, "Filter by failure code");
+  app.option("--schedule", "NAME", chosen.schedule, "Filter by the schedule that enqueued the job");
+  app.option("--since", "WHEN", chosen.since,
+             "Finished, started or due at or after this time, or this long ago");
+  app.option("--until", "WHEN", chosen.until,
+             "Finished, started or due at or before this time, or this long ago");
+  app.option("--payload-contains", "TEXT", chosen.payload_contains,
+             "Filter by text in the payload");
+  app.option("--error-contains", "TEXT", chosen.error_contains,
+             "Filter by text in an error message, in any case");
+  app.option("--after", "ID", chosen.after,
+             "Continue after this position, which the previous page printed");
+  app.option("--scan-timeout", "DURATION", chosen.scan_timeout,
+             "Stop a long search after this time");
+}
+
+/// A viewer must not learn what a payload or an error contains, not even from a count.
+Command::Parameters search_parameters(Role role, const Command::Parameters& more = {}) {
+  Command::Parameters names{"queue", "job",  "status", "after", "limit",    "since",
+                            "until", "name", "key",    "code",  "schedule", "scan_timeout"};
+  if (role != Role::view) names.insert(names.end(), {"payload_contains", "error_contains"});
+  names.insert(names.end(), more.begin(), more.end());
+  return names;
+}
+
 void add_job_list(Command job) {
-  auto list = job.command("list", "List jobs, newest first, without their payloads",
+  auto list = job.command("list", "List and search jobs, newest first",
                           "  postrider job list --queue shipping --status failed\n"
+                          "  postrider job list --name invoice --payload-contains c-1042\n"
                           "  postrider job list --job ship_order --limit 1000 --format json\n");
   list.runs(run_job_list)
-      .get("/api/v1/jobs", Role::view,
-           {"queue", "job", "status", "after", "limit", "since", "until"});
-  auto& chosen = job.flags<JobOptions>();
-  list.option("--queue", "QUEUE", chosen.queue, "Filter by queue");
-  list.option("--job", "JOB", chosen.name, "Filter by job name");
-  list.option("--status", "STATUS", chosen.status,
-              "Filter by status: pending, dispatched, completed, failed, discarded or cancelled")
-      .one_of({"pending", "dispatched", "completed", "failed", "discarded", "cancelled"});
-  list.add_time_window(chosen.since, chosen.until, "Finished, started or due");
-  list.option("--after", "ID", chosen.after,
-              "Continue after this position, which the previous page printed");
+      .get("/api/v1/jobs", Role::view, search_parameters(Role::view))
+      .post("/api/v1/jobs/search", Role::operate, search_parameters(Role::operate),
+            run_job_search_for_api,
+            "Search jobs by their payloads and errors, with previews; each call is audited");
+  auto& chosen = job.flags<JobSearchOptions>();
+  add_job_filters(list, chosen);
   list.number("--limit", chosen.limit, {1, static_cast<std::int64_t>(most_listed)},
               "Maximum number of jobs, up to 10000 [default: 100]");
+  list.flag("--preview", chosen.preview,
+            "Show the start of each payload and error, which may be confidential");
   list.add_format(chosen.json);
   list.add_database();
 }
 
+Command add_job_action(Command job, const std::string& name, const std::string& purpose,
+                       const std::string& examples) {
+  auto action = job.command(name, purpose, examples);
+  auto& chosen = job.flags<JobSearchOptions>();
+  action.option("id", "ID", chosen.id, "A job's id, as shown by `job list`");
+  action.option("ids", "ID", chosen.ids, "Further ids");
+  add_job_filters(action, chosen);
+  action.number("--limit", chosen.limit, {1, 1'000'000},
+                "Maximum number of jobs [default: 1000000]");
+  action.flag("--all", chosen.all, "Select all jobs; required if no id or filter is given");
+  action.flag("--dry-run", chosen.dry_run,
+              "Show the first matches and the total, and change nothing");
+  action.flag("--yes", chosen.yes, "Do not ask for confirmation");
+  action.add_operator(chosen.reason, chosen.operator_name);
+  action.add_format(chosen.json);
+  action.add_database();
+  return action;
+}
+
+void add_job_actions(Command job) {
+  const auto selection =
+      search_parameters(Role::operate, {"ids", "all", "dry_run", "yes", "reason"});
+  add_job_action(
+      job, "retry", "Retry jobs that have failed or wait for a retry, now",
+      std::string("  postrider job retry ") + an_id + "\n" +
+          "  postrider job retry --job send_invoice --error-contains KeyError --dry-run\n"
+          "  postrider job retry --queue mail --status failed --since 2h --yes\n\n"
+          "A failed job keeps its id, and gets a new set of attempts.")
+      .runs(run_job_retry)
+      .post("/api/v1/jobs/retry", Role::operate, selection);
+  add_job_action(job, "cancel", "Cancel waiting jobs, or ask running jobs to stop",
+                 std::string("  postrider job cancel ") + an_id + " --reason 'order withdrawn'\n" +
+                     "  postrider job cancel --job send_newsletter --status pending\n")
+      .runs(run_job_cancel)
+      .post("/api/v1/jobs/{id}/cancel", Role::operate, {"reason"})
+      .post("/api/v1/jobs/cancel", Role::operate, selection, run_jobs_cancel);
+  add_job_action(job, "rerun", "Run completed, cancelled or discarded jobs again, as new jobs",
+                 std::string("  postrider job rerun ") + an_id + "\n" +
+                     "  postrider job rerun --job export --status completed --since 1d\n")
+      .runs(run_job_rerun)
+      .post("/api/v1/jobs/rerun", Role::operate, selection);
+}
+
 void add_job(Command app) {
-  auto job = app.command("job", "Enqueue, list, cancel and reschedule jobs",
+  auto job = app.command("job", "Enqueue, find, retry, cancel and reschedule jobs",
                          "  postrider job enqueue ship_order --queue shipping\n"
                          "  postrider job list --status failed\n");
   auto& chosen = app.flags<JobOptions>();
   add_job_enqueue(job);
   add_job_list(job);
-  auto show = job.command("show", "Show one job with its worker, progress and deadline",
-                          std::string("  postrider job show ") + an_id + "\n");
+  auto show =
+      job.command("show", "Show one job with its progress, its attempts and its latest error",
+                  std::string("  postrider job show ") + an_id + "\n");
   show.runs(run_job_show).get("/api/v1/jobs/{id}", Role::view);
   add_job_id(show, chosen);
   show.add_format(chosen.json);
   show.add_database();
+
+  auto errors = job.command(
+      "errors",
+      "Print the messages and stack traces of a job's failures, which may be confidential",
+      std::string("  postrider job errors ") + an_id + "\n");
+  errors.runs(run_job_errors).post("/api/v1/jobs/{id}/errors", Role::operate);
+  add_job_id(errors, chosen);
+  errors.add_format(chosen.json);
+  errors.add_database();
 
   auto result = job.command(
       "result", "Print what a job's handler has returned, which may be confidential",
@@ -120,14 +207,7 @@ void add_job(Command app) {
   result.add_format(chosen.json);
   result.add_database();
 
-  auto cancel =
-      job.command("cancel", "Cancel a waiting job, or ask a running job to stop",
-                  std::string("  postrider job cancel ") + an_id + " --reason 'order withdrawn'\n");
-  cancel.runs(run_job_cancel).post("/api/v1/jobs/{id}/cancel", Role::operate, {"reason"});
-  add_job_id(cancel, chosen);
-  cancel.add_operator(chosen.reason, chosen.operator_name);
-  cancel.add_format(chosen.json);
-  cancel.add_database();
+  add_job_actions(job);
 
   auto move = job.command("reschedule", "Change when a waiting job runs",
                           std::string("  postrider job reschedule ") + an_id + "\n" +
@@ -151,7 +231,10 @@ void add_queue(Command app) {
   auto& chosen = app.flags<QueueOptions>();
   auto list = queue.command("list", "List queues with their job counts, state and rate limit",
                             "  postrider queue list --format json\n");
-  list.runs(run_queue_list).get("/api/v1/queues", Role::view);
+  list.runs(run_queue_list).get("/api/v1/queues", Role::view, {"limit", "after", "page"});
+  list.number("--limit", chosen.limit, {1, 10'000},
+              "Maximum number of queues, up to 10000 [default: 1000, or all as JSON]");
+  add_paging(list, chosen.paging);
   list.add_format(chosen.json);
   list.add_database();
   const auto change = [&](const std::string& name, const std::string& purpose,

@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include <postrider/job_operations.hpp>
@@ -12,16 +14,16 @@
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
+#include "features/common/paging.hpp"
 
 namespace postrider::cli {
 
 class Command;
 
-/// All that begin with `job`.
+/// The commands that enqueue a job, or that name one.
 struct JobOptions {
-  std::string name;   ///< of the job
-  std::string id;     ///< of its delivery
-  std::string queue;  ///< of `job list`
+  std::string name;  ///< of the job
+  std::string id;
   std::string target_queue = "default";
   EventOptions event;  ///< with the due time
   std::optional<std::string> payloads;
@@ -40,19 +42,65 @@ struct JobOptions {
   std::string on_worker_death;
   std::optional<int> max_deaths;
   JobHooks hooks;
-  std::string status;
-  std::string since;
-  std::string until;
-  std::string after;
-  std::int64_t limit = 100;
   bool json = false;
   std::string reason;
   std::string operator_name;
 };
 
+/// The commands that select jobs: `job list`, `job retry`, `job cancel` and `job rerun`.
+struct JobSearchOptions {
+  using Filter = std::optional<std::string>;
+
+  std::string id;                ///< the first id on the command line
+  std::vector<std::string> ids;  ///< the others
+  Filter queue;
+  Filter job;
+  Filter name;
+  Filter key;
+  Filter status;
+  Filter code;
+  Filter schedule;
+  Filter since;
+  Filter until;
+  Filter payload_contains;
+  Filter error_contains;
+  std::string after;
+  std::string scan_timeout;
+  std::optional<std::int64_t> limit;
+  bool preview = false;
+  bool all = false;
+  bool dry_run = false;
+  bool yes = false;
+  bool json = false;
+  std::string reason;
+  std::string operator_name;
+
+  [[nodiscard]] std::vector<std::string> all_ids() const {
+    auto found = ids;
+    if (!id.empty()) found.insert(found.begin(), id);
+    return found;
+  }
+  /// Each filter with the name of its option.
+  [[nodiscard]] std::vector<std::pair<std::string_view, const Filter*>> filters() const {
+    return {{"queue", &queue},
+            {"job", &job},
+            {"name", &name},
+            {"key", &key},
+            {"status", &status},
+            {"code", &code},
+            {"schedule", &schedule},
+            {"since", &since},
+            {"until", &until},
+            {"payload-contains", &payload_contains},
+            {"error-contains", &error_contains}};
+  }
+};
+
 struct QueueOptions {
   std::string name;
   std::string rate;  ///< "100/1m" or "off"
+  std::optional<std::int64_t> limit;
+  Paging paging;
   bool json = false;
   std::string reason;
   std::string operator_name;
@@ -64,11 +112,18 @@ void add_job_policy_options(Command app, JobOptions& chosen, const std::string& 
 [[nodiscard]] Result<EnqueueRequest> enqueue_request_of(const JobOptions& options);
 
 ExitCode run_job_enqueue(const Call<JobOptions>& options, Console& console);
-ExitCode run_job_list(const Call<JobOptions>& options, Console& console);
+ExitCode run_job_list(const Call<JobSearchOptions>& options, Console& console);
+/// Adds previews of payloads and errors, and records the call in the audit log.
+ExitCode run_job_search_for_api(const Call<JobSearchOptions>& options, Console& console);
+ExitCode run_job_errors(const Call<JobOptions>& options, Console& console);
 ExitCode run_job_show(const Call<JobOptions>& options, Console& console);
 ExitCode run_job_result(const Call<JobOptions>& options, Console& console);
 ExitCode run_job_result_for_api(const Call<JobOptions>& options, Console& console);
-ExitCode run_job_cancel(const Call<JobOptions>& options, Console& console);
+ExitCode run_job_retry(const Call<JobSearchOptions>& options, Console& console);
+ExitCode run_job_rerun(const Call<JobSearchOptions>& options, Console& console);
+/// Reports on the job if only one id is given, and is `run_jobs_cancel` otherwise.
+ExitCode run_job_cancel(const Call<JobSearchOptions>& options, Console& console);
+ExitCode run_jobs_cancel(const Call<JobSearchOptions>& options, Console& console);
 ExitCode run_job_reschedule(const Call<JobOptions>& options, Console& console);
 ExitCode run_queue_list(const Call<QueueOptions>& options, Console& console);
 ExitCode run_queue_pause(const Call<QueueOptions>& options, Console& console);

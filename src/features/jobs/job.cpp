@@ -1,4 +1,4 @@
-#include <algorithm>
+// The commands for one job: `job show`, `job errors`, `job cancel` and `job reschedule`.
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -8,54 +8,65 @@
 #include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "cli/table.hpp"
-#include "features/common/time_window.hpp"
+#include "features/common/error_view.hpp"
+#include "features/common/saga_work.hpp"
 #include "features/events/incident_view.hpp"
 #include "features/events/inspection.hpp"
 #include "features/jobs/commands.hpp"
+#include "features/jobs/job_search.hpp"
 #include "features/jobs/job_view.hpp"
 
 namespace postrider::cli {
 namespace {
 
-/// How many pages of a search without a find are read before the person is asked to go on.
-constexpr int most_empty_pages = 10;
+constexpr const char* no_such_job =
+    "there is no such job. Use an id that `postrider job list` shows.";
 
-Result<JobFilter> job_filter_of(const JobOptions& options) {
-  JobFilter filter;
-  filter.queue = if_given(options.queue);
-  filter.job = if_given(options.name);
-  if (!options.status.empty()) filter.status = parse_delivery_status(options.status);
-  filter.limit = static_cast<std::size_t>(options.limit);
-  if (options.after.empty()) return filter;
-  const auto id = POSTRIDER_TRY(id_of(options.after, "a job"));
-  filter.after = DeliveryId(id);
-  return filter;
-}
-
-/// The next page that holds anything.
-Result<JobPage> find_jobs(JobFilter filter, const JobOptions& options, const Session& session) {
+/// Errors: `not_found`, and those of the database.
+Result<JobDetail> read_job(const std::string& given, const Session& session) {
+  const auto id = POSTRIDER_TRY(id_of(given, "a job"));
   const auto operations = session.backend().job_operations();
-  auto tables = tables_of(session);
-  const auto window = POSTRIDER_TRY(time_window_of(options.since, options.until, tables));
-  if (!window.is_open()) {
-    return page_in_window(window, &JobPage::jobs, filter, [&](const JobFilter& next) {
-      return operations->jobs(next, session.deadline());
-    });
-  }
-  auto page = operations->jobs(filter, session.deadline());
-  for (int i = 1; i < most_empty_pages && page && page->jobs.empty() && page->next; ++i) {
-    filter.after = page->next;
-    page = operations->jobs(filter, session.deadline());
-  }
-  return page;
+  auto job = POSTRIDER_TRY(operations->job(DeliveryId(id), session.deadline()));
+  // Only the first id brings the failures of all generations.
+  if (job && job->first_id.value() != id)
+    job = POSTRIDER_TRY(operations->job(job->first_id, session.deadline()));
+  if (job) return *std::move(job);
+  return Error{ErrorCode::not_found, Disposition::reject, no_such_job, "cli", ""};
 }
 
-std::string job_page_json(const JobPage& page) {
-  nlohmann::ordered_json json;
-  json["jobs"] = rows_json(page.jobs, job_fields);
-  json["next"] = page.next ? nlohmann::ordered_json(page.next->value().to_string())
-                           : nlohmann::ordered_json(nullptr);
-  return printed(json);
+ExitCode fail_on_job(std::string_view command, const Error& error, Console& console) {
+  const auto code = console.fail(command, error);
+  return error.code == ErrorCode::not_found ? ExitCode::data : code;
+}
+
+/// Returns the failures that have a stored text, oldest first.
+Result<std::vector<ShownError>> errors_of(const JobDetail& job, const Session& session) {
+  std::vector<ShownError> errors;
+  auto tables = tables_of(session);
+  const auto is_readable =
+      POSTRIDER_TRY(job.failures.empty() ? Result<bool>(false) : has_job_errors(tables));
+  if (!is_readable) return errors;
+  const auto rows = POSTRIDER_TRY(tables.select<std::string, std::string, std::string, std::string>(
+      "job_errors", {{":seq", job.delivery.event_seq.value()}, {":route", job.delivery.route}}));
+  for (const auto& failure : job.failures) {
+    for (const auto& [dispatch, type, message, stack] : rows) {
+      if (dispatch != failure.dispatch_id.value().to_string()) continue;
+      const auto round =
+          failure.generation > 1 ? fmt::format(" of generation {}", failure.generation) : "";
+      errors.push_back({fmt::format("Attempt {}{} failed at {} ({}):", failure.attempt, round,
+                                    text_if(failure.failed_at), failure.code),
+                        failure_fields(failure),
+                        {type, message, stack}});
+    }
+  }
+  return errors;
+}
+
+Result<void> refuse_job_of_saga(const DeliveryId& id, const Session& session) {
+  const auto job = POSTRIDER_TRY(session.backend().job_operations()->job(id, session.deadline()));
+  if (!job || job->delivery.finished_at) return {};
+  auto tables = tables_of(session);
+  return check_no_saga_needs(tables, job->job, job->delivery.event_seq);
 }
 
 /// What one change of a job is called, and says when it was made.
@@ -65,7 +76,8 @@ struct JobChange {
   std::string not_possible;  // "cannot be cancelled any more"
 };
 
-ExitCode tell(const JobChange& change, const JobAnswer& answer, const JobOptions& options,
+template <class Options>
+ExitCode tell(const JobChange& change, const JobAnswer& answer, const Options& options,
               Console& console) {
   const auto status = answer.status ? to_string(*answer.status) : "unknown";
   switch (answer.kind) {
@@ -87,16 +99,15 @@ ExitCode tell(const JobChange& change, const JobAnswer& answer, const JobOptions
                                    status, change.not_possible, options.id));
       return ExitCode::data;
     case JobAnswer::Kind::unknown:
-      console.complain(change.command,
-                       "there is no such job. Use an id that `postrider job list` shows.");
+      console.complain(change.command, no_such_job);
       return ExitCode::data;
   }
   return ExitCode::software;
 }
 
 /// `apply` makes the change of one job.
-template <class Apply>
-ExitCode run_job_change(const JobChange& change, const Call<JobOptions>& options, Console& console,
+template <class Options, class Apply>
+ExitCode run_job_change(const JobChange& change, const Call<Options>& options, Console& console,
                         Apply apply) {
   const auto& job = options.flags;
   const auto id = id_of(job.id, "a job");
@@ -104,68 +115,64 @@ ExitCode run_job_change(const JobChange& change, const Call<JobOptions>& options
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
   const Operator who{operator_name(job.operator_name), job.reason};
-  const Result<JobAnswer> answer =
-      apply(*session.backend().job_operations(), DeliveryId(*id), who, session.deadline());
+  const Result<JobAnswer> answer = apply(session, DeliveryId(*id), who);
   if (!answer) return console.fail(change.command, answer.error());
   return tell(change, *answer, job, console);
 }
 
 }  // namespace
 
-ExitCode run_job_list(const Call<JobOptions>& options, Console& console) {
-  const auto filter = job_filter_of(options.flags);
-  if (!filter) return console.fail("job list", filter.error());
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto page = find_jobs(*filter, options.flags, session);
-  if (!page) return console.fail("job list", page.error());
-  if (options.flags.json) {
-    console.print(job_page_json(*page));
-    return ExitCode::ok;
-  }
-  if (!page->jobs.empty()) console.print(jobs_text(page->jobs, console));
-  if (page->jobs.empty() && !page->next) console.print("No jobs match.\n");
-  if (page->next) {
-    console.note(
-        fmt::format("For the next page, use --after {}.\n", page->next->value().to_string()));
-  }
-  return ExitCode::ok;
-}
-
 ExitCode run_job_show(const Call<JobOptions>& options, Console& console) {
-  const auto id = id_of(options.flags.id, "a job");
-  if (!id) return console.fail("job show", id.error());
+  if (const auto id = id_of(options.flags.id, "a job"); !id)
+    return console.fail("job show", id.error());
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto job = session.backend().job_operations()->job(DeliveryId(*id), session.deadline());
-  if (!job) return console.fail("job show", job.error());
-  if (!*job) {
-    console.complain("job show",
-                     "there is no such job. Use an id that `postrider job list` shows.");
-    return ExitCode::data;
-  }
+  const auto job = read_job(options.flags.id, session);
+  if (!job) return fail_on_job("job show", job.error(), console);
   ListedDelivery listed;
-  listed.delivery = (*job)->delivery;
-  DeliveryFilter row;
-  row.id = listed.delivery.id;
-  const auto page =
-      session.backend().operations()->deliveries(row, std::nullopt, session.deadline());
-  if (!page) return console.fail("job show", page.error());
-  listed.current = page->deliveries.empty() || page->deliveries.front().current;
+  listed.delivery = job->delivery;
+  listed.current = true;
   const auto reasons = Inspection(session).reasons_of(listed);
   if (!reasons) return console.fail("job show", reasons.error());
-  auto json = shown_job_json(**job);
-  json["reasons"] = reasons_json(*reasons);
-  console.print(options.flags.json ? printed(json)
-                                   : job_text(**job, console) + reasons_text(*reasons));
+  // The API always asks for JSON, which a viewer may read, so that has no error text.
+  if (options.flags.json) {
+    auto json = shown_job_json(*job);
+    json["reasons"] = reasons_json(*reasons);
+    console.print(printed(json));
+    return ExitCode::ok;
+  }
+  const auto errors = errors_of(*job, session);
+  if (!errors) return console.fail("job show", errors.error());
+  console.print(job_text(*job, console) +
+                (errors->empty() ? "" : "\n" + error_text(errors->back(), console)) +
+                reasons_text(*reasons));
   return ExitCode::ok;
 }
 
-ExitCode run_job_cancel(const Call<JobOptions>& options, Console& console) {
+ExitCode run_job_errors(const Call<JobOptions>& options, Console& console) {
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto job = read_job(options.flags.id, session);
+  if (!job) return fail_on_job("job errors", job.error(), console);
+  const auto id = job->first_id.value().to_string();
+  if (const auto code = audit_error_view(id, options, console); code != ExitCode::ok) return code;
+  const auto errors = errors_of(*job, session);
+  if (!errors) return console.fail("job errors", errors.error());
+  print_errors(id, *errors, options.flags.json, console);
+  return ExitCode::ok;
+}
+
+ExitCode run_job_cancel(const Call<JobSearchOptions>& options, Console& console) {
+  const auto& chosen = options.flags;
+  const bool is_one = !chosen.id.empty() && chosen.ids.empty() && !chosen.dry_run &&
+                      described_filter(chosen).empty();
+  if (!is_one) return run_jobs_cancel(options, console);
   return run_job_change(
       {"job cancel", "was cancelled.", "can no longer be cancelled"}, options, console,
-      [](JobOperations& operations, const DeliveryId& id, const Operator& who, Deadline deadline) {
-        return operations.cancel(id, who, std::nullopt, deadline);
+      [](const Session& session, const DeliveryId& id, const Operator& who) -> Result<JobAnswer> {
+        POSTRIDER_TRY(refuse_job_of_saga(id, session));
+        return session.backend().job_operations()->cancel(id, who, std::nullopt,
+                                                          session.deadline());
       });
 }
 
@@ -174,9 +181,9 @@ ExitCode run_job_reschedule(const Call<JobOptions>& options, Console& console) {
   if (!due) return console.fail("job reschedule", due.error());
   return run_job_change(
       {"job reschedule", "was rescheduled.", "only a waiting job can be rescheduled"}, options,
-      console,
-      [&](JobOperations& operations, const DeliveryId& id, const Operator& who, Deadline deadline) {
-        return operations.reschedule(id, *due, who, std::nullopt, deadline);
+      console, [&](const Session& session, const DeliveryId& id, const Operator& who) {
+        return session.backend().job_operations()->reschedule(id, *due, who, std::nullopt,
+                                                              session.deadline());
       });
 }
 

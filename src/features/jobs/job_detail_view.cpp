@@ -62,8 +62,17 @@ Json hooks_json(const JobHooks& hooks) {
   return json;
 }
 
+/// What tells a job from others of its name.
+std::string key_text(const JobDetail& job) {
+  if (job.unique_key) return *job.unique_key;
+  return job.aggregate ? aggregate_key(*job.aggregate) : job.serial_key.value_or("");
+}
+
+}  // namespace
+
 Fields failure_fields(const JobFailure& failure) {
   Fields fields;
+  fields.add("generation", failure.generation);
   fields.add("attempt", failure.attempt);
   fields.add("failed_at", failure.failed_at);
   fields.add("dispatch_id", failure.dispatch_id);
@@ -73,15 +82,13 @@ Fields failure_fields(const JobFailure& failure) {
   return fields;
 }
 
-}  // namespace
-
 Fields job_fields(const JobDetail& job) {
   const auto& delivery = job.delivery;
   auto delays = Json::array();
   for (const auto delay : delivery.retry_delays)
     delays.push_back(delay.count());
   Fields fields;
-  fields.add("id", delivery.id);
+  fields.add("id", job.first_id);
   fields.add("job", job.job);
   fields.add("queue", job.queue);
   fields.add("status", delivery.status)
@@ -94,6 +101,7 @@ Fields job_fields(const JobDetail& job) {
   fields.add("route", delivery.route);
   fields.add("transport", job.transport);
   fields.add("generation", delivery.generation).not_in_details();
+  fields.add("delivery_id", delivery.id).not_in_details();
   fields.add("attempts", delivery.attempts);
   fields.add("retry_delays_ms", delays)
       .labelled("retry_delays")
@@ -113,6 +121,7 @@ Fields job_fields(const JobDetail& job) {
   fields.add("deaths", job.deaths).shown_as(fmt::format("{} of {}", job.deaths, job.max_deaths));
   fields.add("snoozes", job.snoozes);
   fields.add("interruptions", job.interruptions);
+  fields.add("created_at", job.created_at);
   fields.add("available_at", delivery.available_at);
   fields.add("dispatched_at", delivery.dispatched_at);
   fields.add("delivery_timeout_at", delivery.delivery_timeout_at);
@@ -129,20 +138,32 @@ Fields job_fields(const JobDetail& job) {
   fields.add("failure_code", delivery.failure_code);
   fields.add("failure_detail", delivery.failure_detail);
   fields.add("hooks", hooks_json(job.hooks)).shown_as(hooks_text(job.hooks));
+  fields.add_column("key", key_text(job));
   fields.add_column("time", status_time_text(delivery));
   return fields;
 }
 
+std::string jobs_table(const std::vector<Fields>& rows, const Console& console) {
+  return Fields::table(rows,
+                       {"id", "queue", "job", "key", "status", "attempts", "percent AS progress",
+                        "time AS due, deadline or finished", "worker", "failure_code AS code"},
+                       console);
+}
+
 std::string jobs_text(const std::vector<JobDetail>& jobs, const Console& console) {
-  return rows_table(jobs, job_fields,
-                    {"id", "queue", "job", "aggregate", "status", "attempts", "percent AS progress",
-                     "time AS due, deadline or finished", "worker", "failure_code AS code"},
-                    console);
+  std::vector<Fields> rows;
+  std::ranges::transform(jobs, std::back_inserter(rows), job_fields);
+  return jobs_table(rows, console);
 }
 
 std::string job_text(const JobDetail& job, const Console& console) {
   auto text = job_fields(job).details(console);
   if (job.failures.empty()) return text;
+  if (job.delivery.generation > 1) {
+    return text + "\n" +
+           rows_table(job.failures, failure_fields,
+                      {"generation", "attempt", "failed_at", "code", "detail", "worker"}, console);
+  }
   return text + "\n" +
          rows_table(job.failures, failure_fields,
                     {"attempt", "failed_at", "code", "detail", "worker"}, console);

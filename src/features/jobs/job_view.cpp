@@ -164,6 +164,13 @@ Json queues_json(const JobStatus& status) {
   return rows_json(queue_rows(status), queue_fields);
 }
 
+std::vector<std::string> queue_names(const JobStatus& status) {
+  std::vector<std::string> names;
+  for (const auto& row : queue_rows(status))
+    names.push_back(row.state.queue);
+  return names;
+}
+
 std::string workers_text(const std::vector<ListedWorker>& workers, const Console& console) {
   return rows_table(workers, worker_fields,
                     {"id", "name", "state", "queues", "running", "stuck",

@@ -14,6 +14,9 @@ namespace postrider::cli {
 [[nodiscard]] std::string jobs_text(const std::vector<JobDetail>& jobs, const Console& console);
 [[nodiscard]] std::string job_text(const JobDetail& job, const Console& console);
 [[nodiscard]] Fields job_fields(const JobDetail& job);
+[[nodiscard]] Fields failure_fields(const JobFailure& failure);
+/// `rows` come from `job_fields`.
+[[nodiscard]] std::string jobs_table(const std::vector<Fields>& rows, const Console& console);
 /// With the history of its failures.
 [[nodiscard]] nlohmann::ordered_json shown_job_json(const JobDetail& job);
 
@@ -25,6 +28,8 @@ namespace postrider::cli {
 /// One line per queue that has jobs or of which something is said.
 [[nodiscard]] std::string queues_text(const JobStatus& status, const Console& console);
 [[nodiscard]] nlohmann::ordered_json queues_json(const JobStatus& status);
+/// The names of those queues, in their order.
+[[nodiscard]] std::vector<std::string> queue_names(const JobStatus& status);
 
 [[nodiscard]] std::string workers_text(const std::vector<ListedWorker>& workers,
                                        const Console& console);

@@ -34,18 +34,26 @@ SqlParameters job_columns(const EnqueueRequest& request, const Uuid& id, Timesta
 
 }  // namespace
 
-Result<bool> write_job(Tables& tables, const EnqueueRequest& request, const Uuid& id,
-                       Timestamp now) {
-  const auto& policy = request.policy;
-  if (!policy.unique_key.empty()) {
-    const auto open = POSTRIDER_TRY(tables.values<std::int64_t>(
-        "job_with_unique_key", {{":job", policy.job}, {":unique_key", policy.unique_key}}));
-    if (!open.empty()) return false;
-  }
-  auto event = request.event;
+Result<bool> is_unique_key_taken(Tables& tables, const std::string& job, const std::string& key) {
+  if (key.empty()) return false;
+  const auto open = POSTRIDER_TRY(
+      tables.values<std::int64_t>("job_with_unique_key", {{":job", job}, {":unique_key", key}}));
+  return !open.empty();
+}
+
+Result<void> write_routed_event(Tables& tables, NewEvent event, const Uuid& id, Timestamp now) {
   event.id = EventId(id);
   POSTRIDER_TRY(tables.session().add({&event, 1}));
   POSTRIDER_TRY(tables.execute("job_mark_event_routed", {{":now", now}, {":id", id.to_string()}}));
+  return {};
+}
+
+Result<bool> write_job(Tables& tables, const EnqueueRequest& request, const Uuid& id,
+                       Timestamp now) {
+  const auto& policy = request.policy;
+  const auto is_taken = POSTRIDER_TRY(is_unique_key_taken(tables, policy.job, policy.unique_key));
+  if (is_taken) return false;
+  POSTRIDER_TRY(write_routed_event(tables, request.event, id, now));
   POSTRIDER_TRY(tables.execute("job_insert", job_columns(request, id, now)));
   return true;
 }

@@ -2,13 +2,21 @@
 /// \file
 /// Writes jobs inside a transaction that does more, such as firing a schedule.
 
-#include <optional>
+#include <string>
 
 #include <postrider/job_operations.hpp>
 
 #include "features/common/tables.hpp"
 
 namespace postrider::cli {
+
+/// Returns whether an open job of this name has the key. An empty key is never taken.
+[[nodiscard]] Result<bool> is_unique_key_taken(Tables& tables, const std::string& job,
+                                               const std::string& key);
+
+/// Writes the event of a job under `id`, marked as routed so that no relay creates another job.
+[[nodiscard]] Result<void> write_routed_event(Tables& tables, NewEvent event, const Uuid& id,
+                                              Timestamp now);
 
 /// Writes a job and its event, which both get `id`. Returns false and writes nothing if an open job
 /// has the unique key.

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <charconv>
 
 #include <fmt/format.h>
@@ -7,6 +8,7 @@
 #include "cli/session.hpp"
 #include "cli/table.hpp"
 #include "config/duration.hpp"
+#include "config/suggestion.hpp"
 #include "features/jobs/commands.hpp"
 #include "features/jobs/job_view.hpp"
 
@@ -35,6 +37,30 @@ Result<std::optional<RateLimit>> rate_of(const std::string& given) {
   return std::optional(rate);
 }
 
+/// Returns a warning if no worker, route or job has the queue. The change is still made, because a
+/// queue may be paused before its first job. A failure to look must not hide that it was made.
+std::string unknown_queue_warning(const std::string& name, const Session& session) {
+  std::vector<std::string> known;
+  for (const auto& configured : session.settings().routes) {
+    if (configured.route.job) known.push_back(configured.route.job->queue);
+  }
+  const auto operations = session.backend().job_operations();
+  const auto workers = operations->workers(false, std::nullopt, session.deadline());
+  if (!workers) return "";
+  for (const auto& worker : *workers)
+    known.insert(known.end(), worker.info.queues.begin(), worker.info.queues.end());
+  if (std::ranges::count(known, name) > 0) return "";
+  const auto status = operations->status(std::nullopt, session.deadline());
+  if (!status) return "";
+  for (const auto& counts : status->jobs)
+    known.push_back(counts.queue);
+  if (std::ranges::count(known, name) > 0) return "";
+  const auto near = config::nearest(name, known);
+  return fmt::format("No job, worker or route has this queue. {}\n",
+                     near ? fmt::format("Did you mean \"{}\"?", harmless(*near))
+                          : "`postrider queue list` shows the queues.");
+}
+
 struct QueueChange {
   std::string command;
   std::string done;  // like `already`, a format string that takes the name
@@ -56,6 +82,7 @@ ExitCode run_queue_change(const QueueChange& change, const Call<QueueOptions>& o
   if (!changed) return console.fail(change.command, changed.error());
   const auto& sentence = *changed ? change.done : change.already;
   console.print(fmt::format(fmt::runtime(sentence), queue.name) + "\n");
+  console.print(unknown_queue_warning(queue.name, session));
   return ExitCode::ok;
 }
 
@@ -64,14 +91,24 @@ ExitCode run_queue_change(const QueueChange& change, const Call<QueueOptions>& o
 ExitCode run_queue_list(const Call<QueueOptions>& options, Console& console) {
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto status = session.backend().job_operations()->status(std::nullopt, session.deadline());
+  auto status = session.backend().job_operations()->status(std::nullopt, session.deadline());
   if (!status) return console.fail("queue list", status.error());
-  if (options.flags.json) {
-    console.print(printed(queues_json(*status)));
-    return ExitCode::ok;
+  const auto& chosen = options.flags;
+  auto names = queue_names(*status);
+  const auto next =
+      chosen.paging.cut(names, chosen.paging.size(chosen.limit, chosen.json, options));
+  const auto is_elsewhere = [&](const auto& row) {
+    return !std::ranges::binary_search(names, row.queue);
+  };
+  std::erase_if(status->jobs, is_elsewhere);
+  std::erase_if(status->queues, is_elsewhere);
+  if (chosen.json) {
+    console.print(page_json("queues", queues_json(*status), next, chosen.paging.page));
+  } else {
+    const auto text = queues_text(*status, console);
+    console.print(text.empty() ? "No queue has jobs, is paused or has a rate limit.\n" : text);
   }
-  const auto text = queues_text(*status, console);
-  console.print(text.empty() ? "No queue has jobs, is paused or has a rate limit.\n" : text);
+  note_next_page(next, console);
   return ExitCode::ok;
 }
 

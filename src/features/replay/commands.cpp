@@ -40,10 +40,12 @@ void add_replay_commands(Command app) {
 
   auto list = start.command("list", "List replays with their progress, newest first",
                             "  postrider replay list --route search\n");
-  list.runs(run_replay_list).get("/api/v1/replays", Role::view, {"route", "limit"});
+  list.runs(run_replay_list)
+      .get("/api/v1/replays", Role::view, {"route", "limit", "after", "page"});
   list.option("--route", "NAME", chosen.route, "Filter by route");
   list.number("--limit", chosen.limit, {1, 10'000},
               "Maximum number of replays, up to 10000 [default: 100]");
+  add_paging(list, chosen.paging);
   auto show = start.command("show", "Show a replay's progress, or why it is waiting",
                             "  postrider replay show 3 --wait\n");
   show.runs(run_replay_show).get("/api/v1/replays/{id}", Role::view);

@@ -8,6 +8,7 @@
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
+#include "features/common/paging.hpp"
 
 namespace postrider::cli {
 
@@ -25,6 +26,7 @@ struct ReplayOptions {
   bool skip_failed = false;
   std::int64_t rate = 1000;
   std::int64_t limit = 100;
+  Paging paging;
   bool dry_run = false;
   bool yes = false;
   bool wait = false;

@@ -91,13 +91,12 @@ class ReplayCommand {
   ExitCode list() {
     replay::ReplayFilter filter;
     filter.route = options_.route;
-    filter.limit = options_.limit + 1;
+    filter.limit = options_.paging.rows_needed(options_.limit);
     auto rows = replay::list_replays(*tables_, filter);
     if (!rows) return fail(rows.error());
-    const bool more = std::ssize(*rows) > options_.limit;
-    if (more) rows->pop_back();
-    console_.print(options_.json ? replays_json(*rows, more) : replays_text(*rows, console_));
-    if (more) console_.note("There are older replays. Raise --limit to see them.\n");
+    const auto next = options_.paging.cut(*rows, options_.limit);
+    console_.print(options_.json ? replays_json(*rows, next) : replays_text(*rows, console_));
+    note_next_page(next, console_);
     return ExitCode::ok;
   }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "features/common/fields.hpp"
+#include "features/common/paging.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -135,8 +136,10 @@ std::string replay_json(const replay::Replay& row) {
   return printed(replay_fields(row).json());
 }
 
-std::string replays_json(const std::vector<replay::Replay>& rows, bool more) {
-  return printed({{"replays", rows_json(rows, replay_fields)}, {"more", more}});
+std::string replays_json(const std::vector<replay::Replay>& rows, const std::string& next) {
+  return printed({{"replays", rows_json(rows, replay_fields)},
+                  {"more", !next.empty()},
+                  {"next", next_json(next)}});
 }
 
 std::string replay_start_json(const replay::Replay& row, const replay::LeftOut& left_out) {

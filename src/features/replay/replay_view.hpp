@@ -23,7 +23,8 @@ namespace postrider::cli {
                                        const Console& console);
 
 [[nodiscard]] std::string replay_json(const replay::Replay& row);
-[[nodiscard]] std::string replays_json(const std::vector<replay::Replay>& rows, bool more);
+[[nodiscard]] std::string replays_json(const std::vector<replay::Replay>& rows,
+                                       const std::string& next);
 /// The result of `postrider replay`. `row` has the id 0 if no replay was created.
 [[nodiscard]] std::string replay_start_json(const replay::Replay& row,
                                             const replay::LeftOut& left_out);

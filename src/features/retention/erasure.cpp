@@ -1,5 +1,6 @@
 #include "features/retention/erasure.hpp"
 
+#include <array>
 #include <set>
 
 #include <fmt/format.h>
@@ -72,13 +73,29 @@ Result<void> clear_content(Tables& tables, const std::set<std::int64_t>& seqs,
                       fmt::format("{} events", seqs.size()));
 }
 
-Result<void> delete_results(Tables& tables, const ErasureFilter& filter, Seq after, Seq last) {
-  const auto has_table = POSTRIDER_TRY(tables.has_migration("create_job_results_and_schedules"));
-  if (!has_table) return {};
-  const auto selection = POSTRIDER_TRY(erasure_selection(tables, filter, after, last));
-  const auto ids = POSTRIDER_TRY(tables.values<std::string>("erasure_results", selection));
-  for (const auto& id : ids)
-    POSTRIDER_TRY(tables.execute("erasure_delete_result", {{":id", id}}));
+/// Data that handlers have produced, in a table that came after the first release.
+struct JobOutput {
+  const char* migration;
+  const char* find;
+  const char* erase;
+};
+constexpr std::array job_outputs{
+    JobOutput{"create_job_results_and_schedules", "erasure_results", "erasure_delete_result"},
+    JobOutput{"create_job_errors", "erasure_errors", "erasure_delete_errors"}};
+
+Result<void> delete_job_outputs(Tables& tables, const ErasureFilter& filter, Seq after, Seq last) {
+  auto selection = POSTRIDER_TRY(erasure_selection(tables, filter, after, last));
+  selection.push_back({":with_headers", std::int64_t{filter.saga_ids ? 1 : 0}});
+  for (const auto& output : job_outputs) {
+    const auto has_table = POSTRIDER_TRY(tables.has_migration(output.migration));
+    if (!has_table) continue;
+    const auto rows =
+        POSTRIDER_TRY((tables.select<std::string, std::string>(output.find, selection)));
+    for (const auto& [id, headers] : rows) {
+      if (filter.saga_ids && !names_one_of(*filter.saga_ids, headers)) continue;
+      POSTRIDER_TRY(tables.execute(output.erase, {{":id", id}}));
+    }
+  }
   return {};
 }
 
@@ -111,7 +128,7 @@ Result<ErasureSlice> erase_slice(Database& database, const ErasureFilter& filter
     cleared = found->finished;
     if (who) {
       POSTRIDER_TRY(tables.overwrite_freed_pages());
-      if (auto done = delete_results(tables, filter, after, Seq(*last)); !done) return done.error();
+      POSTRIDER_TRY(delete_job_outputs(tables, filter, after, Seq(*last)));
     }
     if (who && !found->finished.empty()) {
       if (auto done = clear_content(tables, found->finished, filter, *who); !done)

@@ -90,9 +90,10 @@ void add_target(Command app) {
   auto& chosen = app.flags<TargetOptions>();
   auto list = target.command("list", "List dead, moved and throttled chats, newest first",
                              "  postrider target list --limit 1000 --format json\n");
-  list.runs(run_target_list).get("/api/v1/targets", Role::view, {"limit"});
+  list.runs(run_target_list).get("/api/v1/targets", Role::view, {"limit", "after", "page"});
   list.number("--limit", chosen.limit, {1, 100'000},
               "Maximum number of chats, up to 100000 [default: 100]");
+  add_paging(list, chosen.paging);
   list.add_format(chosen.json);
   list.add_database();
   auto revive =

@@ -8,6 +8,7 @@
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
+#include "features/common/paging.hpp"
 
 namespace postrider::cli {
 
@@ -27,7 +28,8 @@ struct RouteOptions {
 struct TargetOptions {
   std::string destination;
   std::string target;
-  std::size_t limit = 100;
+  std::int64_t limit = 100;
+  Paging paging;
   bool json = false;
   std::string reason;
   std::string operator_name;

@@ -28,7 +28,7 @@ std::string list_text(const std::vector<TargetRecord>& records, const Console& c
   return table.text(console);
 }
 
-std::string list_json(const std::vector<TargetRecord>& records) {
+nlohmann::ordered_json list_json(const std::vector<TargetRecord>& records) {
   auto json = nlohmann::ordered_json::array();
   for (const auto& record : records) {
     json.push_back({{"destination", record.destination},
@@ -40,7 +40,7 @@ std::string list_json(const std::vector<TargetRecord>& records) {
                     {"remaining_ms", record.remaining.count()},
                     {"since", timestamp_text(record.since)}});
   }
-  return printed(json);
+  return json;
 }
 
 }  // namespace
@@ -49,12 +49,13 @@ ExitCode run_target_list(const Call<TargetOptions>& options, Console& console) {
   const auto& chosen = options.flags;
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto records =
-      session.backend().target_store()->list(chosen.limit, std::nullopt, session.deadline());
+  const auto needed = static_cast<std::size_t>(chosen.paging.rows_needed(chosen.limit));
+  auto records = session.backend().target_store()->list(needed, std::nullopt, session.deadline());
   if (!records) return console.fail("target list", records.error());
-  console.print(chosen.json ? list_json(*records) : list_text(*records, console));
-  if (!chosen.json && records->size() == chosen.limit)
-    console.print("There may be more targets. Raise --limit to see them.\n");
+  const auto next = chosen.paging.cut(*records, chosen.limit);
+  console.print(chosen.json ? page_json("targets", list_json(*records), next, chosen.paging.page)
+                            : list_text(*records, console));
+  note_next_page(next, console);
   return ExitCode::ok;
 }
 

@@ -5,6 +5,7 @@ postrider_feature(sagas
     code_steps.hpp code_steps.cpp
     commands.hpp commands.cpp
     saga.hpp saga.cpp
+    saga_errors.cpp
     saga_flow.cpp
     saga_view.hpp saga_view.cpp
-  SQL sql/saga_backlog.sql)
+  SQL sql/saga_backlog.sql sql/saga_errors.sql)

@@ -23,9 +23,10 @@ class SagaCommands {
   explicit SagaCommands(Command saga) : saga_(saga), chosen_(saga.flags<SagaOptions>()) {}
 
   void add_lists() {
-    auto list = add("list", "List sagas, newest first", " --stuck", {"table", "json"})
-                    .get("/api/v1/sagas", Role::view,
-                         {"saga", "key", "state", "stuck", "since", "until", "limit"});
+    auto list =
+        add("list", "List sagas, newest first", " --stuck", {"table", "json"})
+            .get("/api/v1/sagas", Role::view,
+                 {"saga", "key", "state", "stuck", "since", "until", "limit", "after", "page"});
     list.option("--saga", "NAME", chosen_.saga, "Filter by saga name");
     list.option("--key", "KEY", chosen_.key, "Filter by saga key");
     list.option("--state", "STATE", chosen_.state, "Filter by state")
@@ -34,11 +35,15 @@ class SagaCommands {
     list.add_time_window(chosen_.since, chosen_.until, "Started");
     list.flag("--stuck", chosen_.stuck,
               "Show only stuck sagas, which need an operator's attention");
+    list.option("--after", "ID", chosen_.after,
+                "Continue after this position, which the previous page printed");
+    add_page_flag(list, chosen_.paging.page);
     add("versions", "Count the instances of each saga version", "", {"table", "json"})
         .get("/api/v1/sagas/versions", Role::view);
-    for (auto limited :
-         {list, add("locks", "List the resources that sagas have locked", "", {"table", "json"})
-                    .get("/api/v1/sagas/locks", Role::view, {"limit"})}) {
+    auto locks = add("locks", "List the resources that sagas have locked", "", {"table", "json"})
+                     .get("/api/v1/sagas/locks", Role::view, {"limit", "after", "page"});
+    add_paging(locks, chosen_.paging);
+    for (auto limited : {list, locks}) {
       limited.number("--limit", chosen_.limit, {1, most_rows},
                      "Maximum number of rows, up to 10000 [default: 100]");
     }
@@ -49,6 +54,10 @@ class SagaCommands {
                 {"table", "json", "mermaid", "dot"})
                 .get("/api/v1/sagas/{id}", Role::view))
         .flag("--data", chosen_.with_data, "Include the saga's data");
+    with_id(add("errors", "Print the latest error of each step, which may be confidential", " ID",
+                {"table", "json"})
+                .runs(run_saga_errors)
+                .post("/api/v1/sagas/{id}/errors", Role::operate));
     with_id(add("trace", "Draw a saga's history as a sequence diagram", " ID", {"mermaid", "json"})
                 .get("/api/v1/sagas/{id}/trace", Role::view));
     auto graph = add("graph", "Draw a saga definition as a diagram", " place_order --format dot",

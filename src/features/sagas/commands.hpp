@@ -9,6 +9,7 @@
 #include "cli/console.hpp"
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
+#include "features/common/paging.hpp"
 
 namespace postrider::cli {
 
@@ -27,6 +28,8 @@ struct SagaOptions {
   std::string until;
   bool stuck = false;
   std::int64_t limit = 100;
+  std::string after;  ///< of `saga list`: a saga's id
+  Paging paging;
   std::int64_t version = 0;  ///< 0: the highest
   std::string file;
   std::string older_than;
@@ -41,6 +44,7 @@ struct SagaOptions {
 
 ExitCode run_flow(const Call<SagaOptions>& options, Console& console);
 ExitCode run_saga(const Call<SagaOptions>& options, Console& console);
+ExitCode run_saga_errors(const Call<SagaOptions>& options, Console& console);
 
 /// For the admin API, which records these calls in the audit log.
 ExitCode run_saga_purge_for_api(const Call<SagaOptions>& options, Console& console);

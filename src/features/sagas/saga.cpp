@@ -67,12 +67,10 @@ class SagaCommand {
         window_(window) {}
 
   Result<std::string> operator()(const SagaTransaction& transaction) const {
-    if (name_ == "saga list")
-      return render(&SagaView::list, operations_.list(transaction, filter()));
+    if (name_ == "saga list") return list(transaction);
     if (name_ == "saga versions")
       return render(&SagaView::versions, operations_.versions(transaction));
-    if (name_ == "saga locks")
-      return render(&SagaView::locks, operations_.locks(transaction, options_.limit));
+    if (name_ == "saga locks") return locks(transaction);
     if (name_ == "saga show") return show(&SagaView::show, transaction);
     if (name_ == "saga trace") return show(&SagaView::trace, transaction);
     if (name_ == "saga graph") return render(&SagaView::graph, graph(transaction, options_.saga));
@@ -102,10 +100,20 @@ class SagaCommand {
     return (SagaView{options_, view_.console, &*code}.*view)(*detail);
   }
 
-  [[nodiscard]] SagaFilter filter() const {
-    return {options_.saga,  options_.key,   parse_saga_state(options_.state),
-            options_.stuck, options_.limit, window_.since,
-            window_.until};
+  Result<std::string> list(const SagaTransaction& transaction) const {
+    auto rows = POSTRIDER_TRY(operations_.list(
+        transaction, {options_.saga, options_.key, parse_saga_state(options_.state), options_.stuck,
+                      options_.limit + 1, window_.since, window_.until, options_.after}));
+    const bool has_more = std::ssize(rows) > options_.limit;
+    if (has_more) rows.pop_back();
+    return view_.list(rows, has_more ? rows.back().id : "");
+  }
+
+  Result<std::string> locks(const SagaTransaction& transaction) const {
+    const auto& paging = options_.paging;
+    auto rows = POSTRIDER_TRY(operations_.locks(transaction, paging.rows_needed(options_.limit)));
+    const auto next = paging.cut(rows, options_.limit);
+    return view_.locks(rows, next);
   }
 
   Result<SagaGraph> graph_in_file(const std::string& name) const {

@@ -55,6 +55,13 @@ std::string rows_text(const SagaView& view, const Json& rows, const Members& mem
   return view.options.format == "json" ? printed(rows) : table_of(rows, members, view.console);
 }
 
+std::string page_text(const SagaView& view, const char* name, const Json& rows,
+                      const std::string& next, const Members& members) {
+  if (view.options.format == "json") return page_json(name, rows, next, view.options.paging.page);
+  return table_of(rows, members, view.console) +
+         (next.empty() ? "" : "For the next page, use --after " + harmless(next) + ".\n");
+}
+
 Json instance_json(const SagaInstance& instance) {
   const auto& parent = instance.progress.parent;
   return {{"id", instance.id},
@@ -222,11 +229,12 @@ std::string_view remedy(std::string_view stuck_reason) {
 
 }  // namespace
 
-std::string SagaView::list(const std::vector<SagaInstance>& instances) const {
+std::string SagaView::list(const std::vector<SagaInstance>& instances,
+                           const std::string& next) const {
   auto rows = Json::array();
   for (const auto& instance : instances)
     rows.push_back(instance_json(instance));
-  return rows_text(*this, rows,
+  return page_text(*this, "sagas", rows, next,
                    {"id", "saga", "version", "key", "state", "stuck_reason", "updated_at"});
 }
 
@@ -243,12 +251,12 @@ std::string SagaView::versions(const std::vector<SagaVersion>& found) const {
   return rows_text(*this, rows, {"saga", "version", "fingerprint", "live", "finished"});
 }
 
-std::string SagaView::locks(const std::vector<SagaLock>& found) const {
+std::string SagaView::locks(const std::vector<SagaLock>& found, const std::string& next) const {
   auto rows = Json::array();
   for (const auto& lock : found)
     rows.push_back(
         {{"resource", lock.resource}, {"saga_id", lock.saga_id}, {"since", json_if(lock.since)}});
-  return rows_text(*this, rows, {"resource", "saga_id", "since"});
+  return page_text(*this, "locks", rows, next, {"resource", "saga_id", "since"});
 }
 
 std::string SagaView::show(const SagaDetail& saga) const {

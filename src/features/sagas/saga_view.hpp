@@ -20,9 +20,11 @@ struct SagaView {
   const Console& console;
   const core::CodeSaga* code = nullptr;  ///< the journal, if the saga shown is written as code
 
-  [[nodiscard]] std::string list(const std::vector<SagaInstance>& instances) const;
+  [[nodiscard]] std::string list(const std::vector<SagaInstance>& instances,
+                                 const std::string& next) const;
   [[nodiscard]] std::string versions(const std::vector<SagaVersion>& found) const;
-  [[nodiscard]] std::string locks(const std::vector<SagaLock>& found) const;
+  [[nodiscard]] std::string locks(const std::vector<SagaLock>& found,
+                                  const std::string& next) const;
   [[nodiscard]] std::string show(const SagaDetail& saga) const;
   [[nodiscard]] std::string trace(const SagaDetail& saga) const;
   [[nodiscard]] std::string graph(const SagaGraph& definition) const;

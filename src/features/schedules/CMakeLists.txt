@@ -9,5 +9,6 @@ postrider_feature(schedules
     job_schedule_table.hpp job_schedule_table.cpp
     job_scheduler.hpp job_scheduler.cpp
     schedule.cpp
+    schedule_list.cpp
     schedule_view.hpp schedule_view.cpp
   SQL sql/job_schedules.sql sql/schedule_backlog.sql)

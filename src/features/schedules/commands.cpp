@@ -37,9 +37,25 @@ void add_schedule_commands(Command app) {
   auto& chosen = app.flags<ScheduleOptions>();
   auto list = schedule.command("list", "List schedules with their next and last run",
                                "  postrider schedule list --format json\n");
-  list.runs(run_schedule_list).get("/api/v1/schedules", Role::view);
+  list.runs(run_schedule_list)
+      .get("/api/v1/schedules", Role::view, {"name", "limit", "after", "page"});
+  list.option("--name", "TEXT", chosen.name, "Filter by a part of the name, in any case");
+  list.number("--limit", chosen.limit, {1, 10'000},
+              "Maximum number of schedules, up to 10000 [default: 1000, or all as JSON]");
+  add_paging(list, chosen.paging);
   list.add_format(chosen.json);
   list.add_database();
+  auto show = schedule.command("show", "Show a schedule with its last jobs and their failures",
+                               "  postrider schedule show nightly-report\n");
+  show.runs(run_schedule_show)
+      .get("/api/v1/schedules/{name}", Role::view, {"limit", "scan_timeout"});
+  show.option("name", "SCHEDULE", chosen.name, "The schedule's name").required();
+  show.number("--limit", chosen.limit, {1, 10'000},
+              "Maximum number of jobs, up to 10000 [default: 10]");
+  show.option("--scan-timeout", "DURATION", chosen.scan_timeout,
+              "Stop a long search for its jobs after this time");
+  show.add_format(chosen.json);
+  show.add_database();
   const auto change = [&](const std::string& name, const std::string& purpose,
                           const std::string& examples) {
     auto made = schedule.command(name, purpose, examples);

@@ -2,6 +2,8 @@
 /// \file
 /// The flags and the functions of this feature's commands, which commands.cpp declares.
 
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "cli/console.hpp"
@@ -14,7 +16,10 @@ namespace postrider::cli {
 
 /// All that begin with `schedule`.
 struct ScheduleOptions {
-  std::string name;
+  std::string name;  ///< For `schedule list` it is a part of the name.
+  std::optional<std::int64_t> limit;
+  Paging paging;
+  std::string scan_timeout;
   bool json = false;
   std::string reason;
   std::string operator_name;
@@ -36,6 +41,7 @@ ExitCode run_job_schedule_now(const Session& session, const ScheduleOptions& cho
 ExitCode run_schedule_set(const Call<NewScheduleOptions>& options, Console& console);
 ExitCode run_schedule_delete(const Call<ScheduleOptions>& options, Console& console);
 ExitCode run_schedule_list(const Call<ScheduleOptions>& options, Console& console);
+ExitCode run_schedule_show(const Call<ScheduleOptions>& options, Console& console);
 ExitCode run_schedule_run(const Call<ScheduleOptions>& options, Console& console);
 ExitCode run_schedule_pause(const Call<ScheduleOptions>& options, Console& console);
 ExitCode run_schedule_resume(const Call<ScheduleOptions>& options, Console& console);

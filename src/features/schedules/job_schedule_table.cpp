@@ -51,8 +51,16 @@ Result<std::vector<JobScheduleState>> select_job_schedules(Tables& tables,
 
 }  // namespace
 
-Result<std::vector<JobScheduleState>> list_job_schedules(Tables& tables) {
-  return select_job_schedules(tables, "job_schedules_list", {});
+Result<std::vector<JobScheduleState>> list_job_schedules(Tables& tables, const std::string& part,
+                                                         std::int64_t skipped, std::int64_t limit) {
+  return select_job_schedules(tables, "job_schedules_list",
+                              {{":part", part}, {":skipped", skipped}, {":limit", limit}});
+}
+
+Result<std::optional<JobScheduleState>> find_job_schedule(Tables& tables, const std::string& name) {
+  const auto found =
+      POSTRIDER_TRY(select_job_schedules(tables, "job_schedules_state", {{":name", name}}));
+  return found.empty() ? std::optional<JobScheduleState>() : found.front();
 }
 
 Result<std::vector<JobScheduleState>> list_troubled_job_schedules(Tables& tables, Timestamp now) {

@@ -28,8 +28,15 @@ struct JobScheduleState {
   }
 };
 
-/// Returns the rows by name, or none if the database lacks the table or the role cannot read it.
-[[nodiscard]] Result<std::vector<JobScheduleState>> list_job_schedules(Tables& tables);
+/// Returns a page of the rows whose name contains `part`, by name. There are none if the database
+/// lacks the table or the role cannot read it.
+[[nodiscard]] Result<std::vector<JobScheduleState>> list_job_schedules(Tables& tables,
+                                                                       const std::string& part,
+                                                                       std::int64_t skipped,
+                                                                       std::int64_t limit);
+/// The same for one name.
+[[nodiscard]] Result<std::optional<JobScheduleState>> find_job_schedule(Tables& tables,
+                                                                        const std::string& name);
 /// The same for the first rows that are not paused, and are late or have a problem.
 [[nodiscard]] Result<std::vector<JobScheduleState>> list_troubled_job_schedules(Tables& tables,
                                                                                 Timestamp now);

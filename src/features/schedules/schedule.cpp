@@ -10,7 +10,6 @@
 #include "features/common/tables.hpp"
 #include "features/schedules/commands.hpp"
 #include "features/schedules/job_schedule_table.hpp"
-#include "features/schedules/schedule_view.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -35,9 +34,8 @@ ExitCode unknown(const std::string& command, const std::string& name,
 Result<bool> is_job_schedule(const Session& session, const std::string& name) {
   if (find_configured(session.settings(), name) != nullptr) return false;
   auto tables = tables_of(session);
-  const auto all = list_job_schedules(tables);
-  if (!all) return all.error();
-  return std::ranges::any_of(*all, [&](const auto& each) { return each.schedule.name == name; });
+  const auto found = POSTRIDER_TRY(find_job_schedule(tables, name));
+  return found.has_value();
 }
 
 struct ScheduleChange {
@@ -79,26 +77,6 @@ ExitCode change_schedule(const ScheduleChange& change, const Session& session,
 }
 
 }  // namespace
-
-ExitCode run_schedule_list(const Call<ScheduleOptions>& options, Console& console) {
-  Session session(options.database);
-  if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto states = session.backend().schedule_store()->states(std::nullopt, session.deadline());
-  if (!states) return console.fail("schedule list", states.error());
-  auto schedules = shown_schedules(session.settings().schedules, *states);
-  auto tables = tables_of(session);
-  const auto job_schedules = list_job_schedules(tables);
-  if (!job_schedules) return console.fail("schedule list", job_schedules.error());
-  for (const auto& each : *job_schedules)
-    schedules.push_back(shown_job_schedule(each, states->now));
-  if (options.flags.json) {
-    console.print(printed(schedules_json(schedules)));
-    return ExitCode::ok;
-  }
-  console.print(schedules.empty() ? "No schedules are configured. Add a [[schedules]] table.\n"
-                                  : schedules_text(schedules, console));
-  return ExitCode::ok;
-}
 
 ExitCode run_schedule_run(const Call<ScheduleOptions>& options, Console& console) {
   const auto& chosen = options.flags;

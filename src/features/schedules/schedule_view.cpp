@@ -71,6 +71,10 @@ Fields schedule_fields(const ShownSchedule& schedule) {
   fields.add("next_slot_at", schedule.next_slot_at);
   fields.add("last_slot_at", state.last_slot_at);
   fields.add("last_event_id", state.last_event_id);
+  fields.add("last_job_id", schedule.last_job_id);
+  fields.add("last_job_status", schedule.last_job_status)
+      .styled(schedule.last_job_status == DeliveryStatus::failed ? Style::red : Style::plain);
+  fields.add_or_null("last_job_code", schedule.last_job_code);
   fields.add("paused_at", state.paused_at);
   fields.add("paused_by", state.paused_by).null_if(!state.paused_at);
   fields.add("reason", state.reason);
@@ -140,7 +144,10 @@ ShownSchedule shown_job_schedule(const JobScheduleState& stored, Timestamp now) 
                      stored.schedule.queue};
   made.state.paused_at = stored.paused_at;
   made.state.last_slot_at = stored.last_slot_at;
-  if (const auto id = Uuid::parse(stored.last_job_id)) made.state.last_event_id = EventId(*id);
+  if (const auto id = Uuid::parse(stored.last_job_id)) {
+    made.state.last_event_id = EventId(*id);
+    made.last_job_id = DeliveryId(*id);
+  }
   made.state.reason = stored.problem;
   if (stored.paused_at) {
     made.standing = ScheduleStanding::paused;
@@ -158,7 +165,8 @@ ShownSchedule shown_job_schedule(const JobScheduleState& stored, Timestamp now) 
 std::string schedules_text(const std::vector<ShownSchedule>& schedules, const Console& console) {
   return rows_table(schedules, schedule_fields,
                     {"schedule", "state", "cron", "time_zone", "type", "next_slot_at AS next run",
-                     "last_slot_at AS last run", "last_event_id AS last event", "reason"},
+                     "last_slot_at AS last run", "last_event_id AS last event",
+                     "last_job_status AS last job", "reason"},
                     console);
 }
 

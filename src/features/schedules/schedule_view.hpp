@@ -10,6 +10,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <postrider/delivery.hpp>
 #include <postrider/schedule.hpp>
 #include <postrider/schedule_store_values.hpp>
 
@@ -36,6 +37,10 @@ struct ShownSchedule {
   ScheduleState state;                    ///< of an unseen one, what the configuration says
   std::optional<Timestamp> next_slot_at;  ///< by the configuration
   std::string queue = {};  ///< It is set for a job schedule, whose `state.type` is the job's name.
+  /// These three are known only of a job schedule.
+  std::optional<DeliveryId> last_job_id = {};
+  std::optional<DeliveryStatus> last_job_status = {};
+  std::string last_job_code = {};
 };
 
 struct JobScheduleState;

@@ -55,8 +55,12 @@ void add_worker(Command app) {
   auto list = worker.command("list", "List workers with their queues and running jobs",
                              "  postrider worker list\n"
                              "  postrider worker list --ended --format json\n");
-  list.runs(run_worker_list).get("/api/v1/workers", admin::Role::view, {"ended"});
+  list.runs(run_worker_list)
+      .get("/api/v1/workers", admin::Role::view, {"ended", "limit", "after", "page"});
   list.flag("--ended", chosen.ended, "Include stopped and crashed workers");
+  list.number("--limit", chosen.limit, {1, 1000},
+              "Maximum number of workers, of the 1000 newest [default: 1000]");
+  add_paging(list, chosen.paging);
   list.add_format(chosen.json);
   list.add_database();
 }

@@ -11,6 +11,7 @@
 #include "cli/feature.hpp"
 #include "cli/options.hpp"
 #include "daemon/handler_options.hpp"
+#include "features/common/paging.hpp"
 
 namespace postrider::cli {
 
@@ -23,6 +24,8 @@ struct WorkerCommandOptions : HandlerOptions {
   std::optional<std::int64_t> concurrency;
   std::string name;
   bool ended = false;
+  std::int64_t limit = 1000;
+  Paging paging;
   bool json = false;
 };
 

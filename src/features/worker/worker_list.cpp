@@ -1,6 +1,5 @@
 #include <nlohmann/json.hpp>
 
-#include "cli/json_text.hpp"
 #include "cli/session.hpp"
 #include "features/jobs/job_view.hpp"
 #include "features/worker/commands.hpp"
@@ -11,14 +10,16 @@ ExitCode run_worker_list(const Call<WorkerCommandOptions>& options, Console& con
   const auto& worker = options.flags;
   Session session(options.database);
   if (const auto failed = session.open(Needs::store, console)) return *failed;
-  const auto workers =
+  auto workers =
       session.backend().job_operations()->workers(worker.ended, std::nullopt, session.deadline());
   if (!workers) return console.fail("worker list", workers.error());
+  const auto next = worker.paging.cut(*workers, worker.limit);
   if (worker.json) {
-    console.print(printed(workers_json(*workers)));
-    return ExitCode::ok;
+    console.print(page_json("workers", workers_json(*workers), next, worker.paging.page));
+  } else {
+    console.print(workers->empty() ? "No worker is running.\n" : workers_text(*workers, console));
   }
-  console.print(workers->empty() ? "No worker is running.\n" : workers_text(*workers, console));
+  note_next_page(next, console);
   return ExitCode::ok;
 }
 

@@ -94,7 +94,17 @@ bool is_done(const AttemptEnd& end) {
 
 std::size_t kept_output_bytes(const ExecOptions& options) {
   if (options.output == ExecOutput::tail) return options.tail_bytes;
+  if (options.keep_errors) return ErrorText::max_stack_bytes;
   return options.excerpts ? max_excerpt_bytes : 0;
+}
+
+/// The last line of a failed command's output is usually its error message.
+void add_output_as_error(std::string_view output, AttemptEnd& verdict) {
+  auto* const outcome = std::get_if<JobOutcome>(&verdict);
+  if (outcome == nullptr || is_done(verdict)) return;
+  output = output.substr(0, output.find_last_not_of(" \t\r\n") + 1);
+  const auto last_line = output.substr(output.rfind('\n') + 1);
+  outcome->error = ErrorText::of("", last_line, last_line == output ? "" : output);
 }
 
 /// The end of the output, because that is where a stack trace is.
@@ -186,6 +196,7 @@ class ExecRunner final : public JobRunner {
     if (options_.output == ExecOutput::tail && end.output_bytes > 0 && !is_done(verdict)) {
       runner::write_to_standard_error(shown_output(end));
     }
+    if (options_.keep_errors) add_output_as_error(end.last_output, verdict);
     auto excerpt = options_.excerpts ? excerpt_of(end, verdict) : std::string();
     report(dispatch, std::move(verdict), runner::cause_of_exec(end), std::move(excerpt));
   }

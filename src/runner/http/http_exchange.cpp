@@ -200,6 +200,8 @@ class HttpExchanges::Impl {
 
   void finish(AttemptId attempt, AttemptEnd end, EndCause cause = EndCause::job,
               std::string excerpt = {}) {
+    if (auto* const outcome = std::get_if<JobOutcome>(&end); outcome != nullptr && !excerpt.empty())
+      outcome->error = ErrorText::of("", excerpt);
     finished_.push_back(
         {running_.extract(attempt).mapped(), std::move(end), cause, std::move(excerpt)});
   }

@@ -265,6 +265,9 @@ std::string encode_frame(const OutcomeFrame& ended) {
   out.text(ended.outcome.detail);
   out.optional(ended.outcome.delay, [&](milliseconds delay) { out.duration(delay); });
   out.text(ended.outcome.result);
+  out.text(ended.outcome.error.type);
+  out.text(ended.outcome.error.message);
+  out.text(ended.outcome.error.stack);
   return std::move(out).frame();
 }
 
@@ -276,6 +279,9 @@ OutcomeFrame read_outcome(Reader& in) {
   ended.outcome.detail = in.text();
   ended.outcome.delay = in.optional([&] { return in.duration(); });
   ended.outcome.result = in.text();
+  ended.outcome.error.type = in.text();
+  ended.outcome.error.message = in.text();
+  ended.outcome.error.stack = in.text();
   return ended;
 }
 

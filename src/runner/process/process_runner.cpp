@@ -75,6 +75,7 @@ JobOutcome cleaned(JobOutcome outcome) {
     return JobOutcome::done_with(outcome.result);
   auto clean = JobOutcome::fail(outcome.code, outcome.detail);
   clean.kind = outcome.kind;
+  clean.error = ErrorText::of(outcome.error.type, outcome.error.message, outcome.error.stack);
   if (outcome.code.empty()) clean.code.clear();
   if (outcome.delay) {
     clean.delay = std::clamp(*outcome.delay, milliseconds(1), JobOutcome::most_delay);

@@ -18,7 +18,7 @@ constexpr std::size_t kept_buffer_bytes = 4U << 20U;
 void Conversation::start(Task task) {
   if (phase_ != Phase::ready) return waiting_.push_back(std::move(task));
   const auto id = ++last_id_;
-  if (const auto written = append_run(outgoing_, id, task); !written) {
+  if (const auto written = append_run(outgoing_, id, task, options_.keep_errors); !written) {
     return effects_.reports.push_back(
         {task.dispatch_id, JobOutcome::fail(job_code::undecodable, written.error().message)});
   }

@@ -150,6 +150,14 @@ HandlerFrame hello_of(FrameFields& fields) {
   return hello;
 }
 
+ErrorText error_text_of(const FrameFields& fields) {
+  const auto* const object = fields.find("exception");
+  if (object == nullptr || !object->is_object()) return {};
+  const FrameFields thrown(*object);
+  return ErrorText::of(thrown.text_or_number("type"), thrown.text_or_number("message"),
+                       thrown.text_or_number("stack"));
+}
+
 /// The fields come from a handler's error path, which is seldom tested. The outcome counts whatever
 /// they hold.
 JobOutcome failure_of(const FrameFields& fields, bool retry) {
@@ -177,6 +185,7 @@ Result<JobOutcome> outcome_of(FrameFields& fields) {
   auto outcome = JobOutcome::done();
   if (word == "retry" || word == "fail") {
     outcome = failure_of(fields, word == "retry");
+    outcome.error = error_text_of(fields);
   } else if (word == "snooze") {
     const auto delay = fields.delay();
     if (!delay) return JobOutcome::retry("bad_result", "snooze needs a number as its delay.");
@@ -276,7 +285,7 @@ HandlerFrame parse_frame(std::string_view text) {
   return AttemptResult{*id, outcome_of(fields), exception_of(fields)};
 }
 
-Result<void> append_run(std::string& out, AttemptId id, const Task& task) {
+Result<void> append_run(std::string& out, AttemptId id, const Task& task, bool keep_errors) {
   if (!task.event || !task.malformed.empty()) return invalid_value(task.malformed);
   if (first_invalid_utf8(task.checkpoint))
     return invalid_value("The checkpoint is not valid UTF-8, which JSON requires.");
@@ -289,6 +298,7 @@ Result<void> append_run(std::string& out, AttemptId id, const Task& task) {
   out.append(R"(,"timeout_ms":)").append(std::to_string(task.until_timeout.count()));
   if (!task.checkpoint.empty())
     out.append(R"(,"checkpoint":)").append(json_string(task.checkpoint));
+  if (!keep_errors) out.append(R"(,"keep_errors":false)");
   out.append(R"(,"event":)").append(*record);
   out.back() = '}';  // replaces the record's newline
   out.push_back('\n');

@@ -107,7 +107,8 @@ WHERE id = :id
 {for_update};
 
 -- name: saga_list
--- For operators. Index: saga_instances_started_idx, read until the limit is reached.
+-- For operators. With :after, :until is the start of that instance. Index:
+-- saga_instances_started_idx, read until the limit is reached.
 SELECT {instance}
 FROM {schema}{prefix}saga_instances
 WHERE (saga = :saga OR length(:saga) = 0)
@@ -116,6 +117,7 @@ WHERE (saga = :saga OR length(:saga) = 0)
   AND (next_timer_at < :overdue OR stuck_reason <> '' OR :overdue IS NULL)
   AND (started_at >= :since OR :since IS NULL)
   AND (started_at <= :until OR :until IS NULL)
+  AND (length(:after) = 0 OR started_at < :until OR id < :after)
 ORDER BY started_at DESC, id DESC
 LIMIT :limit;
 

@@ -88,6 +88,12 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     {"{holds_attempt}", "d.status = 'dispatched'", "d.delivery_timeout_at IS NOT NULL",
      "d.status = 'dispatched'"},
 
+    // The id that the job `d` got when it was enqueued, whichever generation the row is.
+    everywhere("{first_job_id}",
+               "CASE d.generation WHEN 1 THEN d.id ELSE (SELECT g.id "
+               "FROM {schema}{prefix}outbox_deliveries AS g "
+               "WHERE g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1) END"),
+
     // Lists of columns, in the order in which src/store/sql/rows.cpp reads them.
     everywhere("{event_columns}",
                "e.seq, e.id, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type, "

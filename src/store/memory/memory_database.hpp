@@ -134,6 +134,17 @@ class Tables {
   /// event is there.
   bool insert_delivery(Delivery delivery);
   [[nodiscard]] const Delivery* find_delivery(const DeliveryId& id) const;
+  /// All generations of the delivery that has this id, oldest first.
+  [[nodiscard]] std::vector<const Delivery*> generations_of(const DeliveryId& id) const {
+    std::vector<const Delivery*> found;
+    const auto* const asked = find_delivery(id);
+    for (int generation = 1; asked != nullptr; ++generation) {
+      const auto row = deliveries_.find({asked->event_seq, asked->route, generation});
+      if (row == deliveries_.end()) break;
+      found.push_back(&row->second);
+    }
+    return found;
+  }
   /// Replaces the row with the same id.
   void write_delivery(Delivery delivery);
   void erase_delivery(const DeliveryId& id);

@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <functional>
+#include <set>
 #include <utility>
 
 #include <postrider/job_operations.hpp>
@@ -127,7 +129,23 @@ JobDetail detail_of(const Tables& tables, const Delivery& delivery, const JobCol
   detail.event_type = event.type;
   detail.aggregate = event.aggregate;
   detail.hooks = job.policy.hooks;
+  detail.first_id = tables.generations_of(delivery.id).front()->id;
+  detail.created_at = event.created_at;
   return detail;
+}
+
+DeliveryId latest_row(const Tables& tables, const DeliveryId& id) {
+  const auto generations = tables.generations_of(id);
+  return generations.empty() ? id : generations.back()->id;
+}
+
+JobPage page_of_rows(const Tables& tables, const std::vector<DeliveryId>& ids) {
+  JobPage page;
+  for (const auto& id : std::set<DeliveryId, std::greater<>>(ids.begin(), ids.end())) {
+    if (const auto* job = tables.find_job(id))
+      page.jobs.push_back(detail_of(tables, *tables.find_delivery(id), *job));
+  }
+  return page;
 }
 
 bool is_meant(const JobFilter& filter, const Delivery& delivery, const JobColumns& job) {
@@ -155,6 +173,7 @@ class MemoryJobOperations final : public JobOperations {
     if (auto checked = postrider::check(filter); !checked) return checked.error();
     const MutexLock lock(database_->mutex);
     auto& tables = database_->tables;
+    if (!filter.rows.empty()) return page_of_rows(tables, filter.rows);
     JobPage page;
     std::size_t examined = 0;
     std::optional<DeliveryId> last;
@@ -168,6 +187,7 @@ class MemoryJobOperations final : public JobOperations {
       ++examined;
       last = id;
       const auto& delivery = *tables.find_delivery(id);
+      if (latest_row(tables, id) != id) continue;
       if (is_meant(filter, delivery, job)) page.jobs.push_back(detail_of(tables, delivery, job));
     }
     return page;
@@ -175,10 +195,16 @@ class MemoryJobOperations final : public JobOperations {
 
   Result<std::optional<JobDetail>> job(const DeliveryId& id, Deadline /*deadline*/) override {
     const MutexLock lock(database_->mutex);
-    const auto* job = database_->tables.find_job(id);
-    if (job == nullptr) return std::optional<JobDetail>();
-    auto detail = detail_of(database_->tables, *database_->tables.find_delivery(id), *job);
-    detail.failures = job->failures;
+    const auto& tables = database_->tables;
+    if (tables.find_job(id) == nullptr) return std::optional<JobDetail>();
+    const auto generations = tables.generations_of(id);
+    const auto& latest = *generations.back();
+    auto detail = detail_of(tables, latest, *tables.find_job(latest.id));
+    for (const auto* row : generations) {
+      if (row->generation < tables.find_delivery(id)->generation) continue;
+      for (const auto& failure : tables.find_job(row->id)->failures)
+        detail.failures.emplace_back(failure).generation = row->generation;
+    }
     return std::optional(std::move(detail));
   }
 
@@ -225,10 +251,11 @@ class MemoryJobOperations final : public JobOperations {
                            Deadline /*deadline*/) override {
     const MutexLock lock(database_->mutex);
     auto& tables = database_->tables;
-    const auto* row = tables.find_job(id);
+    const auto latest = latest_row(tables, id);
+    const auto* row = tables.find_job(latest);
     if (row == nullptr) return JobAnswer{};
     auto job = *row;
-    auto delivery = *tables.find_delivery(id);
+    auto delivery = *tables.find_delivery(latest);
     const bool runs = delivery.status == DeliveryStatus::dispatched;
     if (!runs && delivery.status != DeliveryStatus::pending) {
       return JobAnswer{JobAnswer::Kind::refused, delivery.status};
@@ -248,10 +275,11 @@ class MemoryJobOperations final : public JobOperations {
     if (auto checked = postrider::check(due); !checked) return checked.error();
     const MutexLock lock(database_->mutex);
     auto& tables = database_->tables;
-    const auto* row = tables.find_job(id);
+    const auto latest = latest_row(tables, id);
+    const auto* row = tables.find_job(latest);
     if (row == nullptr) return JobAnswer{};
     auto job = *row;
-    auto delivery = *tables.find_delivery(id);
+    auto delivery = *tables.find_delivery(latest);
     if (delivery.status != DeliveryStatus::pending) {
       return JobAnswer{JobAnswer::Kind::refused, delivery.status};
     }

@@ -24,6 +24,17 @@ auto array_of(const std::vector<const JobUpdate*>& updates, Get get) {
   return values;
 }
 
+Call errors_call(const std::vector<const JobUpdate*>& rows) {
+  Call call{"jobs_keep_errors"};
+  call.parameters.uuids(array_of(rows, [](const auto& row) { return row.delivery_id.value(); }));
+  call.parameters.uuids(array_of(rows, [](const auto& row) { return row.dispatch_id.value(); }));
+  for (const auto part : {&ErrorText::type, &ErrorText::message, &ErrorText::stack}) {
+    call.parameters.texts(
+        array_of(rows, [&](const auto& row) { return storable_text(row.error.*part); }));
+  }
+  return call;
+}
+
 class Recording {
  public:
   Recording(PostgresConnection& connection, IdGenerator& ids, const RecordRequest& request)
@@ -149,6 +160,8 @@ class Recording {
     }
     std::vector<Call> calls;
     if (!failures.empty()) calls.push_back(failures_call(failures));
+    std::erase_if(failures, [](const auto* update) { return !stores_error(*update); });
+    if (!failures.empty()) calls.push_back(errors_call(failures));
     if (has_events) {
       calls.push_back({"jobs_tell_unordered"});
       calls.push_back({"events_insert", events.insert_parameters()});

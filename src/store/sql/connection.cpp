@@ -21,7 +21,8 @@ DialectTexts shared_statements() {
           "d.serial_limit, d.unique_key, d.on_worker_death, d.max_deaths, d.timeout_limit_ms, "
           "d.deaths - CASE d.status WHEN 'dispatched' THEN 1 ELSE 0 END, d.snoozes, "
           "d.interruptions, d.worker, w.name, w.host, d.cancel_requested_at, d.percent, d.note, "
-          "length(d.checkpoint), e.type, e.aggregate_type, e.aggregate_id, d.hooks"),
+          "length(d.checkpoint), e.type, e.aggregate_type, e.aggregate_id, e.created_at, "
+          "{first_job_id}, d.hooks"),
       columns(
           "{status_counts}",
           "count(CASE WHEN d.status = 'pending' AND d.available_at <= :now THEN 1 END), "

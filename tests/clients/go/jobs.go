@@ -14,6 +14,7 @@ import (
 // jobRequest has the fields of the requests that jobs_test.py describes.
 type jobRequest struct {
 	Job, Cron      string
+	Filter         postrider.JobFilter
 	Payloads       []json.RawMessage
 	Replace        bool
 	Hooks          map[string]string
@@ -79,6 +80,13 @@ func (a actor[Tx]) performOnJobs(ctx context.Context, tx Tx, r request, payload 
 		return a.client.EmitMany(ctx, tx, events)
 	case "get_job":
 		return a.getJob(ctx, tx, r.ID)
+	case "list_jobs":
+		page, err := a.client.ListJobs(ctx, tx, r.Filter)
+		ids := []string{}
+		for _, job := range page.Jobs {
+			ids = append(ids, job.ID)
+		}
+		return map[string]any{"ids": ids, "next": page.Next}, err
 	case "cancel_job":
 		return a.client.CancelJob(ctx, tx, r.ID)
 	case "reschedule_job":
@@ -135,8 +143,13 @@ func (a actor[Tx]) getJob(ctx context.Context, tx Tx, id string) (any, error) {
 	} else if err != nil {
 		return nil, err
 	}
+	failures := [][]any{}
+	for _, each := range job.Errors {
+		failures = append(failures, []any{each.Attempt, each.Code, each.Type, each.Message, each.Stack})
+	}
 	return map[string]any{"id": job.ID, "name": job.Name, "queue": job.Queue, "status": job.Status,
-		"attempts": job.Attempts, "result": job.Result, "error_code": job.ErrorCode}, nil
+		"attempts": job.Attempts, "result": job.Result, "error_code": job.ErrorCode, "percent": job.Percent,
+		"note": job.Note, "errors": failures}, nil
 }
 
 type valueOrder struct {

@@ -286,8 +286,13 @@ class Requests:
 
     def get_job(self, id):
         job = self.call("get_job", id)
-        return job and {name: None if name == "result" and job.result_dropped else getattr(job, name)
-                        for name in ("id", "name", "queue", "status", "attempts", "result", "error_code")}
+        return job and {name: None if name == "result" and job.result_dropped else getattr(job, name) for name in (
+            "id", "name", "queue", "status", "attempts", "result", "error_code", "percent", "note")} | {
+            "errors": [[each.attempt, each.code, each.type, each.message, each.stack] for each in job.errors]}
+
+    def list_jobs(self, filter):
+        page = self.wait(method(client, "list_jobs")(self.tx, **filter))
+        return {"ids": [job.id for job in page.jobs], "next": page.next}
 
     def cancel_job(self, id):
         return self.call("cancel_job", id)

@@ -194,6 +194,7 @@ type Request = postrider.JobOptions & {
   payloads: unknown[];
   hooks?: object;
   advanceMs?: number;
+  filter?: postrider.JobFilter;
   op: string;
   name: string;
   payload?: unknown;
@@ -250,7 +251,13 @@ async function perform(request: Request, given: postrider.Transaction, run: Exec
     case "get_job": {
       const job = await client.getJob(tx, id);
       return job && { id: job.id, name: job.name, queue: job.queue, status: job.status, attempts: job.attempts,
-        result: job.resultDropped ? null : job.result ?? null, error_code: job.errorCode ?? null };
+        result: job.resultDropped ? null : job.result ?? null, error_code: job.errorCode ?? null,
+        percent: job.percent ?? null, note: job.note ?? null,
+        errors: job.errors.map((each) => [each.attempt, each.code, each.type, each.message, each.stack]) };
+    }
+    case "list_jobs": {
+      const page = await client.listJobs(tx, request.filter);
+      return { ids: page.jobs.map((job) => job.id), next: page.next ?? null };
     }
     case "wait_for_job":
       return client.waitForJob(tx, id, { timeoutMs: request.timeoutMs });

@@ -10,7 +10,7 @@ from .._writer import Writer
 from .values import FINISHED, Entry, Instance, Line, SagaInfo, SagaState, clean_code, saga_id
 
 STEP, SIGNAL, REPLY = "local/step/", "local/signal/", "local/reply/"
-RESULT, CANCEL, UNDO = "local/result", "local/cancel", "local/undo"
+RESULT, CANCEL, UNDO, ERROR = "local/result", "local/cancel", "local/undo", "local/error/"
 
 INITIAL_PROGRESS = {
     "steps": [], "timers": [], "last_generation": 0, "history_size": 0, "turned_back": False, "cancelled": False,
@@ -231,6 +231,13 @@ class Journal:
                            tuple(value for _, values in statements for value in values))]
         for statement in statements:  # `yield from` would send the rows to the list.
             yield statement
+
+    def write_error(self, id: str, step: str, text: dict[str, str]) -> Steps[None]:
+        replace = ("ON DUPLICATE KEY UPDATE reply = VALUES(reply), created_at = VALUES(created_at)"
+                   if self.sql.dialect == "mysql" else "ON CONFLICT (saga_id, step) DO UPDATE"
+                   " SET reply = excluded.reply, created_at = excluded.created_at")
+        yield (f"INSERT INTO {self.tables}{BARRIER_COLUMNS} VALUES (?, ?, 'done', 0, '', ?, {self.now}) {replace}",
+               (id, ERROR + step, json.dumps(text), *self.now_values))
 
     def announce(self, instance: Instance, what: str, code: str, result: str | None = None) -> Steps[None]:
         if not instance.progress.get("announce"):

@@ -164,6 +164,8 @@ class UserCode(Step):
             turn.log_error(f"has failed to {'undo' if undoing else 'run'} {self.name!r} (attempt {entry.attempts}).",
                            error)
         async with turn.transaction():
+            if chosen.get("outcome") != "snooze":
+                await turn.store_error(self.name, error)
             if isinstance(error, Fail) and (undoing or not turn.past_pivot):
                 await self.give_up(entry, undoing, "failed", code, *history)
             elif delay is None:

@@ -9,6 +9,7 @@ from typing import Any, Protocol, TypeVar
 
 from .._calls import log
 from .._database_errors import is_conflict, is_outage
+from .._error_text import error_text
 from .._errors import Cancelled, Error, NotStarted, Outcome, Postponed, Refused
 from .._pipeline import Pipeline
 from .._statements import Due, Steps
@@ -261,6 +262,7 @@ class Turn:
             await self._write(STUCK_STATES.get(stuck.reason, "needs_decision"), reason=stuck.reason, stuck=mark,
                               keep_timer="wait" in self.progress,
                               history=[Line("stuck", stuck.step, f"{stuck.reason}: {stuck.note}")] * is_new)
+            await self.store_error(stuck.step, stuck.cause)
             if recheck:
                 delay_ms = 1000 * min(2 ** min(turns - 1, 10), MAX_RECHECK_SECONDS)
                 await self.sql(lambda journal: journal.enqueue_timer(self.instance, delay_ms))
@@ -394,6 +396,12 @@ class Turn:
         if self.result_bytes + len(result.encode()) > MAX_JOURNAL_BYTES:
             raise Stuck("limit_exceeded", step, "The results of a saga's steps can have 16 MiB. Return ids instead.")
         return result
+
+    async def store_error(self, step: str, error: BaseException | None) -> None:
+        """Keeps it for operators, in the transaction that records the failure."""
+        if error and self.runtime.attempt._run.get("keep_errors") is not False:
+            text = error_text(error)
+            await self.sql(lambda journal: journal.write_error(self.instance.id, step, text))
 
     def log_error(self, text: str, error: BaseException | None) -> None:
         log.error("Saga %s %s %s", self.instance.saga, self.instance.id, text, exc_info=error)

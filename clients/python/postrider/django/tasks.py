@@ -77,13 +77,19 @@ def changes_of(task: AnyTask) -> dict[str, object]:
 
 
 def errors_of(job: JobInfo) -> list[base.TaskError]:
-    """Messages and tracebacks can quote payloads, so they are only in the worker's log."""
+    """One for each failed attempt. Without stored failures, as in a test, it describes only the last one."""
+    errors = [task_error(each.code, each.detail, each.stack or each.message) for each in job.errors]
     if job.result_dropped:
-        path = "postrider.ResultNotStored"
-    elif not job.error_code or job.status == "completed" or (job.status in STATUSES and not job.attempts):
-        return []
-    else:
-        path = (job.error_detail or "").partition(" ")[0].rstrip(":") if job.error_code == "exception" else ""
-        if "." not in path:
-            path = f"builtins.{path}" if isinstance(getattr(builtins, path, None), type) else "postrider.Error"
-    return [base.TaskError(exception_class_path=path, traceback=f"{job.error_code}: {job.error_detail}")]
+        return [*errors, base.TaskError(exception_class_path="postrider.ResultNotStored",
+                                        traceback=f"{job.error_code}: {job.error_detail}")]
+    if not job.error_code or job.status == "completed" or (job.status in STATUSES and (errors or not job.attempts)):
+        return errors
+    is_listed = errors and job.status in ("failed", "discarded")
+    return errors if is_listed else [*errors, task_error(job.error_code, job.error_detail or "", "")]
+
+
+def task_error(code: str, detail: str, stack: str) -> base.TaskError:
+    path = detail.partition(" ")[0].rstrip(":") if code == "exception" else ""
+    if "." not in path:
+        path = f"builtins.{path}" if isinstance(getattr(builtins, path, None), type) else "postrider.Error"
+    return base.TaskError(exception_class_path=path, traceback=stack or f"{code}: {detail}")

@@ -12,6 +12,7 @@ import {
 
 export const STEP = "local/step/";
 export const SIGNAL = "local/signal/";
+const ERROR = "local/error/";
 export const RESULT = "local/result";
 export const CANCEL = "local/cancel";
 export const UNDO = "local/undo";
@@ -302,6 +303,16 @@ export class Journal {
     } else {
       for (const statement of statements) yield statement;
     }
+  }
+
+  *writeError(id: string, step: string, text: object): Steps<void> {
+    const replace = this.sql.dialect === "mysql"
+      ? "ON DUPLICATE KEY UPDATE reply = VALUES(reply), created_at = VALUES(created_at)"
+      : "ON CONFLICT (saga_id, step) DO UPDATE SET reply = excluded.reply, created_at = excluded.created_at";
+    yield [
+      `INSERT INTO ${this.barrier} (${BARRIER_COLUMNS}) VALUES (?, ?, 'done', 0, '', ?, ${this.sql.now}) ${replace}`,
+      [id, ERROR + step, JSON.stringify(text)],
+    ];
   }
 
   *announce({ id, saga, key, progress }: Instance, what: string, code: string, result?: string): Steps<void> {

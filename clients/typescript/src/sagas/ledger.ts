@@ -1,6 +1,7 @@
 /** What a turn knows of its saga, and its writes behind the fence. */
 
 import { Postponed } from "../postponed.js";
+import { errorText } from "../error_text.js";
 import type { Flow, Steps } from "../steps.js";
 import { type Change, type Journal, RESULT, rowOf } from "./journal.js";
 import type { Open, Runtime } from "./runtime.js";
@@ -134,6 +135,14 @@ export class Ledger {
     yield* this.write(journal, state, { row: result === undefined ? undefined : [RESULT, "done", "", result] });
     yield* journal.announce(this.instance, state, this.instance.failureCode, result);
     yield* journal.wakeParent(this.instance);
+  }
+
+  /** Keeps the error for operators, and then records the failure in the same transaction. */
+  *withError<T>(journal: Journal, step: string, error: unknown, record: Steps<T>): Steps<T> {
+    if (error !== undefined && this.runtime.attempt.keepsErrors) {
+      yield* journal.writeError(this.instance.id, step, errorText(error));
+    }
+    return yield* record;
   }
 
   /** Returns whether that is news. */

@@ -69,7 +69,10 @@ export class Turn {
       if (!(error instanceof Stuck)) throw error;
       const { reason, step, note, cause } = error;
       const triesAgain = RECHECKED.includes(reason) && !this.runner.rehearsal;
-      if (!(await this.ledger.transaction((journal) => this.ledger.markStuck(journal, error, triesAgain)))) return;
+      const { ledger } = this;
+      const isNew = await ledger.transaction((journal) =>
+        ledger.withError(journal, step, cause, ledger.markStuck(journal, error, triesAgain)));
+      if (!isNew) return;
       await this.report(`is stuck with ${reason}${step && ` at "${step}"`}. ${note}`, cause);
     }
   }

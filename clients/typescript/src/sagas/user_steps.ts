@@ -81,13 +81,15 @@ export abstract class UserStep extends Step {
       await this.turn.report(text, error);
     }
     const isFinal = isFail && (isUndo || !ledger.isPastPivot);
-    await ledger.transaction((journal) => {
+    const record = (journal: Journal) => {
       if (isFinal) return this.giveUp(journal, entry, isUndo, "failed", code, history);
       if (usualMs === undefined) return this.giveUp(journal, entry, isUndo, "failed", "retries_exhausted", history);
       const wantedMs = chosen?.delay_ms ?? NaN;
       const delayMs = Number.isNaN(wantedMs) ? usualMs : Math.min(Math.max(wantedMs, 0), MAX_DELAY_MS);
       return this.save(journal, entry, history, { for: "retry" }, delayMs);
-    });
+    };
+    await ledger.transaction((journal) =>
+      ledger.withError(journal, this.name, isSnooze ? undefined : error, record(journal)));
   }
 }
 

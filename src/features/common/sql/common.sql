@@ -18,3 +18,28 @@ WHERE name = :name;
 -- name: overwrite_freed_pages_sqlite
 -- Without it, erased bytes stay in the file until their page is used again.
 PRAGMA secure_delete = ON;
+
+-- name: latest_row_of_job
+-- The latest generation of the job that has or had this id. Primary key, and the index on
+-- (event_seq, route, generation).
+SELECT CAST(d.id AS CHAR(36))
+FROM {schema}{prefix}outbox_deliveries AS asked
+  INNER JOIN {schema}{prefix}outbox_deliveries AS d
+    ON d.event_seq = asked.event_seq AND d.route = asked.route
+WHERE asked.id = {id}
+  AND asked.kind = 'job'
+ORDER BY d.generation DESC
+LIMIT 1;
+
+-- name: event_start
+-- The beginning of an event's payload and headers. Primary key.
+SELECT substr(e.payload, 1, 800), substr(e.headers, 1, 8192)
+FROM {schema}{prefix}outbox_events AS e
+WHERE e.seq = :seq;
+
+-- name: saga_if_unfinished
+-- Primary key.
+SELECT i.id
+FROM {schema}{prefix}saga_instances AS i
+WHERE i.id = :id
+  AND i.finished_at IS NULL;

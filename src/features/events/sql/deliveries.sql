@@ -52,6 +52,13 @@ ORDER BY p.partition
 UPDATE {schema}{prefix}outbox_partitions
 SET generation = generation + 1;
 
+-- name: deliveries_event
+-- Primary keys.
+SELECT e.seq, e.type
+FROM {schema}{prefix}outbox_deliveries AS d
+  INNER JOIN {schema}{prefix}outbox_events AS e ON e.seq = d.event_seq
+WHERE d.id = {id};
+
 -- name: deliveries_state
 -- Primary keys.
 SELECT d.status, d.kind, e.available_at

@@ -31,7 +31,7 @@ WHERE e.id = {id};
 -- name: job_result
 -- The latest generation of a job, with its result. Primary key, and the index on (event_seq, route,
 -- generation).
-SELECT CAST(d.id AS CHAR(36)), d.status, d.failure_code, r.result
+SELECT CAST({first_job_id} AS CHAR(36)), d.status, d.failure_code, r.result
 FROM {schema}{prefix}outbox_deliveries AS asked
   INNER JOIN {schema}{prefix}outbox_deliveries AS d
     ON d.event_seq = asked.event_seq AND d.route = asked.route

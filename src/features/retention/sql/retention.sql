@@ -44,7 +44,8 @@ WHERE event_seq = :seq
 -- name: erasure_results
 -- The jobs of a slice's selected events that have a result, also if the event has no content.
 -- Primary keys; per event the index on (event_seq, route, generation).
-SELECT CAST(r.delivery_id AS CHAR(36))
+SELECT CAST(r.delivery_id AS CHAR(36)),
+  CASE WHEN CAST(:with_headers AS {integer}) = 1 THEN e.headers END
 FROM {schema}{prefix}outbox_events AS e
   INNER JOIN {schema}{prefix}outbox_deliveries AS d ON d.event_seq = e.seq
   INNER JOIN {schema}{prefix}outbox_job_results AS r ON r.delivery_id = d.id
@@ -56,6 +57,24 @@ WHERE e.seq > :after
 -- name: erasure_delete_result
 -- Primary key.
 DELETE FROM {schema}{prefix}outbox_job_results
+WHERE delivery_id = {id};
+
+-- name: erasure_errors
+-- The same for the text of failures. Primary keys; per event the index on (event_seq, route,
+-- generation).
+SELECT DISTINCT CAST(r.delivery_id AS CHAR(36)),
+  CASE WHEN CAST(:with_headers AS {integer}) = 1 THEN e.headers END
+FROM {schema}{prefix}outbox_events AS e
+  INNER JOIN {schema}{prefix}outbox_deliveries AS d ON d.event_seq = e.seq
+  INNER JOIN {schema}{prefix}outbox_job_errors AS r ON r.delivery_id = d.id
+WHERE e.seq > :after
+  AND e.seq <= :last
+  AND e.created_at <= :before
+  AND (:aggregate_id = '' OR (e.aggregate_type = :aggregate_type AND e.aggregate_id = :aggregate_id));
+
+-- name: erasure_delete_errors
+-- Primary key.
+DELETE FROM {schema}{prefix}outbox_job_errors
 WHERE delivery_id = {id};
 
 -- name: archive_slice

@@ -1,11 +1,21 @@
 -- The schedules that applications define in code.
 
 -- name: job_schedules_list
--- Reads the table.
+-- One page of those whose name contains :part. Primary key.
 SELECT s.name, s.cron, s.time_zone, s.job, s.queue, s.next_at, s.declared_until, s.paused_at,
   s.last_slot_at, s.last_job_id, s.problem
 FROM {schema}{prefix}outbox_job_schedules AS s
-ORDER BY s.name;
+WHERE length(:part) = 0
+  OR {find}(lower(s.name), lower(:part)) > 0
+ORDER BY s.name
+LIMIT :limit OFFSET :skipped;
+
+-- name: job_schedules_state
+-- Primary key.
+SELECT s.name, s.cron, s.time_zone, s.job, s.queue, s.next_at, s.declared_until, s.paused_at,
+  s.last_slot_at, s.last_job_id, s.problem
+FROM {schema}{prefix}outbox_job_schedules AS s
+WHERE s.name = :name;
 
 -- name: job_schedules_troubled
 -- Those that have a problem or are late. One that no running worker declares has been removed from

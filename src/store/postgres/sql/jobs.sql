@@ -178,6 +178,14 @@ USING kept AS k
 WHERE f.delivery_id = ANY (ARRAY[k.delivery_id])
   AND f.attempt <= k.attempt - $8::integer;
 
+-- name: jobs_keep_errors
+-- The texts of failures that jobs_keep_failures has just stored. $1 delivery, $2 dispatch, $3 type,
+-- $4 message, $5 stack of each. Primary key.
+INSERT INTO {schema}{prefix}outbox_job_errors (delivery_id, dispatch_id, type, message, stack)
+SELECT n.delivery_id, n.dispatch_id, n.type, n.message, n.stack
+FROM unnest($1::uuid[], $2::uuid[], $3::text[], $4::text[], $5::text[]) AS n (
+  delivery_id, dispatch_id, type, message, stack);
+
 -- name: jobs_tell_unordered
 -- Events of hooks take no lock of their aggregate in this transaction: an application that holds it
 -- would keep the ends of all jobs of a worker from being recorded. No table.

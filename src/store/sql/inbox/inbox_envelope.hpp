@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include <postrider/error_text.hpp>
 #include <postrider/event.hpp>
 
 namespace postrider::store::inbox {
@@ -22,6 +23,16 @@ struct StoredEnvelope {
   std::string detail = {};
   std::string detail_code = {};  ///< the failure code that `detail` explains
   std::string in_parts = {};     ///< not empty: the message itself is in `inbox_parts`
+  std::string error_type = {};
+  std::string error_message = {};
+  std::string error_stack = {};
+
+  [[nodiscard]] ErrorText error() const { return {error_type, error_message, error_stack}; }
+  void set_error(const ErrorText& text) {
+    error_type = text.type;
+    error_message = text.message;
+    error_stack = text.stack;
+  }
 };
 
 [[nodiscard]] std::string pack_envelope(const StoredEnvelope& envelope);

@@ -30,6 +30,7 @@ Result<void> write_detail(Session& session, std::int64_t id, const InboxVerdict&
   auto envelope = unpack_envelope(stored->front());
   envelope.detail = verdict.detail;
   envelope.detail_code = verdict.failure_code;
+  envelope.set_error(verdict.error);
   const auto packed = pack_envelope(envelope);
   auto row = session.named("inbox_messages_set_envelope");
   auto written = row.bind(":id", id).bind_bytes(":headers", packed).run();
@@ -101,9 +102,11 @@ Result<void> SqlInboxStore::insert(const InboxMessage& identity, std::string_vie
                                    const InboxPlace& place, const IncomingMessage& message,
                                    const InboxVerdict& verdict) {
   if (auto open = check_transaction(); !open) return open;
-  const auto headers =
-      pack_envelope({message.headers, message.topic, message.position, message.properties,
-                     place.receipt_source, verdict.detail, verdict.failure_code});
+  StoredEnvelope envelope{message.headers,     message.topic,        message.position,
+                          message.properties,  place.receipt_source, verdict.detail,
+                          verdict.failure_code};
+  envelope.set_error(verdict.error);
+  const auto headers = pack_envelope(envelope);
   const auto source = join_inbox_source(identity.source, place.queue);
   const auto kept_place = verdict.leaves_line ? InboxPlace() : place;
   const auto insert_row = [&](const MessageBytes<std::string_view>& bytes) {
@@ -117,10 +120,12 @@ Result<void> SqlInboxStore::insert(const InboxMessage& identity, std::string_vie
   const MessageBytes<std::string_view> whole{message.key, headers, message.body};
   if (auto written = insert_row(whole); written || !needs_parts(session(), written.error()))
     return written;
-  const auto brief = pack_envelope({.receipt_source = place.receipt_source,
-                                    .detail = verdict.detail,
-                                    .detail_code = verdict.failure_code,
-                                    .in_parts = "1"});
+  StoredEnvelope rest{.receipt_source = place.receipt_source,
+                      .detail = verdict.detail,
+                      .detail_code = verdict.failure_code,
+                      .in_parts = "1"};
+  rest.set_error(verdict.error);
+  const auto brief = pack_envelope(rest);
   if (auto written = insert_row({"", brief, ""}); !written) return written;
   return write_parts(session(), identity, source, whole);
 }
@@ -142,7 +147,8 @@ Result<void> SqlInboxStore::update(std::int64_t id, int expected_attempts,
   row.bind(":id", id).bind(":expected_attempts", expected_attempts);
   const auto updated = session().changed_by(bind_verdict(row, verdict));
   if (!updated) return updated.error();
-  if (*updated && (!verdict.detail.empty() || verdict.status == InboxStatus::failed)) {
+  const bool explains = !verdict.detail.empty() || !verdict.error.empty();
+  if (*updated && (explains || verdict.status == InboxStatus::failed)) {
     if (auto written = write_detail(session(), id, verdict); !written) return written;
   }
   return verdict.leaves_line ? change("inbox_messages_leave_line", id) : Result<void>();

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -79,6 +80,8 @@ JobDetail read_job_detail(const Query& row) {
   job.event_type = row.text(column++);
   job.aggregate = aggregate_in(row, column);
   column += 2;
+  job.created_at = row.time(column++).value_or(Timestamp());
+  job.first_id = id_in<DeliveryId>(row, column++).value_or(job.delivery.id);
   if (!row.is_null(column)) {
     if (auto hooks = decode_hooks(row.text(column))) job.hooks = std::move(hooks).value();
   }
@@ -93,6 +96,7 @@ JobFailure read_failure(const Query& row) {
   failure.code = row.text(3);
   failure.detail = row.text(4);
   failure.worker = id_in<WorkerId>(row, 5);
+  failure.generation = number(row, 6);
   return failure;
 }
 
@@ -115,6 +119,16 @@ Timestamp due_at(const DueTime& due, Timestamp now) {
   return due.at.value_or(now + due.in);
 }
 
+/// Returns the row that stands for the job now, or `id` itself if there is no such job.
+Result<DeliveryId> latest_row(Connection& connection, const DeliveryId& id) {
+  auto rows = connection.named("jobs_find_latest");
+  const auto found = rows.bind_id(":id", id.value()).all([&](const Query& row) {
+    return id_in<DeliveryId>(row, 0).value_or(id);
+  });
+  if (!found) return found.error();
+  return found->empty() ? id : found->front();
+}
+
 class SqlJobOperations final : public JobOperations {
  public:
   SqlJobOperations(SharedConnection reader, SharedConnection writer)
@@ -135,6 +149,7 @@ class SqlJobOperations final : public JobOperations {
   Result<JobPage> jobs(const JobFilter& filter, Deadline deadline) override {
     if (auto checked = check(filter); !checked) return checked.error();
     return reader_->read(deadline, [&]() -> Result<JobPage> {
+      if (!filter.rows.empty()) return show(filter.rows);
       const auto last = bound_of(filter);
       if (!last) return last.error();
       return list(filter, *last);
@@ -143,12 +158,12 @@ class SqlJobOperations final : public JobOperations {
 
   Result<std::optional<JobDetail>> job(const DeliveryId& id, Deadline deadline) override {
     return reader_->read(deadline, [&]() -> Result<std::optional<JobDetail>> {
-      auto row = reader_->named("jobs_show");
-      row.bind_id(":id", id.value());
+      const auto latest = latest_row(*reader_, id);
+      auto page = latest ? show({*latest}) : latest.error();
+      if (!page) return page.error();
       std::optional<JobDetail> found;
-      if (row.next()) found = read_job_detail(row);
-      if (auto read = row.result(); !read) return read.error();
-      if (!found) return found;
+      if (page->jobs.empty()) return found;
+      found = std::move(page->jobs.front());
       auto failures = reader_->named("jobs_failures");
       failures.bind_id(":id", id.value());
       while (failures.next())
@@ -257,6 +272,15 @@ class SqlJobOperations final : public JobOperations {
     return rows.result();
   }
 
+  Result<JobPage> show(const std::vector<DeliveryId>& ids) {
+    std::vector<Uuid> wanted(ids.size());
+    std::ranges::transform(ids, wanted.begin(), [](const DeliveryId& id) { return id.value(); });
+    auto rows = reader_->named("jobs_show");
+    auto found = rows.bind_ids(":ids", wanted).all(read_job_detail);
+    if (!found) return found.error();
+    return JobPage{std::move(found).value(), std::nullopt};
+  }
+
   Result<std::optional<DeliveryId>> bound_of(const JobFilter& filter) {
     auto row = reader_->named("jobs_bound");
     row.bind_id(":after", list_start(filter));
@@ -336,11 +360,13 @@ class SqlJobOperations final : public JobOperations {
                                Deadline deadline, const AuditLine& line, std::string_view statement,
                                Bind bind) {
     return writer_->write_at(now, deadline, [&](Timestamp at) -> Result<JobAnswer> {
+      const auto latest = latest_row(*writer_, id);
+      if (!latest) return latest.error();
       auto row = writer_->named(statement);
-      bind(row.bind_id(":id", id.value()), at);
+      bind(row.bind_id(":id", latest->value()), at);
       if (auto done = row.run(); !done) return done.error();
       const bool changed = writer_->changes() > 0;
-      const auto status = status_of(id);
+      const auto status = status_of(*latest);
       if (!status) return status.error();
       if (!*status) return JobAnswer{};
       if (!changed) return JobAnswer{JobAnswer::Kind::refused, *status};

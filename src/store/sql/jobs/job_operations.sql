@@ -39,6 +39,7 @@ FROM {schema}{prefix}outbox_deliveries AS d
 WHERE d.kind = 'job'
   AND d.id < :after
   AND d.id >= :last
+  AND d.current = {true}
   AND (:queue IS NULL OR d.queue = :queue)
   AND (:job IS NULL OR d.job = :job)
   AND (:status IS NULL OR d.status = :status)
@@ -46,20 +47,37 @@ ORDER BY d.id DESC
 LIMIT :limit;
 
 -- name: jobs_show
--- One job. Primary key.
+-- The rows with these ids, newest first. Primary key.
 SELECT {job_detail}
 FROM {schema}{prefix}outbox_deliveries AS d
   LEFT JOIN {schema}{prefix}outbox_events AS e ON e.seq = d.event_seq AND e.id = d.event_id
   LEFT JOIN {schema}{prefix}outbox_workers AS w ON w.id = d.worker
-WHERE d.id = :id
-  AND d.kind = 'job';
+WHERE d.id {in :ids}
+  AND d.kind = 'job'
+ORDER BY d.id DESC;
+
+-- name: jobs_find_latest
+-- The latest generation of the job that has or had this id. Primary key, and the unique index on
+-- (event_seq, route, generation).
+SELECT d.id
+FROM {schema}{prefix}outbox_deliveries AS asked
+  INNER JOIN {schema}{prefix}outbox_deliveries AS d
+    ON d.event_seq = asked.event_seq AND d.route = asked.route
+WHERE asked.id = :id
+  AND asked.kind = 'job'
+ORDER BY d.generation DESC
+LIMIT 1;
 
 -- name: jobs_failures
--- What the history of a job holds, oldest first. Primary key.
-SELECT f.dispatch_id, f.attempt, f.failed_at, f.code, f.detail, f.worker
-FROM {schema}{prefix}outbox_job_failures AS f
-WHERE f.delivery_id = :id
-ORDER BY f.attempt, f.failed_at, f.dispatch_id;
+-- What the histories of a job hold from the row :id on, oldest first. Primary key, and the unique
+-- index on (event_seq, route, generation).
+SELECT f.dispatch_id, f.attempt, f.failed_at, f.code, f.detail, f.worker, d.generation
+FROM {schema}{prefix}outbox_deliveries AS asked
+  INNER JOIN {schema}{prefix}outbox_deliveries AS d
+    ON d.event_seq = asked.event_seq AND d.route = asked.route AND d.generation >= asked.generation
+  INNER JOIN {schema}{prefix}outbox_job_failures AS f ON f.delivery_id = d.id
+WHERE asked.id = :id
+ORDER BY d.generation, f.attempt, f.failed_at, f.dispatch_id;
 
 -- name: jobs_show_status
 -- What a change of a job met that it did not change. Primary key.

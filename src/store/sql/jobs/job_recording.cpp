@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "store/common/brief_lock_waits.hpp"
+#include "store/common/job_results.hpp"
 #include "store/common/storable_text.hpp"
 #include "store/sql/jobs/job_rows.hpp"
 
@@ -69,11 +70,23 @@ Result<void> keep_failure(Connection& connection, const JobUpdate& update, Times
   return old.run();
 }
 
+Result<void> keep_error(Connection& connection, const JobUpdate& update) {
+  auto row = connection.named("jobs_keep_errors");
+  bind_attempt(row, update);
+  return row.bind(":type", storable_text(update.error.type))
+      .bind(":message", storable_text(update.error.message))
+      .bind(":stack", storable_text(update.error.stack))
+      .run();
+}
+
 /// What an end that was applied brings along.
 Result<void> write_more(Connection& connection, const JobUpdate& update, IdGenerator& ids,
                         Timestamp now) {
   if (update.keeps_failure) {
     if (auto kept = keep_failure(connection, update, now); !kept) return kept;
+  }
+  if (stores_error(update)) {
+    if (auto kept = keep_error(connection, update); !kept) return kept;
   }
   if (!update.result_json.empty()) {
     auto row = connection.named("jobs_keep_results");

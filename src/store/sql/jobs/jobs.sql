@@ -197,6 +197,11 @@ INSERT INTO {prefix}outbox_job_failures (
   delivery_id, dispatch_id, attempt, failed_at, code, detail, worker)
 VALUES (:delivery_id, :dispatch_id, :attempt, :now, :code, :detail, :worker);
 
+-- name: jobs_keep_errors
+-- The text of a failure that jobs_keep_failures has just stored. Primary key.
+INSERT INTO {prefix}outbox_job_errors (delivery_id, dispatch_id, type, message, stack)
+VALUES (:id, :dispatch_id, :type, :message, :stack);
+
 -- name: jobs_keep_results
 -- In the transaction that completes the job. Primary key.
 INSERT INTO {prefix}outbox_job_results (delivery_id, result)

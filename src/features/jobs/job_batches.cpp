@@ -1,0 +1,126 @@
+#include "features/jobs/job_batches.hpp"
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "features/jobs/job_writing.hpp"
+#include "store/common/headers_codec.hpp"
+
+namespace postrider::cli {
+namespace {
+
+/// Runs a statement for each job, and returns how many it has changed.
+Result<JobChanges> update_each(std::span<const FoundJob> jobs, const char* statement,
+                               const char* action, const Operator& who, const Session& session) {
+  return transact(session, [&](Tables& tables) -> Result<JobChanges> {
+    JobChanges changes;
+    for (const auto& job : jobs) {
+      const auto rows =
+          POSTRIDER_TRY(tables.execute(statement, {{":id", job.row.value().to_string()}}));
+      if (rows == 0) continue;
+      POSTRIDER_TRY(tables.audit(who, action, job.id.value().to_string(), who.filter));
+      ++changes.changed;
+    }
+    return changes;
+  });
+}
+
+Result<JobChanges> retry_jobs(std::span<const FoundJob> jobs, const Operator& who,
+                              const Session& session) {
+  DeadFilter dead;
+  std::vector<FoundJob> waiting;
+  for (const auto& job : jobs) {
+    if (job.status == DeliveryStatus::failed) {
+      dead.ids.push_back(job.row);
+    } else {
+      waiting.push_back(job);
+    }
+  }
+  JobChanges changes;
+  if (!waiting.empty())
+    changes = POSTRIDER_TRY(update_each(waiting, "job_make_due", "job_retry", who, session));
+  if (dead.ids.empty()) return changes;
+  dead.limit = dead.ids.size();
+  dead.after = DeadPlace{jobs.front().event_seq, ""};
+  const auto operations = session.backend().operations();
+  const auto retried =
+      POSTRIDER_TRY(operations->dead_retry(dead, who, std::nullopt, session.deadline()));
+  changes.changed += retried.size();
+  // A job that is still dead was refused, which only a unique key can cause.
+  if (retried.size() < dead.ids.size()) {
+    const auto left = operations->dead_letters(dead, session.deadline());
+    if (left) changes.key_taken = left->size();
+  }
+  return changes;
+}
+
+struct FinishedJob {
+  std::string job;
+  std::optional<std::string> unique_key;
+  NewEvent event;
+  Aggregate aggregate;
+  std::string headers;
+  std::optional<std::string> text;
+  std::optional<std::string> bytes;
+};
+
+auto finished_job_columns(FinishedJob& row) {
+  return std::tie(row.job, row.unique_key, row.event.type, row.aggregate.type, row.aggregate.id,
+                  row.event.content_type, row.headers, row.text, row.bytes);
+}
+
+/// The new event keeps the aggregate, so that an erasure of that finds the copy too.
+Result<void> rerun_job(const FoundJob& job, const Uuid& new_id, const Operator& who, Tables& tables,
+                       JobChanges& changes) {
+  const auto original = job.row.value().to_string();
+  auto found =
+      POSTRIDER_TRY(tables.select("job_to_rerun", {{":id", original}}, finished_job_columns));
+  if (found.empty()) return {};
+  auto& old = found.front();
+  if (!old.text && !old.bytes) {
+    ++changes.erased;
+    return {};
+  }
+  const auto is_taken =
+      POSTRIDER_TRY(is_unique_key_taken(tables, old.job, old.unique_key.value_or("")));
+  if (is_taken) {
+    ++changes.key_taken;
+    return {};
+  }
+  auto& event = old.event;
+  event.payload = old.text ? std::move(*old.text) : std::move(old.bytes).value_or("");
+  if (!old.aggregate.type.empty()) event.aggregate = old.aggregate;
+  if (!old.headers.empty()) event.headers = POSTRIDER_TRY(store::decode_headers(old.headers));
+  const auto now = POSTRIDER_TRY(tables.now());
+  POSTRIDER_TRY(write_routed_event(tables, std::move(event), new_id, now));
+  POSTRIDER_TRY(
+      tables.execute("job_insert_copy", {{":id", new_id.to_string()}, {":original", original}}));
+  POSTRIDER_TRY(tables.audit(who, "job_rerun", job.id.value().to_string(), new_id.to_string()));
+  ++changes.changed;
+  changes.new_ids.push_back(new_id);
+  return {};
+}
+
+Result<JobChanges> rerun_jobs(std::span<const FoundJob> jobs, const Operator& who,
+                              const Session& session) {
+  const auto random = system_random();
+  IdGenerator ids(system_clock(), *random);
+  return transact(session, [&](Tables& tables) -> Result<JobChanges> {
+    JobChanges changes;
+    for (const auto& job : jobs)
+      POSTRIDER_TRY(rerun_job(job, ids.next(), who, tables, changes));
+    return changes;
+  });
+}
+
+}  // namespace
+
+Result<JobChanges> change_jobs(JobAction action, std::span<const FoundJob> jobs,
+                               const Operator& who, const Session& session) {
+  if (action == JobAction::retry) return retry_jobs(jobs, who, session);
+  if (action == JobAction::rerun) return rerun_jobs(jobs, who, session);
+  return update_each(jobs, "job_cancel", "job_cancel", who, session);
+}
+
+}  // namespace postrider::cli

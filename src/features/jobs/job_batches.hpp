@@ -1,0 +1,27 @@
+#pragma once
+/// \file
+/// Applies an action to one batch of the jobs that a search has found.
+
+#include <cstddef>
+#include <span>
+#include <vector>
+
+#include "features/jobs/job_search.hpp"
+
+namespace postrider::cli {
+
+struct JobChanges {
+  std::size_t changed = 0;
+  std::size_t key_taken = 0;  ///< skipped, because an open job has the same unique key
+  std::size_t erased = 0;     ///< not run again, because the payload is gone
+  std::vector<Uuid> new_ids;  ///< of jobs that are run again
+};
+
+/// Each changed job gets a line in the audit log, in the transaction of its change. A job whose
+/// state no longer fits is left alone.
+///
+/// Requires: the jobs are in the order of `find_jobs`, and `action` is not `list`.
+[[nodiscard]] Result<JobChanges> change_jobs(JobAction action, std::span<const FoundJob> jobs,
+                                             const Operator& who, const Session& session);
+
+}  // namespace postrider::cli

@@ -1,0 +1,249 @@
+// `job retry`, `job rerun`, and `job cancel` of many jobs: find, count, ask, and change in batches.
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <span>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/api_call.hpp"
+#include "cli/fair_turns.hpp"
+#include "features/jobs/job_batches.hpp"
+#include "features/jobs/job_list.hpp"
+#include "features/jobs/job_view.hpp"
+
+namespace postrider::cli {
+namespace {
+
+// This bounds the memory of one command to about 50 MB.
+constexpr std::int64_t max_changed_jobs = 1'000'000;
+constexpr std::size_t shown_jobs = 20;
+// A request occupies one of the admin server's few threads.
+constexpr milliseconds api_change_timeout = std::chrono::seconds(10);
+
+struct BulkAction {
+  JobAction action;
+  const char* command;
+  const char* question;  // like `done`, a format string that takes the number of jobs
+  const char* done;
+  const char* applies_to;
+  std::size_t batch_rows;  // of one transaction
+};
+
+constexpr BulkAction bulk_retry{JobAction::retry,
+                                "job retry",
+                                "retry {}?",
+                                "Retried {}.",
+                                "Only a job that has failed or waits for a retry can be retried.",
+                                500};
+constexpr BulkAction bulk_cancel{JobAction::cancel,
+                                 "job cancel",
+                                 "cancel {}?",
+                                 "Cancelled {}.",
+                                 "Only a job that waits or runs can be cancelled.",
+                                 500};
+constexpr BulkAction bulk_rerun{
+    JobAction::rerun,
+    "job rerun",
+    "run {} again?",
+    "Enqueued {} again.",
+    "Only a completed, cancelled or discarded job can run again; retry a failed one.",
+    100};
+
+std::string counted_jobs(std::size_t count) {
+  return counted(static_cast<std::int64_t>(count), "job");
+}
+
+/// Returns what is wrong with the selection, or an empty string.
+std::string selection_fault(const JobSearchOptions& options) {
+  bool selects = options.all || !options.all_ids().empty();
+  for (const auto& [name, value] : options.filters()) {
+    // An unset shell variable would select more than was meant.
+    if (*value && (*value)->empty()) return fmt::format("--{} is empty. Give it a value.", name);
+    selects = selects || value->has_value();
+  }
+  return selects ? "" : "no jobs are selected. Specify ids, a filter or --all.";
+}
+
+/// Changes exactly the jobs that it has counted: one that comes to match later is left alone.
+class BulkRun {
+ public:
+  BulkRun(const BulkAction& action, const Call<JobSearchOptions>& call, const Session& session,
+          Console& console)
+      : action_(action), call_(call), options_(call.flags), session_(session), console_(console) {
+    const auto ids = options_.all_ids();
+    named_ = std::set(ids.begin(), ids.end()).size();
+  }
+
+  ExitCode run() {
+    auto tables = tables_of(session_);
+    const auto limit = std::min(options_.limit.value_or(max_changed_jobs), max_changed_jobs);
+    auto found =
+        find_jobs(call_, action_.action, static_cast<std::size_t>(limit), tables, console_);
+    if (!found) return console_.fail(action_.command, found.error());
+    matches_ = std::move(found).value();
+    if (matches_.jobs.empty()) return report("No jobs match.");
+    const bool asks = !options_.yes && named_ == 0;
+    if (!options_.json && (options_.dry_run || asks)) {
+      if (const auto shown = show(); !shown) return console_.fail(action_.command, shown.error());
+    }
+    if (options_.dry_run) return report("");
+    if (const auto stopped = asks ? ask() : std::nullopt) return *stopped;
+    const auto applied = apply();
+    console_.end_progress();
+    const auto code = report(fmt::format(fmt::runtime(action_.done), counted_jobs(total_.changed)));
+    return applied ? code : console_.fail(action_.command, applied.error());
+  }
+
+ private:
+  Result<void> show() {
+    const auto first = std::span(matches_.jobs).first(std::min(matches_.jobs.size(), shown_jobs));
+    const auto details = POSTRIDER_TRY(details_of(first, session_));
+    console_.print(jobs_text(details, console_));
+    console_.print(fmt::format("{} in total.\n", counted_jobs(matches_.jobs.size())));
+    return {};
+  }
+
+  /// Returns nothing if the change may go on.
+  std::optional<ExitCode> ask() {
+    const auto answer = console_.confirm(
+        fmt::format(fmt::runtime(action_.question), counted_jobs(matches_.jobs.size())));
+    if (!answer) {
+      console_.complain(action_.command,
+                        "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
+      return ExitCode::usage;
+    }
+    if (*answer) return std::nullopt;
+    console_.note("Nothing was changed.\n");
+    return ExitCode::ok;
+  }
+
+  Result<void> apply() {
+    const Operator who{operator_name(options_.operator_name), options_.reason,
+                       described_filter(options_)};
+    const auto api_deadline = Deadline::after(api_change_timeout);
+    FairTurns turns(system_clock());
+    for (auto rest = std::span<const FoundJob>(matches_.jobs); !rest.empty();) {
+      if (tried_ > 0) turns.next();
+      const auto batch = rest.first(std::min(rest.size(), action_.batch_rows));
+      const auto changes = change_jobs(action_.action, batch, who, session_);
+      if (!changes) {
+        stop("error");
+        return changes.error();
+      }
+      add(*changes, batch.size());
+      rest = rest.subspan(batch.size());
+      console_.progress(fmt::format("{} of {}", tried_, counted_jobs(matches_.jobs.size())));
+      if (!rest.empty() && named_ == 0 && !call_.api_caller.empty() && api_deadline.passed()) {
+        stop("timeout");
+        break;
+      }
+    }
+    return {};
+  }
+
+  void add(const JobChanges& changes, std::size_t tried) {
+    tried_ += tried;
+    total_.changed += changes.changed;
+    total_.key_taken += changes.key_taken;
+    total_.erased += changes.erased;
+    if (named_ == 0) return;
+    for (const auto& id : changes.new_ids)
+      new_ids_.push_back(id.to_string());
+  }
+
+  void stop(std::string_view why) {
+    matches_.cut = why;
+    if (named_ > 0) return;
+    matches_.next = tried_ == 0 ? options_.after : matches_.cursor_after(matches_.jobs[tried_ - 1]);
+  }
+
+  [[nodiscard]] std::string why_skipped() const {
+    std::vector<std::string> sentences;
+    const auto explain = [&](std::size_t count, std::string_view why) {
+      if (count > 0) sentences.push_back(fmt::format("Skipped {}{}", counted_jobs(count), why));
+    };
+    explain(named_ - std::min(named_, matches_.jobs.size() + matches_.of_sagas),
+            fmt::format(", unknown or not selected. {}", action_.applies_to));
+    explain(matches_.of_sagas, " of unfinished sagas. Use `postrider saga cancel` for those.");
+    explain(total_.key_taken, ", because an open job has the same unique key.");
+    explain(total_.erased, " without a payload, which was probably erased.");
+    explain(tried_ - total_.changed - total_.key_taken - total_.erased,
+            " that changed in the meantime, or had been asked to stop before.");
+    return fmt::format("{}", fmt::join(sentences, " "));
+  }
+
+  ExitCode report(const std::string& summary) {
+    const auto skipped = why_skipped();
+    if (named_ > 0 && matches_.jobs.empty() && call_.api_caller.empty()) {
+      console_.complain(action_.command, skipped);
+      return ExitCode::data;
+    }
+    if (options_.json) {
+      nlohmann::ordered_json json{{"matched", matches_.jobs.size()}, {"changed", total_.changed}};
+      if (!skipped.empty()) json["detail"] = skipped;
+      if (action_.action == JobAction::rerun && named_ > 0) json["new_ids"] = new_ids_;
+      add_search_json(matches_, json);
+      console_.print(printed(json));
+      return ExitCode::ok;
+    }
+    for (const auto& line : {summary, skipped}) {
+      if (!line.empty()) console_.print(line + "\n");
+    }
+    for (const auto& id : new_ids_)
+      console_.print(fmt::format("The new job is {}.\n", id));
+    if (!matches_.next.empty()) {
+      console_.print(fmt::format("More jobs may match. To continue, add --after {}.\n",
+                                 harmless(matches_.next)));
+    }
+    return ExitCode::ok;
+  }
+
+  const BulkAction& action_;
+  const Call<JobSearchOptions>& call_;
+  const JobSearchOptions& options_;
+  const Session& session_;
+  Console& console_;
+  std::size_t named_ = 0;  // different ids on the command line
+  JobMatches matches_;
+  std::size_t tried_ = 0;
+  JobChanges total_;
+  std::vector<std::string> new_ids_;
+};
+
+ExitCode run_bulk(const BulkAction& action, const Call<JobSearchOptions>& options,
+                  Console& console) {
+  if (const auto fault = selection_fault(options.flags); !fault.empty()) {
+    console.complain(action.command, fault);
+    return ExitCode::usage;
+  }
+  // A count alone tells whether a payload or an error contains a text.
+  if (!options.api_caller.empty() &&
+      (options.flags.payload_contains || options.flags.error_contains)) {
+    const auto code =
+        record_api_call("job_search", described_filter(options.flags), options, console);
+    if (code != ExitCode::ok) return code;
+  }
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  return BulkRun(action, options, session, console).run();
+}
+
+}  // namespace
+
+ExitCode run_job_retry(const Call<JobSearchOptions>& options, Console& console) {
+  return run_bulk(bulk_retry, options, console);
+}
+
+ExitCode run_job_rerun(const Call<JobSearchOptions>& options, Console& console) {
+  return run_bulk(bulk_rerun, options, console);
+}
+
+ExitCode run_jobs_cancel(const Call<JobSearchOptions>& options, Console& console) {
+  return run_bulk(bulk_cancel, options, console);
+}
+
+}  // namespace postrider::cli

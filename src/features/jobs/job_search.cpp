@@ -1,0 +1,362 @@
+#include "features/jobs/job_search.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <compare>
+#include <iterator>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <postrider/schedule.hpp>
+
+#include "base/utf8.hpp"
+#include "cli/given.hpp"
+#include "config/typed_text.hpp"
+#include "features/common/paging.hpp"
+#include "features/common/saga_work.hpp"
+#include "features/common/time_window.hpp"
+#include "values/job_check.hpp"
+
+namespace postrider::cli {
+namespace {
+
+// A request occupies one of the admin server's few threads while it scans.
+constexpr milliseconds api_job_scan_timeout = std::chrono::seconds(10);
+constexpr milliseconds max_api_job_scan_timeout = std::chrono::seconds(20);
+// Slices grow while they are quick, because large payloads can make a row a thousand times dearer.
+constexpr std::int64_t min_slice_rows = 32;
+constexpr std::int64_t first_slice_rows = 256;
+constexpr std::int64_t max_slice_rows = 16'384;
+constexpr milliseconds quick_slice{100};
+
+Error bad_search(std::string message) {
+  return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "cli", ""};
+}
+
+struct JobPlace {
+  std::int64_t event_seq = 0;
+  std::string route;
+  friend auto operator<=>(const JobPlace&, const JobPlace&) = default;
+};
+
+struct SliceRow {
+  JobPlace place;
+  std::string row;
+  std::string id;
+  std::string status;
+  std::string name_start;
+};
+
+auto place_columns(JobPlace& place) {
+  return std::tie(place.event_seq, place.route);
+}
+
+auto slice_columns(SliceRow& row) {
+  return std::tie(row.place.event_seq, row.place.route, row.row, row.id, row.status,
+                  row.name_start);
+}
+
+FoundJob found_job_of(const SliceRow& row) {
+  return {Seq(row.place.event_seq), DeliveryId(Uuid::parse(row.row).value()),
+          DeliveryId(Uuid::parse(row.id).value()),
+          parse_delivery_status(row.status).value_or(DeliveryStatus::pending)};
+}
+
+/// Returns `text` as it stands in JSON that is limited to ASCII, or nothing if it is ASCII anyway.
+std::string ascii_escaped(const std::string& text) {
+  std::string escaped;
+  for (std::string_view rest = text; !rest.empty();) {
+    const auto is_ascii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
+    const bool plain = is_ascii(rest.front());
+    const auto end = std::ranges::find_if(rest, [&](char c) { return is_ascii(c) != plain; });
+    const auto run = rest.substr(0, static_cast<std::size_t>(end - rest.begin()));
+    const auto quoted = plain ? std::string() : nlohmann::json(run).dump(-1, ' ', true);
+    escaped += plain ? std::string(run) : quoted.substr(1, quoted.size() - 2);
+    rest.remove_prefix(run.size());
+  }
+  return escaped == text ? "" : escaped;
+}
+
+/// The name is checked, because with quotes in it a viewer could probe the values of other headers.
+Result<std::string> schedule_header_text(const std::string& schedule) {
+  if (schedule.empty()) return std::string();
+  std::vector<std::string> faults;
+  check_job_name(faults, schedule);
+  if (!faults.empty())
+    return bad_search("--schedule is not a schedule's name. `postrider schedule list` shows them.");
+  return fmt::format(R"("{}":"{}")", schedule_header, schedule);
+}
+
+Result<SqlParameters> job_conditions(const JobSearchOptions& options, JobAction action,
+                                     Tables& tables) {
+  for (const auto& [name, value] : options.filters()) {
+    if (*value && first_invalid_utf8(**value))
+      return bad_search(fmt::format("--{} is not valid UTF-8.", name));
+  }
+  const auto window =
+      POSTRIDER_TRY(time_window_of(options.since.value_or(""), options.until.value_or(""), tables));
+  const auto header = POSTRIDER_TRY(schedule_header_text(options.schedule.value_or("")));
+  const auto now = POSTRIDER_TRY(tables.now());
+  const auto key = options.key.value_or("");
+  const auto slash = key.find('/');
+  const auto payload = options.payload_contains.value_or("");
+  const auto status = options.status.value_or("");
+  constexpr std::array action_names{"", "retry", "cancel", "rerun"};
+  return SqlParameters{
+      {":queue", options.queue.value_or("")},
+      {":job", options.job.value_or("")},
+      {":name", options.name.value_or("")},
+      {":status", status == "running" ? std::string("dispatched") : status},
+      {":code", options.code.value_or("")},
+      {":by_time", window.is_open() ? "" : "yes"},
+      {":since", window.since.value_or(Timestamp())},
+      {":until", window.until.value_or(now + std::chrono::years(1000))},
+      {":action", action_names.at(static_cast<std::size_t>(action))},
+      {":now", now},
+      {":by_event", key.empty() && header.empty() && payload.empty() ? "" : "yes"},
+      {":key", key},
+      {":key_type", slash == std::string::npos ? std::string() : key.substr(0, slash)},
+      {":key_id", key.substr(slash + 1)},
+      {":header", header},
+      {":payload", payload},
+      {":escaped_payload", ascii_escaped(payload)}};
+}
+
+Result<std::optional<Deadline>> scan_deadline(const Call<JobSearchOptions>& call) {
+  std::optional<milliseconds> timeout;
+  if (!call.flags.scan_timeout.empty())
+    timeout = POSTRIDER_TRY(duration_of(call.flags.scan_timeout, "--scan-timeout"));
+  if (!call.api_caller.empty())
+    timeout = std::min(timeout.value_or(api_job_scan_timeout), max_api_job_scan_timeout);
+  return timeout ? std::optional(Deadline::after(*timeout)) : std::nullopt;
+}
+
+/// One search. A cursor is the id of the last row that was found, or the number of the last event
+/// that was searched. For a search that goes oldest first, "~" and the last number follow.
+class JobScan {
+ public:
+  JobScan(const JobSearchOptions& options, JobAction action, std::size_t limit,
+          SqlParameters conditions, Tables& tables)
+      : options_(options),
+        action_(action),
+        limit_(limit),
+        conditions_(std::move(conditions)),
+        tables_(tables),
+        upwards_(action == JobAction::retry || action == JobAction::rerun),
+        variant_(options.status == "failed" ? "_failed" : "") {}
+
+  Result<JobMatches> of_ids() {
+    std::set<JobPlace> places;
+    for (const auto& given : options_.all_ids()) {
+      const auto id = POSTRIDER_TRY(id_of(given, "a job"));
+      const auto found = POSTRIDER_TRY(place_of(id));
+      places.insert(found.begin(), found.end());
+    }
+    std::vector<SliceRow> rows;
+    for (const auto& place : places) {
+      const auto of_event = POSTRIDER_TRY(slice(place.event_seq, place.event_seq));
+      std::ranges::copy_if(of_event, std::back_inserter(rows),
+                           [&](const SliceRow& row) { return row.place == place; });
+    }
+    POSTRIDER_TRY(keep(std::move(rows)));
+    // The caller knows its ids, and needs no cursor.
+    matches_.next.clear();
+    return std::move(matches_);
+  }
+
+  Result<JobMatches> of_table(std::optional<Deadline> deadline, Console& console) {
+    POSTRIDER_TRY(find_range());
+    for (auto rows = first_slice_rows; low_ <= high_;) {
+      const auto quick_until = Deadline::after(quick_slice);
+      const auto slow_after = Deadline::after(4 * quick_slice);
+      const auto end = POSTRIDER_TRY(search_slice(rows));
+      if (!matches_.cut.empty() || low_ > high_) break;
+      if (matches_.jobs.size() == limit_) {
+        cut("limit", matches_.cursor_after(matches_.jobs.back()));
+        break;
+      }
+      if (deadline && deadline->passed()) {
+        cut("timeout", std::to_string(end) + matches_.cursor_suffix);
+        break;
+      }
+      if (!quick_until.passed()) rows = std::min(rows * 2, max_slice_rows);
+      if (slow_after.passed()) rows = std::max(rows / 2, min_slice_rows);
+      console.progress(fmt::format("{} found, {}% searched", matches_.jobs.size(), percent()));
+    }
+    return std::move(matches_);
+  }
+
+ private:
+  Result<std::vector<JobPlace>> place_of(const Uuid& id) {
+    return tables_.select("job_search_place", {{":id", id.to_string()}}, place_columns);
+  }
+
+  Result<void> find_range() {
+    const auto bounds =
+        POSTRIDER_TRY(tables_.select<std::int64_t, std::int64_t>("job_search_bounds"));
+    std::tie(first_, last_) = bounds.at(0);
+    const auto& after = options_.after;
+    const auto tilde = after.find('~');
+    if (tilde != std::string::npos) last_ = POSTRIDER_TRY(cursor_number(after.substr(tilde + 1)));
+    if (upwards_) matches_.cursor_suffix = fmt::format("~{}", last_);
+    low_ = first_;
+    high_ = last_;
+    if (after.empty()) return {};
+    const auto id = Uuid::parse(after.substr(0, tilde));
+    if (!id) {
+      const auto searched = POSTRIDER_TRY(cursor_number(after.substr(0, tilde)));
+      pass(searched);
+      return {};
+    }
+    const auto found = POSTRIDER_TRY(place_of(*id));
+    if (found.empty())
+      return bad_search("--after names a job that is unknown or purged. Start again without it.");
+    after_ = found.front();
+    (upwards_ ? low_ : high_) = after_->event_seq;
+    return {};
+  }
+
+  static Result<std::int64_t> cursor_number(const std::string& text) {
+    constexpr std::int64_t max_number = std::int64_t{1} << 62;
+    const auto number = config::parse_integer(text);
+    if (number && *number >= 0 && *number <= max_number) return *number;
+    return bad_search("--after needs the position that the previous page printed.");
+  }
+
+  /// Takes the events up to `end` out of the range that is left.
+  void pass(std::int64_t end) {
+    if (upwards_) {
+      low_ = end + 1;
+    } else {
+      high_ = end - 1;
+    }
+  }
+
+  /// Returns the number of the slice's last event.
+  Result<std::int64_t> search_slice(std::int64_t rows) {
+    const auto reach = POSTRIDER_TRY(
+        tables_.first<std::int64_t>((upwards_ ? "job_search_up" : "job_search_down") + variant_,
+                                    {{":start", upwards_ ? low_ : high_}, {":rows", rows}}));
+    const auto end = std::clamp(reach.value_or(upwards_ ? high_ : low_), low_, high_);
+    auto found = POSTRIDER_TRY(upwards_ ? slice(low_, end) : slice(end, high_));
+    pass(end);
+    POSTRIDER_TRY(keep(std::move(found)));
+    return end;
+  }
+
+  Result<std::vector<SliceRow>> slice(std::int64_t low, std::int64_t high) {
+    auto parameters = conditions_;
+    parameters.insert(parameters.end(), {{":low", low}, {":high", high}});
+    auto rows = POSTRIDER_TRY(
+        tables_.select("job_search_slice" + variant_, std::move(parameters), slice_columns));
+    if (rows.empty() || options_.error_contains.value_or("").empty()) return rows;
+    const auto [lowest, highest] = std::ranges::minmax(rows, {}, &SliceRow::place);
+    const auto with_text = POSTRIDER_TRY(tables_.values<std::string>(
+        "job_search_errors" + variant_, {{":low", lowest.place.event_seq},
+                                         {":high", highest.place.event_seq},
+                                         {":text", *options_.error_contains}}));
+    const std::set<std::string> wanted(with_text.begin(), with_text.end());
+    std::erase_if(rows, [&](const SliceRow& row) { return !wanted.contains(row.row); });
+    return rows;
+  }
+
+  Result<void> keep(std::vector<SliceRow> rows) {
+    std::ranges::sort(rows, {}, &SliceRow::place);
+    if (!upwards_) std::ranges::reverse(rows);
+    for (const auto& row : rows) {
+      if (after_ && (upwards_ ? row.place <= *after_ : row.place >= *after_)) continue;
+      if (matches_.jobs.size() == limit_) {
+        cut("limit", matches_.cursor_after(matches_.jobs.back()));
+        break;
+      }
+      std::optional<std::string> saga;
+      if (action_ == JobAction::cancel)
+        saga = POSTRIDER_TRY(unfinished_saga_of(tables_, row.name_start, Seq(row.place.event_seq)));
+      if (saga) {
+        ++matches_.of_sagas;
+      } else {
+        matches_.jobs.push_back(found_job_of(row));
+      }
+    }
+    return {};
+  }
+
+  void cut(std::string_view why, std::string next) {
+    matches_.cut = why;
+    matches_.next = std::move(next);
+    matches_.percent = percent();
+  }
+
+  [[nodiscard]] int percent() const {
+    const auto left = static_cast<double>(std::max<std::int64_t>(high_ - low_ + 1, 0));
+    const auto all = static_cast<double>(std::max<std::int64_t>(last_ - first_ + 1, 1));
+    return static_cast<int>(std::clamp(100 - 100 * left / all, 0.0, 99.0));
+  }
+
+  const JobSearchOptions& options_;
+  const JobAction action_;
+  const std::size_t limit_;
+  const SqlParameters conditions_;
+  Tables& tables_;
+  const bool upwards_;
+  const std::string variant_;  // the suffix of the statements' names
+  std::int64_t first_ = 0;     // the events of the whole search
+  std::int64_t last_ = 0;
+  std::int64_t low_ = 0;  // those that are left
+  std::int64_t high_ = 0;
+  std::optional<JobPlace> after_;
+  JobMatches matches_;
+};
+
+}  // namespace
+
+Result<JobMatches> find_jobs(const Call<JobSearchOptions>& call, JobAction action,
+                             std::size_t limit, Tables& tables, Console& console) {
+  const auto& options = call.flags;
+  const auto deadline = POSTRIDER_TRY(scan_deadline(call));
+  auto conditions = POSTRIDER_TRY(job_conditions(options, action, tables));
+  if (!options.error_contains.value_or("").empty()) {
+    const auto has_errors = POSTRIDER_TRY(has_job_errors(tables));
+    if (!has_errors) {
+      return Error{ErrorCode::schema_mismatch, Disposition::stop,
+                   "errors cannot be searched in this database. Run `postrider migrate`, with "
+                   "--grants if you use roles.",
+                   "cli", ""};
+    }
+  }
+  JobScan scan(options, action, limit, std::move(conditions), tables);
+  auto matches = options.all_ids().empty() ? scan.of_table(deadline, console) : scan.of_ids();
+  console.end_progress();
+  return matches;
+}
+
+void add_search_json(const JobMatches& matches, nlohmann::ordered_json& json) {
+  json["next"] = next_json(matches.next);
+  json["search"] = {{"cut", next_json(std::string(matches.cut))}, {"percent", matches.percent}};
+}
+
+std::string described_filter(const JobSearchOptions& options) {
+  std::string text;
+  for (const auto& [name, value] : options.filters()) {
+    if (!*value) continue;
+    text += fmt::format("{}{}={}", text.empty() ? "" : " ", name,
+                        name.ends_with("-contains") ? "(hidden)" : clean_text(**value, 255));
+  }
+  return text.empty() && options.all_ids().empty() ? "all" : text;
+}
+
+Result<bool> has_job_errors(Tables& tables) {
+  auto migrated = tables.has_migration("create_job_errors");
+  if (!migrated || !*migrated) return migrated;
+  const auto tried =
+      tables.values<std::string>("job_latest_error_message", {{":id", Uuid().to_string()}});
+  if (!tried && !is_table_unavailable(tried.error())) return tried.error();
+  return tried.ok();
+}
+
+}  // namespace postrider::cli

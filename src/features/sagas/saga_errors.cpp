@@ -1,0 +1,55 @@
+// `saga errors`: what the steps of a saga that is written as code have raised.
+
+#include <string_view>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "features/common/error_view.hpp"
+#include "features/common/tables.hpp"
+#include "features/sagas/commands.hpp"
+
+namespace postrider::cli {
+namespace {
+
+constexpr std::string_view error_row_prefix = "local/error/";
+
+/// A client has written the row, so its text is cleaned here. An erased row is `null`.
+ErrorText stored_error_of(const std::string& reply) {
+  const auto object = nlohmann::json::parse(reply, nullptr, false);
+  const auto field = [&](const char* name) {
+    const auto found = object.find(name);
+    return found != object.end() && found->is_string() ? found->get<std::string>() : "";
+  };
+  return ErrorText::of(field("type"), field("message"), field("stack"));
+}
+
+}  // namespace
+
+ExitCode run_saga_errors(const Call<SagaOptions>& options, Console& console) {
+  const auto& id = options.flags.id;
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  const auto rows =
+      tables_of(session).select<std::string, Timestamp, std::string>("saga_errors", {{":id", id}});
+  if (!rows) return console.fail("saga errors", rows.error());
+  if (rows->empty()) {
+    console.complain("saga errors", "there is no such saga. `postrider saga list` shows them.");
+    return ExitCode::data;
+  }
+  const auto code = audit_error_view("saga " + id, options, console);
+  if (code != ExitCode::ok) return code;
+  std::vector<ShownError> errors;
+  for (const auto& [row, failed_at, reply] : *rows) {
+    auto text = stored_error_of(reply);
+    if (text.empty()) continue;
+    const auto step = row.substr(error_row_prefix.size());
+    errors.push_back({fmt::format("{} failed at {}:", step.empty() ? "The saga" : "Step " + step,
+                                  text_if(failed_at)),
+                      Fields().add("step", step).add("failed_at", failed_at), std::move(text)});
+  }
+  print_errors(id, errors, options.flags.format == "json", console);
+  return ExitCode::ok;
+}
+
+}  // namespace postrider::cli
