@@ -134,8 +134,14 @@ void WorkerCore::call_store() {
   ask_take();
 }
 
-// While ends cannot be recorded nothing is taken.
+// While ends cannot be recorded nothing is taken. Nor while a job returns to its place, because a
+// take would pass over it.
 bool WorkerCore::records_first() const {
+  const auto returns = [](const End& end) { return end.update.keeps_place; };
+  if (reports_starts_ &&
+      (std::ranges::any_of(ends_, returns) || std::ranges::any_of(recording_, returns))) {
+    return true;
+  }
   return (records_.backoff.failing() && unrecorded() > 0) || locked_ends_.is_full();
 }
 

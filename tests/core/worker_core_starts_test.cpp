@@ -120,7 +120,10 @@ WorkerOptions many_slots(std::vector<QueueShare> queues = {{"shipping", 1}}) {
 
 /// A worker whose handler reports starts.
 struct Reporting : WorkerScript {
-  Reporting() : WorkerScript(many_slots(), false, false, true, true) { begin(); }
+  explicit Reporting(bool calls_overlap = false)
+      : WorkerScript(many_slots(), false, calls_overlap, true, true) {
+    begin();
+  }
 
   /// Answers the open take with a backlog of jobs. Returns how many it has asked for.
   std::size_t fetch(milliseconds timeout = minutes(10)) {
@@ -155,13 +158,15 @@ TEST(WorkerStarts, It_fetches_by_what_has_started_and_reaches_its_concurrency_in
 }
 
 TEST(WorkerStarts, A_recalled_job_keeps_its_place_and_is_charged_nothing) {
-  Reporting worker;
+  Reporting worker(true);
   worker.fetch();
   worker.report(1, 4, false);
   worker.live_for(StartLine::patience);
   EXPECT_TRUE(worker.asked<worker_action::Recall>(1));
   worker.end(1, snooze_with("not_started"));
+  EXPECT_FALSE(worker.wants<worker_action::Take>()) << "it would pass over the job";
   const auto update = worker.record().at(0);
+  EXPECT_TRUE(worker.wants<worker_action::Take>());
   EXPECT_TRUE(update.keeps_place);
   EXPECT_EQ(update.attempts + update.snoozes + update.interruptions + update.deaths, 0);
   EXPECT_EQ(update.failure_code, "");
