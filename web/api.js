@@ -32,6 +32,11 @@ export function get(path, parameters = {}, token = session.token) {
   return request(`${path}?${query}`, { signal: AbortSignal.timeout(READ_TIMEOUT_MS) }, token);
 }
 
+/** The first view loads at the same time as the overview, which names the principal. */
+export async function whoAmI() {
+  session.principal ??= (await get('overview')).principal;
+}
+
 const REUSE_MS = 20000;
 const recent = new Map();
 

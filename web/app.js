@@ -1,30 +1,33 @@
 // Navigation and updates: the overview is pushed by a stream, or polled while there is none; lists
 // are polled. A view is a function of the address's query that returns
-// {elements, load?(), update(overview, loaded), unfinished?(), destroy?()}. An address such as
-// #events/ID shows the `detail` view, which gets the id first and has its own heading.
+// {elements, load?(), update(overview, loaded), unfinished?(), changed?(), destroy?()}. An address
+// such as #events/ID shows the `detail` view, which gets the id first and has its own heading.
 
 import { get, session, subscribe } from './api.js';
 import { deadView, deliveriesView } from './deliveries.js';
 import { signIn } from './dialogs.js';
 import { h, patch } from './dom.js';
 import { eventView, eventsView } from './events.js';
-import { jobView, jobsView } from './jobs.js';
+import { jobView } from './job.js';
+import { jobsView } from './jobs.js';
 import { auditView, inboxView } from './lists.js';
-import { overviewView } from './overview.js';
+import { overviewView, usesEvents } from './overview.js';
 import { queueView, queuesView } from './queues.js';
+import { replaysView } from './replays.js';
 import { routeView, routesView } from './routes.js';
 import { sagasView } from './sagas.js';
-import { schedulesView } from './schedules.js';
+import { scheduleView, schedulesView } from './schedules.js';
 
 const REFRESH_MS = 2500;
 const VIEWS = [
   { name: 'overview', title: 'Overview', make: overviewView },
   { name: 'jobs', title: 'Jobs', make: jobsView, detail: jobView },
   { name: 'queues', title: 'Queues', make: queuesView, detail: queueView },
-  { name: 'schedules', title: 'Schedules', make: schedulesView },
+  { name: 'schedules', title: 'Schedules', make: schedulesView, detail: scheduleView },
   { name: 'events', title: 'Events', make: eventsView, detail: eventView },
   { name: 'routes', title: 'Routes', make: routesView, detail: routeView },
   { name: 'deliveries', title: 'Deliveries', make: deliveriesView, under: 'routes' },
+  { name: 'replays', title: 'Replays', make: replaysView, under: 'routes' },
   { name: 'dead', title: 'Dead letters', make: deadView },
   { name: 'inbox', title: 'Inbox', make: inboxView },
   { name: 'sagas', title: 'Sagas', make: sagasView },
@@ -36,6 +39,7 @@ let view;
 let timer;
 let latestRefresh = 0;
 let stream; // {controller, overview}
+let searchedJobs; // their names while the search box finds jobs, and otherwise null
 let redraw; // with another overview; absent until the view has loaded
 
 /** Old numbers must not look current: with any trouble the view is dimmed. */
@@ -59,6 +63,25 @@ function requireSignIn() {
   main.hidden = true;
   showTrouble('Sign in to see this dashboard.');
   if (!document.querySelector('dialog')) signIn();
+}
+
+/** The search box finds jobs on the pages about jobs, and everywhere if there are no events. */
+function aimSearch(status) {
+  const findsJobs = /^#(jobs|queues|schedules)\b/.test(location.hash)
+    || (status && !usesEvents(status) && !location.hash.startsWith('#events'));
+  const { find } = document.getElementById('search').elements;
+  searchedJobs = findsJobs ? status?.jobs.map(({ job }) => job.toLowerCase()) ?? [] : null;
+  find.ariaLabel = findsJobs ? 'Find a job' : 'Find an event';
+  find.placeholder = findsJobs ? `Find a job by id, name or ${session.mayOperate ? 'a value in its payload' : 'key'}`
+    : 'Find an event by aggregate, id, seq, type or header value';
+}
+
+function addressOfSearch(text) {
+  if (!searchedJobs) return `#events?${new URLSearchParams({ search: text })}`;
+  if (/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text)) return `#jobs/${text}`;
+  const other = session.mayOperate ? 'payload_contains' : 'key';
+  const field = searchedJobs.some((name) => name.includes(text.toLowerCase())) ? 'name' : other;
+  return `#jobs?${new URLSearchParams({ [field]: text })}`;
 }
 
 function keepStreaming() {
@@ -104,6 +127,7 @@ async function refresh() {
   } else {
     redraw = (latest) => {
       showTrouble(latest.error);
+      aimSearch(latest.status);
       view.update(latest, loaded.value);
     };
     redraw(stream?.overview ?? overview.value);
@@ -149,7 +173,7 @@ function navigate(event) {
 function search(event) {
   event.preventDefault();
   const { find } = event.target.elements;
-  location.hash = `#events?${new URLSearchParams({ search: find.value.trim() })}`;
+  location.hash = addressOfSearch(find.value.trim());
   find.value = '';
 }
 
@@ -162,6 +186,9 @@ document.getElementById('account').addEventListener('click', () => (session.toke
 document.getElementById('search').addEventListener('submit', search);
 document.addEventListener('visibilitychange', restart);
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', refresh);
-window.addEventListener('refresh', restart);
+window.addEventListener('refresh', () => {
+  view.changed?.();
+  restart();
+});
 window.addEventListener('hashchange', navigate);
 navigate();

@@ -7,8 +7,9 @@ import {
 } from './dom.js';
 import { PAGE_ROWS, filterForm, filterInWords, filterOf, timeFields } from './fields.js';
 import { pagedView, pager } from './paging.js';
+import { selection } from './selection.js';
 
-export const STATUSES = ['pending', 'dispatched', 'completed', 'failed', 'discarded', 'cancelled'];
+const STATUSES = ['pending', 'dispatched', 'completed', 'failed', 'discarded', 'cancelled'];
 
 const DEAD_CHANGES = [
   { verb: 'Retry', done: 'Retried', text: 'The next attempt starts now. The event keeps its id.' },
@@ -36,6 +37,10 @@ async function changeOneDead(change, id) {
 
 export const deadButtons = (id, noun = '') => DEAD_CHANGES.map((change) =>
   operatorButton(`${change.verb} ${noun}`.trim(), id, () => changeOneDead(change, id)));
+
+/** For failed jobs, whose rows are dead letters. The button is named after all `ids`, so that `patch` replaces it. */
+export const deadButton = (verb, ids, scope = '') => operatorButton(`${verb} ${scope}`.trim(), ids.join(' '),
+  () => changeDead(DEAD_CHANGES.find((change) => change.verb === verb), { ids }));
 
 function pendingButton(id, label, path, text, danger) {
   const act = async (reason) => (await post(`deliveries/${id}/${path}`, { reason })).message;
@@ -101,19 +106,20 @@ const DEAD_FIELDS = [
 export function deadView(query) {
   const filter = filterOf(DEAD_FIELDS, query);
   const after = query.get('after');
-  const selected = new Set();
   const actions = h('div', { class: 'toolbar middle' });
   const list = h('section', { class: 'card' });
   const pages = h('div', { class: 'pager' });
+  const selected = selection(list, () => showActions());
   let edited = false;
 
-  const changeSelection = (change) => (selected.size
-    ? changeDead(change, { ids: [...selected] }, h('p', {}, 'Only the rows that you selected are changed.'))
-    : changeDead(change, { ...filter, all: true }, facts(filterInWords(DEAD_FIELDS, filter))));
+  const changeSelection = (change) => (selected.ids().length
+    ? changeDead(change, { ids: selected.ids() }, h('p', {}, 'Only the rows that you selected are changed.'))
+    : changeDead(change, { ...filter, all: true }, filterInWords(DEAD_FIELDS, filter)));
   const showActions = () => {
-    const scope = selected.size ? `${selected.size} selected` : 'all matching';
-    const blocked = edited && !selected.size;
-    patch(actions,
+    const count = selected.ids().length;
+    const scope = count ? `${count} selected` : 'all matching';
+    const blocked = edited && !count;
+    patch(actions, selected.pageButton(),
       DEAD_CHANGES.map((change) =>
         operatorButton(`${change.verb} ${scope}`, '', () => changeSelection(change), blocked)),
       blocked && h('span', { class: 'muted' }, 'Apply the filter first.'));
@@ -122,20 +128,13 @@ export function deadView(query) {
     edited = differs;
     showActions();
   });
-  const toggle = ({ target }) => {
-    if (!selected.delete(target.value)) selected.add(target.value);
-    showActions();
-  };
-  const checkbox = ({ id }) => Object.assign(
-    h('input', { type: 'checkbox', value: id, 'aria-label': `Select ${id}`, change: toggle }),
-    { checked: selected.has(id) });
   return {
     elements: [form, actions, list, pages],
     load: () => get('dead', { ...filter, after, page: true, limit: PAGE_ROWS }),
     update(overview, { dead_letters: letters, next }) {
-      for (const id of selected) if (!letters.some((each) => each.id === id)) selected.delete(id);
       const empty = next ? 'No match so far.' : 'No dead letters.';
-      patch(list, table('Dead letters', [['Select', checkbox], ROUTE_COLUMN, ...DEAD_COLUMNS], letters, empty));
+      patch(list, table('Dead letters', [selected.column, ROUTE_COLUMN, ...DEAD_COLUMNS], letters, empty));
+      selected.sync();
       patch(pages, pager(filter, after, letters.length, next, ['Oldest', 'Newer']));
       actions.hidden = letters.length === 0;
       showActions();

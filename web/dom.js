@@ -21,6 +21,7 @@ export function patch(parent, ...children) {
   const wanted = children.flat(Infinity).filter(Boolean);
   wanted.forEach((node, index) => {
     const old = parent.childNodes[index];
+    if (old?.nodeName === 'DETAILS' && node.nodeName === 'DETAILS') node.open = old.open;
     if (!old) parent.append(node);
     else if (old.isEqualNode(node)) return;
     else if (node.nodeName !== 'BUTTON' && old.cloneNode().isEqualNode(node.cloneNode())) {
@@ -40,6 +41,14 @@ export function duration(ms) {
   const units = [[86400e3, 'd'], [3600e3, 'h'], [60e3, 'min'], [1e3, 's']];
   const [size, unit] = units.find(([least]) => ms >= least) ?? [1, 'ms'];
   return `${number(ms / size)} ${unit}`;
+}
+
+/** `now` is a time of the server, because the browser's clock may be wrong. */
+export function ago(at, now) {
+  const ms = (now ? Date.parse(now) : Date.now()) - Date.parse(at);
+  if (Math.abs(ms) < 60e3) return ms < -10e3 ? 'within a minute' : 'just now';
+  const rounded = duration(Math.abs(ms)).replace(/\.\d/, '');
+  return ms < 0 ? `in ${rounded}` : `${rounded} ago`;
 }
 
 const TONES = {

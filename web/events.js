@@ -7,8 +7,8 @@ import {
   badge, card, counted, eventLink, facts, h, heading, isRoute, jobLink, link, patch, routeLink, table, timeColumn,
   timeline, utc,
 } from './dom.js';
-import { PAGE_ROWS, filterForm, filterOf, timeFields } from './fields.js';
-import { pager } from './paging.js';
+import { filterForm, filterOf, timeFields } from './fields.js';
+import { isSearching, pager, searchProgress, searchStep } from './paging.js';
 import { replayButton } from './replays.js';
 
 const FIELDS = [
@@ -39,25 +39,21 @@ export function eventsView(query) {
   const pages = h('div', { class: 'pager' });
   let found;
   let cheap = true;
-  const searching = () => found?.search?.cut === 'timeout';
+  const searching = () => isSearching(found);
 
   async function load() {
     if (!cheap && !searching()) return found;
-    const earlier = searching() ? found : { events: [], next: after };
     const began = performance.now();
-    const page = await get('events',
-      { ...filter, after: earlier.next, limit: PAGE_ROWS - earlier.events.length, scan_timeout: '1s' });
-    found = { ...page, events: [...earlier.events, ...page.events] };
+    found = await searchStep(found, 'events', after, (page) => get('events', { ...filter, ...page, scan_timeout: '1s' }));
     cheap &&= !searching() && (!Object.values(filter).some(Boolean) || performance.now() - began < CHEAP_SEARCH_MS);
     return found;
   }
 
-  function update(overview, { events, next, search }) {
-    const running = search?.cut === 'timeout';
-    patch(progress, running && [
-      h('progress', { max: '100', value: String(search.percent ?? 0), 'aria-label': 'Search progress' }),
-      h('span', { class: 'muted' }, `Searching… ${search.percent ?? 0}% done, ${counted(events.length, 'event')} found.`),
-    ], !running && !cheap && h('span', { class: 'muted' }, 'This result does not refresh itself. Filter again to update it.'));
+  function update(overview, page) {
+    const { events, next } = page;
+    const running = isSearching(page);
+    patch(progress, running && searchProgress(page, events, 'event'),
+      !running && !cheap && h('span', { class: 'muted' }, 'This result does not refresh itself. Filter again to update it.'));
     patch(list, table('Events', COLUMNS, events, running ? 'No match so far.' : 'No events found.'));
     patch(pages, running ? [] : pager(filter, after, events.length, next));
   }

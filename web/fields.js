@@ -1,7 +1,7 @@
 // Filter forms. A list's filter and page are part of its address, so a link shows the same list.
 // A field is {label, name, choices?, time?, hint?}.
 
-import { h } from './dom.js';
+import { facts, h } from './dom.js';
 
 export const PAGE_ROWS = 50;
 export const timeFields = (what) => [
@@ -9,10 +9,8 @@ export const timeFields = (what) => [
   { label: `${what} until`, name: 'until', time: true },
 ];
 
-export function addressWith(parameters) {
-  const given = Object.entries(parameters).filter(([, value]) => value);
-  return `${location.hash.split('?')[0]}?${new URLSearchParams(given)}`;
-}
+export const givenOf = (parameters) => Object.fromEntries(Object.entries(parameters).filter(([, value]) => value));
+export const addressWith = (parameters) => `${location.hash.split('?')[0]}?${new URLSearchParams(givenOf(parameters))}`;
 
 /** Takes only the view's own fields, so that a link cannot add parameters to a change. */
 export const filterOf = (fields, query) =>
@@ -31,7 +29,7 @@ export const valuesOf = (fields, form) => Object.fromEntries(fields.map(({ name,
 
 export function control({ label, name, choices, time, hint }, value) {
   if (choices) {
-    const options = ['', ...choices].map((each) => new Option(each || 'any', each, false, each === value));
+    const options = [...new Set(['', ...choices, value ?? ''])].map((each) => new Option(each || 'any', each, false, each === value));
     return h('label', {}, label, h('select', { name }, options));
   }
   const placeholder = time ? '1h, or UTC time' : hint;
@@ -56,9 +54,9 @@ export function filterForm(fields, filter, onEdit) {
   return form;
 }
 
-/** Returns the filter as rows for `facts`. It names what is not restricted, too. */
-export const filterInWords = (fields, filter) => fields.map(({ label, name, time, all }) => {
+/** Describes the filter. It names what is not restricted, too. */
+export const filterInWords = (fields, filter) => facts(fields.map(({ label, name, time, all }) => {
   const value = filter[name];
   if (!value) return [label, all ?? (time ? 'any time' : 'any')];
   return [label, h('strong', {}, time && !/^\d{4}-/.test(value) ? `${value} ago` : value)];
-});
+}));

@@ -1,92 +1,170 @@
-// The list of jobs, and the page of one job with its timeline.
+// The list of jobs: the search, and the actions on a selection or on everything that matches.
 
-import { get, post } from './api.js';
-import { STATUSES, deadButtons, reasonList } from './deliveries.js';
-import { changeButton, confirmChange, excerptButton, operatorButton, payloadButton, resultButton } from './dialogs.js';
-import {
-  badge, card, countColumn, duration, eventLink, facts, h, heading, isRoute, jobLink, patch, queueLink, routeLink, timeColumn,
-  timeline, utc,
-} from './dom.js';
-import { timeFields } from './fields.js';
-import { pagedView } from './paging.js';
+import { get, post, refreshNow, session, whoAmI } from './api.js';
+import { deadButton } from './deliveries.js';
+import { button } from './dialogs.js';
+import { ago, badge, counted, h, jobLink, patch, queueLink, table, utc } from './dom.js';
+import { filterForm, filterInWords, filterOf, givenOf, timeFields } from './fields.js';
+import { changeJobsButton, changesFor, jobButtons } from './job_actions.js';
+import { isSearching, pager, searchProgress, searchStep } from './paging.js';
+import { selection } from './selection.js';
 
-const subjectOf = (job) => [job.event_type, job.aggregate].filter(Boolean).join(' · ') || null;
-const cancelButton = ({ id, status }) => ['pending', 'dispatched'].includes(status)
-  && changeButton('Cancel', 'job', id, 'A waiting job ends now. A running job is asked to stop.');
+const FIELDS = [
+  { label: 'Name contains', name: 'name' },
+  { label: 'Job', name: 'job', onlyIfSet: true },
+  { label: 'Schedule', name: 'schedule', onlyIfSet: true },
+  { label: 'Queue', name: 'queue' },
+  { label: 'Status', name: 'status', choices: ['pending', 'running', 'failed', 'completed', 'cancelled', 'discarded'] },
+  { label: 'Payload contains', name: 'payload_contains', secret: true },
+  { label: 'Error contains', name: 'error_contains', secret: true },
+  { label: 'Key', name: 'key', hint: 'unique or serial key' },
+  { label: 'Failure code', name: 'code' },
+  ...timeFields('Changed'),
+];
+const SEARCH_STEP = '3s'; // An operator's search writes one audit record for each step.
+const CHEAP_POLL_MS = 500;
 
-export const jobsView = pagedView({
-  path: 'jobs',
-  fields: [{ label: 'Queue', name: 'queue' }, { label: 'Job', name: 'job' },
-    { label: 'Status', name: 'status', choices: STATUSES }, ...timeFields('Changed')],
-  columns: [
-    ['Job', (row) => jobLink(row.id, row.job)],
-    ['About', subjectOf],
-    ['Queue', 'queue'],
-    ['Status', (row) => [badge(row.status), row.status === 'dispatched' && row.percent != null && ` ${row.percent}%`]],
-    countColumn('Failed attempts', 'attempts', 'warn'),
-    timeColumn('Due', 'available_at'),
-    ['Action', cancelButton, 'end'],
-  ],
-});
+export const subjectOf = (job) =>
+  [job.event_type !== job.job && job.event_type, job.aggregate].filter(Boolean).join(' · ') || null;
 
-function runNowButton({ id }) {
-  const act = (reason) => post(`jobs/${id}/reschedule`, { delay: '0s', reason }).then(() => 'The job is due now.');
-  return operatorButton('Run now', id, () => confirmChange({
-    title: 'Run this job now?', text: 'The next free worker of its queue takes it.', verb: 'Run now', act,
-  }));
+export function statusBadge({ status, attempts }) {
+  if (status === 'pending' && attempts > 0) return badge('retrying', 'warn');
+  return badge(status === 'dispatched' ? 'running' : status);
 }
 
-function jobTimeline(job) {
-  const failures = [...job.failures].sort((a, b) => a.failed_at.localeCompare(b.failed_at)).map((failure) => ({
-    state: 'failed',
-    at: failure.failed_at,
-    title: `Attempt ${failure.attempt} failed`,
-    content: h('p', {}, h('strong', {}, failure.code), failure.detail && ` (${failure.detail})`),
-  }));
-  const state = { pending: 'waiting', dispatched: 'running' }[job.status] ?? job.status;
-  const delayed = job.reasons.some(({ code }) => code === 'delayed' || code === 'retry_scheduled');
-  const dead = job.reasons.some(({ code }) => code === 'dead_letter');
-  const current = {
-    state,
-    at: job.finished_at ?? (state === 'running' ? job.dispatched_at : null),
-    title: [badge(state), job.worker_name && state !== 'waiting' && ` on ${job.worker_name}`],
-    content: [
-      job.percent != null && h('progress', { max: '100', value: String(job.percent), 'aria-label': 'Progress' }),
-      job.note && h('p', {}, job.note),
-      state === 'failed' && !dead
-        && h('p', {}, 'It was retried as a new job. ', eventLink(job.event_id, 'Its event shows that job.')),
-      reasonList(job.reasons, job),
-      h('div', { class: 'toolbar' }, delayed && runNowButton(job), dead && deadButtons(job.id),
-        cancelButton(job), job.failures.length > 0 && excerptButton(job.event_id, job.route)),
-    ],
-  };
-  const created = { state: 'done', title: ['Created for ', eventLink(job.event_id, subjectOf(job) ?? job.event_id)] };
-  return timeline([created, ...failures, current]);
+const twoLines = (first, second, kind = '') =>
+  [h('div', { class: 'line' }, first), second && h('div', { class: `line muted ${kind}`, title: second }, second)];
+
+function jobCell(job) {
+  const keys = [subjectOf(job), job.unique_key, job.serial_key].filter(Boolean).join(' · ');
+  return twoLines([jobLink(job.id, job.job), keys && ` · ${keys}`], job.payload_preview ?? job.id, 'mono');
 }
 
-const jobDetails = (job) => facts([
-  ['Id', job.id],
-  ['Queue', queueLink(job.queue)],
-  ['Route', isRoute(job.route) && routeLink(job.route)],
-  ['Due', utc(job.available_at)],
-  ['Priority', String(job.priority)],
-  ['Timeout', duration(job.timeout_ms)],
-  ['Retry delays', job.retry_delays_ms.map(duration).join(', ') || 'none'],
-  ['Serial key', job.serial_key],
-  ['Unique key', job.unique_key],
-  ['Worker crashes', job.deaths],
-  ['Cancel requested', utc(job.cancel_requested_at)],
-]);
+function statusCell(job) {
+  const progress = job.status === 'dispatched' && job.percent != null && `${job.percent}% done`;
+  return twoLines(statusBadge(job), progress || (job.attempts > 0 && counted(job.attempts, 'failure')));
+}
 
-export function jobView(id) {
-  const stack = h('div', { class: 'stack' });
-  return {
-    elements: [stack],
-    load: () => get(`jobs/${encodeURIComponent(id)}`),
-    update: (overview, job) => patch(stack,
-      heading([job.job, job.aggregate && ` · ${job.aggregate}`], badge(job.status), payloadButton(job.event_id),
-        job.status === 'completed' && resultButton(job.id)),
-      h('div', { class: 'columns' },
-        card('Timeline', jobTimeline(job)), card('Details', jobDetails(job)))),
-  };
+function errorCell({ status, failure_code: code, failure_detail: detail, error_message: message }) {
+  if (!code || status === 'completed') return null;
+  const kind = detail ? `${code} (${detail})` : code;
+  return message ? twoLines(h('span', { title: message }, message), kind) : twoLines(kind);
+}
+
+function timeCell(job, now) {
+  const [what, at] = [['ended', job.finished_at], ['started', job.status === 'dispatched' && job.dispatched_at],
+    ['due', job.available_at]].find(([, value]) => value);
+  return h('span', { title: utc(at) }, `${what} ${ago(at, now)}`);
+}
+
+export const jobColumns = (status) => [
+  ['Job', jobCell, 'wide'],
+  ['Queue', (job) => queueLink(job.queue)],
+  ['Status', statusCell],
+  ['Last error', errorCell, 'wide'],
+  ['Time', (job) => timeCell(job, status?.sampled_at), 'muted'],
+  ['Action', (job) => jobButtons(job), 'end'],
+];
+
+/**
+ * An operator's list has payloads and errors, and each reading of these is audited. So it is read
+ * once and keeps its rows, of which a poll only updates the state. A viewer's list follows the poll.
+ */
+function jobSearch(filter, after) {
+  const isSecret = FIELDS.some(({ name, secret }) => secret && filter[name]);
+  const read = (ask, path) => (page) => ask(path, { ...filter, scan_timeout: SEARCH_STEP, ...page });
+  const readStates = read(get, 'jobs');
+  const readTexts = (page) => read(post, 'jobs/search')(page).catch((error) => {
+    if (isSecret || error.status === 401) throw error;
+    return readStates(page); // The database role may be unable to write the audit log.
+  });
+  let state = {};
+
+  async function next({ found, frozen }) {
+    await whoAmI();
+    if (isSecret && !session.mayOperate) {
+      throw new Error('Only an operator can search payloads and errors. Sign in as one, or clear the filter.');
+    }
+    if (!found || isSearching(found)) {
+      const page = await searchStep(found, 'jobs', after, session.mayOperate ? readTexts : readStates);
+      return { found: page, frozen: isSecret || frozen || isSearching(page) };
+    }
+    if (frozen) return { found, frozen };
+    const began = performance.now();
+    const fresh = await searchStep(null, 'jobs', after, readStates);
+    if (isSearching(fresh)) return { found, frozen: true };
+    const slow = performance.now() - began > CHEAP_POLL_MS && Object.values(filter).some(Boolean);
+    if (!session.mayOperate) return { found: fresh, frozen: slow };
+    if (found.jobs.length === 0 && fresh.jobs.length > 0) return next({});
+    const jobs = found.jobs.map((job) => ({ ...job, ...fresh.jobs.find(({ id }) => id === job.id) }));
+    const outdated = String(fresh.jobs.map(({ id }) => id)) !== String(jobs.map(({ id }) => id));
+    return { found: { ...found, jobs }, frozen: slow, outdated };
+  }
+  async function load() {
+    const before = state;
+    const result = await next(before);
+    if (state === before) state = result;
+    return result;
+  }
+  return { load, changed: () => { state = {}; }, unfinished: () => isSearching(state.found) };
+}
+
+export function jobsView(query) {
+  const filter = filterOf(FIELDS, query);
+  const after = query.get('after');
+  const fields = FIELDS.filter(({ name, onlyIfSet }) => !onlyIfSet || filter[name]);
+  const actions = h('div', { class: 'toolbar middle', role: 'status' });
+  const list = h('section', { class: 'card' });
+  const pages = h('div', { class: 'pager' });
+  const selected = selection(list, showActions);
+  let shown;
+  let edited = false;
+
+  function selectionButtons(jobs) {
+    const scope = `${jobs.length} selected`;
+    const details = h('p', {}, 'Only the rows that you selected are changed.');
+    const failed = jobs.filter(({ status }) => status === 'failed').map((job) => job.delivery_id);
+    return [
+      changesFor(jobs.map(({ status }) => status)).map((change) =>
+        changeJobsButton(change, scope, () => ({ ids: selected.ids() }), details)),
+      failed.length > 0 && deadButton('Discard', failed, `${failed.length} selected`),
+    ];
+  }
+  function filterButtons({ jobs, next }) {
+    const seen = next || after ? null : jobs.map(({ status }) => status);
+    const given = givenOf(filter);
+    const target = Object.keys(given).length > 0 ? given : { all: true };
+    const named = fields.filter(({ name }) => given[name] || ['queue', 'status'].includes(name));
+    return changesFor(filter.status ? [filter.status] : seen).map((change) =>
+      changeJobsButton(change, 'all matching', () => target, filterInWords(named, filter), edited));
+  }
+  function showActions() {
+    if (!shown) return;
+    const { found, frozen, outdated } = shown;
+    const jobs = found.jobs.filter(({ id }) => selected.has(id));
+    const note = (outdated && 'Other jobs match by now.') || (frozen && 'This result does not refresh itself.');
+    patch(actions,
+      found.jobs.length > 0 && [selected.pageButton(), jobs.length > 0 ? selectionButtons(jobs) : filterButtons(found)],
+      edited && jobs.length === 0 && h('span', { class: 'muted' }, 'Apply the filter first.'),
+      isSearching(found) ? searchProgress(found, found.jobs, 'job') : note
+        && [h('span', { class: 'muted push' }, note), button('Refresh', '', refreshNow)]);
+  }
+  const form = filterForm(fields, filter, (differs) => {
+    edited = differs;
+    showActions();
+  });
+
+  function update({ status }, loaded) {
+    const { jobs, next } = loaded.found;
+    const searching = isSearching(loaded.found);
+    shown = loaded;
+    for (const { name } of fields.filter(({ secret }) => secret)) {
+      Object.assign(form.elements[name], { disabled: !session.mayOperate, placeholder: session.mayOperate ? '' : 'for operators' });
+    }
+    patch(list, table('Jobs', [selected.column, ...jobColumns(status)], jobs, searching ? 'No match so far.' : 'No jobs found.'));
+    selected.sync();
+    patch(pages, searching ? [] : pager(filter, after, jobs.length, next));
+    showActions();
+  }
+  return { elements: [form, actions, list, pages], ...jobSearch(filter, after), update };
 }

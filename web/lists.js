@@ -3,6 +3,7 @@
 import { post } from './api.js';
 import { confirmChange, operatorButton } from './dialogs.js';
 import { badge, countColumn, timeColumn } from './dom.js';
+import { errorsButton } from './errors.js';
 import { timeFields } from './fields.js';
 import { pagedView } from './paging.js';
 
@@ -37,7 +38,8 @@ export const inboxView = pagedView({
     ['Failure', (row) => [row.failure_code, row.failure_detail].filter(Boolean).join(': ') || null],
     countColumn('Attempts', 'attempts'),
     timeColumn('Received', 'received_at'),
-    ['Actions', ({ id, status }) => [
+    ['Actions', ({ id, status, failure_code: code }) => [
+      code && errorsButton('View error', `of message ${id}`, `inbox/${id}`),
       status === 'failed' && inboxButton(id, 'Discard', 'It will never be processed. This cannot be undone.', true),
       inboxButton(id, 'Retry', 'It is processed again now, with a new set of attempts.'),
     ], 'end'],

@@ -1,7 +1,7 @@
 // Lists that load one page at a time, and say when there is more.
 
 import { get } from './api.js';
-import { h, number, patch, table } from './dom.js';
+import { counted, h, number, patch, table } from './dom.js';
 import { PAGE_ROWS, addressWith, filterForm, filterOf } from './fields.js';
 
 /** `links` are the labels of the links to the first and the next page. */
@@ -29,14 +29,28 @@ export function localPage(all, query, name) {
   };
 }
 
-export const pagedView = ({ path, member = path, fields = [], columns, links }) => (query) => {
+export const isSearching = (page) => page?.search?.cut === 'timeout';
+
+/** A long search runs in steps. This continues `found`, or begins at `after`, and returns all rows so far. */
+export async function searchStep(found, member, after, read) {
+  const earlier = isSearching(found) ? found : { [member]: [], next: after };
+  const page = await read({ after: earlier.next, limit: PAGE_ROWS - earlier[member].length });
+  return { ...page, [member]: [...earlier[member], ...page[member]] };
+}
+
+export const searchProgress = ({ search }, rows, noun) => [
+  h('progress', { max: '100', value: String(search.percent ?? 0), 'aria-label': 'Search progress' }),
+  h('span', { class: 'muted' }, `Searching… ${search.percent ?? 0}% done, ${counted(rows.length, noun)} found.`),
+];
+
+export const pagedView = ({ path, member = path, parameters, fields = [], columns, links }) => (query) => {
   const filter = filterOf(fields, query);
   const after = query.get('after');
   const list = h('section', { class: 'card' });
   const pages = h('div', { class: 'pager' });
   return {
     elements: [...(fields.length ? [filterForm(fields, filter)] : []), list, pages],
-    load: () => get(path, { ...filter, after, limit: PAGE_ROWS }),
+    load: () => get(path, { ...parameters, ...filter, after, limit: PAGE_ROWS }),
     update(overview, page) {
       patch(list, table(member, columns, page[member], page.next ? 'No match so far.' : `No ${member} found.`));
       patch(pages, pager(filter, after, page[member].length, page.next, links));

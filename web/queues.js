@@ -50,7 +50,7 @@ const jobsColumn = (title, key, status, tone) => [title, (row) => (row[key]
 const COUNT_COLUMNS = [
   jobsColumn('Due', 'due', 'pending'),
   jobsColumn('Delayed', 'delayed', 'pending'),
-  jobsColumn('Running', 'dispatched', 'dispatched'),
+  jobsColumn('Running', 'dispatched', 'running'),
   jobsColumn('Failed', 'failed', 'failed', 'bad'),
 ];
 

@@ -2,8 +2,9 @@
 
 import { get, post, refreshNow } from './api.js';
 import { changeButton, confirmChange, openDialog, operatorButton, toast } from './dialogs.js';
-import { badge, card, counted, h, number, patch, prose, routeLink, table, time, timeColumn, utc } from './dom.js';
+import { badge, card, counted, h, link, number, patch, prose, routeLink, table, time, timeColumn, utc } from './dom.js';
 import { control, timeFields, valuesOf } from './fields.js';
+import { pagedView } from './paging.js';
 
 const FIELDS = [
   ...timeFields('Written'),
@@ -130,5 +131,8 @@ export const loadReplays = (route) =>
 
 export const replaysCard = ({ replays, more, error }) => card('Replays',
   table('Replays', COLUMNS, replays, prose(error ?? 'No events have been replayed.')),
-  more && h('p', { class: 'note muted' },
-    prose(`Only the first ${SHOWN_REPLAYS} rows are shown. \`postrider replay list\` shows more.`)));
+  more && h('p', { class: 'note' }, link('#replays', 'Show all replays')));
+
+export const replaysView = pagedView({
+  path: 'replays', parameters: { page: true }, fields: [{ label: 'Route', name: 'route' }], columns: COLUMNS,
+});

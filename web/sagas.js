@@ -3,7 +3,9 @@
 import { get, post } from './api.js';
 import { changeButton, confirmChange, operatorButton } from './dialogs.js';
 import { badge, card, h, patch, table, time, timeColumn, toneOf } from './dom.js';
-import { PAGE_ROWS, filterForm, filterOf, timeFields } from './fields.js';
+import { errorsButton } from './errors.js';
+import { timeFields } from './fields.js';
+import { pagedView } from './paging.js';
 
 const STATES = ['running', 'waiting', 'compensating', 'completed', 'compensated', 'undo_failed',
   'needs_decision', 'needs_version', 'cancelled', 'abandoned'];
@@ -92,7 +94,9 @@ function facts(saga) {
   ].filter(([, value]) => value);
   return h('div', { class: 'toolbar spread summary' },
     h('dl', {}, rows.flatMap(([name, value]) => [h('dt', {}, name), h('dd', {}, value)])),
-    !saga.finished_at && changeButton('Cancel', 'saga', saga.id, 'Its steps are undone, unless it is past its pivot.'));
+    h('div', { class: 'toolbar' },
+      isCode(saga) && errorsButton('View errors', `of saga ${saga.id}`, `sagas/${encodeURIComponent(saga.id)}`),
+      !saga.finished_at && changeButton('Cancel', 'saga', saga.id, 'Its steps are undone, unless it is past its pivot.')));
 }
 
 function instanceView(id) {
@@ -114,18 +118,6 @@ function instanceView(id) {
   };
 }
 
-export function sagasView(query) {
-  if (query.has('id')) return instanceView(query.get('id'));
-  const filter = filterOf(FIELDS, query);
-  const list = h('section', { class: 'card' });
-  const more = h('div', { class: 'muted', hidden: true },
-    `Only the newest ${PAGE_ROWS} sagas are shown. Use the filter to find others.`);
-  return {
-    elements: [filterForm(FIELDS, filter), list, more],
-    load: () => get('sagas', { ...filter, limit: PAGE_ROWS + 1 }),
-    update(overview, sagas) {
-      patch(list, table('Sagas', COLUMNS, sagas.slice(0, PAGE_ROWS), 'No sagas found.'));
-      more.hidden = sagas.length <= PAGE_ROWS;
-    },
-  };
-}
+const listView = pagedView({ path: 'sagas', parameters: { page: true }, fields: FIELDS, columns: COLUMNS });
+
+export const sagasView = (query) => (query.has('id') ? instanceView(query.get('id')) : listView(query));

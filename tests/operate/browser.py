@@ -15,6 +15,7 @@ from selenium.webdriver.common.keys import Keys
 
 FLAGS = """--headless --disable-gpu --disable-quic --no-first-run --disable-background-networking
     --disable-component-update --disable-sync --disable-dev-shm-usage --no-proxy-server""".split()
+SCREENS = [("small", (390, 844, "dark")), ("large", (1280, 900, "light"))]
 
 
 class Browser(Deployment):
@@ -112,6 +113,13 @@ class Browser(Deployment):
         """Returns the sum of a series in the chart of jobs, or None until it is drawn."""
         return self.evaluate(f"""Object.values(Chart.instances).flatMap((chart) => chart.data.datasets)
             .find((series) => series.label === '{label}')?.data.reduce((sum, point) => sum + point.y, 0)""")
+
+    def photograph(self, name):
+        """Takes both sizes, and checks that nothing is wider than the screen."""
+        for size, screen in SCREENS:
+            self.use_screen(*screen)
+            eventually(lambda width=screen[0]: self.evaluate("document.documentElement.scrollWidth") <= width)
+            self.screenshot(f"{size}-{name}")
 
     def screenshot(self, name):
         self.browser.save_screenshot(str(BUILD / "screenshots" / f"{name}.png"))

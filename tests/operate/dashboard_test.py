@@ -4,11 +4,10 @@ import json
 import subprocess
 import sys
 
-from browser import Browser, Keys
+from browser import SCREENS, Browser, Keys
 from harness import JOB_ROUTE, SAGA_ROUTE, SCHEDULE, SOURCE, Receiver, eventually
 
 VIEWS = ["Dead letters", "Events", "Routes", "Jobs", "Queues", "Schedules", "Inbox", "Sagas", "Audit", "Overview"]
-SCREENS = [("small", (390, 844, "dark")), ("large", (1280, 900, "light"))]
 CODE_SAGA = """
 import sqlite3, postrider, postrider.testing
 worker, db, failures = postrider.Worker(), sqlite3.connect("app.db"), [OSError()]
@@ -83,6 +82,9 @@ class Dashboard(Browser):
         self.store_failed_message("m1")
         self.open(self.start("relay", "--loop"))
         self.click("1 received message")
+        self.click("View error of message 1")
+        self.see("No message was stored.")
+        self.escape()
         self.click("Discard message 1")
         self.click("Discard message")
         self.see("No messages found.")
@@ -111,6 +113,9 @@ class Dashboard(Browser):
         self.go("Sagas")
         self.click("4711")
         self.see("Timeline", "signal approved")
+        self.click("View errors")
+        self.see("Step charge", "OSError")
+        self.escape()
         self.use('//tr[td[@data-label="Step"]="charge"]/td[@data-label="Attempts" and .="2"]')
         for size, screen in SCREENS:
             self.use_screen(*screen)
@@ -155,6 +160,44 @@ class Dashboard(Browser):
         self.click("mail")
         self.see("Jobs by name", "welcome", "1 worker")
         eventually(lambda: self.chart_total("Completed") == 1)
+
+    def test_schedules_come_in_pages_and_their_jobs_are_selected_and_changed(self):
+        self.configure_only_jobs()
+        self.cli("schedule", "set", "sync:0", "--cron", "@yearly", "--job", "sync", "--queue", "mail")
+        with self.database() as database:
+            others = ", ".join(row[1] for row in database.execute("PRAGMA table_info(outbox_job_schedules)").fetchall()[1:])
+            database.execute(f"""WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 2000)
+                                 INSERT INTO outbox_job_schedules SELECT 'sync:' || i, {others}
+                                 FROM n, outbox_job_schedules""")
+        for _ in range(2):
+            self.cli("schedule", "run", "sync:1234")
+        # Only a regular run records its job.
+        self.sql("UPDATE outbox_job_schedules SET last_job_id = (SELECT max(id) FROM outbox_deliveries) "
+                 "WHERE name = 'sync:1234'")
+        self.cli("job", "enqueue", "other", "--queue", "mail")
+        self.open(self.start("serve"))
+
+        self.go("Schedules")
+        self.use("//tbody[count(tr) = 50]")
+        self.click("Next page")
+        self.use('//tbody[count(tr) = 50][not(.//a[.="sync:0"])]')
+        self.enter("Name contains", "1234")
+        self.use('//tbody[count(tr) = 1]//span[.="pending"]')
+        self.photograph("schedules")
+        self.click("sync:1234")
+        self.use('//*[@aria-label="Last jobs"]//tbody[count(tr) = 2]')
+        self.photograph("schedule")
+
+        self.click("Show all its jobs")
+        self.click("Select this page")
+        self.click("Cancel 2 selected")
+        self.click("Cancel 2 jobs")
+        self.click("Select none")
+        self.click("Rerun all matching")
+        self.click("Rerun 2 jobs")
+        self.see("Enqueued 2 jobs.")
+        self.assertCountEqual([(each["job"], each["status"]) for each in self.cli_json("job", "list")["jobs"]],
+                              [("sync", "cancelled"), ("sync", "pending")] * 2 + [("other", "pending")])
 
     def test_S4_a_page_of_another_origin_changes_nothing(self):
         serve = self.start("serve")
@@ -250,6 +293,6 @@ class Dashboard(Browser):
         self.go("Jobs")
         self.click(f"Cancel job {job}")
         self.click("Cancel job")
-        self.use('//td[.="cancelled"]')
+        self.use('//td//span[.="cancelled"]')
         loaded = self.evaluate("performance.getEntriesByType('resource').map((each) => each.name)")
         self.assertEqual([url for url in loaded if not url.startswith(serve.url)], [])

@@ -5,8 +5,6 @@ import contextlib
 from browser import Browser
 from harness import JOB_ROUTE, Receiver, eventually
 
-SCREENS = [("small", (390, 844, "dark")), ("large", (1280, 900, "light"))]
-
 
 class Incident(Browser):
     @contextlib.contextmanager
@@ -14,13 +12,6 @@ class Incident(Browser):
         self.clicks = 0
         yield
         self.assertLessEqual(self.clicks, 3)
-
-    def photograph(self, name):
-        """Takes both sizes, and checks that nothing is wider than the screen."""
-        for size, screen in SCREENS:
-            self.use_screen(*screen)
-            eventually(lambda width=screen[0]: self.evaluate("document.documentElement.scrollWidth") <= width)
-            self.screenshot(f"{size}-{name}")
 
     def write(self, order, kind):
         payload = f"{kind} {order}"
@@ -103,7 +94,7 @@ class Incident(Browser):
         self.emit(type="parcel.packed", aggregate_type="parcel", aggregate_id="7")
         self.open(self.start("relay", "--loop"))
         self.go("Jobs")
-        self.see("parcel.packed · parcel/7")
+        self.see("ship · parcel.packed · parcel/7")
         self.click("ship")
         self.see("Created for", "postrider worker")
         self.photograph("job")
@@ -117,6 +108,6 @@ class Incident(Browser):
         self.see("No response was kept.")
         self.escape()
         self.click("Retry")
-        self.use('//dialog//button[.="Retry"]', lambda button: button.click())
-        self.see("It was retried as a new job.")
+        self.click("Retry 1 job")
+        self.see("Retried by an operator")
         self.assertEqual(len(self.cli_json("job", "list", "--status", "pending")["jobs"]), 1)
