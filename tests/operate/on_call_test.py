@@ -207,8 +207,8 @@ class OnCall:
                      "--available-at", LONG_AGO)
 
         def check(*words, code):
-            return [each["check"] for each in json.loads(self.cli("check", "--format", "json", *words, code=code))["checks"]
-                    if each["exceeded"]]
+            checks = json.loads(self.cli("check", "--format", "json", *words, code=code))["checks"]
+            return [each["check"] for each in checks if each["exceeded"]]
 
         def queues():
             return {each["name"]: (each["workers"], each["unattended"]) for each in self.cli_json("status")["backlogs"]}
@@ -221,6 +221,9 @@ class OnCall:
         self.assertIn("Queue mail has 2 jobs due, and no worker serves it.", status)
         self.assertNotRegex(status, "relay|@enqueue")
         self.assertEqual(check(code=1), ["due_age", "no_worker"])
+        doctor = self.cli("doctor")
+        self.assertIn("queue_without_worker", doctor)
+        self.assertNotRegex(doctor, "no_route|no_relay")
         self.assertEqual(check("--max-due-age", "36500d", code=0), [])
         self.cli("queue", "pause", "other")
         self.assertEqual(queues(), {"mail": (0, True), "other": (0, False)})

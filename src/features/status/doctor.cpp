@@ -17,6 +17,7 @@
 #include "features/routes/route_probe.hpp"
 #include "features/status/backlogs.hpp"
 #include "features/status/commands.hpp"
+#include "features/status/status_view.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -46,6 +47,15 @@ Finding not_examined(std::string subject, const Error& error) {
           "Run `postrider doctor` with a role that can read Postrider's tables."};
 }
 
+/// Tells whether the database has jobs or an inbox, and no event that waits for a route.
+bool works_without_routes(const Status& status, const Backlogs& backlogs) {
+  if (status.events.unrouted > 0 || needs_relay(status, {})) return false;
+  return std::ranges::count(status.routes, enqueue_route, &DeliveryCounts::route) > 0 ||
+         std::ranges::any_of(backlogs, [](const observe::Backlog& backlog) {
+           return backlog.feature == "jobs" || backlog.feature == "inbox";
+         });
+}
+
 /// What waits, fails or is paused, and patterns that match nothing.
 void examine_work(const Session& session, std::vector<Finding>& findings) {
   const auto operations = session.backend().operations();
@@ -61,8 +71,10 @@ void examine_work(const Session& session, std::vector<Finding>& findings) {
   }
   auto tables = tables_of(session);
   if (const auto health = inspect::read_health(tables)) append(findings, health_findings(*health));
-  append(findings, backlog_findings(
-                       collect_backlogs(session.settings(), session.backend(), tables, nullptr)));
+  const auto report = collect_backlogs(session.settings(), session.backend(), tables, nullptr);
+  append(findings, backlog_findings(report));
+  if (status && works_without_routes(*status, report.backlogs))
+    std::erase_if(findings, [](const Finding& finding) { return finding.code == "no_route"; });
   EventFilter latest;
   latest.limit = sample;
   const auto page = operations->events(latest, std::nullopt, session.deadline());
