@@ -138,12 +138,12 @@ class Retention(Case):
             return json.loads(self.db.cli("saga", "errors", flow.id, "--format=json"))["errors"]
 
         self.worker(queue := self.own_queue(), POSTRIDER_WORKER_KEEP_ERRORS="false")
-        kept, dropped = (self.flow(step("a", retry_ms=[1, 1]), BUG, **where).plan("a", "error", "error").start()
-                         for where in ({}, {"queue": queue}))
+        kept, dropped = (self.flow(step("a", retry_ms=[1, 1]), step("b"), BUG, **where)
+                         .plan("a", "error", "error").start() for where in ({}, {"queue": queue}))
         for flow in (kept, dropped):
             flow.is_stuck("handler_failed")
         of_step, of_function = errors(kept)
-        self.assertEqual((of_step["step"], of_function["step"], errors(dropped)), ("a", "", []))
+        self.assertEqual((of_step["step"], of_function["step"], errors(dropped)), ("a", "b", []))
         self.assertIn("c4n4ry", of_step["message"])
         self.assertIn("c4n4ry", of_step["stack"])
         self.assertNotIn("c4n4ry", "".join(self.db.cli("saga", view, kept.id, "--format=json")
@@ -151,9 +151,11 @@ class Retention(Case):
         for flow in (kept, dropped):
             flow.cancel()
             flow.ends("cancelled", "cancelled")
+            flow.settles()
         self.db.sql("INSERT INTO @outbox_job_results (delivery_id, result)"
                     " SELECT id, '4711' FROM @outbox_deliveries WHERE serial_key = ? LIMIT 1", dropped.id)
-        self.db.cli("erase", f"--saga=flow/{kept.key}", "--yes")
+        # No route takes the announcements `stuck` and `cancelled`, so those two events stay.
+        self.assertIn("1 saga erased", self.db.cli("erase", f"--saga=flow/{kept.key}", "--yes", codes=(75,)))
         self.assertEqual(errors(kept), [])
         self.assertEqual(len(self.db.sql("SELECT 1 FROM @outbox_job_results WHERE result = '4711'")), 1)
 
