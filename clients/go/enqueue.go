@@ -85,6 +85,8 @@ type jobFields struct {
 	Replace        bool              `json:"replace,omitempty"`
 	Hooks          map[string]string `json:"hooks,omitempty"`
 	Headers        map[string]string `json:"headers,omitempty"`
+	FairnessKey    string            `json:"fairness_key,omitempty"`
+	ExpiresAfterMs int64             `json:"expires_after_ms,omitempty"`
 }
 
 func (job preparedJob) fields() jobFields {
@@ -92,7 +94,8 @@ func (job preparedJob) fields() jobFields {
 		DelayMs:   clamp(job.Delay, 0, maxDelay).Milliseconds(),
 		TimeoutMs: job.Timeout.Milliseconds(), TimeoutLimitMs: job.TimeoutLimit.Milliseconds(), MaxDeaths: job.MaxDeaths,
 		SerialKey: job.SerialKey, UniqueKey: job.UniqueKey, Replace: job.Replace, Hooks: job.hooks(),
-		OnWorkerDeath: string(job.OnWorkerDeath), Headers: job.event.Headers}
+		OnWorkerDeath: string(job.OnWorkerDeath), Headers: job.event.Headers,
+		FairnessKey: job.FairnessKey, ExpiresAfterMs: job.ExpiresAfter.Milliseconds()}
 	if !job.At.IsZero() {
 		fields.RunAt = timestamp(job.At)
 	}
@@ -114,7 +117,7 @@ func timestamp(at time.Time) string {
 func (job *NewJob) fitsSchema13() bool {
 	return !job.Replace && job.SerialLimit <= 1 && job.Timeout == 0 && job.TimeoutLimit == 0 && job.RetryDelays == nil &&
 		job.Backoff == nil && job.MaxDeaths == 0 && job.OnWorkerDeath != FailAfterDeath && job.hooks() == nil &&
-		shortJobPattern.MatchString(job.Name)
+		job.FairnessKey == "" && job.ExpiresAfter == 0 && shortJobPattern.MatchString(job.Name)
 }
 
 // enqueue sets Skipped for a unique key on PostgreSQL only if needsSkipped is true, as that takes a query.

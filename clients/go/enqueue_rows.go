@@ -104,6 +104,8 @@ func (s *statements) insertJobs(jobs []preparedJob, serialKey string) bool {
 	args := []any{job.timeout().Milliseconds(), job.timeoutLimit().Milliseconds(), onDeath, maxDeaths, hooks,
 		orDefault(job.Queue, "default"), string(delays), job.Priority, orNull(job.UniqueKey), orNull(serialKey),
 		serialLimit, timeValue}
+	lateColumns, lateValues, lateArgs := s.lateOptions(job)
+	args = append(args, lateArgs...)
 	for _, each := range jobs {
 		args = append(args, each.event.ID)
 	}
@@ -113,14 +115,33 @@ func (s *statements) insertJobs(jobs []preparedJob, serialKey string) bool {
 	}
 	target := "outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, job, timeout_ms," +
 		" timeout_limit_ms, on_worker_death, max_deaths, hooks, queue, retry_delays, priority, unique_key," +
-		" serial_key, serial_limit, available_at)" +
+		" serial_key, serial_limit, available_at" + lateColumns + ")" +
 		" SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', type, " + repeated("?", 11) + ", " +
-		availableAt + " FROM @outbox_events" + hint + " WHERE id IN (" + repeated("?", len(jobs)) + ")"
+		availableAt + lateValues + " FROM @outbox_events" + hint + " WHERE id IN (" + repeated("?", len(jobs)) + ")"
 	if job.UniqueKey != "" {
 		return s.insertIfAbsent(target, args...)
 	}
 	s.exec("INSERT INTO @"+target, args...)
 	return s.err == nil
+}
+
+// lateOptions continues the lists of an insert with the columns that an older schema lacks, if the job
+// needs them.
+func (s *statements) lateOptions(job preparedJob) (columns, values string, args []any) {
+	if job.FairnessKey != "" {
+		columns, values, args = ", fairness_key", ", ?", []any{job.FairnessKey}
+	}
+	if job.ExpiresAfter == 0 {
+		return columns, values, args
+	}
+	expiry := *orDefault(job.when, &due{})
+	if expiry.at.IsZero() {
+		expiry.delay += job.ExpiresAfter
+	} else if expiry.at = expiry.at.Add(job.ExpiresAfter); expiry.at.UTC().Year() > 9999 {
+		return columns, values, args
+	}
+	expiresAt, timeValue := s.time(&expiry)
+	return columns + ", expires_at", values + ", " + expiresAt, append(args, timeValue)
 }
 
 func repeated(item string, count int) string {

@@ -70,6 +70,12 @@ type NewJob struct {
 	MaxDeaths int
 	// A hook names the type of an event that Postrider writes when the job changes state.
 	CompletedEvent, RetryEvent, FailedEvent, DeathEvent string
+	// Jobs of a queue that have different FairnessKeys, such as their tenants, take turns. The key sets
+	// no limit and no order.
+	FairnessKey string
+	// No attempt starts later than ExpiresAfter after the job is first due. The job is cancelled with the
+	// code "expired" instead. It is from 1 ms to 365 days, and by default a job never expires.
+	ExpiresAfter time.Duration
 
 	err error // what Definition.New has found wrong
 }
@@ -143,6 +149,8 @@ func (job *NewJob) check() error {
 		return invalid("Timeout and TimeoutLimit must be from 100 ms to 7 days; write 30*time.Second, not 30")
 	case job.timeoutLimit() < job.timeout():
 		return invalid("TimeoutLimit must be at least Timeout, which is 10 minutes by default")
+	case job.ExpiresAfter != 0 && (job.ExpiresAfter < time.Millisecond || job.ExpiresAfter > 365*day):
+		return invalid("ExpiresAfter must be from 1 ms to 365 days; write 30*time.Second, not 30")
 	case strings.Contains(job.CompletedEvent+job.RetryEvent+job.FailedEvent+job.DeathEvent, "*"):
 		return invalid("a hook names one event type, so it must not contain *")
 	}
@@ -158,7 +166,7 @@ func (job *NewJob) check() error {
 	}
 	return checkOptionalNames("UniqueKey", job.UniqueKey, "SerialKey", job.SerialKey,
 		"CompletedEvent", job.CompletedEvent, "RetryEvent", job.RetryEvent, "FailedEvent", job.FailedEvent,
-		"DeathEvent", job.DeathEvent)
+		"DeathEvent", job.DeathEvent, "FairnessKey", job.FairnessKey)
 }
 
 // checkKeys has the rules that a Definition can leave to each call, because keys depend on the payload.

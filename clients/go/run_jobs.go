@@ -93,6 +93,8 @@ func (r *testRunner) run() (runs []JobRun, err error) {
 func (r *testRunner) startNext(sql *statements, runs int) *dueJob {
 	for sql.err == nil {
 		now := parseTime(sql.queryRow("SELECT " + sql.timeText(sql.now()))[0])
+		sql.updateExpiring("finished_at = "+sql.now()+", failure_code = 'expired', status = 'cancelled',"+
+			" failure_detail = 'no attempt could start before the expiry time'", "<= "+sql.now())
 		job := sql.nextDueJob(now, r.options.Queues)
 		switch {
 		case job == nil && r.options.Advance <= 0:
@@ -155,10 +157,20 @@ func (s *statements) advance(now time.Time, limit time.Duration) time.Duration {
 		limit = clamp(parseTime(next).Sub(now), 1, limit)
 	}
 	step := (limit + time.Millisecond - 1).Truncate(time.Millisecond)
-	s.exec("UPDATE @outbox_deliveries SET available_at = " + fmt.Sprintf(s.pick("available_at - interval '%d ms'",
-		"available_at - INTERVAL %d * 1000 MICROSECOND",
-		"strftime('%%Y-%%m-%%dT%%H:%%M:%%f', available_at, (-%d / 1000.0) || ' seconds') || '000Z'"), step.Milliseconds()) + waiting)
+	earlier := s.pick("%[1]s = %[1]s - interval '%[2]d ms'", "%[1]s = %[1]s - INTERVAL %[2]d * 1000 MICROSECOND",
+		"%[1]s = strftime('%%Y-%%m-%%dT%%H:%%M:%%f', %[1]s, (-%[2]d / 1000.0) || ' seconds') || '000Z'")
+	s.exec("UPDATE @outbox_deliveries SET " + fmt.Sprintf(earlier, "available_at", step.Milliseconds()) + waiting)
+	s.updateExpiring(fmt.Sprintf(earlier, "expires_at", step.Milliseconds()), "IS NOT NULL")
 	return step
+}
+
+// updateExpiring does nothing in an older schema, where expires_at means the column of absent.
+func (s *statements) updateExpiring(changes, condition string) {
+	const pending = " WHERE status = 'pending' AND expires_at "
+	if len(s.query("SELECT 1 FROM (SELECT NULL AS expires_at) AS absent"+
+		" WHERE EXISTS (SELECT 1 FROM @outbox_deliveries"+pending+"IS NOT NULL)")) > 0 {
+		s.exec("UPDATE @outbox_deliveries SET " + changes + pending + condition)
+	}
 }
 
 // verdictOn is the counterpart of the worker's judge_job. It also sets the run's Delay.

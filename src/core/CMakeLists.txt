@@ -13,6 +13,7 @@ postrider_library(core
     inbox_verdict.hpp inbox_verdict.cpp
     database_watch.hpp database_watch.cpp
     handler_circuit.hpp handler_circuit.cpp
+    job_expiry.hpp
     job_hooks.hpp job_hooks.cpp
     job_keeper.hpp job_keeper.cpp
     job_notices.hpp job_notices.cpp

@@ -8,6 +8,7 @@
 #include <postrider/codec.hpp>
 
 #include "base/utf8.hpp"
+#include "core/job_expiry.hpp"
 
 namespace postrider::core {
 namespace {
@@ -47,6 +48,7 @@ class HookWriter {
         if (update_.keeps_failure) add("retry", hooks.retry_event);
         break;
       default:
+        if (has_expired(update_)) add("expired", hooks.failed_event);
         break;
     }
     return std::move(events_);
@@ -79,7 +81,7 @@ class HookWriter {
         {"queue", json_text(job_.queue)},
         {"attempt", json_number(job_.attempts + 1)},
         {"last_attempt", {job_.last_attempt()}},
-        {"dispatch_id", json_id(update_.dispatch_id)},
+        {"dispatch_id", has_expired(update_) ? FieldValue() : json_id(update_.dispatch_id)},
         {"worker", update_.worker ? json_id(*update_.worker) : FieldValue()},
         {"code", json_text(update_.failure_code)},
         {"detail", json_text(update_.failure_detail)},

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "core/job_expiry.hpp"
 #include "core/job_notices.hpp"
 #include "core/job_verdict.hpp"
 #include "core/outcome_rules.hpp"
@@ -83,6 +84,11 @@ void JobKeeper::on(keeper_input::Found& found) {
     } else {
       decide(lost.job, lost.dispatch_id, TimedOut{}, lost.worker);
     }
+  }
+  for (const auto& job : found.batch.expired) {
+    decide(job, DispatchId(), expired_outcome());
+    ends_.back().update.ends_waiting_job = true;
+    ends_.back().about.dispatch_id.reset();
   }
   // The first call only learns the database's time, so the next one follows at once.
   const bool again = found.batch.more || (found.batch.at && !watch_.knows_time());
@@ -177,6 +183,10 @@ void JobKeeper::on(keeper_input::GiveUp&) {
 }
 
 void JobKeeper::send(std::size_t index, std::vector<Task> tasks) {
+  for (const auto& task : tasks) {
+    if (task.expired) decide(task.job, task.dispatch_id, expired_outcome());
+  }
+  std::erase_if(tasks, [](const Task& task) { return task.expired; });
   if (tasks.empty()) return;
   auto& route = routes_[index];
   std::vector<Message> messages;

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/job_expiry.hpp"
+
 namespace postrider::core {
 namespace {
 
@@ -39,7 +41,7 @@ Notice notice_about(const Task& task) {
 }
 
 Notice notice_of_end(Notice about, const JobUpdate& update) {
-  about.kind = kind_of(update.status);
+  about.kind = has_expired(update) ? NoticeKind::job_expired : kind_of(update.status);
   if (update.status == DeliveryStatus::pending) about.wait = update.available_in;
   about.status = update.status;
   about.attempts = update.attempts;

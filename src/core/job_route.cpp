@@ -1,8 +1,11 @@
 #include "core/job_route.hpp"
 
+#include <algorithm>
+
 #include <postrider/outcome.hpp>
 
 #include "base/utf8.hpp"
+#include "values/job_expiry.hpp"
 #include "values/job_hooks.hpp"
 
 namespace postrider::core {
@@ -24,7 +27,8 @@ std::string too_long(std::string_view name, const std::string& key) {
 
 JobRoute::JobRoute(const Route& route)
     : serial_key_(EventTemplate::parse("serial_key", route.job->serial_key).value()),
-      unique_key_(EventTemplate::parse("unique_key", route.job->unique_key).value()) {
+      unique_key_(EventTemplate::parse("unique_key", route.job->unique_key).value()),
+      fairness_key_(EventTemplate::parse("fairness_key", route.job->fairness_key).value()) {
   pattern_.route = route.name;
   pattern_.retry_delays = route.retry_delays;
   pattern_.timeout = route.timeout;
@@ -40,14 +44,18 @@ NewDelivery JobRoute::delivery_of(const Event& event, DeliveryId id) const {
   delivery.event_id = event.id;
   auto& policy = delivery.job->policy;
   if (drops_hooks(event)) policy.hooks = {};
-  policy.serial_key = fill_in(serial_key_, event);
-  policy.unique_key = fill_in(unique_key_, event);
-  for (auto* key : {&policy.serial_key, &policy.unique_key}) {
-    if (key->size() <= JobPolicy::most_key_bytes) continue;
-    fail(delivery, job_code::key_too_long,
-         too_long(key == &policy.serial_key ? "serial_key" : "unique_key", *key));
-    key->clear();
-  }
+  const auto set_key = [&](std::string_view name, const EventTemplate& from, std::string& key) {
+    key = fill_in(from, event);
+    if (key.size() <= JobPolicy::most_key_bytes) return;
+    fail(delivery, job_code::key_too_long, too_long(name, key));
+    key.clear();
+  };
+  set_key("fairness_key", fairness_key_, policy.fairness_key);
+  set_key("serial_key", serial_key_, policy.serial_key);
+  set_key("unique_key", unique_key_, policy.unique_key);
+  // The time counts from the event, so that an outage of the relay is part of it.
+  delivery.job->expires_at =
+      expiry_of(policy, std::max(event.created_at, event.available_at.value_or(event.created_at)));
   return delivery;
 }
 

@@ -30,6 +30,7 @@ class JobRoute {
   NewDelivery pattern_;
   EventTemplate serial_key_;
   EventTemplate unique_key_;
+  EventTemplate fairness_key_;
 };
 
 /// Makes `delivery` one that has failed before any attempt.

@@ -88,7 +88,9 @@ class Judgement {
       case JobOutcome::Kind::snooze:
         return snooze(outcome.delay.value_or(least_delay), {outcome.code, outcome.detail});
       case JobOutcome::Kind::cancelled:
-        return cancel();
+        cancel();
+        if (code == job_code::expired) set_failure(failure);
+        return;
     }
   }
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/job_expiry.hpp"
 #include "core/job_notices.hpp"
 #include "core/job_verdict.hpp"
 #include "core/worker_core.hpp"
@@ -61,6 +62,7 @@ void WorkerCore::hand_over(Attempts::iterator attempt, Task task) {
 
 std::optional<AttemptEnd> WorkerCore::end_before_start(const Task& task, Instant deadline,
                                                        bool start) const {
+  if (task.expired) return expired_outcome();
   const bool no_room = attempts_.size() >= slots_;
   if (!start || no_room || task.job.cancel_requested) return Interrupted{};
   if (deadline <= now_) return TimedOut{};

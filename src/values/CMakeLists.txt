@@ -19,6 +19,7 @@ postrider_library(values
     job.cpp
     job_check.hpp job_check.cpp
     job_diagnosis.cpp
+    job_expiry.hpp
     job_hooks.hpp job_hooks.cpp
     job_operations.cpp
     job_replacing.hpp

@@ -116,6 +116,9 @@ void check_job_route(std::vector<std::string>& faults, const Route& route) {
         policy.serial_limit));
   }
   check_template(faults, "unique_key", policy.unique_key);
+  check_template(faults, "fairness_key", policy.fairness_key);
+  check_duration(faults, "expires_after", policy.expires_after, milliseconds::zero(),
+                 JobPolicy::max_expires_after);
   check_hooks(faults, policy.hooks);
 }
 

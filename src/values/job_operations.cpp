@@ -32,6 +32,7 @@ Route route_of(const EnqueueRequest& request) {
   route.timeout = request.timeout;
   route.job = request.policy;
   route.job->unique_key.clear();
+  route.job->fairness_key.clear();
   if (!route.job->serial_key.empty()) route.job->serial_key = "key";
   return route;
 }
@@ -40,6 +41,8 @@ Result<void> check_policy(const EnqueueRequest& request) {
   const auto faults = validate(route_of(request));
   if (!faults.empty()) return invalid_value(fmt::format("{}", fmt::join(faults, " ")));
   if (auto checked = check_key("serial_key", request.policy.serial_key); !checked) return checked;
+  if (auto checked = check_key("fairness_key", request.policy.fairness_key); !checked)
+    return checked;
   return check_key("unique_key", request.policy.unique_key);
 }
 

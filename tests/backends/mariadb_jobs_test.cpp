@@ -64,7 +64,8 @@ class MariadbJobs final : public JobStoreHarness, public RowLocks {
         timeout_ms = :timeout, on_failed = 'skip', available_at = :due, kind = 'job', job = :job,
         queue = :queue, transport = :transport, priority = :priority, serial_key = :serial_key,
         serial_limit = :serial_limit, unique_key = :unique_key, on_worker_death = :on_death,
-        max_deaths = :max_deaths, timeout_limit_ms = :timeout_limit)");
+        max_deaths = :max_deaths, timeout_limit_ms = :timeout_limit, fairness_key = :fairness_key,
+        expires_at = :expires_at)");
     row.bind(":id", job.id.value().to_string()).bind(":event", job.event_id.value().to_string());
     row.bind(":route", job.route).bind(":attempts", job.attempts);
     row.bind(":delays", store::encode_durations(job.retry_delays));
@@ -75,6 +76,8 @@ class MariadbJobs final : public JobStoreHarness, public RowLocks {
     if (!policy.unique_key.empty()) row.bind(":unique_key", policy.unique_key);
     if (!policy.serial_key.empty())
       row.bind(":serial_key", policy.serial_key).bind(":serial_limit", policy.serial_limit);
+    if (!policy.fairness_key.empty()) row.bind(":fairness_key", policy.fairness_key);
+    row.bind_if(":expires_at", job.job->expires_at);
     const auto planted = row.run();
     if (!planted && planted.error().code == ErrorCode::already_exists) return false;
     expect_ok(planted);

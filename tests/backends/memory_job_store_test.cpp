@@ -31,6 +31,7 @@ class MemoryJobStoreHarness final : public JobStoreHarness {
     JobColumns columns;
     columns.policy = job.job->policy;
     columns.transport = job.job->transport;
+    columns.expires_at = job.job->expires_at;
     return tables.insert_job(std::move(delivery), std::move(columns));
   }
 

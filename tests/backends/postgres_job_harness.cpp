@@ -59,15 +59,17 @@ std::string PostgresJobStoreHarness::table(const std::string& name) const {
 
 bool PostgresJobStoreHarness::plant_job(const NewDelivery& job, Timestamp now) {
   const auto& policy = job.job->policy;
+  const auto& expiry = job.job->expires_at;
   const std::string sql =
       "INSERT INTO " + table("outbox_deliveries") +
       " (id, event_seq, event_id, slot, route, status, attempts, retry_delays, timeout_ms, "
       "on_failed, available_at, kind, job, queue, transport, priority, serial_key, serial_limit, "
-      "unique_key, on_worker_death, max_deaths, timeout_limit_ms) "
+      "unique_key, on_worker_death, max_deaths, timeout_limit_ms, fairness_key, expires_at) "
       "SELECT $1::uuid, e.seq, e.id, e.slot, $3, 'pending', $4::integer, $5, $6::bigint, 'skip', " +
       time_from(7) +
       ", 'job', $8, $9, $10, $11::smallint, nullif($12, ''), CASE WHEN $12 <> '' THEN "
-      "$13::smallint END, nullif($14, ''), $15, $16::smallint, $17::bigint FROM " +
+      "$13::smallint END, nullif($14, ''), $15, $16::smallint, $17::bigint, nullif($18, ''), "
+      "timestamptz 'epoch' + nullif($19, '')::bigint * interval '1 us' FROM " +
       table("outbox_events") + " AS e WHERE e.id = $2::uuid ON CONFLICT DO NOTHING RETURNING id";
   const std::vector<std::string> parameters = {job.id.value().to_string(),
                                                job.event_id.value().to_string(),
@@ -85,7 +87,9 @@ bool PostgresJobStoreHarness::plant_job(const NewDelivery& job, Timestamp now) {
                                                policy.unique_key,
                                                std::string(to_string(policy.on_worker_death)),
                                                std::to_string(policy.max_deaths),
-                                               std::to_string(policy.timeout_limit.count())};
+                                               std::to_string(policy.timeout_limit.count()),
+                                               policy.fairness_key,
+                                               expiry ? microseconds_of(*expiry) : ""};
   return !database_.open_session()->run(sql, parameters).empty();
 }
 

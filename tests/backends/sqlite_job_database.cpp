@@ -88,7 +88,7 @@ bool SqliteJobHarness::plant_job(const NewDelivery& job, Timestamp now) {
       "INSERT INTO " + table("outbox_deliveries") +
       " (id, event_seq, event_id, route, status, attempts, retry_delays, timeout_ms, on_failed, "
       "available_at, kind, job, queue, transport, priority, serial_key, serial_limit, unique_key, "
-      "on_worker_death, max_deaths, timeout_limit_ms) SELECT " +
+      "on_worker_death, max_deaths, timeout_limit_ms, fairness_key, expires_at) SELECT " +
       quoted(job.id) + ", seq, id, " + quoted(job.route) + ", 'pending', " +
       std::to_string(job.attempts) + ", " + quoted(store::encode_durations(job.retry_delays)) +
       ", " + std::to_string(job.timeout.count()) + ", 'skip', " + quoted(now + job.available_in) +
@@ -99,7 +99,9 @@ bool SqliteJobHarness::plant_job(const NewDelivery& job, Timestamp now) {
       quoted_or_null(policy.unique_key) + ", " +
       quoted(std::string(to_string(policy.on_worker_death))) + ", " +
       std::to_string(policy.max_deaths) + ", " + std::to_string(policy.timeout_limit.count()) +
-      " FROM " + table("outbox_events") + " WHERE id = " + quoted(job.event_id);
+      ", " + quoted_or_null(policy.fairness_key) + ", " +
+      (job.job->expires_at ? quoted(*job.job->expires_at) : "NULL") + " FROM " +
+      table("outbox_events") + " WHERE id = " + quoted(job.event_id);
   PatientConnection raw(database_);
   const int code = raw->run(sql);
   if (code == SQLITE_CONSTRAINT_UNIQUE) return false;

@@ -168,6 +168,11 @@ TEST(SqliteJobs, Statements_use_the_indexes_that_they_name) {
       {"jobs_next_due_by_route", "outbox_jobs_hand_out (route=? AND available_at>?)"},
       {"jobs_serial_first", "outbox_jobs_serial (queue=? AND serial_key=?)"},
       {"jobs_serial_slots", "COVERING INDEX outbox_jobs_serial_slot"},
+      {"turns_place_in_queue", "priority=? AND (available_at,id)>(?,?) AND available_at<?)"},
+      {"turns_serial_keys", "outbox_jobs_serial (queue=? AND serial_key>?)"},
+      {"turns_fairness_keys", "outbox_jobs_fairness (queue=? AND fairness_key>?)"},
+      {"turns_fairness_jobs", "AND transport=? AND priority=? AND available_at<?)"},
+      {"jobs_expired", "outbox_jobs_expiry (expires_at"},
       {"jobs_dispatch", "(id=?)"},
       {"jobs_get_dispatched", "(id=?)"},
       {"jobs_start", "(id=?)"},
@@ -617,9 +622,12 @@ TEST(SqliteJobs, A_take_reads_a_backlog_of_one_key_only_from_time_to_time) {
   file.plant(500, "serial_key, serial_limit", "'customer-1', 1");
   file.clock().advance(seconds(2));
   ASSERT_THAT(file.take().tasks, SizeIs(1));
+  ASSERT_THAT(file.take().tasks, IsEmpty());
   // Only a take that reads the whole backlog can find this row.
   RawConnection(file.database().path())
-      .must("UPDATE outbox_deliveries SET serial_key = 'customer-2' WHERE event_seq = 250");
+      .must(
+          "UPDATE outbox_deliveries SET serial_key = NULL, serial_limit = NULL WHERE event_seq = "
+          "250");
 
   EXPECT_THAT(file.take().tasks, IsEmpty());
   file.clock().advance(seconds(1));

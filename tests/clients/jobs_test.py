@@ -188,8 +188,41 @@ class EveryDriver(Jobs):
             self.assertEqual(self.actor("run_jobs", advance_ms=3 * HOUR_MS), [[JOB, 1, "fail"]])
         self.assertEqual(self.events(), [])
 
+    def test_an_expiry_counts_from_the_due_time_and_is_stored_with_the_fairness_key(self):
+        options = {"fairness_key": "acme é", "expires_after_ms": 2 * HOUR_MS}
+        self.enqueue(delay_ms=HOUR_MS, **options)
+        self.actor.write("enqueue_many", JOB, payloads=[{}, {}], **options)
+        self.enqueue(unique_key="a", replace=True, **options)
+        self.enqueue(at="2040-01-01T00:00:00Z", **options)
+        rows = db.sql("SELECT fairness_key, available_at, expires_at FROM @outbox_deliveries")
+        self.assertEqual([key for key, _, _ in rows], ["acme é"] * 5)
+        for _, due, expiry in rows:
+            self.assertAlmostEqual(seconds_ahead(expiry) - seconds_ahead(due), 7200, delta=PATIENCE)
+
 
 class FirstDriver(EveryDriver):
+    def test_G32_an_expired_job_ends_without_running_in_a_worker(self):
+        stale = self.enqueue(self.logged("stale"), expires_after_ms=1)
+        fresh = self.enqueue(self.logged("fresh"), expires_after_ms=HOUR_MS)
+        with self.handlers("work"):
+            self.await_status(stale, "cancelled")
+            self.await_status(fresh, "completed")
+        self.assertEqual((self.started(), self.job(stale, "error_code")), (["fresh"], ["expired"]))
+
+    def test_run_jobs_lets_a_job_expire_between_its_retries(self):
+        with self.actor.transaction("rollback"):
+            job = self.actor("enqueue", JOB, payload={"fail_until": 9}, retry_delays_ms=[2 * HOUR_MS] * 3,
+                             expires_after_ms=3 * HOUR_MS)
+            self.assertEqual(self.actor("run_jobs", advance_ms=9 * HOUR_MS), [[JOB, 1, "retry"], [JOB, 2, "retry"]])
+            found = self.actor("get_job", id=job)
+            self.assertEqual((found["status"], found["error_code"]), ("cancelled", "expired"))
+
+    def test_a_schedule_stores_its_expiry_and_fairness_key(self):
+        self.actor.write("set_schedule", "code", job=JOB, payload={}, cron=NEW_YEAR, fairness_key="acme",
+                         expires_after_ms=5000)
+        options = json.loads(db.sql("SELECT options FROM @outbox_job_schedules")[0][0])
+        self.assertEqual((options["fairness_key"], options["expires_after_ms"]), ("acme", 5000))
+
     def test_the_defaults_are_those_of_the_command_line_except_after_a_crash(self):
         self.actor.write("enqueue", "a", payload={})
         self.actor.write("enqueue_many", "a", payloads=[{}])
@@ -201,7 +234,8 @@ class FirstDriver(EveryDriver):
             for options in ({"timeout_ms": 5}, {"timeout_ms": 9000, "timeout_limit_ms": 8000}, {"max_deaths": 101},
                             {"retry_delays_ms": [1] * 65}, {"retry_delays_ms": [-1]}, {"serial_limit": 2},
                             {"serial_key": "a", "serial_limit": 1001}, {"replace": True},
-                            {"hooks": {"failed_event": "a.*"}}, {"queue": "Mail"},
+                            {"hooks": {"failed_event": "a.*"}}, {"queue": "Mail"}, {"expires_after_ms": -1},
+                            {"expires_after_ms": 9000 * HOUR_MS}, {"fairness_key": "a" * 256},
                             {"backoff": {"initial_ms": 1000, "factor": 2, "maximum_ms": 9000, "jitter": 2}}):
                 with self.subTest(options), self.refused("invalid"):
                     self.actor("enqueue", JOB, payload={}, **options)

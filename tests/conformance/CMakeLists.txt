@@ -27,10 +27,12 @@ postrider_suite(job_store_conformance
     job_store_builders.hpp job_store_builders.cpp
     job_store_accidents.cpp
     job_store_attempts.cpp
+    job_store_expiry.cpp
     job_store_queues.cpp
     job_store_record.cpp
     job_store_serial.cpp
     job_store_take.cpp
+    job_store_turns.cpp
     job_store_workers.cpp
     skip_list.hpp
   DEPENDS base values)

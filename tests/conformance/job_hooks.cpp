@@ -378,6 +378,26 @@ TEST_P(JobOperationsConformance, A_lost_attempt_has_them_too) {
             1);
 }
 
+TEST_P(JobOperationsConformance, A_job_expires_from_its_due_time_and_is_found_with_its_hooks) {
+  const auto id = enqueue([](auto& request) {
+    request.policy.hooks.failed_event = "ship.failed";
+    request.policy.fairness_key = "tenant {1}";
+    request.policy.expires_after = hours(1);
+    request.event.aggregate = some_order;
+    request.due.in = hours(2);
+  });
+  EXPECT_EQ(show(id).fairness_key, "tenant {1}");
+  EXPECT_EQ(show(id).expires_at, now() + hours(3));
+  clock_.advance(hours(3));
+
+  const auto expired = value_of(jobs_->lost({seconds(30), 10, now()}, soon())).expired;
+
+  ASSERT_THAT(expired, SizeIs(1));
+  ASSERT_NE(expired[0].hooks, nullptr);
+  EXPECT_EQ(expired[0].hooks->hooks.failed_event, "ship.failed");
+  EXPECT_EQ(expired[0].hooks->aggregate, some_order);
+}
+
 TEST_P(JobOperationsConformance, A_job_without_hooks_has_none) {
   const auto id = enqueue();
   EXPECT_EQ(take_one().job.hooks, nullptr);

@@ -152,6 +152,34 @@ TEST(JobKeeper, R_200_an_overdue_attempt_goes_by_the_retry_branch) {
   EXPECT_EQ(update.available_in, seconds(60));
 }
 
+TEST(JobKeeper, An_expired_job_is_cancelled_without_an_attempt) {
+  Keeping keeping;
+  keeping.begin();
+  LostBatch batch;
+  batch.expired = {kept_job(1)};
+  keeping.give(keeper_input::Found{batch});
+  const auto update = keeping.only_update();
+  EXPECT_TRUE(update.ends_waiting_job);
+  EXPECT_EQ(update.failure_code, job_code::expired);
+  keeping.give(keeper_input::Recorded{{RecordAnswer::recorded}});
+  ASSERT_EQ(keeping.notices_.size(), 1U);
+  EXPECT_EQ(keeping.notices_[0].kind, NoticeKind::job_expired);
+  EXPECT_EQ(keeping.notices_[0].dispatch_id, std::nullopt);
+}
+
+TEST(JobKeeper, An_expired_task_is_not_sent_to_the_broker) {
+  Keeping keeping({broker_route()});
+  keeping.begin_with_nothing_lost();
+  auto stale = kept_task(1);
+  stale.expired = true;
+  EXPECT_EQ(keeping.hand_out({stale, kept_task(2)}).size(), 1U);
+  const auto update = keeping.only_update();
+  EXPECT_EQ(update.dispatch_id, kept_dispatch(1));
+  EXPECT_EQ(update.status, DeliveryStatus::cancelled);
+  EXPECT_EQ(update.failure_code, job_code::expired);
+  EXPECT_EQ(update.attempts, 0);
+}
+
 TEST(JobKeeper, JT_25_who_comes_second_says_nothing) {
   for (const auto answer : {RecordAnswer::stale, RecordAnswer::repeated, RecordAnswer::conflict}) {
     Keeping keeping;

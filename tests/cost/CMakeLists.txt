@@ -14,6 +14,7 @@ postrider_suite(cost_suite
 if(TARGET postrider_store_sqlite)
   postrider_test(sqlite_cost_test
     LABEL conformance
+    PART soak FOR Large/*
     SOURCES counted_sqlite.cpp ../backends/sqlite_database.cpp
     DEPENDS cost_suite store_sqlite postrider_dep_sqlite3
     ONE_PROCESS ON)
@@ -22,6 +23,7 @@ endif()
 if(TARGET postrider_store_postgres)
   postrider_test(postgres_cost_test
     LABEL conformance
+    PART soak FOR Large/*
     SOURCES counted_postgres.cpp
     DEPENDS cost_suite test_postgres_database
     ONE_PROCESS ON)
@@ -36,7 +38,7 @@ if(TARGET postrider_store_mariadb)
     DEPENDS cost_suite test_mariadb_database
     ONE_PROCESS ON)
   postrider_use_servers(mariadb_cost_test mariadb)
-  postrider_test_on_mysql(mariadb_cost_test conformance "*")
+  postrider_test_on_mysql(mariadb_cost_test conformance "*-Large/*")
   # They read the counters of the whole server.
   set_tests_properties(mariadb_cost_test mysql/mariadb_cost_test PROPERTIES RUN_SERIAL ON)
 endif()

@@ -35,6 +35,11 @@ Columns with_serial_key(Columns columns = {}) {
   return columns;
 }
 
+Columns only_for_workers(Columns columns = {}) {
+  columns.insert({{"route", "'direct'"}, {"queue", "'mail'"}, {"transport", "'database'"}});
+  return columns;
+}
+
 void write_paused_queues(JobDatabase& database, int n) {
   write_jobs(database, n);
   for (const std::string queue : {"mail", "sms"}) {
@@ -58,6 +63,17 @@ void write_running_jobs(JobDatabase& database, int n) {
               {"delivery_timeout_at", far_ahead(database)}});
 }
 
+void write_one_tenant(JobDatabase& database, int n, Columns columns = {}) {
+  columns.emplace("fairness_key", "'tenant'");
+  write_jobs(database, n, std::move(columns));
+}
+
+/// The jobs of one key fill the front of the lanes, so that a fetch has to look for other keys.
+void write_behind_a_busy_key(JobDatabase& database, int n, Columns columns) {
+  write_jobs(database, 120, with_serial_key());
+  write_jobs(database, n, std::move(columns));
+}
+
 std::vector<Shape> job_shapes() {
   return {
       {"timers",
@@ -75,6 +91,22 @@ std::vector<Shape> job_shapes() {
        [](JobDatabase& database, int n) {
          write_jobs(database, 2, with_serial_key({{"available_at", far_ahead(database)}}));
          write_jobs(database, n, with_serial_key());
+       }},
+      {"due_with_one_fairness_key",
+       [](JobDatabase& database, int n) { write_one_tenant(database, n); }},
+      {"due_with_many_tenants",
+       [](JobDatabase& database, int n) {
+         write_behind_a_busy_key(database, n, {{"fairness_key", numbered(database, "key")}});
+       }},
+      {"keyless_before_a_tenant",
+       [](JobDatabase& database, int n) {
+         write_jobs(database, n);
+         write_one_tenant(database, n);
+       }},
+      {"expiring",
+       [](JobDatabase& database, int n) {
+         write_jobs(database, n / 2, {{"expires_at", far_ahead(database)}});
+         write_jobs(database, n, {{"expires_at", long_ago(database)}});
        }},
       {"paused_queue", &write_paused_queues},
       {"running", &write_running_jobs},
@@ -164,15 +196,15 @@ void check_routes(JobClient& client) {
 }
 
 /// The first turns are not counted, because the store learns of the backlog in them.
-auto of_job_client(void (*turn)(JobClient&)) {
-  return [turn](JobDatabase& database, ManualClock& clock) -> Turn {
+auto of_job_client(void (*turn)(JobClient&), int first_turns = 4) {
+  return [turn, first_turns](JobDatabase& database, ManualClock& clock) -> Turn {
     const auto client = std::make_shared<JobClient>(database, clock);
     const auto step = [client, turn] {
       client->now += milliseconds(1);
       turn(*client);
     };
     client->beat();
-    for (int i = 0; i < 4; ++i)
+    for (int i = 0; i < first_turns; ++i)
       step();
     return step;
   };
@@ -227,10 +259,39 @@ std::vector<CostCase> job_cases() {
     for (auto& loop : loops)
       loop.reads_all = shape.name == "running" && loop.name == "reroute";
   }
+  const auto ten_thousand_keys = [](JobDatabase& database, int n) {
+    const Columns keys{{"serial_key", numbered(database, "key")}, {"serial_limit", "2"}};
+    write_behind_a_busy_key(database, n, only_for_workers(keys));
+  };
+  cases.push_back({{"ten_thousand_keys", ten_thousand_keys, 1000}, {job_loops().front()}});
   return cases;
 }
 
+/// They take up to minutes. MySQL and MariaDB write too slowly for a million, and get a tenth.
+std::vector<CostCase> large_job_cases() {
+  const auto of_one_key = [](const Columns& key) {
+    return [key](JobDatabase& database, int n) {
+      write_jobs(database, database.dialect() == "mariadb" ? n / 10 : n, only_for_workers(key));
+    };
+  };
+  const auto blocked_keys = [](JobDatabase& database, int n) {
+    auto keys =
+        only_for_workers({{"serial_key", numbered(database, "key")}, {"serial_limit", "1"}});
+    auto retries = keys;
+    retries.emplace("available_at", far_ahead(database));
+    write_jobs(database, n, retries);
+    write_jobs(database, n, keys);
+  };
+  const std::vector<Loop> fetch{{"fetch", of_job_client(&fetch_and_record, 30)}};
+  return {
+      {{"a_million_of_one_serial_key", of_one_key(with_serial_key()), 100'000}, fetch},
+      {{"a_million_of_one_fairness_key", of_one_key({{"fairness_key", "'a'"}}), 100'000}, fetch},
+      {{"ten_thousand_blocked_keys", blocked_keys, 1000}, fetch}};
+}
+
 INSTANTIATE_TEST_SUITE_P(Jobs, Cost, ::testing::ValuesIn(job_cases()),
+                         ::testing::PrintToStringParamName());
+INSTANTIATE_TEST_SUITE_P(Large, Cost, ::testing::ValuesIn(large_job_cases()),
                          ::testing::PrintToStringParamName());
 
 }  // namespace

@@ -30,10 +30,12 @@ if(POSTRIDER_HAS_MARIADB)
   postrider_python_test(
     own_migrations_test.OnMysql.test_printed_sql_makes_a_database_that_needs_no_migration cli)
 endif()
+postrider_python_test(job_expiry_test.OnSqlite jobs)
 postrider_python_test(job_results_test.OnSqlite jobs)
 postrider_python_test(job_schedules_test.OnSqlite jobs)
 postrider_python_test(job_incident_test.OnSqlite jobs)
-foreach(module job_incident_test job_results_test job_schedules_test locked_jobs_test)
+foreach(module job_expiry_test job_incident_test job_results_test job_schedules_test
+               locked_jobs_test)
   if(POSTRIDER_HAS_POSTGRES)
     postrider_python_test(${module}.OnPostgres jobs)
   endif()

@@ -22,6 +22,7 @@ from ._worker import Worker
 MAX_SNOOZES = 1000
 DROPPED_RESULTS = {"result_not_json": "the result is not JSON, or was lost in a crash",
                    "result_too_large": "the result exceeds 256 KiB, so it was dropped"}
+EXPIRED = "no attempt could start before the expiry time"
 MILLISECOND = timedelta(milliseconds=1)
 
 time_shifts: list[Callable[[Statements, int], Steps[None]]] = []
@@ -130,6 +131,8 @@ class LocalQueue:
 
     def _next_due(self, sql: Statements) -> Steps[Row | None]:
         now, now_values = sql.time(Due())
+        yield from _update_expiring(sql, f"finished_at = {now}, failure_code = 'expired', failure_detail = '{EXPIRED}',"
+                                    " status = 'cancelled'", f"<= {now}", now_values * 2)
         chosen = f" AND queue IN ({', '.join('?' * len(self.queues))})" if self.queues else ""
         rows = yield (
             f"SELECT {sql.time_text('available_at')}, {', '.join(Row._fields)} FROM {sql.tables}outbox_deliveries AS d"
@@ -159,6 +162,7 @@ class LocalQueue:
         step = int(min([self.left_ms, *gaps, *(wait.left_ms for wait in self.waits.values())]))
         yield (f"UPDATE {sql.tables}outbox_deliveries SET available_at = {sql.earlier('available_at', step)}"
                f" {waiting}", ())
+        yield from _update_expiring(sql, f"expires_at = {sql.earlier('expires_at', step)}", "IS NOT NULL", ())
         for shift in time_shifts:
             yield from shift(sql, step)
         self.left_ms -= step
@@ -211,6 +215,14 @@ class LocalQueue:
             [(due,)] = yield (f"SELECT {sql.time_text('available_at')} FROM {sql.tables}outbox_deliveries"
                               f" WHERE id = {sql.cast('uuid')}", (row.id,))
             self.waits[row.id] = Wait(verdict.delay_ms, time_of(due))
+
+
+def _update_expiring(sql: Statements, changes: str, condition: str, values: tuple[object, ...]) -> Steps[None]:
+    """In an older schema, `expires_at` means the column of `absent`, and nothing is updated."""
+    jobs, pending = f"{sql.tables}outbox_deliveries", "WHERE status = 'pending' AND expires_at"
+    if (yield ("SELECT 1 FROM (SELECT NULL AS expires_at) AS absent"
+               f" WHERE EXISTS (SELECT 1 FROM {jobs} {pending} IS NOT NULL)", ())):
+        yield f"UPDATE {jobs} SET {changes} {pending} {condition}", values
 
 
 def _run_frame(row: Row, event: Event, created_at: str) -> Frame:

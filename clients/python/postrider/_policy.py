@@ -75,6 +75,10 @@ class JobDefaults(TypedDict, total=False):
     """Jobs of a queue that have the same key run one at a time, in order."""
     serial_limit: int | None
     """How many jobs with the same serial key may run at once."""
+    fairness_key: str | None
+    """Jobs of a queue that have different keys, such as their tenants, take turns. It sets no limit and no order."""
+    expires_after: Duration | None
+    """No attempt starts later than this after the job is first due. It is cancelled with the code `expired` instead."""
     timeout: Duration | None
     """The timeout of one attempt, by default 10 minutes."""
     timeout_limit: Duration | None
@@ -143,8 +147,11 @@ def policy_of(options: Mapping[str, Any]) -> Policy:
     if any("*" in event_type for event_type in hooks.values()):
         raise ValueError("A hook names one event type, so it must not contain *.")
     max_deaths = whole_number("max_deaths", given.get("max_deaths", 2 if on_worker_death == "retry" else 0), 0, 100)
+    check_names(fairness_key=given.get("fairness_key"))
+    expiry = duration_ms("expires_after", given["expires_after"], 1, 365) if "expires_after" in given else None
     return Policy(_retry_delays(given), timeout, limit, on_worker_death, max_deaths,
-                  serial_limit if "serial_key" in given else None, hooks or None, POLICY_OPTIONS.isdisjoint(given))
+                  serial_limit if "serial_key" in given else None, hooks or None, POLICY_OPTIONS.isdisjoint(given),
+                  given.get("fairness_key"), expiry)
 
 
 def _retry_delays(given: Mapping[str, Any]) -> list[int]:

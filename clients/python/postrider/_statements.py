@@ -10,7 +10,7 @@ import re
 from collections.abc import Generator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import datetime, timedelta, timezone
 from typing import Any, Literal, NamedTuple, TypeVar
 
 from ._database_errors import TWO_SETS
@@ -59,6 +59,12 @@ class Due(NamedTuple):
             raise ValueError("delay can be at most 10 years.")
         return None if at is None and delay is None else cls(at, max(milliseconds(delay or 0), 0))
 
+    def later(self, delay_ms: int) -> "Due":
+        if self.at is None:
+            return Due(None, self.delay_ms + delay_ms)
+        start, delay = self.at.astimezone(timezone.utc), timedelta(milliseconds=delay_ms)
+        return Due(min(start, datetime.max.replace(tzinfo=timezone.utc) - delay) + delay)
+
     def utc_text(self) -> str:
         assert self.at
         return self.at.astimezone(timezone.utc).replace(tzinfo=None).isoformat(timespec="microseconds")
@@ -95,6 +101,8 @@ class Policy(NamedTuple):
     hooks: dict[str, str] | None
     is_basic: bool
     """True if `max_attempts` and `serial_key` imply all of this."""
+    fairness_key: str | None = None
+    expires_after_ms: int | None = None
 
 
 @dataclass
@@ -315,12 +323,19 @@ class Statements:
     def jobs_target(self, job: NewJob, event_ids: Sequence[str]) -> Statement:
         """On MySQL and SQLite, the rest of an INSERT that gives each of the events a job."""
         policy, (time, time_values) = job.policy, self.time(job.due or Due())
+        late: dict[str, Statement] = {}  # An older schema lacks these columns.
+        if policy.fairness_key is not None:
+            late["fairness_key"] = "?", (policy.fairness_key,)
+        if policy.expires_after_ms is not None:
+            late["expires_at"] = self.time((job.due or Due()).later(policy.expires_after_ms))
+        time = ", ".join([time, *(expression for expression, _ in late.values())])
+        time_values += tuple(value for _, values in late.values() for value in values)
         # A scan would lock other events.
         hint = f" FORCE INDEX ({self.tables.rpartition('.')[2]}outbox_events_id_key)" * (
             self.dialect == "mysql" and len(event_ids) > 1)
         return ("outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, job, queue,"
                 " priority, unique_key, serial_key, retry_delays, timeout_ms, timeout_limit_ms, on_worker_death,"
-                " max_deaths, serial_limit, hooks, available_at)"
+                f" max_deaths, serial_limit, hooks, {', '.join(['available_at', *late])})"
                 " SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', type,"
                 f" ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, {time} FROM {self.tables}outbox_events{hint}"
                 f" WHERE id IN ({', '.join('?' * len(event_ids))})",

@@ -29,6 +29,8 @@ export class LocalQueue {
 
   *next(): Steps<DueJob | undefined> {
     const { sql } = this;
+    yield* this.updateExpiring(`finished_at = ${sql.now}, failure_code = 'expired',
+      failure_detail = 'no attempt could start before the expiry time', status = 'cancelled'`, `<= ${sql.now}`);
     const [row] = yield [
       `SELECT ${sql.text("d.id")} AS job_id, d.job, d.queue, d.attempts, ${sql.text("d.retry_delays")} AS delays,
          d.timeout_ms, ${sql.text("e.id")} AS event_id, e.type, e.content_type, ${sql.text("e.headers")} AS headers,
@@ -56,6 +58,14 @@ export class LocalQueue {
       run: { type: "run", id: 1, job, queue, delivery_id, attempt: Number(attempts) + 1, checkpoint, event,
         last_attempt: retryDelayMs === undefined, timeout_ms: Number(timeout) },
     };
+  }
+
+  /** In an older schema, `expires_at` means the column of `absent`, and nothing is updated. */
+  private *updateExpiring(changes: string, condition: string): Steps<void> {
+    const pending = "WHERE status = 'pending' AND expires_at";
+    const found = yield [`SELECT 1 AS one FROM (SELECT NULL AS expires_at) AS absent
+      WHERE EXISTS (SELECT 1 FROM ${this.jobs} ${pending} IS NOT NULL)`];
+    if (found.length > 0) yield [`UPDATE ${this.jobs} SET ${changes} ${pending} ${condition}`];
   }
 
   *start({ run }: DueJob): Steps<void> {
@@ -111,12 +121,13 @@ export class LocalQueue {
     // A job that has become due since the last search must run before time moves past it.
     if (yield* this.next()) return 0;
     const ms = waitMs === null ? limitMs : Math.min(limitMs, Math.max(Math.ceil(Number(textOf(waitMs))), 1));
-    const earlier = {
-      postgres: `available_at - ${ms} * interval '1 ms'`,
-      mysql: `available_at - INTERVAL ${ms * 1000} MICROSECOND`,
-      sqlite: `strftime('%Y-%m-%dT%H:%M:%f', available_at, '-${(ms / 1000).toFixed(3)} seconds') || '000Z'`,
-    }[dialect];
-    yield [`UPDATE ${this.jobs} SET available_at = ${earlier} WHERE kind = 'job' AND status = 'pending'`];
+    const earlier = (column: string) => `${column} = ${{
+      postgres: `${column} - ${ms} * interval '1 ms'`,
+      mysql: `${column} - INTERVAL ${ms * 1000} MICROSECOND`,
+      sqlite: `strftime('%Y-%m-%dT%H:%M:%f', ${column}, '-${(ms / 1000).toFixed(3)} seconds') || '000Z'`,
+    }[dialect]}`;
+    yield [`UPDATE ${this.jobs} SET ${earlier("available_at")} WHERE kind = 'job' AND status = 'pending'`];
+    yield* this.updateExpiring(earlier("expires_at"), "IS NOT NULL");
     return ms;
   }
 }

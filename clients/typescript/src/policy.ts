@@ -35,6 +35,10 @@ export interface JobDefaults {
   serialKey?: string;
   /** How many jobs with the same serial key may run at once. */
   serialLimit?: number;
+  /** Jobs of a queue that have different keys, such as their tenants, take turns. It sets no limit and no order. */
+  fairnessKey?: string;
+  /** No attempt starts later than this after the job is first due. It is cancelled with the code `expired` instead. */
+  expiresAfterMs?: number;
   /** The timeout of one attempt, by default 10 minutes. */
   timeoutMs?: number;
   /** The maximum to which an attempt may extend its timeout. By default it is one day, or the timeout if longer. */
@@ -54,7 +58,7 @@ export interface JobDefaults {
 }
 
 const POLICY_OPTIONS = ["serialLimit", "timeoutMs", "timeoutLimitMs", "retryDelaysMs", "backoff",
-  "onWorkerDeath", "maxDeaths", ...Object.keys(HOOKS)] as (keyof JobDefaults)[];
+  "onWorkerDeath", "maxDeaths", "fairnessKey", "expiresAfterMs", ...Object.keys(HOOKS)] as (keyof JobDefaults)[];
 export const JOB_DEFAULTS = ["queue", "priority", "maxAttempts", "uniqueKey", "serialKey", ...POLICY_OPTIONS];
 
 /** True if `postrider_enqueue` of an older schema cannot write the job. */
@@ -90,6 +94,8 @@ export function policyOf(options: JobDefaults): Policy {
     if (type?.includes("*")) throw new RangeError(`${option} names one event type, so it must not contain *.`);
     if (type) hooks[column] = type;
   }
+  const { fairnessKey, expiresAfterMs } = options;
+  checkNames({ fairnessKey });
   return {
     retry_delays: JSON.stringify(retryDelaysOf(options)),
     timeout_ms: timeout,
@@ -98,6 +104,9 @@ export function policyOf(options: JobDefaults): Policy {
     max_deaths: integerIn("maxDeaths", options.maxDeaths ?? (onWorkerDeath === "fail" ? 0 : 2), 0, 100),
     serial_limit: options.serialKey ? serialLimit : null,
     hooks: Object.keys(hooks).length > 0 ? JSON.stringify(hooks) : null,
+    ...(fairnessKey != null && { fairness_key: fairnessKey }),
+    ...(expiresAfterMs != null
+      && { expires_after_ms: Math.round(numberIn("expiresAfterMs", expiresAfterMs, 1, 365 * DAY_MS)) }),
   };
 }
 

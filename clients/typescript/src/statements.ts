@@ -26,6 +26,9 @@ export interface Policy {
   max_deaths: number;
   serial_limit: number | null;
   hooks: string | null;
+  /** These two are left out unless they are set, because an older schema does not have them. */
+  fairness_key?: string;
+  expires_after_ms?: number;
 }
 
 export interface NewJob {
@@ -51,6 +54,10 @@ export function checkNames(names: Record<string, string | null | undefined>): vo
     }
   }
 }
+
+const LAST_TIME_MS = Date.UTC(10_000, 0) - 1;
+const later = (due: Date | number, ms: number) =>
+  (typeof due === "number" ? due + ms : new Date(Math.min(due.getTime() + ms, LAST_TIME_MS)));
 
 export const textOf = (value: unknown) => (types.isUint8Array(value) ? Buffer.from(value).toString() : String(value));
 
@@ -298,13 +305,15 @@ export class Statements {
 
   /** The columns of a job but for its ids, with their expressions and the values of those. */
   jobColumns(job: NewJob): [string, string, unknown[]] {
-    const [time, ...timeValues] = this.time(job.due ?? 0);
+    const { due = 0, policy: { expires_after_ms: expiry, ...policy } } = job;
     const settings = { job: job.event.type, queue: job.queue, priority: job.priority, unique_key: job.uniqueKey,
-      serial_key: job.serialKey, ...job.policy };
+      serial_key: job.serialKey, ...policy };
+    const times = { available_at: this.time(due), ...(expiry && { expires_at: this.time(later(due, expiry)) }) };
+    const expressions = [...Object.keys(settings).fill("?"), ...Object.values(times).map(([time]) => time)];
     return [
-      `route, status, kind, transport, on_failed, ${Object.keys(settings).join(", ")}, available_at`,
-      `'@enqueue', 'pending', 'job', 'database', 'skip', ${Object.keys(settings).fill("?").join(", ")}, ${time}`,
-      [...Object.values(settings), ...timeValues],
+      `route, status, kind, transport, on_failed, ${Object.keys({ ...settings, ...times }).join(", ")}`,
+      `'@enqueue', 'pending', 'job', 'database', 'skip', ${expressions.join(", ")}`,
+      [...Object.values(settings), ...Object.values(times).flatMap((time) => time.slice(1))],
     ];
   }
 

@@ -48,7 +48,8 @@ void add_job_enqueue(Command job) {
              "timeout_limit", "priority",        "serial_key",   "serial_limit",
              "unique_key",    "on_worker_death", "max_deaths",   "completed_event",
              "retry_event",   "failed_event",    "death_event",  "reason",
-             "max_attempts",  "backoff",         "jitter",       "replace"});
+             "max_attempts",  "backoff",         "jitter",       "replace",
+             "fairness_key",  "expires_after"});
   auto& chosen = job.flags<JobOptions>();
   enqueue.option("name", "JOB", chosen.name, "The job's name, which selects its handler")
       .required();
@@ -296,6 +297,10 @@ void add_job_policy_options(Command app, JobOptions& chosen, const std::string& 
       .needs(serial_key);
   app.option("--unique-key", "KEY", chosen.unique_key,
              "Do not enqueue the job while one with the same name and key is waiting or running");
+  app.option("--fairness-key", "KEY", chosen.fairness_key,
+             "Let jobs with different keys, such as their tenants, take turns");
+  app.option("--expires-after", "DURATION", chosen.expires_after,
+             "Cancel the job if it has not started this long after it is first due");
   app.choice("--on-worker-death", "fail|retry", chosen.on_worker_death,
              "What happens to the job if its worker crashes [default: " + on_worker_death + "]");
   app.number("--max-deaths", chosen.max_deaths, {0, JobPolicy::most_max_deaths},

@@ -39,6 +39,8 @@ struct JobOptions {
   std::string serial_key;
   std::optional<int> serial_limit;
   std::string unique_key;
+  std::string fairness_key;
+  std::optional<std::string> expires_after;
   std::string on_worker_death;
   std::optional<int> max_deaths;
   JobHooks hooks;

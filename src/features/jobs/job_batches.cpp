@@ -70,6 +70,19 @@ auto finished_job_columns(FinishedJob& row) {
                   row.event.content_type, row.headers, row.text, row.bytes);
 }
 
+/// The expiry is not copied, because an operator wants this job to run.
+Result<void> copy_fairness_key(Tables& tables, const std::string& original, const Uuid& new_id) {
+  const bool has_column = POSTRIDER_TRY(tables.has_migration("add_fairness_and_expiry"));
+  if (!has_column) return {};
+  const auto key =
+      POSTRIDER_TRY(tables.first<std::string>("job_fairness_key", {{":id", original}}));
+  if (!key) return {};
+  POSTRIDER_TRY(tables.execute(
+      "job_set_late_options",
+      {{":id", new_id.to_string()}, {":fairness_key", *key}, {":expires_at", SqlValue()}}));
+  return {};
+}
+
 /// The new event keeps the aggregate, so that an erasure of that finds the copy too.
 Result<void> rerun_job(const FoundJob& job, const Uuid& new_id, const Operator& who, Tables& tables,
                        JobChanges& changes) {
@@ -96,6 +109,7 @@ Result<void> rerun_job(const FoundJob& job, const Uuid& new_id, const Operator& 
   POSTRIDER_TRY(write_routed_event(tables, std::move(event), new_id, now));
   POSTRIDER_TRY(
       tables.execute("job_insert_copy", {{":id", new_id.to_string()}, {":original", original}}));
+  POSTRIDER_TRY(copy_fairness_key(tables, original, new_id));
   POSTRIDER_TRY(tables.audit(who, "job_rerun", job.id.value().to_string(), new_id.to_string()));
   ++changes.changed;
   changes.new_ids.push_back(new_id);

@@ -156,8 +156,20 @@ std::string jobs_text(const std::vector<JobDetail>& jobs, const Console& console
   return jobs_table(rows, console);
 }
 
+namespace {
+
+/// A list does not read the options that are added here.
+Fields shown_job_fields(const JobDetail& job) {
+  auto fields = job_fields(job);
+  fields.add("fairness_key", job.fairness_key);
+  fields.add("expires_at", job.expires_at);
+  return fields;
+}
+
+}  // namespace
+
 std::string job_text(const JobDetail& job, const Console& console) {
-  auto text = job_fields(job).details(console);
+  auto text = shown_job_fields(job).details(console);
   if (job.failures.empty()) return text;
   if (job.delivery.generation > 1) {
     return text + "\n" +
@@ -170,7 +182,7 @@ std::string job_text(const JobDetail& job, const Console& console) {
 }
 
 Json shown_job_json(const JobDetail& job) {
-  auto json = job_fields(job).json();
+  auto json = shown_job_fields(job).json();
   json["failures"] = rows_json(job.failures, failure_fields);
   return json;
 }

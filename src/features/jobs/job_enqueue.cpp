@@ -78,6 +78,10 @@ Result<void> read_policy(const JobOptions& options, EnqueueRequest& request) {
   policy.serial_key = options.serial_key;
   policy.serial_limit = options.serial_limit.value_or(policy.serial_limit);
   policy.unique_key = options.unique_key;
+  policy.fairness_key = options.fairness_key;
+  POSTRIDER_TRY(read_duration(options.expires_after, "--expires-after", policy.expires_after));
+  if (options.expires_after && policy.expires_after <= milliseconds::zero())
+    return unusable_job_option("--expires-after must be at least 1ms. Leave it out for no expiry.");
   policy.max_deaths = options.max_deaths.value_or(policy.max_deaths);
   policy.hooks = options.hooks;
   if (const auto word = parse_on_worker_death(options.on_worker_death)) {

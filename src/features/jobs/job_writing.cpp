@@ -5,6 +5,7 @@
 
 #include "store/common/durations_codec.hpp"
 #include "store/common/hooks_codec.hpp"
+#include "values/job_expiry.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -48,13 +49,20 @@ Result<void> write_routed_event(Tables& tables, NewEvent event, const Uuid& id, 
   return {};
 }
 
-Result<bool> write_job(Tables& tables, const EnqueueRequest& request, const Uuid& id,
-                       Timestamp now) {
+Result<bool> write_job(Tables& tables, const EnqueueRequest& request, const Uuid& id, Timestamp now,
+                       std::optional<Timestamp> slot) {
   const auto& policy = request.policy;
   const auto is_taken = POSTRIDER_TRY(is_unique_key_taken(tables, policy.job, policy.unique_key));
   if (is_taken) return false;
   POSTRIDER_TRY(write_routed_event(tables, request.event, id, now));
   POSTRIDER_TRY(tables.execute("job_insert", job_columns(request, id, now)));
+  const auto due = slot.value_or(request.due.at.value_or(now + request.due.in));
+  if (const auto expires_at = expiry_of(policy, due); expires_at || !policy.fairness_key.empty()) {
+    POSTRIDER_TRY(tables.execute("job_set_late_options",
+                                 {{":id", id.to_string()},
+                                  {":fairness_key", sql_text_or_null(policy.fairness_key)},
+                                  {":expires_at", value_or_null(expires_at)}}));
+  }
   return true;
 }
 

@@ -19,10 +19,10 @@ namespace postrider::cli {
                                               Timestamp now);
 
 /// Writes a job and its event, which both get `id`. Returns false and writes nothing if an open job
-/// has the unique key.
+/// has the unique key. A schedule gives its `slot`, from which the job's expiry then counts.
 ///
 /// Requires: `request` passes `check`, and has neither an aggregate nor `replace`.
 [[nodiscard]] Result<bool> write_job(Tables& tables, const EnqueueRequest& request, const Uuid& id,
-                                     Timestamp now);
+                                     Timestamp now, std::optional<Timestamp> slot = std::nullopt);
 
 }  // namespace postrider::cli

@@ -118,6 +118,8 @@ Result<void> read_options(const std::string& text, EnqueueRequest& request) {
   fields.read("serial_key", policy.serial_key);
   fields.read("serial_limit", policy.serial_limit);
   fields.read("unique_key", policy.unique_key);
+  fields.read("fairness_key", policy.fairness_key);
+  fields.read("expires_after_ms", policy.expires_after);
   fields.read("headers", request.event.headers);
   if (const auto* hooks = fields.find("hooks")) POSTRIDER_TRY(read_hooks(*hooks, policy.hooks));
   return fields.finish();
@@ -193,6 +195,8 @@ std::string options_of(const EnqueueRequest& request) {
     options["serial_limit"] = policy.serial_limit;
   }
   if (!policy.unique_key.empty()) options["unique_key"] = policy.unique_key;
+  if (!policy.fairness_key.empty()) options["fairness_key"] = policy.fairness_key;
+  if (policy.expires_after.count() > 0) options["expires_after_ms"] = policy.expires_after.count();
   for (const auto& [name, member] : hook_members) {
     if (!(policy.hooks.*member).empty()) options["hooks"][std::string(name)] = policy.hooks.*member;
   }

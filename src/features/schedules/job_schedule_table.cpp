@@ -116,7 +116,7 @@ Result<JobScheduleRun> fire_job_schedule(Tables& tables, const std::string& name
   if (!due.latest.empty()) decided_until = due.latest.back();
   const auto job = POSTRIDER_TRY(job_of(schedule, decided_until));
   if (!due.latest.empty()) {
-    const auto written = POSTRIDER_TRY(write_job(tables, job, job_id, now));
+    const auto written = POSTRIDER_TRY(write_job(tables, job, job_id, now, decided_until));
     if (written) run.slot = decided_until;
     run.skipped_slots = due.older + (written ? 0 : 1);
   }

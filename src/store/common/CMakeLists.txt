@@ -11,6 +11,8 @@ postrider_library(store_common
     hooks_codec.hpp hooks_codec.cpp
     job_results.hpp
     job_without_event.hpp
+    keyless_search.hpp keyless_search.cpp
+    lane_reads.hpp
     usable_schema.hpp
     open_rows.hpp
     outbox_writing.cpp
@@ -22,5 +24,6 @@ postrider_library(store_common
     strings_codec.hpp strings_codec.cpp
     sweep.hpp sweep.cpp
     token_bucket.hpp
+    turn_finder.hpp turn_finder.cpp
   DEPENDS base values
   PRIVATE_DEPENDS postrider_dep_fmt postrider_dep_json)

@@ -15,6 +15,11 @@ constexpr Placeholder everywhere(std::string_view word, std::string_view text) {
 
 constexpr std::string_view do_nothing = "ON CONFLICT DO NOTHING";
 constexpr std::string_view sqlite_now = "strftime('%Y-%m-%dT%H:%M:%f000Z', 'now')";
+constexpr std::string_view from_place = "(d.available_at, d.id) >= (:from_time, :from_id)";
+constexpr std::string_view open_with_serial_key =
+    "d.serial_key IS NOT NULL AND d.status IN ('pending', 'dispatched')";
+constexpr std::string_view pending_with_fairness_key =
+    "d.fairness_key IS NOT NULL AND d.status = 'pending'";
 
 // Word, SQLite, PostgreSQL, MariaDB, and MySQL where it differs. A text may contain other words.
 constexpr auto dialect_words = std::to_array<Placeholder>({
@@ -54,6 +59,8 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     // The primary key of events. SQLite would scan another index if the table was analysed small.
     {"{by_seq}", "NOT INDEXED", "", "{by_primary_key}"},
     {"{by_index}", "", "", "FORCE INDEX ({prefix}@)"},
+    // The argument is the name that the index has on SQLite.
+    {"{only_by_index}", "INDEXED BY {prefix}@", "", "FORCE INDEX ({prefix}@_idx)"},
     // The table of events, joined to the deliveries `d` row by row and never as a whole.
     {"{events_of_deliveries}", "{prefix}outbox_events",
      "LATERAL (SELECT * FROM {schema}{prefix}outbox_events WHERE seq = d.event_seq OFFSET 0)",
@@ -63,6 +70,8 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     {"{behind_place}", "(d.available_at, d.id) > (:after_time, :after_id)", "",
      "(:after_id = '' OR d.available_at > nullif(:after_time, '')"
      " OR (d.available_at = nullif(:after_time, '') AND d.id > :after_id))"},
+    {"{from_place}", from_place, from_place,
+     "(d.available_at > :from_time OR (d.available_at = :from_time AND d.id >= :from_id))"},
 
     // Differences between the schemas.
     routed_at_placeholder,
@@ -84,6 +93,12 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
     // MariaDB has generated columns where the others have partial indexes.
     {"{open_serial_key}", "serial_key", "serial_key", "open_serial_key"},
     {"{open_unique_key}", "unique_key", "unique_key", "open_unique_key"},
+    {"{pending_fairness_key}", "fairness_key", "fairness_key", "pending_fairness_key"},
+    {"{pending_expires_at}", "expires_at", "expires_at", "pending_expires_at"},
+    {"{has_open_serial_key}", open_with_serial_key, open_with_serial_key,
+     "d.open_serial_key IS NOT NULL"},
+    {"{has_pending_fairness_key}", pending_with_fairness_key, pending_with_fairness_key,
+     "d.pending_fairness_key IS NOT NULL"},
     // The condition of the index outbox_jobs_worker.
     {"{holds_attempt}", "d.status = 'dispatched'", "d.delivery_timeout_at IS NOT NULL",
      "d.status = 'dispatched'"},

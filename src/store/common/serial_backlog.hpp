@@ -7,7 +7,8 @@
 /// A fetch then reads only the first open jobs of those keys, and continues behind the position.
 ///
 /// This is only a hint, and the tables do not change. A job of another key can be committed with a
-/// due time inside the backlog, so the backlog is read again from time to time.
+/// due time inside the backlog, so the backlog is read again from time to time. That also finds the
+/// jobs of blocked keys for which there was no room, unless a `TurnFinder` finds them first.
 
 #include <algorithm>
 #include <cstddef>

@@ -6,6 +6,7 @@ postrider_library(store_memory
     memory_events.hpp memory_events.cpp
     memory_job_operations.cpp
     memory_job_store.cpp
+    memory_lane.hpp memory_lane.cpp
     memory_listing.hpp memory_listing.cpp
     memory_operations.cpp
     memory_purger.cpp

@@ -57,6 +57,7 @@ struct JobColumns {
   std::string checkpoint;
   std::vector<JobFailure> failures;   ///< the latest ones, oldest first
   std::optional<std::string> result;  ///< of the dispatch that the delivery names
+  std::optional<Timestamp> expires_at;
 };
 
 struct WorkerRow {

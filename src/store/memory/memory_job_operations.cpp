@@ -7,6 +7,7 @@
 
 #include "store/memory/memory_database.hpp"
 #include "store/memory/memory_events.hpp"
+#include "values/job_expiry.hpp"
 #include "values/job_replacing.hpp"
 
 namespace postrider::testing {
@@ -205,6 +206,8 @@ class MemoryJobOperations final : public JobOperations {
       for (const auto& failure : tables.find_job(row->id)->failures)
         detail.failures.emplace_back(failure).generation = row->generation;
     }
+    detail.fairness_key = if_not_empty(tables.find_job(latest.id)->policy.fairness_key);
+    detail.expires_at = tables.find_job(latest.id)->expires_at;
     return std::optional(std::move(detail));
   }
 
@@ -241,6 +244,7 @@ class MemoryJobOperations final : public JobOperations {
     const auto delivery = delivery_of(request, *event.event, at);
     JobColumns job;
     job.policy = stored_policy(request);
+    job.expires_at = expiry_of(job.policy, delivery.available_at);
     if (earlier != nullptr) release_key(*earlier, job.policy.serial_key, at);
     tables.insert_job(delivery, std::move(job));
     tables.audit().push_back({at, "job_enqueue", delivery.id.value().to_string(), who});

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <map>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -6,8 +7,10 @@
 #include "base/assert.hpp"
 #include "store/common/attempt_check.hpp"
 #include "store/common/token_bucket.hpp"
+#include "store/common/turn_finder.hpp"
 #include "store/memory/memory_database.hpp"
 #include "store/memory/memory_events.hpp"
+#include "store/memory/memory_lane.hpp"
 #include "values/job_hooks.hpp"
 #include "values/task_bytes.hpp"
 
@@ -53,7 +56,7 @@ std::optional<JobEntry> current_attempt(const Tables& tables, const DeliveryId& 
   return JobEntry{delivery, job};
 }
 
-/// Requires: it is dispatched, and that dispatch is counted as a death.
+/// A dispatch is counted as a death.
 Job to_job(const Tables& tables, const JobEntry& entry) {
   const auto& [delivery, columns] = entry;
   Job job;
@@ -79,6 +82,23 @@ Job to_job(const Tables& tables, const JobEntry& entry) {
   return job;
 }
 
+bool has_expired(const JobEntry& entry, Timestamp now) {
+  return entry.job->expires_at && *entry.job->expires_at <= now;
+}
+
+store::WaitingJob to_waiting_job(const JobEntry& entry) {
+  const auto key = [](const std::string& text) {
+    return text.empty() ? std::nullopt : std::optional(text);
+  };
+  const auto& policy = entry.job->policy;
+  return {{entry.delivery->available_at, entry.delivery->id.value()},
+          policy.queue,
+          key(policy.serial_key),
+          policy.serial_limit,
+          key(policy.fairness_key),
+          entry.delivery->timeout};
+}
+
 Task to_task(const Tables& tables, const JobEntry& entry, Timestamp now) {
   const auto& event = tables.event_of(*entry.delivery);
   Task task;
@@ -88,6 +108,7 @@ Task to_task(const Tables& tables, const JobEntry& entry, Timestamp now) {
   task.checkpoint = entry.job->checkpoint;
   task.until_timeout = wait_until(*entry.delivery->delivery_timeout_at, now);
   task.malformed = event.malformed;
+  task.expired = has_expired(entry, now);
   return task;
 }
 
@@ -95,8 +116,9 @@ Task to_task(const Tables& tables, const JobEntry& entry, Timestamp now) {
 class JobTaker {
  public:
   JobTaker(Tables& tables, IdGenerator& ids, std::optional<WorkerId> worker, std::size_t limit,
-           Timestamp now)
+           Timestamp now, store::TurnFinder& turns)
       : tables_(tables),
+        turns_(turns),
         ids_(ids),
         worker_(worker),
         limit_(std::max<std::size_t>(limit, 1)),
@@ -112,7 +134,9 @@ class JobTaker {
       std::sort(waiting.begin(), waiting.end(), [&](const auto& a, const auto& b) {
         return urgency(a, request.ageing) < urgency(b, request.ageing);
       });
-      take_from(waiting, std::min(share.at_most, limit_ - batch_.tasks.size()));
+      const auto wanted = std::min(share.at_most, limit_ - batch_.tasks.size());
+      put_in_turn(waiting, wanted);
+      take_from(waiting, wanted);
     }
     return finish();
   }
@@ -127,6 +151,7 @@ class JobTaker {
         return std::tie(a.delivery->available_at, a.delivery->id) <
                std::tie(b.delivery->available_at, b.delivery->id);
       });
+      put_in_turn(waiting, limit_ - batch_.tasks.size());
       take_from(waiting, limit_ - batch_.tasks.size());
     }
     return finish();
@@ -155,6 +180,36 @@ class JobTaker {
     const auto& due_at = entry.delivery->available_at;
     if (ageing > milliseconds::zero() && due_at <= now_) priority -= (now_ - due_at) / ageing;
     return {priority, due_at, entry.delivery->id};
+  }
+
+  /// Within the places that each lane has in `waiting`, moves the chosen jobs to the front.
+  void put_in_turn(std::vector<JobEntry>& waiting, std::size_t wanted) {
+    std::map<store::JobLane, std::vector<JobEntry*>> lanes;
+    for (auto& entry : waiting) {
+      if (entry.delivery->available_at > now_) continue;
+      const auto& policy = entry.job->policy;
+      const auto lane = worker_ ? store::JobLane{policy.queue, policy.priority, false}
+                                : store::JobLane{entry.delivery->route, 0, true};
+      lanes[lane].push_back(&entry);
+    }
+    for (const auto& [lane, places] : lanes) {
+      MemoryLane reads;
+      std::vector<JobEntry> jobs;
+      for (const auto* entry : places) {
+        jobs.push_back(*entry);
+        const bool may_start = entry->job->policy.serial_key.empty() || free_slot(*entry);
+        reads.add(to_waiting_job(*entry), may_start);
+      }
+      const auto chosen = turns_.choose(lane, reads, wanted, now_).value();
+      std::ranges::stable_sort(jobs, {}, [&](const JobEntry& entry) {
+        const auto is_it = [&](const auto& job) {
+          return job.place.id == entry.delivery->id.value();
+        };
+        return std::ranges::find_if(chosen, is_it) - chosen.begin();
+      });
+      for (std::size_t i = 0; i < jobs.size(); ++i)
+        *places[i] = jobs[i];
+    }
   }
 
   void take_from(const std::vector<JobEntry>& waiting, std::size_t wanted) {
@@ -240,11 +295,13 @@ class JobTaker {
   }
 
   TaskBatch finish() {
+    turns_.on_fetched(batch_.tasks);
     if (batch_.more) batch_.next_in = milliseconds::zero();
     return std::move(batch_);
   }
 
   Tables& tables_;
+  store::TurnFinder& turns_;
   IdGenerator& ids_;
   std::optional<WorkerId> worker_;
   std::size_t limit_;
@@ -262,9 +319,23 @@ void keep_failure(std::vector<JobFailure>& failures, const JobUpdate& update, Ti
   });
 }
 
+RecordAnswer end_waiting_job(Tables& tables, const JobUpdate& update, Timestamp now) {
+  const auto* job = tables.find_job(update.delivery_id);
+  if (job == nullptr) return RecordAnswer::stale;
+  auto delivery = *tables.find_delivery(update.delivery_id);
+  if (delivery.status != DeliveryStatus::pending) return RecordAnswer::stale;
+  delivery.status = DeliveryStatus::cancelled;
+  delivery.finished_at = now;
+  delivery.failure_code = update.failure_code;
+  delivery.failure_detail = update.failure_detail;
+  tables.write_job(std::move(delivery), *job);
+  return RecordAnswer::recorded;
+}
+
 RecordAnswer record_end(Tables& tables, const JobUpdate& update, Timestamp now) {
   POSTRIDER_ASSERT(update.status != DeliveryStatus::dispatched &&
                    update.status != DeliveryStatus::held);
+  if (update.ends_waiting_job) return end_waiting_job(tables, update, now);
   const auto current = current_attempt(tables, update.delivery_id, update.dispatch_id);
   if (!current) {
     const auto* job = tables.find_job(update.delivery_id);
@@ -387,8 +458,9 @@ class MemoryJobStore final : public JobStore {
     const MutexLock lock(database_->mutex);
     if (!is_alive(database_->tables, request.worker)) return TaskBatch{};
     const auto now = database_->time_of(request.now);
-    auto batch = JobTaker(database_->tables, database_->ids, request.worker, request.limit, now)
-                     .take(request);
+    auto batch =
+        JobTaker(database_->tables, database_->ids, request.worker, request.limit, now, turns_)
+            .take(request);
     seen_rings_ = database_->tables.rings();
     return batch;
   }
@@ -398,7 +470,7 @@ class MemoryJobStore final : public JobStore {
   Result<TaskBatch> hand_out(const HandOutRequest& request, Deadline /*deadline*/) override {
     const MutexLock lock(database_->mutex);
     const auto now = database_->time_of(request.now);
-    return JobTaker(database_->tables, database_->ids, std::nullopt, request.limit, now)
+    return JobTaker(database_->tables, database_->ids, std::nullopt, request.limit, now, turns_)
         .hand_out(request);
   }
 
@@ -450,6 +522,7 @@ class MemoryJobStore final : public JobStore {
   std::shared_ptr<MemoryDatabase> database_;
   std::uint64_t seen_rings_ POSTRIDER_GUARDED_BY(database_->mutex) = 0;
   bool woken_ POSTRIDER_GUARDED_BY(database_->mutex) = false;
+  store::TurnFinder turns_;
 };
 
 Result<HeartbeatAnswer> MemoryJobStore::heartbeat(const HeartbeatRequest& request,
@@ -520,6 +593,8 @@ Result<LostBatch> MemoryJobStore::lost(const LostRequest& request, Deadline /*de
   };
   std::vector<LostAttempt> overdue;
   for (const auto& entry : all_jobs(tables)) {
+    if (entry.delivery->status == DeliveryStatus::pending && has_expired(entry, now))
+      batch.expired.push_back(to_job(tables, entry));
     if (entry.delivery->status != DeliveryStatus::dispatched) continue;
     const bool died = is_gone(entry.job->worker);
     const bool spared =
@@ -530,8 +605,9 @@ Result<LostBatch> MemoryJobStore::lost(const LostRequest& request, Deadline /*de
   }
   batch.attempts.insert(batch.attempts.end(), overdue.begin(), overdue.end());
   const auto limit = std::max<std::size_t>(request.limit, 1);
-  batch.more = batch.attempts.size() > limit;
-  if (batch.more) batch.attempts.resize(limit);
+  batch.more = std::max(batch.attempts.size(), batch.expired.size()) > limit;
+  batch.attempts.resize(std::min(batch.attempts.size(), limit));
+  batch.expired.resize(std::min(batch.expired.size(), limit));
   return batch;
 }
 

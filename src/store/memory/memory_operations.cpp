@@ -79,6 +79,7 @@ JobColumns next_generation(const JobColumns& dead) {
   next.policy = dead.policy;
   next.transport = dead.transport;
   next.checkpoint = dead.checkpoint;
+  next.expires_at = dead.expires_at;
   return next;
 }
 

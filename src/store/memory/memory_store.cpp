@@ -271,6 +271,7 @@ class Settling {
         JobColumns job;
         job.policy = delivery.job->policy;
         job.transport = delivery.job->transport;
+        job.expires_at = delivery.job->expires_at;
         tables_.insert_job(to_delivery(delivery, now_), std::move(job));
       } else {
         tables_.insert_delivery(to_delivery(delivery, now_));

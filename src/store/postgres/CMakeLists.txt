@@ -21,6 +21,7 @@ postrider_library(store_postgres
     postgres_job_record.hpp postgres_job_record.cpp
     postgres_job_rows.hpp postgres_job_rows.cpp
     postgres_job_store.cpp
+    postgres_job_turns.hpp postgres_job_turns.cpp
     postgres_migrator.cpp
     postgres_open_rows.hpp postgres_open_rows.cpp
     postgres_outbox.cpp
@@ -62,6 +63,7 @@ postrider_embed_sql(store_postgres
     sql/job_fetch.sql
     sql/job_pieces.sql
     sql/job_positions.sql
+    sql/job_turns.sql
     sql/jobs.sql
     sql/keys.sql
     sql/lines.sql

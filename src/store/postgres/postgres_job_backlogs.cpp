@@ -113,9 +113,12 @@ int JobBacklogs::extend(const Rows& rows, int first) {
     read = rows.integer(row, 2);
     range.end_at = rows.time(row, 3);
     range.end_id = rows.uuid(row, 4);
-    open = !rows.boolean(row, 8) && rows.boolean(row, 9) &&
-           range.backlog.add_key(std::string(rows.text(row, 5)), std::string(rows.text(row, 6)),
-                                 rows.integer(row, 7));
+    const bool blocked = rows.boolean(row, 9);
+    open = !rows.boolean(row, 8) && (blocked || rows.boolean(row, 10));
+    if (!open) continue;
+    const bool remembered = range.backlog.add_key(
+        std::string(rows.text(row, 5)), std::string(rows.text(row, 6)), rows.integer(row, 7));
+    open = remembered || blocked;
   }
   range.backlog.jobs += read - 1;
   const bool found_no_end = read == range.scan_jobs;

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "base/try.hpp"
 #include "store/postgres/postgres_job_rows.hpp"
 #include "store/postgres/postgres_rows.hpp"
 
@@ -76,6 +77,19 @@ bool are_simple(const DueLanes& due) {
       due.lanes, [&](const auto& lane) { return lane.has_serial_key || due.count(lane.name) > 1; });
 }
 
+JobTurns::Fetch turn_fetch_of(const TakeRequest& request) {
+  JobTurns::Fetch fetch{{}, request.ageing.count() > 0, request.now};
+  for (const auto& share : request.queues)
+    fetch.wanted[share.queue] = std::min({share.at_most, request.limit, most_tasks});
+  return fetch;
+}
+
+/// `next` is the answer to `jobs_next_due` or `jobs_next_hand_out`.
+void note_turns(JobTurns& turns, const TaskBatch& batch, const Rows& next) {
+  turns.on_fetched(batch.tasks);
+  if (next.boolean(0, 2)) turns.on_keys_seen();
+}
+
 /// The statements know only of the lanes that they were given.
 TaskBatch with_other_lanes(TaskBatch batch, const std::optional<DueLanes>& due) {
   if (due && due->next_in)
@@ -105,23 +119,31 @@ Result<TaskBatch> JobFetcher::take(TakeRequest request, const std::vector<Uuid>&
 
 Result<TaskBatch> JobFetcher::take_due(const Plan& plan, const TakeRequest& request,
                                        const std::vector<Uuid>& dispatches, Deadline deadline) {
-  if (general_takes_left_ == 0 && (!plan.due || are_simple(*plan.due))) {
+  auto& turns = queues_.turns;
+  if (general_takes_left_ == 0 && !turns.is_needed(plan.due) &&
+      (!plan.due || are_simple(*plan.due))) {
     std::vector<Call> calls;
     plan.add_lanes(calls.emplace_back(take_call(request, dispatches, true)));
     const auto results = run(plan, std::move(calls), deadline);
     if (!results) return results.error();
     const auto& rows = results->at(0);
-    if (rows.boolean(0, take_columns + 2)) return read_batch(rows, rows, take_columns);
+    if (rows.boolean(0, take_columns + 2)) {
+      turns.on_no_keys();
+      return read_batch(rows, rows, take_columns);
+    }
+    turns.on_keys_possible();
     general_takes_left_ = takes_between_simple_tries;
   }
   general_takes_left_ = std::max(general_takes_left_ - 1, 0);
   std::vector<Call> calls = {turns_call(request), take_call(request, dispatches, false),
                              next_due_call(request)};
-  queues_.backlogs.add_parameters(plan.fetch.names, calls[1].parameters);
+  POSTRIDER_TRY(
+      complete_fetch_call(plan, turn_fetch_of(request), "jobs_take_in_turn", calls[1], deadline));
   const auto results = run_with_backlogs(plan, std::move(calls), deadline);
   if (!results) return results.error();
   auto batch = read_batch(results->at(1), results->at(2));
   batch.holds_slots = holds_slots(results->at(1));
+  note_turns(turns, batch, results->at(2));
   return batch;
 }
 
@@ -134,10 +156,14 @@ Result<TaskBatch> JobFetcher::hand_out(HandOutRequest request, Deadline deadline
     call.parameters.time_if(request.now).texts(plan.fetch.names);
   calls[0].parameters.integer(bounded(request.limit, most_tasks));
   calls[0].parameters.integer(bounded(request.max_bytes, max_batch_bytes));
-  routes_.backlogs.add_parameters(plan.fetch.names, calls[0].parameters);
+  JobTurns::Fetch fetch{{}, false, request.now};
+  for (const auto& route : plan.fetch.names)
+    fetch.wanted[route] = std::min(request.limit, most_tasks);
+  POSTRIDER_TRY(complete_fetch_call(plan, fetch, "jobs_hand_out_in_turn", calls[0], deadline));
   const auto results = run_with_backlogs(plan, std::move(calls), deadline);
   if (!results) return results.error();
   auto batch = read_batch(results->at(0), results->at(1));
+  note_turns(routes_.turns, batch, results->at(1));
   batch.more = batch.more || batch.tasks.size() >= std::min(request.limit, most_tasks);
   return with_other_lanes(std::move(batch), plan.due);
 }
@@ -149,6 +175,19 @@ Result<void> JobFetcher::find_lanes(Plan& plan, Deadline deadline) {
   plan.due = std::move(due).value();
   if (plan.due)
     std::erase_if(plan.fetch.names, [&](const auto& name) { return plan.due->count(name) == 0; });
+  return {};
+}
+
+/// Adds the backlogs. If there are jobs whose turn it is, the statement becomes `in_turn`.
+Result<void> JobFetcher::complete_fetch_call(const Plan& plan, const JobTurns::Fetch& fetch,
+                                             std::string_view in_turn, Call& call,
+                                             Deadline deadline) {
+  plan.hints.backlogs.add_parameters(plan.fetch.names, call.parameters);
+  const auto chosen =
+      POSTRIDER_TRY(plan.hints.turns.choose(connection_, fetch, plan.due, deadline));
+  if (chosen.ids.empty()) return {};
+  call.statement = in_turn;
+  chosen.append_to(call.parameters);
   return {};
 }
 

@@ -14,6 +14,7 @@
 #include "store/postgres/postgres_connection.hpp"
 #include "store/postgres/postgres_job_backlogs.hpp"
 #include "store/postgres/postgres_job_positions.hpp"
+#include "store/postgres/postgres_job_turns.hpp"
 
 namespace postrider::store::postgres {
 
@@ -41,9 +42,11 @@ class JobFetcher {
  private:
   /// What is remembered of the queues, or of the broker routes.
   struct Hints {
-    explicit Hints(JobTransport transport) : backlogs(transport), positions(transport) {}
+    explicit Hints(JobTransport transport)
+        : backlogs(transport), positions(transport), turns(transport) {}
     JobBacklogs backlogs;
     JobPositions positions;
+    JobTurns turns;
   };
   /// One fetch. Without lanes it reads from the front.
   struct Plan {
@@ -57,6 +60,8 @@ class JobFetcher {
   Result<void> find_lanes(Plan& plan, Deadline deadline);
   Result<TaskBatch> take_due(const Plan& plan, const TakeRequest& request,
                              const std::vector<Uuid>& dispatches, Deadline deadline);
+  Result<void> complete_fetch_call(const Plan& plan, const JobTurns::Fetch& fetch,
+                                   std::string_view in_turn, Call& call, Deadline deadline);
   Result<std::vector<Rows>> run_with_backlogs(const Plan& plan, std::vector<Call> calls,
                                               Deadline deadline);
   Result<std::vector<Rows>> run(const Plan& plan, std::vector<Call> calls, Deadline deadline);

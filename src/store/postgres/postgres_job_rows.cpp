@@ -12,6 +12,7 @@
 namespace postrider::store::postgres {
 namespace {
 
+constexpr int expiry_column = job_columns - 1;
 constexpr int task_now_column = job_columns;
 constexpr int timeout_column = job_columns + 1;
 constexpr int checkpoint_column = job_columns + 2;
@@ -81,6 +82,8 @@ Task read_task(const Rows& rows, int row) {
   task.event = std::move(event.event);
   task.checkpoint = rows.text(row, checkpoint_column);
   task.until_timeout = until(rows.time(row, timeout_column), rows.time(row, task_now_column));
+  const auto expires_at = rows.time_if(row, expiry_column);
+  task.expired = expires_at && *expires_at <= rows.time(row, task_now_column);
   task.malformed = columns.malformed.empty() ? std::move(event.malformed) : columns.malformed;
   return task;
 }

@@ -14,8 +14,8 @@
 
 namespace postrider::store::postgres {
 
-/// Columns of a job, from id to has_serial_key, as all statements that return one give them.
-inline constexpr int job_columns = 20;
+/// Columns of a job, from id to expires_at, as all statements that return one give them.
+inline constexpr int job_columns = 21;
 /// The number of columns of `jobs_take`: a job, the rest of its task, its event and two flags.
 inline constexpr int take_columns = job_columns + 3 + event_columns + 2;
 

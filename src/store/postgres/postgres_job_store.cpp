@@ -6,6 +6,7 @@
 #include <postrider/job_store.hpp>
 #include <postrider/store/postgres.hpp>
 
+#include "base/try.hpp"
 #include "store/common/attempt_check.hpp"
 #include "store/common/brief_lock_waits.hpp"
 #include "store/common/headers_codec.hpp"
@@ -17,6 +18,7 @@
 #include "store/postgres/postgres_job_rows.hpp"
 #include "store/postgres/postgres_rows.hpp"
 #include "store/postgres/postgres_session.hpp"
+#include "store/sql/jobs/job_expiry.hpp"
 #include "store/sql/jobs/job_recording.hpp"
 #include "store/sql/jobs/job_rerouting.hpp"
 
@@ -230,6 +232,12 @@ class PostgresJobStore final : public JobStore {
 
   Result<std::vector<RecordAnswer>> record(const RecordRequest& request,
                                            Deadline deadline) override {
+    if (jobs::ends_waiting_jobs(request)) {
+      PostgresSession session(connection_);
+      return jobs::record_with_expired(session, request, ids_, deadline, [&](const auto& attempts) {
+        return record(attempts, deadline);
+      });
+    }
     // A taker with an old snapshot locks rows that run by now, until its end, and may wait for a
     // slot that this call is about to free: then one of the two is ended. A row that was
     // locked just after jobs_record had looked at it is skipped in the next try.
@@ -278,6 +286,9 @@ class PostgresJobStore final : public JobStore {
     batch.more = static_cast<std::size_t>(rows.size()) > limit;
     for (int row = 0; row < rows.size() && batch.attempts.size() < limit; ++row)
       batch.attempts.push_back(read_lost(rows, row));
+    PostgresSession session(connection_);
+    POSTRIDER_TRY(session.ready(deadline));
+    POSTRIDER_TRY(jobs::add_expired(session, late_options_, limit, *batch.at, batch));
     return batch;
   }
 
@@ -320,6 +331,7 @@ class PostgresJobStore final : public JobStore {
   WorkerId doubtful_taker_;
   JobFetcher fetcher_{connection_};
   jobs::DeferredJobs deferred_;
+  jobs::LateOptionColumns late_options_;
 };
 
 }  // namespace

@@ -12,12 +12,15 @@ postrider_library(store_sql
     inbox/inbox_rows.hpp inbox/inbox_rows.cpp
     inbox/inbox_store.hpp inbox/inbox_store.cpp
     jobs/due_jobs.hpp jobs/due_jobs.cpp
+    jobs/job_expiry.hpp jobs/job_expiry.cpp
     jobs/job_operations.cpp
     jobs/job_recording.hpp jobs/job_recording.cpp
     jobs/job_rerouting.hpp jobs/job_rerouting.cpp
     jobs/job_rows.hpp jobs/job_rows.cpp
     jobs/job_store.cpp
     jobs/job_taking.hpp jobs/job_taking.cpp
+    jobs/lane_queries.hpp jobs/lane_queries.cpp
+    jobs/late_options.hpp jobs/late_options.cpp
     jobs/schedule_store.cpp
     migrator.hpp migrator.cpp
     outbox/listing.hpp outbox/listing.cpp
@@ -38,9 +41,11 @@ postrider_library(store_sql
 postrider_embed_sql(store_sql
   FILES
     inbox/inbox_messages.sql
+    jobs/expiry.sql
     jobs/job_operations.sql
     jobs/jobs.sql
     jobs/schedules.sql
+    jobs/turns.sql
     outbox/deliveries.sql
     outbox/events.sql
     outbox/keys.sql

@@ -171,6 +171,14 @@ Result<void> bind_event_fields(Query& row, const NewEvent& event, const EventId&
   return {};
 }
 
+std::vector<Uuid> uuids_of(const std::vector<DeliveryId>& ids) {
+  std::vector<Uuid> uuids;
+  uuids.reserve(ids.size());
+  for (const auto& id : ids)
+    uuids.push_back(id.value());
+  return uuids;
+}
+
 void bind_job_policy(Query& row, const JobPolicy& policy) {
   row.bind(":job", policy.job).bind(":queue", policy.queue).bind(":priority", policy.priority);
   row.bind(":on_worker_death", to_string(policy.on_worker_death));

@@ -96,6 +96,7 @@ int read_status_counts(const Query& row, int column, Timestamp now, Counts& coun
 [[nodiscard]] milliseconds until(Timestamp at, Timestamp now);
 
 [[nodiscard]] std::string id_text(const Uuid& id);
+[[nodiscard]] std::vector<Uuid> uuids_of(const std::vector<DeliveryId>& ids);
 [[nodiscard]] std::optional<std::string> id_text(const std::optional<DispatchId>& id);
 
 }  // namespace postrider::store

@@ -224,6 +224,16 @@ std::string SchemaObjects::up_script(int step, std::string_view sql) const {
   const bool with_view = owner == Owner::postrider ||
                          (owner == Owner::nobody && step == created_.at(outbox_view).step);
   auto script = with_view ? std::string(sql) : without_outbox_view(sql);
+  // SQLite has no ADD COLUMN IF NOT EXISTS.
+  const auto adds_existing_column = [&](std::string_view line) {
+    constexpr std::string_view add = " ADD COLUMN ";
+    const auto at = line.find(add);
+    if (!line.starts_with("ALTER TABLE ") || at == std::string_view::npos) return false;
+    const auto table = existing_.find(prefix_ + object_in(line));
+    return table != existing_.end() &&
+           table->second.columns.contains(leading_name(line.substr(at + add.size())));
+  };
+  script = partition_script(script, adds_existing_column).second;
   if (!existing_functions_.empty())
     replace_beginnings(script, "CREATE FUNCTION ", "CREATE OR REPLACE FUNCTION ");
   // The sequence is kept, so that no number is given out twice.

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "store/sql/jobs/late_options.hpp"
 #include "store/sql/outbox/settling.hpp"
 #include "store/sql/rows.hpp"
 #include "store_sqlite_sql.hpp"
@@ -91,7 +92,12 @@ class Settling {
       if (stale_.contains(delivery.event_seq.value())) continue;
       if (auto done = delete_displaced(delivery); !done) return done;
       if (auto done = insert(delivery); !done) return done;
-      if (connection_.changes() > 0 || delivery.job) continue;
+      if (delivery.job) {
+        if (auto done = jobs::write_late_options(connection_, delivery.id, *delivery.job); !done)
+          return done;
+        continue;
+      }
+      if (connection_.changes() > 0) continue;
       // Left alone: by an earlier run of this very request, or because somebody else has stored
       // this event's delivery.
       auto ours = exists(delivery.id);

@@ -76,6 +76,7 @@ const std::vector<World>& all_worlds() {
         "range_over_gaps",
         "range_as_watermark"}},
       {"bystander", play_bystander_world, 0, {"slow_route_fills_memory"}},
+      {"turns", play_turns_world, 40, {"oldest_job_first", "turns_forgotten"}},
   };
   return worlds;
 }

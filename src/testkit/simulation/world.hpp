@@ -64,5 +64,6 @@ void play_inbox_world(Run& run);
 void play_saga_world(Run& run);
 void play_sql_world(Run& run);
 void play_bystander_world(Run& run);
+void play_turns_world(Run& run);
 
 }  // namespace postrider::simulation

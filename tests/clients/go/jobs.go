@@ -26,6 +26,8 @@ type jobRequest struct {
 	SerialLimit    int                   `json:"serial_limit"`
 	OnWorkerDeath  postrider.DeathPolicy `json:"on_worker_death"`
 	MaxDeaths      int                   `json:"max_deaths"`
+	FairnessKey    string                `json:"fairness_key"`
+	ExpiresAfterMs int64                 `json:"expires_after_ms"`
 	Backoff        *struct {
 		Factor    float64
 		Jitter    *float64
@@ -42,7 +44,8 @@ func (r request) newJob(name string, payload any) postrider.NewJob {
 		IdempotencyKey: r.IdempotencyKey, Replace: r.Replace, SerialLimit: r.SerialLimit, Timeout: milliseconds(r.TimeoutMs),
 		TimeoutLimit: milliseconds(r.TimeoutLimitMs), MaxDeaths: r.MaxDeaths, OnWorkerDeath: r.OnWorkerDeath,
 		CompletedEvent: r.Hooks["completed_event"], RetryEvent: r.Hooks["retry_event"],
-		FailedEvent: r.Hooks["failed_event"], DeathEvent: r.Hooks["death_event"]}
+		FailedEvent: r.Hooks["failed_event"], DeathEvent: r.Hooks["death_event"],
+		FairnessKey: r.FairnessKey, ExpiresAfter: milliseconds(r.ExpiresAfterMs)}
 	if r.RetryDelaysMs != nil {
 		job.RetryDelays = []time.Duration{}
 	}

@@ -28,6 +28,19 @@ SELECT e.id, e.seq, e.id, '@enqueue', 'pending', 'job', 'database', 'skip', :job
 FROM {schema}{prefix}outbox_events AS e
 WHERE e.id = {id};
 
+-- name: job_fairness_key
+-- Primary key.
+SELECT d.fairness_key
+FROM {schema}{prefix}outbox_deliveries AS d
+WHERE d.id = {id};
+
+-- name: job_set_late_options
+-- Apart from job_insert, which must work on a database without these columns. Primary key.
+UPDATE {schema}{prefix}outbox_deliveries
+SET fairness_key = :fairness_key,
+  expires_at = :expires_at
+WHERE id = {id};
+
 -- name: job_result
 -- The latest generation of a job, with its result. Primary key, and the index on (event_seq, route,
 -- generation).

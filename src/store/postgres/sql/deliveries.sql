@@ -58,6 +58,16 @@ WHERE NOT n.only_unrouted
     AND NOT EXISTS (SELECT FROM {schema}{prefix}outbox_routed_range(e.seq, e.seq)))
 ON CONFLICT DO NOTHING;
 
+-- name: deliveries_set_late_options
+-- Follows deliveries_insert_jobs for the jobs $1 that have a fairness key $2 or an expiry time $3;
+-- see late_options.hpp. Primary key.
+-- Only here: works on sets; SQLite goes row by row.
+UPDATE {schema}{prefix}outbox_deliveries AS d
+SET fairness_key = n.fairness_key,
+  expires_at = n.expires_at
+FROM unnest($1::uuid[], $2::text[], $3::timestamptz[]) AS n (id, fairness_key, expires_at)
+WHERE d.id = ANY (ARRAY[n.id]);
+
 -- name: deliveries_insert_jobs
 -- Stores jobs, before events_set_routed marks their events in the same transaction: one of an event
 -- that was routed before is not stored. Left alone is a row that an earlier try has stored, a job

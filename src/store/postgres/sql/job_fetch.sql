@@ -8,16 +8,22 @@
 -- index then ends one of them, and its caller fetches again (see jobs_take_turns).
 -- Index: outbox_jobs_take_idx, which has a queue's pending jobs by priority and due time.
 -- Only here: works on sets; SQLite goes row by row.
-PARAMETERS (
-  now timestamptz, worker uuid, queues text[], shares bigint[], ageing_ms bigint, max_jobs bigint,
-  dispatch_ids uuid[], max_bytes bigint, {{backlog_parameters}}, {{lane_parameters}})
+PARAMETERS ({{take_parameters}}, {{lane_parameters}})
+{{take_statement take_from_lane}};
+
+-- piece: take_parameters
+now timestamptz, worker uuid, queues text[], shares bigint[], ageing_ms bigint, max_jobs bigint,
+dispatch_ids uuid[], max_bytes bigint, {{backlog_parameters}}
+
+-- piece: take_statement source
+-- `source` is the piece that gives the jobs of one lane.
 WITH RECURSIVE clock AS MATERIALIZED (SELECT {{now}} AS now),
 {{take_asked}},
 {{take_full_keys}},
 {{take_lanes}},
 {{take_wide_keys}},
 {{skipped_and_fronts 'database'}},
-{{take_picked}},
+{{take_picked {{source}}}},
 {{fitting}},
 {{slotted fitting}},
 taken AS (
@@ -36,7 +42,7 @@ taken AS (
     AND (s.slot IS NOT NULL OR NOT s.serial)
   RETURNING {{job_columns}}, c.now, d.delivery_timeout_at, d.checkpoint, s.place, s.serial),
 {{charged}}
-{{select_tasks}};
+{{select_tasks}}
 
 -- piece: take_asked
 -- How many jobs each queue may give: none if it is paused or the worker is dead, and no more than it
@@ -135,7 +141,7 @@ wide_keys AS MATERIALIZED (
       OFFSET k.serial_limit - 1
       LIMIT 1) AS f ON true)
 
--- piece: take_picked
+-- piece: take_picked source
 -- The jobs to dispatch, locked and numbered: queue by queue, and in each queue lane by lane.
 picked AS MATERIALIZED (
   SELECT p.*, row_number() OVER () AS place
@@ -149,7 +155,7 @@ picked AS MATERIALIZED (
       CROSS JOIN LATERAL (
         SELECT j.*
         FROM ({{take_lanes_by_urgency}}) AS l
-          CROSS JOIN LATERAL ({{take_from_lane}}) AS j
+          CROSS JOIN LATERAL ({{{{source}}}}) AS j
         LIMIT a.at_most) AS t
     LIMIT $max_jobs) AS p
   LIMIT 1000)
@@ -197,10 +203,13 @@ FROM (
     AND {{pending 'database'}}
     AND d.available_at <= (SELECT c.now FROM clock AS c)
     AND (d.available_at, d.id) >= (l.skip_at, l.skip_id)
-    AND (d.serial_key IS NULL OR ({{take_key_admits}}))
+    AND {{take_admits}}
   ORDER BY d.available_at, d.id
   LIMIT a.at_most
   FOR NO KEY UPDATE OF d SKIP LOCKED) AS x
+
+-- piece: take_admits
+(d.serial_key IS NULL OR ({{take_key_admits}}))
 
 -- piece: take_key_admits
 -- A job with a serial key may run when a slot is free, and fewer open jobs than its limit stand before
@@ -223,10 +232,10 @@ AND coalesce(
 
 -- name: jobs_take_simple
 -- Does the work of jobs_take and jobs_next_due at about half their fixed cost, unless a queue has a
--- rate, a serial key or several priorities: then it takes nothing, and `simple` is false. If it takes
+-- rate, a key or several priorities: then it takes nothing, and `simple` is false. If it takes
 -- no job, it returns one row without an id. Each queue has at most one lane, whose first job has no
--- serial key. Indexes: outbox_jobs_take_idx and outbox_jobs_serial_idx. The probes read them from the
--- end, because the entries of finished jobs gather at the front.
+-- serial key. Index: outbox_jobs_take_idx. The probes read it from the end, because the entries of
+-- finished jobs gather at the front.
 -- Only here: works on sets; SQLite goes row by row.
 PARAMETERS (
   now timestamptz, worker uuid, queues text[], shares bigint[], max_jobs bigint,
@@ -239,10 +248,7 @@ WITH asked AS MATERIALIZED (
       SELECT d.priority FROM {schema}{prefix}outbox_deliveries AS d
       WHERE d.queue = a.queue AND {{pending 'database'}}
         AND d.priority < p.priority
-      ORDER BY d.priority DESC LIMIT 1) IS NULL AND (
-      SELECT d.serial_key FROM {schema}{prefix}outbox_deliveries AS d
-      WHERE d.queue = a.queue AND d.status IN ('pending', 'dispatched') AND d.serial_key IS NOT NULL
-      ORDER BY d.serial_key DESC LIMIT 1) IS NULL) AS simple, (
+      ORDER BY d.priority DESC LIMIT 1) IS NULL AND NOT ({{has_keys a}})) AS simple, (
       SELECT d.available_at FROM {schema}{prefix}outbox_deliveries AS d
       WHERE d.queue = a.queue AND {{pending 'database'}}
         AND d.priority = p.priority AND d.available_at > c.now
@@ -346,7 +352,8 @@ ORDER BY array_position($dispatch_ids, d.dispatch_id);
 
 -- name: jobs_next_due
 -- When another job of the queues becomes due after now, or a token of a queue with due jobs is
--- there, and the time now. Index: outbox_jobs_take_idx, one or two probes for each priority.
+-- there, and the time now. Without lanes, also whether a queue has keys. Index:
+-- outbox_jobs_take_idx, one or two probes for each priority.
 -- Only here: works on sets; SQLite goes row by row.
 PARAMETERS (now timestamptz, queues text[], {{lane_parameters}})
 WITH RECURSIVE clock AS MATERIALIZED (SELECT {{now}} AS now),
@@ -394,7 +401,9 @@ SELECT
           ORDER BY d.available_at
           LIMIT 1)
       END)
-    FROM lanes AS l) AS next_at
+    FROM lanes AS l) AS next_at,
+  cardinality($lane_names) = 0
+    AND EXISTS (SELECT FROM asked AS a WHERE {{has_keys a}}) AS has_keys
 FROM clock AS c;
 
 -- name: jobs_hand_out
@@ -405,9 +414,14 @@ FROM clock AS c;
 -- as a walk over all that a rate holds back would cost more than it finds.
 -- Index: outbox_jobs_hand_out_idx.
 -- Only here: works on sets; SQLite goes row by row.
-PARAMETERS (
-  now timestamptz, routes text[], max_jobs bigint, max_bytes bigint, {{backlog_parameters}},
-  {{lane_parameters}})
+PARAMETERS ({{hand_out_parameters}}, {{lane_parameters}})
+{{hand_out_statement hand_out_from_route}};
+
+-- piece: hand_out_parameters
+now timestamptz, routes text[], max_jobs bigint, max_bytes bigint, {{backlog_parameters}}
+
+-- piece: hand_out_statement source
+-- `source` is the piece that gives the jobs of one route.
 WITH clock AS MATERIALIZED (SELECT {{now}} AS now),
 heads AS MATERIALIZED (
   SELECT a.route, a.place, h.queue, h.available_at, h.id
@@ -449,35 +463,7 @@ picked AS MATERIALIZED (
           AND (s.available_at, s.id) > (a.available_at, a.id)
       WHERE a.at_most > 0
       ORDER BY a.place) AS a
-      CROSS JOIN LATERAL (
-        SELECT x.*
-        FROM (
-          SELECT f.*
-          FROM fronts AS f
-          WHERE f.route = a.route
-            AND {{not_paused f q}}
-            AND (f.available_at, f.id) < (a.skip_at, a.skip_id)
-          ORDER BY f.available_at, f.id) AS f
-          CROSS JOIN LATERAL ({{lock_front}}) AS x
-        UNION ALL
-        SELECT x.*
-        FROM (
-          SELECT {{candidate_columns}}
-          FROM {schema}{prefix}outbox_deliveries AS d
-          WHERE d.route = a.route
-            AND {{pending 'broker'}}
-            AND d.available_at <= (SELECT c.now FROM clock AS c)
-            AND (d.available_at, d.id) >= (a.skip_at, a.skip_id)
-            AND {{not_paused d q}}
-            AND (
-              d.serial_key IS NULL
-              OR (
-                ({{count_ahead d}}) < d.serial_limit
-                AND (SELECT count(*) {{holders d}}) < d.serial_limit))
-          ORDER BY d.available_at, d.id
-          LIMIT a.at_most
-          FOR NO KEY UPDATE OF d SKIP LOCKED) AS x
-        LIMIT a.at_most) AS j
+      CROSS JOIN LATERAL ({{{{source}}}} LIMIT a.at_most) AS j
     LIMIT $max_jobs) AS p
   LIMIT 1000),
 {{fitting}},
@@ -507,11 +493,45 @@ taken AS (
     AND (s.slot IS NOT NULL OR NOT s.serial)
   RETURNING {{job_columns}}, c.now, d.delivery_timeout_at, d.checkpoint, s.place, s.serial),
 {{charged}}
-{{select_tasks}};
+{{select_tasks}}
+
+-- piece: hand_out_from_route
+-- The jobs of the route `a` that may run, as in take_from_lane.
+SELECT x.*
+FROM (
+  SELECT f.*
+  FROM fronts AS f
+  WHERE f.route = a.route
+    AND {{not_paused f q}}
+    AND (f.available_at, f.id) < (a.skip_at, a.skip_id)
+  ORDER BY f.available_at, f.id) AS f
+  CROSS JOIN LATERAL ({{lock_front}}) AS x
+UNION ALL
+SELECT x.*
+FROM (
+  SELECT {{candidate_columns}}
+  FROM {schema}{prefix}outbox_deliveries AS d
+  WHERE d.route = a.route
+    AND {{pending 'broker'}}
+    AND d.available_at <= (SELECT c.now FROM clock AS c)
+    AND (d.available_at, d.id) >= (a.skip_at, a.skip_id)
+    AND {{hand_out_admits}}
+  ORDER BY d.available_at, d.id
+  LIMIT a.at_most
+  FOR NO KEY UPDATE OF d SKIP LOCKED) AS x
+
+-- piece: hand_out_admits
+{{not_paused d q}}
+AND (
+  d.serial_key IS NULL
+  OR (
+    ({{count_ahead d}}) < d.serial_limit
+    AND (SELECT count(*) {{holders d}}) < d.serial_limit))
 
 -- name: jobs_next_hand_out
 -- When another job of the routes becomes due after now, or a token of the queue of what is due
--- first is there, and the time now. Index: outbox_jobs_hand_out_idx, two probes for each route.
+-- first is there, and the time now. Without lanes, also whether a route has keys. Index:
+-- outbox_jobs_hand_out_idx, three probes for each route.
 -- Only here: works on sets; SQLite goes row by row.
 PARAMETERS (now timestamptz, routes text[], {{lane_parameters}})
 SELECT
@@ -535,14 +555,17 @@ SELECT
           {{first_of_route}}) AS h
           INNER JOIN {schema}{prefix}outbox_queues AS q ON q.queue = h.queue
         WHERE q.rate_limit IS NOT NULL) AS n
-    WHERE n.next_at > c.now) AS next_at
+    WHERE n.next_at > c.now) AS next_at,
+  cardinality($lane_names) = 0
+    AND EXISTS (SELECT FROM unnest($routes) AS a (route) WHERE {{route_has_keys}}) AS has_keys
 FROM (SELECT {{now}} AS now OFFSET 0) AS c;
 
 -- name: jobs_backlogs
 -- Runs after a take or a hand-out and reads on behind the backlogs that are known. For each lane it
 -- returns the first row of each serial key and the last row that it read, in order, and says whether
--- that key is blocked. $names are queues, or broker routes with $by_route. $skip_* say where to start
--- in a lane, and $rows how many to read there. The last three are those of serial_backlog.hpp.
+-- that key is blocked and whether it has many jobs. After $max_keys rows it leaves out the blocked
+-- keys. $names are queues, or broker routes with $by_route. $skip_* say where to start in a lane,
+-- and $rows how many to read there. The last three are those of serial_backlog.hpp.
 -- Index: outbox_jobs_take_idx or outbox_jobs_hand_out_idx.
 -- Only here: works on sets; SQLite goes row by row.
 PARAMETERS (
@@ -578,51 +601,61 @@ lanes AS MATERIALIZED (
   WHERE p.priority >= -100)
 SELECT
   l.name, l.priority, k.nth, k.available_at, k.id, k.queue, k.serial_key, k.max_limit::bigint,
-  k.nth = k.jobs AS is_last,
-  k.serial_key IS NOT NULL AND (
-    k.jobs_of_key >= $min_jobs
-    OR k.serial_limit <= (SELECT count(*) {{holders k}})
-    OR k.serial_limit <= ({{count_ahead k}})) AS blocked
+  k.nth = k.jobs AS is_last, k.blocked,
+  k.serial_key IS NOT NULL AND k.jobs_of_key >= $min_jobs AS has_many_jobs
 FROM lanes AS l
   CROSS JOIN LATERAL (
-    SELECT w.*
-    FROM (
-      SELECT
-        r.*,
-        min(r.nth) OVER same_key AS first_of_key,
-        count(*) OVER same_key AS jobs_of_key,
-        max(r.serial_limit) OVER same_key AS max_limit,
-        count(*) OVER () AS jobs
-      FROM (
-        SELECT c.*, row_number() OVER (ORDER BY c.available_at, c.id) AS nth
-        FROM (
-          (
-            SELECT d.available_at, d.id, d.queue, d.serial_key, d.serial_limit, d.event_seq
-            FROM {schema}{prefix}outbox_deliveries AS d
-            WHERE NOT $by_route
-              AND d.transport = 'database'
-              AND d.queue = l.name
-              AND d.priority = l.priority
-              AND d.status = 'pending'
-              AND (d.available_at, d.id) >= (l.skip_at, l.skip_id)
-              AND d.available_at <= l.old_at
-            ORDER BY d.available_at, d.id
-            LIMIT l.jobs)
-          UNION ALL
-          (
-            SELECT d.available_at, d.id, d.queue, d.serial_key, d.serial_limit, d.event_seq
-            FROM {schema}{prefix}outbox_deliveries AS d
-            WHERE $by_route
-              AND d.transport = 'broker'
-              AND d.route = l.name
-              AND d.status = 'pending'
-              AND (d.available_at, d.id) >= (l.skip_at, l.skip_id)
-              AND d.available_at <= l.old_at
-            ORDER BY d.available_at, d.id
-            LIMIT l.jobs)) AS c) AS r
-      WINDOW same_key AS (PARTITION BY r.queue COLLATE "C", r.serial_key COLLATE "C")) AS w
-    WHERE w.jobs >= $min_jobs
-      AND w.nth IN (w.first_of_key, w.jobs)
-    ORDER BY w.nth
+    SELECT b.*
+    FROM ({{first_rows_of_keys}}) AS b
+    WHERE b.nth_key <= $max_keys
+      OR b.nth = b.jobs
+      OR NOT b.blocked
     LIMIT $max_keys + 1) AS k
 ORDER BY l.name, l.priority, k.nth;
+
+-- piece: first_rows_of_keys
+-- Of the jobs that jobs_backlogs reads in lane `l`: the first of each key, and the last.
+SELECT
+  w.*,
+  row_number() OVER (ORDER BY w.nth) AS nth_key,
+  w.serial_key IS NOT NULL AND (
+    w.serial_limit <= (SELECT count(*) {{holders w}})
+    OR w.serial_limit <= ({{count_ahead w}})) AS blocked
+FROM (
+  SELECT
+    r.*,
+    min(r.nth) OVER same_key AS first_of_key,
+    count(*) OVER same_key AS jobs_of_key,
+    max(r.serial_limit) OVER same_key AS max_limit,
+    count(*) OVER () AS jobs
+  FROM (
+    SELECT c.*, row_number() OVER (ORDER BY c.available_at, c.id) AS nth
+    FROM (
+      (
+        SELECT d.available_at, d.id, d.queue, d.serial_key, d.serial_limit, d.event_seq
+        FROM {schema}{prefix}outbox_deliveries AS d
+        WHERE NOT $by_route
+          AND d.transport = 'database'
+          AND d.queue = l.name
+          AND d.priority = l.priority
+          AND d.status = 'pending'
+          AND (d.available_at, d.id) >= (l.skip_at, l.skip_id)
+          AND d.available_at <= l.old_at
+        ORDER BY d.available_at, d.id
+        LIMIT l.jobs)
+      UNION ALL
+      (
+        SELECT d.available_at, d.id, d.queue, d.serial_key, d.serial_limit, d.event_seq
+        FROM {schema}{prefix}outbox_deliveries AS d
+        WHERE $by_route
+          AND d.transport = 'broker'
+          AND d.route = l.name
+          AND d.status = 'pending'
+          AND (d.available_at, d.id) >= (l.skip_at, l.skip_id)
+          AND d.available_at <= l.old_at
+        ORDER BY d.available_at, d.id
+        LIMIT l.jobs)) AS c) AS r
+  WINDOW same_key AS (PARTITION BY r.queue COLLATE "C", r.serial_key COLLATE "C")) AS w
+WHERE w.jobs >= $min_jobs
+  AND w.nth IN (w.first_of_key, w.jobs)
+ORDER BY w.nth

@@ -5,6 +5,9 @@
 
 #include <postrider/job.hpp>
 
+#include "base/try.hpp"
+#include "store/sql/jobs/lane_queries.hpp"
+
 namespace postrider::store::jobs {
 namespace {
 
@@ -28,19 +31,65 @@ bool stands_before(const DueJob& left, const DueJob& right) {
 }  // namespace
 
 DueRange::DueRange(Connection& connection, Place place, Timestamp now, std::size_t wanted,
-                   SkippedRanges& skipped)
+                   FetchHints hints)
     : connection_(connection),
       place_(std::move(place)),
       now_(now),
+      wanted_(wanted),
+      hints_(hints),
       // One more tells whether there are more.
       page_size_(std::min(wanted, most_page_rows - 1) + 1),
-      skipped_(&skipped[{place_.route.empty() ? place_.queue : place_.route, place_.priority}]) {
+      skipped_(
+          &hints.skipped[{place_.route.empty() ? place_.queue : place_.route, place_.priority}]) {
   if (!skipped_->backlog.is_stale(now)) return;
   *skipped_ = {};
   skipped_->backlog.read_at = now;
 }
 
 Result<const DueJob*> DueRange::front() {
+  if (!std::exchange(has_chosen_, true)) POSTRIDER_TRY(choose_turns());
+  if (!in_turn_.empty()) return &in_turn_.front();
+  for (;;) {
+    auto job = oldest();
+    if (!job || *job == nullptr || !gone_.contains((*job)->id)) return job;
+    pop_oldest(Passed::gone);
+  }
+}
+
+void DueRange::pop(Passed passed) {
+  if (in_turn_.empty()) return pop_oldest(passed);
+  if (passed == Passed::gone) gone_.insert(in_turn_.front().id);
+  in_turn_.pop_front();
+}
+
+Result<void> DueRange::choose_turns() {
+  if (!hints_.has_late_options) return {};
+  if (skipped_->backlog.keys.empty()) {
+    POSTRIDER_TRY(oldest());
+    if (page_.size() < 2) return {};
+    const auto& first = page_.front();
+    const auto has_keys =
+        first.serial_key ? Result<bool>(true) : queue_has_keys(connection_, first.queue);
+    if (!has_keys) return has_keys.error();
+    if (!*has_keys) return {};
+  }
+  const bool is_route = !place_.route.empty();
+  const JobLane lane{is_route ? place_.route : place_.queue, place_.priority, is_route};
+  LaneQueries reads(connection_, lane, now_);
+  const auto chosen = POSTRIDER_TRY(hints_.turns.choose(lane, reads, wanted_, now_));
+  if (chosen.empty()) return {};
+  // Ageing goes by the oldest job, or else the turn of a young one would hold up its whole range.
+  auto due_since = now_;
+  for (const auto& job : chosen)
+    due_since = std::min(due_since, job.place.available_at);
+  for (const auto& job : chosen) {
+    in_turn_.push_back({job.place.id.to_string(), "", due_since, job.queue, job.serial_key,
+                        job.serial_limit, job.timeout});
+  }
+  return {};
+}
+
+Result<const DueJob*> DueRange::oldest() {
   if (!after_) {
     if (auto read = read_backlog_fronts(); !read) return read.error();
   }
@@ -50,16 +99,17 @@ Result<const DueJob*> DueRange::front() {
   return position_ == page_.size() ? nullptr : &page_[position_];
 }
 
-void DueRange::pop(Passed passed) {
+void DueRange::pop_oldest(Passed passed) {
   const auto& job = page_[position_++];
   if (in_backlog_ || !extends_backlog_) return;
   auto& backlog = skipped_->backlog;
   extends_backlog_ =
-      passed != Passed::held && job.due_since && *job.due_since <= now_ - SerialBacklog::min_age &&
-      (passed == Passed::gone || backlog.add_key(job.queue, *job.serial_key, job.serial_limit));
+      passed != Passed::held && job.due_since && *job.due_since <= now_ - SerialBacklog::min_age;
   if (!extends_backlog_) return;
   skipped_->last = job;
-  if (passed == Passed::blocked) ++backlog.jobs;
+  if (passed != Passed::blocked) return;
+  backlog.add_key(job.queue, *job.serial_key, job.serial_limit);
+  ++backlog.jobs;
 }
 
 /// Of the skipped jobs, only the first open ones of each key can run. They are the first page.
@@ -118,13 +168,13 @@ void DueRange::bind_place(Query& row) const {
 }
 
 DueQueue::DueQueue(Connection& connection, std::string queue, milliseconds ageing, Timestamp now,
-                   std::size_t wanted, SkippedRanges& skipped)
+                   std::size_t wanted, FetchHints hints)
     : connection_(connection),
       queue_(std::move(queue)),
       ageing_(ageing),
       now_(now),
       wanted_(wanted),
-      skipped_(skipped) {}
+      hints_(hints) {}
 
 Result<const DueJob*> DueQueue::front() {
   return ageing_ > milliseconds::zero() ? front_by_urgency() : front_by_priority();
@@ -168,7 +218,7 @@ Result<const DueJob*> DueQueue::front_by_urgency() {
 
 DueQueue::Urgency DueQueue::urgency_of(const DueJob& job, int priority) const {
   const auto waited = now_ - job.due_since.value_or(now_);
-  return {priority - waited / ageing_, job.available_at, job.id};
+  return {priority - waited / ageing_, job.due_since.value_or(now_), job.id};
 }
 
 Result<bool> DueQueue::open_next_range() {
@@ -185,7 +235,7 @@ Result<bool> DueQueue::open_next_range() {
     return false;
   }
   DueRange::Place place{"jobs_due", "jobs_next_due", queue_, static_cast<int>(*priority), ""};
-  ranges_.emplace_back(connection_, std::move(place), now_, wanted_, skipped_);
+  ranges_.emplace_back(connection_, std::move(place), now_, wanted_, hints_);
   return true;
 }
 

@@ -6,6 +6,7 @@
 /// The caller holds the lock of takes, so nobody else dispatches a job or uses a token.
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -19,6 +20,7 @@
 
 #include "store/common/serial_backlog.hpp"
 #include "store/common/token_bucket.hpp"
+#include "store/common/turn_finder.hpp"
 #include "store/sql/factories.hpp"
 #include "store/sql/rows.hpp"
 
@@ -42,6 +44,13 @@ struct SkippedJobs {
 };
 using SkippedRanges = std::map<DueRangeId, SkippedJobs>;
 
+/// What a fetch uses and updates of its store's memory.
+struct FetchHints {
+  SkippedRanges& skipped;
+  TurnFinder& turns;
+  bool has_late_options = false;  ///< Without their columns, keys do not take turns.
+};
+
 /// Why a fetch goes on to the next job.
 enum class Passed : std::uint8_t {
   gone,     ///< the job has left the range
@@ -59,12 +68,12 @@ class DueRange {
     int priority = 0;
     std::string route;  ///< of the second
   };
-  /// `wanted` rows are probably enough; more are read when they are not. The range
-  /// uses and updates its entry in `skipped`, which must outlive it.
+  /// `wanted` rows are probably enough; more are read when they are not.
   DueRange(Connection& connection, Place place, Timestamp now, std::size_t wanted,
-           SkippedRanges& skipped);
+           FetchHints hints);
 
-  /// The next row; null at the end. Valid until `pop`.
+  /// The next row, or null at the end: first those whose key's turn it is, and then the others by
+  /// due time. Valid until `pop`.
   Result<const DueJob*> front();
   void pop(Passed passed);
   /// When the first of the rows that are not due yet will be; nothing when there is none.
@@ -72,6 +81,9 @@ class DueRange {
   [[nodiscard]] int priority() const noexcept { return place_.priority; }
 
  private:
+  Result<void> choose_turns();
+  Result<const DueJob*> oldest();
+  void pop_oldest(Passed passed);
   Result<void> read_page();
   Result<void> read_backlog_fronts();
   [[nodiscard]] bool was_skipped(const Query& row, const DueJob& job) const;
@@ -80,6 +92,11 @@ class DueRange {
   Connection& connection_;
   Place place_;
   Timestamp now_;
+  std::size_t wanted_;
+  FetchHints hints_;
+  bool has_chosen_ = false;
+  std::deque<DueJob> in_turn_;
+  std::set<std::string> gone_;  ///< the ids of those in turn that have left the range
   std::size_t page_size_;
   std::vector<DueJob> page_;
   std::size_t position_ = 0;
@@ -94,7 +111,7 @@ class DueRange {
 class DueQueue {
  public:
   DueQueue(Connection& connection, std::string queue, milliseconds ageing, Timestamp now,
-           std::size_t wanted, SkippedRanges& skipped);
+           std::size_t wanted, FetchHints hints);
 
   Result<const DueJob*> front();
   void pop(Passed passed);
@@ -105,7 +122,7 @@ class DueQueue {
   /// Less is more urgent.
   struct Urgency {
     std::int64_t priority = 0;
-    std::string available_at;
+    Timestamp due_since;
     std::string id;
     friend auto operator<=>(const Urgency&, const Urgency&) = default;
   };
@@ -121,7 +138,7 @@ class DueQueue {
   milliseconds ageing_;
   Timestamp now_;
   std::size_t wanted_;
-  SkippedRanges& skipped_;
+  FetchHints hints_;
   std::vector<DueRange> ranges_;  ///< by priority
   std::size_t current_ = 0;       ///< that of the front
   bool all_open_ = false;

@@ -9,7 +9,9 @@
 #include "store/common/strings_codec.hpp"
 #include "store/sql/audit.hpp"
 #include "store/sql/factories.hpp"
+#include "store/sql/jobs/late_options.hpp"
 #include "store/sql/rows.hpp"
+#include "values/job_expiry.hpp"
 #include "values/job_replacing.hpp"
 
 namespace postrider::store {
@@ -164,6 +166,7 @@ class SqlJobOperations final : public JobOperations {
       std::optional<JobDetail> found;
       if (page->jobs.empty()) return found;
       found = std::move(page->jobs.front());
+      if (auto read = read_late_options(*reader_, *found); !read) return read.error();
       auto failures = reader_->named("jobs_failures");
       failures.bind_id(":id", id.value());
       while (failures.next())
@@ -352,7 +355,10 @@ class SqlJobOperations final : public JobOperations {
     row.bind(":timeout_ms", std::int64_t{request.timeout.count()});
     row.bind(":available_at", due_at(request.due, now));
     bind_job_policy(row, stored_policy(request));
-    return row.run();
+    if (auto done = row.run(); !done) return done;
+    const auto expires_at = expiry_of(request.policy, due_at(request.due, now));
+    return jobs::write_late_options(*writer_, made.delivery_id,
+                                    {request.policy, JobTransport::database, expires_at});
   }
 
   template <class Bind>

@@ -108,6 +108,7 @@ Result<Task> TaskReader::read(DispatchedJob dispatched) {
   task.job = std::move(dispatched.job);
   task.dispatch_id = dispatched.dispatch_id;
   task.event = event->event;
+  task.expired = dispatched.expires_at && *dispatched.expires_at <= now_;
   task.checkpoint = std::move(dispatched.checkpoint);
   task.malformed =
       dispatched.malformed.empty() ? event->malformed : std::move(dispatched.malformed);

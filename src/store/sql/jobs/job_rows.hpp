@@ -21,10 +21,12 @@ struct DispatchedJob {
   Timestamp delivery_timeout_at;
   std::optional<WorkerId> worker;
   std::string checkpoint;
-  std::string malformed;  ///< why the row cannot be trusted; empty when it is sound
+  std::string malformed;                ///< why the row cannot be trusted; empty when it is sound
+  std::optional<Timestamp> expires_at;  ///< not set by `read_dispatched_job`
 };
 
-/// From a row of the statements in jobs.sql that say so.
+inline constexpr int dispatched_job_columns = 23;
+/// Reads the piece `dispatched_job_columns` of jobs.sql.
 [[nodiscard]] DispatchedJob read_dispatched_job(const Query& row);
 
 /// Locks a job's row. Returns false if there is none, or if another transaction has locked it.

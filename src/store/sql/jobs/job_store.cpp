@@ -2,14 +2,17 @@
 #include <set>
 #include <utility>
 
+#include "base/try.hpp"
 #include "store/common/attempt_check.hpp"
 #include "store/common/job_results.hpp"
 #include "store/common/storable_text.hpp"
 #include "store/common/strings_codec.hpp"
 #include "store/sql/factories.hpp"
+#include "store/sql/jobs/job_expiry.hpp"
 #include "store/sql/jobs/job_recording.hpp"
 #include "store/sql/jobs/job_rerouting.hpp"
 #include "store/sql/jobs/job_taking.hpp"
+#include "store/sql/jobs/late_options.hpp"
 #include "store/sql/rows.hpp"
 #include "store/sql/schema.hpp"
 
@@ -71,11 +74,11 @@ class SqlJobStore final : public JobStore {
 
   Result<TaskBatch> take(const TakeRequest& request, Deadline deadline) override {
     return as_only_taker(request.now, deadline, skipped_by_queue_,
-                         [&](Timestamp now, SkippedRanges& skipped) -> Result<TaskBatch> {
+                         [&](Timestamp now, FetchHints hints) -> Result<TaskBatch> {
                            const auto may = is_alive(request.worker);
                            if (!may) return may.error();
                            if (!*may) return TaskBatch{};
-                           return take_jobs(*connection_, request, ids_, now, skipped);
+                           return take_jobs(*connection_, request, ids_, now, hints);
                          });
   }
 
@@ -84,14 +87,15 @@ class SqlJobStore final : public JobStore {
       const auto may = is_alive(request.worker);
       if (!may) return may.error();
       if (!*may) return StartAnswer{StartAnswer::Kind::worker_gone, std::nullopt};
-      return start_job(*connection_, request, now);
+      const bool has_late_options = POSTRIDER_TRY(late_options_.exist(*connection_));
+      return start_job(*connection_, request, now, has_late_options);
     });
   }
 
   Result<TaskBatch> hand_out(const HandOutRequest& request, Deadline deadline) override {
     return as_only_taker(request.now, deadline, skipped_by_route_,
-                         [&](Timestamp now, SkippedRanges& skipped) {
-                           return hand_out_jobs(*connection_, request, ids_, now, skipped);
+                         [&](Timestamp now, FetchHints hints) {
+                           return hand_out_jobs(*connection_, request, ids_, now, hints);
                          });
   }
 
@@ -106,6 +110,10 @@ class SqlJobStore final : public JobStore {
   Result<std::vector<RecordAnswer>> record(const RecordRequest& request,
                                            Deadline deadline) override {
     if (request.updates.empty()) return std::vector<RecordAnswer>{};
+    if (ends_waiting_jobs(request)) {
+      return record_with_expired(*connection_, request, ids_, deadline,
+                                 [&](const auto& attempts) { return record(attempts, deadline); });
+    }
     return record_with_optional_results(
         request, [&](const RecordRequest& each) { return record_all(each, deadline); });
   }
@@ -129,6 +137,7 @@ class SqlJobStore final : public JobStore {
       if (!batch) return batch;
       batch->died = std::move(died).value();
       batch->at = now;
+      POSTRIDER_TRY(add_expired(*connection_, late_options_, request.limit, now, *batch));
       if (request.now) return batch;
       const auto uptime = server_uptime(*connection_);
       if (!uptime) return uptime.error();
@@ -170,9 +179,15 @@ class SqlJobStore final : public JobStore {
       const auto now = connection_->now(given);
       if (!now) return now.error();
       updated = skipped;
-      return body(*now, updated);
+      const bool has_late_options = POSTRIDER_TRY(late_options_.exist(*connection_));
+      return body(*now, FetchHints{updated, turns_, has_late_options});
     });
-    if (batch) skipped = std::move(updated);
+    if (!batch) {
+      late_options_.forget();
+      return batch;
+    }
+    skipped = std::move(updated);
+    turns_.on_fetched(batch->tasks);
     return batch;
   }
 
@@ -189,6 +204,8 @@ class SqlJobStore final : public JobStore {
   IdGenerator ids_{system_clock(), *random_};
   SkippedRanges skipped_by_queue_;
   SkippedRanges skipped_by_route_;
+  TurnFinder turns_;
+  LateOptionColumns late_options_;
   SkippingRecorder recorder_;
   DeferredJobs deferred_;
 };

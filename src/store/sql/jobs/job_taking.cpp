@@ -18,11 +18,14 @@ constexpr std::size_t passed_over_in_one_queue = 50;
 
 /// The job, locked, while this dispatch of it is current.
 Result<std::optional<DispatchedJob>> get_dispatched(Connection& connection, const std::string& id,
-                                                    const std::string& dispatch_id) {
-  auto row = connection.named("jobs_get_dispatched");
+                                                    const std::string& dispatch_id,
+                                                    bool with_expiry) {
+  auto row =
+      connection.named(with_expiry ? "jobs_get_dispatched_with_expiry" : "jobs_get_dispatched");
   row.bind(":id", id).bind(":dispatch_id", dispatch_id);
   std::optional<DispatchedJob> dispatched;
   if (row.next()) dispatched = read_dispatched_job(row);
+  if (dispatched && with_expiry) dispatched->expires_at = row.time(dispatched_job_columns);
   if (auto read = row.result(); !read) return read.error();
   return dispatched;
 }
@@ -32,14 +35,14 @@ class JobTaking {
   /// `worker` is empty for a broker.
   template <class Request>
   JobTaking(Connection& connection, std::optional<WorkerId> worker, const Request& request,
-            IdGenerator& ids, Timestamp now, SkippedRanges& skipped)
+            IdGenerator& ids, Timestamp now, FetchHints hints)
       : connection_(connection),
         worker_(worker),
         limit_(std::max<std::size_t>(request.limit, 1)),
         max_bytes_(request.max_bytes),
         ids_(ids),
         now_(now),
-        skipped_(skipped),
+        hints_(hints),
         serial_keys_(connection),
         rules_(connection, now),
         tasks_(connection, now) {}
@@ -51,7 +54,7 @@ class JobTaking {
       if (!paused) return paused.error();
       if (*paused) continue;
       const auto wanted = std::min(share.at_most, limit_ - batch_.tasks.size());
-      DueQueue jobs(connection_, share.queue, request.ageing, now_, wanted, skipped_);
+      DueQueue jobs(connection_, share.queue, request.ageing, now_, wanted, hints_);
       if (auto taken = take_from(jobs, wanted, ""); !taken) return taken.error();
     }
     return finish();
@@ -62,7 +65,7 @@ class JobTaking {
       if (is_full()) break;
       const auto wanted = limit_ - batch_.tasks.size();
       DueRange::Place place{"jobs_due_by_route", "jobs_next_due_by_route", "", 0, route};
-      DueRange jobs(connection_, std::move(place), now_, wanted, skipped_);
+      DueRange jobs(connection_, std::move(place), now_, wanted, hints_);
       if (auto taken = take_from(jobs, wanted, route); !taken) return taken.error();
     }
     return finish();
@@ -153,7 +156,7 @@ class JobTaking {
     if (worker_) row.bind(":worker", worker_->value().to_string());
     if (serial_slot) row.bind(":serial_slot", *serial_slot);
     if (auto done = row.run(); !done) return done.error();
-    auto found = get_dispatched(connection_, job.id, dispatch_id);
+    auto found = get_dispatched(connection_, job.id, dispatch_id, hints_.has_late_options);
     if (!found) return found.error();
     if (!*found) return Verdict::withdrawn;
     auto& dispatched = **found;
@@ -180,7 +183,7 @@ class JobTaking {
 
   Result<TaskBatch> finish() {
     if (auto stored = rules_.store(); !stored) return stored.error();
-    std::erase_if(skipped_, [](const auto& range) {
+    std::erase_if(hints_.skipped, [](const auto& range) {
       return range.second.backlog.jobs < SerialBacklog::min_jobs;
     });
     // What did not fit is due already.
@@ -195,7 +198,7 @@ class JobTaking {
   std::size_t bytes_ = 0;
   IdGenerator& ids_;
   Timestamp now_;
-  SkippedRanges& skipped_;
+  FetchHints hints_;
   SerialKeys serial_keys_;
   QueueRules rules_;
   TaskReader tasks_;
@@ -205,23 +208,24 @@ class JobTaking {
 }  // namespace
 
 Result<TaskBatch> take_jobs(Connection& connection, const TakeRequest& request, IdGenerator& ids,
-                            Timestamp now, SkippedRanges& skipped) {
-  return JobTaking(connection, request.worker, request, ids, now, skipped).take(request);
+                            Timestamp now, FetchHints hints) {
+  return JobTaking(connection, request.worker, request, ids, now, hints).take(request);
 }
 
 Result<TaskBatch> hand_out_jobs(Connection& connection, const HandOutRequest& request,
-                                IdGenerator& ids, Timestamp now, SkippedRanges& skipped) {
-  return JobTaking(connection, std::nullopt, request, ids, now, skipped).hand_out(request);
+                                IdGenerator& ids, Timestamp now, FetchHints hints) {
+  return JobTaking(connection, std::nullopt, request, ids, now, hints).hand_out(request);
 }
 
-Result<StartAnswer> start_job(Connection& connection, const StartRequest& request, Timestamp now) {
+Result<StartAnswer> start_job(Connection& connection, const StartRequest& request, Timestamp now,
+                              bool has_late_options) {
   using Kind = StartAnswer::Kind;
   const auto id = request.delivery_id.value().to_string();
   const auto dispatch_id = request.dispatch_id.value().to_string();
   if (!request.skip_locked) {
     if (auto done = connection.named("jobs_lock").bind(":id", id).run(); !done) return done.error();
   }
-  auto found = get_dispatched(connection, id, dispatch_id);
+  auto found = get_dispatched(connection, id, dispatch_id, has_late_options);
   if (!found) return found.error();
   auto& dispatched = *found;
   if (!dispatched) {

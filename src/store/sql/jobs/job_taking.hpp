@@ -16,14 +16,13 @@ namespace postrider::store::jobs {
 /// Cost: one index entry per row that is returned and per row that waits behind a serial key before
 ///   it, one probe per priority in use and per serial key met.
 [[nodiscard]] Result<TaskBatch> take_jobs(Connection& connection, const TakeRequest& request,
-                                          IdGenerator& ids, Timestamp now, SkippedRanges& skipped);
+                                          IdGenerator& ids, Timestamp now, FetchHints hints);
 
 [[nodiscard]] Result<TaskBatch> hand_out_jobs(Connection& connection, const HandOutRequest& request,
-                                              IdGenerator& ids, Timestamp now,
-                                              SkippedRanges& skipped);
+                                              IdGenerator& ids, Timestamp now, FetchHints hints);
 
 /// Requires: the worker lives.
 [[nodiscard]] Result<StartAnswer> start_job(Connection& connection, const StartRequest& request,
-                                            Timestamp now);
+                                            Timestamp now, bool has_late_options);
 
 }  // namespace postrider::store::jobs

@@ -1,9 +1,21 @@
 -- Jobs: deliveries that complete when a worker reports, the workers, and the queues.
 -- For SQLite and MariaDB. PostgreSQL works on sets, and shares only the release of deferred jobs
 -- and the purge of workers.
---
--- Statements that return a dispatched job all give the columns of `read_dispatched_job`, in its
--- order. A dispatch counts as a death until its end is recorded.
+
+-- piece: dispatched_job_columns
+-- In the order of `read_dispatched_job`. A dispatch counts as a death until its end is recorded.
+d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
+  d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
+  d.interruptions, d.cancel_requested_at, d.dispatch_id, d.delivery_timeout_at, d.worker,
+  d.checkpoint, d.hooks, d.failure_code, d.serial_key
+
+-- piece: current_dispatch
+FROM {prefix}outbox_deliveries AS d
+WHERE d.id = :id
+  AND d.status = 'dispatched'
+  AND d.dispatch_id = :dispatch_id
+  AND d.kind = 'job'
+{skip_locked}
 
 -- name: jobs_next_priority
 -- The next less urgent priority that has pending rows in a queue. Index: outbox_jobs_take.
@@ -138,16 +150,8 @@ WHERE id = :id
 
 -- name: jobs_get_dispatched
 -- A job while this dispatch of it is current, unless its row is locked. Primary key.
-SELECT d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
-  d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
-  d.interruptions, d.cancel_requested_at, d.dispatch_id, d.delivery_timeout_at, d.worker,
-  d.checkpoint, d.hooks, d.failure_code, d.serial_key
-FROM {prefix}outbox_deliveries AS d
-WHERE d.id = :id
-  AND d.status = 'dispatched'
-  AND d.dispatch_id = :dispatch_id
-  AND d.kind = 'job'
-{skip_locked};
+SELECT {{dispatched_job_columns}}
+{{current_dispatch}};
 
 -- name: jobs_start
 -- Gives a dispatch that a broker has delivered to the first worker that asks. Primary key.
@@ -262,10 +266,7 @@ LIMIT 1;
 
 -- name: jobs_of_worker
 -- The attempts that a dead worker leaves behind. Index: outbox_jobs_worker.
-SELECT d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
-  d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
-  d.interruptions, d.cancel_requested_at, d.dispatch_id, d.delivery_timeout_at, d.worker,
-  d.checkpoint, d.hooks, d.failure_code, d.serial_key
+SELECT {{dispatched_job_columns}}
 FROM {prefix}outbox_deliveries AS d
 WHERE d.status = 'dispatched'
   AND d.worker IS NOT NULL
@@ -276,10 +277,7 @@ LIMIT :limit;
 -- name: jobs_overdue
 -- Attempts whose deadline has passed, the oldest first. See worker_version.hpp for workers that
 -- wait for a lock. Index: outbox_jobs_timeout.
-SELECT d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays,
-  d.timeout_ms, d.timeout_limit_ms, d.on_worker_death, d.max_deaths, d.deaths, d.snoozes,
-  d.interruptions, d.cancel_requested_at, d.dispatch_id, d.delivery_timeout_at, d.worker,
-  d.checkpoint, d.hooks, d.failure_code, d.serial_key
+SELECT {{dispatched_job_columns}}
 FROM {prefix}outbox_deliveries AS d {by_index outbox_deliveries_timeout_idx}
 WHERE d.status = 'dispatched'
   AND d.kind = 'job'

@@ -5,6 +5,7 @@
 #include "store/common/durations_codec.hpp"
 #include "store/sql/audit.hpp"
 #include "store/sql/factories.hpp"
+#include "store/sql/jobs/late_options.hpp"
 #include "store/sql/outbox/listing.hpp"
 #include "store/sql/rows.hpp"
 
@@ -21,14 +22,6 @@ Result<void> check_limit(const Session& session, std::size_t limit) {
   return session.error(limit == 0 ? ErrorCode::invalid_argument : ErrorCode::limit_exceeded,
                        Disposition::reject,
                        fmt::format("the limit is {}. Give 1 to {}.", limit, max_dead_letters));
-}
-
-std::vector<Uuid> uuids_of(const std::vector<DeliveryId>& ids) {
-  std::vector<Uuid> uuids;
-  uuids.reserve(ids.size());
-  for (const auto& id : ids)
-    uuids.push_back(id.value());
-  return uuids;
 }
 
 DeliveryCounts read_counts(const Query& row, Timestamp now) {
@@ -230,6 +223,9 @@ class SqlOperations final : public Operations {
         ids.push_back(letter.delivery.id.value());
       auto changed = writer_->dialect() == Dialect::postgres ? change_at_once(ids, change, *at)
                                                              : change_each(ids, change, *at);
+      if (changed && change.retry) {
+        if (auto done = jobs::inherit_late_options(*writer_, *changed); !done) return done.error();
+      }
       if (!changed || changed->empty() || change.who.filter.empty()) return changed;
       const AuditLine summary{change.who, change.action(), change.who.filter,
                               fmt::format("{} dead letters", changed->size())};
