@@ -78,7 +78,7 @@ ExitCode run_job_result(const Call<JobOptions>& options, Console& console) {
   const auto& job = **found;
   if (!options.flags.json) return print_result(job, console);
   using Json = nlohmann::ordered_json;
-  console.print(printed({{"id", job.id},
+  console.print(printed({{"id", id->to_string()},
                          {"status", job.status},
                          {"code", job.code},
                          {"result", job.json ? Json(*job.json) : Json(nullptr)}}));
