@@ -30,6 +30,12 @@ class DuePlan {
   [[nodiscard]] bool is_overdue(Instant now) const noexcept {
     return now >= std::max(due_at_, answered_at_) + max_delay;
   }
+  /// A claim or a settle that is wanted comes between two rounds, however slow the database is.
+  [[nodiscard]] bool yields_to(bool claim, bool settle) const noexcept {
+    return (claim && owes_claim_) || (settle && owes_settle_);
+  }
+  void on_claim() noexcept { owes_claim_ = false; }
+  void on_settle() noexcept { owes_settle_ = false; }
   /// Tells whether a limit cut the last poll. Before the first one, a backlog is assumed.
   [[nodiscard]] bool has_more() const noexcept { return has_more_; }
   [[nodiscard]] bool is_in_round() const noexcept { return !round_.empty(); }
@@ -40,6 +46,7 @@ class DuePlan {
     round_.clear();
     due_at_ = now;
     has_more_ = true;
+    owes_claim_ = owes_settle_ = false;
   }
   void poll_by(Instant at) noexcept { due_at_ = std::min(due_at_, at); }
 
@@ -61,6 +68,7 @@ class DuePlan {
   void on_answer(const DueBatch& batch, bool took_rows, Instant now) {
     polled_.clear();
     answered_at_ = now;
+    owes_claim_ = owes_settle_ = true;
     has_more_ = batch.more;
     if (batch.next_in) poll_by(now + *batch.next_in);
     if (batch.more) due_at_ = took_rows ? now : now + repeat_delay;
@@ -76,6 +84,8 @@ class DuePlan {
   Instant due_at_{};
   Instant answered_at_{};
   bool has_more_ = true;
+  bool owes_claim_ = false;
+  bool owes_settle_ = false;
 };
 
 }  // namespace postrider::core

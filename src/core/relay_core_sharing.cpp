@@ -32,7 +32,9 @@ Instant RelayCore::next_renewal(const input::Leased& leased) const {
             (watching ? std::min(options_.sleep, options_.lease_renewal) : options_.lease_renewal);
   for (const auto& lease : leased.grant.foreign)
     at = std::min(at, now_ + std::max(lease.remaining, least_lease_wait));
-  return at;
+  // A renewal comes before any other call. So the others get as long as it took, if the lease
+  // allows, or a slow database would be asked for nothing else.
+  return std::max(at, now_ + std::min(now_ - leased.asked_at, (lease_until_ - now_) / 4));
 }
 
 void RelayCore::follow_group(const Membership& group) {

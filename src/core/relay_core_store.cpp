@@ -60,6 +60,7 @@ SettleDraft RelayCore::take_overtakers() {
 
 void RelayCore::give_settle() {
   call_ = StoreCall::settle;
+  due_.on_settle();
   auto request = settling_->request();
   for (const auto partition : settling_->partitions()) {
     request.leases.push_back({partition, holdings_.at(partition).token});
@@ -136,7 +137,11 @@ bool RelayCore::ask_overdue_rows() {
 }
 
 bool RelayCore::look_for_rows() {
-  if (!due_.is_in_round()) begin_due_round();
+  if (!due_.is_in_round()) {
+    if (continuous_ && !wants_.due && due_.yields_to(claim_is_wanted(), settle_is_due()))
+      return false;
+    begin_due_round();
+  }
   DueRequest request;
   if (due_.is_in_round()) request.routes = due_.next_poll();
   wants_.due = due_.is_in_round();
@@ -180,6 +185,7 @@ bool RelayCore::ask_claim() {
   if (!claim_is_wanted()) return false;
   wants_.claim = false;
   call_ = StoreCall::claim;
+  due_.on_claim();
   ClaimRequest request;
   request.after = reading_.after();
   request.settled = reading_.settled();

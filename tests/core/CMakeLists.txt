@@ -4,7 +4,7 @@ postrider_test(core_unit_test
     culprit_search_test.cpp message_blame_test.cpp starvation_watch_test.cpp
     lease_guard_test.cpp purge_plan_test.cpp reading_test.cpp route_lag_test.cpp
     relay_core_test.cpp relay_core_crashes_test.cpp relay_core_drain_test.cpp
-    relay_core_races_test.cpp
+    relay_core_races_test.cpp relay_core_slow_store_test.cpp
     relay_core_sharing_test.cpp route_queue_test.cpp verdict_test.cpp
   DEPENDS core)
 postrider_test(core_jobs_test
