@@ -4,12 +4,13 @@ postrider_suite(cost_suite
   SOURCES
     cost_suite.hpp cost_suite.cpp
     counted_database.hpp
+    adoption_costs.cpp
     inbox_costs.cpp
     job_costs.cpp
     relay_costs.cpp
     schedule_costs.cpp
     ../conformance/store_builders.cpp
-  DEPENDS base core features store_sql values)
+  DEPENDS base core features store_adoption store_sql values)
 
 if(TARGET postrider_store_sqlite)
   postrider_test(sqlite_cost_test

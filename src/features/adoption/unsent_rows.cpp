@@ -74,6 +74,14 @@ std::string UnsentRows::table_by_key() const {
   return fmt::format("{} FORCE INDEX ({})", row_.from(), row_.quoted(table_.column("key")->index));
 }
 
+// After a burst, PostgreSQL's statistics still say that hardly a row is unsent. If it understood
+// the condition, it would read the whole index of unsent rows and not look up the keys.
+std::string UnsentRows::and_filter(const std::string& condition) const {
+  if (table_.dialect() != SqlDialect::postgres || table_.column("key")->index.empty())
+    return "AND " + condition;
+  return fmt::format("AND coalesce({}, false)", condition);
+}
+
 Result<SqlAnswer> UnsentRows::run_by_key(const char* name, const std::string& head,
                                          const std::vector<std::string>& keys,
                                          const std::string& tail, std::vector<SqlType> columns) {
@@ -90,6 +98,9 @@ Result<SqlAnswer> UnsentRows::run_by_key(const char* name, const std::string& he
 
 // It reads no content: MySQL would sort that too, and fail on a large JSON value.
 Result<std::vector<UnsentRow>> UnsentRows::find(std::size_t limit) {
+  if (table_.dialect() == SqlDialect::postgres && !row_.missing_index()) {
+    if (auto set = run_named(session_, "adoption_read_in_order"); !set) return set.error();
+  }
   const auto found = run_built(
       session_, "adopted_find",
       fmt::format("SELECT {}, {} FROM {} WHERE {} ORDER BY {} LIMIT {}", row_.printable("key"),
@@ -112,12 +123,12 @@ Result<void> UnsentRows::lock(std::span<UnsentRow> rows) {
     keys.push_back(row.key);
   }
   const auto describe = [&](bool locking) -> Result<std::size_t> {
-    const auto found = run_by_key(
-        "adopted_lock",
-        fmt::format("SELECT {}, {}, {} FROM {}", row_.printable("key"), row_.ordering_key(),
-                    row_.content_size(false), table_by_key()),
-        keys, fmt::format("AND {}{}", row_.movable(), locking ? " FOR UPDATE SKIP LOCKED" : ""),
-        {SqlType::text, SqlType::text, SqlType::integer});
+    const auto found =
+        run_by_key("adopted_lock",
+                   fmt::format("SELECT {}, {}, {} FROM {}", row_.printable("key"),
+                               row_.ordering_key(), row_.content_size(false), table_by_key()),
+                   keys, and_filter(row_.movable()) + (locking ? " FOR UPDATE SKIP LOCKED" : ""),
+                   {SqlType::text, SqlType::text, SqlType::integer});
     if (!found) return found.error();
     for (const auto& each : found->rows) {
       for (auto [at, end] = by_key.equal_range(string_in(each[0])); at != end; ++at) {
@@ -142,7 +153,7 @@ Result<std::map<std::string, SqlRow>> UnsentRows::read(const std::vector<std::st
   auto found = run_by_key(
       "adopted_read",
       fmt::format("SELECT {} FROM {}", event_columns(table_, keys.size() == 1), table_by_key()),
-      keys, "AND " + row_.movable(), event_column_types());
+      keys, and_filter(row_.movable()), event_column_types());
   if (!found) return found.error();
   std::map<std::string, SqlRow> content;
   for (auto& row : found->rows) {
@@ -189,7 +200,7 @@ Result<void> UnsentRows::finish(AdoptionMethod method, const std::vector<std::st
           ? fmt::format("UPDATE {} SET {}", table_by_key(), row_.mark_as_sent())
           : fmt::format("DELETE {}FROM {}", table_.dialect() == SqlDialect::mariadb ? "t " : "",
                         table_by_key());
-  const auto done = run_by_key("adopted_finish", change, keys, "AND " + row_.unsent(), {});
+  const auto done = run_by_key("adopted_finish", change, keys, and_filter(row_.unsent()), {});
   if (!done) return done.error();
   auto changed = done->affected;
   // A row counts as updated even if a trigger has kept its old value. It would be sent for ever.
@@ -207,7 +218,7 @@ Result<void> UnsentRows::finish(AdoptionMethod method, const std::vector<std::st
 
 Result<std::int64_t> UnsentRows::count_unsent(const std::vector<std::string>& keys) {
   const auto counted = run_by_key("adopted_unmarked", "SELECT count(*) FROM " + table_by_key(),
-                                  keys, "AND " + row_.unsent(), {SqlType::integer});
+                                  keys, and_filter(row_.unsent()), {SqlType::integer});
   if (!counted) return counted.error();
   return std::get<std::int64_t>(counted->rows.at(0).at(0));
 }

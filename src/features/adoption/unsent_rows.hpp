@@ -55,6 +55,7 @@ class UnsentRows {
                                const std::vector<std::string>& keys, const std::string& tail,
                                std::vector<SqlType> columns);
   [[nodiscard]] std::string table_by_key() const;
+  [[nodiscard]] std::string and_filter(const std::string& condition) const;
 
   SqlSession& session_;
   const AdoptedTable& table_;

@@ -350,6 +350,11 @@ SELECT set_config('lock_timeout', '250', true);
 -- The same, for the session. MySQL has no shorter limit.
 SET SESSION lock_wait_timeout = 1, innodb_lock_wait_timeout = 1;
 
+-- name: adoption_read_in_order
+-- For a table on PostgreSQL whose index has the unsent rows in order. If the statistics promise few
+-- of them, the planner would read and sort them all. No table.
+SELECT set_config('enable_sort', 'off', true), set_config('jit', 'off', true);
+
 -- name: adoption_lock_postgres
 -- Makes this relay the only one that moves rows of the table, which keeps their order. So the locks
 -- of aggregates, for which a writer could wait, are not needed. There is no row if another relay is
