@@ -73,6 +73,12 @@ def request_export(db: sqlite3.Connection, user: int, items: list[int]) -> str:
     return "Your export is already in progress." if job.skipped else "Your export has started."
 
 
+# [expire]
+def request_code(db: sqlite3.Connection, user: int) -> None:
+    postrider.enqueue(db, "send_code", {"user": user}, expires_after=timedelta(minutes=5))
+# [expire]
+
+
 # [schedule]
 @worker.job("report", cron="0 3 * * *", timezone="Europe/Berlin", timeout=timedelta(minutes=30))
 def report(job: postrider.Attempt) -> None:

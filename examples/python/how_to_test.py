@@ -76,6 +76,11 @@ class OtherSnippets(unittest.TestCase):
         run_jobs(worker, self.db, advance=5)
         self.assertEqual(how_to.copied, [3])
 
+    def test_a_code_has_an_expiry(self):
+        how_to.request_code(self.db, 17)
+        expiring = self.db.execute("SELECT job FROM outbox_deliveries WHERE expires_at > available_at")
+        self.assertEqual(expiring.fetchall(), [("send_code",)])
+
     def test_a_second_export_is_skipped(self):
         self.assertEqual([how_to.request_export(self.db, 1, [1]) for _ in range(2)],
                          ["Your export has started.", "Your export is already in progress."])

@@ -70,6 +70,12 @@ export async function requestExport(tx: Transaction, user: number, items: number
   return skipped ? "Your export is already in progress." : "Your export has started.";
 }
 
+// [expire]
+export async function requestCode(tx: Transaction, user: number): Promise<void> {
+  await enqueue(tx, "send_code", { user }, { expiresAfterMs: 300_000 });
+}
+// [expire]
+
 // [schedule]
 worker.job("report", (job) => log(`Writing the report for ${job.headers["postrider-slot"]}.`), {
   cron: "0 3 * * *",

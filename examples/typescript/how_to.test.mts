@@ -65,6 +65,12 @@ test("only the latest cart is exported, and a second export is skipped", async (
   assert.deepEqual(app.copied.sort(), [3, 4]);
 });
 
+test("a code has an expiry", async () => {
+  await app.requestCode(db, 17);
+  const expiring = db.prepare("SELECT job FROM outbox_deliveries WHERE expires_at > available_at").raw();
+  assert.deepEqual(expiring.all(), [["send_code"]]);
+});
+
 test("a subscription is a schedule", async () => {
   const schedules = db.prepare("SELECT name, job, payload FROM outbox_job_schedules").raw();
   await app.subscribe(db, 17, "a@b", "Europe/London");

@@ -314,7 +314,8 @@ class Flow:
 
     def events(self, type):
         rows = self.db.sql("SELECT payload, headers FROM @outbox_events WHERE type = ? ORDER BY seq", type)
-        found = [(json.loads(payload), json.loads(headers or "{}")) for payload, headers in rows]
+        # Another test's erasure leaves events without a payload.
+        found = [(json.loads(payload), json.loads(headers or "{}")) for payload, headers in rows if payload]
         return [(payload, headers) for payload, headers in found if headers.get("saga-id", self.id) == self.id]
 
     @property

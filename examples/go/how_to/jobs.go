@@ -99,6 +99,14 @@ func requestExport(ctx context.Context, tx *sql.Tx, user int, items []int) (isNe
 	return err == nil && !job.Skipped, err
 }
 
+// [expire]
+func requestCode(ctx context.Context, tx *sql.Tx, user int) error {
+	_, err := client.Enqueue(ctx, tx, postrider.NewJob{Name: "send_code", Payload: user, ExpiresAfter: 5 * time.Minute})
+	return err
+}
+
+// [expire]
+
 // [schedule]
 var Report = postrider.Define[struct{}]("report", postrider.JobOptions{Timeout: 30 * time.Minute})
 

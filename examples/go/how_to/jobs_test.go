@@ -87,6 +87,14 @@ func TestAReminderIsPostponedAndDropped(t *testing.T) {
 	expect(t, "true 0 true 0", isPostponed, len(early), isDropped, len(late))
 }
 
+func TestACodeHasAnExpiry(t *testing.T) {
+	tx := begin(t)
+	check(t, requestCode(ctx, tx, 17))
+	var job string
+	check(t, tx.QueryRow("SELECT job FROM outbox_deliveries WHERE expires_at > available_at").Scan(&job))
+	expect(t, "send_code", job)
+}
+
 func TestOnlyTheLatestCartAndTheFirstRequestAreExported(t *testing.T) {
 	tx := begin(t)
 	copied = nil
