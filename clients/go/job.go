@@ -173,6 +173,9 @@ func (job *NewJob) check() error {
 func (job *NewJob) checkKeys() error {
 	if job.Replace && job.UniqueKey == "" {
 		return invalid("Replace needs a UniqueKey")
+	} else if !job.Replace && job.UniqueKey != "" && job.ExpiresAfter != 0 {
+		return invalid("UniqueKey with ExpiresAfter needs Replace, or a job could be skipped for one that then " +
+			"expires; a schedule can use a SerialKey instead")
 	} else if job.SerialLimit > 1 && job.SerialKey == "" {
 		return invalid("SerialLimit needs a SerialKey")
 	} else if job.SerialLimit > 1 && job.Replace {

@@ -39,7 +39,7 @@ std::optional<Error> HandlerWatch::reason_to_restart(std::size_t running, Instan
   if (running == 0 && is_silent_for(idle_silence_limit, now)) return frozen_handler_error();
   if (!restarts_ || stuck_ == 0) return std::nullopt;
   if (is_silent_for(kill_grace_, now)) return frozen_handler_error();
-  if (stuck_ >= slots_) return stuck_handlers_error();
+  if (stuck_ >= slots_ || queue_is_stuck_) return stuck_handlers_error();
   return std::nullopt;
 }
 

@@ -1,8 +1,8 @@
 #pragma once
 /// \file
 /// Tells whether the process that runs the handlers can still do work. It cannot while it does not
-/// answer, or while each slot holds a *stuck* attempt: one that has ignored the request to stop and
-/// that cannot be killed.
+/// answer, or while *stuck* attempts hold all that some job needs. Those have ignored the request to
+/// stop and cannot be killed.
 
 #include <cstddef>
 #include <optional>
@@ -20,7 +20,12 @@ class HandlerWatch {
 
   void on_responsive(bool responsive, Instant now);
   void on_stuck() { ++stuck_; }
-  void on_stuck_ended() { --stuck_; }
+  void on_stuck_ended() {
+    --stuck_;
+    queue_is_stuck_ = false;
+  }
+  /// Stuck attempts hold a queue's limit, or the connections or threads for which its jobs wait.
+  void on_queue_stuck() { queue_is_stuck_ = true; }
 
   [[nodiscard]] bool responsive() const { return !silent_since_; }
   [[nodiscard]] std::optional<Instant> silent_since() const { return silent_since_; }
@@ -48,6 +53,7 @@ class HandlerWatch {
   std::size_t slots_;
   bool restarts_;
   std::size_t stuck_ = 0;
+  bool queue_is_stuck_ = false;
   std::optional<Instant> silent_since_;
   bool told_frozen_ = false;
 };

@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "base/utf8.hpp"
+#include "core/job_expiry.hpp"
 #include "core/job_hooks.hpp"
 #include "core/job_isolation.hpp"
 
@@ -40,6 +41,19 @@ struct Failure {
   std::string_view code;
   std::string detail;
 };
+
+// Whether the job's last attempt has ended without a result of its handler.
+bool was_cut_short(const Job& job) {
+  const auto& code = job.last_code;
+  return crashes_seen(job) > 0 || code == job_code::timed_out || code == job_code::interrupted ||
+         code == job_code::database_failed;
+}
+
+Failure in_doubt() {
+  return {expired_in_doubt,
+          "the last attempt was cut short and may have had its effect; no other could start before "
+          "the expiry time"};
+}
 
 // Equal for equal results and different for different ones; details are for people only.
 std::string result_of(const JobOutcome& outcome) {
@@ -89,7 +103,7 @@ class Judgement {
         return snooze(outcome.delay.value_or(least_delay), {outcome.code, outcome.detail});
       case JobOutcome::Kind::cancelled:
         cancel();
-        if (code == job_code::expired) set_failure(failure);
+        if (code == job_code::expired) set_failure(was_cut_short(*job_) ? in_doubt() : failure);
         return;
     }
   }

@@ -25,6 +25,11 @@ void TakePlan::on_opened(const std::string& queue) {
     ++queues_[found->second].open;
 }
 
+bool TakePlan::is_filled_by(const std::string& queue, std::size_t attempts) const {
+  const auto found = std::ranges::find(queues_, queue, &Queue::name);
+  return found != queues_.end() && found->concurrency > 0 && attempts >= found->concurrency;
+}
+
 void TakePlan::on_closed(const std::string& queue) {
   if (const auto found = by_name_.find(queue); found != by_name_.end())
     --queues_[found->second].open;

@@ -36,6 +36,8 @@ class TakePlan {
   /// The worker has got an attempt of this queue, or is rid of one.
   void on_opened(const std::string& queue);
   void on_closed(const std::string& queue);
+  /// Whether so many attempts use up the queue's own limit.
+  [[nodiscard]] bool is_filled_by(const std::string& queue, std::size_t attempts) const;
   /// `room_of` says how many more jobs of a queue the handler can take.
   template <class RoomOf>
   void set_rooms(const RoomOf& room_of) {

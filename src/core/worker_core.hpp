@@ -269,6 +269,8 @@ class WorkerCore {
   void plan_hold(Attempt& attempt) const;
   [[nodiscard]] std::vector<AttemptUpdate> holds() const;
   void mark_stuck(Attempts::iterator attempt);
+  [[nodiscard]] std::size_t stuck_in(const std::string& queue) const;
+  [[nodiscard]] bool waits_for_stuck(const Attempt& waiting) const;
   void watch_handler();
   void advance_suspect();
   void start_suspect(Attempts::iterator attempt);

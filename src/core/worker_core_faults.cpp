@@ -93,6 +93,7 @@ void WorkerCore::mark_stuck(Attempts::iterator attempt) {
   if (waiting != nullptr && waiting->dispatch_id == attempt->first) return;
   stuck.stuck = true;
   watch_.on_stuck();
+  if (take_plan_.is_filled_by(stuck.job.queue, stuck_in(stuck.job.queue))) watch_.on_queue_stuck();
   suspects_.on_ended(attempt->first);
   beat_at_ = std::min(beat_at_, now_);
   tell_about(stuck.about, NoticeKind::handler_stuck,
@@ -103,6 +104,23 @@ void WorkerCore::mark_stuck(Attempts::iterator attempt) {
   const bool current = !stuck.decided && !stuck.lost;
   if (current && watch_.restarts() && stuck.job.cancel_requested && !stuck.job.serial)
     decide_running(attempt, Interrupted{});
+}
+
+std::size_t WorkerCore::stuck_in(const std::string& queue) const {
+  return static_cast<std::size_t>(std::ranges::count_if(attempts_, [&](const auto& attempt) {
+    return attempt.second.stuck && attempt.second.job.queue == queue;
+  }));
+}
+
+// The handler does not say who holds the pool. It is taken to be used by the queue that waits and
+// by those with stuck attempts, so a sound attempt of these may still free a connection.
+bool WorkerCore::waits_for_stuck(const Attempt& waiting) const {
+  if (!waiting.waits || watch_.stuck() == 0) return false;
+  return std::ranges::none_of(attempts_, [&](const auto& other) {
+    const auto& queue = other.second.job.queue;
+    return !other.second.stuck && !other.second.waits &&
+           (queue == waiting.job.queue || stuck_in(queue) > 0);
+  });
 }
 
 void WorkerCore::watch_handler() {

@@ -38,7 +38,9 @@ void WorkerCore::restart_timeout(Attempt& attempt, Instant from) {
 
 void WorkerCore::recall_waiting() {
   for (const auto& dispatch : line_.take_recalls(now_, is_stopping())) {
-    attempts_.at(dispatch).recalled = true;
+    auto& attempt = attempts_.at(dispatch);
+    attempt.recalled = true;
+    if (waits_for_stuck(attempt)) watch_.on_queue_stuck();
     actions_.emplace_back(worker_action::Recall{dispatch});
   }
 }

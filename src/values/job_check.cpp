@@ -119,6 +119,11 @@ void check_job_route(std::vector<std::string>& faults, const Route& route) {
   check_template(faults, "fairness_key", policy.fairness_key);
   check_duration(faults, "expires_after", policy.expires_after, milliseconds::zero(),
                  JobPolicy::max_expires_after);
+  if (!policy.unique_key.empty() && policy.expires_after > milliseconds::zero()) {
+    faults.emplace_back(
+        "with both unique_key and expires_after, a job could be skipped for one that then expires. "
+        "Remove one of them, or use a serial_key instead.");
+  }
   check_hooks(faults, policy.hooks);
 }
 

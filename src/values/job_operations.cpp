@@ -87,6 +87,12 @@ Result<void> check(const EnqueueRequest& request) {
   }
   if (request.replace && request.policy.unique_key.empty())
     return invalid_value("a job can only replace another one by a unique key. Give one.");
+  if (!request.replace && !request.policy.unique_key.empty() &&
+      request.policy.expires_after > milliseconds::zero()) {
+    return invalid_value(
+        "a job with a unique key and an expiry could be skipped for one that then expires. Let it "
+        "replace the earlier job, or use a serial key instead.");
+  }
   if (auto checked = check_policy(request); !checked) return checked;
   return check(request.due);
 }

@@ -12,7 +12,7 @@ import unittest
 import uuid
 
 import contract_test
-from contract_test import AWKWARD, DRIVERS, JOB_COLUMNS, KIND, NAMES, Actor, Fixture, seconds_ahead
+from contract_test import AWKWARD, DRIVERS, JOB_COLUMNS, KIND, NAMES, PREFIX, Actor, Fixture, seconds_ahead
 from harness import BUILD, PATIENCE, eventually
 
 JOB = "app.tasks:value"
@@ -147,8 +147,8 @@ class EveryDriver(Jobs):
         self.assertEqual([self.actor.write("cancel_job", id=job) for _ in range(2)], [True, False])
         self.assertEqual(self.job(job, "status"), ["cancelled"])
 
-        db.sql("ALTER TABLE @outbox_job_errors RENAME TO @outbox_hidden")
-        self.addCleanup(db.sql, "ALTER TABLE @outbox_hidden RENAME TO @outbox_job_errors")
+        db.sql(f"ALTER TABLE @outbox_job_errors RENAME TO {PREFIX}outbox_hidden")
+        self.addCleanup(db.sql, f"ALTER TABLE @outbox_hidden RENAME TO {PREFIX}outbox_job_errors")
         with self.actor.transaction():
             self.assertEqual(self.actor("get_job", id=job)["errors"], [])
             for wrong in ({"limit": 1001}, {"status": "it's"}, {"after": "1 OR 1"}):
@@ -234,6 +234,7 @@ class FirstDriver(EveryDriver):
             for options in ({"timeout_ms": 5}, {"timeout_ms": 9000, "timeout_limit_ms": 8000}, {"max_deaths": 101},
                             {"retry_delays_ms": [1] * 65}, {"retry_delays_ms": [-1]}, {"serial_limit": 2},
                             {"serial_key": "a", "serial_limit": 1001}, {"replace": True},
+                            {"unique_key": "a", "expires_after_ms": 60_000},
                             {"hooks": {"failed_event": "a.*"}}, {"queue": "Mail"}, {"expires_after_ms": -1},
                             {"expires_after_ms": 9000 * HOUR_MS}, {"fairness_key": "a" * 256},
                             {"backoff": {"initial_ms": 1000, "factor": 2, "maximum_ms": 9000, "jitter": 2}}):

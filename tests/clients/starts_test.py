@@ -154,7 +154,8 @@ class FirstDriver(Fixture):
     def test_an_error_is_sent_with_its_stack_and_its_causes_and_within_a_bound(self):
         peer = Peer(self)
         peer.send(run(1, "broken", text="no such order"), run(2, "broken", text="é😀\0" * 200_000),
-                  run(3, "broken", text="down", retry=True))
+                  run(3, "broken", text="down", retry=True), run(4, "broken", text="odd"))
+        self.assertIn("the export failed", peer.expect("result", 4)["exception"]["message"])
         short, long, chosen = (peer.expect("result", each)["exception"] for each in (1, 2, 3))
         self.assertIn("the export failed", short["message"])
         for words in ("the export failed", "no such order", *["actor."] * (LANGUAGE != "go")):

@@ -388,11 +388,14 @@ TEST_P(JobOperationsConformance, A_job_expires_from_its_due_time_and_is_found_wi
   });
   EXPECT_EQ(show(id).fairness_key, "tenant {1}");
   EXPECT_EQ(show(id).expires_at, now() + hours(3));
-  clock_.advance(hours(3));
+  clock_.advance(hours(2));
+  record(take_one(), pending, [](auto& update) { fails_with(update, "timed_out"); });
+  clock_.advance(hours(1));
 
   const auto expired = value_of(jobs_->lost({seconds(30), 10, now()}, soon())).expired;
 
   ASSERT_THAT(expired, SizeIs(1));
+  EXPECT_EQ(expired[0].last_code, "timed_out");
   ASSERT_NE(expired[0].hooks, nullptr);
   EXPECT_EQ(expired[0].hooks->hooks.failed_event, "ship.failed");
   EXPECT_EQ(expired[0].hooks->aggregate, some_order);

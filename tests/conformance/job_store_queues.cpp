@@ -91,6 +91,22 @@ TEST_P(JobStoreConformance, The_limit_of_a_take_counts_beside_the_rate) {
   EXPECT_THAT(take(2).tasks, SizeIs(1));
 }
 
+TEST_P(JobStoreConformance, A_job_that_has_not_started_returns_its_token) {
+  plant_many(5);
+  harness_->rule_queue({"mail", false, 3, hours(1)}, now());
+  const auto tasks = take().tasks;
+  ASSERT_THAT(tasks, SizeIs(3));
+
+  record(ended(tasks[0], DeliveryStatus::pending, "interrupted"));
+  for (const auto& task : {tasks[1], tasks[2], tasks[2]}) {
+    auto update = ended(task, DeliveryStatus::pending, "not_started");
+    update.keeps_place = true;
+    record(update);
+  }
+
+  EXPECT_THAT(take().tasks, SizeIs(2));
+}
+
 TEST_P(JobStoreConformance, A_rate_of_one_queue_is_none_of_anothers) {
   plant_many(3);
   plant_many(3, in_queue("print"));

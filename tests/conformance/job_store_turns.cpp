@@ -82,6 +82,30 @@ TEST_P(JobStoreConformance, G31_a_quiet_key_waits_one_round_behind_busy_ones) {
   }
 }
 
+TEST_P(JobStoreConformance, G31_a_job_that_has_not_started_keeps_its_turn) {
+  Spelling order;
+  for (const char tenant : std::string("abcde")) {
+    clock_.advance(milliseconds(1));
+    order.name(tenant, plant_many(long_backlog, of_tenant(std::string(1, tenant))));
+  }
+  clock_.advance(milliseconds(1));
+  order.name('-', plant_many(long_backlog));
+
+  std::string started;
+  for (int fetch = 0; fetch < 12; ++fetch) {
+    const auto batch = take(4);
+    started += order.of(batch).at(0);
+    record(completed(batch.tasks.at(0)));
+    for (std::size_t waiting = 1; waiting < batch.tasks.size(); ++waiting) {
+      auto update = ended(batch.tasks[waiting], DeliveryStatus::pending, "not_started");
+      update.keeps_place = true;
+      record(update);
+    }
+  }
+
+  EXPECT_EQ(started, "a-b-c-d-e-a-");
+}
+
 TEST_P(JobStoreConformance, A_batch_is_dealt_in_rounds_and_a_fairness_key_sets_no_limit) {
   Spelling order;
   order.name('a', plant_many(2 * long_backlog, of_tenant("a")));

@@ -6,6 +6,7 @@
 
 #include <gmock/gmock.h>
 
+#include "core/job_expiry.hpp"
 #include "core/job_verdict.hpp"
 #include "core/release_brake.hpp"
 #include "core/start_line.hpp"
@@ -170,6 +171,51 @@ TEST(WorkerStarts, A_recalled_job_keeps_its_place_and_is_charged_nothing) {
   EXPECT_TRUE(update.keeps_place);
   EXPECT_EQ(update.attempts + update.snoozes + update.interruptions + update.deaths, 0);
   EXPECT_EQ(update.failure_code, "");
+}
+
+bool stops_after_its_handlers_hang(std::size_t queue_limit, std::uint64_t hanging,
+                                   std::uint64_t sound) {
+  WorkerScript worker(many_slots({{"shipping", 1, queue_limit}}), false, false, true, true);
+  worker.begin();
+  std::vector<Task> tasks;
+  for (std::uint64_t number = 1; number <= hanging + sound; ++number)
+    tasks.emplace_back(task_numbered(number)).until_timeout =
+        number <= hanging ? seconds(1) : minutes(9);
+  worker.answer_take(tasks);
+  for (const auto& task : tasks)
+    worker.give(worker_input::Started{task.dispatch_id, true});
+  worker.live_for(seconds(1));
+  worker.record();
+  worker.live_for(seconds(6));
+  if (queue_limit == 0) {
+    worker.advance(seconds(1));
+    worker.settle_beats();
+    worker.answer_take({task_numbered(9)});
+    worker.give(worker_input::Started{dispatch_numbered(9), false});
+    worker.live_for(StartLine::patience + seconds(1));
+  }
+  return !worker.told(NoticeKind::worker_quiet).empty();
+}
+
+TEST(WorkerStarts, It_asks_for_a_restart_when_only_stuck_handlers_hold_what_a_queue_needs) {
+  EXPECT_TRUE(stops_after_its_handlers_hang(2, 2, 0)) << "the queue's limit";
+  EXPECT_FALSE(stops_after_its_handlers_hang(2, 1, 1));
+  EXPECT_TRUE(stops_after_its_handlers_hang(0, 2, 0)) << "the pool";
+  EXPECT_FALSE(stops_after_its_handlers_hang(0, 1, 1));
+}
+
+TEST(JobVerdict, A_job_that_expires_after_an_attempt_without_a_result_says_that_it_may_have_run) {
+  auto job = task_numbered(1).job;
+  const auto code_after = [&](const char* last_code) {
+    job.last_code = last_code;
+    const auto update = judge_job(job, dispatch_numbered(0), expired_outcome());
+    EXPECT_TRUE(has_expired(update));
+    return update.failure_code;
+  };
+  for (const auto* code : {"", "exception", "no_handler"})
+    EXPECT_EQ(code_after(code), "expired") << code;
+  for (const auto* code : {"crash_suspect", "worker_died", "timed_out", "database_failed"})
+    EXPECT_EQ(code_after(code), "expired_in_doubt") << code;
 }
 
 TEST(WorkerStarts, A_job_that_is_given_back_unasked_is_counted) {

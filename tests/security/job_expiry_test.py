@@ -36,6 +36,7 @@ class Expiry:
         stale = self.enqueue("--expires-after", "1ms", "--payload", "1", "--failed-event", "order.code_not_sent")
         self.enqueue("--expires-after", "1h", "--payload", "2")
         self.assertIn("at least 1ms", self.cli("job", "enqueue", "a", "--expires-after", "0s", code=65))
+        self.assertIn("replace", self.cli("job", "enqueue", "a", "--expires-after=1h", "--unique-key=a", code=65))
         self.environment["POSTRIDER_WORKER_HOUSEKEEPING"] = "false"
 
         worker = self.start("worker", "--queue", "sms", *LOG_PAYLOAD)

@@ -81,6 +81,9 @@ def new_job(job: Job[Any] | str, payload: object, options: Mapping[str, Any], *,
         raise TypeError(f"replace must be True or False, not {type(replace).__name__}.")
     if replace and options.get("unique_key") is None:
         raise ValueError("replace needs a unique_key.")
+    if not replace and options.get("unique_key") is not None and options.get("expires_after") is not None:
+        raise ValueError("unique_key with expires_after needs replace=True, or a job could be skipped for one that"
+                         " then expires. A schedule can use a serial_key instead.")
     policy = policy_of(options)
     headers = options.get("headers") or {}
     event = Event(new_id(), name, b"", headers) if is_template else event_of(job, payload, headers)

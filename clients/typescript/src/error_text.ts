@@ -16,11 +16,14 @@ export interface ErrorText {
 
 export const isError = (value: unknown): value is Error => value instanceof Error || types.isNativeError(value);
 
+/** An application can put anything into the fields of an error. */
+const textOf = (value: unknown) => (typeof value === "string" ? value : inspect(value));
+
 /** `whole` is the error that wraps `error`, if there is one. */
 export function errorText(error: unknown, whole = error): ErrorText {
   return {
     type: typeName(error),
-    message: shortened(isError(error) ? String(error.message) : inspect(error), MAX_MESSAGE_BYTES),
+    message: shortened(isError(error) ? textOf(error.message) : inspect(error), MAX_MESSAGE_BYTES),
     stack: shortened(describeError(whole), MAX_STACK_BYTES),
   };
 }
@@ -31,7 +34,8 @@ export function describeError(error: unknown, seen = new Set<unknown>()): string
   seen.add(error);
   const causes = [error.cause, ...(error instanceof AggregateError ? (error.errors as unknown[]) : [])];
   // Sequelize replaces the stack with one that lacks the message.
-  let text = error.stack?.includes(error.message) ? error.stack : `${String(error)}\n${error.stack ?? ""}`;
+  const [message, stack] = [textOf(error.message), textOf(error.stack ?? "")];
+  let text = stack !== "" && stack.includes(message) ? stack : `${textOf(error.name)}: ${message}\n${stack}`;
   for (const cause of causes) {
     if (cause === undefined || seen.has(cause) || seen.size >= MAX_CAUSES) continue;
     text += `\nCaused by: ${describeError(cause, seen)}`;

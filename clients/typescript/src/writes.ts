@@ -106,6 +106,10 @@ export function newJob(job: AnyJob, json: string, options: JobOptions): NewJob {
   if (idempotencyKey && uniqueKey) throw new RangeError("Give either an idempotency key or a unique key.");
   if (typeof replace !== "boolean") throw new TypeError("replace must be true or false.");
   if (replace && !uniqueKey) throw new RangeError("replace needs a uniqueKey.");
+  if (!replace && uniqueKey && options.expiresAfterMs != null) {
+    throw new RangeError("uniqueKey with expiresAfterMs needs replace, or a job could be skipped for one that then " +
+      "expires. A schedule can use a serialKey instead.");
+  }
   const policy = policyOf(options);
   const event = new Event(newId(), name, json, { ...headersOf(options), ...jitterHeader(options) });
   const isPlain = !replace && !needsStep17(name, options);

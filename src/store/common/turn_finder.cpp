@@ -227,7 +227,7 @@ WaitingJobs LaneTurns::alternate(WaitingJobs keyed, const JobsByPlace& keyless) 
   if (keyless.empty()) return keyed;
   auto with = keyed.begin();
   auto without = keyless.begin();
-  bool keyless_is_next = keyless_is_next_.value_or(keyed.empty() || without->first < with->place);
+  bool keyless_is_next = keyed.empty() || keyless_goes_first(without->first, with->place);
   WaitingJobs jobs;
   while (with != keyed.end() || without != keyless.end()) {
     if (keyless_is_next && without != keyless.end()) jobs.push_back((without++)->second);
@@ -237,7 +237,18 @@ WaitingJobs LaneTurns::alternate(WaitingJobs keyed, const JobsByPlace& keyless) 
   return jobs;
 }
 
+bool LaneTurns::keyless_goes_first(const JobPlace& keyless, const JobPlace& keyed) const {
+  const auto number_of = [&](const JobPlace& place) {
+    const auto returned = fetched_jobs_.find(place);
+    return returned == fetched_jobs_.end() ? fetched_ + 1 : returned->second.number;
+  };
+  if (number_of(keyless) != number_of(keyed)) return number_of(keyless) < number_of(keyed);
+  return keyless_is_next_.value_or(keyless < keyed);
+}
+
 LaneTurns::Turn LaneTurns::turn_of(const WaitingJob& job) const {
+  if (const auto returned = fetched_jobs_.find(job.place); returned != fetched_jobs_.end())
+    return returned->second.turn;
   const Turn due(job.place.available_at, 0);
   const auto served = served_.find(turn_key(job));
   return served == served_.end() ? due : std::max(due, served->second);
@@ -256,15 +267,24 @@ void LaneTurns::on_fetched(const std::set<Uuid>& ids) {
   while (!offered.empty() && !is_fetched(offered.back()))
     offered.pop_back();
   for (const auto& job : offered)
-    mark_served(job);
+    mark_served(job, is_fetched(job));
   for (auto& walk : walks_)
     advance(walk);
+  if (fetched_jobs_.size() >= 2 * remembered_turns) {
+    std::erase_if(fetched_jobs_,
+                  [&](const auto& job) { return job.second.number + remembered_turns < fetched_; });
+  }
   if (served_.size() < 2 * remembered_turns) return;
   std::erase_if(served_,
                 [&](const auto& key) { return key.second.second + remembered_turns < fetched_; });
 }
 
-void LaneTurns::mark_served(const WaitingJob& job) {
+void LaneTurns::mark_served(const WaitingJob& job, bool is_fetched) {
+  if (is_fetched) {
+    fetched_jobs_.try_emplace(job.place, Fetched{turn_of(job), fetched_ + 1});
+  } else {
+    fetched_jobs_.erase(job.place);
+  }
   served_[turn_key(job)] = {now_, ++fetched_};
   keyless_is_next_ = job.has_key();
   if (!job.has_key()) return;

@@ -5,7 +5,7 @@
 /// A job takes its turn under its fairness key, or else its serial key. A key stands in line from
 /// the due time of its first job, and goes to the back when a job of it is fetched. So keys that
 /// have one job each run oldest first, and a backlog does not help its key. Jobs without a key
-/// alternate with all the others.
+/// alternate with all the others. A job that comes back without having started has not used its turn.
 ///
 /// A fetch cannot look at every key. It compares those at the front of the lane, those that it has
 /// served last, and the next few of a walk through the index of keys. The walk stays at a key until
@@ -49,6 +49,12 @@ class LaneTurns {
   using JobsByPlace = std::map<JobPlace, WaitingJob>;
   using KeySets = std::array<std::set<std::string>, 2>;  // by KeyKind
 
+  /// What a fetch has changed, in case the job comes back to its place.
+  struct Fetched {
+    Turn turn;
+    std::uint64_t number = 0;
+  };
+
   /// The walk through the keys of one kind.
   struct Walk {
     std::string after;
@@ -64,7 +70,8 @@ class LaneTurns {
   [[nodiscard]] WaitingJobs deal(const JobsByPlace& keyed, std::size_t count) const;
   [[nodiscard]] WaitingJobs alternate(WaitingJobs keyed, const JobsByPlace& keyless) const;
   [[nodiscard]] Turn turn_of(const WaitingJob& job) const;
-  void mark_served(const WaitingJob& job);
+  [[nodiscard]] bool keyless_goes_first(const JobPlace& keyless, const JobPlace& keyed) const;
+  void mark_served(const WaitingJob& job, bool is_fetched);
   void advance(Walk& walk) const;
 
   Timestamp now_;
@@ -75,6 +82,7 @@ class LaneTurns {
   std::optional<Timestamp> had_room_at_;
   std::uint64_t fetched_ = 0;
   std::map<std::string, Turn> served_;  ///< by key, with "" for the jobs that have none
+  std::map<JobPlace, Fetched> fetched_jobs_;
   std::deque<std::pair<KeyKind, std::string>> recent_keys_;
   std::optional<bool> keyless_is_next_;
   std::array<Walk, 2> walks_;  ///< by KeyKind

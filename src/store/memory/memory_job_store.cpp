@@ -332,6 +332,13 @@ RecordAnswer end_waiting_job(Tables& tables, const JobUpdate& update, Timestamp 
   return RecordAnswer::recorded;
 }
 
+void return_token(Tables& tables, const std::string& queue) {
+  const auto row = tables.queues().find(queue);
+  if (row == tables.queues().end()) return;
+  auto& rule = row->second;
+  if (rule.rate_limit) rule.tokens = std::min<double>(rule.tokens + 1, *rule.rate_limit);
+}
+
 RecordAnswer record_end(Tables& tables, const JobUpdate& update, Timestamp now) {
   POSTRIDER_ASSERT(update.status != DeliveryStatus::dispatched &&
                    update.status != DeliveryStatus::held);
@@ -363,7 +370,11 @@ RecordAnswer record_end(Tables& tables, const JobUpdate& update, Timestamp now) 
   job.result = update.result;
   if (update.keeps_failure) keep_failure(job.failures, update, now);
   if (update.status == DeliveryStatus::pending) {
-    if (!update.keeps_place) delivery.available_at = now + update.available_in;
+    if (update.keeps_place) {
+      return_token(tables, job.policy.queue);
+    } else {
+      delivery.available_at = now + update.available_in;
+    }
     delivery.dispatched_at.reset();
     job.worker.reset();
   } else {

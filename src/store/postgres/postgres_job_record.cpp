@@ -44,7 +44,7 @@ class Recording {
     if (request_.updates.empty()) return std::vector<RecordAnswer>();
     choose_first_ones();
     const bool has_more = std::any_of(first_.begin(), first_.end(), [](const auto* update) {
-      return update->keeps_failure || !update->events.empty();
+      return update->keeps_failure || update->keeps_place || !update->events.empty();
     });
     const auto applied = has_more ? apply_with_more(deadline) : apply(deadline);
     if (!applied) return applied.error();
@@ -147,11 +147,13 @@ class Recording {
 
   [[nodiscard]] Result<std::vector<Call>> calls_for_more() const {
     std::vector<const JobUpdate*> failures;
+    std::vector<Uuid> not_started;
     NewEventColumns events;
     bool has_events = false;
     for (const auto* update : first_) {
       if (!applied_.contains(update->dispatch_id)) continue;
       if (update->keeps_failure) failures.push_back(update);
+      if (update->keeps_place) not_started.push_back(update->delivery_id.value());
       for (const auto& event : update->events) {
         const auto id = event.id ? *event.id : EventId(ids_.next());
         if (auto added = events.add(event, id); !added) return added.error();
@@ -162,6 +164,8 @@ class Recording {
     if (!failures.empty()) calls.push_back(failures_call(failures));
     std::erase_if(failures, [](const auto* update) { return !stores_error(*update); });
     if (!failures.empty()) calls.push_back(errors_call(failures));
+    if (!not_started.empty())
+      calls.emplace_back(Call{"queues_return_token"}).parameters.uuids(not_started);
     if (has_events) {
       calls.push_back({"jobs_tell_unordered"});
       calls.push_back({"events_insert", events.insert_parameters()});

@@ -345,6 +345,7 @@ if (mode === "requests") {
   });
   worker.job<{ text: string; retry?: boolean }>("broken", ({ payload }) => {
     const error = new Error("the export failed", { cause: new RangeError(payload.text) });
+    if (payload.text === "odd") Object.assign(error, { stack: 7 }); // Some libraries store a list of frames.
     throw payload.retry ? new postrider.Retry(error) : error;
   });
   const cron = process.env.ACTOR_CRON;

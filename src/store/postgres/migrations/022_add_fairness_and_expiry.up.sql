@@ -55,6 +55,10 @@ DECLARE
       THEN 'expires_after_ms must be between 1 ms and 365 days'
     WHEN (options ->> 'replace')::boolean AND options ->> 'unique_key' IS NULL
       THEN 'replace needs a unique_key'
+    WHEN options ->> 'expires_after_ms' IS NOT NULL AND options ->> 'unique_key' IS NOT NULL
+      AND (options ->> 'replace')::boolean IS NOT TRUE
+      THEN 'unique_key with expires_after_ms needs replace, or a job could be skipped for one '
+        'that then expires'
     WHEN EXISTS (
         SELECT FROM pg_catalog.jsonb_each(hooks) AS h
         WHERE h.key NOT IN ('completed_event', 'retry_event', 'failed_event', 'death_event')

@@ -161,6 +161,25 @@ WHERE (
   WHERE d.id = n.id)
 ON CONFLICT DO NOTHING;
 
+-- name: queues_return_token
+-- Gives back a token for each of the jobs $1, which were fetched and have not started. The queues are
+-- locked in the order of a fetch. Primary keys.
+WITH returned AS MATERIALIZED (
+  SELECT q.queue, r.jobs
+  FROM (
+    SELECT d.queue, count(*) AS jobs
+    FROM {schema}{prefix}outbox_deliveries AS d
+    WHERE d.id = ANY ($1::uuid[])
+    GROUP BY d.queue) AS r
+    INNER JOIN {schema}{prefix}outbox_queues AS q ON q.queue = r.queue
+  WHERE q.rate_limit IS NOT NULL
+  ORDER BY q.queue
+  FOR NO KEY UPDATE OF q)
+UPDATE {schema}{prefix}outbox_queues AS q
+SET tokens = least(q.tokens + r.jobs, q.rate_limit)
+FROM returned AS r
+WHERE q.queue = r.queue;
+
 -- name: jobs_keep_failures
 -- Joins failures to the histories of their jobs, of which the latest $8 stay. $2 delivery, $3
 -- dispatch, $4 attempt, $5 code, $6 detail, $7 worker of each. In the transaction in which jobs_record

@@ -33,6 +33,7 @@ Job read_expired_job(const Query& row) {
   job.queue = row.text(5);
   job.attempts = static_cast<int>(row.integer(6));
   if (auto delays = decode_durations(row.text(7))) job.retry_delays = std::move(delays).value();
+  job.last_code = row.text(13);
   if (row.is_null(8)) return job;
   Event event;
   event.type = row.text(9);

@@ -85,6 +85,11 @@ Result<void> write_more(Connection& connection, const JobUpdate& update, IdGener
   if (update.keeps_failure) {
     if (auto kept = keep_failure(connection, update, now); !kept) return kept;
   }
+  if (update.keeps_place) {
+    auto row = connection.named("queues_return_token");
+    if (auto done = row.bind(":id", update.delivery_id.value().to_string()).run(); !done)
+      return done;
+  }
   if (stores_error(update)) {
     if (auto kept = keep_error(connection, update); !kept) return kept;
   }

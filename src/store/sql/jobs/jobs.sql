@@ -478,3 +478,10 @@ UPDATE {prefix}outbox_queues
 SET tokens = :tokens,
   refilled_at = :now
 WHERE queue = :queue;
+
+-- name: queues_return_token
+-- Gives back the token of a job that was fetched and has not started. Primary keys.
+UPDATE {prefix}outbox_queues
+SET tokens = CASE WHEN tokens + 1 > rate_limit THEN rate_limit ELSE tokens + 1 END
+WHERE queue = (SELECT d.queue FROM {prefix}outbox_deliveries AS d WHERE d.id = :id)
+  AND rate_limit IS NOT NULL;
