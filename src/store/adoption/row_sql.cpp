@@ -287,9 +287,12 @@ std::string RowSql::unsent() const {
 }
 
 std::string RowSql::movable() const {
-  auto condition = fmt::format(
-      "{} AND NOT EXISTS (SELECT 1 FROM {} AS s WHERE s.table_name = {} AND s.row_key = {})",
-      unsent(), skips_table, literal(table_->name()), skip_key());
+  const auto skip =
+      fmt::format("(SELECT 1 FROM {} AS s WHERE s.table_name = {} AND s.row_key = {})", skips_table,
+                  literal(table_->name()), skip_key());
+  // MySQL can turn NOT EXISTS into a hash join, after which it has to sort all unsent rows.
+  auto condition = unsent() + " AND " +
+                   (dialect_ == SqlDialect::mariadb ? skip + " IS NULL" : "NOT EXISTS " + skip);
   if (!table_->has_time("available_at")) return condition;
   return fmt::format("{} AND coalesce({} <= {}, true)", condition, seconds("available_at"),
                      seconds_now());
