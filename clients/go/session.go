@@ -35,6 +35,7 @@ type frame struct {
 	TimeoutMs   int64  `json:"timeout_ms"`
 	Checkpoint  string `json:"checkpoint"`
 	KeepErrors  *bool  `json:"keep_errors"`
+	Place       int64  `json:"place"`
 	Receipt     *struct {
 		Consumer    string `json:"consumer"`
 		Source      string `json:"source"`

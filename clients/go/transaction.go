@@ -3,20 +3,12 @@ package postrider
 import (
 	"context"
 	"fmt"
-	"sync"
 	"time"
 )
 
 // defaultMaxTransactions applies to a pool without a limit, which would otherwise open a connection
 // for each running handler.
 const defaultMaxTransactions = 10
-
-// slots limits the transactions of a client's handlers. If they held all connections of the pool,
-// none of them could query it.
-type slots struct {
-	once  sync.Once
-	taken chan struct{}
-}
 
 func (c *Client[Tx]) maxTransactions() int {
 	size := 0
@@ -36,28 +28,29 @@ func (c *Client[Tx]) maxTransactions() int {
 
 // takeSlot waits until a transaction may begin. The attempt's timeout counts from its first one.
 func (c *Client[Tx]) takeSlot(ctx context.Context, attempt *Attempt) error {
-	c.slots.once.Do(func() { c.slots.taken = make(chan struct{}, c.maxTransactions()) })
-	select {
-	case c.slots.taken <- struct{}{}:
+	c.slots.once.Do(func() { c.slots.free = c.maxTransactions() })
+	wait := c.slots.ask(attempt)
+	if wait == nil {
 		return nil
-	default:
 	}
 	session, isInWorker := attempt.session.(*session)
 	if !isInWorker || attempt.hasTransacted.Load() {
-		return c.awaitSlotInJob(ctx, attempt)
+		return c.awaitSlotInJob(ctx, attempt, wait)
 	}
 	recall, isKnown := session.setWaiting(attempt, true)
 	if !isKnown {
-		return c.awaitSlotInJob(ctx, attempt)
+		return c.awaitSlotInJob(ctx, attempt, wait)
 	}
 	select {
-	case c.slots.taken <- struct{}{}:
+	case <-wait.ready:
 		attempt.context.restart()
 		session.setWaiting(attempt, false)
 		return nil
 	case <-recall:
+		c.slots.leave(wait)
 		return errNotStarted
 	case <-ctx.Done():
+		c.slots.leave(wait)
 		session.setWaiting(attempt, false)
 		return ctx.Err()
 	}
@@ -65,7 +58,7 @@ func (c *Client[Tx]) takeSlot(ctx context.Context, attempt *Attempt) error {
 
 // awaitSlotInJob extends the attempt's timeout by the wait, except on SQLite, where the running
 // transaction keeps Postrider from storing that.
-func (c *Client[Tx]) awaitSlotInJob(ctx context.Context, attempt *Attempt) error {
+func (c *Client[Tx]) awaitSlotInJob(ctx context.Context, attempt *Attempt, wait *slotWait) error {
 	timeout, since := defaultTimeout, time.Now()
 	if attempt.run != nil {
 		timeout = time.Duration(attempt.run.TimeoutMs) * time.Millisecond
@@ -79,7 +72,7 @@ func (c *Client[Tx]) awaitSlotInJob(ctx context.Context, attempt *Attempt) error
 	defer ticker.Stop()
 	for {
 		select {
-		case c.slots.taken <- struct{}{}:
+		case <-wait.ready:
 			if time.Since(since) > timeout/20 {
 				extend()
 			}
@@ -87,6 +80,7 @@ func (c *Client[Tx]) awaitSlotInJob(ctx context.Context, attempt *Attempt) error
 		case <-ticker.C:
 			extend()
 		case <-ctx.Done():
+			c.slots.leave(wait)
 			return ctx.Err()
 		}
 	}
@@ -97,7 +91,7 @@ type transactor[Tx any] func(ctx context.Context, body func(Tx) error) error
 
 func (c *Client[Tx]) releasingSlot(begin transactor[Tx]) transactor[Tx] {
 	return func(ctx context.Context, body func(Tx) error) error {
-		defer func() { <-c.slots.taken }()
+		defer c.slots.give()
 		return begin(ctx, body)
 	}
 }

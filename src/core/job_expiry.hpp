@@ -13,7 +13,7 @@
 
 namespace postrider::core {
 
-/// The code instead of `expired` if the last attempt was cut short, and may have had its effect.
+/// The code instead of `expired` if an attempt was cut short, and may have had its effect.
 inline constexpr std::string_view expired_in_doubt = "expired_in_doubt";
 
 [[nodiscard]] inline JobOutcome expired_outcome() {

@@ -42,16 +42,16 @@ struct Failure {
   std::string detail;
 };
 
-// Whether the job's last attempt has ended without a result of its handler.
+// Whether an attempt has ended without a result. Only the last one's timeout or outage is known.
 bool was_cut_short(const Job& job) {
   const auto& code = job.last_code;
-  return crashes_seen(job) > 0 || code == job_code::timed_out || code == job_code::interrupted ||
-         code == job_code::database_failed;
+  return job.interruptions > 0 || job.deaths > 0 || crashes_seen(job) > 0 ||
+         code == job_code::timed_out || code == job_code::database_failed;
 }
 
 Failure in_doubt() {
   return {expired_in_doubt,
-          "the last attempt was cut short and may have had its effect; no other could start before "
+          "an attempt was cut short and may have had its effect; no other could start before "
           "the expiry time"};
 }
 

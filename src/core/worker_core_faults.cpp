@@ -112,14 +112,14 @@ std::size_t WorkerCore::stuck_in(const std::string& queue) const {
   }));
 }
 
-// The handler does not say who holds the pool. It is taken to be used by the queue that waits and
-// by those with stuck attempts, so a sound attempt of these may still free a connection.
+// The handler does not say who holds the pool. If the waiting queue has stuck attempts, they are
+// taken to, together with their neighbours. Otherwise any sound attempt may still free a connection.
 bool WorkerCore::waits_for_stuck(const Attempt& waiting) const {
   if (!waiting.waits || watch_.stuck() == 0) return false;
   return std::ranges::none_of(attempts_, [&](const auto& other) {
     const auto& queue = other.second.job.queue;
     return !other.second.stuck && !other.second.waits &&
-           (queue == waiting.job.queue || stuck_in(queue) > 0);
+           (stuck_in(waiting.job.queue) == 0 || stuck_in(queue) > 0);
   });
 }
 

@@ -305,10 +305,15 @@ bool MessageDispatcher::gives_up() {
   if (stop_at_ || failure_) return true;
   const auto stuck = static_cast<std::size_t>(
       std::ranges::count_if(running_, [](const auto& each) { return each.second.stuck; }));
+  // If all others wait, the stuck ones hold their connections.
+  const auto runs = [](const auto& each) { return each.second.started && !each.second.stuck; };
+  const bool starved = stuck > 0 && stuck < running_.size() && std::ranges::none_of(running_, runs);
+  starved_since_ = starved ? std::optional(starved_since_.value_or(now)) : std::nullopt;
   const auto silence_limit = running_.empty() ? idle_silence_limit : options_.kill_grace;
   if ((stuck > 0 || running_.empty()) && silent_since_ && now >= *silent_since_ + silence_limit) {
     failure_ = frozen_handler_error();
-  } else if (stuck >= traits_.slots) {
+  } else if (stuck >= traits_.slots ||
+             (starved_since_ && now >= *starved_since_ + options_.kill_grace)) {
     failure_ = stuck_handlers_error();
   } else {
     return false;

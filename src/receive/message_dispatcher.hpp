@@ -97,6 +97,7 @@ class MessageDispatcher final : public AttemptDesk {
   std::optional<Instant> stop_at_ POSTRIDER_GUARDED_BY(mutex_);
   std::optional<Error> failure_ POSTRIDER_GUARDED_BY(mutex_);
   std::optional<Instant> silent_since_ POSTRIDER_GUARDED_BY(mutex_);
+  std::optional<Instant> starved_since_ POSTRIDER_GUARDED_BY(mutex_);
   std::atomic<bool> unavailable_ = false;
   std::atomic<bool> closing_ = false;
   std::unique_ptr<JobRunner> runner_;

@@ -149,6 +149,19 @@ class OnServer(Fixture):
         self.assertEqual([peer.outcome(each) for each in (1, 6, 7)], [DONE] * 3)
         self.assertEqual((self.effects(), peer.output()), (["holder", "wrapped", "last"], ""))
 
+    def test_a_job_that_comes_back_after_a_recall_keeps_its_place_in_line(self):
+        if self.driver not in WITH_POOL:
+            return
+        peer = Peer(self, ACTOR_POOL_SIZE="2")
+        peer.hold(1)
+        for frame in (run(2, "typed", name="first"), run(5, "typed", name="fourth"),
+                      run(6, "typed", name="third") | {"place": 4}, run(7, "typed", name="second") | {"place": 3}):
+            peer.send(frame)
+            peer.expect("waiting", frame["id"])
+        peer.let_go(1)
+        self.assertEqual([peer.outcome(each) for each in (1, 2, 5, 6, 7)], [DONE] * 5)
+        self.assertEqual(self.effects(), ["holder", "first", "second", "third", "fourth"])
+
 
 class FirstDriver(Fixture):
     def test_an_error_is_sent_with_its_stack_and_its_causes_and_within_a_bound(self):

@@ -98,6 +98,17 @@ TEST_P(JobStoreConformance, Expired_jobs_are_found_wherever_they_wait) {
   EXPECT_EQ(row(paused).status, DeliveryStatus::pending) << "finding changes nothing";
 }
 
+TEST_P(JobStoreConformance, Jobs_that_expire_together_keep_their_own_codes) {
+  const auto never_run = plant(expiring(now()));
+  auto doubtful = expiry_of(plant(expiring(now())));
+  doubtful.failure_code = "expired_in_doubt";
+
+  record_all({expiry_of(never_run), doubtful});
+
+  EXPECT_EQ(row(never_run).failure_code, "expired");
+  EXPECT_EQ(row(doubtful.delivery_id).failure_code, "expired_in_doubt");
+}
+
 TEST_P(JobStoreConformance, An_expired_job_is_cancelled_once_and_frees_its_keys) {
   plant();
   const auto running = take_one();

@@ -216,6 +216,8 @@ TEST(JobVerdict, A_job_that_expires_after_an_attempt_without_a_result_says_that_
     EXPECT_EQ(code_after(code), "expired") << code;
   for (const auto* code : {"crash_suspect", "worker_died", "timed_out", "database_failed"})
     EXPECT_EQ(code_after(code), "expired_in_doubt") << code;
+  job.interruptions = 1;
+  EXPECT_EQ(code_after("no_handler"), "expired_in_doubt");
 }
 
 TEST(WorkerStarts, A_job_that_is_given_back_unasked_is_counted) {

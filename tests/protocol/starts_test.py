@@ -1,5 +1,7 @@
 """A handler that reports what has started, and the results that use no attempt."""
 
+import contextlib
+import os
 import time
 
 from support import PROGRAM, RECEIVER, WORKER, HandlerTest, post_webhook
@@ -43,8 +45,9 @@ class Starts(HandlerTest):
         for recall in self.frames("recall", 4):
             self.snooze(recall, "not_started")
 
-        again = [run["delivery_id"] for run in self.frames("run", 4)]
-        self.assertEqual(again[0], urgent)
+        again = self.frames("run", 4)
+        self.assertEqual(again[0]["delivery_id"], urgent)
+        self.assertEqual([run.get("place") for run in again], [None, *(run["id"] for run in runs[:3])])
         self.assertEqual(tuple(self.sql("SELECT sum(attempts + snoozes + interruptions) FROM outbox_deliveries")[0]),
                          (0,))
         self.assertEqual(self.sql("SELECT id FROM outbox_deliveries ORDER BY available_at LIMIT 1")[0]["id"], jobs[0])
@@ -77,6 +80,22 @@ class Starts(HandlerTest):
 
         self.assertEqual(again["attempt"], 1)
         self.eventually(lambda: self.sql("SELECT * FROM inbox_receipts"))
+
+    def test_a_receiver_exits_when_its_messages_wait_only_for_a_stuck_one(self):
+        self.environment["POSTRIDER_WORKER_KILL_GRACE"] = "1s"
+        self.connect("--timeout", "1s", command=RECEIVER, concurrency=4)
+        url = self.await_record(self.worker, "receiver_started")["from"]
+        post_webhook(url, "first", b'{"type": "a"}')
+        self.send({"type": "started", "ids": [self.frames("run", 1)[0]["id"]]})
+        post_webhook(url, "second", b'{"type": "a"}')
+
+        until = time.monotonic() + 30
+        while self.worker.popen.stdout.readline() and time.monotonic() < until:
+            with contextlib.suppress(BrokenPipeError):
+                os.write(self.worker.popen.stdin.fileno(), b'\x1e{"type":"pong"}\n')
+
+        self.assertEqual(self.worker.wait(), 69)
+        self.assertIn("handlers that do not stop", self.worker.output())
 
     def test_a_job_that_keeps_losing_the_database_is_slowed_and_shown(self):
         job = self.enqueue("report", "--retry-delays", "none")

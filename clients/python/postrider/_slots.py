@@ -18,20 +18,25 @@ class Slots:
 
     def __init__(self, count: int) -> None:
         self._free, self._lock = count, threading.Lock()
-        self._turns: collections.deque[Future[None]] = collections.deque()
+        self._turns: collections.deque[tuple[int, Future[None]]] = collections.deque()
         self._holders: set[int] = set()
 
     def is_held_by(self, attempt: Attempt) -> bool:
         return id(attempt) in self._holders
 
-    def ask(self) -> Future[None] | None:
+    def ask(self, attempt: Attempt) -> Future[None] | None:
         """Takes a slot, or returns a future that completes when one has been handed over."""
         with self._lock:
             if self._free:
                 self._free -= 1
                 return None
-            self._turns.append(Future())
-            return self._turns[-1]
+            place, turn, at = attempt._run.get("id", 0), Future[None](), len(self._turns)
+            if "place" in attempt._run and not attempt._has_transacted:  # It was recalled, and keeps its place.
+                self._turns = collections.deque(each for each in self._turns if not each[1].cancelled())
+                place = attempt._run["place"]
+                at = next((i for i, (other, _) in enumerate(self._turns) if other > place), len(self._turns))
+            self._turns.insert(at, (place, turn))
+            return turn
 
     @contextmanager
     def waiting(self, attempt: Attempt, turn: Future[None]) -> Iterator[None]:
@@ -64,7 +69,7 @@ class Slots:
     def _give(self) -> None:
         with self._lock:
             while self._turns:
-                if (turn := self._turns.popleft()).set_running_or_notify_cancel():
+                if (turn := self._turns.popleft()[1]).set_running_or_notify_cancel():
                     return turn.set_result(None)
             self._free += 1
 
@@ -74,7 +79,7 @@ def slot(slots: Slots | None, attempt: Attempt) -> Iterator[None]:
     if slots is None or slots.is_held_by(attempt):
         yield
         return
-    if turn := slots.ask():
+    if turn := slots.ask(attempt):
         with slots.waiting(attempt, turn):
             turn.result()
     with slots.using(attempt):
@@ -86,7 +91,7 @@ async def aslot(slots: Slots | None, attempt: Attempt) -> AsyncIterator[None]:
     if slots is None or slots.is_held_by(attempt):
         yield
         return
-    if turn := slots.ask():
+    if turn := slots.ask(attempt):
         with slots.waiting(attempt, turn):
             await asyncio.wrap_future(turn)
     with slots.using(attempt):

@@ -19,6 +19,7 @@ export interface RunFrame {
   timeout_ms: number;
   checkpoint?: string | null;
   keep_errors?: boolean;
+  place?: number;
   receipt?: { consumer: string; source: string; message_id: string; content_hash: string };
   event: {
     id: string;
@@ -125,6 +126,11 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
     const state = await asked;
     if (state.error) throw new PostriderError(state.error);
     return Boolean(state.current && !state.cancel_requested);
+  }
+
+  /** @internal Its place among the attempts that wait. A job that was recalled has kept an earlier one. */
+  get place(): { number: number; isKept: boolean } {
+    return { number: this.#run.place ?? this.#run.id, isKept: this.#run.place !== undefined && !this.hasTransacted };
   }
 
   /** @internal */

@@ -16,7 +16,7 @@ export function recallableIfTransactional(handler: Handler): Handler {
 }
 
 export class Slots {
-  private readonly waiting = new Set<() => void>();
+  private readonly waiting: { place: number; wake: () => void }[] = [];
 
   /** With `canExtend`, a wait that Postrider is not told of moves the attempt's deadline instead. */
   constructor(private free: number, private readonly canExtend = true) {}
@@ -27,8 +27,8 @@ export class Slots {
     if (attempt.hasTransacted || !attempt.reportWait(true)) return this.waitInJob(attempt);
     try {
       await new Promise<void>((resolve, reject) => {
-        this.waiting.add(resolve);
-        if (attempt.isRecallable) attempt.recall = () => void (this.waiting.delete(resolve) && reject(new NotStarted()));
+        this.join(attempt, resolve);
+        if (attempt.isRecallable) attempt.recall = () => void (this.leave(resolve) && reject(new NotStarted()));
       });
     } finally {
       attempt.recall = undefined;
@@ -37,14 +37,25 @@ export class Slots {
   }
 
   give(): void {
-    const [next] = this.waiting;
+    const next = this.waiting.shift();
     if (!next) return void this.free++;
-    this.waiting.delete(next);
-    next();
+    next.wake();
+  }
+
+  private join(attempt: Attempt, wake: () => void): void {
+    const { number: place, isKept } = attempt.place;
+    const at = isKept ? this.waiting.findIndex((other) => other.place > place) : -1;
+    this.waiting.splice(at < 0 ? this.waiting.length : at, 0, { place, wake });
+  }
+
+  private leave(wake: () => void): boolean {
+    const at = this.waiting.findIndex((each) => each.wake === wake);
+    if (at >= 0) this.waiting.splice(at, 1);
+    return at >= 0;
   }
 
   private async waitInJob(attempt: Attempt): Promise<void> {
-    const turn = new Promise<void>((resolve) => this.waiting.add(resolve));
+    const turn = new Promise<void>((resolve) => this.join(attempt, resolve));
     if (!this.canExtend) return turn;
     const since = Date.now();
     const extend = () => attempt.update({ extendMs: attempt.timeoutMs }).catch(() => false);

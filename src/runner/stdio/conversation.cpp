@@ -12,18 +12,22 @@ namespace {
 // A handler that writes and never reads must not fill the worker's memory with replies.
 constexpr std::size_t max_reply_bytes = 1U << 20U;
 constexpr std::size_t kept_buffer_bytes = 4U << 20U;
+constexpr std::size_t max_kept_places = 4096;
 
 }  // namespace
 
 void Conversation::start(Task task) {
   if (phase_ != Phase::ready) return waiting_.push_back(std::move(task));
   const auto id = ++last_id_;
-  if (const auto written = append_run(outgoing_, id, task, options_.keep_errors); !written) {
+  const auto kept = places_.extract(task.job.delivery_id);
+  const AttemptId place = kept ? kept.mapped() : 0;
+  if (const auto written = append_run(outgoing_, id, task, options_.keep_errors, place); !written) {
     return effects_.reports.push_back(
         {task.dispatch_id, JobOutcome::fail(job_code::undecodable, written.error().message)});
   }
   if (starts_expected_ && !hello_.reports_starts) effects_.starts.push_back({task.dispatch_id});
-  attempts_.emplace(id, OpenAttempt{std::move(task), sent_total_ + unsent().size()});
+  attempts_.emplace(id,
+                    OpenAttempt{std::move(task), sent_total_ + unsent().size(), kept ? place : id});
 }
 
 void Conversation::cancel(const DispatchId& dispatch) {
@@ -34,8 +38,11 @@ void Conversation::cancel(const DispatchId& dispatch) {
 }
 
 void Conversation::recall(const DispatchId& dispatch) {
-  if (const auto attempt = find(dispatch); attempt != attempts_.end() && hello_.reports_starts)
-    outgoing_ += recall_frame(attempt->first);
+  const auto attempt = find(dispatch);
+  if (attempt == attempts_.end() || !hello_.reports_starts) return;
+  outgoing_ += recall_frame(attempt->first);
+  if (places_.size() >= max_kept_places) places_.clear();  // Nearly all have run elsewhere.
+  places_[attempt->second.task.job.delivery_id] = attempt->second.place;
 }
 
 void Conversation::receive(std::string_view bytes) {

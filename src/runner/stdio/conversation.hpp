@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -79,6 +80,7 @@ class Conversation {
   struct OpenAttempt {
     Task task;
     std::uint64_t frame_end = 0;  ///< the position of its `run` frame's end in the byte stream
+    AttemptId place = 0;  ///< in the handler's line: the id under which its job began to wait
     bool updating = false;
     std::optional<bool> started = {};       ///< as the handler has last reported it
     std::optional<JobOutcome> result = {};  ///< waits for its update, which may hold a checkpoint
@@ -111,6 +113,7 @@ class Conversation {
   FrameSplitter splitter_;
   std::vector<Task> waiting_;
   Attempts attempts_;
+  std::map<DeliveryId, AttemptId> places_;  // of recalled jobs, which may come back
   AttemptId last_id_ = 0;
   std::string outgoing_;
   std::size_t sent_ = 0;          // bytes of `outgoing_`

@@ -285,7 +285,8 @@ HandlerFrame parse_frame(std::string_view text) {
   return AttemptResult{*id, outcome_of(fields), exception_of(fields)};
 }
 
-Result<void> append_run(std::string& out, AttemptId id, const Task& task, bool keep_errors) {
+Result<void> append_run(std::string& out, AttemptId id, const Task& task, bool keep_errors,
+                        AttemptId place) {
   if (!task.event || !task.malformed.empty()) return invalid_value(task.malformed);
   if (first_invalid_utf8(task.checkpoint))
     return invalid_value("The checkpoint is not valid UTF-8, which JSON requires.");
@@ -298,6 +299,7 @@ Result<void> append_run(std::string& out, AttemptId id, const Task& task, bool k
   out.append(R"(,"timeout_ms":)").append(std::to_string(task.until_timeout.count()));
   if (!task.checkpoint.empty())
     out.append(R"(,"checkpoint":)").append(json_string(task.checkpoint));
+  if (place != 0) out.append(R"(,"place":)").append(std::to_string(place));
   if (!keep_errors) out.append(R"(,"keep_errors":false)");
   out.append(R"(,"event":)").append(*record);
   out.back() = '}';  // replaces the record's newline

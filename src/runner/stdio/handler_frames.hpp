@@ -60,7 +60,8 @@ using HandlerFrame = std::variant<Malformed, Hello, AttemptResult, Update, Start
 [[nodiscard]] HandlerFrame parse_frame(std::string_view text);
 
 /// Errors: `invalid_argument` if JSON cannot hold the task. `out` is then unchanged.
-Result<void> append_run(std::string& out, AttemptId id, const Task& task, bool keep_errors = true);
+Result<void> append_run(std::string& out, AttemptId id, const Task& task, bool keep_errors = true,
+                        AttemptId place = 0);
 [[nodiscard]] std::string ready_frame(std::size_t concurrency);
 [[nodiscard]] std::string cancel_frame(AttemptId id);
 [[nodiscard]] std::string recall_frame(AttemptId id);

@@ -49,7 +49,7 @@ LIMIT :limit
 -- What hooks and logs say of these jobs. Primary keys.
 SELECT d.id, d.event_seq, d.event_id, d.route, d.job, d.queue, d.attempts, d.retry_delays, d.hooks,
   e.type, e.aggregate_type, e.aggregate_id, CASE WHEN d.hooks IS NOT NULL THEN e.headers END,
-  d.failure_code
+  d.failure_code, d.interruptions, d.deaths
 FROM {schema}{prefix}outbox_deliveries AS d {by_primary_key}
   LEFT JOIN {events_of_deliveries} AS e ON e.seq = d.event_seq
 WHERE d.id {in :ids}

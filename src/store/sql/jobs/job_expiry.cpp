@@ -34,6 +34,8 @@ Job read_expired_job(const Query& row) {
   job.attempts = static_cast<int>(row.integer(6));
   if (auto delays = decode_durations(row.text(7))) job.retry_delays = std::move(delays).value();
   job.last_code = row.text(13);
+  job.interruptions = static_cast<int>(row.integer(14));
+  job.deaths = static_cast<int>(row.integer(15));
   if (row.is_null(8)) return job;
   Event event;
   event.type = row.text(9);
@@ -56,7 +58,7 @@ Result<void> write_hook_events(Session& session, const std::vector<NewEvent>& ev
   return session.insert_events(events, event_ids);
 }
 
-/// Returns the jobs that were still pending. All updates have the same code and detail.
+/// Returns the jobs that were still pending. Updates with one code have one detail.
 Result<std::set<DeliveryId>> cancel_expired(Session& session, const ExpiredJobs& jobs,
                                             IdGenerator& ids, Timestamp now) {
   std::vector<Uuid> wanted;
@@ -72,11 +74,14 @@ Result<std::set<DeliveryId>> cancel_expired(Session& session, const ExpiredJobs&
   std::set<DeliveryId> cancelled(pending.begin(), pending.end());
   if (pending.empty()) return cancelled;
 
-  const auto& any = *jobs.begin()->second;
-  auto rows = session.named("jobs_expire");
-  rows.bind_ids(":ids", uuids_of(pending)).bind(":now", now);
-  rows.bind(":code", storable_text(any.failure_code));
-  POSTRIDER_TRY(rows.bind(":detail", storable_text(any.failure_detail)).run());
+  std::map<std::string, std::vector<DeliveryId>> by_code;
+  for (const auto& id : pending)
+    by_code[jobs.at(id)->failure_code].push_back(id);
+  for (const auto& [code, alike] : by_code) {
+    auto rows = session.named("jobs_expire");
+    rows.bind_ids(":ids", uuids_of(alike)).bind(":now", now).bind(":code", storable_text(code));
+    POSTRIDER_TRY(rows.bind(":detail", storable_text(jobs.at(alike[0])->failure_detail)).run());
+  }
   std::vector<NewEvent> events;
   for (const auto& id : cancelled)
     events.insert(events.end(), jobs.at(id)->events.begin(), jobs.at(id)->events.end());
