@@ -3,6 +3,7 @@ package postrider
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 )
 
