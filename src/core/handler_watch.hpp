@@ -1,8 +1,8 @@
 #pragma once
 /// \file
 /// Tells whether the process that runs the handlers can still do work. It cannot while it does not
-/// answer, or while *stuck* attempts hold all that some job needs. Those have ignored the request to
-/// stop and cannot be killed.
+/// answer, or while *stuck* attempts hold all that some job needs. Those have ignored the request
+/// to stop and cannot be killed.
 
 #include <cstddef>
 #include <optional>

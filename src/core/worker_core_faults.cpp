@@ -113,7 +113,7 @@ std::size_t WorkerCore::stuck_in(const std::string& queue) const {
 }
 
 // The handler does not say who holds the pool. If the waiting queue has stuck attempts, they are
-// taken to, together with their neighbours. Otherwise any sound attempt may still free a connection.
+// taken to, with their neighbours. Otherwise any sound attempt may still free a connection.
 bool WorkerCore::waits_for_stuck(const Attempt& waiting) const {
   if (!waiting.waits || watch_.stuck() == 0) return false;
   return std::ranges::none_of(attempts_, [&](const auto& other) {

@@ -5,7 +5,7 @@
 /// A job takes its turn under its fairness key, or else its serial key. A key stands in line from
 /// the due time of its first job, and goes to the back when a job of it is fetched. So keys that
 /// have one job each run oldest first, and a backlog does not help its key. Jobs without a key
-/// alternate with all the others. A job that comes back without having started has not used its turn.
+/// alternate with all the others. A job that comes back before it has started keeps its turn.
 ///
 /// A fetch cannot look at every key. It compares those at the front of the lane, those that it has
 /// served last, and the next few of a walk through the index of keys. The walk stays at a key until
