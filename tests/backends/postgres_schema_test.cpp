@@ -554,6 +554,23 @@ TEST(PostgresSchema,
   EXPECT_EQ(session->run("SELECT unrouted || ' of ' || total FROM counts"), "2000000 of 2000000");
 }
 
+TEST(PostgresSchema, The_count_takes_many_jobs_without_a_relay_for_no_backlog) {
+  POSTRIDER_NEEDS_POSTGRES();
+  PostgresDatabase database;
+  const auto session = database.open_session();
+  session->run(R"(
+      ALTER TABLE outbox_events SET (autovacuum_enabled = off), DISABLE TRIGGER USER;
+      INSERT INTO outbox_events (seq, xid, slot, type, routed_at)
+        SELECT n, '3', 0, 'job', CASE WHEN n <> 1999999 THEN now() END
+        FROM (SELECT generate_series(1, 100010) UNION ALL VALUES (1999999), (2000000)) AS s (n);
+      UPDATE pg_class SET reltuples = 1900000 WHERE relname = 'outbox_events')");
+  session->run("PREPARE counted AS " + without_names(sql::store_postgres::events_count_postgres));
+
+  session->run("CREATE TEMPORARY TABLE counts AS EXECUTE counted");
+
+  EXPECT_EQ(session->run("SELECT unrouted FROM counts WHERE oldest_unrouted IS NOT NULL"), "1");
+}
+
 TEST(PostgresSchema, A_fence_does_not_visit_the_row_versions_that_an_old_snapshot_keeps) {
   POSTRIDER_NEEDS_POSTGRES();
   PostgresDatabase database;

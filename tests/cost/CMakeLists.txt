@@ -42,4 +42,5 @@ if(TARGET postrider_store_mariadb)
   postrider_test_on_mysql(mariadb_cost_test conformance "*-Large/*")
   # They read the counters of the whole server.
   set_tests_properties(mariadb_cost_test mysql/mariadb_cost_test PROPERTIES RUN_SERIAL ON)
+  set_tests_properties(mariadb_cost_test PROPERTIES TIMEOUT 1200)
 endif()

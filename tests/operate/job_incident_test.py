@@ -3,6 +3,7 @@
 import json
 import subprocess
 import sys
+from unittest import mock
 
 import empty_databases
 from browser import Browser
@@ -164,3 +165,8 @@ class MillionOnPostgres(JobIncident, Browser, empty_databases.Postgres):
                 json_build_object('customer', CASE i WHEN 1 THEN 'c-1042' ELSE 'd-' || i END), at, at
               FROM generate_series(1, {jobs}) AS i,
                 LATERAL (SELECT now() - ({jobs} - i) * (interval '400 ms' + i % 7 * interval '9 ms') AS at) AS t;"""
+
+    def setUp(self):
+        super().setUp()
+        # After a slow count, the dashboard's figures rest for up to a minute.
+        self.enterContext(mock.patch("harness.PATIENCE", 2 * PATIENCE))

@@ -112,8 +112,9 @@ RETURNING e.seq;
 -- name: events_count_postgres
 -- For `status`. Exact up to 200,000 rows. Of a larger table a bounded part is read: held events,
 -- and from 100,000 numbers below the stored positions, for late commits, to 100,000 rows above them.
--- Each number beyond counts as an unrouted event, and the total is the server's estimate. History
--- that would have to be looked up in ranges is left out of a small table too. Primary key.
+-- Each number beyond counts as an unrouted event, unless those rows were all jobs, which need no
+-- relay: then the last 100,000 numbers are read. The total is the server's estimate. History that
+-- would have to be looked up in ranges is left out of a small table too. Primary key.
 WITH known AS MATERIALIZED (
   SELECT
     (
@@ -127,7 +128,7 @@ WITH known AS MATERIALIZED (
     max(coalesce(p.position, 0)) AS greatest_position
   FROM {schema}{prefix}outbox_partitions AS p),
 bounds AS MATERIALIZED (
-  SELECT k.estimate, k.last_seq,
+  SELECT k.estimate, k.last_seq, k.greatest_position,
     CASE
       WHEN k.estimate IS NULL AND k.last_in_range IS NULL THEN 0
       ELSE k.least_position - 100000
@@ -145,25 +146,35 @@ bounds AS MATERIALIZED (
   FROM known AS k)
 SELECT
   greatest(
-    coalesce(b.estimate, (SELECT count(*) FROM {schema}{prefix}outbox_events)), u.number) AS total,
-  u.number AS unrouted,
-  u.oldest AS oldest_unrouted
+    coalesce(b.estimate, (SELECT count(*) FROM {schema}{prefix}outbox_events)),
+    u.number + rest.number) AS total,
+  u.number + rest.number AS unrouted,
+  least(u.oldest, rest.oldest) AS oldest_unrouted
 FROM bounds AS b
   CROSS JOIN LATERAL (
-    SELECT count(*) + coalesce(b.last_seq - b.ceiling, 0) AS number, min(e.created_at) AS oldest
+    SELECT count(*) AS number, min(e.created_at) AS oldest,
+      coalesce(max(e.seq) > b.greatest_position, false) AS has_backlog
     FROM (
-      SELECT e.created_at
+      SELECT e.seq, e.created_at
       FROM {schema}{prefix}outbox_unrouted AS e
       WHERE e.seq > b.floor
         AND e.seq <= b.ceiling
       UNION ALL
-      SELECT e.created_at
+      SELECT e.seq, e.created_at
       FROM {schema}{prefix}outbox_events AS e
       WHERE e.seq = ANY (ARRAY(
         SELECT d.event_seq
         FROM {schema}{prefix}outbox_deliveries AS d
         WHERE d.status = 'held'
-          AND d.event_seq <= b.floor))) AS e) AS u;
+          AND d.event_seq <= b.floor))) AS e) AS u
+  CROSS JOIN LATERAL (
+    SELECT CASE WHEN u.has_backlog THEN b.last_seq - b.ceiling ELSE count(*) END AS number,
+      min(e.created_at) AS oldest
+    FROM {schema}{prefix}outbox_unrouted AS e
+    WHERE NOT u.has_backlog
+      AND b.ceiling < b.last_seq
+      AND e.seq > greatest(b.ceiling, b.last_seq - 100000)
+      AND e.seq <= b.last_seq) AS rest;
 
 -- name: events_purgeable
 -- How many events of a slice events_purge would delete. The same parameters, conditions, indexes
