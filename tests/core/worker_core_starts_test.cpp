@@ -130,7 +130,7 @@ struct Reporting : WorkerScript {
   std::size_t fetch(milliseconds timeout = minutes(10)) {
     std::vector<Task> tasks;
     for (auto left = take<worker_action::Take>().request.queues.at(0).at_most; left > 0; --left) {
-      auto& task = tasks.emplace_back(task_numbered(++last_));
+      auto& task = tasks.emplace_back(task_numbered(++last));
       task.until_timeout = timeout;
       task.job.timeout_limit = std::chrono::hours(24);
       task.job.max_deaths = 2;
@@ -138,14 +138,14 @@ struct Reporting : WorkerScript {
     give(taken(tasks, true));
     return tasks.size();
   }
-  void report(std::uint64_t first, std::uint64_t last, bool started) {
+  void report(std::uint64_t first, std::uint64_t until, bool started) {
     std::vector<WorkerInput> inputs;
-    for (auto number = first; number <= last; ++number)
+    for (auto number = first; number <= until; ++number)
       inputs.emplace_back(worker_input::Started{dispatch_numbered(number), started});
     give(std::move(inputs));
   }
 
-  std::uint64_t last_ = 0;
+  std::uint64_t last = 0;
 };
 
 TEST(WorkerStarts, It_fetches_by_what_has_started_and_reaches_its_concurrency_in_a_few_rounds) {
@@ -153,7 +153,7 @@ TEST(WorkerStarts, It_fetches_by_what_has_started_and_reaches_its_concurrency_in
   for (const std::size_t batch : {4U, 8U, 16U, 32U, 40U}) {
     EXPECT_EQ(worker.fetch(), batch);
     EXPECT_FALSE(worker.wants<worker_action::Take>());
-    worker.report(worker.last_ - batch + 1, worker.last_, true);
+    worker.report(worker.last - batch + 1, worker.last, true);
   }
   EXPECT_FALSE(worker.wants<worker_action::Take>());
 }

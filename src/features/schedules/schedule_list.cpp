@@ -118,7 +118,7 @@ ExitCode run_schedule_show(const Call<ScheduleOptions>& options, Console& consol
                                  harmless(chosen.name)));
     return ExitCode::data;
   }
-  Call<JobSearchOptions> search{options, {}};
+  Call<JobSearchOptions> search{static_cast<const Invocation&>(options), {}};
   search.flags.schedule = chosen.name;
   search.flags.limit = chosen.limit.value_or(default_schedule_jobs);
   search.flags.scan_timeout = chosen.scan_timeout;
