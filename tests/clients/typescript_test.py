@@ -100,7 +100,7 @@ class Frameworks(NodeTest):
         self.db = contract_test.db
         self.enterContext(mock.patch.dict(
             os.environ, PATH=f"{self.installed.parent}/node/bin:{os.environ['PATH']}", DATABASE_URL=self.db.url,
-            NEXT_TELEMETRY_DISABLED="1"))
+            NEXT_TELEMETRY_DISABLED="1", TMPDIR=self.enterContext(tempfile.TemporaryDirectory())))
 
     def project(self, name):
         """Next.js follows no link out of its project, so the copy is below the installed packages."""
