@@ -533,7 +533,7 @@ TEST_P(PostgresJobs, A_take_costs_what_it_returns_and_not_what_waits_or_has_ende
   const auto pages_of_a_take = [&](bool simple) {
     const auto first = "(null, '" + some_id + "', '{mail}', '{10}', ";
     const auto limits = "10, '{" + ten_ids + "}', 0";
-    const std::string backlogs = ", '{}', '{}', '{}', '{}', '{}', '{}', '{}'";
+    const std::string backlogs = ", '{}', '{}', '{}', '{}', '{}', 10000, '{}', '{}', '{}'";
     const auto arguments =
         first + (simple ? limits : "0, " + limits + backlogs) + ", '{}', '{}', '{}', '{}')";
     own->run("BEGIN");
@@ -592,6 +592,27 @@ TEST_P(PostgresJobs, A_take_does_not_read_a_backlog_of_one_key_again) {
       "UPDATE outbox_deliveries SET serial_key = NULL, serial_limit = NULL WHERE event_seq = 2500");
 
   EXPECT_THAT(take().tasks, SizeIs(1));
+}
+
+// A fetch steps over 10,000 blocked jobs, and a scan does not get past a job that may run.
+TEST_P(PostgresJobs, A_locked_job_before_a_long_backlog_hides_nothing_behind_it) {
+  NEEDS_HARNESS();
+  const auto application = postgres_->database().open_session();
+  write_jobs(session(), 1, "pending", "'2020-01-01'");
+  write_jobs(session(), 10'500, "pending", "'2020-01-02'");
+  session().run(
+      "UPDATE outbox_deliveries SET serial_key = 'a', serial_limit = 1 WHERE event_seq > 1");
+  const auto behind = plant();
+  application->run("BEGIN");
+  application->run("SELECT FROM outbox_deliveries WHERE event_seq = 1 FOR UPDATE");
+
+  std::vector<DeliveryId> taken;
+  for (int fetches = 0; fetches < 4; ++fetches) {
+    clock_.advance(std::chrono::seconds(1));
+    std::ranges::copy(ids_of(take()), std::back_inserter(taken));
+  }
+
+  EXPECT_THAT(taken, ElementsAre(::testing::_, behind));
 }
 
 }  // namespace

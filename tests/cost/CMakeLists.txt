@@ -29,6 +29,7 @@ if(TARGET postrider_store_postgres)
     DEPENDS cost_suite test_postgres_database
     ONE_PROCESS ON)
   postrider_use_servers(postgres_cost_test postgres)
+  set_tests_properties(postgres_cost_test PROPERTIES TIMEOUT 1200)
 endif()
 
 if(TARGET postrider_store_mariadb)

@@ -148,7 +148,10 @@ void write_deliveries(CountedDatabase& database, int count, Columns columns) {
     names += (names.empty() ? "" : ", ") + name;
     values += (values.empty() ? "" : ", ") + value;
   }
-  database.run("INSERT INTO outbox_deliveries (" + names + ") SELECT " + values +
+  // Foreign keys and triggers would double the time of a large backlog.
+  const bool unchecked = count >= 100'000 && database.dialect() == "postgres";
+  const std::string before = unchecked ? "SET LOCAL session_replication_role = replica; " : "";
+  database.run(before + "INSERT INTO outbox_deliveries (" + names + ") SELECT " + values +
                " FROM (SELECT id, seq, " + (has_slots ? "slot, " : "") +
                "row_number() OVER (ORDER BY seq) AS n FROM outbox_events WHERE seq > " + last +
                ") AS e");

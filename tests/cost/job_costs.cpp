@@ -267,6 +267,55 @@ std::vector<CostCase> job_cases() {
   return cases;
 }
 
+/// Whether the job of this event starts when a worker fetches for as long as there is more.
+bool is_fetched(JobClient& client, const std::string& event_seq) {
+  for (int fetches = 0; fetches < 100; ++fetches) {
+    const TakeRequest request{
+        client.worker.id, {{"mail", cost_batch}}, cost_batch, milliseconds(0), client.now};
+    const auto batch = value_of(client.store->take(request, soon()));
+    client.complete(batch.tasks);
+    for (const auto& task : batch.tasks) {
+      if (std::to_string(task.job.event_seq.value()) == event_seq) return true;
+    }
+    if (!batch.more) break;
+  }
+  return false;
+}
+
+/// Only checks that the backlog hides no job behind it or inside it. Nothing is counted.
+Turn find_jobs_without_a_key(JobDatabase& database, ManualClock& clock) {
+  JobClient client(database, clock);
+  client.beat();
+  write_jobs(database, 1, only_for_workers());
+  const auto last = database.run("SELECT max(seq) FROM outbox_events");
+  EXPECT_TRUE(is_fetched(client, last)) << "behind the backlog";
+
+  const auto inside = database.run(
+      "SELECT min(event_seq) FROM outbox_deliveries WHERE status = 'pending' AND event_seq > " +
+      last + " - 5000");
+  database.run(
+      "UPDATE outbox_deliveries SET serial_key = NULL, serial_limit = NULL WHERE event_seq = " +
+      inside);
+  client.now += std::chrono::minutes(2);
+  client.beat();
+  EXPECT_TRUE(is_fetched(client, inside) || is_fetched(client, inside)) << "inside the backlog";
+  return [] {};
+}
+
+/// Counts the fetches that read a backlog: those of a new worker, or those after a pause in which
+/// it has become stale. The smaller backlog on MySQL is shorter than what one fetch reads.
+auto while_reading_a_backlog(int first_turns) {
+  return [first_turns](JobDatabase& database, ManualClock& clock) -> Turn {
+    const auto client = std::make_shared<JobClient>(database, clock);
+    client->beat();
+    for (int i = 0; i < first_turns; ++i)
+      fetch_and_record(*client);
+    client->now += std::chrono::minutes(2);
+    if (database.dialect() == "mariadb") return [] {};
+    return [client] { fetch_and_record(*client); };
+  };
+}
+
 /// They take up to minutes. MySQL and MariaDB write too slowly for a million, and get a tenth.
 std::vector<CostCase> large_job_cases() {
   const auto of_one_key = [](const Columns& key) {
@@ -282,9 +331,13 @@ std::vector<CostCase> large_job_cases() {
     write_jobs(database, n, retries);
     write_jobs(database, n, keys);
   };
-  const std::vector<Loop> fetch{{"fetch", of_job_client(&fetch_and_record, 30)}};
+  const std::vector<Loop> fetch{{"fetch", of_job_client(&fetch_and_record, 40)}};
+  const std::vector<Loop> fetch_and_read{fetch.front(),
+                                         {"first fetch", while_reading_a_backlog(0)},
+                                         {"fetch after a pause", while_reading_a_backlog(40)},
+                                         {"jobs without a key", &find_jobs_without_a_key}};
   return {
-      {{"a_million_of_one_serial_key", of_one_key(with_serial_key()), 100'000}, fetch},
+      {{"a_million_of_one_serial_key", of_one_key(with_serial_key()), 100'000}, fetch_and_read},
       {{"a_million_of_one_fairness_key", of_one_key({{"fairness_key", "'a'"}}), 100'000}, fetch},
       {{"ten_thousand_blocked_keys", blocked_keys, 1000}, fetch}};
 }

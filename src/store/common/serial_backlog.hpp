@@ -26,6 +26,9 @@ struct SerialBacklog {
   static constexpr std::int64_t min_jobs = 64;
   /// Each key costs one index lookup per fetch.
   static constexpr std::size_t max_keys = 1000;
+  /// A fetch reads no more of a backlog than this. Reading it whole could take longer than the
+  /// fetch may, and then the store would never learn where it ends.
+  static constexpr std::int64_t max_read_jobs = 1 << 15;
   /// Younger jobs are never skipped, because open transactions may still add jobs between them.
   static constexpr milliseconds min_age{1000};
 

@@ -9,7 +9,8 @@ namespace {
 constexpr milliseconds backlog_scan_interval{250};
 // Scans start small, because most queues have no backlog, and grow while they find no end.
 constexpr std::int64_t backlog_scan_growth = 64;
-constexpr std::int64_t max_backlog_scan_jobs = 1 << 18;
+constexpr std::int64_t max_passed_growth = 4;
+constexpr std::int64_t unlimited_jobs = std::int64_t{1} << 40;
 
 /// Positions in index ranges, as the four arrays that the statements take.
 struct RangePositions {
@@ -30,16 +31,23 @@ struct RangePositions {
   }
 };
 
+DueRangeId range_of(const Rows& rows, int row) {
+  return {std::string(rows.text(row, 0)), rows.small_integer(row, 1)};
+}
+
 }  // namespace
 
 void JobBacklogs::add_parameters(const std::vector<std::string>& names,
                                  Parameters& parameters) const {
   RangePositions ends;
+  std::vector<std::int64_t> max_passed;
   decltype(SerialBacklog::keys) merged;
   for (const auto& [id, range] : ranges_) {
     if (std::ranges::count(names, id.first) == 0) continue;
-    ends.add(id, range.end_at, range.end_id);
-    for (const auto& [key, limit] : range.backlog.keys)
+    ends.add(id, range.skipped.end_at, range.skipped.end_id);
+    const bool next_jobs_are_blocked = range.is_unfinished && !range.reread;
+    max_passed.push_back(next_jobs_are_blocked ? SerialBacklog::min_jobs : range.max_passed);
+    for (const auto& [key, limit] : range.skipped.backlog.keys)
       merged[key] = std::max(merged[key], limit);
   }
   std::vector<std::string> queues;
@@ -51,35 +59,42 @@ void JobBacklogs::add_parameters(const std::vector<std::string>& names,
     limits.push_back(limit);
   }
   ends.append_to(parameters);
+  parameters.integers(max_passed).integer(usual_max_passed);
   parameters.texts(queues).texts(keys).integers(limits);
+}
+
+bool JobBacklogs::is_unfinished(const std::vector<std::string>& names) const {
+  return std::ranges::any_of(ranges_, [&](const auto& entry) {
+    return entry.second.is_unfinished && std::ranges::count(names, entry.first.first) > 0;
+  });
 }
 
 std::optional<Call> JobBacklogs::scan(const std::vector<std::string>& names,
                                       std::optional<Timestamp> now) {
   now_ = now.value_or(system_clock().wall());
-  std::vector<std::string> due;
+  scanning_.clear();
   for (const auto& name : names) {
     auto& last = scanned_at_[name];
-    if (last <= now_ && now_ - last < backlog_scan_interval) continue;
+    if (last <= now_ && now_ - last < backlog_scan_interval && !is_unfinished({name})) continue;
     last = now_;
-    due.push_back(name);
+    scanning_.push_back(name);
   }
-  if (due.empty()) return std::nullopt;
+  if (scanning_.empty()) return std::nullopt;
   RangePositions starts;
   std::vector<std::int64_t> sizes;
-  rereading_.clear();
   for (auto& [id, range] : ranges_) {
-    if (std::ranges::count(due, id.first) == 0) continue;
-    const bool stale = range.backlog.is_stale(now_);
-    if (stale) {
-      rereading_.push_back(id);
-      range.scan_jobs = std::min(range.backlog.jobs + range.scan_jobs, max_backlog_scan_jobs);
+    if (std::ranges::count(scanning_, id.first) == 0) continue;
+    const auto& known = range.skipped.backlog;
+    if (!range.is_unfinished && known.jobs > 0 && known.is_stale(now_)) {
+      range.reread.emplace();
+      range.scan_jobs = std::min(known.jobs + range.scan_jobs, SerialBacklog::max_read_jobs);
     }
-    starts.add(id, stale ? std::nullopt : std::optional(range.end_at), range.end_id);
+    const auto& front = range.reread ? *range.reread : range.skipped;
+    starts.add(id, front.end_at, front.end_id);
     sizes.push_back(range.scan_jobs);
   }
   Call call{"jobs_backlogs"};
-  call.parameters.time_if(now).boolean(transport_ == JobTransport::broker).texts(due);
+  call.parameters.time_if(now).boolean(transport_ == JobTransport::broker).texts(scanning_);
   starts.append_to(call.parameters);
   call.parameters.integers(sizes).integer(SerialBacklog::min_jobs);
   call.parameters.integer(SerialBacklog::min_age.count());
@@ -88,44 +103,65 @@ std::optional<Call> JobBacklogs::scan(const std::vector<std::string>& names,
 }
 
 void JobBacklogs::on_scanned(const Rows& rows) {
-  for (const auto& id : std::exchange(rereading_, {}))
-    ranges_[id].backlog = {};
-  for (int row = 0; row < rows.size();)
-    row = extend(rows, row);
-  // The last row that a scan reads is never skipped.
+  std::map<DueRangeId, Scanned> found;
+  for (int row = 0; row < rows.size();) {
+    const auto id = range_of(rows, row);
+    auto& range = ranges_[id];
+    found[id] = extend(range.reread ? *range.reread : range.skipped, rows, row);
+  }
+  for (auto& [id, range] : ranges_) {
+    if (std::ranges::count(scanning_, id.first) > 0) conclude(range, found[id]);
+  }
   std::erase_if(ranges_, [](const auto& entry) {
-    return entry.second.backlog.jobs < SerialBacklog::min_jobs - 1;
+    return entry.second.skipped.backlog.jobs == 0 && !entry.second.stopped_at;
   });
 }
 
-int JobBacklogs::extend(const Rows& rows, int first) {
-  const auto id_of = [&](int row) {
-    return DueRangeId{std::string(rows.text(row, 0)), rows.small_integer(row, 1)};
-  };
-  const auto id = id_of(first);
-  auto& range = ranges_[id];
-  if (range.backlog.jobs == 0) range.backlog.read_at = now_;
+void JobBacklogs::on_failed() {
+  for (auto& [id, range] : ranges_)
+    range.max_passed = usual_max_passed;
+}
+
+JobBacklogs::Scanned JobBacklogs::extend(Front& front, const Rows& rows, int& row) const {
+  if (front.backlog.jobs == 0) front.backlog.read_at = now_;
   std::int64_t read = 0;
   bool open = true;
-  int row = first;
-  for (; row < rows.size() && id_of(row) == id; ++row) {
+  for (const auto id = range_of(rows, row); row < rows.size() && range_of(rows, row) == id; ++row) {
     if (!open) continue;
     read = rows.integer(row, 2);
-    range.end_at = rows.time(row, 3);
-    range.end_id = rows.uuid(row, 4);
+    front.end_at = rows.time(row, 3);
+    front.end_id = rows.uuid(row, 4);
     const bool blocked = rows.boolean(row, 9);
     open = !rows.boolean(row, 8) && (blocked || rows.boolean(row, 10));
     if (!open) continue;
-    const bool remembered = range.backlog.add_key(
+    const bool remembered = front.backlog.add_key(
         std::string(rows.text(row, 5)), std::string(rows.text(row, 6)), rows.integer(row, 7));
     open = remembered || blocked;
   }
-  range.backlog.jobs += read - 1;
-  const bool found_no_end = read == range.scan_jobs;
-  if (found_no_end) scanned_at_.erase(id.first);
-  range.scan_jobs = std::min((found_no_end ? read : SerialBacklog::min_jobs) * backlog_scan_growth,
-                             max_backlog_scan_jobs);
-  return row;
+  // The last row that a scan reads is never skipped.
+  front.backlog.jobs += read - 1;
+  return {read, front.end_id};
+}
+
+void JobBacklogs::conclude(Range& range, const Scanned& scanned) const {
+  range.is_unfinished = scanned.jobs == range.scan_jobs;
+  if (range.is_unfinished) {
+    range.scan_jobs = std::min(range.scan_jobs * backlog_scan_growth, SerialBacklog::max_read_jobs);
+    return;
+  }
+  if (range.reread) {
+    range.skipped = *std::exchange(range.reread, std::nullopt);
+    range.skipped.backlog.read_at = now_;
+  }
+  const bool is_long = range.skipped.backlog.jobs >= SerialBacklog::min_jobs - 1;
+  if (!is_long) range.skipped = {};
+  range.scan_jobs = SerialBacklog::min_jobs * (is_long ? backlog_scan_growth : 1);
+  // Scans do not pass a job that may run. If it stays, as when an open transaction has locked it,
+  // only the fetch itself can get to the jobs behind the backlog that follows it.
+  const bool has_stayed = scanned.last && scanned.last == range.stopped_at;
+  range.max_passed = has_stayed ? std::min(range.max_passed * max_passed_growth, unlimited_jobs)
+                                : usual_max_passed;
+  range.stopped_at = scanned.last;
 }
 
 }  // namespace postrider::store::postgres

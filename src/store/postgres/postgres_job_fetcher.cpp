@@ -139,11 +139,12 @@ Result<TaskBatch> JobFetcher::take_due(const Plan& plan, const TakeRequest& requ
                              next_due_call(request)};
   POSTRIDER_TRY(
       complete_fetch_call(plan, turn_fetch_of(request), "jobs_take_in_turn", calls[1], deadline));
-  const auto results = run_with_backlogs(plan, std::move(calls), deadline);
-  if (!results) return results.error();
-  auto batch = read_batch(results->at(1), results->at(2));
-  batch.holds_slots = holds_slots(results->at(1));
-  note_turns(turns, batch, results->at(2));
+  const auto [results, has_read_on] =
+      POSTRIDER_TRY(run_with_backlogs(plan, std::move(calls), deadline));
+  auto batch = read_batch(results.at(1), results.at(2));
+  batch.holds_slots = holds_slots(results.at(1));
+  batch.more = batch.more || has_read_on;
+  note_turns(turns, batch, results.at(2));
   return batch;
 }
 
@@ -160,11 +161,12 @@ Result<TaskBatch> JobFetcher::hand_out(HandOutRequest request, Deadline deadline
   for (const auto& route : plan.fetch.names)
     fetch.wanted[route] = std::min(request.limit, most_tasks);
   POSTRIDER_TRY(complete_fetch_call(plan, fetch, "jobs_hand_out_in_turn", calls[0], deadline));
-  const auto results = run_with_backlogs(plan, std::move(calls), deadline);
-  if (!results) return results.error();
-  auto batch = read_batch(results->at(0), results->at(1));
-  note_turns(routes_.turns, batch, results->at(1));
-  batch.more = batch.more || batch.tasks.size() >= std::min(request.limit, most_tasks);
+  const auto [results, has_read_on] =
+      POSTRIDER_TRY(run_with_backlogs(plan, std::move(calls), deadline));
+  auto batch = read_batch(results.at(0), results.at(1));
+  note_turns(routes_.turns, batch, results.at(1));
+  const bool is_full = batch.tasks.size() >= std::min(request.limit, most_tasks);
+  batch.more = batch.more || has_read_on || is_full;
   return with_other_lanes(std::move(batch), plan.due);
 }
 
@@ -192,20 +194,24 @@ Result<void> JobFetcher::complete_fetch_call(const Plan& plan, const JobTurns::F
 }
 
 /// Completes the calls with the lanes, and runs a scan of the backlogs after them if one is due.
-/// That scan reads from the front, so with positions it runs only as often as their own.
-Result<std::vector<Rows>> JobFetcher::run_with_backlogs(const Plan& plan, std::vector<Call> calls,
-                                                        Deadline deadline) {
+/// That scan may read from the front, so with positions it starts only as often as their own.
+Result<JobFetcher::Fetched> JobFetcher::run_with_backlogs(const Plan& plan, std::vector<Call> calls,
+                                                          Deadline deadline) {
   for (auto& call : calls)
     plan.add_lanes(call);
-  const bool may_scan =
-      !plan.due ||
-      (plan.due->scanned && std::ranges::any_of(plan.due->lanes, &DueLanes::Lane::has_serial_key));
   auto& backlogs = plan.hints.backlogs;
-  const auto scan = may_scan ? backlogs.scan(plan.fetch.names, plan.fetch.now) : std::nullopt;
+  const auto& names = plan.fetch.names;
+  const bool was_unfinished = backlogs.is_unfinished(names);
+  const bool may_scan = !plan.due || plan.due->scanned || was_unfinished;
+  const auto scan = may_scan ? backlogs.scan(names, plan.fetch.now) : std::nullopt;
   if (scan) calls.push_back(*scan);
   auto results = run(plan, std::move(calls), deadline);
-  if (results && scan) backlogs.on_scanned(results->back());
-  return results;
+  if (!results) {
+    backlogs.on_failed();
+    return results.error();
+  }
+  if (scan) backlogs.on_scanned(results->back());
+  return Fetched{std::move(results).value(), was_unfinished || backlogs.is_unfinished(names)};
 }
 
 Result<std::vector<Rows>> JobFetcher::run(const Plan& plan, std::vector<Call> calls,

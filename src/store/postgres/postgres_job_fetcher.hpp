@@ -56,14 +56,17 @@ class JobFetcher {
 
     void add_lanes(Call& call) const;
   };
+  struct Fetched {
+    std::vector<Rows> results;
+    bool has_read_on = false;  ///< in a long backlog, so that the next fetch gets further
+  };
 
   Result<void> find_lanes(Plan& plan, Deadline deadline);
   Result<TaskBatch> take_due(const Plan& plan, const TakeRequest& request,
                              const std::vector<Uuid>& dispatches, Deadline deadline);
   Result<void> complete_fetch_call(const Plan& plan, const JobTurns::Fetch& fetch,
                                    std::string_view in_turn, Call& call, Deadline deadline);
-  Result<std::vector<Rows>> run_with_backlogs(const Plan& plan, std::vector<Call> calls,
-                                              Deadline deadline);
+  Result<Fetched> run_with_backlogs(const Plan& plan, std::vector<Call> calls, Deadline deadline);
   Result<std::vector<Rows>> run(const Plan& plan, std::vector<Call> calls, Deadline deadline);
 
   PostgresConnection& connection_;

@@ -183,7 +183,7 @@ ORDER BY
 
 -- piece: take_from_lane
 -- The jobs of lane `l` that may run: those of `fronts`, and then those behind its known backlog. It
--- stops when it has enough, and passes over jobs that another worker has locked.
+-- stops when it has enough or has read too many, and passes over jobs that another worker has locked.
 SELECT x.*
 FROM (
   SELECT f.*
@@ -196,17 +196,20 @@ FROM (
 UNION ALL
 SELECT x.*
 FROM (
-  SELECT {{candidate_columns}}
-  FROM {schema}{prefix}outbox_deliveries AS d
-  WHERE d.queue = a.queue
-    AND d.priority = l.priority
-    AND {{pending 'database'}}
-    AND d.available_at <= (SELECT c.now FROM clock AS c)
-    AND (d.available_at, d.id) >= (l.skip_at, l.skip_id)
-    AND {{take_admits}}
-  ORDER BY d.available_at, d.id
-  LIMIT a.at_most
-  FOR NO KEY UPDATE OF d SKIP LOCKED) AS x
+  SELECT {{admission_columns}}
+  FROM (
+    SELECT {{admission_columns}}
+    FROM {schema}{prefix}outbox_deliveries AS d
+    WHERE d.queue = a.queue
+      AND d.priority = l.priority
+      AND {{pending 'database'}}
+      AND d.available_at <= (SELECT c.now FROM clock AS c)
+      AND (d.available_at, d.id) >= (l.skip_at, l.skip_id)
+    ORDER BY d.available_at, d.id
+    LIMIT a.at_most + {{max_passed a.queue l.priority}}) AS d
+  WHERE {{take_admits}}
+  OFFSET 0) AS f
+  CROSS JOIN LATERAL ({{lock_front}}) AS x
 
 -- piece: take_admits
 (d.serial_key IS NULL OR ({{take_key_admits}}))
@@ -509,16 +512,19 @@ FROM (
 UNION ALL
 SELECT x.*
 FROM (
-  SELECT {{candidate_columns}}
-  FROM {schema}{prefix}outbox_deliveries AS d
-  WHERE d.route = a.route
-    AND {{pending 'broker'}}
-    AND d.available_at <= (SELECT c.now FROM clock AS c)
-    AND (d.available_at, d.id) >= (a.skip_at, a.skip_id)
-    AND {{hand_out_admits}}
-  ORDER BY d.available_at, d.id
-  LIMIT a.at_most
-  FOR NO KEY UPDATE OF d SKIP LOCKED) AS x
+  SELECT {{admission_columns}}
+  FROM (
+    SELECT {{admission_columns}}
+    FROM {schema}{prefix}outbox_deliveries AS d
+    WHERE d.route = a.route
+      AND {{pending 'broker'}}
+      AND d.available_at <= (SELECT c.now FROM clock AS c)
+      AND (d.available_at, d.id) >= (a.skip_at, a.skip_id)
+    ORDER BY d.available_at, d.id
+    LIMIT a.at_most + {{max_passed a.route 0}}) AS d
+  WHERE {{hand_out_admits}}
+  OFFSET 0) AS f
+  CROSS JOIN LATERAL ({{lock_front}}) AS x
 
 -- piece: hand_out_admits
 {{not_paused d q}}

@@ -176,16 +176,18 @@ charged AS (
   WHERE q.queue = b.queue)
 
 -- piece: backlog_parameters
--- Where the known backlog of each lane ends, and its serial keys. See serial_backlog.hpp.
+-- Where the known backlog of each lane ends, how many blocked jobs a fetch steps over behind it and
+-- in other lanes, and the backlog's serial keys. See postgres_job_backlogs.hpp.
 skip_names text[], skip_priorities integer[], skip_times timestamptz[], skip_ids uuid[],
+skip_max_passed bigint[], max_passed bigint,
 key_queues text[], key_names text[], key_limits bigint[]
 
 -- piece: skipped_and_fronts transport
 -- `skipped` has the end of each known backlog, and `fronts` the only jobs of its keys that may run.
 skipped AS MATERIALIZED (
-  SELECT s.name, s.priority, s.available_at, s.id
-  FROM unnest($skip_names, $skip_priorities, $skip_times, $skip_ids) AS s (
-    name, priority, available_at, id)),
+  SELECT s.name, s.priority, s.available_at, s.id, s.max_passed
+  FROM unnest($skip_names, $skip_priorities, $skip_times, $skip_ids, $skip_max_passed) AS s (
+    name, priority, available_at, id, max_passed)),
 fronts AS MATERIALIZED (
   SELECT f.id, f.status, f.transport, f.queue, f.route, f.priority, f.available_at
   FROM unnest($key_queues, $key_names, $key_limits) AS k (queue, serial_key, serial_limit)
@@ -210,13 +212,22 @@ fronts AS MATERIALIZED (
 d.id, d.queue, d.serial_key, d.serial_limit, d.event_seq,
 octet_length(d.checkpoint) AS checkpoint_bytes
 
+-- piece: admission_columns
+-- What decides whether the job `d` may run, and what lock_front compares.
+d.id, d.status, d.transport, d.available_at, d.queue, d.serial_key, d.serial_limit, d.event_seq
+
+-- piece: max_passed name priority
+coalesce(
+  (SELECT s.max_passed FROM skipped AS s WHERE s.name = {{name}} AND s.priority = {{priority}}),
+  $max_passed)
+
 -- piece: lock_front
--- Locks the job `f` of `fronts`, unless it has changed or somebody else has it.
+-- Locks the job `f`, unless it has changed or somebody else has it.
 SELECT {{candidate_columns}}
 FROM {schema}{prefix}outbox_deliveries AS d
 WHERE d.id = f.id
-  AND (d.status, d.transport, d.available_at) IS NOT DISTINCT FROM
-    (f.status, f.transport, f.available_at)
+  AND (d.status, d.transport, d.available_at, d.queue) IS NOT DISTINCT FROM
+    (f.status, f.transport, f.available_at, f.queue)
 FOR NO KEY UPDATE OF d SKIP LOCKED
 
 -- piece: fitting

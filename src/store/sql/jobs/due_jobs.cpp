@@ -13,6 +13,8 @@ namespace {
 
 /// Pages grow to this many rows when a take finds many that have to wait behind their serial keys.
 constexpr std::size_t most_page_rows = 1000;
+/// Asking whether a key is blocked costs about as much as reading this many jobs.
+constexpr std::int64_t jobs_per_key_lookup = 16;
 
 DueJob read_due_job(const Query& row) {
   return {row.text(0),
@@ -40,14 +42,44 @@ DueRange::DueRange(Connection& connection, Place place, Timestamp now, std::size
       // One more tells whether there are more.
       page_size_(std::min(wanted, most_page_rows - 1) + 1),
       skipped_(
-          &hints.skipped[{place_.route.empty() ? place_.queue : place_.route, place_.priority}]) {
-  if (!skipped_->backlog.is_stale(now)) return;
-  *skipped_ = {};
-  skipped_->backlog.read_at = now;
+          &hints.skipped[{place_.route.empty() ? place_.queue : place_.route, place_.priority}]) {}
+
+/// A short backlog that is stale is forgotten. A long one stays in use while it is read again.
+Result<void> DueRange::refresh_backlog() {
+  auto& skipped = *skipped_;
+  if (std::exchange(skipped.is_unfinished, false)) skipped.backlog.read_at = now_;
+  if (!skipped.reread) {
+    if (!skipped.backlog.is_stale(now_)) return {};
+    skipped.reread.emplace();
+  }
+  const bool is_short = skipped.backlog.jobs < SerialBacklog::max_read_jobs;
+  if (!is_short) has_read_on_ = !POSTRIDER_TRY(reread_backlog(*skipped.reread));
+  if (has_read_on_) return {};
+  skipped = {*skipped.reread, std::nullopt};
+  skipped.backlog.read_at = now_;
+  return {};
+}
+
+/// Returns whether `reread` is complete. It ends before a job that it cannot stand for.
+Result<bool> DueRange::reread_backlog(SkippedPart& reread) {
+  auto rows = page_after(reread.last, SerialBacklog::max_read_jobs);
+  std::int64_t read = 0;
+  for (; rows.next(); ++read) {
+    auto job = read_due_job(rows);
+    if (stands_before(skipped_->last, job) || !job.serial_key) break;
+    if (!reread.backlog.add_key(job.queue, *job.serial_key, job.serial_limit)) break;
+    ++reread.backlog.jobs;
+    reread.last = std::move(job);
+  }
+  POSTRIDER_TRY(rows.result());
+  return read < SerialBacklog::max_read_jobs;
 }
 
 Result<const DueJob*> DueRange::front() {
-  if (!std::exchange(has_chosen_, true)) POSTRIDER_TRY(choose_turns());
+  if (!std::exchange(has_chosen_, true)) {
+    POSTRIDER_TRY(refresh_backlog());
+    POSTRIDER_TRY(choose_turns());
+  }
   if (!in_turn_.empty()) return &in_turn_.front();
   for (;;) {
     auto job = oldest();
@@ -93,6 +125,10 @@ Result<const DueJob*> DueRange::oldest() {
   if (!after_) {
     if (auto read = read_backlog_fronts(); !read) return read.error();
   }
+  if (read_of_backlog_ >= SerialBacklog::max_read_jobs) {
+    has_read_on_ = skipped_->is_unfinished = true;
+    return nullptr;
+  }
   if (position_ == page_.size() && !last_page_) {
     if (auto read = read_page(); !read) return read.error();
   }
@@ -108,6 +144,8 @@ void DueRange::pop_oldest(Passed passed) {
   if (!extends_backlog_) return;
   skipped_->last = job;
   if (passed != Passed::blocked) return;
+  const bool is_known = backlog.keys.contains({job.queue, *job.serial_key});
+  read_of_backlog_ += is_known ? 1 : jobs_per_key_lookup;
   backlog.add_key(job.queue, *job.serial_key, job.serial_limit);
   ++backlog.jobs;
 }
@@ -138,15 +176,19 @@ Result<void> DueRange::read_page() {
   if (!std::exchange(in_backlog_, false)) after_ = std::move(page_.back());
   page_.clear();
   position_ = 0;
-  auto rows = connection_.named(place_.due);
-  bind_place(rows);
-  rows.bind(":after_time", after_->available_at).bind(":after_id", after_->id);
-  rows.bind(":limit", static_cast<std::int64_t>(page_size_));
+  auto rows = page_after(*after_, static_cast<std::int64_t>(page_size_));
   while (rows.next())
     page_.push_back(read_due_job(rows));
   last_page_ = page_.size() < page_size_;
   page_size_ = std::min(page_size_ * 4, most_page_rows);
   return rows.result();
+}
+
+AnyQuery DueRange::page_after(const DueJob& job, std::int64_t size) const {
+  auto rows = connection_.named(place_.due);
+  bind_place(rows);
+  rows.bind(":after_time", job.available_at).bind(":after_id", job.id).bind(":limit", size);
+  return rows;
 }
 
 Result<std::optional<Timestamp>> DueRange::next_due() {
@@ -182,6 +224,10 @@ Result<const DueJob*> DueQueue::front() {
 
 void DueQueue::pop(Passed passed) {
   ranges_[current_].pop(passed);
+}
+
+bool DueQueue::has_read_on() const {
+  return std::ranges::any_of(ranges_, &DueRange::has_read_on);
 }
 
 /// Looks at a less urgent priority only when the more urgent ones have nothing.

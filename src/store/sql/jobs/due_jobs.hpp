@@ -38,9 +38,13 @@ struct DueJob {
 };
 
 /// A backlog that fetches skip, up to and including the job `last`.
-struct SkippedJobs {
+struct SkippedPart {
   SerialBacklog backlog;
   DueJob last;
+};
+struct SkippedJobs : SkippedPart {
+  std::optional<SkippedPart> reread;  ///< replaces the backlog when it is complete
+  bool is_unfinished = false;         ///< the last fetch stopped before the backlog's end
 };
 using SkippedRanges = std::map<DueRangeId, SkippedJobs>;
 
@@ -79,12 +83,17 @@ class DueRange {
   /// When the first of the rows that are not due yet will be; nothing when there is none.
   Result<std::optional<Timestamp>> next_due();
   [[nodiscard]] int priority() const noexcept { return place_.priority; }
+  /// Whether it has read only a part of a long backlog, so that the next fetch gets further.
+  [[nodiscard]] bool has_read_on() const noexcept { return has_read_on_; }
 
  private:
+  Result<void> refresh_backlog();
+  Result<bool> reread_backlog(SkippedPart& reread);
   Result<void> choose_turns();
   Result<const DueJob*> oldest();
   void pop_oldest(Passed passed);
   Result<void> read_page();
+  [[nodiscard]] AnyQuery page_after(const DueJob& job, std::int64_t size) const;
   Result<void> read_backlog_fronts();
   [[nodiscard]] bool was_skipped(const Query& row, const DueJob& job) const;
   void bind_place(Query& row) const;
@@ -105,6 +114,8 @@ class DueRange {
   std::optional<DueJob> after_;  ///< where the next page starts; empty before the first page
   bool in_backlog_ = false;      ///< the page holds the first jobs of the skipped keys
   bool extends_backlog_ = true;  ///< every job so far has been added to the backlog or is gone
+  std::int64_t read_of_backlog_ = 0;
+  bool has_read_on_ = false;
 };
 
 /// The ranges of one queue: by priority, or merged by how long each row has waited.
@@ -117,6 +128,7 @@ class DueQueue {
   void pop(Passed passed);
   /// Requires: `front` has come to the end, or to a row that has to wait.
   Result<std::optional<Timestamp>> next_due();
+  [[nodiscard]] bool has_read_on() const;
 
  private:
   /// Less is more urgent.

@@ -56,6 +56,7 @@ class JobTaking {
       const auto wanted = std::min(share.at_most, limit_ - batch_.tasks.size());
       DueQueue jobs(connection_, share.queue, request.ageing, now_, wanted, hints_);
       if (auto taken = take_from(jobs, wanted, ""); !taken) return taken.error();
+      batch_.more = batch_.more || jobs.has_read_on();
     }
     return finish();
   }
@@ -67,6 +68,7 @@ class JobTaking {
       DueRange::Place place{"jobs_due_by_route", "jobs_next_due_by_route", "", 0, route};
       DueRange jobs(connection_, std::move(place), now_, wanted, hints_);
       if (auto taken = take_from(jobs, wanted, route); !taken) return taken.error();
+      batch_.more = batch_.more || jobs.has_read_on();
     }
     return finish();
   }
