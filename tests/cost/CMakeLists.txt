@@ -15,16 +15,17 @@ postrider_suite(cost_suite
 if(TARGET postrider_store_sqlite)
   postrider_test(sqlite_cost_test
     LABEL conformance
-    PART soak FOR Large/*
+    PART backlogs FOR Large/*
     SOURCES counted_sqlite.cpp ../backends/sqlite_database.cpp
     DEPENDS cost_suite store_sqlite postrider_dep_sqlite3
     ONE_PROCESS ON)
+  set_tests_properties(sqlite_cost_test PROPERTIES TIMEOUT 1200)
 endif()
 
 if(TARGET postrider_store_postgres)
   postrider_test(postgres_cost_test
     LABEL conformance
-    PART soak FOR Large/*
+    PART backlogs FOR Large/*
     SOURCES counted_postgres.cpp
     DEPENDS cost_suite test_postgres_database
     ONE_PROCESS ON)
@@ -41,7 +42,5 @@ if(TARGET postrider_store_mariadb)
     ONE_PROCESS ON)
   postrider_use_servers(mariadb_cost_test mariadb)
   postrider_test_on_mysql(mariadb_cost_test conformance "*-Large/*")
-  # They read the counters of the whole server.
-  set_tests_properties(mariadb_cost_test mysql/mariadb_cost_test PROPERTIES RUN_SERIAL ON)
   set_tests_properties(mariadb_cost_test PROPERTIES TIMEOUT 1200)
 endif()

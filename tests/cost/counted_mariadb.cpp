@@ -1,5 +1,5 @@
 // Counts the rows and index entries that MariaDB or MySQL has read. The counters are those of the
-// whole server, so no other test may use it meanwhile.
+// whole server, so the test has a server of its own.
 
 #include "backends/mariadb_database.hpp"
 #include "cost/counted_database.hpp"
@@ -59,7 +59,8 @@ class CountedMariadb final : public CountedDatabase {
     return sum;
   }
 
-  MariadbDatabase database_;
+  MariadbServer server_{std::vector<std::string>{"innodb-buffer-pool-size=256M"}};
+  MariadbDatabase database_{{}, &server_};
   std::vector<std::string> initial_rows_ = database_.rows_as_inserts();
   std::unique_ptr<MariadbSession> session_ = database_.open_session();
   std::int64_t before_ = 0;
