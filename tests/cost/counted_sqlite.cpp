@@ -41,6 +41,7 @@ class CountedSqlite final : public CountedDatabase {
     connection_.reset();
     database_ = std::make_unique<SqliteDatabase>();
     connection_ = std::make_unique<RawConnection>(database_->path());
+    connection_->must("PRAGMA cache_size = -1000000; PRAGMA synchronous = OFF");  // for the fills
   }
 
   void analyze() override { run("ANALYZE"); }
