@@ -1,8 +1,11 @@
 #include <postrider/saga/operations.hpp>
 
 #include <algorithm>
+#include <set>
+#include <span>
 #include <utility>
 
+#include "base/try.hpp"
 #include "core/saga_decisions.hpp"
 #include "saga/code_journal.hpp"
 #include "saga/saga_tables.hpp"
@@ -19,11 +22,30 @@ using saga_sql::CodeJournal;
 using saga_sql::is_code;
 using saga_sql::SagaTables;
 
-void mark_overdue(SagaInstance& instance, Timestamp now) {
+bool is_late(const SagaInstance& instance, Timestamp now) {
   const auto timer = next_timer(instance);
-  if (instance.stuck_reason.empty() && timer && timer->due_at < now - saga_timer_grace) {
-    instance.stuck_reason = "timer_overdue";
+  return instance.stuck_reason.empty() && timer && timer->due_at < now - saga_timer_grace;
+}
+
+bool is_late_code(const SagaInstance& instance, Timestamp now) {
+  return is_code(instance) && is_late(instance, now);
+}
+
+/// A saga as code is not overdue while it only waits in a queue that has a worker.
+Result<void> mark_overdue(SagaTables& tables, std::span<SagaInstance> instances, Timestamp now) {
+  std::set<std::string> queued;
+  if (std::ranges::any_of(instances, [&](const auto& each) { return is_late_code(each, now); })) {
+    const auto rows = POSTRIDER_TRY(
+        saga_sql::query(tables.session(), "journal_queued",
+                        {{":overdue", Timestamp(now - saga_timer_grace)}}, {SqlType::text}));
+    for (const auto& row : rows)
+      queued.insert(as_text(row[0]));
   }
+  for (auto& instance : instances) {
+    if (is_late(instance, now) && !queued.contains(instance.saga))
+      instance.stuck_reason = "timer_overdue";
+  }
+  return {};
 }
 
 StepState state_of(const core::CodeStep& step) {
@@ -121,18 +143,20 @@ Result<std::vector<SagaInstance>> SagaOperations::list(const SagaTransaction& tr
     if (!last) return last.error();
     until = last->started_at;
   }
-  auto found = tables.instances(
-      "saga_list", {{":saga", filter.saga},
-                    {":key", filter.key},
-                    {":state", std::string(filter.state ? to_string(*filter.state) : "")},
-                    {":overdue", filter.stuck ? SqlValue(*now - saga_timer_grace) : SqlValue()},
-                    {":since", filter.since ? SqlValue(*filter.since) : SqlValue()},
-                    {":until", until ? SqlValue(*until) : SqlValue()},
-                    {":after", filter.after},
-                    {":limit", filter.limit}});
-  if (!found) return found;
-  for (auto& instance : *found)
-    mark_overdue(instance, *now);
+  const saga_sql::Parameters parameters{
+      {":saga", filter.saga},
+      {":key", filter.key},
+      {":state", std::string(filter.state ? to_string(*filter.state) : "")},
+      {":overdue", filter.stuck ? SqlValue(*now - saga_timer_grace) : SqlValue()},
+      {":since", filter.since ? SqlValue(*filter.since) : SqlValue()},
+      {":until", until ? SqlValue(*until) : SqlValue()},
+      {":after", filter.after},
+      {":limit", filter.limit}};
+  auto found = POSTRIDER_TRY(tables.instances("saga_list", parameters));
+  if (filter.stuck &&
+      std::ranges::any_of(found, [&](const auto& each) { return is_late_code(each, *now); }))
+    found = POSTRIDER_TRY(tables.instances("saga_list_unqueued", parameters));
+  POSTRIDER_TRY(mark_overdue(tables, found, *now));
   return found;
 }
 
@@ -153,7 +177,7 @@ Result<SagaDetail> SagaOperations::show(const SagaTransaction& transaction,
                       {integer, time, text, text, text, text});
   if (!rows) return rows.error();
 
-  mark_overdue(detail->instance, *now);
+  POSTRIDER_TRY(mark_overdue(tables, {&detail->instance, 1}, *now));
   for (const auto& row : *rows) {
     detail->history.push_back({as_integer(row[0]), as_time(row[1]), as_text(row[2]),
                                as_text(row[3]), as_text(row[4]), as_text(row[5])});

@@ -2,7 +2,7 @@
 
 import json
 
-from stage import PIVOT, Case, call, refuse, step, transaction, wait
+from stage import LONG_AGO, PIVOT, Case, Database, Flow, Worker, call, refuse, step, transaction, wait
 
 
 class Views(Case):
@@ -38,6 +38,24 @@ class Views(Case):
         self.assertIn(flow.id, self.db.cli("saga", "list", "--stuck"))
         self.db.cli("saga", "retry-step", flow.id, "a", "--dry-run")
         self.assertEqual(self.steps(flow), [("a", "step", "undo_failed", 1, "an operator")])
+
+    def test_sagas_that_wait_in_a_served_queue_are_not_stuck(self):
+        db = Database()
+        self.workers = [worker := Worker(db, ACTOR_QUEUE="busy", POSTRIDER_WORKER_CONCURRENCY="1")]
+        self.addCleanup(worker.kill)
+        first, queued = (Flow(db, [step("a")], queue="busy") for _ in range(2))
+        unserved = Flow(db, [], saga="placed", queue="bus")
+        hold = first.hold("a")
+        first.start()
+        hold.wait()
+        for flow in (queued, unserved):
+            db.sql(f"UPDATE @saga_instances SET next_timer_at = {LONG_AGO} WHERE id = ?", flow.start().id)
+        listed = json.loads(db.cli("saga", "list", "--stuck", "--format=json"))
+        self.assertEqual([(each["id"], each["stuck_reason"]) for each in listed], [(unserved.id, "timer_overdue")])
+        self.assertIsNone(json.loads(db.cli("saga", "show", queued.id, "--format=json"))["stuck_reason"])
+        self.assertEqual(json.loads(db.cli("status", "--format=json"))["stuck_sagas"], 1)
+        hold.release()
+        queued.ends("completed")
 
     def test_a_saga_beyond_its_pivot_cannot_be_cancelled(self):
         flow = self.flow(transaction("a"), PIVOT, wait("never")).start()

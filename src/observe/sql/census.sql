@@ -9,9 +9,20 @@ GROUP BY consumer, source
 ORDER BY consumer, source;
 
 -- name: census_sagas
--- Reads all instances.
+-- Reads all instances. The subquery is the word `queued_sagas` of the dialects.
 SELECT saga, state,
-  CASE WHEN stuck_reason = '' AND next_timer_at < :overdue THEN 'timer_overdue'
+  CASE WHEN stuck_reason = '' AND next_timer_at < :overdue AND saga NOT IN (
+      SELECT substr(d.job, 6) FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.status = 'pending' AND d.transport = 'database' AND d.job LIKE 'saga.%'
+        AND (d.serial_key IS NOT NULL OR d.available_at <= :overdue)
+        AND d.failure_code <> 'no_handler'
+        AND EXISTS (SELECT 1 FROM {schema}{prefix}outbox_workers AS w
+          WHERE w.state = 'running' AND w.last_seen_at >= :overdue
+            AND replace(w.queues, replace('"q"', 'q', d.queue), '') <> w.queues)
+      UNION
+      SELECT substr(d.job, 6) FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.status = 'dispatched' AND d.worker IS NOT NULL AND d.job LIKE 'saga.%'
+        AND d.delivery_timeout_at >= :overdue) THEN 'timer_overdue'
     ELSE stuck_reason END AS reason,
   count(*)
 FROM {schema}{prefix}saga_instances

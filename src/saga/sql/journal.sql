@@ -71,6 +71,10 @@ WHERE fingerprint = 'code'
 GROUP BY saga, version
 ORDER BY saga, version;
 
+-- name: journal_queued
+-- Indexes: those of pending and of running jobs.
+{queued_sagas};
+
 -- name: journal_orphans
 -- Sagas that got a signal or a cancellation, but never started. Reads the table.
 SELECT DISTINCT b.saga_id

@@ -109,6 +109,21 @@ constexpr auto dialect_words = std::to_array<Placeholder>({
                "FROM {schema}{prefix}outbox_deliveries AS g "
                "WHERE g.event_seq = d.event_seq AND g.route = d.route AND g.generation = 1) END"),
 
+    // The names of the sagas whose jobs run, or wait in a queue that a live worker serves. Such a
+    // saga is late only because that queue is. `census_sagas` has the same query.
+    everywhere("{queued_sagas}", R"(
+      SELECT substr(d.job, 6) FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.status = 'pending' AND d.transport = 'database' AND d.job LIKE 'saga.%'
+        AND (d.serial_key IS NOT NULL OR d.available_at <= :overdue)
+        AND d.failure_code <> 'no_handler'
+        AND EXISTS (SELECT 1 FROM {schema}{prefix}outbox_workers AS w
+          WHERE w.state = 'running' AND w.last_seen_at >= :overdue
+            AND replace(w.queues, replace('"q"', 'q', d.queue), '') <> w.queues)
+      UNION
+      SELECT substr(d.job, 6) FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.status = 'dispatched' AND d.worker IS NOT NULL AND d.job LIKE 'saga.%'
+        AND d.delivery_timeout_at >= :overdue)"),
+
     // Lists of columns, in the order in which src/store/sql/rows.cpp reads them.
     everywhere("{event_columns}",
                "e.seq, e.id, e.aggregate_type, e.aggregate_id, e.aggregate_version, e.type, "

@@ -36,7 +36,7 @@ WHERE queue = :queue;
 SELECT saga, state, stuck_reason, count(*)
 FROM {schema}{prefix}saga_instances
 WHERE stuck_reason <> ''
-  OR next_timer_at < :overdue
+  OR (next_timer_at < :overdue AND saga NOT IN ({queued_sagas}))
 GROUP BY saga, state, stuck_reason
 ORDER BY saga, state, stuck_reason;
 

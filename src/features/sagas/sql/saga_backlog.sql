@@ -8,6 +8,6 @@ SELECT saga, count(CASE WHEN stuck_reason = '' THEN 1 END),
   count(CASE WHEN stuck_reason <> '' THEN 1 END), max(stuck_reason)
 FROM {schema}{prefix}saga_instances
 WHERE stuck_reason <> ''
-  OR next_timer_at < :overdue
+  OR (next_timer_at < :overdue AND saga NOT IN ({queued_sagas}))
 GROUP BY saga
 ORDER BY saga;
