@@ -22,7 +22,7 @@ var (
 // after each wait and each crash, and a step that has finished then returns its stored result. So:
 //
 //   - Outside of steps, use only the input and the results of steps.
-//   - Give each step a name of its own.
+//   - Give each step a name of its own. In a loop, use the item's key, and never range over a map.
 //   - Take the steps one at a time, on the function's goroutine. Map runs work at the same time.
 //   - Return each error of a step that you do not handle, and wrap it only with %w.
 //
@@ -30,8 +30,8 @@ var (
 // path. Its only other error is ErrSagaSuspended.
 //
 // A method cannot have type parameters, so the steps that return a value are functions: Transaction,
-// Step, Call, Wait, Child and Map. A value passes through JSON, even on the first run. A number in an
-// interface arrives as a json.Number, so that it keeps its digits.
+// TransactionWith, Step, StepWith, Call, Wait, Child and Map. A value passes through JSON, even on the
+// first run. A number in an interface arrives as a json.Number, so that it keeps its digits.
 type Saga[Tx any] struct {
 	ID, Name, Key string
 	// Version is the one with which this saga has started. Compare it to keep old steps for old sagas.
@@ -74,6 +74,23 @@ type StepOptions struct {
 	UndoRetryDelays []time.Duration
 }
 
+// StepInfo describes the action or the undo that runs now.
+type StepInfo struct {
+	Name string
+	// Attempt counts from 1. An attempt that a crash has ended is not counted.
+	Attempt int
+	// IsRetry is true if it has been started before. The earlier run of a Step may have taken effect.
+	IsRetry bool
+}
+
+type stepKey struct{}
+
+// StepFrom returns the step whose action or undo was given ctx, and otherwise the zero value.
+func StepFrom(ctx context.Context) StepInfo {
+	info, _ := ctx.Value(stepKey{}).(StepInfo)
+	return info
+}
+
 // Context returns the context of the job that runs the function now, for logs and traces.
 // AttemptFrom finds that job, whose timeout a step of more than nine minutes must extend.
 func (s *Saga[Tx]) Context() context.Context { return s.turn.ctx }
@@ -83,7 +100,11 @@ func (s *Saga[Tx]) Context() context.Context { return s.turn.ctx }
 // panic is retried. The undo can be nil, and gets a transaction in the same way.
 func Transaction[Tx, T any](saga *Saga[Tx], name string, action func(ctx context.Context, tx Tx) (T, error),
 	undo func(ctx context.Context, tx Tx, result T) error, options ...StepOptions) (T, error) {
-	code := &userCode{}
+	return transactionOf(saga, name, &userCode{}, action, undo, options)
+}
+
+func transactionOf[Tx, T any](saga *Saga[Tx], name string, code *userCode, action func(context.Context, Tx) (T, error),
+	undo func(context.Context, Tx, T) error, options []StepOptions) (T, error) {
 	if action != nil {
 		code.action = func(ctx context.Context, given any) (result any, err error) {
 			err = saga.client.deferringCommits(given.(Tx), func(tx Tx) error {
@@ -112,7 +133,11 @@ func Transaction[Tx, T any](saga *Saga[Tx], name string, action func(ctx context
 // and it must then succeed even if the action has never happened.
 func Step[Tx, T any](saga *Saga[Tx], name string, action func(ctx context.Context, key string) (T, error),
 	undo func(ctx context.Context, key string, result *T) error, options ...StepOptions) (T, error) {
-	code := &userCode{}
+	return stepOf(saga, name, &userCode{}, action, undo, options)
+}
+
+func stepOf[Tx, T any](saga *Saga[Tx], name string, code *userCode, action func(context.Context, string) (T, error),
+	undo func(context.Context, string, *T) error, options []StepOptions) (T, error) {
 	if action != nil {
 		code.action = func(ctx context.Context, key any) (any, error) { return action(ctx, key.(string)) }
 	}
@@ -173,7 +198,7 @@ func Call[Reply, Tx any](saga *Saga[Tx], name string, command Command, options .
 			command.Timeout = time.Millisecond
 		}
 		call := &callStep{sagaStep: step, command: command, timeout: orDefault(command.Timeout, noTimer)}
-		step.kind, step.hasUndo, step.attempt = "call", command.Undo != "", call.exchange
+		step.kind, step.hasUndo, step.attempt, step.checkInput = "call", command.Undo != "", call.exchange, call.compareInput
 		if strings.HasPrefix(name, "local/") {
 			return invalid(`the name of a call must not start with "local/"`)
 		} else if call.payload = "{}"; command.Payload != nil {
@@ -255,18 +280,32 @@ func (s *Saga[Tx]) Pivot() error {
 	return err
 }
 
+// Patched returns false if the saga has passed this place under older code, and otherwise true from now
+// on. Take new steps if it is true, and otherwise those that they replace.
+func (s *Saga[Tx]) Patched(patch string) (bool, error) { return s.turn.patched(patch, false) }
+
+// DeprecatePatch takes the place of Patched once no saga needs the old steps, so that a later release
+// can drop the call.
+func (s *Saga[Tx]) DeprecatePatch(patch string) error {
+	_, err := s.turn.patched(patch, true)
+	return err
+}
+
 // Map runs a child saga for each input at the same time, and returns their results in order. If one
 // does not complete, the others are compensated, and the step fails. The children run on the queue of
 // their definition, or else on the parent's.
 func Map[Tx, In, Out any](saga *Saga[Tx], name string, child SagaDefinition[In, Out], inputs []In) ([]Out, error) {
 	return resultOfStep[[]Out](saga.turn, name, func(step *sagaStep) error {
-		children := childrenStep{step, child.name, child.options.Queue, len(inputs), func(index int) (string, error) {
-			if err := child.New("", inputs[index]).err; err != nil {
-				return "", err
+		children := &childrenStep{sagaStep: step, saga: child.name, queue: child.options.Queue, version: child.version, count: len(inputs)}
+		children.input = func(index int, isNew bool) (string, error) {
+			if isNew { // A stricter rule must not stop the parents of children that have begun.
+				if err := child.New("", inputs[index]).err; err != nil {
+					return "", err
+				}
 			}
 			return encodeSagaValue("the input of a child saga", inputs[index])
-		}}
-		step.kind, step.hasUndo, step.attempt = "children", true, children.advance
+		}
+		step.kind, step.hasUndo, step.attempt, step.checkInput = "children", true, children.advance, children.compareInput
 		return checkSagaNames(child.name, "")
 	})
 }

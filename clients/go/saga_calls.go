@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"math"
 )
 
 // ErrSagaNotFound means that the saga has not started, or was purged.
@@ -30,6 +31,8 @@ type NewSaga struct {
 	SagaRef
 	// Input is stored as JSON of at most 1 MiB.
 	Input any
+	// Version is the one that the saga keeps. With 0, its first worker decides.
+	Version int
 
 	err error // what SagaDefinition.New has found wrong
 }
@@ -43,11 +46,27 @@ type NewSignal struct {
 	IdempotencyKey string
 }
 
+// SendOutcome says what has become of a signal or a cancellation.
+type SendOutcome string
+
+const (
+	// SendAccepted means that the saga will see it.
+	SendAccepted SendOutcome = "sent"
+	// SendNotStarted means that it is kept for a saga that does not exist yet.
+	SendNotStarted SendOutcome = "not_started"
+	// SendDuplicate means that it was dropped, because it had been sent before.
+	SendDuplicate SendOutcome = "duplicate"
+	// SendFinished means that it was dropped, because the saga has finished.
+	SendFinished SendOutcome = "finished"
+	// SendPastPivot means that a cancellation was dropped, because the saga has passed its pivot.
+	SendPastPivot SendOutcome = "past_pivot"
+)
+
 // SagaInfo is the state of a saga.
 type SagaInfo struct {
 	ID, Name, Key string
 	State         SagaState
-	// Version is 0 until a worker has run the saga.
+	// Version is 0 until a worker has run a saga that was started without one.
 	Version int
 	// Result is what the function has returned. It is nil unless the saga has completed, and after erasure.
 	Result json.RawMessage
@@ -75,22 +94,30 @@ func (c *Client[Tx]) StartSaga(ctx context.Context, tx Tx, saga NewSaga) (string
 	input, err := encodeSagaValue("a saga's input", saga.Input)
 	if err := firstError(saga.err, saga.check(), err); err != nil {
 		return "", err
+	} else if saga.Version < 0 || saga.Version > math.MaxInt32 {
+		return "", invalid("Version must be from 0 to 2147483647")
 	}
 	j := c.journal(ctx, tx)
-	j.whole(func() { j.start(saga.Name, saga.Key, input, orDefault(saga.Queue, "default"), "") })
+	j.whole(func() { j.start(saga.Name, saga.Key, input, orDefault(saga.Queue, "default"), saga.Version, "") })
 	return j.result(saga.ID())
 }
 
 // SignalSaga sends a signal when the transaction commits. The signal is kept until a wait takes it,
 // even if it comes before the start.
 func (c *Client[Tx]) SignalSaga(ctx context.Context, tx Tx, saga SagaRef, signal NewSignal) error {
+	_, err := c.TrySignalSaga(ctx, tx, saga, signal)
+	return err
+}
+
+// TrySignalSaga is SignalSaga, and also says what has become of the signal.
+func (c *Client[Tx]) TrySignalSaga(ctx context.Context, tx Tx, saga SagaRef, signal NewSignal) (SendOutcome, error) {
 	if signal.Value == nil {
 		signal.Value = true
 	}
 	value, err := encodeSagaValue("a signal", signal.Value)
 	if err := firstError(err, checkShortName("a signal's Name", signal.Name),
 		checkOptionalNames("IdempotencyKey", signal.IdempotencyKey)); err != nil {
-		return err
+		return "", err
 	}
 	unique := newID()
 	if signal.IdempotencyKey != "" {
@@ -102,6 +129,12 @@ func (c *Client[Tx]) SignalSaga(ctx context.Context, tx Tx, saga SagaRef, signal
 // CancelSaga asks a saga to undo its steps. That has no effect once it has passed its pivot or has
 // finished.
 func (c *Client[Tx]) CancelSaga(ctx context.Context, tx Tx, saga SagaRef) error {
+	_, err := c.TryCancelSaga(ctx, tx, saga)
+	return err
+}
+
+// TryCancelSaga is CancelSaga, and also says what has become of the cancellation.
+func (c *Client[Tx]) TryCancelSaga(ctx context.Context, tx Tx, saga SagaRef) (SendOutcome, error) {
 	return c.sendToSaga(ctx, tx, saga, journalRow{cancelRow, "done", "", "null"})
 }
 
@@ -131,13 +164,16 @@ func (c *Client[Tx]) GetSaga(ctx context.Context, tx Tx, saga SagaRef) (*SagaInf
 	return info, nil
 }
 
-func (c *Client[Tx]) sendToSaga(ctx context.Context, tx Tx, saga SagaRef, row journalRow) error {
+func (c *Client[Tx]) sendToSaga(ctx context.Context, tx Tx, saga SagaRef, row journalRow) (SendOutcome, error) {
 	if err := saga.check(); err != nil {
-		return err
+		return "", err
 	}
+	var outcome SendOutcome
 	j := c.journal(ctx, tx)
-	j.whole(func() { j.send(saga.Name, saga.ID(), row, orDefault(saga.Queue, "default")) })
-	return j.err
+	if j.whole(func() { outcome = j.send(saga.Name, saga.ID(), row, orDefault(saga.Queue, "default")) }); j.err != nil {
+		return "", j.err
+	}
+	return outcome, nil
 }
 
 // whole keeps a caller that commits after an error from storing a row without its turn.

@@ -8,7 +8,8 @@ import (
 
 // SagaOptions has the settings of a saga. A field with the zero value has its default.
 type SagaOptions struct {
-	// Version is 1 by default. A saga keeps the version with which it has started; see Saga.Version.
+	// Version is given to each saga that is started with the definition; see Saga.Version. If it is not
+	// set, the saga's first worker decides, and a worker's own version is 1.
 	Version int
 	// Queue is the queue of the saga's jobs. By default it is the one on which the saga was started.
 	Queue string
@@ -25,6 +26,7 @@ type SagaOptions struct {
 type SagaDefinition[In, Out any] struct {
 	name    string
 	options SagaOptions
+	version int // is 0 unless the options have named one
 }
 
 // DefineSaga returns the definition of a saga. Like Define, it panics if the name, an option or a
@@ -33,13 +35,14 @@ type SagaDefinition[In, Out any] struct {
 //	var PlaceOrder = postrider.DefineSaga[Order, Receipt]("place_order")
 func DefineSaga[In, Out any](name string, options ...SagaOptions) SagaDefinition[In, Out] {
 	chosen, err := atMostOne(options)
+	version := chosen.Version
 	if chosen.Version = orDefault(chosen.Version, 1); chosen.Version < 1 || chosen.Version > math.MaxInt32 {
 		err = invalid("Version must be from 1 to 2147483647")
 	}
 	if err := firstError(err, checkSagaNames(name, chosen.Queue), checkPayloadType[In](), checkPayloadType[Out]()); err != nil {
 		panic(fmt.Errorf("%w (in the definition of the saga %q)", err, name))
 	}
-	return SagaDefinition[In, Out]{name, chosen}
+	return SagaDefinition[In, Out]{name, chosen, version}
 }
 
 // Name returns the name of the saga.
@@ -52,7 +55,7 @@ func (d SagaDefinition[In, Out]) Ref(key string) SagaRef {
 
 // New returns a saga for Client.StartSaga, which also reports an invalid key or input.
 func (d SagaDefinition[In, Out]) New(key string, input In) NewSaga {
-	saga := NewSaga{SagaRef: d.Ref(key), Input: input}
+	saga := NewSaga{SagaRef: d.Ref(key), Input: input, Version: d.version}
 	if _, err := encodeTyped("input", input); err != nil {
 		saga.err = fmt.Errorf("%w (in the saga %s)", err, d.name)
 	}

@@ -40,30 +40,42 @@ func (c *Client[Tx]) journal(ctx context.Context, tx Tx) *journal {
 	}}
 }
 
-func (j *journal) start(name, key, input, queue, parentID string) string {
+func (j *journal) start(name, key, input, queue string, version int, parentID string) string {
 	id, now := sagaID(name, key), j.now()
 	if j.insertIfAbsent("saga_instances (id, saga, version, fingerprint, saga_key, parent_id, state, saga_data, progress,"+
 		" failure_code, stuck_reason, row_version, started_at, updated_at, next_timer_at)"+
-		" VALUES (?, ?, 0, 'code', ?, ?, 'running', ?, ?, '', '', 1, "+repeated(now, 3)+")",
-		id, name, key, orNull(parentID), input, j.encodeProgress(sagaProgress{Queue: queue, stored: initialProgress})) {
+		" VALUES (?, ?, ?, 'code', ?, ?, 'running', ?, ?, '', '', 1, "+repeated(now, 3)+")",
+		id, name, version, key, orNull(parentID), input, j.encodeProgress(sagaProgress{Queue: queue, stored: initialProgress})) {
 		j.enqueueTurn(name, id, queue)
 	}
 	return id
 }
 
 // send uses the queue if the saga has not started, or if this transaction cannot see it yet.
-func (j *journal) send(name, id string, row journalRow, queue string) {
+func (j *journal) send(name, id string, row journalRow, queue string) SendOutcome {
 	j.lockSQLite(id)
-	if rows := j.query("SELECT progress FROM @saga_instances WHERE id = ?", id); len(rows) > 0 {
-		queue = j.parseProgress(rows[0][0]).Queue
+	outcome := SendNotStarted
+	if rows := j.query("SELECT state, progress FROM @saga_instances WHERE id = ?", id); len(rows) > 0 {
+		progress := j.parseProgress(rows[0][1])
+		if SagaState(rows[0][0]).isFinished() {
+			return SendFinished
+		} else if row.step == cancelRow && progress.Pivot {
+			return SendPastPivot
+		}
+		outcome, queue = SendAccepted, progress.Queue
 	}
-	j.deliver(name, id, row, queue)
+	if !j.deliver(name, id, row, queue) {
+		return SendDuplicate
+	}
+	return outcome
 }
 
-func (j *journal) deliver(name, id string, row journalRow, queue string) {
-	if j.insertIfAbsent(barrierColumns+" VALUES (?, ?, ?, 0, ?, ?, "+j.now()+")", id, row.step, row.state, row.code, row.reply) {
+func (j *journal) deliver(name, id string, row journalRow, queue string) bool {
+	isNew := j.insertIfAbsent(barrierColumns+" VALUES (?, ?, ?, 0, ?, ?, "+j.now()+")", id, row.step, row.state, row.code, row.reply)
+	if isNew {
 		j.enqueueTurn(name, id, queue)
 	}
+	return isNew
 }
 
 func (j *journal) storeReply(name, id, commandID string, reply *sagaReply) {
@@ -175,13 +187,19 @@ func (j *journal) instance(id string) *sagaInstance {
 		j.number(row[7]), j.parseProgress(row[8]), row[9]}
 }
 
-// entries returns the steps in order.
-func (j *journal) entries(id string) (entries []stepEntry) {
-	for _, row := range j.query("SELECT step, code, reply FROM @saga_barrier WHERE saga_id = ? AND step LIKE ?", id, stepRows+"%") {
-		entries = append(entries, j.parseEntry(journalRow{step: row[0], code: row[1], reply: row[2]}))
+// entries returns the steps in order, and their inputs and refusals by the names of those rows.
+func (j *journal) entries(id string) (entries []stepEntry, values map[string]string) {
+	values = map[string]string{}
+	for _, row := range j.query("SELECT step, code, reply FROM @saga_barrier WHERE saga_id = ? AND (step LIKE ? OR step LIKE ? OR step LIKE ?)",
+		id, stepRows+"%", inputRows+"%", refusalRows+"%") {
+		if strings.HasPrefix(row[0], stepRows) {
+			entries = append(entries, j.parseEntry(journalRow{step: row[0], code: row[1], reply: row[2]}))
+		} else {
+			values[row[0]] = row[2]
+		}
 	}
 	sort.Slice(entries, func(a, b int) bool { return entries[a].N < entries[b].N })
-	return entries
+	return entries, values
 }
 
 func (j *journal) parseEntry(row journalRow) stepEntry {
@@ -323,7 +341,7 @@ type sagaWrite struct {
 	stuck      *stuckMark
 	timer      *due
 	keepsTimer bool
-	row        *journalRow
+	rows       []journalRow
 	history    []historyLine
 }
 
@@ -344,11 +362,15 @@ func (j *journal) write(instance *sagaInstance, change sagaWrite) {
 	texts := []string{"UPDATE @saga_instances SET version = ?, state = ?, progress = ?, failure_code = ?, stuck_reason = ?," +
 		" row_version = ?, updated_at = " + j.now() + times + ", finished_at = " + finished + " WHERE id = ?"}
 	values := [][]any{append(args, instance.id)}
-	if row := change.row; row != nil {
+	if len(change.rows) > 0 {
 		const upsert = "ON CONFLICT (saga_id, step) DO UPDATE SET state = excluded.state, code = excluded.code, reply = excluded.reply"
-		texts = append(texts, "INSERT INTO @"+barrierColumns+" VALUES (?, ?, ?, 0, ?, ?, "+j.now()+") "+
+		texts = append(texts, "INSERT INTO @"+barrierColumns+" VALUES "+repeated("(?, ?, ?, 0, ?, ?, "+j.now()+")", len(change.rows))+" "+
 			j.pick(upsert, "ON DUPLICATE KEY UPDATE state = VALUES(state), code = VALUES(code), reply = VALUES(reply)", upsert))
-		values = append(values, []any{instance.id, row.step, row.state, row.code, row.reply})
+		var args []any
+		for _, row := range change.rows {
+			args = append(args, instance.id, row.step, row.state, row.code, row.reply)
+		}
+		values = append(values, args)
 	}
 	if len(change.history) > 0 {
 		text, args := j.historyInsert(instance, change.history)

@@ -5,12 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"sort"
-	"strconv"
 	"time"
 )
 
-// This file runs sagas in a test, and checks stored sagas against changed code.
+// This file runs sagas in a test.
 
 const (
 	injectedCode   = "injected"
@@ -96,7 +94,8 @@ func (c *Client[Tx]) RunSaga(ctx context.Context, tx Tx, worker *Worker, saga Ne
 		}
 		return c.GetSaga(ctx, tx, saga.SagaRef)
 	})
-	r.summarize(j.entries(r.id))
+	entries, _ := j.entries(r.id)
+	r.summarize(entries)
 	if stop := r.stops[r.id]; stop != nil && r.run.StuckReason == "handler_failed" {
 		j.fail(fmt.Errorf("postrider: the saga %s is stuck at %q: %w", saga.Name, stop.step, stop.explained()))
 	} else if r.run.Failure.Step != "" && !r.hasInjected {
@@ -225,66 +224,4 @@ func (r *sagaRehearsal) answer(j *journal, call *callStep, eventType, commandID 
 	if instance := call.turn.instance; reply != nil {
 		j.storeReply(instance.saga, instance.id, commandID, reply)
 	}
-}
-
-// SagaMismatch is a stored saga that the worker's code would stop.
-type SagaMismatch struct {
-	Saga, Key string
-	// Reason is the stuck reason, such as definition_changed.
-	Reason, Step, Detail string
-}
-
-// HistoryOptions changes what Client.CheckHistories does.
-type HistoryOptions struct {
-	// Finished includes the sagas that have finished.
-	Finished bool
-}
-
-// CheckHistories replays each unfinished saga of the worker's names, and returns those that the code no
-// longer fits. It runs no step and writes nothing, so tx can be a read-only transaction on a production
-// database.
-func (c *Client[Tx]) CheckHistories(ctx context.Context, tx Tx, worker *Worker, options HistoryOptions) ([]SagaMismatch, error) {
-	if worker == nil || len(worker.sagas) == 0 {
-		return nil, invalid("CheckHistories needs a worker that has a saga")
-	}
-	var names []string
-	for name := range worker.sagas {
-		names = append(names, name)
-	}
-	sort.Strings(names)
-	condition := " AND finished_at IS NULL"
-	if options.Finished {
-		condition = ""
-	}
-	var found []SagaMismatch
-	j := c.journal(ctx, tx)
-	for _, name := range names {
-		handler := *worker.sagas[name]
-		handler.transact = func(_ context.Context, _ *Attempt, body func(*journal) error) error { return body(j) }
-		for after, isFull := "", true; isFull; {
-			rows := j.query("SELECT id FROM @saga_instances WHERE id > ? AND saga = ? AND fingerprint = 'code' AND version > 0"+
-				condition+" ORDER BY id LIMIT "+strconv.Itoa(idsPerQuery), after, name)
-			for i := 0; i < len(rows) && j.err == nil; i++ {
-				after = rows[i][0]
-				found = append(found, handler.replayStored(ctx, after)...)
-			}
-			isFull = len(rows) == idsPerQuery
-		}
-	}
-	return found, firstError(j.err, ctx.Err())
-}
-
-// replayStored returns at most one mismatch. An error of the database stays in the handler's journal.
-func (h *sagaHandler) replayStored(ctx context.Context, id string) []SagaMismatch {
-	t := newTurn(ctx, h, &Attempt{Name: "saga." + h.name})
-	t.isDry = true
-	// A running saga can add a step between the two reads of load.
-	if mustRun, err := t.load(id); !mustRun || err != nil || len(t.order) > t.instance.progress.Entries {
-		return nil
-	}
-	_, ending := t.replay()
-	if stop := stopOf(ending, stopStuck); stop != nil {
-		return []SagaMismatch{{h.name, t.instance.key, stop.reason, stop.step, stop.explained().Error()}}
-	}
-	return nil
 }

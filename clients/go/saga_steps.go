@@ -11,6 +11,8 @@ const (
 	maxRecordedErrors = 100
 	maxStepBackoff    = 5 * time.Minute
 	sagaGuard         = "postrider_saga"
+	// freeLosses is how often a transaction can lose its connection without using an attempt.
+	freeLosses = 4
 )
 
 // sagaStep is what all kinds of step have in common.
@@ -21,6 +23,10 @@ type sagaStep struct {
 	retryDelays, undoDelays []time.Duration
 	// attempt takes the action or the undo as far as it can go: it stores an outcome, or a wait.
 	attempt func(entry stepEntry, isUndo bool) error
+	// checkInput is called with the stored input when the function reaches the step. It can be nil.
+	checkInput func(stored string) error
+	// storedInput and refusal are written with the step's entry, unless they are empty.
+	storedInput, refusal string
 	// injected is the failure that a test has asked for.
 	injected SagaFailureKind
 }
@@ -71,7 +77,7 @@ func (s *sagaStep) begin(entry *stepEntry, isUndo bool) []historyLine {
 		entry.Undo = "started"
 		return s.lineIf(wasDue, "undo_began", s.kind)
 	}
-	entry.Undo = s.undoState()
+	entry.Undo, entry.Repeated = s.undoState(), !s.isNew()
 	return s.lineIf(s.isNew(), "began", s.kind)
 }
 
@@ -123,6 +129,16 @@ func (s *sagaStep) giveUp(j *journal, entry stepEntry, isUndo bool, status, code
 	return s.turn.save(j, &entry, append(history, historyLine{status, s.name, code})...)
 }
 
+// refuse speaks only for one attempt. After an earlier one, the step is undone like a failed one.
+func (s *sagaStep) refuse(j *journal, entry stepEntry, isUndo bool, code string) error {
+	if isUndo || entry.Undo != "due" || !entry.Repeated && entry.Attempts == 0 {
+		return s.giveUp(j, entry, isUndo, "refused", code)
+	}
+	entry.Status, entry.Code = "failed", code
+	s.refusal = `{"code":` + j.json(code) + `,"types":[],"fields":{}}`
+	return s.turn.save(j, &entry, historyLine{"refused", s.name, code})
+}
+
 func (s *sagaStep) passPivot(entry stepEntry, _ bool) error {
 	return s.turn.fenced(newWork, func(j *journal) error {
 		s.turn.instance.progress.Pivot = true
@@ -136,7 +152,12 @@ type userCode struct {
 	*sagaStep
 	action func(ctx context.Context, given any) (any, error)
 	undo   func(ctx context.Context, given any, result string) error
+	// input encodes the step's input. It is nil if there is none.
+	input func() (string, error)
 
+	// info describes the attempt that runs now, and hasRun is true once that has called the user's code.
+	info   StepInfo
+	hasRun bool
 	// lateEntry is set once the action of an outside step has started in this turn.
 	lateEntry *stepEntry
 	// isRunning stays true if the user's code ends its goroutine.
@@ -150,6 +171,9 @@ func (u *userCode) define(step *sagaStep, kind string, options []StepOptions) er
 		return invalid("a step needs an action")
 	}
 	u.sagaStep, step.kind, step.hasUndo, step.attempt = step, kind, u.undo != nil, u.try
+	if u.input != nil {
+		step.checkInput = u.compareInput
+	}
 	return step.configure(options, defaultStepDelays)
 }
 
@@ -171,6 +195,7 @@ func (u *userCode) try(entry stepEntry, isUndo bool) (err error) {
 			_ = u.recordFailure(entry, isUndo, errGoexit)
 		}
 	}()
+	u.info, u.hasRun = StepInfo{u.name, entry.Attempts + 1, isUndo && entry.Undo == "started" || !isUndo && !u.isNew()}, false
 	if u.kind == "transaction" {
 		err = u.runInTransaction(entry, isUndo)
 	} else {
@@ -179,21 +204,39 @@ func (u *userCode) try(entry stepEntry, isUndo bool) (err error) {
 	if err != nil && stopOf(err) == nil {
 		err = u.recordFailure(entry, isUndo, err)
 	}
+	if stop := stopOf(err); stop != nil && stop.trouble != nil && u.hasRun && u.kind == "transaction" {
+		return u.countLoss(entry, isUndo, stop)
+	}
 	if stopOf(err, stopInterrupted) != nil && !isUndo && u.lateEntry != nil && u.undoState() != "" {
 		return firstError(u.undoIfLate(), err)
 	}
 	return err
 }
 
+// countLoss records that the transaction has lost its connection. In an outage, this write fails too.
+func (u *userCode) countLoss(entry stepEntry, isUndo bool, stop *sagaStop) error {
+	t, what := u.turn, "error"
+	if entry.Lost++; entry.Lost > freeLosses {
+		return u.recordFailure(entry, isUndo, stop.trouble)
+	} else if isUndo {
+		entry.Undo, what = "started", "undo_error"
+	}
+	return firstError(t.fenced(oldWork, func(j *journal) error {
+		t.storeError(j, u.name, stop.trouble)
+		return t.save(j, &entry, historyLine{what, u.name, fmt.Sprintf("connection lost (%d), no attempt used", entry.Lost)})
+	}), stop)
+}
+
 // call returns the result as JSON, or the error of the user's code, or a stop.
 func (u *userCode) call(given any, entry stepEntry, isUndo bool) (string, error) {
 	t := u.turn
 	var value any
-	u.isRunning = true
+	ctx := context.WithValue(t.ctx, stepKey{}, u.info)
+	u.isRunning, u.hasRun = true, true
 	err := protect(func() (err error) {
 		if isUndo {
-			return u.undo(t.ctx, given, entry.result)
-		} else if value, err = u.action(t.ctx, given); err == nil && t.rehearsal.failsNow(u.sagaStep) {
+			return u.undo(ctx, given, entry.result)
+		} else if value, err = u.action(ctx, given); err == nil && t.rehearsal.failsNow(u.sagaStep) {
 			return Retry(injectedCode, "", 0)
 		}
 		return err
@@ -249,12 +292,12 @@ func (u *userCode) runOutside(entry stepEntry, isUndo bool) error {
 
 func (u *userCode) recordFailure(entry stepEntry, isUndo bool, err error) error {
 	t := u.turn
-	if entry.Undo = t.entries[u.name].Undo; isUndo {
+	if entry.Undo, entry.Repeated = t.entries[u.name].Undo, t.entries[u.name].Repeated && !isUndo; isUndo {
 		entry.Undo = "started"
 	}
 	var refused refusal
 	if errors.As(err, &refused) {
-		return t.fenced(oldWork, func(j *journal) error { return u.giveUp(j, entry, isUndo, "refused", cleanCode(string(refused))) })
+		return t.fenced(oldWork, func(j *journal) error { return u.refuse(j, entry, isUndo, cleanCode(string(refused))) })
 	} else if t.ctx.Err() != nil {
 		return interrupted(t.ctx.Err())
 	}
@@ -298,6 +341,7 @@ func (u *userCode) undoIfLate() error {
 	}
 	ctx, cancel := context.WithTimeout(valuesOnly{t.ctx}, defaultTimeout) // The attempt has probably been replaced.
 	defer cancel()
+	ctx = context.WithValue(ctx, stepKey{}, StepInfo{u.name, 1, true})
 	err := protect(func() error { return u.undo(ctx, u.key(), u.lateEntry.result) })
 	if err == nil {
 		return nil

@@ -23,6 +23,8 @@ type sagaStop struct {
 	kind               stopKind
 	reason, step, note string
 	cause              error
+	// trouble is the error of the database that has interrupted the turn.
+	trouble error
 }
 
 var (

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 )
@@ -11,6 +12,8 @@ import (
 const (
 	turnLength = time.Minute
 	maxRecheck = 30 * time.Second
+	// deploymentLength is how long a saga is left to newer code before it counts as stuck.
+	deploymentLength = 10 * time.Minute
 	// maxIgnoredStops ends a loop that repeats a step until it succeeds.
 	maxIgnoredStops = 2 * maxSagaSteps
 )
@@ -38,6 +41,13 @@ type sagaTurn struct {
 	ignoredStops int
 	written      *stepEntry
 
+	// values has the inputs and refusals of the steps, by the names of their rows.
+	values, writtenValues map[string]string
+	inputBytes            int
+	// displaced has what stored commands and children were given, where the function gives them something else now.
+	displaced map[string]bool
+	patches   map[string]bool
+
 	// How the turn has found the saga stuck. An outside step clears that mark whenever it begins.
 	foundReason string
 	foundMark   *stuckMark
@@ -50,7 +60,8 @@ type sagaTurn struct {
 func newTurn(ctx context.Context, handler *sagaHandler, attempt *Attempt) *sagaTurn {
 	rehearsal, _ := ctx.Value(rehearsalKey{}).(*sagaRehearsal)
 	return &sagaTurn{ctx: ctx, handler: handler, attempt: attempt, rehearsal: rehearsal, endsAt: time.Now().Add(turnLength),
-		entries: map[string]stepEntry{}, reached: map[string]*sagaStep{}, unreached: map[string]bool{}}
+		entries: map[string]stepEntry{}, reached: map[string]*sagaStep{}, unreached: map[string]bool{},
+		values: map[string]string{}, displaced: map[string]bool{}, patches: map[string]bool{}}
 }
 
 func (t *sagaTurn) run(id string) error {
@@ -60,9 +71,26 @@ func (t *sagaTurn) run(id string) error {
 		err = t.conclude(t.replay())
 	}
 	if stop := stopOf(err, stopStuck); stop != nil {
+		if err := t.leaveToNewerCode(stop); err != nil {
+			return err
+		}
 		return t.report(stop)
 	}
 	return err
+}
+
+// leaveToNewerCode puts the job off during a deployment, until a worker with that code has had time to come.
+func (t *sagaTurn) leaveToNewerCode(stop *sagaStop) error {
+	isNewer := stop.reason == "unknown_version"
+	for name := range t.unreached {
+		isNewer = isNewer || stop.reason == "definition_changed" && t.entries[name].Kind == "patch"
+	}
+	if !isNewer || t.attempt.run == nil {
+		return nil
+	} else if age := time.Since(parseTime(t.attempt.run.Event.CreatedAt)); age < deploymentLength {
+		return snoozed("newer_saga", clamp(age/10, time.Second, 15*time.Second))
+	}
+	return nil
 }
 
 func (t *sagaTurn) load(id string) (mustRun bool, err error) {
@@ -72,10 +100,12 @@ func (t *sagaTurn) load(id string) (mustRun bool, err error) {
 			return
 		}
 		t.instance = *instance
-		if mustRun = !instance.state.isFinished() || t.mustReopen(j); !mustRun || instance.version == 0 {
+		if mustRun = !instance.state.isFinished() || t.mustReopen(j); !mustRun || instance.isUntouched() && instance.progress.Entries == 0 {
 			return
 		}
-		for _, entry := range j.entries(id) {
+		entries, values := j.entries(id)
+		t.rememberValues(values)
+		for _, entry := range entries {
 			t.remember(entry)
 			if t.resultBytes += len(entry.result); !entry.Skipped {
 				t.unreached[entry.name] = true
@@ -92,6 +122,15 @@ func (t *sagaTurn) remember(entry stepEntry) {
 	t.entries[entry.name] = entry
 }
 
+func (t *sagaTurn) rememberValues(values map[string]string) {
+	for row, text := range values {
+		if strings.HasPrefix(row, inputRows) {
+			t.inputBytes += len(text) - len(t.values[row])
+		}
+		t.values[row] = text
+	}
+}
+
 func (t *sagaTurn) mustReopen(j *journal) bool {
 	return !t.instance.progress.Erased &&
 		(t.isDry || t.instance.state == SagaCompleted && !t.isPastPivot() && j.row(t.instance.id, undoRow) != nil)
@@ -103,8 +142,8 @@ func (t *sagaTurn) prepare(id string) (mustRun bool, err error) {
 	if mustRun, err = t.load(id); !mustRun || err != nil {
 		return false, err
 	}
-	progress := &t.instance.progress
-	if queue := t.handler.Queue; t.instance.version == 0 && queue != "" && queue != progress.Queue {
+	progress, isKnown := &t.instance.progress, t.instance.version <= t.handler.Version
+	if queue := t.handler.Queue; isKnown && t.instance.isUntouched() && queue != "" && queue != progress.Queue {
 		if err := t.fenced(oldWork, func(j *journal) error {
 			progress.Queue = queue
 			return t.save(j, nil)
@@ -114,7 +153,7 @@ func (t *sagaTurn) prepare(id string) (mustRun bool, err error) {
 	}
 	if t.attempt.Queue != progress.Queue { // A serial key holds within one queue only.
 		return false, t.withJournal(func(j *journal) { j.enqueueTurn(t.instance.saga, id, progress.Queue) })
-	} else if t.instance.state == SagaCompleted {
+	} else if isKnown && t.instance.state == SagaCompleted {
 		return true, t.fenced(oldWork, func(j *journal) error { return t.turnBack(j, "cancelled", true) })
 	}
 	return true, nil
@@ -207,7 +246,7 @@ func (t *sagaTurn) undo(entry stepEntry) error {
 	step := t.reached[entry.name]
 	if isOneOf(entry.Undo, "due", "started") || entry.Undo == "" && entry.Status == "ok" && step.hasUndo {
 		if entry.Undo != "started" {
-			entry.Undo, entry.Attempts = "due", 0
+			entry.Undo, entry.Attempts, entry.Repeated, entry.Lost = "due", 0, false, 0
 		}
 		if !step.hasUndo {
 			return lostUndo(entry.name)
@@ -238,7 +277,7 @@ func (t *sagaTurn) advance(step *sagaStep, entry stepEntry, isUndo bool) error {
 func (t *sagaTurn) finish(j *journal, state SagaState, result string) error {
 	change := sagaWrite{state: state}
 	if t.instance.progress.Wait = nil; result != "" {
-		change.row = &journalRow{resultRow, "done", "", result}
+		change.rows = []journalRow{{resultRow, "done", "", result}}
 	}
 	t.write(j, change)
 	if j.announce(&t.instance, string(state), t.instance.failureCode, result); t.instance.parentID != "" {
@@ -321,9 +360,32 @@ func (t *sagaTurn) reach(name string, define func(*sagaStep) error) (entry stepE
 	if err := t.halt(err); err != nil {
 		return entry, err
 	} else if entry.Status != "ok" {
-		return entry, &StepError{name, entry.Code, entry.Status == "failed"}
+		return entry, &StepError{name, entry.Code, entry.Status == "failed" && t.values[refusalRows+name] == ""}
 	}
 	return entry, nil
+}
+
+// patched returns false if the saga has passed this place under code that lacked the marker.
+func (t *sagaTurn) patched(patch string, isDeprecated bool) (bool, error) {
+	name := "@patch/" + patch
+	if err := t.checkCaller(name); err != nil {
+		return false, err
+	} else if hasPatch, isKnown := t.patches[name]; isKnown {
+		return hasPatch, nil
+	}
+	_, isStored := t.entries[name]
+	isPast := len(t.unreached) > 0 || t.instance.progress.TurnedBack || t.instance.state.isFinished()
+	if t.patches[name] = isStored || !isPast; !t.patches[name] {
+		return false, nil
+	}
+	_, err := t.reach(name, func(step *sagaStep) error {
+		step.kind, step.attempt = "patch", func(entry stepEntry, _ bool) error {
+			entry.Skipped = isDeprecated
+			return t.fenced(newWork, func(j *journal) error { return step.succeed(j, entry, false, "null") })
+		}
+		return checkShortName("a patch's name", patch)
+	})
+	return err == nil, err
 }
 
 func (t *sagaTurn) checkCaller(name string) error {
@@ -356,7 +418,7 @@ func (t *sagaTurn) settle(step *sagaStep) (stepEntry, error) {
 	name := step.name
 	entry, isStored := t.entries[name]
 	if t.reached[name] != nil {
-		return entry, stuck("handler_failed", name, "The function uses the step's name twice. In a loop, add a number.")
+		return entry, stuck("handler_failed", name, "The function uses the step's name twice. In a loop, add a key.")
 	} else if !isStored {
 		entry = stepEntry{N: len(t.order) + 1, Kind: step.kind, Status: "started", name: name, result: "null"}
 	} else if err := t.compare(step, entry); err != nil {
@@ -364,6 +426,11 @@ func (t *sagaTurn) settle(step *sagaStep) (stepEntry, error) {
 	}
 	t.reached[name], t.lastReached = step, name
 	delete(t.unreached, name)
+	if step.checkInput != nil && !entry.Skipped {
+		if err := step.checkInput(t.values[inputRows+name]); err != nil {
+			return entry, err
+		}
+	}
 	if entry.Status == "started" {
 		if err := t.admit(name); err != nil {
 			return entry, err
@@ -417,7 +484,7 @@ func (t *sagaTurn) notReached(what string) error {
 		first++
 	}
 	return stuck("definition_changed", t.order[first], fmt.Sprintf("The function %s before it has reached the stored step %q."+
-		" Restore that step, or keep the old steps for this saga's version.", what, t.order[first]))
+		" Restore that step, and make the change under Patched or a new version.", what, t.order[first]))
 }
 
 func (t *sagaTurn) checkTime() error {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -23,7 +24,8 @@ const (
 
 	stepRows, signalRows, replyRows = "local/step/", "local/signal/", "local/reply/"
 	resultRow, cancelRow, undoRow   = "local/result", "local/cancel", "local/undo"
-	errorRows                       = "local/error/"
+	errorRows, inputRows            = "local/error/", "local/input/"
+	refusalRows                     = "local/refusal/"
 
 	noTimer time.Duration = -1
 )
@@ -59,6 +61,11 @@ type sagaInstance struct {
 	rowVersion               int64
 	progress                 sagaProgress
 	input                    string
+}
+
+// isUntouched is true until a worker has written to the saga.
+func (i *sagaInstance) isUntouched() bool {
+	return i.version == 0 || i.progress.HistorySize == 0
 }
 
 // sagaProgress can be copied, because Wait and Stuck are replaced and never changed.
@@ -108,6 +115,8 @@ type stepEntry struct {
 	Skipped  bool   `json:"skipped,omitempty"`
 	Saga     string `json:"saga,omitempty"`
 	Children int    `json:"children,omitempty"`
+	Repeated bool   `json:"repeated,omitempty"`
+	Lost     int    `json:"lost,omitempty"`
 
 	name, result string
 }
@@ -151,6 +160,18 @@ func derive(first, second, third string) string {
 }
 
 func sagaID(name, key string) string { return derive("saga", name, key) }
+
+func childKey(parentID, step string, index int) string {
+	return parentID + "/" + step + "/" + strconv.Itoa(index)
+}
+
+func childIDs(parentID string, entry stepEntry) []string {
+	ids := make([]string, entry.Children)
+	for i := range ids {
+		ids[i] = sagaID(entry.Saga, childKey(parentID, entry.name, i))
+	}
+	return ids
+}
 
 func checkSagaNames(name, queue string) error {
 	if !sagaPattern.MatchString(name) {

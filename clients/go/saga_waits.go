@@ -67,7 +67,7 @@ func (c *callStep) exchange(entry stepEntry, isUndo bool) error {
 		case reply != nil && reply.isOK:
 			return c.succeed(j, entry, isUndo, reply.payload)
 		case reply != nil:
-			return c.giveUp(j, entry, isUndo, "refused", reply.code)
+			return c.refuse(j, entry, isUndo, reply.code)
 		case isDue:
 			history = c.countError(&entry, isUndo, "timeout")
 			if _, mayRetry := c.nextDelay(entry.Attempts, isUndo); !mayRetry {
@@ -78,6 +78,10 @@ func (c *callStep) exchange(entry stepEntry, isUndo bool) error {
 		default:
 			history = c.begin(&entry, isUndo)
 		}
+		if !isUndo && !isDue && (c.storedInput != "" || t.hasRoomFor(c.payload)) {
+			c.storedInput = c.payload // Only an operator's retry sends the payload of newer code.
+		}
+		c.payload = orDefault(c.storedInput, c.payload)
 		j.emitJSON(eventType, c.payload, map[string]string{"saga-id": id, "saga-step": c.name, "saga-command-id": commandID,
 			"saga-round": round, "saga-reply-type": t.handler.replyType()})
 		t.rehearsal.answer(j, c, eventType, commandID, isUndo)
@@ -92,23 +96,17 @@ func (c *callStep) exchange(entry stepEntry, isUndo bool) error {
 
 type childrenStep struct {
 	*sagaStep
-	saga, queue string
-	count       int
-	input       func(index int) (string, error)
+	saga, queue    string
+	version, count int
+	input          func(index int, isNew bool) (string, error)
+	inputs         []string
 }
 
-func (c childrenStep) keyOf(index int) string {
-	return c.turn.instance.id + "/" + c.name + "/" + strconv.Itoa(index)
-}
-
-func (c childrenStep) advance(entry stepEntry, isUndo bool) error {
+func (c *childrenStep) advance(entry stepEntry, isUndo bool) error {
 	if c.isNew() {
 		return c.start(entry)
 	}
-	ids := make([]string, entry.Children)
-	for i := range ids {
-		ids[i] = sagaID(entry.Saga, c.keyOf(i))
-	}
+	ids := childIDs(c.turn.instance.id, entry)
 	return c.turn.fenced(workOf(isUndo), func(j *journal) error {
 		children := j.children(ids)
 		if len(children) != len(ids) {
@@ -120,19 +118,14 @@ func (c childrenStep) advance(entry stepEntry, isUndo bool) error {
 	})
 }
 
-func (c childrenStep) start(entry stepEntry) (err error) {
+func (c *childrenStep) start(entry stepEntry) error {
 	t := c.turn
 	if c.count > maxSagaChildren {
 		return stuck("limit_exceeded", c.name, "A step can have 10000 children. Give each a batch.")
 	}
-	inputs, ids, queue := make([]string, c.count), make([]string, c.count), c.queue
-	for i := range inputs {
-		if inputs[i], err = c.input(i); err != nil {
-			return t.misused("The input of a child saga is invalid.", err)
-		}
-	}
+	ids, queue, version := make([]string, c.count), c.queue, c.version
 	if known := t.handler.worker.sagas[c.saga]; known != nil {
-		queue = orDefault(queue, known.Queue)
+		queue, version = orDefault(queue, known.Queue), orDefault(version, known.Version)
 	}
 	entry.Saga, entry.Children = c.saga, c.count
 	history := c.begin(&entry, false)
@@ -140,14 +133,15 @@ func (c childrenStep) start(entry stepEntry) (err error) {
 		if c.count == 0 {
 			return c.succeed(j, entry, false, "[]")
 		}
-		for i, input := range inputs {
-			ids[i] = j.start(c.saga, c.keyOf(i), input, orDefault(queue, t.instance.progress.Queue), t.instance.id)
+		for i, input := range c.inputs {
+			key := childKey(t.instance.id, c.name, i)
+			ids[i] = j.start(c.saga, key, input, orDefault(queue, t.instance.progress.Queue), version, t.instance.id)
 		}
 		return c.waitFor(j, entry, ids, history...)
 	})
 }
 
-func (c childrenStep) collect(j *journal, entry stepEntry, ids []string, children []sagaInstance) error {
+func (c *childrenStep) collect(j *journal, entry stepEntry, ids []string, children []sagaInstance) error {
 	var live []string
 	var failed *sagaInstance
 	for i, child := range children {
@@ -172,7 +166,7 @@ func (c childrenStep) collect(j *journal, entry stepEntry, ids []string, childre
 	return c.succeed(j, entry, false, results)
 }
 
-func (c childrenStep) undo(j *journal, entry stepEntry, children []sagaInstance) error {
+func (c *childrenStep) undo(j *journal, entry stepEntry, children []sagaInstance) error {
 	var live []string
 	isAnyKept := false
 	for _, child := range children {
@@ -194,7 +188,7 @@ func (c childrenStep) undo(j *journal, entry stepEntry, children []sagaInstance)
 }
 
 // waitFor chooses the lowest ID. IDs are hashes, so about half of the other children end before it.
-func (c childrenStep) waitFor(j *journal, entry stepEntry, ids []string, history ...historyLine) error {
+func (c *childrenStep) waitFor(j *journal, entry stepEntry, ids []string, history ...historyLine) error {
 	lowest := ids[0]
 	for _, id := range ids {
 		if id < lowest {

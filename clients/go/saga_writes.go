@@ -65,10 +65,11 @@ func (t *sagaTurn) unfenced(work workKind, body func(*journal) error) error {
 		return interrupted(t.ctx.Err())
 	}
 	t.handler.worker.logf("The saga %s cannot use its database, and will try again: %v", t.handler.name, err)
+	delay := 10 * time.Second
 	if isOutage(err) || isNetworkError(err) {
-		return snoozed("database_failed", time.Second)
+		delay = time.Second
 	}
-	return snoozed("database_failed", 10*time.Second)
+	return &sagaStop{kind: stopInterrupted, cause: &outcome{kind: "snooze", code: "database_failed", delay: delay}, trouble: err}
 }
 
 // fenced runs a transaction behind the fence. If it rolls back, so does what the turn remembers.
@@ -80,7 +81,7 @@ func (t *sagaTurn) fenced(work workKind, body func(*journal) error) error {
 		}
 	}()
 	if err := t.unfenced(work, func(j *journal) error {
-		t.instance, t.written = before, nil // An application's own driver may repeat the body.
+		t.instance, t.written, t.writtenValues = before, nil, map[string]string{} // An application's own driver may repeat the body.
 		rowVersion, mustTurnBack := j.fence(before.id)
 		if j.err != nil || rowVersion != before.rowVersion {
 			return snoozed("saga_changed", 100*time.Millisecond)
@@ -92,6 +93,7 @@ func (t *sagaTurn) fenced(work workKind, body func(*journal) error) error {
 		return err
 	}
 	isCommitted = true
+	t.rememberValues(t.writtenValues)
 	if entry := t.written; entry != nil {
 		if t.remember(*entry); entry.Status == "ok" && isOneOf(entry.Undo, "", "due") {
 			t.resultBytes += len(entry.result)
@@ -135,7 +137,14 @@ func (t *sagaTurn) changeFor(j *journal, entry *stepEntry, history []historyLine
 		if t.written = entry; entry.N > t.instance.progress.Entries {
 			t.instance.progress.Entries = entry.N
 		}
-		change.reason, change.row = t.alert(*entry), &journalRow{stepRows + entry.name, entry.state(), j.json(entry), entry.result}
+		change.reason, change.rows = t.alert(*entry), []journalRow{{stepRows + entry.name, entry.state(), j.json(entry), entry.result}}
+		if step := t.reached[entry.name]; step != nil {
+			for _, row := range [][2]string{{inputRows + entry.name, step.storedInput}, {refusalRows + entry.name, step.refusal}} {
+				if row[1] != "" && row[1] != orDefault(t.writtenValues[row[0]], t.values[row[0]]) {
+					t.writtenValues[row[0]], change.rows = row[1], append(change.rows, journalRow{row[0], "done", "", row[1]})
+				}
+			}
+		}
 	}
 	return change
 }
@@ -178,8 +187,8 @@ func (t *sagaTurn) alert(entry stepEntry) string {
 func (t *sagaTurn) write(j *journal, change sagaWrite) {
 	instance := &t.instance
 	var lines []historyLine
-	if instance.version == 0 {
-		instance.version = t.handler.Version
+	if instance.isUntouched() {
+		instance.version = orDefault(instance.version, t.handler.Version)
 		lines = append(lines, historyLine{"started", "", "version " + j.json(instance.version)})
 	}
 	lines = append(lines, change.history...)

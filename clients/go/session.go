@@ -48,6 +48,7 @@ type frame struct {
 		AggregateType string            `json:"aggregate_type"`
 		AggregateID   string            `json:"aggregate_id"`
 		ContentType   string            `json:"content_type"`
+		CreatedAt     string            `json:"created_at"`
 		Headers       map[string]string `json:"headers"`
 		Payload       string            `json:"payload"`
 		PayloadBase64 []byte            `json:"payload_base64"`

@@ -37,25 +37,27 @@ worker = postrider.Worker()
 
 @worker.saga("print_label", connect)
 def print_label(saga: postrider.Saga[sqlite3.Connection], parcel: str) -> str:
-    saga.transaction("print", lambda db: db.execute("INSERT INTO labels VALUES (?)", [parcel]))
+    saga.transaction("print", lambda db, parcel: db.execute("INSERT INTO labels VALUES (?)", [parcel]), input=parcel)
     return f"label-{parcel}"
 
 
 # [saga]
+def reserve(db: sqlite3.Connection, order: Order) -> None:  # The change, the event and the step commit together.
+    if not db.execute("UPDATE stock SET on_hand = on_hand - ? WHERE on_hand >= ?", [order.parcels] * 2).rowcount:
+        raise postrider.Refused("out_of_stock")
+    postrider.emit(db, "stock.reserved", order, aggregate=("order", order.id))
+
+
+def put_back(db: sqlite3.Connection, order: Order, _result: None) -> None:
+    db.execute("UPDATE stock SET on_hand = on_hand + ?", [order.parcels])
+    postrider.emit(db, "stock.released", order, aggregate=("order", order.id))
+
+
 @worker.saga("place_order", connect, announce=True)
 def place_order(saga: postrider.Saga[sqlite3.Connection], order: Order) -> dict[str, object]:
-    def reserve(db: sqlite3.Connection) -> None:  # The change, the event and the step commit together.
-        if not db.execute("UPDATE stock SET on_hand = on_hand - ? WHERE on_hand >= ?", [order.parcels] * 2).rowcount:
-            raise postrider.Refused("out_of_stock")
-        postrider.emit(db, "stock.reserved", order, aggregate=("order", order.id))
-
-    def put_back(db: sqlite3.Connection, _: None) -> None:
-        db.execute("UPDATE stock SET on_hand = on_hand + ?", [order.parcels])
-        postrider.emit(db, "stock.released", order, aggregate=("order", order.id))
-
-    saga.transaction("stock", reserve, undo=put_back)
-    receipt = saga.step("charge", lambda key: bank.charge(order.id, order.cents, idempotency_key=key),
-                        undo=lambda key, _: bank.refund(key), retry_delays=[1, 30, 600])
+    saga.transaction("stock", reserve, input=order, undo=put_back)
+    receipt = saga.step("charge", lambda key, order: bank.charge(order.id, order.cents, idempotency_key=key),
+                        input=order, undo=lambda key, *_: bank.refund(key), retry_delays=[1, 30, 600])
     saga.call("courier", "courier.book", order, undo="courier.cancel", timeout=timedelta(hours=1))
     if order.cents > 100_000 and not saga.wait("approved", timeout=timedelta(days=2)):
         raise postrider.Refused("not_approved")  # This undoes the steps above, the last one first.
@@ -63,7 +65,7 @@ def place_order(saga: postrider.Saga[sqlite3.Connection], order: Order) -> dict[
     saga.pivot()  # From here on, nothing is undone.
     labels = saga.map("labels", print_label, [f"{order.id}-{number}" for number in range(order.parcels)])
     saga.sleep("cooling_off", timedelta(days=3))
-    saga.transaction("review", lambda db: db.execute("INSERT INTO reviews VALUES (?)", [order.id]))
+    saga.transaction("review", lambda db, id: db.execute("INSERT INTO reviews VALUES (?)", [id]), input=order.id)
     return {"receipt": receipt, "labels": labels}
 # [saga]
 

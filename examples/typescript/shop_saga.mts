@@ -32,25 +32,26 @@ export const db = new Database(process.env.SHOP_DB ?? ":memory:");
 export const worker = new Worker();
 
 const printLabel = worker.saga("print_label", db, async (saga, parcel: string) => {
-  await saga.transaction("print", (tx) => tx.prepare("INSERT INTO labels VALUES (?)").run(parcel));
+  await saga.transaction("print", (tx, id) => tx.prepare("INSERT INTO labels VALUES (?)").run(id), { input: parcel });
   return `label-${parcel}`;
 });
 
 // [saga]
+function reserve(tx: Database.Database, order: Order) { // The change, the event and the step commit together.
+  const take = tx.prepare("UPDATE stock SET on_hand = on_hand - ? WHERE on_hand >= ?");
+  if (take.run(order.parcels, order.parcels).changes === 0) throw new Refused("out_of_stock");
+  emit(tx, "stock.reserved", order, { aggregate: { type: "order", id: order.id } });
+}
+
+function putBack(tx: Database.Database, order: Order) {
+  tx.prepare("UPDATE stock SET on_hand = on_hand + ?").run(order.parcels);
+  emit(tx, "stock.released", order, { aggregate: { type: "order", id: order.id } });
+}
+
 export const placeOrder = worker.saga("place_order", db, async (saga, order: Order) => {
-  const aggregate = { type: "order", id: order.id };
-  await saga.transaction("stock", (tx) => { // The change, the event and the step commit together.
-    const take = tx.prepare("UPDATE stock SET on_hand = on_hand - ? WHERE on_hand >= ?");
-    if (take.run(order.parcels, order.parcels).changes === 0) throw new Refused("out_of_stock");
-    emit(tx, "stock.reserved", order, { aggregate });
-  }, {
-    undo(tx) {
-      tx.prepare("UPDATE stock SET on_hand = on_hand + ?").run(order.parcels);
-      emit(tx, "stock.released", order, { aggregate });
-    },
-  });
-  const receipt = await saga.step("charge", (key) => bank.charge(order, key),
-    { undo: (key) => bank.refund(key), retryDelaysMs: [1000, 30_000, 600_000] });
+  await saga.transaction("stock", reserve, { input: order, undo: putBack });
+  const receipt = await saga.step("charge", (key, input) => bank.charge(input, key),
+    { input: order, undo: (key) => bank.refund(key), retryDelaysMs: [1000, 30_000, 600_000] });
   await saga.call("courier", "courier.book", order, { undo: "courier.cancel", timeoutMs: HOUR_MS });
   if (order.cents > 100_000 && !(await saga.wait("approved", { timeoutMs: 2 * DAY_MS }))) {
     throw new Refused("not_approved"); // This undoes the steps above, the last one first.
@@ -60,7 +61,8 @@ export const placeOrder = worker.saga("place_order", db, async (saga, order: Ord
   const parcels = Array.from({ length: order.parcels }, (_, number) => `${order.id}-${number}`);
   const labels = await saga.map("labels", printLabel, parcels);
   await saga.sleep("cooling_off", 3 * DAY_MS);
-  await saga.transaction("review", (tx) => tx.prepare("INSERT INTO reviews VALUES (?)").run(order.id));
+  await saga.transaction("review", (tx, id) => tx.prepare("INSERT INTO reviews VALUES (?)").run(id),
+    { input: order.id });
   return { receipt, labels };
 }, { announce: true });
 // [saga]

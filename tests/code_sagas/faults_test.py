@@ -182,7 +182,7 @@ class Outages(Case):
     def test_two_versions_run_side_by_side(self):
         queue = self.own_queue()
         old, new = self.flow(queue=queue), self.flow(queue=queue)
-        old.script = new.script = lambda version: [transaction("added")] * (version > 1) + [wait("go"), step("a")]
+        old.script = new.script = lambda version, _: [transaction("added")] * (version > 1) + [wait("go"), step("a")]
         for flow, version in ((old, "1"), (new, "2")):
             worker = self.worker(queue, ACTOR_VERSION=version)
             flow.start().waits_at("go")
@@ -190,9 +190,10 @@ class Outages(Case):
             worker.kill()
         turns, worker = len(new.turns), self.worker(queue, ACTOR_VERSION="1")
         new.signal("go")
-        self.assertEqual((new.is_stuck("unknown_version")["state"], len(new.turns)), ("needs_version", turns))
+        new.is_left_alone()
+        self.assertEqual((new.row["state"], len(new.turns)), ("waiting", turns))
         self.worker(queue, ACTOR_VERSION="2")
-        new.until(lambda row: new.fire_timers() or row["state"] == "completed")
+        new.until(lambda row: self.db.hurry() or row["state"] == "completed")
         new.settles()
         worker.kill()
         old.signal("go")

@@ -2,12 +2,15 @@
 
 import asyncio
 import contextlib
+import contextvars
 import dataclasses
 import datetime
 import logging
 import sqlite3
 import subprocess
 import sys
+import threading
+import types
 import unittest
 
 import psycopg
@@ -57,6 +60,12 @@ def write(db, label):
 class Parcel:
     weight: int
     due: datetime.date
+
+
+class SoldOut(postrider.Refused):
+    def __init__(self, others):
+        super().__init__("sold_out")
+        self.others, self.lock = others, threading.Lock()
 
 
 class InTransaction(unittest.TestCase):
@@ -203,24 +212,162 @@ class InTransaction(unittest.TestCase):
         run = run_saga(self.worker, self.db, "flow", 1)
         self.assertEqual((run.stuck_reason, run.done), ("handler_failed", []))
 
-    def test_an_undo_never_runs_with_a_later_value_of_its_loop(self):
-        def flow_with(is_bound):
-            def flow(saga, _):
-                for item in "abc":
-                    undos = (lambda db, _: write(db, f"undo {item}"),  # noqa: B023
-                             lambda db, _, item=item: write(db, f"undo {item}"))
-                    saga.transaction(item, lambda db, item=item: write(db, item), undo=undos[is_bound])
-                raise postrider.Refused("no")
-            return flow
+    def undone_by(self, body, key=1):
+        """Runs `body(saga, undone)` and a refusal. Returns the run, and what the undos have put into that list."""
+        def flow(saga, _):
+            body(saga, undone)
+            raise postrider.Refused("no")
 
-        self.define(flow_with(False))
-        self.assertEqual(run_saga(self.worker, self.db, "flow", 1).stuck_reason, "handler_failed")
+        undone = []
+        self.define(flow)
+        return run_saga(self.worker, self.db, "flow", key), undone
+
+    def test_an_undo_sees_variables_and_context_as_they_were_at_its_step(self):
+        local, variable = threading.local(), contextvars.ContextVar("variable", default="unset")
+
+        @contextlib.contextmanager
+        def tenant(name):
+            local.name = name
+            try:
+                yield
+            finally:
+                local.name = None
+
+        def body(saga, undone):
+            seen = []
+
+            def describe():
+                return f"{item} {local.name} {variable.get()} {len(seen)}"
+
+            for item in ("a", "b", "fee"):
+                with tenant(item.upper()):
+                    if item != "fee":
+                        saga.step(item, lambda _: describe(),
+                                  undo=lambda _, result: undone.append((describe(), result)))
+                seen.append(item)
+                variable.set(item)
+
+        run, undone = self.undone_by(body)
+        self.assertEqual((run.state, undone), ("compensated", [("b B a 1",) * 2, ("a A unset 0",) * 2]))
+
+    def test_an_undo_finds_its_own_result_where_the_function_has_put_it(self):
+        def body(saga, undone):
+            order = types.SimpleNamespace(receipt=None)
+            order.receipt = saga.step("a", lambda _: 7, undo=lambda *_: undone.append(order.receipt))
+            for item in ("one", "two"):
+                receipt = saga.step(item, lambda _, input: input, input=item,
+                                    undo=lambda *_: undone.append(receipt))  # noqa: B023
+
+        run, undone = self.undone_by(body)
+        self.assertEqual((run.state, undone), ("compensated", ["two", "one", 7]))
+
+    def test_an_undo_that_could_mean_two_values_stops_the_saga_until_a_fix(self):
+        def loop(saga, undone):
+            for item in "ab":
+                receipt = saga.step(item, str, undo=lambda *_: undone.append(receipt))[:8]  # noqa: B023
+
+        def fixed(saga, undone):
+            for item in "ab":
+                saga.step(item, lambda *_: None, input=item, undo=lambda _key, item, _result: undone.append(item))
+
+        run, undone = self.undone_by(loop)
+        self.assertEqual((run.stuck_reason, undone), ("handler_failed", []))
+        self.assertIn("receipt", check_histories(self.worker, self.db)[0].detail)
+        run, undone = self.undone_by(fixed)
+        self.assertEqual((run.state, undone), ("compensated", ["b", "a"]))
+
+    def test_an_undo_can_use_and_change_what_is_not_the_functions_own(self):
+        counts = {"undos": 0}
+
+        def body(saga, _):
+            def undo(*_):
+                counts["undos"] += 1
+
+            for name in "abc":
+                saga.step(name, str, undo=undo)
+
+        self.assertEqual((self.undone_by(body)[0].state, counts), ("compensated", {"undos": 3}))
+
+    def test_a_steps_input_keeps_its_types_and_its_action_cannot_change_it(self):
+        given = {"parcels": [Parcel(3, datetime.date(2030, 1, 2))], "pair": (1, {"x"})}
+
+        def body(saga, undone):
+            saga.transaction("a", lambda _, input: input.pop("parcels")[0].weight, input=given,
+                             undo=lambda _, input, result: undone.append((input, result)))
+
+        self.assertEqual(self.undone_by(body)[1], [(given, 3)])
+        self.assertIn("parcels", given)
+
+    def test_a_stored_input_is_read_into_a_class_that_has_gained_a_field(self):
+        @dataclasses.dataclass
+        class Insured(Parcel):
+            value: int = 0
+
+        def flow_with(parcel):
+            return lambda saga, _: (saga.step("a", lambda *_: None, input=[parcel],
+                                              undo=lambda _key, input, _result: undone.extend(input)), saga.wait("go"))
+
+        undone, due = [], datetime.date(2030, 1, 2)
+        self.define(flow_with(Parcel(3, due)))
+        run_saga(self.worker, self.db, "flow", 1)
+        self.define(flow_with(Insured(3, due, 50)))
         client.cancel_saga(self.db, "flow", 1)
-        self.assertEqual(run_saga(self.worker, self.db, "flow", 1).stuck_reason, "handler_failed")
-        self.assertEqual(self.effects(), ["a"])
-        self.define(flow_with(True))
-        self.assertEqual(run_saga(self.worker, self.db, "flow", 1).state, "cancelled")
-        self.assertEqual(self.effects(), ["a", "undo a"])
+        self.assertEqual((run_saga(self.worker, self.db, "flow", 1).state, undone), ("cancelled", [Insured(3, due, 0)]))
+
+    def test_annotations_give_an_input_and_a_childs_result_their_types(self):
+        def weigh(saga, due: datetime.date | None) -> list[Parcel]:
+            return [Parcel(3, due)]
+
+        def flow(saga, parcels: "dict[str, Parcel]"):
+            seen.append((parcels, saga.child("weigh", child, parcels["a"].due)))
+
+        seen, parcel = [], Parcel(3, datetime.date(2030, 1, 2))
+        definition = self.define(flow)
+        child = self.worker.saga("weigh", connect)(weigh)
+        run_saga(self.worker, self.db, definition, 1, {"a": parcel})
+        self.assertEqual(seen, [({"a": parcel}, [parcel])])
+        with self.assertRaises(postrider.InvalidPayload):
+            client.start_saga(self.db, definition, 2, {"a": 7})
+
+    def test_a_refusal_keeps_its_class_and_attributes_on_a_replay(self):
+        def book(_):
+            raise SoldOut(["b", 2])
+
+        def flow(saga, _):
+            try:
+                saga.step("book", book)
+            except SoldOut as error:
+                seen.append((error.code, error.others))
+            saga.sleep("nap", 1)
+
+        seen = []
+        self.define(flow)
+        self.assertEqual((run_saga(self.worker, self.db, "flow", 1).state, seen),
+                         ("completed", [("sold_out", ["b", 2])] * 2))
+
+    def test_the_check_of_histories_covers_children_names_and_queues(self):
+        def deploy(step="book", name="flow", queue="rooms"):
+            self.worker = postrider.Worker(schema=SCHEMA, prefix=PREFIX)
+            self.worker.saga(name, connect)(lambda saga, _: (saga.child("a", "trip"), saga.wait("go")))
+            self.worker.saga("trip", connect)(lambda saga, _: saga.child("a", "room"))
+            self.worker.saga("room", connect, queue=queue)(lambda saga, _: saga.step(step, str))
+
+        def found(**options):
+            return [(each.saga, each.reason) for each in check_histories(self.worker, self.db, **options)]
+
+        deploy()
+        run_saga(self.worker, self.db, "flow", 1)
+        self.assertEqual(found(), [])
+        deploy(step="reserve")
+        self.assertEqual((found(), found(finished=True)), ([("room", "definition_changed")],) * 2)
+        deploy(name="order")
+        self.assertEqual((found(), found(ignore=["flow"])), ([("flow", "unknown_saga")], []))
+        deploy(queue="hotels")
+        self.assertEqual((found(), found(queues=["default", "rooms"])), ([("room", "unserved_queue")], []))
+        deploy()
+        run_saga(self.worker, self.db, "flow", 1, signals={"go": True})
+        deploy(step="reserve")
+        self.assertEqual(found(), [])
 
     def test_an_undo_that_only_returns_a_function_is_not_done(self):
         def flow(saga, _):

@@ -46,7 +46,7 @@ HOUR = 3_600_000
 ROUTES = """
 [[routes]]
 name = "replies"
-events = ["saga.flow.reply"]
+events = ["saga.flow.reply", "saga.flow"]
 job = "saga.flow"
 queue = "default"
 on_worker_death = "retry"
@@ -127,8 +127,8 @@ class Database:
     def actor(self, mode, variables, language=LANGUAGE, **options):
         environment = os.environ | {
             "ACTOR_STORE": self.url, "ACTOR_SCHEMA": SCHEMA, "ACTOR_PREFIX": PREFIX, "ACTOR_QUEUE": "",
-            "ACTOR_VERSION": "1", "ACTOR_PORT": str(director.server_address[1]), "POSTRIDER_WORKER_POLL": "30ms",
-            "POSTRIDER_RELAY_SLEEP": "50ms", "POSTRIDER": str(BUILD / "bin/postrider"),
+            "ACTOR_VERSION": "1", "ACTOR_RELEASE": "1", "ACTOR_PORT": str(director.server_address[1]),
+            "POSTRIDER_WORKER_POLL": "30ms", "POSTRIDER_RELAY_SLEEP": "50ms", "POSTRIDER": str(BUILD / "bin/postrider"),
             "PYTHONPATH": str(SOURCE / "clients/python")}
         driver = DRIVER if language == LANGUAGE else DRIVERS[language][DIALECT]
         return subprocess.Popen([*ACTORS[language], mode, driver], cwd=self.folder, env=environment | variables,
@@ -234,6 +234,18 @@ def refuse(code):
     return {"op": "refuse", "code": code}
 
 
+def tenant(name, *script):
+    return {"op": "tenant", "name": name, "then": script}
+
+
+def branch(test, then, otherwise=()):
+    return {"op": "if", "test": test, "then": then, "else": otherwise}
+
+
+def patched(name, then, otherwise=()):
+    return branch({"op": "patched", "name": name}, then, otherwise)
+
+
 PIVOT, BUG = {"op": "pivot"}, {"op": "bug"}
 
 
@@ -262,7 +274,7 @@ class Flow:
 
     def script_for(self, question):
         self.turns.append(question)
-        return self.script(question["version"]) if callable(self.script) else self.script
+        return self.script(question["version"], question["release"]) if callable(self.script) else self.script
 
     def act(self, question):
         self.acts.append(question)
@@ -296,10 +308,10 @@ class Flow:
         return self
 
     def signal(self, name, value=True, **fields):
-        self.request("signal", name=name, value=value, **fields)
+        return self.request("signal", name=name, value=value, **fields)
 
     def cancel(self):
-        self.request("cancel")
+        return self.request("cancel")
 
     @property
     def calls(self):
@@ -362,6 +374,11 @@ class Flow:
                 "SELECT d.id FROM @outbox_deliveries AS d JOIN @outbox_events AS e ON e.seq = d.event_seq"
                 " WHERE d.status = 'pending' AND d.serial_key IS NULL AND e.payload LIKE ?", f"%{self.id}%"):
             self.db.sql(f"UPDATE @outbox_deliveries SET available_at = {NOW} WHERE id = ? AND status = 'pending'", job)
+
+    def is_left_alone(self):
+        """Waits until a worker has put a turn off, because the saga belongs to newer code."""
+        eventually(lambda: self.db.sql("SELECT 1 FROM @outbox_deliveries WHERE serial_key = ? AND status = 'pending'"
+                                       " AND failure_code = 'newer_saga'", self.id), 0.02)
 
     def deploy(self, *script):
         """Replaces the code, and spares a stuck saga the wait for its next try."""

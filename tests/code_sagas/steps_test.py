@@ -3,7 +3,24 @@
 import json
 import subprocess
 
-from stage import BUG, HOUR, LONG_AGO, PIVOT, Case, call, derive, eventually, refuse, sleep, step, transaction, wait
+from stage import (
+    BUG,
+    HOUR,
+    KIND,
+    LONG_AGO,
+    PIVOT,
+    Case,
+    call,
+    derive,
+    eventually,
+    patched,
+    refuse,
+    sleep,
+    step,
+    tenant,
+    transaction,
+    wait,
+)
 
 AWKWARD = {"text": "'\"\\ %s ? $1 :p0 <é😀>\u0000", "long": [2**53 + 1, -2**63, 2**64 - 1], "half": 0.5, "none": None}
 
@@ -174,6 +191,107 @@ class Steps(Case):
                                      " ORDER BY event_seq DESC LIMIT 1", flow.id), [("elsewhere",)])
 
 
+class OwnValues(Case):
+    """An undo gets what its action had, and a name cannot come to stand for another step."""
+
+    def test_an_action_and_its_undo_get_the_input_and_the_context_of_their_call(self):
+        flow = self.flow(tenant("acme", transaction("a", input=AWKWARD), tenant("inner", step("b", input=[1]))),
+                         step("c"), wait("go"), refuse("no")).start()
+        flow.waits_at("go")
+        flow.signal("go")
+        flow.ends("compensated", "no")
+        self.assertEqual([(act["label"], act["tenant"], act["input"], act["result"]) for act in flow.acts], [
+            ("a", "acme", AWKWARD, None), ("b", "inner", [1], None), ("c", "", None, None),
+            ("undo c", "", None, "C"), ("undo b", "inner", [1], "B"), ("undo a", "acme", AWKWARD, "A")])
+
+    def test_a_name_that_stands_for_another_input_stops_the_saga(self):
+        for kind in (transaction, step):
+            flow = self.flow(kind("0", input={"sku": "a"}), wait("go"), kind("1", input={"sku": "b"})).start()
+            flow.waits_at("go")
+            flow.deploy(kind("0", input={"sku": "b"}), wait("go"), kind("1", input={"sku": "a"}))
+            flow.signal("go")
+            self.assertEqual((flow.is_stuck("definition_changed")["stuck"]["step"], flow.calls), ("0", ["0"]))
+
+    def test_an_input_can_be_added_and_can_gain_a_field(self):
+        flow = self.flow(step("a"), step("b", input={"sku": "x"}), wait("go")).start()
+        flow.waits_at("go")
+        flow.deploy(step("a", input=1), step("b", input={"sku": "x", "store": 2}), wait("go"))
+        flow.cancel()
+        flow.ends("cancelled", "cancelled")
+        self.assertEqual([act["input"] for act in flow.acts[2:]], [{"sku": "x"}, 1])
+
+    def test_a_command_can_change_but_is_undone_as_it_was_sent(self):
+        flow = self.flow(call("a", payload={"seat": 1}), wait("go")).start()
+        flow.reply(flow.command("a.do"))
+        flow.waits_at("go")
+        flow.deploy(call("a", payload={"seat": 2}), wait("go"))
+        flow.cancel()
+        flow.reply(flow.command("a.undo"))
+        flow.ends("cancelled", "cancelled")
+        self.assertEqual(flow.events("a.undo")[0][0], {"seat": 1})
+
+    def test_a_command_or_a_child_is_not_repeated_under_another_name(self):
+        flow = self.flow(call("0", command="book", payload="x"), wait("go")).start()
+        flow.reply(flow.command("book"))
+        flow.waits_at("go")
+        flow.deploy(call("0", command="book", payload="y"), wait("go"), call("1", command="book", payload="x"))
+        flow.signal("go")
+        self.assertEqual((flow.is_stuck("definition_changed")["stuck"]["step"], len(flow.events("book"))), ("1", 1))
+
+        parent = self.flow()
+        op, _ = parent.children("kids", [], [])
+        parent.script = [op, wait("go")]
+        parent.start().waits_at("go")
+        parent.deploy(op | {"inputs": op["inputs"][::-1]}, wait("go"))
+        self.assertEqual(parent.is_stuck("definition_changed")["stuck"]["step"], "kids")
+
+
+class EarlierAttempts(Case):
+    def test_a_step_that_refuses_its_retry_is_undone_before_the_function_goes_on(self):
+        flow = self.flow(step("a", retry_ms=[0], undo_retry_ms=[0], catch="refusal"), step("b", catch="refusal"),
+                         transaction("c", retry_ms=[0], catch="refusal"))
+        flow.plan("a", "error", ("refuse", "sold_out")).plan("undo a", "error").plan("b", ("refuse", "no"))
+        flow.plan("c", "error", ("refuse", "none")).start()
+        self.assertEqual(flow.ends("completed"), [{"caught": code} for code in ("sold_out", "no", "none")])
+        self.assertEqual([(act["label"], act["attempt"], act["is_retry"], act["result"]) for act in flow.acts], [
+            ("a", 1, False, None), ("a", 2, True, None), ("undo a", 1, False, None), ("undo a", 2, True, None),
+            ("b", 1, False, None), ("c", 1, False, None), ("c", 2, True, None)])
+
+    def test_so_is_one_whose_first_attempt_has_crashed(self):
+        queue = self.own_queue()
+        flow, worker = self.flow(step("a"), queue=queue), self.worker(queue)
+        hold = flow.hold("a")
+        flow.plan("a", ("refuse", "sold_out")).start()
+        hold.wait()
+        worker.kill()
+        worker.start()
+        flow.until(lambda row: self.db.hurry() or row["state"] == "compensated")
+        self.assertEqual([(act["label"], act["is_retry"]) for act in flow.acts],
+                         [("a", False), ("a", True), ("undo a", False)])
+
+    def test_so_is_a_call_that_is_refused_after_a_timeout(self):
+        flow = self.flow(call("a", retry_ms=[0])).start()
+        flow.command("a.do")
+        flow.fire_timers()
+        flow.reply(flow.command("a.do", 2), "refused", code="sold_out")
+        flow.reply(flow.command("a.undo"))
+        flow.ends("compensated", "sold_out")
+
+    def test_a_transaction_that_always_loses_its_connection_is_counted_and_fails(self):
+        if KIND == "sqlite":
+            self.skipTest("SQLite has no connection to lose.")
+        end = "SELECT pg_terminate_backend(pg_backend_pid())" if KIND == "postgres" else "KILL CONNECTION_ID()"
+        queue = self.own_queue()
+        self.worker(queue)
+        flow = self.flow(transaction("a"), transaction("b"), queue=queue).plan("b", *[("sql", end)] * 5).start()
+        flow.until(lambda row: self.db.hurry() or row["state"] in ("completed", "compensated"))
+        flow.ends("compensated", "retries_exhausted")
+        self.assertEqual(flow.effects, ["a", "undo a"])
+        self.assertEqual(sum(line.startswith("error b") for line in flow.history), flow.calls.count("b"))
+        if KIND == "postgres":  # MySQL reports KILL as an error of the statement, which uses an attempt at once.
+            self.assertEqual(flow.calls.count("b"), 5)
+
+
 class Waits(Case):
     def test_a_sleeping_saga_has_only_a_timer_and_wakes_once(self):
         flow = self.flow(transaction("a"), sleep("nap", 400 * 24 * HOUR), transaction("b")).start()
@@ -227,6 +345,15 @@ class Waits(Case):
         flow.settles()
         self.assertEqual((flow.ends("completed"), flow.effects), ([["go", 1], "A"], ["a"]))
 
+    def test_a_signal_and_a_cancellation_say_what_has_become_of_them(self):
+        flow, early = self.flow(wait("one"), PIVOT, wait("two")), self.flow()
+        self.assertEqual([flow.signal("one", idempotency_key="k") for _ in range(2)], ["not_started", "duplicate"])
+        self.assertEqual([early.cancel(), early.cancel()], ["not_started", "duplicate"])
+        flow.start().waits_at("two")
+        self.assertEqual([flow.cancel(), flow.signal("two")], ["past_pivot", "sent"])
+        flow.ends("completed")
+        self.assertEqual([flow.cancel(), flow.signal("two")], ["finished"] * 2)
+
     def test_the_winner_of_several_signals_and_a_timeout_is_stored(self):
         flow = self.flow(wait("one", "yes", "no", timeout_ms=HOUR), wait("two", "late", timeout_ms=HOUR), wait("end"))
         self.assertEqual(flow.start().waits_at("one")["wait"]["signals"], ["yes", "no"])
@@ -257,7 +384,7 @@ class Languages(Case):
         vote = {"op": "signal", "saga": "flow", "key": flow.key, "name": "vote", "value": AWKWARD,
                 "idempotency_key": "é"}
         python = self.db.actor("requests", {}, "python", stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        self.assertEqual(json.loads(python.communicate(json.dumps(vote))[0]), {"result": None})
+        self.assertEqual(json.loads(python.communicate(json.dumps(vote))[0]), {"result": "sent"})
         flow.waits_at("second")
         flow.signal("vote", "repeated", idempotency_key="é")
         flow.signal("vote", 2)
@@ -504,3 +631,64 @@ class Deployments(Case):
         flow.signal("go")
         flow.is_stuck("journal_damaged")
         self.assertEqual(flow.calls, ["a", "b"])
+
+
+class RollingDeployments(Case):
+    def alerts(self, *flows):
+        return [line for flow in flows for line in flow.history + flow.events("saga.flow.stuck")
+                if "stuck" in str(line)]
+
+    def test_the_starters_version_counts_and_an_old_worker_leaves_a_newer_saga_alone(self):
+        queue = self.own_queue()
+        old, new = self.flow(queue=queue), self.flow(queue=queue)
+        op, (child,) = new.children("kids", [])
+        old.script = child.script = lambda version, _: [transaction(f"v{version}")]
+        new.script = [op]
+        self.worker(queue)
+        new.start(version=2).is_left_alone()
+        self.assertEqual((new.turns, new.row["row_version"]), ([], 1))
+        self.worker(queue, ACTOR_VERSION="2")
+        old.start(version=1).ends("completed")
+        new.until(lambda row: self.db.hurry() or row["state"] == "completed")
+        self.assertEqual((old.effects, child.effects, self.alerts(old, new, child)), (["v1"], ["v2"], []))
+        self.assertEqual(new.history[0], "started version 2")
+
+    def test_a_saga_is_stuck_if_no_newer_worker_comes_for_ten_minutes(self):
+        flow = self.flow().start(version=2)
+        flow.is_left_alone()
+        # An event cannot be changed, so a route makes a second turn of an old one.
+        self.db.sql("INSERT INTO @outbox_events (id, type, payload, created_at)"
+                    f" VALUES (?, 'saga.flow', ?, {LONG_AGO})", derive(flow.id), json.dumps({"id": flow.id}))
+        self.db.relay()
+        self.assertEqual(flow.is_stuck("unknown_version")["state"], "needs_version")
+
+    def test_a_patch_applies_to_the_sagas_that_have_not_passed_its_place(self):
+        before = [wait("paid"), transaction("ship"), wait("delivered")]
+        after = [wait("paid"), patched("mail", [transaction("mail")]), *before[1:], patched("mail", [step("thanks")])]
+        passed, behind = (self.flow(*before).start() for _ in range(2))
+        passed.signal("paid")
+        passed.waits_at("delivered")
+        behind.waits_at("paid")
+        passed.script = behind.script = after
+        behind.signal("paid")
+        behind.waits_at("delivered")
+        behind.settles()
+        behind.deploy(*before)
+        behind.is_left_alone()
+        behind.script = after
+        for flow in (passed, behind):
+            flow.signal("delivered")
+            flow.until(lambda row: self.db.hurry() or row["state"] == "completed")
+        self.assertEqual((passed.calls, behind.calls, self.alerts(passed, behind)),
+                         (["ship"], ["mail", "ship", "thanks"], []))
+
+    def test_a_deprecated_patch_fits_the_code_before_and_after_it(self):
+        flow = self.flow({"op": "deprecate", "name": "mail"}, transaction("mail"), wait("one"), wait("two")).start()
+        flow.waits_at("one")
+        flow.script = [patched("mail", [transaction("mail")], [transaction("letter")]), wait("one"), wait("two")]
+        flow.signal("one")
+        flow.waits_at("two")
+        flow.script = [transaction("mail"), wait("one"), wait("two")]
+        flow.cancel()
+        flow.ends("cancelled", "cancelled")
+        self.assertEqual((flow.effects, self.alerts(flow)), (["mail", "undo mail"], []))

@@ -57,10 +57,10 @@ func FailEachStep[Tx any](t T, client *postrider.Client[Tx], tx Tx, worker *post
 	}
 }
 
-// HistoryOptions can make CheckHistories include the sagas that have finished.
+// HistoryOptions changes which sagas CheckHistories looks at, and which queues it takes to be served.
 type HistoryOptions = postrider.HistoryOptions
 
-// CheckHistories fails the test if the worker's code no longer fits an unfinished saga. It runs no step
+// CheckHistories fails the test if the worker's code no longer fits a saga that can run again. It runs no step
 // and writes nothing, so tx can be a read-only transaction on a production database.
 func CheckHistories[Tx any](t T, client *postrider.Client[Tx], tx Tx, worker *postrider.Worker, options ...HistoryOptions) {
 	t.Helper()

@@ -26,7 +26,7 @@ from ._job_writes import Enqueued
 from ._jobs import Job
 from ._policy import Backoff
 from ._sagas.api import AsyncSaga, Saga, SagaDefinition
-from ._sagas.values import SagaInfo, Signal, StepFailed
+from ._sagas.values import SagaInfo, SendOutcome, Signal, StepFailed, StepInfo
 from ._values import JsonCodec
 from ._worker import Worker
 
@@ -57,11 +57,11 @@ __all__ = [
     "AsyncSaga", "Attempt", "Backoff", "Cancelled", "Client", "Codec", "ContentConflict", "Enqueued", "Error", "Event",
     "EventType", "Fail", "InvalidPayload", "Job", "JobError", "JobFailed", "JobInfo", "JobPage", "JsonCodec",
     "KeyReused", "NoTransaction", "ProgramError", "Refused", "ResultNotStored", "Retry", "Saga", "SagaDefinition",
-    "SagaInfo", "SchemaOutdated", "Signal", "Snooze", "StepFailed", "TransactionEnded", "Worker", "aanswer",
-    "acancel_job", "acancel_saga", "aclaim", "adelete_schedule", "aemit", "aemit_many", "aenqueue", "aenqueue_many",
-    "aget_job", "aget_saga", "alist_jobs", "answer", "areschedule_job", "aset_schedule", "asignal", "astart_saga",
-    "atry_enqueue", "await_for_job", "cancel_job", "cancel_saga", "claim", "delete_schedule", "django_connection",
-    "emit", "emit_many", "enqueue", "enqueue_many", "get_job", "get_saga", "inbox", "list_jobs", "migrate",
-    "reschedule_job", "saga_step", "set_schedule", "signal", "start_saga", "try_enqueue", "verify_webhook",
+    "SagaInfo", "SchemaOutdated", "SendOutcome", "Signal", "Snooze", "StepFailed", "StepInfo", "TransactionEnded",
+    "Worker", "aanswer", "acancel_job", "acancel_saga", "aclaim", "adelete_schedule", "aemit", "aemit_many", "aenqueue",
+    "aenqueue_many", "aget_job", "aget_saga", "alist_jobs", "answer", "areschedule_job", "aset_schedule", "asignal",
+    "astart_saga", "atry_enqueue", "await_for_job", "cancel_job", "cancel_saga", "claim", "delete_schedule",
+    "django_connection", "emit", "emit_many", "enqueue", "enqueue_many", "get_job", "get_saga", "inbox", "list_jobs",
+    "migrate", "reschedule_job", "saga_step", "set_schedule", "signal", "start_saga", "try_enqueue", "verify_webhook",
     "wait_for_job",
 ]

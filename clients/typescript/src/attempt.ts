@@ -28,6 +28,7 @@ export interface RunFrame {
     aggregate_id: string | null;
     content_type: string;
     headers: Record<string, string>;
+    created_at?: string | null;
     payload?: string;
     payload_base64?: string;
     topic?: string;
@@ -102,6 +103,11 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
     this.properties = run.event.properties ?? {};
     this.#run = run;
     this.#session = session;
+  }
+
+  /** @internal How long ago the job was enqueued, or NaN if that is unknown. */
+  get ageMs(): number {
+    return Date.now() - Date.parse(this.#run.event.created_at ?? "");
   }
 
   /** Aborts when the handler should stop. An AbortError that it then throws counts as a cancellation. */

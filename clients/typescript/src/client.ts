@@ -23,8 +23,12 @@ import { OutageWatch } from "./outages.js";
 import { type Names, start } from "./program.js";
 import { finished } from "./results.js";
 import { Journal } from "./sagas/journal.js";
-import { cancelSaga, type SendOptions, sendSignal, type SignalOptions, startSaga } from "./sagas/senders.js";
-import { type AnySaga, idOf, type SagaDefinition, type SagaInfo, type SagaKey, type Stored } from "./sagas/values.js";
+import {
+  cancelSaga, type SendOptions, sendSignal, type SignalOptions, type StartOptions, startSaga,
+} from "./sagas/senders.js";
+import {
+  type AnySaga, idOf, type SagaDefinition, type SagaInfo, type SagaKey, type SendOutcome, type Stored,
+} from "./sagas/values.js";
 import { deleteSchedule, newSchedule, type ScheduleOptions, setSchedule } from "./schedules.js";
 import { transactionalHandlers } from "./slots.js";
 import { type NewJob, Statements } from "./statements.js";
@@ -245,24 +249,26 @@ export class Client {
 
   /** Starts a saga when the transaction commits, and returns its id. A second start with the key does nothing. */
   startSaga<Tx extends Transaction, Input>(
-    tx: Tx, saga: SagaDefinition<Input>, key: SagaKey, input: Exactly<Input>, options?: SendOptions,
+    tx: Tx, saga: SagaDefinition<Input>, key: SagaKey, input: Exactly<Input>, options?: StartOptions,
   ): Result<Tx, string>;
   startSaga<Tx extends Transaction>(tx: Tx, saga: SagaDefinition<void>, key: SagaKey): Result<Tx, string>;
   startSaga<Tx extends Transaction>(
-    tx: Tx, name: string, key: SagaKey, input?: unknown, options?: SendOptions): Result<Tx, string>;
-  startSaga<Tx extends Transaction>(tx: Tx, saga: AnySaga, key: SagaKey, input?: unknown, options: SendOptions = {}) {
+    tx: Tx, name: string, key: SagaKey, input?: unknown, options?: StartOptions): Result<Tx, string>;
+  startSaga<Tx extends Transaction>(tx: Tx, saga: AnySaga, key: SagaKey, input?: unknown, options: StartOptions = {}) {
     return this.run(tx, ({ dialect }) => startSaga(this.journal(dialect), saga, key, input, options));
   }
 
   /** Sends a signal when the transaction commits. It is kept until a wait takes it, even before the start. */
   signal<Tx extends Transaction>(
     tx: Tx, saga: AnySaga, key: SagaKey, name: string, value: unknown = true, options: SignalOptions = {},
-  ): Result<Tx, void> {
+  ): Result<Tx, SendOutcome> {
     return this.run(tx, ({ dialect }) => sendSignal(this.journal(dialect), saga, key, name, value, options));
   }
 
   /** Asks a saga to undo its steps. That has no effect once it has passed its pivot or has finished. */
-  cancelSaga<Tx extends Transaction>(tx: Tx, saga: AnySaga, key: SagaKey, options: SendOptions = {}): Result<Tx, void> {
+  cancelSaga<Tx extends Transaction>(
+    tx: Tx, saga: AnySaga, key: SagaKey, options: SendOptions = {},
+  ): Result<Tx, SendOutcome> {
     return this.run(tx, ({ dialect }) => cancelSaga(this.journal(dialect), saga, key, options));
   }
 

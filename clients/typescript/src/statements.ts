@@ -159,15 +159,15 @@ export class Statements {
     ];
   }
 
-  /** Inserts a row and enqueues a job, both or neither. It writes nothing if the row, which `where` finds, exists. */
+  /** Inserts a row and enqueues a job, both or neither. Returns false if the row, which `where` finds, exists. */
   *insertWithJob(
     table: string, columns: string, row: Statement, [where, keys = []]: Statement, job: NewJob,
-  ): Steps<void> {
+  ): Steps<boolean> {
     const insert = this.insertIfAbsent(
       `${table} (${columns}) SELECT ${row[0]} ${this.noTable} WHERE ${this.mayAddWork}`, row[1] ?? []);
     if (this.dialect === "postgres") {
-      yield oneStatement(insert, this.enqueueJobs(job, [job.event], undefined, IS_CLAIMED), "count(id)");
-      return;
+      const [row] = yield oneStatement(insert, this.enqueueJobs(job, [job.event], undefined, IS_CLAIMED), "count(id)");
+      return Number(row?.[0]) > 0;
     }
     const source = `FROM ${this.tables}${table} WHERE ${where}`;
     const [counts = []] = yield {
@@ -176,6 +176,7 @@ export class Statements {
     };
     if (counts[0] === 0) yield* this.selectLatest(`SELECT 1 AS one ${source}`, keys);
     else if (counts.includes(0)) throw noTransaction();
+    return counts[0] !== 0;
   }
 
   /** Runs an UPDATE or a DELETE on one row, and returns whether it has found the row. */

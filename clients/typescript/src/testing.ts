@@ -12,7 +12,7 @@ export type { AttemptOptions, MadeUpAttempt } from "./made_up.js";
 export { runJobs } from "./run_jobs.js";
 export type { JobRun, RunJobsOptions } from "./run_jobs.js";
 export { checkHistories, failEachStep, runSaga } from "./sagas/testing.js";
-export type { Mismatch, RunSagaOptions, SagaRun, StepFailure, Surroundings } from "./sagas/testing.js";
+export type { HistoryOptions, Mismatch, RunSagaOptions, SagaRun, StepFailure, Surroundings } from "./sagas/testing.js";
 export { createTables } from "./schema.js";
 
 /**

@@ -68,7 +68,8 @@ export class Worker {
   readonly #messages = new Map<string, Handler>();
   readonly #pipeline = new Pipeline();
   readonly #schedules = new Map<string, Schedule>();
-  readonly #queues = new Set(["default"]);
+  /** @internal */
+  readonly namedQueues = new Set(["default"]);
   #client: Client | undefined;
   /** @internal */
   readonly sagas = new Map<string, Runner>();
@@ -97,7 +98,7 @@ export class Worker {
     const handler = recallableIfTransactional(checkFunction("The handler", given) as Handler);
     if (schedule) this.schedule(name, job as string, undefined, schedule);
     if (typeof job === "string") return this.#register(this.#jobs, name, handler);
-    if (job.defaults.queue) this.#queues.add(job.defaults.queue);
+    if (job.defaults.queue) this.namedQueues.add(job.defaults.queue);
     return this.#register(this.#jobs, name, decoding((attempt) => decodeJob(job, attempt), handler));
   }
 
@@ -112,7 +113,7 @@ export class Worker {
       throw new RangeError("A worker can declare up to 1000 schedules with 1 MB in total. Use setSchedule for more.");
     }
     this.#schedules.set(name, schedule);
-    this.#queues.add(schedule.queue);
+    this.namedQueues.add(schedule.queue);
     return this;
   }
 
@@ -141,12 +142,12 @@ export class Worker {
   saga(saga: AnySaga, database: unknown, body: SagaFunction<never, never, unknown>, options: SagaOptions = {}) {
     const host = { sagas: this.sagas, client: this.client, logger: this.logger, pipeline: this.#pipeline };
     const runner = new Runner(host, saga, database as AnyDatabase, body, options);
-    const { name, queue } = runner;
+    const { name, queue, version } = runner;
     this.#register(this.#jobs, `saga.${name}`, (attempt) => runner.handle(attempt));
     this.#register(this.#messages, `saga.${name}.reply`, (attempt) => runner.handle(attempt));
     this.sagas.set(name, runner);
-    if (queue) this.#queues.add(queue);
-    return { name, queue };
+    if (queue) this.namedQueues.add(queue);
+    return { name, queue, version };
   }
 
   /** Runs `middleware` around every handler. The first one is the outermost. */
@@ -176,7 +177,7 @@ export class Worker {
   /** Starts `postrider worker`, and runs jobs until it is stopped. */
   async work(options: WorkOptions = {}): Promise<void> {
     checkOptionsLeniently(options, [...SERVE_OPTIONS, "queues", "idleTimeoutMs"]);
-    const queues = options.queues ?? [...this.#queues];
+    const queues = options.queues ?? [...this.namedQueues];
     return this.#serve(["worker", ...queues.map((queue) => `--queue=${queue}`)], options);
   }
 

@@ -35,16 +35,21 @@ func handleSagas(worker *postrider.Worker) {
 	postrider.HandleSaga(worker, shop, PrintLabel, printLabel)
 }
 
+// The change, the event and the step commit together.
+func reserveStock(ctx context.Context, tx *sql.Tx, order Purchase) (any, error) {
+	return nil, moveStock(ctx, tx, order, -1, "stock.reserved")
+}
+
+func putBack(ctx context.Context, tx *sql.Tx, order Purchase, _ any) error {
+	return moveStock(ctx, tx, order, +1, "stock.released")
+}
+
 func placeOrder(saga *postrider.Saga[*sql.Tx], order Purchase) ([]string, error) {
-	// The change, the event and the step commit together.
-	reserve := func(ctx context.Context, tx *sql.Tx) error { return moveStock(ctx, tx, order, -1, "stock.reserved") }
-	putBack := func(ctx context.Context, tx *sql.Tx) error { return moveStock(ctx, tx, order, +1, "stock.released") }
-	if err := saga.Transaction("stock", reserve, putBack); err != nil {
+	if _, err := postrider.TransactionWith(saga, "stock", order, reserveStock, putBack); err != nil {
 		return nil, err
 	}
-	receipt, err := postrider.Step(saga, "charge",
-		func(ctx context.Context, key string) (string, error) { return bank.Charge(ctx, key, order) },
-		func(ctx context.Context, key string, _ *string) error { return bank.Refund(ctx, key) },
+	receipt, err := postrider.StepWith(saga, "charge", order, bank.Charge,
+		func(ctx context.Context, key string, _ Purchase, _ *string) error { return bank.Refund(ctx, key) },
 		postrider.StepOptions{RetryDelays: []time.Duration{time.Second, 30 * time.Second, 10 * time.Minute}})
 	if err != nil {
 		return nil, err
@@ -95,7 +100,7 @@ func parcelsOf(order Purchase) (parcels []string) {
 var PrintLabel = postrider.DefineSaga[string, string]("print_label")
 
 func printLabel(saga *postrider.Saga[*sql.Tx], parcel string) (string, error) {
-	return postrider.Transaction(saga, "print", func(ctx context.Context, tx *sql.Tx) (string, error) {
+	return postrider.TransactionWith(saga, "print", parcel, func(ctx context.Context, tx *sql.Tx, parcel string) (string, error) {
 		_, err := tx.ExecContext(ctx, "INSERT INTO labels VALUES (?)", parcel)
 		return "label-" + parcel, err
 	}, nil)

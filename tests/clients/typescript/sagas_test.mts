@@ -1,12 +1,13 @@
 /** What only TypeScript can get wrong in a saga, and the helpers for tests. tests/code_sagas has the shared cases. */
 
 import assert from "node:assert/strict";
+import { AsyncLocalStorage } from "node:async_hooks";
 import { after, afterEach, beforeEach, test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import Sqlite from "better-sqlite3";
 import {
-  type Database, defineSaga, getSaga, NoTransaction, Refused, Retry, type Saga, startSaga, StepFailed, type Transaction,
-  Worker,
+  type Database, defineSaga, getSaga, NoTransaction, Refused, Retry, type Saga, SagaSuspended, startSaga, StepFailed,
+  type Transaction, Worker,
 } from "postrider";
 import {
   checkHistories, createTables, failEachStep, makeAttempt, runHandler, runJobs, runSaga, type RunSagaOptions,
@@ -65,26 +66,45 @@ test("a step that starts after its function has returned is reported", async () 
   assert.match(hooked.join(), /after the function has ended/);
 });
 
-test("an undo never runs with a later value of its loop, and a fix lets it go on", async () => {
-  const undone: number[] = [];
-  const stuck = await run(async (saga) => {
-    let at = 0;
-    for (; at < 2; at++) await saga.transaction(`r${at}`, () => at, { undo: () => undone.push(Number(`${at}`)) });
-    throw new Refused("no");
-  });
-  assert.deepEqual([stuck.stuckReason, undone.length], ["handler_failed", 0]);
-  assert.match((await column("SELECT note FROM @saga_history WHERE what = 'stuck'")).join(), /variable "at"/);
-  const fixed = await run(async (saga) => {
-    let at = 0;
-    const next = () => at++;
-    while (at < 2) {
-      const item = { at: next() };
-      const stored: number = await saga.transaction(`r${item.at}`, () => item.at,
-        { undo: () => undone.push(item.at, stored, { at: "at" }.at.length) });
+test("an action and its undo get their input, and the context in which the step was called", async () => {
+  const [tenant, seen] = [new AsyncLocalStorage<string>(), [] as string[]];
+  const { state } = await run(async (saga) => {
+    const line = { sku: "", at: new Date(0) };
+    for (line.sku of ["a", "b"]) {
+      await tenant.run(line.sku.toUpperCase(), () => saga.transaction(line.sku, (_, input) => {
+        seen.push(`${input.sku} ${tenant.getStore()}`);
+        input.sku = "changed";
+        return input.at.length;
+      }, { input: line, undo: (_, { sku }, result) => seen.push(`undo ${sku} ${tenant.getStore()} ${result.toFixed()}`) }));
     }
     throw new Refused("no");
   });
-  assert.deepEqual([fixed.state, undone], ["compensated", [1, 1, 2, 0, 0, 2]]);
+  assert.deepEqual([state, seen], ["compensated", ["a A", "b B", "undo b B 24", "undo a A 24"]]);
+});
+
+test("a refusal keeps its class and fields on a replay", async () => {
+  class Unavailable extends Refused {}
+  class SoldOut extends Unavailable {
+    constructor(readonly others: string[]) {
+      super("sold_out");
+    }
+    get first() {
+      return this.others[0];
+    }
+  }
+  const seen: unknown[] = [];
+  await run(async (saga) => {
+    const error: unknown = await saga.step("a", () => Promise.reject(new SoldOut(["b"]))).catch((each) => each);
+    seen.push([error instanceof StepFailed, error instanceof Unavailable, error instanceof SoldOut && error.first]);
+    await saga.sleep("nap", 1);
+  });
+  assert.deepEqual(seen, [[false, true, "b"], [false, true, "b"]]);
+});
+
+test("the answer of patched must be awaited", async () => {
+  await run((saga) => saga.wait("go"));
+  const stuck = await run(async (saga) => (void saga.patched("new"), saga.wait("go")), { signals: { go: 1 } });
+  assert.equal(stuck.stuckReason, "handler_failed");
 });
 
 test("an undo that only returns a function is not done", async () => {
@@ -101,21 +121,29 @@ test("an abort that is the step's own uses an attempt", async () => {
   assert.deepEqual([failureCode, errors.length], ["retries_exhausted", 2]);
 });
 
-test("neither catch nor finally sees a wait, and a loop around one does not spin", async () => {
-  const seen: string[] = [];
+test("a function that waits lets go of what it holds, and cannot swallow the wait", async () => {
+  const seen: unknown[] = [];
   const body: Body = async (saga) => {
-    for (let round = 0; ; round++) {
-      try {
-        return await saga.wait("go", { name: `go ${round}` });
-      } catch {
-        seen.push("catch");
-      } finally {
-        seen.push("finally");
-      }
+    try {
+      return await saga.wait("go");
+    } catch (error) {
+      seen.push(error instanceof SagaSuspended);
+      await saga.step("instead", () => seen.push("instead")).catch((again) => seen.push(again instanceof SagaSuspended));
+      throw new Refused("swallowed");
+    } finally {
+      await nextTurn();
+      seen.push("finally");
     }
   };
-  assert.deepEqual([(await run(body)).waitingFor, seen], ["go 0", []]);
+  assert.deepEqual([(await run(body)).waitingFor, seen.splice(0)], ["go", [true, true, "finally"]]);
   assert.deepEqual([(await run(body, { signals: { go: null } })).result, seen], [null, ["finally"]]);
+});
+
+test("a loop that repeats a wait after any error does not hold its turn up", async () => {
+  const { waitingFor } = await run(async (saga) => {
+    for (let round = 0; ; round++) await saga.wait("go", { name: `go ${round}` }).catch(() => undefined);
+  });
+  assert.equal(waitingFor, "go 0");
 });
 
 test("a result has its stored type on the first run too, and long numbers keep their digits", async () => {
@@ -197,6 +225,32 @@ test("checkHistories names the step that changed code has lost, and runs nothing
   assert.deepEqual(await checkHistories(workerOf(bodyWith("a")), db), []);
   const found = await checkHistories(workerOf(bodyWith("b")), db);
   assert.deepEqual([found.map(({ key, reason, step }) => [key, reason, step]), calls], [[["1", "definition_changed", "a"]], 1]);
+});
+
+test("checkHistories covers completed children, renamed sagas and changed queues", async () => {
+  const deploy = ({ step = "book", name = "flow", queue = "rooms" }) => {
+    const worker = new Worker({ ...names, logger });
+    const room = worker.saga("room", unused, (saga) => saga.step(step, () => 1), { queue });
+    worker.saga(name, unused, async (saga) => [await saga.child("a", room, undefined), await saga.wait("go")]);
+    return worker;
+  };
+  const found = async (worker: Worker, options = {}) =>
+    (await checkHistories(worker, db, options)).map(({ saga, reason }) => `${saga} ${reason}`);
+  await runSaga(deploy({}), db, "flow", 1);
+  assert.deepEqual(await found(deploy({})), []);
+  assert.deepEqual(await found(deploy({ step: "reserve" }), { finished: true }), ["room definition_changed"]);
+  assert.deepEqual(await found(deploy({ step: "reserve" })), ["room definition_changed"]);
+  assert.deepEqual(await found(deploy({ name: "order" })), ["flow unknown_saga"]);
+  assert.deepEqual(await found(deploy({ queue: "hotels" })), ["room unserved_queue"]);
+  assert.deepEqual(await found(deploy({ name: "order", queue: "hotels" }), { ignore: ["flow"], queues: ["rooms"] }), []);
+});
+
+test("a definition gives its sagas its version", async () => {
+  const worker = new Worker({ ...names, logger });
+  for (const saga of [defineSaga("a", { version: 2 }), worker.saga("b", unused, async () => {}, { version: 2 })]) {
+    await client.startSaga(db, saga, 1);
+    assert.equal((await client.getSaga(db, saga, 1))?.version, 2);
+  }
 });
 
 test("with better-sqlite3, other code never finds a synchronous step's transaction open", { skip: dialect !== "sqlite" }, async () => {

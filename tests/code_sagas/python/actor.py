@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import contextvars
 import functools
 import json
 import os
@@ -23,6 +24,7 @@ URL = urllib.parse.urlsplit(STORE)
 DIALECT = {"postgresql": "postgres", "mariadb": "mysql"}.get(URL.scheme, URL.scheme)
 IS_ASYNC = "async" in DRIVER
 client = postrider.Client(**NAMES)
+tenant = contextvars.ContextVar("tenant", default="")
 
 
 def connector():
@@ -98,13 +100,16 @@ async def ask(**question):
     return await asyncio.to_thread(exchange) if IS_ASYNC else exchange()
 
 
-async def act(saga, label, given, result=None):
+async def act(saga, op, is_undo, given, *values):
     """`given` is a connection, or an idempotency key."""
+    label, step = "undo " * is_undo + op["name"], saga.current_step
     key = given if isinstance(given, str) else None
     if key is None:
         await execute(given, "INSERT INTO effects (saga_key, label) VALUES (?, ?)", saga.key, label)
         await done(method("emit")(given, "effect.done", {"key": saga.key, "label": label}))
-    answer = await ask(ask="act", key=saga.key, label=label, idempotency_key=key, result=result)
+    answer = await ask(ask="act", key=saga.key, label=label, idempotency_key=key, tenant=tenant.get(),
+                       input=values[0] if "input" in op else None, result=values[-1] if is_undo else None,
+                       attempt=step.attempt, is_retry=step.is_retry)
     match answer["then"]:
         case "refuse":
             raise postrider.Refused(answer["value"])
@@ -116,6 +121,8 @@ async def act(saga, label, given, result=None):
             return object()
         case "commit":
             await execute(given, "COMMIT")
+        case "sql":
+            await execute(given, answer["value"])
         case "nest":
             await done(saga.sleep("inner", 0))
     return answer["value"]
@@ -130,9 +137,22 @@ async def perform(saga, op):
     retries = {f"{kind}_delays": [*map(seconds, op.get(f"{kind}_ms", []))] for kind in ("retry", "undo_retry")}
     match op["op"]:
         case "transaction" | "step":
-            undo = as_callback(functools.partial(act, saga, f"undo {name}")) if op["undo"] else None
-            action = as_callback(functools.partial(act, saga, name))
-            return await done(getattr(saga, op["op"])(name, action, undo=undo, **retries))
+            undo = as_callback(functools.partial(act, saga, op, True)) if op["undo"] else None
+            action = as_callback(functools.partial(act, saga, op, False))
+            options = {"input": op["input"]} if "input" in op else {}
+            return await done(getattr(saga, op["op"])(name, action, undo=undo, **retries, **options))
+        case "tenant":
+            token = tenant.set(name)
+            try:
+                return await follow(saga, op["then"])
+            finally:
+                tenant.reset(token)
+        case "if":
+            return await follow(saga, op["then" if await perform(saga, op["test"]) is True else "else"])
+        case "patched":
+            return await done(saga.patched(name))
+        case "deprecate":
+            return await done(saga.deprecate_patch(name))
         case "call":
             return await done(saga.call(name, op["command"], op["payload"], undo=op["undo"],
                                         timeout=seconds(op["timeout_ms"]), **retries))
@@ -150,8 +170,13 @@ async def perform(saga, op):
 
 
 async def flow(saga, input):
+    release = int(os.environ["ACTOR_RELEASE"])
+    return await follow(saga, await ask(ask="script", version=saga.version, release=release, input=input))
+
+
+async def follow(saga, script):
     results = []
-    for op in await ask(ask="script", version=saga.version, input=input):
+    for op in script:
         try:
             results.append(await perform(saga, op))
         except BaseException as error:
@@ -206,7 +231,8 @@ async def respond(db, request):
         return info and {name: getattr(info, name)
                          for name in ("state", "result", "failure_code", "stuck_reason", "version")}
     if request["op"] == "start":
-        return await done(method("start_saga")(*subject, request["input"], queue=queue))
+        return await done(method("start_saga")(*subject, request["input"], queue=queue,
+                                               version=request.get("version")))
     if request["op"] == "signal":
         return await done(method("signal")(*subject, request["name"], request["value"], queue=queue,
                                            idempotency_key=request.get("idempotency_key")))

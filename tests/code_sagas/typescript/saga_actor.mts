@@ -1,5 +1,6 @@
 /** The TypeScript client behind the cases of tests/code_sagas. README.md there describes what it does. */
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import { createRequire } from "node:module";
 import { connect } from "node:net";
 import { createInterface } from "node:readline";
@@ -17,6 +18,7 @@ const [mode, driver] = process.argv.slice(2);
 const store = process.env.ACTOR_STORE!;
 const names = { schema: process.env.ACTOR_SCHEMA, prefix: process.env.ACTOR_PREFIX };
 const client = new Client(names);
+const tenant = new AsyncLocalStorage<string>();
 
 type Begin = (body: (tx: Transaction) => Promise<void>) => Promise<unknown>;
 
@@ -80,8 +82,10 @@ async function ask<T>(question: object): Promise<T> {
 }
 
 /** `given` is a connection, or an idempotency key. */
-async function act(saga: Saga, label: string, given: unknown, result: unknown = null): Promise<unknown> {
-  const { key } = saga;
+async function act(saga: Saga, op: Operation, isUndo: boolean, given: unknown, ...values: unknown[]): Promise<unknown> {
+  const { key, currentStep: { attempt, isRetry } } = saga;
+  const label = isUndo ? `undo ${op.name}` : op.name;
+  const [input, result] = ["input" in op ? values[0] : null, isUndo ? (values.at(-1) ?? null) : null];
   const idempotency_key = typeof given === "string" ? given : null;
   const tx = (idempotency_key ? given : (backend.adapt?.(given) ?? given)) as Transaction;
   if (!idempotency_key) {
@@ -89,12 +93,14 @@ async function act(saga: Saga, label: string, given: unknown, result: unknown = 
     await backend.execute(tx, `INSERT INTO effects (saga_key, label) VALUES (${values})`, [key, label]);
     await client.emit(tx, "effect.done", { key, label });
   }
-  const { then, value } = await ask<{ then: string; value: string }>({ ask: "act", key, label, idempotency_key, result });
+  const { then, value } = await ask<{ then: string; value: string }>(
+    { ask: "act", key, label, idempotency_key, input, result, tenant: tenant.getStore() ?? "", attempt, is_retry: isRetry });
   if (then === "refuse") throw new Refused(value);
   if (then === "fail") throw new Fail(value);
   if (then === "error") throw new Error("c4n4ry");
   if (then === "not_json") return { lost: new Set([1]) };
   if (then === "commit") await backend.execute(tx, "COMMIT /* This comment keeps the client from deferring it. */");
+  if (then === "sql") await backend.execute(tx, value);
   if (then === "nest") await saga.sleep("inner", 0);
   return value;
 }
@@ -112,6 +118,10 @@ interface Operation {
   signals: string[];
   inputs: unknown[];
   code: string;
+  input?: unknown;
+  test: Operation;
+  then: Operation[];
+  else: Operation[];
   catch?: "refusal" | "everything";
 }
 
@@ -119,13 +129,22 @@ async function perform(saga: Saga, op: Operation): Promise<unknown> {
   const { name } = op;
   const retries = { retryDelaysMs: op.retry_ms, undoRetryDelaysMs: op.undo_retry_ms };
   const timeoutMs = op.timeout_ms ?? undefined;
-  const action = (given: unknown) => act(saga, name, given);
-  const undo = op.undo ? (given: unknown, result: unknown) => act(saga, `undo ${name}`, given, result) : undefined;
+  const action = (...values: [unknown]) => act(saga, op, false, ...values);
+  const undo = op.undo ? (...values: [unknown]) => act(saga, op, true, ...values) : undefined;
+  const options = { undo, ...retries, ...("input" in op && { input: op.input }) };
   switch (op.op) {
     case "transaction":
-      return saga.transaction(name, action, { undo, ...retries });
+      return saga.transaction(name, action, options);
     case "step":
-      return saga.step(name, action, { undo, ...retries });
+      return saga.step(name, action, options);
+    case "tenant":
+      return tenant.run(name, () => follow(saga, op.then));
+    case "if":
+      return follow(saga, (await perform(saga, op.test)) === true ? op.then : op.else);
+    case "patched":
+      return saga.patched(name);
+    case "deprecate":
+      return saga.deprecatePatch(name).then(() => null);
     case "call":
       return saga.call(name, op.command, op.payload, { undo: op.undo ? String(op.undo) : undefined, timeoutMs, ...retries });
     case "sleep":
@@ -142,8 +161,13 @@ async function perform(saga: Saga, op: Operation): Promise<unknown> {
 }
 
 async function flow(saga: Saga, input: unknown): Promise<unknown[]> {
+  const release = Number(process.env.ACTOR_RELEASE);
+  return follow(saga, await ask<Operation[]>({ ask: "script", version: saga.version, release, input }));
+}
+
+async function follow(saga: Saga, script: Operation[]): Promise<unknown[]> {
   const results = [];
-  for (const op of await ask<Operation[]>({ ask: "script", version: saga.version, input })) {
+  for (const op of script) {
     try {
       results.push(await perform(saga, op));
     } catch (error) {
@@ -186,12 +210,13 @@ interface Request {
   name: string;
   value: unknown;
   idempotency_key?: string;
+  version?: number;
 }
 
 async function respond(tx: Transaction, request: Request): Promise<unknown> {
   const { op, saga, key } = request;
   const options: SignalOptions = { queue: request.queue ?? undefined, idempotencyKey: request.idempotency_key };
-  if (op === "start") return client.startSaga(tx, saga, key, request.input, options);
+  if (op === "start") return client.startSaga(tx, saga, key, request.input, { ...options, version: request.version });
   if (op === "signal") return client.signal(tx, saga, key, request.name, request.value, options);
   if (op === "cancel") return client.cancelSaga(tx, saga, key, options);
   const info = await client.getSaga(tx, saga, key);

@@ -3,25 +3,25 @@
 import functools
 import inspect
 import json
-import typing
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
 from .._attempt import Attempt, Handler
 from .._calls import is_async
-from .._errors import Duration, Fail
+from .._errors import Duration, Error, Fail
 from .._payloads import is_record, reader_of
 from .._pipeline import Pipeline
 from .._policy import duration_ms, whole_number
 from .._statements import Steps, check_names
-from .._values import check_read_back
 from .._writer import Writer
 from .journal import Journal, parse_reply
 from .runtime import AsyncRuntime, Runtime, run_now
-from .steps import Call, Children, Outside, Pivot, Sleep, Step, Transaction, UserCode, Wait
+from .steps import Call, Children, Patch, Pivot, Sleep, Step, Wait
 from .turn import Turn, as_job
-from .values import MAX_VALUE_BYTES, Entry, Signal, check_name, check_queue, check_saga_name, json_of
+from .typed import annotations_of, presumed
+from .user_steps import NO_INPUT, Outside, Transaction, UserCode
+from .values import MAX_VALUE_BYTES, Entry, Signal, StepInfo, check_name, check_queue, check_saga_name, json_of
 
 if TYPE_CHECKING:
     import typing_extensions
@@ -54,7 +54,7 @@ class SagaDefinition(Generic[In, Out]):
         inspect.signature(function).bind("saga", "input")
         self.function, self._connect, self._client = function, connect, client
         self._pipeline, self._neighbours = pipeline, neighbours
-        self._is_async, self._read_input = is_async(function), _reader(_record_type_of_input(function))
+        self._is_async, (self._input, self._result) = is_async(function), annotations_of(function)
         self._intercept: Callable[[Step], Step] | None = None
         """Set while `run_saga` runs, which also keeps a stuck saga from trying again."""
 
@@ -96,7 +96,11 @@ class SagaDefinition(Generic[In, Out]):
 
     async def _call(self, turn: Turn) -> object:
         saga = AsyncSaga[Any](turn, self) if self._is_async else Saga[Any](turn, self)
-        return await turn.runtime.call(self.function, saga, self._read_input(turn.instance.input))
+        input = json.loads(turn.instance.input)
+        if declared := self._input:
+            is_lenient = turn.entries and not is_record(declared.kind)
+            input = declared.read_if_fitting(input) if is_lenient else declared.read(input)
+        return await turn.runtime.call(self.function, saga, input)
 
 
 class SagaDecorator(Generic[Tx]):
@@ -111,18 +115,6 @@ class SagaDecorator(Generic[Tx]):
         return self._define(function)
 
 
-def _record_type_of_input(function: Callable[..., object]) -> type | None:
-    """An input that is annotated with a dataclass or a Pydantic model arrives as one."""
-    kind = list(inspect.signature(function).parameters.values())[1:2]
-    hint = kind[0].annotation if kind else None
-    if isinstance(hint, str):
-        try:
-            hint = typing.get_type_hints(function).get(kind[0].name)
-        except NameError:
-            return None
-    return hint if is_record(hint) else None
-
-
 def _reader(kind: type | None) -> Callable[[str], Any]:
     if kind is None:
         return json.loads
@@ -130,21 +122,12 @@ def _reader(kind: type | None) -> Callable[[str], Any]:
     return lambda text: read(json.loads(text))
 
 
-@functools.lru_cache(maxsize=256)
-def _presumed_reader(kind: type) -> Callable[[str], Any]:
-    try:
-        return _reader(kind if is_record(kind) else None)
-    except TypeError:  # No saga can declare this type.
-        return json.loads
-
-
 def input_json(what: str, saga: SagaDefinition[Any, Any] | str, input: object) -> str:
     """Reads the input back, so that it cannot change. A saga known only by name is presumed to declare its type."""
-    is_defined = isinstance(saga, SagaDefinition)
-    read = saga._read_input if isinstance(saga, SagaDefinition) else _presumed_reader(cast(type, type(input)))
-    text = json_of(what, input, is_declared=is_defined and read is not json.loads)
-    if read is not json.loads:
-        check_read_back(input, read(text), text)
+    declared = saga._input if isinstance(saga, SagaDefinition) else presumed(cast(type, type(input)))
+    text = json_of(what, input, is_declared=isinstance(saga, SagaDefinition) and declared is not None)
+    if declared:
+        declared.check(input, text)
     return text
 
 
@@ -173,21 +156,27 @@ class BaseSaga:
         self.attempt: Attempt = turn.runtime.attempt
         """The job that runs the function now. A step that needs more than nine minutes extends it."""
 
+    @property
+    def current_step(self) -> StepInfo:
+        """Tells an action or an undo which attempt it is."""
+        if self._turn.current_step is None:
+            raise Error("Only an action or an undo can read current_step.")
+        return self._turn.current_step
+
     async def _reach(self, step: Step) -> Entry:
         check_name("step", step.name)
         intercept = self._definition._intercept
         return await self._turn.reach(intercept(step) if intercept else step)
 
     async def _user_code(self, kind: type[UserCode], name: str, action: Callable[..., object],
-                         undo: Callable[..., object] | None, retry_delays: Delays, undo_retry_delays: Delays,
-                         returns: type | None) -> Any:
+                         undo: Callable[..., object] | None, input: object, retry_delays: Delays,
+                         undo_retry_delays: Delays, returns: type | None) -> Any:
         if not callable(action) or not (undo is None or callable(undo)):
             raise TypeError("A step's action and its undo must be functions.")
-        read = _reader(returns)
-        entry = await self._reach(kind(self._turn, name, action, undo, read, returns,
-                                       retry_delays=_delays("retry_delays", retry_delays),
-                                       undo_retry_delays=_delays("undo_retry_delays", undo_retry_delays)))
-        return read(entry.result)
+        step = kind(self._turn, name, action, undo, input, _reader(returns), returns,
+                    retry_delays=_delays("retry_delays", retry_delays),
+                    undo_retry_delays=_delays("undo_retry_delays", undo_retry_delays))
+        return step.returned(await self._reach(step))
 
     async def _call(self, name: str, command: str, payload: object, undo: str | None, timeout: Duration | None,
                     retry_delays: Delays, undo_retry_delays: Delays) -> Any:
@@ -217,6 +206,14 @@ class BaseSaga:
     async def _pivot(self) -> None:
         await self._reach(Pivot(self._turn, "@pivot"))
 
+    async def _patched(self, patch: str, is_deprecated: bool) -> bool:
+        turn, name = self._turn, "@patch/" + check_name("patch", patch)
+        if name not in turn.patches:
+            if has_patch := turn.has_patch(name):
+                await self._reach(Patch(turn, name, is_deprecated))
+            turn.patches[name] = has_patch
+        return turn.patches[name]
+
     async def _map(self, name: str, saga: "SagaDefinition[Any, Any] | str", inputs: Iterable[object],
                    queue: str | None) -> Any:
         if isinstance(inputs, str | bytes | set | frozenset):
@@ -225,7 +222,10 @@ class BaseSaga:
         known = saga if isinstance(saga, SagaDefinition) else self._definition._neighbours.get(child)
         queue = check_queue(queue or (known and known.queue) or self._turn.progress["queue"])
         encode = functools.partial(input_json, "The input of a child saga", known or child)
-        return json.loads((await self._reach(Children(self._turn, name, child, list(inputs), queue, encode))).result)
+        version = known.version if known else 0
+        entry = await self._reach(Children(self._turn, name, child, list(inputs), queue, version, encode))
+        results, declared = json.loads(entry.result), saga._result if isinstance(saga, SagaDefinition) else None
+        return [declared.read_if_fitting(each) for each in results] if declared and results else results
 
 
 class Saga(BaseSaga, Generic[Tx]):
@@ -236,25 +236,47 @@ class Saga(BaseSaga, Generic[Tx]):
     was refused, and StepFailed after its last attempt. If either leaves the function, the earlier steps are undone.
     """
 
-    def transaction(self, name: str, action: Callable[[Tx], T], *, undo: Callable[[Tx, T], object] | None = None,
-                    retry_delays: Delays = RETRY_DELAYS, undo_retry_delays: Delays = UNDO_RETRY_DELAYS,
-                    returns: type[T] | None = None) -> T:
+    @overload
+    def transaction(self, name: str, action: Callable[[Tx], T], *,
+                    undo: Callable[[Tx, T], object] | None = None,
+                    retry_delays: Delays = ..., undo_retry_delays: Delays = ...,
+                    returns: type[T] | None = None) -> T: ...
+    @overload
+    def transaction(self, name: str, action: Callable[[Tx, In], T], *, input: In,
+                    undo: Callable[[Tx, In, T], object] | None = None,
+                    retry_delays: Delays = ..., undo_retry_delays: Delays = ...,
+                    returns: type[T] | None = None) -> T: ...
+    def transaction(self, name: str, action: Callable[..., object], *, input: object = NO_INPUT,
+                    undo: Callable[..., object] | None = None, retry_delays: Delays = RETRY_DELAYS,
+                    undo_retry_delays: Delays = UNDO_RETRY_DELAYS, returns: type | None = None) -> Any:
         """Runs `action(db)` in a transaction that also stores the step, so its changes and events happen once.
 
-        `undo(db, result)` gets a transaction in the same way. Give `returns` if the result is not a type of JSON, such
-        as a dataclass or a datetime.
+        `undo(db, result)` gets a transaction in the same way. An `input` is stored, and the calls are then
+        `action(db, input)` and `undo(db, input, result)`. Give `returns` if the result is not a type of JSON, such as a
+        dataclass or a datetime.
         """
-        return cast(T, run_now(self._user_code(Transaction, name, action, undo, retry_delays, undo_retry_delays,
-                                               returns)))
+        return run_now(self._user_code(Transaction, name, action, undo, input, retry_delays, undo_retry_delays,
+                                       returns))
 
-    def step(self, name: str, action: Callable[[str], T], *, undo: Callable[[str, T | None], object] | None = None,
-             retry_delays: Delays = RETRY_DELAYS, undo_retry_delays: Delays = UNDO_RETRY_DELAYS,
-             returns: type[T] | None = None) -> T:
+    @overload
+    def step(self, name: str, action: Callable[[str], T], *,
+             undo: Callable[[str, T | None], object] | None = None,
+             retry_delays: Delays = ..., undo_retry_delays: Delays = ...,
+             returns: type[T] | None = None) -> T: ...
+    @overload
+    def step(self, name: str, action: Callable[[str, In], T], *, input: In,
+             undo: Callable[[str, In, T | None], object] | None = None,
+             retry_delays: Delays = ..., undo_retry_delays: Delays = ...,
+             returns: type[T] | None = None) -> T: ...
+    def step(self, name: str, action: Callable[..., object], *, input: object = NO_INPUT,
+             undo: Callable[..., object] | None = None, retry_delays: Delays = RETRY_DELAYS,
+             undo_retry_delays: Delays = UNDO_RETRY_DELAYS, returns: type | None = None) -> Any:
         """Runs `action(key)` at least once, without a transaction. Pass the key on as an idempotency key.
 
-        `undo(key, result)` gets the same key. Its result is None if the action's outcome is unknown.
+        `undo(key, result)` gets the same key. Its result is None if the action's outcome is unknown. An `input` is
+        stored, and the calls are then `action(key, input)` and `undo(key, input, result)`.
         """
-        return cast(T, run_now(self._user_code(Outside, name, action, undo, retry_delays, undo_retry_delays, returns)))
+        return run_now(self._user_code(Outside, name, action, undo, input, retry_delays, undo_retry_delays, returns))
 
     def call(self, name: str, command: str, payload: object = None, *, undo: str | None = None,
              timeout: Duration | None = None, retry_delays: Delays = (),
@@ -279,6 +301,17 @@ class Saga(BaseSaga, Generic[Tx]):
     def pivot(self) -> None:
         """Marks the point of no return. After it nothing is undone or cancelled, and steps are retried without end."""
         run_now(self._pivot())
+
+    def patched(self, patch: str) -> bool:
+        """Returns False if the saga has passed this place under older code, and otherwise True from now on.
+
+        Put new steps under `if saga.patched("name")`, and those that they replace under `else`.
+        """
+        return run_now(self._patched(patch, False))
+
+    def deprecate_patch(self, patch: str) -> None:
+        """Takes the place of `patched` once no saga needs the old steps, so that a later release can drop the call."""
+        run_now(self._patched(patch, True))
 
     @overload
     def map(self, name: str, saga: SagaDefinition[In, Out], inputs: Iterable[In], *,
@@ -320,18 +353,37 @@ def _must_be_awaited(method: Method) -> Method:
 class AsyncSaga(BaseSaga, Generic[Tx]):
     """Saga for an `async` function. Await each step before you start the next."""
 
-    @_must_be_awaited
+    @overload
     async def transaction(self, name: str, action: Callable[[Tx], Awaitable[T]], *,
-                          undo: Callable[[Tx, T], Awaitable[object]] | None = None, retry_delays: Delays = RETRY_DELAYS,
-                          undo_retry_delays: Delays = UNDO_RETRY_DELAYS, returns: type[T] | None = None) -> T:
-        return cast(T, await self._user_code(Transaction, name, action, undo, retry_delays, undo_retry_delays, returns))
-
+                          undo: Callable[[Tx, T], Awaitable[object]] | None = None,
+                          retry_delays: Delays = ..., undo_retry_delays: Delays = ...,
+                          returns: type[T] | None = None) -> T: ...
+    @overload
+    async def transaction(self, name: str, action: Callable[[Tx, In], Awaitable[T]], *, input: In,
+                          undo: Callable[[Tx, In, T], Awaitable[object]] | None = None,
+                          retry_delays: Delays = ..., undo_retry_delays: Delays = ...,
+                          returns: type[T] | None = None) -> T: ...
     @_must_be_awaited
+    async def transaction(self, name: str, action: Callable[..., object], *, input: object = NO_INPUT,
+                          undo: Callable[..., object] | None = None, retry_delays: Delays = RETRY_DELAYS,
+                          undo_retry_delays: Delays = UNDO_RETRY_DELAYS, returns: type | None = None) -> Any:
+        return await self._user_code(Transaction, name, action, undo, input, retry_delays, undo_retry_delays, returns)
+
+    @overload
     async def step(self, name: str, action: Callable[[str], Awaitable[T]], *,
                    undo: Callable[[str, T | None], Awaitable[object]] | None = None,
-                   retry_delays: Delays = RETRY_DELAYS, undo_retry_delays: Delays = UNDO_RETRY_DELAYS,
-                   returns: type[T] | None = None) -> T:
-        return cast(T, await self._user_code(Outside, name, action, undo, retry_delays, undo_retry_delays, returns))
+                   retry_delays: Delays = ..., undo_retry_delays: Delays = ...,
+                   returns: type[T] | None = None) -> T: ...
+    @overload
+    async def step(self, name: str, action: Callable[[str, In], Awaitable[T]], *, input: In,
+                   undo: Callable[[str, In, T | None], Awaitable[object]] | None = None,
+                   retry_delays: Delays = ..., undo_retry_delays: Delays = ...,
+                   returns: type[T] | None = None) -> T: ...
+    @_must_be_awaited
+    async def step(self, name: str, action: Callable[..., object], *, input: object = NO_INPUT,
+                   undo: Callable[..., object] | None = None, retry_delays: Delays = RETRY_DELAYS,
+                   undo_retry_delays: Delays = UNDO_RETRY_DELAYS, returns: type | None = None) -> Any:
+        return await self._user_code(Outside, name, action, undo, input, retry_delays, undo_retry_delays, returns)
 
     @_must_be_awaited
     async def call(self, name: str, command: str, payload: object = None, *, undo: str | None = None,
@@ -354,6 +406,14 @@ class AsyncSaga(BaseSaga, Generic[Tx]):
     @_must_be_awaited
     async def pivot(self) -> None:
         await self._pivot()
+
+    @_must_be_awaited
+    async def patched(self, patch: str) -> bool:
+        return await self._patched(patch, False)
+
+    @_must_be_awaited
+    async def deprecate_patch(self, patch: str) -> None:
+        await self._patched(patch, True)
 
     @overload
     async def map(self, name: str, saga: SagaDefinition[In, Out], inputs: Iterable[In], *,

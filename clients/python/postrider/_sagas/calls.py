@@ -5,15 +5,28 @@ from typing import Any, TypeVar, overload
 from .._async_drivers import ASYNC_CALLS
 from .._drivers import SYNC, Operation, adapt
 from .._event import new_id
+from .._policy import whole_number
 from .._statements import Statements, Steps, check_names
 from .._writer import Writer
 from .api import SagaDefinition, input_json
 from .journal import CANCEL, SIGNAL, Journal, Row
-from .values import SagaInfo, SagaKey, check_name, check_queue, check_saga_name, derive, json_of, key_text, saga_id
+from .values import (
+    SagaInfo,
+    SagaKey,
+    SendOutcome,
+    check_name,
+    check_queue,
+    check_saga_name,
+    derive,
+    json_of,
+    key_text,
+    saga_id,
+)
 
 In = TypeVar("In")
 T = TypeVar("T")
 AnySaga = SagaDefinition[Any, Any] | str
+CANCELLATION: Row = CANCEL, "done", "", "null"
 
 
 class SagaCalls(Writer):
@@ -21,40 +34,48 @@ class SagaCalls(Writer):
 
     @overload
     def start_saga(self, tx: object, saga: SagaDefinition[In, Any], key: SagaKey, input: In, *,
-                   queue: str | None = None) -> str: ...
+                   queue: str | None = None, version: int | None = None) -> str: ...
     @overload
     def start_saga(self, tx: object, saga: str, key: SagaKey, input: object = None, *,
-                   queue: str | None = None) -> str: ...
+                   queue: str | None = None, version: int | None = None) -> str: ...
     def start_saga(self, tx: object, saga: AnySaga, key: SagaKey, input: object = None, *,
-                   queue: str | None = None) -> str:
-        """Starts a saga when the transaction commits, and returns its id. A second start with the key does nothing."""
-        return adapt(SYNC, tx, self._tables).run(self._start(saga, key, input, queue))
+                   queue: str | None = None, version: int | None = None) -> str:
+        """Starts a saga when the transaction commits, and returns its id. A second start with the key does nothing.
+
+        The saga has the version of its definition. With only a name and no `version`, its first worker decides.
+        """
+        return adapt(SYNC, tx, self._tables).run(self._start(saga, key, input, queue, version))
 
     @overload
     async def astart_saga(self, tx: object, saga: SagaDefinition[In, Any], key: SagaKey, input: In, *,
-                          queue: str | None = None) -> str: ...
+                          queue: str | None = None, version: int | None = None) -> str: ...
     @overload
     async def astart_saga(self, tx: object, saga: str, key: SagaKey, input: object = None, *,
-                          queue: str | None = None) -> str: ...
+                          queue: str | None = None, version: int | None = None) -> str: ...
     async def astart_saga(self, tx: object, saga: AnySaga, key: SagaKey, input: object = None, *,
-                          queue: str | None = None) -> str:
-        return await adapt(ASYNC_CALLS, tx, self._tables).run(self._start(saga, key, input, queue))
+                          queue: str | None = None, version: int | None = None) -> str:
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(self._start(saga, key, input, queue, version))
 
     def signal(self, tx: object, saga: AnySaga, key: SagaKey, name: str, value: object = True, *,
-               idempotency_key: str | None = None, queue: str | None = None) -> None:
-        """Sends a signal when the transaction commits. It is kept until a wait takes it, even before the start."""
-        adapt(SYNC, tx, self._tables).run(self._signal(saga, key, name, value, idempotency_key, queue))
+               idempotency_key: str | None = None, queue: str | None = None) -> SendOutcome:
+        """Sends a signal when the transaction commits. It is kept until a wait takes it, even before the start.
+
+        Returns "sent", "not_started" if it is kept for a saga that does not exist yet, or why it was dropped:
+        "duplicate" or "finished".
+        """
+        return adapt(SYNC, tx, self._tables).run(self._signal(saga, key, name, value, idempotency_key, queue))
 
     async def asignal(self, tx: object, saga: AnySaga, key: SagaKey, name: str, value: object = True, *,
-                      idempotency_key: str | None = None, queue: str | None = None) -> None:
-        await adapt(ASYNC_CALLS, tx, self._tables).run(self._signal(saga, key, name, value, idempotency_key, queue))
+                      idempotency_key: str | None = None, queue: str | None = None) -> SendOutcome:
+        operation = self._signal(saga, key, name, value, idempotency_key, queue)
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(operation)
 
-    def cancel_saga(self, tx: object, saga: AnySaga, key: SagaKey, *, queue: str | None = None) -> None:
-        """Asks a saga to undo its steps. That has no effect once it has passed its pivot or has finished."""
-        adapt(SYNC, tx, self._tables).run(self._send(saga, key, (CANCEL, "done", "", "null"), queue))
+    def cancel_saga(self, tx: object, saga: AnySaga, key: SagaKey, *, queue: str | None = None) -> SendOutcome:
+        """Asks a saga to undo its steps. Returns what `signal` does, or "past_pivot" if it is too late."""
+        return adapt(SYNC, tx, self._tables).run(self._send(saga, key, CANCELLATION, queue))
 
-    async def acancel_saga(self, tx: object, saga: AnySaga, key: SagaKey, *, queue: str | None = None) -> None:
-        await adapt(ASYNC_CALLS, tx, self._tables).run(self._send(saga, key, (CANCEL, "done", "", "null"), queue))
+    async def acancel_saga(self, tx: object, saga: AnySaga, key: SagaKey, *, queue: str | None = None) -> SendOutcome:
+        return await adapt(ASYNC_CALLS, tx, self._tables).run(self._send(saga, key, CANCELLATION, queue))
 
     def get_saga(self, db: object, saga: AnySaga, key: SagaKey) -> SagaInfo | None:
         """Returns a saga's state and result, or None if it has not started or was purged. It needs no transaction."""
@@ -63,18 +84,21 @@ class SagaCalls(Writer):
     async def aget_saga(self, db: object, saga: AnySaga, key: SagaKey) -> SagaInfo | None:
         return await adapt(ASYNC_CALLS, db, self._tables).run_anywhere(self._info(saga, key))
 
-    def _start(self, saga: AnySaga, key: SagaKey, input: object, queue: str | None) -> Operation[str]:
+    def _start(self, saga: AnySaga, key: SagaKey, input: object, queue: str | None,
+               version: int | None = None) -> Operation[str]:
+        default = saga.version if isinstance(saga, SagaDefinition) else 0
+        chosen = default if version is None else whole_number("version", version, 1, 2**31 - 1)
         arguments = name_of(saga), key_text(key), input_json("A saga's input", saga, input), _queue_of(saga, queue)
-        return lambda sql: _whole(sql, Journal(self, sql).start(*arguments))
+        return lambda sql: _whole(sql, Journal(self, sql).start(*arguments, chosen))
 
     def _signal(self, saga: AnySaga, key: SagaKey, name: str, value: object, idempotency_key: str | None,
-                queue: str | None) -> Operation[None]:
+                queue: str | None) -> Operation[SendOutcome]:
         check_name("signal", name)
         check_names(idempotency_key=idempotency_key)
         unique = new_id() if idempotency_key is None else derive(id_of(saga, key), name, idempotency_key)
         return self._send(saga, key, (f"{SIGNAL}{name}/{unique}", "open", name, json_of("A signal", value)), queue)
 
-    def _send(self, saga: AnySaga, key: SagaKey, row: Row, queue: str | None) -> Operation[None]:
+    def _send(self, saga: AnySaga, key: SagaKey, row: Row, queue: str | None) -> Operation[SendOutcome]:
         arguments = name_of(saga), id_of(saga, key), row, _queue_of(saga, queue)
         return lambda sql: _whole(sql, Journal(self, sql).send(*arguments))
 

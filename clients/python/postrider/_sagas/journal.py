@@ -7,9 +7,10 @@ from typing import Any, NamedTuple, cast
 from .._event import Event, new_id, to_json
 from .._statements import Due, Reply, Statement, Statements, Steps, text_of
 from .._writer import Writer
-from .values import FINISHED, Entry, Instance, Line, SagaInfo, SagaState, clean_code, saga_id
+from .values import FINISHED, Entry, Instance, Line, SagaInfo, SagaState, SendOutcome, clean_code, saga_id
 
 STEP, SIGNAL, REPLY = "local/step/", "local/signal/", "local/reply/"
+INPUT, REFUSAL = "local/input/", "local/refusal/"
 RESULT, CANCEL, UNDO, ERROR = "local/result", "local/cancel", "local/undo", "local/error/"
 
 INITIAL_PROGRESS = {
@@ -39,25 +40,36 @@ class Journal:
 
     # What senders write.
 
-    def start(self, name: str, key: str, input: str, queue: str, parent_id: str | None = None) -> Steps[str]:
+    def start(self, name: str, key: str, input: str, queue: str, version: int,
+              parent_id: str | None = None) -> Steps[str]:
         id = saga_id(name, key)
         if (yield from self.sql.insert_if_absent(
                 "saga_instances (id, saga, version, fingerprint, saga_key, parent_id, state, saga_data, progress,"
                 " failure_code, stuck_reason, row_version, started_at, updated_at, next_timer_at)"
-                f" VALUES (?, ?, 0, 'code', ?, ?, 'running', ?, ?, '', '', 1, {self.now}, {self.now}, {self.now})",
-                (id, name, key, parent_id, input, to_json(INITIAL_PROGRESS | {"queue": queue}), *self.now_values * 3))):
+                f" VALUES (?, ?, ?, 'code', ?, ?, 'running', ?, ?, '', '', 1, {self.now}, {self.now}, {self.now})",
+                (id, name, version, key, parent_id, input, to_json(INITIAL_PROGRESS | {"queue": queue}),
+                 *self.now_values * 3))):
             yield from self.enqueue_turn(name, id, queue)
         return id
 
-    def send(self, name: str, id: str, row: Row, queue: str) -> Steps[None]:
+    def send(self, name: str, id: str, row: Row, queue: str) -> Steps[SendOutcome]:
         """`queue` applies if the saga has not started, or if this transaction cannot see it yet."""
-        rows = yield f"SELECT progress FROM {self.tables}saga_instances WHERE id = ?", (id,)
-        yield from self.deliver(name, id, row, json.loads(rows[0][0])["queue"] if rows else queue)
+        rows = yield f"SELECT state, progress FROM {self.tables}saga_instances WHERE id = ?", (id,)
+        progress = json.loads(rows[0][1]) if rows else {"queue": queue}
+        if rows and text_of(rows[0][0]) in FINISHED:
+            return "finished"
+        if row[0] == CANCEL and progress.get("pivot"):
+            return "past_pivot"
+        if not (yield from self.deliver(name, id, row, progress["queue"])):
+            return "duplicate"
+        return "sent" if rows else "not_started"
 
-    def deliver(self, name: str, id: str, row: Row, queue: str) -> Steps[None]:
-        if (yield from self.sql.insert_if_absent(f"{BARRIER_COLUMNS} VALUES (?, ?, ?, 0, ?, ?, {self.now})",
-                                                 (id, *row, *self.now_values))):
+    def deliver(self, name: str, id: str, row: Row, queue: str) -> Steps[bool]:
+        is_new = yield from self.sql.insert_if_absent(f"{BARRIER_COLUMNS} VALUES (?, ?, ?, 0, ?, ?, {self.now})",
+                                                      (id, *row, *self.now_values))
+        if is_new:
             yield from self.enqueue_turn(name, id, queue)
+        return is_new
 
     def store_reply(self, name: str, id: str, command_id: str, reply: Reply) -> Steps[None]:
         rows = yield (f"SELECT progress FROM {self.tables}saga_instances"
@@ -116,11 +128,14 @@ class Journal:
         return Instance(id, text_of(saga), text_of(key), parent and text_of(parent), text_of(state), text_of(code),
                         text_of(reason), version, row_version, json.loads(progress), text_of(input))
 
-    def entries(self, id: str) -> Steps[dict[str, Entry]]:
-        rows = yield (f"SELECT step, code, reply FROM {self.tables}saga_barrier WHERE saga_id = ? AND step LIKE ?",
-                      (id, STEP + "%"))
-        entries = (Entry.parse(text_of(step)[len(STEP):], text_of(code), text_of(reply)) for step, code, reply in rows)
-        return {entry.name: entry for entry in sorted(entries, key=lambda entry: entry.n)}
+    def entries(self, id: str) -> Steps[tuple[dict[str, Entry], dict[str, str]]]:
+        """Returns the steps in order, and their inputs and refusals by the names of those rows."""
+        rows = yield (f"SELECT step, code, reply FROM {self.tables}saga_barrier WHERE saga_id = ?"
+                      " AND (step LIKE ? OR step LIKE ? OR step LIKE ?)", (id, STEP + "%", INPUT + "%", REFUSAL + "%"))
+        texts = [tuple(map(text_of, row)) for row in rows]
+        entries = (Entry.parse(step[len(STEP):], code, reply) for step, code, reply in texts if step.startswith(STEP))
+        return ({entry.name: entry for entry in sorted(entries, key=lambda entry: entry.n)},
+                {step: reply for step, _, reply in texts if not step.startswith(STEP)})
 
     def row(self, id: str, step: str) -> Steps[Row | None]:
         rows = yield (f"SELECT state, code, reply FROM {self.tables}saga_barrier WHERE saga_id = ? AND step = ?",
@@ -201,7 +216,7 @@ class Journal:
 
     # What a turn writes.
 
-    def write(self, instance: Instance, timer: Due | None, keep_timer: bool, row: Row | None,
+    def write(self, instance: Instance, timer: Due | None, keep_timer: bool, rows: Sequence[Row],
               history: Sequence[Line]) -> Steps[None]:
         """Stores `instance`, whose `row_version` and `history_size` already count this write."""
         due, due_values = ("next_timer_at", ()) if keep_timer else self.sql.time(timer)
@@ -212,12 +227,14 @@ class Journal:
             f" finished_at = {finished} WHERE id = ?",
             (instance.version, instance.state, to_json(instance.progress), instance.failure_code, instance.stuck_reason,
              instance.row_version, *self.now_values, *due_values, *finished_values, instance.id))]
-        if row:
+        if rows:
             replace = ("ON DUPLICATE KEY UPDATE state = VALUES(state), code = VALUES(code), reply = VALUES(reply)"
                        if self.sql.dialect == "mysql" else "ON CONFLICT (saga_id, step) DO UPDATE"
                        " SET state = excluded.state, code = excluded.code, reply = excluded.reply")
-            statements.append((f"INSERT INTO {self.tables}{BARRIER_COLUMNS} VALUES (?, ?, ?, 0, ?, ?, {self.now})"
-                               f" {replace}", (instance.id, *row, *self.now_values)))
+            statements.append((
+                f"INSERT INTO {self.tables}{BARRIER_COLUMNS}"
+                f" VALUES {', '.join([f'(?, ?, ?, 0, ?, ?, {self.now})'] * len(rows))} {replace}",
+                tuple(value for row in rows for value in (instance.id, *row, *self.now_values))))
         if history:
             first = instance.progress["history_size"] - len(history) + 1
             statements.append((

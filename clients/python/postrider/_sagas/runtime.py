@@ -4,9 +4,11 @@ A turn is written once, as coroutines. For a plain function none of them ever wa
 """
 
 import asyncio
+import contextvars
 import inspect
 import time
-from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
+import types
+from collections.abc import AsyncIterator, Callable, Coroutine, Generator, Iterator
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager, suppress
 from typing import Any, TypeVar, cast
 
@@ -28,6 +30,22 @@ def run_now(coroutine: Coroutine[Any, Any, T]) -> T:
     except StopIteration as end:
         return cast(T, end.value)
     raise AssertionError("The turn of a plain function never waits.")
+
+
+@types.coroutine
+def in_context(context: contextvars.Context, coroutine: Coroutine[Any, Any, T]) -> Generator[Any, Any, T]:
+    """Awaits the coroutine in that context. Unlike a task, this needs no event loop."""
+    resume: Callable[[Any], Any] = coroutine.send
+    value: object = None
+    while True:
+        try:
+            awaited = context.run(resume, value)
+        except StopIteration as end:
+            return cast(T, end.value)
+        try:
+            resume, value = coroutine.send, (yield awaited)
+        except BaseException as error:
+            resume, value = coroutine.throw, error
 
 
 class Runtime:

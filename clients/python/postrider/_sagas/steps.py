@@ -1,22 +1,24 @@
-"""The kinds of step. `run` and `undo` each get as far as they can: they store an outcome, or a wait."""
+"""The kinds of step that run no code of the user. `run` and `undo` each store an outcome, or a wait."""
 
-import asyncio
 import functools
-import inspect
+import hashlib
 import json
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
-from .._errors import Cancelled, Fail, InvalidPayload, Outcome, Postponed, Refused
+from .._errors import Refused
+from .._event import to_json
 from .._statements import MAX_DELAY_MS, Reply, Steps
-from .._values import check_read_back, is_parsed_json
-from .journal import STEP, UNDO, Child, Journal, parse_reply
-from .turn import Interrupted, Stop, Stuck, Turn
+from .journal import INPUT, REFUSAL, UNDO, Child, Journal, parse_reply
+from .stops import Stuck
+from .turn import Turn
+from .typed import refusal_json
 from .values import (
     FINISHED,
     MAX_CHILD_RESULT_BYTES,
     MAX_CHILDREN,
+    MAX_JOURNAL_BYTES,
     MAX_VALUE_BYTES,
     Entry,
     Line,
@@ -27,7 +29,6 @@ from .values import (
 
 MAX_RECORDED_ERRORS = 100
 MAX_BACKOFF_MS = 300_000
-GUARD = "postrider_saga"
 
 
 @dataclass
@@ -37,13 +38,44 @@ class Step:
     name: str
     retry_delays: Sequence[int] = field(default=(), kw_only=True)
     undo_retry_delays: Sequence[int] = field(default=(), kw_only=True)
+    stored_input: str | None = field(default=None, init=False)
+    """What is stored with the step's entry, or will be."""
 
     @property
     def has_undo(self) -> bool:
         return False
 
-    def check(self) -> None:
+    @property
+    def has_code(self) -> bool:
+        """Whether the undo is a function of the user."""
+        return False
+
+    def check_input(self, stored: str | None) -> None:
         """Is called when the function reaches the step, also on a replay."""
+
+    def on_next_step(self) -> None:
+        """Is called when the function reaches the next step, or ends."""
+
+    def check_undo(self) -> None:
+        """Is called when a dry turn has ended, and finds what `take_over` would."""
+
+    def take_over(self, earlier: Any) -> None:
+        """Is called when the function has run again for this step's undo, with the same step from its first run."""
+
+    def has_room_for(self, input: str) -> bool:
+        return self.turn.input_bytes + len(input.encode()) <= MAX_JOURNAL_BYTES
+
+    def refuse_displaced(self, stored: Sequence[str], given: Sequence[str]) -> None:
+        """A deployment may change a command or a child's input. But none may turn up again under another name."""
+        for before, now in zip(stored or given, given, strict=False):
+            if now in self.turn.displaced and not (stored and before == now):
+                raise other_input(self.name)
+            if before != now:
+                self.turn.displaced.add(before)
+
+    async def save(self, entry: Entry, *history: Line, refusal: str | None = None, **wait: Any) -> None:
+        values = {INPUT + self.name: self.stored_input, REFUSAL + self.name: refusal}
+        await self.turn.save(entry, *history, values={row: text for row, text in values.items() if text}, **wait)
 
     async def run(self, entry: Entry) -> None:
         raise NotImplementedError
@@ -63,7 +95,8 @@ class Step:
     def begin(self, entry: Entry, undoing: bool) -> tuple[Entry, list[Line]]:
         if undoing:
             return entry._replace(undo="started"), [Line("undo_began", self.name, self.kind)] * (entry.undo == "due")
-        return entry._replace(undo=self.undo_state), [Line("began", self.name, self.kind)] * self.is_new
+        entry = entry._replace(undo=self.undo_state, repeated=not self.is_new)
+        return entry, [Line("began", self.name, self.kind)] * self.is_new
 
     def next_delay(self, failures: int, undoing: bool) -> int | None:
         """Returns the delay after that many failed attempts, or None if the step is given up."""
@@ -81,188 +114,33 @@ class Step:
 
     async def succeed(self, entry: Entry, undoing: bool, result: str = "null") -> None:
         if undoing:
-            await self.turn.save(entry._replace(undo="done"), Line("undone", self.name))
+            await self.save(entry._replace(undo="done"), Line("undone", self.name))
         else:
-            await self.turn.save(entry._replace(status="ok", undo=self.undo_state, result=result),
-                                 Line("ok", self.name, self.kind))
+            await self.save(entry._replace(status="ok", undo=self.undo_state, result=result),
+                            Line("ok", self.name, self.kind))
 
     async def give_up(self, entry: Entry, undoing: bool, status: str, code: str, *history: Line) -> None:
         if undoing:
-            await self.turn.save(entry._replace(undo="failed"), *history, Line("undo_failed", self.name, code))
+            await self.save(entry._replace(undo="failed"), *history, Line("undo_failed", self.name, code))
         else:
-            await self.turn.save(entry._replace(status=status, code=code, undo=entry.undo * (status == "failed")),
-                                 *history, Line(status, self.name, code))
+            await self.save(entry._replace(status=status, code=code, undo=entry.undo * (status == "failed")),
+                            *history, Line(status, self.name, code))
 
-
-@dataclass
-class UserCode(Step):
-    """A step whose action and undo are functions of the user."""
-
-    action: Callable[..., object]
-    compensation: Callable[..., object] | None
-    read: Callable[[str], object]
-    returns: type | None
-
-    @property
-    def has_undo(self) -> bool:
-        return self.compensation is not None
-
-    def check(self) -> None:
-        if self.compensation and not self.turn.past_pivot:
-            self.turn.captures.add(self.name, self.compensation)
-            self.refuse_changed_capture()
-
-    def refuse_changed_capture(self) -> None:
-        if changed := self.turn.captures.changed:
-            raise Stuck("handler_failed", changed.step, f"The step's undo uses the variable {changed.variable!r}, which"
-                        " the loop has changed since. Bind its value with a default argument or functools.partial.")
-
-    async def run(self, entry: Entry) -> None:
-        await self.attempt(entry, False)
-
-    async def undo(self, entry: Entry) -> None:
-        self.refuse_changed_capture()
-        await self.attempt(entry, True)
-
-    async def perform(self, entry: Entry, undoing: bool) -> None:
-        raise NotImplementedError
-
-    async def attempt(self, entry: Entry, undoing: bool) -> None:
-        turn = self.turn
-        if wait := turn.wait_at(entry):
-            async with turn.transaction(new_work=not undoing):
-                if not await turn.is_due(wait):
-                    return await turn.keep_waiting(entry)
-        with turn.runtime.watching_loop() as is_loop_closing:
-            try:
-                await self.perform(entry, undoing)
-            except (Stop, KeyboardInterrupt, GeneratorExit):
-                raise
-            except BaseException as error:  # Such as the CancelledError of a timeout around the step.
-                if turn.stopped:  # The user's code has replaced the stop.
-                    raise turn.stopped from None
-                if turn.runtime.attempt.cancelled.is_set() and not isinstance(error, Refused):
-                    raise Interrupted(Cancelled()) from None
-                if is_loop_closing() and not isinstance(error, Refused):
-                    raise Interrupted(Postponed("loop_closed", 0.1)) from None
-                await self.record_failure(entry, undoing, error)
-
-    async def record_failure(self, entry: Entry, undoing: bool, error: BaseException) -> None:
-        turn = self.turn
-        entry = entry._replace(undo="started" if undoing else turn.entries.get(self.name, entry).undo)
-        if isinstance(error, Refused):
-            async with turn.transaction():
-                return await self.give_up(entry, undoing, "refused", clean_code(error.code))
-        chosen: dict[str, Any] = error.result if isinstance(error, Outcome) else {}
-        code = clean_code(chosen.get("code") or type(error).__name__)
-        history: list[Line] = []
-        delay: int | None = 0
-        if chosen.get("outcome") != "snooze":
-            entry, history = self.count_error(entry, undoing, code)
-            delay = self.next_delay(entry.attempts, undoing)
-        if isinstance(error, Fail) or not chosen:
-            turn.log_error(f"has failed to {'undo' if undoing else 'run'} {self.name!r} (attempt {entry.attempts}).",
-                           error)
-        async with turn.transaction():
-            if chosen.get("outcome") != "snooze":
-                await turn.store_error(self.name, error)
-            if isinstance(error, Fail) and (undoing or not turn.past_pivot):
-                await self.give_up(entry, undoing, "failed", code, *history)
-            elif delay is None:
-                await self.give_up(entry, undoing, "failed", "retries_exhausted", *history)
-            else:
-                delay = delay if chosen.get("delay_ms") is None else min(max(chosen["delay_ms"], 0), MAX_DELAY_MS)
-                await turn.save(entry, *history, wait={"for": "retry"}, delay_ms=delay)
-
-    def function_for(self, entry: Entry, undoing: bool) -> tuple[Callable[..., object], tuple[object, ...]]:
-        """Returns the function, and the arguments that follow the connection or the key."""
-        if undoing and self.compensation:
-            return self.compensation, (None if entry.result == "null" else self.read(entry.result),)
-        return self.action, ()
-
-    def result_of(self, value: object, undoing: bool) -> str:
+    async def refuse(self, entry: Entry, undoing: bool, error: Refused) -> None:
+        """A refusal speaks only for its own attempt. After an earlier one, the step is undone like a failed one."""
+        code = clean_code(error.code)
         if undoing:
-            if inspect.isroutine(self.turn.check_returned(self.name, value)) or isinstance(value, functools.partial):
-                raise Stuck("handler_failed", self.name,
-                            "The step's undo has returned a function, which has not run. Call it.")
-            return "null"
-        result = self.turn.encode_result(self.name, value, is_declared=self.returns is not None)
-        # Parsed JSON, such as an API's response, is stored whole, and the declared type reads what it needs.
-        if self.returns is None or is_parsed_json(value):
-            return result
-        try:
-            arrived = self.read(result)
-        except Exception:  # The function gets this error after the result is stored, so the action need not run again.
-            return result
-        try:
-            check_read_back(value, arrived, result, self.returns)
-        except InvalidPayload as error:
-            raise Stuck("invalid_result", self.name, "The result would change on its way through JSON."
-                                                     " Change its type, and resume the saga.", error) from None
-        return result
+            return await self.give_up(entry, True, "refused", code)
+        may_have_run = entry.undo == "due" and (entry.repeated or entry.attempts > 0)
+        is_plain = type(error) is Refused and not may_have_run and REFUSAL + self.name not in self.turn.values
+        await self.save(
+            entry._replace(status="failed" if may_have_run else "refused", code=code, undo="due" * may_have_run),
+            Line("refused", self.name, code), refusal=None if is_plain else refusal_json(error, code))
 
 
-class Transaction(UserCode):
-    kind = "transaction"
-
-    async def perform(self, entry: Entry, undoing: bool) -> None:
-        turn, runtime = self.turn, self.turn.runtime
-        function, arguments = self.function_for(entry, undoing)
-        async with turn.transaction(new_work=not undoing, has_user_code=True):
-            if runtime.driver.dialect != "postgres":  # There the guard refuses a commit.
-                await turn.save(entry._replace(undo="unfinished") if undoing else entry._replace(status="unfinished"))
-            await runtime.drive(lambda sql: sql.guard(GUARD))
-            result = self.result_of(await runtime.call_in_transaction(function, *arguments), undoing)
-            await runtime.drive(lambda sql: sql.unguard(GUARD))
-            await self.succeed(entry, undoing, result)
-
-
-class Outside(UserCode):
-    kind = "step"
-
-    @property
-    def key(self) -> str:
-        return derive(self.turn.instance.id, self.name, "action")
-
-    async def attempt(self, entry: Entry, undoing: bool) -> None:
-        self.has_run, self.late_entry = False, entry
-        try:
-            await super().attempt(entry, undoing)
-        except (Interrupted, asyncio.CancelledError):
-            if self.has_run and not undoing and self.undo_state:
-                await self.undo_if_late()
-            raise
-
-    async def perform(self, entry: Entry, undoing: bool) -> None:
-        turn = self.turn
-        async with turn.transaction(new_work=not undoing):
-            entry, history = self.begin(entry, undoing)
-            await turn.save(entry, *history)
-        await turn.runtime.release()
-        function, arguments = self.function_for(entry, undoing)
-        self.has_run = True
-        result = self.result_of(await turn.runtime.call(function, self.key, *arguments), undoing)
-        self.late_entry = entry._replace(result=result)
-        async with turn.transaction():
-            await self.succeed(entry, undoing, result)
-
-    async def undo_if_late(self) -> None:
-        """If this worker was frozen, its action may have taken effect after another worker gave the step up."""
-        turn = self.turn
-        async with turn.plain_transaction():
-            row = await turn.sql(lambda journal: journal.row(turn.instance.id, STEP + self.name))
-        stored = Entry.parse(self.name, *row[2:]) if row else self.late_entry
-        if stored.status != "refused" and stored.undo in ("", "due"):
-            return
-        await turn.runtime.release()
-        try:
-            function, arguments = self.function_for(self.late_entry, True)
-            turn.check_returned(self.name, await turn.runtime.call(function, self.key, *arguments))
-        except Exception as error:
-            turn.log_error(f"has run {self.name!r} after its undo, and has failed to undo it again.", error)
-            kind = type(error).__name__
-            async with turn.plain_transaction():
-                await turn.sql(lambda journal: journal.report_late_undo(turn.instance.id, self.name, kind))
+def other_input(step: str) -> Stuck:
+    return Stuck("definition_changed", step, "The step's name stands for another input than when it was stored. In a"
+                                             " loop, name each step by its item's key, and give the items an order.")
 
 
 class Pivot(Step):
@@ -272,6 +150,18 @@ class Pivot(Step):
         async with self.turn.transaction(new_work=True):
             self.turn.progress["pivot"] = True
             await self.succeed(entry, False)
+
+
+@dataclass
+class Patch(Step):
+    """The marker of `patched`. Code need not reach one that is deprecated."""
+
+    kind = "patch"
+    is_deprecated: bool
+
+    async def run(self, entry: Entry) -> None:
+        async with self.turn.transaction(new_work=True):
+            await self.succeed(entry._replace(skipped=self.is_deprecated), False)
 
 
 @dataclass
@@ -320,6 +210,10 @@ class Call(Step):
     def reply_type(self) -> str:
         return f"saga.{self.turn.instance.saga}.reply"
 
+    def check_input(self, stored: str | None) -> None:
+        self.refuse_displaced([f"{self.command} {stored}"] if stored else [], [f"{self.command} {self.payload}"])
+        self.stored_input = stored
+
     async def run(self, entry: Entry) -> None:
         await self.exchange(entry, False)
 
@@ -336,19 +230,22 @@ class Call(Step):
                 result = "null" if undoing else turn.check_size(self.name, reply.payload)
                 return await self.succeed(entry, undoing, result)
             if reply:
-                return await self.give_up(entry, undoing, "refused", reply.code)
+                return await self.refuse(entry, undoing, Refused(reply.code))
             if wait and not is_due:
                 return await turn.keep_waiting(entry)
             entry, history = self.count_error(entry, undoing, "timeout") if is_due else self.begin(entry, undoing)
             if is_due and self.next_delay(entry.attempts, undoing) is None:
                 return await self.give_up(entry, undoing, "failed", "timeout", *history)
+            if not (undoing or is_due) and (self.stored_input or self.has_room_for(self.payload)):
+                self.stored_input = self.payload  # Only an operator's retry sends the payload of newer code.
+            self.payload = self.stored_input or self.payload
             type = self.undo_command if undoing and self.undo_command else self.command
             headers = {"saga-id": id, "saga-step": self.name, "saga-command-id": command_id,
                        "saga-round": str(entry.round), "saga-reply-type": self.reply_type}
             await turn.sql(lambda journal: self.send(journal, type, headers))
             delay = None if self.timeout_ms is None else min(
                 self.timeout_ms + (self.next_delay(entry.attempts + 1, undoing) or 0), MAX_DELAY_MS)
-            await turn.save(entry, *history, *[Line("sent", self.name, type)] * (entry.attempts <= MAX_RECORDED_ERRORS),
+            await self.save(entry, *history, *[Line("sent", self.name, type)] * (entry.attempts <= MAX_RECORDED_ERRORS),
                             wait={"for": "reply", "command": command_id}, delay_ms=delay)
 
     def send(self, journal: Journal, type: str, headers: dict[str, str]) -> Steps[None]:
@@ -364,20 +261,39 @@ class Call(Step):
         return reply
 
 
+def child_key(parent_id: str, step: str, index: int) -> str:
+    return f"{parent_id}/{step}/{index}"
+
+
+def child_ids(parent_id: str, entry: Entry) -> list[str]:
+    return [saga_id(entry.saga, child_key(parent_id, entry.name, index)) for index in range(entry.children)]
+
+
 @dataclass
 class Children(Step):
     kind = "children"
     saga: str
     inputs: Sequence[object]
     queue: str
+    version: int
     encode: Callable[[object], str]
 
     @property
     def has_undo(self) -> bool:
         return True
 
-    def key_of(self, index: int) -> str:
-        return f"{self.turn.instance.id}/{self.name}/{index}"
+    @functools.cached_property
+    def encoded(self) -> list[str]:
+        return [self.encode(each) for each in self.inputs]
+
+    def check_input(self, stored: str | None) -> None:
+        """The children have their inputs, so the parent keeps only a hash of each."""
+        if len(self.inputs) > MAX_CHILDREN or not (stored or self.is_new):
+            return
+        hashes = [hashlib.sha256(f"{self.saga} {each}".encode()).hexdigest()[:16] for each in self.encoded]
+        self.refuse_displaced(json.loads(stored or "[]"), hashes)
+        if self.is_new and self.has_room_for(text := to_json(hashes)):
+            self.stored_input = text
 
     async def run(self, entry: Entry) -> None:
         turn = self.turn
@@ -403,12 +319,13 @@ class Children(Step):
         turn = self.turn
         if len(self.inputs) > MAX_CHILDREN:
             raise Stuck("limit_exceeded", self.name, f"A step can have {MAX_CHILDREN} children. Give each a batch.")
-        inputs = [self.encode(each) for each in self.inputs]
+        inputs = self.encoded
 
         def start_all(journal: Journal) -> Steps[list[str]]:
             ids, parent = [], turn.instance.id
             for index, input in enumerate(inputs):
-                ids.append((yield from journal.start(self.saga, self.key_of(index), input, self.queue, parent)))
+                key = child_key(parent, self.name, index)
+                ids.append((yield from journal.start(self.saga, key, input, self.queue, self.version, parent)))
             return ids
 
         entry, history = self.begin(entry._replace(saga=self.saga, children=len(inputs)), False)
@@ -442,7 +359,7 @@ class Children(Step):
                 await self.succeed(entry, True)
 
     async def read(self, entry: Entry) -> list[Child]:
-        ids = [saga_id(entry.saga, self.key_of(index)) for index in range(entry.children)]
+        ids = child_ids(self.turn.instance.id, entry)
         children = await self.turn.sql(lambda journal: journal.children(ids))
         if len(children) != len(ids):
             raise Stuck("journal_damaged", self.name, "A child's row in saga_instances is missing. Restore it.")
@@ -453,4 +370,4 @@ class Children(Step):
         if (self.turn.wait_at(entry) or {}).get("child") == min(ids):
             await self.turn.keep_waiting(entry)
         else:
-            await self.turn.save(entry, *history, wait={"for": "children", "child": min(ids)})
+            await self.save(entry, *history, wait={"for": "children", "child": min(ids)})

@@ -2,7 +2,7 @@
 
 import json
 import uuid
-from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple, TypeVar
@@ -21,9 +21,11 @@ from .api import SagaDefinition
 from .calls import AnySaga, id_of, name_of
 from .journal import Journal
 from .runtime import Runtime, run_now
-from .steps import Call, Step, UserCode
-from .turn import Stuck, Turn, as_job
-from .values import Entry, SagaInfo, SagaKey, clean_code, json_of
+from .steps import Call, Step, child_ids
+from .stops import Stuck
+from .turn import Turn, as_job
+from .user_steps import UserCode
+from .values import FINISHED, Entry, Instance, SagaInfo, SagaKey, clean_code, json_of
 
 T = TypeVar("T")
 Signals = Mapping[str, object] | Sequence[tuple[str, object]]
@@ -111,16 +113,19 @@ async def afail_each_step(worker: Worker, db: object, saga: AnySaga, input_of: C
                               fail=failure)
 
 
-def check_histories(worker: Worker, db: object, *, finished: bool = False) -> list[Mismatch]:
-    """Replays each unfinished saga of the worker's names, and returns those that the code no longer fits.
+def check_histories(worker: Worker, db: object, *, finished: bool = False, queues: Collection[str] | None = None,
+                    ignore: Collection[str] = ()) -> list[Mismatch]:
+    """Returns the stored sagas that could run again, and that the worker would stop or would never run.
 
-    It runs no step and writes nothing, so `db` can be a production database. `finished` includes finished sagas.
+    It runs no step and writes nothing, so `db` can be a production database. `finished` also replays finished sagas.
+    `queues` are those that your workers serve, by default the worker's own. `ignore` names the sagas of other programs.
     """
-    return run_now(_check_histories(_Blocking(worker, db), finished))
+    return run_now(_HistoryCheck(_Blocking(worker, db), finished, queues, ignore).run())
 
 
-async def acheck_histories(worker: Worker, db: object, *, finished: bool = False) -> list[Mismatch]:
-    return await _check_histories(_Waiting(worker, db), finished)
+async def acheck_histories(worker: Worker, db: object, *, finished: bool = False, queues: Collection[str] | None = None,
+                           ignore: Collection[str] = ()) -> list[Mismatch]:
+    return await _HistoryCheck(_Waiting(worker, db), finished, queues, ignore).run()
 
 
 class _Blocking:
@@ -195,7 +200,7 @@ class _Rehearsal:
             yield from journal.enqueue_turn(instance.saga, self.id, instance.progress["queue"])
 
     def summary(self, sql: Statements, info: SagaInfo) -> Steps[SagaRun]:
-        entries = list((yield from Journal(self.test.client, sql).entries(self.id)).values())
+        entries = list((yield from Journal(self.test.client, sql).entries(self.id))[0].values())
         pivot = next((entry.n for entry in entries if entry.kind == "pivot"), len(entries) + 1)
         possible = [Failure(entry.name, kind) for entry in entries for kind in FAILURES.get(entry.kind, ())
                     if entry.n < pivot or kind == "error"]
@@ -271,23 +276,65 @@ def _next_timer(sql: Statements) -> Steps[float | None]:
     return None if due is None else max((time_of(due) - time_of(start)).total_seconds(), 0) + 0.5
 
 
-async def _check_histories(test: _Blocking, finished: bool) -> list[Mismatch]:
-    found: list[Mismatch] = []
-    for definition in test.worker._sagas.values():
-        ids = await test.sql(_page(definition.name, "", finished))
-        while ids:
-            attempt = make_attempt(f"saga.{definition.name}")
-            attempt._test_connection = test.db
-            await test.call(_replaying(definition, ids, found), attempt)
-            ids = await test.sql(_page(definition.name, ids[-1], finished))
-    return found
+class _HistoryCheck:
+    def __init__(self, test: _Blocking, finished: bool, queues: Collection[str] | None,
+                 ignore: Collection[str]) -> None:
+        if isinstance(queues, str) or isinstance(ignore, str):
+            raise TypeError("`queues` and `ignore` must be lists of names.")
+        self.test, self.finished, self.ignore = test, finished, ignore
+        self.queues = test.worker._named_queues() if queues is None else queues
+        self.found: list[Mismatch] = []
+
+    async def run(self) -> list[Mismatch]:
+        after = ""
+        while ids := await self.test.sql(_page(after, self.finished)):
+            after, by_name = ids[-1], dict[str, list[str]]()
+            for instance, can_run in await self.test.sql(self.with_children(ids)):
+                if self.has_code_for(instance, can_run):
+                    by_name.setdefault(instance.saga, []).append(instance.id)
+            for name, own in by_name.items():
+                attempt = make_attempt(f"saga.{name}")
+                attempt._test_connection = self.test.db
+                await self.test.call(_replaying(self.test.worker._sagas[name], own, self.found), attempt)
+        return list(dict.fromkeys(self.found))
+
+    def with_children(self, ids: list[str]) -> Operation[list[tuple[Instance, bool]]]:
+        """Adds the completed children that a parent can still undo, and tells which sagas can run again."""
+        def read(sql: Statements) -> Steps[list[tuple[Instance, bool]]]:
+            journal, found, queue = Journal(self.test.client, sql), [], [(id, False) for id in ids]
+            for id, is_child in queue:
+                if not (instance := (yield from journal.instance(id))):
+                    continue
+                is_final = instance.progress.get("pivot") or instance.progress.get("erased")
+                if is_child and (instance.state != "completed" or is_final):
+                    continue
+                can_run = is_child or instance.state not in FINISHED
+                instance.input = ""  # A page could hold many large ones.
+                found.append((instance, can_run))
+                if can_run and not is_final:
+                    queue += [(child, True) for entry in (yield from journal.entries(id))[0].values()
+                              if entry.undo != "done" and not entry.skipped for child in child_ids(id, entry)]
+            return found
+        return read
+
+    def has_code_for(self, instance: Instance, can_run: bool) -> bool:
+        name, queue = instance.saga, instance.progress["queue"]
+        definition = self.test.worker._sagas.get(name)
+        if name in self.ignore:
+            return False
+        if can_run and not definition:
+            self.found.append(Mismatch(name, instance.key, "unknown_saga", "", "The worker has no saga with this name."
+                                       " Keep the old name registered, or ignore it if another program runs it."))
+        elif can_run and queue not in self.queues:
+            self.found.append(Mismatch(name, instance.key, "unserved_queue", "", f"The saga runs on the queue {queue}."
+                                       " Keep serving that queue, and name it in `queues`."))
+        return definition is not None
 
 
-def _page(name: str, after: str, finished: bool) -> Operation[list[str]]:
+def _page(after: str, finished: bool) -> Operation[list[str]]:
     def read(sql: Statements) -> Steps[list[str]]:
-        rows = yield (f"SELECT id FROM {sql.tables}saga_instances WHERE id > ? AND saga = ? AND fingerprint = 'code'"
-                      f" AND version > 0{' AND finished_at IS NULL' * (not finished)} ORDER BY id LIMIT {IDS_PER_PAGE}",
-                      (after, name))
+        rows = yield (f"SELECT id FROM {sql.tables}saga_instances WHERE id > ? AND fingerprint = 'code'"
+                      f"{' AND finished_at IS NULL' * (not finished)} ORDER BY id LIMIT {IDS_PER_PAGE}", (after,))
         return [text_of(id) for id, in rows]
     return read
 
@@ -296,7 +343,7 @@ def _replaying(definition: SagaDefinition[Any, Any], ids: list[str], found: list
     async def replay_all(runtime: Runtime) -> None:
         for id in ids:
             turn = Turn(definition, runtime, dry=True)
-            ending = await turn.replay() if await turn.load(id) else None
+            ending = await turn.rehearse() if await turn.load(id) else None
             # A running saga can add a step between the two reads of `load`.
             if isinstance(ending, Stuck) and len(turn.entries) <= turn.progress["entries"]:
                 detail = f"{ending.note} {ending.cause!r}" if ending.cause else ending.note

@@ -1,22 +1,25 @@
 """One run of a saga's function: it replays the journal, performs new steps, and ends, waits or compensates."""
 
+import contextvars
 import dataclasses
 import inspect
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
+from datetime import datetime, timezone
 from typing import Any, Protocol, TypeVar
 
 from .._calls import log
 from .._database_errors import is_conflict, is_outage
 from .._error_text import error_text
-from .._errors import Cancelled, Error, NotStarted, Outcome, Postponed, Refused
+from .._errors import Cancelled, Error, InvalidPayload, NotStarted, Outcome, Postponed, Refused
 from .._pipeline import Pipeline
-from .._statements import Due, Steps
+from .._statements import Due, Steps, time_of
 from .._writer import Writer
-from .captures import Captures
-from .journal import RESULT, STEP, UNDO, Journal, Row
-from .runtime import Runtime
+from .journal import INPUT, REFUSAL, RESULT, STEP, UNDO, Journal, Row
+from .runtime import Runtime, in_context
+from .stops import Interrupted, Stop, Stuck, Suspended, TurnBack, Undone
+from .typed import Declared, error_of
 from .values import (
     FINISHED,
     MAX_JOURNAL_BYTES,
@@ -24,7 +27,7 @@ from .values import (
     Entry,
     Instance,
     Line,
-    StepFailed,
+    StepInfo,
     clean_code,
     json_of,
 )
@@ -33,6 +36,7 @@ T = TypeVar("T")
 
 TURN_SECONDS = 60
 MAX_RECHECK_SECONDS = 30
+DEPLOYMENT_SECONDS = 600
 STUCK_STATES = {"unknown_version": "needs_version", "definition_changed": "needs_version", "undo_failed": "undo_failed"}
 RECHECKED = ("unknown_version", "definition_changed", "handler_failed", "refused_after_pivot")
 CANCELLABLE = ("handler_failed", "invalid_result", "limit_exceeded")
@@ -47,6 +51,7 @@ class Definition(Protocol):
     _client: Writer
     _pipeline: Pipeline
     _intercept: Any
+    _result: Declared | None
 
     async def _call(self, turn: "Turn") -> object: ...
 
@@ -61,35 +66,14 @@ class Step(Protocol):
     def kind(self) -> str: ...
     @property
     def has_undo(self) -> bool: ...
-    def check(self) -> None: ...
+    @property
+    def has_code(self) -> bool: ...
+    def check_input(self, stored: str | None) -> None: ...
+    def on_next_step(self) -> None: ...
+    def check_undo(self) -> None: ...
+    def take_over(self, earlier: Any) -> None: ...
     async def run(self, entry: Entry) -> None: ...
     async def undo(self, entry: Entry) -> None: ...
-
-
-class Stop(BaseException):
-    """Ends the function for this turn. The turn remembers it, so the function gains nothing by catching it."""
-
-
-class Suspended(Stop):
-    """The saga waits, and has stored what for."""
-
-
-class TurnBack(Stop):
-    """The saga is cancelled or already compensating, so it starts no new work."""
-
-
-class Interrupted(Stop):
-    """The job ends with `outcome`, and runs again."""
-
-    def __init__(self, outcome: Outcome) -> None:
-        self.outcome = outcome
-
-
-class Stuck(Stop):
-    """`note` is stored, so it never quotes data."""
-
-    def __init__(self, reason: str, step: str, note: str, cause: BaseException | None = None) -> None:
-        self.reason, self.step, self.note, self.cause = reason, step, note, cause
 
 
 def database_trouble(error: Exception) -> Interrupted:
@@ -98,7 +82,7 @@ def database_trouble(error: Exception) -> Interrupted:
     if is_conflict(error):
         return Interrupted(Postponed("database_conflict", 0.2))
     log.error("A saga cannot use its database, and will try again.", exc_info=error)
-    return Interrupted(Postponed("database_failed", 1 if is_outage(error) else 10))
+    return Interrupted(Postponed("database_failed", 1 if is_outage(error) else 10), error)
 
 
 class Turn:
@@ -110,11 +94,19 @@ class Turn:
         self.entries: dict[str, Entry] = {}
         self.reached: dict[str, Step] = {}
         self.unreached: dict[str, Entry] = {}
-        self.captures = Captures()
+        self.values: dict[str, str] = {}
+        """The inputs and refusals of the steps, by the names of their rows."""
+        self.displaced: set[str] = set()
+        """What stored commands and children were given, where the function gives them something else now."""
+        self.patches: dict[str, bool] = {}
+        self.current_step: StepInfo | None = None
         self.stopped: Stop | None = None
         self.active: str | None = None
         self.has_ended = self.is_cancelled = False
-        self.result_bytes = self.unawaited = 0
+        self.result_bytes = self.input_bytes = self.unawaited = 0
+        self._undoing: Step | None = None
+        """The step for whose undo the function runs once more."""
+        self._written_values: dict[str, str] = {}
         self._written: Entry | None = None
         self._found: tuple[str, dict[str, Any]] = "", {}
         """How the turn has found the saga stuck. An outside step clears that mark whenever it begins."""
@@ -133,9 +125,21 @@ class Turn:
     async def run(self, id: str) -> None:
         try:
             if await self._prepare(id):
-                await self._conclude(await self.replay())
+                context = contextvars.copy_context()
+                await self._conclude(await self.replay(), context)
         except Stuck as stuck:
+            self._leave_to_newer_code(stuck)
             await self._report(stuck)
+
+    def _leave_to_newer_code(self, stuck: Stuck) -> None:
+        """During a deployment another worker has that code, so the job is put off until one has had time to come."""
+        is_newer = stuck.reason == "unknown_version" or (
+            stuck.reason == "definition_changed" and any(entry.kind == "patch" for entry in self.unreached.values()))
+        attempt = self.runtime.attempt
+        if is_newer and not attempt._joins_transaction and (created_at := attempt._run["event"].get("created_at")):
+            age = (datetime.now(timezone.utc) - time_of(created_at)).total_seconds()
+            if age < DEPLOYMENT_SECONDS:
+                raise Interrupted(Postponed("newer_saga", min(max(age / 10, 1), 15)))
 
     async def load(self, id: str) -> bool:
         """Returns False if there is nothing to run."""
@@ -147,8 +151,9 @@ class Turn:
             self._found = instance.stuck_reason, instance.progress.get("stuck", {})
             if instance.state in FINISHED and not await self._must_reopen():
                 return False
-            if instance.version:
-                self.entries = await self.sql(lambda journal: journal.entries(id))
+            if instance.progress["entries"] or not instance.is_untouched:
+                self.entries, self.values = await self.sql(lambda journal: journal.entries(id))
+        self.input_bytes = sum(len(value.encode()) for row, value in self.values.items() if row.startswith(INPUT))
         self.unreached = {name: entry for name, entry in self.entries.items() if not entry.skipped}
         self.result_bytes = sum(len(entry.result.encode()) for entry in self.entries.values())
         return True
@@ -163,7 +168,8 @@ class Turn:
     async def _prepare(self, id: str) -> bool:
         if not await self.load(id):
             return False
-        if not self.instance.version and self.definition.queue not in (None, self.progress["queue"]):
+        is_known = self.instance.version <= self.definition.version
+        if is_known and self.instance.is_untouched and self.definition.queue not in (None, self.progress["queue"]):
             async with self.transaction():
                 self.progress["queue"] = self.definition.queue
                 await self.save(None)
@@ -171,7 +177,7 @@ class Turn:
             async with self.plain_transaction():
                 await self.sql(lambda journal: journal.enqueue_turn(self.instance.saga, id, self.progress["queue"]))
             return False
-        if self.instance.state == "completed":
+        if is_known and self.instance.state == "completed":
             async with self.transaction():
                 await self._turn_back("cancelled", cancelled=True)
         return True
@@ -186,13 +192,14 @@ class Turn:
                                                 " steps. Restore the saga's rows of saga_barrier.")
         ending: str | Refused | Stop
         try:
-            ending = self.encode_result("", await self.definition._call(self))
+            ending = self._result_of(await self.definition._call(self))
         except (Stop, Refused) as error:
             ending = error
         except (KeyboardInterrupt, GeneratorExit):
             raise
         except BaseException as error:
             ending = self._stop_for(error, next(reversed(self.reached), ""), "The function")
+        self._leave_step()
         if self.active is not None or self.unawaited:
             self.stopped = self.stopped or Stuck("handler_failed", self.active or "", "A step has not been awaited.")
             await self.runtime.until(lambda: self.active is None)
@@ -201,7 +208,28 @@ class Turn:
             return self._not_reached("ends")
         return ending
 
-    async def _conclude(self, ending: str | Refused | Stop) -> None:
+    async def rehearse(self) -> str | Refused | Stop:
+        """Replays a dry turn, and also finds what would stop its compensation."""
+        ending = await self.replay()
+        try:
+            for name, step in () if isinstance(ending, Stuck) else self.reached.items():
+                if name in self.entries and self.is_undo_open(step, self.entries[name]):
+                    step.check_undo()
+        except Stuck as stuck:
+            return stuck
+        return ending
+
+    def _result_of(self, value: object) -> str:
+        result = self.encode_result("", value)
+        if self.instance.parent_id and (declared := self.definition._result):
+            try:
+                declared.check(value, result)
+            except InvalidPayload as error:
+                raise Stuck("invalid_result", "", "The result would not reach the parent as the type that the function"
+                                                  " declares. Change the code, and resume the saga.", error) from None
+        return result
+
+    async def _conclude(self, ending: str | Refused | Stop, context: contextvars.Context) -> None:
         can_turn_back = isinstance(ending, Stuck) and ending.reason in CANCELLABLE and not self.unreached
         if isinstance(ending, Stop) and not isinstance(ending, TurnBack) and not can_turn_back:
             raise ending
@@ -218,8 +246,15 @@ class Turn:
                     raise ending
                 else:
                     return await self._finish("completed", ending)
+        steps = self.reached
         for entry in reversed(list(self.entries.values())):
-            await self._undo(entry)
+            if entry.skipped:
+                continue
+            if steps[entry.name].has_code and self.is_undo_open(steps[entry.name], entry):
+                await self.runtime.release()  # A connection is closed in the context in which it was opened.
+                await in_context(context.copy(), self._undo_in_place(steps[entry.name]))
+            else:
+                await self._undo(steps[entry.name], entry)
         async with self.transaction():
             await self._finish("cancelled" if self.progress["cancelled"] else "compensated", None)
 
@@ -232,13 +267,28 @@ class Turn:
         else:
             await self.save(None)
 
-    async def _undo(self, entry: Entry) -> None:
-        if entry.skipped:
-            return
-        step = self.reached[entry.name]
-        if entry.undo in ("due", "started") or (not entry.undo and entry.status == "ok" and step.has_undo):
+    async def _undo_in_place(self, step: Step) -> None:
+        """Runs the function up to the step again, so that the undo has the action's variables and `with` blocks."""
+        self._undoing, self.reached, self.patches, self.has_ended, self.unawaited = step, {}, {}, False, 0
+        try:
+            ending = await self.replay()
+        finally:
+            await self.runtime.release()
+        if isinstance(ending, Suspended | Interrupted | Stuck):
+            raise ending
+        if not isinstance(ending, Undone):
+            raise Stuck("handler_failed", step.name, "The function has not reached the step again to undo it. Outside"
+                                                     " of steps, use only the input and the results of steps.")
+
+    @staticmethod
+    def is_undo_open(step: Step, entry: Entry) -> bool:
+        return entry.undo in ("due", "started") or (not entry.undo and entry.status == "ok" and step.has_undo)
+
+    async def _undo(self, step: Step, entry: Entry) -> None:
+        if self.is_undo_open(step, entry):
             self._check_time()
-            await step.undo(entry if entry.undo == "started" else entry._replace(undo="due", attempts=0))
+            await step.undo(entry if entry.undo == "started" else
+                            entry._replace(undo="due", attempts=0, repeated=False, lost=0))
             self._suspend_if_waiting()
         if self.entries[entry.name].undo == "failed":
             raise Stuck("undo_failed", entry.name, "The step's undo has failed. Retry it, or undo the step by hand and"
@@ -246,7 +296,7 @@ class Turn:
 
     async def _finish(self, state: str, result: str | None) -> None:
         self.progress.pop("wait", None)
-        await self._write(state, row=None if result is None else (RESULT, "done", "", result))
+        await self._write(state, rows=[] if result is None else [(RESULT, "done", "", result)])
         instance = self.instance
         await self.sql(lambda journal: journal.announce(instance, state, instance.failure_code, result))
         if parent_id := instance.parent_id:
@@ -288,7 +338,8 @@ class Turn:
             raise self.stopped
         self.active = step.name
         try:
-            await self.runtime.let_others_run()  # So steps that overlap are found on a replay, too.
+            if not self._undoing:
+                await self.runtime.let_others_run()  # So steps that overlap are found on a replay, too.
             entry = await self._settle(step)
         except (KeyboardInterrupt, GeneratorExit):
             raise
@@ -299,18 +350,25 @@ class Turn:
         if self.stopped:
             raise self.stopped
         if entry.status != "ok":
-            raise StepFailed(entry.code, step.name) if entry.status == "failed" else Refused(entry.code)
+            raise error_of(entry, self.values.get(REFUSAL + step.name))
         return entry
 
     async def _settle(self, step: Step) -> Entry:
         name, entry = step.name, self.entries.get(step.name)
         if name in self.reached:
-            raise Stuck("handler_failed", name, "The function uses the step's name twice. In a loop, add a number.")
+            raise Stuck("handler_failed", name, "The function uses the step's name twice. In a loop, add a key.")
         if entry:
             self._compare(step, entry)
+        self._leave_step()
         self.reached[name] = step
         self.unreached.pop(name, None)
-        step.check()
+        is_target = self._undoing is not None and self._undoing.name == name
+        if is_target or not (self._undoing or entry and entry.skipped):
+            step.check_input(self.values.get(INPUT + name))
+        if is_target and entry:
+            step.take_over(self._undoing)
+            await self._undo(step, entry)
+            raise Undone
         if entry is None or entry.status == "started":
             self._admit(name)
             if entry is None and len(self.entries) >= MAX_STEPS:
@@ -323,8 +381,17 @@ class Turn:
             raise TurnBack
         if entry.status == "failed" and entry.undo not in ("", "done") and not entry.skipped:
             self._admit(name)
-            await self._undo(entry)
+            await self._undo(step, entry)
         return entry
+
+    def _leave_step(self) -> None:
+        if self.reached:
+            next(reversed(self.reached.values())).on_next_step()
+
+    def has_patch(self, name: str) -> bool:
+        """False if the saga has passed this place under code that lacked the marker."""
+        is_past = self.unreached or self.progress["turned_back"] or self.instance.state in FINISHED
+        return name in self.entries or not is_past
 
     def _compare(self, step: Step, entry: Entry) -> None:
         if entry.kind != step.kind:
@@ -349,7 +416,7 @@ class Turn:
     def _not_reached(self, what: str) -> Stuck:
         name = next(iter(self.unreached))
         return Stuck("definition_changed", name, f"The function {what} before it has reached the stored step {name!r}."
-                     " Restore that step, or keep the old steps for this saga's version.")
+                     " Restore that step, and make the change under `patched` or a new version.")
 
     def _check_time(self) -> None:
         if self.runtime.attempt.cancelled.is_set():
@@ -433,7 +500,8 @@ class Turn:
     @asynccontextmanager
     async def transaction(self, *, new_work: bool = False, has_user_code: bool = False) -> AsyncIterator[None]:
         """A transaction behind the fence. If it rolls back, so does what the turn remembers."""
-        before, self._written = dataclasses.replace(self.instance, progress=dict(self.progress)), None
+        before = dataclasses.replace(self.instance, progress=dict(self.progress))
+        self._written, self._written_values = None, {}
         try:
             async with self.plain_transaction(has_user_code=has_user_code):
                 row_version, is_cancelled = await self.sql(lambda journal: journal.fence(before.id))
@@ -450,6 +518,9 @@ class Turn:
             if entry.status == "ok" and entry.undo in ("", "due"):
                 self.result_bytes += len(entry.result.encode())
             self.entries[entry.name] = entry
+        self.input_bytes += sum(len(value.encode()) - len(self.values.get(row, "").encode())
+                                for row, value in self._written_values.items() if row.startswith(INPUT))
+        self.values |= self._written_values
 
     def wait_at(self, entry: Entry) -> dict[str, Any] | None:
         wait: dict[str, Any] | None = self.progress.get("wait")
@@ -459,10 +530,15 @@ class Turn:
         return "timer" in wait and await self.sql(lambda journal: journal.is_due(self.instance.id))
 
     async def save(self, entry: Entry | None, *history: Line, wait: dict[str, Any] | None = None,
-                   delay_ms: int | None = None) -> None:
-        """Ends the current wait, and begins `wait` if that is given."""
+                   delay_ms: int | None = None, values: dict[str, str] | None = None) -> None:
+        """Ends the current wait, and begins `wait` if that is given. `values` are further rows of the step."""
         self.progress.pop("wait", None)
+        changed = {row: value for row, value in (values or {}).items()
+                   if value != self._written_values.get(row, self.values.get(row))}
+        self._written_values |= changed
+        rows: list[Row] = [(row, "done", "", value) for row, value in changed.items()]
         if entry:
+            rows.append((STEP + entry.name, *entry.columns()))
             self._written = entry
             self.progress["entries"] = max(self.progress["entries"], entry.n)
         if entry and wait:
@@ -470,8 +546,7 @@ class Turn:
             undo = {"undo": True} if entry.undo == "started" else {}
             self.progress["wait"] = {"step": entry.name, **wait, **undo, **timer}
         await self._write(self._live_state(), reason=self._alert(entry), history=list(history),
-                          timer=None if delay_ms is None else Due(None, delay_ms),
-                          row=entry and (STEP + entry.name, *entry.columns()))
+                          timer=None if delay_ms is None else Due(None, delay_ms), rows=rows)
         if delay_ms is not None:
             await self.sql(lambda journal: journal.enqueue_timer(self.instance, delay_ms))
 
@@ -491,11 +566,11 @@ class Turn:
         return "retries_exhausted" if is_late else ""
 
     async def _write(self, state: str, *, reason: str = "", stuck: dict[str, Any] | None = None,
-                     timer: Due | None = None, keep_timer: bool = False, row: Row | None = None,
+                     timer: Due | None = None, keep_timer: bool = False, rows: Sequence[Row] = (),
                      history: list[Line] | None = None) -> None:
         instance, lines = self.instance, history or []
-        if not instance.version:
-            instance.version = self.definition.version
+        if instance.is_untouched:
+            instance.version = instance.version or self.definition.version
             lines.insert(0, Line("started", "", f"version {instance.version}"))
         if self.definition.announce:
             instance.progress["announce"] = True
@@ -510,7 +585,7 @@ class Turn:
         instance.progress.pop("stuck", None)
         if stuck:
             instance.progress["stuck"] = stuck
-        await self.sql(lambda journal: journal.write(instance, timer, keep_timer, row, lines))
+        await self.sql(lambda journal: journal.write(instance, timer, keep_timer, rows, lines))
         if is_newly_stuck:
             await self.sql(lambda journal: journal.announce(instance, "stuck", reason))
 

@@ -22,6 +22,8 @@ MAX_JOURNAL_BYTES = 16 * MIB
 SagaState = Literal["running", "waiting", "compensating", "completed", "compensated", "undo_failed", "needs_decision",
                     "needs_version", "cancelled", "abandoned"]
 FINISHED = ("completed", "compensated", "cancelled", "abandoned")
+OPTIONAL_FIELDS = ("skipped", "saga", "children", "repeated", "lost")
+SendOutcome = Literal["sent", "not_started", "duplicate", "finished", "past_pivot"]
 SagaKey = str | int | uuid.UUID
 
 
@@ -39,13 +41,24 @@ class Signal(NamedTuple):
 
 
 @dataclass(frozen=True)
+class StepInfo:
+    """The action or the undo that runs now."""
+
+    name: str
+    attempt: int
+    """It counts from 1. An attempt that a crash has ended is not counted."""
+    is_retry: bool
+    """True if it has been started before. The earlier run of a `step` may have taken effect."""
+
+
+@dataclass(frozen=True)
 class SagaInfo:
     id: str
     name: str
     key: str
     state: SagaState
     version: int
-    """It is 0 until a worker has run the saga."""
+    """It is 0 until a worker has run a saga that was started without a version."""
     finished: bool
     result: Any
     """What the function has returned. It is None unless the saga has completed, and after erasure."""
@@ -70,6 +83,8 @@ class Entry(NamedTuple):
     skipped: bool = False
     saga: str = ""
     children: int = 0
+    repeated: bool = False
+    lost: int = 0
     result: str = "null"
 
     @classmethod
@@ -82,7 +97,7 @@ class Entry(NamedTuple):
         state = "undone" if self.undo == "done" else {
             "started": "open", "unfinished": "open", "refused": "refused"}.get(self.status, "done")
         fields = {field: value for field, value in self._asdict().items()
-                  if field not in ("name", "result") and (value or field not in ("skipped", "saga", "children"))}
+                  if field not in ("name", "result") and (value or field not in OPTIONAL_FIELDS)}
         return state, to_json(fields), self.result
 
 
@@ -99,6 +114,11 @@ class Instance:
     row_version: int
     progress: dict[str, Any]
     input: str
+
+    @property
+    def is_untouched(self) -> bool:
+        """Whether no worker has written to it yet."""
+        return not self.version or not self.progress["history_size"]
 
 
 class Line(NamedTuple):

@@ -7,10 +7,12 @@ import { type JobOptions, newJob } from "../writes.js";
 import { parseStored } from "../json.js";
 import {
   cleanCode, derive, type Entry, type Instance, isFinished, type Line, MAX_VALUE_BYTES, type Progress, type SagaInfo,
-  type SagaState,
+  type SagaState, type SendOutcome,
 } from "./values.js";
 
 export const STEP = "local/step/";
+export const INPUT = "local/input/";
+export const REFUSAL = "local/refusal/";
 export const SIGNAL = "local/signal/";
 const ERROR = "local/error/";
 export const RESULT = "local/result";
@@ -43,9 +45,16 @@ export interface Child {
   progress: Progress;
 }
 
+export interface StoredSteps {
+  /** In the order of the steps. */
+  entries: Entry[];
+  /** Their inputs and refusals, by the names of those rows. */
+  values: Map<string, string>;
+}
+
 /** What a turn stores beside the instance. */
 export interface Change {
-  row?: Row;
+  rows?: readonly Row[];
   history?: readonly Line[];
   /** Sets `next_timer_at` to that many milliseconds from now. Without it, that column is cleared. */
   timer?: number | "keep";
@@ -62,24 +71,30 @@ export class Journal {
 
   // What senders write.
 
-  *start(name: string, key: string, input: string, queue: string, parentId: string | null = null): Steps<string> {
+  *start(
+    name: string, key: string, input: string, queue: string, version: number, parentId: string | null = null,
+  ): Steps<string> {
     const [id, { now }] = [derive("saga", name, key), this.sql];
     const columns = `id, saga, version, fingerprint, saga_key, parent_id, state, saga_data, progress, failure_code,
       stuck_reason, row_version, started_at, updated_at, next_timer_at`;
-    const values: Statement = [`?, ?, 0, 'code', ?, ?, 'running', ?, ?, '', '', 1, ${now}, ${now}, ${now}`,
+    const values: Statement = [`?, ?, ${version}, 'code', ?, ?, 'running', ?, ?, '', '', 1, ${now}, ${now}, ${now}`,
       [id, name, key, parentId, input, JSON.stringify({ ...INITIAL_PROGRESS, queue })]];
     yield* this.sql.insertWithJob("saga_instances", columns, values, ["id = ?", [id]], this.turn(name, id, queue));
     return id;
   }
 
   /** `queue` applies if the saga has not started, or if this transaction cannot see it yet. */
-  *send(name: string, id: string, row: Row, queue: string): Steps<void> {
-    const [found] = yield [`SELECT progress FROM ${this.instances} WHERE id = ?`, [id]];
-    yield* this.deliver(name, id, row, found ? progressOf(found[0]).queue : queue);
+  *send(name: string, id: string, row: Row, queue: string): Steps<SendOutcome> {
+    const [found] = yield [`SELECT state, progress FROM ${this.instances} WHERE id = ?`, [id]];
+    const progress = found && progressOf(found[1]);
+    if (found && isFinished(textOf(found[0]))) return "finished";
+    if (row[0] === CANCEL && progress?.pivot) return "past_pivot";
+    if (!(yield* this.deliver(name, id, row, progress?.queue ?? queue))) return "duplicate";
+    return found ? "sent" : "not_started";
   }
 
-  *deliver(name: string, id: string, row: Row, queue: string): Steps<void> {
-    yield* this.sql.insertWithJob("saga_barrier", BARRIER_COLUMNS, [`?, ?, ?, 0, ?, ?, ${this.sql.now}`, [id, ...row]],
+  deliver(name: string, id: string, row: Row, queue: string): Steps<boolean> {
+    return this.sql.insertWithJob("saga_barrier", BARRIER_COLUMNS, [`?, ?, ?, 0, ?, ?, ${this.sql.now}`, [id, ...row]],
       ["saga_id = ? AND step = ?", [id, row[0]]], this.turn(name, id, queue));
   }
 
@@ -164,12 +179,19 @@ export class Journal {
       rowVersion: Number(rowVersion), progress: progressOf(progress), input };
   }
 
-  /** In the order of the steps. */
-  *entries(id: string): Steps<Entry[]> {
+  *steps(id: string): Steps<StoredSteps> {
     const rows = yield [
-      `SELECT step, code, reply FROM ${this.barrier} WHERE saga_id = ? AND step LIKE '${STEP}%'`, [id]];
-    return rows.map(([step, code, reply]) => entryOf(textOf(step).slice(STEP.length), textOf(code), textOf(reply)))
-      .sort((left, right) => left.n - right.n);
+      `SELECT step, code, reply FROM ${this.barrier}
+       WHERE saga_id = ? AND (step LIKE '${STEP}%' OR step LIKE '${INPUT}%' OR step LIKE '${REFUSAL}%')`,
+      [id],
+    ];
+    const stored: StoredSteps = { entries: [], values: new Map() };
+    for (const [step = "", code = "", reply = ""] of rows.map((row) => row.map(textOf))) {
+      if (step.startsWith(STEP)) stored.entries.push(entryOf(step.slice(STEP.length), code, reply));
+      else stored.values.set(step, reply);
+    }
+    stored.entries.sort((left, right) => left.n - right.n);
+    return stored;
   }
 
   *entry(id: string, name: string): Steps<Entry | undefined> {
@@ -278,7 +300,7 @@ export class Journal {
   // What a turn writes.
 
   /** Stores `instance`, whose `rowVersion` and `history_size` already count this write. */
-  *write(instance: Instance, { row, history = [], timer }: Change): Steps<void> {
+  *write(instance: Instance, { rows = [], history = [], timer }: Change): Steps<void> {
     const { id, version, state, progress, failureCode, stuckReason, rowVersion } = instance;
     const { dialect, now } = this.sql;
     const [due, ...dueValues] = timer === "keep" ? ["next_timer_at"] : this.sql.time(timer);
@@ -288,13 +310,14 @@ export class Journal {
        WHERE id = ?`,
       [version, state, JSON.stringify(progress), failureCode, stuckReason, rowVersion, ...dueValues, id],
     ]];
-    if (row) {
+    if (rows.length > 0) {
       const replace = dialect === "mysql"
         ? "ON DUPLICATE KEY UPDATE state = VALUES(state), code = VALUES(code), reply = VALUES(reply)"
         : `ON CONFLICT (saga_id, step)
            DO UPDATE SET state = excluded.state, code = excluded.code, reply = excluded.reply`;
-      const insert = `INSERT INTO ${this.barrier} (${BARRIER_COLUMNS}) VALUES (?, ?, ?, 0, ?, ?, ${now})`;
-      statements.push([`${insert} ${replace}`, [id, ...row]]);
+      const list = rows.map(() => `(?, ?, ?, 0, ?, ?, ${now})`).join(", ");
+      statements.push([`INSERT INTO ${this.barrier} (${BARRIER_COLUMNS}) VALUES ${list} ${replace}`,
+        rows.flatMap((row) => [id, ...row])]);
     }
     if (history.length > 0) statements.push(this.appendHistory(instance, history));
     if (dialect === "postgres") { // One round trip is enough there.

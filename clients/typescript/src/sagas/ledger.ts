@@ -3,11 +3,11 @@
 import { Postponed } from "../postponed.js";
 import { errorText } from "../error_text.js";
 import type { Flow, Steps } from "../steps.js";
-import { type Change, type Journal, RESULT, rowOf } from "./journal.js";
+import { type Change, INPUT, type Journal, RESULT, type Row, rowOf, type StoredSteps } from "./journal.js";
 import type { Open, Runtime } from "./runtime.js";
 import { Interrupted, Stuck, TurnBack } from "./stops.js";
 import {
-  type Entry, type Instance, type Line, MAX_JOURNAL_BYTES, type Progress, type SagaState, type WaitsFor,
+  type Entry, type Instance, isUntouched, type Line, MAX_JOURNAL_BYTES, type Progress, type SagaState, type WaitsFor,
 } from "./values.js";
 
 const MAX_RECHECK_MS = 30_000;
@@ -20,15 +20,23 @@ interface Saving {
   delayMs?: number;
   /** The `stuck_reason` of a saga that goes on nevertheless. */
   alert?: string;
+  /** Further rows of the step. */
+  values?: Record<string, string | undefined>;
 }
 
 export class Ledger {
   /** In the order of the steps. */
   readonly entries: Map<string, Entry>;
+  /** The inputs and refusals of the steps, by the names of their rows. */
+  readonly values = new Map<string, string>();
+  /** What stored commands and children were given, where the function gives them something else now. */
+  readonly displaced = new Set<string>();
   /** What the last fence has found. */
   isCancelled = false;
   private resultBytes: number;
+  private inputBytes = 0;
   private written: Entry | undefined;
+  private readonly writtenValues = new Map<string, string>();
   /** How the turn has found the saga. An outside step clears that mark when it begins, even if it gets stuck again. */
   private readonly found: { reason: string; mark: Progress["stuck"] };
 
@@ -36,8 +44,9 @@ export class Ledger {
     readonly runtime: Runtime,
     private readonly code: { version: number; announce: boolean },
     public instance: Instance,
-    entries: readonly Entry[],
+    { entries, values }: StoredSteps,
   ) {
+    this.remember(values);
     this.entries = new Map(entries.map((entry) => [entry.name, entry]));
     this.found = { reason: instance.stuckReason, mark: instance.progress.stuck };
     this.resultBytes = entries.reduce((sum, { result }) => sum + Buffer.byteLength(result), 0);
@@ -60,6 +69,18 @@ export class Ledger {
     throw new Stuck("limit_exceeded", step, "The results of a saga's steps can have 16 MiB. Return ids instead.");
   }
 
+  hasRoomFor(input: string): boolean {
+    return this.inputBytes + Buffer.byteLength(input) <= MAX_JOURNAL_BYTES;
+  }
+
+  private remember(values: ReadonlyMap<string, string>): void {
+    for (const [row, text] of values) {
+      const growth = Buffer.byteLength(text) - Buffer.byteLength(this.values.get(row) ?? "");
+      if (row.startsWith(INPUT)) this.inputBytes += growth;
+      this.values.set(row, text);
+    }
+  }
+
   /** A transaction behind the fence. A cancellation stops it if it is new work. */
   transaction<T>(body: (journal: Journal) => Steps<T>, { isNewWork = false } = {}): Promise<T> {
     return this.fenced((open) => open.run(body(open.journal)), { isNewWork, hasUserCode: false });
@@ -77,6 +98,7 @@ export class Ledger {
       throw error;
     }
     const entry = this.written;
+    this.remember(this.writtenValues);
     if (entry) this.entries.set(entry.name, entry);
     if (entry?.status === "ok" && (entry.undo === "" || entry.undo === "due")) {
       this.resultBytes += Buffer.byteLength(entry.result);
@@ -88,6 +110,7 @@ export class Ledger {
   private *behindFence<T>(open: Open, before: Instance, body: (open: Open) => Flow<T>, isNewWork: boolean): Flow<T> {
     this.instance = { ...before, progress: { ...before.progress } };
     this.written = undefined;
+    this.writtenValues.clear();
     const { signal } = this.runtime.attempt;
     if (isNewWork && signal.aborted) throw new Interrupted(signal.reason);
     const [rowVersion, isCancelled] = yield* open.run(open.journal.fence(before.id));
@@ -101,8 +124,15 @@ export class Ledger {
     return wait?.timer !== undefined && (yield* journal.isDue(this.instance.id));
   }
 
-  *save(journal: Journal, entry?: Entry, history: Line[] = [], { wait, delayMs, alert }: Saving = {}): Steps<void> {
+  *save(journal: Journal, entry?: Entry, history: Line[] = [], saving: Saving = {}): Steps<void> {
     const { progress } = this;
+    const { wait, delayMs, alert, values = {} } = saving;
+    const rows: Row[] = entry ? [rowOf(entry)] : [];
+    for (const [row, text] of Object.entries(values)) {
+      if (text === undefined || text === (this.writtenValues.get(row) ?? this.values.get(row))) continue;
+      this.writtenValues.set(row, text);
+      rows.push([row, "done", "", text]);
+    }
     progress.wait = entry && wait && {
       step: entry.name,
       ...wait,
@@ -113,7 +143,7 @@ export class Ledger {
       this.written = entry;
       progress.entries = Math.max(progress.entries, entry.n);
     }
-    yield* this.write(journal, this.liveState, { row: entry && rowOf(entry), history, timer: delayMs }, alert);
+    yield* this.write(journal, this.liveState, { rows, history, timer: delayMs }, alert);
     if (delayMs !== undefined) yield* journal.enqueueTimer(this.instance, delayMs);
   }
 
@@ -132,7 +162,7 @@ export class Ledger {
 
   *finish(journal: Journal, state: SagaState, result?: string): Steps<void> {
     this.progress.wait = undefined;
-    yield* this.write(journal, state, { row: result === undefined ? undefined : [RESULT, "done", "", result] });
+    yield* this.write(journal, state, { rows: result === undefined ? [] : [[RESULT, "done", "", result]] });
     yield* journal.announce(this.instance, state, this.instance.failureCode, result);
     yield* journal.wakeParent(this.instance);
   }
@@ -169,8 +199,8 @@ export class Ledger {
   ): Steps<void> {
     const { instance, progress } = this;
     const history = [...(change.history ?? [])];
-    if (instance.version === 0) {
-      instance.version = this.code.version;
+    if (isUntouched(instance)) {
+      instance.version ||= this.code.version;
       history.unshift(["started", "", `version ${instance.version}`]);
     }
     if (this.code.announce) progress.announce = true;

@@ -8,7 +8,7 @@ import { checkFunction, checkOptions, integerIn } from "../options.js";
 import type { Pipeline } from "../pipeline.js";
 import type { Logger } from "../results.js";
 import type { Steps } from "../steps.js";
-import { type Journal, replyOf, UNDO } from "./journal.js";
+import { type Journal, replyOf, type StoredSteps, UNDO } from "./journal.js";
 import { parseStored } from "../json.js";
 import { Ledger } from "./ledger.js";
 import { type AnyDatabase, Runtime } from "./runtime.js";
@@ -16,10 +16,10 @@ import { Saga } from "./saga.js";
 import type { Step } from "./steps.js";
 import { Interrupted, Suspended } from "./stops.js";
 import { Turn } from "./turn.js";
-import { type AnySaga, checkQueue, type Entry, type Instance, isFinished, nameOf } from "./values.js";
+import { type AnySaga, checkQueue, type Instance, isFinished, isUntouched, MAX_VERSION, nameOf } from "./values.js";
 
 export interface SagaOptions {
-  /** By default 1. A saga keeps the version with which it has started, and an older worker leaves it alone. */
+  /** By default that of the definition, or 1. A saga keeps its starter's version, and older workers leave it alone. */
   version?: number;
   queue?: string;
   /** Writes an event such as saga.NAME.completed when the saga ends or gets stuck. These events need a route. */
@@ -60,8 +60,9 @@ export class Runner {
     }
     checkFunction("The saga's function", body);
     checkOptions(options, ["version", "queue", "announce", "client"]);
-    const queue = options.queue ?? (typeof saga === "string" ? undefined : saga.queue);
-    this.version = integerIn("version", options.version ?? 1, 1, 2 ** 31 - 1);
+    const defined = typeof saga === "string" ? undefined : saga;
+    const queue = options.queue ?? defined?.queue;
+    this.version = integerIn("version", options.version ?? defined?.version ?? 1, 1, MAX_VERSION);
     this.queue = queue === undefined ? undefined : checkQueue(queue);
     this.announce = Boolean(options.announce);
     this.client = options.client ?? host.client;
@@ -121,11 +122,12 @@ export class Runner {
 }
 
 /** Returns undefined if there is nothing to run. */
-function* load(journal: Journal, id: string): Steps<[Instance, Entry[]] | undefined> {
+function* load(journal: Journal, id: string): Steps<[Instance, StoredSteps] | undefined> {
   const instance = yield* journal.instance(id);
   if (!instance) return undefined;
-  const { state, version, progress } = instance;
+  const { state, progress } = instance;
   const canReopen = state === "completed" && !progress.pivot && !progress.erased;
   if (isFinished(state) && !(canReopen && (yield* journal.row(id, UNDO)))) return undefined;
-  return [instance, version > 0 ? yield* journal.entries(id) : []];
+  const hasNoSteps = isUntouched(instance) && progress.entries === 0;
+  return [instance, hasNoSteps ? { entries: [], values: new Map() } : yield* journal.steps(id)];
 }

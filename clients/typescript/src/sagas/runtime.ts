@@ -49,7 +49,7 @@ class StallWatch {
     this.waiting++;
     this.timer ??= setTimeout(() => {
       logger.warn(`No saga has got a database connection for ${STALL_MS / 1000} s. If the database is up, the pool is` +
-        " used up. A saga's function that holds a connection or a transaction around its steps leaks it at each wait:" +
+        " used up. A saga's function that holds a connection or a transaction around its steps leaves none for them:" +
         " use the database only inside of steps, and restart the worker.");
     }, STALL_MS).unref();
     let hasEnded = false;

@@ -1,15 +1,16 @@
 /** The object that a saga's function gets. */
 
 import type { Attempt } from "../attempt.js";
+import { PostriderError } from "../errors.js";
 import type { Exactly } from "../jobs.js";
 import { checkFunction, checkOptions, numberIn } from "../options.js";
 import { parseStored } from "../json.js";
-import { Call, Children, type Delays, Pivot, type Step, Wait } from "./steps.js";
+import { Call, Children, type Delays, Patch, Pivot, type Step, Wait } from "./steps.js";
 import type { Turn } from "./turn.js";
-import { OutsideStep, TransactionStep } from "./user_steps.js";
+import { OutsideStep, TransactionStep, type UserCode } from "./user_steps.js";
 import {
-  type AnySaga, checkName, checkQueue, type Code, type Entry, MAX_DELAY_MS, messageOf, nameOf, type SagaDefinition,
-  type Stored,
+  type AnySaga, checkName, checkQueue, type Code, type Entry, jsonOf, MAX_DELAY_MS, messageOf, nameOf,
+  type SagaDefinition, type StepInfo, type Stored,
 } from "./values.js";
 
 const RETRY_DELAYS_MS = [1000, 5000, 30_000];
@@ -22,6 +23,11 @@ export interface StepOptions<Undo> {
   retryDelaysMs?: readonly number[];
   /** By default 5 s, 30 s, 2 min and 10 min. */
   undoRetryDelaysMs?: readonly number[];
+}
+
+export interface InputStepOptions<Input, Undo> extends StepOptions<Undo> {
+  /** It is stored, and given to the action and to the undo, so that neither needs the function's variables. */
+  input: Input;
 }
 
 /** `undo` is the type of the command that undoes the call. */
@@ -46,7 +52,7 @@ export interface Signal<Name extends string = string, Value = unknown> {
  *
  * Each step needs a name of its own, and must be awaited before the next. It rejects with `Refused` if it was refused,
  * and with `StepFailed` after its last attempt. If either leaves the function, the earlier steps are undone.
- * When the saga has to wait, the step's promise does not settle, so neither `catch` nor `finally` runs.
+ * When the saga has to wait, the step rejects with `SagaSuspended`, so that `finally` runs. Let that error pass.
  */
 export class Saga<Tx = unknown> {
   readonly id: string;
@@ -57,6 +63,7 @@ export class Saga<Tx = unknown> {
   /** The job that runs the function now. A step that needs more than nine minutes extends it. */
   readonly attempt: Attempt;
   readonly #turn: Turn;
+  readonly #patches = new Map<string, boolean>();
 
   /** @internal */
   constructor(turn: Turn) {
@@ -69,12 +76,24 @@ export class Saga<Tx = unknown> {
     this.#turn = turn;
   }
 
+  /** Tells an action or an undo which attempt it is. */
+  get currentStep(): StepInfo {
+    if (!this.#turn.currentStep) throw new PostriderError("Only an action or an undo can read currentStep.");
+    return this.#turn.currentStep;
+  }
+
   /** Runs `action` or `undo` in a transaction that also stores the step, so its changes and events happen once. */
+  transaction<Input, T>(
+    name: string,
+    action: (tx: Tx, input: Stored<Input>) => T,
+    options: InputStepOptions<Input, (tx: Tx, input: Stored<Input>, result: Stored<Awaited<T>>) => unknown>,
+  ): Promise<Stored<Awaited<T>>>;
   transaction<T>(
     name: string,
     action: (tx: Tx) => T,
-    options: StepOptions<(tx: Tx, result: Stored<Awaited<T>>) => unknown> = {},
-  ): Promise<Stored<Awaited<T>>> {
+    options?: StepOptions<(tx: Tx, result: Stored<Awaited<T>>) => unknown>,
+  ): Promise<Stored<Awaited<T>>>;
+  transaction(name: string, action: unknown, options: StepOptions<unknown> = {}): Promise<unknown> {
     return this.#reach(new TransactionStep(this.#turn, name, ...codeOf(action, options)));
   }
 
@@ -82,11 +101,18 @@ export class Saga<Tx = unknown> {
    * Runs `action` at least once, without a transaction. Pass its key on as an idempotency key.
    * `undo` gets the same key. Its result is undefined if the action's outcome is unknown.
    */
+  step<Input, T>(
+    name: string,
+    action: (idempotencyKey: string, input: Stored<Input>) => T,
+    options: InputStepOptions<
+      Input, (idempotencyKey: string, input: Stored<Input>, result: Stored<Awaited<T>> | undefined) => unknown>,
+  ): Promise<Stored<Awaited<T>>>;
   step<T>(
     name: string,
     action: (idempotencyKey: string) => T,
-    options: StepOptions<(idempotencyKey: string, result: Stored<Awaited<T>> | undefined) => unknown> = {},
-  ): Promise<Stored<Awaited<T>>> {
+    options?: StepOptions<(idempotencyKey: string, result: Stored<Awaited<T>> | undefined) => unknown>,
+  ): Promise<Stored<Awaited<T>>>;
+  step(name: string, action: unknown, options: StepOptions<unknown> = {}): Promise<unknown> {
     return this.#reach(new OutsideStep(this.#turn, name, ...codeOf(action, options)));
   }
 
@@ -135,6 +161,19 @@ export class Saga<Tx = unknown> {
   }
 
   /**
+   * Resolves to false if the saga has passed this place under older code, and otherwise to true from now on.
+   * Put new steps under `if (await saga.patched("name"))`, and those that they replace under `else`.
+   */
+  patched(patch: string): Promise<boolean> {
+    return this.#patch(patch, false);
+  }
+
+  /** Takes the place of `patched` once no saga needs the old steps, so that a later release can drop the call. */
+  deprecatePatch(patch: string): Promise<unknown> {
+    return this.#patch(patch, true);
+  }
+
+  /**
    * Runs a child saga for each input at the same time, and returns their results in order.
    * If one does not complete, the others are compensated, and the step rejects with `StepFailed`.
    */
@@ -158,6 +197,18 @@ export class Saga<Tx = unknown> {
     return this.#reach(this.#children(name, saga, [input], options), first);
   }
 
+  #patch(patch: string, isDeprecated: boolean): Promise<boolean> {
+    const name = `@patch/${checkName("A patch's name", patch)}`;
+    const known = this.#patches.get(name);
+    const hasPatch = known ?? this.#turn.hasPatch(name);
+    this.#patches.set(name, hasPatch);
+    if (known === undefined && hasPatch) return this.#reach(new Patch(this.#turn, name, isDeprecated), () => true);
+    // A promise that is not awaited would count as true.
+    const step = new Patch(this.#turn, name, isDeprecated);
+    this.#turn.unawaited.add(step);
+    return new LazyPromise(() => Promise.resolve((this.#turn.unawaited.delete(step), hasPatch)));
+  }
+
   #wait(name: string, signals: readonly string[], options: { timeoutMs?: number }): Wait {
     if (!Array.isArray(signals) || signals.length < 1 || signals.length > 100) {
       throw new RangeError("signals must be an array of 1 to 100 names.");
@@ -171,9 +222,9 @@ export class Saga<Tx = unknown> {
     if (!Array.isArray(inputs)) throw new TypeError("inputs must be an array.");
     const { runner, ledger } = this.#turn;
     const child = nameOf(saga);
-    const named = (typeof saga === "string" ? undefined : saga.queue) ?? runner.host.sagas.get(child)?.queue;
-    const queue = checkQueue(options.queue ?? named ?? ledger.progress.queue);
-    return new Children(this.#turn, name, child, [...inputs], queue);
+    const [given, known] = [typeof saga === "string" ? undefined : saga, runner.host.sagas.get(child)];
+    const queue = checkQueue(options.queue ?? given?.queue ?? known?.queue ?? ledger.progress.queue);
+    return new Children(this.#turn, name, child, [...inputs], queue, given?.version ?? known?.version ?? 0);
   }
 
   #reach<T>(step: Step, read = (entry: Entry) => parseStored(entry.result)): Promise<T> {
@@ -229,9 +280,10 @@ function delaysOf({ retryDelaysMs, undoRetryDelaysMs }: StepOptions<unknown>, by
   };
 }
 
-function codeOf(action: unknown, options: StepOptions<unknown>): [Delays, Code, Code | undefined] {
+function codeOf(action: unknown, options: StepOptions<unknown>): [Delays, UserCode] {
   checkFunction("A step's action", action);
-  checkOptions(options, STEP_OPTIONS);
+  checkOptions(options, [...STEP_OPTIONS, "input"]);
   const undo = options.undo == null ? undefined : checkFunction("A step's undo", options.undo);
-  return [delaysOf(options, RETRY_DELAYS_MS), action as Code, undo as Code | undefined];
+  const input = "input" in options ? jsonOf("A step's input", options.input) : undefined;
+  return [delaysOf(options, RETRY_DELAYS_MS), { action: action as Code, undo: undo as Code | undefined, input }];
 }

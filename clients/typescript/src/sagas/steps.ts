@@ -1,12 +1,15 @@
 /** The kinds of step that run no code of the user. `run` and `undo` each store an outcome, or a wait. */
 
+import { createHash } from "node:crypto";
+import { Refused } from "../errors.js";
 import type { Steps } from "../steps.js";
-import { type Child, type Journal, UNDO } from "./journal.js";
+import { type Child, INPUT, type Journal, REFUSAL, UNDO } from "./journal.js";
 import type { Ledger } from "./ledger.js";
+import { isSubclass, refusalJson } from "./refusals.js";
 import { type Stop, Stuck } from "./stops.js";
 import {
-  type Code, derive, type Entry, isFinished, jsonOf, type Kind, type Line, MAX_CHILD_RESULT_BYTES, MAX_CHILDREN,
-  MAX_DELAY_MS, type WaitsFor,
+  childIds, childKey, cleanCode, derive, type Entry, isFinished, jsonOf, type Kind, type Line, MAX_CHILD_RESULT_BYTES,
+  MAX_CHILDREN, MAX_DELAY_MS, type StepInfo, type WaitsFor,
 } from "./values.js";
 
 const MAX_RECORDED_ERRORS = 100;
@@ -22,7 +25,8 @@ export interface Owner {
   readonly ledger: Ledger;
   readonly signal: AbortSignal;
   readonly stopped: Stop | undefined;
-  isInUserCode: boolean;
+  /** Set while an action or an undo runs. */
+  currentStep: StepInfo | undefined;
   checkReturned(step: string, value: unknown): void;
   encodeResult(step: string, value: unknown): string;
   report(text: string, error: unknown): Promise<void>;
@@ -31,8 +35,8 @@ export interface Owner {
 export abstract class Step {
   abstract readonly kind: Kind;
   readonly ledger: Ledger;
-  /** The undo, if it is a function of the user. */
-  readonly compensation?: Code;
+  /** What is stored with the step's entry, or will be. */
+  protected storedInput: string | undefined;
 
   constructor(readonly turn: Owner, readonly name: string, private delays: Delays = { action: [], undo: [] }) {
     this.ledger = turn.ledger;
@@ -41,6 +45,9 @@ export abstract class Step {
   get hasUndo(): boolean {
     return false;
   }
+
+  /** Is called when the function reaches the step, also on a replay. */
+  checkInput?(stored: string | undefined): void;
 
   run(entry: Entry): Promise<void> {
     return this.advance(entry, false);
@@ -66,8 +73,27 @@ export abstract class Step {
   }
 
   protected begin(entry: Entry, isUndo: boolean): [Entry, Line[]] {
-    if (!isUndo) return [{ ...entry, undo: this.undoState }, this.isNew ? [this.line("began", this.kind)] : []];
-    return [{ ...entry, undo: "started" }, entry.undo === "due" ? [this.line("undo_began", this.kind)] : []];
+    if (isUndo) {
+      return [{ ...entry, undo: "started" }, entry.undo === "due" ? [this.line("undo_began", this.kind)] : []];
+    }
+    const begun = { ...entry, undo: this.undoState };
+    return this.isNew ? [begun, [this.line("began", this.kind)]] : [{ ...begun, repeated: true }, []];
+  }
+
+  /** A deployment may change a command or a child's input. But none may turn up again under another name. */
+  protected refuseDisplaced(stored: readonly string[], given: readonly string[]): void {
+    const { displaced } = this.ledger;
+    for (const [at, now] of given.entries()) {
+      const before = stored[at];
+      if (before === now) continue;
+      if (displaced.has(now)) throw this.otherInput();
+      if (before !== undefined) displaced.add(before);
+    }
+  }
+
+  protected otherInput(): Stuck {
+    return new Stuck("definition_changed", this.name, "The step's name stands for another input than when it was" +
+      " stored. In a loop, name each step by its item's key, and give the items an order.");
   }
 
   /** Returns the delay after that many failed attempts, or undefined if the step is given up. */
@@ -92,7 +118,20 @@ export abstract class Step {
   }
 
   protected save(journal: Journal, entry: Entry, history: Line[], wait?: WaitsFor, delayMs?: number): Steps<void> {
-    return this.ledger.save(journal, entry, history, { wait, delayMs, alert: this.alertFor(entry) });
+    const values = { [INPUT + this.name]: this.storedInput };
+    return this.ledger.save(journal, entry, history, { wait, delayMs, values, alert: this.alertFor(entry) });
+  }
+
+  /** A refusal speaks only for its own attempt. After an earlier one, the step is undone like a failed one. */
+  protected refuse(journal: Journal, entry: Entry, isUndo: boolean, error: Refused): Steps<void> {
+    const code = cleanCode(error.code);
+    if (isUndo) return this.giveUp(journal, entry, true, "refused", code);
+    const mayHaveRun = entry.undo === "due" && (entry.repeated === true || entry.attempts > 0);
+    const row = REFUSAL + this.name;
+    const isPlain = !mayHaveRun && !isSubclass(error) && !this.ledger.values.has(row);
+    const values = { [INPUT + this.name]: this.storedInput, [row]: isPlain ? undefined : refusalJson(error, code) };
+    const ended: Entry = { ...entry, code, status: mayHaveRun ? "failed" : "refused", undo: mayHaveRun ? "due" : "" };
+    return this.ledger.save(journal, ended, [this.line("refused", code)], { values });
   }
 
   protected keepWaiting(journal: Journal, entry: Entry): Steps<void> {
@@ -133,6 +172,19 @@ export class Pivot extends Bookkeeping {
   protected write(journal: Journal, entry: Entry): Steps<void> {
     this.ledger.progress.pivot = true;
     return this.succeed(journal, entry, false);
+  }
+}
+
+/** The marker of `patched`. Code need not reach one that is deprecated. */
+export class Patch extends Bookkeeping {
+  readonly kind = "patch";
+
+  constructor(turn: Owner, name: string, private readonly isDeprecated: boolean) {
+    super(turn, name);
+  }
+
+  protected write(journal: Journal, entry: Entry): Steps<void> {
+    return this.succeed(journal, this.isDeprecated ? { ...entry, skipped: true } : entry, false);
   }
 }
 
@@ -183,6 +235,12 @@ export class Call extends Bookkeeping {
     return this.command.undoType !== undefined;
   }
 
+  override checkInput(stored: string | undefined): void {
+    const { type, payload } = this.command;
+    this.refuseDisplaced(stored === undefined ? [] : [`${type} ${stored}`], [`${type} ${payload}`]);
+    this.storedInput = stored;
+  }
+
   protected *write(journal: Journal, given: Entry, isUndo: boolean): Steps<void> {
     const { ledger, sagaId, command } = this;
     const wait = ledger.waitAt(given);
@@ -193,12 +251,16 @@ export class Call extends Bookkeeping {
     if (reply?.isOk) {
       return yield* this.succeed(journal, given, isUndo, isUndo ? "null" : ledger.checkSize(this.name, reply.payload));
     }
-    if (reply) return yield* this.giveUp(journal, given, isUndo, "refused", reply.code);
+    if (reply) return yield* this.refuse(journal, given, isUndo, new Refused(reply.code));
     if (wait && !isDue) return yield* this.keepWaiting(journal, given);
     const [entry, history] = isDue ? this.countError(given, isUndo, "timeout") : this.begin(given, isUndo);
     if (isDue && this.nextDelay(entry.attempts, isUndo) === undefined) {
       return yield* this.giveUp(journal, entry, isUndo, "failed", "timeout", history);
     }
+    if (!isUndo && !isDue && (this.storedInput || ledger.hasRoomFor(command.payload))) {
+      this.storedInput = command.payload; // Only an operator's retry sends the payload of newer code.
+    }
+    command.payload = this.storedInput ?? command.payload;
     const type = (isUndo && command.undoType) || command.type;
     yield* this.send(journal, type, commandId, entry.round);
     const delayMs = command.timeoutMs === undefined ? undefined
@@ -219,10 +281,11 @@ export class Call extends Bookkeeping {
 
 export class Children extends Bookkeeping {
   readonly kind = "children";
+  private encoded: string[] = [];
 
   constructor(
     turn: Owner, name: string, private readonly saga: string, private readonly inputs: readonly unknown[],
-    private readonly queue: string,
+    private readonly queue: string, private readonly version: number,
   ) {
     super(turn, name);
   }
@@ -231,18 +294,27 @@ export class Children extends Bookkeeping {
     return true;
   }
 
+  /** The children have their inputs, so the parent keeps only a hash of each. */
+  override checkInput(stored: string | undefined): void {
+    if (this.inputs.length > MAX_CHILDREN || !(stored || this.isNew)) return;
+    this.encoded = this.inputs.map((input) => jsonOf("The input of a child saga", input));
+    const hashes = this.encoded.map((input) =>
+      createHash("sha256").update(`${this.saga} ${input}`).digest("hex").slice(0, 16));
+    this.refuseDisplaced(JSON.parse(stored ?? "[]") as string[], hashes);
+    const text = JSON.stringify(hashes);
+    if (this.isNew && this.ledger.hasRoomFor(text)) this.storedInput = text;
+  }
+
   override async run(entry: Entry): Promise<void> {
     if (!this.isNew) return super.run(entry);
     if (this.inputs.length > MAX_CHILDREN) {
       throw new Stuck("limit_exceeded", this.name, `A step can have ${MAX_CHILDREN} children. Give each a batch.`);
     }
-    const inputs = this.inputs.map((input) => jsonOf("The input of a child saga", input));
-    await this.ledger.transaction((journal) => this.start(journal, entry, inputs), { isNewWork: true });
+    await this.ledger.transaction((journal) => this.start(journal, entry), { isNewWork: true });
   }
 
   protected *write(journal: Journal, entry: Entry, isUndo: boolean): Steps<void> {
-    const { saga = "", children: length = 0 } = entry;
-    const ids = Array.from({ length }, (_, at) => derive("saga", saga, this.keyOf(at)));
+    const ids = childIds(this.sagaId, entry);
     const children = yield* journal.children(ids);
     if (children.length !== ids.length) {
       throw new Stuck("journal_damaged", this.name, "A child's row in saga_instances is missing. Restore it.");
@@ -250,10 +322,11 @@ export class Children extends Bookkeeping {
     yield* isUndo ? this.compensate(journal, entry, children) : this.collect(journal, entry, children);
   }
 
-  private *start(journal: Journal, given: Entry, inputs: string[]): Steps<void> {
+  private *start(journal: Journal, given: Entry): Steps<void> {
     const ids: string[] = [];
-    for (const [at, input] of inputs.entries()) {
-      ids.push(yield* journal.start(this.saga, this.keyOf(at), input, this.queue, this.sagaId));
+    for (const [at, input] of this.encoded.entries()) {
+      const key = childKey(this.sagaId, this.name, at);
+      ids.push(yield* journal.start(this.saga, key, input, this.queue, this.version, this.sagaId));
     }
     const [entry, history] = this.begin({ ...given, saga: this.saga, children: ids.length || undefined }, false);
     yield* ids.length > 0 ? this.waitFor(journal, entry, ids, history) : this.succeed(journal, entry, false, "[]");
@@ -291,10 +364,6 @@ export class Children extends Bookkeeping {
     const child = ids.reduce((lowest, id) => (id < lowest ? id : lowest));
     if (this.ledger.waitAt(entry)?.child === child) return this.keepWaiting(journal, entry);
     return this.save(journal, entry, history, { for: "children", child });
-  }
-
-  private keyOf(index: number): string {
-    return `${this.sagaId}/${this.name}/${index}`;
   }
 }
 

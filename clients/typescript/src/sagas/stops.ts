@@ -1,6 +1,6 @@
 /** The ways in which a turn ends before its function does. */
 
-/** The saga's function never gets one: the step at which it stops does not settle. */
+/** The saga's function gets a SagaSuspended in its place. */
 export class Stop extends Error {}
 
 /** The saga waits, and has stored what for. */

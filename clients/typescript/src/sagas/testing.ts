@@ -11,7 +11,7 @@ import { runJobs } from "../run_jobs.js";
 import { textOf } from "../statements.js";
 import type { Steps } from "../steps.js";
 import type { Worker } from "../worker.js";
-import type { Journal } from "./journal.js";
+import type { Journal, StoredSteps } from "./journal.js";
 import { parse } from "../json.js";
 import { Postponed } from "../postponed.js";
 import { Ledger } from "./ledger.js";
@@ -22,8 +22,8 @@ import { Stuck } from "./stops.js";
 import { Turn } from "./turn.js";
 import { UserStep } from "./user_steps.js";
 import {
-  type AnySaga, cleanCode, type Entry, idOf, type Instance, type Kind, MAX_DELAY_MS, messageOf, nameOf,
-  type SagaDefinition, type SagaInfo, type SagaKey, type Stored,
+  type AnySaga, childIds, cleanCode, type Entry, idOf, type Instance, isFinished, type Kind, MAX_DELAY_MS, messageOf,
+  nameOf, type SagaDefinition, type SagaInfo, type SagaKey, type Stored,
 } from "./values.js";
 
 const A_YEAR_MS = 366 * 86_400_000;
@@ -123,31 +123,68 @@ export async function* failEachStep(
   }
 }
 
+export interface HistoryOptions {
+  /** Also replays the sagas that have finished. */
+  finished?: boolean;
+  /** The queues that your workers serve. By default they are the worker's own. */
+  queues?: readonly string[];
+  /** The names of the sagas that other programs run. */
+  ignore?: readonly string[];
+}
+
 /**
- * Replays each unfinished saga of the worker's names, and returns those that the code no longer fits. It runs no step
- * and writes nothing, so `db` can be a pool of a production database. `finished` includes finished sagas.
+ * Returns the stored sagas that could run again, and that the worker would stop or would never run. It runs no step and
+ * writes nothing, so `db` can be a pool of a production database.
  */
 export async function checkHistories(
-  worker: Worker, db: Transaction, options: { finished?: boolean } = {},
+  worker: Worker, db: Transaction, options: HistoryOptions = {},
 ): Promise<Mismatch[]> {
-  checkOptions(options, ["finished"]);
-  const found: Mismatch[] = [];
-  for (const runner of sagasOf(worker).values()) {
-    const pageAfter = (id: string) => on(runner, db, (journal) => page(journal, runner.name, id, options.finished));
-    for (let ids = await pageAfter(""); ids.length > 0; ids = await pageAfter(ids.at(-1) ?? "")) {
-      for (const id of ids) {
-        const [instance, entries] = await on(runner, db, (journal) => read(journal, id));
-        // A running saga can add a step between the two reads.
-        if (!instance || instance.progress.erased || entries.length > instance.progress.entries) continue;
-        const runtime = runner.runtimeFor(makeAttempt(`saga.${runner.name}`));
-        const ending = await new Turn(runner, new Ledger(runtime, runner, instance, entries), true).replay();
-        if (!(ending instanceof Stuck)) continue;
-        const detail = ending.cause instanceof Error ? `${ending.note} ${String(ending.cause)}` : ending.note;
-        found.push({ saga: runner.name, key: instance.key, reason: ending.reason, step: ending.step, detail });
+  checkOptions(options, ["finished", "queues", "ignore"]);
+  const runners = sagasOf(worker);
+  const [reader] = runners.values() as Iterable<Runner> as [Runner];
+  const queues = new Set(options.queues ?? worker.namedQueues);
+  const found = new Map<string, Mismatch>();
+
+  async function check(id: string, isChild: boolean): Promise<void> {
+    const [instance, steps] = await on(reader, db, (journal) => read(journal, id));
+    if (!instance) return;
+    const { saga, key, state, progress } = instance;
+    if (progress.erased || (isChild && (state !== "completed" || progress.pivot))) return;
+    const canRun = isChild || !isFinished(state);
+    if (!options.ignore?.includes(saga)) {
+      const runner = runners.get(saga);
+      const stops = [canRun && lackOf(runner, progress.queue, queues), runner && await replay(runner, instance, steps)];
+      for (const { reason, step, note, cause } of stops.filter((each) => each instanceof Stuck)) {
+        const detail = cause instanceof Error ? `${note} ${String(cause)}` : note;
+        found.set(`${id} ${reason}`, { saga, key, reason, step, detail });
       }
     }
+    if (!canRun || progress.pivot) return;
+    // A parent can still undo its completed children.
+    const undoable = steps.entries.filter((each) => each.undo !== "done" && !each.skipped);
+    for (const child of undoable.flatMap((entry) => childIds(id, entry))) await check(child, true);
   }
-  return found;
+
+  const pageAfter = (id: string) => on(reader, db, (journal) => page(journal, id, options.finished));
+  for (let ids = await pageAfter(""); ids.length > 0; ids = await pageAfter(ids.at(-1) ?? "")) {
+    for (const id of ids) await check(id, false);
+  }
+  return [...found.values()];
+}
+
+function lackOf(runner: Runner | undefined, queue: string, served: ReadonlySet<string>): Stuck | undefined {
+  if (!runner) {
+    return new Stuck("unknown_saga", "",
+      "The worker has no saga with this name. Keep the old name registered, or ignore it if another program runs it.");
+  }
+  return served.has(queue) ? undefined : new Stuck("unserved_queue", "",
+    `The saga runs on the queue ${queue}. Keep serving that queue, and name it in \`queues\`.`);
+}
+
+async function replay(runner: Runner, instance: Instance, steps: StoredSteps): Promise<unknown> {
+  if (steps.entries.length > instance.progress.entries) return undefined; // It has added a step between the two reads.
+  const runtime = runner.runtimeFor(makeAttempt(`saga.${runner.name}`));
+  return new Turn(runner, new Ledger(runtime, runner, instance, steps), true).replay();
 }
 
 class Rehearsal {
@@ -185,7 +222,7 @@ class Rehearsal {
     if (failure && !this.hasInjected) {
       throw new RangeError(`The saga has not run a step "${failure.step}" that can fail in that way.`);
     }
-    this.entries = await on(runner, tx, (journal) => journal.entries(this.id));
+    this.entries = (await on(runner, tx, (journal) => journal.steps(this.id))).entries;
     const names = (fits: (entry: Entry) => boolean) => this.entries.filter(fits).map(({ name }) => name);
     const [done, undone] = [names(({ status }) => status === "ok"), names(({ undo }) => undo === "done").reverse()];
     return { ...info, done, undone, commands, errors, failure };
@@ -280,15 +317,15 @@ function* nextTimer({ sql }: Journal): Steps<number | undefined> {
   return ms === null ? undefined : Math.ceil(Math.max(Number(textOf(ms)), 0)) + 500;
 }
 
-function* page({ sql }: Journal, name: string, after: string, withFinished = false): Steps<string[]> {
+function* page({ sql }: Journal, after: string, withFinished = false): Steps<string[]> {
   const rows = yield [
-    `SELECT id FROM ${sql.tables}saga_instances WHERE id > ? AND saga = ? AND fingerprint = 'code' AND version > 0
+    `SELECT id FROM ${sql.tables}saga_instances WHERE id > ? AND fingerprint = 'code'
        ${withFinished ? "" : "AND finished_at IS NULL"} ORDER BY id LIMIT ${IDS_PER_PAGE}`,
-    [after, name],
+    [after],
   ];
   return rows.map(([id]) => textOf(id));
 }
 
-function* read(journal: Journal, id: string): Steps<[Instance | undefined, Entry[]]> {
-  return [yield* journal.instance(id), yield* journal.entries(id)];
+function* read(journal: Journal, id: string): Steps<[Instance | undefined, StoredSteps]> {
+  return [yield* journal.instance(id), yield* journal.steps(id)];
 }

@@ -8,14 +8,21 @@ import { Postponed } from "../postponed.js";
 import { typeName } from "../reasons.js";
 import { finished } from "../results.js";
 import type { Steps } from "../steps.js";
-import { Captures } from "./captures.js";
-import type { Journal } from "./journal.js";
+import { INPUT, type Journal, REFUSAL } from "./journal.js";
 import type { Ledger } from "./ledger.js";
+import { errorOf } from "./refusals.js";
 import type { Step } from "./steps.js";
 import { Interrupted, Stop, Stuck, Suspended, TurnBack } from "./stops.js";
-import { cleanCode, type Entry, jsonOf, MAX_STEPS, StepFailed } from "./values.js";
+import {
+  cleanCode, type Entry, isFinished, isUntouched, jsonOf, MAX_STEPS, SagaSuspended, type StepInfo,
+} from "./values.js";
 
 const TURN_MS = 60_000;
+const DEPLOYMENT_MS = 600_000;
+/** How long a turn waits for the `finally` blocks of a function that it has stopped. */
+const UNWIND_MS = 1000;
+/** Ends a loop that repeats a step until it succeeds. */
+const MAX_IGNORED_STOPS = 2 * MAX_STEPS;
 const RECHECKED = ["unknown_version", "definition_changed", "handler_failed", "refused_after_pivot"];
 const CANCELLABLE = ["handler_failed", "invalid_result", "limit_exceeded"];
 const ONE_AT_A_TIME = "Await each step before the next, and use child sagas for work that runs at the same time.";
@@ -34,25 +41,25 @@ export interface Registered {
 }
 
 export class Turn {
-  /** Once it is set, no step of the function settles or starts. */
+  /** Once it is set, no step of the function succeeds or starts. */
   stopped: Stop | undefined;
   /** The steps that the function has called, and that start when it awaits them. */
   readonly unawaited = new Set<Step>();
-  /** True while an action or an undo runs. */
-  isInUserCode = false;
+  currentStep: StepInfo | undefined;
   private readonly reached = new Map<string, Step>();
   private readonly unreached: Set<string>;
   private readonly endsAt = performance.now() + TURN_MS;
   private active: { name: string; end: Promise<unknown> } | undefined;
   private hasEnded = false;
   private hasReturned = false;
+  /** Steps that overlap may have nobody who handles their rejection, which would end the process. */
+  private isMisused = false;
+  /** How many steps have rejected with SagaSuspended. */
+  private suspensions = 0;
   private onStop: ((stop: Stop) => void) | undefined;
 
-  /** A dry turn only replays, and stops where it would write. `captures` is shown each undo that it reaches. */
-  constructor(
-    readonly runner: Registered, readonly ledger: Ledger, private readonly isDry = false,
-    private readonly captures?: Captures,
-  ) {
+  /** A dry turn only replays, and stops where it would write. */
+  constructor(readonly runner: Registered, readonly ledger: Ledger, private readonly isDry = false) {
     this.unreached = new Set([...ledger.entries.values()].filter((entry) => !entry.skipped).map(({ name }) => name));
   }
 
@@ -67,6 +74,7 @@ export class Turn {
       if (await this.prepare()) await this.conclude(await this.replay());
     } catch (error) {
       if (!(error instanceof Stuck)) throw error;
+      this.leaveToNewerCode(error);
       const { reason, step, note, cause } = error;
       const triesAgain = RECHECKED.includes(reason) && !this.runner.rehearsal;
       const { ledger } = this;
@@ -77,10 +85,20 @@ export class Turn {
     }
   }
 
+  /** During a deployment another worker has that code, so the job is put off until one has had time to come. */
+  private leaveToNewerCode({ reason }: Stuck): void {
+    const { entries, runtime: { attempt: { ageMs } } } = this.ledger;
+    const lacksPatch = [...this.unreached].some((name) => entries.get(name)?.kind === "patch");
+    if ((reason === "unknown_version" || (reason === "definition_changed" && lacksPatch)) && ageMs < DEPLOYMENT_MS) {
+      throw new Interrupted(new Postponed("newer_saga", Math.round(Math.min(Math.max(ageMs / 10, 1000), 15_000))));
+    }
+  }
+
   private async prepare(): Promise<boolean> {
     const { ledger, runner: { queue } } = this;
     const { id, saga, state, version } = ledger.instance;
-    if (version === 0 && queue !== undefined && queue !== ledger.progress.queue) {
+    const isKnown = version <= this.runner.version;
+    if (isKnown && isUntouched(ledger.instance) && queue !== undefined && queue !== ledger.progress.queue) {
       await ledger.transaction((journal) => {
         ledger.progress.queue = queue;
         return ledger.save(journal);
@@ -90,7 +108,9 @@ export class Turn {
       await ledger.runtime.plain((journal) => journal.enqueueTurn(saga, id, ledger.progress.queue));
       return false;
     }
-    if (state === "completed") await ledger.transaction((journal) => ledger.turnBack(journal, "cancelled", true));
+    if (isKnown && state === "completed") {
+      await ledger.transaction((journal) => ledger.turnBack(journal, "cancelled", true));
+    }
     return true;
   }
 
@@ -104,13 +124,16 @@ export class Turn {
       return new Stuck("journal_damaged", "",
         `The journal has ${entries.size} of ${progress.entries} steps. Restore the saga's rows of saga_barrier.`);
     }
-    const first = await new Promise<Ending>((resolve, reject) => {
-      this.onStop = resolve;
-      this.callFunction().then(resolve, reject);
-    });
+    const stop = new Promise<Stop>((resolve) => (this.onStop = resolve));
+    const call = this.callFunction();
+    const first = await Promise.race([stop, call]);
     const [forgotten = this.active] = this.unawaited;
-    if (forgotten) this.stop(new Stuck("handler_failed", forgotten.name, "The step has not been awaited."));
+    if (forgotten && !this.stopped) {
+      this.isMisused = true;
+      this.stop(new Stuck("handler_failed", forgotten.name, "The step has not been awaited."));
+    }
     await this.active?.end;
+    if (this.stopped && !this.isMisused) await settledWithin(UNWIND_MS, call);
     const ending = this.stopped ?? first;
     [this.stopped, this.hasEnded, this.hasReturned] = [undefined, true, !(ending instanceof Stop)];
     const isCutShort = ending instanceof Stuck || ending instanceof Interrupted;
@@ -131,7 +154,6 @@ export class Turn {
     if (ending instanceof Stop && !(ending instanceof TurnBack) && !isCancellable) throw ending;
     if (!ledger.progress.turned_back) await ledger.transaction((journal) => this.decide(journal, ending));
     if (!ledger.progress.turned_back) return;
-    await this.checkCaptures();
     for (const entry of [...ledger.entries.values()].reverse()) await this.undo(entry);
     const state = ledger.progress.cancelled ? "cancelled" : "compensated";
     await ledger.transaction((journal) => ledger.finish(journal, state));
@@ -150,28 +172,13 @@ export class Turn {
       `The refusal ${cleanCode(ending.code)} has left the function after its pivot.`);
   }
 
-  /** Replays the function once more, to see what its undos have captured at the time of their steps. */
-  private async checkCaptures(): Promise<void> {
-    const captures = new Captures([...this.reached.values()].flatMap((step) => step.compensation ?? []));
-    if (!captures.open()) return;
-    try {
-      await new Turn(this.runner, this.ledger, true, captures).replay();
-      const shared = captures.findShared();
-      if (!shared) return;
-      throw new Stuck("handler_failed", shared.step,
-        `The step's undo uses the variable "${shared.variable}", which a loop has changed since, so it would undo the` +
-        " wrong item. Copy the variable to a `const` inside the loop.");
-    } finally {
-      captures.close();
-    }
-  }
-
   private async undo(entry: Entry): Promise<void> {
     const step = this.reached.get(entry.name);
     if (entry.skipped || !step) return;
     if (entry.undo === "due" || entry.undo === "started" || (!entry.undo && entry.status === "ok" && step.hasUndo)) {
       this.checkTime();
-      await step.undo(entry.undo === "started" ? entry : { ...entry, undo: "due", attempts: 0 });
+      const fresh = { undo: "due", attempts: 0, repeated: undefined, lost: undefined } as const;
+      await step.undo(entry.undo === "started" ? entry : { ...entry, ...fresh });
       if (this.ledger.progress.wait) throw new Suspended();
     }
     if (this.ledger.entries.get(entry.name)?.undo !== "failed") return;
@@ -181,15 +188,16 @@ export class Turn {
 
   // Reaching a step.
 
-  /**
-   * Returns the entry of a step that has succeeded, and throws the refusal or failure of any other. If the turn stops
-   * here, the promise never settles, so no `catch` sees that. The function is then left to the garbage collector.
-   */
+  /** Returns the entry of a step that has succeeded, and throws the refusal or failure of any other. */
   async reach(step: Step): Promise<Entry> {
     this.unawaited.delete(step);
+    if (this.suspensions > 0 && !this.currentStep) return this.suspend();
     const misuse = this.misuseOf(step);
-    if (misuse && !this.hasEnded) this.stop(misuse);
-    if (misuse && this.isInUserCode) { // An action that awaits this step must end, or its transaction would stay open.
+    if (misuse && !this.hasEnded) {
+      this.isMisused = true;
+      this.stop(misuse);
+    }
+    if (misuse && this.currentStep) { // An action that awaits this step must end, or its transaction would stay open.
       await letOthersRun();
       throw misuse;
     }
@@ -197,14 +205,27 @@ export class Turn {
       await this.report(`has not run "${step.name}", because the code that calls it was not awaited.`, misuse);
     }
     if (misuse || this.stopped) return never();
-    if (step.compensation) this.captures?.add(step.name, step.compensation);
     const end = this.settle(step).catch((error: unknown) => this.stop(this.stopFor(error, step.name, "The step")));
     this.active = { name: step.name, end };
     const entry = await end;
     this.active = undefined;
-    if (!entry || this.stopped || this.hasEnded) return never();
+    if (this.isMisused || this.hasEnded) return never();
+    if (!entry) return this.suspend();
     if (entry.status === "ok") return entry;
-    throw entry.status === "failed" ? new StepFailed(entry.code, step.name) : new Refused(entry.code);
+    throw errorOf(entry, this.ledger.values.get(REFUSAL + step.name));
+  }
+
+  /** Makes the function let go of what it holds, such as a lock or a place in a limiter. */
+  private async suspend(): Promise<never> {
+    if (++this.suspensions > MAX_IGNORED_STOPS) return never();
+    if (this.suspensions > 1) await letOthersRun();
+    throw new SagaSuspended();
+  }
+
+  /** False if the saga has passed this place under code that lacked the marker. */
+  hasPatch(name: string): boolean {
+    const { entries, progress, instance } = this.ledger;
+    return entries.has(name) || !(this.unreached.size > 0 || progress.turned_back || isFinished(instance.state));
   }
 
   private misuseOf({ name }: Step): Stuck | undefined {
@@ -221,11 +242,12 @@ export class Turn {
     const { entries } = this.ledger;
     let entry = entries.get(name);
     if (this.reached.has(name)) {
-      throw new Stuck("handler_failed", name, "The function uses the step's name twice. In a loop, add a number.");
+      throw new Stuck("handler_failed", name, "The function uses the step's name twice. In a loop, add a key.");
     }
     if (entry) this.compare(step, entry);
     this.reached.set(name, step);
     this.unreached.delete(name);
+    if (!entry?.skipped) step.checkInput?.(this.ledger.values.get(INPUT + name));
     if (!entry || entry.status === "started") {
       this.admit(name);
       if (!entry && entries.size >= MAX_STEPS) {
@@ -273,7 +295,7 @@ export class Turn {
     const [name = ""] = this.unreached;
     return new Stuck("definition_changed", name,
       `The function ${what} before it has reached the stored step "${name}".` +
-      " Restore that step, or keep the old steps for this saga's version.");
+      " Restore that step, and make the change under `patched` or a new version.");
   }
 
   private checkTime(): void {
@@ -329,3 +351,9 @@ const owesUndo = ({ undo, skipped }: Entry) => undo !== "" && undo !== "done" &&
 
 /** Each is a new promise, because a shared one would keep its waiters alive. */
 const never = () => new Promise<never>(() => undefined);
+
+async function settledWithin(ms: number, promise: Promise<unknown>): Promise<void> {
+  let timer: NodeJS.Timeout | undefined;
+  await Promise.race([promise, new Promise((resolve) => (timer = setTimeout(resolve, ms)))]);
+  clearTimeout(timer);
+}

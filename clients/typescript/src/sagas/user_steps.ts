@@ -1,7 +1,9 @@
 /** The steps whose action and undo are functions of the user. */
 
+import { AsyncResource } from "node:async_hooks";
 import { isUnpreparable } from "../database_errors.js";
 import { Refused } from "../errors.js";
+import { Postponed } from "../postponed.js";
 import { OUTCOME, typeName } from "../reasons.js";
 import type { Outcome } from "../results.js";
 import { transactionEnded } from "../statements.js";
@@ -11,19 +13,48 @@ import { parseStored } from "../json.js";
 import type { Open } from "./runtime.js";
 import { type Delays, type Owner, Step } from "./steps.js";
 import { Interrupted, Stop, Stuck } from "./stops.js";
-import { cleanCode, type Code, derive, type Entry, type Line, MAX_DELAY_MS } from "./values.js";
+import {
+  cleanCode, type Code, derive, type Entry, isSameInput, type Line, MAX_DELAY_MS, type StepInfo,
+} from "./values.js";
 
 const GUARD = "postrider_saga";
+const FREE_LOSSES = 4;
+
+export interface UserCode {
+  action: Code;
+  undo: Code | undefined;
+  /** JSON. */
+  input: string | undefined;
+}
 
 export abstract class UserStep extends Step {
-  constructor(
-    turn: Owner, name: string, delays: Delays, private readonly action: Code, override readonly compensation?: Code,
-  ) {
+  /** An action starts when it is awaited, and an undo much later. Both get the AsyncLocalStorage of the call. */
+  private readonly context = new AsyncResource("postrider.step");
+
+  constructor(turn: Owner, name: string, delays: Delays, private readonly code: UserCode) {
     super(turn, name, delays);
   }
 
   override get hasUndo(): boolean {
-    return this.compensation !== undefined;
+    return this.code.undo !== undefined;
+  }
+
+  override checkInput(stored: string | undefined): void {
+    const { input } = this.code;
+    if (input === undefined) return;
+    if (stored === undefined && !this.ledger.hasRoomFor(input)) {
+      throw new Stuck("limit_exceeded", this.name, "The inputs of a saga's steps can have 16 MiB. Pass ids instead.");
+    }
+    if (stored && stored !== input && !isSameInput(parseStored(stored), parseStored(input))) throw this.otherInput();
+    this.storedInput = stored ?? input;
+  }
+
+  override run(entry: Entry): Promise<void> {
+    return this.context.runInAsyncScope(() => super.run(entry));
+  }
+
+  override undo(entry: Entry): Promise<void> {
+    return this.context.runInAsyncScope(() => super.undo(entry));
   }
 
   protected abstract perform(entry: Entry, isUndo: boolean): Promise<void>;
@@ -39,15 +70,26 @@ export abstract class UserStep extends Step {
       if (error instanceof Stop) throw error;
       if (turn.stopped) throw turn.stopped; // The user's code has replaced the stop.
       if (turn.signal.aborted && !(error instanceof Refused)) throw new Interrupted(turn.signal.reason);
-      const undo = isUndo ? "started" : (ledger.entries.get(this.name) ?? entry).undo;
-      await this.recordFailure({ ...entry, undo }, isUndo, error);
+      await this.recordFailure(isUndo ? { ...entry, undo: "started" } : this.begun(entry), isUndo, error);
     }
   }
 
+  private begun(entry: Entry): Entry {
+    const { undo, repeated } = this.ledger.entries.get(this.name) ?? entry;
+    return { ...entry, undo, repeated };
+  }
+
+  /** Precedes the write with which an attempt begins. */
+  protected describe({ attempts, undo }: Entry, isUndo: boolean): StepInfo {
+    return { name: this.name, attempt: attempts + 1, isRetry: isUndo ? undo === "started" : !this.isNew };
+  }
+
   protected codeFor({ status, result }: Entry, isUndo: boolean): (given: unknown) => unknown {
-    const { action, compensation } = this;
-    if (!isUndo) return (given) => action(given);
-    return (given) => compensation?.(given, status === "ok" || result !== "null" ? parseStored(result) : undefined);
+    const { action, undo, input } = this.code;
+    // Each call gets a copy, so that an action which changes its input changes nothing for the undo.
+    const inputs = input === undefined ? [] : [parseStored(this.storedInput ?? input)];
+    if (!isUndo) return (given) => action(given, ...inputs);
+    return (given) => undo?.(given, ...inputs, status === "ok" || result !== "null" ? parseStored(result) : undefined);
   }
 
   resultOf(value: unknown, isUndo: boolean): string {
@@ -66,11 +108,9 @@ export abstract class UserStep extends Step {
     return isDue;
   }
 
-  private async recordFailure(given: Entry, isUndo: boolean, error: unknown): Promise<void> {
+  protected async recordFailure(given: Entry, isUndo: boolean, error: unknown): Promise<void> {
     const { ledger } = this;
-    if (error instanceof Refused) {
-      return ledger.transaction((journal) => this.giveUp(journal, given, isUndo, "refused", cleanCode(error.code)));
-    }
+    if (error instanceof Refused) return ledger.transaction((journal) => this.refuse(journal, given, isUndo, error));
     const chosen = (error as { [OUTCOME]?: () => Outcome } | null | undefined)?.[OUTCOME]?.();
     const [isSnooze, isFail] = [chosen?.outcome === "snooze", chosen?.outcome === "fail"];
     const code = cleanCode(chosen?.code || typeName(error));
@@ -95,6 +135,28 @@ export abstract class UserStep extends Step {
 
 export class TransactionStep extends UserStep {
   readonly kind = "transaction";
+  private hasRun = false;
+
+  protected override async advance(entry: Entry, isUndo: boolean): Promise<void> {
+    this.hasRun = false;
+    try {
+      await super.advance(entry, isUndo);
+    } catch (error) {
+      const trouble = error instanceof Interrupted && error.outcome instanceof Postponed && error.outcome.trouble;
+      if (!this.hasRun || !trouble || !(await this.countLoss(entry, isUndo, trouble))) throw error;
+    }
+  }
+
+  /** Returns whether the loss of the connection has used an attempt. In an outage, this write fails too. */
+  private async countLoss(given: Entry, isUndo: boolean, error: unknown): Promise<boolean> {
+    const { ledger } = this;
+    const lost = (given.lost ?? 0) + 1;
+    const entry: Entry = { ...given, lost, undo: isUndo ? "started" : given.undo };
+    const line = this.line(isUndo ? "undo_error" : "error", `connection lost (${lost}), no attempt used`);
+    const count = (journal: Journal) => ledger.withError(journal, this.name, error, this.save(journal, entry, [line]));
+    await (lost > FREE_LOSSES ? this.recordFailure(entry, isUndo, error) : ledger.transaction(count));
+    return lost > FREE_LOSSES;
+  }
 
   protected perform(entry: Entry, isUndo: boolean): Promise<void> {
     return this.ledger.fenced((open) => this.body(open, entry, isUndo), { isNewWork: !isUndo, hasUserCode: true });
@@ -107,10 +169,10 @@ export class TransactionStep extends UserStep {
     const isGuarded = yield* run(guard(journal));
     let result: string;
     try {
-      this.turn.isInUserCode = true;
+      [this.hasRun, this.turn.currentStep] = [true, this.describe(entry, isUndo)];
       result = this.resultOf(yield* call(this.codeFor(entry, isUndo)), isUndo);
     } finally {
-      this.turn.isInUserCode = false;
+      this.turn.currentStep = undefined;
     }
     yield* runForUser(isGuarded ? journal.sql.unguard(GUARD) : this.requireMark(journal));
     yield* run(this.succeed(journal, entry, isUndo, result));
@@ -149,20 +211,21 @@ export class OutsideStep extends UserStep {
   }
 
   protected async perform(given: Entry, isUndo: boolean): Promise<void> {
+    const info = this.describe(given, isUndo);
     const [entry, history] = this.begin(given, isUndo);
     await this.ledger.transaction((journal) => this.save(journal, entry, history), { isNewWork: !isUndo });
     this.ran = entry;
-    const result = this.resultOf(await this.call(entry, isUndo), isUndo);
+    const result = this.resultOf(await this.call(entry, isUndo, info), isUndo);
     this.ran = { ...entry, status: "ok", result };
     await this.ledger.transaction((journal) => this.succeed(journal, entry, isUndo, result));
   }
 
-  private async call(entry: Entry, isUndo: boolean): Promise<unknown> {
+  private async call(entry: Entry, isUndo: boolean, info: StepInfo): Promise<unknown> {
     try {
-      this.turn.isInUserCode = true;
+      this.turn.currentStep = info;
       return await this.codeFor(entry, isUndo)(derive(this.sagaId, this.name, "action"));
     } finally {
-      this.turn.isInUserCode = false;
+      this.turn.currentStep = undefined;
     }
   }
 
@@ -172,7 +235,7 @@ export class OutsideStep extends UserStep {
     const stored = await runtime.plain((journal) => journal.entry(sagaId, name));
     if (!stored || (stored.status !== "refused" && (stored.undo === "" || stored.undo === "due"))) return;
     try {
-      this.resultOf(await this.call(ran, true), true);
+      this.resultOf(await this.call(ran, true, { name, attempt: 1, isRetry: true }), true);
     } catch (error) {
       await this.turn.report(`has run "${name}" after its undo, and has failed to undo it again.`, error);
       await runtime.plain((journal) => journal.reportLateUndo(sagaId, name, typeName(error)));

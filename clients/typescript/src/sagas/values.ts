@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { Refused } from "../errors.js";
 import { IN_JOURNAL, type Json, stringify } from "../json.js";
-import { checkOptions } from "../options.js";
+import { checkOptions, integerIn } from "../options.js";
 import { checkJob } from "../policy.js";
 import { textOf } from "../reasons.js";
 
@@ -13,12 +13,19 @@ export const MAX_CHILDREN = 10_000;
 export const MAX_VALUE_BYTES = MIB;
 export const MAX_CHILD_RESULT_BYTES = 4 * MIB;
 export const MAX_JOURNAL_BYTES = 16 * MIB;
+export const MAX_VERSION = 2 ** 31 - 1;
 export const MAX_DELAY_MS = 3650 * 86_400_000;
 const CONTROL_CHARACTERS = /[^ -~\u0080-\uffff]/g;
 
 export type SagaState = "running" | "waiting" | "compensating" | "completed" | "compensated" | "undo_failed"
   | "needs_decision" | "needs_version" | "cancelled" | "abandoned";
 export type SagaKey = string | number | bigint;
+
+/**
+ * What has become of a signal or a cancellation. With "not_started" it is kept for a saga that does not exist yet. With
+ * "duplicate", "finished" and, for a cancellation, "past_pivot" it was dropped.
+ */
+export type SendOutcome = "sent" | "not_started" | "duplicate" | "finished" | "past_pivot";
 
 /**
  * What a value is once it has been through JSON. A Date is a string, and no result is null. An integer is a bigint
@@ -30,6 +37,8 @@ export type Stored<T> = unknown extends T ? T : T extends void ? null : Json<T>;
 export interface SagaDefinition<Input, Output = unknown> {
   readonly name: string;
   readonly queue: string | undefined;
+  /** The version of the sagas that are started with this definition. */
+  readonly version?: number;
   /** Only the compiler uses this field. */
   readonly types?: (input: Input) => Output;
 }
@@ -39,10 +48,33 @@ export type AnySaga = SagaDefinition<never> | string;
 /** Names and types a saga for callers that must not import its function. `Worker.saga` takes it, too. */
 export function defineSaga<Input = void, Output = unknown>(
   name: string,
-  options: { queue?: string } = {},
+  options: { queue?: string; version?: number } = {},
 ): SagaDefinition<Input, Output> {
-  checkOptions(options, ["queue"]);
-  return { name: nameOf(name), queue: options.queue == null ? undefined : checkQueue(options.queue) };
+  checkOptions(options, ["queue", "version"]);
+  const { queue, version } = options;
+  return { name: nameOf(name), queue: queue == null ? undefined : checkQueue(queue),
+    ...(version != null && { version: integerIn("version", version, 1, MAX_VERSION) }) };
+}
+
+/**
+ * Ends the function for now, because the saga waits, is cancelled or is stuck. Let it pass. Each later step rejects
+ * with it too, and whatever the function then returns or throws is ignored.
+ */
+export class SagaSuspended extends Error {
+  override name = "SagaSuspended";
+
+  constructor() {
+    super("The saga is suspended, so its function must end.");
+  }
+}
+
+/** The action or the undo that runs now. */
+export interface StepInfo {
+  readonly name: string;
+  /** It counts from 1. An attempt that a crash has ended is not counted. */
+  readonly attempt: number;
+  /** True if it has been started before. The earlier run of a `step` may have taken effect. */
+  readonly isRetry: boolean;
 }
 
 /** A step has used up its attempts, or a child saga has not completed. The step has already been undone. */
@@ -57,7 +89,7 @@ export interface SagaInfo<Output = unknown> {
   name: string;
   key: string;
   state: SagaState;
-  /** It is 0 until a worker has run the saga. */
+  /** It is 0 until a worker has run a saga that was started without a version. */
   version: number;
   finished: boolean;
   /** What the function has returned. It is undefined unless the saga has completed, and after erasure. */
@@ -70,9 +102,9 @@ export interface SagaInfo<Output = unknown> {
 }
 
 /** A step's action or undo. `given` is the connection or the idempotency key. */
-export type Code = (given: unknown, result?: unknown) => unknown;
+export type Code = (given: unknown, ...values: unknown[]) => unknown;
 
-export type Kind = "transaction" | "step" | "call" | "sleep" | "wait" | "children" | "pivot";
+export type Kind = "transaction" | "step" | "call" | "sleep" | "wait" | "children" | "pivot" | "patch";
 
 /** The row of a step. */
 export interface Entry {
@@ -87,6 +119,8 @@ export interface Entry {
   readonly skipped?: boolean;
   readonly saga?: string;
   readonly children?: number;
+  readonly repeated?: boolean;
+  readonly lost?: number;
   /** JSON. */
   readonly result: string;
 }
@@ -129,6 +163,25 @@ export interface Instance {
 export type Line = [what: string, step: string, note: string];
 
 export const isFinished = (state: string) => ["completed", "compensated", "cancelled", "abandoned"].includes(state);
+
+/** Whether no worker has written to it yet. */
+export const isUntouched = ({ version, progress }: Instance) => version === 0 || progress.history_size === 0;
+
+export const childKey = (parentId: string, step: string, index: number) => `${parentId}/${step}/${index}`;
+
+export const childIds = (parentId: string, { name, saga = "", children: length = 0 }: Entry) =>
+  Array.from({ length }, (_, at) => derive("saga", saga, childKey(parentId, name, at)));
+
+/** Compares parsed JSON. A deployment may add fields to an object, or remove some. */
+export function isSameInput(stored: unknown, given: unknown): boolean {
+  if (typeof stored !== "object" || typeof given !== "object" || !stored || !given) return stored === given;
+  const [before, now] = [new Map(Object.entries(stored)), new Map(Object.entries(given))];
+  const isArray = Array.isArray(stored);
+  if (isArray !== Array.isArray(given) || (isArray && before.size !== now.size)) return false;
+  const common = [...before.keys()].filter((key) => now.has(key));
+  return common.length === Math.min(before.size, now.size) &&
+    common.every((key) => isSameInput(before.get(key), now.get(key)));
+}
 
 export function derive(first: string, second: string, third: string): string {
   const digest = createHash("sha256").update(`${first}/${second}/${third}`).digest();

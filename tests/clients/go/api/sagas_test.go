@@ -200,6 +200,62 @@ func TestCheckHistoriesFindsARenamedStepAndRunsNothing(t *testing.T) {
 	s.expect("1 definition_changed a [a]", found[0].Key, found[0].Reason, found[0].Step, s.calls)
 }
 
+func TestCheckHistoriesCoversChildrenNamesAndQueues(t *testing.T) {
+	s := newSagaTrial(t)
+	deploy := func(name, step, queue string) *postrider.Worker {
+		worker, room := &postrider.Worker{}, postrider.DefineSaga[int, any]("room", postrider.SagaOptions{Queue: queue})
+		postrider.HandleSaga(worker, s.client, room, func(saga sqlSaga, _ int) (any, error) { return nil, s.step(saga, step) })
+		postrider.HandleSaga(worker, s.client, postrider.DefineSaga[any, any](name), func(saga sqlSaga, _ any) (any, error) {
+			_, err := postrider.Child(saga, "a", room, 1)
+			return nil, errors.Join(err, saga.Sleep("nap", time.Hour))
+		})
+		return worker
+	}
+	found := func(worker *postrider.Worker, options postrider.HistoryOptions) (reasons []string) {
+		mismatches, err := s.client.CheckHistories(ctx, s.tx, worker, options)
+		is(t, err, nil)
+		for _, each := range mismatches {
+			reasons = append(reasons, each.Saga+" "+each.Reason)
+		}
+		return reasons
+	}
+	s.worker = deploy("trial", "book", "rooms")
+	_, err := s.run("1", postridertest.SagaOptions{Advance: time.Minute})
+	none := postrider.HistoryOptions{}
+	s.expect("[] <nil>", found(s.worker, none), err)
+	s.expect("[room definition_changed]", found(deploy("trial", "reserve", "rooms"), none))
+	s.expect("[trial unknown_saga room unserved_queue]", found(deploy("order", "book", "hotels"), none))
+	s.expect("[]", found(deploy("order", "book", "hotels"), postrider.HistoryOptions{Ignore: []string{"trial"}, Queues: []string{"rooms"}}))
+}
+
+func TestOnlyADefinitionWithAVersionGivesItToItsSagas(t *testing.T) {
+	s := newSagaTrial(t)
+	for _, version := range []int{0, 2} {
+		saga := postrider.DefineSaga[int, int]("versioned", postrider.SagaOptions{Version: version}).New(fmt.Sprint(version), 1)
+		_, err := s.client.StartSaga(ctx, s.tx, saga)
+		is(t, err, nil)
+		info, err := s.client.GetSaga(ctx, s.tx, saga.SagaRef)
+		s.expect(fmt.Sprint(version, " <nil>"), info.Version, err)
+	}
+}
+
+func TestAnUnexportedFieldStopsAStepInsteadOfBeingLost(t *testing.T) {
+	type receipt struct{ id string }
+	s := newSagaTrial(t)
+	s.function = func(saga sqlSaga) (any, error) {
+		if saga.Key == "result" {
+			return postrider.Step(saga, "a", func(context.Context, string) (receipt, error) { return receipt{"1"}, nil }, nil)
+		}
+		return postrider.StepWith(saga, "a", receipt{"1"}, func(context.Context, string, receipt) (any, error) {
+			s.calls = append(s.calls, "a")
+			return nil, nil
+		}, nil)
+	}
+	run, _ := s.run("result", postridertest.SagaOptions{})
+	s.isStuckWith("input", "invalid input")
+	s.expect("invalid_result []", run.StuckReason, s.calls)
+}
+
 func TestAStepsOwnTimeoutUsesAnAttemptAlthoughPgxClosesTheConnection(t *testing.T) {
 	if open(t).dialect != postrider.Postgres {
 		t.Skip("pgx needs PostgreSQL")

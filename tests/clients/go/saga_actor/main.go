@@ -48,7 +48,9 @@ func check(err error) {
 
 type operation struct {
 	Op, Name, Command, Code, Catch string
-	Undo, Payload                  any
+	Undo, Payload, Input           any
+	Test                           *operation
+	Then, Else                     []operation
 	Signals                        []string
 	Inputs                         []any
 	Ms                             int64
@@ -68,14 +70,18 @@ func durations(milliseconds ...int64) []time.Duration {
 type actor[Tx any] struct {
 	client *postrider.Client[Tx]
 	flow   postrider.SagaDefinition[any, []any]
+	// tenant is set in a copy of the actor, because Go has no ambient context.
+	tenant string
 }
 
-func (a actor[Tx]) act(saga *postrider.Saga[Tx], label string, key, result any, commit func() error) (any, error) {
+func (a actor[Tx]) act(ctx context.Context, saga *postrider.Saga[Tx], label string, key, input, result any, execute func(string) error) (any, error) {
 	var answer struct {
 		Then  string
 		Value any
 	}
-	ask(object{"ask": "act", "key": saga.Key, "label": label, "idempotency_key": key, "result": result}, &answer)
+	step := postrider.StepFrom(ctx)
+	ask(object{"ask": "act", "key": saga.Key, "label": label, "idempotency_key": key, "input": input, "result": result,
+		"tenant": a.tenant, "attempt": step.Attempt, "is_retry": step.IsRetry}, &answer)
 	switch answer.Then {
 	case "refuse":
 		return nil, postrider.Refuse(answer.Value.(string))
@@ -86,14 +92,16 @@ func (a actor[Tx]) act(saga *postrider.Saga[Tx], label string, key, result any, 
 	case "not_json":
 		return func() {}, nil
 	case "commit":
-		return nil, commit()
+		return nil, execute("COMMIT")
+	case "sql":
+		return nil, execute(answer.Value.(string))
 	case "nest":
 		return nil, saga.Sleep("inner", 0)
 	}
 	return answer.Value, nil
 }
 
-func (a actor[Tx]) change(ctx context.Context, tx Tx, saga *postrider.Saga[Tx], label string, result any) (any, error) {
+func (a actor[Tx]) change(ctx context.Context, tx Tx, saga *postrider.Saga[Tx], label string, input, result any) (any, error) {
 	db, insert := a.client.Driver(), "INSERT INTO effects (saga_key, label) VALUES (?, ?)"
 	if db.Dialect == postrider.Postgres {
 		insert = "INSERT INTO effects (saga_key, label) VALUES ($1, $2)"
@@ -105,10 +113,46 @@ func (a actor[Tx]) change(ctx context.Context, tx Tx, saga *postrider.Saga[Tx], 
 	if _, err := a.client.Emit(ctx, tx, event); err != nil {
 		return nil, err
 	}
-	return a.act(saga, label, nil, result, func() error {
-		_, err := db.Query(ctx, tx, "COMMIT")
+	return a.act(ctx, saga, label, nil, input, result, func(statement string) error {
+		_, err := db.Query(ctx, tx, statement)
 		return err
 	})
+}
+
+// takeStep calls `with` if the operation has an input, and otherwise `without`.
+func takeStep[Tx, Given, Result any](saga *postrider.Saga[Tx], op operation, options postrider.StepOptions,
+	act func(ctx context.Context, given Given, label string, input, result any) (any, error),
+	without func(*postrider.Saga[Tx], string, func(context.Context, Given) (any, error),
+		func(context.Context, Given, Result) error, ...postrider.StepOptions) (any, error),
+	with func(*postrider.Saga[Tx], string, any, func(context.Context, Given, any) (any, error),
+		func(context.Context, Given, any, Result) error, ...postrider.StepOptions) (any, error)) (any, error) {
+	action := func(ctx context.Context, given Given, input any) (any, error) {
+		return act(ctx, given, op.Name, input, nil)
+	}
+	undo := func(ctx context.Context, given Given, input any, result Result) error {
+		_, err := act(ctx, given, "undo "+op.Name, input, result)
+		return err
+	}
+	plainUndo := func(ctx context.Context, given Given, result Result) error { return undo(ctx, given, nil, result) }
+	if op.Undo != true {
+		undo, plainUndo = nil, nil
+	}
+	if op.Input != nil {
+		return with(saga, op.Name, op.Input, action, undo, options)
+	}
+	return without(saga, op.Name, func(ctx context.Context, given Given) (any, error) { return action(ctx, given, nil) }, plainUndo, options)
+}
+
+func (a actor[Tx]) transaction(saga *postrider.Saga[Tx], op operation, options postrider.StepOptions) (any, error) {
+	return takeStep(saga, op, options, func(ctx context.Context, tx Tx, label string, input, result any) (any, error) {
+		return a.change(ctx, tx, saga, label, input, result)
+	}, postrider.Transaction[Tx, any], postrider.TransactionWith[Tx, any, any])
+}
+
+func (a actor[Tx]) step(saga *postrider.Saga[Tx], op operation, options postrider.StepOptions) (any, error) {
+	return takeStep(saga, op, options, func(ctx context.Context, key, label string, input, result any) (any, error) {
+		return a.act(ctx, saga, label, key, input, result, nil)
+	}, postrider.Step[Tx, any], postrider.StepWith[Tx, any, any])
 }
 
 func (a actor[Tx]) perform(saga *postrider.Saga[Tx], op operation) (any, error) {
@@ -119,27 +163,23 @@ func (a actor[Tx]) perform(saga *postrider.Saga[Tx], op operation) (any, error) 
 	}
 	switch op.Op {
 	case "transaction":
-		undo := func(ctx context.Context, tx Tx, result any) error {
-			_, err := a.change(ctx, tx, saga, "undo "+op.Name, result)
-			return err
-		}
-		if op.Undo != true {
-			undo = nil
-		}
-		return postrider.Transaction(saga, op.Name, func(ctx context.Context, tx Tx) (any, error) {
-			return a.change(ctx, tx, saga, op.Name, nil)
-		}, undo, options)
+		return a.transaction(saga, op, options)
 	case "step":
-		undo := func(_ context.Context, key string, result *any) error {
-			_, err := a.act(saga, "undo "+op.Name, key, result, nil)
-			return err
+		return a.step(saga, op, options)
+	case "tenant":
+		a.tenant = op.Name
+		return a.follow(saga, op.Then)
+	case "if":
+		if result, err := a.perform(saga, *op.Test); err != nil {
+			return nil, err
+		} else if result == true {
+			return a.follow(saga, op.Then)
 		}
-		if op.Undo != true {
-			undo = nil
-		}
-		return postrider.Step(saga, op.Name, func(_ context.Context, key string) (any, error) {
-			return a.act(saga, op.Name, key, nil, nil)
-		}, undo, options)
+		return a.follow(saga, op.Else)
+	case "patched":
+		return saga.Patched(op.Name)
+	case "deprecate":
+		return nil, saga.DeprecatePatch(op.Name)
 	case "call":
 		command := postrider.Command{Type: op.Command, Payload: op.Payload}
 		if command.Undo, _ = op.Undo.(string); op.TimeoutMs != nil {
@@ -164,9 +204,13 @@ func (a actor[Tx]) perform(saga *postrider.Saga[Tx], op operation) (any, error) 
 	return nil, errCanary
 }
 
-func (a actor[Tx]) follow(saga *postrider.Saga[Tx], input any) ([]any, error) {
+func (a actor[Tx]) function(saga *postrider.Saga[Tx], input any) ([]any, error) {
 	var script []operation
-	ask(object{"ask": "script", "version": saga.Version, "input": input}, &script)
+	ask(object{"ask": "script", "version": saga.Version, "release": json.Number(os.Getenv("ACTOR_RELEASE")), "input": input}, &script)
+	return a.follow(saga, script)
+}
+
+func (a actor[Tx]) follow(saga *postrider.Saga[Tx], script []operation) ([]any, error) {
 	results := []any{}
 	for _, op := range script {
 		var refused *postrider.StepError
@@ -187,8 +231,8 @@ func (a actor[Tx]) work(ctx context.Context) error {
 	worker := &postrider.Worker{Store: os.Getenv("ACTOR_STORE"), Schema: a.client.Schema, Prefix: a.client.Prefix}
 	a.flow = postrider.DefineSaga[any, []any]("flow", postrider.SagaOptions{Version: version, Announce: true})
 	placed := postrider.DefineSaga[any, []any]("placed", postrider.SagaOptions{Version: version, Queue: "elsewhere"})
-	postrider.HandleSaga(worker, a.client, a.flow, a.follow)
-	postrider.HandleSaga(worker, a.client, placed, a.follow)
+	postrider.HandleSaga(worker, a.client, a.flow, a.function)
+	postrider.HandleSaga(worker, a.client, placed, a.function)
 	if queue := os.Getenv("ACTOR_QUEUE"); queue != "" {
 		return worker.Work(ctx, queue)
 	}
@@ -200,17 +244,18 @@ type request struct {
 	Input, Value               json.RawMessage
 	IdempotencyKey             string `json:"idempotency_key"`
 	Rollback                   bool
+	Version                    int
 }
 
 func (a actor[Tx]) respond(ctx context.Context, tx Tx, r request) (any, error) {
 	saga := postrider.SagaRef{Name: r.Saga, Key: r.Key, Queue: r.Queue}
 	switch r.Op {
 	case "start":
-		return a.client.StartSaga(ctx, tx, postrider.NewSaga{SagaRef: saga, Input: r.Input})
+		return a.client.StartSaga(ctx, tx, postrider.NewSaga{SagaRef: saga, Input: r.Input, Version: r.Version})
 	case "signal":
-		return nil, a.client.SignalSaga(ctx, tx, saga, postrider.NewSignal{Name: r.Name, Value: r.Value, IdempotencyKey: r.IdempotencyKey})
+		return a.client.TrySignalSaga(ctx, tx, saga, postrider.NewSignal{Name: r.Name, Value: r.Value, IdempotencyKey: r.IdempotencyKey})
 	case "cancel":
-		return nil, a.client.CancelSaga(ctx, tx, saga)
+		return a.client.TryCancelSaga(ctx, tx, saga)
 	}
 	info, err := a.client.GetSaga(ctx, tx, saga)
 	if errors.Is(err, postrider.ErrSagaNotFound) {

@@ -1,0 +1,259 @@
+"""The steps whose action and undo are functions of the user."""
+
+import asyncio
+import functools
+import inspect
+import json
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import Any
+
+from .._errors import Cancelled, Fail, InvalidPayload, Outcome, Postponed, Refused
+from .._statements import MAX_DELAY_MS
+from .._values import check_read_back, is_parsed_json
+from .captures import Captures
+from .journal import STEP
+from .steps import Step, other_input
+from .stops import Interrupted, Stop, Stuck
+from .typed import is_same_input, restored
+from .values import Entry, Line, StepInfo, clean_code, derive, json_of
+
+FREE_LOSSES = 4
+GUARD = "postrider_saga"
+NO_INPUT: Any = object()
+
+
+@dataclass
+class UserCode(Step):
+    """A step whose action and undo are functions of the user."""
+
+    action: Callable[..., object]
+    compensation: Callable[..., object] | None
+    input: object
+    read: Callable[[str], object]
+    returns: type | None
+    captures: Captures | None = field(default=None, init=False)
+    has_run: bool = field(default=False, init=False)
+
+    @property
+    def has_undo(self) -> bool:
+        return self.compensation is not None
+
+    @property
+    def has_code(self) -> bool:
+        return True
+
+    def check_input(self, stored: str | None) -> None:
+        if self.compensation and not self.turn.past_pivot:
+            self.captures = Captures(self.action, self.compensation)
+        if self.input is NO_INPUT:
+            return
+        given = json_of("A step's input", self.input, is_declared=True)
+        if stored is None and not self.has_room_for(given):
+            raise Stuck("limit_exceeded", self.name, "The inputs of a saga's steps can have 16 MiB. Pass ids instead.")
+        if stored not in (None, given) and not is_same_input(json.loads(stored or ""), json.loads(given)):
+            raise other_input(self.name)
+        self.stored_input = stored or given
+
+    def returned(self, entry: Entry) -> object:
+        """What the function gets."""
+        result = self.read(entry.result)
+        if self.captures:
+            self.captures.result = result
+        return result
+
+    def on_next_step(self) -> None:
+        if self.captures:
+            self.captures.look_again()
+
+    def check_undo(self, again: Callable[..., object] | None = None) -> None:
+        if variable := self.captures and self.captures.changed(again):
+            raise Stuck("handler_failed", self.name, f"The step's undo uses {variable!r}, which changes after the step."
+                        " Give the step an `input`, or use the result that the undo is called with.")
+
+    def take_over(self, earlier: "UserCode") -> None:
+        earlier.check_undo(self.compensation)
+        if earlier.captures and self.compensation:
+            earlier.captures.complete(self.compensation)
+
+    async def run(self, entry: Entry) -> None:
+        await self.attempt(entry, False)
+
+    async def undo(self, entry: Entry) -> None:
+        await self.attempt(entry, True)
+
+    async def perform(self, entry: Entry, undoing: bool) -> None:
+        raise NotImplementedError
+
+    async def attempt(self, entry: Entry, undoing: bool) -> None:
+        turn = self.turn
+        if wait := turn.wait_at(entry):
+            async with turn.transaction(new_work=not undoing):
+                if not await turn.is_due(wait):
+                    return await turn.keep_waiting(entry)
+        with turn.runtime.watching_loop() as is_loop_closing:
+            try:
+                self.describe(entry, undoing)
+                await self.perform(entry, undoing)
+            except (Stop, KeyboardInterrupt, GeneratorExit):
+                raise
+            except BaseException as error:  # Such as the CancelledError of a timeout around the step.
+                if turn.stopped:  # The user's code has replaced the stop.
+                    raise turn.stopped from None
+                if turn.runtime.attempt.cancelled.is_set() and not isinstance(error, Refused):
+                    raise Interrupted(Cancelled()) from None
+                if is_loop_closing() and not isinstance(error, Refused):
+                    raise Interrupted(Postponed("loop_closed", 0.1)) from None
+                await self.record_failure(entry, undoing, error)
+            finally:
+                turn.current_step = None
+
+    async def record_failure(self, entry: Entry, undoing: bool, error: BaseException) -> None:
+        turn = self.turn
+        stored = turn.entries.get(self.name, entry)
+        entry = entry._replace(undo="started" if undoing else stored.undo, repeated=stored.repeated and not undoing)
+        if isinstance(error, Refused):
+            async with turn.transaction():
+                return await self.refuse(entry, undoing, error)
+        chosen: dict[str, Any] = error.result if isinstance(error, Outcome) else {}
+        code = clean_code(chosen.get("code") or type(error).__name__)
+        history: list[Line] = []
+        delay: int | None = 0
+        if chosen.get("outcome") != "snooze":
+            entry, history = self.count_error(entry, undoing, code)
+            delay = self.next_delay(entry.attempts, undoing)
+        if isinstance(error, Fail) or not chosen:
+            turn.log_error(f"has failed to {'undo' if undoing else 'run'} {self.name!r} (attempt {entry.attempts}).",
+                           error)
+        async with turn.transaction():
+            if chosen.get("outcome") != "snooze":
+                await turn.store_error(self.name, error)
+            if isinstance(error, Fail) and (undoing or not turn.past_pivot):
+                await self.give_up(entry, undoing, "failed", code, *history)
+            elif delay is None:
+                await self.give_up(entry, undoing, "failed", "retries_exhausted", *history)
+            else:
+                delay = delay if chosen.get("delay_ms") is None else min(max(chosen["delay_ms"], 0), MAX_DELAY_MS)
+                await self.save(entry, *history, wait={"for": "retry"}, delay_ms=delay)
+
+    def function_for(self, entry: Entry, undoing: bool) -> tuple[Callable[..., object], tuple[object, ...]]:
+        """Returns the function, and the arguments that follow the connection or the key."""
+        # Each call gets a copy, so that an action which changes its input changes nothing for the undo.
+        input = () if self.input is NO_INPUT else (restored(json.loads(self.stored_input or ""), self.input),)
+        if undoing and self.compensation:
+            return self.compensation, (*input, None if entry.result == "null" else self.read(entry.result))
+        return self.action, input
+
+    def describe(self, entry: Entry, undoing: bool) -> None:
+        """Precedes the write with which an attempt begins."""
+        is_retry = entry.undo == "started" if undoing else not self.is_new
+        self.turn.current_step = StepInfo(self.name, entry.attempts + 1, is_retry)
+
+    def result_of(self, value: object, undoing: bool) -> str:
+        if undoing:
+            if inspect.isroutine(self.turn.check_returned(self.name, value)) or isinstance(value, functools.partial):
+                raise Stuck("handler_failed", self.name,
+                            "The step's undo has returned a function, which has not run. Call it.")
+            return "null"
+        result = self.turn.encode_result(self.name, value, is_declared=self.returns is not None)
+        # Parsed JSON, such as an API's response, is stored whole, and the declared type reads what it needs.
+        if self.returns is None or is_parsed_json(value):
+            return result
+        try:
+            arrived = self.read(result)
+        except Exception:  # The function gets this error after the result is stored, so the action need not run again.
+            return result
+        try:
+            check_read_back(value, arrived, result, self.returns)
+        except InvalidPayload as error:
+            raise Stuck("invalid_result", self.name, "The result would change on its way through JSON."
+                                                     " Change its type, and resume the saga.", error) from None
+        return result
+
+
+class Transaction(UserCode):
+    kind = "transaction"
+
+    async def attempt(self, entry: Entry, undoing: bool) -> None:
+        self.has_run = False
+        try:
+            await super().attempt(entry, undoing)
+        except Interrupted as interruption:
+            if not (self.has_run and interruption.trouble):
+                raise
+            await self.turn.runtime.release()
+            if not await self.count_loss(entry, undoing, interruption.trouble):
+                raise
+
+    async def count_loss(self, entry: Entry, undoing: bool, error: Exception) -> bool:
+        """Returns whether the loss of the connection has used an attempt. In an outage, this write fails too."""
+        entry = entry._replace(lost=entry.lost + 1, undo="started" if undoing else entry.undo)
+        if entry.lost > FREE_LOSSES:
+            await self.record_failure(entry, undoing, error)
+            return True
+        async with self.turn.transaction():
+            await self.turn.store_error(self.name, error)
+            await self.save(entry, Line("undo_error" if undoing else "error", self.name,
+                                        f"connection lost ({entry.lost}), no attempt used"))
+        return False
+
+    async def perform(self, entry: Entry, undoing: bool) -> None:
+        turn, runtime = self.turn, self.turn.runtime
+        function, arguments = self.function_for(entry, undoing)
+        async with turn.transaction(new_work=not undoing, has_user_code=True):
+            if runtime.driver.dialect != "postgres":  # There the guard refuses a commit.
+                await self.save(entry._replace(undo="unfinished") if undoing else entry._replace(status="unfinished"))
+            await runtime.drive(lambda sql: sql.guard(GUARD))
+            self.has_run = True
+            result = self.result_of(await runtime.call_in_transaction(function, *arguments), undoing)
+            await runtime.drive(lambda sql: sql.unguard(GUARD))
+            await self.succeed(entry, undoing, result)
+
+
+class Outside(UserCode):
+    kind = "step"
+
+    @property
+    def key(self) -> str:
+        return derive(self.turn.instance.id, self.name, "action")
+
+    async def attempt(self, entry: Entry, undoing: bool) -> None:
+        self.has_run, self.late_entry = False, entry
+        try:
+            await super().attempt(entry, undoing)
+        except (Interrupted, asyncio.CancelledError):
+            if self.has_run and not undoing and self.undo_state:
+                await self.undo_if_late()
+            raise
+
+    async def perform(self, entry: Entry, undoing: bool) -> None:
+        turn = self.turn
+        async with turn.transaction(new_work=not undoing):
+            entry, history = self.begin(entry, undoing)
+            await self.save(entry, *history)
+        await turn.runtime.release()
+        function, arguments = self.function_for(entry, undoing)
+        self.has_run = True
+        result = self.result_of(await turn.runtime.call(function, self.key, *arguments), undoing)
+        self.late_entry = entry._replace(result=result)
+        async with turn.transaction():
+            await self.succeed(entry, undoing, result)
+
+    async def undo_if_late(self) -> None:
+        """If this worker was frozen, its action may have taken effect after another worker gave the step up."""
+        turn = self.turn
+        async with turn.plain_transaction():
+            row = await turn.sql(lambda journal: journal.row(turn.instance.id, STEP + self.name))
+        stored = Entry.parse(self.name, *row[2:]) if row else self.late_entry
+        if stored.status != "refused" and stored.undo in ("", "due"):
+            return
+        await turn.runtime.release()
+        turn.current_step = StepInfo(self.name, 1, True)
+        try:
+            function, arguments = self.function_for(self.late_entry, True)
+            turn.check_returned(self.name, await turn.runtime.call(function, self.key, *arguments))
+        except Exception as error:
+            turn.log_error(f"has run {self.name!r} after its undo, and has failed to undo it again.", error)
+            kind = type(error).__name__
+            async with turn.plain_transaction():
+                await turn.sql(lambda journal: journal.report_late_undo(turn.instance.id, self.name, kind))
