@@ -38,7 +38,12 @@ foreach(cell IN ITEMS
     go.mysql go.postgres:sagas go.sqlite:sagas go.mariadb:mariadb)
   postrider_split_part(${cell} name part)
   string(REPLACE "." ";" pair ${name})
-  code_saga_test(${name} ${pair} "" PART "${part}" ${basics})
+  # A part sets POSTRIDER_TEST_FULL, with which generated_test takes many more seeds.
+  set(cheap_seeds "")
+  if(NOT part AND NOT name STREQUAL "python.mysql")
+    set(cheap_seeds generated_test)
+  endif()
+  code_saga_test(${name} ${pair} "" PART "${part}" ${basics} ${cheap_seeds})
   code_saga_test(${name}.faults ${pair} "" PART saga-faults
                  faults_test.Crashes faults_test.Frozen faults_test.Outages faults_test.Large)
   set(part sagas)
@@ -46,6 +51,11 @@ foreach(cell IN ITEMS
     set(part "")
   endif()
   code_saga_test(${name}.operators ${pair} "" PART "${part}" operators_test)
+endforeach()
+
+foreach(name IN ITEMS python.postgres typescript.sqlite go.mysql)
+  string(REPLACE "." ";" pair ${name})
+  code_saga_test(${name}.generated ${pair} "" PART saga-seeds generated_test)
 endforeach()
 
 foreach(cell IN ITEMS postgres mysql sqlite:sagas mariadb:mariadb)
