@@ -6,6 +6,7 @@ import contextvars
 import dataclasses
 import datetime
 import logging
+import select
 import sqlite3
 import subprocess
 import sys
@@ -16,7 +17,7 @@ import unittest
 import psycopg
 import pydantic
 import pymysql
-from stage import KIND, PREFIX, SCHEMA, SOURCE, Database, derive
+from stage import KIND, PREFIX, SCHEMA, SOURCE, Database, derive, eventually
 
 import postrider
 from postrider.testing import (
@@ -404,6 +405,14 @@ class InTransaction(unittest.TestCase):
                 self.worker.saga(name, connect, **options)(function)
 
 
+def turn_of(name, id):
+    event = {"id": "m", "type": f"saga.{name}", "payload": f'{{"id":"{id}"}}', "headers": {}, "content_type": ""}
+    attempt = MadeUpAttempt({"attempt": 1, "last_attempt": False, "job": f"saga.{name}", "queue": "default",
+                             "event": event})
+    attempt._joins_transaction = False  # As under a worker.
+    return attempt
+
+
 @unittest.skipUnless(KIND == "sqlite", "One database is enough.")
 class OwnConnection(unittest.TestCase):
     def test_a_step_inside_a_transaction_of_the_function_stops_the_saga(self):
@@ -421,12 +430,28 @@ class OwnConnection(unittest.TestCase):
                 id = client.start_saga(db, flow, 1)
             for table in ("outbox_events", "saga_history", "saga_instances"):
                 self.addCleanup(database.sql, f"DELETE FROM @{table}")
-            event = {"id": "m", "type": "saga.nested", "payload": f'{{"id":"{id}"}}', "headers": {}, "content_type": ""}
-            attempt = MadeUpAttempt({"attempt": 1, "last_attempt": False, "job": "saga.nested", "queue": "default",
-                                     "event": event})
-            attempt._joins_transaction = False  # As under a worker.
-            run_handler(worker, attempt)
+            run_handler(worker, turn_of("nested", id))
             self.assertEqual((client.get_saga(db, flow, 1).stuck_reason, len(errors)), ("handler_failed", 1))
+
+
+@unittest.skipUnless(KIND == "postgres", "Only PostgreSQL ends a transaction that is idle.")
+class IdleTransaction(unittest.TestCase):
+    def test_its_end_is_counted_as_a_lost_connection(self):
+        def idle(db):
+            db.execute("SET idle_in_transaction_session_timeout = '1ms'")
+            eventually(lambda: select.select([db.fileno()], [], [], 0)[0])
+            db.execute("SELECT 1")
+
+        worker = postrider.Worker(schema=SCHEMA, prefix=PREFIX)
+        worker.saga("idle", connect)(lambda saga, _: saga.transaction("a", idle))
+        with connect() as db, db.transaction():
+            id = client.start_saga(db, "idle", 1)
+        for table in ("outbox_events", "outbox_deliveries", "saga_barrier", "saga_history", "saga_instances"):
+            self.addCleanup(database.sql, f"DELETE FROM @{table}")
+        with self.assertRaises(postrider.Snooze):
+            worker._handlers["job", "saga.idle"](turn_of("idle", id))
+        self.assertEqual(database.sql("SELECT note FROM @saga_history WHERE what = 'error'"),
+                         [("connection lost (1), no attempt used",)])
 
 
 @unittest.skipUnless(KIND == "postgres", "psycopg is the asynchronous driver of these tests")

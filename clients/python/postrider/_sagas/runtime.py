@@ -82,6 +82,10 @@ class Runtime:
     async def drive(self, operation: Operation[T]) -> T:
         return cast(T, self.driver.drive(operation))
 
+    async def watch(self) -> Callable[[], bool]:
+        """In a transaction, returns a function that tells whether its connection has broken."""
+        return cast(Callable[[], bool], self.driver.watch())
+
     async def call(self, function: Callable[..., object], *arguments: object) -> object:
         return function(*arguments)
 
@@ -130,6 +134,9 @@ class AsyncRuntime(Runtime):
 
     async def drive(self, operation: Operation[T]) -> T:
         return cast(T, await self.driver.drive(operation))
+
+    async def watch(self) -> Callable[[], bool]:
+        return cast(Callable[[], bool], await self.driver.watch())
 
     async def call(self, function: Callable[..., object], *arguments: object) -> object:
         result = function(*arguments)

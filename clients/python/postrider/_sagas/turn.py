@@ -13,6 +13,7 @@ from .._calls import log
 from .._database_errors import is_conflict, is_outage
 from .._error_text import error_text
 from .._errors import Cancelled, Error, InvalidPayload, NotStarted, Outcome, Postponed, Refused
+from .._outages import follows_cancellation
 from .._pipeline import Pipeline
 from .._statements import Due, Steps, time_of
 from .._writer import Writer
@@ -484,13 +485,21 @@ class Turn:
     @asynccontextmanager
     async def plain_transaction(self, *, has_user_code: bool = False) -> AsyncIterator[None]:
         """Only the user's code and its commit can raise an Exception here. Any other error interrupts the turn."""
-        has_begun = False
+        has_begun = is_broken = False
         try:
             async with self.runtime.transaction():
+                watch = await self.runtime.watch() if has_user_code else None
                 has_begun = True
-                yield
+                try:
+                    yield
+                except Exception:
+                    is_broken = bool(watch and watch())  # The rollback may close or replace the connection.
+                    raise
         except Exception as error:
-            if has_begun and has_user_code and not (is_conflict(error) or is_outage(error)):
+            if is_broken:
+                await self.runtime.release()
+            is_lost = is_broken and not (isinstance(error, Refused | Outcome) or follows_cancellation(error))
+            if has_begun and has_user_code and not (is_lost or is_conflict(error) or is_outage(error)):
                 raise
             if not has_begun and self.active and type(error) is Error:  # The connection was idle before the function.
                 raise Stuck("handler_failed", self.active, "The step runs inside a transaction of the function, such as"
