@@ -32,8 +32,8 @@ export function openDialog(title, content, { dismiss = 'Close', actions = [], su
   return dialog;
 }
 
-/** A dialog with one field. It stays open, with the error, until `act` succeeds. */
-function ask({ title, text, details, field, type = 'text', verb, danger, act }) {
+/** A dialog with one field, and any further `fields`. It stays open, with the error, until `act` succeeds. */
+function ask({ title, text, details, field, type = 'text', verb, danger, act, fields }) {
   const input = h('input', { type, autocomplete: 'off', maxlength: '200' });
   const fault = h('p', { class: 'banner bad', role: 'alert', hidden: true });
   const accept = h('button', { class: danger ? 'primary danger' : 'primary' }, verb);
@@ -49,7 +49,7 @@ function ask({ title, text, details, field, type = 'text', verb, danger, act }) 
       accept.disabled = false;
     }
   };
-  const content = [details, h('p', {}, text), h('label', {}, field, input), fault];
+  const content = [details, h('p', {}, text), h('label', {}, field, input), fields, fault];
   const dialog = openDialog(title, content, { dismiss: 'Back', actions: [accept], submit });
 }
 

@@ -97,12 +97,34 @@ Result<void> repair_action(SagaAction action, CodeStep& step) {
   return {};
 }
 
-Result<void> repair_step(const CodeSaga& saga, const SagaIntervention& asked, CodeRepair& made) {
+/// Gives an open step its result, or another one to a finished step of a saga that is stuck.
+Result<void> set_result(const CodeSaga& saga, const CodeStep& stored, CodeStep& step) {
+  if (step.kind == "sleep" || step.kind == "pivot" || step.kind == "patch")
+    return repair_refused("this kind of step has no result. Leave out --value.");
+  if (has_open_undo(step) || saga.instance.progress.turned_back)
+    return repair_refused(
+        "the saga is undoing steps, and an undo has no result. Leave out --value.");
+  if (has_open_action(saga, stored)) {
+    if (auto answered = repair_action(SagaAction::answer_ok, step); !answered) return answered;
+  } else if (step.status != "ok" || saga.instance.stuck_reason.empty()) {
+    return repair_refused(
+        "a result can be replaced only if the step has succeeded and its saga is stuck.");
+  }
+  // A wait without the name of a signal has timed out, and its result is not read.
+  if (step.kind == "wait" && step.code.empty()) {
+    const bool waits = saga.wait && saga.wait->step == step.name && !saga.wait->signals.empty();
+    step.code = waits ? saga.wait->signals.front() : step.name;
+  }
+  return {};
+}
+
+Result<void> repair_step(const CodeSaga& saga, const CodeIntervention& asked, CodeRepair& made) {
   const auto found = std::ranges::find(saga.steps, asked.step, &CodeStep::name);
   if (found == saga.steps.end())
     return repair_refused("the saga has no such step. `postrider saga show` lists its steps.");
   auto& step = made.step.emplace(*found);
   made.ends_wait = saga.wait && saga.wait->step == step.name;
+  if (asked.value) return set_result(saga, *found, step);
   if (asked.action == SagaAction::skip_step && saga.stuck_step == step.name &&
       saga.instance.stuck_reason == "definition_changed") {
     step.skipped = true;
@@ -119,7 +141,7 @@ Result<void> repair_step(const CodeSaga& saga, const SagaIntervention& asked, Co
 
 }  // namespace
 
-Result<CodeRepair> repair(const CodeSaga& saga, const SagaIntervention& intervention,
+Result<CodeRepair> repair(const CodeSaga& saga, const CodeIntervention& intervention,
                           Timestamp now) {
   using enum SagaAction;
   const auto action = intervention.action;
@@ -128,6 +150,8 @@ Result<CodeRepair> repair(const CodeSaga& saga, const SagaIntervention& interven
     return repair_refused(
         "this leaves work undone, so a reason must be recorded in the history. Give a reason.");
   }
+  if (intervention.value && action != signal && action != answer_ok)
+    return repair_refused("only a signal and the answer ok have a value. Leave out --value.");
   const bool has_ended = instance.finished_at.has_value();
   if ((action == cancel && instance.progress.turned_back) ||
       (action == resume && has_ended && instance.stuck_reason.empty()))
@@ -137,8 +161,10 @@ Result<CodeRepair> repair(const CodeSaga& saga, const SagaIntervention& interven
 
   const bool whole =
       action == cancel || action == compensate || action == abandon || action == resume;
-  auto made = recorded(saga, whole ? "" : intervention.step, std::string(to_string(action)),
+  auto made = recorded(saga, whole ? "" : intervention.step,
+                       std::string(to_string(action)) + (intervention.value ? " with a value" : ""),
                        intervention, now);
+  made.value = intervention.value;
   auto& after = made.change.instance;
   Result<void> done;
   if (action == abandon) {

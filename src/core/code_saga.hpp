@@ -29,6 +29,8 @@ struct CodeStep {
   std::int64_t round = 0;
   bool skipped = false;
   Timestamp began_at;
+  std::string child_saga = {};
+  std::int64_t children = 0;
 };
 
 struct CodeWait {
@@ -63,11 +65,18 @@ struct CodeRepair {
   std::optional<CodeStep> step = {};
   std::optional<CodeMessage> message = {};
   bool ends_wait = false;
+  /// JSON: the value of the signal, or the result of the step.
+  std::optional<std::string> value = {};
+};
+
+/// An intervention that gives a signal its value, or a step its result.
+struct CodeIntervention : SagaIntervention {
+  std::optional<std::string> value = {};  ///< JSON
 };
 
 /// Errors: `invalid_argument` when the saga's state does not allow it, with the native code
 ///   "too_late" when the saga can no longer turn back.
-Result<CodeRepair> repair(const CodeSaga& saga, const SagaIntervention& intervention,
+Result<CodeRepair> repair(const CodeSaga& saga, const CodeIntervention& intervention,
                           Timestamp now);
 
 Result<CodeRepair> repair(const CodeSaga& saga, const SagaMigration& migration, Timestamp now);

@@ -61,7 +61,9 @@ core::CodeStep step_in(const SqlRow& row) {
           .attempts = number_member(entry, "attempts"),
           .round = number_member(entry, "round"),
           .skipped = member_of(entry, "skipped") == true,
-          .began_at = as_time(row[2])};
+          .began_at = as_time(row[2]),
+          .child_saga = text_member(entry, "saga"),
+          .children = number_member(entry, "children")};
 }
 
 std::string row_state_of(const core::CodeStep& step) {
@@ -92,6 +94,18 @@ void complete_code_instance(SagaInstance& instance, const std::string& progress,
   instance.progress.timers = {{kind, wait ? wait->step : "", 0, *due_at}};
 }
 
+Result<void> check_journal_value(const std::string& value) {
+  constexpr std::size_t max_value_bytes = 1U << 20U;
+  // The parser skips a byte order mark and stops at a NUL, which the clients' parsers do not.
+  if (value.size() <= max_value_bytes && !value.starts_with('\xEF') &&
+      value.find('\0') == std::string::npos && JournalJson::accept(value))
+    return {};
+  return Error{ErrorCode::invalid_argument, Disposition::reject,
+               "--value is not JSON of at most 1 MiB. Write a string with its quotes, as in "
+               "'\"ada\"'.",
+               "saga", ""};
+}
+
 Result<core::CodeSaga> CodeJournal::read(SagaInstance instance) {
   const auto stored = progress_of(instance.id);
   if (!stored) return stored.error();
@@ -117,8 +131,8 @@ Result<void> CodeJournal::save(const core::CodeSaga& saga, const core::CodeRepai
   const auto& instance = repair.change.instance;
   auto done = write_instance(repair);
   if (done) done = tables_.append_history(repair.change);
-  if (done && repair.step) done = write_step(instance.id, *repair.step);
-  if (done && repair.message) done = write_message(instance.id, *repair.message);
+  if (done && repair.step) done = write_step(instance.id, *repair.step, repair.value);
+  if (done && repair.message) done = write_message(instance.id, *repair.message, repair.value);
   if (!done) return done;
   if (instance.finished_at && !saga.instance.finished_at) return report_abandoned(saga, instance);
   return instance.finished_at && !repair.message ? done : enqueue_turn(instance);
@@ -212,7 +226,8 @@ Result<void> CodeJournal::write_instance(const core::CodeRepair& repair) {
        {":next_timer_at", timer ? SqlValue(timer->due_at) : SqlValue()}});
 }
 
-Result<void> CodeJournal::write_step(const std::string& id, const core::CodeStep& step) {
+Result<void> CodeJournal::write_step(const std::string& id, const core::CodeStep& step,
+                                     const std::optional<std::string>& result) {
   const auto row = std::string(step_row_prefix) + step.name;
   const auto stored =
       query(tables_.session(), "journal_entry", {{":id", id}, {":step", row}}, {SqlType::text});
@@ -225,12 +240,18 @@ Result<void> CodeJournal::write_step(const std::string& id, const core::CodeStep
                 {"attempts", step.attempts},
                 {"round", step.round}});
   if (step.skipped) entry["skipped"] = true;
+  if (result) {
+    auto written = execute(tables_.session(), "journal_set_result",
+                           {{":id", id}, {":step", row}, {":reply", *result}});
+    if (!written) return written;
+  }
   return execute(
       tables_.session(), "journal_set_entry",
       {{":id", id}, {":step", row}, {":state", row_state_of(step)}, {":code", text_from(entry)}});
 }
 
-Result<void> CodeJournal::write_message(const std::string& id, const core::CodeMessage& message) {
+Result<void> CodeJournal::write_message(const std::string& id, const core::CodeMessage& message,
+                                        const std::optional<std::string>& value) {
   using enum core::CodeMessage::Kind;
   const bool is_signal = message.kind == signal;
   std::string row = message.kind == cancel ? "local/cancel" : "local/undo";
@@ -240,7 +261,7 @@ Result<void> CodeJournal::write_message(const std::string& id, const core::CodeM
                                   {":step", row},
                                   {":state", std::string(is_signal ? "open" : "done")},
                                   {":code", message.signal},
-                                  {":reply", std::string(is_signal ? "true" : "null")}});
+                                  {":reply", value.value_or(is_signal ? "true" : "null")}});
   if (!written) return written.error();
   return {};
 }

@@ -7,6 +7,8 @@
 #include <optional>
 #include <string>
 
+#include <postrider/saga/operations.hpp>
+
 #include "core/code_saga.hpp"
 #include "saga/saga_tables.hpp"
 
@@ -19,6 +21,14 @@ namespace postrider::saga_sql {
 /// Gives an instance the timer and the parent that its progress leaves to the row's columns.
 void complete_code_instance(SagaInstance& instance, const std::string& progress,
                             const SqlValue& next_timer_at, const SqlValue& parent_id);
+
+/// `SagaOperations::intervene` with a value, which only a saga that is written as code takes.
+/// Errors: also `invalid_argument` for a value that is not JSON of at most 1 MiB.
+Result<SagaDetail> intervene(SagaTables& tables, const std::string& id,
+                             const core::CodeIntervention& intervention, DryRun dry_run);
+
+/// Errors: `invalid_argument` unless `value` is JSON that the journal can hold.
+Result<void> check_journal_value(const std::string& value);
 
 enum class Erasure : std::uint8_t { done, done_before, not_finished };
 
@@ -45,8 +55,10 @@ class CodeJournal {
  private:
   Result<std::string> progress_of(const std::string& id);
   Result<void> write_instance(const core::CodeRepair& repair);
-  Result<void> write_step(const std::string& id, const core::CodeStep& step);
-  Result<void> write_message(const std::string& id, const core::CodeMessage& message);
+  Result<void> write_step(const std::string& id, const core::CodeStep& step,
+                          const std::optional<std::string>& result);
+  Result<void> write_message(const std::string& id, const core::CodeMessage& message,
+                             const std::optional<std::string>& value);
   Result<void> report_abandoned(const core::CodeSaga& before, const SagaInstance& instance);
   Result<void> enqueue_turn(const SagaInstance& instance);
   [[nodiscard]] std::string new_id() const;

@@ -132,6 +132,21 @@ Result<SagaDetail> modify(SagaTables& tables, Result<SagaInstance> instance, Dry
 
 }  // namespace
 
+Result<SagaDetail> saga_sql::intervene(SagaTables& tables, const std::string& id,
+                                       const core::CodeIntervention& intervention, DryRun dry_run) {
+  if (intervention.value) POSTRIDER_TRY(check_journal_value(*intervention.value));
+  auto instance = tables.lock(id);
+  if (instance && is_code(*instance))
+    return repair_code(tables, std::move(instance).value(), intervention, dry_run);
+  if (instance && intervention.value) {
+    return invalid_value("only a saga that is written as code takes a value. Leave out --value.");
+  }
+  return modify(tables, std::move(instance), dry_run,
+                [&](SagaGraph& graph, core::SagaChange& change) {
+                  return core::SagaMachine(graph, change).intervene(intervention);
+                });
+}
+
 Result<std::vector<SagaInstance>> SagaOperations::list(const SagaTransaction& transaction,
                                                        const SagaFilter& filter) const {
   SagaTables tables(transaction, *clock_);
@@ -213,13 +228,7 @@ Result<SagaDetail> SagaOperations::intervene(const SagaTransaction& transaction,
                                              const SagaIntervention& intervention,
                                              DryRun dry_run) const {
   SagaTables tables(transaction, *clock_);
-  auto instance = tables.lock(id);
-  if (instance && is_code(*instance))
-    return repair_code(tables, std::move(instance).value(), intervention, dry_run);
-  return modify(tables, std::move(instance), dry_run,
-                [&](SagaGraph& graph, core::SagaChange& change) {
-                  return core::SagaMachine(graph, change).intervene(intervention);
-                });
+  return saga_sql::intervene(tables, id, {intervention, std::nullopt}, dry_run);
 }
 
 Result<void> SagaOperations::submit_reply(const SagaTransaction& transaction, const std::string& id,

@@ -2,7 +2,7 @@
 
 import json
 
-from stage import LONG_AGO, PIVOT, Case, Database, Flow, Worker, call, refuse, step, transaction, wait
+from stage import BUG, LONG_AGO, PIVOT, Case, Database, Flow, Worker, call, refuse, sleep, step, transaction, wait
 
 
 class Views(Case):
@@ -30,6 +30,69 @@ class Views(Case):
         self.assertNotIn("<b>", trace + self.db.cli("saga", "show", flow.id, "--format=mermaid"))
         self.db.cli("saga", "signal", flow.id, "answer")
         self.assertEqual(flow.ends("completed")[-1], ["yes", True])
+
+    def test_they_have_each_steps_key_duration_children_and_values(self):
+        flow = self.flow()
+        op, children = flow.children("kids", [], [])
+        flow.script = [step("a", input={"n": 2**64 - 1}, retry_ms=[1]), sleep("nap", 40), op, wait("go")]
+        flow.plan("a", "error", ("return", "s3cr3t")).start().waits_at("go")
+        a, nap, kids, go = self.show(flow)["steps"]
+        self.assertEqual((a["key"], kids["children"], kids["child_ids"], go["duration_ms"]),
+                         (flow.acts[0]["idempotency_key"], 2, [child.id for child in children], None))
+        self.assertGreaterEqual(nap["duration_ms"], 30)
+        text = self.db.cli("saga", "show", flow.id)
+        self.assertEqual([part in text for part in (a["key"], children[1].id, "s3cr3t")], [True, True, False])
+        a, _, kids, go = json.loads(self.db.cli("saga", "values", flow.id, "--format=json"))["steps"]
+        self.assertEqual((a["input"], a["result"], a["error"], kids["input"], kids["result"], go["result"]),
+                         (f'{{"n":{2**64 - 1}}}', '"s3cr3t"', "RuntimeError: c4n4ry", None, "[[],[]]", None))
+        self.assertIn('result  "s3cr3t"', self.db.cli("saga", "values", flow.id))
+
+    def test_an_operator_gives_values_and_replaces_a_result_only_while_the_saga_is_stuck(self):
+        def operator(*words, codes=(0,)):
+            flow.settles()
+            self.db.cli("saga", words[0], flow.id, *words[1:], codes=codes)
+
+        flow = self.flow(step("a"), wait("one"), call("b"), wait("two", "yes"), BUG).start()
+        flow.waits_at("one")
+        for words in (["signal", "one", "--value={"], ["signal", "one", "--value", ""], ["answer", "a", "ok", "--value=1"],
+                      ["answer", "one", "refused", "--value=1"]):
+            operator(*words, codes=(64, 65))
+        for name, words in (("one", ["signal", "one", '--value={"by": "s3cr3t"}']),
+                            ("b", ["answer", "b", "ok", f"--value=[{2**64 - 1}]"]),
+                            ("two", ["answer", "two", "ok", "--value=2"])):
+            flow.waits_at(name)
+            operator(*words)
+        flow.is_stuck("handler_failed")
+        operator("answer", "a", "ok", '--value="other"')
+        flow.deploy(*flow.script[:-1])
+        self.assertEqual(flow.ends("completed"), ["other", ["one", {"by": "s3cr3t"}], [2**64 - 1], ["yes", 2]])
+        self.assertEqual((flow.calls, "s3cr3t" in str(flow.history)), (["a"], False))
+
+    def test_a_repair_works_on_a_filter(self):
+        def repair(*words):
+            return json.loads(self.db.cli("saga", "repair", *words, "--saga=placed", "--format=json"))
+
+        stuck = [self.flow(step(name), refuse("no"), saga="placed").plan(f"undo {name}", "error") for name in "aab"]
+        broken, early, late = (self.flow(*ops, saga="placed") for ops in ([BUG], [wait("x")], [PIVOT, wait("x")]))
+        for flow in stuck:
+            flow.start().is_stuck("undo_failed")
+        broken.start().is_stuck("handler_failed")
+        for flow in (early, late):
+            flow.start().waits_at("x")
+        for words in (["cancel", "--yes"], ["cancel", "--stuck"], ["signal", "--stuck", "--yes"]):
+            self.db.cli("saga", "repair", *words, "--saga=placed", codes=(64,))
+        counted = repair("retry-step", "--stuck", "--step=a", "--dry-run")
+        self.assertEqual((counted["matched"], counted["changed"], stuck[0].row["state"]), (4, 2, "undo_failed"))
+        self.assertEqual(repair("retry-step", "--stuck-reason=undo_failed", "--yes")["changed"], 3)
+        for flow in stuck:
+            flow.ends("compensated", "no")
+        self.assertIn("Left 1 alone: the saga has passed its pivot",
+                      repair("cancel", "--state=waiting", "--yes")["message"])
+        early.ends("cancelled", "cancelled")
+        repair("signal", "--state=waiting", "--step=x", "--value=7", "--yes")
+        self.assertEqual((late.ends("completed"), broken.row["state"]), ([None, ["x", 7]], "needs_decision"))
+        repair("abandon", "--stuck", "--reason=test", "--yes")
+        broken.ends("abandoned")
 
     def test_check_reports_a_stuck_saga_and_a_dry_run_leaves_it(self):
         flow = self.flow(step("a"), refuse("no")).plan("undo a", "error").start()

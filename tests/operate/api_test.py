@@ -8,7 +8,8 @@ from harness import JOB_ROUTE, LONG_AGO, SAGA_ROUTE, SCHEDULE, SOURCE, Deploymen
 
 SAGA_CHANGES = ["replies", "retry-step", "skip-step", "signal", "answer", "cancel", "compensate",
                 "abandon", "migrate", "resume"]
-NOT_IN_THE_AUDIT = [f"sagas/{{id}}/{each}" for each in SAGA_CHANGES] + ["events/match", "routes/{name}/test"]
+NOT_IN_THE_AUDIT = [f"sagas/{{id}}/{each}" for each in SAGA_CHANGES] + ["sagas/repair", "events/match",
+                                                                         "routes/{name}/test"]
 
 
 def next_event(stream):
@@ -89,6 +90,7 @@ class Api(Deployment):
             ("jobs/{id}/errors", ids["jobs"], {}, "error_view"),
             ("inbox/{id}/errors", "1", {}, "error_view"),
             ("sagas/{id}/errors", ids["sagas"], {}, "error_view"),
+            ("sagas/{id}/values", ids["sagas"], {}, "result_view"),
             ("jobs/search", "", {"payload_contains": "a"}, "job_search"),
             ("jobs/retry", "", {"error_contains": "a", "yes": True}, "job_search"),
             ("jobs/{id}/cancel", ids["jobs"], {}, "job_cancel"),
@@ -153,6 +155,8 @@ class Api(Deployment):
             self.assertIn("the-admin", [each["actor"] for each in history], change)
             self.cli("relay")
 
+        self.assertIn("written as code", api.post(f"sagas/{sagas[1]}/signal", step="packing", value="1").text)
+        self.assertIn("one saga at a time", api.post("sagas/repair", action="abandon", saga="place_order", stuck=True).text)
         self.assertEqual(api.post(f"sagas/{sagas[0]}/resume").json["state"], "abandoned")  # nothing is held
         self.assertIn("no such saga definition", api.post(f"sagas/{sagas[1]}/migrate", to=2).text)
         self.assertIn("1 saga deleted", api.post("sagas/purge", older_than="1ms").json["message"])

@@ -15,12 +15,16 @@ worker, db, failures = postrider.Worker(), sqlite3.connect("app.db"), [OSError()
 def charge(key):
     if failures:
         raise failures.pop()
+    return "receipt-17"
 
 @worker.saga("place_order", lambda: db)
 def place_order(saga, order):
     saga.transaction("stock", lambda db: None)
     saga.step("charge", charge)
-    saga.wait("approved")
+    saga.child("label", "label")
+    return saga.wait("approved")["by"]
+
+worker.saga("label", lambda: db)(lambda saga, _: None)
 
 with db:
     db.execute("BEGIN IMMEDIATE")
@@ -117,6 +121,13 @@ class Dashboard(Browser):
         self.see("Step charge", "OSError")
         self.escape()
         self.use('//tr[td[@data-label="Step"]="charge"]/td[@data-label="Attempts" and .="2"]')
+        self.click("Show values")
+        self.see('"receipt-17"')
+        self.click("Child 1")
+        self.see("label v1")
+        self.browser.back()
+        self.click("Show values")
+        self.see('"receipt-17"')
         for size, screen in SCREENS:
             self.use_screen(*screen)
             self.screenshot(f"{size}-timeline")
@@ -124,7 +135,18 @@ class Dashboard(Browser):
         self.enter("Reason", "approved by phone")
         self.see("approved by phone")
         run_saga()
-        self.see("completed")
+        self.click("Replace result step approved")
+        self.enter("Result", '{"by": "ada"}')
+        self.see("with a value")
+        self.evaluate("location.hash = '#sagas?saga=place_order&stuck=true'")
+        self.click("Resume all")
+        self.see("Would change 1 of 1 saga.")
+        self.enter("Reason", "")
+        self.see("Changed 1 of 1 saga.")
+        run_saga()
+        self.go("Sagas")
+        self.click("4711")
+        self.see("needs_decision -> completed")
 
     def test_the_overview_follows_the_stream_when_polling_brings_nothing(self):
         self.open(self.start("serve"))

@@ -7,5 +7,7 @@ postrider_feature(sagas
     saga.hpp saga.cpp
     saga_errors.cpp
     saga_flow.cpp
+    saga_repair.cpp
+    saga_values.cpp
     saga_view.hpp saga_view.cpp
-  SQL sql/saga_backlog.sql sql/saga_errors.sql)
+  SQL sql/saga_backlog.sql sql/saga_errors.sql sql/saga_values.sql)

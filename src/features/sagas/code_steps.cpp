@@ -1,5 +1,7 @@
 #include "features/sagas/code_steps.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -26,6 +28,43 @@ std::string awaited_at(const core::CodeSaga& saga, const core::CodeStep& step) {
   return wait->undo ? "a retry of its undo" : "a retry";
 }
 
+std::optional<milliseconds> duration_of(const core::CodeStep& step,
+                                        std::span<const SagaHistoryEntry> history) {
+  const auto is_outcome = [](const SagaHistoryEntry& entry) {
+    return entry.what == "ok" || entry.what == "refused" || entry.what == "failed" ||
+           entry.what == "cancelled";
+  };
+  const auto first = std::ranges::find(history, step.name, &SagaHistoryEntry::step);
+  const auto end = std::find_if(first, history.end(), [&](const SagaHistoryEntry& entry) {
+    return entry.step == step.name && is_outcome(entry);
+  });
+  if (end == history.end()) return std::nullopt;
+  auto start = step.began_at;
+  // A transaction may write nothing before its end, so it has begun when the step before it ended.
+  if (step.kind == "transaction" && first != history.begin() && is_outcome(*std::prev(first))) {
+    start = std::min(start, std::prev(first)->at);
+  } else if (step.kind == "transaction" && end->at - start < milliseconds(1)) {
+    return std::nullopt;
+  }
+  return std::max(std::chrono::duration_cast<milliseconds>(end->at - start), milliseconds(0));
+}
+
+std::string key_of(const core::CodeSaga& saga, const core::CodeStep& step) {
+  if (step.kind != "step" && step.kind != "call") return {};
+  return core::derived_id(saga.instance.id, step.name,
+                          step.kind == "step" ? "action" : std::to_string(step.round));
+}
+
+std::vector<std::string> first_children_of(const core::CodeSaga& saga, const core::CodeStep& step) {
+  constexpr std::int64_t max_children = 100;
+  std::vector<std::string> ids;
+  for (std::int64_t index = 0; index < std::min(step.children, max_children); ++index) {
+    ids.push_back(core::derived_id("saga", step.child_saga,
+                                   fmt::format("{}/{}/{}", saga.instance.id, step.name, index)));
+  }
+  return ids;
+}
+
 std::string_view code_remedy(std::string_view stuck_reason) {
   if (stuck_reason == "undo_failed")
     return "Fix the cause and use `saga retry-step`, or undo the step by hand and use `saga "
@@ -39,7 +78,8 @@ std::string_view code_remedy(std::string_view stuck_reason) {
            "saga continues automatically. To drop the step and its undo, use `saga skip-step`.";
   if (stuck_reason == "handler_failed")
     return "The function fails outside of its steps; see the worker's log. Deploy a fix, and the "
-           "saga continues automatically.";
+           "saga continues automatically. If a step's result is the cause, replace it with "
+           "`saga answer --value`.";
   if (stuck_reason == "refused_after_pivot")
     return "The saga can only go forward. Handle the refusal in the function, or use `saga "
            "retry-step` or `saga skip-step`.";

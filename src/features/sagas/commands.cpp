@@ -29,10 +29,7 @@ class SagaCommands {
                  {"saga", "key", "state", "stuck", "since", "until", "limit", "after", "page"});
     list.option("--saga", "NAME", chosen_.saga, "Filter by saga name");
     list.option("--key", "KEY", chosen_.key, "Filter by saga key");
-    list.option("--state", "STATE", chosen_.state, "Filter by state")
-        .one_of({"running", "waiting", "compensating", "completed", "compensated", "undo_failed",
-                 "needs_decision", "needs_version", "cancelled", "abandoned"});
-    list.add_time_window(chosen_.since, chosen_.until, "Started");
+    add_state_and_time(list);
     list.flag("--stuck", chosen_.stuck,
               "Show only stuck sagas, which need an operator's attention");
     list.option("--after", "ID", chosen_.after,
@@ -58,6 +55,10 @@ class SagaCommands {
                 {"table", "json"})
                 .runs(run_saga_errors)
                 .post("/api/v1/sagas/{id}/errors", Role::operate));
+    with_id(add("values", "Print each step's input and result, which may be confidential", " ID",
+                {"table", "json"})
+                .runs(run_saga_values)
+                .post("/api/v1/sagas/{id}/values", Role::operate));
     with_id(add("trace", "Draw a saga's history as a sequence diagram", " ID", {"mermaid", "json"})
                 .get("/api/v1/sagas/{id}/trace", Role::view));
     auto graph = add("graph", "Draw a saga definition as a diagram", " place_order --format dot",
@@ -74,14 +75,17 @@ class SagaCommands {
     with_step(
         change("skip-step", "Skip a step, or skip undoing it", " stock")
             .post("/api/v1/sagas/{id}/skip-step", Role::operate, {"step", "dry_run", "reason"}));
-    with_step(
+    auto answer = with_step(
         change("answer", "Record the outcome of a step or its undo command manually", " payment ok")
             .post("/api/v1/sagas/{id}/answer", Role::operate,
-                  {"step", "outcome", "dry_run", "reason"}))
-        .choice("outcome", "ok|refused", chosen_.answer, "The outcome that you have verified")
+                  {"step", "outcome", "value", "dry_run", "reason"}));
+    answer.choice("outcome", "ok|refused", chosen_.answer, "The outcome that you have verified")
         .required();
-    with_step(change("signal", "Send the signal that a step is waiting for", " approval")
-                  .post("/api/v1/sagas/{id}/signal", Role::operate, {"step", "dry_run", "reason"}));
+    add_value(answer, "The step's result, for a saga as code; it can replace that of a stuck saga");
+    add_value(with_step(change("signal", "Send the signal that a step is waiting for", " approval")
+                            .post("/api/v1/sagas/{id}/signal", Role::operate,
+                                  {"step", "value", "dry_run", "reason"})),
+              "The signal's value, for a saga as code [default: true]");
     change("resume", "Retry a saga's held or quarantined messages", "")
         .post("/api/v1/sagas/{id}/resume", Role::operate, {"dry_run", "reason"});
     change("cancel", "Cancel and compensate a running saga that is before its pivot step", "")
@@ -100,6 +104,32 @@ class SagaCommands {
         .option("--older-than", "DURATION", chosen_.older_than,
                 "Delete sagas that finished at least this long ago")
         .required();
+  }
+
+  void add_repair() {
+    auto repair =
+        add("repair", "Apply one repair to all sagas that match a filter",
+            " retry-step --saga place_order --stuck-reason undo_failed", {"table", "json"})
+            .runs(run_saga_repair)
+            .post("/api/v1/sagas/repair", Role::operate,
+                  {"action", "saga", "state", "since", "until", "stuck", "stuck_reason", "step",
+                   "outcome", "value", "dry_run", "yes", "reason"});
+    repair
+        .choice("action", "retry-step|skip-step|answer|signal|resume|cancel|compensate|abandon",
+                chosen_.action, "The command to apply to each saga")
+        .required();
+    repair.option("--saga", "NAME", chosen_.saga, "The sagas' name").required();
+    add_state_and_time(repair);
+    repair.flag("--stuck", chosen_.stuck, "Select only stuck sagas");
+    repair.option("--stuck-reason", "REASON", chosen_.stuck_reason,
+                  "Select only sagas that are stuck for this reason");
+    repair.option("--step", "STEP", chosen_.step,
+                  "The step [default for a saga as code: the one at which it is stuck or waits]");
+    repair.choice("--outcome", "ok|refused", chosen_.answer, "The outcome for answer");
+    add_value(repair, "The value for signal, or the result for answer");
+    repair.add_operator(chosen_.reason, chosen_.operator_name);
+    repair.flag("--dry-run", chosen_.dry_run, "Count what would change, and change nothing");
+    repair.flag("--yes", chosen_.yes, "Do not ask for confirmation");
   }
 
   void add_reply() {
@@ -138,6 +168,17 @@ class SagaCommands {
     return made;
   }
 
+  void add_state_and_time(Command app) {
+    app.option("--state", "STATE", chosen_.state, "Filter by state")
+        .one_of({"running", "waiting", "compensating", "completed", "compensated", "undo_failed",
+                 "needs_decision", "needs_version", "cancelled", "abandoned"});
+    app.add_time_window(chosen_.since, chosen_.until, "Started");
+  }
+
+  void add_value(Command app, const std::string& purpose) {
+    app.option("--value", "JSON", chosen_.value, purpose);
+  }
+
   Command with_id(Command app) {
     app.option("id", "ID", chosen_.id, "The saga's id").required();
     return app;
@@ -168,6 +209,7 @@ void add_saga_commands(Command app) {
   commands.add_views();
   commands.add_reply();
   commands.add_changes();
+  commands.add_repair();
 }
 
 void add_flow_commands(Command app) {

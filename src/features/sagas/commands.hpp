@@ -3,6 +3,7 @@
 /// The flags and the functions of this feature's commands, which commands.cpp declares.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,10 @@ struct SagaOptions {
   std::string id;
   std::string step;
   std::string answer;  ///< "ok" or "refused"
+  std::optional<std::string> value;
+  std::string action;  ///< of `saga repair`: the name of the command for one saga
+  std::string stuck_reason;
+  bool yes = false;
   std::string command_id;
   std::string code;
   std::string payload = "{}";
@@ -45,6 +50,8 @@ struct SagaOptions {
 ExitCode run_flow(const Call<SagaOptions>& options, Console& console);
 ExitCode run_saga(const Call<SagaOptions>& options, Console& console);
 ExitCode run_saga_errors(const Call<SagaOptions>& options, Console& console);
+ExitCode run_saga_repair(const Call<SagaOptions>& options, Console& console);
+ExitCode run_saga_values(const Call<SagaOptions>& options, Console& console);
 
 /// For the admin API, which records these calls in the audit log.
 ExitCode run_saga_purge_for_api(const Call<SagaOptions>& options, Console& console);

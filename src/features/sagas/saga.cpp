@@ -154,20 +154,10 @@ class SagaCommand {
   }
 
   Result<SagaDetail> intervene(const SagaTransaction& transaction) const {
-    const std::map<std::string_view, SagaAction> actions = {
-        {"saga retry-step", SagaAction::retry_step},
-        {"saga skip-step", SagaAction::skip_step},
-        {"saga answer",
-         options_.answer == "ok" ? SagaAction::answer_ok : SagaAction::answer_refused},
-        {"saga signal", SagaAction::signal},
-        {"saga cancel", SagaAction::cancel},
-        {"saga compensate", SagaAction::compensate},
-        {"saga resume", SagaAction::resume},
-        {"saga abandon", SagaAction::abandon}};
-    return operations_.intervene(
-        transaction, options_.id,
-        {actions.at(name_), options_.step, operator_name(options_.operator_name), options_.reason},
-        DryRun{options_.dry_run});
+    saga_sql::SagaTables tables(transaction, system_clock());
+    const auto verb = std::string_view(name_).substr(name_.find(' ') + 1);
+    return saga_sql::intervene(tables, options_.id, intervention_of(verb, options_),
+                               DryRun{options_.dry_run});
   }
 
   const std::string& name_;
@@ -197,6 +187,20 @@ Result<std::string> purge(SagaStore& store, const Session& session, const std::s
 }
 
 }  // namespace
+
+core::CodeIntervention intervention_of(std::string_view name, const SagaOptions& options) {
+  const std::map<std::string_view, SagaAction> actions = {
+      {"retry-step", SagaAction::retry_step},
+      {"skip-step", SagaAction::skip_step},
+      {"answer", options.answer == "ok" ? SagaAction::answer_ok : SagaAction::answer_refused},
+      {"signal", SagaAction::signal},
+      {"cancel", SagaAction::cancel},
+      {"compensate", SagaAction::compensate},
+      {"resume", SagaAction::resume},
+      {"abandon", SagaAction::abandon}};
+  return {{actions.at(name), options.step, operator_name(options.operator_name), options.reason},
+          options.value};
+}
 
 ExitCode run_saga(const Call<SagaOptions>& options, Console& console) {
   const auto report = [&](const Result<std::string>& output) {

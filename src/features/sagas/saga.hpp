@@ -4,14 +4,20 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include <postrider/saga.hpp>
 
 #include "cli/console.hpp"
+#include "core/code_saga.hpp"
 #include "features/sagas/commands.hpp"
 #include "registry/registry.hpp"
 
 namespace postrider::cli {
+
+/// Requires: `name` is a command that changes one saga, such as "retry-step".
+[[nodiscard]] core::CodeIntervention intervention_of(std::string_view name,
+                                                     const SagaOptions& options);
 
 /// The orchestrator of the sagas that `file` declares.
 [[nodiscard]] Result<std::shared_ptr<const Sagas>> load_orchestrator(const std::string& file);

@@ -7,6 +7,7 @@
 
 #include "features/common/error_view.hpp"
 #include "features/common/tables.hpp"
+#include "features/sagas/code_steps.hpp"
 #include "features/sagas/commands.hpp"
 
 namespace postrider::cli {
@@ -14,7 +15,8 @@ namespace {
 
 constexpr std::string_view error_row_prefix = "local/error/";
 
-/// A client has written the row, so its text is cleaned here. An erased row is `null`.
+}  // namespace
+
 ErrorText stored_error_of(const std::string& reply) {
   const auto object = nlohmann::json::parse(reply, nullptr, false);
   const auto field = [&](const char* name) {
@@ -23,8 +25,6 @@ ErrorText stored_error_of(const std::string& reply) {
   };
   return ErrorText::of(field("type"), field("message"), field("stack"));
 }
-
-}  // namespace
 
 ExitCode run_saga_errors(const Call<SagaOptions>& options, Console& console) {
   const auto& id = options.flags.id;

@@ -40,12 +40,12 @@ std::string table_of(const Json& rows, const Members& members, const Console& co
   if (rows.empty()) return "No results.\n";
   std::vector<Table::Column> columns;
   for (const auto& member : members)
-    columns.push_back({heading(member), rows.front().at(member).is_number()});
+    columns.push_back({heading(member), rows.front().value(member, Json()).is_number()});
   Table table(std::move(columns));
   for (const auto& row : rows) {
     std::vector<Table::Cell> cells;
     for (const auto& member : members)
-      cells.push_back({cell(row.at(member))});
+      cells.push_back({cell(row.value(member, Json()))});
     table.add(std::move(cells));
   }
   return table.text(console);
@@ -116,13 +116,18 @@ Json process_state_json(const SagaDetail& saga) {
 }
 
 /// Adds what the journal knows about a step, and a graph cannot say.
-void add_journal(Json& shown, const core::CodeSaga& code) {
+void add_journal(Json& shown, const core::CodeSaga& code, const SagaDetail& saga) {
   const auto step =
       std::ranges::find(code.steps, shown["step"].get<std::string>(), &core::CodeStep::name);
   if (step == code.steps.end()) return;
   shown["kind"] = step->kind;
   if (const auto state = own_state_of(*step); !state.empty()) shown["state"] = state;
   shown["waits_for"] = code.instance.finished_at ? Json() : or_null(awaited_at(code, *step));
+  const auto duration = duration_of(*step, saga.history);
+  shown["duration_ms"] = duration ? Json(duration->count()) : Json();
+  shown["key"] = or_null(key_of(code, *step));
+  shown["children"] = step->children;
+  shown["child_ids"] = first_children_of(code, *step);
 }
 
 Json steps_json(const SagaDetail& saga, const core::CodeSaga* code) {
@@ -141,7 +146,7 @@ Json steps_json(const SagaDetail& saga, const core::CodeSaga* code) {
          {"since", json_if(progress.since)},
          {"waits_for", saga.instance.finished_at ? Json() : or_null(waits_for(step, progress))}});
     if (saga.instance.fingerprint == core::code_fingerprint) steps.back()["waits_for"] = nullptr;
-    if (code != nullptr) add_journal(steps.back(), *code);
+    if (code != nullptr) add_journal(steps.back(), *code, saga);
   }
   return steps;
 }
@@ -196,6 +201,17 @@ std::vector<SagaHistoryEntry> with_outlook(const SagaDetail& saga, const core::C
                      timer->step, cell(json_if(timer->due_at)))});
   }
   return entries;
+}
+
+std::string children_text(const Json& steps) {
+  std::string text;
+  for (const auto& step : steps) {
+    const auto ids = step.value("child_ids", Members());
+    if (ids.empty()) continue;
+    text += fmt::format("\nChildren of {} ({} of {}):\n  {}\n", harmless(cell(step["step"])),
+                        ids.size(), cell(step["children"]), fmt::join(ids, "\n  "));
+  }
+  return text;
 }
 
 std::string_view meaning_of_finding(std::string_view kind) {
@@ -287,10 +303,11 @@ std::string SagaView::show(const SagaDetail& saga) const {
     text += fmt::format("{:<17}{}\n", name,
                         value.is_object() ? value.dump(-1, ' ', true) : harmless(cell(value)));
   }
-  text += fmt::format(
-      "\n{}\n{}",
-      table_of(json["steps"], {"step", "state", "attempts", "code", "since", "waits_for"}, console),
-      table_of(json["history"], {"at", "what", "step", "actor", "note"}, console));
+  Members columns{"step", "state", "attempts", "code", "since", "waits_for"};
+  if (code != nullptr) columns.insert(columns.end() - 1, {"duration_ms", "key"});
+  text += fmt::format("\n{}{}\n{}", table_of(json["steps"], columns, console),
+                      children_text(json["steps"]),
+                      table_of(json["history"], {"at", "what", "step", "actor", "note"}, console));
   if (const auto& reason = saga.instance.stuck_reason; !reason.empty())
     text += fmt::format("\n{}\n", code != nullptr ? code_remedy(reason) : remedy(reason));
   return text;

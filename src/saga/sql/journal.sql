@@ -27,6 +27,13 @@ SET state = :state, code = :code
 WHERE saga_id = :id
   AND step = :step;
 
+-- name: journal_set_result
+-- Primary key.
+UPDATE {schema}{prefix}saga_barrier
+SET reply = :reply
+WHERE saga_id = :id
+  AND step = :step;
+
 -- name: journal_insert
 -- A signal, a cancellation or a reply. Primary key.
 INSERT INTO {schema}{prefix}saga_barrier (saga_id, step, state, round_no, code, reply, created_at)

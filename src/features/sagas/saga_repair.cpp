@@ -1,0 +1,208 @@
+// `saga repair`: one repair for all sagas that match a filter. It finds, counts, asks and changes.
+
+#include <chrono>
+#include <map>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "cli/fair_turns.hpp"
+#include "cli/json_text.hpp"
+#include "cli/table.hpp"
+#include "features/common/tables.hpp"
+#include "features/common/time_window.hpp"
+#include "features/sagas/saga.hpp"
+#include "saga/code_journal.hpp"
+
+namespace postrider::cli {
+namespace {
+
+// This bounds the memory of one command to about 20 MB.
+constexpr std::size_t max_repaired_sagas = 100'000;
+// A row has the saga's input, of up to 1 MiB.
+constexpr std::int64_t repair_page_rows = 100;
+// A request occupies one of the admin server's few threads.
+constexpr milliseconds api_repair_timeout = std::chrono::seconds(10);
+
+/// Returns what is wrong with the flags, or an empty string.
+std::string repair_fault(const Call<SagaOptions>& call) {
+  const auto& options = call.flags;
+  if (options.saga.empty()) return "--saga is empty. Give it a saga's name.";
+  if (!options.stuck && options.stuck_reason.empty() && options.state.empty())
+    return "no sagas are selected. Specify --stuck, --stuck-reason or --state.";
+  if (options.action == "answer" && options.answer.empty())
+    return "the outcome is missing. Specify --outcome ok or --outcome refused.";
+  if ((options.action == "answer" || options.action == "signal") && options.step.empty())
+    return "the step is missing. Specify --step.";
+  if (options.action == "abandon" && !call.api_caller.empty())
+    return "the API abandons only one saga at a time. Use the command line.";
+  return {};
+}
+
+/// Changes only the sagas that it has counted, and each only if it is still as it was then.
+class RepairRun {
+ public:
+  RepairRun(const Call<SagaOptions>& call, const Session& session)
+      : options_(call.flags), session_(session), store_(session.backend().saga_store()) {
+    if (!call.api_caller.empty()) deadline_ = Deadline::after(api_repair_timeout);
+  }
+
+  Result<void> find() {
+    auto tables = tables_of(session_);
+    const auto window = POSTRIDER_TRY(time_window_of(options_.since, options_.until, tables));
+    SagaFilter filter{options_.saga,
+                      "",
+                      parse_saga_state(options_.state),
+                      options_.stuck || !options_.stuck_reason.empty(),
+                      repair_page_rows,
+                      window.since,
+                      window.until,
+                      ""};
+    for (bool has_more = true; has_more && !stops();) {
+      const auto page = POSTRIDER_TRY(transact(*store_, session_.deadline(), [&](Tables& open) {
+        return SagaOperations().list(SagaTransaction(open.session()), filter);
+      }));
+      for (const auto& each : page) {
+        if (options_.stuck_reason.empty() || each.stuck_reason == options_.stuck_reason)
+          found_.push_back({each.id, each.state, each.stuck_reason, each.row_version});
+        filter.after = each.id;
+      }
+      has_more = std::ssize(page) == repair_page_rows;
+      is_cut_ = has_more && found_.size() >= max_repaired_sagas;
+    }
+    is_selection_cut_ = std::exchange(is_cut_, false);
+    if (deadline_) deadline_ = Deadline::after(api_repair_timeout);
+    return {};
+  }
+
+  /// Each saga has a transaction of its own, so one that refuses holds up no other.
+  Result<void> apply(Console& console) {
+    FairTurns turns(system_clock());
+    for (std::size_t at = 0; at < found_.size() && !stops(); ++at) {
+      if (at > 0) turns.next();
+      const auto done = transact(*store_, session_.deadline(),
+                                 [&](Tables& open) { return repair(open, found_[at]); });
+      if (done) {
+        ++changed_;
+      } else if (const auto code = done.error().code;
+                 code == ErrorCode::invalid_argument || code == ErrorCode::not_found) {
+        ++refusals_[done.error().message];
+      } else {
+        is_cut_ = true;
+        return done;
+      }
+      console.progress(fmt::format("{} of {}", at + 1, matched()));
+    }
+    return {};
+  }
+
+  [[nodiscard]] bool is_empty() const { return found_.empty(); }
+  [[nodiscard]] std::string matched() const { return counted(std::ssize(found_), "saga"); }
+
+  [[nodiscard]] std::string report() const {
+    auto text = fmt::format("{} {} of {}.", options_.dry_run ? "Would change" : "Changed", changed_,
+                            matched());
+    for (const auto& [message, count] : refusals_)
+      text += fmt::format("\nLeft {} alone: {}", count, harmless(message));
+    const bool is_cut = is_cut_ || is_selection_cut_;
+    if (is_cut) text += "\nMore sagas may match. Run the command again, or narrow its filter.";
+    if (options_.format != "json") return text + "\n";
+    return printed({{"matched", found_.size()},
+                    {"changed", changed_},
+                    {"dry_run", options_.dry_run},
+                    {"more", is_cut},
+                    {"message", text}});
+  }
+
+ private:
+  struct Found {
+    std::string id;
+    SagaState state;
+    std::string stuck_reason;
+    std::int64_t row_version;
+
+    /// `timer_overdue` is not stored, and holds until the saga is written to.
+    [[nodiscard]] bool still_fits(const SagaInstance& now) const {
+      if (stuck_reason == "timer_overdue") return now.row_version == row_version;
+      return now.state == state && now.stuck_reason == stuck_reason;
+    }
+  };
+
+  bool stops() { return is_cut_ = is_cut_ || (deadline_ && deadline_->passed()); }
+
+  static Error left_alone(std::string message) {
+    return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "saga", ""};
+  }
+
+  Result<void> repair(Tables& open, const Found& found) const {
+    const SagaTransaction transaction(open.session());
+    saga_sql::SagaTables tables(transaction, system_clock());
+    const auto instance = POSTRIDER_TRY(tables.lock(found.id));
+    if (!found.still_fits(instance)) return left_alone("the saga's state has changed meanwhile.");
+    auto intervention = intervention_of(options_.action, options_);
+    if (saga_sql::is_code(instance) && options_.action != "signal") {
+      const auto saga = POSTRIDER_TRY(saga_sql::CodeJournal(tables).read(instance));
+      const auto& current =
+          saga.stuck_step.empty() && saga.wait ? saga.wait->step : saga.stuck_step;
+      if (intervention.step.empty()) intervention.step = current;
+      if (!takes_step() && intervention.step != current)
+        return left_alone("the saga is at another step.");
+    } else if (!options_.step.empty() && !takes_step()) {
+      return left_alone("only sagas that are written as code can be selected by their step.");
+    }
+    const auto detail = POSTRIDER_TRY(
+        saga_sql::intervene(tables, found.id, intervention, DryRun{options_.dry_run}));
+    if (detail.history.empty()) return left_alone("there was nothing to do.");
+    return {};
+  }
+
+  [[nodiscard]] bool takes_step() const {
+    const auto& action = options_.action;
+    return action == "answer" || action == "signal" || action.ends_with("-step");
+  }
+
+  const SagaOptions& options_;
+  const Session& session_;
+  std::unique_ptr<SagaStore> store_;
+  std::optional<Deadline> deadline_;
+  std::vector<Found> found_;
+  std::int64_t changed_ = 0;
+  std::map<std::string, std::int64_t> refusals_;
+  bool is_cut_ = false;
+  bool is_selection_cut_ = false;
+};
+
+}  // namespace
+
+ExitCode run_saga_repair(const Call<SagaOptions>& options, Console& console) {
+  const auto& flags = options.flags;
+  if (const auto fault = repair_fault(options); !fault.empty()) {
+    console.complain(options.command, fault);
+    return ExitCode::usage;
+  }
+  if (const auto checked = saga_sql::check_journal_value(flags.value.value_or("null")); !checked)
+    return console.fail(options.command, checked.error());
+  Session session(options.database);
+  if (const auto failed = session.open(Needs::store, console)) return *failed;
+  RepairRun run(options, session);
+  if (const auto found = run.find(); !found) return console.fail(options.command, found.error());
+  if (!flags.yes && !flags.dry_run && !run.is_empty()) {
+    const auto answer = console.confirm(fmt::format("{} {}?", flags.action, run.matched()));
+    if (!answer) {
+      console.complain(options.command,
+                       "cannot ask for confirmation without a terminal. Use --yes or --dry-run.");
+      return ExitCode::usage;
+    }
+    if (!*answer) {
+      console.note("Nothing was changed.\n");
+      return ExitCode::ok;
+    }
+  }
+  const auto applied = run.apply(console);
+  console.end_progress();
+  console.print(run.report());
+  return applied ? ExitCode::ok : console.fail(options.command, applied.error());
+}
+
+}  // namespace postrider::cli
