@@ -66,12 +66,15 @@ func (e *StepError) Error() string {
 // Unwrap returns the error of Refuse, so errors.Is(err, Refuse("out_of_stock")) tests for a code.
 func (e *StepError) Unwrap() error { return refusal(e.Code) }
 
-// StepOptions has the delay before each retry of a step. An empty slice that is not nil allows none.
+// StepOptions has the delay before each retry of a step, and its timeout. An empty slice that is not nil
+// allows no retry.
 type StepOptions struct {
 	// RetryDelays is 1 s, 5 s and 30 s by default, and empty for Call.
 	RetryDelays []time.Duration
 	// UndoRetryDelays is 5 s, 30 s, 2 min and 10 min by default.
 	UndoRetryDelays []time.Duration
+	// Timeout ends the context of each attempt of a Step and of its undo. It is at most a day.
+	Timeout time.Duration
 }
 
 // StepInfo describes the action or the undo that runs now.

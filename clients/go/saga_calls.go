@@ -148,11 +148,7 @@ func (c *Client[Tx]) GetSaga(ctx context.Context, tx Tx, saga SagaRef) (*SagaInf
 	if instance == nil {
 		return nil, firstError(j.err, ErrSagaNotFound)
 	}
-	info := &SagaInfo{ID: instance.id, Name: instance.saga, Key: instance.key, State: instance.state,
-		Version: instance.version, FailureCode: instance.failureCode, StuckReason: instance.stuckReason}
-	if wait := instance.progress.Wait; wait != nil {
-		info.WaitingFor = wait.Step
-	}
+	info := instance.info()
 	if info.State == SagaCompleted {
 		if row := j.row(info.ID, resultRow); row != nil && row.reply != "null" {
 			info.Result = json.RawMessage(row.reply)

@@ -177,14 +177,19 @@ func (j *journal) number(text string) int64 {
 
 // instance returns nil if there is none.
 func (j *journal) instance(id string) *sagaInstance {
-	rows := j.query("SELECT saga, saga_key, parent_id, state, failure_code, stuck_reason, version, row_version, progress,"+
-		" saga_data FROM @saga_instances WHERE id = ?", id)
-	if len(rows) == 0 {
-		return nil
+	if found := j.instances("saga_data", "id = ?", id); len(found) > 0 {
+		return found[0]
 	}
-	row := rows[0]
-	return &sagaInstance{id, row[0], row[1], row[2], SagaState(row[3]), row[4], row[5], int(j.number(row[6])),
-		j.number(row[7]), j.parseProgress(row[8]), row[9]}
+	return nil
+}
+
+func (j *journal) instances(inputColumn, where string, args ...any) (found []*sagaInstance) {
+	for _, row := range j.query("SELECT id, saga, saga_key, parent_id, state, failure_code, stuck_reason, version, row_version,"+
+		" progress, "+inputColumn+" FROM @saga_instances WHERE "+where, args...) {
+		found = append(found, &sagaInstance{row[0], row[1], row[2], row[3], SagaState(row[4]), row[5], row[6], int(j.number(row[7])),
+			j.number(row[8]), j.parseProgress(row[9]), row[10]})
+	}
+	return found
 }
 
 // entries returns the steps in order, and their inputs and refusals by the names of those rows.

@@ -13,6 +13,8 @@ const (
 	sagaGuard         = "postrider_saga"
 	// freeLosses is how often a transaction can lose its connection without using an attempt.
 	freeLosses = 4
+	// alwaysAllowed is the time that the timeout of a turn's job leaves a step, with a minute to spare.
+	alwaysAllowed = 8 * time.Minute
 )
 
 // sagaStep is what all kinds of step have in common.
@@ -21,6 +23,7 @@ type sagaStep struct {
 	name, kind              string
 	hasUndo                 bool
 	retryDelays, undoDelays []time.Duration
+	attemptTimeout          time.Duration
 	// attempt takes the action or the undo as far as it can go: it stores an outcome, or a wait.
 	attempt func(entry stepEntry, isUndo bool) error
 	// checkInput is called with the stored input when the function reaches the step. It can be nil.
@@ -38,6 +41,11 @@ func (s *sagaStep) configure(given []StepOptions, retryDelays []time.Duration) e
 	}
 	if s.undoDelays = options.UndoRetryDelays; s.undoDelays == nil {
 		s.undoDelays = defaultUndoDelays
+	}
+	if s.attemptTimeout = options.Timeout; options.Timeout != 0 && s.kind != "step" {
+		return invalid("only a Step takes the option Timeout; a call has Command.Timeout")
+	} else if options.Timeout != 0 && (options.Timeout < time.Millisecond || options.Timeout > day) {
+		return invalid("Timeout must be from 1 ms to a day; write 30*time.Second, not 30")
 	}
 	return firstError(err, checkDelays("each of the RetryDelays", s.retryDelays...),
 		checkDelays("each of the UndoRetryDelays", s.undoDelays...))
@@ -232,6 +240,16 @@ func (u *userCode) call(given any, entry stepEntry, isUndo bool) (string, error)
 	t := u.turn
 	var value any
 	ctx := context.WithValue(t.ctx, stepKey{}, u.info)
+	if u.attemptTimeout > alwaysAllowed {
+		if err := t.attempt.Update(Update{Extend: u.attemptTimeout + time.Minute}); err != nil {
+			return "null", err
+		}
+	}
+	if u.attemptTimeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, u.attemptTimeout)
+		defer cancel()
+	}
 	u.isRunning, u.hasRun = true, true
 	err := protect(func() (err error) {
 		if isUndo {
@@ -241,7 +259,10 @@ func (u *userCode) call(given any, entry stepEntry, isUndo bool) (string, error)
 		}
 		return err
 	})
-	u.isRunning = false
+	var refused refusal
+	if u.isRunning = false; err != nil && ctx.Err() != nil && t.ctx.Err() == nil && !errors.As(err, &refused) {
+		err = Retry("timeout", "", 0)
+	}
 	if err := firstError(t.halt(nil), err); err != nil || isUndo { // The code cannot hide that it has misused a step.
 		return "null", err
 	}

@@ -5,8 +5,10 @@ import subprocess
 
 from stage import (
     BUG,
+    DRIVER,
     HOUR,
     KIND,
+    LANGUAGE,
     LONG_AGO,
     PIVOT,
     Case,
@@ -290,6 +292,52 @@ class EarlierAttempts(Case):
         self.assertEqual(sum(line.startswith("error b") for line in flow.history), flow.calls.count("b"))
         if KIND == "postgres":  # MySQL reports KILL as an error of the statement, which uses an attempt at once.
             self.assertEqual(flow.calls.count("b"), 5)
+
+
+class Timeouts(Case):
+    def test_an_attempt_that_hangs_fails_and_is_retried(self):
+        flow = self.flow(step("a", timeout_ms=300, retry_ms=[0] * 100), step("b", timeout_ms=HOUR))
+        hold = flow.hold("a")
+        self.addCleanup(hold.release)
+        self.assertEqual(flow.start().ends("completed"), ["A", "B"])
+        self.assertIn("error a attempt 1: timeout", flow.history)
+
+    def test_an_action_that_cannot_be_stopped_is_undone_again_when_it_ends(self):
+        if LANGUAGE == "go" or "async" in DRIVER:
+            self.skipTest("The attempt ends only when its action has.")
+        flow = self.flow(step("a", timeout_ms=300, undo_retry_ms=[0] * 100))
+        hold = flow.hold("a", ("return", "late"))
+        flow.start().ends("compensated", "retries_exhausted")
+        self.assertEqual({act["result"] for act in flow.acts}, {None})
+        hold.release()
+        eventually(lambda: ("undo a", "late") in [(act["label"], act["result"]) for act in flow.acts])
+
+
+class Reading(Case):
+    def test_a_caller_waits_for_the_end(self):
+        flow, refused = self.flow(wait("go"), sleep("nap", 50)), self.flow(refuse("no")).start()
+        self.assertEqual(flow.request("wait", ms=HOUR), "not_found")
+        self.assertEqual(flow.start().request("wait", ms=50), "timeout")
+        flow.signal("go", AWKWARD)
+        self.assertEqual(flow.request("wait", ms=HOUR), [["go", AWKWARD], None])
+        self.assertEqual(refused.request("wait", ms=HOUR), "compensated")
+
+    def test_sagas_are_listed_in_pages_newest_first(self):
+        flows = [self.flow(op, saga="placed").start() for op in (BUG, wait("go"), wait("go"), wait("go"))]
+        flows[0].is_stuck("handler_failed")
+        for flow in flows[1:]:
+            flow.waits_at("go")
+        # Two start in the same instant, and are then in the order of their ids.
+        for flow, year in zip(flows, (2021, 2022, 2022, 2023), strict=True):
+            self.db.sql(f"UPDATE @saga_instances SET started_at = {LONG_AGO.replace('2020', str(year))} WHERE id = ?",
+                        flow.id)
+        waiting = [flow.key for flow in (flows[3], *sorted(flows[1:3], key=lambda flow: flow.id, reverse=True))]
+        first = flows[0].request("list", state="waiting", limit=2)
+        second = flows[0].request("list", state="waiting", limit=2, after=first["next"])
+        self.assertEqual((first["keys"], second), (waiting[:2], {"keys": waiting[2:], "next": ""}))
+        self.assertEqual(flows[0].request("list", stuck=True)["keys"], [flows[0].key])
+        with self.assertRaisesRegex(ValueError, "invalid"):
+            flows[0].request("list", state="done")
 
 
 class Waits(Case):

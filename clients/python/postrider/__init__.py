@@ -26,6 +26,7 @@ from ._job_writes import Enqueued
 from ._jobs import Job
 from ._policy import Backoff
 from ._sagas.api import AsyncSaga, Saga, SagaDefinition
+from ._sagas.reading import SagaFailed, SagaPage
 from ._sagas.values import SagaInfo, SendOutcome, Signal, StepFailed, StepInfo
 from ._values import JsonCodec
 from ._worker import Worker
@@ -51,17 +52,19 @@ start_saga, astart_saga = _default.start_saga, _default.astart_saga
 signal, asignal = _default.signal, _default.asignal
 cancel_saga, acancel_saga = _default.cancel_saga, _default.acancel_saga
 get_saga, aget_saga = _default.get_saga, _default.aget_saga
+wait_for_saga, await_for_saga = _default.wait_for_saga, _default.await_for_saga
+list_sagas, alist_sagas = _default.list_sagas, _default.alist_sagas
 inbox, saga_step = _default.inbox, _default.saga_step
 
 __all__ = [
     "AsyncSaga", "Attempt", "Backoff", "Cancelled", "Client", "Codec", "ContentConflict", "Enqueued", "Error", "Event",
     "EventType", "Fail", "InvalidPayload", "Job", "JobError", "JobFailed", "JobInfo", "JobPage", "JsonCodec",
     "KeyReused", "NoTransaction", "ProgramError", "Refused", "ResultNotStored", "Retry", "Saga", "SagaDefinition",
-    "SagaInfo", "SchemaOutdated", "SendOutcome", "Signal", "Snooze", "StepFailed", "StepInfo", "TransactionEnded",
-    "Worker", "aanswer", "acancel_job", "acancel_saga", "aclaim", "adelete_schedule", "aemit", "aemit_many", "aenqueue",
-    "aenqueue_many", "aget_job", "aget_saga", "alist_jobs", "answer", "areschedule_job", "aset_schedule", "asignal",
-    "astart_saga", "atry_enqueue", "await_for_job", "cancel_job", "cancel_saga", "claim", "delete_schedule",
-    "django_connection", "emit", "emit_many", "enqueue", "enqueue_many", "get_job", "get_saga", "inbox", "list_jobs",
-    "migrate", "reschedule_job", "saga_step", "set_schedule", "signal", "start_saga", "try_enqueue", "verify_webhook",
-    "wait_for_job",
+    "SagaFailed", "SagaInfo", "SagaPage", "SchemaOutdated", "SendOutcome", "Signal", "Snooze", "StepFailed", "StepInfo",
+    "TransactionEnded", "Worker", "aanswer", "acancel_job", "acancel_saga", "aclaim", "adelete_schedule", "aemit",
+    "aemit_many", "aenqueue", "aenqueue_many", "aget_job", "aget_saga", "alist_jobs", "alist_sagas", "answer",
+    "areschedule_job", "aset_schedule", "asignal", "astart_saga", "atry_enqueue", "await_for_job", "await_for_saga",
+    "cancel_job", "cancel_saga", "claim", "delete_schedule", "django_connection", "emit", "emit_many", "enqueue",
+    "enqueue_many", "get_job", "get_saga", "inbox", "list_jobs", "list_sagas", "migrate", "reschedule_job", "saga_step",
+    "set_schedule", "signal", "start_saga", "try_enqueue", "verify_webhook", "wait_for_job", "wait_for_saga",
 ]

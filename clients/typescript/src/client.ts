@@ -23,6 +23,7 @@ import { OutageWatch } from "./outages.js";
 import { type Names, start } from "./program.js";
 import { finished } from "./results.js";
 import { Journal } from "./sagas/journal.js";
+import { listSagas, SagaFailed, type SagaFilter, SagaNotFound, type SagaPage } from "./sagas/reading.js";
 import {
   cancelSaga, type SendOptions, sendSignal, type SignalOptions, type StartOptions, startSaga,
 } from "./sagas/senders.js";
@@ -278,6 +279,37 @@ export class Client {
   getSaga<Db extends Transaction>(db: Db, name: string, key: SagaKey): Result<Db, SagaInfo | undefined>;
   getSaga<Db extends Transaction>(db: Db, saga: AnySaga, key: SagaKey): unknown {
     return this.runAnywhere(db, ({ dialect }) => this.journal(dialect).info(idOf(saga, key)));
+  }
+
+  /** Returns a page of the sagas that match, newest first. It needs no transaction, and also takes a pool. */
+  listSagas<Db extends Transaction>(db: Db, filter: SagaFilter = {}): Result<Db, SagaPage> {
+    return this.runAnywhere(db, ({ dialect }) => listSagas(this.journal(dialect), filter));
+  }
+
+  /**
+   * Polls until the saga has completed, and returns its result. No transaction may be open.
+   * It throws {@link SagaFailed} if the saga ends in another way, {@link WaitTimeout}, or {@link SagaNotFound}.
+   */
+  waitForSaga<Output>(
+    db: Transaction, saga: SagaDefinition<never, Output>, key: SagaKey, options?: WaitOptions): Promise<Stored<Output>>;
+  waitForSaga(db: Transaction, name: string, key: SagaKey, options?: WaitOptions): Promise<unknown>;
+  async waitForSaga(db: Transaction, saga: AnySaga, key: SagaKey, options: WaitOptions = {}): Promise<unknown> {
+    checkOptions(options, ["timeoutMs", "signal"]);
+    const deadline = performance.now() + numberIn("timeoutMs", options.timeoutMs ?? 30_000, 0, Infinity);
+    const id = idOf(saga, key);
+    if (await hasTransaction(db)) {
+      throw new PostriderError("waitForSaga cannot see a saga's progress from within a transaction. Commit first.");
+    }
+    for (let pauseMs = 10; ; pauseMs = Math.min(pauseMs * 1.5, 500)) {
+      const info = await this.runAnywhere(db, ({ dialect }) => this.journal(dialect).info(id));
+      if (!info) throw new SagaNotFound(`There is no saga ${id}. Its start was not committed, or it has been purged.`);
+      if (info.state === "completed") return info.result;
+      if (info.finished) throw new SagaFailed(info);
+      const leftMs = deadline - performance.now();
+      const hint = info.stuckReason && ` It is stuck with ${info.stuckReason}.`;
+      if (leftMs <= 0) throw new WaitTimeout(`The saga ${info.name} ${id} is still ${info.state}.${hint}`);
+      await sleep(Math.min(pauseMs, leftMs), undefined, { signal: options.signal });
+    }
   }
 
   /** Writes the event's receipt to the inbox. Returns false for a duplicate, which you should skip. */

@@ -31,8 +31,12 @@ export type { ErrorHook, Middleware } from "./pipeline.js";
 export type { Backoff, JobDefaults } from "./policy.js";
 export type { Update } from "./progress.js";
 export type { Logger } from "./results.js";
+export { SagaFailed, SagaNotFound } from "./sagas/reading.js";
+export type { SagaFilter, SagaPage } from "./sagas/reading.js";
 export type { SagaFunction, SagaOptions } from "./sagas/runner.js";
-export type { CallOptions, ChildOptions, InputStepOptions, Saga, Signal, StepOptions } from "./sagas/saga.js";
+export type {
+  CallOptions, ChildOptions, InputStepOptions, Saga, Signal, StepOptions, StepTimeout,
+} from "./sagas/saga.js";
 export type { SendOptions, SignalOptions, StartOptions } from "./sagas/senders.js";
 export { defineSaga, SagaSuspended, StepFailed } from "./sagas/values.js";
 export type { SagaDefinition, SagaInfo, SagaKey, SagaState, SendOutcome, StepInfo, Stored } from "./sagas/values.js";
@@ -58,6 +62,8 @@ export const startSaga = client.startSaga.bind(client);
 export const signal = client.signal.bind(client);
 export const cancelSaga = client.cancelSaga.bind(client);
 export const getSaga = client.getSaga.bind(client);
+export const listSagas = client.listSagas.bind(client);
+export const waitForSaga = client.waitForSaga.bind(client);
 export const claim = client.claim.bind(client);
 export const answer = client.answer.bind(client);
 export const inbox = client.inbox.bind(client);

@@ -140,6 +140,7 @@ async def perform(saga, op):
             undo = as_callback(functools.partial(act, saga, op, True)) if op["undo"] else None
             action = as_callback(functools.partial(act, saga, op, False))
             options = {"input": op["input"]} if "input" in op else {}
+            options |= {"timeout": seconds(op["timeout_ms"])} if "timeout_ms" in op else {}
             return await done(getattr(saga, op["op"])(name, action, undo=undo, **retries, **options))
         case "tenant":
             token = tenant.set(name)
@@ -230,6 +231,10 @@ async def respond(db, request):
         info = await done(method("get_saga")(*subject))
         return info and {name: getattr(info, name)
                          for name in ("state", "result", "failure_code", "stuck_reason", "version")}
+    if request["op"] == "list":
+        filter = {name: request[name] for name in ("state", "stuck", "limit", "after") if request.get(name)}
+        page = await done(method("list_sagas")(db, request["saga"], **filter))
+        return {"keys": [each.key for each in page.sagas], "next": page.next or ""}
     if request["op"] == "start":
         return await done(method("start_saga")(*subject, request["input"], queue=queue,
                                                version=request.get("version")))
@@ -239,11 +244,23 @@ async def respond(db, request):
     return await done(method("cancel_saga")(*subject, queue=queue))
 
 
+async def wait_for(db, request):
+    try:
+        return await done(method("wait_for_saga")(db, request["saga"], request["key"], timeout=seconds(request["ms"])))
+    except postrider.SagaFailed as error:
+        return error.saga.state
+    except (TimeoutError, LookupError) as error:
+        return "timeout" if isinstance(error, TimeoutError) else "not_found"
+
+
 async def serve_requests():
     async with contextlib.AsyncExitStack() as outer:
         db = await done((outer.enter_async_context if IS_ASYNC else outer.enter_context)(connect()))
         for line in sys.stdin:
             request = json.loads(line)
+            if request["op"] == "wait":
+                print(json.dumps({"result": await wait_for(db, request)}), flush=True)
+                continue
             with contextlib.suppress(RollBack):
                 async with contextlib.AsyncExitStack() as stack:
                     transaction = adapt(ASYNC if IS_ASYNC else SYNC, db, "").transaction()

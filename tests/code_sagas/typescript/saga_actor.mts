@@ -6,7 +6,8 @@ import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import {
-  Client, type Database, Fail, type Orm, Refused, type Saga, type SignalOptions, type Transaction, Worker,
+  Client, type Database, Fail, type Orm, Refused, type Saga, SagaFailed, type SagaFilter, SagaNotFound,
+  type SignalOptions, type Transaction, WaitTimeout, Worker,
 } from "postrider";
 import { fromDrizzle } from "postrider/adapters";
 
@@ -136,7 +137,7 @@ async function perform(saga: Saga, op: Operation): Promise<unknown> {
     case "transaction":
       return saga.transaction(name, action, options);
     case "step":
-      return saga.step(name, action, options);
+      return saga.step(name, action, { ...options, timeoutMs });
     case "tenant":
       return tenant.run(name, () => follow(saga, op.then));
     case "if":
@@ -200,7 +201,8 @@ async function work(): Promise<void> {
   await worker.work({ store, queues: queue ? [queue] : undefined });
 }
 
-interface Request {
+interface Request extends SagaFilter {
+  ms: number;
   op: string;
   saga: string;
   key: string;
@@ -219,15 +221,32 @@ async function respond(tx: Transaction, request: Request): Promise<unknown> {
   if (op === "start") return client.startSaga(tx, saga, key, request.input, { ...options, version: request.version });
   if (op === "signal") return client.signal(tx, saga, key, request.name, request.value, options);
   if (op === "cancel") return client.cancelSaga(tx, saga, key, options);
+  if (op === "list") {
+    const { state, stuck, limit, after } = request;
+    const { sagas, next = "" } = await client.listSagas(tx, { saga, state, stuck, limit, after });
+    return { keys: sagas.map((each) => each.key), next };
+  }
   const info = await client.getSaga(tx, saga, key);
   return info && { state: info.state, result: info.result ?? null, failure_code: info.failureCode,
     stuck_reason: info.stuckReason, version: info.version };
 }
 
+const waitFor = ({ saga, key, ms }: Request) =>
+  client.waitForSaga(backend.database as Transaction, saga, key, { timeoutMs: ms }).catch((error: unknown) => {
+    if (error instanceof SagaFailed) return error.saga.state;
+    if (error instanceof WaitTimeout) return "timeout";
+    if (error instanceof SagaNotFound) return "not_found";
+    throw error;
+  });
+
 async function serveRequests(): Promise<void> {
   const rollBack = new Error("rolled back on purpose");
   for await (const line of createInterface(process.stdin)) {
     const request = json.parse<Request>(line);
+    if (request.op === "wait") {
+      console.log(json.stringify({ result: await waitFor(request) }, "response"));
+      continue;
+    }
     let response: object | undefined;
     await backend.begin(async (tx) => {
       response = await respond(tx, request).then((result) => ({ result: result ?? null }), (error) => {

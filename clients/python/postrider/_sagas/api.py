@@ -20,7 +20,7 @@ from .runtime import AsyncRuntime, Runtime, run_now
 from .steps import Call, Children, Patch, Pivot, Sleep, Step, Wait
 from .turn import Turn, as_job
 from .typed import annotations_of, presumed
-from .user_steps import NO_INPUT, Outside, Transaction, UserCode
+from .user_steps import NO_INPUT, Outside, Transaction, UserCode, current_step
 from .values import MAX_VALUE_BYTES, Entry, Signal, StepInfo, check_name, check_queue, check_saga_name, json_of
 
 if TYPE_CHECKING:
@@ -159,9 +159,9 @@ class BaseSaga:
     @property
     def current_step(self) -> StepInfo:
         """Tells an action or an undo which attempt it is."""
-        if self._turn.current_step is None:
+        if (step := current_step.get()) is None:
             raise Error("Only an action or an undo can read current_step.")
-        return self._turn.current_step
+        return step
 
     async def _reach(self, step: Step) -> Entry:
         check_name("step", step.name)
@@ -170,10 +170,11 @@ class BaseSaga:
 
     async def _user_code(self, kind: type[UserCode], name: str, action: Callable[..., object],
                          undo: Callable[..., object] | None, input: object, retry_delays: Delays,
-                         undo_retry_delays: Delays, returns: type | None) -> Any:
+                         undo_retry_delays: Delays, returns: type | None, timeout: Duration | None = None) -> Any:
         if not callable(action) or not (undo is None or callable(undo)):
             raise TypeError("A step's action and its undo must be functions.")
         step = kind(self._turn, name, action, undo, input, _reader(returns), returns,
+                    None if timeout is None else duration_ms("timeout", timeout, 1, 1),
                     retry_delays=_delays("retry_delays", retry_delays),
                     undo_retry_delays=_delays("undo_retry_delays", undo_retry_delays))
         return step.returned(await self._reach(step))
@@ -262,21 +263,26 @@ class Saga(BaseSaga, Generic[Tx]):
     def step(self, name: str, action: Callable[[str], T], *,
              undo: Callable[[str, T | None], object] | None = None,
              retry_delays: Delays = ..., undo_retry_delays: Delays = ...,
-             returns: type[T] | None = None) -> T: ...
+             returns: type[T] | None = None, timeout: Duration | None = None) -> T: ...
     @overload
     def step(self, name: str, action: Callable[[str, In], T], *, input: In,
              undo: Callable[[str, In, T | None], object] | None = None,
              retry_delays: Delays = ..., undo_retry_delays: Delays = ...,
-             returns: type[T] | None = None) -> T: ...
+             returns: type[T] | None = None, timeout: Duration | None = None) -> T: ...
     def step(self, name: str, action: Callable[..., object], *, input: object = NO_INPUT,
              undo: Callable[..., object] | None = None, retry_delays: Delays = RETRY_DELAYS,
-             undo_retry_delays: Delays = UNDO_RETRY_DELAYS, returns: type | None = None) -> Any:
+             undo_retry_delays: Delays = UNDO_RETRY_DELAYS, returns: type | None = None,
+             timeout: Duration | None = None) -> Any:
         """Runs `action(key)` at least once, without a transaction. Pass the key on as an idempotency key.
 
         `undo(key, result)` gets the same key. Its result is None if the action's outcome is unknown. An `input` is
         stored, and the calls are then `action(key, input)` and `undo(key, input, result)`.
+
+        An attempt of either fails after `timeout`. With one, both run on a thread of their own, which has the context
+        variables but not the thread-local state of the caller.
         """
-        return run_now(self._user_code(Outside, name, action, undo, input, retry_delays, undo_retry_delays, returns))
+        return run_now(self._user_code(Outside, name, action, undo, input, retry_delays, undo_retry_delays, returns,
+                                       timeout))
 
     def call(self, name: str, command: str, payload: object = None, *, undo: str | None = None,
              timeout: Duration | None = None, retry_delays: Delays = (),
@@ -373,17 +379,19 @@ class AsyncSaga(BaseSaga, Generic[Tx]):
     async def step(self, name: str, action: Callable[[str], Awaitable[T]], *,
                    undo: Callable[[str, T | None], Awaitable[object]] | None = None,
                    retry_delays: Delays = ..., undo_retry_delays: Delays = ...,
-                   returns: type[T] | None = None) -> T: ...
+                   returns: type[T] | None = None, timeout: Duration | None = None) -> T: ...
     @overload
     async def step(self, name: str, action: Callable[[str, In], Awaitable[T]], *, input: In,
                    undo: Callable[[str, In, T | None], Awaitable[object]] | None = None,
                    retry_delays: Delays = ..., undo_retry_delays: Delays = ...,
-                   returns: type[T] | None = None) -> T: ...
+                   returns: type[T] | None = None, timeout: Duration | None = None) -> T: ...
     @_must_be_awaited
     async def step(self, name: str, action: Callable[..., object], *, input: object = NO_INPUT,
                    undo: Callable[..., object] | None = None, retry_delays: Delays = RETRY_DELAYS,
-                   undo_retry_delays: Delays = UNDO_RETRY_DELAYS, returns: type | None = None) -> Any:
-        return await self._user_code(Outside, name, action, undo, input, retry_delays, undo_retry_delays, returns)
+                   undo_retry_delays: Delays = UNDO_RETRY_DELAYS, returns: type | None = None,
+                   timeout: Duration | None = None) -> Any:
+        return await self._user_code(Outside, name, action, undo, input, retry_delays, undo_retry_delays, returns,
+                                     timeout)
 
     @_must_be_awaited
     async def call(self, name: str, command: str, payload: object = None, *, undo: str | None = None,

@@ -1,18 +1,23 @@
 """The methods of Client that start, signal, cancel and read a saga."""
 
+import asyncio
+import time
 from typing import Any, TypeVar, overload
 
 from .._async_drivers import ASYNC_CALLS
 from .._drivers import SYNC, Operation, adapt
+from .._errors import Duration
 from .._event import new_id
 from .._policy import whole_number
 from .._statements import Statements, Steps, check_names
 from .._writer import Writer
 from .api import SagaDefinition, input_json
 from .journal import CANCEL, SIGNAL, Journal, Row
+from .reading import SagaPage, Waiting, page
 from .values import (
     SagaInfo,
     SagaKey,
+    SagaState,
     SendOutcome,
     check_name,
     check_queue,
@@ -24,6 +29,7 @@ from .values import (
 )
 
 In = TypeVar("In")
+Out = TypeVar("Out")
 T = TypeVar("T")
 AnySaga = SagaDefinition[Any, Any] | str
 CANCELLATION: Row = CANCEL, "done", "", "null"
@@ -84,6 +90,51 @@ class SagaCalls(Writer):
     async def aget_saga(self, db: object, saga: AnySaga, key: SagaKey) -> SagaInfo | None:
         return await adapt(ASYNC_CALLS, db, self._tables).run_anywhere(self._info(saga, key))
 
+    @overload
+    def wait_for_saga(self, db: object, saga: SagaDefinition[Any, Out], key: SagaKey, *,
+                      timeout: Duration | None = 30) -> Out: ...
+    @overload
+    def wait_for_saga(self, db: object, saga: str, key: SagaKey, *, timeout: Duration | None = 30) -> Any: ...
+    def wait_for_saga(self, db: object, saga: AnySaga, key: SagaKey, *, timeout: Duration | None = 30) -> Any:
+        """Polls until the saga has completed, and returns its result. No transaction may be open.
+
+        Raises SagaFailed if it ends in another way, TimeoutError, or LookupError if there is no such saga.
+        """
+        driver = adapt(SYNC, db, self._tables)
+        waiting = Waiting(timeout, driver.is_busy())
+        while not (info := waiting.if_completed(driver.run_anywhere(self._info(saga, key)))):
+            time.sleep(waiting.pause)
+        return _result_of(saga, info)
+
+    @overload
+    async def await_for_saga(self, db: object, saga: SagaDefinition[Any, Out], key: SagaKey, *,
+                             timeout: Duration | None = 30) -> Out: ...
+    @overload
+    async def await_for_saga(self, db: object, saga: str, key: SagaKey, *, timeout: Duration | None = 30) -> Any: ...
+    async def await_for_saga(self, db: object, saga: AnySaga, key: SagaKey, *, timeout: Duration | None = 30) -> Any:
+        driver = adapt(ASYNC_CALLS, db, self._tables)
+        waiting = Waiting(timeout, await driver.is_busy())
+        while not (info := waiting.if_completed(await driver.run_anywhere(self._info(saga, key)))):
+            await asyncio.sleep(waiting.pause)
+        return _result_of(saga, info)
+
+    def list_sagas(self, db: object, saga: AnySaga | None = None, *, state: SagaState | None = None,
+                   stuck: bool = False, limit: int = 100, after: str | None = None) -> SagaPage:
+        """Returns a page of the sagas that match all options, newest first. It needs no transaction.
+
+        It reads the table until the page is full, so a filter that few sagas match is slow.
+        """
+        return adapt(SYNC, db, self._tables).run_anywhere(self._page(saga, state, stuck, limit, after))
+
+    async def alist_sagas(self, db: object, saga: AnySaga | None = None, *, state: SagaState | None = None,
+                          stuck: bool = False, limit: int = 100, after: str | None = None) -> SagaPage:
+        return await adapt(ASYNC_CALLS, db, self._tables).run_anywhere(self._page(saga, state, stuck, limit, after))
+
+    def _page(self, saga: AnySaga | None, state: SagaState | None, stuck: bool, limit: int,
+              after: str | None) -> Operation[SagaPage]:
+        name = None if saga is None else name_of(saga)
+        return lambda sql: page(Journal(self, sql), name, state, stuck, limit, after)
+
     def _start(self, saga: AnySaga, key: SagaKey, input: object, queue: str | None,
                version: int | None = None) -> Operation[str]:
         default = saga.version if isinstance(saga, SagaDefinition) else 0
@@ -113,6 +164,11 @@ def name_of(saga: AnySaga) -> str:
 
 def id_of(saga: AnySaga, key: SagaKey) -> str:
     return saga_id(name_of(saga), key_text(key))
+
+
+def _result_of(saga: AnySaga, info: SagaInfo) -> Any:
+    declared = saga._result if isinstance(saga, SagaDefinition) else None
+    return declared.read_if_fitting(info.result) if declared else info.result
 
 
 def _queue_of(saga: AnySaga, queue: str | None) -> str:

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple, cast
 from .._event import Event, new_id, to_json
 from .._statements import Due, Reply, Statement, Statements, Steps, text_of
 from .._writer import Writer
-from .values import FINISHED, Entry, Instance, Line, SagaInfo, SagaState, SendOutcome, clean_code, saga_id
+from .values import FINISHED, Entry, Instance, Line, SagaInfo, SendOutcome, clean_code, saga_id
 
 STEP, SIGNAL, REPLY = "local/step/", "local/signal/", "local/reply/"
 INPUT, REFUSAL = "local/input/", "local/refusal/"
@@ -120,13 +120,15 @@ class Journal:
     # What a turn reads.
 
     def instance(self, id: str) -> Steps[Instance | None]:
-        rows = yield ("SELECT saga, saga_key, parent_id, state, failure_code, stuck_reason, version, row_version,"
-                      f" progress, saga_data FROM {self.tables}saga_instances WHERE id = ?", (id,))
-        if not rows:
-            return None
-        saga, key, parent, state, code, reason, version, row_version, progress, input = rows[0]
-        return Instance(id, text_of(saga), text_of(key), parent and text_of(parent), text_of(state), text_of(code),
-                        text_of(reason), version, row_version, json.loads(progress), text_of(input))
+        found = yield from self.instances("id = ?", (id,), input="saga_data")
+        return found[0] if found else None
+
+    def instances(self, where: str, values: tuple[object, ...], input: str = "'null'") -> Steps[list[Instance]]:
+        rows = yield ("SELECT id, saga, saga_key, parent_id, state, failure_code, stuck_reason, version, row_version,"
+                      f" progress, {input} FROM {self.tables}saga_instances WHERE {where}", values)
+        return [Instance(text_of(id), text_of(saga), text_of(key), parent and text_of(parent), text_of(state),
+                         text_of(code), text_of(reason), version, row_version, json.loads(progress), text_of(stored))
+                for id, saga, key, parent, state, code, reason, version, row_version, progress, stored in rows]
 
     def entries(self, id: str) -> Steps[tuple[dict[str, Entry], dict[str, str]]]:
         """Returns the steps in order, and their inputs and refusals by the names of those rows."""
@@ -210,9 +212,7 @@ class Journal:
         if not (instance := (yield from self.instance(id))):
             return None
         result = (yield from self.row(id, RESULT)) if instance.state == "completed" else None
-        return SagaInfo(id, instance.saga, instance.key, cast(SagaState, instance.state), instance.version,
-                        instance.state in FINISHED, json.loads(result[3]) if result else None, instance.failure_code,
-                        instance.stuck_reason, instance.progress.get("wait", {}).get("step"))
+        return instance.info(json.loads(result[3]) if result else None)
 
     # What a turn writes.
 

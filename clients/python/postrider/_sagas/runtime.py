@@ -6,15 +6,18 @@ A turn is written once, as coroutines. For a plain function none of them ever wa
 import asyncio
 import contextvars
 import inspect
+import threading
 import time
 import types
 from collections.abc import AsyncIterator, Callable, Coroutine, Generator, Iterator
+from concurrent.futures import Future, wait
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager, suppress
 from typing import Any, TypeVar, cast
 
 from .._async_drivers import ASYNC, aunsuppressed
 from .._attempt import Attempt
 from .._drivers import SYNC, Operation, adapt, no_transaction, unsuppressed
+from .._errors import Retry
 from .._progress import HeldProgress
 from .._slots import aslot, slot, slots_of, slots_of_method, turn_of
 from .._transactions import connection_for, holding_progress
@@ -89,6 +92,29 @@ class Runtime:
     async def call(self, function: Callable[..., object], *arguments: object) -> object:
         return function(*arguments)
 
+    async def call_within(self, seconds: float, function: Callable[[], object],
+                          if_late: Callable[[object], None]) -> object:
+        """A thread cannot be stopped. If it ends after the timeout, it calls `if_late` with its result or None."""
+        def run() -> None:
+            result = error = None
+            try:
+                result = function()
+            except BaseException as raised:
+                error = raised
+            if not outcome.set_running_or_notify_cancel():
+                return if_late(result)
+            return outcome.set_exception(error) if error else outcome.set_result(result)
+
+        outcome: Future[object] = Future()
+        threading.Thread(target=contextvars.copy_context().run, args=[run], name="postrider-step", daemon=True).start()
+        wait([outcome], seconds)
+        if outcome.cancel():
+            raise Retry("timeout")
+        return outcome.result()
+
+    async def extend(self, seconds: float) -> None:
+        self.attempt.update(extend=seconds)
+
     async def call_in_transaction(self, function: Callable[..., object], *arguments: object) -> object:
         with self.driver.deferring_commits() as connection:
             return function(connection, *arguments)
@@ -141,6 +167,20 @@ class AsyncRuntime(Runtime):
     async def call(self, function: Callable[..., object], *arguments: object) -> object:
         result = function(*arguments)
         return await result if inspect.isawaitable(result) else result
+
+    async def call_within(self, seconds: float, function: Callable[[], object],
+                          if_late: Callable[[object], None]) -> object:
+        """The task is cancelled, and has ended when this returns."""
+        deadline = time.monotonic() + seconds
+        try:
+            return await asyncio.wait_for(self.call(function), seconds)
+        except asyncio.TimeoutError:
+            if time.monotonic() < deadline - 0.001:  # It is the action's own.
+                raise
+            raise Retry("timeout") from None
+
+    async def extend(self, seconds: float) -> None:
+        await self.attempt.aupdate(extend=seconds)
 
     async def call_in_transaction(self, function: Callable[..., object], *arguments: object) -> object:
         async with self.driver.deferring_commits():

@@ -28,7 +28,6 @@ from .values import (
     Entry,
     Instance,
     Line,
-    StepInfo,
     clean_code,
     json_of,
 )
@@ -100,7 +99,6 @@ class Turn:
         self.displaced: set[str] = set()
         """What stored commands and children were given, where the function gives them something else now."""
         self.patches: dict[str, bool] = {}
-        self.current_step: StepInfo | None = None
         self.stopped: Stop | None = None
         self.active: str | None = None
         self.has_ended = self.is_cancelled = False

@@ -1,10 +1,13 @@
 """The steps whose action and undo are functions of the user."""
 
 import asyncio
+import contextlib
+import copy
 import functools
 import inspect
 import json
 from collections.abc import Callable
+from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -13,14 +16,20 @@ from .._statements import MAX_DELAY_MS
 from .._values import check_read_back, is_parsed_json
 from .captures import Captures
 from .journal import STEP
+from .runtime import Runtime, run_now
 from .steps import Step, other_input
 from .stops import Interrupted, Stop, Stuck
+from .turn import Turn, as_job
 from .typed import is_same_input, restored
 from .values import Entry, Line, StepInfo, clean_code, derive, json_of
 
 FREE_LOSSES = 4
 GUARD = "postrider_saga"
 NO_INPUT: Any = object()
+ALWAYS_ALLOWED_SECONDS = 480
+"""The timeout of a turn's job leaves a step this much time, with a minute to spare."""
+
+current_step: ContextVar[StepInfo | None] = ContextVar("postrider_step", default=None)
 
 
 @dataclass
@@ -32,6 +41,7 @@ class UserCode(Step):
     input: object
     read: Callable[[str], object]
     returns: type | None
+    timeout_ms: int | None
     captures: Captures | None = field(default=None, init=False)
     has_run: bool = field(default=False, init=False)
 
@@ -92,8 +102,8 @@ class UserCode(Step):
                 if not await turn.is_due(wait):
                     return await turn.keep_waiting(entry)
         with turn.runtime.watching_loop() as is_loop_closing:
+            token = current_step.set(self.describe(entry, undoing))
             try:
-                self.describe(entry, undoing)
                 await self.perform(entry, undoing)
             except (Stop, KeyboardInterrupt, GeneratorExit):
                 raise
@@ -106,7 +116,7 @@ class UserCode(Step):
                     raise Interrupted(Postponed("loop_closed", 0.1)) from None
                 await self.record_failure(entry, undoing, error)
             finally:
-                turn.current_step = None
+                current_step.reset(token)
 
     async def record_failure(self, entry: Entry, undoing: bool, error: BaseException) -> None:
         turn = self.turn
@@ -144,10 +154,10 @@ class UserCode(Step):
             return self.compensation, (*input, None if entry.result == "null" else self.read(entry.result))
         return self.action, input
 
-    def describe(self, entry: Entry, undoing: bool) -> None:
+    def describe(self, entry: Entry, undoing: bool) -> StepInfo:
         """Precedes the write with which an attempt begins."""
         is_retry = entry.undo == "started" if undoing else not self.is_new
-        self.turn.current_step = StepInfo(self.name, entry.attempts + 1, is_retry)
+        return StepInfo(self.name, entry.attempts + 1, is_retry)
 
     def result_of(self, value: object, undoing: bool) -> str:
         if undoing:
@@ -212,6 +222,7 @@ class Transaction(UserCode):
 
 class Outside(UserCode):
     kind = "step"
+    late_entry: Entry
 
     @property
     def key(self) -> str:
@@ -234,13 +245,35 @@ class Outside(UserCode):
         await turn.runtime.release()
         function, arguments = self.function_for(entry, undoing)
         self.has_run = True
-        result = self.result_of(await turn.runtime.call(function, self.key, *arguments), undoing)
+        result = self.result_of(await self.call(functools.partial(function, self.key, *arguments), undoing), undoing)
         self.late_entry = entry._replace(result=result)
         async with turn.transaction():
             await self.succeed(entry, undoing, result)
 
+    async def call(self, function: Callable[[], object], undoing: bool) -> object:
+        runtime = self.turn.runtime
+        if self.timeout_ms is None:
+            return await runtime.call(function)
+        if (seconds := self.timeout_ms / 1000) > ALWAYS_ALLOWED_SECONDS:
+            await runtime.extend(seconds + 60)
+        needs_undo = not undoing and self.undo_state
+        return await runtime.call_within(seconds, function, self.end_late if needs_undo else lambda _: None)
+
+    def end_late(self, result: object) -> None:
+        """Runs on the thread of an action that has outlived its timeout, and so needs a connection of its own."""
+        late, runtime = copy.copy(self), self.turn.runtime
+        late.turn = Turn(self.turn.definition, Runtime(runtime.attempt, runtime.connect, runtime.tables))
+        late.turn.instance = self.turn.instance
+        with contextlib.suppress(Exception, Stuck):  # The undo then gets None, as for any unknown outcome.
+            late.late_entry = self.late_entry._replace(result=late.result_of(result, False))
+        try:
+            run_now(as_job(late.turn.runtime, late.undo_if_late()))
+        except Outcome as error:
+            late.turn.log_error(f"has run {self.name!r} beyond its timeout, and could not check whether it needs to be"
+                                " undone again. Check its effect by hand.", error)
+
     async def undo_if_late(self) -> None:
-        """If this worker was frozen, its action may have taken effect after another worker gave the step up."""
+        """If this worker was frozen, or after a timeout, the action may have taken effect after its undo."""
         turn = self.turn
         async with turn.plain_transaction():
             row = await turn.sql(lambda journal: journal.row(turn.instance.id, STEP + self.name))
@@ -248,7 +281,7 @@ class Outside(UserCode):
         if stored.status != "refused" and stored.undo in ("", "due"):
             return
         await turn.runtime.release()
-        turn.current_step = StepInfo(self.name, 1, True)
+        token = current_step.set(StepInfo(self.name, 1, True))
         try:
             function, arguments = self.function_for(self.late_entry, True)
             turn.check_returned(self.name, await turn.runtime.call(function, self.key, *arguments))
@@ -257,3 +290,5 @@ class Outside(UserCode):
             kind = type(error).__name__
             async with turn.plain_transaction():
                 await turn.sql(lambda journal: journal.report_late_undo(turn.instance.id, self.name, kind))
+        finally:
+            current_step.reset(token)

@@ -5,7 +5,7 @@ import json
 import re
 import uuid
 from dataclasses import dataclass
-from typing import Any, Literal, NamedTuple
+from typing import Any, Literal, NamedTuple, cast
 
 from .._errors import Refused
 from .._event import to_json
@@ -119,6 +119,10 @@ class Instance:
     def is_untouched(self) -> bool:
         """Whether no worker has written to it yet."""
         return not self.version or not self.progress["history_size"]
+
+    def info(self, result: object = None) -> SagaInfo:
+        return SagaInfo(self.id, self.saga, self.key, cast(SagaState, self.state), self.version, self.state in FINISHED,
+                        result, self.failure_code, self.stuck_reason, self.progress.get("wait", {}).get("step"))
 
 
 class Line(NamedTuple):

@@ -6,8 +6,8 @@ import type { Statement, Steps } from "../steps.js";
 import { type JobOptions, newJob } from "../writes.js";
 import { parseStored } from "../json.js";
 import {
-  cleanCode, derive, type Entry, type Instance, isFinished, type Line, MAX_VALUE_BYTES, type Progress, type SagaInfo,
-  type SagaState, type SendOutcome,
+  cleanCode, derive, type Entry, infoOf, type Instance, isFinished, type Line, MAX_VALUE_BYTES, type Progress,
+  type SagaInfo, type SagaState, type SendOutcome,
 } from "./values.js";
 
 export const STEP = "local/step/";
@@ -167,16 +167,21 @@ export class Journal {
   // What a turn reads.
 
   *instance(id: string): Steps<Instance | undefined> {
-    const [row] = yield [
-      `SELECT saga, saga_key, parent_id, state, failure_code, stuck_reason, version, row_version, progress, saga_data
-       FROM ${this.instances} WHERE id = ?`,
-      [id],
+    return (yield* this.select("id = ?", [id], "saga_data"))[0];
+  }
+
+  *select(where: string, values: string[], inputColumn = "'null' AS saga_data"): Steps<Instance[]> {
+    const rows = yield [
+      `SELECT id, saga, saga_key, parent_id, state, failure_code, stuck_reason, version, row_version, progress,
+         ${inputColumn} FROM ${this.instances} WHERE ${where}`,
+      values,
     ];
-    if (!row) return undefined;
-    const [saga = "", key = "", parentId, state, failureCode = "", stuckReason = "", version, rowVersion, progress,
-      input = "null"] = row.map((value) => (value === null ? undefined : textOf(value)));
-    return { id, saga, key, parentId, state: state as SagaState, failureCode, stuckReason, version: Number(version),
-      rowVersion: Number(rowVersion), progress: progressOf(progress), input };
+    return rows.map((row) => {
+      const [id = "", saga = "", key = "", parentId, state, failureCode = "", stuckReason = "", version, rowVersion,
+        progress, input = "null"] = row.map((value) => (value === null ? undefined : textOf(value)));
+      return { id, saga, key, parentId, state: state as SagaState, failureCode, stuckReason, version: Number(version),
+        rowVersion: Number(rowVersion), progress: progressOf(progress), input };
+    });
   }
 
   *steps(id: string): Steps<StoredSteps> {
@@ -291,10 +296,8 @@ export class Journal {
   *info(id: string): Steps<SagaInfo | undefined> {
     const instance = yield* this.instance(id);
     if (!instance) return undefined;
-    const { saga: name, key, state, version, failureCode, stuckReason, progress } = instance;
-    const row = state === "completed" && !progress.erased ? yield* this.row(id, RESULT) : undefined;
-    return { id, name, key, state, version, finished: isFinished(state), result: row && parseStored(row[3]),
-      failureCode, stuckReason, waitingFor: progress.wait?.step };
+    const row = instance.state === "completed" && !instance.progress.erased ? yield* this.row(id, RESULT) : undefined;
+    return infoOf(instance, row && parseStored(row[3]));
   }
 
   // What a turn writes.

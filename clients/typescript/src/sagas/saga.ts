@@ -30,6 +30,11 @@ export interface InputStepOptions<Input, Undo> extends StepOptions<Undo> {
   input: Input;
 }
 
+export interface StepTimeout {
+  /** An attempt of the action or of the undo fails after that long, and `saga.currentStep.signal` aborts. */
+  timeoutMs?: number;
+}
+
 /** `undo` is the type of the command that undoes the call. */
 export interface CallOptions extends StepOptions<string> {
   /** Without it, the call waits for ever. */
@@ -104,16 +109,18 @@ export class Saga<Tx = unknown> {
   step<Input, T>(
     name: string,
     action: (idempotencyKey: string, input: Stored<Input>) => T,
-    options: InputStepOptions<
+    options: StepTimeout & InputStepOptions<
       Input, (idempotencyKey: string, input: Stored<Input>, result: Stored<Awaited<T>> | undefined) => unknown>,
   ): Promise<Stored<Awaited<T>>>;
   step<T>(
     name: string,
     action: (idempotencyKey: string) => T,
-    options?: StepOptions<(idempotencyKey: string, result: Stored<Awaited<T>> | undefined) => unknown>,
+    options?: StepTimeout & StepOptions<(idempotencyKey: string, result: Stored<Awaited<T>> | undefined) => unknown>,
   ): Promise<Stored<Awaited<T>>>;
-  step(name: string, action: unknown, options: StepOptions<unknown> = {}): Promise<unknown> {
-    return this.#reach(new OutsideStep(this.#turn, name, ...codeOf(action, options)));
+  step(name: string, action: unknown, options: StepTimeout & StepOptions<unknown> = {}): Promise<unknown> {
+    const code = codeOf(action, options, "timeoutMs");
+    const timeoutMs = options.timeoutMs == null ? undefined : numberIn("timeoutMs", options.timeoutMs, 1, 86_400_000);
+    return this.#reach(new OutsideStep(this.#turn, name, ...code, timeoutMs));
   }
 
   /** Sends an event of the type `command` to a participant, and returns the payload of its reply. */
@@ -280,9 +287,9 @@ function delaysOf({ retryDelaysMs, undoRetryDelaysMs }: StepOptions<unknown>, by
   };
 }
 
-function codeOf(action: unknown, options: StepOptions<unknown>): [Delays, UserCode] {
+function codeOf(action: unknown, options: StepOptions<unknown>, ...further: string[]): [Delays, UserCode] {
   checkFunction("A step's action", action);
-  checkOptions(options, [...STEP_OPTIONS, "input"]);
+  checkOptions(options, [...STEP_OPTIONS, "input", ...further]);
   const undo = options.undo == null ? undefined : checkFunction("A step's undo", options.undo);
   const input = "input" in options ? jsonOf("A step's input", options.input) : undefined;
   return [delaysOf(options, RETRY_DELAYS_MS), { action: action as Code, undo: undo as Code | undefined, input }];

@@ -2,7 +2,7 @@
 
 import { AsyncResource } from "node:async_hooks";
 import { isUnpreparable } from "../database_errors.js";
-import { Refused } from "../errors.js";
+import { Refused, Retry } from "../errors.js";
 import { Postponed } from "../postponed.js";
 import { OUTCOME, typeName } from "../reasons.js";
 import type { Outcome } from "../results.js";
@@ -19,6 +19,8 @@ import {
 
 const GUARD = "postrider_saga";
 const FREE_LOSSES = 4;
+/** The timeout of a turn's job leaves a step this much time, with a minute to spare. */
+const ALWAYS_ALLOWED_MS = 480_000;
 
 export interface UserCode {
   action: Code;
@@ -81,7 +83,8 @@ export abstract class UserStep extends Step {
 
   /** Precedes the write with which an attempt begins. */
   protected describe({ attempts, undo }: Entry, isUndo: boolean): StepInfo {
-    return { name: this.name, attempt: attempts + 1, isRetry: isUndo ? undo === "started" : !this.isNew };
+    const isRetry = isUndo ? undo === "started" : !this.isNew;
+    return { name: this.name, attempt: attempts + 1, isRetry, signal: this.turn.signal };
   }
 
   protected codeFor({ status, result }: Entry, isUndo: boolean): (given: unknown) => unknown {
@@ -201,6 +204,10 @@ export class OutsideStep extends UserStep {
   /** The entry once this turn has started the action, and with its result once that has returned. */
   private ran: Entry | undefined;
 
+  constructor(turn: Owner, name: string, delays: Delays, code: UserCode, private readonly timeoutMs?: number) {
+    super(turn, name, delays, code);
+  }
+
   override async run(entry: Entry): Promise<void> {
     try {
       await super.run(entry);
@@ -215,27 +222,63 @@ export class OutsideStep extends UserStep {
     const [entry, history] = this.begin(given, isUndo);
     await this.ledger.transaction((journal) => this.save(journal, entry, history), { isNewWork: !isUndo });
     this.ran = entry;
-    const result = this.resultOf(await this.call(entry, isUndo, info), isUndo);
+    const result = this.resultOf(await this.callInTime(entry, isUndo, info), isUndo);
     this.ran = { ...entry, status: "ok", result };
     await this.ledger.transaction((journal) => this.succeed(journal, entry, isUndo, result));
   }
 
-  private async call(entry: Entry, isUndo: boolean, info: StepInfo): Promise<unknown> {
+  /** A promise cannot be stopped, so an action that ends after its timeout may need to be undone again. */
+  private async callInTime(entry: Entry, isUndo: boolean, info: StepInfo): Promise<unknown> {
+    const { timeoutMs } = this;
+    if (timeoutMs === undefined) return this.as(info, () => this.call(entry, isUndo));
+    if (timeoutMs > ALWAYS_ALLOWED_MS) await this.ledger.runtime.attempt.update({ extendMs: timeoutMs + 60_000 });
+    const controller = new AbortController();
+    const stopWithJob = () => controller.abort(info.signal.reason);
+    info.signal.addEventListener("abort", stopWithJob);
+    let timer: NodeJS.Timeout | undefined;
+    return this.as({ ...info, signal: controller.signal }, () => new Promise((resolve, reject) => {
+      const work = this.call(entry, isUndo);
+      work.then(resolve, reject);
+      timer = setTimeout(() => {
+        reject(new Retry("timeout"));
+        controller.abort(new DOMException("The step has timed out.", "TimeoutError"));
+        if (!isUndo && this.undoState) void this.endLate(entry, work);
+      }, timeoutMs);
+    })).finally(() => {
+      clearTimeout(timer);
+      info.signal.removeEventListener("abort", stopWithJob);
+    });
+  }
+
+  private async endLate(entry: Entry, work: Promise<unknown>): Promise<void> {
+    const ran = await work.then((value): Entry => ({ ...entry, status: "ok", result: this.resultOf(value, false) }))
+      .catch(() => entry);
+    await this.undoIfLate(ran).catch((error: unknown) => this.turn.report(
+      `has run "${this.name}" beyond its timeout, and could not check whether it needs to be undone again.` +
+      " Check its effect by hand.", error));
+  }
+
+  private async as(info: StepInfo, body: () => Promise<unknown>): Promise<unknown> {
     try {
       this.turn.currentStep = info;
-      return await this.codeFor(entry, isUndo)(derive(this.sagaId, this.name, "action"));
+      return await body();
     } finally {
-      this.turn.currentStep = undefined;
+      if (this.turn.currentStep === info) this.turn.currentStep = undefined;
     }
   }
 
-  /** If this worker was frozen, its action may have taken effect after another worker gave the step up. */
+  private async call(entry: Entry, isUndo: boolean): Promise<unknown> {
+    return await this.codeFor(entry, isUndo)(derive(this.sagaId, this.name, "action"));
+  }
+
+  /** If this worker was frozen, or after a timeout, the action may have taken effect after its undo. */
   private async undoIfLate(ran: Entry): Promise<void> {
     const { ledger: { runtime }, sagaId, name } = this;
     const stored = await runtime.plain((journal) => journal.entry(sagaId, name));
     if (!stored || (stored.status !== "refused" && (stored.undo === "" || stored.undo === "due"))) return;
     try {
-      this.resultOf(await this.call(ran, true, { name, attempt: 1, isRetry: true }), true);
+      const info = { name, attempt: 1, isRetry: true, signal: new AbortController().signal };
+      this.resultOf(await this.as(info, () => this.call(ran, true)), true);
     } catch (error) {
       await this.turn.report(`has run "${name}" after its undo, and has failed to undo it again.`, error);
       await runtime.plain((journal) => journal.reportLateUndo(sagaId, name, typeName(error)));

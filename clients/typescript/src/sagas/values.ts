@@ -17,8 +17,9 @@ export const MAX_VERSION = 2 ** 31 - 1;
 export const MAX_DELAY_MS = 3650 * 86_400_000;
 const CONTROL_CHARACTERS = /[^ -~\u0080-\uffff]/g;
 
-export type SagaState = "running" | "waiting" | "compensating" | "completed" | "compensated" | "undo_failed"
-  | "needs_decision" | "needs_version" | "cancelled" | "abandoned";
+export const SAGA_STATES = ["running", "waiting", "compensating", "completed", "compensated", "undo_failed",
+  "needs_decision", "needs_version", "cancelled", "abandoned"] as const;
+export type SagaState = (typeof SAGA_STATES)[number];
 export type SagaKey = string | number | bigint;
 
 /**
@@ -75,6 +76,8 @@ export interface StepInfo {
   readonly attempt: number;
   /** True if it has been started before. The earlier run of a `step` may have taken effect. */
   readonly isRetry: boolean;
+  /** Aborts at the step's timeout, and when its job should stop. */
+  readonly signal: AbortSignal;
 }
 
 /** A step has used up its attempts, or a child saga has not completed. The step has already been undone. */
@@ -163,6 +166,12 @@ export interface Instance {
 export type Line = [what: string, step: string, note: string];
 
 export const isFinished = (state: string) => ["completed", "compensated", "cancelled", "abandoned"].includes(state);
+
+export function infoOf(instance: Instance, result?: unknown): SagaInfo {
+  const { id, saga: name, key, state, version, failureCode, stuckReason, progress } = instance;
+  return { id, name, key, state, version, finished: isFinished(state), result, failureCode, stuckReason,
+    waitingFor: progress.wait?.step };
+}
 
 /** Whether no worker has written to it yet. */
 export const isUntouched = ({ version, progress }: Instance) => version === 0 || progress.history_size === 0;

@@ -80,8 +80,20 @@ func (a actor[Tx]) act(ctx context.Context, saga *postrider.Saga[Tx], label stri
 		Value any
 	}
 	step := postrider.StepFrom(ctx)
-	ask(object{"ask": "act", "key": saga.Key, "label": label, "idempotency_key": key, "input": input, "result": result,
-		"tenant": a.tenant, "attempt": step.Attempt, "is_retry": step.IsRetry}, &answer)
+	answered := make(chan struct{})
+	go func() {
+		defer close(answered)
+		ask(object{"ask": "act", "key": saga.Key, "label": label, "idempotency_key": key, "input": input, "result": result,
+			"tenant": a.tenant, "attempt": step.Attempt, "is_retry": step.IsRetry}, &answer)
+	}()
+	select {
+	case <-answered:
+	case <-ctx.Done():
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+			return nil, ctx.Err()
+		}
+		<-answered
+	}
 	switch answer.Then {
 	case "refuse":
 		return nil, postrider.Refuse(answer.Value.(string))
@@ -165,6 +177,9 @@ func (a actor[Tx]) perform(saga *postrider.Saga[Tx], op operation) (any, error) 
 	case "transaction":
 		return a.transaction(saga, op, options)
 	case "step":
+		if op.TimeoutMs != nil {
+			options.Timeout = timeout
+		}
 		return a.step(saga, op, options)
 	case "tenant":
 		a.tenant = op.Name
@@ -240,6 +255,8 @@ func (a actor[Tx]) work(ctx context.Context) error {
 }
 
 type request struct {
+	postrider.SagaFilter
+	Ms                         int64
 	Op, Saga, Key, Queue, Name string
 	Input, Value               json.RawMessage
 	IdempotencyKey             string `json:"idempotency_key"`
@@ -254,6 +271,14 @@ func (a actor[Tx]) respond(ctx context.Context, tx Tx, r request) (any, error) {
 		return a.client.StartSaga(ctx, tx, postrider.NewSaga{SagaRef: saga, Input: r.Input, Version: r.Version})
 	case "signal":
 		return a.client.TrySignalSaga(ctx, tx, saga, postrider.NewSignal{Name: r.Name, Value: r.Value, IdempotencyKey: r.IdempotencyKey})
+	case "list":
+		filter, keys := r.SagaFilter, []string{}
+		filter.Name = r.Saga
+		page, err := a.client.ListSagas(ctx, tx, filter)
+		for _, each := range page.Sagas {
+			keys = append(keys, each.Key)
+		}
+		return object{"keys": keys, "next": page.Next}, err
 	case "cancel":
 		return a.client.TryCancelSaga(ctx, tx, saga)
 	}
@@ -267,6 +292,22 @@ func (a actor[Tx]) respond(ctx context.Context, tx Tx, r request) (any, error) {
 		"stuck_reason": info.StuckReason, "version": info.Version}, nil
 }
 
+func (a actor[Tx]) waitFor(ctx context.Context, r request) any {
+	ctx, cancel := context.WithTimeout(ctx, durations(r.Ms)[0])
+	defer cancel()
+	info, err := a.client.WaitForSaga(ctx, postrider.SagaRef{Name: r.Saga, Key: r.Key})
+	switch {
+	case errors.Is(err, postrider.ErrSagaFailed):
+		return info.State
+	case errors.Is(err, context.DeadlineExceeded):
+		return "timeout"
+	case errors.Is(err, postrider.ErrSagaNotFound):
+		return "not_found"
+	}
+	check(err)
+	return info.Result
+}
+
 func (a actor[Tx]) serveRequests(ctx context.Context) error {
 	for input := json.NewDecoder(os.Stdin); ; {
 		var next request
@@ -274,6 +315,10 @@ func (a actor[Tx]) serveRequests(ctx context.Context) error {
 			return nil
 		} else if err != nil {
 			return err
+		}
+		if next.Op == "wait" {
+			check(json.NewEncoder(os.Stdout).Encode(object{"result": a.waitFor(ctx, next)}))
+			continue
 		}
 		var response object
 		if err := a.client.InTransaction(ctx, func(tx Tx) error {
