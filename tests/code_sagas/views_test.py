@@ -54,8 +54,8 @@ class Views(Case):
 
         flow = self.flow(step("a"), wait("one"), call("b"), wait("two", "yes"), BUG).start()
         flow.waits_at("one")
-        for words in (["signal", "one", "--value={"], ["signal", "one", "--value", ""], ["answer", "a", "ok", "--value=1"],
-                      ["answer", "one", "refused", "--value=1"]):
+        for words in (["signal", "one", "--value={"], ["signal", "one", "--value", ""],
+                      ["answer", "a", "ok", "--value=1"], ["answer", "one", "refused", "--value=1"]):
             operator(*words, codes=(64, 65))
         for name, words in (("one", ["signal", "one", '--value={"by": "s3cr3t"}']),
                             ("b", ["answer", "b", "ok", f"--value=[{2**64 - 1}]"]),
