@@ -85,6 +85,9 @@ Result<void> repair_action(SagaAction action, CodeStep& step) {
     return repair_refused(
         "this step only waits. Use `saga signal`, or end the wait with `saga skip-step`.");
   }
+  // A transaction that is still `started` has never committed, so there is nothing to undo.
+  if (action == SagaAction::skip_step && step.kind == "transaction" && step.status == "started")
+    step.skipped = true;
   if (action == SagaAction::retry_step) {
     if (step.status != "started") ++step.round;
     step.status = "started";
@@ -128,6 +131,10 @@ Result<void> repair_step(const CodeSaga& saga, const CodeIntervention& asked, Co
   if (asked.action == SagaAction::skip_step && saga.stuck_step == step.name &&
       saga.instance.stuck_reason == "definition_changed") {
     step.skipped = true;
+    // A function that still reaches the step would otherwise run it again.
+    if (step.status == "started" &&
+        (step.kind == "transaction" || step.kind == "step" || step.kind == "call"))
+      step.status = "ok";
     return {};
   }
   if (has_open_undo(step)) {

@@ -63,6 +63,21 @@ class Repairs(Case):
         flow.ends("cancelled", "cancelled")
         self.assertEqual(flow.effects, ["a", "b", "undo a"])
 
+    def test_a_skipped_transaction_that_has_never_committed_is_not_undone(self):
+        flow = self.flow(transaction("a"), transaction("b", retry_ms=[HOUR]), refuse("no")).plan("b", "error").start()
+        flow.waits_at("b")
+        self.repair(flow, "skip-step", "b")
+        flow.ends("compensated", "no")
+        self.assertEqual(flow.effects, ["a", "undo a"])
+
+    def test_a_started_step_whose_input_has_changed_is_skipped_without_running(self):
+        flow = self.flow(step("a", input=1, retry_ms=[HOUR])).plan("a", "error").start()
+        flow.waits_at("a")
+        flow.deploy(step("a", input=2, retry_ms=[HOUR]))
+        flow.is_stuck("definition_changed")
+        self.repair(flow, "skip-step", "a")
+        self.assertEqual((flow.ends("completed"), flow.calls), ([None], ["a"]))
+
     def test_a_saga_is_resumed_after_an_invalid_result_or_the_loss_of_its_jobs(self):
         flow = self.flow(step("a"), sleep("nap", 300)).plan("a", "not_json").start()
         flow.is_stuck("invalid_result")

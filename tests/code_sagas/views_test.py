@@ -1,8 +1,29 @@
 """What operators see of a saga, and the ways in which the program passes on replies and signals."""
 
 import json
+import os
+import pty
+import select
+import subprocess
 
-from stage import BUG, LONG_AGO, PIVOT, Case, Database, Flow, Worker, call, refuse, sleep, step, transaction, wait
+from stage import (
+    BUG,
+    BUILD,
+    LONG_AGO,
+    NAMES,
+    PATIENCE,
+    PIVOT,
+    Case,
+    Database,
+    Flow,
+    Worker,
+    call,
+    refuse,
+    sleep,
+    step,
+    transaction,
+    wait,
+)
 
 
 class Views(Case):
@@ -93,6 +114,36 @@ class Views(Case):
         self.assertEqual((late.ends("completed"), broken.row["state"]), ([None, ["x", 7]], "needs_decision"))
         repair("abandon", "--stuck", "--reason=test", "--yes")
         broken.ends("abandoned")
+
+    def test_a_filter_reaches_only_the_step_at_which_a_saga_was_counted(self):
+        def repair(*words):
+            return self.db.cli("saga", "repair", *words, "--saga=placed", "--yes")
+
+        early = self.flow(wait("docs"), wait("approved"), saga="placed").start()
+        broken = self.flow(step("charge"), BUG, saga="placed").start()
+        early.waits_at("docs")
+        broken.is_stuck("handler_failed")
+        self.assertIn("Changed 0 of 1", repair("signal", "--state=waiting", "--step=approved"))
+        self.assertIn("has a result", repair("answer", "--stuck", "--step=charge", "--outcome=ok", "--value=1"))
+
+        ours, theirs = pty.openpty()
+        self.addCleanup(os.close, ours)
+        self.addCleanup(os.close, theirs)
+        asking = self.enterContext(subprocess.Popen(
+            [BUILD / "bin/postrider", "saga", "repair", "skip-step", "--saga=placed", "--state=waiting",
+             "--reason=test", f"--store={self.db.url}", *NAMES],
+            stdin=theirs, stdout=subprocess.PIPE, stderr=theirs, text=True))
+        self.addCleanup(asking.kill)
+        prompt = b""
+        while b"1 saga?" not in prompt:
+            self.assertTrue(select.select([ours], [], [], PATIENCE)[0], prompt)
+            prompt += os.read(ours, 1000)
+        early.signal("docs")
+        early.waits_at("approved")
+        os.write(ours, b"y\n")
+        self.assertIn("gone on to another step", asking.communicate(timeout=PATIENCE)[0])
+        for flow in (early, broken):
+            self.db.cli("saga", "abandon", flow.id, "--reason=test")
 
     def test_check_reports_a_stuck_saga_and_a_dry_run_leaves_it(self):
         flow = self.flow(step("a"), refuse("no")).plan("undo a", "error").start()

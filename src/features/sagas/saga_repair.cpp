@@ -1,8 +1,10 @@
 // `saga repair`: one repair for all sagas that match a filter. It finds, counts, asks and changes.
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -40,6 +42,17 @@ std::string repair_fault(const Call<SagaOptions>& call) {
   return {};
 }
 
+/// The step at which the saga is stuck or waits.
+std::string current_step_of(const core::CodeSaga& saga) {
+  return saga.stuck_step.empty() && saga.wait ? saga.wait->step : saga.stuck_step;
+}
+
+/// `name` is that of a signal, or of the step that waits for it.
+bool waits_for_signal(const core::CodeSaga& saga, const std::string& name) {
+  if (!saga.wait || saga.wait->signals.empty()) return false;
+  return saga.wait->step == name || std::ranges::count(saga.wait->signals, name) > 0;
+}
+
 /// Changes only the sagas that it has counted, and each only if it is still as it was then.
 class RepairRun {
  public:
@@ -60,12 +73,10 @@ class RepairRun {
                       window.until,
                       ""};
     for (bool has_more = true; has_more && !stops();) {
-      const auto page = POSTRIDER_TRY(transact(*store_, session_.deadline(), [&](Tables& open) {
-        return SagaOperations().list(SagaTransaction(open.session()), filter);
-      }));
+      const auto page = POSTRIDER_TRY(transact(
+          *store_, session_.deadline(), [&](Tables& open) { return read_page(open, filter); }));
       for (const auto& each : page) {
-        if (options_.stuck_reason.empty() || each.stuck_reason == options_.stuck_reason)
-          found_.push_back({each.id, each.state, each.stuck_reason, each.row_version});
+        if (has_wanted_reason(each.stuck_reason)) found_.push_back(each);
         filter.after = each.id;
       }
       has_more = std::ssize(page) == repair_page_rows;
@@ -121,6 +132,7 @@ class RepairRun {
     SagaState state;
     std::string stuck_reason;
     std::int64_t row_version;
+    std::string step;  ///< where a saga as code was, if the repair is of one step
 
     /// `timer_overdue` is not stored, and holds until the saga is written to.
     [[nodiscard]] bool still_fits(const SagaInstance& now) const {
@@ -135,19 +147,53 @@ class RepairRun {
     return {ErrorCode::invalid_argument, Disposition::reject, std::move(message), "saga", ""};
   }
 
+  [[nodiscard]] bool has_wanted_reason(const std::string& reason) const {
+    return options_.stuck_reason.empty() || reason == options_.stuck_reason;
+  }
+
+  Result<std::vector<Found>> read_page(Tables& open, const SagaFilter& filter) const {
+    const SagaTransaction transaction(open.session());
+    saga_sql::SagaTables tables(transaction, system_clock());
+    const auto instances = POSTRIDER_TRY(SagaOperations().list(transaction, filter));
+    std::vector<Found> page;
+    page.reserve(instances.size());
+    for (const auto& each : instances) {
+      std::string step;
+      if (takes_step() && saga_sql::is_code(each) && has_wanted_reason(each.stuck_reason)) {
+        const auto saga = POSTRIDER_TRY(saga_sql::CodeJournal(tables).read(each));
+        step = current_step_of(saga);
+      }
+      page.push_back({each.id, each.state, each.stuck_reason, each.row_version, std::move(step)});
+    }
+    return page;
+  }
+
+  /// A filter reaches only the step at which a saga was counted, and replaces no stored result.
+  Result<void> check_step(const core::CodeSaga& saga, const Found& found,
+                          const std::string& step) const {
+    const auto current = current_step_of(saga);
+    if (takes_step() && current != found.step)
+      return left_alone("the saga has gone on to another step meanwhile.");
+    const bool is_there =
+        options_.action == "signal" ? waits_for_signal(saga, step) : step == current;
+    if (!is_there) return left_alone("the saga is at another step.");
+    const auto stored = std::ranges::find(saga.steps, step, &core::CodeStep::name);
+    if (options_.action == "answer" && options_.value.has_value() && stored != saga.steps.end() &&
+        stored->status == "ok")
+      return left_alone("the step has a result. Replace it with `saga answer` and the saga's id.");
+    return {};
+  }
+
   Result<void> repair(Tables& open, const Found& found) const {
     const SagaTransaction transaction(open.session());
     saga_sql::SagaTables tables(transaction, system_clock());
     const auto instance = POSTRIDER_TRY(tables.lock(found.id));
     if (!found.still_fits(instance)) return left_alone("the saga's state has changed meanwhile.");
     auto intervention = intervention_of(options_.action, options_);
-    if (saga_sql::is_code(instance) && options_.action != "signal") {
+    if (saga_sql::is_code(instance)) {
       const auto saga = POSTRIDER_TRY(saga_sql::CodeJournal(tables).read(instance));
-      const auto& current =
-          saga.stuck_step.empty() && saga.wait ? saga.wait->step : saga.stuck_step;
-      if (intervention.step.empty()) intervention.step = current;
-      if (!takes_step() && intervention.step != current)
-        return left_alone("the saga is at another step.");
+      if (intervention.step.empty()) intervention.step = current_step_of(saga);
+      if (auto checked = check_step(saga, found, intervention.step); !checked) return checked;
     } else if (!options_.step.empty() && !takes_step()) {
       return left_alone("only sagas that are written as code can be selected by their step.");
     }
