@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"reflect"
+	"regexp"
 )
 
 // This file has the inputs of steps, with which a replay notices that a name stands for another step.
@@ -69,20 +70,49 @@ func undoWith[Given, In, T any](code *userCode, undo func(context.Context, Given
 	}
 }
 
+var numbersInName = regexp.MustCompile("[0-9]+")
+
 func (u *userCode) compareInput(stored string) error {
 	given, err := u.input()
-	var before, now any
-	switch {
-	case err != nil:
+	if err != nil {
 		return u.turn.misused("A step has an invalid input.", err)
-	case stored == "" && !u.turn.hasRoomFor(given):
+	} else if stored == "" && !u.turn.hasRoomFor(given) {
 		return stuck("limit_exceeded", u.name, "The inputs of a saga's steps can have 16 MiB. Pass IDs instead.")
-	case isOneOf(stored, "", given):
-	case firstError(decodeExactly(stored, &before), decodeExactly(given, &now)) != nil || !isSameInput(before, now):
+	}
+	u.storedInput = given
+	loop := numbersInName.ReplaceAllString(u.name, "") + " "
+	if stored == "" {
+		return u.refuseDisplaced(nil, []string{loop + given})
+	} else if stored == given {
+		return nil
+	}
+	var before, now any
+	if firstError(decodeExactly(stored, &before), decodeExactly(given, &now)) != nil || !isSameInput(before, now) {
 		return otherInput(u.name)
 	}
-	u.storedInput = orDefault(stored, given)
-	return nil
+	whole, err := encodeJSON(filledInput(before, now))
+	u.storedInput = string(whole)
+	return firstError(err, u.refuseDisplaced([]string{loop + stored}, []string{loop + given}))
+}
+
+// filledInput adds the fields that a stored input lacks, in place. isSameInput must hold.
+func filledInput(stored, given any) any {
+	switch now := given.(type) {
+	case map[string]any:
+		before, _ := stored.(map[string]any)
+		for name, value := range now {
+			if old, isCommon := before[name]; isCommon {
+				value = filledInput(old, value)
+			}
+			before[name] = value
+		}
+	case []any:
+		before, _ := stored.([]any)
+		for i := range before {
+			before[i] = filledInput(before[i], now[i])
+		}
+	}
+	return stored
 }
 
 // isSameInput compares parsed JSON. A deployment may add fields to an object, or remove some.

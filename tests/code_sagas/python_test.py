@@ -5,6 +5,8 @@ import contextlib
 import contextvars
 import dataclasses
 import datetime
+import functools
+import json
 import logging
 import select
 import sqlite3
@@ -67,6 +69,29 @@ class SoldOut(postrider.Refused):
     def __init__(self, others):
         super().__init__("sold_out")
         self.others, self.lock = others, threading.Lock()
+
+
+@dataclasses.dataclass(slots=True)
+class Checkout:
+    undone: list
+    receipt: str | None = None
+    status: str = "new"
+
+    def charge(self, _):
+        return "ch_1"
+
+    def refund(self, *_):
+        self.undone.append(self.receipt)
+
+
+def refund(checkout, *_):
+    checkout.refund()
+
+
+def receipt_unless_b(item, _):
+    if item == "b":
+        raise postrider.Fail("gateway")
+    return f"ch_{item}"
 
 
 class InTransaction(unittest.TestCase):
@@ -262,6 +287,128 @@ class InTransaction(unittest.TestCase):
         run, undone = self.undone_by(body)
         self.assertEqual((run.state, undone), ("compensated", ["two", "one", 7]))
 
+    def test_an_undo_finds_its_result_through_self_a_helper_a_partial_or_a_default(self):
+        undos = [lambda own: own.refund, lambda own: lambda *_: refund(own), lambda own: functools.partial(refund, own),
+                 lambda own: lambda *_, kept=own: refund(kept)]
+        for key, undo_of in enumerate(undos):
+            def body(saga, undone, undo_of=undo_of):
+                checkout = Checkout(undone)
+                checkout.receipt = saga.step("a", checkout.charge, undo=undo_of(checkout))
+                checkout.status = saga.step("b", lambda _: "shipped")
+
+            def overwriting(saga, undone, undo_of=undo_of):
+                checkout = Checkout(undone, "quote")
+                saga.step("a", checkout.charge, undo=undo_of(checkout))
+                checkout.receipt = saga.step("b", lambda _: "other")
+
+            with self.subTest(key):
+                self.assertEqual(self.undone_by(body, key)[1], ["ch_1"])
+                run, undone = self.undone_by(overwriting, f"overwriting {key}")
+                self.assertEqual((run.stuck_reason, undone), ("handler_failed", []))
+
+    def test_an_undo_finds_parts_of_its_result_and_one_that_replaces_what_its_action_used(self):
+        def body(saga, undone):
+            booking, id, text, ids, receipts = "quote", None, None, [], {}
+            booking = saga.step("a", lambda _: f"booked {booking}", undo=lambda *_: undone.append(booking))
+            id = saga.step("b", lambda _: {"id": "ch_1"}, undo=lambda *_: undone.append(id))["id"]
+            text = saga.step("c", lambda _: "ch_2", undo=lambda *_: undone.append(text)).upper()
+            ids += saga.step("d", lambda _: ["x", "y"], undo=lambda *_: undone.append(ids))
+            for item in "ef":
+                receipts[item] = saga.step(item, functools.partial(receipt_unless_b, item),
+                                           undo=lambda *_, item=item: undone.append(receipts[item]))
+
+        def either(saga, undone):
+            page = "first"
+            page = saga.step("a", lambda _: {"next": page * 2}, undo=lambda *_: undone.append(page))["next"]
+
+        self.assertEqual(self.undone_by(body)[1], ["ch_f", "ch_e", ["x", "y"], "CH_2", "ch_1", "booked quote"])
+        run, undone = self.undone_by(either, 2)
+        self.assertEqual((run.stuck_reason, undone), ("handler_failed", []))
+
+    def test_the_undo_of_a_step_without_a_result_does_not_get_an_earlier_one(self):
+        def loop(saga, undone):
+            receipt = None
+            for item in "ab":
+                with contextlib.suppress(postrider.StepFailed):
+                    receipt = saga.step(item, functools.partial(receipt_unless_b, item),
+                                        undo=lambda *_: undone.append(receipt))  # noqa: B023
+            undone.append(f"kept {receipt}")
+
+        def unrolled(saga, undone):
+            receipt = saga.step("a", str, undo=lambda *_: undone.append(receipt))
+            receipt = saga.step("b", functools.partial(receipt_unless_b, "b"), undo=lambda *_: undone.append(receipt))
+
+        def cancelled(saga, _):
+            for item in "ab":
+                receipt = saga.step(item, lambda _, item=item: f"ch_{'a'.index(item)}", retry_delays=[3600],
+                                    undo=lambda *_: seen.append(receipt))  # noqa: B023
+
+        self.assertEqual(self.undone_by(loop)[1], [None, "kept ch_a", "ch_a"])
+        with self.assertRaises(postrider.Fail):  # A stuck run raises its last error.
+            self.undone_by(unrolled, 2)
+        self.assertEqual(client.get_saga(self.db, "flow", 2).stuck_reason, "handler_failed")
+        self.assertIn("earlier step", check_histories(self.worker, self.db)[0].detail)
+        seen = []
+        self.define(cancelled)
+        run_saga(self.worker, self.db, "flow", 3, advance=0)
+        client.cancel_saga(self.db, "flow", 3)
+        self.assertEqual((run_saga(self.worker, self.db, "flow", 3).state, seen), ("cancelled", [None, "ch_0"]))
+
+    def test_an_undo_gets_the_defaults_that_its_action_had(self):
+        def flow_with(default):
+            class Line(pydantic.BaseModel):
+                sku: str
+                note: str = ""
+                warehouse: str = default
+
+            return lambda saga, _: (saga.step("a", lambda _, line: seen.append(line), input=Line(sku="a"),
+                                              undo=lambda _key, line, _result: seen.append(line)), saga.wait("go"))
+
+        seen = []
+        self.define(flow_with("berlin"))
+        run_saga(self.worker, self.db, "flow", 1)
+        self.define(flow_with("paris"))
+        client.cancel_saga(self.db, "flow", 1)
+        self.assertEqual(run_saga(self.worker, self.db, "flow", 1).state, "cancelled")
+        self.assertEqual((seen[1].model_dump(), "note" in seen[1].model_fields_set), (seen[0].model_dump(), False))
+
+    def make_old(self, id):
+        """Leaves the saga as 0.2.0 would have stored it."""
+        cursor, table = self.db.cursor(), f"{SCHEMA}.{PREFIX}saga_instances".lstrip(".")
+        cursor.execute(f"SELECT progress FROM {table} WHERE id = '{id}'")
+        progress = {field: value for field, value in json.loads(cursor.fetchall()[0][0]).items() if field != "typed"}
+        cursor.execute(f"UPDATE {table} SET progress = '{json.dumps(progress)}' WHERE id = '{id}'")
+
+    def test_an_old_saga_stops_where_its_undo_would_get_another_value_than_before(self):
+        def flow(saga, _):
+            code = "quote"
+            code = saga.step("a", lambda _: code, undo=lambda *_: undone.append(code)).upper()
+            saga.wait("go")
+            raise postrider.Refused("no")
+
+        undone = []
+        self.define(flow)
+        self.make_old(run_saga(self.worker, self.db, "flow", 1).id)
+        self.assertEqual([each.reason for each in check_histories(self.worker, self.db)], ["handler_failed"])
+        run = run_saga(self.worker, self.db, "flow", 1, signals={"go": True})
+        self.assertEqual((run.stuck_reason, undone), ("handler_failed", []))
+
+    def test_a_saga_that_the_previous_release_has_begun_keeps_its_json(self):
+        def weigh(saga, _) -> Parcel:
+            return Parcel(3, datetime.date(2030, 1, 2))
+
+        def flow(saga, skus: set[str]):
+            parcel = saga.child("weigh", child)
+            saga.wait("go")
+            return [type(skus).__name__, type(parcel).__name__]
+
+        self.define(flow)
+        child = self.worker.saga("weigh", connect)(weigh)
+        old, _ = (run_saga(self.worker, self.db, "flow", key, ["b", "a"]) for key in ("old", "new"))
+        self.make_old(old.id)
+        self.assertEqual([run_saga(self.worker, self.db, "flow", key, ["b", "a"], signals={"go": True}).result
+                          for key in ("old", "new")], [["list", "dict"], ["set", "Parcel"]])
+
     def test_an_undo_that_could_mean_two_values_stops_the_saga_until_a_fix(self):
         def loop(saga, undone):
             for item in "ab":
@@ -313,7 +460,8 @@ class InTransaction(unittest.TestCase):
         run_saga(self.worker, self.db, "flow", 1)
         self.define(flow_with(Insured(3, due, 50)))
         client.cancel_saga(self.db, "flow", 1)
-        self.assertEqual((run_saga(self.worker, self.db, "flow", 1).state, undone), ("cancelled", [Insured(3, due, 0)]))
+        self.assertEqual((run_saga(self.worker, self.db, "flow", 1).state, undone),
+                         ("cancelled", [Insured(3, due, 50)]))
 
     def test_annotations_give_an_input_and_a_childs_result_their_types(self):
         def weigh(saga, due: datetime.date | None) -> list[Parcel]:
@@ -432,6 +580,43 @@ class OwnConnection(unittest.TestCase):
                 self.addCleanup(database.sql, f"DELETE FROM @{table}")
             run_handler(worker, turn_of("nested", id))
             self.assertEqual((client.get_saga(db, flow, 1).stuck_reason, len(errors)), ("handler_failed", 1))
+
+    def test_a_late_undo_never_gets_the_values_of_a_later_step(self):
+        def run(name, undo_of):
+            worker, released = postrider.Worker(schema=SCHEMA, prefix=PREFIX), threading.Event()
+            self.addCleanup(released.set)
+
+            @worker.saga(name, connect)
+            def flow(saga, _):
+                request = {}
+                for request["hotel"], timeout in (("slow", 0.3), ("fast", None)):
+                    with contextlib.suppress(postrider.StepFailed):
+                        saga.step(request["hotel"], lambda _, given: given["hotel"] == "fast" or released.wait(),
+                                  input=request, undo=undo_of(request), timeout=timeout, retry_delays=[],
+                                  undo_retry_delays=[0] * 100)
+
+            with connect() as db, db:
+                db.execute("BEGIN")
+                id = client.start_saga(db, flow, 1)
+            with connect() as db:
+                while not client.get_saga(db, flow, 1).finished:
+                    run_handler(worker, turn_of(name, id))
+                    self.assertEqual(client.get_saga(db, flow, 1).stuck_reason, "")
+                threads = [each for each in threading.enumerate() if each.name == "postrider-step"]
+                released.set()
+                for thread in threads:
+                    thread.join()
+                return client.get_saga(db, flow, 1).stuck_reason
+
+        for table in ("outbox_events", "outbox_deliveries", "saga_barrier", "saga_history", "saga_instances"):
+            self.addCleanup(database.sql, f"DELETE FROM @{table}")
+        logger = logging.getLogger("undone")
+        with self.assertLogs(logger) as logs:
+            self.assertEqual(run("by_input", lambda _: lambda _key, given, _result: logger.info(given["hotel"])), "")
+            self.assertEqual(run("by_closure", lambda request: lambda *_: logger.info(request["hotel"])),
+                             "late_undo_failed")
+        self.assertEqual({record.msg for record in logs.records}, {"slow"})
+        self.assertGreaterEqual(len(logs.records), 3)
 
 
 @unittest.skipUnless(KIND == "postgres", "Only PostgreSQL ends a transaction that is idle.")

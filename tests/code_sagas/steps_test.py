@@ -220,7 +220,17 @@ class OwnValues(Case):
         flow.deploy(step("a", input=1), step("b", input={"sku": "x", "store": 2}), wait("go"))
         flow.cancel()
         flow.ends("cancelled", "cancelled")
-        self.assertEqual([act["input"] for act in flow.acts[2:]], [{"sku": "x"}, 1])
+        self.assertEqual([act["input"] for act in flow.acts[2:]], [{"sku": "x", "store": 2}, 1])
+
+    def test_an_input_that_contains_another_is_not_repeated_under_another_number(self):
+        small, large = {"a": 1}, {"a": 1, "b": 2}
+        for first, second in ((small, large), (large, small)):
+            flow = self.flow(step("b0", input=first), wait("go"), step("b1", input=second)).start()
+            flow.waits_at("go")
+            flow.deploy(step("b0", input=second), wait("go"), step("other", input=first), step("b1", input=first))
+            flow.signal("go")
+            self.assertEqual((flow.is_stuck("definition_changed")["stuck"]["step"], flow.calls),
+                             ("b1", ["b0", "other"]))
 
     def test_a_command_can_change_but_is_undone_as_it_was_sent(self):
         flow = self.flow(call("a", payload={"seat": 1}), wait("go")).start()

@@ -82,6 +82,25 @@ test("an action and its undo get their input, and the context in which the step 
   assert.deepEqual([state, seen], ["compensated", ["a A", "b B", "undo b B 24", "undo a A 24"]]);
 });
 
+test("an action that outlives its timeout, its late undo and the next step each read their own currentStep", async () => {
+  const seen: string[] = [];
+  let [endAction, endUndo] = [() => {}, () => {}];
+  const [mayEnd, isUndone] = [new Promise<void>((end) => (endAction = end)), new Promise<void>((end) => (endUndo = end))];
+  const { state } = await run(async (saga) => {
+    const note = (what: string) => void seen.push(`${what} ${saga.currentStep.name}`);
+    const undo = (_: string, result: unknown) => result && (note("undo"), endUndo());
+    await saga.step("slow", () => mayEnd.then(() => (note("action"), 1)), { timeoutMs: 20, retryDelaysMs: [], undo })
+      .catch((error: unknown) => assert.ok(error instanceof StepFailed));
+    await saga.step("next", async () => {
+      endAction();
+      await isUndone;
+      await nextTurn();
+      note("action");
+    }, { retryDelaysMs: [] });
+  });
+  assert.deepEqual([state, seen], ["completed", ["action slow", "undo slow", "action next"]]);
+});
+
 test("a refusal keeps its class and fields on a replay", async () => {
   class Unavailable extends Refused {}
   class SoldOut extends Unavailable {

@@ -97,7 +97,7 @@ class SagaDefinition(Generic[In, Out]):
     async def _call(self, turn: Turn) -> object:
         saga = AsyncSaga[Any](turn, self) if self._is_async else Saga[Any](turn, self)
         input = json.loads(turn.instance.input)
-        if declared := self._input:
+        if (declared := self._input) and (is_record(declared.kind) or not turn.is_from_0_2):
             is_lenient = turn.entries and not is_record(declared.kind)
             input = declared.read_if_fitting(input) if is_lenient else declared.read(input)
         return await turn.runtime.call(self.function, saga, input)
@@ -226,7 +226,9 @@ class BaseSaga:
         version = known.version if known else 0
         entry = await self._reach(Children(self._turn, name, child, list(inputs), queue, version, encode))
         results, declared = json.loads(entry.result), saga._result if isinstance(saga, SagaDefinition) else None
-        return [declared.read_if_fitting(each) for each in results] if declared and results else results
+        if not declared or not results or self._turn.is_from_0_2:
+            return results
+        return [declared.read_if_fitting(each) for each in results]
 
 
 class Saga(BaseSaga, Generic[Tx]):

@@ -17,6 +17,7 @@ from .._outages import follows_cancellation
 from .._pipeline import Pipeline
 from .._statements import Due, Steps, time_of
 from .._writer import Writer
+from .captures import Assignments
 from .journal import INPUT, REFUSAL, RESULT, STEP, UNDO, Journal, Row
 from .runtime import Runtime, in_context
 from .stops import Interrupted, Stop, Stuck, Suspended, TurnBack, Undone
@@ -98,6 +99,7 @@ class Turn:
         """The inputs and refusals of the steps, by the names of their rows."""
         self.displaced: set[str] = set()
         """What stored commands and children were given, where the function gives them something else now."""
+        self.assignments: Assignments = {}
         self.patches: dict[str, bool] = {}
         self.stopped: Stop | None = None
         self.active: str | None = None
@@ -118,6 +120,11 @@ class Turn:
     @property
     def past_pivot(self) -> bool:
         return bool(self.progress.get("pivot"))
+
+    @property
+    def is_from_0_2(self) -> bool:
+        """Whether a worker of 0.2.0 has stored the first step. That applied only the annotation of a record."""
+        return bool(self.entries) and not self.progress.get("typed")
 
     # The course of a turn.
 
@@ -269,6 +276,7 @@ class Turn:
     async def _undo_in_place(self, step: Step) -> None:
         """Runs the function up to the step again, so that the undo has the action's variables and `with` blocks."""
         self._undoing, self.reached, self.patches, self.has_ended, self.unawaited = step, {}, {}, False, 0
+        self.displaced, self.assignments = set(), {}
         try:
             ending = await self.replay()
         finally:
@@ -547,6 +555,8 @@ class Turn:
         if entry:
             rows.append((STEP + entry.name, *entry.columns()))
             self._written = entry
+            if not self.entries:
+                self.progress["typed"] = True
             self.progress["entries"] = max(self.progress["entries"], entry.n)
         if entry and wait:
             timer = {} if delay_ms is None else {"timer": self.instance.row_version + 1}

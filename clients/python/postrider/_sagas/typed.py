@@ -11,7 +11,7 @@ from typing import Any
 
 from .._errors import InvalidPayload, Refused
 from .._event import to_json
-from .._payloads import Reader, admits_mapping, is_record, reader_of
+from .._payloads import Reader, admits_mapping, is_model, is_record, reader_of
 from .._values import check_read_back, is_parsed_json, key_form, write
 from .values import Entry, StepFailed
 
@@ -100,12 +100,31 @@ def is_same_input(stored: Any, given: Any) -> bool:
     return bool(stored == given) and isinstance(stored, bool) == isinstance(given, bool)
 
 
+def filled(stored: Any, given: Any) -> Any:
+    """Adds the fields that a stored input lacks. Both are parsed JSON."""
+    if isinstance(stored, dict) and isinstance(given, dict):
+        return given | {key: filled(each, given.get(key)) for key, each in stored.items()}
+    if isinstance(stored, list) and isinstance(given, list) and len(stored) == len(given):
+        return list(map(filled, stored, given))
+    return stored
+
+
+def _form_of(value: object) -> Any:
+    return json.loads(write(value, is_declared=True))
+
+
 def restored(stored: Any, given: Any) -> Any:
-    """Returns a stored input with the types of the one that the function gives now. `is_same_input` must hold."""
-    if stored == json.loads(write(given, is_declared=True, omits_unset=True)):
+    """Returns a stored input with the types of the one that the function gives now, or raises InvalidPayload."""
+    if stored == _form_of(given):
         return copy.deepcopy(given)
     if is_record(type(given)):
-        return reader_of(type(given), {})(stored)
+        read = reader_of(type(given), {})(stored)
+        if not is_same_input(stored, _form_of(read)):
+            raise InvalidPayload("is not read back as it was stored")
+        if is_model(type(given)):  # A default that was stored still counts as unset.
+            read.model_fields_set.difference_update(
+                [name for name, each in given if name not in given.model_fields_set and getattr(read, name) == each])
+        return read
     if isinstance(given, Mapping):
         keys = {key_form(key): key for key in given}
         return {keys.get(name, name): restored(each, given[keys[name]]) if name in keys else each

@@ -6,12 +6,14 @@ import copy
 import functools
 import inspect
 import json
+import re
 from collections.abc import Callable
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any
 
-from .._errors import Cancelled, Fail, InvalidPayload, Outcome, Postponed, Refused
+from .._errors import Cancelled, Error, Fail, InvalidPayload, Outcome, Postponed, Refused
+from .._event import to_json
 from .._statements import MAX_DELAY_MS
 from .._values import check_read_back, is_parsed_json
 from .captures import Captures
@@ -20,7 +22,7 @@ from .runtime import Runtime, run_now
 from .steps import Step, other_input
 from .stops import Interrupted, Stop, Stuck
 from .turn import Turn, as_job
-from .typed import is_same_input, restored
+from .typed import filled, is_same_input, restored
 from .values import Entry, Line, StepInfo, clean_code, derive, json_of
 
 FREE_LOSSES = 4
@@ -55,15 +57,31 @@ class UserCode(Step):
 
     def check_input(self, stored: str | None) -> None:
         if self.compensation and not self.turn.past_pivot:
-            self.captures = Captures(self.action, self.compensation)
+            self.captures = Captures(self.action, self.compensation, self.turn.assignments)
         if self.input is NO_INPUT:
             return
-        given = json_of("A step's input", self.input, is_declared=True)
+        given = json_of("A step's input", self.input, is_declared=True, has_defaults=True)
         if stored is None and not self.has_room_for(given):
             raise Stuck("limit_exceeded", self.name, "The inputs of a saga's steps can have 16 MiB. Pass ids instead.")
-        if stored not in (None, given) and not is_same_input(json.loads(stored or ""), json.loads(given)):
+        loop = re.sub("[0-9]+", "", self.name)
+        self.refuse_displaced([f"{loop} {stored}"] if stored else [], [f"{loop} {given}"])
+        self.stored_input = given
+        if stored and stored != given:
+            self.use_stored_input(json.loads(stored), json.loads(given))
+        elif self.timeout_ms is not None:  # A late undo runs when the function may have changed it.
+            self.input = copy.deepcopy(self.input)
+
+    def use_stored_input(self, stored: object, given: object) -> None:
+        """A deployment may change a model's default. The step keeps the one that it has had."""
+        if not (is_same_input(stored, given)
+                or is_same_input(stored, json.loads(json_of("A step's input", self.input, is_declared=True)))):
             raise other_input(self.name)
-        self.stored_input = stored or given
+        whole = filled(stored, given)
+        try:
+            self.stored_input, self.input = to_json(whole), restored(whole, self.input)
+        except (InvalidPayload, TypeError) as error:
+            raise Stuck("definition_changed", self.name, "The step's stored input does not fit the type that it has"
+                        " now. Keep the old type under `patched` or a new version.", error) from None
 
     def returned(self, entry: Entry) -> object:
         """What the function gets."""
@@ -76,21 +94,36 @@ class UserCode(Step):
         if self.captures:
             self.captures.look_again()
 
-    def check_undo(self, again: Callable[..., object] | None = None) -> None:
-        if variable := self.captures and self.captures.changed(again):
-            raise Stuck("handler_failed", self.name, f"The step's undo uses {variable!r}, which changes after the step."
-                        " Give the step an `input`, or use the result that the undo is called with.")
+    def check_undo(self, again: Captures | None = None) -> None:
+        if not self.captures:
+            return
+        # Under 0.2.0 an undo saw the last value of a variable, even of one that its action used.
+        self.refuse_doubt(self.captures.changed(again, is_strict=self.turn.is_from_0_2), "changes after the step")
+        if self.turn.entries[self.name].status != "ok":
+            self.refuse_leftover(self.captures)
+
+    def refuse_leftover(self, captures: Captures) -> None:
+        self.refuse_doubt(captures.left_over(), "still has the value of an earlier step")
+
+    def refuse_doubt(self, variable: str | None, why: str) -> None:
+        if variable:
+            raise Stuck("handler_failed", self.name, f"The step's undo uses {variable!r}, which {why}. Give the step an"
+                                                     " `input`, or use the result that the undo is called with.")
 
     def take_over(self, earlier: "UserCode") -> None:
-        earlier.check_undo(self.compensation)
-        if earlier.captures and self.compensation:
-            earlier.captures.complete(self.compensation)
+        earlier.check_undo(self.captures)
+        if earlier.captures and self.captures:
+            earlier.captures.complete(self.captures)
 
     async def run(self, entry: Entry) -> None:
         await self.attempt(entry, False)
 
     async def undo(self, entry: Entry) -> None:
-        await self.attempt(entry, True)
+        if entry.status == "ok" or not self.captures:
+            return await self.attempt(entry, True)
+        self.refuse_leftover(self.captures)
+        with self.captures.without_result():
+            await self.attempt(entry, True)
 
     async def perform(self, entry: Entry, undoing: bool) -> None:
         raise NotImplementedError
@@ -149,7 +182,7 @@ class UserCode(Step):
     def function_for(self, entry: Entry, undoing: bool) -> tuple[Callable[..., object], tuple[object, ...]]:
         """Returns the function, and the arguments that follow the connection or the key."""
         # Each call gets a copy, so that an action which changes its input changes nothing for the undo.
-        input = () if self.input is NO_INPUT else (restored(json.loads(self.stored_input or ""), self.input),)
+        input = () if self.input is NO_INPUT else (copy.deepcopy(self.input),)
         if undoing and self.compensation:
             return self.compensation, (*input, None if entry.result == "null" else self.read(entry.result))
         return self.action, input
@@ -267,13 +300,16 @@ class Outside(UserCode):
         with contextlib.suppress(Exception, Stuck):  # The undo then gets None, as for any unknown outcome.
             late.late_entry = self.late_entry._replace(result=late.result_of(result, False))
         try:
-            run_now(as_job(late.turn.runtime, late.undo_if_late()))
+            run_now(as_job(late.turn.runtime, late.undo_if_late(self.captures)))
         except Outcome as error:
             late.turn.log_error(f"has run {self.name!r} beyond its timeout, and could not check whether it needs to be"
                                 " undone again. Check its effect by hand.", error)
 
-    async def undo_if_late(self) -> None:
-        """If this worker was frozen, or after a timeout, the action may have taken effect after its undo."""
+    async def undo_if_late(self, captures: Captures | None = None) -> None:
+        """If this worker was frozen, or after a timeout, the action may have taken effect after its undo.
+
+        `captures` is given if the function has gone on meanwhile.
+        """
         turn = self.turn
         async with turn.plain_transaction():
             row = await turn.sql(lambda journal: journal.row(turn.instance.id, STEP + self.name))
@@ -283,6 +319,9 @@ class Outside(UserCode):
         await turn.runtime.release()
         token = current_step.set(StepInfo(self.name, 1, True))
         try:
+            if variable := captures and captures.moved():
+                raise Error(f"The undo uses {variable!r}, which may belong to another step by now. Undo the step by"
+                            " hand, and give it an `input`.")
             function, arguments = self.function_for(self.late_entry, True)
             turn.check_returned(self.name, await turn.runtime.call(function, self.key, *arguments))
         except Exception as error:

@@ -172,8 +172,8 @@ def key_text(key: object) -> str:
     return str(key)
 
 
-def json_of(what: str, value: object, *, is_declared: bool = False) -> str:
-    body = write(value, is_declared=is_declared, omits_unset=is_declared)
+def json_of(what: str, value: object, *, is_declared: bool = False, has_defaults: bool = False) -> str:
+    body = write(value, is_declared=is_declared, omits_unset=is_declared and not has_defaults)
     if len(body) > MAX_VALUE_BYTES:
         raise ValueError(f"{what} can have at most 1 MiB of JSON. Store it elsewhere, and pass its id.")
     return body.decode()

@@ -7,7 +7,7 @@ import { checkFunction, checkOptions, numberIn } from "../options.js";
 import { parseStored } from "../json.js";
 import { Call, Children, type Delays, Patch, Pivot, type Step, Wait } from "./steps.js";
 import type { Turn } from "./turn.js";
-import { OutsideStep, TransactionStep, type UserCode } from "./user_steps.js";
+import { currentStepOf, OutsideStep, TransactionStep, type UserCode } from "./user_steps.js";
 import {
   type AnySaga, checkName, checkQueue, type Code, type Entry, jsonOf, MAX_DELAY_MS, messageOf, nameOf,
   type SagaDefinition, type StepInfo, type Stored,
@@ -83,8 +83,9 @@ export class Saga<Tx = unknown> {
 
   /** Tells an action or an undo which attempt it is. */
   get currentStep(): StepInfo {
-    if (!this.#turn.currentStep) throw new PostriderError("Only an action or an undo can read currentStep.");
-    return this.#turn.currentStep;
+    const step = currentStepOf(this.#turn);
+    if (!step) throw new PostriderError("Only an action or an undo can read currentStep.");
+    return step;
   }
 
   /** Runs `action` or `undo` in a transaction that also stores the step, so its changes and events happen once. */

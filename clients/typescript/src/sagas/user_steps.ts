@@ -1,6 +1,6 @@
 /** The steps whose action and undo are functions of the user. */
 
-import { AsyncResource } from "node:async_hooks";
+import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import { isUnpreparable } from "../database_errors.js";
 import { Refused, Retry } from "../errors.js";
 import { Postponed } from "../postponed.js";
@@ -14,13 +14,21 @@ import type { Open } from "./runtime.js";
 import { type Delays, type Owner, Step } from "./steps.js";
 import { Interrupted, Stop, Stuck } from "./stops.js";
 import {
-  cleanCode, type Code, derive, type Entry, isSameInput, type Line, MAX_DELAY_MS, type StepInfo,
+  cleanCode, type Code, derive, type Entry, filled, isSameInput, jsonOf, type Line, MAX_DELAY_MS, type StepInfo,
 } from "./values.js";
 
 const GUARD = "postrider_saga";
 const FREE_LOSSES = 4;
 /** The timeout of a turn's job leaves a step this much time, with a minute to spare. */
 const ALWAYS_ALLOWED_MS = 480_000;
+
+/** Code that may run beside a later step of its turn: one with a timeout, and a late undo. */
+const overlapping = new AsyncLocalStorage<{ turn: Owner; info: StepInfo }>();
+
+export function currentStepOf(turn: Owner): StepInfo | undefined {
+  const own = overlapping.getStore();
+  return own?.turn === turn ? own.info : turn.currentStep;
+}
 
 export interface UserCode {
   action: Code;
@@ -47,8 +55,13 @@ export abstract class UserStep extends Step {
     if (stored === undefined && !this.ledger.hasRoomFor(input)) {
       throw new Stuck("limit_exceeded", this.name, "The inputs of a saga's steps can have 16 MiB. Pass ids instead.");
     }
-    if (stored && stored !== input && !isSameInput(parseStored(stored), parseStored(input))) throw this.otherInput();
-    this.storedInput = stored ?? input;
+    const loop = this.name.replace(/\d+/g, "");
+    this.refuseDisplaced(stored ? [`${loop} ${stored}`] : [], [`${loop} ${input}`]);
+    this.storedInput = input;
+    if (!stored || stored === input) return;
+    const [before, now] = [parseStored(stored), parseStored(input)];
+    if (!isSameInput(before, now)) throw this.otherInput();
+    this.storedInput = jsonOf("A step's input", filled(before, now));
   }
 
   override run(entry: Entry): Promise<void> {
@@ -236,8 +249,9 @@ export class OutsideStep extends UserStep {
     const stopWithJob = () => controller.abort(info.signal.reason);
     info.signal.addEventListener("abort", stopWithJob);
     let timer: NodeJS.Timeout | undefined;
-    return this.as({ ...info, signal: controller.signal }, () => new Promise((resolve, reject) => {
-      const work = this.call(entry, isUndo);
+    const timed = { ...info, signal: controller.signal };
+    return this.as(timed, () => new Promise((resolve, reject) => {
+      const work = overlapping.run({ turn: this.turn, info: timed }, () => this.call(entry, isUndo));
       work.then(resolve, reject);
       timer = setTimeout(() => {
         reject(new Retry("timeout"));
@@ -278,7 +292,7 @@ export class OutsideStep extends UserStep {
     if (!stored || (stored.status !== "refused" && (stored.undo === "" || stored.undo === "due"))) return;
     try {
       const info = { name, attempt: 1, isRetry: true, signal: new AbortController().signal };
-      this.resultOf(await this.as(info, () => this.call(ran, true)), true);
+      this.resultOf(await overlapping.run({ turn: this.turn, info }, () => this.call(ran, true)), true);
     } catch (error) {
       await this.turn.report(`has run "${name}" after its undo, and has failed to undo it again.`, error);
       await runtime.plain((journal) => journal.reportLateUndo(sagaId, name, typeName(error)));

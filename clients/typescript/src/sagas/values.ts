@@ -192,6 +192,14 @@ export function isSameInput(stored: unknown, given: unknown): boolean {
     common.every((key) => isSameInput(before.get(key), now.get(key)));
 }
 
+/** Adds the fields that a stored input lacks. `isSameInput` must hold. */
+export function filled(stored: unknown, given: unknown): unknown {
+  if (typeof stored !== "object" || !stored) return stored;
+  const now = new Map(Object.entries(given ?? {}));
+  const fields = Object.entries(stored).map(([key, each]) => [key, filled(each, now.get(key))] as const);
+  return Array.isArray(stored) ? fields.map(([, each]) => each) : Object.fromEntries([...now, ...fields]);
+}
+
 export function derive(first: string, second: string, third: string): string {
   const digest = createHash("sha256").update(`${first}/${second}/${third}`).digest();
   digest.writeUInt8((digest.readUInt8(6) & 0x0f) | 0x80, 6);
