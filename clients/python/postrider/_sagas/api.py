@@ -75,8 +75,8 @@ class SagaDefinition(Generic[In, Out]):
         turn = Turn(self, self._runtime(attempt))
 
         async def write(operation: Callable[[Journal], Steps[None]]) -> None:
-            async with turn.plain_transaction():
-                await turn.sql(operation)
+            async with turn.ledger.plain_transaction():
+                await turn.ledger.sql(operation)
 
         if attempt.type == f"saga.{self.name}.reply":
             if "saga-replay" in attempt.headers:
@@ -96,9 +96,9 @@ class SagaDefinition(Generic[In, Out]):
 
     async def _call(self, turn: Turn) -> object:
         saga = AsyncSaga[Any](turn, self) if self._is_async else Saga[Any](turn, self)
-        input = json.loads(turn.instance.input)
-        if (declared := self._input) and (is_record(declared.kind) or not turn.is_from_0_2):
-            is_lenient = turn.entries and not is_record(declared.kind)
+        input = json.loads(turn.ledger.instance.input)
+        if (declared := self._input) and (is_record(declared.kind) or not turn.ledger.is_from_0_2):
+            is_lenient = turn.ledger.entries and not is_record(declared.kind)
             input = declared.read_if_fitting(input) if is_lenient else declared.read(input)
         return await turn.runtime.call(self.function, saga, input)
 
@@ -150,8 +150,9 @@ def _timeout(timeout: Duration | None) -> int | None:
 class BaseSaga:
     def __init__(self, turn: Turn, definition: SagaDefinition[Any, Any]) -> None:
         self._turn, self._definition = turn, definition
-        self.id, self.name, self.key = turn.instance.id, turn.instance.saga, turn.instance.key
-        self.version = turn.instance.version or turn.definition.version
+        instance = turn.ledger.instance
+        self.id, self.name, self.key = instance.id, instance.saga, instance.key
+        self.version = instance.version or turn.definition.version
         """The version with which this saga has started. Compare it to keep old steps for old sagas."""
         self.attempt: Attempt = turn.runtime.attempt
         """The job that runs the function now. A step that needs more than nine minutes extends it."""
@@ -221,12 +222,12 @@ class BaseSaga:
             raise TypeError("`inputs` must be a list, or another collection that has an order.")
         child = saga.name if isinstance(saga, SagaDefinition) else check_saga_name(saga)
         known = saga if isinstance(saga, SagaDefinition) else self._definition._neighbours.get(child)
-        queue = check_queue(queue or (known and known.queue) or self._turn.progress["queue"])
+        queue = check_queue(queue or (known and known.queue) or self._turn.ledger.progress["queue"])
         encode = functools.partial(input_json, "The input of a child saga", known or child)
         version = known.version if known else 0
         entry = await self._reach(Children(self._turn, name, child, list(inputs), queue, version, encode))
         results, declared = json.loads(entry.result), saga._result if isinstance(saga, SagaDefinition) else None
-        if not declared or not results or self._turn.is_from_0_2:
+        if not declared or not results or self._turn.ledger.is_from_0_2:
             return results
         return [declared.read_if_fitting(each) for each in results]
 

@@ -11,6 +11,7 @@ from .._errors import Refused
 from .._event import to_json
 from .._statements import MAX_DELAY_MS, Reply, Steps
 from .journal import INPUT, REFUSAL, UNDO, Child, Journal, parse_reply
+from .ledger import Ledger
 from .stops import Stuck
 from .turn import Turn
 from .typed import refusal_json
@@ -42,6 +43,10 @@ class Step:
     """What is stored with the step's entry, or will be."""
 
     @property
+    def ledger(self) -> Ledger:
+        return self.turn.ledger
+
+    @property
     def has_undo(self) -> bool:
         return False
 
@@ -63,7 +68,7 @@ class Step:
         """Is called when the function has run again for this step's undo, with the same step from its first run."""
 
     def has_room_for(self, input: str) -> bool:
-        return self.turn.input_bytes + len(input.encode()) <= MAX_JOURNAL_BYTES
+        return self.ledger.input_bytes + len(input.encode()) <= MAX_JOURNAL_BYTES
 
     def refuse_displaced(self, stored: Sequence[str], given: Sequence[str]) -> None:
         """A deployment may change a command or a child's input. But none may turn up again under another name."""
@@ -75,7 +80,15 @@ class Step:
 
     async def save(self, entry: Entry, *history: Line, refusal: str | None = None, **wait: Any) -> None:
         values = {INPUT + self.name: self.stored_input, REFUSAL + self.name: refusal}
-        await self.turn.save(entry, *history, values={row: text for row, text in values.items() if text}, **wait)
+        await self.ledger.save(entry, *history, values={row: text for row, text in values.items() if text},
+                               alert=self.alert_for(entry), **wait)
+
+    async def keep_waiting(self, entry: Entry) -> None:
+        await self.ledger.keep_waiting(self.alert_for(entry))
+
+    def alert_for(self, entry: Entry) -> str:
+        is_late = entry.attempts > len(self.retry_delays) and entry.status in ("started", "unfinished")
+        return "retries_exhausted" if is_late and self.ledger.past_pivot else ""
 
     async def run(self, entry: Entry) -> None:
         raise NotImplementedError
@@ -85,12 +98,12 @@ class Step:
 
     @property
     def is_new(self) -> bool:
-        return self.name not in self.turn.entries
+        return self.name not in self.ledger.entries
 
     @property
     def undo_state(self) -> str:
         """What the entry says once the step may have had an effect."""
-        return "due" if self.has_undo and not self.turn.past_pivot else ""
+        return "due" if self.has_undo and not self.ledger.past_pivot else ""
 
     def begin(self, entry: Entry, undoing: bool) -> tuple[Entry, list[Line]]:
         if undoing:
@@ -103,7 +116,7 @@ class Step:
         delays = self.undo_retry_delays if undoing else self.retry_delays
         if failures <= len(delays):
             return delays[failures - 1]
-        if undoing or not self.turn.past_pivot:
+        if undoing or not self.ledger.past_pivot:
             return None
         return max(min(1000 << min(failures - len(delays) - 1, 10), MAX_BACKOFF_MS), *delays[-1:], 0)
 
@@ -132,7 +145,7 @@ class Step:
         if undoing:
             return await self.give_up(entry, True, "refused", code)
         may_have_run = entry.undo == "due" and (entry.repeated or entry.attempts > 0)
-        is_plain = type(error) is Refused and not may_have_run and REFUSAL + self.name not in self.turn.values
+        is_plain = type(error) is Refused and not may_have_run and REFUSAL + self.name not in self.ledger.values
         await self.save(
             entry._replace(status="failed" if may_have_run else "refused", code=code, undo="due" * may_have_run),
             Line("refused", self.name, code), refusal=None if is_plain else refusal_json(error, code))
@@ -147,8 +160,8 @@ class Pivot(Step):
     kind = "pivot"
 
     async def run(self, entry: Entry) -> None:
-        async with self.turn.transaction(new_work=True):
-            self.turn.progress["pivot"] = True
+        async with self.ledger.transaction(new_work=True):
+            self.ledger.progress["pivot"] = True
             await self.succeed(entry, False)
 
 
@@ -160,7 +173,7 @@ class Patch(Step):
     is_deprecated: bool
 
     async def run(self, entry: Entry) -> None:
-        async with self.turn.transaction(new_work=True):
+        async with self.ledger.transaction(new_work=True):
             await self.succeed(entry._replace(skipped=self.is_deprecated), False)
 
 
@@ -171,22 +184,22 @@ class Wait(Step):
     timeout_ms: int | None
 
     async def run(self, entry: Entry) -> None:
-        turn, wait = self.turn, self.turn.wait_at(entry)
-        async with turn.transaction(new_work=True):
+        ledger, wait = self.ledger, self.ledger.wait_at(entry)
+        async with ledger.transaction(new_work=True):
             # The clock is read first, so that a signal which was committed before the timeout is seen.
-            is_due = wait is not None and await turn.is_due(wait)
-            signal = await turn.sql(lambda journal: journal.take_signal(
-                turn.instance.id, self.signals, "timer" in (wait or {}))) if self.signals else None
+            is_due = wait is not None and await ledger.is_due(wait)
+            signal = await ledger.sql(lambda journal: journal.take_signal(
+                ledger.instance.id, self.signals, "timer" in (wait or {}))) if self.signals else None
             if signal:
-                entry = entry._replace(status="ok", code=signal[0], result=turn.check_size(self.name, signal[1]))
-                await turn.save(entry, Line("ok", self.name, f"signal {signal[0]}"))
+                entry = entry._replace(status="ok", code=signal[0], result=ledger.check_size(self.name, signal[1]))
+                await self.save(entry, Line("ok", self.name, f"signal {signal[0]}"))
             elif is_due:
-                await turn.save(entry._replace(status="ok"),
+                await self.save(entry._replace(status="ok"),
                                 Line("ok", self.name, "timeout" if self.signals else "sleep"))
             elif wait:
-                await turn.keep_waiting(entry)
+                await self.keep_waiting(entry)
             else:
-                await turn.save(entry, *self.begin(entry, False)[1], delay_ms=self.timeout_ms,
+                await self.save(entry, *self.begin(entry, False)[1], delay_ms=self.timeout_ms,
                                 wait={"for": "signal", "signals": self.signals} if self.signals else {"for": "sleep"})
 
 
@@ -208,7 +221,7 @@ class Call(Step):
 
     @property
     def reply_type(self) -> str:
-        return f"saga.{self.turn.instance.saga}.reply"
+        return f"saga.{self.ledger.instance.saga}.reply"
 
     def check_input(self, stored: str | None) -> None:
         self.refuse_displaced([f"{self.command} {stored}"] if stored else [], [f"{self.command} {self.payload}"])
@@ -221,18 +234,18 @@ class Call(Step):
         await self.exchange(entry, True)
 
     async def exchange(self, entry: Entry, undoing: bool) -> None:
-        turn, wait, id = self.turn, self.turn.wait_at(entry), self.turn.instance.id
+        ledger, wait, id = self.ledger, self.ledger.wait_at(entry), self.ledger.instance.id
         command_id = derive(id, self.name, f"undo/{entry.round}" if undoing else str(entry.round))
-        async with turn.transaction(new_work=not undoing):
-            is_due = wait is not None and await turn.is_due(wait)
-            reply = await turn.sql(lambda journal: self.find_reply(journal, command_id, is_due))
+        async with ledger.transaction(new_work=not undoing):
+            is_due = wait is not None and await ledger.is_due(wait)
+            reply = await ledger.sql(lambda journal: self.find_reply(journal, command_id, is_due))
             if reply and reply.answer == "ok":
-                result = "null" if undoing else turn.check_size(self.name, reply.payload)
+                result = "null" if undoing else ledger.check_size(self.name, reply.payload)
                 return await self.succeed(entry, undoing, result)
             if reply:
                 return await self.refuse(entry, undoing, Refused(reply.code))
             if wait and not is_due:
-                return await turn.keep_waiting(entry)
+                return await self.keep_waiting(entry)
             entry, history = self.count_error(entry, undoing, "timeout") if is_due else self.begin(entry, undoing)
             if is_due and self.next_delay(entry.attempts, undoing) is None:
                 return await self.give_up(entry, undoing, "failed", "timeout", *history)
@@ -242,7 +255,7 @@ class Call(Step):
             type = self.undo_command if undoing and self.undo_command else self.command
             headers = {"saga-id": id, "saga-step": self.name, "saga-command-id": command_id,
                        "saga-round": str(entry.round), "saga-reply-type": self.reply_type}
-            await turn.sql(lambda journal: self.send(journal, type, headers))
+            await ledger.sql(lambda journal: self.send(journal, type, headers))
             delay = None if self.timeout_ms is None else min(
                 self.timeout_ms + (self.next_delay(entry.attempts + 1, undoing) or 0), MAX_DELAY_MS)
             await self.save(entry, *history, *[Line("sent", self.name, type)] * (entry.attempts <= MAX_RECORDED_ERRORS),
@@ -252,7 +265,7 @@ class Call(Step):
         yield from journal.emit(type, self.payload, headers)
 
     def find_reply(self, journal: Journal, command_id: str, is_due: bool) -> Steps[Reply | None]:
-        reply = yield from journal.reply(self.turn.instance.id, command_id)
+        reply = yield from journal.reply(self.ledger.instance.id, command_id)
         if reply or not is_due:
             return reply
         for event in (yield from journal.replies_in_outbox(self.reply_type, command_id)):
@@ -296,48 +309,48 @@ class Children(Step):
             self.stored_input = text
 
     async def run(self, entry: Entry) -> None:
-        turn = self.turn
+        ledger = self.ledger
         if self.is_new:
             return await self.start(entry)
-        async with turn.transaction(new_work=True):
+        async with ledger.transaction(new_work=True):
             children = await self.read(entry)
             live = [child.id for child in children if child.state not in FINISHED]
             failed = next((child for child in children if child.state in FINISHED and child.state != "completed"), None)
-            if failed and not (live and turn.past_pivot):
+            if failed and not (live and ledger.past_pivot):
                 await self.give_up(entry, False, "failed",
                                    "abandoned" if failed.state == "abandoned" else failed.failure_code)
             elif live:
                 await self.wait_for(entry, live)
             else:
                 ids = [child.id for child in children]
-                results = await turn.sql(lambda journal: journal.results(ids, MAX_CHILD_RESULT_BYTES))
+                results = await ledger.sql(lambda journal: journal.results(ids, MAX_CHILD_RESULT_BYTES))
                 if results is None:
                     raise Stuck("limit_exceeded", self.name, "The results of a step's children can have 4 MiB.")
-                await self.succeed(entry, False, turn.check_size(self.name, results))
+                await self.succeed(entry, False, ledger.check_size(self.name, results))
 
     async def start(self, entry: Entry) -> None:
-        turn = self.turn
+        ledger = self.ledger
         if len(self.inputs) > MAX_CHILDREN:
             raise Stuck("limit_exceeded", self.name, f"A step can have {MAX_CHILDREN} children. Give each a batch.")
         inputs = self.encoded
 
         def start_all(journal: Journal) -> Steps[list[str]]:
-            ids, parent = [], turn.instance.id
+            ids, parent = [], ledger.instance.id
             for index, input in enumerate(inputs):
                 key = child_key(parent, self.name, index)
                 ids.append((yield from journal.start(self.saga, key, input, self.queue, self.version, parent)))
             return ids
 
         entry, history = self.begin(entry._replace(saga=self.saga, children=len(inputs)), False)
-        async with turn.transaction(new_work=True):
-            if ids := await turn.sql(start_all):
+        async with ledger.transaction(new_work=True):
+            if ids := await ledger.sql(start_all):
                 await self.wait_for(entry, ids, *history)
             else:
                 await self.succeed(entry, False, "[]")
 
     async def undo(self, entry: Entry) -> None:
-        turn = self.turn
-        async with turn.transaction():
+        ledger = self.ledger
+        async with ledger.transaction():
             children = [(child, json.loads(child.progress)) for child in await self.read(entry)]
             kept = {child.id for child, progress in children
                     if child.state == "completed" and (progress.get("pivot") or progress.get("erased"))}
@@ -349,8 +362,8 @@ class Children(Step):
                     yield from journal.deliver(entry.saga, id, (UNDO, "done", "", "null"), queue)
 
             if live:
-                if not turn.wait_at(entry):
-                    await turn.sql(ask_all)
+                if not ledger.wait_at(entry):
+                    await ledger.sql(ask_all)
                 entry, history = self.begin(entry, True)
                 await self.wait_for(entry, list(live), *history)
             elif kept:
@@ -359,15 +372,15 @@ class Children(Step):
                 await self.succeed(entry, True)
 
     async def read(self, entry: Entry) -> list[Child]:
-        ids = child_ids(self.turn.instance.id, entry)
-        children = await self.turn.sql(lambda journal: journal.children(ids))
+        ids = child_ids(self.ledger.instance.id, entry)
+        children = await self.ledger.sql(lambda journal: journal.children(ids))
         if len(children) != len(ids):
             raise Stuck("journal_damaged", self.name, "A child's row in saga_instances is missing. Restore it.")
         return children
 
     async def wait_for(self, entry: Entry, ids: list[str], *history: Line) -> None:
         """Ids are hashes, so the lowest is a random child, and about half of the others end before it."""
-        if (self.turn.wait_at(entry) or {}).get("child") == min(ids):
-            await self.turn.keep_waiting(entry)
+        if (self.ledger.wait_at(entry) or {}).get("child") == min(ids):
+            await self.keep_waiting(entry)
         else:
             await self.save(entry, *history, wait={"for": "children", "child": min(ids)})

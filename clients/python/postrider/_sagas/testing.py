@@ -222,7 +222,7 @@ class _Rehearsal:
                 each._intercept = None
 
     def intercept(self, step: Step) -> Step:
-        failure = self.failure if self.failure and step.turn.instance.id == self.id else None
+        failure = self.failure if self.failure and step.ledger.instance.id == self.id else None
         kind = next((kind for kind in FAILURES.get(step.kind, ()) if failure == (step.name, kind)), None)
         if isinstance(step, Call):
             vars(step)["send"] = lambda *arguments: self.answer(step, kind, *arguments)
@@ -233,12 +233,12 @@ class _Rehearsal:
         return step
 
     def fails_now(self, step: Step) -> bool:
-        fails, self.has_injected = not (self.has_injected and step.turn.past_pivot), True
+        fails, self.has_injected = not (self.has_injected and step.ledger.past_pivot), True
         return fails
 
     async def refuse(self, step: Step, entry: Entry) -> None:
         self.has_injected = True
-        async with step.turn.transaction(new_work=True):
+        async with step.ledger.transaction(new_work=True):
             await step.give_up(entry, False, "failed" if step.kind == "children" else "refused", INJECTED)
 
     def failing(self, step: Step, result_of: Callable[[object, bool], str]) -> Callable[[object, bool], str]:
@@ -259,7 +259,7 @@ class _Rehearsal:
         if answer is not None:
             reply = (Reply("refused", clean_code(answer.code), "null") if isinstance(answer, Refused)
                      else Reply("ok", "", json_of("A reply", answer)))
-            instance = step.turn.instance
+            instance = step.ledger.instance
             yield from journal.store_reply(instance.saga, instance.id, headers["saga-command-id"], reply)
 
 
@@ -345,9 +345,9 @@ def _replaying(definition: SagaDefinition[Any, Any], ids: list[str], found: list
             turn = Turn(definition, runtime, dry=True)
             ending = await turn.rehearse() if await turn.load(id) else None
             # A running saga can add a step between the two reads of `load`.
-            if isinstance(ending, Stuck) and len(turn.entries) <= turn.progress["entries"]:
+            if isinstance(ending, Stuck) and len(turn.ledger.entries) <= turn.ledger.progress["entries"]:
                 detail = f"{ending.note} {ending.cause!r}" if ending.cause else ending.note
-                found.append(Mismatch(definition.name, turn.instance.key, ending.reason, ending.step, detail))
+                found.append(Mismatch(definition.name, turn.ledger.instance.key, ending.reason, ending.step, detail))
 
     async def handle(attempt: Attempt) -> None:
         runtime = definition._runtime(attempt)

@@ -56,7 +56,7 @@ class UserCode(Step):
         return True
 
     def check_input(self, stored: str | None) -> None:
-        if self.compensation and not self.turn.past_pivot:
+        if self.compensation and not self.ledger.past_pivot:
             self.captures = Captures(self.action, self.compensation, self.turn.assignments)
         if self.input is NO_INPUT:
             return
@@ -98,8 +98,8 @@ class UserCode(Step):
         if not self.captures:
             return
         # Under 0.2.0 an undo saw the last value of a variable, even of one that its action used.
-        self.refuse_doubt(self.captures.changed(again, is_strict=self.turn.is_from_0_2), "changes after the step")
-        if self.turn.entries[self.name].status != "ok":
+        self.refuse_doubt(self.captures.changed(again, is_strict=self.ledger.is_from_0_2), "changes after the step")
+        if self.ledger.entries[self.name].status != "ok":
             self.refuse_leftover(self.captures)
 
     def refuse_leftover(self, captures: Captures) -> None:
@@ -129,21 +129,21 @@ class UserCode(Step):
         raise NotImplementedError
 
     async def attempt(self, entry: Entry, undoing: bool) -> None:
-        turn = self.turn
-        if wait := turn.wait_at(entry):
-            async with turn.transaction(new_work=not undoing):
-                if not await turn.is_due(wait):
-                    return await turn.keep_waiting(entry)
-        with turn.runtime.watching_loop() as is_loop_closing:
+        ledger = self.ledger
+        if wait := ledger.wait_at(entry):
+            async with ledger.transaction(new_work=not undoing):
+                if not await ledger.is_due(wait):
+                    return await self.keep_waiting(entry)
+        with ledger.runtime.watching_loop() as is_loop_closing:
             token = current_step.set(self.describe(entry, undoing))
             try:
                 await self.perform(entry, undoing)
             except (Stop, KeyboardInterrupt, GeneratorExit):
                 raise
             except BaseException as error:  # Such as the CancelledError of a timeout around the step.
-                if turn.stopped:  # The user's code has replaced the stop.
-                    raise turn.stopped from None
-                if turn.runtime.attempt.cancelled.is_set() and not isinstance(error, Refused):
+                if self.turn.stopped:  # The user's code has replaced the stop.
+                    raise self.turn.stopped from None
+                if ledger.runtime.attempt.cancelled.is_set() and not isinstance(error, Refused):
                     raise Interrupted(Cancelled()) from None
                 if is_loop_closing() and not isinstance(error, Refused):
                     raise Interrupted(Postponed("loop_closed", 0.1)) from None
@@ -152,11 +152,11 @@ class UserCode(Step):
                 current_step.reset(token)
 
     async def record_failure(self, entry: Entry, undoing: bool, error: BaseException) -> None:
-        turn = self.turn
-        stored = turn.entries.get(self.name, entry)
+        ledger = self.ledger
+        stored = ledger.entries.get(self.name, entry)
         entry = entry._replace(undo="started" if undoing else stored.undo, repeated=stored.repeated and not undoing)
         if isinstance(error, Refused):
-            async with turn.transaction():
+            async with ledger.transaction():
                 return await self.refuse(entry, undoing, error)
         chosen: dict[str, Any] = error.result if isinstance(error, Outcome) else {}
         code = clean_code(chosen.get("code") or type(error).__name__)
@@ -166,12 +166,12 @@ class UserCode(Step):
             entry, history = self.count_error(entry, undoing, code)
             delay = self.next_delay(entry.attempts, undoing)
         if isinstance(error, Fail) or not chosen:
-            turn.log_error(f"has failed to {'undo' if undoing else 'run'} {self.name!r} (attempt {entry.attempts}).",
+            ledger.log_error(f"has failed to {'undo' if undoing else 'run'} {self.name!r} (attempt {entry.attempts}).",
                            error)
-        async with turn.transaction():
+        async with ledger.transaction():
             if chosen.get("outcome") != "snooze":
-                await turn.store_error(self.name, error)
-            if isinstance(error, Fail) and (undoing or not turn.past_pivot):
+                await ledger.store_error(self.name, error)
+            if isinstance(error, Fail) and (undoing or not ledger.past_pivot):
                 await self.give_up(entry, undoing, "failed", code, *history)
             elif delay is None:
                 await self.give_up(entry, undoing, "failed", "retries_exhausted", *history)
@@ -224,7 +224,7 @@ class Transaction(UserCode):
         except Interrupted as interruption:
             if not (self.has_run and interruption.trouble):
                 raise
-            await self.turn.runtime.release()
+            await self.ledger.runtime.release()
             if not await self.count_loss(entry, undoing, interruption.trouble):
                 raise
 
@@ -234,16 +234,16 @@ class Transaction(UserCode):
         if entry.lost > FREE_LOSSES:
             await self.record_failure(entry, undoing, error)
             return True
-        async with self.turn.transaction():
-            await self.turn.store_error(self.name, error)
+        async with self.ledger.transaction():
+            await self.ledger.store_error(self.name, error)
             await self.save(entry, Line("undo_error" if undoing else "error", self.name,
                                         f"connection lost ({entry.lost}), no attempt used"))
         return False
 
     async def perform(self, entry: Entry, undoing: bool) -> None:
-        turn, runtime = self.turn, self.turn.runtime
+        ledger, runtime = self.ledger, self.ledger.runtime
         function, arguments = self.function_for(entry, undoing)
-        async with turn.transaction(new_work=not undoing, has_user_code=True):
+        async with ledger.transaction(new_work=not undoing, has_user_code=True):
             if runtime.driver.dialect != "postgres":  # There the guard refuses a commit.
                 await self.save(entry._replace(undo="unfinished") if undoing else entry._replace(status="unfinished"))
             await runtime.drive(lambda sql: sql.guard(GUARD))
@@ -259,7 +259,7 @@ class Outside(UserCode):
 
     @property
     def key(self) -> str:
-        return derive(self.turn.instance.id, self.name, "action")
+        return derive(self.ledger.instance.id, self.name, "action")
 
     async def attempt(self, entry: Entry, undoing: bool) -> None:
         self.has_run, self.late_entry = False, entry
@@ -271,20 +271,20 @@ class Outside(UserCode):
             raise
 
     async def perform(self, entry: Entry, undoing: bool) -> None:
-        turn = self.turn
-        async with turn.transaction(new_work=not undoing):
+        ledger = self.ledger
+        async with ledger.transaction(new_work=not undoing):
             entry, history = self.begin(entry, undoing)
             await self.save(entry, *history)
-        await turn.runtime.release()
+        await ledger.runtime.release()
         function, arguments = self.function_for(entry, undoing)
         self.has_run = True
         result = self.result_of(await self.call(functools.partial(function, self.key, *arguments), undoing), undoing)
         self.late_entry = entry._replace(result=result)
-        async with turn.transaction():
+        async with ledger.transaction():
             await self.succeed(entry, undoing, result)
 
     async def call(self, function: Callable[[], object], undoing: bool) -> object:
-        runtime = self.turn.runtime
+        runtime = self.ledger.runtime
         if self.timeout_ms is None:
             return await runtime.call(function)
         if (seconds := self.timeout_ms / 1000) > ALWAYS_ALLOWED_SECONDS:
@@ -294,40 +294,40 @@ class Outside(UserCode):
 
     def end_late(self, result: object) -> None:
         """Runs on the thread of an action that has outlived its timeout, and so needs a connection of its own."""
-        late, runtime = copy.copy(self), self.turn.runtime
+        late, runtime = copy.copy(self), self.ledger.runtime
         late.turn = Turn(self.turn.definition, Runtime(runtime.attempt, runtime.connect, runtime.tables))
-        late.turn.instance = self.turn.instance
+        late.ledger.instance = self.ledger.instance
         with contextlib.suppress(Exception, Stuck):  # The undo then gets None, as for any unknown outcome.
             late.late_entry = self.late_entry._replace(result=late.result_of(result, False))
         try:
-            run_now(as_job(late.turn.runtime, late.undo_if_late(self.captures)))
+            run_now(as_job(late.ledger.runtime, late.undo_if_late(self.captures)))
         except Outcome as error:
-            late.turn.log_error(f"has run {self.name!r} beyond its timeout, and could not check whether it needs to be"
-                                " undone again. Check its effect by hand.", error)
+            late.ledger.log_error(f"has run {self.name!r} beyond its timeout, and could not check whether it needs"
+                                  " to be undone again. Check its effect by hand.", error)
 
     async def undo_if_late(self, captures: Captures | None = None) -> None:
         """If this worker was frozen, or after a timeout, the action may have taken effect after its undo.
 
         `captures` is given if the function has gone on meanwhile.
         """
-        turn = self.turn
-        async with turn.plain_transaction():
-            row = await turn.sql(lambda journal: journal.row(turn.instance.id, STEP + self.name))
+        ledger = self.ledger
+        async with ledger.plain_transaction():
+            row = await ledger.sql(lambda journal: journal.row(ledger.instance.id, STEP + self.name))
         stored = Entry.parse(self.name, *row[2:]) if row else self.late_entry
         if stored.status != "refused" and stored.undo in ("", "due"):
             return
-        await turn.runtime.release()
+        await ledger.runtime.release()
         token = current_step.set(StepInfo(self.name, 1, True))
         try:
             if variable := captures and captures.moved():
                 raise Error(f"The undo uses {variable!r}, which may belong to another step by now. Undo the step by"
                             " hand, and give it an `input`.")
             function, arguments = self.function_for(self.late_entry, True)
-            turn.check_returned(self.name, await turn.runtime.call(function, self.key, *arguments))
+            self.turn.check_returned(self.name, await ledger.runtime.call(function, self.key, *arguments))
         except Exception as error:
-            turn.log_error(f"has run {self.name!r} after its undo, and has failed to undo it again.", error)
+            ledger.log_error(f"has run {self.name!r} after its undo, and has failed to undo it again.", error)
             kind = type(error).__name__
-            async with turn.plain_transaction():
-                await turn.sql(lambda journal: journal.report_late_undo(turn.instance.id, self.name, kind))
+            async with ledger.plain_transaction():
+                await ledger.sql(lambda journal: journal.report_late_undo(ledger.instance.id, self.name, kind))
         finally:
             current_step.reset(token)
