@@ -6,7 +6,6 @@ import contextvars
 import dataclasses
 import datetime
 import functools
-import json
 import logging
 import select
 import sqlite3
@@ -372,42 +371,14 @@ class InTransaction(unittest.TestCase):
         self.assertEqual(run_saga(self.worker, self.db, "flow", 1).state, "cancelled")
         self.assertEqual((seen[1].model_dump(), "note" in seen[1].model_fields_set), (seen[0].model_dump(), False))
 
-    def make_old(self, id):
-        """Leaves the saga as 0.2.0 would have stored it."""
-        cursor, table = self.db.cursor(), f"{SCHEMA}.{PREFIX}saga_instances".lstrip(".")
-        cursor.execute(f"SELECT progress FROM {table} WHERE id = '{id}'")
-        progress = {field: value for field, value in json.loads(cursor.fetchall()[0][0]).items() if field != "typed"}
-        cursor.execute(f"UPDATE {table} SET progress = '{json.dumps(progress)}' WHERE id = '{id}'")
+    def test_an_undo_finds_what_actions_have_assigned_in_the_same_turn(self):
+        def body(saga, undone):
+            checkout = Checkout(undone)
+            saga.step("a", lambda _: setattr(checkout, "receipt", "ch_1"))
+            saga.step("b", lambda _: setattr(checkout, "status", "paid"),
+                      undo=lambda *_: undone.append((checkout.receipt, checkout.status)))
 
-    def test_an_old_saga_stops_where_its_undo_would_get_another_value_than_before(self):
-        def flow(saga, _):
-            code = "quote"
-            code = saga.step("a", lambda _: code, undo=lambda *_: undone.append(code)).upper()
-            saga.wait("go")
-            raise postrider.Refused("no")
-
-        undone = []
-        self.define(flow)
-        self.make_old(run_saga(self.worker, self.db, "flow", 1).id)
-        self.assertEqual([each.reason for each in check_histories(self.worker, self.db)], ["handler_failed"])
-        run = run_saga(self.worker, self.db, "flow", 1, signals={"go": True})
-        self.assertEqual((run.stuck_reason, undone), ("handler_failed", []))
-
-    def test_a_saga_that_the_previous_release_has_begun_keeps_its_json(self):
-        def weigh(saga, _) -> Parcel:
-            return Parcel(3, datetime.date(2030, 1, 2))
-
-        def flow(saga, skus: set[str]):
-            parcel = saga.child("weigh", child)
-            saga.wait("go")
-            return [type(skus).__name__, type(parcel).__name__]
-
-        self.define(flow)
-        child = self.worker.saga("weigh", connect)(weigh)
-        old, _ = (run_saga(self.worker, self.db, "flow", key, ["b", "a"]) for key in ("old", "new"))
-        self.make_old(old.id)
-        self.assertEqual([run_saga(self.worker, self.db, "flow", key, ["b", "a"], signals={"go": True}).result
-                          for key in ("old", "new")], [["list", "dict"], ["set", "Parcel"]])
+        self.assertEqual(self.undone_by(body)[1], [("ch_1", "paid")])
 
     def test_an_undo_that_could_mean_two_values_stops_the_saga_until_a_fix(self):
         def loop(saga, undone):

@@ -28,9 +28,6 @@ from harness import BUILD, PATIENCE, SOURCE, eventually  # noqa: E402
 
 LANGUAGE, KIND = os.environ["CLIENT_LANGUAGE"], os.environ["CLIENT_STORE"]
 DIALECT = "mysql" if KIND == "mariadb" else KIND
-WORK = BUILD / "tests/clients/work"
-ACTORS = {"python": [sys.executable, "-B", HERE / "python/actor.py"], "typescript": ["node", WORK / "saga_actor.mjs"],
-          "go": [WORK / "saga_actor"]}
 DRIVERS = {
     "python": {"postgres": "psycopg", "mysql": "pymysql", "sqlite": "sqlite3"},
     "typescript": {"postgres": "pg", "mysql": "mysql2", "sqlite": "better_sqlite3"},
@@ -65,6 +62,12 @@ def derive(*parts):
     digest = bytearray(hashlib.sha256("/".join(parts).encode()).digest()[:16])
     digest[6], digest[8] = digest[6] & 0x0F | 0x80, digest[8] & 0x3F | 0x80
     return str(uuid.UUID(bytes=bytes(digest)))
+
+
+def actor_of(language, source, build):
+    work = build / "tests/clients/work"
+    return {"python": [sys.executable, "-B", source / "tests/code_sagas/python/actor.py"],
+            "typescript": ["node", work / "saga_actor.mjs"], "go": [work / "saga_actor"]}[language]
 
 
 class Database:
@@ -124,14 +127,16 @@ class Database:
         assert done.returncode in codes, (done.returncode, done.stdout + done.stderr)
         return done.stdout
 
-    def actor(self, mode, variables, language=LANGUAGE, **options):
+    def actor(self, mode, variables, language=LANGUAGE, source=SOURCE, **options):
+        """Another `source` is a folder that tests/released/build-client has filled."""
         environment = os.environ | {
             "ACTOR_STORE": self.url, "ACTOR_SCHEMA": SCHEMA, "ACTOR_PREFIX": PREFIX, "ACTOR_QUEUE": "",
             "ACTOR_VERSION": "1", "ACTOR_RELEASE": "1", "ACTOR_PORT": str(director.server_address[1]),
             "POSTRIDER_WORKER_POLL": "30ms", "POSTRIDER_RELAY_SLEEP": "50ms", "POSTRIDER": str(BUILD / "bin/postrider"),
-            "PYTHONPATH": str(SOURCE / "clients/python")}
+            "PYTHONPATH": str(source / "clients/python")}
         driver = DRIVER if language == LANGUAGE else DRIVERS[language][DIALECT]
-        return subprocess.Popen([*ACTORS[language], mode, driver], cwd=self.folder, env=environment | variables,
+        command = actor_of(language, source, BUILD if source == SOURCE else source / "build")
+        return subprocess.Popen([*command, mode, driver], cwd=self.folder, env=environment | variables,
                                 text=True, encoding="utf-8", **options)
 
     def request(self, **request):
@@ -153,14 +158,15 @@ class Database:
 
 
 class Worker:
-    def __init__(self, db, **variables):
-        self.db, self.variables = db, variables
+    def __init__(self, db, source=SOURCE, **variables):
+        self.db, self.source, self.variables = db, source, variables
         self.log = db.folder / f"worker_{next(numbers)}.log"
         self.start()
 
     def start(self):
         with self.log.open("a") as log:
-            self.process = self.db.actor("work", self.variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            self.process = self.db.actor("work", self.variables, source=self.source, stdin=subprocess.DEVNULL,
+                                         stdout=log, stderr=log)
 
     def family(self):
         """The actor, and the `postrider` that it has started."""

@@ -2,10 +2,12 @@
 
 import collections
 import functools
+import operator
 import sysconfig
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from types import CellType, CodeType, FunctionType, MemberDescriptorType, MethodType, ModuleType
-from typing import Any, NamedTuple, cast
+from typing import Any, cast
 
 UNBOUND = object()
 LENGTH = object()
@@ -15,11 +17,17 @@ MAX_COPIED_ITEMS = 256
 MAX_FOLLOWED_ITEMS = 16
 LIBRARIES = tuple({sysconfig.get_path(name) for name in ("stdlib", "purelib", "platlib")})
 PLAIN = frozenset({type(None), bool, int, float, str, bytes})
+UNCOPIED = set, collections.deque
 
 Path = tuple[object, ...]
 """The way from the function to a holder, which is the same in each run of a saga's function."""
 Place = tuple[Path, Any]
 """A holder, and the key of one of its fields."""
+Change = tuple[Any, object, object]
+"""The key of a field that has another object now, with the old and the new one."""
+Reader = Callable[[Any], dict[Any, Any]]
+Snapshots = dict[int, dict[Any, Any]]
+"""The fields of holders, by the ids of their values."""
 
 
 @functools.lru_cache(maxsize=1024)
@@ -28,23 +36,35 @@ def _slots_of(kind: type) -> dict[str, MemberDescriptorType]:
             for name, each in vars(base).items() if isinstance(each, MemberDescriptorType)}
 
 
-def fields_of(value: Any) -> dict[Any, Any]:
-    """Returns a shallow copy. It evaluates no property, and no lazy object."""
-    kind: Any = type(value)
-    if kind is CellType:
-        try:
-            return {None: value.cell_contents}
-        except ValueError:
-            return {}
-    if issubclass(kind, dict | list | tuple | set | collections.deque):
-        if len(value) > MAX_COPIED_ITEMS or issubclass(kind, set | collections.deque):
-            return {LENGTH: len(value)}
-        return dict.copy(value) if issubclass(kind, dict) else dict(enumerate(value))
+def _variable(cell: CellType) -> dict[Any, Any]:
     try:
-        fields = dict(object.__getattribute__(value, "__dict__"))
+        return {None: cell.cell_contents}
+    except ValueError:
+        return {}
+
+
+def _length(value: Any) -> dict[Any, Any]:
+    return {LENGTH: len(value)}
+
+
+def _entries(value: dict[Any, Any]) -> dict[Any, Any]:
+    return dict.copy(value) if len(value) <= MAX_COPIED_ITEMS else _length(value)
+
+
+def _items(value: Any) -> dict[Any, Any]:
+    return dict(enumerate(value)) if len(value) <= MAX_COPIED_ITEMS else _length(value)
+
+
+def _attributes(value: object) -> dict[Any, Any]:
+    try:
+        return dict(object.__getattribute__(value, "__dict__"))
     except Exception:  # A proxy's `__dict__` can raise anything.
-        fields = {}
-    for name, slot in _slots_of(kind).items():
+        return {}
+
+
+def _attributes_and_slots(value: Any) -> dict[Any, Any]:
+    fields = _attributes(value)
+    for name, slot in _slots_of(cast(type, type(value))).items():
         try:
             fields[name] = slot.__get__(value)
         except AttributeError:
@@ -52,36 +72,71 @@ def fields_of(value: Any) -> dict[Any, Any]:
     return fields
 
 
-class Holder(NamedTuple):
+def _package_of(value: object) -> str:
+    return str(getattr(value, "__module__", "")).partition(".")[0]
+
+
+@functools.lru_cache(maxsize=1024)
+def _reader_of(kind: Any) -> Reader | None:
+    """Returns None for a type whose values are not followed."""
+    if kind in PLAIN or issubclass(kind, type | ModuleType) or _package_of(kind) == "postrider":
+        return None
+    for bases, read in (CellType, _variable), (dict, _entries), (list | tuple, _items), (UNCOPIED, _length):
+        if issubclass(kind, bases):
+            return read
+    return _attributes_and_slots if _slots_of(kind) else _attributes
+
+
+def fields_of(value: object) -> dict[Any, Any]:
+    """Returns a shallow copy. It evaluates no property, and no lazy object."""
+    kind: Any = type(value)
+    read = _reader_of(kind)
+    return read(value) if read else {}
+
+
+def variables_of(function: object) -> Snapshots:
+    return {id(cell): _variable(cell) for cell in function.__closure__ or ()} if type(function) is FunctionType else {}
+
+
+class Holder:
     """The cell of a variable, an object or a collection, with the fields that it had when it was found."""
 
-    value: Any
-    fields: dict[Any, Any]
-    name: str
-    parent: Place | None
+    __slots__ = ("fields", "label", "parent", "path", "read", "value")
+
+    def __init__(self, value: Any, read: Reader, path: Path, label: str, parent: "tuple[Holder, Any] | None") -> None:
+        self.value, self.read, self.path, self.label, self.parent = value, read, path, label, parent
+        self.fields = read(value)
 
     @property
     def is_variable(self) -> bool:
-        return type(self.value) is CellType
+        return self.read is _variable
 
     @property
     def has_items(self) -> bool:
-        return issubclass(type(self.value), dict | list | tuple | set | collections.deque)
+        return self.read in (_entries, _items, _length)
 
     def name_of(self, key: object) -> str:
         """The key of an item may be data, so it is left out."""
-        return self.name if self.is_variable or self.has_items else f"{self.name}.{key}"
+        name = self.parent[0].name_of(self.parent[1]) if self.parent and not self.label else self.label
+        return name if self.is_variable or self.has_items else f"{name}.{key}"
 
-    def changes(self) -> Iterator[tuple[Any, object, object]]:
-        """Yields each key that has another object now, with the old and the new one."""
-        fields = fields_of(self.value)
-        for key in self.fields | fields:
-            before, now = self.fields.get(key, UNBOUND), fields.get(key, UNBOUND)
-            if before is not now and (key is not LENGTH or before != now):
-                yield key, before, now
+    def get(self, key: object) -> object:
+        return self.read(self.value).get(key, UNBOUND)
+
+    def changes(self) -> list[Change]:
+        old, new = self.fields, self.read(self.value)
+        if all(map(operator.is_, old.values(), new.values())) and [*old] == [*new]:
+            return []
+        pairs = ((key, old.get(key, UNBOUND), new.get(key, UNBOUND)) for key in old | new)
+        return [(key, before, now) for key, before, now in pairs
+                if before is not now and (key is not LENGTH or before != now)]
+
+    def can_restore(self, key: object) -> bool:
+        """The items of a list move when an earlier one is removed."""
+        return key is not LENGTH and self.read is not _items
 
     def write(self, key: Any, value: object) -> None:
-        if key is LENGTH or value is UNBOUND:
+        if key is LENGTH or value is UNBOUND or isinstance(self.value, tuple):
             return
         if self.is_variable:
             self.value.cell_contents = value
@@ -101,33 +156,33 @@ def _names_in(code: CodeType) -> frozenset[str]:
     return frozenset(code.co_names).union((each for each in code.co_consts if isinstance(each, str)), *nested)
 
 
-def _package_of(value: object) -> str:
-    return str(getattr(value, "__module__", "")).partition(".")[0]
-
-
 class Scope:
     """Starts from a function's closure, its defaults, its `self` and the arguments of a partial."""
 
-    def __init__(self, function: object) -> None:
+    def __init__(self, function: object, known: Snapshots | None = None) -> None:
+        """`known` has the fields of some holders as they were earlier."""
         self.holders: dict[Path, Holder] = {}
         self._functions: list[FunctionType] = []
         seen: set[int] = set()
-        queue: list[tuple[Any, Path, str, Place | None, int]] = [(function, (), "self", None, 0)]
-        for value, path, name, parent, depth in queue:
-            kind = type(value)
-            if kind in PLAIN or id(value) in seen or issubclass(kind, type | ModuleType):
+        queue: list[tuple[Any, Path, str, tuple[Holder, Any] | None, int]] = [(function, (), "self", None, 0)]
+        for value, path, label, parent, depth in queue:  # This runs for each step, also on a replay.
+            kind: Any = type(value)
+            if (read := _reader_of(kind)) is None or id(value) in seen:
                 continue
             seen.add(id(value))
             if kind is FunctionType or kind is MethodType or issubclass(kind, functools.partial):
-                queue.extend((part, (*path, key), label, parent, depth) for key, label, part in self._parts_of(value))
-            elif depth < MAX_DEPTH and _package_of(kind) != "postrider":
-                holder = self.holders[path] = Holder(value, fields_of(value), name, parent)
-                if not holder.has_items or len(holder.fields) <= MAX_FOLLOWED_ITEMS:
-                    below = depth + (not holder.is_variable)
-                    queue.extend((part, (*path, key), holder.name_of(key), (path, key), below)
-                                 for key, part in holder.fields.items() if type(part) not in PLAIN)
+                queue += [(part, (*path, key), name, parent, depth) for key, name, part in self._parts_of(value)]
+            elif depth < MAX_DEPTH:
+                holder = self.holders[path] = Holder(value, read, path, label, parent)
+                if known:
+                    holder.fields = known.get(id(value), holder.fields)
+                if len(holder.fields) <= MAX_FOLLOWED_ITEMS or not holder.has_items:
+                    below = depth + (read is not _variable)
+                    for key, part in holder.fields.items():
+                        if type(part) not in PLAIN:
+                            queue.append((part, (*path, key), "", (holder, key), below))
 
-    def _parts_of(self, function: Any) -> list[tuple[object, str, object]]:
+    def _parts_of(self, function: Any) -> list[tuple[Any, str, Any]]:
         """Returns a key, a name and a value for each."""
         if isinstance(function, MethodType):
             return [("function", "", function.__func__), ("self", "self", function.__self__)]
@@ -136,10 +191,13 @@ class Scope:
             return [((), "self", function.func), *((key, f"argument {key}", each) for key, each in arguments)]
         self._functions.append(function)
         code = function.__code__
-        named = [*zip(code.co_freevars, function.__closure__ or (), strict=True),
-                 *zip(code.co_varnames[:code.co_argcount][::-1], (function.__defaults__ or ())[::-1], strict=False),
-                 *(function.__kwdefaults__ or {}).items()]
-        return [(name, name, each) for name, each in named]
+        parts = [*zip(code.co_freevars, code.co_freevars, function.__closure__ or (), strict=True)]
+        if defaults := function.__defaults__:
+            names = code.co_varnames[:code.co_argcount][::-1]
+            parts += zip(names, names, defaults[::-1], strict=False)
+        if keywords := function.__kwdefaults__:
+            parts += zip(keywords, keywords, keywords.values(), strict=True)
+        return parts
 
     @property
     def code(self) -> CodeType | None:
@@ -180,8 +238,29 @@ class Scope:
     def uses(self, place: Place) -> bool:
         """Code that names no key of a collection may use any."""
         holder, key = self.holders[place[0]], place[1]
-        if holder.parent and not self.uses(holder.parent):
+        if holder.parent and not self.uses((holder.parent[0].path, holder.parent[1])):
             return False
         if holder.is_variable or key in self.names:
             return True
         return holder.has_items and self.names.isdisjoint(holder.fields | fields_of(holder.value))
+
+    @functools.cached_property
+    def paths(self) -> dict[int, Path]:
+        """By the id of a holder's value."""
+        return {id(holder.value): path for path, holder in self.holders.items()}
+
+    def place_of(self, holder: Holder, key: object) -> Place | None:
+        """Finds a field of another scope, if this one uses it too."""
+        path = self.paths.get(id(holder.value))
+        return (path, key) if path is not None and self.uses((path, key)) else None
+
+    @contextmanager
+    def replacing(self, values: Mapping[Place, object]) -> Iterator[None]:
+        kept = {(path, key): self.holders[path].get(key) for path, key in values}
+        for (path, key), value in values.items():
+            self.holders[path].write(key, value)
+        try:
+            yield
+        finally:
+            for (path, key), value in kept.items():
+                self.holders[path].write(key, value)

@@ -61,6 +61,9 @@ class Step:
     def on_next_step(self) -> None:
         """Is called when the function reaches the next step, or ends."""
 
+    def before_undos(self) -> None:
+        """Is called when the function has ended, if this step is still to be undone."""
+
     def check_undo(self) -> None:
         """Is called when a dry turn has ended, and finds what `take_over` would."""
 

@@ -9,7 +9,7 @@ from typing import Any, Protocol
 
 from .._errors import Cancelled, InvalidPayload, Outcome, Postponed, Refused
 from .._statements import time_of
-from .captures import Assignments
+from .captures import Trail
 from .journal import INPUT, REFUSAL
 from .ledger import Ledger, Owner
 from .runtime import Runtime, in_context
@@ -44,6 +44,7 @@ class Step(Protocol):
     def has_code(self) -> bool: ...
     def check_input(self, stored: str | None) -> None: ...
     def on_next_step(self) -> None: ...
+    def before_undos(self) -> None: ...
     def check_undo(self) -> None: ...
     def take_over(self, earlier: Any) -> None: ...
     async def run(self, entry: Entry) -> None: ...
@@ -59,7 +60,7 @@ class Turn:
         self.unreached: dict[str, Entry] = {}
         self.displaced: set[str] = set()
         """What stored commands and children were given, where the function gives them something else now."""
-        self.assignments: Assignments = {}
+        self.trail = Trail()
         self.patches: dict[str, bool] = {}
         self.stopped: Stop | None = None
         self.has_ended, self.unawaited = False, 0
@@ -146,6 +147,7 @@ class Turn:
         try:
             for name, step in () if isinstance(ending, Stuck) else self.reached.items():
                 if name in self.ledger.entries and self.is_undo_open(step, self.ledger.entries[name]):
+                    step.before_undos()
                     step.check_undo()
         except Stuck as stuck:
             return stuck
@@ -180,6 +182,9 @@ class Turn:
                 else:
                     return await ledger.finish("completed", ending)
         steps = self.reached
+        for entry in ledger.entries.values():
+            if not entry.skipped and self.is_undo_open(steps[entry.name], entry):
+                steps[entry.name].before_undos()
         for entry in reversed(list(ledger.entries.values())):
             if entry.skipped:
                 continue
@@ -194,7 +199,7 @@ class Turn:
     async def _undo_in_place(self, step: Step) -> None:
         """Runs the function up to the step again, so that the undo has the action's variables and `with` blocks."""
         self._undoing, self.reached, self.patches, self.has_ended, self.unawaited = step, {}, {}, False, 0
-        self.displaced, self.assignments = set(), {}
+        self.displaced, self.trail = set(), Trail()
         try:
             ending = await self.replay()
         finally:

@@ -12,13 +12,16 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any
 
+from .._calls import log
 from .._errors import Cancelled, Error, Fail, InvalidPayload, Outcome, Postponed, Refused
 from .._event import to_json
 from .._statements import MAX_DELAY_MS
 from .._values import check_read_back, is_parsed_json
 from .captures import Captures
 from .journal import STEP
+from .old_undos import LastValues, was_refused
 from .runtime import Runtime, run_now
+from .scope import Place
 from .steps import Step, other_input
 from .stops import Interrupted, Stop, Stuck
 from .turn import Turn, as_job
@@ -45,6 +48,9 @@ class UserCode(Step):
     returns: type | None
     timeout_ms: int | None
     captures: Captures | None = field(default=None, init=False)
+    last_values: LastValues | None = field(default=None, init=False)
+    """Is set if the undo has the variables of the function's first run, as under 0.2.0."""
+    own_values: dict[Place, object] = field(default_factory=dict, init=False)
     has_run: bool = field(default=False, init=False)
 
     @property
@@ -57,7 +63,7 @@ class UserCode(Step):
 
     def check_input(self, stored: str | None) -> None:
         if self.compensation and not self.ledger.past_pivot:
-            self.captures = Captures(self.action, self.compensation, self.turn.assignments)
+            self.captures = Captures(self.action, self.compensation, self.turn.trail)
         if self.input is NO_INPUT:
             return
         given = json_of("A step's input", self.input, is_declared=True, has_defaults=True)
@@ -88,41 +94,65 @@ class UserCode(Step):
         result = self.read(entry.result)
         if self.captures:
             self.captures.result = result
+            if self.has_run:
+                self.captures.note_action()
         return result
 
     def on_next_step(self) -> None:
         if self.captures:
             self.captures.look_again()
 
+    def keeps_last_values(self, captures: Captures) -> bool:
+        return self.ledger.is_from_0_2 and not was_refused(captures)
+
+    def before_undos(self) -> None:
+        self.turn.trail.judge()
+        if self.captures and self.keeps_last_values(self.captures):
+            self.last_values = LastValues(self.captures)
+
     def check_undo(self, again: Captures | None = None) -> None:
-        if not self.captures:
+        if not (captures := self.captures):
             return
-        # Under 0.2.0 an undo saw the last value of a variable, even of one that its action used.
-        self.refuse_doubt(self.captures.changed(again, is_strict=self.ledger.is_from_0_2), "changes after the step")
-        if self.ledger.entries[self.name].status != "ok":
-            self.refuse_leftover(self.captures)
+        variable = self.last_values.doubt(again) if self.last_values else captures.changed(again)
+        self.report_doubt(captures, variable, "changes after the step")
+        if self.turn.dry and self.ledger.entries[self.name].status != "ok":
+            self.report_leftover(captures)
 
-    def refuse_leftover(self, captures: Captures) -> None:
-        self.refuse_doubt(captures.left_over(), "still has the value of an earlier step")
+    def report_leftover(self, captures: Captures) -> None:
+        self.report_doubt(captures, captures.left_over(), "still has the value of an earlier step")
 
-    def refuse_doubt(self, variable: str | None, why: str) -> None:
-        if variable:
-            raise Stuck("handler_failed", self.name, f"The step's undo uses {variable!r}, which {why}. Give the step an"
-                                                     " `input`, or use the result that the undo is called with.")
+    def report_doubt(self, captures: Captures, variable: str | None, why: str) -> None:
+        if not variable:
+            return
+        advice = "Give the step an `input`, or use the result that the undo is called with."
+        if not self.keeps_last_values(captures):
+            raise Stuck("handler_failed", self.name, f"The step's undo uses {variable!r}, which {why}. {advice}")
+        instance = self.ledger.instance
+        log.warning("Saga %s %s: the undo of %r uses %r, which %s. Because 0.2.0 has begun this saga, the undo gets the"
+                    " last value. Check that it undoes its own step. %s",
+                    instance.saga, instance.id, self.name, variable, why, advice)
 
     def take_over(self, earlier: "UserCode") -> None:
+        self.turn.trail.judge()
         earlier.check_undo(self.captures)
-        if earlier.captures and self.captures:
+        if earlier.last_values:
+            self.own_values = earlier.last_values.own(self.captures)
+            self.compensation, self.captures = earlier.compensation, earlier.captures
+        elif earlier.captures and self.captures:
             earlier.captures.complete(self.captures)
 
     async def run(self, entry: Entry) -> None:
         await self.attempt(entry, False)
 
     async def undo(self, entry: Entry) -> None:
-        if entry.status == "ok" or not self.captures:
+        if not (captures := self.captures):
             return await self.attempt(entry, True)
-        self.refuse_leftover(self.captures)
-        with self.captures.without_result():
+        values = self.own_values
+        if entry.status != "ok":
+            captures.trail.judge()
+            self.report_leftover(captures)
+            values = values | dict.fromkeys(captures.previous_results())
+        with captures.scope.replacing(values):
             await self.attempt(entry, True)
 
     async def perform(self, entry: Entry, undoing: bool) -> None:
@@ -290,6 +320,7 @@ class Outside(UserCode):
         if (seconds := self.timeout_ms / 1000) > ALWAYS_ALLOWED_SECONDS:
             await runtime.extend(seconds + 60)
         needs_undo = not undoing and self.undo_state
+        self.turn.trail.judge()  # A late undo asks on another thread.
         return await runtime.call_within(seconds, function, self.end_late if needs_undo else lambda _: None)
 
     def end_late(self, result: object) -> None:
