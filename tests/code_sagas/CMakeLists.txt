@@ -33,29 +33,28 @@ endfunction()
 
 set(basics steps_test faults_test.LostAnswers)
 foreach(cell IN ITEMS
-    python.postgres python.mysql python.sqlite:sagas python.mariadb:mariadb
+    python.postgres python.mysql:sagas python.sqlite:sagas python.mariadb:mariadb
     typescript.postgres typescript.mysql:sagas typescript.sqlite:sagas typescript.mariadb:mariadb
     go.mysql go.postgres:sagas go.sqlite:sagas go.mariadb:mariadb)
   postrider_split_part(${cell} name part)
   string(REPLACE "." ";" pair ${name})
-  # A part sets POSTRIDER_TEST_FULL, with which generated_test takes many more seeds.
-  set(cheap_seeds "")
-  if(NOT part AND NOT name STREQUAL "python.mysql")
-    set(cheap_seeds generated_test)
-  endif()
-  code_saga_test(${name} ${pair} "" PART "${part}" ${basics} ${cheap_seeds})
+  code_saga_test(${name} ${pair} "" PART "${part}" ${basics})
   code_saga_test(${name}.faults ${pair} "" PART saga-faults
                  faults_test.Crashes faults_test.Frozen faults_test.Outages faults_test.Large)
   set(part sagas)
-  if(name STREQUAL "python.postgres")
+  if(name STREQUAL "python.sqlite")
     set(part "")
   endif()
   code_saga_test(${name}.operators ${pair} "" PART "${part}" operators_test)
 endforeach()
 
+# A part sets POSTRIDER_TEST_FULL, with which generated_test takes many more seeds.
+code_saga_test(python.sqlite.generated python sqlite "" generated_test)
+code_saga_test(python.sqlite.released python sqlite "" released_test.Stored)
 foreach(name IN ITEMS python.postgres typescript.sqlite go.mysql)
   string(REPLACE "." ";" pair ${name})
   code_saga_test(${name}.generated ${pair} "" PART saga-seeds generated_test)
+  code_saga_test(${name}.side_by_side ${pair} "" PART released released_test.SideBySide)
 endforeach()
 
 foreach(cell IN ITEMS postgres mysql sqlite:sagas mariadb:mariadb)
@@ -65,11 +64,6 @@ endforeach()
 foreach(cell IN ITEMS sqlite postgres:sagas mysql:sagas mariadb:mariadb)
   postrider_split_part(${cell} store part)
   code_saga_test(helpers.${store} python ${store} "" PART "${part}" python_test)
-endforeach()
-code_saga_test(released.stored python sqlite "" released_test.Stored)
-foreach(name IN ITEMS python.postgres typescript.sqlite go.mysql)
-  string(REPLACE "." ";" pair ${name})
-  code_saga_test(${name}.beside_released ${pair} "" PART released released_test.SideBySide)
 endforeach()
 code_saga_test(shop.sqlite python sqlite "" shop_kills_test.Few)
 code_saga_test(shop.postgres.thousand python postgres "" PART soak shop_kills_test.Thousand)

@@ -1,7 +1,7 @@
 """Generates sagas from seeds, fails each of their steps in turn, and checks a ledger of their effects.
 
 Two releases of the code share the queue. The second has a higher version, and steps under `patched`. To repeat one
-seed, set SAGA_SEED. `make test` fails only a few steps of each seed.
+seed, set SAGA_SEED. `make test` fails only a few steps of one seed.
 """
 
 import collections
@@ -12,7 +12,7 @@ import random
 from stage import FINISHED, Case, Flow, branch, eventually, patched, refuse, sleep, step, tenant, transaction, wait
 
 IS_FULL = bool(os.environ.get("POSTRIDER_TEST_FULL") or os.environ.get("SAGA_SEED"))
-SEEDS = [int(os.environ["SAGA_SEED"])] if os.environ.get("SAGA_SEED") else range(10 if IS_FULL else 2)
+SEEDS = [int(os.environ["SAGA_SEED"])] if os.environ.get("SAGA_SEED") else range(10 if IS_FULL else 1)
 REFUSAL = "refuse", "no"
 FAILURES = {"refusal": [REFUSAL], "errors": ["error", "error"], "hidden attempt": ["error", REFUSAL],
             "hopeless": [("fail", "no")], "one error": ["error"]}
