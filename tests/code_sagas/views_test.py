@@ -103,7 +103,7 @@ class Views(Case):
         for words in (["cancel", "--yes"], ["cancel", "--stuck"], ["signal", "--stuck", "--yes"]):
             self.db.cli("saga", "repair", *words, "--saga=placed", codes=(64,))
         counted = repair("retry-step", "--stuck", "--step=a", "--dry-run")
-        self.assertEqual((counted["matched"], counted["changed"], stuck[0].row["state"]), (4, 2, "undo_failed"))
+        self.assertEqual((counted["matched"], counted["changed"], stuck[0].row["state"]), (2, 2, "undo_failed"))
         self.assertEqual(repair("retry-step", "--stuck-reason=undo_failed", "--yes")["changed"], 3)
         for flow in stuck:
             flow.ends("compensated", "no")
@@ -123,7 +123,7 @@ class Views(Case):
         broken = self.flow(step("charge"), BUG, saga="placed").start()
         early.waits_at("docs")
         broken.is_stuck("handler_failed")
-        self.assertIn("Changed 0 of 1", repair("signal", "--state=waiting", "--step=approved"))
+        self.assertIn("Changed 0 of 0", repair("signal", "--state=waiting", "--step=approved"))
         self.assertIn("has a result", repair("answer", "--stuck", "--step=charge", "--outcome=ok", "--value=1"))
 
         ours, theirs = pty.openpty()
@@ -144,6 +144,18 @@ class Views(Case):
         self.assertIn("gone on to another step", asking.communicate(timeout=PATIENCE)[0])
         for flow in (early, broken):
             self.db.cli("saga", "abandon", flow.id, "--reason=test")
+
+    def test_a_filter_leaves_a_wait_alone_whose_signal_no_worker_has_taken(self):
+        worker = self.worker(queue := self.own_queue())
+        flow = self.flow(wait("first", "approved"), wait("second", "approved"), queue=queue).start()
+        flow.waits_at("first")
+        worker.kill()
+        outputs = [self.db.cli("saga", "repair", action, "--saga=flow", "--state=waiting", "--step=first", "--yes",
+                               "--reason=test") for action in ("signal", "signal", "skip-step")]
+        self.assertEqual(["already has its signal" in output for output in outputs], [False, True, True])
+        self.assertEqual(len(self.db.sql("SELECT 1 FROM @saga_barrier WHERE saga_id = ? AND code = 'approved'",
+                                         flow.id)), 1)
+        self.db.cli("saga", "abandon", flow.id, "--reason=test")
 
     def test_check_reports_a_stuck_saga_and_a_dry_run_leaves_it(self):
         flow = self.flow(step("a"), refuse("no")).plan("undo a", "error").start()

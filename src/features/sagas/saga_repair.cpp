@@ -76,7 +76,7 @@ class RepairRun {
       const auto page = POSTRIDER_TRY(transact(
           *store_, session_.deadline(), [&](Tables& open) { return read_page(open, filter); }));
       for (const auto& each : page) {
-        if (has_wanted_reason(each.stuck_reason)) found_.push_back(each);
+        if (each.is_selected) found_.push_back(each);
         filter.after = each.id;
       }
       has_more = std::ssize(page) == repair_page_rows;
@@ -92,8 +92,8 @@ class RepairRun {
     FairTurns turns(system_clock());
     for (std::size_t at = 0; at < found_.size() && !stops(); ++at) {
       if (at > 0) turns.next();
-      const auto done = transact(*store_, session_.deadline(),
-                                 [&](Tables& open) { return repair(open, found_[at]); });
+      auto done = transact(*store_, session_.deadline(),
+                           [&](Tables& open) { return repair(open, found_[at]); });
       if (done) {
         ++changed_;
       } else if (const auto code = done.error().code;
@@ -132,7 +132,8 @@ class RepairRun {
     SagaState state;
     std::string stuck_reason;
     std::int64_t row_version;
-    std::string step;  ///< where a saga as code was, if the repair is of one step
+    std::string step;  ///< where a saga as code was, if the step matters
+    bool is_selected;
 
     /// `timer_overdue` is not stored, and holds until the saga is written to.
     [[nodiscard]] bool still_fits(const SagaInstance& now) const {
@@ -159,11 +160,14 @@ class RepairRun {
     page.reserve(instances.size());
     for (const auto& each : instances) {
       std::string step;
-      if (takes_step() && saga_sql::is_code(each) && has_wanted_reason(each.stuck_reason)) {
+      bool is_selected = has_wanted_reason(each.stuck_reason);
+      if (is_selected && step_matters() && saga_sql::is_code(each)) {
         const auto saga = POSTRIDER_TRY(saga_sql::CodeJournal(tables).read(each));
         step = current_step_of(saga);
+        is_selected = options_.step.empty() || is_at(saga, options_.step);
       }
-      page.push_back({each.id, each.state, each.stuck_reason, each.row_version, std::move(step)});
+      page.push_back(
+          {each.id, each.state, each.stuck_reason, each.row_version, std::move(step), is_selected});
     }
     return page;
   }
@@ -171,17 +175,22 @@ class RepairRun {
   /// A filter reaches only the step at which a saga was counted, and replaces no stored result.
   Result<void> check_step(const core::CodeSaga& saga, const Found& found,
                           const std::string& step) const {
-    const auto current = current_step_of(saga);
-    if (takes_step() && current != found.step)
+    if (step_matters() && (current_step_of(saga) != found.step || !is_at(saga, step)))
       return left_alone("the saga has gone on to another step meanwhile.");
-    const bool is_there =
-        options_.action == "signal" ? waits_for_signal(saga, step) : step == current;
-    if (!is_there) return left_alone("the saga is at another step.");
     const auto stored = std::ranges::find(saga.steps, step, &core::CodeStep::name);
     if (options_.action == "answer" && options_.value.has_value() && stored != saga.steps.end() &&
         stored->status == "ok")
       return left_alone("the step has a result. Replace it with `saga answer` and the saga's id.");
     return {};
+  }
+
+  /// If a repair ended the wait too, the signal would be left over for the saga's next wait.
+  static Result<void> check_no_signal_waits(Tables& open, const core::CodeSaga& saga) {
+    if (!saga.wait || saga.wait->signals.empty()) return {};
+    const auto names =
+        POSTRIDER_TRY(open.values<std::string>("saga_open_signals", {{":id", saga.instance.id}}));
+    if (std::ranges::find_first_of(names, saga.wait->signals) == names.end()) return {};
+    return left_alone("the saga already has its signal, and waits only for a worker.");
   }
 
   Result<void> repair(Tables& open, const Found& found) const {
@@ -194,6 +203,9 @@ class RepairRun {
       const auto saga = POSTRIDER_TRY(saga_sql::CodeJournal(tables).read(instance));
       if (intervention.step.empty()) intervention.step = current_step_of(saga);
       if (auto checked = check_step(saga, found, intervention.step); !checked) return checked;
+      if (takes_step()) {
+        if (auto checked = check_no_signal_waits(open, saga); !checked) return checked;
+      }
     } else if (!options_.step.empty() && !takes_step()) {
       return left_alone("only sagas that are written as code can be selected by their step.");
     }
@@ -206,6 +218,13 @@ class RepairRun {
   [[nodiscard]] bool takes_step() const {
     const auto& action = options_.action;
     return action == "answer" || action == "signal" || action.ends_with("-step");
+  }
+
+  [[nodiscard]] bool step_matters() const { return takes_step() || !options_.step.empty(); }
+
+  [[nodiscard]] bool is_at(const core::CodeSaga& saga, const std::string& step) const {
+    return options_.action == "signal" ? waits_for_signal(saga, step)
+                                       : step == current_step_of(saga);
   }
 
   const SagaOptions& options_;

@@ -8,3 +8,11 @@ FROM {schema}{prefix}saga_instances AS i
       OR b.step = 'local/result')
 WHERE i.id = :id
 ORDER BY b.step;
+
+-- name: saga_open_signals
+-- The names of the signals that no wait has taken yet. Primary key.
+SELECT DISTINCT code
+FROM {schema}{prefix}saga_barrier
+WHERE saga_id = :id
+  AND step LIKE 'local/signal/%'
+  AND state = 'open';
