@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"regexp"
+	"strings"
 )
 
 // This file has the inputs of steps, with which a replay notices that a name stands for another step.
@@ -162,7 +163,17 @@ func (s *sagaStep) refuseDisplaced(stored, given []string) error {
 	return nil
 }
 
+// sharesAnID reports whether this call and a stored one are X and X/undo. The undo of the first has the id
+// that the command of the second would have.
+func (c *callStep) sharesAnID() bool {
+	shorter, longer := c.turn.entries[strings.TrimSuffix(c.name, "/undo")], c.turn.entries[c.name+"/undo"]
+	return shorter.Kind == "call" && shorter.Undo != "" || longer.Kind == "call" && c.hasUndo
+}
+
 func (c *callStep) compareInput(stored string) error {
+	if _, isStored := c.turn.entries[c.name]; !isStored && c.sharesAnID() {
+		return stuck("handler_failed", c.name, "The names of two calls differ only by /undo, so one would get the other's reply. Rename the later one.")
+	}
 	var before []string
 	if c.storedInput = stored; stored != "" {
 		before = []string{c.command.Type + " " + stored}

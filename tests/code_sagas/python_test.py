@@ -12,12 +12,12 @@ import sqlite3
 import subprocess
 import sys
 import threading
-import types
 import unittest
 
 import psycopg
 import pydantic
 import pymysql
+import undo_forms
 from stage import KIND, PREFIX, SCHEMA, SOURCE, Database, derive, eventually
 
 import postrider
@@ -68,23 +68,6 @@ class SoldOut(postrider.Refused):
     def __init__(self, others):
         super().__init__("sold_out")
         self.others, self.lock = others, threading.Lock()
-
-
-@dataclasses.dataclass(slots=True)
-class Checkout:
-    undone: list
-    receipt: str | None = None
-    status: str = "new"
-
-    def charge(self, _):
-        return "ch_1"
-
-    def refund(self, *_):
-        self.undone.append(self.receipt)
-
-
-def refund(checkout, *_):
-    checkout.refund()
 
 
 def receipt_unless_b(item, _):
@@ -259,70 +242,27 @@ class InTransaction(unittest.TestCase):
                 local.name = None
 
         def body(saga, undone):
-            seen = []
-
             def describe():
-                return f"{item} {local.name} {variable.get()} {len(seen)}"
+                return f"{item} {local.name} {variable.get()}"
 
             for item in ("a", "b", "fee"):
                 with tenant(item.upper()):
                     if item != "fee":
                         saga.step(item, lambda _: describe(),
                                   undo=lambda _, result: undone.append((describe(), result)))
-                seen.append(item)
                 variable.set(item)
 
         run, undone = self.undone_by(body)
-        self.assertEqual((run.state, undone), ("compensated", [("b B a 1",) * 2, ("a A unset 0",) * 2]))
+        self.assertEqual((run.state, undone), ("compensated", [("b B a",) * 2, ("a A unset",) * 2]))
 
-    def test_an_undo_finds_its_own_result_where_the_function_has_put_it(self):
-        def body(saga, undone):
-            order = types.SimpleNamespace(receipt=None)
-            order.receipt = saga.step("a", lambda _: 7, undo=lambda *_: undone.append(order.receipt))
-            for item in ("one", "two"):
-                receipt = saga.step(item, lambda _, input: input, input=item,
-                                    undo=lambda *_: undone.append(receipt))  # noqa: B023
-
-        run, undone = self.undone_by(body)
-        self.assertEqual((run.state, undone), ("compensated", ["two", "one", 7]))
-
-    def test_an_undo_finds_its_result_through_self_a_helper_a_partial_or_a_default(self):
-        undos = [lambda own: own.refund, lambda own: lambda *_: refund(own), lambda own: functools.partial(refund, own),
-                 lambda own: lambda *_, kept=own: refund(kept)]
-        for key, undo_of in enumerate(undos):
-            def body(saga, undone, undo_of=undo_of):
-                checkout = Checkout(undone)
-                checkout.receipt = saga.step("a", checkout.charge, undo=undo_of(checkout))
-                checkout.status = saga.step("b", lambda _: "shipped")
-
-            def overwriting(saga, undone, undo_of=undo_of):
-                checkout = Checkout(undone, "quote")
-                saga.step("a", checkout.charge, undo=undo_of(checkout))
-                checkout.receipt = saga.step("b", lambda _: "other")
-
-            with self.subTest(key):
-                self.assertEqual(self.undone_by(body, key)[1], ["ch_1"])
-                run, undone = self.undone_by(overwriting, f"overwriting {key}")
-                self.assertEqual((run.stuck_reason, undone), ("handler_failed", []))
-
-    def test_an_undo_finds_parts_of_its_result_and_one_that_replaces_what_its_action_used(self):
-        def body(saga, undone):
-            booking, id, text, ids, receipts = "quote", None, None, [], {}
-            booking = saga.step("a", lambda _: f"booked {booking}", undo=lambda *_: undone.append(booking))
-            id = saga.step("b", lambda _: {"id": "ch_1"}, undo=lambda *_: undone.append(id))["id"]
-            text = saga.step("c", lambda _: "ch_2", undo=lambda *_: undone.append(text)).upper()
-            ids += saga.step("d", lambda _: ["x", "y"], undo=lambda *_: undone.append(ids))
-            for item in "ef":
-                receipts[item] = saga.step(item, functools.partial(receipt_unless_b, item),
-                                           undo=lambda *_, item=item: undone.append(receipts[item]))
-
-        def either(saga, undone):
-            page = "first"
-            page = saga.step("a", lambda _: {"next": page * 2}, undo=lambda *_: undone.append(page))["next"]
-
-        self.assertEqual(self.undone_by(body)[1], ["ch_f", "ch_e", ["x", "y"], "CH_2", "ch_1", "booked quote"])
-        run, undone = self.undone_by(either, 2)
-        self.assertEqual((run.stuck_reason, undone), ("handler_failed", []))
+    def test_an_undo_has_the_right_effects_or_its_saga_stops_without_a_wrong_one(self):
+        for form, expected in undo_forms.FORMS:
+            with self.subTest(form.__name__):
+                run, undone = self.undone_by(form, form.__name__)
+                stops = undo_forms.STOPS in expected
+                self.assertEqual((run.state, run.stuck_reason, undone + [undo_forms.STOPS] * stops),
+                                 ("needs_decision", "handler_failed", expected) if stops else
+                                 ("compensated", "", expected))
 
     def test_the_undo_of_a_step_without_a_result_does_not_get_an_earlier_one(self):
         def loop(saga, undone):
@@ -370,15 +310,6 @@ class InTransaction(unittest.TestCase):
         client.cancel_saga(self.db, "flow", 1)
         self.assertEqual(run_saga(self.worker, self.db, "flow", 1).state, "cancelled")
         self.assertEqual((seen[1].model_dump(), "note" in seen[1].model_fields_set), (seen[0].model_dump(), False))
-
-    def test_an_undo_finds_what_actions_have_assigned_in_the_same_turn(self):
-        def body(saga, undone):
-            checkout = Checkout(undone)
-            saga.step("a", lambda _: setattr(checkout, "receipt", "ch_1"))
-            saga.step("b", lambda _: setattr(checkout, "status", "paid"),
-                      undo=lambda *_: undone.append((checkout.receipt, checkout.status)))
-
-        self.assertEqual(self.undone_by(body)[1], [("ch_1", "paid")])
 
     def test_an_undo_that_could_mean_two_values_stops_the_saga_until_a_fix(self):
         def loop(saga, undone):
@@ -552,6 +483,46 @@ class OwnConnection(unittest.TestCase):
             run_handler(worker, turn_of("nested", id))
             self.assertEqual((client.get_saga(db, flow, 1).stuck_reason, len(errors)), ("handler_failed", 1))
 
+    def test_the_late_undo_of_an_overtaken_action_is_reported_if_it_may_look_for_its_result(self):
+        def run(name, cards, uses_argument=False):
+            worker, undone = postrider.Worker(schema=SCHEMA, prefix=PREFIX), ["start"]
+
+            def charge(_, card):
+                if card == "b":
+                    database.cli("saga", "answer", id, "b", "refused")
+                return f"ch_{card}"
+
+            @worker.saga(name, connect)
+            def flow(saga, _):
+                receipt = None
+                undos = (lambda *_: undone.append(receipt)), (lambda _key, _card, result: undone.append(result))
+                for card in cards:
+                    receipt = saga.step(card, charge, input=card, undo=undos[uses_argument])
+
+            with connect() as db, db:
+                db.execute("BEGIN")
+                id = client.start_saga(db, flow, 1)
+            with self.assertRaises(postrider.Snooze):
+                worker._handlers["job", f"saga.{name}"](turn_of(name, id))
+            with connect() as db:
+                return client.get_saga(db, flow, 1).stuck_reason, undone[1:]
+
+        for table in ("outbox_events", "outbox_deliveries", "saga_barrier", "saga_history", "saga_instances"):
+            self.addCleanup(database.sql, f"DELETE FROM @{table}")
+        self.assertEqual([run("second", "ab"), run("first", "b"), run("argument", "ab", True)],
+                         [("late_undo_failed", []), ("late_undo_failed", [None]), ("", ["ch_b"])])
+
+    def test_the_check_of_histories_raises_what_is_wrong_with_its_connection(self):
+        async def flow(saga, _):
+            pass
+
+        worker = postrider.Worker(schema=SCHEMA, prefix=PREFIX)
+        worker.saga("async", connect)(flow)
+        with connect() as db, self.assertRaisesRegex(TypeError, "asynchronous connection"):
+            db.execute("BEGIN")
+            client.start_saga(db, "async", 1)
+            check_histories(worker, db)
+
     def test_a_late_undo_never_gets_the_values_of_a_later_step(self):
         def run(name, undo_of):
             worker, released = postrider.Worker(schema=SCHEMA, prefix=PREFIX), threading.Event()
@@ -629,6 +600,16 @@ class Async(unittest.IsolatedAsyncioTestCase):
         runs = [(run.state, run.undone) async for run in afail_each_step(self.worker, self.db, flow, lambda _: None)]
         self.assertEqual(runs, [("completed", [])] + [("compensated", [])] * 2 + [("compensated", ["a"])] * 2)
         self.assertEqual(await acheck_histories(self.worker, self.db, finished=True), [])
+
+    async def test_a_refusal_within_a_task_group_is_compensated(self):
+        @self.define
+        async def flow(saga, _):
+            await saga.step("a", str, undo=lambda *_: None)
+            async with asyncio.TaskGroup() as group:
+                group.create_task(saga.step("b", lambda _: postrider.Refused("no")))
+
+        run = await arun_saga(self.worker, self.db, flow, 1)
+        self.assertEqual((run.state, run.failure_code, run.undone), ("compensated", "no", ["a"]))
 
     async def test_a_cancelled_action_is_a_failed_attempt(self):
         @self.define

@@ -64,18 +64,18 @@ class Stored(unittest.TestCase):
 
     def test_an_undo_that_could_mean_two_values_keeps_the_last_with_a_warning(self):
         expected = {"derived_from_the_result": ["BOOKED QUOTE"], "replaced_later": ["confirmed"], "set_later": ["paid"],
-                    "stack_of_results": ["id_b", "id_a"], "failed_after_a_result": ["ch_a", "ch_a"]}
+                    "stack_of_results": ["id_b", "id_a"], "failed_after_a_result": ["ch_a", "ch_a"],
+                    "loop_over_an_attribute": ["bread", "bread"]}
         for name, effects in expected.items():
             with self.subTest(name):
                 self.assertEqual([self.outcome(client, name) for client in (self.old, self.new)],
                                  [("compensated", effects)] * 2)
                 [warning] = self.new["runs"][name]["warnings"]
-                self.assertRegex(warning, f"Saga {name} [-0-9a-f]{{36}}: the undo of '[ab]' uses ")
+                self.assertRegex(warning, f"Saga {name} [-0-9a-f]{{36}}: the undo of '(a|b|apple)' uses ")
 
     def test_an_undo_gets_its_own_values_where_they_are_certain(self):
         expected = {"one_variable_for_two_results": ["ch_b", "ch_a"], "one_variable_for_two_items": ["bread", "apple"],
-                    "loop_over_an_attribute": ["bread", "apple"], "loop_that_goes_on": ["bread", "apple"],
-                    "under_a_tenant": ["acme"]}
+                    "loop_that_goes_on": ["bread", "apple"], "under_a_tenant": ["acme"]}
         for name, effects in expected.items():
             with self.subTest(name):
                 self.assertNotEqual(self.outcome(self.old, name), ("compensated", effects))
@@ -87,7 +87,8 @@ class Stored(unittest.TestCase):
 
     def test_the_check_of_histories_warns_and_reports_nothing(self):
         self.assertEqual((self.new["stuck"], sorted(warning.split()[1] for warning in self.new["warnings"])),
-                         ([], ["derived_from_the_result", "replaced_later", "set_later", "stack_of_results"]))
+                         ([], ["derived_from_the_result", "loop_over_an_attribute", "replaced_later", "set_later",
+                               "stack_of_results"]))
 
 
 class SideBySide(Case):

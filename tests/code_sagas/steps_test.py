@@ -1,5 +1,6 @@
 """Steps, their undos, waits, participants and children, with a worker that stays up."""
 
+import itertools
 import json
 import subprocess
 
@@ -546,6 +547,12 @@ class Participants(Case):
         flow.cancel()
         flow.reply(flow.command("a.undo"))
         flow.ends("cancelled", "cancelled")
+
+    def test_a_call_cannot_have_the_id_of_anothers_undo(self):
+        for first, second in itertools.permutations(["stock", "stock/undo"]):
+            flow = self.flow(call(first, command="take"), call(second, command="take")).start()
+            flow.reply(flow.command("take"))
+            self.assertEqual((flow.is_stuck("handler_failed")["stuck"]["step"], len(flow.events("take"))), (second, 1))
 
     def test_an_unreadable_reply_is_a_dead_letter(self):
         flow = self.flow(call("a")).start()

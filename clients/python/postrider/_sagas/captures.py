@@ -2,15 +2,20 @@
 
 An undo runs inside the call of its step, so it sees every variable as the action did. That is not enough for
 `receipt = saga.step(..., undo=lambda key, _: refund(receipt))`, because nothing has been assigned at that point.
+
+So each field that changes after the step needs one of the reasons in `_is_explained`, or the saga stops. Which value
+the undo gets follows from what has happened to the field. The names in the undo's code are only a guess, and do no more
+than excuse a change.
 """
 
 import collections
 import functools
 from collections.abc import Callable, Iterator
+from types import CodeType
 from typing import Any
 
 from .._payloads import is_record
-from .scope import PLAIN, UNBOUND, Change, Holder, Path, Place, Scope, fields_of, variables_of
+from .scope import LENGTH, PLAIN, UNBOUND, Change, Holder, Path, Place, Scope, fields_of
 
 
 def differ(first: Any, second: Any) -> bool:
@@ -25,20 +30,24 @@ def is_interned(value: object) -> bool:
     return value is None or isinstance(value, int) and -5 <= value <= 256 or isinstance(value, str) and len(value) < 2
 
 
-def parts_of(result: object) -> list[object]:
-    parts = [result]
+def is_empty(value: object) -> bool:
+    return value is None or value is UNBOUND
+
+
+def parts_of(value: object) -> dict[int, object]:
+    """Returns the value and everything within it, by id."""
+    parts, found = [value], {}
     for part in parts:
+        if part is None or id(part) in found:
+            continue
+        found[id(part)] = part
         if isinstance(part, dict):
             parts.extend(part.values())
         elif isinstance(part, list | tuple):
             parts.extend(part)
         elif type(part) not in PLAIN and is_record(type(part)):
             parts.extend(fields_of(part).values())
-    return parts
-
-
-def is_empty(value: object) -> bool:
-    return value is None or value is UNBOUND
+    return found
 
 
 class Trail:
@@ -46,6 +55,8 @@ class Trail:
 
     def __init__(self) -> None:
         self.steps: list[Captures] = []
+        self.loops: dict[CodeType | None, list[Captures]] = {}
+        """The steps whose undos have the same code."""
         self.assignments: dict[int, dict[Any, tuple[Captures, Path]]] = {}
         """By a holder's id and a key, the last step after which the function has assigned that field."""
         self.set_by_actions: set[tuple[int, Any]] = set()
@@ -60,28 +71,28 @@ class Captures:
     """What becomes of an undo's scope in the first run of the function. Call `Trail.judge` before you ask."""
 
     def __init__(self, action: Callable[..., object], undo: Callable[..., object], trail: Trail) -> None:
-        self.scope, self.trail = Scope(undo), trail
-        self._action, self._action_variables = action, variables_of(action)
+        self.scope, self.trail, self._action = Scope(undo), trail, action
         self.result: object = UNBOUND
+        self._read_result: Callable[[], object] = lambda: UNBOUND
         self.results: dict[Place, object] = {}
         """The fields that have got the step's result, or a part of it."""
         self._filled: dict[Place, object] = {}
         """Those that were empty, and have got another value before the next step."""
-        self.doubtful: list[Place] = []
-        """Those that have got what may be a part of the result, or the value for the next step."""
-        self._collections: set[Path] = set()
-        """The holders that have gained nothing but results. They may go on to gain those of later steps."""
-        self._inherited: list[tuple[Place, Captures, Place]] = []
+        self.doubtful: set[Place] = set()
+        """Those that have got a value which may come from the result, or may be meant for the next step."""
+        self._new_values: dict[Place, Scope] = {}
+        self._inherited: dict[Place, tuple[Captures, Place]] = {}
+        self.loop = trail.loops.setdefault(self.scope.code, [])
+        self.loop.append(self)
         trail.steps.append(self)
         trail.unjudged.append(self._inherit)
 
-    def _inherit(self) -> None:
-        self._inherited = [((path, key), earlier, (there, key)) for path, holder in self.scope.holders.items()
-                           for key, (earlier, there) in self.trail.assignments.get(id(holder.value), {}).items()]
+    # Taking notes.
 
-    def note_action(self) -> None:
-        """Is called if the action has run in this turn. What it has changed will be missing from a later run."""
-        for holder in self.scope.holders.values():
+    def note_result(self, result: object, read_again: Callable[[], object], *, has_run: bool) -> None:
+        """What an action has changed in this turn will be missing from a later run."""
+        self.result, self._read_result = result, read_again
+        for holder in self.scope.holders.values() if has_run else ():
             if changes := holder.changes():
                 self.trail.set_by_actions.update((id(holder.value), key) for key, _, _ in changes)
                 holder.fields = fields_of(holder.value)
@@ -90,111 +101,179 @@ class Captures:
         """Is called at the next step or at the end, when the result of this one has been assigned."""
         if self.result is UNBOUND:
             return
-        if changed := [(holder, changes) for holder in self.scope.holders.values() if (changes := holder.changes())]:
-            self.trail.unjudged.append(functools.partial(self._judge, changed, parts_of(self.result)))
+        changes = [(holder, change) for holder in self.scope.holders.values() for change in holder.changes()]
+        if changes:
+            parts = parts_of(self.result)
+            self._new_values = {(holder.path, key): Scope(now) for holder, (key, before, now) in changes
+                                if is_empty(before) and type(now) not in PLAIN and id(now) not in parts}
+            self.trail.unjudged.append(functools.partial(self._judge, changes, parts))
 
-    def _judge(self, changed: list[tuple[Holder, list[Change]]], parts: list[object]) -> None:
-        ids = {id(part) for part in parts if part is not None}
-        for holder, changes in changed:
-            for key, before, now in changes:
-                self._note((holder.path, key), holder, before, now, id(now) in ids)
-            if all((holder.path, key) in self.results for key, _, _ in changes):
-                self._collections.add(holder.path)
+    # Judging them, in the order of the steps.
 
-    def _note(self, place: Place, holder: Holder, before: object, now: object, is_part: bool) -> None:
-        is_certain = is_part and (is_empty(before) or not is_interned(now))
-        if is_certain and (now is self.result or not self.is_shared(place)):
-            self.results[place] = now
-        elif is_part:
-            self.doubtful.append(place)
-        elif self.is_shared(place) or not differ(before, now):
-            return
-        elif is_empty(before) and not isinstance(holder.value, list):
-            self._filled[place] = now
-        self.trail.assignments.setdefault(id(holder.value), {})[place[1]] = self, place[0]
+    def _inherit(self) -> None:
+        self._inherited = {(path, key): (earlier, (there, key)) for path, holder in self.scope.holders.items()
+                           for key, (earlier, there) in self.trail.assignments.get(id(holder.value), {}).items()}
+
+    def _judge(self, changes: list[tuple[Holder, Change]], parts: dict[int, object]) -> None:
+        for holder, (key, before, now) in changes:
+            place = holder.path, key
+            if (now is self.result or id(now) in parts) and self._is_meant_for_result(place, before, now):
+                self.results[place] = now
+            elif is_empty(before) and not isinstance(holder.value, list) and not self.is_shared(place):
+                self._filled[place] = now
+            elif id(now) in parts or any(id(each) in parts for each in parts_of(now).values() if not is_interned(each)):
+                self.doubtful.add(place)
+            elif not differ(before, now) or self.is_shared(place):
+                continue
+            self.trail.assignments.setdefault(id(holder.value), {})[key] = self, holder.path
+
+    def _is_meant_for_result(self, place: Place, before: object, now: object) -> bool:
+        """`now` is the result or a part of it, but may be so by chance, or be what the next step is to work on."""
+        if now is self.result and not is_interned(now):
+            return True
+        if now is not self.result and self.is_shared(place):
+            return False
+        is_placeholder = type(before) in PLAIN and not before and not (is_interned(now) and len(self.loop) > 1)
+        return is_empty(before) or is_placeholder or self._has_previous_result(place)
+
+    def _has_previous_result(self, place: Place) -> bool:
+        earlier, there = self._inherited.get(place, (None, None))
+        return earlier is not None and earlier.loop is self.loop and there in earlier.results
 
     @functools.cached_property
     def _action_scope(self) -> Scope:
-        known = {id(holder.value): holder.fields for holder in self.scope.holders.values()}
-        return Scope(self._action, known | self._action_variables)
+        return Scope(self._action)
 
     def is_shared(self, place: Place) -> bool:
-        """Whether the action uses it too, so that the undo means the value which the action had."""
-        return self._action_scope.place_of(self.scope.holders[place[0]], place[1]) is not None
+        """Whether it is a variable that the action reads too."""
+        holder = self.scope.holders[place[0]]
+        return holder.is_variable and id(holder.value) in self._action_scope.paths
+
+    def value_of(self, variable: Holder) -> object:
+        """What a variable of another step's undo was at this step."""
+        path = self.scope.paths.get(id(variable.value))
+        return UNBOUND if path is None else self.scope.holders[path].fields.get(None, UNBOUND)
+
+    def is_item(self, place: Place) -> bool:
+        """Whether it is a variable that a loop sets before each of its steps, for the action and the undo."""
+        holder = self.scope.holders[place[0]]
+        if not self.is_shared(place) or place in self.doubtful or is_empty(first := self.loop[0].value_of(holder)):
+            return False
+        return any(not is_empty(value := other.value_of(holder)) and differ(first, value) for other in self.loop)
+
+    # For an undo in a later run. `again` is the same step in that run.
 
     def is_own(self, path: Path, again: "Captures | None") -> bool:
-        """`again` is the same step in a later run. What both runs share is not the function's own, and may change."""
+        """What both runs share is not the function's own, and may change."""
         other = again.scope.holders.get(path) if again else None
         return not other or other.value is not self.scope.holders[path].value
 
     def changed(self, again: "Captures | None") -> str | None:
         """Names a field that has had two values since the step, so that the undo could mean either."""
+        doubtful = [*self.doubtful, *self._spoiled()]
         for path, holder in self.scope.holders.items():
             if not self.is_own(path, again):
                 continue
-            doubtful = [key for there, key in self.doubtful if there == path]
-            keys = doubtful + [key for key, before, now in holder.changes()
-                               if not self._is_explained((path, key), holder, before, now)]
-            for key in keys:
-                if self.scope.uses((path, key)):
-                    return holder.name_of(key)
+            keys = [key for there, key in doubtful if there == path]
+            keys += [key for key, before, now in holder.changes() if not self._is_explained(holder, key, before, now)]
+            if again and (other := again.scope.holders.get(path)):
+                keys += self._changed_beyond(holder, other)
+            if name := self._first_used([(path, key) for key in keys]):
+                return name
         return None
 
-    def _is_explained(self, place: Place, holder: Holder, before: object, now: object) -> bool:
-        if place in self.results or before is UNBOUND and place[0] in self._collections:
-            return True
-        return self.has_one_value(place, holder, before, now) or place not in self._filled and self.is_shared(place)
-
-    def has_one_value(self, place: Place, holder: Holder, before: object, now: object) -> bool:
-        """Whether a field that has another object now has only been given its first value, or an equal one."""
+    def _is_explained(self, holder: Holder, key: object, before: object, now: object) -> bool:
+        place = holder.path, key
         if place in self._filled:
-            return not differ(self._filled[place], now)
-        return before is UNBOUND and holder.is_variable or not differ(before, now)
+            return self.is_filled_with(place, now)
+        return (place in self.results or not differ(before, now) or self.is_item(place)
+                or self.belongs_to_later_step(holder, key, before) or self._is_set_by_actions(holder, key))
+
+    def is_filled_with(self, place: Place, value: object) -> bool:
+        return place in self._filled and not differ(self._filled[place], value)
+
+    def belongs_to_later_step(self, holder: Holder, key: object, before: object) -> bool:
+        """Whether the field was empty until the same loop has put a later step's value there."""
+        later, there = self.trail.assignments.get(id(holder.value), {}).get(key, (self, ()))
+        return (is_empty(before) and not holder.is_variable and later is not self and later.loop is self.loop
+                and ((there, key) in later.results or (there, key) in later._filled))
+
+    def _is_set_by_actions(self, holder: Holder, key: object) -> bool:
+        is_assigned = key in self.trail.assignments.get(id(holder.value), {}) or self.is_shared((holder.path, key))
+        return (id(holder.value), key) in self.trail.set_by_actions and not is_assigned
+
+    def _spoiled(self) -> list[Place]:
+        """The fields whose new value the function has gone on to change in place."""
+        places = [place for place, scope in self._new_values.items()
+                  if place in self._filled and any(holder.changes() for holder in scope.holders.values())]
+        if (mutable := [place for place, value in self.results.items() if type(value) not in PLAIN]) \
+                and self.scope.differs(self.result, self._read_result()):
+            places += mutable
+        return places
+
+    def _changed_beyond(self, holder: Holder, other: Holder) -> Iterator[object]:
+        """What the scope has not followed is compared now: this run has its last state, the later one the step's."""
+        for key, value in holder.fields.items():
+            pair = (holder.value, other.value) if key is LENGTH else (value, other.fields.get(key, value))
+            is_cut = key is LENGTH or type(value) not in PLAIN and id(value) not in self.scope.paths
+            if is_cut and pair[1] is not None and self.scope.uses((holder.path, key)) and self.scope.differs(*pair):
+                yield key
 
     def complete(self, again: "Captures") -> None:
-        """Gives the undo of a later run the step's result, and the variables that have not been assigned yet."""
-        later = {(path, None): now for path, holder in self.scope.holders.items() if holder.is_variable
-                 for _, before, now in holder.changes() if before is UNBOUND}
-        values: dict[Place, object] = {**dict(self._left_by_actions(again)), **later, **self._filled, **self.results}
-        for (path, key), value in values.items():
-            if not (holder := again.scope.holders.get(path)):
-                continue
-            is_own, is_used = self.is_own(path, again), self.scope.uses((path, key))
-            if is_used and value is self.result or is_own and (is_used or (path, key) in self.results):
+        """Gives the undo of a later run what the function assigns after the step."""
+        for (path, key), value in {**dict(self._left_by_actions(again)), **self._filled, **self.results}.items():
+            holder = again.scope.holders.get(path)
+            if holder and (value is self.result or self.is_own(path, again)):
                 holder.write(key, value)
-        again._inherited = [each for each in self._inherited if each[0][0] in again.scope.holders]
+        again._inherited = {place: each for place, each in self._inherited.items() if place[0] in again.scope.holders}
+        again.loop = self.loop
 
     def _left_by_actions(self, again: "Captures") -> Iterator[tuple[Place, object]]:
-        """The guide forbids relying on these, but it works as long as the function has not had to run again."""
+        """The guide forbids relying on these, but it works as long as the function has not had to run again.
+
+        Only what the undo names is copied, so that no object of a library gets half of another's state.
+        """
         for path, holder in self.scope.holders.items():
             if (other := again.scope.holders.get(path)) and other.read is holder.read and self.is_own(path, again):
                 for key, value in holder.fields.items():
                     is_missing = is_empty(other.fields.get(key)) and value is not None
-                    if is_missing or (id(holder.value), key) in self.trail.set_by_actions:
+                    if (is_missing or (id(holder.value), key) in self.trail.set_by_actions) \
+                            and self.scope.uses((path, key)):
                         yield (path, key), value
 
-    def moved(self) -> str | None:
-        """Names a field that no longer has, or never had, the value which belongs to this step."""
-        places = [(path, key) for path, holder in self.scope.holders.items()
-                  for key, before, now in holder.changes() if differ(before, now)]
-        return next((self.scope.holders[path].name_of(key) for path, key in [*places, *dict(self._leftovers())]
-                     if self.scope.uses((path, key))), None)
-
-    def _leftovers(self) -> Iterator[tuple[Place, bool]]:
-        """Yields the fields in which an earlier step's undo finds its values, and whether that is the same loop's."""
-        for place, earlier, there in self._inherited:
-            holder = self.scope.holders[place[0]]
-            has_own_key = isinstance(holder.value, dict) and place[1] not in self.scope.names
-            if not has_own_key and self.scope.uses(place) and earlier.scope.uses(there):
-                is_loop = earlier.scope.code is self.scope.code
-                if is_loop or not self.is_shared(place):
-                    yield place, is_loop and there in earlier.results and not isinstance(holder.value, list)
-
-    def left_over(self) -> str | None:
-        """For a step without a result, names a field that may be waiting for one, and still has an earlier step's."""
-        return next((self.scope.holders[path].name_of(key)
-                     for (path, key), is_certain in self._leftovers() if not is_certain), None)
+    # For the undo of a step whose result the function has not got.
 
     def previous_results(self) -> list[Place]:
-        """The fields that have the result of a loop's previous step."""
-        return [place for place, is_certain in self._leftovers() if is_certain]
+        """The fields that have the result of an earlier step of the same loop."""
+        return [place for place in self._inherited
+                if self._has_previous_result(place) and self.scope.holders[place[0]].can_restore(place[1])]
+
+    def left_over(self) -> str | None:
+        """Names any other field that may be waiting for the result, and from which another undo reads its own."""
+        hidden = set(self.previous_results())
+        for place, (earlier, there) in self._inherited.items():
+            holder = self.scope.holders[place[0]]
+            has_own_key = isinstance(holder.value, dict) and place[1] not in self.scope.names
+            if place not in hidden and not has_own_key and self.scope.uses(place) and earlier.scope.uses(there) \
+                    and (earlier.loop is self.loop or not self.is_shared(place)):
+                return holder.name_of(place[1])
+        return None
+
+    def _first_used(self, places: list[Place]) -> str | None:
+        used = next(filter(self.scope.uses, places), None)
+        return used and self.scope.holders[used[0]].name_of(used[1])
+
+    def misleading(self, *, has_gone_on: bool) -> str | None:
+        """Names a field in which a late undo would find another step's value."""
+        places = [(path, key) for path, holder in self.scope.holders.items() if has_gone_on
+                  for key, before, now in holder.changes() if differ(before, now)]
+        hidden = [(path, key) for path, key in self.previous_results()
+                  if not isinstance(self.scope.holders[path].value, dict) or key in self.scope.names]
+        return self._first_used(places + hidden) or self.left_over()
+
+    def unassigned(self) -> str | None:
+        """Names a field in which a late undo may have looked for its result in vain."""
+        empty = [(path, key) for path, holder in self.scope.holders.items()
+                 for key, value in (holder.fields or {None: None}).items()
+                 if value is None and (holder.fields or holder.is_variable or holder.has_items)]
+        return self._first_used([*empty, *self._inherited])

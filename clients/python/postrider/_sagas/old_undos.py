@@ -10,11 +10,9 @@ from .scope import UNBOUND, Holder, Place
 
 def was_refused(step: Captures) -> bool:
     """Whether a loop changes one of the undo's own variables. 0.2.0 stopped there, so nothing relies on what it did."""
-    variables = [holder for path, holder in step.scope.holders.items() if holder.is_variable and len(path) == 1]
-    return any(other.scope.code is step.scope.code and (theirs := other.scope.holders.get(holder.path))
-               and theirs.value is holder.value
-               and differ(holder.fields.get(None, UNBOUND), theirs.fields.get(None, UNBOUND))
-               for holder in variables for other in step.trail.steps)
+    return any(id(holder.value) in other.scope.paths and differ(step.value_of(holder), other.value_of(holder))
+               for path, holder in step.scope.holders.items() if holder.is_variable and len(path) == 1
+               for other in step.loop)
 
 
 class LastValues:
@@ -30,36 +28,28 @@ class LastValues:
                 self._note(holder, key, result, self._has_other_result(holder, key))
         for path, holder in step.scope.holders.items():
             for key, before, now in holder.changes():
-                is_new_entry = before is UNBOUND and isinstance(holder.value, dict) and self._has_result_in(holder)
-                if not ((path, key) in step.results or is_new_entry
-                        or step.has_one_value((path, key), holder, before, now)):
-                    self._note(holder, key, before, before is not UNBOUND and self._has_other_item(holder, key, now))
+                is_new_entry = isinstance(holder.value, dict) and step.belongs_to_later_step(holder, key, before)
+                is_first_value = step.is_filled_with((path, key), now) or before is UNBOUND and holder.is_variable
+                if differ(before, now) and not ((path, key) in step.results or is_new_entry or is_first_value):
+                    self._note(holder, key, before, self._has_other_item(holder, now))
 
     def _note(self, holder: Holder, key: object, value: object, is_certain: bool) -> None:
-        if not self._step.scope.uses((holder.path, key)):
-            return
         if is_certain and holder.can_restore(key):
             self._own[holder.path, key] = value
-        else:
+        elif self._step.scope.uses((holder.path, key)):
             self._doubtful.append((holder.path, key))
-
-    def _has_result_in(self, holder: Holder) -> bool:
-        return any(path == holder.path for path, _ in self._step.results)
 
     def _has_other_result(self, holder: Holder, key: object) -> bool:
         """Whether another step's undo finds its own result in the same field."""
         return any(other is not self._step and other.scope.place_of(holder, key) in other.results
                    for other in self._step.trail.steps)
 
-    def _has_other_item(self, holder: Holder, key: object, now: object) -> bool:
-        """Whether the field tells several actions and their undos what to work on, and was last set for another."""
-        step = self._step
-        if not step.is_shared((holder.path, key)) or (holder.path, key) in step.doubtful:
-            return False
-        return any((other.scope.code is step.scope.code or step.result is None)
-                   and (place := other.scope.place_of(holder, key)) and other.is_shared(place)
-                   and other.scope.holders[place[0]].fields.get(key, UNBOUND) is now
-                   for other in reversed(step.trail.steps))
+    def _has_other_item(self, holder: Holder, now: object) -> bool:
+        """Whether it is a variable that tells actions and their undos what to work on, and was last set for another."""
+        step, place = self._step, (holder.path, None)
+        return step.is_item(place) or step.is_shared(place) and step.result is None and any(
+            other.value_of(holder) is now and (there := other.scope.place_of(holder, None)) and other.is_shared(there)
+            for other in step.trail.steps)
 
     def own(self, again: Captures | None) -> dict[Place, object]:
         """The step's values, for the fields that have another step's by now."""

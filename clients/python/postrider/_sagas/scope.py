@@ -3,6 +3,7 @@
 import collections
 import functools
 import operator
+import sys
 import sysconfig
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
@@ -26,8 +27,6 @@ Place = tuple[Path, Any]
 Change = tuple[Any, object, object]
 """The key of a field that has another object now, with the old and the new one."""
 Reader = Callable[[Any], dict[Any, Any]]
-Snapshots = dict[int, dict[Any, Any]]
-"""The fields of holders, by the ids of their values."""
 
 
 @functools.lru_cache(maxsize=1024)
@@ -87,15 +86,16 @@ def _reader_of(kind: Any) -> Reader | None:
     return _attributes_and_slots if _slots_of(kind) else _attributes
 
 
+def _is_scalar(kind: Any) -> bool:
+    """Whether it is a value of the standard library, such as a number, a date or a UUID."""
+    return _package_of(kind) in sys.stdlib_module_names and kind.__eq__ is not object.__eq__ and bool(kind.__hash__)
+
+
 def fields_of(value: object) -> dict[Any, Any]:
     """Returns a shallow copy. It evaluates no property, and no lazy object."""
     kind: Any = type(value)
     read = _reader_of(kind)
     return read(value) if read else {}
-
-
-def variables_of(function: object) -> Snapshots:
-    return {id(cell): _variable(cell) for cell in function.__closure__ or ()} if type(function) is FunctionType else {}
 
 
 class Holder:
@@ -159,14 +159,17 @@ def _names_in(code: CodeType) -> frozenset[str]:
 class Scope:
     """Starts from a function's closure, its defaults, its `self` and the arguments of a partial."""
 
-    def __init__(self, function: object, known: Snapshots | None = None) -> None:
-        """`known` has the fields of some holders as they were earlier."""
+    def __init__(self, function: object) -> None:
         self.holders: dict[Path, Holder] = {}
         self._functions: list[FunctionType] = []
+        self.arguments: list[object] = []
+        """The plain values among its defaults and arguments. A step adds its input."""
         seen: set[int] = set()
         queue: list[tuple[Any, Path, str, tuple[Holder, Any] | None, int]] = [(function, (), "self", None, 0)]
         for value, path, label, parent, depth in queue:  # This runs for each step, also on a replay.
             kind: Any = type(value)
+            if kind in PLAIN:
+                self.arguments.append(value)
             if (read := _reader_of(kind)) is None or id(value) in seen:
                 continue
             seen.add(id(value))
@@ -174,8 +177,6 @@ class Scope:
                 queue += [(part, (*path, key), name, parent, depth) for key, name, part in self._parts_of(value)]
             elif depth < MAX_DEPTH:
                 holder = self.holders[path] = Holder(value, read, path, label, parent)
-                if known:
-                    holder.fields = known.get(id(value), holder.fields)
                 if len(holder.fields) <= MAX_FOLLOWED_ITEMS or not holder.has_items:
                     below = depth + (read is not _variable)
                     for key, part in holder.fields.items():
@@ -235,12 +236,19 @@ class Scope:
                          if id(space[name]) not in seen]
         return names
 
+    @functools.cached_property
+    def _strings(self) -> set[str]:
+        """Those from which it may compute a key."""
+        fields = (each for holder in self.holders.values() for each in holder.fields.values())
+        inner = (each for argument in self.arguments for each in fields_of(argument).values())
+        return {each for each in (*self.arguments, *fields, *inner) if isinstance(each, str)}
+
     def uses(self, place: Place) -> bool:
-        """Code that names no key of a collection may use any."""
+        """This is a guess, so it may only excuse a change. Code that names no key of a collection may use any."""
         holder, key = self.holders[place[0]], place[1]
         if holder.parent and not self.uses((holder.parent[0].path, holder.parent[1])):
             return False
-        if holder.is_variable or key in self.names:
+        if holder.is_variable or key in self.names or key in self._strings:
             return True
         return holder.has_items and self.names.isdisjoint(holder.fields | fields_of(holder.value))
 
@@ -253,6 +261,35 @@ class Scope:
         """Finds a field of another scope, if this one uses it too."""
         path = self.paths.get(id(holder.value))
         return (path, key) if path is not None and self.uses((path, key)) else None
+
+    def differs(self, first: object, second: object) -> bool:
+        """Compares two values to any depth, except for its own holders and for attributes that it does not name."""
+        pairs: list[tuple[Any, Any]] = [(first, second)]
+        seen = set[int]()
+        for one, other in pairs:
+            kind: Any = type(one)
+            if one is other or id(one) in seen or id(one) in self.paths and one is not first:
+                continue
+            if kind.__qualname__ != type(other).__qualname__:
+                return True
+            read = _reader_of(kind)
+            if read is _entries:
+                if one.keys() != other.keys():
+                    return True
+                pairs += [(each, other[key]) for key, each in one.items()]
+            elif read is _items or issubclass(kind, collections.deque):
+                if len(one) != len(other):
+                    return True
+                pairs += zip(one, other, strict=True)
+            elif read is _length or _is_scalar(kind) and not callable(one):
+                if one != other:
+                    return True
+                continue
+            else:
+                ours, theirs = fields_of(one), fields_of(other)
+                pairs += [(ours.get(name), theirs.get(name)) for name in self.names.intersection(ours | theirs)]
+            seen.add(id(one))
+        return False
 
     @contextmanager
     def replacing(self, values: Mapping[Place, object]) -> Iterator[None]:

@@ -227,8 +227,17 @@ class Call(Step):
         return f"saga.{self.ledger.instance.saga}.reply"
 
     def check_input(self, stored: str | None) -> None:
+        if self.is_new and self.shares_an_id():
+            raise Stuck("handler_failed", self.name, "The names of two calls differ only by /undo, so one would get the"
+                                                     " other's reply. Rename the later one.")
         self.refuse_displaced([f"{self.command} {stored}"] if stored else [], [f"{self.command} {self.payload}"])
         self.stored_input = stored
+
+    def shares_an_id(self) -> bool:
+        """The undo of the call X has the id that the command of a call X/undo would have."""
+        shorter, longer = map(self.ledger.entries.get, (self.name.removesuffix("/undo"), f"{self.name}/undo"))
+        return bool(shorter and shorter.kind == "call" and shorter.undo
+                    or longer and longer.kind == "call" and self.has_undo)
 
     async def run(self, entry: Entry) -> None:
         await self.exchange(entry, False)

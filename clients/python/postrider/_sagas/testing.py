@@ -22,7 +22,7 @@ from .calls import AnySaga, id_of, name_of
 from .journal import Journal
 from .runtime import Runtime, run_now
 from .steps import Call, Step, child_ids
-from .stops import Stuck
+from .stops import Interrupted, Stuck
 from .turn import Turn, as_job
 from .user_steps import UserCode
 from .values import FINISHED, Entry, Instance, SagaInfo, SagaKey, clean_code, json_of
@@ -343,7 +343,10 @@ def _replaying(definition: SagaDefinition[Any, Any], ids: list[str], found: list
     async def replay_all(runtime: Runtime) -> None:
         for id in ids:
             turn = Turn(definition, runtime, dry=True)
-            ending = await turn.rehearse() if await turn.load(id) else None
+            try:
+                ending = await turn.rehearse() if await turn.load(id) else None
+            except Interrupted as interruption:  # A job would try again later, but the caller needs the cause.
+                raise interruption.trouble or interruption from None
             # A running saga can add a step between the two reads of `load`.
             if isinstance(ending, Stuck) and len(turn.ledger.entries) <= turn.ledger.progress["entries"]:
                 detail = f"{ending.note} {ending.cause!r}" if ending.cause else ending.note

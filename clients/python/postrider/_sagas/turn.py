@@ -1,11 +1,12 @@
 """One run of a saga's function: it replays the journal, performs new steps, and ends, waits or compensates."""
 
+import builtins
 import contextvars
 import inspect
 import time
 from collections.abc import Awaitable
 from datetime import datetime, timezone
-from typing import Any, Protocol
+from typing import Any, Protocol, cast
 
 from .._errors import Cancelled, InvalidPayload, Outcome, Postponed, Refused
 from .._statements import time_of
@@ -49,6 +50,13 @@ class Step(Protocol):
     def take_over(self, earlier: Any) -> None: ...
     async def run(self, entry: Entry) -> None: ...
     async def undo(self, entry: Entry) -> None: ...
+
+
+def refusal_in(error: BaseException) -> Refused | None:
+    """A TaskGroup wraps the refusal of a step in a group of one. Python 3.10 has no such groups."""
+    while isinstance(error, getattr(builtins, "BaseExceptionGroup", ())) and len(cast(Any, error).exceptions) == 1:
+        error = cast(Any, error).exceptions[0]
+    return error if isinstance(error, Refused) else None
 
 
 class Turn:
@@ -131,7 +139,7 @@ class Turn:
         except (KeyboardInterrupt, GeneratorExit):
             raise
         except BaseException as error:
-            ending = self._stop_for(error, next(reversed(self.reached), ""), "The function")
+            ending = refusal_in(error) or self._stop_for(error, next(reversed(self.reached), ""), "The function")
         self._leave_step()
         if ledger.step is not None or self.unawaited:
             self.stopped = self.stopped or Stuck("handler_failed", ledger.step or "", "A step has not been awaited.")

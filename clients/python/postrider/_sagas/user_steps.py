@@ -66,6 +66,8 @@ class UserCode(Step):
             self.captures = Captures(self.action, self.compensation, self.turn.trail)
         if self.input is NO_INPUT:
             return
+        if self.captures:
+            self.captures.scope.arguments.append(self.input)
         given = json_of("A step's input", self.input, is_declared=True, has_defaults=True)
         if stored is None and not self.has_room_for(given):
             raise Stuck("limit_exceeded", self.name, "The inputs of a saga's steps can have 16 MiB. Pass ids instead.")
@@ -93,9 +95,7 @@ class UserCode(Step):
         """What the function gets."""
         result = self.read(entry.result)
         if self.captures:
-            self.captures.result = result
-            if self.has_run:
-                self.captures.note_action()
+            self.captures.note_result(result, functools.partial(self.read, entry.result), has_run=self.has_run)
         return result
 
     def on_next_step(self) -> None:
@@ -297,7 +297,8 @@ class Outside(UserCode):
             await super().attempt(entry, undoing)
         except (Interrupted, asyncio.CancelledError):
             if self.has_run and not undoing and self.undo_state:
-                await self.undo_if_late()
+                self.turn.trail.judge()
+                await self.undo_if_late(has_gone_on=False)
             raise
 
     async def perform(self, entry: Entry, undoing: bool) -> None:
@@ -331,17 +332,17 @@ class Outside(UserCode):
         with contextlib.suppress(Exception, Stuck):  # The undo then gets None, as for any unknown outcome.
             late.late_entry = self.late_entry._replace(result=late.result_of(result, False))
         try:
-            run_now(as_job(late.ledger.runtime, late.undo_if_late(self.captures)))
+            run_now(as_job(late.ledger.runtime, late.undo_if_late(has_gone_on=True)))
         except Outcome as error:
             late.ledger.log_error(f"has run {self.name!r} beyond its timeout, and could not check whether it needs"
                                   " to be undone again. Check its effect by hand.", error)
 
-    async def undo_if_late(self, captures: Captures | None = None) -> None:
+    async def undo_if_late(self, *, has_gone_on: bool) -> None:
         """If this worker was frozen, or after a timeout, the action may have taken effect after its undo.
 
-        `captures` is given if the function has gone on meanwhile.
+        `has_gone_on` tells whether the function has done so meanwhile.
         """
-        ledger = self.ledger
+        ledger, captures = self.ledger, self.captures
         async with ledger.plain_transaction():
             row = await ledger.sql(lambda journal: journal.row(ledger.instance.id, STEP + self.name))
         stored = Entry.parse(self.name, *row[2:]) if row else self.late_entry
@@ -350,11 +351,14 @@ class Outside(UserCode):
         await ledger.runtime.release()
         token = current_step.set(StepInfo(self.name, 1, True))
         try:
-            if variable := captures and captures.moved():
+            if variable := captures and captures.misleading(has_gone_on=has_gone_on):
                 raise Error(f"The undo uses {variable!r}, which may belong to another step by now. Undo the step by"
                             " hand, and give it an `input`.")
             function, arguments = self.function_for(self.late_entry, True)
             self.turn.check_returned(self.name, await ledger.runtime.call(function, self.key, *arguments))
+            if self.late_entry.result != "null" and (variable := captures and captures.unassigned()):
+                raise Error(f"The undo has run, but uses {variable!r}, which may have been meant to get the step's"
+                            " result. Check the step by hand, and use the result that the undo is called with.")
         except Exception as error:
             ledger.log_error(f"has run {self.name!r} after its undo, and has failed to undo it again.", error)
             kind = type(error).__name__

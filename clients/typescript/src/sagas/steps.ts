@@ -237,8 +237,20 @@ export class Call extends Bookkeeping {
 
   override checkInput(stored: string | undefined): void {
     const { type, payload } = this.command;
+    if (this.isNew && this.sharesAnId()) {
+      throw new Stuck("handler_failed", this.name, "The names of two calls differ only by /undo, so one would get the" +
+        " other's reply. Rename the later one.");
+    }
     this.refuseDisplaced(stored === undefined ? [] : [`${type} ${stored}`], [`${type} ${payload}`]);
     this.storedInput = stored;
+  }
+
+  /** The undo of the call X has the id that the command of a call X/undo would have. */
+  private sharesAnId(): boolean {
+    const { entries } = this.ledger;
+    const undone = this.name.endsWith("/undo") ? entries.get(this.name.slice(0, -"/undo".length)) : undefined;
+    return (undone?.kind === "call" && undone.undo !== "") ||
+      (this.hasUndo && entries.get(`${this.name}/undo`)?.kind === "call");
   }
 
   protected *write(journal: Journal, given: Entry, isUndo: boolean): Steps<void> {
