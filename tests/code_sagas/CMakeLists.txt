@@ -33,7 +33,7 @@ endfunction()
 
 set(basics steps_test faults_test.LostAnswers)
 foreach(cell IN ITEMS
-    python.postgres python.mysql:sagas python.sqlite:sagas python.mariadb:mariadb
+    python.postgres:sagas python.mysql:sagas python.sqlite:sagas python.mariadb:mariadb
     typescript.postgres typescript.mysql:sagas typescript.sqlite:sagas typescript.mariadb:mariadb
     go.mysql go.postgres:sagas go.sqlite:sagas go.mariadb:mariadb)
   postrider_split_part(${cell} name part)
@@ -47,6 +47,9 @@ foreach(cell IN ITEMS
   endif()
   code_saga_test(${name}.operators ${pair} "" PART "${part}" operators_test)
 endforeach()
+
+# With a pool, PostgreSQL does not start a process for each turn.
+code_saga_test(python.postgres.psycopg_pool python postgres psycopg_pool ${basics})
 
 # A part sets POSTRIDER_TEST_FULL, with which generated_test takes many more seeds.
 code_saga_test(python.sqlite.generated python sqlite "" generated_test)

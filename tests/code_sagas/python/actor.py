@@ -38,6 +38,9 @@ def connector():
     if DRIVER == "psycopg":
         import psycopg
         return lambda: psycopg.connect(STORE)
+    if DRIVER == "psycopg_pool":
+        import psycopg_pool
+        return psycopg_pool.ConnectionPool(STORE, min_size=1, max_size=16, open=True).connection
     if DRIVER == "django":
         import django
         import pymysql
