@@ -12,6 +12,7 @@ import sqlite3
 import subprocess
 import sys
 import threading
+import types
 import unittest
 
 import psycopg
@@ -263,6 +264,38 @@ class InTransaction(unittest.TestCase):
                 self.assertEqual((run.state, run.stuck_reason, undone + [undo_forms.STOPS] * stops),
                                  ("needs_decision", "handler_failed", expected) if stops else
                                  ("compensated", "", expected))
+
+    def test_the_guides_loop_names_its_steps_by_key(self):
+        @dataclasses.dataclass
+        class Line:
+            sku: str
+
+        def body(saga, undone):
+            order = types.SimpleNamespace(lines=[Line("b"), Line("a")])
+            reserve, release = (lambda db, line: write(db, line.sku)), (lambda _db, line, _: undone.append(line.sku))
+            # [loop]
+            for line in sorted(order.lines, key=lambda line: line.sku):
+                saga.transaction(f"reserve {line.sku}", reserve, input=line, undo=release)
+            # [loop]
+
+        run, undone = self.undone_by(body)
+        self.assertEqual((run.done, self.effects(), undone), (["reserve a", "reserve b"], ["a", "b"], ["b", "a"]))
+
+    def test_the_guides_patch_reaches_a_saga_that_has_not_passed_it(self):
+        def flow(saga, order):
+            send_confirmation, ship = (lambda *_: None), write
+            # [patched]
+            saga.wait("paid")
+            if saga.patched("confirmation"):
+                saga.step("confirm", send_confirmation, input=order)
+            saga.transaction("ship", ship, input=order)
+            # [patched]
+
+        self.define(lambda saga, _: saga.wait("paid"))
+        run_saga(self.worker, self.db, "flow", 1, "order")
+        self.define(flow)
+        run = run_saga(self.worker, self.db, "flow", 1, "order", signals={"paid": True})
+        self.assertEqual((run.state, run.done[-2:], self.effects()), ("completed", ["confirm", "ship"], ["order"]))
 
     def test_the_undo_of_a_step_without_a_result_does_not_get_an_earlier_one(self):
         def loop(saga, undone):
