@@ -72,6 +72,7 @@ class Backlogs(Deployment):
         self.cli("check", "--max-stuck-sagas", "1", "--max-failed", "1")
 
         self.assertIsNone(self.backlog("schedules"))
+        worker.stop()  # It would catch up on the schedule.
         self.sql("UPDATE outbox_schedules SET decided_until = ?", LONG_AGO)
         self.assertEqual(self.backlog("schedules")["state"], "stuck")
         self.assertIn(("work_stuck", "schedules leap"), self.findings())
