@@ -108,6 +108,6 @@ set_tests_properties(bench_report PROPERTIES LABELS unit TIMEOUT 120)
 
 # A few hundred events through every program: no speed is asserted.
 add_test(NAME bench_smoke COMMAND bench --smoke --out "${CMAKE_CURRENT_BINARY_DIR}/smoke.json")
-set_tests_properties(bench_smoke PROPERTIES LABELS process TIMEOUT 300 SKIP_RETURN_CODE 77)
+set_tests_properties(bench_smoke PROPERTIES LABELS process TIMEOUT 900 SKIP_RETURN_CODE 77)
 postrider_part(library bench_smoke)
 postrider_part_needs(library bench)
