@@ -1,4 +1,5 @@
-// Counts the rows, index entries and pages that PostgreSQL has read in the tables.
+// Counts the rows, index entries and pages that PostgreSQL has read in the tables. The test has a
+// server of its own, because a transaction in any database keeps dead entries from being removed.
 
 #include <cerrno>
 #include <csignal>
@@ -13,12 +14,6 @@ namespace {
 
 class CountedPostgres final : public CountedDatabase {
  public:
-  CountedPostgres() {
-    run("SET synchronous_commit = off");
-    for (const auto& table : session_->rows("SELECT relname FROM pg_stat_user_tables"))
-      session_->run("ALTER TABLE " + table + " SET (autovacuum_enabled = off)");
-  }
-
   std::string dialect() const override { return "postgres"; }
   std::string run(const std::string& sql) override { return session_->run(sql); }
 
@@ -68,7 +63,9 @@ class CountedPostgres final : public CountedDatabase {
             "pg_class WHERE relnamespace = 'public'::regnamespace"));
   }
 
-  PostgresDatabase database_;
+  PostgresServer server_{std::vector<std::string>{"autovacuum=off", "fsync=off",
+                                                  "full_page_writes=off", "shared_buffers=256MB"}};
+  PostgresDatabase database_{{}, &server_};
   std::vector<std::string> initial_rows_ = database_.rows_as_inserts();
   std::unique_ptr<PostgresSession> session_ = database_.open_session();
   std::int64_t before_ = 0;
