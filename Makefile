@@ -55,7 +55,7 @@ demo: ## Install what is needed, build, and show two services, a relay between t
 	@echo 'Next, run `make dist`. It builds the postrider program and its packages, in about 20 minutes on'
 	@echo 'two cores. "Install" in README.md goes on from there.'
 
-dist: dist-native ## Build the tarball, .deb, image, wheels and npm packages: build/dist; ARCH=arm64 adds arm64
+dist: dist-native ## Build the tarball, .deb, image, wheels, npm packages and jars: build/dist; ARCH=arm64 adds arm64
 ifdef cross
 	scripts/install-deps $(cross)
 	scripts/fetch-sysroot $(cross)
@@ -87,6 +87,7 @@ test-deps: ## Install the packages, servers and drivers that the tests need
 	$(call if_testing,conformance scenarios chaos consumers,scripts/fetch-kafka)
 	$(call if_testing,conformance process chaos jobs consumers sagas cli security clients,scripts/fetch-mysql)
 	$(call if_testing,clients package,scripts/fetch-clients)
+	$(call if_testing,clients package browser,scripts/build-java --fetch clients/java tests/clients/java)
 	$(call if_testing,clients,scripts/fetch-orms || [ $$? = 69 ]) # 69: no micromamba, so a skip
 	$(call if_testing,conformance scenarios consumers cli,scripts/fetch-moto)
 	$(call if_testing,consumers chaos process,scripts/fetch-venv producers)

@@ -1,0 +1,40 @@
+package io.postrider;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+
+/** Refuses what the database would refuse or cut, before a statement can end the caller's transaction. */
+final class Checks {
+  private Checks() {}
+
+  static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
+    }
+  }
+
+  /** Java would write a question mark for half of a surrogate pair. */
+  static boolean isUnicode(String text) {
+    return text.codePoints().noneMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE);
+  }
+
+  static String name(String what, Object value) {
+    String name = value == null ? "" : value.toString();
+    require(!name.isEmpty() && name.getBytes(UTF_8).length <= 255 && isUnicode(name)
+        && name.chars().noneMatch(c -> c < ' ' || c == 0x7f),
+        what + " must have 1 to 255 bytes of UTF-8 and no control characters.");
+    return name;
+  }
+
+  static int range(String what, int value, int minimum, int maximum) {
+    require(value >= minimum && value <= maximum, what + " must be from " + minimum + " to " + maximum + ".");
+    return value;
+  }
+
+  static long millis(String what, Duration value, long minimumMs, int maximumDays) {
+    require(value.compareTo(Duration.ofMillis(minimumMs)) >= 0 && value.compareTo(Duration.ofDays(maximumDays)) <= 0,
+        what + " must be from " + minimumMs + " ms to " + maximumDays + " days.");
+    return value.toMillis();
+  }
+}

@@ -1,0 +1,179 @@
+package io.postrider;
+
+import io.postrider.NewJob.Options;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The statements of docs/reference/job-contracts.md that write jobs. */
+record JobWriter(Sql sql) {
+  private static final int MAX_REPLACE_TRIES = 10;
+  private static final String HAS_KEY = "job = ? AND open_unique_key = ?";
+  /** Finds a unique key on MySQL without locking a gap of its index. */
+  private static final String HAS_KEY_IN_SNAPSHOT =
+      "id = (SELECT id FROM @outbox_deliveries WHERE " + HAS_KEY + ") AND status IN ('pending', 'dispatched')";
+
+  record Row(Event event, Options options) {}
+
+  Enqueued write(Row job, IdempotencyKey key) throws SQLException {
+    List<Enqueued> written = sql.isPostgres ? callFunction(List.of(job), key)
+        : IdempotencyKey.writeIfNew(sql, key, () -> sql.atomically(() -> insertOnMysql(List.of(job))));
+    if (written != null && !written.isEmpty()) {
+      return written.get(0);
+    }
+    String event = key.earlierEvent(sql);
+    List<String> jobs = sql.strings("SELECT d.id FROM @outbox_deliveries AS d JOIN @outbox_events AS e"
+        + " ON e.seq = d.event_seq WHERE e.id = " + sql.cast("uuid") + " ORDER BY d.generation", event);
+    return new Enqueued(jobs.isEmpty() ? event : jobs.get(0), true);
+  }
+
+  List<Enqueued> writeMany(List<Row> jobs) throws SQLException {
+    return sql.isPostgres ? callFunction(jobs, null) : sql.atomically(() -> insertOnMysql(jobs));
+  }
+
+  private List<Enqueued> callFunction(List<Row> jobs, IdempotencyKey key) throws SQLException {
+    Map<String, Object> first = fields(jobs.get(0));
+    boolean areAlike = jobs.stream().allMatch(job -> fields(job).equals(first));
+    List<Map<String, Object>> elements = new ArrayList<>();
+    for (Row job : jobs) {
+      Map<String, Object> element = areAlike ? new HashMap<>() : fields(job);
+      element.put("id", job.event().id());
+      element.put("payload", job.event().text());
+      elements.add(element);
+    }
+    return IdempotencyKey.queryIfNew(sql, key, row -> new Enqueued(row.getString(1), row.getBoolean(2)),
+        "SELECT id, outcome = 'skipped' FROM @postrider_enqueue_jobs(CAST(? AS jsonb), CAST(? AS jsonb))", "",
+        List.of(Json.write(elements), areAlike ? Json.write(first) : "{}"));
+  }
+
+  private static Map<String, Object> fields(Row job) {
+    Options options = job.options();
+    Map<String, Object> fields = new HashMap<>();
+    fields.put("job", job.event().type());
+    fields.put("headers", job.event().headers().isEmpty() ? null : job.event().headers());
+    fields.put("queue", options.queue());
+    fields.put("priority", options.priority());
+    fields.put("run_at", options.due().timestamp("Z"));
+    fields.put("delay_ms", options.due().delayMs() == 0 ? null : options.due().delayMs());
+    fields.put("retry_delays", options.retryDelays());
+    fields.put("timeout_ms", options.timeoutMs());
+    fields.put("timeout_limit_ms", options.timeoutLimitMs());
+    fields.put("on_worker_death", options.onWorkerDeath());
+    fields.put("max_deaths", options.maxDeaths());
+    fields.put("serial_key", options.serialKey());
+    fields.put("serial_limit", options.serialKey() == null ? null : options.serialLimit());
+    fields.put("unique_key", options.uniqueKey());
+    fields.put("replace", options.replace() ? true : null);
+    fields.put("fairness_key", options.fairnessKey());
+    fields.put("expires_after_ms", options.expiresAfterMs());
+    fields.put("hooks", options.hooks());
+    return fields;
+  }
+
+  /** Neighbours that have the same options and no unique key share their statements. */
+  private List<Enqueued> insertOnMysql(List<Row> jobs) throws SQLException {
+    List<Enqueued> written = new ArrayList<>();
+    while (written.size() < jobs.size()) {
+      Row first = jobs.get(written.size());
+      if (first.options().uniqueKey() != null) {
+        written.add(first.options().replace() ? replace(first) : insertUnlessOpen(first));
+        continue;
+      }
+      List<Row> alike = jobs.subList(written.size(), jobs.size()).stream()
+          .takeWhile(job -> job.options().equals(first.options())).toList();
+      for (List<Row> chunk : Sql.chunks(alike, job -> job.event().size())) {
+        insertEvents(chunk);
+        insertJobs(chunk, first.options().serialKey());
+        chunk.forEach(job -> written.add(new Enqueued(job.event().id(), false)));
+      }
+    }
+    return written;
+  }
+
+  private Enqueued insertUnlessOpen(Row job) throws SQLException {
+    Object[] key = {job.event().type(), job.options().uniqueKey()};
+    // An insert that meets the key would lock the end of the table.
+    List<String> open =
+        sql.strings("SELECT id FROM @outbox_deliveries WHERE " + HAS_KEY_IN_SNAPSHOT + " LOCK IN SHARE MODE", key);
+    if (!open.isEmpty()) {
+      return new Enqueued(open.get(0), true);
+    }
+    Enqueued inserted = sql.atomically(() -> {
+      insertEvents(List.of(job));
+      return insertJobs(List.of(job), job.options().serialKey()) ? new Enqueued(job.event().id(), false) : null;
+    });
+    return inserted != null ? inserted
+        : sql.latest(row -> new Enqueued(row.getString(1), true), "SELECT id FROM @outbox_deliveries WHERE " + HAS_KEY,
+            key);
+  }
+
+  private Enqueued replace(Row job) throws SQLException {
+    String lock = job.event().type() + " " + job.options().uniqueKey();
+    String serialKey = job.options().serialKey() != null ? job.options().serialKey() : "replace:" + Sql.lockHash(lock);
+    sql.lockAggregates(List.of(lock));
+    insertEvents(List.of(job));
+    for (int tries = 0; tries < MAX_REPLACE_TRIES; tries++) {
+      releaseUniqueKey(job, tries == 0 ? HAS_KEY_IN_SNAPSHOT : HAS_KEY, serialKey);
+      if (insertJobs(List.of(job), serialKey)) {
+        return new Enqueued(job.event().id(), false);
+      }
+    }
+    throw new SQLException("Other writers keep taking the unique key. Roll back and repeat.", "40001");
+  }
+
+  /** Cancels the job that has the key if it waits. If it runs, it gets the serial key for which its successor waits. */
+  private void releaseUniqueKey(Row job, String condition, String serialKey) throws SQLException {
+    for (String[] open : sql.query(row -> new String[] {row.getString(1), row.getString(2)},
+        "SELECT id, status FROM @outbox_deliveries WHERE " + condition + " FOR UPDATE", job.event().type(),
+        job.options().uniqueKey())) {
+      if (open[1].equals("pending")) {
+        sql.update("UPDATE @outbox_deliveries SET finished_at = utc_timestamp(6), failure_code = 'replaced',"
+            + " failure_detail = '', status = 'cancelled' WHERE id = ?", open[0]);
+      } else {
+        sql.update("UPDATE @outbox_deliveries SET unique_key = NULL WHERE id = ?", open[0]);
+        sql.update("UPDATE IGNORE @outbox_deliveries SET serial_key = ?, serial_limit = 1, serial_slot = 0"
+            + " WHERE id = ? AND serial_key IS NULL", serialKey, open[0]);
+      }
+    }
+  }
+
+  /** Stores the events as routed, because no relay has to route them. */
+  private void insertEvents(List<Row> jobs) throws SQLException {
+    List<Object> values = new ArrayList<>();
+    for (Row job : jobs) {
+      Collections.addAll(values, job.event().id(), job.event().type(), Sql.headersOf(job.event()), job.event().body());
+    }
+    sql.update("INSERT INTO @outbox_events (id, type, headers, payload, routed_at) VALUES "
+        + Sql.repeated("(?, ?, ?, ?, utc_timestamp(6))", jobs.size()), values.toArray());
+  }
+
+  /** Gives all jobs the options of the first. Returns false if an open job has the unique key. */
+  private boolean insertJobs(List<Row> jobs, String serialKey) throws SQLException {
+    Options options = jobs.get(0).options();
+    List<Object> values = new ArrayList<>();
+    Collections.addAll(values, options.timeoutMs(), options.timeoutLimitMs(), options.onWorkerDeath(),
+        options.maxDeaths(), options.hooks() == null ? null : Json.write(options.hooks()), options.queue(),
+        Json.write(options.retryDelays()), options.priority(), options.uniqueKey(), serialKey,
+        serialKey == null ? null : options.serialLimit());
+    String columns = "timeout_ms, timeout_limit_ms, on_worker_death, max_deaths, hooks, queue, retry_delays, priority,"
+        + " unique_key, serial_key, serial_limit, available_at";
+    String expressions = Sql.repeated("?", values.size()) + ", " + sql.time(options.due(), values);
+    if (options.fairnessKey() != null || options.expiresAfterMs() != null) { // Older schemas lack these columns.
+      Due expiry = options.expiresAfterMs() == null ? null : options.due().plus(options.expiresAfterMs());
+      values.add(options.fairnessKey());
+      columns += ", fairness_key, expires_at";
+      expressions += ", ?, " + sql.time(expiry, values);
+    }
+    jobs.forEach(job -> values.add(job.event().id()));
+    // A scan would lock other events.
+    String target = "outbox_deliveries (id, event_seq, event_id, route, status, kind, transport, on_failed, job, "
+        + columns + ") SELECT id, seq, id, '@enqueue', 'pending', 'job', 'database', 'skip', type, " + expressions
+        + " FROM @outbox_events FORCE INDEX (" + sql.prefix + "outbox_events_id_key) WHERE id IN ("
+        + Sql.repeated("?", jobs.size()) + ")";
+    return options.uniqueKey() != null ? sql.insertIfAbsent(target, values.toArray())
+        : sql.update("INSERT INTO @" + target, values.toArray()) > 0;
+  }
+}

@@ -1,0 +1,174 @@
+package io.postrider;
+
+import static io.postrider.PostriderException.Reason.CONFIGURATION;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Applies the steps of {@code postrider migrate}, under the program's lock and with its limits on waiting. */
+final class Migrator {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Pattern TABLE =
+      Pattern.compile("CREATE TABLE (?:IF NOT EXISTS )?(?:\"<schema>\"\\.)?<prefix>(\\w+)");
+  private static final Pattern VIEW =
+      Pattern.compile("CREATE (?:VIEW|TRIGGER) (?:IF NOT EXISTS )?(?:\"<schema>\"\\.)?<prefix>outbox(?:_insert)?\\s");
+
+  private final Sql sql;
+  private final List<List<String>> steps;
+  private final long started = System.nanoTime();
+
+  Migrator(Sql sql) {
+    this.sql = sql;
+    try (InputStream file = Migrator.class.getResourceAsStream("schema/" + sql.database + ".json")) {
+      steps = ((List<?>) Json.read(new String(file.readAllBytes(), UTF_8))).stream()
+          .map(step -> ((List<?>) step).stream().map(String.class::cast).toList()).toList();
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
+  }
+
+  void migrate() throws SQLException {
+    boolean wasAutoCommit = sql.connection.getAutoCommit();
+    // MySQL commits each statement. PostgreSQL gets a transaction for each step.
+    sql.connection.setAutoCommit(!sql.isPostgres);
+    try {
+      if (sql.isPostgres) {
+        migratePostgres();
+      } else {
+        migrateMysql();
+      }
+    } finally {
+      sql.connection.setAutoCommit(wasAutoCommit);
+    }
+  }
+
+  private void migratePostgres() throws SQLException {
+    for (boolean isDone = false; !isDone;) {
+      try {
+        // An older snapshot would lack the steps that another instance has applied while this one waited.
+        sql.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SELECT pg_advisory_xact_lock(1349743989, 1);"
+            + " SET LOCAL lock_timeout = '2s'");
+        List<List<String>> missing = missingSteps();
+        isDone = missing.isEmpty();
+        for (String statement : isDone ? List.<String>of() : missing.get(0)) {
+          sql.execute(statement);
+        }
+        sql.connection.commit();
+      } catch (SQLException error) {
+        sql.connection.rollback();
+        letWritersThrough(error);
+      } catch (RuntimeException error) {
+        sql.connection.rollback();
+        throw error;
+      }
+    }
+  }
+
+  private void migrateMysql() throws SQLException {
+    String subject = "concat(database(), '" + sql.prefix + "')";
+    String lock = "concat('postrider_', left("
+        + (sql.database.equals("mariadb") ? "md5(" + subject + ")" : "sha2(" + subject + ", 256)") + ", 32))";
+    String lockTimeout = sql.strings("SELECT (@@lock_wait_timeout)").get(0);
+    if (!"1".equals(sql.strings("SELECT get_lock(" + lock + ", " + TIMEOUT.toSeconds() + ")").get(0))) {
+      throw new SQLException("Another migration of this database is running, or the URL names no database.");
+    }
+    try {
+      sql.execute("SET lock_wait_timeout = 2");
+      for (String statement : missingStatements()) {
+        executeOnMysql(statement);
+      }
+    } finally {
+      sql.execute("SET lock_wait_timeout = " + lockTimeout);
+      sql.execute("DO release_lock(" + lock + ")");
+    }
+  }
+
+  private void executeOnMysql(String statement) throws SQLException {
+    while (true) {
+      try {
+        sql.execute(statement);
+        return;
+      } catch (SQLException error) {
+        letWritersThrough(error);
+      }
+    }
+  }
+
+  /** A statement that waits for a table's lock makes writers wait behind it, so it gives up soon and is repeated. */
+  private void letWritersThrough(SQLException error) throws SQLException {
+    boolean isLocked = sql.isPostgres ? "55P03".equals(error.getSQLState()) : error.getErrorCode() == 1205;
+    if (!isLocked || System.nanoTime() - started > TIMEOUT.toNanos() || Thread.currentThread().isInterrupted()) {
+      throw new SQLException("Postrider's migration has failed. `postrider migrate` also finishes one that was"
+          + " interrupted. " + error.getMessage(), error.getSQLState(), error.getErrorCode(), error);
+    }
+    LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+  }
+
+  List<String> missingStatements() throws SQLException {
+    return missingSteps().stream().flatMap(List::stream).toList();
+  }
+
+  private List<List<String>> missingSteps() throws SQLException {
+    String schema = schema();
+    List<String> present = sql.strings(sql.pick(
+        "SELECT relname FROM pg_class JOIN pg_namespace AS n ON n.oid = relnamespace WHERE nspname = ?",
+        "SELECT table_name FROM information_schema.tables WHERE table_schema = ?"), schema);
+    String records = sql.prefix + "postrider_schema";
+    List<String> applied = !present.contains(records) ? List.of()
+        : sql.strings("SELECT number FROM " + sql.pick("\"" + schema + "\".", "") + records);
+    if (applied.isEmpty()) {
+      checkFirstMigration(present);
+    }
+    boolean hasOwnOutbox = present.contains(sql.prefix + "outbox");
+    List<List<String>> missing = new ArrayList<>();
+    for (int number = 1; number <= steps.size(); number++) {
+      if (!applied.contains(Integer.toString(number))) {
+        missing.add(steps.get(number - 1).stream().filter(text -> !(hasOwnOutbox && VIEW.matcher(text).lookingAt()))
+            .map(text -> text.replace("<prefix>", sql.prefix).replace("<schema>", schema)).toList());
+      }
+    }
+    return missing;
+  }
+
+  /** Returns the schema in which a write would find the tables, or in which they are to be created. */
+  private String schema() throws SQLException {
+    String schema = !sql.schema.isEmpty() ? sql.schema : sql.strings(sql.pick("SELECT coalesce((SELECT nspname FROM"
+        + " pg_class AS c JOIN pg_namespace AS n ON n.oid = relnamespace WHERE c.oid = to_regclass('" + sql.prefix
+        + "postrider_schema')), current_schema(), 'public')", "SELECT database()")).get(0);
+    if (sql.isPostgres && schema.chars().anyMatch(c -> "\"'$\\@".indexOf(c) >= 0)) {
+      throw new PostriderException(CONFIGURATION, "The name of the current schema has a quote, a backslash, a $ or an"
+          + " @. Give Postrider a schema of its own.");
+    }
+    return schema;
+  }
+
+  private void checkFirstMigration(List<String> present) throws SQLException {
+    for (String statement : steps.stream().flatMap(List::stream).toList()) {
+      Matcher table = TABLE.matcher(statement);
+      if (table.lookingAt() && !table.group(1).equals("postrider_schema")
+          && present.contains(sql.prefix + table.group(1))) {
+        throw new PostriderException(CONFIGURATION, "The table " + sql.prefix + table.group(1) + " exists, but this"
+            + " user sees no recorded migration of Postrider. If the table is yours, give Postrider a prefix."
+            + " Otherwise run `postrider migrate` as the tables' owner.");
+      }
+    }
+    List<String> others = !(sql.schema + sql.prefix).isEmpty() ? List.of() : sql.strings(sql.pick(
+        "SELECT schemaname || '.' || tablename FROM pg_tables WHERE tablename",
+        "SELECT table_name FROM information_schema.tables WHERE table_schema = database() AND table_name")
+        + " LIKE '%postrider_schema'");
+    if (!others.isEmpty() && !present.contains("postrider_schema")) {
+      throw new PostriderException(CONFIGURATION, "This database already has Postrider's tables, such as "
+          + others.get(0) + ", and no relay would read a second set. Give the client their schema and prefix. For a"
+          + " second set, name its schema or its prefix.");
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.postrider;
+
+import static io.postrider.PostriderException.Reason.CONTENT_CONFLICT;
+import static io.postrider.PostriderException.Reason.PARTLY_COMMITTED;
+import static io.postrider.PostriderException.Reason.TRANSACTION_ENDED;
+
+import java.sql.SQLException;
+import java.util.Arrays;
+
+/** The statements of the inbox. */
+record Receipts(Sql sql) {
+  /** Marks a receipt while its handler runs, because MySQL cannot refuse the handler's commit. */
+  private static final byte[] UNFINISHED = new byte[32];
+  private static final String KEY = " WHERE consumer = ? AND source = ? AND message_id = ?";
+  private static final ThreadLocal<Running> RUNNING = new ThreadLocal<>();
+
+  private record Running(Event event, int depth) {}
+
+  /** Returns the event whose handler runs on this thread, or null. */
+  static Event cause() {
+    return RUNNING.get() == null ? null : RUNNING.get().event();
+  }
+
+  boolean claim(Receipt receipt, byte[] hashToStore) throws SQLException {
+    if (sql.insertIfAbsent("inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)",
+        receipt.consumer, receipt.source, receipt.messageId, hashToStore)) {
+      return true;
+    }
+    byte[] stored = sql.latest(row -> row.getBytes(1), "SELECT content_hash FROM @inbox_receipts" + KEY,
+        receipt.consumer, receipt.source, receipt.messageId);
+    String message = "the message " + receipt.messageId + " of the consumer " + receipt.consumer;
+    if (Arrays.equals(stored, UNFINISHED)) {
+      throw new PostriderException(PARTLY_COMMITTED, "An earlier attempt at " + message + " committed in the middle of"
+          + " its handler. Check its work, delete its row in inbox_receipts, and retry.");
+    } else if (!Arrays.equals(stored, receipt.contentHash)) {
+      throw new PostriderException(CONTENT_CONFLICT, "The inbox has processed " + message + " before, with different"
+          + " content. To process this one too, delete its row in inbox_receipts.");
+    }
+    return false;
+  }
+
+  <E extends Throwable> boolean once(Receipt receipt, Work<E> handler) throws SQLException, E {
+    if (!claim(receipt, sql.isPostgres ? receipt.contentHash : UNFINISHED)) {
+      return false;
+    }
+    Running outer = RUNNING.get();
+    Running running = new Running(receipt.event(), outer == null ? 0 : outer.depth() + 1);
+    String guard = "postrider_inbox_" + running.depth();
+    // PostgreSQL runs the query of a held cursor at COMMIT, and this query fails.
+    sql.execute(sql.pick("DECLARE " + guard + " CURSOR WITH HOLD FOR SELECT current_setting('A handler must not commit"
+        + " the transaction that Postrider has given it')", "SAVEPOINT " + guard));
+    RUNNING.set(running);
+    try {
+      handler.run();
+    } finally {
+      RUNNING.set(outer);
+    }
+    try {
+      sql.execute(sql.pick("CLOSE ", "RELEASE SAVEPOINT ") + guard);
+    } catch (SQLException error) {
+      throw new PostriderException(TRANSACTION_ENDED, "The transaction has ended or failed while the handler ran. A"
+          + " handler must not commit, roll back, ignore a database error or, on MySQL, run DDL.", error);
+    }
+    if (!sql.isPostgres) {
+      sql.update("UPDATE @inbox_receipts SET content_hash = ?" + KEY, receipt.contentHash, receipt.consumer,
+          receipt.source, receipt.messageId);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,125 @@
+package io.postrider.spring;
+
+import io.postrider.PostriderException;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.Ordered;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * A transaction that has begun on a data source and has not committed yet.
+ *
+ * <p>Spring's own state cannot tell that: it reports an active transaction and a bound connection also after the
+ * commit, and under the transaction manager of another database. So each manager announces its transactions here.
+ */
+final class OpenTransaction implements TransactionSynchronization {
+  private final TransactionExecution execution;
+  private final Object connection;
+  private boolean hasCommitted;
+  private Throwable failure;
+
+  private OpenTransaction(TransactionExecution execution, Object connection) {
+    this.execution = execution;
+    this.connection = connection;
+  }
+
+  /** Returns the thread's innermost transaction, if a write on this data source would commit with it. */
+  static OpenTransaction require(DataSource dataSource) {
+    if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+      throw refusal("No transaction is open, so this write would not commit together with your data. Call Postrider"
+          + " in a @Transactional method of a bean. Spring ignores that annotation when an object calls itself.");
+    }
+    OpenTransaction current = null;
+    boolean hasEnded = !TransactionSynchronizationManager.isSynchronizationActive();
+    for (Object each : hasEnded ? List.of() : TransactionSynchronizationManager.getSynchronizations()) {
+      current = each instanceof OpenTransaction open ? open : current;
+    }
+    if (hasEnded || current != null && current.hasCommitted) {
+      throw refusal("The transaction has already ended, so this write would not commit together with your data. Use"
+          + " @EventListener or the phase BEFORE_COMMIT in place of a listener that runs after the commit.");
+    } else if (current == null || current.connection != connectionOf(dataSource)) {
+      throw refusal("The open transaction is not one of Postrider's data source. Use a JDBC or JPA transaction manager"
+          + " that is a bean and has this data source, or set postrider.data-source. JTA is not supported.");
+    } else if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+      throw refusal("The transaction is read-only. Remove readOnly = true from the outermost @Transactional.");
+    }
+    return current;
+  }
+
+  boolean isRollbackOnly() {
+    return execution.isRollbackOnly();
+  }
+
+  /** Makes the commit fail. Spring would commit after a checked exception, and after one that the caller catches. */
+  void forbidCommit(Throwable cause) {
+    failure = cause;
+  }
+
+  @Override
+  public void beforeCommit(boolean readOnly) {
+    if (failure != null) {
+      // Spring would not roll back after a TransactionException of its own.
+      throw new PostriderException(PostriderException.Reason.TRANSACTION_ENDED,
+          "A handler under the inbox has failed, so its transaction is rolled back.", failure);
+    }
+  }
+
+  @Override
+  public void afterCommit() {
+    hasCommitted = true;
+  }
+
+  /** The application's own callbacks must find the transaction marked as committed. */
+  @Override
+  public int getOrder() {
+    return Ordered.HIGHEST_PRECEDENCE;
+  }
+
+  private static Object connectionOf(Object dataSource) {
+    return dataSource == null ? null : TransactionSynchronizationManager.getResource(
+        dataSource instanceof TransactionAwareDataSourceProxy proxy ? proxy.getTargetDataSource() : dataSource);
+  }
+
+  private static PostriderException refusal(String message) {
+    return new PostriderException(PostriderException.Reason.NO_TRANSACTION, message);
+  }
+
+  /** Listens to each transaction manager that has a data source. */
+  static final class Announcer implements BeanPostProcessor {
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+      // The managers for JDBC, JPA and Hibernate have this method, but no interface for it.
+      if (bean instanceof AbstractPlatformTransactionManager manager) {
+        Method getter = ReflectionUtils.findMethod(manager.getClass(), "getDataSource");
+        if (getter != null) {
+          List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+          listeners.add(new TransactionExecutionListener() {
+            @Override
+            public void afterBegin(TransactionExecution transaction, Throwable beginFailure) {
+              if (beginFailure == null && transaction.isNewTransaction()) {
+                announce(transaction, connectionOf(ReflectionUtils.invokeMethod(getter, manager)));
+              }
+            }
+          });
+          manager.setTransactionExecutionListeners(listeners);
+        }
+      }
+      return bean;
+    }
+
+    private static void announce(TransactionExecution transaction, Object connection) {
+      if (connection != null && TransactionSynchronizationManager.isSynchronizationActive()) {
+        TransactionSynchronizationManager.registerSynchronization(new OpenTransaction(transaction, connection));
+      }
+    }
+  }
+}
