@@ -35,15 +35,16 @@ LANGUAGE, KIND = os.environ["CLIENT_LANGUAGE"], os.environ["CLIENT_STORE"]
 DIALECT = "mysql" if KIND == "mariadb" else KIND
 WORK = BUILD / "tests/clients/work"
 ACTOR = {"python": [sys.executable, "-B", HERE / "python/actor.py"], "typescript": ["node", WORK / "actor.mjs"],
-         "go": [WORK / "actor"]}[LANGUAGE]
+         "go": [WORK / "actor"], "java": [HERE / "java/actor", WORK / "java"]}[LANGUAGE]
 DRIVERS = {
     "python": {"postgres": ["psycopg", "psycopg_async", "sqlalchemy", "sqlalchemy_async", "django"],
                "mysql": ["pymysql", "sqlalchemy", "django"], "sqlite": ["sqlite3", "sqlalchemy", "django"]},
     "typescript": {"postgres": ["pg", "query_function"], "mysql": ["mysql2", "query_function"],
                    "sqlite": ["better_sqlite3", "query_function"]},
     "go": {"postgres": ["pgx", "sql", "gorm"], "mysql": ["sql", "gorm"], "sqlite": ["sql", "gorm"]},
+    "java": {"postgres": ["pgjdbc", "pgjdbc_simple"], "mysql": ["connector_j", "connector_j_tuned", "mariadb"]},
 }[LANGUAGE][DIALECT]
-if DIALECT == "mysql" and not os.environ.get("POSTRIDER_TEST_FULL"):
+if (DIALECT == "mysql" or LANGUAGE == "java") and not os.environ.get("POSTRIDER_TEST_FULL"):
     DRIVERS = DRIVERS[:1]
 if (LANGUAGE, KIND) == ("python", "postgres") and os.environ.get("POSTRIDER_TEST_FULL"):
     DRIVERS += ["psycopg2", "asyncpg"]
@@ -57,14 +58,21 @@ JOB_COLUMNS = """d.available_at, retry_delays, type, payload, content_type, rout
     max_deaths, unique_key IS NULL, hooks
     FROM @outbox_deliveries AS d JOIN @outbox_events AS e ON e.seq = d.event_seq ORDER BY e.seq"""
 AWKWARD = {"text": "c4n4ry '\"\\ %s ? $1 :p0 @ <é😀>"}
+# The codes of a job whose handler has thrown, or has committed a part of its work. Java's handlers answer over HTTP.
+THROWN, PARTLY_COMMITTED = ("http_500", "http_422") if LANGUAGE == "java" else ("exception", "partly_committed")
+
+
+def except_in_java(test):
+    """The Java client only writes and has an inbox. It has no worker, no sagas and no operations on stored jobs."""
+    return None if LANGUAGE == "java" else test
 
 
 class Database:
     """An empty database with Postrider's tables and the table `effects`."""
 
-    def __init__(self):
+    def __init__(self, name="clients", migrated=True):
         self.folder = pathlib.Path(unittest.enterModuleContext(tempfile.TemporaryDirectory()))
-        name = f"clients_{os.getpid()}"
+        name = f"{name}_{os.getpid()}"
         if KIND == "sqlite":
             self.url = f"sqlite:{self.folder}/app.db"
             self.connection = sqlite3.connect(self.folder / "app.db", PATIENCE, isolation_level=None)
@@ -85,8 +93,9 @@ class Database:
             self.sql(f"CREATE DATABASE {name}")
             unittest.addModuleCleanup(self.sql, f"DROP DATABASE {name}")
             self.connection.select_db(name)
-        self.sql(f"CREATE TABLE effects (id {'integer' if KIND == 'sqlite' else 'serial'} PRIMARY KEY, name text)")
-        self.cli("migrate")
+        if migrated:
+            self.sql(f"CREATE TABLE effects (id {'integer' if KIND == 'sqlite' else 'serial'} PRIMARY KEY, name text)")
+            self.cli("migrate")
 
     def sql(self, statement):
         """@ stands for the schema and the prefix. UUIDs, and bytes that are text, are returned as strings."""
@@ -367,13 +376,14 @@ class Contract(Fixture):
                 self.actor("enqueue", "effect", payload={"name": then, "then": then}, max_attempts=1)
         self.run_jobs()
         self.assertEqual(db.sql("SELECT status, attempts, failure_code FROM @outbox_deliveries ORDER BY event_seq")[1:],
-                         [("failed", 1, "exception")] * 2)
+                         [("failed", 1, THROWN)] * 2)
         self.assertEqual(db.sql("SELECT attempts FROM @outbox_deliveries WHERE status = 'completed'"), [(1,)])
         self.assertEqual(self.effects(), ["once"])
         [(headers,)] = self.events("headers", "type = 'effect.done'")
         self.assertEqual(json.loads(headers), {"traceparent": TRACE})
         self.assertIn("thrown on purpose", self.log)
 
+    @except_in_java
     def test_the_barrier_makes_every_order_of_commands_safe(self):
         # A command is its job, its round, what the handler does, whether that takes effect, and the reply.
         ok, undone = ("ok", None, {}), ("refused", "undone", {})
@@ -434,6 +444,7 @@ class FirstDriver(Contract):
             db.sql("UPDATE @inbox_receipts SET consumer = 'hook'")
             self.assertFalse(self.actor.write("webhook", **request)[3])
 
+    @except_in_java
     def test_a_worker_runs_the_relay_in_its_child(self):
         events = db.folder / "relayed.jsonl"
         self.actor.write("emit", "order.relayed")

@@ -12,7 +12,18 @@ import unittest
 import uuid
 
 import contract_test
-from contract_test import AWKWARD, DRIVERS, JOB_COLUMNS, KIND, NAMES, PREFIX, Actor, Fixture, seconds_ahead
+from contract_test import (
+    AWKWARD,
+    DRIVERS,
+    JOB_COLUMNS,
+    KIND,
+    NAMES,
+    PREFIX,
+    Actor,
+    Fixture,
+    except_in_java,
+    seconds_ahead,
+)
 from harness import BUILD, PATIENCE, eventually
 
 JOB = "app.tasks:value"
@@ -102,6 +113,7 @@ class EveryDriver(Jobs):
             self.assertEqual([first["skipped"], second], [False, {"id": first["id"], "skipped": True}])
         self.assertEqual(len(self.events()), 2)
 
+    @except_in_java
     def test_a_waiting_job_is_replaced_moved_and_cancelled_with_the_transaction(self):
         first = self.enqueue({"n": 1}, unique_key="a", delay_ms=HOUR_MS)
         with self.actor.transaction("rollback"):
@@ -123,6 +135,7 @@ class EveryDriver(Jobs):
             self.assertFalse(self.actor.write("reschedule_job", id=job, delay_ms=1))
         self.assertIsNone(self.actor.write("get_job", id=str(uuid.uuid4())))
 
+    @except_in_java
     def test_a_retried_job_keeps_its_id_and_its_errors_and_is_listed_once(self):
         job, others = self.enqueue(unique_key="k"), [self.enqueue(queue="mail") for _ in range(3)]
         self.actor.write("enqueue", "saga.order", payload={}, queue="mail")
@@ -161,6 +174,7 @@ class EveryDriver(Jobs):
         page = self.actor.write("list_jobs", filter=chosen)
         return page["ids"] + (self.listed(**chosen | {"after": page["next"]}) if page["next"] else [])
 
+    @except_in_java
     def test_a_schedule_is_set_changed_and_deleted_with_the_transaction(self):
         def stored():
             return db.sql("SELECT cron, time_zone, job, queue, payload, decided_until FROM @outbox_job_schedules")
@@ -177,6 +191,7 @@ class EveryDriver(Jobs):
         self.assertEqual([self.actor.write("delete_schedule", "shop:17") for _ in range(2)], [True, False])
         self.assertEqual(stored(), [])
 
+    @except_in_java
     def test_run_jobs_runs_due_jobs_and_moves_time_on_inside_the_transaction(self):
         with self.actor.transaction("rollback"):
             job = self.actor("enqueue", JOB, payload={"fail_until": 3, "result": [1]},
@@ -201,6 +216,7 @@ class EveryDriver(Jobs):
 
 
 class FirstDriver(EveryDriver):
+    @except_in_java
     def test_G32_an_expired_job_ends_without_running_in_a_worker(self):
         stale = self.enqueue(self.logged("stale"), expires_after_ms=1)
         fresh = self.enqueue(self.logged("fresh"), expires_after_ms=HOUR_MS)
@@ -209,6 +225,7 @@ class FirstDriver(EveryDriver):
             self.await_status(fresh, "completed")
         self.assertEqual((self.started(), self.job(stale, "error_code")), (["fresh"], ["expired"]))
 
+    @except_in_java
     def test_run_jobs_lets_a_job_expire_between_its_retries(self):
         with self.actor.transaction("rollback"):
             job = self.actor("enqueue", JOB, payload={"fail_until": 9}, retry_delays_ms=[2 * HOUR_MS] * 3,
@@ -217,6 +234,7 @@ class FirstDriver(EveryDriver):
             found = self.actor("get_job", id=job)
             self.assertEqual((found["status"], found["error_code"]), ("cancelled", "expired"))
 
+    @except_in_java
     def test_a_schedule_stores_its_expiry_and_fairness_key(self):
         self.actor.write("set_schedule", "code", job=JOB, payload={}, cron=NEW_YEAR, fairness_key="acme",
                          expires_after_ms=5000)
@@ -243,6 +261,12 @@ class FirstDriver(EveryDriver):
             for name in ("a b", "a" * 256):
                 with self.subTest(name), self.refused("invalid"):
                     self.actor("enqueue_many", name, payloads=[{}])
+            self.actor("enqueue", "kept")
+        self.assertEqual(self.events("type"), [("kept",)])
+
+    @except_in_java
+    def test_a_bad_schedule_or_id_is_refused_and_leaves_the_transaction_usable(self):
+        with self.actor.transaction():
             for fields in ({"cron": "61 * * * *"}, {"cron": "* * * *"}, {"cron": "5/0 * * * *"},
                            {"cron": "@daily", "time_zone": "Europe/Atlantis"}):
                 with self.subTest(fields), self.refused("invalid"):
@@ -253,6 +277,7 @@ class FirstDriver(EveryDriver):
             self.actor("enqueue", "kept")
         self.assertEqual(self.events("type"), [("kept",)])
 
+    @except_in_java
     def test_results_are_stored_and_awaited_and_one_that_cannot_be_stored_fails_nothing(self):
         limit = 256 * 1024
         value, nothing, largest, too_large, huge, not_json, failed = (self.enqueue(payload) for payload in (
@@ -320,12 +345,13 @@ class FirstDriver(EveryDriver):
             self.rival.write("enqueue", JOB, **second)
             return
         with self.rival.transaction():
-            self.rival("get_job", id=str(uuid.uuid4()))
+            self.rival("assert_events", expected=[], written=[])
             with self.actor.transaction():
                 self.actor("enqueue", JOB, **first)
                 self.rival.send("enqueue", JOB, **second)
             self.rival.result()
 
+    @except_in_java
     def test_a_cancel_and_a_fetch_have_one_winner_and_an_open_cancel_stops_no_other_job(self):
         if KIND != "sqlite":
             contested, undone = self.enqueue(self.logged("contested")), self.enqueue()
@@ -356,6 +382,7 @@ class FirstDriver(EveryDriver):
                 self.assertEqual(status, "cancelled")
                 self.assertLessEqual(runs, int(self.column(job, "dispatch_id") is not None))
 
+    @except_in_java
     def test_a_worker_without_queues_serves_those_of_its_definitions_and_schedules(self):
         unnamed = self.enqueue(queue="other")
         named = [self.actor.write("enqueue", "mail", payload={}, queue="mail"), self.enqueue(queue="ticks")]
@@ -364,6 +391,7 @@ class FirstDriver(EveryDriver):
                 self.await_status(job, "completed")
         self.assertEqual(self.column(unnamed, "status"), "pending")
 
+    @except_in_java
     def test_two_workers_fire_each_slot_of_declared_and_added_schedules_once(self):
         self.actor.write("set_schedule", "added", job=JOB, payload={"result": "added"}, cron=NEW_YEAR,
                          timeout_ms=7000)

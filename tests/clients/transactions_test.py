@@ -16,7 +16,20 @@ import subprocess
 import unittest
 
 import contract_test
-from contract_test import DIALECT, DRIVERS, KIND, LANGUAGE, PATIENCE, WORK, Actor, Fixture, Refusal
+from contract_test import (
+    DIALECT,
+    DRIVERS,
+    KIND,
+    LANGUAGE,
+    PARTLY_COMMITTED,
+    PATIENCE,
+    THROWN,
+    WORK,
+    Actor,
+    Fixture,
+    Refusal,
+    except_in_java,
+)
 
 
 def setUpModule():
@@ -47,20 +60,20 @@ class WithActor(Fixture):
 class Transactions(WithActor):
     def test_a_receipt_or_a_step_stands_for_all_of_its_work_or_for_none(self):
         # A case is its steps, and then the job's state and its effects. The first effect is written as "".
-        completed, failed = "completed", "exception"
-        refused_commit = (failed, []) if DIALECT == "postgres" else ("partly_committed", [""])
+        completed, failed = "completed", THROWN
+        refused_commit = (failed, []) if DIALECT == "postgres" else (PARTLY_COMMITTED, [""])
         hidden_commit = "sql COMMIT -- which no client recognises"
         cases = {
             "hidden": ([hidden_commit, "once retry", "write b"], *refused_commit),
             "resumed": (["resume", "checkpoint", "progress", "once retry"], completed, [""]),
             "discarded": (["rollback"], failed, []),
         }
-        if self.driver == "sql":  # Go's *sql.Tx cannot be wrapped.
+        if self.driver == "sql" or LANGUAGE == "java":  # Go's *sql.Tx and a JDBC connection are not wrapped.
             cases["committed"] = (["commit"], *refused_commit)
         else:
             cases["twice"] = (["commit", "write b", "commit"], completed, ["", "b"])
             cases["halfway"] = (["commit", "once retry", "write b"], completed, ["", "b"])
-        if LANGUAGE != "go" and self.driver != "django":
+        if LANGUAGE not in ("go", "java") and self.driver != "django":
             cases["recovered"] = (["commit", "begin", "write b", "ignore SELECT * FROM missing", "rollback", "write c"],
                                   completed, ["", "c"])
         if self.driver == "asyncpg":  # It has no methods that commit or roll back.
@@ -69,19 +82,25 @@ class Transactions(WithActor):
             cases["ddl"] = (["sql DROP TABLE IF EXISTS missing", "write b"], *refused_commit)
             if self.driver == "query_function":  # Its connection is in autocommit mode.
                 cases["ddl"] = (cases["ddl"][0], "partly_committed", ["", "b"])
+        wrappers = ("effect", "action")
+        if LANGUAGE == "java":
+            wrappers = ("effect",)
+            del cases["resumed"]
         with self.actor.transaction():
             jobs = {f"{job}.{name}": (self.enqueue(job, f"{job}.{name}", steps), state, effects)
-                    for job in ("effect", "action") for name, (steps, state, effects) in cases.items()}
-            if self.driver != "sql" and self.driver != "asyncpg":
+                    for job in wrappers for name, (steps, state, effects) in cases.items()}
+            if self.driver not in ("sql", "asyncpg") and "action" in wrappers:
                 jobs["refused"] = self.enqueue("action", "refused", ["commit", "refuse"]), completed, []
         self.run_jobs()
         for name, (job_id, state, effects) in jobs.items():
             with self.subTest(name):
                 written = [effect.removeprefix(name) for effect in self.effects() if effect.startswith(name)]
                 self.assertEqual((self.state_of(job_id), written), (state, effects))
-        [(percent,)] = db.sql(f"SELECT percent FROM @outbox_deliveries WHERE id = '{jobs['effect.resumed'][0]}'")
-        self.assertEqual(percent, 50)
+        if "resumed" in cases:
+            [(percent,)] = db.sql(f"SELECT percent FROM @outbox_deliveries WHERE id = '{jobs['effect.resumed'][0]}'")
+            self.assertEqual(percent, 50)
 
+    @except_in_java
     def test_an_attempt_fails_even_if_the_code_around_its_transaction_swallows_the_error(self):
         cases = {"again": (["once retry"], "completed", 1), "undone": (["sql ROLLBACK -- hidden"], "exception", 0)}
         if self.driver.startswith("psycopg"):
@@ -115,12 +134,14 @@ class Transactions(WithActor):
             db.sql(f"ALTER FUNCTION @{old} RENAME TO {prefix}{new}" if DIALECT == "postgres"
                    else f"ALTER TABLE @{old} RENAME TO {prefix}{new}")
 
-        name = "postrider_enqueue" if DIALECT == "postgres" else "outbox_keys"
+        function = "postrider_enqueue_jobs" if LANGUAGE == "java" else "postrider_enqueue"
+        name = function if DIALECT == "postgres" else "outbox_keys"
         rename(name, "absent")
         self.addCleanup(rename, "absent", name)
         with self.refused("schema_outdated"):
             self.actor.write("enqueue", "a", idempotency_key="k")
 
+    @except_in_java
     def test_a_write_beside_other_queries_follows_the_transaction(self):
         """`beside` writes while as many other statements run on the connection, and then ends the transaction."""
         if LANGUAGE == "python" and self.driver != "psycopg_async" or LANGUAGE == "go" and KIND != "sqlite":
@@ -150,6 +171,7 @@ class FirstDriver(Transactions):
             self.actor("enqueue", "a", unique_key="l")
             rival.write("enqueue", "a", unique_key="m")
 
+    @except_in_java
     def test_handlers_that_also_query_their_pool_do_not_wait_for_each_other(self):
         with self.actor.transaction():
             jobs = [self.enqueue("effect", "a", ["pool"], max_attempts=1) for _ in range(12)]
@@ -161,6 +183,7 @@ class FirstDriver(Transactions):
 class WithoutUpdate(WithActor, unittest.TestCase):
     driver = DRIVERS[0]
 
+    @except_in_java
     def test_the_inbox_works_with_the_privileges_of_its_role_and_reports_a_commit(self):
         user = f"inbox_{os.getpid()}"
         account = f"{user}@'127.0.0.1'"

@@ -1,0 +1,14 @@
+package starter;
+
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.Version;
+
+@Entity
+class Account {
+  @Id
+  long id;
+  @Version
+  Long version;
+  long balance;
+}

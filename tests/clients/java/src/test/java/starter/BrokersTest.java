@@ -1,0 +1,168 @@
+package starter;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.postrider.Event;
+import io.postrider.NewEvent;
+import io.postrider.Receipt;
+import io.postrider.spring.Inbox;
+import io.postrider.spring.InboxTemplate;
+import io.postrider.spring.Outbox;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.amqp.AmqpRejectAndDontRequeueException;
+import org.springframework.amqp.core.AmqpAdmin;
+import org.springframework.amqp.core.Queue;
+import org.springframework.amqp.rabbit.annotation.RabbitListener;
+import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
+import org.springframework.kafka.listener.DefaultErrorHandler;
+import org.springframework.kafka.listener.RecordInterceptor;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.backoff.FixedBackOff;
+
+/** Listeners under the inbox, behind the real relay and real brokers. */
+class BrokersTest {
+  private static final URI KAFKA = URI.create(System.getenv("JAVA_TEST_KAFKA"));
+  private static final URI RABBIT = URI.create(System.getenv("JAVA_TEST_RABBITMQ"));
+  /** Spring Kafka's own error handler would give up after ten. */
+  private static final int FAILURES = 11;
+  private static final Map<String, Integer> CALLS = new ConcurrentHashMap<>();
+  private static final List<String> SEEN = new CopyOnWriteArrayList<>();
+
+  private final Database database = new Database();
+  private ConfigurableApplicationContext beans;
+  @TempDir
+  private Path folder;
+
+  static class Listeners {
+    private final JdbcTemplate jdbc;
+
+    Listeners(JdbcTemplate jdbc) {
+      this.jdbc = jdbc;
+    }
+
+    @Inbox("kafka")
+    @KafkaListener(groupId = "${place}", topics = "${place}")
+    void onKafka(String body) throws IOException {
+      handle("kafka", body);
+    }
+
+    @Inbox("rabbit")
+    @RabbitListener(queues = "${place}")
+    void onRabbit(byte[] body) throws IOException {
+      handle("rabbit", new String(body, UTF_8));
+    }
+
+    private void handle(String broker, String body) throws IOException {
+      jdbc.update("INSERT INTO effects (broker, body) VALUES (?, ?)", broker, body);
+      if (CALLS.merge(broker + body, 1, Integer::sum) <= FAILURES && body.contains("flaky")) {
+        throw new IOException("The handler fails on purpose");
+      } else if (body.contains("poison")) {
+        throw new AmqpRejectAndDontRequeueException("The handler rejects it on purpose");
+      }
+    }
+  }
+
+  static class OwnKafkaSettings {
+    @Bean
+    DefaultErrorHandler errors() {
+      return new DefaultErrorHandler((record, error) -> SEEN.add("dead " + record.value()), new FixedBackOff(0, 1));
+    }
+
+    @Bean
+    RecordInterceptor<Object, Object> interceptor() {
+      return (record, consumer) -> SEEN.add("intercepted") ? record : null;
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    database.close();
+    CALLS.clear();
+  }
+
+  private void start(Class<?>... sources) throws IOException {
+    database.sql.execute("CREATE TABLE effects (id serial PRIMARY KEY, broker text, body text)");
+    beans = database.start(List.of(sources), Database.WITHOUT_JPA, "spring.flyway.enabled=false",
+        "place=" + database.name, "spring.kafka.bootstrap-servers=" + KAFKA.getAuthority(),
+        "spring.rabbitmq.addresses=" + RABBIT.getAuthority(), "logging.level.root=error");
+    beans.getBean(AmqpAdmin.class).declareQueue(new Queue(database.name));
+    Files.writeString(folder.resolve("postrider.toml"), """
+        [[routes]]
+        name = "kafka"
+        to = "%s"
+        kafka.topic = "%s"
+        [[routes]]
+        name = "rabbit"
+        to = "%s"
+        amqp.routing_key = "%2$s"
+        """.formatted(KAFKA, database.name, RABBIT));
+  }
+
+  private List<Event> emit(String... names) {
+    Outbox outbox = beans.getBean(Outbox.class);
+    return outbox.record(() -> beans.getBean(TransactionTemplate.class).execute(status -> outbox.emitMany(
+        List.of(names).stream().map(name -> NewEvent.of("a", List.of(name)).aggregate("order", "é")).toList())));
+  }
+
+  private void relay() throws Exception {
+    database.postrider("relay", "--config", folder.resolve("postrider.toml").toString());
+  }
+
+  private void listenUntil(String last) throws InterruptedException {
+    beans.getBean(KafkaListenerEndpointRegistry.class).getListenerContainers().forEach(each -> each.start());
+    beans.getBean(RabbitListenerEndpointRegistry.class).getListenerContainers().forEach(each -> each.start());
+    Database.await(() -> effects("kafka").contains(last) && effects("rabbit").contains(last));
+  }
+
+  private List<String> effects(String broker) {
+    return beans.getBean(JdbcTemplate.class)
+        .queryForList("SELECT body FROM effects WHERE broker = ? ORDER BY id", String.class, broker).stream()
+        .map(body -> body.replaceAll("\\W", "")).toList();
+  }
+
+  @Test
+  void eachEventTakesEffectOnceAndInOrderThroughFailuresAndCopies() throws Exception {
+    start(Listeners.class);
+    List<Event> events = emit("first", "flaky", "third");
+    relay();
+    for (Event event : events) { // The same events again, as after a crash of the relay.
+      database.sql.update("DELETE FROM outbox_events WHERE id = '" + event.id() + "'");
+      database.postrider("emit", "--type=a", "--aggregate=order/é", "--id=" + event.id(), "--payload=" + event.text());
+    }
+    emit("last");
+    relay();
+    listenUntil("last");
+    for (String broker : List.of("kafka", "rabbit")) {
+      assertThat(effects(broker)).containsExactly("first", "flaky", "third", "last");
+      assertThat(CALLS).containsEntry(broker + "[\"flaky\"]", FAILURES + 1).containsEntry(broker + "[\"first\"]", 1);
+      // The receipt has the content hash of the event as it was written.
+      assertThat(beans.getBean(InboxTemplate.class).once(Receipt.of(broker, events.get(0)), () -> {})).isFalse();
+    }
+  }
+
+  @Test
+  void theApplicationsOwnErrorHandlingApplies() throws Exception {
+    start(Listeners.class, OwnKafkaSettings.class);
+    emit("poison", "last");
+    relay();
+    listenUntil("last");
+    assertThat(database.column("SELECT body FROM effects")).hasSize(2);
+    assertThat(SEEN).contains("intercepted", "dead [\"poison\"]");
+  }
+}

@@ -1,0 +1,98 @@
+package starter;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.postrider.spring.Inbox;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.springframework.amqp.rabbit.annotation.RabbitListener;
+import org.springframework.kafka.annotation.KafkaHandler;
+import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.scheduling.annotation.Async;
+
+/** An application does not start with a listener that could lose a message under the inbox. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RefusedListenersTest {
+  private final Database database = new Database();
+
+  static class OnKafka {
+    @Inbox("a")
+    @KafkaListener(id = "a", topics = "a")
+    void on(String text) {}
+  }
+
+  @KafkaListener(id = "b", topics = "a")
+  static class OnKafkaByType {
+    @Inbox("a")
+    @KafkaHandler
+    void on(String text) {}
+
+    @Inbox("a")
+    @KafkaHandler
+    void on(Integer number) {}
+  }
+
+  static class OnRabbit {
+    @Inbox("a")
+    @RabbitListener(queues = "a")
+    void on(List<String> texts) {}
+  }
+
+  static class NoListener {
+    @Inbox("a")
+    void on(String text) {}
+  }
+
+  static class Hidden {
+    @Inbox("a")
+    @KafkaListener(id = "a", topics = "a")
+    private void on(String text) {}
+  }
+
+  static class Later {
+    @Inbox("a")
+    @KafkaListener(id = "a", topics = "a")
+    CompletableFuture<Void> on(String text) {
+      return new CompletableFuture<>();
+    }
+  }
+
+  static class OnAnotherThread {
+    @Async
+    @Inbox("a")
+    @KafkaListener(id = "a", topics = "a")
+    void on(String text) {}
+  }
+
+  @AfterAll
+  void stop() {
+    database.close();
+  }
+
+  private void assertRefused(String message, String property, Class<?>... beans) {
+    assertThatThrownBy(() -> database.start(List.of(beans), Database.WITHOUT_JPA, "spring.flyway.enabled=false",
+        "postrider.migrate=false", "logging.level.root=off", property)).hasStackTraceContaining(message);
+  }
+
+  @Test
+  void aMethodThatTheInboxCannotEncloseIsRefused() {
+    assertRefused("use InboxTemplate", "a=b", NoListener.class);
+    assertRefused("private, final or static", "a=b", Hidden.class);
+    assertRefused("returns void", "a=b", Later.class);
+    assertRefused("not @Async", "a=b", OnAnotherThread.class);
+    assertRefused("give each its own name", "a=b", OnKafka.class, OnRabbit.class);
+  }
+
+  @Test
+  void aContainerThatCouldAcknowledgeBeforeTheCommitIsRefused() {
+    assertRefused("cannot take batches", "spring.kafka.listener.type=batch", OnKafka.class);
+    assertRefused("manual ack mode", "spring.kafka.listener.ack-mode=manual_immediate", OnKafkaByType.class);
+    assertRefused("enable.auto.commit", "spring.kafka.consumer.enable-auto-commit=true", OnKafka.class);
+    assertRefused("Kafka transaction", "spring.kafka.producer.transaction-id-prefix=a", OnKafka.class);
+    assertRefused("mode AUTO", "spring.rabbitmq.listener.simple.acknowledge-mode=none", OnRabbit.class);
+    assertRefused("cannot take batches", "spring.rabbitmq.listener.simple.consumer-batch-enabled=true", OnRabbit.class);
+  }
+}
