@@ -41,6 +41,7 @@ class BrokersTest {
   private static final URI RABBIT = URI.create(System.getenv("JAVA_TEST_RABBITMQ"));
   /** Spring Kafka's own error handler would give up after ten. */
   private static final int FAILURES = 11;
+  private static final String OPEN_DELIVERIES = "SELECT id FROM outbox_deliveries WHERE status <> 'completed'";
   private static final Map<String, Integer> CALLS = new ConcurrentHashMap<>();
   private static final List<String> SEEN = new CopyOnWriteArrayList<>();
 
@@ -92,6 +93,8 @@ class BrokersTest {
 
   @AfterEach
   void stop() {
+    beans.getBean(RabbitListenerEndpointRegistry.class).stop();
+    beans.getBean(AmqpAdmin.class).deleteQueue(database.name);
     database.close();
     CALLS.clear();
   }
@@ -121,7 +124,11 @@ class BrokersTest {
   }
 
   private void relay() throws Exception {
-    database.postrider("relay", "--config", folder.resolve("postrider.toml").toString());
+    for (int passes = 0; passes == 0 || !database.column(OPEN_DELIVERIES).isEmpty(); passes++) {
+      assertThat(passes).as("passes of the relay, while Kafka creates the topic").isLessThan(60);
+      Thread.sleep(Math.min(passes, 1) * 1000L);
+      database.postrider("relay", "--config", folder.resolve("postrider.toml").toString());
+    }
   }
 
   private void listenUntil(String last) throws InterruptedException {
@@ -141,8 +148,9 @@ class BrokersTest {
     start(Listeners.class);
     List<Event> events = emit("first", "flaky", "third");
     relay();
+    database.sql.update("DELETE FROM outbox_deliveries");
+    database.sql.update("DELETE FROM outbox_events");
     for (Event event : events) { // The same events again, as after a crash of the relay.
-      database.sql.update("DELETE FROM outbox_events WHERE id = '" + event.id() + "'");
       database.postrider("emit", "--type=a", "--aggregate=order/é", "--id=" + event.id(), "--payload=" + event.text());
     }
     emit("last");
