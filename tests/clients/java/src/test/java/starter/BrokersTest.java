@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +27,7 @@ import org.springframework.amqp.core.Queue;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.kafka.annotation.KafkaListener;
@@ -132,8 +134,11 @@ class BrokersTest {
   }
 
   private void listenUntil(String last) throws InterruptedException {
-    beans.getBean(KafkaListenerEndpointRegistry.class).getListenerContainers().forEach(each -> each.start());
-    beans.getBean(RabbitListenerEndpointRegistry.class).getListenerContainers().forEach(each -> each.start());
+    // The containers' own interface differs between the versions of Spring AMQP.
+    List<Lifecycle> containers = new ArrayList<>();
+    containers.addAll(beans.getBean(KafkaListenerEndpointRegistry.class).getListenerContainers());
+    containers.addAll(beans.getBean(RabbitListenerEndpointRegistry.class).getListenerContainers());
+    containers.forEach(Lifecycle::start);
     Database.await(() -> effects("kafka").contains(last) && effects("rabbit").contains(last));
   }
 

@@ -9,8 +9,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
+import org.springframework.context.annotation.Bean;
 import org.springframework.kafka.annotation.KafkaHandler;
 import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.kafka.config.KafkaListenerConfigUtils;
+import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.scheduling.annotation.Async;
 
 /** An application does not start with a listener that could lose a message under the inbox. */
@@ -39,6 +42,19 @@ class RefusedListenersTest {
     @Inbox("a")
     @RabbitListener(queues = "a")
     void on(List<String> texts) {}
+  }
+
+  static class Unnamed {
+    @Inbox("${missing}")
+    @KafkaListener(id = "a", topics = "a")
+    void on(String text) {}
+  }
+
+  static class OwnRegistry {
+    @Bean(KafkaListenerConfigUtils.KAFKA_LISTENER_ENDPOINT_REGISTRY_BEAN_NAME)
+    KafkaListenerEndpointRegistry registry() {
+      return new KafkaListenerEndpointRegistry();
+    }
   }
 
   static class NoListener {
@@ -84,6 +100,10 @@ class RefusedListenersTest {
     assertRefused("returns void", "a=b", Later.class);
     assertRefused("not @Async", "a=b", OnAnotherThread.class);
     assertRefused("give each its own name", "a=b", OnKafka.class, OnRabbit.class);
+    assertRefused("give each its own name", "missing=a", Unnamed.class, OnRabbit.class);
+    assertRefused("${missing}", "a=b", Unnamed.class);
+    assertRefused("cannot get the messages", "a=b", OnKafka.class, OwnRegistry.class);
+    database.start(List.of(OnKafkaByType.class), Database.WITHOUT_JPA);
   }
 
   @Test

@@ -113,7 +113,7 @@ class TransactionsTest {
       work.run();
     }
 
-    @Inbox(value = "debezium", idHeader = "ID")
+    @Inbox(value = "${consumer:debezium}", source = "#{'sh' + 'op'}", idHeader = "${header:ID}", ignoreContent = true)
     @KafkaListener(id = "debezium", topics = "a")
     void debezium(Work<Exception> work) throws Exception {
       work.run();
@@ -362,9 +362,36 @@ class TransactionsTest {
         .hasMessageContaining("not called by its container");
     assertThatThrownBy(() -> inbox.deliver(message(null, "{}"), () -> listeners.plain(this::pay)))
         .hasMessageContaining("has no header postrider-id");
-    inbox.deliver(Event.ofMessage(null, Map.of("id", "1"), new byte[0]), () -> listeners.debezium(this::pay));
-    assertRefused(() -> inbox.deliver(message("1", "[2]"), () -> listeners.debezium(this::pay)), CONTENT_CONFLICT,
+    inbox.deliver(message("1", "[1]"), () -> listeners.plain(this::pay));
+    assertRefused(() -> inbox.deliver(message("1", "[2]"), () -> listeners.plain(this::pay)), CONTENT_CONFLICT,
         "different content");
     assertThat(balance()).isOne();
+  }
+
+  @Test
+  void aListenerResolvesItsPlaceholdersAndCanCompareOnlyIds() throws Exception {
+    for (String body : List.of("{\"a\":1}", "{\"a\": 1}")) {
+      Event copy = Event.ofMessage(null, Map.of("id", "7"), body.getBytes(UTF_8));
+      inbox.deliver(copy, () -> listeners.debezium(this::pay));
+    }
+    assertThat(database.column("SELECT concat(consumer, source, message_id) FROM inbox_receipts"))
+        .containsExactly("debeziumshop7");
+    assertThat(balance()).isOne();
+  }
+
+  @Test
+  void anErrorThatIsCaughtBetweenTheListenerAndTheCommitFailsTheMessage() throws Exception {
+    // On MySQL, ROLLBACK has the effect of a deadlock.
+    String statement = Database.IS_POSTGRES ? "SELECT 1 / 0" : "ROLLBACK";
+    TransactionSynchronization careless = new TransactionSynchronization() {
+      @Override
+      public void beforeCommit(boolean readOnly) {
+        catchThrowable(() -> jdbc.execute(statement));
+      }
+    };
+    for (Listener listener : List.<Listener>of(listeners::plain, listeners::transactional)) {
+      assertRefused(() -> inbox.deliver(message("1", "{}"), () -> listener.call(
+          () -> TransactionSynchronizationManager.registerSynchronization(careless))), TRANSACTION_ENDED, "ignore");
+    }
   }
 }

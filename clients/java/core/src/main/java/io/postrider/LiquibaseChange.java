@@ -11,14 +11,24 @@ import liquibase.statement.SqlStatement;
 
 /** The change of io/postrider/changelog.yaml. It hands Liquibase whole statements, which it need not split. */
 public final class LiquibaseChange implements CustomSqlChange {
-  private Postrider postrider = new Postrider();
+  private String schema = "";
+  private String prefix = "";
 
-  public void setSchema(String schema) {
-    postrider = postrider.withSchema(orEmpty(schema));
+  // Liquibase ignores a parameter that has no getter.
+  public String getSchema() {
+    return schema;
   }
 
-  public void setPrefix(String prefix) {
-    postrider = postrider.withPrefix(orEmpty(prefix));
+  public void setSchema(String parameter) {
+    schema = orEmpty(parameter);
+  }
+
+  public String getPrefix() {
+    return prefix;
+  }
+
+  public void setPrefix(String parameter) {
+    prefix = orEmpty(parameter);
   }
 
   /** Liquibase leaves a parameter that has no value as it was written. */
@@ -32,6 +42,7 @@ public final class LiquibaseChange implements CustomSqlChange {
     if (!(database.getConnection() instanceof JdbcConnection connection)) {
       throw new CustomChangeException("Postrider needs a connection. Without one, use `postrider migrate --print`.");
     }
+    Postrider postrider = new Postrider().withSchema(schema).withPrefix(prefix);
     try {
       return postrider.missingStatements(connection.getUnderlyingConnection()).stream()
           .map(liquibase.statement.core.RawSqlStatement::new).toArray(SqlStatement[]::new);

@@ -108,6 +108,23 @@ public final class Postrider {
     return new Receipts(join(transaction)).once(receipt, handler);
   }
 
+  /**
+   * Throws unless the transaction still has this receipt. Call it last if other code runs between {@link #once} and the
+   * commit: a database error that such code catches can roll everything back, and the commit still reports success.
+   */
+  public void requireReceipt(Connection transaction, Receipt receipt) {
+    SQLException cause = null;
+    try {
+      if (new Receipts(join(transaction)).exists(receipt)) {
+        return;
+      }
+    } catch (SQLException error) {
+      cause = error;
+    }
+    throw new PostriderException(PostriderException.Reason.TRANSACTION_ENDED, "The transaction has failed or was rolled"
+        + " back after the handler, so the message has not been processed. Do not ignore database errors.", cause);
+  }
+
   /** Creates the tables or brings them up to date. It commits, so give it a connection without unfinished work. */
   public void migrate(Connection connection) throws SQLException {
     new Migrator(new Sql(connection, schema, prefix)).migrate();

@@ -13,13 +13,16 @@ public final class Receipt {
   final String source;
   final String messageId;
   final byte[] contentHash;
+  final boolean comparesContent;
   private final Event event;
 
-  private Receipt(String consumer, String source, String messageId, byte[] contentHash, Event event) {
+  private Receipt(String consumer, String source, String messageId, byte[] contentHash, boolean comparesContent,
+      Event event) {
     this.consumer = Checks.name("The consumer", consumer);
     this.source = Checks.name("The source", source);
     this.messageId = Checks.name("The message's id", messageId);
     this.contentHash = contentHash;
+    this.comparesContent = comparesContent;
     this.event = event;
   }
 
@@ -30,7 +33,7 @@ public final class Receipt {
 
   /** The source names the sender, within which ids are unique. */
   public static Receipt of(String consumer, String source, Event event) {
-    return new Receipt(consumer, source, event.id(), event.withHeaders(Map.of()).contentHash(), event);
+    return new Receipt(consumer, source, event.id(), event.withHeaders(Map.of()).contentHash(), true, event);
   }
 
   /**
@@ -53,7 +56,12 @@ public final class Receipt {
     }
     // The body has the id unchanged, whereas servers differ in how they decode a header.
     return new Receipt(header.apply("Postrider-Consumer"), header.apply("Postrider-Source"), event.id(),
-        HexFormat.of().parseHex(hash), event);
+        HexFormat.of().parseHex(hash), true, event);
+  }
+
+  /** Makes any message with a known id a duplicate, for senders whose copies differ in their encoding. */
+  public Receipt ignoringContent() {
+    return new Receipt(consumer, source, messageId, contentHash, false, event);
   }
 
   public Event event() {

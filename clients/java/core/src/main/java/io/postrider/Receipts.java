@@ -21,7 +21,7 @@ record Receipts(Sql sql) {
     return RUNNING.get() == null ? null : RUNNING.get().event();
   }
 
-  boolean claim(Receipt receipt, byte[] hashToStore) throws SQLException {
+  private boolean claim(Receipt receipt, byte[] hashToStore) throws SQLException {
     if (sql.insertIfAbsent("inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)",
         receipt.consumer, receipt.source, receipt.messageId, hashToStore)) {
       return true;
@@ -32,11 +32,17 @@ record Receipts(Sql sql) {
     if (Arrays.equals(stored, UNFINISHED)) {
       throw new PostriderException(PARTLY_COMMITTED, "An earlier attempt at " + message + " committed in the middle of"
           + " its handler. Check its work, delete its row in inbox_receipts, and retry.");
-    } else if (!Arrays.equals(stored, receipt.contentHash)) {
+    } else if (receipt.comparesContent && !Arrays.equals(stored, receipt.contentHash)) {
       throw new PostriderException(CONTENT_CONFLICT, "The inbox has processed " + message + " before, with different"
-          + " content. To process this one too, delete its row in inbox_receipts.");
+          + " content. If it is a copy in another encoding, skip it with @Inbox(ignoreContent = true) or"
+          + " Receipt.ignoringContent. If it is another message, delete the row in inbox_receipts to process it.");
     }
     return false;
+  }
+
+  boolean exists(Receipt receipt) throws SQLException {
+    return !sql.strings("SELECT 1 FROM @inbox_receipts" + KEY, receipt.consumer, receipt.source, receipt.messageId)
+        .isEmpty();
   }
 
   <E extends Throwable> boolean once(Receipt receipt, Work<E> handler) throws SQLException, E {

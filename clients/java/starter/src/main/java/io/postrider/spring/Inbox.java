@@ -10,7 +10,8 @@ import java.lang.annotation.Target;
  * Runs a {@code @KafkaListener} or {@code @RabbitListener} in a transaction that also stores the message's receipt, and
  * skips it for a duplicate. The message is acknowledged after the commit. Any exception rolls back, even a checked one.
  *
- * <p>If the method is also {@code @Transactional}, the receipt joins that transaction.
+ * <p>If the method is also {@code @Transactional}, the receipt joins that transaction. The strings may have placeholders,
+ * such as <code>${spring.application.name}</code>, and expressions.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -24,4 +25,7 @@ public @interface Inbox {
 
   /** The header with the message's id, such as Debezium's {@code id}. On RabbitMQ, the default reads message_id. */
   String idHeader() default "postrider-id";
+
+  /** Whether a message with a known id and other content is skipped as a duplicate. By default, it fails. */
+  boolean ignoreContent() default false;
 }

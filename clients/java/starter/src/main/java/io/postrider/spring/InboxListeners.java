@@ -9,18 +9,24 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -33,14 +39,46 @@ import org.springframework.util.Assert;
  * {@code @Transactional} of any propagation, and once for each try of a {@code @Retryable}.
  */
 @SuppressWarnings("serial")
-final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor {
+final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor implements SmartLifecycle {
   /** The message that a listener's container is delivering on this thread. */
   static final ThreadLocal<Event> MESSAGE = new ThreadLocal<>();
 
+  private final Supplier<InboxTemplate> template;
+  private final ConfigurableBeanFactory beans;
+  private final Map<String, String> resolved = new ConcurrentHashMap<>();
   private final Map<String, String> listenersByConsumer = new ConcurrentHashMap<>();
+  private final Set<String> awaitingContainer = ConcurrentHashMap.newKeySet();
 
-  InboxListeners(Supplier<InboxTemplate> inbox) {
-    advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, Inbox.class, true), new Advice(inbox));
+  /** Holds the names of a broker's annotations and beans, which can be used without its library. */
+  enum Broker {
+    KAFKA("kafka", "kafka.annotation", "Kafka"), RABBIT("amqp.rabbit", "amqp.rabbit.annotation", "Rabbit");
+
+    final String registry;
+    final String subclass;
+    private final String processor;
+    private final String annotations;
+
+    Broker(String module, String annotationPackage, String name) {
+      registry = "org.springframework." + module + ".config.internal" + name + "ListenerEndpointRegistry";
+      subclass = "io.postrider.spring." + name + "Inbox";
+      processor = "org.springframework." + module + ".config.internal" + name + "ListenerAnnotationProcessor";
+      annotations = "org.springframework." + annotationPackage + "." + name;
+    }
+
+    private boolean annotates(Method method, String kind) {
+      return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(annotations + kind);
+    }
+
+    /** All handlers of a class have one container. */
+    private String container(Class<?> type, Method listener) {
+      return type.getName() + (listener == null ? "" : "." + listener.getName()) + " on " + this;
+    }
+  }
+
+  InboxListeners(Supplier<InboxTemplate> template, ConfigurableBeanFactory beans) {
+    this.template = template;
+    this.beans = beans;
+    advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, Inbox.class, true), new Advice(this));
     setProxyTargetClass(true);
     setOrder(LOWEST_PRECEDENCE - 10); // The post-processors of Kafka and RabbitMQ must get the proxy.
   }
@@ -56,10 +94,13 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
 
   private void check(String bean, Class<?> type, Method method, Inbox inbox) {
     String where = "@Inbox on " + type.getName() + "." + method.getName();
-    boolean isHandler = has(method, "kafka.annotation.KafkaHandler")
-        || has(method, "amqp.rabbit.annotation.RabbitHandler");
-    Assert.state(isHandler || has(method, "kafka.annotation.KafkaListener")
-        || has(method, "amqp.rabbit.annotation.RabbitListener"),
+    boolean isHandler = Stream.of(Broker.values()).anyMatch(broker -> broker.annotates(method, "Handler"));
+    List<Broker> brokers = Stream.of(Broker.values())
+        .filter(broker -> broker.annotates(method, isHandler ? "Handler" : "Listener")).toList();
+    brokers.stream().filter(broker -> beans.containsBean(broker.processor))
+        .forEach(broker -> awaitingContainer.add(broker.container(type, isHandler ? null : method)));
+    Stream.of(inbox.value(), inbox.source(), inbox.idHeader()).forEach(this::resolve);
+    Assert.state(!brokers.isEmpty(),
         where + " needs @KafkaListener or @RabbitListener on the same method. Elsewhere, use InboxTemplate.");
     Assert.state((method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL | Modifier.STATIC)) == 0,
         where + " would have no effect, because Spring cannot intercept a private, final or static method.");
@@ -68,21 +109,57 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
         where + " needs a method that returns void and is not @Async, because the receipt commits when it returns."
         + " To reply, emit an event.");
     String listener = isHandler ? bean : bean + "." + method.getName() + Arrays.toString(method.getParameterTypes());
-    String other = listenersByConsumer.computeIfAbsent(inbox.value(), consumer -> listener);
+    String other = listenersByConsumer.computeIfAbsent(resolve(inbox.value()), consumer -> listener);
     Assert.state(other.equals(listener), where + " has the name \"" + inbox.value() + "\", and so has " + other
         + ". One of them would skip the messages of the other, so give each its own name.");
   }
 
-  /** Returns true if an endpoint calls a method with {@link Inbox}. One for a whole class has no method. */
-  static boolean isUnderInbox(Object bean, Method method) {
+  private String resolve(String attribute) {
+    return resolved.computeIfAbsent(attribute, given -> {
+      String value = new EmbeddedValueResolver(beans).resolveStringValue(given);
+      Assert.state(value != null && !value.isBlank() && !value.contains("${") && !value.contains("#{"),
+          "\"" + given + "\" in @Inbox has no value.");
+      return value;
+    });
+  }
+
+  /** Runs when all listeners are registered, and before their containers start. */
+  @Override
+  public void start() {
+    Assert.state(awaitingContainer.isEmpty(), "@Inbox cannot get the messages of " + awaitingContainer + ". Leave these"
+        + " listeners to Spring's default ListenerEndpointRegistry, and define none of your own.");
+  }
+
+  @Override
+  public void stop() {}
+
+  @Override
+  public boolean isRunning() {
+    return false;
+  }
+
+  @Override
+  public int getPhase() {
+    return Integer.MIN_VALUE;
+  }
+
+  /**
+   * Returns true if an endpoint calls a method with {@link Inbox}, whose container the caller then has to prepare. An
+   * endpoint for a whole class has no method.
+   */
+  static boolean takeOver(Broker broker, Object bean, Method method) {
     Class<?> type = AopUtils.getTargetClass(bean);
     if (method == null ? annotatedMethods(type).isEmpty() : annotationOf(method, type) == null) {
       return false;
     }
-    Assert.state(bean instanceof Advised proxy
-        && Stream.of(proxy.getAdvisors()).anyMatch(each -> each.getAdvice() instanceof Advice),
+    for (Advisor each : bean instanceof Advised proxy ? proxy.getAdvisors() : new Advisor[0]) {
+      if (each.getAdvice() instanceof Advice advice) {
+        advice.listeners().awaitingContainer.remove(broker.container(type, method));
+        return true;
+      }
+    }
+    throw new IllegalStateException(
         "@Inbox has no effect in " + type.getName() + ", because the listener's container calls it without its proxy.");
-    return true;
   }
 
   static <E extends Throwable> void receiving(Event message, Work<E> work) throws E {
@@ -105,10 +182,6 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
     return isText ? text : "hex:" + HexFormat.of().formatHex(bytes);
   }
 
-  private static boolean has(Method method, String annotation) {
-    return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent("org.springframework." + annotation);
-  }
-
   private static Map<Method, Inbox> annotatedMethods(Class<?> type) {
     return MethodIntrospector.selectMethods(type,
         (MethodIntrospector.MetadataLookup<Inbox>) method -> annotationOf(method, type));
@@ -118,20 +191,23 @@ final class InboxListeners extends AbstractBeanFactoryAwareAdvisingPostProcessor
     return AnnotatedElementUtils.findMergedAnnotation(AopUtils.getMostSpecificMethod(method, type), Inbox.class);
   }
 
-  private record Advice(Supplier<InboxTemplate> template) implements MethodInterceptor {
+  private record Advice(InboxListeners listeners) implements MethodInterceptor {
     @Override
     public Object invoke(MethodInvocation call) throws Throwable {
       Inbox inbox = annotationOf(call.getMethod(), AopUtils.getTargetClass(call.getThis()));
       Event message = MESSAGE.get();
       Assert.state(message != null, () -> "The listener of @Inbox(\"" + inbox.value() + "\") was not called by its"
           + " container, so it has no message. In a test, call it within InboxTemplate.deliver.");
-      String id = message.headers().getOrDefault(inbox.idHeader().toLowerCase(Locale.ROOT), message.id());
+      String header = listeners.resolve(inbox.idHeader());
+      String id = message.headers().getOrDefault(header.toLowerCase(Locale.ROOT), message.id());
       Assert.state(id != null, () -> "A message for @Inbox(\"" + inbox.value() + "\") has no header "
-          + inbox.idHeader() + ", so its duplicates cannot be recognized. Set idHeader to the header with its id.");
+          + header + ", so its duplicates cannot be recognized. Set idHeader to the header with its id.");
       Event event = new Event(id, message.type(), message.aggregateType(), message.aggregateId(),
           message.contentType(), message.headers(), message.body());
+      Receipt receipt = Receipt.of(listeners.resolve(inbox.value()), listeners.resolve(inbox.source()), event);
       // Another listener that this one calls has not received the message.
-      receiving(null, () -> template.get().once(Receipt.of(inbox.value(), inbox.source(), event), call::proceed));
+      receiving(null, () -> listeners.template.get()
+          .once(inbox.ignoreContent() ? receipt.ignoringContent() : receipt, call::proceed));
       return null;
     }
   }

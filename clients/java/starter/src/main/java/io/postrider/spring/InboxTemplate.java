@@ -71,7 +71,7 @@ public class InboxTemplate {
   private <E extends Throwable> boolean join(Receipt receipt, Work<E> handler) throws E {
     OpenTransaction transaction = OpenTransaction.require(dataSource);
     try {
-      boolean isNew = onConnection(receipt, handler);
+      boolean isNew = onConnection(transaction, receipt, handler);
       if (transaction.isRollbackOnly()) { // Spring might roll back without an exception, and acknowledge the message.
         throw new PostriderException(TRANSACTION_ENDED, "The handler has returned, but its transaction is marked as"
             + " rollback-only, so the message has not been processed.");
@@ -83,10 +83,15 @@ public class InboxTemplate {
     }
   }
 
-  private <E extends Throwable> boolean onConnection(Receipt receipt, Work<E> handler) throws E {
+  private <E extends Throwable> boolean onConnection(OpenTransaction transaction, Receipt receipt, Work<E> handler)
+      throws E {
     Connection connection = DataSourceUtils.getConnection(dataSource);
     try {
-      return postrider.once(connection, receipt, handler);
+      boolean isNew = postrider.once(connection, receipt, handler);
+      if (isNew) { // The transaction keeps this connection until it ends.
+        transaction.checkBeforeCommit(() -> postrider.requireReceipt(connection, receipt));
+      }
+      return isNew;
     } catch (SQLException error) {
       RuntimeException translated = new SQLExceptionSubclassTranslator().translate("The inbox", null, error);
       throw translated != null ? translated : new UncategorizedSQLException("The inbox", null, error);

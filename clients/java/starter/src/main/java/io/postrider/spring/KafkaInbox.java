@@ -37,7 +37,7 @@ final class KafkaInbox extends KafkaListenerEndpointRegistry {
       KafkaListenerContainerFactory<?> factory) {
     MessageListenerContainer container = super.createListenerContainer(endpoint, factory);
     if (endpoint instanceof MethodKafkaListenerEndpoint<?, ?> listener
-        && InboxListeners.isUnderInbox(listener.getBean(), listener.getMethod())) {
+        && InboxListeners.takeOver(InboxListeners.Broker.KAFKA, listener.getBean(), listener.getMethod())) {
       String where = "@Inbox on the listener for " + endpoint.getTopics();
       Assert.state(container instanceof ConcurrentMessageListenerContainer, where + " needs a consumer group.");
       prepare((AbstractMessageListenerContainer<Object, Object>) container, where);
@@ -56,7 +56,8 @@ final class KafkaInbox extends KafkaListenerEndpointRegistry {
     own.putAll(given);
 
     Assert.state(!(settings.getMessageListener() instanceof BatchMessageListener),
-        where + " cannot take batches. Call InboxTemplate.once for each record instead.");
+        where + " cannot take batches. Call InboxTemplate.once for each record instead, and give that container an error"
+        + " handler with a dead letter topic, because Spring's default skips a batch that keeps failing.");
     Object autoCommit = own.getOrDefault(ENABLE_AUTO_COMMIT_CONFIG, configured.get(ENABLE_AUTO_COMMIT_CONFIG));
     Assert.state(!settings.getAckMode().name().startsWith("MANUAL") && !Boolean.parseBoolean("" + autoCommit),
         where + " needs an offset that is committed after the database. Use neither a manual ack mode nor"

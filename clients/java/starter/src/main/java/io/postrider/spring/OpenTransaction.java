@@ -26,6 +26,7 @@ final class OpenTransaction implements TransactionSynchronization {
   private final Object connection;
   private boolean hasCommitted;
   private Throwable failure;
+  private Runnable lastCheck;
 
   private OpenTransaction(TransactionExecution execution, Object connection) {
     this.execution = execution;
@@ -38,12 +39,8 @@ final class OpenTransaction implements TransactionSynchronization {
       throw refusal("No transaction is open, so this write would not commit together with your data. Call Postrider"
           + " in a @Transactional method of a bean. Spring ignores that annotation when an object calls itself.");
     }
-    OpenTransaction current = null;
-    boolean hasEnded = !TransactionSynchronizationManager.isSynchronizationActive();
-    for (Object each : hasEnded ? List.of() : TransactionSynchronizationManager.getSynchronizations()) {
-      current = each instanceof OpenTransaction open ? open : current;
-    }
-    if (hasEnded || current != null && current.hasCommitted) {
+    OpenTransaction current = current();
+    if (!TransactionSynchronizationManager.isSynchronizationActive() || current != null && current.hasCommitted) {
       throw refusal("The transaction has already ended, so this write would not commit together with your data. Use"
           + " @EventListener or the phase BEFORE_COMMIT in place of a listener that runs after the commit.");
     } else if (current == null || current.connection != connectionOf(dataSource)) {
@@ -55,6 +52,12 @@ final class OpenTransaction implements TransactionSynchronization {
     return current;
   }
 
+  private static OpenTransaction current() {
+    return !TransactionSynchronizationManager.isSynchronizationActive() ? null
+        : TransactionSynchronizationManager.getSynchronizations().stream().filter(OpenTransaction.class::isInstance)
+            .map(OpenTransaction.class::cast).findFirst().orElse(null);
+  }
+
   boolean isRollbackOnly() {
     return execution.isRollbackOnly();
   }
@@ -64,12 +67,18 @@ final class OpenTransaction implements TransactionSynchronization {
     failure = cause;
   }
 
-  @Override
-  public void beforeCommit(boolean readOnly) {
+  /** Runs the check after all callbacks of the application. One is enough, because a rollback undoes everything. */
+  void checkBeforeCommit(Runnable check) {
+    lastCheck = lastCheck == null ? check : lastCheck;
+  }
+
+  private void approveCommit() {
     if (failure != null) {
       // Spring would not roll back after a TransactionException of its own.
       throw new PostriderException(PostriderException.Reason.TRANSACTION_ENDED,
           "A handler under the inbox has failed, so its transaction is rolled back.", failure);
+    } else if (lastCheck != null) {
+      lastCheck.run();
     }
   }
 
@@ -107,6 +116,14 @@ final class OpenTransaction implements TransactionSynchronization {
             public void afterBegin(TransactionExecution transaction, Throwable beginFailure) {
               if (beginFailure == null && transaction.isNewTransaction()) {
                 announce(transaction, connectionOf(ReflectionUtils.invokeMethod(getter, manager)));
+              }
+            }
+
+            @Override
+            public void beforeCommit(TransactionExecution transaction) {
+              OpenTransaction current = current();
+              if (current != null && current.execution == transaction) {
+                current.approveCommit();
               }
             }
           });

@@ -80,24 +80,20 @@ public class PostriderAutoConfiguration {
   }
 
   @Bean
-  static InboxListeners postriderListeners(ObjectProvider<InboxTemplate> inbox) {
-    return new InboxListeners(SingletonSupplier.of(() -> inbox.getObject()));
+  static InboxListeners postriderListeners(ObjectProvider<InboxTemplate> inbox, ConfigurableListableBeanFactory beans) {
+    return new InboxListeners(SingletonSupplier.of(() -> inbox.getObject()), beans);
   }
 
   @Bean
   static BeanFactoryPostProcessor postriderListenerRegistries() {
     return beans -> {
-      replace(beans, "org.springframework.kafka.config.internalKafkaListenerEndpointRegistry", "KafkaInbox");
-      replace(beans, "org.springframework.amqp.rabbit.config.internalRabbitListenerEndpointRegistry", "RabbitInbox");
+      for (InboxListeners.Broker broker : InboxListeners.Broker.values()) {
+        if (beans.containsBeanDefinition(broker.registry) && String.valueOf(
+            beans.getBeanDefinition(broker.registry).getBeanClassName()).startsWith("org.springframework.")) {
+          beans.getBeanDefinition(broker.registry).setBeanClassName(broker.subclass);
+        }
+      }
     };
-  }
-
-  /** The class is given by its name, because it cannot be loaded without its broker's library. */
-  private static void replace(ConfigurableListableBeanFactory beans, String registry, String subclass) {
-    if (beans.containsBeanDefinition(registry)
-        && String.valueOf(beans.getBeanDefinition(registry).getBeanClassName()).startsWith("org.springframework.")) {
-      beans.getBeanDefinition(registry).setBeanClassName("io.postrider.spring." + subclass);
-    }
   }
 
   // Each of the following classes is loaded only if the application has its library.

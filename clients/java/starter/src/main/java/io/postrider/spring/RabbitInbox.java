@@ -30,7 +30,7 @@ final class RabbitInbox extends RabbitListenerEndpointRegistry {
   public void registerListenerContainer(RabbitListenerEndpoint endpoint, RabbitListenerContainerFactory<?> factory,
       boolean startImmediately) {
     if (!(endpoint instanceof MethodRabbitListenerEndpoint listener
-        && InboxListeners.isUnderInbox(listener.getBean(), listener.getMethod()))) {
+        && InboxListeners.takeOver(InboxListeners.Broker.RABBIT, listener.getBean(), listener.getMethod()))) {
       super.registerListenerContainer(endpoint, factory, startImmediately);
       return;
     }
@@ -48,7 +48,8 @@ final class RabbitInbox extends RabbitListenerEndpointRegistry {
     Assert.state(created instanceof AbstractMessageListenerContainer, where + " needs a simple or a direct container.");
     AbstractMessageListenerContainer container = (AbstractMessageListenerContainer) created;
     Assert.state(!container.isConsumerBatchEnabled() && !Boolean.TRUE.equals(listener.getBatchListener()),
-        where + " cannot take batches. Call InboxTemplate.once for each message instead.");
+        where + " cannot take batches. Call InboxTemplate.once for each message instead, and give the queue a dead"
+        + " letter exchange.");
     Assert.state(container.getAcknowledgeMode() == AcknowledgeMode.AUTO,
         where + " needs the acknowledge mode AUTO, which acknowledges after the database has committed.");
 
