@@ -10,8 +10,8 @@ import java.lang.annotation.Target;
  * Runs a {@code @KafkaListener} or {@code @RabbitListener} in a transaction that also stores the message's receipt, and
  * skips it for a duplicate. The message is acknowledged after the commit. Any exception rolls back, even a checked one.
  *
- * <p>If the method is also {@code @Transactional}, the receipt joins that transaction. The strings may have placeholders,
- * such as <code>${spring.application.name}</code>, and expressions.
+ * <p>If the method is also {@code @Transactional}, the receipt joins that transaction. The strings may have
+ * placeholders, such as <code>${spring.application.name}</code>, and expressions.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -56,8 +56,8 @@ final class KafkaInbox extends KafkaListenerEndpointRegistry {
     own.putAll(given);
 
     Assert.state(!(settings.getMessageListener() instanceof BatchMessageListener),
-        where + " cannot take batches. Call InboxTemplate.once for each record instead, and give that container an error"
-        + " handler with a dead letter topic, because Spring's default skips a batch that keeps failing.");
+        where + " cannot take batches. Call InboxTemplate.once for each record instead, and give that container an"
+        + " error handler with a dead letter topic, because Spring's default skips a batch that keeps failing.");
     Object autoCommit = own.getOrDefault(ENABLE_AUTO_COMMIT_CONFIG, configured.get(ENABLE_AUTO_COMMIT_CONFIG));
     Assert.state(!settings.getAckMode().name().startsWith("MANUAL") && !Boolean.parseBoolean("" + autoCommit),
         where + " needs an offset that is committed after the database. Use neither a manual ack mode nor"
