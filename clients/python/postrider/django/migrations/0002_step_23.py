@@ -5,4 +5,4 @@ from postrider.django._operations import ApplySteps
 
 class Migration(migrations.Migration):
     dependencies = (("postrider", "0001_initial"),)
-    operations = (ApplySteps(to=22),)
+    operations = (ApplySteps(to=23),)
