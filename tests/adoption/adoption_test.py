@@ -59,7 +59,7 @@ class Adoption:
         self.assertEqual(uuid.UUID(first).version, 8)
 
         self.sql("UPDATE app_outbox SET published_at = NULL WHERE id = 1")
-        self.assertNotIn(self.relay("id"), ([], [first]))  # The first event still has that id.
+        self.assertEqual(self.relay("id"), [first])
         self.sql("DELETE FROM outbox_events")
         self.sql("UPDATE app_outbox SET published_at = NULL WHERE id = 1")
         self.assertEqual(self.relay("id"), [first])

@@ -9,6 +9,8 @@ from harness import BUILD, PATIENCE, Deployment
 
 
 class Application:
+    EVENTS = 'events = ["order.*"]'
+
     def add_token(self, *_):
         return None  # The admin API is not used, and making tokens takes time.
 
@@ -25,7 +27,7 @@ class Application:
             worker_listen = "127.0.0.1:0"
             [[routes]]
             name = "all"
-            events = ["order.*"]
+            {self.EVENTS}
             to = "file:out.jsonl"
             {more}""")
 
@@ -41,6 +43,14 @@ class Application:
         before = len(self.delivered())
         self.cli("relay", "--drain")
         return self.delivered(field)[before:]
+
+    def logged_relay(self):
+        """Drains the outbox, and returns the ids that it delivered and its records about adopted tables."""
+        before = len(self.lines())
+        log = self.run_program("sh", "-c", 'POSTRIDER_LOG_LEVEL=info "$0" relay --drain 2>&1',
+                               BUILD / "bin/postrider")
+        records = [json.loads(line) for line in log.splitlines() if '"kind":"adopted_' in line]
+        return self.delivered("id")[before:], records
 
     def adopt(self, *words, table="app_outbox", code=0):
         return self.cli("migrate", "--adopt", table, *words, code=code)

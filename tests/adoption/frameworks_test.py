@@ -1,11 +1,12 @@
 """The outbox tables of frameworks are recognized.
 
-No framework runs here. The tables have the columns of those that Spring Modulith 2.1, Eventuate 0.19,
-watermill-sql 4.1, Symfony Messenger 5.4 and Prisma's schema engine create. MassTransit's and CAP's follow their
-published sources.
+No framework runs here; modulith_test.py runs one. The tables have the columns of those that Spring Modulith 2.1,
+Eventuate 0.19, watermill-sql 4.1, Symfony Messenger 5.4 and Prisma's schema engine create. MassTransit's and CAP's
+follow their published sources.
 """
 
 import json
+import re
 
 import application
 
@@ -13,10 +14,7 @@ ID = "0190abcd-0000-7000-8000-000000000001"
 
 
 class Frameworks:
-    def configure(self, more=""):
-        super().configure(more)
-        path = self.folder / "postrider.toml"
-        path.write_text(path.read_text().replace('events = ["order.*"]', ""))
+    EVENTS = ""
 
     def ddl(self, statement, *values):
         return self.sql(statement.replace('"', self.QUOTE), *values)
@@ -32,21 +30,48 @@ class Frameworks:
             with self.subTest(check.__name__):
                 check()
 
-    def spring_modulith(self):
+    def create_publications(self):
         self.ddl(f"""CREATE TABLE event_publication (id {self.UUID} PRIMARY KEY, listener_id varchar(512) NOT NULL,
                        event_type varchar(512) NOT NULL, serialized_event text NOT NULL,
                        publication_date {self.TIME} NOT NULL DEFAULT CURRENT_TIMESTAMP,
                        completion_date {self.TIME} NULL, status varchar(20), completion_attempts integer,
                        last_resubmission_date {self.TIME} NULL)""")
-        insert = """INSERT INTO event_publication (id, listener_id, event_type, serialized_event, status)
-                    VALUES (?, ?, 'shop.OrderPlaced', '[1]', 'PUBLISHED')"""
-        self.sql(insert, ID, "shop.Export.on(shop.OrderPlaced)")
-        self.sql(insert, ID.replace("1", "2"), "shop.Mail.on(shop.OrderPlaced)")
-        self.assertIn("filter=listener_id", self.adopt("--with-rows", table="event_publication", code=65))
-        self.adopt("--with-rows", "--map", "filter=listener_id,filter_value=shop.Export.on(shop.OrderPlaced)",
-                   table="event_publication")
-        self.expect(id=ID, type="shop.OrderPlaced", payload=[1])
+
+    def publish(self, number, listener, event="Placed"):
+        self.sql("""INSERT INTO event_publication (id, listener_id, event_type, serialized_event, status)
+                    VALUES (?, ?, ?, '[1]', 'PUBLISHED')""", ID[:-1] + str(number), listener, event)
+
+    def spring_modulith(self):
+        self.create_publications()
+        self.publish(0, "export")
+        self.sql("UPDATE event_publication SET completion_date = CURRENT_TIMESTAMP")
+        self.publish(1, "export")
+        self.publish(2, "mail")
+        self.assertIn("filter=" if self.JSON == "text" else "once for each listener",
+                      self.adopt("--with-rows", table="event_publication", code=65))
+        self.adopt("--with-rows", "--map", "filter=listener_id,filter_value=export", table="event_publication")
+        self.expect(id=ID, type="Placed", payload=[1])
         self.assertEqual(self.sql("SELECT count(completion_date) FROM event_publication"), [(1,)])
+
+    def test_an_adoption_that_can_miss_publications_needs_consent(self):
+        self.create_publications()
+        for words in (["--delete-rows"], ["--map", "sent=completion_date"]):
+            self.assertIn("the relay misses", self.adopt(*words, table="event_publication", code=65))
+        self.assertIn("needs a trigger", self.adopt("--delete-rows", "--map", "listener=listener_id",
+                                                    table="event_publication", code=65))
+        self.publish(1, "export")
+        self.publish(2, "book", "Paid")
+        self.assertIn("not be sent: Paid.", self.adopt("--map", "filter=listener_id,filter_value=export",
+                                                       table="event_publication", code=65))
+
+        self.adopt("--with-rows", "--map", "sent=completion_date", "--yes", table="event_publication")
+        self.assertEqual(len(self.relay()), 2)
+        self.publish(3, "export")
+        self.sql("UPDATE event_publication SET completion_date = CURRENT_TIMESTAMP")
+        fix = self.findings()["adoption_may_miss_rows"]["fix"]
+        for command in re.findall(r"`postrider ([^`]*)`", fix):
+            self.cli(*command.replace("TIME", "1h --yes").split())
+        self.assertEqual((self.relay("id"), self.findings()), ([ID[:-1] + "3"], {}))
 
     def masstransit(self):
         self.ddl(f"""CREATE TABLE "OutboxMessage" ("SequenceNumber" {self.SERIAL} PRIMARY KEY,
@@ -70,7 +95,8 @@ class Frameworks:
         for number, status in ((1, "Succeeded"), (2, "Scheduled")):
             self.sql("INSERT INTO published VALUES (?, 'v1', 'order.placed', ?, 0, CURRENT_TIMESTAMP, NULL, ?)",
                      6757258586250821630 + number, content, status)
-        self.adopt("--with-rows", table="published")
+        self.assertIn("the relay misses", self.adopt("--with-rows", table="published", code=65))
+        self.adopt("--with-rows", "--yes", table="published")
         self.expect(type="order.placed", payload={"total": 3}, headers={"cap-msg-id": "2"})
         self.assertEqual(self.ddl('SELECT DISTINCT "StatusName" FROM published'), [("Succeeded",)])
 

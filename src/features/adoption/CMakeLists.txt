@@ -7,7 +7,10 @@ postrider_feature(adoption
     adoption_view.hpp adoption_view.cpp
     backlogs.cpp
     commands.hpp
+    event_ids.hpp event_ids.cpp
+    framework_check.hpp framework_check.cpp
     history_check.hpp history_check.cpp
+    identity_check.hpp identity_check.cpp
     mover_connections.hpp mover_connections.cpp
     preview.hpp preview.cpp
     reading_session.hpp

@@ -93,7 +93,7 @@ ExitCode adopt_table(const AdoptOptions& options, const Session& session,
     return ExitCode::ok;
   }
   if (options.dry_run) {
-    console.print("Nothing was changed.\n" + adoption_index_text(*plan));
+    console.print("Nothing was changed.\n" + adoption_index_text(*preview));
     return ExitCode::ok;
   }
   if (const auto code = migrate_up(); code != ExitCode::ok) return code;
@@ -103,7 +103,7 @@ ExitCode adopt_table(const AdoptOptions& options, const Session& session,
     return adoption::apply_adoption(open, *current, adoption_operator(options));
   });
   if (!done) return console.fail("migrate", done.error());
-  console.print(adoption_result_text(*plan) + adoption_index_text(*plan));
+  console.print(adoption_result_text(*plan) + adoption_index_text(*preview));
   return ExitCode::ok;
 }
 

@@ -132,6 +132,7 @@ class TableMover final : public service::Service {
       log_.write(Severity::error, "adopted_row_invalid",
                  {{"table", record().table}, {"key", row.key}, {"detail", row.problem}});
     }
+    log_ids(batch);
     if (!batch.is_blocked || !blocked_since_)
       blocked_since_ = batch.is_blocked ? std::optional(clock.steady()) : std::nullopt;
     auto failure = batch.failure;
@@ -149,6 +150,34 @@ class TableMover final : public service::Service {
     }
     failure_ = std::move(failure);
     return batch;
+  }
+
+  void log_ids(const MovedBatch& batch) {
+    for (const auto& row : batch.reused_ids) {
+      observe::Fields fields{{"table", record().table}, {"key", row.key}, {"id", row.id}};
+      if (row.sent_id != row.id) fields.emplace_back("new_id", row.sent_id);
+      if (row.ruling == adoption::IdRuling::resent) {
+        log_.write(Severity::info, "adopted_row_resent", fields);
+      } else if (row.ruling == adoption::IdRuling::on_its_way) {
+        fields.emplace_back("detail",
+                            "the row's event is still being delivered, so no second one was made. "
+                            "Routes that have it already get it again with `postrider replay`.");
+        log_.write(Severity::warning, "adopted_row_not_repeated", fields);
+      } else {
+        fields.emplace_back("detail",
+                            "another event has the row's id, so the row is sent with a new one. "
+                            "Consumers will not take it for a duplicate.");
+        log_.write(Severity::warning, "adopted_row_id_changed", fields);
+      }
+    }
+    if (!batch.key_without_uuid || std::exchange(warned_of_derived_ids_, true)) return;
+    log_.write(Severity::warning, "adopted_ids_derived",
+               {{"table", record().table},
+                {"key", *batch.key_without_uuid},
+                {"detail",
+                 "this row's id is not a UUID, so its event has an id that is derived from the "
+                 "row. This is logged once. If it is expected, repeat the adoption with --map "
+                 "id=."}});
   }
 
   [[nodiscard]] milliseconds time_until_retry(Instant now) const {
@@ -177,6 +206,7 @@ class TableMover final : public service::Service {
   milliseconds spent_{0};  // in the last batch, without the wait for a connection
   std::optional<Instant> blocked_since_;
   std::optional<Error> failure_;
+  bool warned_of_derived_ids_ = false;
 };
 
 /// Starts and retires movers as tables are adopted and released.

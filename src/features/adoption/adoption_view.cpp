@@ -8,7 +8,6 @@
 
 #include "base/utf8.hpp"
 #include "cli/table.hpp"
-#include "store/adoption/row_sql.hpp"
 
 namespace postrider::cli {
 namespace {
@@ -25,14 +24,15 @@ std::string previewed_payload(const std::string& payload) {
 }
 
 // Only the names of headers are shown, because their values may be credentials.
-std::string previewed_event(const NewEvent& event, bool by_trigger) {
+std::string previewed_event(const adoption::RowEvent& row, bool by_trigger) {
+  const auto& event = row.event;
   std::string text;
   const auto add = [&](std::string_view name, const std::string& value) {
     if (!value.empty()) text += fmt::format("  {:<14}{}\n", name, harmless(value));
   };
   const auto id = event.id.value_or(EventId()).value().to_string();
-  const bool is_derived = id[14] == '8';
-  add("id", by_trigger && is_derived ? "a new one, because the row has no UUID" : id);
+  const auto invented = by_trigger ? "a new one" : id + ", which is derived";
+  add("id", row.has_own_id ? id : invented + ", because the row has no UUID");
   add("type", event.type);
   if (event.aggregate) add("aggregate", event.aggregate->type + "/" + event.aggregate->id);
   add("content type", event.content_type);
@@ -58,10 +58,10 @@ std::string adoption_preview_text(const adoption::AdoptionPlan& plan,
   text += harmless(preview.order) + "\n";
   for (const auto& note : preview.notes)
     text += harmless(note) + "\n";
-  if (preview.event) {
+  if (preview.example) {
     text += preview.rows_to_send > 0 ? "\nThe next row becomes this event:\n"
                                      : "\nAs an example, one row would become this event:\n";
-    text += previewed_event(*preview.event, by_trigger);
+    text += previewed_event(*preview.example, by_trigger);
   }
   text += fmt::format("\nExisting rows that will be sent: {}\n", preview.rows_to_send);
   if (preview.rows_left_alone > 0) {
@@ -87,11 +87,12 @@ std::string adoption_result_text(const adoption::AdoptionPlan& plan) {
              plan.record.method == AdoptionMethod::mark ? " and UPDATE" : ", UPDATE and DELETE");
 }
 
-std::string adoption_index_text(const adoption::AdoptionPlan& plan) {
-  const auto index = adoption::RowSql(plan.table).missing_index();
-  if (!index) return "";
-  return fmt::format("Each poll reads more rows than it sends until you add an index:\n  {};\n",
-                     harmless(*index));
+std::string adoption_index_text(const adoption::AdoptionPreview& preview) {
+  if (preview.index_statements.empty()) return "";
+  std::string text = "Each poll reads more rows than it sends until you add an index:\n";
+  for (const auto& statement : preview.index_statements)
+    text += fmt::format("  {};\n", harmless(statement));
+  return text;
 }
 
 std::string adoption_script(SqlDialect dialect, const std::vector<std::string>& statements) {

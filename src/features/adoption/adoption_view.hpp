@@ -14,7 +14,7 @@ namespace postrider::cli {
                                                 const adoption::AdoptionPreview& preview);
 [[nodiscard]] std::string adoption_result_text(const adoption::AdoptionPlan& plan);
 /// The index that the table lacks, or an empty string.
-[[nodiscard]] std::string adoption_index_text(const adoption::AdoptionPlan& plan);
+[[nodiscard]] std::string adoption_index_text(const adoption::AdoptionPreview& preview);
 /// The statements as a script for the database's shell.
 [[nodiscard]] std::string adoption_script(SqlDialect dialect,
                                           const std::vector<std::string>& statements);

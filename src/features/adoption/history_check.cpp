@@ -42,8 +42,7 @@ class HistoryCheck {
 
   /// A column that the adoption does not use may tell the sent rows from the others.
   Sign in_column(const TableColumn& column) {
-    const auto is_mapped = [&](const auto& pair) { return pair.second == column.name; };
-    if (std::ranges::any_of(table_.mapping(), is_mapped) ||
+    if (maps_column(table_.mapping(), column.name) ||
         column.name.find_first_of(":{}'`\"\\$") != std::string::npos) {
       return std::optional<std::string>();
     }
@@ -158,6 +157,8 @@ Sign find_sent_history(SqlSession& session, const AdoptionRequest& request,
         "trigger stopped.",
         count));
   }
+  // The plan has left out the completed rows, unless the operator has asked for a span of time.
+  if (by_trigger && completion_column(plan.table) != nullptr) return std::optional<std::string>();
   HistoryCheck check(session, plan, count);
   for (const auto& column : plan.table.columns()) {
     if (auto sign = check.in_column(column); !sign || *sign) return sign;

@@ -8,9 +8,12 @@
 #include <fmt/ranges.h>
 
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "base/utf8.hpp"
 #include "core/batch_isolator.hpp"
+#include "features/adoption/framework_check.hpp"
 #include "features/adoption/history_check.hpp"
+#include "features/adoption/identity_check.hpp"
 #include "features/adoption/row_event.hpp"
 #include "store/adoption/layouts.hpp"
 #include "store/adoption/row_sql.hpp"
@@ -22,19 +25,44 @@ namespace {
 /// PostgreSQL and SQLite keep writers out while a trigger's old rows are copied.
 constexpr std::int64_t max_quickly_copied_rows = 50'000;
 
+/// Tells whether the column that orders the rows has another value for each.
+bool is_counted(const AdoptedTable& table) {
+  const auto field = RowSql(table).order_field();
+  const auto* column = table.column(field);
+  return column != nullptr && column->kind != ColumnKind::time && field != "created_at";
+}
+
+std::string counter_advice(const AdoptedTable& table) {
+  if (table.dialect() == SqlDialect::sqlite)
+    return "Name a column that counts the rows with --map order=COLUMN.";
+  const bool postgres = table.dialect() == SqlDialect::postgres;
+  const auto* index = table.is_partitioned() ? ", ADD KEY (seq)" : " UNIQUE";
+  return fmt::format(
+      "A new counter numbers the existing rows in any order{}. Add a counter first: ALTER TABLE {} "
+      "ADD seq {}.",
+      postgres ? ", and writers need USAGE on its sequence" : "", RowSql(table).table_name(),
+      postgres ? "bigserial" : fmt::format("BIGINT NOT NULL AUTO_INCREMENT{}", index));
+}
+
 class Previewer {
  public:
   Previewer(SqlSession& session, const AdoptionRequest& request, const AdoptionPlan& plan)
       : session_(session), request_(request), plan_(plan), table_(plan.table), row_(plan.table) {}
 
   Result<AdoptionPreview> run() {
-    for (const auto step :
-         {&Previewer::check_zone_name, &Previewer::count, &Previewer::read_event,
-          &Previewer::check_history, &Previewer::check_lost_skips, &Previewer::check_audience,
-          &Previewer::check_times, &Previewer::check_children, &Previewer::check_partitions,
-          &Previewer::check_finishing}) {
-      if (auto done = (this->*step)(); !done) return done.error();
-    }
+    POSTRIDER_TRY(check_zone_name());
+    POSTRIDER_TRY(count());
+    POSTRIDER_TRY(read_event());
+    POSTRIDER_TRY(check_identity(session_, plan_, preview_));
+    POSTRIDER_TRY(check_history());
+    POSTRIDER_TRY(check_lost_skips());
+    POSTRIDER_TRY(check_framework(session_, plan_, preview_));
+    POSTRIDER_TRY(check_times());
+    POSTRIDER_TRY(check_children());
+    POSTRIDER_TRY(check_finishing());
+    if (!by_trigger()) preview_.index_statements = POSTRIDER_TRY(index_advice(session_, table_));
+    check_partitions();
+    check_unused_columns();
     check_enum_values();
     check_key();
     check_row_security();
@@ -46,10 +74,7 @@ class Previewer {
  private:
   [[nodiscard]] bool by_trigger() const { return plan_.record.method == AdoptionMethod::trigger; }
 
-  /// What the operator has accepted once does not stop a deployment that repeats the command.
-  void object_once(std::string text) {
-    (plan_.earlier ? preview_.notes : preview_.concerns).push_back(std::move(text));
-  }
+  void object_once(std::string text) { preview_.object_once(plan_, std::move(text)); }
 
   Result<std::int64_t> count_where(const std::string& condition) {
     if (condition.empty()) return std::int64_t{0};
@@ -93,8 +118,7 @@ class Previewer {
                                            : "The relay sets such a row aside."));
       return {};
     }
-    preview_.event = std::move(event).value();
-    return check_large_object(preview_.event->payload);
+    return check_large_object(preview_.example.emplace(std::move(event).value()).event.payload);
   }
 
   // Hibernate writes a @Lob field as a large object even if its column has the type text.
@@ -108,10 +132,7 @@ class Previewer {
         session_, "pg_catalog.pg_largeobject_metadata WHERE CAST(oid AS bigint) = " + payload);
     if (!found) return found.error();
     if (*found == 0) return {};
-    object_once(
-        fmt::format("The payload is the number of a large object. To send its content, add --map "
-                    "payload=lob:{}.",
-                    table_.column("payload")->name));
+    object_once("The " + large_object_problem(table_));
     return {};
   }
 
@@ -145,31 +166,6 @@ class Previewer {
         "None of the {} rows that the relay has left alone is recognized with these columns, so "
         "those that are still unsent would be sent. Mark or delete them first.",
         *skipped));
-    return {};
-  }
-
-  Result<void> check_audience() {
-    const auto* layout = plan_.earlier ? nullptr : find_layout(table_);
-    if (layout == nullptr) return {};
-    preview_.notes.push_back(
-        fmt::format("This is a table of {}. {}", layout->framework, layout->advice));
-    const auto shared = std::ranges::find_if(table_.columns(), [&](const auto& each) {
-      return simplified_name(each.name) == layout->audience;
-    });
-    if (shared == table_.columns().end() || table_.has("filter")) return {};
-    const auto found = run_built(session_, "adopted_audiences",
-                                 fmt::format("SELECT DISTINCT {} FROM {} ORDER BY 1 LIMIT 5",
-                                             row_.text(*shared), row_.from()),
-                                 {}, {SqlType::text});
-    if (!found) return found.error();
-    if (found->rows.size() < 2) return {};
-    std::vector<std::string> names;
-    for (const auto& each : found->rows)
-      names.push_back(clean_text(string_in(each[0]), 200));
-    preview_.concerns.push_back(fmt::format(
-        "The rows are for different consumers, and the relay would take all of them: {0} has {1}. "
-        "Choose one with --map filter={0},filter_value=VALUE.",
-        shared->name, fmt::join(names, ", ")));
     return {};
   }
 
@@ -240,22 +236,28 @@ class Previewer {
 
   // PostgreSQL moves a row by deleting and inserting it, which fires the trigger. The columns that
   // make up the event are taken to be constant.
-  Result<void> check_partitions() {
-    if (table_.dialect() != SqlDialect::postgres || !by_trigger()) return {};
-    const auto found = run_named(session_, "adoption_partition_columns",
-                                 {{":table", table_.name()}}, {SqlType::text});
-    if (!found) return found.error();
-    for (const auto& each : found->rows) {
-      const auto name = string_in(each[0]);
-      const auto is_column = [&](const auto& field) { return field.second == name; };
-      if (std::ranges::any_of(table_.mapping(), is_column)) continue;
+  void check_partitions() {
+    if (!by_trigger()) return;
+    for (const auto& name : table_.partition_columns()) {
+      if (maps_column(table_.mapping(), name)) continue;
       object_once(fmt::format(
           "The table is partitioned by {0}. An update that moves a row to another partition sends "
           "it again, or fails if the row has a UUID. If {0} ever changes, let the relay copy the "
           "rows with --delete-rows or --map sent=COLUMN.",
           name));
     }
-    return {};
+  }
+
+  void check_unused_columns() {
+    if (plan_.earlier || find_layout(table_) != nullptr) return;
+    std::vector<std::string> unused;
+    for (const auto& each : table_.columns()) {
+      if (!table_.uses(each)) unused.push_back(each.name);
+    }
+    if (unused.empty()) return;
+    preview_.notes.push_back(fmt::format(
+        "These columns are not sent: {}. To send one as a header, add --map header.NAME=COLUMN.",
+        fmt::join(unused, ", ")));
   }
 
   /// Lets PostgreSQL plan the statement that marks or deletes rows, without running it.
@@ -342,11 +344,9 @@ class Previewer {
       return;
     }
     const auto* column = table_.column(row_.order_field());
-    const bool is_counted =
-        column != nullptr && column->kind != ColumnKind::time && row_.order_field() != "created_at";
     std::string sorting = "in the order of writing";
     if (column != nullptr) sorting = "in the order of " + column->name;
-    if (!is_counted && !table_.has_storage_order()) {
+    if (!is_counted(table_) && !table_.has_storage_order()) {
       sorting = column == nullptr ? "in any order"
                                   : sorting + ", and in any order where that column is equal";
     }
@@ -357,15 +357,7 @@ class Previewer {
                                         sorting);
     if (by_trigger() && preview_.rows_to_send < 2) return;
     if (by_trigger()) preview_.order += fmt::format(" Existing rows are sent {}.", sorting);
-    if (is_counted || table_.has_storage_order()) return;
-    object_once(
-        "Nothing in the table records the order of rows that are written at the same time, so the "
-        "events of one aggregate could change places. " +
-        std::string(table_.dialect() == SqlDialect::sqlite
-                        ? "Name a column that counts the rows with --map order=COLUMN."
-                        : fmt::format("Add a counter first: ALTER TABLE {} ADD seq BIGINT NOT NULL "
-                                      "AUTO_INCREMENT UNIQUE.",
-                                      row_.table_name())));
+    if (auto problem = order_problem(table_)) object_once(std::move(*problem));
   }
 
   void check_trigger() {
@@ -396,6 +388,24 @@ class Previewer {
 };
 
 }  // namespace
+
+void AdoptionPreview::object_once(const AdoptionPlan& plan, std::string text) {
+  (plan.earlier ? notes : concerns).push_back(std::move(text));
+}
+
+std::optional<std::string> order_problem(const AdoptedTable& table) {
+  if (!table.has("aggregate_id") || is_counted(table) || table.has_storage_order())
+    return std::nullopt;
+  const auto scattering = table.scattering_column();
+  return fmt::format(
+      "{}, so the events of one aggregate could change places. {}",
+      scattering.empty()
+          ? "Nothing in the table records the order of rows that are written at the same time"
+          : fmt::format("The table is partitioned by {}, and nothing records the order of rows "
+                        "that one statement writes to different partitions",
+                        scattering),
+      counter_advice(table));
+}
 
 Result<AdoptionPreview> preview_adoption(SqlSession& session, const AdoptionRequest& request,
                                          const AdoptionPlan& plan) {

@@ -27,7 +27,7 @@ struct RowContent {
   std::string aggregate_id;
   std::string content_type;
   std::string headers;
-  std::string oversized;
+  std::string problem;
 };
 constexpr std::size_t row_content_columns = 10;
 
@@ -39,17 +39,19 @@ RowContent content_in(SqlRow row) {
   return {take(0), take(1), take(2), take(3), take(4), take(5), take(6), take(7), take(8), take(9)};
 }
 
-/// Returns the row's own UUID, or a version 8 UUID that is derived from the row. The content is
-/// part of it because a table may use a key again after it was emptied.
-EventId event_id_of(const AdoptedTable& table, const RowContent& row) {
-  auto text = row.id;
+Result<Uuid> uuid_in(std::string text) {
   if (text.size() == 32) {
     for (const std::size_t at : {8U, 13U, 18U, 23U})
       text.insert(at, 1, '-');
   }
-  if (const auto own = Uuid::parse(text)) return EventId(*own);
-  const auto hash = sha256(
-      {table.name(), "\n", row.key, "\n", row.created_at, "\n", row.type, "\n", row.payload});
+  return Uuid::parse(text);
+}
+
+}  // namespace
+
+EventId derived_id(const AdoptedTable& table, const RowEvent& row) {
+  const auto hash = sha256({table.name(), "\n", row.key, "\n", row.created_at, "\n", row.event.type,
+                            "\n", row.event.payload});
   std::array<std::uint8_t, 16> bytes{};
   std::copy_n(hash.begin(), bytes.size(), bytes.begin());
   bytes[6] = static_cast<std::uint8_t>((bytes[6] & 0x0fU) | 0x80U);
@@ -57,16 +59,15 @@ EventId event_id_of(const AdoptedTable& table, const RowContent& row) {
   return EventId(Uuid(bytes));
 }
 
-}  // namespace
-
 std::string event_columns(const AdoptedTable& table, bool may_be_oversized) {
   const RowSql row(table);
   const auto fits = may_be_oversized ? fmt::format("{} <= {}", row.content_size(true),
                                                    EventLimits::most_payload_bytes)
                                      : "1 = 1";
-  const auto content = [&](const char* field) {
-    return fmt::format("CASE WHEN {} THEN {} END", fits, row.text(field));
+  const auto content = [&](const std::string& text) {
+    return fmt::format("CASE WHEN {} THEN {} END", fits, text);
   };
+  const auto is_indirect = row.payload_is_large_object();
   // A name that is cut here is still too long to be valid.
   const auto name = [](const std::string& text) {
     return fmt::format("substr({}, 1, 4096)", text);
@@ -76,12 +77,13 @@ std::string event_columns(const AdoptedTable& table, bool may_be_oversized) {
       name(row.printable("id")),
       row.creation_time(),
       name(row.text("type")),
-      content("payload"),
+      content(row.text("payload")),
       name(row.text("aggregate_type")),
       name(row.printable("aggregate_id")),
       name(row.text("content_type")),
-      content("headers"),
-      fmt::format("CASE WHEN NOT ({}) THEN 'oversized' END", fits)};
+      content(row.headers()),
+      fmt::format("CASE WHEN NOT ({}) THEN 'oversized'{} END", fits,
+                  is_indirect.empty() ? "" : " WHEN " + is_indirect + " THEN 'large object'")};
   return fmt::format("{}", fmt::join(columns, ", "));
 }
 
@@ -89,12 +91,13 @@ std::vector<SqlType> event_column_types() {
   return std::vector(row_content_columns, SqlType::text);
 }
 
-Result<NewEvent> event_of_row(const AdoptedTable& table, SqlRow columns) {
+Result<RowEvent> event_of_row(const AdoptedTable& table, SqlRow columns) {
   auto row = content_in(std::move(columns));
-  if (!row.oversized.empty())
+  if (row.problem == "oversized")
     return adoption_refused("the row is larger than 64 MiB. Make it smaller.");
-  NewEvent event;
-  event.id = event_id_of(table, row);
+  if (!row.problem.empty()) return adoption_refused("the " + large_object_problem(table));
+  RowEvent read{{}, std::move(row.key), std::move(row.created_at)};
+  auto& event = read.event;
   event.type = std::move(row.type);
   event.payload = std::move(row.payload);
   event.content_type = row.content_type.empty() ? table.default_content_type() : row.content_type;
@@ -112,7 +115,17 @@ Result<NewEvent> event_of_row(const AdoptedTable& table, SqlRow columns) {
   EventLimits limits;
   limits.payload_bytes = EventLimits::most_payload_bytes;
   if (auto valid = check(event, limits); !valid) return valid.error();
-  return event;
+  const auto own = uuid_in(std::move(row.id));
+  read.has_own_id = own.ok();
+  event.id = own ? EventId(*own) : derived_id(table, read);
+  return read;
+}
+
+std::string large_object_problem(const AdoptedTable& table) {
+  return fmt::format(
+      "payload is the number of a large object. To send its content, adopt the table with --map "
+      "payload=lob:{}.",
+      table.column("payload")->name);
 }
 
 }  // namespace postrider::adoption

@@ -16,7 +16,21 @@ namespace postrider::adoption {
 [[nodiscard]] std::string event_columns(const AdoptedTable& table, bool may_be_oversized);
 [[nodiscard]] std::vector<SqlType> event_column_types();
 
+struct RowEvent {
+  NewEvent event;  ///< It has an id.
+  std::string key;
+  std::string created_at;
+  bool has_own_id = false;  ///< The id is the row's UUID, and otherwise its `derived_id`.
+};
+
+/// A version 8 UUID that is the same whenever the row is read. The content is part of it because a
+/// table may use a key again after it was emptied.
+[[nodiscard]] EventId derived_id(const AdoptedTable& table, const RowEvent& row);
+
 /// Errors: why the row is not a valid event. The message has nothing of its payload or headers.
-[[nodiscard]] Result<NewEvent> event_of_row(const AdoptedTable& table, SqlRow row);
+[[nodiscard]] Result<RowEvent> event_of_row(const AdoptedTable& table, SqlRow row);
+
+/// A sentence without its article. Requires: the payload is simply a column.
+[[nodiscard]] std::string large_object_problem(const AdoptedTable& table);
 
 }  // namespace postrider::adoption

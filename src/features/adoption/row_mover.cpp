@@ -5,6 +5,9 @@
 #include <iterator>
 #include <utility>
 
+#include <fmt/format.h>
+
+#include "base/try.hpp"
 #include "features/adoption/row_event.hpp"
 #include "store/adoption/statements.hpp"
 
@@ -23,10 +26,19 @@ bool is_refusal_of_a_row(const Error& error) {
          (error.native_code == "P0001" || error.native_code == "42704");
 }
 
+std::string halted_problem(const EventId& id) {
+  return fmt::format(
+      "its event {} is a dead letter, for which later events of its aggregate wait. Send it with "
+      "`postrider dead retry`, and mark the row as sent.",
+      id.value().to_string());
+}
+
 }  // namespace
 
 RowMover::RowMover(AdoptionRecord record, Random& random)
-    : record_(std::move(record)), isolator_({.max_items = max_batch_rows}, random) {}
+    : record_(std::move(record)),
+      isolator_({.max_items = max_batch_rows}, random),
+      generator_(system_clock(), random) {}
 
 MovedBatch RowMover::move(SagaStore& database, const Clock& clock, Deadline deadline) {
   Attempt attempt{clock.steady()};
@@ -168,24 +180,60 @@ Result<void> RowMover::move_chosen(SqlSession& session, UnsentRows& unsent, Atte
     keys.push_back(row.key);
   auto content = unsent.read(keys);
   if (!content) return content.error();
-  keys.clear();
-  std::vector<NewEvent> events;
-  for (const auto& row : attempt.chosen) {
-    auto event = event_of_row(*table_, std::move(content->at(row.key)));
-    if (event) {
-      events.push_back(std::move(event).value());
-      keys.push_back(row.key);
-      attempt.moved.push_back(row.skip_key);
+  std::vector<RowEvent> valid;
+  for (const auto& key : keys) {
+    auto row = event_of_row(*table_, std::move(content->at(key)));
+    if (row) {
+      valid.push_back(std::move(row).value());
     } else {
-      attempt.batch.invalid.push_back({row.key, event.error().message});
-      if (auto done = set_aside(session, row, event.error().message); !done) return done;
+      POSTRIDER_TRY(reject(session, key, row.error().message, attempt));
     }
   }
-  attempt.batch.moved = std::ssize(events);
-  if (events.empty()) return {};
+  if (valid.empty()) return {};
+  keys = POSTRIDER_TRY(write_events(session, std::move(valid), attempt));
+  const std::set<std::string> finished(keys.begin(), keys.end());
+  for (const auto& row : attempt.chosen) {
+    if (finished.contains(row.key)) attempt.moved.push_back(row.skip_key);
+  }
+  attempt.batch.moved = std::ssize(keys);
+  if (keys.empty()) return {};
   search_.last_moved_key = keys.back();
-  if (auto done = unsent.add(std::move(events)); !done) return done;
   return unsent.finish(record_.method, keys);
+}
+
+Result<std::vector<std::string>> RowMover::write_events(SqlSession& session,
+                                                        std::vector<RowEvent> rows,
+                                                        Attempt& attempt) {
+  EventIds ids(session, *table_, record_.method, generator_);
+  POSTRIDER_TRY(ids.read(rows));
+  const auto* id_column = table_->column("id");
+  const bool expects_uuids = id_column == nullptr ? table_->has("id") : may_hold_uuid(*id_column);
+  std::vector<std::string> keys;
+  std::vector<NewEvent> events;
+  for (auto& row : rows) {
+    const auto first_id = row.event.id.value_or(EventId());
+    const auto ruling = POSTRIDER_TRY(ids.settle(row));
+    const auto sent_id = row.event.id.value_or(EventId());
+    if (ruling == IdRuling::halted) {
+      POSTRIDER_TRY(reject(session, row.key, halted_problem(sent_id), attempt));
+      continue;
+    }
+    if (ruling != IdRuling::unused) {
+      attempt.batch.reused_ids.push_back(
+          {row.key, ruling, first_id.value().to_string(), sent_id.value().to_string()});
+    }
+    if (expects_uuids && !row.has_own_id) attempt.batch.key_without_uuid = row.key;
+    keys.push_back(std::move(row.key));
+    if (ruling != IdRuling::on_its_way) events.push_back(std::move(row.event));
+  }
+  if (!events.empty()) POSTRIDER_TRY(session.add(events));
+  return keys;
+}
+
+Result<void> RowMover::reject(SqlSession& session, const std::string& key,
+                              const std::string& problem, Attempt& attempt) {
+  attempt.batch.invalid.push_back({key, problem});
+  return set_aside(session, *std::ranges::find(attempt.chosen, key, &UnsentRow::key), problem);
 }
 
 MovedBatch RowMover::after_failure(SagaStore& database, const Attempt& attempt, Error error,

@@ -19,6 +19,7 @@
 #include <postrider/clock.hpp>
 
 #include "core/batch_isolator.hpp"
+#include "features/adoption/event_ids.hpp"
 #include "features/adoption/unsent_rows.hpp"
 
 namespace postrider::adoption {
@@ -29,9 +30,20 @@ struct InvalidRow {
   std::string problem;
 };
 
+/// A moved row whose id was that of a stored event.
+struct ReusedId {
+  std::string key;
+  IdRuling ruling = IdRuling::resent;
+  std::string id;
+  std::string sent_id;  ///< the id of the row's event
+};
+
 struct MovedBatch {
   std::int64_t moved = 0;
   std::vector<InvalidRow> invalid;
+  std::vector<ReusedId> reused_ids;
+  /// The key of a row that has no UUID although its column `id` could hold one.
+  std::optional<std::string> key_without_uuid;
   bool more = false;        ///< Another batch may follow at once.
   bool is_blocked = false;  ///< Rows wait, but all are locked or are behind one that must wait.
   /// What keeps rows from being moved. With row level security, others may have been moved.
@@ -82,11 +94,18 @@ class RowMover {
   Result<bool> take_turn(SqlSession& session);
   Result<void> choose_from_front(UnsentRows& unsent, Attempt& attempt);
   Result<void> move_chosen(SqlSession& session, UnsentRows& unsent, Attempt& attempt);
+  /// Writes the events of the rows, and returns the keys of those that are to be marked or deleted.
+  Result<std::vector<std::string>> write_events(SqlSession& session, std::vector<RowEvent> rows,
+                                                Attempt& attempt);
+  /// Sets aside one of the chosen rows within the batch's transaction.
+  Result<void> reject(SqlSession& session, const std::string& key, const std::string& problem,
+                      Attempt& attempt);
   MovedBatch after_failure(SagaStore& database, const Attempt& attempt, Error error, Instant now);
   Result<void> set_aside(SqlSession& session, const UnsentRow& row, const std::string& problem);
 
   AdoptionRecord record_;
   core::BatchIsolator isolator_;
+  IdGenerator generator_;
   std::optional<AdoptedTable> table_;  // read again after an error, as its columns may have changed
   Search search_;
   bool looks_far_ = false;  // The last search found a whole batch or more.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
-#include <set>
 #include <utility>
 #include <variant>
 
@@ -28,24 +27,6 @@ const std::vector<std::string>& list_parameter_names() {
   return names;
 }
 
-/// On PostgreSQL, the values are sent as strings and converted to `type`.
-std::string list_placeholders(SqlDialect dialect, const std::string& type) {
-  auto names = list_parameter_names();
-  if (dialect == SqlDialect::postgres) {
-    for (auto& name : names)
-      name = fmt::format("CAST(CAST({} AS text) AS {})", name, type);
-  }
-  return fmt::format("({})", fmt::join(names, ", "));
-}
-
-/// The last value fills the rest of the list.
-std::vector<SqlParameter> list_parameters(const std::vector<SqlValue>& values) {
-  std::vector<SqlParameter> parameters;
-  for (const auto& name : list_parameter_names())
-    parameters.push_back({name.c_str(), values[std::min(parameters.size(), values.size() - 1)]});
-  return parameters;
-}
-
 /// Converts a key from its printable form to the type of its column.
 SqlValue key_parameter(const AdoptedTable& table, const std::string& key) {
   const auto kind = table.column("key")->kind;
@@ -67,6 +48,22 @@ SqlValue key_parameter(const AdoptedTable& table, const std::string& key) {
 }
 
 }  // namespace
+
+std::string list_placeholders(SqlDialect dialect, const std::string& type) {
+  auto names = list_parameter_names();
+  if (dialect == SqlDialect::postgres) {
+    for (auto& name : names)
+      name = fmt::format("CAST(CAST({} AS text) AS {})", name, type);
+  }
+  return fmt::format("({})", fmt::join(names, ", "));
+}
+
+std::vector<SqlParameter> list_parameters(const std::vector<SqlValue>& values) {
+  std::vector<SqlParameter> parameters;
+  for (const auto& name : list_parameter_names())
+    parameters.push_back({name.c_str(), values[std::min(parameters.size(), values.size() - 1)]});
+  return parameters;
+}
 
 // InnoDB locks every row that it scans. A scan of a small table would wait for open inserts.
 std::string UnsentRows::table_by_key() const {
@@ -169,29 +166,6 @@ Result<std::map<std::string, SqlRow>> UnsentRows::read(const std::vector<std::st
       "the column {} does not identify the row: another has the same value, or it is NULL or of "
       "another type. Correct the row's key.",
       table_.column("key")->name));
-}
-
-// A row whose id is in the outbox already was reset to be sent again, or shares it with another
-// row. It must not be dropped.
-Result<void> UnsentRows::add(std::vector<NewEvent> events) {
-  std::vector<SqlValue> ids;
-  ids.reserve(events.size());
-  for (const auto& event : events)
-    ids.emplace_back(event.id.value_or(EventId()).value().to_string());
-  const auto found =
-      run_built(session_, "adopted_ids",
-                fmt::format("SELECT {} FROM {{schema}}{{prefix}}outbox_events WHERE id IN {}",
-                            table_.dialect() == SqlDialect::postgres ? "CAST(id AS text)" : "id",
-                            list_placeholders(table_.dialect(), "uuid")),
-                list_parameters(ids), {SqlType::text});
-  if (!found) return found.error();
-  std::set<std::string> taken;
-  for (const auto& row : found->rows)
-    taken.insert(string_in(row[0]));
-  for (std::size_t i = 0; i < events.size(); ++i) {
-    if (!taken.insert(string_in(ids[i])).second) events[i].id.reset();
-  }
-  return session_.add(events);
 }
 
 Result<void> UnsentRows::finish(AdoptionMethod method, const std::vector<std::string>& keys) {

@@ -9,15 +9,18 @@
 #include <string>
 #include <vector>
 
-#include <postrider/event.hpp>
-
 #include "store/adoption/plan.hpp"
 #include "store/adoption/row_sql.hpp"
 
 namespace postrider::adoption {
 
-/// A function that takes keys or events takes 1 to this many.
+/// A function that takes keys takes 1 to this many.
 inline constexpr std::size_t max_batch_rows = 200;
+
+/// The list for IN. On PostgreSQL, the values are sent as strings and converted to `type`.
+[[nodiscard]] std::string list_placeholders(SqlDialect dialect, const std::string& type);
+/// The parameters of that list. The last value fills the rest of it.
+[[nodiscard]] std::vector<SqlParameter> list_parameters(const std::vector<SqlValue>& values);
 
 struct UnsentRow {
   std::string key;
@@ -41,8 +44,6 @@ class UnsentRows {
   Result<void> lock(std::span<UnsentRow> rows);
   /// Returns the `event_columns` of locked rows, by key.
   Result<std::map<std::string, SqlRow>> read(const std::vector<std::string>& keys);
-  /// Writes the events. One whose id is taken gets a new id.
-  Result<void> add(std::vector<NewEvent> events);
   /// Marks or deletes the rows.
   Result<void> finish(AdoptionMethod method, const std::vector<std::string>& keys);
   Result<std::int64_t> count_unsent(const std::vector<std::string>& keys);

@@ -9,7 +9,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/try.hpp"
 #include "base/utf8.hpp"
+#include "features/adoption/preview.hpp"
 #include "store/adoption/layouts.hpp"
 #include "store/adoption/row_sql.hpp"
 #include "store/adoption/statements.hpp"
@@ -255,6 +257,7 @@ class TableWatch {
     if (auto done = measure_backlog(table); !done) return done;
     if (auto done = examine_skipped_rows(table); !done) return done;
     if (!thorough_) return {};
+    examine_method(table);
     if (auto done = examine_index(table); !done) return done;
     return examine_predecessors(table);
   }
@@ -340,10 +343,30 @@ class TableWatch {
     return {};
   }
 
+  /// Earlier versions adopted such tables without a warning.
+  void examine_method(const AdoptedTable& table) {
+    if (const auto* layout = find_layout(table); layout != nullptr && !layout->race.empty()) {
+      health_.other_findings.push_back(
+          {"adoption_may_miss_rows", FindingSeverity::warning, name_,
+           fmt::format("the relay copies the rows of a table of {}.", layout->framework),
+           std::string(layout->race),
+           fmt::format("Run `postrider migrate --release {}`, and then {} with a time before "
+                       "the release. Repeat any other --map.",
+                       shell_word(name_),
+                       adopt_command(name_, " --map sent= --with-rows --since TIME"))});
+    }
+    if (const auto problem = order_problem(table); problem && !table.scattering_column().empty()) {
+      health_.other_findings.push_back(
+          {"adoption_order_unknown", FindingSeverity::warning, name_,
+           "no column records the order of its rows.", *problem,
+           fmt::format("Add the counter, and run {}.", adopt_command(name_, " --map order=seq"))});
+    }
+  }
+
   Result<void> examine_index(const AdoptedTable& table) {
     const RowSql row(table);
-    const auto index = row.missing_index();
-    if (!index) return {};
+    const auto statements = POSTRIDER_TRY(index_advice(session_, table));
+    if (statements.empty()) return {};
     const auto rows = count_rows(session_, fmt::format("(SELECT 1 AS one FROM {} LIMIT {}) AS t",
                                                        row.table_name(), rows_worth_an_index));
     if (!rows) return rows.error();
@@ -351,7 +374,8 @@ class TableWatch {
     health_.other_findings.push_back(
         {"adoption_index_missing", FindingSeverity::warning, name_,
          "no index has the unsent rows in their order.",
-         "Each poll reads more rows than it sends, so the relay polls less often.", *index});
+         "Each poll reads more rows than it sends, so the relay polls less often.",
+         fmt::format("{}", fmt::join(statements, "; "))});
     return {};
   }
 

@@ -15,6 +15,7 @@ void add_migrate(Command app) {
                              "  postrider migrate --write db/migration --from-step 5\n"
                              "  postrider migrate --adopt outbox --with-rows --dry-run\n"
                              "  postrider migrate --adopt outbox --with-rows --map type=kind\n"
+                             "  postrider migrate --adopt outbox --map header.tenant=tenant_id\n"
                              "  postrider migrate --down-to 0\n");
   migrate.runs(run_migrate)
       .post("/api/v1/migrate", Role::administer, {"status", "print"}, run_migrate_for_api);

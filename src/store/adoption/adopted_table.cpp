@@ -6,11 +6,18 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <postrider/event.hpp>
+
+#include "base/text.hpp"
+#include "base/try.hpp"
 #include "base/utf8.hpp"
 #include "store/adoption/statements.hpp"
 
 namespace postrider::adoption {
 namespace {
+
+/// One call builds them all, and a function of PostgreSQL takes at most 100 arguments.
+constexpr std::size_t max_header_fields = 50;
 
 // Names become part of statements. These characters would end a quote there, or be read as a
 // parameter or a placeholder.
@@ -58,7 +65,7 @@ std::string without_quotes(std::string name) {
 Result<SqlAnswer> read_columns(SqlSession& session, const std::string& name) {
   const auto read = [&](const std::string& spelled) {
     return run_named(session, "adoption_columns", {{":table", spelled}},
-                     std::vector(11, SqlType::text));
+                     std::vector(12, SqlType::text));
   };
   if (session.dialect() != SqlDialect::postgres) return read(without_quotes(name));
   auto found = read(name);
@@ -68,6 +75,11 @@ Result<SqlAnswer> read_columns(SqlSession& session, const std::string& name) {
 }
 
 }  // namespace
+
+bool may_hold_uuid(const TableColumn& column) {
+  return column.kind == ColumnKind::text || column.kind == ColumnKind::bytes ||
+         column.kind == ColumnKind::untyped;
+}
 
 Result<AdoptedTable> AdoptedTable::read(SqlSession& session, const std::string& name) {
   AdoptedTable table;
@@ -98,6 +110,14 @@ Result<AdoptedTable> AdoptedTable::read(SqlSession& session, const std::string& 
   if (trait == "sees all") table.row_security_ = RowSecurity::sees_all;
   if (trait == "read only") table.row_security_ = RowSecurity::read_only;
   if (trait == "hides rows") table.row_security_ = RowSecurity::hides_rows;
+  table.is_partitioned_ = string_in(first[11]) == "partitioned";
+  table.is_partition_ = string_in(first[11]) == "partition";
+  if (table.is_partitioned_ && table.dialect_ == SqlDialect::postgres) {
+    const auto keys = POSTRIDER_TRY(run_named(session, "adoption_partition_columns",
+                                              {{":table", table.name_}}, {SqlType::text}));
+    for (const auto& row : keys.rows)
+      table.partition_columns_.push_back(string_in(row[0]));
+  }
   if (table.dialect_ != SqlDialect::mariadb) {
     table.has_storage_order_ = !storage.empty();
   } else if (storage != "InnoDB") {
@@ -167,8 +187,28 @@ Result<void> AdoptedTable::map(ColumnMapping mapping) {
         "has no column that is known to hold the event's payload. Name it with --map "
         "payload=COLUMN.");
   }
-  if (auto checked = check_settings(); !checked) return checked;
+  POSTRIDER_TRY(check_settings());
+  POSTRIDER_TRY(check_header_fields());
   return check_sent_column();
+}
+
+Result<void> AdoptedTable::check_header_fields() const {
+  const auto fields = header_fields();
+  if (fields.size() > max_header_fields) {
+    return adoption_refused(fmt::format(
+        "--map adds {} headers, and the maximum is {}. Put some into a column of JSON headers.",
+        fields.size(), max_header_fields));
+  }
+  for (const auto& field : fields) {
+    const auto header = header_name_in(field);
+    if (header.size() <= EventLimits{}.name_bytes && !lower_case(header).starts_with("postrider-"))
+      continue;
+    return adoption_refused(
+        fmt::format("the header \"{}\" would not be sent. Choose a name of at most 255 bytes that "
+                    "does not begin with postrider-.",
+                    clean_text(header, 200)));
+  }
+  return {};
 }
 
 Result<void> AdoptedTable::check_settings() const {
@@ -253,6 +293,34 @@ const TableColumn* AdoptedTable::column(std::string_view field) const {
   const auto all = sources(field);
   if (all.size() != 1 || all.front().kind != ValueSource::Kind::column) return nullptr;
   return find_column(all.front().column);
+}
+
+std::vector<std::string> AdoptedTable::header_fields() const {
+  std::vector<std::string> fields;
+  for (const auto& pair : mapping_) {
+    if (!header_name_in(pair.first).empty()) fields.push_back(pair.first);
+  }
+  return fields;
+}
+
+bool AdoptedTable::uses(const TableColumn& column) const {
+  return std::ranges::any_of(sources_, [&](const auto& pair) {
+    return std::ranges::count(pair.second, column.name, &ValueSource::column) > 0;
+  });
+}
+
+// The rows of one statement differ only in their places, and each partition has its own.
+bool AdoptedTable::has_storage_order() const {
+  return has_storage_order_ && scattering_column().empty();
+}
+
+std::string AdoptedTable::scattering_column() const {
+  const auto shared = {"aggregate_type", "aggregate_id", "created_at", "order", "sent", "filter"};
+  for (const auto& each : partition_columns_) {
+    if (std::ranges::none_of(shared, [&](const char* field) { return setting(field) == each; }))
+      return each;
+  }
+  return "";
 }
 
 bool AdoptedTable::has_time(std::string_view field) const {

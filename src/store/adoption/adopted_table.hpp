@@ -41,6 +41,9 @@ struct TableColumn {
   std::vector<std::string> sorted_by = {};
 };
 
+/// Tells whether the column's type allows a UUID as a value.
+[[nodiscard]] bool may_hold_uuid(const TableColumn& column);
+
 /// What PostgreSQL's row level security means for the connected role.
 enum class RowSecurity : std::uint8_t {
   off,
@@ -67,8 +70,18 @@ class AdoptedTable {
   /// MySQL has the dialect of MariaDB, but no trigger on `outbox_events`.
   [[nodiscard]] bool is_on_mysql() const { return is_on_mysql_; }
   [[nodiscard]] RowSecurity row_security() const { return row_security_; }
-  /// Tells whether hidden columns record the order in which the rows were written.
-  [[nodiscard]] bool has_storage_order() const { return has_storage_order_; }
+  /// Tells whether hidden columns record the order in which an aggregate's rows were written.
+  [[nodiscard]] bool has_storage_order() const;
+  [[nodiscard]] bool is_partitioned() const { return is_partitioned_; }
+  /// In a partitioned table and in a partition, a unique index must include the partition key.
+  [[nodiscard]] bool restricts_unique_indexes() const { return is_partitioned_ || is_partition_; }
+  /// The columns that choose a row's partition, at any level. They are known on PostgreSQL only.
+  [[nodiscard]] const std::vector<std::string>& partition_columns() const {
+    return partition_columns_;
+  }
+  /// A partition column that can differ between the unsent rows of one aggregate and one time, or
+  /// an empty string.
+  [[nodiscard]] std::string scattering_column() const;
   /// The name in `outbox_adoptions` and in messages. On PostgreSQL it includes the schema.
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] const std::vector<TableColumn>& columns() const { return columns_; }
@@ -81,6 +94,10 @@ class AdoptedTable {
   [[nodiscard]] std::span<const ValueSource> sources(std::string_view field) const;
   /// Returns null unless `field` is simply the value of one column.
   [[nodiscard]] const TableColumn* column(std::string_view field) const;
+  /// The fields `header.NAME`.
+  [[nodiscard]] std::vector<std::string> header_fields() const;
+  /// Tells whether any field reads from this column.
+  [[nodiscard]] bool uses(const TableColumn& column) const;
   /// Tells whether `field` is mapped to a column that can be read as a time.
   [[nodiscard]] bool has_time(std::string_view field) const;
   [[nodiscard]] bool has_large_objects() const;
@@ -94,10 +111,14 @@ class AdoptedTable {
                                                             const std::string& field) const;
   [[nodiscard]] Result<void> check_sent_column() const;
   [[nodiscard]] Result<void> check_settings() const;
+  [[nodiscard]] Result<void> check_header_fields() const;
 
   SqlDialect dialect_ = SqlDialect::sqlite;
   bool is_on_mysql_ = false;
   bool has_storage_order_ = false;
+  bool is_partitioned_ = false;
+  bool is_partition_ = false;
+  std::vector<std::string> partition_columns_;
   RowSecurity row_security_ = RowSecurity::off;
   std::string name_;
   std::vector<TableColumn> columns_;

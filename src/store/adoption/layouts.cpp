@@ -39,10 +39,13 @@ constexpr auto usual_names = std::to_array<UsualNames>({
 
 constexpr auto framework_layouts = std::to_array<Layout>({
     {"Spring Modulith", "listenerid eventtype serializedevent publicationdate completiondate",
-     "payload={serializedevent},created_at={publicationdate},sent={completiondate}", "listenerid",
-     "Spring Modulith writes one row for each listener, and completes it when the listener has "
-     "run. The relay misses a row that Spring completes first, so add --map sent= if the listener "
-     "still runs."},
+     "payload={serializedevent},created_at={publicationdate},listener={listenerid}", "listenerid",
+     "Spring writes rows only for events that have a transactional listener, so other events are "
+     "not sent. Stop Modulith's own externalization, but keep a listener for each event.",
+     "Spring completes or deletes a row as soon as its listener ends, and the relay misses each "
+     "row that it has not read by then. A trigger misses none: adopt the table without "
+     "--delete-rows and without --map sent=COLUMN.",
+     "completiondate"},
     {"MassTransit", "sequencenumber messageid body senttime outboxid",
      "id={messageid},type=first:{messagetype},created_at={senttime},available_at={enqueuetime}", "",
      "The type is the first entry of MessageType. MassTransit's delivery service also sends these "
@@ -51,9 +54,11 @@ constexpr auto framework_layouts = std::to_array<Layout>({
      "payload=json:{content}.Value,headers=json:{content}.Headers,created_at={added},"
      "sent={statusname},unsent_value=Scheduled,sent_value=Succeeded",
      "",
-     "Only rows with the status Scheduled are sent. The relay misses a row that CAP's dispatcher "
-     "sends first. CAP writes local times, so add --map time_zone=ZONE unless the application runs "
-     "in UTC."},
+     "Only rows with the status Scheduled are sent. CAP writes local times, so add --map "
+     "time_zone=ZONE unless the application runs in UTC.",
+     "CAP's dispatcher sends each row right after its commit, and the relay misses a row whose "
+     "status has changed by then. A trigger misses none, but also sends delayed messages at once: "
+     "adopt the table with --map sent= and without --delete-rows."},
     {"Symfony Messenger", "body headers queuename availableat deliveredat",
      "type=header:type|{queuename},content_type=header:Content-Type", "queuename",
      "Use Symfony's JSON serializer for this transport, because the default one writes PHP "
@@ -67,12 +72,6 @@ constexpr auto framework_layouts = std::to_array<Layout>({
      "aggregate_type=header:event-aggregate-type|{destination},order={dbid},order={id}",
      "", "Stop Eventuate's CDC service, which also sends these rows."},
 });
-
-const TableColumn* column_like(const AdoptedTable& table, std::string_view simple) {
-  const auto found = std::ranges::find_if(
-      table.columns(), [&](const auto& each) { return simplified_name(each.name) == simple; });
-  return found == table.columns().end() ? nullptr : &*found;
-}
 
 /// Fills in the one placeholder that a source may have. An empty one stands for Watermill's topic.
 std::optional<std::string> with_column_name(const AdoptedTable& table, std::string source) {
@@ -101,15 +100,30 @@ void add_layout(const AdoptedTable& table, const Layout& layout, ColumnMapping& 
   }
 }
 
-bool fits_field(std::string_view field, const TableColumn& column, const ColumnMapping& mapping) {
+bool fits_field(const AdoptedTable& table, std::string_view field, const TableColumn& column,
+                const ColumnMapping& mapping) {
   if (field == "key") return true;
-  if (field == "id") return column.unique || simplified_name(column.name) == "id";
+  if (field == "id") {
+    return column.unique || simplified_name(column.name) == "id" ||
+           (table.restricts_unique_indexes() && may_hold_uuid(column));
+  }
   if (field == "order" && (column.kind != ColumnKind::integer || !column.unique)) return false;
-  return std::ranges::none_of(mapping,
-                              [&](const auto& pair) { return pair.second == column.name; });
+  return !maps_column(mapping, column.name);
 }
 
 }  // namespace
+
+const TableColumn* column_like(const AdoptedTable& table, std::string_view simple) {
+  const auto found = std::ranges::find_if(
+      table.columns(), [&](const auto& each) { return simplified_name(each.name) == simple; });
+  return found == table.columns().end() ? nullptr : &*found;
+}
+
+const TableColumn* completion_column(const AdoptedTable& table) {
+  const auto* layout = find_layout(table);
+  if (layout == nullptr || layout->completed.empty()) return nullptr;
+  return column_like(table, layout->completed);
+}
 
 const Layout* find_layout(const AdoptedTable& table) {
   const auto has = [&](const std::string& name) { return column_like(table, name) != nullptr; };
@@ -127,11 +141,16 @@ ColumnMapping recognize_columns(const AdoptedTable& table, ColumnMapping given) 
   for (const auto& [field, names] : usual_names) {
     for (const auto& usual : split_words(names, ' ')) {
       const auto* column = column_like(table, usual);
-      if (column != nullptr && fits_field(field, *column, given))
+      if (column != nullptr && fits_field(table, field, *column, given))
         given.emplace(field, column->name);
     }
   }
   const auto counter = std::ranges::find(columns, true, &TableColumn::counter);
+  if (table.restricts_unique_indexes()) {  // Its primary key has several columns.
+    if (counter != columns.end()) given.emplace("key", counter->name);
+    if (given.contains("id") && table.find_column(given.at("id")) != nullptr)
+      given.emplace("key", given.at("id"));
+  }
   const auto key = given.find("key");
   if (key != given.end()) given.emplace("id", key->second);
   if (counter != columns.end() && (key == given.end() || key->second != counter->name))

@@ -17,10 +17,20 @@ struct Layout {
   /// The column that tells apart the rows of different consumers, if they share the table.
   std::string_view audience;
   std::string_view advice;
+  /// Set if the application itself finishes rows, which the relay would then miss. It says how.
+  std::string_view race = {};
+  /// The column that is set once the application has processed a row that a trigger would copy.
+  std::string_view completed = {};
 };
 
 /// Returns null for a table of no known framework.
 [[nodiscard]] const Layout* find_layout(const AdoptedTable& table);
+
+/// Returns the column whose name `simplified_name` spells so, or null.
+[[nodiscard]] const TableColumn* column_like(const AdoptedTable& table, std::string_view simple);
+
+/// The column `Layout::completed`, or null.
+[[nodiscard]] const TableColumn* completion_column(const AdoptedTable& table);
 
 /// Completes `given`, and drops the fields that it leaves empty.
 [[nodiscard]] ColumnMapping recognize_columns(const AdoptedTable& table, ColumnMapping given);

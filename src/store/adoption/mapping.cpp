@@ -17,7 +17,10 @@ namespace {
 constexpr auto mapped_fields = std::to_array<std::string_view>(
     {"key", "id", "type", "payload", "aggregate_type", "aggregate_id", "headers", "content_type",
      "created_at", "available_at", "order", "sent", "unsent_value", "sent_value", "filter",
-     "filter_value", "time_zone"});
+     "filter_value", "time_zone", "listener"});
+
+// The fields that add a header come after those.
+constexpr std::string_view header_field_prefix = "header.";
 
 bool allows_source(std::string_view field, ValueSource::Kind kind) {
   using enum ValueSource::Kind;
@@ -25,8 +28,9 @@ bool allows_source(std::string_view field, ValueSource::Kind kind) {
   if (field == "payload") return kind != first_entry;
   if (field == "headers") return kind == json_field || kind == constant;
   if (field == "id") return kind == json_field;
-  return kind != large_object && (field == "type" || field == "content_type" ||
-                                  field == "aggregate_type" || field == "aggregate_id");
+  return kind != large_object &&
+         (field == "type" || field == "content_type" || field == "aggregate_type" ||
+          field == "aggregate_id" || !header_name_in(field).empty());
 }
 
 Result<ValueSource> parse_source(const ColumnMapping& mapping, const std::string& text) {
@@ -66,10 +70,11 @@ Result<ColumnMapping> parse_mapping(std::string_view text) {
     const auto equals = pair.find('=');
     const auto field = split_words(std::string_view(pair).substr(0, equals), ',');
     if (equals == std::string::npos || field.empty() ||
-        std::ranges::find(mapped_fields, field.front()) == mapped_fields.end()) {
-      return adoption_refused(
-          fmt::format("--map does not understand \"{}\". Write FIELD=COLUMN, with one of: {}.",
-                      clean_text(pair, 200), fmt::join(mapped_fields, ", ")));
+        (std::ranges::find(mapped_fields, field.front()) == mapped_fields.end() &&
+         header_name_in(field.front()).empty())) {
+      return adoption_refused(fmt::format(
+          "--map does not understand \"{}\". Write FIELD=COLUMN, with one of: {}, header.NAME.",
+          clean_text(pair, 200), fmt::join(mapped_fields, ", ")));
     }
     const auto source = split_words(std::string_view(pair).substr(equals + 1), ',');
     mapping[field.front()] = source.empty() ? "" : source.front();
@@ -83,11 +88,24 @@ std::string mapping_text(const ColumnMapping& mapping) {
     if (const auto found = mapping.find(field); found != mapping.end())
       pairs.push_back(found->first + "=" + found->second);
   }
+  for (const auto& [field, source] : mapping) {
+    if (!header_name_in(field).empty()) pairs.push_back(fmt::format("{}={}", field, source));
+  }
   return fmt::format("{}", fmt::join(pairs, ","));
 }
 
 bool is_setting(std::string_view field) {
-  return field.ends_with("_value") || field == "time_zone";
+  return header_name_in(field).empty() && (field.ends_with("_value") || field == "time_zone");
+}
+
+std::string_view header_name_in(std::string_view field) {
+  return field.starts_with(header_field_prefix) ? field.substr(header_field_prefix.size()) : "";
+}
+
+bool maps_column(const ColumnMapping& mapping, std::string_view column) {
+  return std::ranges::any_of(mapping, [&](const auto& pair) {
+    return pair.second == column && header_name_in(pair.first).empty();
+  });
 }
 
 Result<std::vector<ValueSource>> parse_sources(const ColumnMapping& mapping,

@@ -24,6 +24,12 @@ using ColumnMapping = std::map<std::string, std::string, std::less<>>;
 /// Tells whether the field holds a value and names no column, as `sent_value` does.
 [[nodiscard]] bool is_setting(std::string_view field);
 
+/// Returns NAME for the field `header.NAME`, and an empty string for any other.
+[[nodiscard]] std::string_view header_name_in(std::string_view field);
+
+/// Tells whether a field other than a header is simply this column.
+[[nodiscard]] bool maps_column(const ColumnMapping& mapping, std::string_view column);
+
 struct ValueSource {
   enum class Kind : std::uint8_t {
     column,        ///< COLUMN

@@ -94,9 +94,18 @@ Result<std::optional<AdoptionRecord>> find_earlier(const Adoptions& adoptions,
   return std::optional<AdoptionRecord>();
 }
 
+/// Only a trigger on a database server sees which rows were written one after the other.
+bool can_merge_listeners(const AdoptedTable& table, bool by_trigger) {
+  return by_trigger && table.dialect() != SqlDialect::sqlite;
+}
+
 ColumnMapping first_mapping(const AdoptedTable& table, const AdoptionRequest& request,
                             const ColumnMapping& given) {
   auto mapping = recognize_columns(table, given);
+  if (!given.contains("listener") &&
+      !can_merge_listeners(table, !request.delete_rows && !mapping.contains("sent"))) {
+    mapping.erase("listener");
+  }
   const bool as_debezium = table.dialect() == SqlDialect::postgres && given.empty() &&
                            !request.delete_rows && !mapping.contains("sent") &&
                            check_debezium_layout(table);
@@ -154,6 +163,11 @@ Result<void> choose_adoption(const AdoptionRequest& request, AdoptionPlan& plan)
         "{0} is adopted already, with the method {1} and the columns {2}. To change the method or "
         "which rows count as unsent, run `postrider migrate --release {0}` first.",
         earlier->table, method_word(earlier->method), earlier->mapping));
+  }
+  if (table.has("listener") && !can_merge_listeners(table, !moved)) {
+    return adoption_refused(
+        "--map listener=COLUMN needs a trigger on PostgreSQL, MySQL or MariaDB. Choose one "
+        "listener with --map filter=COLUMN,filter_value=VALUE instead.");
   }
   if (request.since && !table.has_time("created_at")) {
     return adoption_refused(fmt::format(
@@ -235,8 +249,12 @@ void plan_forwarding(const Adoptions& adoptions, const AdoptionRequest& request,
   }
   if (!request.with_rows || (plan.earlier && !had_gap && !request.since)) return;
   const RowSql row(table);
-  const auto wanted =
-      row.unsent() + (request.since ? " AND NOT " + row.created_before(*request.since) : "");
+  auto wanted = row.unsent();
+  if (request.since) {
+    wanted += " AND NOT " + row.created_before(*request.since);
+  } else if (const auto* completed = completion_column(table)) {
+    wanted += fmt::format(" AND {} IS NULL", row.value(*completed));
+  }
   for (auto& each : copy_rows(table, wanted))
     plan.statements.push_back(std::move(each));
   plan.rows_to_send = wanted + (adoptions.is_migrated ? " AND " + not_forwarded(table) : "");

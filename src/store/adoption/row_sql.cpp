@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/try.hpp"
 #include "store/adoption/statements.hpp"
 
 namespace postrider::adoption {
@@ -142,6 +143,69 @@ std::string RowSql::printable(std::string_view field) const {
   return fmt::format("hex({})", value(field));
 }
 
+std::string RowSql::payload_is_large_object() const {
+  const auto* payload = column("payload");
+  if (dialect_ != SqlDialect::postgres || payload == nullptr ||
+      payload->kind == ColumnKind::bytes || payload->type.starts_with("json")) {
+    return "";
+  }
+  return fmt::format(
+      "(SELECT l.xmin FROM pg_catalog.pg_largeobject_metadata AS l WHERE l.oid = {}) = {}.xmin",
+      large_object_number(*payload), row_);
+}
+
+// A trigger runs in the writer's session, whose time zone and date style must not matter.
+std::string RowSql::iso_time(const TableColumn& column) const {
+  auto time = value(column);
+  if (dialect_ == SqlDialect::postgres) {
+    if (column.has_zone) time += " AT TIME ZONE 'UTC'";
+    return fmt::format("(btrim({}, chr(34)){})", as_text("to_json(" + time + ")"),
+                       column.has_zone ? " || 'Z'" : "");
+  }
+  if (column.has_zone) {
+    time = fmt::format(
+        "timestampadd(MICROSECOND, unix_timestamp({}) * 1000000, CAST('1970-01-01' AS DATETIME))",
+        time);
+  }
+  return fmt::format("concat(replace({}, ' ', 'T'), '{}')", as_text(time),
+                     column.has_zone ? "Z" : "");
+}
+
+std::string RowSql::header_value(std::string_view field) const {
+  const auto* from = column(field);
+  if (from == nullptr) return text(field);
+  if (from->kind == ColumnKind::bytes) {  // SQLite's hex() turns NULL into an empty string.
+    return as_text(fmt::format("nullif(lower({}), '')", printable(field)));
+  }
+  if (from->kind == ColumnKind::time && dialect_ != SqlDialect::sqlite) return iso_time(*from);
+  if (from->kind != ColumnKind::boolean) return text(field);
+  return as_text(
+      fmt::format("CASE WHEN {0} THEN 'true' WHEN NOT {0} THEN 'false' END", value(*from)));
+}
+
+std::string RowSql::headers() const {
+  std::vector<std::string> pairs;
+  for (const auto& field : table_->header_fields())
+    pairs.push_back(fmt::format("{}, {}", literal(header_name_in(field)), header_value(field)));
+  if (pairs.empty()) return text("headers");
+  const bool postgres = dialect_ == SqlDialect::postgres;
+  const auto* patch = dialect_ == SqlDialect::sqlite ? "json_patch" : "json_merge_patch";
+  // Both forms leave out the headers that are NULL.
+  const auto added =
+      postgres ? fmt::format("jsonb_strip_nulls(jsonb_build_object({}))", fmt::join(pairs, ", "))
+               : fmt::format("{}(json_object(), json_object({}))", patch, fmt::join(pairs, ", "));
+  if (!table_->has("headers")) return as_text(added);
+  const auto own = fmt::format(
+      "coalesce({}, {})", null_if_no_headers(read_source(table_->sources("headers").front(), true)),
+      as_text(literal("{}")));
+  // What is not an object stays invalid, and is refused like any such row.
+  if (postgres) return as_text(fmt::format("CAST({} AS jsonb) || {}", own, added));
+  return fmt::format(
+      "CASE WHEN NOT json_valid({0}) THEN {0} WHEN lower(json_type({0})) <> 'object' THEN {0} "
+      "ELSE {1} END",
+      own, as_text(fmt::format("{}({}, {})", patch, own, added)));
+}
+
 std::string RowSql::ordering_key() const {
   auto key = printable("aggregate_id");
   // PostgreSQL before version 16 cannot ask whether a string is JSON, and fails on one that is not.
@@ -183,9 +247,14 @@ std::string RowSql::size_of(std::string_view field, bool exact) const {
 }
 
 std::string RowSql::content_size(bool exact) const {
-  return fmt::format("{}coalesce({}, 0) + coalesce({}, 0)",
-                     dialect_ == SqlDialect::postgres ? "CAST(0 AS bigint) + " : "",
-                     size_of("payload", exact), size_of("headers", exact));
+  auto size = fmt::format("{}coalesce({}, 0) + coalesce({}, 0)",
+                          dialect_ == SqlDialect::postgres ? "CAST(0 AS bigint) + " : "",
+                          size_of("payload", exact), size_of("headers", exact));
+  for (const auto& field : table_->header_fields()) {
+    // A part of another column would count that whole column again.
+    if (column(field) != nullptr) size += fmt::format(" + coalesce({}, 0)", size_of(field, exact));
+  }
+  return size;
 }
 
 // A time without a zone is in the adoption's `time_zone`, and never in the session's.
@@ -275,14 +344,16 @@ std::string RowSql::not_marked() const {
   return found.required ? cleared : fmt::format("({} IS NULL OR {})", sent, cleared);
 }
 
+std::string RowSql::passes_filter() const {
+  // A trigger on PostgreSQL would not find the operator of an extension's type.
+  const auto filtered = dialect_ == SqlDialect::postgres ? text("filter") : value("filter");
+  return filtered + " = " + literal(table_->setting("filter_value"));
+}
+
 std::string RowSql::unsent() const {
   std::vector<std::string> conditions;
   if (table_->has("sent")) conditions.push_back(not_marked());
-  if (table_->has("filter")) {
-    // A trigger on PostgreSQL would not find the operator of an extension's type.
-    const auto filtered = dialect_ == SqlDialect::postgres ? text("filter") : value("filter");
-    conditions.push_back(filtered + " = " + literal(table_->setting("filter_value")));
-  }
+  if (table_->has("filter")) conditions.push_back(passes_filter());
   return conditions.empty() ? "1 = 1" : fmt::format("{}", fmt::join(conditions, " AND "));
 }
 
@@ -349,6 +420,22 @@ std::string RowSql::order() const {
   return fmt::format("{}", fmt::join(terms, ", "));
 }
 
+// MySQL cannot index a whole TEXT column.
+bool RowSql::can_index_order() const {
+  const auto* first = column(order_field());
+  return first != nullptr && (dialect_ != SqlDialect::mariadb || first->kind != ColumnKind::text);
+}
+
+std::string RowSql::index_definition() const {
+  const auto* sent = column("sent");
+  const RowSql bare(*table_, "");
+  const auto order = bare.value(order_field().empty() ? "key" : order_field());
+  if (sent == nullptr) return fmt::format("({})", order);
+  if (dialect_ != SqlDialect::mariadb) return fmt::format("({}) WHERE {}", order, bare.unsent());
+  const bool needs_order = can_index_order() && !column(order_field())->primary;
+  return fmt::format("({}{})", bare.value(*sent), needs_order ? ", " + order : "");
+}
+
 std::optional<std::string> RowSql::missing_index() const {
   const auto* sent = column("sent");
   const auto* first = column(order_field());
@@ -356,21 +443,38 @@ std::optional<std::string> RowSql::missing_index() const {
   const bool is_sorted =
       first == nullptr || (sent == nullptr ? first->unique || !first->index.empty()
                                            : std::ranges::count(sent->sorted_by, first->name) > 0);
-  // MySQL cannot index a whole TEXT column.
-  const bool can_sort =
-      first != nullptr && (dialect_ != SqlDialect::mariadb || first->kind != ColumnKind::text);
-  if (is_found && (is_sorted || !can_sort)) return std::nullopt;
-  const RowSql bare(*table_, "");
+  if (is_found && (is_sorted || !can_index_order())) return std::nullopt;
   // An index that only finds the rows may have the first name already.
   const auto index =
       quoted(short_table_name(table_->name()) + (is_found ? "_unsent_order" : "_unsent"));
-  auto columns = bare.value(order_field().empty() ? "key" : order_field());
-  if (dialect_ == SqlDialect::mariadb && sent != nullptr)
-    columns = bare.value(*sent) + (can_sort && !first->primary ? ", " + columns : "");
-  const bool is_partial = dialect_ != SqlDialect::mariadb && sent != nullptr;
-  return fmt::format("CREATE INDEX {}{} ON {} ({}){}",
-                     dialect_ == SqlDialect::postgres ? "CONCURRENTLY " : "", index, table_name(),
-                     columns, is_partial ? " WHERE " + bare.unsent() : "");
+  const bool concurrently = dialect_ == SqlDialect::postgres && !table_->is_partitioned();
+  return fmt::format("CREATE INDEX {}{} ON {} {}", concurrently ? "CONCURRENTLY " : "", index,
+                     table_name(), index_definition());
+}
+
+// PostgreSQL cannot index a partitioned table concurrently. If each partition has the index
+// already, the statement for the table only attaches those, and later partitions get it too.
+Result<std::vector<std::string>> index_advice(SqlSession& session, const AdoptedTable& table) {
+  const RowSql row(table);
+  std::vector<std::string> statements;
+  const auto own = row.missing_index();
+  if (!own) return statements;
+  if (table.dialect() == SqlDialect::postgres) {
+    const auto descendants = POSTRIDER_TRY(
+        run_named(session, "adoption_descendants", {{":table", table.name()}}, {SqlType::text}));
+    for (const auto& each : descendants.rows) {
+      statements.push_back(fmt::format("CREATE INDEX CONCURRENTLY ON {} {}",
+                                       escaped_postgres_name(string_in(each[0])),
+                                       row.index_definition()));
+    }
+  }
+  statements.push_back(*own);
+  return statements;
+}
+
+// PHP encodes an empty map as [].
+std::string null_if_no_headers(const std::string& headers) {
+  return fmt::format("nullif(nullif(nullif({}, ''), 'null'), '[]')", headers);
 }
 
 }  // namespace postrider::adoption

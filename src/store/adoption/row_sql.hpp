@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <postrider/clock.hpp>
 
@@ -34,6 +35,11 @@ class RowSql {
   [[nodiscard]] std::string text(std::string_view field) const;
   /// The same, but binary data becomes hexadecimal digits.
   [[nodiscard]] std::string printable(std::string_view field) const;
+  /// The column `headers` as JSON, with the fields `header.NAME` added to it; or NULL.
+  [[nodiscard]] std::string headers() const;
+  /// The condition that a plain payload column has the number of a large object that was written
+  /// together with the row. It is empty where that cannot be.
+  [[nodiscard]] std::string payload_is_large_object() const;
   /// A string that is equal for the rows of one aggregate. It fails for no row.
   [[nodiscard]] std::string ordering_key() const;
   /// The size of payload and headers in bytes. It fails for no row. Unless it is to be `exact`, a
@@ -48,6 +54,8 @@ class RowSql {
   /// The row's key as `outbox_adoption_skips` has it.
   [[nodiscard]] std::string skip_key() const;
 
+  /// Requires: there is a filter.
+  [[nodiscard]] std::string passes_filter() const;
   /// The condition that a row passes the filter and is not marked as sent.
   [[nodiscard]] std::string unsent() const;
   /// The condition that a row is unsent, due, and not listed in `outbox_adoption_skips`.
@@ -61,13 +69,18 @@ class RowSql {
   /// The list for ORDER BY.
   [[nodiscard]] std::string order() const;
   /// The CREATE INDEX that gives the relay the unsent rows in their order. Nothing if there is such
-  /// an index.
+  /// an index. On PostgreSQL, it leaves out the table's descendants: see `index_advice`.
   [[nodiscard]] std::optional<std::string> missing_index() const;
+  /// The columns and the condition of that index.
+  [[nodiscard]] std::string index_definition() const;
 
  private:
   [[nodiscard]] std::string as_text(const std::string& expression) const;
   [[nodiscard]] std::string read_source(const ValueSource& source, bool as_json) const;
   [[nodiscard]] std::string read_json_field(const ValueSource& source, bool as_json) const;
+  [[nodiscard]] std::string header_value(std::string_view field) const;
+  [[nodiscard]] std::string iso_time(const TableColumn& column) const;
+  [[nodiscard]] bool can_index_order() const;
   [[nodiscard]] std::string large_object_number(const TableColumn& column) const;
   [[nodiscard]] std::string size_of(std::string_view field, bool exact) const;
   [[nodiscard]] std::string local_seconds(const std::string& time) const;
@@ -80,6 +93,14 @@ class RowSql {
   SqlDialect dialect_;
   std::string_view row_;
 };
+
+/// The statements that create `RowSql::missing_index` without blocking writers for long. There are
+/// none if it is not missing.
+[[nodiscard]] Result<std::vector<std::string>> index_advice(SqlSession& session,
+                                                            const AdoptedTable& table);
+
+/// Turns the ways in which applications write "no headers" into NULL.
+[[nodiscard]] std::string null_if_no_headers(const std::string& headers);
 
 /// MySQL sorts whole rows, and fails if one JSON value does not fit into its buffer. Run this
 /// before a statement that sorts payloads. The server allocates only as much as it needs.

@@ -106,18 +106,17 @@ std::string aggregate_type_of(const AdoptedTable& table, const RowSql& row, bool
 std::string forwarding_insert(const AdoptedTable& table, bool in_trigger) {
   const RowSql row(table, in_trigger ? "NEW" : "t");
   const auto new_id = new_event_id(table.dialect());
-  // PHP encodes an empty map as [].
   return fmt::format(
       "INSERT INTO {{schema}}{{prefix}}outbox_events\n"
       "  (id, aggregate_type, aggregate_id, type, {0}, content_type, headers, available_at)\n"
       "SELECT\n  {1},\n"
       "  CASE WHEN {2} IS NOT NULL THEN {3} END,\n"
       "  {2},\n  {4},\n  {5},\n  coalesce(nullif({6}, ''), '{7}'),\n"
-      "  nullif(nullif(nullif({8}, ''), 'null'), '[]'),\n  {9}",
+      "  {8},\n  {9}",
       has_binary_payload(table) ? "payload_bytes" : "payload", forwarded_id(table, row, new_id),
       aggregate_id_of(row), aggregate_type_of(table, row, in_trigger), row.text("type"),
       row.text("payload"), row.text("content_type"), table.default_content_type(),
-      row.text("headers"), forwarded_time(table, row));
+      null_if_no_headers(row.headers()), forwarded_time(table, row));
 }
 
 /// MySQL has no trigger on `outbox_events`, so this one takes the lock that the clients take. It is
@@ -130,6 +129,38 @@ std::string mysql_aggregate_lock(const AdoptedTable& table) {
       "  VALUES (unhex(left(sha2(concat({1}, '/', {0}), 256), 32)))\n"
       "  ON DUPLICATE KEY UPDATE aggregate_hash = aggregate_hash;\nEND IF;\n",
       aggregate_id_of(row), aggregate_type_of(table, row, true));
+}
+
+/// Spring Modulith writes an event once for each of its listeners, in consecutive rows. The session
+/// remembers the hash of the last row's content, followed by those of the listeners that it has had.
+/// A row is a copy if it has that content and another listener. So `statements` also run for an
+/// equal event that is published again, because its first listener is on the list.
+std::string unless_copy_for_listener(const AdoptedTable& table, const std::string& statements) {
+  const RowSql row(table, "NEW");
+  const auto content = fmt::format("concat_ws('/', {}, {}, {})", row.literal(table.name()),
+                                   row.text("type"), row.text("payload"));
+  const auto listener = fmt::format("concat_ws('/', {})", row.text("listener"));
+  if (table.dialect() == SqlDialect::postgres) {
+    return fmt::format(
+        "DECLARE\n  content text DEFAULT md5({0});\n  listener text DEFAULT md5({1});\n"
+        "  seen text DEFAULT current_setting('postrider.listeners', true);\nBEGIN\n"
+        "IF starts_with(seen, content) AND strpos(seen, listener) = 0 THEN\n"
+        "PERFORM set_config('postrider.listeners', seen || listener, true);\nELSE\n"
+        "PERFORM set_config('postrider.listeners', content || listener, true);\n"
+        "{2}END IF;\nEND;\n",
+        content, listener, statements);
+  }
+  // These variables outlive the transaction, so they expire instead.
+  return fmt::format(
+      "SET @postrider_content = unhex(sha2({0}, 256)), @postrider_listener = unhex(sha2({1}, 256));"
+      "\nIF left(@postrider_seen, 32) = @postrider_content\n"
+      "  AND locate(@postrider_listener, @postrider_seen) = 0\n"
+      "  AND unix_timestamp() < @postrider_seen_until THEN\n"
+      "SET @postrider_seen = concat(@postrider_seen, @postrider_listener);\nELSE\n"
+      "SET @postrider_seen = concat(@postrider_content, @postrider_listener),\n"
+      "  @postrider_seen_until = unix_timestamp() + 10;\n"
+      "{2}END IF;\n",
+      content, listener, statements);
 }
 
 /// A data-only dump has the events of its rows already. Forwarding the rows would send them again,
@@ -165,8 +196,10 @@ std::string trigger_body(const AdoptedTable& table) {
   const auto wanted = RowSql(table, "NEW").unsent();
   const bool filtered = table.has("filter");
   const bool locks = table.is_on_mysql() && table.has("aggregate_id");
-  if (table.dialect() == SqlDialect::mariadb && !locks && !filtered) return body;
+  const bool merges = table.has("listener");
+  if (table.dialect() == SqlDialect::mariadb && !locks && !filtered && !merges) return body;
   body = (locks ? mysql_aggregate_lock(table) : "") + body + ";\n";
+  if (merges) body = unless_copy_for_listener(table, body);
   if (filtered) body = fmt::format("IF {} THEN\n{}END IF;\n", wanted, body);
   if (table.dialect() == SqlDialect::postgres)
     return fmt::format("BEGIN\n{}{}RETURN NULL;\nEND", postgres_restore_guard, body);

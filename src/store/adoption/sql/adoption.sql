@@ -84,7 +84,8 @@ SELECT
       AND (
         (o.attnum = i.indkey[0]
           AND strpos(pg_get_expr(i.indpred, c.oid), CAST(a.attname AS text)) > 0)
-        OR (o.attnum = i.indkey[1] AND i.indkey[0] = a.attnum AND t.typcategory <> 'D'))) AS sorted_by
+        OR (o.attnum = i.indkey[1] AND i.indkey[0] = a.attnum AND t.typcategory <> 'D'))) AS sorted_by,
+  CASE WHEN c.relkind = 'p' THEN 'partitioned' WHEN c.relispartition THEN 'partition' END
 FROM pg_class AS c
   CROSS JOIN LATERAL (
     SELECT
@@ -148,7 +149,8 @@ SELECT
       AND o.table_name = :table
       AND (
         (o.index_name = s.index_name AND o.seq_in_index = 2)
-        OR (o.index_name = 'PRIMARY' AND o.seq_in_index = 1)))
+        OR (o.index_name = 'PRIMARY' AND o.seq_in_index = 1))),
+  CASE WHEN t.create_options LIKE '%partitioned%' THEN 'partitioned' END
 FROM information_schema.columns AS c
   CROSS JOIN information_schema.tables AS t
 WHERE c.table_schema = database()
@@ -194,7 +196,8 @@ SELECT
     WHERE i.type = 'index'
       AND i.tbl_name = t.name
       AND instr(substr(i.sql, instr(i.sql, '(')), c.name) > 0
-      AND o.seqno <= 1)
+      AND o.seqno <= 1),
+  NULL
 FROM pragma_table_list AS t
   CROSS JOIN pragma_table_info(t.name) AS c
 WHERE t.schema = 'main'
@@ -295,6 +298,20 @@ WHERE d.classid = CAST('pg_class' AS regclass)
   AND d.deptype = 'i'
 ORDER BY 1;
 
+-- name: adoption_descendants
+-- For PostgreSQL. The partitions and the inheriting tables that store rows, at any level. The
+-- catalog.
+WITH RECURSIVE children AS (
+  SELECT inhrelid FROM pg_inherits WHERE inhparent = to_regclass(CAST(:table AS text))
+  UNION
+  SELECT i.inhrelid FROM pg_inherits AS i INNER JOIN children ON i.inhparent = children.inhrelid)
+SELECT format('%I.%I', n.nspname, c.relname)
+FROM children
+  INNER JOIN pg_class AS c ON c.oid = children.inhrelid
+  INNER JOIN pg_namespace AS n ON n.oid = c.relnamespace
+WHERE c.relkind = 'r'
+ORDER BY 1;
+
 -- name: adoption_similar_tables_postgres
 -- Tables that are not adopted, and whose name contains that of one that is. The catalog.
 SELECT name
@@ -390,6 +407,38 @@ SET @postrider_ordering = 'off';
 INSERT INTO {schema}{prefix}outbox_adoption_skips (table_name, row_key, problem)
 VALUES (:table, :key, :problem)
 {if_absent};
+
+-- name: adoption_stored_event
+-- The content of the event that has a row's id, and how far its delivery is: 'halted' if it has a
+-- dead letter that later events wait for, 'open' while it is on its way, and otherwise 'ended'.
+-- Primary key, and the unique index on (event_seq, route, generation).
+SELECT
+  e.type, e.aggregate_type, e.aggregate_id, e.payload, e.payload_bytes, e.headers,
+  coalesce(
+    (
+      SELECT min(
+        CASE
+          WHEN d.status IN ('held', 'pending', 'dispatched') THEN 'open'
+          WHEN d.status = 'failed' AND d.current AND d.on_failed <> 'skip'
+            AND d.ordering_key IS NOT NULL THEN 'halted'
+        END)
+      FROM {schema}{prefix}outbox_deliveries AS d
+      WHERE d.event_seq = e.seq),
+    CASE WHEN {routed_at} IS NULL THEN 'open' ELSE 'ended' END)
+FROM {schema}{prefix}outbox_events AS e
+WHERE e.seq = :seq;
+
+-- name: adoption_delete_deliveries
+-- A delivery that an operator has just retried stays, and its foreign key then undoes the batch.
+-- Unique index on (event_seq, route, generation).
+DELETE FROM {schema}{prefix}outbox_deliveries
+WHERE event_seq = :seq
+  AND status NOT IN ('held', 'pending', 'dispatched');
+
+-- name: adoption_delete_event
+-- Frees the id of an event that has ended. Primary key.
+DELETE FROM {schema}{prefix}outbox_events
+WHERE seq = :seq;
 
 -- name: adoption_audit
 -- In the transaction of the change. No index.

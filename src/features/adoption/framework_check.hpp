@@ -1,0 +1,13 @@
+#pragma once
+/// \file
+/// Looks for rows of a framework's table that an adoption would miss or send twice.
+
+#include "features/adoption/preview.hpp"
+
+namespace postrider::adoption {
+
+/// Adds its notes and concerns to `preview`. Requires: the rows to send are counted.
+[[nodiscard]] Result<void> check_framework(SqlSession& session, const AdoptionPlan& plan,
+                                           AdoptionPreview& preview);
+
+}  // namespace postrider::adoption
