@@ -47,8 +47,7 @@ class Application:
     def logged_relay(self):
         """Drains the outbox, and returns the ids that it delivered and its records about adopted tables."""
         before = len(self.lines())
-        log = self.run_program("sh", "-c", 'POSTRIDER_LOG_LEVEL=info "$0" relay --drain 2>&1',
-                               BUILD / "bin/postrider")
+        log = self.run_program("sh", "-c", '"$0" relay --drain --log-level info 2>&1', BUILD / "bin/postrider")
         records = [json.loads(line) for line in log.splitlines() if '"kind":"adopted_' in line]
         return self.delivered("id")[before:], records
 

@@ -73,7 +73,7 @@ class Identity:
         self.assertEqual((ids, records), ([ID.replace("1", "3")], ["row_invalid", "row_not_repeated", "row_resent"]))
         self.assertIn("dead retry", self.findings()["adopted_rows_invalid"]["what"])
         (dead,) = self.cli_json("dead", "list")
-        self.cli("dead", "retry", dead["id"])
+        self.cli("dead", "retry", dead["id"], "--yes")
         self.relay()
         self.assertEqual(self.receiver.accepted, ["3", "1", "2"])
 
@@ -114,6 +114,17 @@ class OnServer(Identity):
     def follow_statements(self, said):
         for statement in re.findall(r"(?m)^  (CREATE .*);$", said):
             self.sql(statement)
+
+    def test_the_rows_of_several_listeners_become_one_event(self):
+        self.sql("CREATE TABLE app_outbox (type text, payload text, listener text)")
+        self.adopt("--map", "listener=listener")
+        writer = self.writer()
+        for rows, end in (("1a", "ROLLBACK"), ("1a 1b 1c 1a 1b 2b 2c", "COMMIT"), ("2b 2c 3a", "COMMIT")):
+            writer.execute("BEGIN")
+            for payload, listener in rows.split():
+                writer.execute(f"INSERT INTO app_outbox VALUES ('order.a', '{payload}', '{listener}')")
+            writer.execute(end)
+        self.assertCountEqual(self.relay(), "11223")
 
     def test_a_partitioned_table_keeps_its_ids_and_order_with_the_advice(self):
         self.create_partitioned()

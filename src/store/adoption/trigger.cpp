@@ -150,17 +150,20 @@ std::string unless_copy_for_listener(const AdoptedTable& table, const std::strin
         "{2}END IF;\nEND;\n",
         content, listener, statements);
   }
-  // These variables outlive the transaction, so they expire instead.
+  // These variables outlive the transaction, so they expire instead. MySQL guesses the character
+  // set of one that is not set yet, so they hold only digits and are compared as bytes.
   return fmt::format(
-      "SET @postrider_content = unhex(sha2({0}, 256)), @postrider_listener = unhex(sha2({1}, 256));"
-      "\nIF left(@postrider_seen, 32) = @postrider_content\n"
-      "  AND locate(@postrider_listener, @postrider_seen) = 0\n"
+      "SET @postrider_content = sha2({content}, 256), @postrider_listener = sha2({listener}, 256);"
+      "\nIF locate({content_hash}, {seen}) = 1 AND locate({listener_hash}, {seen}) = 0\n"
       "  AND unix_timestamp() < @postrider_seen_until THEN\n"
-      "SET @postrider_seen = concat(@postrider_seen, @postrider_listener);\nELSE\n"
-      "SET @postrider_seen = concat(@postrider_content, @postrider_listener),\n"
+      "SET @postrider_seen = concat({seen}, {listener_hash});\nELSE\n"
+      "SET @postrider_seen = concat({content_hash}, {listener_hash}),\n"
       "  @postrider_seen_until = unix_timestamp() + 10;\n"
-      "{2}END IF;\n",
-      content, listener, statements);
+      "{statements}END IF;\n",
+      fmt::arg("content", content), fmt::arg("listener", listener),
+      fmt::arg("content_hash", "CAST(@postrider_content AS BINARY)"),
+      fmt::arg("listener_hash", "CAST(@postrider_listener AS BINARY)"),
+      fmt::arg("seen", "CAST(@postrider_seen AS BINARY)"), fmt::arg("statements", statements));
 }
 
 /// A data-only dump has the events of its rows already. Forwarding the rows would send them again,
