@@ -74,7 +74,7 @@ foreach(test IN LISTS tests)
     set_property(TEST ${test} APPEND PROPERTY FIXTURES_REQUIRED modulith)
   endif()
   # MariaDB rebuilds its graph of all roles at each change of one.
-  if(test MATCHES "^(orm|watch)_test.OnMariadb$")
+  if(test MATCHES "^(identity|orm|watch)_test.OnMariadb$")
     set_property(TEST ${test} PROPERTY RESOURCE_LOCK mariadb_roles)
   endif()
 endforeach()

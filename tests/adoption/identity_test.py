@@ -14,7 +14,7 @@ def kinds(records):
 
 class Identity:
     def create_messages(self):
-        self.sql("""CREATE TABLE app_outbox (n integer PRIMARY KEY, event_id varchar(36), type text, payload text,
+        self.sql("""CREATE TABLE app_outbox (n bigint PRIMARY KEY, event_id varchar(36), type text, payload text,
                       aggregate_id text, sent boolean)""")
         self.assertIn("--map id=event_id", self.adopt("--dry-run", "--map", "order=n"))
         self.assertIn("is the UUID in event_id. A row without one gets", self.adopt("--map", "id=event_id"))
@@ -40,8 +40,50 @@ class Identity:
         self.write(3, "cm5x0")
         (derived,), records = self.logged_relay()
         self.assertEqual(kinds(records), ["ids_derived"])
-        self.assertEqual(self.resend()[0], sorted({ID, other, derived}))
+        self.sql("DELETE FROM app_outbox WHERE n = 2")
+        self.assertEqual(self.resend()[0], sorted({ID, derived}))
         self.assertEqual(self.sql("SELECT count(*) FROM outbox_events"), [(3,)])
+
+    def test_a_row_that_returns_to_an_earlier_content_is_a_new_event(self):
+        tables = {"with_uuid": "id=uuid", "with_version": "id=,version=version", "by_entity": "id=,aggregate_id=uuid",
+                  "unmarked": "id="}
+        self.cli("route", "pause", "all", "--reason", "test")
+        for table, mapping in tables.items():
+            self.sql(f"""CREATE TABLE {table} (n integer PRIMARY KEY, uuid text, type text, payload text,
+                           version integer, created_at bigint, sent boolean)""")
+            self.adopt("--map", mapping, table=table)
+            self.sql(f"INSERT INTO {table} VALUES (1, ?, 'order.{table}', '', 0, 1700000000, true)", ID)
+
+        def rewrite(names):
+            for payload in "ABA":
+                for table in names:
+                    self.sql(f"UPDATE {table} SET payload = ?, version = version + 1, sent = false", payload)
+                self.cli("relay")
+
+        rewrite(tables)  # The events are still on their way.
+        self.cli("route", "resume", "all")
+        self.relay()
+        rewrite(["with_uuid", "with_version", "by_entity"])
+        for table in tables:
+            ids = [each["id"] for each in self.delivered() if each["type"] == f"order.{table}"]
+            self.assertEqual([len(ids), len(set(ids))], [3, 3] if table == "unmarked" else [6, 6], table)
+
+    def test_rows_without_a_uuid_keep_their_ids_in_spite_of_later_rows_of_their_aggregate(self):
+        self.sql("""CREATE TABLE app_outbox (id integer PRIMARY KEY, type text, payload text, aggregate_id text,
+                      created_at bigint, sent boolean)""")
+        self.adopt()
+        self.sql("INSERT INTO app_outbox VALUES " +
+                 ", ".join(f"({n}, 'order.a', '{n % 2}', '7', 1700000000, false)" for n in range(4)))
+        ids = self.relay("id")
+        self.assertEqual(self.resend(), (sorted(ids), ["row_resent"] * 4))
+
+    def test_a_field_is_read_from_json_that_has_odd_escapes_elsewhere(self):
+        self.sql("CREATE TABLE app_outbox (type text, payload text)")
+        self.adopt("--map", "aggregate_id=json:payload.order")
+        payload = r'{"note": "\u0000 \uD83D \ude00 \\", "order": "\\u0000\ud83d\ude00"}'
+        self.sql("INSERT INTO app_outbox VALUES ('order.a', ?)", payload)
+        self.assertEqual([(each["payload"], each["aggregate_id"]) for each in self.relay(None)],
+                         [(payload, "\\u0000\N{GRINNING FACE}")])
 
     def test_rows_of_one_batch_that_share_an_id_are_all_sent(self):
         self.create_messages()
@@ -115,11 +157,22 @@ class OnServer(Identity):
         for statement in re.findall(r"(?m)^  (CREATE .*);$", said):
             self.sql(statement)
 
+    def test_the_relay_role_may_send_a_row_again(self):
+        if self.SCHEME == "postgresql":
+            self.environment["POSTRIDER_RELAY_MARK"] = "cursor"
+        self.create_messages()
+        self.cli("migrate", "--grants")
+        self.sql(f"GRANT SELECT, UPDATE ON app_outbox TO {self.name}_relay")
+        self.write(1)
+        self.act_as(self.login("relay"))
+        self.assertEqual(self.relay("id"), [ID])
+        self.assertEqual(self.resend(), ([ID], ["row_resent"]))
+
     def test_the_rows_of_several_listeners_become_one_event(self):
         self.sql("CREATE TABLE app_outbox (type text, payload text, listener text)")
         self.adopt("--map", "listener=listener")
         writer = self.writer()
-        for rows, end in (("1a", "ROLLBACK"), ("1a 1b 1c 1a 1b 2b 2c", "COMMIT"), ("2b 2c 3a", "COMMIT")):
+        for rows, end in (("1z", "ROLLBACK"), ("1a 1b 1c 1a 1b 2b 2c", "COMMIT"), ("2b 2c 3a", "COMMIT")):
             writer.execute("BEGIN")
             for payload, listener in rows.split():
                 writer.execute(f"INSERT INTO app_outbox VALUES ('order.a', '{payload}', '{listener}')")
@@ -200,6 +253,16 @@ class OnMysqlOrMariadb(OnServer):
         self.sql("""CREATE TABLE app_outbox (event_id char(36) NOT NULL, aggregate_id text, type text, payload text,
                       created_at datetime NOT NULL DEFAULT CURRENT_TIMESTAMP, sent_at datetime,
                       PRIMARY KEY (event_id, created_at)) PARTITION BY KEY (event_id) PARTITIONS 2""")
+
+    def test_a_wait_for_the_aggregate_does_not_split_an_event(self):
+        self.sql("CREATE TABLE app_outbox (type text, payload text, listener text)")
+        self.adopt("--map", "listener=listener")
+        writer = self.writer()
+        writer.execute("SET timestamp = unix_timestamp() - 60")  # The statement began a minute ago.
+        writer.execute("INSERT INTO app_outbox VALUES ('order.a', '1', 'a')")
+        writer.execute("SET timestamp = DEFAULT")
+        writer.execute("INSERT INTO app_outbox VALUES ('order.a', '1', 'b')")
+        self.assertEqual(self.relay(), ["1"])
 
 
 class OnMariadb(OnMysqlOrMariadb, application.Mariadb):

@@ -5,10 +5,13 @@
 /// An id names one content. If the stored event has the row's, an operator is sending the row
 /// again, and it keeps its id so that consumers can skip it. Ids are unique in `outbox_events`, so
 /// the new event takes the place of the stored one, as if that had been purged. A row with other
-/// content must not be skipped, and gets another id.
+/// content must not be skipped, and gets another id. So does a row that has had other content in
+/// between, as far as that is known, because consumers would otherwise stay at that content.
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -42,8 +45,12 @@ class EventIds {
  private:
   Result<void> look_up(const std::vector<EventId>& ids);
   /// Returns `changed` if the row cannot have the id that its event has now.
-  Result<IdRuling> claim(const NewEvent& event, bool id_names_one_row);
-  [[nodiscard]] bool may_reuse_keys() const;
+  Result<IdRuling> claim(const RowEvent& row, bool may_be_repeat);
+  /// Tells whether the aggregate may have a later event that was made from this row.
+  Result<bool> has_later_event(const RowEvent& row, std::int64_t seq);
+  Result<void> read_later_events();
+  [[nodiscard]] bool may_reuse_rows() const;
+  [[nodiscard]] bool is_taken(const EventId& id) const;
 
   SqlSession& session_;
   const AdoptedTable& table_;
@@ -51,6 +58,9 @@ class EventIds {
   IdGenerator& generator_;
   std::map<std::string, std::int64_t> stored_seqs_;  // by id
   std::set<std::string> claimed_;
+  std::size_t compared_events_ = 0;
+  std::vector<SqlValue> repeated_aggregates_;  // of the rows whose derived ids are stored
+  std::optional<SqlAnswer> later_events_;      // seq, id and aggregate; read when first needed
 };
 
 }  // namespace postrider::adoption

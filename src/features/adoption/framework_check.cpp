@@ -52,7 +52,10 @@ class FrameworkCheck {
 
  private:
   Result<void> check_existing_copies(const TableColumn& audience) {
-    preview_.notes.emplace_back("The rows of an event's several listeners become one event.");
+    preview_.notes.emplace_back(
+        "The rows of an event's several listeners become one event if their payloads are equal. If "
+        "an event's JSON differs each time, choose one listener with --map "
+        "filter=COLUMN,filter_value=VALUE.");
     if (preview_.rows_to_send == 0) return {};
     const auto types = POSTRIDER_TRY(list_values(
         row_.text("type"),

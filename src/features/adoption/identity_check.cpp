@@ -59,6 +59,12 @@ Result<void> check_identity(SqlSession& session, const AdoptionPlan& plan,
         "id={0}.",
         other->name));
   }
+  if (!by_trigger && !table.has("version") && !plan.earlier) {
+    preview.notes.emplace_back(
+        "A row that becomes unsent again with the same content keeps its id, so consumers may skip "
+        "it. If the application rewrites rows, name a column that changes each time with --map "
+        "version=COLUMN.");
+  }
   const auto* column = table.column("id");
   if (plan.earlier == plan.record || column == nullptr || column->unique || !may_hold_uuid(*column))
     return {};

@@ -366,6 +366,11 @@ class Previewer {
           fmt::format("The trigger is taken from {}, whose new rows no longer become events.",
                       plan_.trigger_taken_from));
     }
+    if (by_trigger() && table_.has("aggregate_id") && table_.dialect() != SqlDialect::sqlite) {
+      preview_.notes.emplace_back(
+          "The trigger locks the aggregate, so every writer must change its own rows before it "
+          "inserts here, or two can deadlock. With Hibernate, flush first.");
+    }
     if (!by_trigger() || preview_.rows_to_send == 0) return;
     if (table_.dialect() == SqlDialect::mariadb) {
       preview_.notes.emplace_back(

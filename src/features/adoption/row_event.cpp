@@ -72,10 +72,19 @@ std::string event_columns(const AdoptedTable& table, bool may_be_oversized) {
   const auto name = [](const std::string& text) {
     return fmt::format("substr({}, 1, 4096)", text);
   };
+  auto origin = row.creation_time();
+  if (table.has("version")) {
+    const auto version = table.column("version")->kind == ColumnKind::time
+                             ? row.seconds("version")
+                             : row.printable("version");
+    origin = table.dialect() == SqlDialect::sqlite
+                 ? fmt::format("coalesce({}, '') || '/' || coalesce({}, '')", origin, version)
+                 : fmt::format("concat_ws('/', {}, {})", origin, version);
+  }
   const std::array<std::string, row_content_columns> columns{
       row.printable("key"),
       name(row.printable("id")),
-      row.creation_time(),
+      origin,
       name(row.text("type")),
       content(row.text("payload")),
       name(row.text("aggregate_type")),

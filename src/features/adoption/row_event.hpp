@@ -19,7 +19,7 @@ namespace postrider::adoption {
 struct RowEvent {
   NewEvent event;  ///< It has an id.
   std::string key;
-  std::string created_at;
+  std::string created_at;   ///< followed by the column `version`, if there is one
   bool has_own_id = false;  ///< The id is the row's UUID, and otherwise its `derived_id`.
 };
 

@@ -17,7 +17,7 @@ namespace {
 constexpr auto mapped_fields = std::to_array<std::string_view>(
     {"key", "id", "type", "payload", "aggregate_type", "aggregate_id", "headers", "content_type",
      "created_at", "available_at", "order", "sent", "unsent_value", "sent_value", "filter",
-     "filter_value", "time_zone", "listener"});
+     "filter_value", "time_zone", "listener", "version"});
 
 // The fields that add a header come after those.
 constexpr std::string_view header_field_prefix = "header.";

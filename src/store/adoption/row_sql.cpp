@@ -112,8 +112,23 @@ std::string RowSql::read_source(const ValueSource& source, bool as_json) const {
   return fmt::format("{}({}, ';', 1)", postgres ? "split_part" : "substring_index", whole);
 }
 
+// The servers decode all strings of a document to read one, and refuse half a surrogate pair, or on
+// PostgreSQL a zero character. Escaped backslashes get another spelling first, so that each
+// backslash that is left begins an escape.
+std::string RowSql::decodable(const std::string& json) const {
+  if (dialect_ == SqlDialect::sqlite) return json;
+  const bool postgres = dialect_ == SqlDialect::postgres;
+  const auto repaired = fmt::format(
+      "regexp_replace(replace({}, {}, {}), {}, {}{})", json, literal(R"(\\)"), literal("\\u005c"),
+      literal("(?i)\\\\u0000|\\\\ud[89ab]..(?!\\\\ud[c-f])|(?<!\\\\ud[89ab]..)\\\\ud[c-f].."),
+      literal("\\\\ufffd"), postgres ? ", 'g'" : "");
+  if (postgres) return as_text(repaired);
+  return fmt::format("CASE WHEN json_valid({0}) THEN {0} ELSE {1} END", json, as_text(repaired));
+}
+
 std::string RowSql::read_json_field(const ValueSource& source, bool as_json) const {
-  const auto document = read_source({SourceKind::column, source.column, ""}, false);
+  auto document = read_source({SourceKind::column, source.column, ""}, false);
+  if (!as_json) document = decodable(document);  // A payload must not change.
   if (dialect_ == SqlDialect::postgres) {
     return as_text(fmt::format("CAST(nullif({}, '') AS json) {} {}", document,
                                as_json ? "->" : "->>", literal(source.text)));
@@ -199,7 +214,7 @@ std::string RowSql::headers() const {
       "coalesce({}, {})", null_if_no_headers(read_source(table_->sources("headers").front(), true)),
       as_text(literal("{}")));
   // What is not an object stays invalid, and is refused like any such row.
-  if (postgres) return as_text(fmt::format("CAST({} AS jsonb) || {}", own, added));
+  if (postgres) return as_text(fmt::format("CAST({} AS jsonb) || {}", decodable(own), added));
   return fmt::format(
       "CASE WHEN NOT json_valid({0}) THEN {0} WHEN lower(json_type({0})) <> 'object' THEN {0} "
       "ELSE {1} END",

@@ -78,6 +78,7 @@ class RowSql {
   [[nodiscard]] std::string as_text(const std::string& expression) const;
   [[nodiscard]] std::string read_source(const ValueSource& source, bool as_json) const;
   [[nodiscard]] std::string read_json_field(const ValueSource& source, bool as_json) const;
+  [[nodiscard]] std::string decodable(const std::string& json) const;
   [[nodiscard]] std::string header_value(std::string_view field) const;
   [[nodiscard]] std::string iso_time(const TableColumn& column) const;
   [[nodiscard]] bool can_index_order() const;

@@ -103,9 +103,15 @@ std::string aggregate_type_of(const AdoptedTable& table, const RowSql& row, bool
                          : row.literal(short_table_name(table.name())));
 }
 
+/// On MySQL and MariaDB, the id of the last event that a table with listeners has forwarded.
+constexpr std::string_view remembered_event_id =
+    "CAST(@postrider_event AS CHAR CHARACTER SET ascii) COLLATE ascii_bin";
+
 std::string forwarding_insert(const AdoptedTable& table, bool in_trigger) {
   const RowSql row(table, in_trigger ? "NEW" : "t");
-  const auto new_id = new_event_id(table.dialect());
+  const auto id = in_trigger && table.has("listener") && table.dialect() == SqlDialect::mariadb
+                      ? std::string(remembered_event_id)
+                      : forwarded_id(table, row, new_event_id(table.dialect()));
   return fmt::format(
       "INSERT INTO {{schema}}{{prefix}}outbox_events\n"
       "  (id, aggregate_type, aggregate_id, type, {0}, content_type, headers, available_at)\n"
@@ -113,10 +119,10 @@ std::string forwarding_insert(const AdoptedTable& table, bool in_trigger) {
       "  CASE WHEN {2} IS NOT NULL THEN {3} END,\n"
       "  {2},\n  {4},\n  {5},\n  coalesce(nullif({6}, ''), '{7}'),\n"
       "  {8},\n  {9}",
-      has_binary_payload(table) ? "payload_bytes" : "payload", forwarded_id(table, row, new_id),
-      aggregate_id_of(row), aggregate_type_of(table, row, in_trigger), row.text("type"),
-      row.text("payload"), row.text("content_type"), table.default_content_type(),
-      null_if_no_headers(row.headers()), forwarded_time(table, row));
+      has_binary_payload(table) ? "payload_bytes" : "payload", id, aggregate_id_of(row),
+      aggregate_type_of(table, row, in_trigger), row.text("type"), row.text("payload"),
+      row.text("content_type"), table.default_content_type(), null_if_no_headers(row.headers()),
+      forwarded_time(table, row));
 }
 
 /// MySQL has no trigger on `outbox_events`, so this one takes the lock that the clients take. It is
@@ -132,7 +138,7 @@ std::string mysql_aggregate_lock(const AdoptedTable& table) {
 }
 
 /// Spring Modulith writes an event once for each of its listeners, in consecutive rows. The session
-/// remembers the hash of the last row's content, followed by those of the listeners that it has had.
+/// remembers the hash of the last row's content, followed by those of its listeners so far.
 /// A row is a copy if it has that content and another listener. So `statements` also run for an
 /// equal event that is published again, because its first listener is on the list.
 std::string unless_copy_for_listener(const AdoptedTable& table, const std::string& statements) {
@@ -150,16 +156,24 @@ std::string unless_copy_for_listener(const AdoptedTable& table, const std::strin
         "{2}END IF;\nEND;\n",
         content, listener, statements);
   }
-  // These variables outlive the transaction, so they expire instead. MySQL guesses the character
-  // set of one that is not set yet, so they hold only digits and are compared as bytes.
+  // These variables outlive the transaction. So they expire, and count only while the event that
+  // they describe has not been rolled back. Looking for it takes a lock, which is why that comes
+  // last. MySQL guesses the character set of a variable that is not set yet, so the hashes are
+  // digits and are compared as bytes.
   return fmt::format(
       "SET @postrider_content = sha2({content}, 256), @postrider_listener = sha2({listener}, 256);"
-      "\nIF locate({content_hash}, {seen}) = 1 AND locate({listener_hash}, {seen}) = 0\n"
-      "  AND unix_timestamp() < @postrider_seen_until THEN\n"
+      "\nSET @postrider_is_copy = locate({content_hash}, {seen}) = 1\n"
+      "  AND locate({listener_hash}, {seen}) = 0 AND unix_timestamp() < @postrider_seen_until;\n"
+      "IF @postrider_is_copy THEN\n"
+      "SET @postrider_is_copy = EXISTS (\n"
+      "  SELECT 1 FROM {{prefix}}outbox_events AS e WHERE e.id = {event});\nEND IF;\n"
+      "IF @postrider_is_copy THEN\n"
       "SET @postrider_seen = concat({seen}, {listener_hash});\nELSE\n"
-      "SET @postrider_seen = concat({content_hash}, {listener_hash}),\n"
-      "  @postrider_seen_until = unix_timestamp() + 10;\n"
-      "{statements}END IF;\n",
+      "SET @postrider_seen = concat({content_hash}, {listener_hash}), @postrider_event = {id};\n"
+      "{statements}END IF;\n"
+      "SET @postrider_seen_until = unix_timestamp(sysdate()) + 10;\n",
+      fmt::arg("event", remembered_event_id),
+      fmt::arg("id", forwarded_id(table, row, new_event_id(table.dialect()))),
       fmt::arg("content", content), fmt::arg("listener", listener),
       fmt::arg("content_hash", "CAST(@postrider_content AS BINARY)"),
       fmt::arg("listener_hash", "CAST(@postrider_listener AS BINARY)"),
@@ -266,6 +280,7 @@ bool ForwardingTrigger::is_outdated(const AdoptedTable& adopted) const {
          (adopted.has_large_objects() && lacks("lo_get")) ||
          (has_binary_payload(adopted) && lacks("payload_bytes")) ||
          (adopted.dialect() == SqlDialect::postgres && lacks("postrider.import")) ||
+         (adopted.dialect() == SqlDialect::postgres && !lacks("->>") && lacks("u005c")) ||
          (adopted.dialect() == SqlDialect::sqlite && lacks("changes()"));
 }
 
