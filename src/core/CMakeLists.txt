@@ -29,6 +29,7 @@ postrider_library(core
     outcome_rules.hpp
     poll_pace.hpp poll_pace.cpp
     purge_plan.hpp purge_plan.cpp
+    read_ahead.hpp read_ahead.cpp
     reading.hpp reading.cpp
     receiver_core.hpp receiver_core.cpp
     relay_core.hpp relay_core.cpp

@@ -13,6 +13,9 @@ namespace {
 constexpr milliseconds backlog_scan_interval{10};
 // Further due messages are left in the database, where a scan finds them.
 constexpr std::size_t max_due_in_memory = 2 * Scan::limit;
+// Busy handlers let this many acknowledgements gather, for at most this long.
+constexpr std::size_t acknowledgement_batch = 32;
+constexpr milliseconds max_acknowledgement_delay{100};
 
 }  // namespace
 
@@ -44,6 +47,7 @@ void ReceiverCore::deliver(Arrival arrival, bool store_only) {
   auto& item = items_.emplace_back();
   item.key = key;
   item.store_only = store_only;
+  item.may_look_up = reads_ahead_ && !store_only && ReadAhead::suits(arrival);
   // Messages of one key are stored in order, but beside a running handler of that key.
   if (store_only && !item.key.empty()) item.key.insert(0, 1, '\n');
   item.work.subject = std::make_shared<const Arrival>(std::move(arrival));
@@ -51,6 +55,7 @@ void ReceiverCore::deliver(Arrival arrival, bool store_only) {
 
 template <class Predicate>
 void ReceiverCore::revoke_if(Predicate is_revoked) {
+  read_ahead_.forget_all();
   std::erase_if(acknowledgements_, is_revoked);
   for (auto item = items_.begin(); item != items_.end();) {
     const auto* message = item->message();
@@ -89,7 +94,35 @@ std::optional<Work> ReceiverCore::start(Instant now) {
            !(handing_over_ || (storing_ > 0 && running_keys_.contains('\n' + item.key)));
   });
   if (next == items_.end() || (next->alone && running_ > 0)) return std::nullopt;
-  return run(*next);
+  return next->message() != nullptr ? start_delivered(next, now) : run(*next);
+}
+
+std::optional<Work> ReceiverCore::start_delivered(Items::iterator item, Instant now) {
+  const auto& arrival = *std::get<Work::Delivered>(item->work.subject);
+  if (!read_ahead_.covers(arrival, now)) {
+    if (read_ahead_.is_reading()) return std::nullopt;
+    // In an outage the message itself is the probe.
+    if (item->may_look_up && database_.healthy()) return start_lookup(item, now);
+  }
+  item->may_look_up = false;
+  auto work = run(*item);
+  work.is_clear = read_ahead_.take(arrival, now);
+  return work;
+}
+
+Work ReceiverCore::start_lookup(Items::iterator first, Instant now) {
+  Lookup lookup;
+  for (auto item = first; item != items_.end() && lookup.messages.size() < Lookup::limit; ++item) {
+    if (!item->may_look_up) continue;
+    const auto& arrival = std::get<Work::Delivered>(item->work.subject);
+    if (!read_ahead_.covers(*arrival, now)) lookup.messages.push_back(arrival);
+  }
+  // It starts next even if the answer is already too old, so that a slow database makes progress.
+  first->may_look_up = false;
+  read_ahead_.begin(lookup, now);
+  auto& item = items_.emplace_front();
+  item.work.subject = std::move(lookup);
+  return run(item);
 }
 
 std::optional<Work> ReceiverCore::start_storing(Instant now) {
@@ -135,18 +168,28 @@ void ReceiverCore::plan_scan(Instant now) {
 }
 
 bool ReceiverCore::finish(std::uint64_t number, const std::vector<DueMessage>& due, Instant now,
-                          const ScanProgress& progress) {
+                          const ScanProgress& progress, const Findings& findings) {
   const auto item = end_run(number);
+  note_findings(item->work, findings);
   if (const auto* message = item->message(); message != nullptr && !item->revoked) {
+    if (acknowledgements_.empty()) acknowledge_by_ = now + max_acknowledgement_delay;
+    if (item->store_only) acknowledge_by_ = now;  // The sender of a webhook waits for it.
     acknowledgements_.push_back(message->tag);
   }
   if (std::holds_alternative<Scan>(item->work.subject)) {
     scan_at_ = now + (progress.more ? backlog_scan_interval : options_->poll_interval);
     scan_cursor_ = progress.cursor;
+    reads_ahead_ = progress.reads_ahead;
   }
   erase(item);
   add_due(due, now);
   return database_.succeed();
+}
+
+void ReceiverCore::note_findings(const Work& work, const Findings& findings) {
+  if (std::holds_alternative<Lookup>(work.subject)) read_ahead_.end(findings.clear);
+  if (const auto* delivered = std::get_if<Work::Delivered>(&work.subject))
+    read_ahead_.note_finished(**delivered, findings.processed);
 }
 
 void ReceiverCore::add_due(const std::vector<DueMessage>& due, Instant now) {
@@ -159,6 +202,7 @@ void ReceiverCore::add_due(const std::vector<DueMessage>& due, Instant now) {
       return;
     }
     if (!due_ids_.insert(message.id).second) continue;
+    read_ahead_.note_stored(message.ordering_key);
     const auto item = items_.emplace(first_delivered);
     item->work.subject = message;
     item->key = message.ordering_key;
@@ -167,7 +211,12 @@ void ReceiverCore::add_due(const std::vector<DueMessage>& due, Instant now) {
 }
 
 bool ReceiverCore::fail(std::uint64_t number, Instant now) {
-  if (const auto item = end_run(number); item->is_abandoned()) erase(item);
+  const auto item = end_run(number);
+  const bool is_lookup = std::holds_alternative<Lookup>(item->work.subject);
+  if (is_lookup) read_ahead_.end({});
+  // The failed work may have stored its message.
+  read_ahead_.forget_all();
+  if (is_lookup || item->is_abandoned()) erase(item);
   return database_.fail(now);
 }
 
@@ -195,10 +244,17 @@ std::vector<MessageTag> ReceiverCore::take_acknowledgements() {
   return std::exchange(acknowledgements_, {});
 }
 
+bool ReceiverCore::gathers_acknowledgements(Instant now) const {
+  const bool busy = running_ >= options_->concurrency && held_ >= 2 * options_->concurrency;
+  return busy && !stopping_ && !handing_over_ && !acknowledgements_.empty() &&
+         acknowledgements_.size() < acknowledgement_batch && now < acknowledge_by_;
+}
+
 Instant ReceiverCore::next_look(Instant now) const {
   const Instant at = database_.healthy() ? scan_at_.value_or(now) : database_.retry_at();
   // What is overdue waits for running work, whose end is a reason to look by itself.
-  return at > now ? at : now + options_->poll_interval;
+  const Instant next = at > now ? at : now + options_->poll_interval;
+  return gathers_acknowledgements(now) ? std::min(next, acknowledge_by_) : next;
 }
 
 }  // namespace postrider::core

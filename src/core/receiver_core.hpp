@@ -21,6 +21,7 @@
 
 #include "core/arrival.hpp"
 #include "core/outage.hpp"
+#include "core/read_ahead.hpp"
 
 namespace postrider::core {
 
@@ -42,13 +43,21 @@ struct Scan {
 struct ScanProgress {
   bool more = false;  ///< at once
   std::string cursor = {};
+  bool reads_ahead = false;  ///< the store can answer a `Lookup`
+};
+
+/// What a piece of work means for the messages that wait.
+struct Findings {
+  bool processed = false;              ///< its message has had its effect
+  std::vector<MessageTag> clear = {};  ///< the answer to a `Lookup`
 };
 
 struct Work {
   using Delivered = std::shared_ptr<const Arrival>;
 
   std::uint64_t number = 0;
-  std::variant<Scan, DueMessage, Delivered> subject;
+  std::variant<Scan, DueMessage, Delivered, Lookup> subject;
+  bool is_clear = false;  ///< see read_ahead.hpp
 };
 
 class ReceiverCore {
@@ -71,10 +80,13 @@ class ReceiverCore {
   [[nodiscard]] std::optional<Work> start_storing(Instant now);
   /// The work has committed, and has found `due`. True when this ends an outage of the database.
   bool finish(std::uint64_t number, const std::vector<DueMessage>& due, Instant now,
-              const ScanProgress& progress = {});
+              const ScanProgress& progress = {}, const Findings& findings = {});
   /// The database failed; the work keeps its place. True when this begins an outage.
   bool fail(std::uint64_t number, Instant now);
   [[nodiscard]] std::vector<MessageTag> take_acknowledgements();
+  /// True while acknowledging and fetching should wait, so that each serves a batch of messages.
+  /// That is only so while all handlers are busy and have their next messages.
+  [[nodiscard]] bool gathers_acknowledgements(Instant now) const;
 
   /// The broker waits to give messages to another consumer. No delivered message starts meanwhile.
   void begin_handover() { handing_over_ = true; }
@@ -97,6 +109,7 @@ class ReceiverCore {
     bool store_only = false;
     bool running = false;
     bool revoked = false;
+    bool may_look_up = false;  ///< false once it has caused a lookup or has run
 
     /// Null unless it was delivered by the broker.
     [[nodiscard]] const IncomingMessage* message() const;
@@ -106,7 +119,10 @@ class ReceiverCore {
 
   void plan_scan(Instant now);
   [[nodiscard]] bool may_use_database(std::size_t running, Instant now) const;
+  [[nodiscard]] std::optional<Work> start_delivered(Items::iterator item, Instant now);
+  [[nodiscard]] Work start_lookup(Items::iterator first, Instant now);
   [[nodiscard]] Work run(Item& item);
+  void note_findings(const Work& work, const Findings& findings);
   void add_due(const std::vector<DueMessage>& due, Instant now);
   [[nodiscard]] Items::iterator end_run(std::uint64_t number);
   Items::iterator erase(Items::iterator item);
@@ -119,6 +135,8 @@ class ReceiverCore {
   std::set<std::string> running_keys_;
   std::set<std::int64_t> due_ids_;
   std::vector<MessageTag> acknowledgements_;
+  Instant acknowledge_by_;
+  ReadAhead read_ahead_;
   std::optional<Instant> scan_at_ = Instant();  // nothing while a scan is among the items
   std::uint64_t last_number_ = 0;
   std::string scan_cursor_;
@@ -126,6 +144,7 @@ class ReceiverCore {
   std::size_t storing_ = 0;
   std::size_t held_ = 0;
   std::size_t held_bytes_ = 0;
+  bool reads_ahead_ = false;
   bool running_alone_ = false;
   bool handing_over_ = false;
   bool stopping_ = false;

@@ -1,11 +1,15 @@
 #include "engine/inbox_processor.hpp"
 
+#include <cstddef>
 #include <exception>
+#include <map>
 #include <utility>
 #include <variant>
 
 #include <postrider/handlers.hpp>
 
+#include "base/assert.hpp"
+#include "base/try.hpp"
 #include "base/utf8.hpp"
 #include "values/inbox_source.hpp"
 
@@ -97,6 +101,31 @@ Result<InboxResult> claim_unless_received_before(InboxStore& store, const core::
   return claimed ? *claimed : store.claim(receipt);
 }
 
+/// Each source of receipts needs a statement. The messages of further sources are not looked up.
+constexpr std::size_t max_lookup_sources = 8;
+
+/// Adds a receipt of `arrival` to the lookup for its source. Returns false if there is no room.
+bool add_to_lookup(std::map<std::string, InboxLookup>& lookups, const core::Arrival& arrival,
+                   const InboxMessage& receipt) {
+  auto lookup = lookups.find(receipt.source);
+  if (lookup == lookups.end()) {
+    if (lookups.size() == max_lookup_sources) return false;
+    InboxLookup first{receipt.consumer, arrival.identity.source, arrival.place.queue,
+                      receipt.source};
+    lookup = lookups.emplace(receipt.source, std::move(first)).first;
+  }
+  lookup->second.ids.push_back(receipt.message_id);
+  if (const auto& key = arrival.place.ordering_key; !key.empty())
+    lookup->second.keys.push_back(key);
+  return true;
+}
+
+bool has_trace(const InboxTraces& traces, const core::Arrival& arrival) {
+  return traces.ids.contains(arrival.identity.message_id) ||
+         traces.keys.contains(arrival.place.ordering_key) ||
+         (arrival.former_receipt && traces.ids.contains(arrival.former_receipt->message_id));
+}
+
 }  // namespace
 
 core::Arrival arrival_of(IncomingMessage message, const ReceiverOptions& options) {
@@ -122,9 +151,17 @@ Result<WorkReport> InboxProcessor::run(const core::Work& work) {
     if (!connected) return connected.error();
     store_ = std::move(connected).value();
   }
-  auto report = std::visit([&](const auto& subject) { return process(subject); }, work.subject);
+  auto report = process(work);
   if (!report) store_.reset();
   return report;
+}
+
+Result<WorkReport> InboxProcessor::process(const core::Work& work) {
+  if (const auto* arrival = std::get_if<core::Work::Delivered>(&work.subject))
+    return settle({.arrival = **arrival, .is_clear = work.is_clear});
+  if (const auto* due = std::get_if<core::DueMessage>(&work.subject)) return process(*due);
+  if (const auto* lookup = std::get_if<core::Lookup>(&work.subject)) return process(*lookup);
+  return process(std::get<core::Scan>(work.subject));
 }
 
 Result<WorkReport> InboxProcessor::process(const core::Scan& scan) {
@@ -134,7 +171,7 @@ Result<WorkReport> InboxProcessor::process(const core::Scan& scan) {
   });
   if (!found) return found.error();
   WorkReport report;
-  report.scan = {found->more, found->cursor};
+  report.scan = {found->more, found->cursor, read_ahead_store() != nullptr};
   for (const auto& entry : found->due) {
     report.due.push_back(
         {entry.id, entry.place.ordering_key, entry.failure_code == inbox_code::unfinished});
@@ -142,8 +179,29 @@ Result<WorkReport> InboxProcessor::process(const core::Scan& scan) {
   return report;
 }
 
-Result<WorkReport> InboxProcessor::process(const core::Work::Delivered& arrival) {
-  return settle({*arrival});
+Result<WorkReport> InboxProcessor::process(const core::Lookup& lookup) {
+  auto* const store = read_ahead_store();
+  POSTRIDER_ASSERT(store != nullptr);
+  std::map<std::string, InboxLookup> by_source;
+  std::vector<const core::Arrival*> asked;
+  for (const auto& arrival : lookup.messages) {
+    const auto& former = arrival->former_receipt;
+    if (add_to_lookup(by_source, *arrival, arrival->receipt()) &&
+        (!former || add_to_lookup(by_source, *arrival, *former))) {
+      asked.push_back(arrival.get());
+    }
+  }
+  InboxTraces traces;
+  for (const auto& each : by_source) {
+    auto found = POSTRIDER_TRY(store->find_traces(each.second));
+    traces.ids.merge(found.ids);
+    traces.keys.merge(found.keys);
+  }
+  WorkReport report;
+  for (const auto* arrival : asked) {
+    if (!has_trace(traces, *arrival)) report.findings.clear.push_back(arrival->message.tag);
+  }
+  return report;
 }
 
 Result<WorkReport> InboxProcessor::process(const core::DueMessage& due) {
@@ -179,6 +237,7 @@ Result<WorkReport> InboxProcessor::settle(Subject subject) {
   WorkReport report;
   report.message_id = arrival.identity.message_id;
   if (arrival.event) report.type = arrival.event->type;
+  report.findings.processed = outcome->kind == Kind::processed;
   if (outcome->settled()) {
     report.result =
         outcome->kind == Kind::processed ? InboxResult::processed : InboxResult::duplicate;
@@ -197,6 +256,7 @@ Result<InboxOutcome> InboxProcessor::attempt(Subject& subject) {
   for (int repeats = 0; repeats <= most_repeats; ++repeats) {
     auto outcome = attempt_once(subject);
     store_->roll_back();
+    subject.is_clear = false;
     const bool contended =
         outcome ? outcome->kind == Kind::contention : is_contention(outcome.error());
     if (!contended) return outcome;
@@ -226,8 +286,10 @@ Result<InboxOutcome> InboxProcessor::attempt_once(Subject& subject) {
 
 Result<InboxOutcome> InboxProcessor::admit_and_handle(Subject& subject) {
   const auto& arrival = subject.arrival;
+  if (subject.is_clear) read_ahead_store()->expect_new(*arrival.event);
   // Before the checks, as it waits for another receiver that has the message in a transaction.
-  const auto claimed = claim_unless_received_before(*store_, arrival);
+  const auto claimed = subject.is_clear ? store_->claim(arrival.receipt())
+                                        : claim_unless_received_before(*store_, arrival);
   if (!claimed && is_other_content(claimed.error())) {
     return explained(Kind::content_conflict,
                      "Another message with this id was processed before. Make the sender's ids "
@@ -246,6 +308,7 @@ Result<InboxOutcome> InboxProcessor::admit_and_handle(Subject& subject) {
 }
 
 Result<core::Obstacle> InboxProcessor::find_obstacle(Subject& subject) {
+  if (subject.is_clear) return core::Obstacle();
   const auto& arrival = subject.arrival;
   const auto* stored = subject.stored;
   const auto line = line_of(subject);
@@ -312,6 +375,10 @@ Result<void> InboxProcessor::defer(Subject& subject, const InboxVerdict& verdict
 
 Result<InboxLine> InboxProcessor::line_of(const Subject& subject) {
   return store_->line(subject.arrival.identity, subject.arrival.place, options_->halt_on_failure);
+}
+
+ReadAheadStore* InboxProcessor::read_ahead_store() const {
+  return dynamic_cast<ReadAheadStore*>(store_.get());
 }
 
 }  // namespace postrider::engine

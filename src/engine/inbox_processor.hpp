@@ -5,6 +5,7 @@
 ///   delivered   {receipt, checks, handler}; if that is rolled back: {insert the row}
 ///   stored      {count the attempt}, {lock, receipt, checks, handler, delete the row};
 ///               if that is rolled back: {update the row}
+///   lookup      one read, after which a clear message skips the checks; see core/read_ahead.hpp
 ///
 /// A handler's failure counts only if the same connection can then record it. That is what tells a
 /// bad message from a database that is down, whatever error the handler has made of it.
@@ -20,6 +21,7 @@
 
 #include "core/inbox_verdict.hpp"
 #include "core/receiver_core.hpp"
+#include "values/inbox_lookup.hpp"
 
 namespace postrider::engine {
 
@@ -34,6 +36,7 @@ struct WorkReport {
   std::optional<InboxVerdict> verdict;  ///< the message is stored
   std::vector<core::DueMessage> due;
   core::ScanProgress scan = {};
+  core::Findings findings = {};
 };
 
 class InboxProcessor {
@@ -52,10 +55,12 @@ class InboxProcessor {
     const StoredMessage* stored = nullptr;  ///< as it was before this attempt was counted
     bool has_line = false;                  ///< its line has stored messages
     std::optional<std::int64_t> next = {};  ///< the stored message whose turn it is now
+    bool is_clear = false;                  ///< only during its first transaction
   };
 
+  Result<WorkReport> process(const core::Work& work);
   Result<WorkReport> process(const core::Scan& scan);
-  Result<WorkReport> process(const core::Work::Delivered& arrival);
+  Result<WorkReport> process(const core::Lookup& lookup);
   Result<WorkReport> process(const core::DueMessage& due);
 
   Result<WorkReport> settle(Subject subject);
@@ -68,6 +73,8 @@ class InboxProcessor {
   Result<void> wake_head(Subject& subject, const InboxLine& line);
   Result<void> defer(Subject& subject, const InboxVerdict& verdict);
   Result<InboxLine> line_of(const Subject& subject);
+  /// Null if the store cannot read ahead.
+  [[nodiscard]] ReadAheadStore* read_ahead_store() const;
 
   template <class Body>
   auto in_transaction(Body body) -> decltype(body());

@@ -106,7 +106,7 @@ class Receiver::Impl {
   void acknowledge();
   void connect(Instant until, const std::stop_token& stop);
   void hand_over();
-  Result<void> receive(Instant until);
+  Result<void> receive(Room room, Instant until);
   Result<void> measure_lag();
   void admit(ConsumerBatch batch);
   void lose_broker(const Error& error);
@@ -157,12 +157,15 @@ Result<void> Receiver::Impl::run(const std::stop_token& stop) {
     collect_answers();
     const auto now = clock_->steady();
     start_work(now);
-    acknowledge();
+    // The broker counts a message until it is acknowledged, so fetching waits as well.
+    const bool gathers = core_.gathers_acknowledgements(now);
+    if (!gathers) acknowledge();
     if (core_.stopped()) break;
     hand_over();
     if (!open_) {
       connect(core_.next_look(now), stop);
-    } else if (auto received = receive(core_.next_look(now)); !received) {
+    } else if (auto received = receive(gathers ? Room() : core_.room(), core_.next_look(now));
+               !received) {
       lose_broker(received.error());
     }
   }
@@ -176,7 +179,8 @@ void Receiver::Impl::collect_answers() {
     const auto answer = lane.calls.take_answer();
     if (!answer) continue;
     if (const auto& report = *answer) {
-      const bool recovered = core_.finish(lane.work, report->due, clock_->steady(), report->scan);
+      const bool recovered =
+          core_.finish(lane.work, report->due, clock_->steady(), report->scan, report->findings);
       if (recovered) tell(notice_of(NoticeKind::store_recovered));
       record(*report);
     } else {
@@ -240,7 +244,7 @@ void Receiver::Impl::connect(Instant until, const std::stop_token& stop) {
   if (!opened) lose_broker(opened.error());
 }
 
-Result<void> Receiver::Impl::receive(Instant until) {
+Result<void> Receiver::Impl::receive(Room room, Instant until) {
   if (const auto interval = consumer_->traits().progress_interval; interval > milliseconds(0)) {
     if (const auto now = clock_->steady(); now >= progress_at_) {
       progress_at_ = now + interval;
@@ -248,7 +252,7 @@ Result<void> Receiver::Impl::receive(Instant until) {
     }
     until = std::min(until, progress_at_);
   }
-  auto batch = consumer_->poll(core_.room(), Deadline::after(time_until(until)));
+  auto batch = consumer_->poll(room, Deadline::after(time_until(until)));
   if (!batch) return batch.error();
   if (broker_.succeed()) tell(notice_of(NoticeKind::source_recovered));
   admit(std::move(batch).value());

@@ -8,8 +8,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/assert.hpp"
 #include "base/mutex.hpp"
 #include "receive/kept_results.hpp"
+#include "values/handler_receipts.hpp"
+#include "values/inbox_lookup.hpp"
 
 namespace postrider::receive {
 namespace {
@@ -35,15 +38,40 @@ class RunningMessages {
   std::set<std::pair<std::string, std::string>> ids_ POSTRIDER_GUARDED_BY(mutex_);
 };
 
-class DetachedInbox final : public InboxStore {
+/// The types of messages whose handlers commit their own receipts to the receiver's database.
+class ReceiptWriters {
+ public:
+  [[nodiscard]] bool contains(const std::string& type) const {
+    const MutexLock lock(mutex_);
+    return types_.contains(type);
+  }
+  void add(const std::string& type) {
+    const MutexLock lock(mutex_);
+    if (types_.size() == max_types) types_.clear();
+    types_.insert(type);
+  }
+  void remove(const std::string& type) {
+    const MutexLock lock(mutex_);
+    types_.erase(type);
+  }
+
+ private:
+  static constexpr std::size_t max_types = 1'000;
+
+  mutable Mutex mutex_;
+  std::set<std::string> types_ POSTRIDER_GUARDED_BY(mutex_);
+};
+
+class DetachedInbox final : public InboxStore, public ReadAheadStore {
  public:
   DetachedInbox(std::unique_ptr<InboxOperations> database, DeliveryHandler handler,
                 std::shared_ptr<RunningMessages> running, std::shared_ptr<KeptResults> kept,
-                milliseconds timeout)
+                std::shared_ptr<ReceiptWriters> writers, milliseconds timeout)
       : database_(std::move(database)),
         handler_(std::move(handler)),
         running_(std::move(running)),
         kept_(std::move(kept)),
+        writers_(std::move(writers)),
         timeout_(timeout) {}
   ~DetachedInbox() override { end_attempt(); }
   DetachedInbox(const DetachedInbox&) = delete;
@@ -56,10 +84,20 @@ class DetachedInbox final : public InboxStore {
   }
   void roll_back() noexcept override { end_attempt(); }
 
+  Result<InboxTraces> find_traces(const InboxLookup& lookup) override {
+    auto* const reader = dynamic_cast<InboxTraceReader*>(database_.get());
+    POSTRIDER_ASSERT(reader != nullptr);
+    return reader->find_traces(lookup, Deadline::after(timeout_));
+  }
+  void expect_new(const ReceivedEvent& event) override {
+    handler_checks_ = writers_->contains(event.type);
+  }
+
   Result<InboxResult> claim(const InboxMessage& identity) override {
     if (!running_->enter(identity)) return try_again();
     claimed_ = identity;
     if (auto written = write_kept_results(); !written) return written.error();
+    if (handler_checks_) return InboxResult::processed;
     const auto known = database_->has_receipt(identity, Deadline::after(timeout_));
     if (!known) return known.error();
     return *known ? InboxResult::duplicate : InboxResult::processed;
@@ -81,7 +119,12 @@ class DetachedInbox final : public InboxStore {
     };
     auto outcome =
         handler_({event, claimed_.value(), failed, [this] { renew_lease(); }, reaches_database});
-    handled_ = outcome && outcome->kind == JobOutcome::Kind::done;
+    if (!outcome) return outcome;
+    if (outcome->kind == JobOutcome::Kind::done) {
+      handled_ = !has_written_receipt(event.type, *outcome);
+    } else if (handler_checks_ && outcome->code == inbox_code::content_conflict) {
+      return try_again();  // Our own check sets such a message aside, so that it blocks nothing.
+    }
     return outcome;
   }
   Result<void> handle(const ReceivedEvent& /*event*/) override {
@@ -167,6 +210,19 @@ class DetachedInbox final : public InboxStore {
     return *std::move(result);
   }
 
+  /// The first such result of a type is checked, because its handler may use another database.
+  bool has_written_receipt(const std::string& type, const JobOutcome& success) {
+    if (success.code != receipt_written_code) {
+      writers_->remove(type);
+      return false;
+    }
+    if (writers_->contains(type)) return true;
+    const auto known = database_->has_receipt(claimed_.value(), Deadline::after(timeout_));
+    if (!known || !*known) return false;
+    writers_->add(type);
+    return true;
+  }
+
   /// If the last handler wrote its own receipt, one query for this one's replaces a transaction.
   bool finds_handlers_receipt() {
     if (!handler_wrote_receipt_) return false;
@@ -230,17 +286,20 @@ class DetachedInbox final : public InboxStore {
     claimed_.reset();
     locked_.reset();
     handled_ = false;
+    handler_checks_ = false;
   }
 
   const std::unique_ptr<InboxOperations> database_;
   const DeliveryHandler handler_;
   const std::shared_ptr<RunningMessages> running_;
   const std::shared_ptr<KeptResults> kept_;
+  const std::shared_ptr<ReceiptWriters> writers_;
   const milliseconds timeout_;
   std::optional<InboxMessage> claimed_;
   std::optional<InboxEntry> locked_;
   bool handled_ = false;  // the receipt of `claimed_` has yet to be written
   bool handler_wrote_receipt_ = false;
+  bool handler_checks_ = false;  // the handler alone looks for the receipt of `claimed_`
 };
 
 }  // namespace
@@ -254,10 +313,10 @@ InboxStoreFactory detached_inbox(std::function<std::unique_ptr<InboxOperations>(
                                  std::function<DeliveryHandler()> make_handler,
                                  milliseconds store_timeout) {
   return [connect = std::move(connect), make_handler = std::move(make_handler), store_timeout,
-          running = std::make_shared<RunningMessages>(),
-          kept = std::make_shared<KeptResults>()]() -> Result<std::unique_ptr<InboxStore>> {
-    return {
-        std::make_unique<DetachedInbox>(connect(), make_handler(), running, kept, store_timeout)};
+          running = std::make_shared<RunningMessages>(), kept = std::make_shared<KeptResults>(),
+          writers = std::make_shared<ReceiptWriters>()]() -> Result<std::unique_ptr<InboxStore>> {
+    return {std::make_unique<DetachedInbox>(connect(), make_handler(), running, kept, writers,
+                                            store_timeout)};
   };
 }
 

@@ -7,6 +7,8 @@
 ///
 /// - `claim` only looks for the receipt, which is written after the handler has succeeded.
 ///   If that fails, the result is kept in memory and the handler does not run again.
+/// - Once the handler of a type is known to commit its own receipts, neither is needed for a clear
+///   message: its result says that the receipt is written, and it would find a copy itself.
 /// - `take` leases a stored message by moving its due time, and the lease is renewed while the
 ///   handler runs. Other receivers leave the message alone meanwhile.
 ///

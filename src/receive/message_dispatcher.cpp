@@ -174,7 +174,13 @@ bool MessageDispatcher::await_database(milliseconds least, const Delivery& deliv
 void MessageDispatcher::shut_down() {
   const MutexLock lock(mutex_);
   stop_at_ = system_clock().steady() + (stop_at_ ? milliseconds(0) : options_.grace);
+  wake_all();
+}
+
+void MessageDispatcher::wake_all() {
   changed_.notify_all();
+  for (const auto& each : running_)
+    each.second.changed->notify_one();
 }
 
 std::optional<Error> MessageDispatcher::failure() {
@@ -219,6 +225,7 @@ void MessageDispatcher::collect_reports() {
       if (attempt == running_.end()) continue;  // It was stuck, and has been given up.
       if (std::holds_alternative<WorkerDeath>(report.end)) suspect_all();
       attempt->second.report = std::move(report);
+      attempt->second.changed->notify_one();
     }
     changed_.notify_all();
   }
@@ -256,7 +263,8 @@ std::optional<RunnerReport> MessageDispatcher::await_report(const DispatchId& id
     const auto due =
         attempt.kill_at.value_or(std::min(attempt.deadline, stop_at_.value_or(Instant::max())));
     if (now < due) {
-      changed_.wait_for(mutex_, std::chrono::ceil<milliseconds>(std::min(due, until) - now));
+      attempt.changed->wait_for(mutex_,
+                                std::chrono::ceil<milliseconds>(std::min(due, until) - now));
     } else if (attempt.kill_at) {
       attempt.kill_at = Instant::max();
       attempt.stuck = traits_.restarts_when_stuck;
@@ -319,7 +327,7 @@ bool MessageDispatcher::gives_up() {
     return false;
   }
   stop_at_ = now;
-  changed_.notify_all();
+  wake_all();
   if (options_.request_shutdown) options_.request_shutdown();
   return true;
 }

@@ -69,6 +69,8 @@ class MessageDispatcher final : public AttemptDesk {
     std::optional<RunnerReport> report = {};
     bool started = true;
     bool recalled = false;
+    /// Each attempt has its own, so that a result wakes only one thread.
+    std::unique_ptr<Condition> changed = std::make_unique<Condition>();
   };
 
   void collect_reports();
@@ -79,6 +81,7 @@ class MessageDispatcher final : public AttemptDesk {
   void wait_in_line(const DispatchId& id, Running& attempt, Instant now) POSTRIDER_REQUIRES(mutex_);
   /// Returns false if the receiver is shutting down.
   [[nodiscard]] bool await_database(milliseconds least, const Delivery& delivery);
+  void wake_all() POSTRIDER_REQUIRES(mutex_);
   void suspect_all() POSTRIDER_REQUIRES(mutex_);
   void note_stuck(const Delivery& delivery) POSTRIDER_REQUIRES(mutex_);
   /// Whether the receiver is shutting down, which this begins if the handlers can do no more work.

@@ -12,8 +12,10 @@ postrider_library(values
     event_bytes.hpp
     event_template.hpp event_template.cpp
     field_deny_list.cpp
+    handler_receipts.hpp
     handlers.cpp
     idempotency_key.cpp
+    inbox_lookup.hpp
     inbox_message.cpp
     inbox_source.hpp
     job.cpp

@@ -50,7 +50,14 @@ class ReceiverCoreTest : public ::testing::Test {
       auto& name = names.emplace_back("scan");
       if (const auto* due = std::get_if<DueMessage>(&work->subject)) name = std::to_string(due->id);
       if (const auto* one = std::get_if<Work::Delivered>(&work->subject)) name = (*one)->event->id;
+      if (const auto* lookup = std::get_if<Lookup>(&work->subject)) {
+        name = "lookup";
+        looked_up_.clear();
+        for (const auto& each : lookup->messages)
+          looked_up_.push_back(each->message.tag);
+      }
       numbers_[name] = work->number;
+      if (work->is_clear) name += " clear";
     }
     return names;
   }
@@ -64,7 +71,140 @@ class ReceiverCoreTest : public ::testing::Test {
   Instant now_;
   std::uint64_t tags_ = 0;
   std::map<std::string, std::uint64_t> numbers_;
+  std::vector<MessageTag> looked_up_;
 };
+
+class ReadAheadTest : public ReceiverCoreTest {
+ protected:
+  ReadAheadTest() {
+    now_ += options_.poll_interval;
+    EXPECT_THAT(start_all(), ElementsAre("scan"));
+    core_.finish(numbers_.at("scan"), {}, now_, {.reads_ahead = true});
+  }
+
+  void find_nothing() { core_.finish(numbers_.at("lookup"), {}, now_, {}, {.clear = looked_up_}); }
+  void look_up() {
+    EXPECT_THAT(start_all(), ElementsAre("lookup"));
+    find_nothing();
+  }
+  void process(const std::string& name) {
+    core_.finish(numbers_.at(name), {}, now_, {}, {.processed = true});
+  }
+};
+
+TEST_F(ReadAheadTest, One_lookup_serves_a_batch_and_what_it_finds_gets_all_checks) {
+  const std::vector clear{deliver("A1"), deliver("A2")};
+  deliver("B1");
+  EXPECT_THAT(start_all(), ElementsAre("lookup"));
+  core_.finish(numbers_.at("lookup"), {}, now_, {}, {.clear = clear});
+
+  EXPECT_THAT(start_all(), ElementsAre("A1 clear", "B1"));
+  process("A1");
+  EXPECT_THAT(start_all(), ElementsAre("A2 clear"));
+}
+
+TEST_F(ReadAheadTest, A_message_that_was_not_processed_or_has_a_copy_ends_the_shortcut) {
+  for (const auto* name : {"A1", "A2", "B1", "B1", "C1", "C2"})
+    deliver(name);
+  look_up();
+  start_all();
+
+  finish("A1");
+  process("B1");
+  process("C1");
+
+  EXPECT_THAT(start_all(), ElementsAre("A2", "B1", "C2 clear"));
+}
+
+TEST_F(ReadAheadTest, A_message_that_is_stored_during_the_lookup_is_not_overtaken) {
+  deliver("A1");
+  look_up();
+  start_all();
+  deliver("B1");
+  deliver("A2");
+  EXPECT_THAT(start_all(), ElementsAre("lookup"));
+
+  finish("A1");
+  find_nothing();
+
+  EXPECT_THAT(start_all(), ElementsAre("B1 clear", "A2"));
+}
+
+TEST_F(ReadAheadTest, A_revocation_drops_what_was_read_and_what_is_being_read) {
+  deliver("A1");
+  deliver("A2");
+  const std::vector revoked{deliver("A3")};
+  look_up();
+  start_all();
+  deliver("B1");
+  EXPECT_THAT(start_all(), ElementsAre("lookup"));
+
+  core_.revoke(revoked);
+  find_nothing();
+
+  EXPECT_THAT(start_all(), ElementsAre("B1"));
+  process("A1");
+  EXPECT_THAT(start_all(), ElementsAre("lookup"));
+}
+
+TEST_F(ReadAheadTest, An_old_answer_is_read_again_and_a_slow_database_still_makes_progress) {
+  deliver("A1");
+  deliver("B1");
+  EXPECT_THAT(start_all(), ElementsAre("lookup"));
+
+  now_ += ReadAhead::max_age;
+  find_nothing();
+
+  EXPECT_THAT(start_all(), ElementsAre("A1", "lookup"));
+  find_nothing();
+  EXPECT_THAT(start_all(), ElementsAre("B1 clear"));
+}
+
+TEST_F(ReadAheadTest, After_a_failed_lookup_the_message_is_the_probe) {
+  deliver("A1");
+  deliver("B1");
+  start_all();
+
+  EXPECT_TRUE(core_.fail(numbers_.at("lookup"), now_));
+  now_ = core_.database().retry_at();
+
+  EXPECT_THAT(start_all(), ElementsAre("A1"));
+}
+
+TEST_F(ReceiverCoreTest, Acknowledgements_gather_for_a_batch_and_a_short_time) {
+  for (int number = 1; number <= 40; ++number)
+    deliver("A" + std::to_string(number));
+  start_all();
+  for (int number = 1; number <= 33; ++number) {
+    finish("A" + std::to_string(number));
+    start_all();
+    EXPECT_EQ(core_.gathers_acknowledgements(now_), number != 32) << number;
+    if (number == 32) {
+      EXPECT_EQ(core_.take_acknowledgements().size(), 32U);
+    }
+  }
+
+  EXPECT_EQ(core_.next_look(now_), now_ + milliseconds(100));
+  EXPECT_FALSE(core_.gathers_acknowledgements(core_.next_look(now_)));
+  core_.begin_handover();
+  EXPECT_FALSE(core_.gathers_acknowledgements(now_));
+}
+
+TEST_F(ReceiverCoreTest, Acknowledgements_do_not_gather_while_a_handler_could_run_out_of_work) {
+  deliver("A1");
+  deliver("A2");
+  start_all();
+  finish("A1");
+  start_all();
+  EXPECT_FALSE(core_.gathers_acknowledgements(now_));
+
+  deliver("A3");
+  EXPECT_TRUE(core_.gathers_acknowledgements(now_));
+  options_.concurrency = 2;
+  deliver("A4");
+  deliver("A5");
+  EXPECT_FALSE(core_.gathers_acknowledgements(now_));
+}
 
 TEST_F(ReceiverCoreTest, An_aggregate_runs_serially_beside_others_and_is_acknowledged_afterwards) {
   const auto first = deliver("A1");

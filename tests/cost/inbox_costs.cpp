@@ -7,6 +7,7 @@
 #include "conformance/common_builders.hpp"
 #include "cost/cost_suite.hpp"
 #include "store/sql/inbox/inbox_lines.hpp"
+#include "store/sql/inbox/inbox_traces.hpp"
 
 namespace postrider::testing {
 namespace {
@@ -93,6 +94,17 @@ Turn start_arrivals(InboxDatabase& database, ManualClock& /*clock*/) {
   };
 }
 
+/// The same for both messages at once, as `postrider receive` reads them ahead.
+Turn start_lookups(InboxDatabase& database, ManualClock& /*clock*/) {
+  return [connection = database.open_connection()] {
+    InboxLookup lookup{"billing", "orders", "", "orders"};
+    lookup.ids = {fresh_uuid().to_string(), fresh_uuid().to_string()};
+    lookup.keys = {"order/1", "invoice/1"};
+    value_of(
+        connection->read(soon(), [&] { return store::inbox::read_traces(*connection, lookup); }));
+  };
+}
+
 Turn start_receipt_purge(InboxDatabase& database, ManualClock& clock) {
   return [purger = std::shared_ptr(database.open_purger()), &clock] {
     const PurgeRequest request{
@@ -102,8 +114,10 @@ Turn start_receipt_purge(InboxDatabase& database, ManualClock& clock) {
 }
 
 std::vector<Loop> inbox_loops() {
-  return {
-      {"scan", &start_inbox_scan}, {"arrival", &start_arrivals}, {"purge", &start_receipt_purge}};
+  return {{"scan", &start_inbox_scan},
+          {"arrival", &start_arrivals},
+          {"lookup", &start_lookups},
+          {"purge", &start_receipt_purge}};
 }
 
 INSTANTIATE_TEST_SUITE_P(Inbox, Cost,

@@ -2,9 +2,10 @@
 
 import json
 import socket
+import subprocess
 import urllib.parse
 
-from receive_test import STDIO, ReceiveTest, run
+from receive_test import STDIO, OnMariadb, OnPostgres, ReceiveTest, run
 from support import BUILD, PROGRAM, TIMEOUT
 
 QUEUE = "receive_orders"
@@ -97,3 +98,56 @@ class Kafka(EveryBroker, ReceiveTest):
 
     def prepare(self):
         return self.start_server("kafka"), f'kafka.topic = "{QUEUE}"'
+
+
+class ReadAhead:
+    """The receiver reads the inbox once for a batch. A transaction of Redis makes the messages arrive as one."""
+
+    def send(self, *messages):
+        commands = [f"XADD {QUEUE} * postrider-id {name} {f'ce_partitionkey {key}' if key else ''}"
+                    f" payload '{json.dumps(wish)}'" for name, key, wish in messages]
+        subprocess.run(["redis-cli", "-u", self.url], input="\n".join(["MULTI", *commands, "EXEC"]), text=True,
+                       check=True, capture_output=True)
+
+    def start_receiver(self):
+        self.url = self.start_server("redis")
+        run("redis-cli", "-u", self.url, "XGROUP", "CREATE", QUEUE, "billing", "0", "MKSTREAM")
+        source = "--from", self.url, "--from-queue", QUEUE
+        return self.spawn(PROGRAM, "receive", *source, "--consumer", "billing", *STDIO)
+
+    def test_a_batch_respects_what_was_stored_before_it_and_during_it(self):
+        failing, odd = {"fail_without": "fix"}, 'b{\\",ä}'
+        receiver = self.start_receiver()
+        self.send(("a0", "a", failing), *((f"a{n}", "a", {}) for n in range(1, 70)), ("b0", f"'{odd}'", failing),
+                  ("lone", None, failing), ("c0", "c", {}), ("c1", "c", {}))
+        self.eventually(lambda: (self.count("inbox_messages"), self.count("inbox_receipts")) == (72, 2))
+
+        self.send(("a70", "a", {}), ("b1", f"'{odd}'", {}), ("lone", None, failing), ("c0", "c", {}),
+                  ("c1", "c", {"other": "content"}), ("d0", "d", failing), ("d1", "d", {}), ("e0", "e", {}),
+                  ("e0", "e", {}), ("e1", "e", {}))
+
+        self.eventually(lambda: (self.count("inbox_messages"), self.count("inbox_receipts")) == (77, 4))
+        self.assertEqual(receiver.stop(), 0)
+        self.assertEqual(sorted(self.attempted()), ["a0", "b0", "c0", "c1", "d0", "e0", "e1", "lone"])
+        self.assertEqual(self.count("inbox_messages WHERE failure_code = 'content_conflict'"), 1)
+
+
+class ReadAheadOnSqlite(ReadAhead, ReceiveTest):
+    def test_a_handler_whose_receipts_are_in_another_database_gets_those_of_the_receiver_too(self):
+        self.start_receiver()
+        self.send(*((name, "a", {"code": "receipt_written"}) for name in "xyxz"))
+
+        self.eventually(lambda: self.count("inbox_receipts") == 3)
+        self.assertEqual(self.attempted(), ["x", "y", "z"])
+
+
+class ReadAheadOnPostgres(ReadAhead, OnPostgres, ReceiveTest):
+    pass
+
+
+class ReadAheadOnMariadb(ReadAhead, OnMariadb, ReceiveTest):
+    pass
+
+
+class ReadAheadOnMysql(ReadAheadOnMariadb):
+    SERVER = "mysql"

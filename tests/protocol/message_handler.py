@@ -30,7 +30,7 @@ def handle(run):
     with (FOLDER / "attempts").open("a") as file:
         file.write(json.dumps(run) + "\n")
     wish = wish_in(run["event"].get("payload", ""))
-    result = {"outcome": "done"}
+    result = {"outcome": "done", "code": wish.get("code")}
     while "until" in wish and not (FOLDER / wish["until"]).exists():
         time.sleep(0.02)
     if wish.get("receipt"):

@@ -186,12 +186,16 @@ class OnServer:
         return subprocess.run([*self.shell, statement], check=True, capture_output=True, text=True).stdout
 
 
-class Postgres(EveryStore, OnServer, ReceiveTest):
+class OnPostgres(OnServer):
     SERVER = "postgres"
 
     def client(self, port, database="postgres"):
         url = f"postgresql://postgres@127.0.0.1:{port}"
         return ["psql", f"{url}/{database}", "-XAtc"], url
+
+
+class Postgres(EveryStore, OnPostgres, ReceiveTest):
+    pass
 
 
 class OnMariadb(OnServer):

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "values/handler_receipts.hpp"
+
 namespace postrider::runner::stdio {
 namespace {
 
@@ -146,6 +148,11 @@ void Conversation::on(const AttemptResult& frame) {
   if (!frame.outcome) complain("bad_result", frame.outcome.error().message);
   auto outcome = frame.outcome ? *frame.outcome
                                : JobOutcome::fail("bad_result", frame.outcome.error().message);
+  // The code of a job's success says why its result is missing.
+  if (!attempt->second.task.receipt && outcome.kind == JobOutcome::Kind::done &&
+      outcome.code == receipt_written_code) {
+    outcome.code.clear();
+  }
   if (!attempt->second.updating) return finish(attempt, std::move(outcome));
   attempt->second.result = std::move(outcome);
 }

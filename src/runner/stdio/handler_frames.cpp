@@ -11,6 +11,7 @@
 #include "base/utf8.hpp"
 #include "values/event_line.hpp"
 #include "values/handler_faults.hpp"
+#include "values/handler_receipts.hpp"
 #include "values/name_check.hpp"
 
 namespace postrider::runner::stdio {
@@ -176,7 +177,10 @@ JobOutcome success_of(const FrameFields& fields) {
                                                      : std::string_view());
   }
   const auto code = fields.text_or_number("code");
-  if (code == job_code::result_too_large || code == job_code::result_not_json) outcome.code = code;
+  if (code == job_code::result_too_large || code == job_code::result_not_json ||
+      code == receipt_written_code) {
+    outcome.code = code;
+  }
   return outcome;
 }
 

@@ -11,6 +11,7 @@ postrider_library(store_sql
     inbox/inbox_parts.hpp inbox/inbox_parts.cpp
     inbox/inbox_rows.hpp inbox/inbox_rows.cpp
     inbox/inbox_store.hpp inbox/inbox_store.cpp
+    inbox/inbox_traces.hpp inbox/inbox_traces.cpp
     jobs/due_jobs.hpp jobs/due_jobs.cpp
     jobs/job_expiry.hpp jobs/job_expiry.cpp
     jobs/job_operations.cpp

@@ -5,10 +5,12 @@
 #include <tuple>
 #include <type_traits>
 
+#include "engine/inbox_processor.hpp"
+
 namespace postrider::simulation {
 namespace {
 
-class JournalledInboxStore final : public InboxStore {
+class JournalledInboxStore final : public InboxStore, public ReadAheadStore {
  public:
   JournalledInboxStore(Run& run, InboxDatabase& database, InboxSession& session,
                        const InboxApplication& application)
@@ -33,6 +35,23 @@ class JournalledInboxStore final : public InboxStore {
       return Result<void>();
     });
   }
+
+  Result<InboxTraces> find_traces(const InboxLookup& lookup) override {
+    return statement([&]() -> Result<InboxTraces> {
+      InboxTraces traces;
+      for (const auto& id : lookup.ids) {
+        if (database_.receipts.select(autocommit, id) != nullptr) traces.ids.insert(id);
+      }
+      messages_.scan(autocommit, [&](const Identity& identity, const StoredMessage& row) {
+        const auto& key = row.entry.place.ordering_key;
+        if (std::ranges::count(lookup.ids, identity.first) > 0) traces.ids.insert(identity.first);
+        if (std::ranges::count(lookup.keys, key) > 0) traces.keys.insert(key);
+      });
+      return traces;
+    });
+  }
+
+  void expect_new(const ReceivedEvent& /*event*/) override {}
 
   Result<InboxResult> claim(const InboxMessage& identity) override {
     return statement([&]() -> Result<InboxResult> {

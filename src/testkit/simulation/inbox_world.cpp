@@ -55,6 +55,7 @@ class InboxWorld {
   /// False when there was nothing to do.
   bool take_turn(Process& receiver);
   bool poll_broker(Process& receiver);
+  void deliver_next(Process& receiver);
   bool run_handler(Process& receiver, std::size_t index);
   void finish(Process& receiver, std::uint64_t number, const Result<engine::WorkReport>& report);
   Result<void> handle(const ReceivedEvent& event);
@@ -75,6 +76,7 @@ class InboxWorld {
   InboxDatabase database_{choices_.one_of({Dialect::postgres, Dialect::mariadb, Dialect::sqlite}),
                           choices_.one_of({0U, 1U, 4U})};
   ReceiverOptions options_;
+  bool reads_ahead_ = false;  // as `postrider receive` does
 
   std::vector<Published> published_;
   std::deque<IncomingMessage> queue_;
@@ -99,6 +101,7 @@ InboxWorld::InboxWorld(Run& run) : run_(run), receivers_(choices_.one_of({1U, 2U
   };
   // Discarding it would leave a gap for good.
   if (options_.versions != VersionPolicy::accept) poison_to_come_ = false;
+  reads_ahead_ = choices_.chance(70) && options_.versions == VersionPolicy::accept;
   active_ = &receivers_.front();
 }
 
@@ -117,6 +120,7 @@ void InboxWorld::play() {
   history_.note("receivers: concurrency {}, retries {}, halt_on_failure {}, versions {}",
                 options_.concurrency, options_.retry_delays.size(), options_.halt_on_failure,
                 options_.versions == VersionPolicy::accept ? "unchecked" : "checked");
+  if (reads_ahead_) history_.note("receivers read ahead");
   for (auto& receiver : receivers_)
     start(receiver);
   play_moves(*this, moves, choices_, history_);
@@ -165,6 +169,7 @@ void InboxWorld::publish() {
                 fresh.kills ? ", poison" : "");
   published_.push_back(std::move(fresh));
   enqueue(index);
+  if (reads_ahead_ && choices_.chance(50)) publish();  // Only a batch has something to read ahead.
 }
 
 void InboxWorld::publish_again() {
@@ -203,9 +208,17 @@ void InboxWorld::requeue() {
 bool InboxWorld::poll_broker(Process& receiver) {
   if (receiver.revoked && choices_.chance(70)) return false;
   if (std::exchange(receiver.revoked, false)) receiver.core->revoke_all();
+  if (receiver.core->gathers_acknowledgements(run_.now())) return false;
   for (const auto& tag : receiver.core->take_acknowledgements())
     acknowledge(tag);
   if (&receiver != active_ || queue_.empty() || !receiver.core->room().any()) return false;
+  deliver_next(receiver);
+  while (reads_ahead_ && !queue_.empty() && receiver.core->room().any())
+    deliver_next(receiver);
+  return true;
+}
+
+void InboxWorld::deliver_next(Process& receiver) {
   auto message = std::move(queue_.front());
   queue_.pop_front();
   message.tag = {1, ++tags_};
@@ -216,7 +229,6 @@ bool InboxWorld::poll_broker(Process& receiver) {
   }
   if (run_.planted("ack_before_commit")) acknowledge(message.tag);
   receiver.core->deliver(engine::arrival_of(std::move(message), options_));
-  return true;
 }
 
 // ---- receivers
@@ -301,7 +313,11 @@ bool InboxWorld::run_handler(Process& receiver, std::size_t index) {
 void InboxWorld::finish(Process& receiver, std::uint64_t number,
                         const Result<engine::WorkReport>& report) {
   if (!report) return (void)receiver.core->fail(number, run_.now());
-  receiver.core->finish(number, report->due, run_.now(), report->scan);
+  auto scan = report->scan;
+  scan.reads_ahead = reads_ahead_;
+  auto findings = report->findings;
+  findings.processed = findings.processed || run_.planted("read_ahead_not_updated");
+  receiver.core->finish(number, report->due, run_.now(), scan, findings);
   if (!report->verdict) return;
   const auto& code = report->verdict->failure_code;
   history_.note("{} stores {} as {}: {}", receiver.name, report->message_id,

@@ -54,6 +54,87 @@ FROM (
   ORDER BY m.version, m.id
   LIMIT 1) AS h;
 
+-- name: inbox_messages_traces_postgres
+-- Which of these ids (0) have a receipt or a row, and which of these keys (1) have a row. Unlike
+-- EXISTS, a subquery with LIMIT never becomes a join that reads all rows of the consumer.
+-- Indexes: the primary key of the receipts, inbox_messages_identity, inbox_messages_line.
+SELECT 0, i.id
+FROM unnest(:ids) AS i (id), LATERAL (
+  SELECT 1
+  FROM {schema}{prefix}inbox_receipts AS r
+  WHERE r.consumer = :consumer
+    AND r.source = :receipt_source
+    AND r.message_id = i.id
+  LIMIT 1) AS found
+UNION ALL
+SELECT 0, i.id
+FROM unnest(:ids) AS i (id), (VALUES (:source), (:queue_source)) AS s (source), LATERAL (
+  SELECT 1
+  FROM {schema}{prefix}inbox_messages AS m
+  WHERE m.consumer = :consumer
+    AND m.source = s.source
+    AND m.message_id BETWEEN i.id AND i.id
+  ORDER BY m.message_id
+  LIMIT 1) AS found
+UNION ALL
+SELECT 1, k.name
+FROM unnest(:keys) AS k (name), (VALUES (:source), (:queue_source)) AS s (source), LATERAL (
+  SELECT 1
+  FROM {schema}{prefix}inbox_messages AS m
+  WHERE m.consumer = :consumer
+    AND m.source = s.source
+    AND m.ordering_key = k.name
+  ORDER BY m.version, m.id
+  LIMIT 1) AS found;
+
+-- name: inbox_messages_traces_sqlite
+-- The same.
+SELECT 0, i.value
+FROM json_each(:ids) AS i
+WHERE EXISTS (
+    SELECT 1
+    FROM {prefix}inbox_receipts AS r
+    WHERE r.consumer = :consumer
+      AND r.source = :receipt_source
+      AND r.message_id = i.value)
+  OR EXISTS (
+    SELECT 1
+    FROM {prefix}inbox_messages AS m {only_by_index inbox_messages_identity}
+    WHERE m.consumer = :consumer
+      AND m.source IN (:source, :queue_source)
+      AND m.message_id = i.value)
+UNION ALL
+SELECT 1, k.value
+FROM json_each(:keys) AS k
+WHERE EXISTS (
+  SELECT 1
+  FROM {prefix}inbox_messages AS m {only_by_index inbox_messages_line}
+  WHERE m.consumer = :consumer
+    AND m.source IN (:source, :queue_source)
+    AND m.ordering_key = k.value);
+
+-- name: inbox_messages_traces_mariadb
+-- The same, but a long line can hide others. The caller then asks again without its key.
+SELECT 0, CAST(r.message_id AS BINARY)
+FROM {prefix}inbox_receipts AS r {by_primary_key}
+WHERE r.consumer = :consumer
+  AND r.source = :receipt_source
+  AND r.message_id {in :ids}
+UNION ALL (
+  SELECT 0, m.message_id
+  FROM {prefix}inbox_messages AS m {only_by_index inbox_messages_identity}
+  WHERE m.consumer = :consumer
+    AND m.source IN (:source, :queue_source)
+    AND m.message_id {in :ids}
+  LIMIT :limit)
+UNION ALL (
+  SELECT 1, m.ordering_key
+  FROM {prefix}inbox_messages AS m {only_by_index inbox_messages_line}
+  WHERE m.consumer = :consumer
+    AND m.source IN (:source, :queue_source)
+    AND m.ordering_key {in :keys}
+  LIMIT :limit);
+
 -- name: inbox_messages_equal_receipt
 -- Primary key.
 SELECT 1

@@ -8,6 +8,7 @@
 #include "store/sql/inbox/inbox_lines.hpp"
 #include "store/sql/inbox/inbox_rows.hpp"
 #include "store/sql/inbox/inbox_store.hpp"
+#include "store/sql/inbox/inbox_traces.hpp"
 #include "values/inbox_source.hpp"
 
 namespace postrider::store {
@@ -76,7 +77,7 @@ class TransactionInbox final : public SqlInboxStore {
   Session& session_;
 };
 
-class SqlInboxOperations final : public InboxOperations {
+class SqlInboxOperations final : public InboxOperations, public InboxTraceReader {
  public:
   explicit SqlInboxOperations(SharedConnection connection) : connection_(std::move(connection)) {}
 
@@ -120,6 +121,11 @@ class SqlInboxOperations final : public InboxOperations {
   Result<bool> has_receipt(const InboxMessage& identity, Deadline deadline) override {
     if (auto ready = connection_->ready(deadline); !ready) return ready.error();
     return find_receipt(*connection_, identity);
+  }
+
+  Result<InboxTraces> find_traces(const InboxLookup& lookup, Deadline deadline) override {
+    if (auto ready = connection_->ready(deadline); !ready) return ready.error();
+    return read_traces(*connection_, lookup);
   }
 
   Result<void> transact(Deadline deadline, const InboxOperations::Work& work) override {
