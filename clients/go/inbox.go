@@ -1,6 +1,16 @@
 package postrider
 
-import "context"
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"postrider/internal/merging"
+)
+
+// endedPattern is what CLOSE answers if the handler has ended the transaction, or has ignored an error.
+var endedPattern = regexp.MustCompile(`\bSQLSTATE (34000|25P02)\b`)
 
 // unfinishedHash marks a receipt while its handler runs. MySQL and SQLite cannot refuse a handler's
 // commit, and a receipt must never stand for work that was not done.
@@ -13,33 +23,84 @@ var unfinishedHash = make([]byte, 32)
 //go:noinline
 func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Attempt) error) Handler {
 	return func(ctx context.Context, attempt *Attempt) error {
-		receipt, mayLookFinished := attempt.receipt(), false
-		err := c.inWatchedTransaction(ctx, attempt, func(tx Tx, watch *outageWatch) error {
-			sql := c.statements(ctx, tx)
-			if !sql.claim(receipt) {
+		err := c.once(ctx, attempt, func(tx Tx) error { return handler(ctx, tx, attempt) })
+		if err == nil && attempt.run != nil && attempt.run.Receipt != nil {
+			attempt.result.Store(&jobResult{code: "receipt_written"})
+		}
+		return err
+	}
+}
+
+// once runs one attempt in a transaction of its own.
+func (c *Client[Tx]) once(ctx context.Context, attempt *Attempt, handler func(Tx) error) error {
+	own, mayLookFinished, hasSucceeded := attempt.receipt(), false, false
+	request := &merging.Request{}
+	err := c.inWatchedTransaction(c.withMerging(ctx, request, attempt), attempt, func(tx Tx, watch *outageWatch) error {
+		sql, isMarked := c.statements(ctx, tx), false
+		if !request.HasBegun {
+			if !sql.claim(own) {
 				if sql.err == nil && attempt.JobID != "" { // The earlier attempt has lost its result.
 					attempt.result.CompareAndSwap(nil, &jobResult{code: "result_not_json"})
 				}
 				return sql.err
 			}
-			isMarked := sql.dialect != Postgres && sql.markReceipt(receipt)
+			isMarked = sql.dialect != Postgres && sql.markReceipt(own)
 			if sql.guard("postrider_inbox"); sql.err != nil {
 				return sql.err
 			}
-			watch.hasCalledHandler = true
-			sql.fail(c.deferringCommits(tx, func(tx Tx) error { return handler(ctx, tx, attempt) }))
-			if sql.unguard("postrider_inbox"); isMarked {
-				sql.storeHash(receipt, receipt.contentHash)
-			}
-			mayLookFinished = sql.err != nil && sql.dialect != Postgres && !isMarked
-			return sql.err
-		})
-		// If the handler has committed a receipt without the mark, a retry would skip the rest of its work.
-		if mayLookFinished && c.hasReceipt(ctx, receipt) {
-			return partlyCommitted("delete its row in inbox_receipts")
 		}
-		return err
+		watch.hasCalledHandler = true
+		if sql.fail(c.deferringCommits(tx, handler)); !request.Commits {
+			sql.unguard("postrider_inbox")
+		}
+		if isMarked {
+			sql.storeHash(own, own.contentHash)
+		}
+		hasSucceeded = sql.err == nil
+		mayLookFinished = sql.err != nil && sql.dialect != Postgres && !isMarked
+		return sql.err
+	})
+	if err == nil {
+		err = request.Err
 	}
+	// If the handler has committed a receipt without the mark, a retry would skip the rest of its work.
+	if mayLookFinished && c.hasReceipt(ctx, own) {
+		return partlyCommitted("delete its row in inbox_receipts")
+	} else if hasSucceeded && request.Commits && errorMatches(endedPattern, err) {
+		return transactionEnded(err)
+	}
+	return err
+}
+
+// withMerging asks the driver to send the receipt and the guard with BEGIN, and the guard's end with
+// COMMIT. That BEGIN returns no result, so it has to fail if the receipt exists. This costs the pool a
+// connection, which is why an attempt that may follow a lost result does not ask.
+func (c *Client[Tx]) withMerging(ctx context.Context, request *merging.Request, attempt *Attempt) context.Context {
+	if c.driver.Dialect != Postgres || c.driver.DeferCommits == nil || attempt.Number != 1 {
+		return ctx
+	}
+	var none Tx
+	sql := c.statements(ctx, none)
+	insert := sql.receiptsInsert(attempt.receipt())
+	if sql.err != nil {
+		return ctx
+	}
+	request.Begin = "BEGIN; " + insert + "; " + commitGuard("postrider_inbox")
+	request.Commit = "CLOSE postrider_inbox; COMMIT" // If CLOSE fails, the server skips COMMIT.
+	return merging.With(ctx, request)
+}
+
+// receiptsInsert returns a statement for PostgreSQL without placeholders. Its values are hexadecimal,
+// so they need no quoting.
+func (s *statements) receiptsInsert(receipts ...receipt) string {
+	const name = "convert_from(decode('%x', 'hex'), 'UTF8'), "
+	rows := make([]string, len(receipts))
+	for at, r := range receipts {
+		s.fail(checkNames("the consumer", r.consumer, "the source", r.source, "the message ID", r.messageID))
+		rows[at] = fmt.Sprintf("("+name+name+name+"decode('%x', 'hex'))", r.consumer, r.source, r.messageID, r.contentHash)
+	}
+	return "INSERT INTO " + s.tables + "inbox_receipts (consumer, source, message_id, content_hash) VALUES " +
+		strings.Join(rows, ", ")
 }
 
 func (c *Client[Tx]) hasReceipt(ctx context.Context, r receipt) (isStored bool) {

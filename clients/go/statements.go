@@ -286,9 +286,17 @@ func (s *statements) claim(r receipt) bool {
 // guard precedes a handler. On PostgreSQL it also makes every commit fail until unguard: COMMIT runs
 // the query of a held cursor, and this query fails.
 func (s *statements) guard(name string) {
-	cursor := "DECLARE " + name + " CURSOR WITH HOLD FOR" +
+	s.exec(s.pick(commitGuard(name), "SAVEPOINT "+name, "SAVEPOINT "+name))
+}
+
+func commitGuard(name string) string {
+	return "DECLARE " + name + " CURSOR WITH HOLD FOR" +
 		" SELECT current_setting('A handler must not commit the transaction that Postrider has given it')"
-	s.exec(s.pick(cursor, "SAVEPOINT "+name, "SAVEPOINT "+name))
+}
+
+func transactionEnded(cause error) error {
+	return &causedError{ErrTransactionEnded, cause,
+		"a handler must not commit, roll back, leave rows open, ignore a database error or, on MySQL, run DDL"}
 }
 
 // unguard fails unless the transaction is still the one in which guard ran.
@@ -297,8 +305,7 @@ func (s *statements) unguard(name string) {
 		return
 	}
 	if s.exec(s.pick("CLOSE ", "RELEASE SAVEPOINT ", "RELEASE SAVEPOINT ") + name); s.err != nil {
-		s.err = &causedError{ErrTransactionEnded, s.err,
-			"a handler must not commit, roll back, leave rows open, ignore a database error or, on MySQL, run DDL"}
+		s.err = transactionEnded(s.err)
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"postrider/internal/merging"
 )
 
 // defaultMaxTransactions applies to a pool without a limit, which would otherwise open a connection
@@ -139,11 +141,13 @@ func (c *Client[Tx]) inTransaction(ctx context.Context, attempt *Attempt, body f
 		defer attempt.held.Store(attempt.held.Swap(held))
 		// An application's own driver may swallow the body's error or panic, after a rollback.
 		failure := ErrTransactionEnded
-		if err := begin(ctx, func(tx Tx) error {
+		checked := func(tx Tx) error {
 			failure = ErrTransactionEnded
 			failure = body(tx)
 			return failure
-		}); err != nil {
+		}
+		merging.Bind(ctx, checked)
+		if err := begin(ctx, checked); err != nil {
 			return err
 		}
 		return failure

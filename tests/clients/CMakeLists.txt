@@ -68,6 +68,11 @@ foreach(language python typescript go)
   # On MySQL, `make test` uses only the first driver.
   client_tests(${language}.all_drivers ${language} ON mysql:clients
                RUN contract_test transactions_test starts_test jobs_test)
+  if(postgres IN_LIST stores AND TARGET postrider_consumer_redis)
+    # `make test` uses only the first driver, and no PgBouncer.
+    client_test(${language}.receiving "${language}_client;postgres"
+                "CLIENT_LANGUAGE=${language};CLIENT_STORE=postgres" AGAIN_IN databases -m unittest -v receiving_test)
+  endif()
   client_test(${language}.protocol ${language}_client ""
               "${PROJECT_SOURCE_DIR}/tests/protocol/conformance.py" ${${language}_handler})
 endforeach()

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"postrider"
+	"postrider/internal/merging"
 )
 
 // Beginner is implemented by *pgxpool.Pool.
@@ -19,7 +20,14 @@ type Beginner interface {
 
 // New returns the driver. Only Client.Inbox and Client.SagaStep use the pool.
 func New(pool Beginner) postrider.Driver[pgx.Tx] {
-	inTransaction := func(ctx context.Context, body func(pgx.Tx) error) error { return pgx.BeginFunc(ctx, pool, body) }
+	merges := canMerge(pool)
+	inTransaction := func(ctx context.Context, body func(pgx.Tx) error) error {
+		if request := merging.For(ctx, body); request != nil && merges {
+			request.Err = pgx.BeginFunc(ctx, mergingPool{pool, request}, body)
+			return request.Err
+		}
+		return pgx.BeginFunc(ctx, pool, body)
+	}
 	return postrider.Driver[pgx.Tx]{Dialect: postrider.Postgres, Query: query, InTransaction: inTransaction,
 		PoolSize: func() int { return poolSize(pool) }, DeferCommits: deferCommits}
 }

@@ -5,14 +5,20 @@ import importlib
 import itertools
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import AbstractAsyncContextManager, AbstractContextManager, ExitStack, asynccontextmanager, nullcontext
+from contextlib import (
+    AbstractAsyncContextManager,
+    AbstractContextManager,
+    ExitStack,
+    asynccontextmanager,
+    nullcontext,
+    suppress,
+)
 from typing import Any, TypeVar, cast
 
 from . import _django
 from ._database_errors import explained
-from ._deferral import deferred_in_psycopg
+from ._deferral import Calls, deferred_in_psycopg
 from ._drivers import (
-    PSYCOPG_IDLE,
     Django,
     Operation,
     SqlAlchemy,
@@ -24,6 +30,7 @@ from ._drivers import (
     synchronized,
     tuple_rows,
 )
+from ._merging import PSYCOPG_IDLE, Script, running
 from ._statements import Dialect, Rows, Statements
 
 T = TypeVar("T")
@@ -77,6 +84,9 @@ class AsyncPsycopg:
         return bool(self.connection.info.transaction_status != PSYCOPG_IDLE)
 
     async def execute(self, sql: str, values: tuple[object, ...]) -> Rows:
+        if isinstance(sql, Script):
+            async with self.connection.lock:
+                return cast(Rows, await self.connection.wait(running(self.connection, sql)))
         async with self.connection.cursor(row_factory=tuple_rows) as cursor:
             async with synchronized(self.connection):
                 await cursor.execute(percent_style(sql), tuple(values))
@@ -108,8 +118,8 @@ class AsyncPsycopg:
         except StopIteration as end:
             return cast(T, end.value)
 
-    def deferring_commits(self) -> AbstractAsyncContextManager[object]:
-        return deferred_in_psycopg(self.connection)
+    def deferring_commits(self, calls: Calls | None = None) -> AbstractAsyncContextManager[object]:
+        return deferred_in_psycopg(self.connection, calls or Calls())
 
     @asynccontextmanager
     async def transaction(self, may_join: bool = False) -> AsyncIterator[None]:
@@ -123,6 +133,15 @@ class AsyncPsycopg:
 
     def savepoint(self) -> AbstractAsyncContextManager[object]:
         return aunsuppressed(self.connection.transaction())
+
+    @asynccontextmanager
+    async def rolling_back(self) -> AsyncIterator[None]:
+        try:
+            yield
+        finally:
+            if self.connection.pgconn.transaction_status != PSYCOPG_IDLE:
+                with suppress(Exception):  # The connection is broken.
+                    await self.connection.rollback()
 
 
 class Asyncpg(AsyncPsycopg):
@@ -140,7 +159,7 @@ class Asyncpg(AsyncPsycopg):
         rows = await self.connection.fetch(re.sub(r"\?", lambda _: f"${next(numbers)}", sql), *values)
         return [tuple(row) for row in rows]
 
-    def deferring_commits(self) -> AbstractAsyncContextManager[object]:
+    def deferring_commits(self, calls: Calls | None = None) -> AbstractAsyncContextManager[object]:
         """asyncpg has no `commit`, and a handler's own `transaction()` is a savepoint."""
         return nullcontext()
 
@@ -190,9 +209,9 @@ class AsyncSqlAlchemy:
     async def drive(self, operation: Operation[T]) -> T:
         return cast(T, await self.connection.run_sync(lambda _: self.sync.drive(operation)))
 
-    def deferring_commits(self) -> AbstractAsyncContextManager[object]:
+    def deferring_commits(self, calls: Calls | None = None) -> AbstractAsyncContextManager[object]:
         """The asynchronous object passes each call on to the synchronous one."""
-        return self._entered(self.sync.deferring_commits)
+        return self._entered(lambda: self.sync.deferring_commits(calls))
 
     def transaction(self, may_join: bool = False) -> AbstractAsyncContextManager[object]:
         return self._entered(lambda: self.sync.transaction(may_join))

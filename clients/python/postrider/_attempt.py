@@ -44,6 +44,8 @@ class Attempt(Event, Generic[AttemptPayload]):
     _inbox_result: object = None
     _was_skipped = False
     """True if `inbox` has found the receipt of an earlier attempt, whose result is lost."""
+    _has_receipt = False
+    """True once `inbox` has committed the receipt, or has found it."""
     _names_modules = False
     """True if an exception's type is stored together with its module."""
     _is_recallable = False

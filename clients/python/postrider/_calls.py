@@ -107,6 +107,8 @@ def _logged(result: Frame, attempt: Attempt, started: float) -> Frame:
 
 def done(returned: object, attempt: Attempt) -> Frame:
     """A value that cannot be stored does not fail the job, whose work is done."""
+    if attempt._has_receipt and "receipt" in attempt._run:
+        return {"outcome": "done", "code": "receipt_written"}
     value = attempt._result_of(returned)
     if attempt.job is None or (value is None and not attempt._was_skipped):
         return {"outcome": "done"}

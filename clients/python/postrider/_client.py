@@ -19,7 +19,7 @@ from ._drivers import SYNC, Operation, adapt
 from ._errors import Duration, Refused
 from ._event import Event, content_hash
 from ._event_types import EventType
-from ._inbox import Inbox
+from ._inbox import inbox_for
 from ._job_rows import JobFilter, JobInfo, JobPage, Waiting
 from ._job_writes import Enqueued
 from ._jobs import Job
@@ -262,7 +262,7 @@ class Client(SagaCalls):
         connection or session: `pool.connection`, a `sessionmaker`, or `postrider.django_connection`. The
         handler's own commits and its checkpoints take effect when that transaction commits.
         """
-        return functools.partial(in_transaction, self._tables, connect, self._once, self._aonce)
+        return functools.partial(in_transaction, self._tables, connect, self._once, self._aonce, is_inbox=True)
 
     def saga_step(self, connect: Connect[Tx], kind: StepKind = "action",
                   ) -> Callable[[Callable[[Attempt[P], Tx], object]], Callable[[Attempt[P]], object]]:
@@ -271,10 +271,10 @@ class Client(SagaCalls):
                                  functools.partial(self._aanswer, kind=kind))
 
     def _once(self, attempt: Attempt, tx: object, handler: Callable[[Any], object]) -> None:
-        driver, inbox = adapt(SYNC, tx, self._tables), Inbox(attempt.receipt)
-        if driver.run(inbox.enter):
+        inbox = inbox_for(attempt, driver := adapt(SYNC, tx, self._tables))
+        if (driver.drive if inbox.sends_begin else driver.run)(inbox.enter):
             try:
-                with driver.deferring_commits() as given:
+                with driver.deferring_commits(inbox.calls) as given:
                     attempt._inbox_result = finished(handler(given))
                 driver.drive(inbox.leave)
             except Exception:
@@ -284,10 +284,10 @@ class Client(SagaCalls):
             attempt._was_skipped = True
 
     async def _aonce(self, attempt: Attempt, tx: object, handler: Callable[[Any], Awaitable[object]]) -> None:
-        driver, inbox = adapt(ASYNC, tx, self._tables), Inbox(attempt.receipt)
-        if await driver.run(inbox.enter):
+        inbox = inbox_for(attempt, driver := adapt(ASYNC, tx, self._tables))
+        if await (driver.drive if inbox.sends_begin else driver.run)(inbox.enter):
             try:
-                async with driver.deferring_commits():
+                async with driver.deferring_commits(inbox.calls):
                     attempt._inbox_result = finished(await handler(tx), awaited=True)
                 await driver.drive(inbox.leave)
             except Exception:

@@ -15,7 +15,9 @@ SET, RELEASE, ROLL_BACK = (f"{verb}SAVEPOINT postrider_commit" for verb in ("", 
 class Calls:
     """Records which of the two methods the handler has called."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, has_savepoint: bool = False) -> None:
+        self.has_savepoint = has_savepoint
+        """True if the first savepoint was sent together with the receipt."""
         self.committed = self.rolled_back = False
 
     def check(self) -> None:
@@ -43,9 +45,7 @@ def nothing(*_: object, **__: object) -> None:
 
 
 @contextmanager
-def savepoint_methods(execute: Callable[[str], object]) -> Iterator[dict[str, Callable[..., None]]]:
-    calls = Calls()
-
+def savepoint_methods(execute: Callable[[str], object], calls: Calls) -> Iterator[dict[str, Callable[..., None]]]:
     def commit() -> None:
         calls.committed = True
         execute(RELEASE)
@@ -55,14 +55,14 @@ def savepoint_methods(execute: Callable[[str], object]) -> Iterator[dict[str, Ca
         calls.rolled_back = True
         execute(ROLL_BACK)
 
-    execute(SET)
+    if not calls.has_savepoint:
+        execute(SET)
     yield {"commit": commit, "rollback": rollback, "close": nothing}
     calls.check()
 
 
 @asynccontextmanager
-async def deferred_in_psycopg(connection: Any) -> AsyncIterator[object]:
-    calls = Calls()
+async def deferred_in_psycopg(connection: Any, calls: Calls) -> AsyncIterator[object]:
     execute: Callable[[str], Awaitable[object]] = connection.execute
 
     async def commit() -> None:
@@ -77,7 +77,8 @@ async def deferred_in_psycopg(connection: Any) -> AsyncIterator[object]:
     async def close() -> None:
         pass
 
-    await execute(SET)
+    if not calls.has_savepoint:
+        await execute(SET)
     with replaced(connection, commit=commit, rollback=rollback, close=close):
         yield connection
     calls.check()
@@ -126,9 +127,9 @@ def committing(session: Any, transaction: Any, *, is_final: bool) -> Iterator[No
 
 
 @contextmanager
-def deferred_in_sqlalchemy(target: Any) -> Iterator[object]:
+def deferred_in_sqlalchemy(target: Any, calls: Calls) -> Iterator[object]:
     """Uses nested transactions, because a failed flush rolls back the innermost one that SQLAlchemy knows of."""
-    is_session, calls, real_begin = hasattr(target, "flush"), Calls(), target.begin
+    is_session, real_begin = hasattr(target, "flush"), target.begin
 
     def begin(nested: bool = True) -> Any:
         return real_begin(nested=True) if is_session else target.begin_nested()

@@ -5,20 +5,20 @@ import inspect
 import itertools
 import re
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import AbstractContextManager, closing, contextmanager, nullcontext
+from contextlib import AbstractContextManager, closing, contextmanager, nullcontext, suppress
 from typing import Any, TypeVar, cast
 
 from . import _django
 from ._database_errors import explained
-from ._deferral import Proxy, SqliteProxy, committing, deferred_in_sqlalchemy, replaced, savepoint_methods
+from ._deferral import Calls, Proxy, SqliteProxy, committing, deferred_in_sqlalchemy, replaced, savepoint_methods
 from ._errors import Error, NoTransaction, hook_failed
+from ._merging import PSYCOPG_IDLE, Script, running
 from ._statements import INSERT_IGNORE, Dialect, Rows, Statements, Steps
 
 T = TypeVar("T")
 Operation = Callable[[Statements], Steps[T]]
 
 DIALECTS: dict[str, Dialect] = {"postgresql": "postgres", "mysql": "mysql", "mariadb": "mysql", "sqlite": "sqlite"}
-PSYCOPG_IDLE = 0
 PSYCOPG2_BROKEN = 2
 MYSQL_IN_TRANSACTION = 1
 _savepoint_numbers = itertools.count()
@@ -138,9 +138,9 @@ class Driver:
             return cast(T, end.value)
 
     @contextmanager
-    def deferring_commits(self) -> Iterator[object]:
+    def deferring_commits(self, calls: Calls | None = None) -> Iterator[object]:
         """Yields the connection for a handler."""
-        with savepoint_methods(self.execute) as methods, replaced(self.connection, **methods):
+        with savepoint_methods(self.execute, calls or Calls()) as methods, replaced(self.connection, **methods):
             yield self.connection
 
     def transaction(self, may_join: bool = False) -> AbstractContextManager[object]:
@@ -191,8 +191,8 @@ class Sqlite(Driver):
             return self.drive(operation)
 
     @contextmanager
-    def deferring_commits(self) -> Iterator[object]:
-        with savepoint_methods(self.execute) as methods:
+    def deferring_commits(self, calls: Calls | None = None) -> Iterator[object]:
+        with savepoint_methods(self.execute, calls or Calls()) as methods:
             yield SqliteProxy(self.connection, methods)
 
 
@@ -218,9 +218,9 @@ class PyMysql(Driver):
                 self.connection.autocommit(True)
 
     @contextmanager
-    def deferring_commits(self) -> Iterator[object]:
+    def deferring_commits(self, calls: Calls | None = None) -> Iterator[object]:
         # On MySQL, BEGIN commits the open transaction.
-        with super().deferring_commits(), replaced(self.connection, begin=self.connection.commit):
+        with super().deferring_commits(calls), replaced(self.connection, begin=self.connection.commit):
             yield self.connection
 
 
@@ -234,6 +234,9 @@ class Psycopg(Driver):
         return bool(self.connection.info.transaction_status != PSYCOPG_IDLE)
 
     def execute(self, sql: str, values: tuple[object, ...] = ()) -> Rows:
+        if isinstance(sql, Script):
+            with self.connection.lock:
+                return cast(Rows, self.connection.wait(running(self.connection, sql)))
         with self.connection.cursor(row_factory=tuple_rows) as cursor:
             with synchronized(self.connection):
                 cursor.execute(percent_style(sql), tuple(values))
@@ -243,6 +246,16 @@ class Psycopg(Driver):
         return unsuppressed(self.connection.transaction())  # It swallows psycopg.Rollback.
 
     savepoint = begin
+
+    @contextmanager
+    def rolling_back(self) -> Iterator[None]:
+        """Encloses code that sends BEGIN and COMMIT itself, and rolls back what that leaves open."""
+        try:
+            yield
+        finally:
+            if self.connection.pgconn.transaction_status != PSYCOPG_IDLE:
+                with suppress(Exception):  # The connection is broken.
+                    self.connection.rollback()
 
 
 class Psycopg2(Driver):
@@ -272,8 +285,8 @@ class Psycopg2(Driver):
                 self.connection.autocommit = autocommit
 
     @contextmanager
-    def deferring_commits(self) -> Iterator[object]:
-        with savepoint_methods(self.execute) as methods:
+    def deferring_commits(self, calls: Calls | None = None) -> Iterator[object]:
+        with savepoint_methods(self.execute, calls or Calls()) as methods:
             yield Proxy(self.connection, methods)
 
 
@@ -392,8 +405,9 @@ class SqlAlchemy(Driver):
         transaction: AbstractContextManager[object] = self.connection.begin_nested() if joins else self.begin()
         return committing(self.connection, transaction, is_final=True) if self.is_session else transaction
 
-    def deferring_commits(self) -> AbstractContextManager[object]:  # type: ignore[override]
-        return deferred_in_sqlalchemy(self.connection)
+    def deferring_commits(  # type: ignore[override]
+            self, calls: Calls | None = None) -> AbstractContextManager[object]:
+        return deferred_in_sqlalchemy(self.connection, calls or Calls())
 
 
 SYNC: dict[str, type[Driver]] = {

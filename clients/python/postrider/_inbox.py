@@ -1,10 +1,20 @@
 """The receipt of a handler under `inbox`, which must never stand for work that was not done."""
 
 from contextlib import suppress
+from typing import Any
 
-from ._database_errors import is_denied
-from ._errors import TransactionEnded
-from ._statements import UNFINISHED_HASH, Receipt, Statements, Steps, partly_committed
+from ._async_drivers import AsyncPsycopg
+from ._attempt import Attempt
+from ._database_errors import codes_of, is_denied, is_unavailable
+from ._deferral import SET, Calls
+from ._drivers import Psycopg
+from ._errors import DatabaseFailed, TransactionEnded
+from ._merging import Script, merged_begin
+from ._statements import COMMIT_GUARD, UNFINISHED_HASH, Receipt, Statements, Steps, partly_committed, transaction_ended
+
+PSYCOPG_IN_ERROR = 3
+ENDED_OR_FAILED = {"34000", "25P02"}
+"""What CLOSE answers if the handler has ended the transaction, or has swallowed an error."""
 
 
 class Inbox:
@@ -13,8 +23,11 @@ class Inbox:
     MySQL and SQLite cannot refuse a handler's commit, so there the receipt is marked as unfinished until `leave`.
     """
 
+    sends_begin = False
+
     def __init__(self, receipt: Receipt) -> None:
         self.receipt, self.is_marked = receipt, False
+        self.calls = Calls(has_savepoint=self.sends_begin)
 
     def enter(self, sql: Statements) -> Steps[bool]:
         if not (yield from sql.claim(self.receipt)):
@@ -46,3 +59,43 @@ class Inbox:
                 is_stored = yield from sql.has_receipt(self.receipt)
         if is_stored:
             raise partly_committed("delete its row in inbox_receipts")
+
+
+class MergedInbox(Inbox):
+    """Needs one round trip before the handler, with BEGIN, and one after it, with COMMIT."""
+
+    sends_begin = True
+
+    def __init__(self, receipt: Receipt, connection: Any) -> None:
+        super().__init__(receipt)
+        self.connection = connection
+
+    def enter(self, sql: Statements) -> Steps[bool]:
+        script = Script("; ".join([str(merged_begin(self.connection)), sql.receipts_insert([self.receipt]),
+                                   COMMIT_GUARD.format("postrider_inbox"), SET]))
+        try:
+            _, (count,), *_ = yield script, ()
+        except Exception as error:
+            if self.connection.pgconn.transaction_status != PSYCOPG_IN_ERROR and is_unavailable(error):
+                raise DatabaseFailed from error  # The transaction has not begun.
+            raise
+        if not count:
+            yield from sql.require_duplicate(self.receipt)
+        return bool(count)
+
+    def leave(self, sql: Statements) -> Steps[None]:
+        try:
+            yield Script("CLOSE postrider_inbox; COMMIT"), ()  # If CLOSE fails, the server skips COMMIT.
+        except Exception as error:
+            if codes_of(error) & ENDED_OR_FAILED:
+                raise transaction_ended() from error
+            raise
+
+
+def can_merge(driver: Any) -> bool:
+    return type(driver) in (Psycopg, AsyncPsycopg) and merged_begin(driver.connection) is not None
+
+
+def inbox_for(attempt: Attempt, driver: Any) -> Inbox:
+    """If `can_merge` still holds, `in_transaction` has left BEGIN to the inbox."""
+    return MergedInbox(attempt.receipt, driver.connection) if can_merge(driver) else Inbox(attempt.receipt)

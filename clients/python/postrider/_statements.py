@@ -348,6 +348,21 @@ class Statements:
         if (yield from self.insert_if_absent(
                 "inbox_receipts (consumer, source, message_id, content_hash) VALUES (?, ?, ?, ?)", receipt)):
             return True
+        yield from self.require_duplicate(receipt)
+        return False
+
+    def receipts_insert(self, receipts: Sequence[Receipt]) -> str:
+        """A statement for PostgreSQL without placeholders. Its values are hexadecimal, so they need no quoting."""
+        rows = []
+        for receipt in receipts:
+            check_names(consumer=receipt.consumer, source=receipt.source, message_id=receipt.message_id)
+            names = (f"convert_from(decode('{name.encode().hex()}', 'hex'), 'UTF8')" for name in receipt[:3])
+            rows.append(f"({', '.join(names)}, decode('{receipt.content_hash.hex()}', 'hex'))")
+        return (f"INSERT INTO {self.tables}inbox_receipts (consumer, source, message_id, content_hash)"
+                f" VALUES {', '.join(rows)} ON CONFLICT DO NOTHING")
+
+    def require_duplicate(self, receipt: Receipt) -> Steps[None]:
+        """Fails unless the row that has prevented the receipt's insert stands for the same, finished work."""
         stored_hash, = yield from self.select_latest(
             f"SELECT content_hash FROM {self.tables}inbox_receipts"
             " WHERE consumer = ? AND source = ? AND message_id = ?", receipt[:3])
@@ -355,7 +370,6 @@ class Statements:
             raise partly_committed("delete its row in inbox_receipts")
         if bytes(stored_hash) != receipt.content_hash:
             raise ContentConflict("A message with this id was processed before with different content.")
-        return False
 
     def has_receipt(self, receipt: Receipt) -> Steps[bool]:
         return bool((yield f"SELECT 1 FROM {self.tables}inbox_receipts"
@@ -374,10 +388,7 @@ class Statements:
         try:
             yield f"{'CLOSE' if self.dialect == 'postgres' else 'RELEASE SAVEPOINT'} {name}", ()
         except Exception as error:
-            raise TransactionEnded(
-                "The transaction has ended or failed while the handler ran. A handler must not catch a database"
-                " error outside of a savepoint, or run COMMIT, ROLLBACK or, on MySQL, DDL.") from error
-
+            raise transaction_ended() from error
 
     def lock_barrier(self, step: tuple[str, str]) -> Steps[tuple[str, int, str, str]]:
         now, now_values = self.time(Due())
@@ -400,6 +411,11 @@ class Statements:
     def update_barrier(self, step: tuple[str, str], state: str, round_no: int, reply: Reply) -> Steps[None]:
         yield (f"UPDATE {self.tables}saga_barrier SET state = ?, round_no = ?, code = ?, reply = ?"
                " WHERE saga_id = ? AND step = ?", (state, round_no, reply.code, reply.payload, *step))
+
+
+def transaction_ended() -> TransactionEnded:
+    return TransactionEnded("The transaction has ended or failed while the handler ran. A handler must not catch a"
+                            " database error outside of a savepoint, or run COMMIT, ROLLBACK or, on MySQL, DDL.")
 
 
 def partly_committed(repair: str) -> Fail:

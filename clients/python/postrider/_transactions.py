@@ -21,6 +21,7 @@ from ._attempt import Attempt, Handler
 from ._calls import finished
 from ._drivers import SYNC, Django, adapt, try_adapt, unsuppressed
 from ._errors import Error
+from ._inbox import can_merge
 from ._outages import OutageWatch
 from ._progress import HeldProgress
 from ._slots import aslot, slot, slots_of, slots_of_method, turn_of
@@ -53,9 +54,15 @@ def holding_progress(attempt: Attempt, held: HeldProgress) -> Iterator[None]:
 
 
 def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., None],
-                   arun: Callable[..., Awaitable[None]], handler: Callable[[Attempt, Any], Any]) -> Handler:
+                   arun: Callable[..., Awaitable[None]], handler: Callable[[Attempt, Any], Any], *,
+                   is_inbox: bool = False) -> Handler:
     """`run` and `arun` take the attempt, the connection, and a function that calls the handler with a connection."""
     is_async = inspect.iscoroutinefunction(handler)
+
+    def transaction(driver: Any, attempt: Attempt) -> Any:
+        if is_inbox and can_merge(driver):
+            return driver.rolling_back()
+        return driver.transaction(attempt._joins_transaction)
 
     def call_in_transaction(attempt: Attempt, manager: Callable[[], Any], call: Callable[[Any], object]) -> None:
         def watched(given: object) -> object:
@@ -73,8 +80,9 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
             stack.enter_context(slot(turn_of(driver.dialect) or slots_of(driver.pool()), attempt))
             held = HeldProgress(attempt.job_id, driver.dialect)
             stack.enter_context(holding_progress(attempt, held))
-            with driver.transaction(attempt._joins_transaction), watch.begun(driver.watch()):
+            with transaction(driver, attempt), watch.begun(driver.watch()):
                 run(attempt, tx, watched)
+        attempt._has_receipt |= is_inbox
         if held.fields:
             with suppress(Error):  # The work is committed, whatever becomes of its progress.
                 attempt.update(**held.fields)
@@ -109,9 +117,10 @@ def in_transaction(tables: str, connect: Callable[[], Any], run: Callable[..., N
             await stack.enter_async_context(aslot(turn_of(driver.dialect) or slots_of(driver.pool()), attempt))
             held = HeldProgress(attempt.job_id, driver.dialect)
             stack.enter_context(holding_progress(attempt, held))
-            async with driver.transaction(attempt._joins_transaction):
+            async with transaction(driver, attempt):
                 with watch.begun(await driver.watch()):
                     await arun(attempt, tx, watched)
+        attempt._has_receipt |= is_inbox
         if held.fields:
             with suppress(Error):
                 await attempt.aupdate(**held.fields)

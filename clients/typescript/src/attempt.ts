@@ -70,6 +70,8 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   writesAfterCancellation: boolean | undefined;
   /** @internal True if `inbox` has skipped the handler, whose result an earlier attempt has lost. */
   wasDuplicate: boolean | undefined;
+  /** @internal True once `inbox` has committed the receipt, or has found it. */
+  hasReceipt: boolean | undefined;
   /** @internal True if none of the job's own code runs before its first transaction. */
   isRecallable: boolean | undefined;
   /** @internal True once its first transaction has begun. */

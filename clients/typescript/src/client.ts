@@ -18,6 +18,7 @@ import {
 } from "./job_operations.js";
 import type { Exactly, Job } from "./jobs.js";
 import { stringify } from "./json.js";
+import { beginMerged, type MergingClient } from "./merged_inbox.js";
 import { checkFunction, checkOptions, checkOptionsLeniently, numberIn } from "./options.js";
 import { OutageWatch } from "./outages.js";
 import { type Names, start } from "./program.js";
@@ -33,8 +34,8 @@ import {
 import { deleteSchedule, newSchedule, type ScheduleOptions, setSchedule } from "./schedules.js";
 import { transactionalHandlers } from "./slots.js";
 import { type NewJob, Statements } from "./statements.js";
-import { type Dialect, drive, type Flow, type Steps } from "./steps.js";
-import { type Database, type Proof, Transactions } from "./transactions.js";
+import { type Dialect, drive, type Flow, type Steps, wait } from "./steps.js";
+import { type Database, type Merging, type Proof, Transactions } from "./transactions.js";
 import {
   type AnyEventType, type AnyJob, DUE_OPTIONS, dueOf, type DueOptions, EVENT_BATCH_OPTIONS, EVENT_OPTIONS,
   type EventBatchOptions, type EventOptions, JOB_OPTIONS, type JobBatchOptions, type JobOptions, jobPayloadOf, keyOf,
@@ -333,7 +334,8 @@ export class Client {
   inbox<Tx extends Transaction, Payload = unknown>(
     database: Database<Tx>, handler: TransactionalHandler<Payload, Tx>): Handler<Payload>;
   inbox<Tx extends Transaction, Payload>(database: Database<Tx> | Orm<Tx>, handler: TransactionalHandler<Payload, Tx>) {
-    return this.#transactional(database, handler, (tx, attempt, call, proof) => this.#once(tx, attempt, call, proof));
+    return this.#transactional(database, handler, (tx, attempt, call, proof, merging) =>
+      (merging?.isOn ? this.#onceMerged(tx, attempt, call) : this.#once(tx, attempt, call, proof)), true);
   }
 
   /** Wraps the handler of a saga command, so that {@link answer} runs it in a transaction. */
@@ -408,20 +410,24 @@ export class Client {
   #transactional<Tx extends Transaction, Payload>(
     database: Database<Tx> | Orm<Tx>,
     handler: TransactionalHandler<Payload, Tx>,
-    flow: (tx: Tx, attempt: Attempt, call: (tx: Tx) => unknown, proof: Proof) => Flow<unknown>,
+    flow: (tx: Tx, attempt: Attempt, call: (tx: Tx) => unknown, proof: Proof, merging?: Merging) => Flow<unknown>,
+    isInbox = false,
   ): Handler<Payload> {
     checkFunction("The handler", handler);
     const own = (tx: Tx) => (isOrm(database) ? (tx as Orm<Tx>).native : tx);
     const wrapped: Handler<Payload> = async (attempt) => {
       const proof: Proof = {};
+      const merging = isInbox ? {} : undefined;
       const watch = new OutageWatch(attempt);
       const call = (given: Tx) => {
         watch.hasCalledHandler = true;
         return handler(attempt, own(given));
       };
       try {
-        const body = (tx: Tx) => watch.around(tx, flow(tx, attempt, call, proof));
-        return await this.#transactions.run(database, attempt, body, proof);
+        const body = (tx: Tx) => watch.around(tx, flow(tx, attempt, call, proof, merging));
+        const result = await this.#transactions.run(database, attempt, body, proof, merging);
+        attempt.hasReceipt ||= isInbox;
+        return result;
       } catch (error) {
         throw watch.judge(error);
       }
@@ -446,6 +452,13 @@ export class Client {
       yield* perform(connection, inbox.afterFailure(sql), true);
       throw error;
     }
+  }
+
+  *#onceMerged<Tx extends Transaction>(tx: Tx, attempt: Attempt, handler: (tx: Tx) => unknown): Flow<unknown> {
+    const sql = new Statements("postgres", this.#tables);
+    attempt.wasDuplicate = (yield* wait(beginMerged(tx as MergingClient, sql, [attempt.receipt]))) === 0;
+    if (!attempt.wasDuplicate) return finished(yield* deferringCommits(tx, handler));
+    return yield* perform(connectionOf(tx), sql.requireDuplicate(attempt.receipt), true);
   }
 
   *#answer<Tx extends Transaction>(

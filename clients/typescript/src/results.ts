@@ -23,7 +23,7 @@ export interface Outcome {
 
 /** A job whose handler has returned is complete, even if the value cannot be stored. */
 export function doneWith(value: unknown, attempt: Attempt, logger: Logger): Outcome {
-  if (attempt.job === undefined) return { outcome: "done" };
+  if (attempt.job === undefined) return { outcome: "done", ...(attempt.hasReceipt && { code: "receipt_written" }) };
   if (value === undefined) return { outcome: "done", ...(attempt.wasDuplicate && { code: "result_not_json" }) };
   const dropped = (code: string, reason: string): Outcome => {
     logger.warn(`${attempt.describe()} has completed, but its result is not stored: ${reason}`);

@@ -45,6 +45,10 @@ export interface NewJob {
   isPlain: boolean;
 }
 
+/** COMMIT runs the query of a held cursor, and this query fails. */
+export const COMMIT_GUARD =
+  "CURSOR WITH HOLD FOR SELECT current_setting('A handler must not commit the transaction that Postrider has given it')";
+
 /** MySQL's INSERT IGNORE would cut a long name instead of refusing it. */
 export function checkNames(names: Record<string, string | null | undefined>): void {
   for (const [what, name] of Object.entries(names)) {
@@ -202,6 +206,24 @@ export class Statements {
       ? oneStatement(undefined, returningOne(insert), "count(*)")
       : { statements: [insert] };
     if (Number(count) === 1) return true;
+    yield* this.requireDuplicate(receipt);
+    return false;
+  }
+
+  /** A statement for PostgreSQL without placeholders. Its values are hexadecimal, so they need no quoting. */
+  receiptsInsert(receipts: Receipt[]): string {
+    const bytes = (value: Uint8Array) => `decode('${Buffer.from(value).toString("hex")}', 'hex')`;
+    const rows = receipts.map(([consumer, source, id, hash]) => {
+      checkNames({ consumer, source, "The message id": id });
+      const names = [consumer, source, id].map((name) => `convert_from(${bytes(Buffer.from(name))}, 'UTF8')`);
+      return `(${names.join(", ")}, ${bytes(hash)})`;
+    });
+    return `INSERT INTO ${this.tables}inbox_receipts (consumer, source, message_id, content_hash)
+      VALUES ${rows.join(", ")} ON CONFLICT DO NOTHING`;
+  }
+
+  /** Fails unless the row that has prevented the receipt's insert stands for the same, finished work. */
+  *requireDuplicate(receipt: Receipt): Steps<void> {
     const [hash] = yield* this.selectLatest(
       `SELECT content_hash FROM ${this.tables}inbox_receipts WHERE consumer = ? AND source = ? AND message_id = ?`,
       receipt.slice(0, 3),
@@ -210,7 +232,6 @@ export class Statements {
     if (Buffer.compare(hash as Uint8Array, receipt[3]) !== 0) {
       throw new ContentConflict("A message with this id was processed before with different content.");
     }
-    return false;
   }
 
   *hasReceipt(receipt: Receipt): Steps<boolean> {
@@ -235,13 +256,9 @@ export class Statements {
     ];
   }
 
-  /**
-   * Precedes a handler. On PostgreSQL it also makes every commit fail until {@link unguard}: COMMIT runs the query of
-   * a held cursor, and this query fails.
-   */
+  /** Precedes a handler. On PostgreSQL it also makes every commit fail until {@link unguard}. */
   *guard(name: string): Steps<void> {
-    const failure = "current_setting('A handler must not commit the transaction that Postrider has given it')";
-    if (this.dialect === "postgres") yield [`DECLARE ${name} CURSOR WITH HOLD FOR SELECT ${failure}`];
+    if (this.dialect === "postgres") yield [`DECLARE ${name} ${COMMIT_GUARD}`];
     else yield [`SAVEPOINT ${name}`];
   }
 

@@ -3,6 +3,7 @@
 import type { Attempt } from "./attempt.js";
 import { isOnSqlite, isOrm, isSqlite, type Orm, runAnywhere, type SqliteDatabase, type Transaction } from "./drivers.js";
 import { TransactionEnded } from "./errors.js";
+import { commitMerged } from "./merged_inbox.js";
 import { HeldProgress } from "./progress.js";
 import { Slots, slotsFor, slotsOfPool } from "./slots.js";
 import { withTurn } from "./sqlite_turns.js";
@@ -23,6 +24,11 @@ export interface Proof {
   find?: () => Steps<boolean>;
 }
 
+/** `inbox` passes this. If `isOn` is set when the body starts, the body must call `beginMerged`. */
+export interface Merging {
+  isOn?: boolean;
+}
+
 /** The transactions of one client's handlers. */
 export class Transactions {
   constructor(private readonly limit: number | undefined) {}
@@ -36,6 +42,7 @@ export class Transactions {
     attempt: Attempt,
     body: (tx: Tx) => Flow<T>,
     proof: Proof = {},
+    merging?: Merging,
   ): Promise<T> {
     let held: HeldProgress | undefined;
     let result: T | undefined;
@@ -62,7 +69,7 @@ export class Transactions {
           await withTurn(database, () => drive(inSqliteTransaction(database, holdingProgress(database as Tx))));
         } else if (typeof database === "function") await inFunction(database, attempt, start, proof);
         else if (isOrm(database)) await inOrmTransaction(database, attempt, start);
-        else await inPooledTransaction(database, start);
+        else await inPooledTransaction(database, start, merging);
       } finally {
         slots.give();
       }
@@ -214,6 +221,7 @@ interface Pooled {
 async function inPooledTransaction<Tx>(
   pool: { connect(): Promise<Tx> } | { getConnection(): Promise<Tx> },
   body: (tx: Tx) => Promise<void>,
+  merging: Merging | undefined,
 ): Promise<void> {
   const isMysql = "getConnection" in pool;
   const tx = await (isMysql ? pool.getConnection() : pool.connect());
@@ -223,6 +231,11 @@ async function inPooledTransaction<Tx>(
   connection.on("error", ignore);
   let broken = false;
   try {
+    if (merging && !isMysql) {
+      merging.isOn = true;
+      await body(tx);
+      return await commitMerged(connection);
+    }
     // In autocommit mode, a handler that ignores a deadlock would commit each later statement by itself.
     if (isMysql) await connection.query("SET @postrider_autocommit = @@autocommit, autocommit = 0");
     await connection.query("BEGIN");

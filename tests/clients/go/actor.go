@@ -249,7 +249,11 @@ func run(ctx context.Context, mode string) error {
 		return err
 	}
 	if os.Args[2] == "pgx" {
-		pool, err := pgxpool.New(ctx, store.String()+"?pool_max_conns="+strconv.Itoa(poolSize()))
+		options := "?pool_max_conns=" + strconv.Itoa(poolSize())
+		if os.Getenv("ACTOR_POOLER") != "" {
+			options += "&default_query_exec_mode=exec"
+		}
+		pool, err := pgxpool.New(ctx, store.String()+options)
 		if err != nil {
 			return err
 		}

@@ -24,6 +24,7 @@ URL = urllib.parse.urlsplit(STORE)
 DIALECT = {"postgresql": "postgres", "mariadb": "mysql"}.get(URL.scheme, URL.scheme)
 IS_ASYNC = "async" in DRIVER
 POOL_SIZE = int(os.environ.get("ACTOR_POOL_SIZE", "0"))
+PREPARING = {"prepare_threshold": None} if "ACTOR_POOLER" in os.environ else {}
 injected = {}
 client = postrider.Client(**NAMES, inject=lambda headers: headers.update(injected))
 
@@ -183,7 +184,7 @@ driver = {"sqlite3": Sqlite3, "psycopg": Psycopg, "psycopg_async": PsycopgAsync,
           "psycopg_pipeline": PsycopgPipeline, "psycopg2": Psycopg2, "asyncpg": Asyncpg}[DRIVER]()
 if DRIVER == "psycopg" and POOL_SIZE:
     import psycopg_pool
-    pool = psycopg_pool.ConnectionPool(STORE, min_size=POOL_SIZE, open=True)
+    pool = psycopg_pool.ConnectionPool(STORE, min_size=POOL_SIZE, open=True, kwargs=PREPARING)
     driver.connect = pool.connection
 if "ACTOR_SWALLOWS" in os.environ:
     careful = driver.connect

@@ -1,0 +1,42 @@
+"""Sends several statements in one round trip. Only psycopg 3 can include BEGIN, and returns the result of each."""
+
+import importlib
+from collections.abc import Generator
+from typing import Any
+
+from ._statements import Rows
+
+PSYCOPG_IDLE = 0
+PSYCOPG_FATAL_ERROR = 7
+
+
+class Script(str):
+    """Statements without placeholders. Its result has a row for each, with the number of rows that it has changed."""
+
+
+def merged_begin(connection: Any) -> str | None:
+    """Returns the BEGIN that psycopg would send, or None if the connection cannot start a script with it."""
+    if connection.pgconn.transaction_status != PSYCOPG_IDLE or connection.pgconn.pipeline_status:
+        return None
+    words = ["BEGIN"]
+    if connection.isolation_level is not None:
+        words.append(f"ISOLATION LEVEL {connection.isolation_level.name.replace('_', ' ')}")
+    if connection.read_only is not None:
+        words.append("READ ONLY" if connection.read_only else "READ WRITE")
+    if connection.deferrable is not None:
+        words.append("DEFERRABLE" if connection.deferrable else "NOT DEFERRABLE")
+    return " ".join(words)
+
+
+def running(connection: Any, script: Script) -> Generator[Any, Any, Rows]:
+    """The argument of `connection.wait`.
+
+    A cursor would first send a BEGIN of its own. Autocommit would prevent that, but it would also commit what a handler
+    writes after a ROLLBACK statement.
+    """
+    connection.pgconn.send_query(script.encode())
+    results = yield from importlib.import_module("psycopg.generators").execute(connection.pgconn)
+    for result in results:
+        if result.status == PSYCOPG_FATAL_ERROR:
+            raise importlib.import_module("psycopg.errors").error_from_result(result, connection.info.encoding)
+    return [(result.command_tuples,) for result in results]
