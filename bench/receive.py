@@ -1,4 +1,4 @@
-"""The block `receive` of `make bench`. It prints the pairs of its two figures as one line of JSON.
+"""The block `receive` of `make bench`. It prints the pairs of its figures as one line of JSON.
 
 Each round drains a full Redis stream into a migrated PostgreSQL database, with one row as the effect of a message.
 Run it with the Python of `scripts/fetch-venv producers`.
@@ -6,6 +6,7 @@ Run it with the Python of `scripts/fetch-venv producers`.
 
 import argparse
 import contextlib
+import functools
 import hashlib
 import json
 import os
@@ -14,7 +15,7 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -23,6 +24,7 @@ import redis  # type: ignore[import-not-found]
 
 SOURCE = Path(__file__).resolve().parents[1]
 CONCURRENCY = 8
+SHARING = ["--share-transactions=order.paid", "--concurrency=32"]
 AGGREGATES = 1_000
 STALL_SECONDS = 60
 EFFECT = "INSERT INTO effects (message_id) VALUES (%s)"
@@ -49,7 +51,7 @@ def consume_by_hand(store: str, broker: str) -> None:
         threading.Thread(target=consume, args=[str(number)]).start()
 
 
-def consume_with_postrider(store: str, broker: str) -> None:
+def consume_with_postrider(store: str, broker: str, args: Sequence[str] = ()) -> None:
     sys.path.insert(0, str(SOURCE / "clients/python"))
     import postrider
 
@@ -67,10 +69,12 @@ def consume_with_postrider(store: str, broker: str) -> None:
 
     worker = postrider.Worker(concurrency=CONCURRENCY)
     worker.message("order.paid")(postrider.inbox(connect)(write_effect))
-    worker.receive(store, broker=broker, queue="orders", consumer="bench")
+    worker.receive(store, broker=broker, queue="orders", consumer="bench", args=args)
 
 
-CONSUMERS = {"by_hand": consume_by_hand, "postrider": consume_with_postrider}
+CONSUMERS: dict[str, Callable[[str, str], None]] = {
+    "by_hand": consume_by_hand, "postrider": consume_with_postrider,
+    "shared": functools.partial(consume_with_postrider, args=SHARING)}
 
 
 class Bench:
@@ -131,9 +135,11 @@ class Bench:
                 sys.exit(f"The consumer stopped after {done} messages.")
 
     def measure(self) -> dict[str, list[tuple[float, float]]]:
-        pairs = [(self.rate("by_hand"), self.rate("postrider")) for _ in range(self.options.pairs)]
+        rounds = [{consumer: self.rate(consumer) for consumer in CONSUMERS} for _ in range(self.options.pairs)]
         self.store_line()
-        return {"receive": pairs, "receive_beside_line": [(alone, self.rate("postrider")) for _, alone in pairs]}
+        return {"receive": [(each["by_hand"], each["postrider"]) for each in rounds],
+                "receive_shared": [(each["by_hand"], each["shared"]) for each in rounds],
+                "receive_beside_line": [(each["postrider"], self.rate("postrider")) for each in rounds]}
 
 
 def main() -> None:

@@ -55,11 +55,12 @@ type Client[Tx any] struct {
 
 	driver Driver[Tx]
 	slots  *slots
+	groups *groupLine[Tx]
 }
 
 // NewClient returns a client for the driver's transactions.
 func NewClient[Tx any](driver Driver[Tx]) *Client[Tx] {
-	return &Client[Tx]{driver: driver, slots: &slots{}}
+	return &Client[Tx]{driver: driver, slots: &slots{}, groups: &groupLine[Tx]{}}
 }
 
 // Driver returns the driver that NewClient was given.

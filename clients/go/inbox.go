@@ -23,7 +23,13 @@ var unfinishedHash = make([]byte, 32)
 //go:noinline
 func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Attempt) error) Handler {
 	return func(ctx context.Context, attempt *Attempt) error {
-		err := c.once(ctx, attempt, func(tx Tx) error { return handler(ctx, tx, attempt) })
+		own := inboxMember[Tx]{ctx, attempt, func(tx Tx) error { return handler(ctx, tx, attempt) }}
+		var err error
+		if c.mayShare(attempt) {
+			err = c.share(own)
+		} else {
+			err = c.once(own)
+		}
 		if err == nil && attempt.run != nil && attempt.run.Receipt != nil {
 			attempt.result.Store(&jobResult{code: "receipt_written"})
 		}
@@ -31,14 +37,22 @@ func (c *Client[Tx]) Inbox(handler func(ctx context.Context, tx Tx, attempt *Att
 	}
 }
 
-// once runs one attempt in a transaction of its own.
-func (c *Client[Tx]) once(ctx context.Context, attempt *Attempt, handler func(Tx) error) error {
-	own, mayLookFinished, hasSucceeded := attempt.receipt(), false, false
+// once runs the handlers in one transaction, which belongs to the attempt of the first.
+func (c *Client[Tx]) once(members ...inboxMember[Tx]) error {
+	ctx, attempt := members[0].ctx, members[0].attempt
+	receipts := make([]receipt, len(members))
+	for at, each := range members {
+		receipts[at] = each.attempt.receipt()
+	}
+	own, mayLookFinished, hasSucceeded := receipts[0], false, false
 	request := &merging.Request{}
-	err := c.inWatchedTransaction(c.withMerging(ctx, request, attempt), attempt, func(tx Tx, watch *outageWatch) error {
+	beginning := c.withMerging(ctx, request, attempt, receipts)
+	err := c.inWatchedTransaction(beginning, attempt, func(tx Tx, watch *outageWatch) error {
 		sql, isMarked := c.statements(ctx, tx), false
 		if !request.HasBegun {
-			if !sql.claim(own) {
+			if len(members) > 1 {
+				sql.claimAll(receipts)
+			} else if !sql.claim(own) {
 				if sql.err == nil && attempt.JobID != "" { // The earlier attempt has lost its result.
 					attempt.result.CompareAndSwap(nil, &jobResult{code: "result_not_json"})
 				}
@@ -50,7 +64,16 @@ func (c *Client[Tx]) once(ctx context.Context, attempt *Attempt, handler func(Tx
 			}
 		}
 		watch.hasCalledHandler = true
-		if sql.fail(c.deferringCommits(tx, handler)); !request.Commits {
+		for at, each := range members {
+			// If a handler has ended the transaction, the next one's statements would commit one by one.
+			if at > 0 && sql.err == nil && !(request.HasBegun && request.IsOpen()) {
+				sql.exec("MOVE 0 IN postrider_inbox")
+			}
+			if sql.err == nil {
+				sql.fail(c.deferringCommits(tx, each.handler))
+			}
+		}
+		if !request.Commits {
 			sql.unguard("postrider_inbox")
 		}
 		if isMarked {
@@ -75,13 +98,14 @@ func (c *Client[Tx]) once(ctx context.Context, attempt *Attempt, handler func(Tx
 // withMerging asks the driver to send the receipt and the guard with BEGIN, and the guard's end with
 // COMMIT. That BEGIN returns no result, so it has to fail if the receipt exists. This costs the pool a
 // connection, which is why an attempt that may follow a lost result does not ask.
-func (c *Client[Tx]) withMerging(ctx context.Context, request *merging.Request, attempt *Attempt) context.Context {
+func (c *Client[Tx]) withMerging(ctx context.Context, request *merging.Request, attempt *Attempt,
+	receipts []receipt) context.Context {
 	if c.driver.Dialect != Postgres || c.driver.DeferCommits == nil || attempt.Number != 1 {
 		return ctx
 	}
 	var none Tx
 	sql := c.statements(ctx, none)
-	insert := sql.receiptsInsert(attempt.receipt())
+	insert := sql.receiptsInsert(receipts...)
 	if sql.err != nil {
 		return ctx
 	}

@@ -36,6 +36,7 @@ type frame struct {
 	Checkpoint  string `json:"checkpoint"`
 	KeepErrors  *bool  `json:"keep_errors"`
 	Place       int64  `json:"place"`
+	Share       bool   `json:"share"`
 	Receipt     *struct {
 		Consumer    string `json:"consumer"`
 		Source      string `json:"source"`
@@ -95,6 +96,8 @@ type session struct {
 	wake   chan struct{} // tells the writer that unsent is not empty
 	closed chan struct{}
 	ready  atomic.Bool
+
+	middlewareWarning sync.Once
 
 	mutex   sync.Mutex
 	running map[int64]*Attempt
@@ -290,6 +293,11 @@ func (s *session) call(attempt *Attempt) {
 		}
 		s.finish(attempt, result)
 	}()
+	// Middleware may set up state for its message, such as a tenant, that a shared transaction would lack.
+	if attempt.run.Share && len(s.worker.middleware) > 0 {
+		attempt.run.Share = false
+		s.middlewareWarning.Do(func() { s.worker.logf("Messages share no transactions, because the worker has middleware.") })
+	}
 	if handler := s.worker.find(attempt.run); handler != nil {
 		result = s.worker.resultOf(attempt, s.worker.invoke(attempt.context, attempt, handler))
 		if result.isUnreadable && attempt.Name != "" {

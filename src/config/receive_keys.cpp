@@ -74,6 +74,10 @@ std::vector<Key> receive_keys() {
                   "The name under which retries and dead letters are stored. Only receivers with "
                   "the same name process them. The default is like kafka:orders, or webhook."),
           K::text, 1, 255, MEMBER(settings->receive.inbox_queue)),
+      key(receive("share_transactions",
+                  "The types of messages that a client's inbox may commit together, or * for all. "
+                  "Their handlers must have no effect outside of PostgreSQL."),
+          K::texts, 0, 100, MEMBER(settings->receive.share_transactions)),
       key(receive("prefetch", "The maximum number of unacknowledged messages."), K::integer, 1,
           10'000, MEMBER(settings->receive.prefetch)),
       key(receive("prefetch_bytes", "The maximum size of all unacknowledged messages, in bytes."),

@@ -132,7 +132,8 @@ struct ReceiveSettings {
   std::vector<milliseconds> retry_delays = ReceiverOptions().retry_delays;
   bool halt_on_failure = true;
   MessageLayout layout;
-  std::string inbox_queue;  ///< empty: named after the broker and `queue`
+  std::string inbox_queue;                      ///< empty: named after the broker and `queue`
+  std::vector<std::string> share_transactions;  ///< types of messages, or "*"
   std::size_t prefetch = ReceiverOptions().prefetch;
   std::size_t prefetch_bytes = ReceiverOptions().prefetch_bytes;
 };

@@ -117,8 +117,8 @@ class DetachedInbox final : public InboxStore, public ReadAheadStore {
     const auto reaches_database = [this] {
       return static_cast<bool>(database_->has_receipt(claimed_.value(), Deadline::after(timeout_)));
     };
-    auto outcome =
-        handler_({event, claimed_.value(), failed, [this] { renew_lease(); }, reaches_database});
+    auto outcome = handler_({event, claimed_.value(), failed, [this] { renew_lease(); },
+                             reaches_database, handler_checks_});
     if (!outcome) return outcome;
     if (outcome->kind == JobOutcome::Kind::done) {
       handled_ = !has_written_receipt(event.type, *outcome);

@@ -32,6 +32,8 @@ struct Delivery {
   std::function<void()> keep_alive;
   /// Whether the receiver's own connection reaches the database now. Blocking: on the database.
   std::function<bool()> reaches_database = [] { return true; };
+  /// This is its first attempt, and its handler is known to commit the receipt itself.
+  bool may_share = false;
 };
 
 /// Returns what `InboxStore::run_handler` returns.

@@ -11,6 +11,7 @@
 #include "base/digest.hpp"
 #include "base/utf8.hpp"
 #include "values/handler_faults.hpp"
+#include "values/handler_receipts.hpp"
 #include "values/message_decoding.hpp"
 #include "values/message_origin.hpp"
 
@@ -28,12 +29,13 @@ constexpr std::array<std::string_view, 6> envelope_headers{
     "postrider-id",           "postrider-type", "postrider-seq", "postrider-aggregate-type",
     "postrider-aggregate-id", "content-type"};
 
-std::shared_ptr<const Event> event_of(const ReceivedEvent& received) {
+std::shared_ptr<const Event> event_of(const ReceivedEvent& received, bool shares) {
   auto event = std::make_shared<Event>();
   event->aggregate = received.aggregate;
   event->type = received.type;
   event->content_type = clean_text(received.content_type, received.content_type.size());
   event->payload = received.payload;
+  if (shares) event->headers.emplace(share_pseudo_header, "");
   for (const auto& [name, value] : received.headers) {
     if (std::int64_t seq = 0; name == "postrider-seq") {
       std::from_chars(value.data(), value.data() + value.size(), seq);
@@ -71,7 +73,18 @@ DeliveryId delivery_id_of(const InboxMessage& identity) {
   return DeliveryId(Uuid(bytes));
 }
 
-Task task_of(const Delivery& delivery, const DispatchOptions& options) {
+bool shares_transaction(const Delivery& delivery, const DispatchOptions& options) {
+  return delivery.may_share && std::ranges::any_of(options.shared_types, [&](const auto& type) {
+           return type == "*" || type == delivery.event.type;
+         });
+}
+
+/// In a shared transaction, another message may have used up the time.
+bool has_run_out_of_time(const Result<JobOutcome>& outcome) {
+  return outcome && (outcome->code == job_code::timed_out || outcome->code == job_code::cancelled);
+}
+
+Task task_of(const Delivery& delivery, const DispatchOptions& options, bool shares) {
   const auto& identity = delivery.identity;
   Task task;
   task.job.delivery_id = delivery_id_of(identity);
@@ -79,7 +92,7 @@ Task task_of(const Delivery& delivery, const DispatchOptions& options) {
   task.job.queue = identity.consumer;
   task.job.attempts = delivery.failed_attempts;
   task.job.retry_delays = options.retry_delays;
-  task.event = event_of(delivery.event);
+  task.event = event_of(delivery.event, shares);
   task.until_timeout = options.timeout;
   task.receipt = std::make_shared<TaskReceipt>(TaskReceipt{
       identity.consumer, identity.source, identity.message_id, to_string(identity.content_hash)});
@@ -144,7 +157,8 @@ Result<std::size_t> MessageDispatcher::open(const JobRunnerFactory& make_runner)
 }
 
 Result<JobOutcome> MessageDispatcher::handle(const Delivery& delivery) {
-  const auto task = task_of(delivery, options_);
+  const bool shares = shares_transaction(delivery, options_);
+  const auto task = task_of(delivery, options_, shares);
   int releases = 0;
   for (auto wait = milliseconds(0); pause(wait);
        wait = std::clamp(wait * 2, min_pause, keep_alive_interval)) {
@@ -155,8 +169,11 @@ Result<JobOutcome> MessageDispatcher::handle(const Delivery& delivery) {
       releases = std::min(releases + 1, free_releases);
       continue;
     }
-    if (report.cause != EndCause::handler_unavailable)
-      return message_outcome(report, task.job.last_attempt(), !pause(milliseconds(0)));
+    if (report.cause != EndCause::handler_unavailable) {
+      auto outcome = message_outcome(report, task.job.last_attempt(), !pause(milliseconds(0)));
+      if (shares && has_run_out_of_time(outcome)) break;
+      return outcome;
+    }
     delivery.keep_alive();
   }
   return try_again();

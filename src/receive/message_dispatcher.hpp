@@ -8,7 +8,9 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <thread>
+#include <vector>
 
 #include <postrider/attempt.hpp>
 #include <postrider/job_runner.hpp>
@@ -27,6 +29,7 @@ struct DispatchOptions {
   milliseconds grace{0};       ///< from a shutdown until running attempts are asked to stop
   /// Called once, from any thread, when the handlers' process can do no more work. Must not block.
   std::function<void()> request_shutdown = {};
+  std::vector<std::string> shared_types = {};  ///< these may share a transaction; "*" means all
 };
 
 /// Thread safety: after `open`, any thread.

@@ -6,13 +6,15 @@ The actors register the inbox itself for the type `typed`. transactions_test.py 
 import contextlib
 import json
 import os
+import pathlib
+import signal
 import socket
 import subprocess
 import unittest
 import urllib.parse
 
 import contract_test
-from contract_test import DRIVERS, LANGUAGE, SOURCE, Fixture, eventually
+from contract_test import DRIVERS, LANGUAGE, SOURCE, Fixture, eventually, start_actor
 from harness import need
 from postgres_wire import Wire
 
@@ -92,7 +94,7 @@ class RoundTrips(Receiving):
     def test_a_message_needs_one_round_trip_before_its_handler_and_one_after_it(self):
         messages = [(f"m{number}", number % 10) for number in range(60)]
         self.send(*messages)
-        with self.receiving():
+        with self.receiving(POSTRIDER_RECEIVE_SHARE_TRANSACTIONS="another.type"):
             self.await_effects(len(messages))
         self.assert_each_once_and_in_order(messages)
 
@@ -123,6 +125,92 @@ class RoundTrips(Receiving):
             self.await_effects(4)
         self.assertEqual(self.effects(), ["copy", "first", "gate", "last"])
         self.assertEqual(self.stored(), {"forged": ("failed", "content_conflict")})
+
+
+class Sharing(Receiving):
+    SLOW = "sql SELECT pg_sleep(0.05)"  # The messages behind it form a group meanwhile.
+
+    def setUp(self):
+        super().setUp()
+        self.variables |= {"POSTRIDER_RECEIVE_SHARE_TRANSACTIONS": "typed", "POSTRIDER_RECEIVE_CONCURRENCY": "16"}
+
+    def introduce_handler(self):
+        """Messages share once the receiver has seen a receipt of their handler."""
+        self.send(*(messages := [("first", "0"), ("second", "0")]))
+        self.await_effects(2)
+        return messages
+
+    def around(self, name, *steps):
+        """Returns a batch with one message that takes these steps."""
+        others = [(f"{name}.{number}", f"other{number}") for number in range(6)]
+        return [(f"{name}.slow", "slow", self.SLOW), *others[:2], (name, name, *steps), *others[2:]]
+
+    def test_messages_share_transactions_and_a_failure_affects_only_its_own_message(self):
+        failures = {"retried": (["retry"], "again"), "broken": (["sql SELECT 1 / 0"], "exception"),
+                    "committed": (["sql COMMIT -- hidden"], "exception"),
+                    "undone": (["sql ROLLBACK -- hidden"], "exception"),
+                    "undone again": (["sql ROLLBACK -- hidden"], "exception")}  # The order in a group varies.
+        if self.driver != "asyncpg":  # It has no such method.
+            failures["discarded"] = (["rollback"], "exception")
+        with self.receiving():
+            handled = self.introduce_handler()
+            self.send(*(batch := [("slow", "slow", self.SLOW), *((f"m{n}", f"key{n % 8}") for n in range(24))]))
+            self.await_effects(len(handled := handled + batch))
+            self.assertLess(self.count("(SELECT DISTINCT xmin::text FROM @inbox_receipts) AS commits"), len(handled))
+
+            for name, (steps, _) in failures.items():
+                self.send(*(batch := self.around(name, *steps)), (f"{name}.next", name))
+                self.await_effects(len(handled := handled + [each for each in batch if each[0] != name]))
+                eventually(lambda name=name: f"{name}.next" in self.stored())
+            if LANGUAGE == "python" and self.driver != "asyncpg":  # Alone, this rollback undoes nothing.
+                self.send(*(batch := self.around("careful", "commit", "rollback")))
+                self.await_effects(len(handled := handled + batch))
+
+        self.assert_each_once_and_in_order(handled)
+        self.assertEqual(self.stored(), {name: ("failed", code) for name, (_, code) in failures.items()}
+                         | {f"{name}.next": ("pending", "behind") for name in failures})
+        self.assertEqual(self.count("@outbox_events"), len(handled))
+        self.assertIn("so each runs again alone", self.log)
+
+
+class SharingUnderFaults(Sharing):
+    test_a_receipt_that_appears_while_its_message_waits_is_respected = (
+        RoundTrips.test_a_receipt_that_appears_while_its_message_waits_is_respected)
+
+    def test_a_lost_connection_and_the_timeout_of_another_message_use_no_attempt(self):
+        db.sql("CREATE SEQUENCE runs")
+        self.addCleanup(db.sql, "DROP SEQUENCE runs")
+        with self.receiving(POSTRIDER_RECEIVE_TIMEOUT="4s"):
+            handled = self.introduce_handler()
+            for name, call in (("lost", "pg_terminate_backend(pg_backend_pid())"), ("late", "pg_sleep(5)")):
+                db.sql("ALTER SEQUENCE runs RESTART")
+                self.send(*(batch := self.around(name, f"sql SELECT {call} WHERE nextval('runs') = 1")))
+                self.await_effects(len(handled := handled + batch))
+        self.assert_each_once_and_in_order(handled)
+        self.assertEqual(self.stored(), {})
+
+    def test_every_message_has_one_effect_in_order_across_kills(self):
+        self.variables |= {"POSTRIDER_RECEIVE_RETRY_DELAYS": ",".join(["10ms"] * 10),
+                           "POSTRIDER_RECEIVE_TAKEOVER_AFTER": "1s", "POSTRIDER_RECEIVE_PREFETCH": "48"}
+        messages = [(f"m{number}", number % 20) for number in range(400)]
+        for kill, start in enumerate(range(0, 400, 100)):
+            process = start_actor("receive", self.driver, self.variables, stdin=subprocess.DEVNULL,
+                                  stderr=subprocess.DEVNULL)
+            with process:
+                try:
+                    self.send(*messages[max(start - 10, 0):start + 100])  # Ten are sent again.
+                    self.await_effects(start + 60)
+                    if kill % 2:
+                        for children in pathlib.Path(f"/proc/{process.pid}/task").glob("*/children"):
+                            with contextlib.suppress(OSError):  # The thread has ended.
+                                for program in children.read_text().split():
+                                    os.kill(int(program), signal.SIGKILL)
+                finally:
+                    process.kill()
+        with self.receiving():
+            self.await_effects(len(messages))
+            eventually(lambda: not self.stored())
+        self.assert_each_once_and_in_order(messages)
 
 
 class ThroughPgBouncer:
@@ -174,5 +262,7 @@ def declare(name, driver, *bases):
 
 for each in DRIVERS if FULL else DRIVERS[:1]:
     declare(f"With_{each}", each, RoundTrips)
+    declare(f"Sharing_{each}", each, SharingUnderFaults if FULL and each == DRIVERS[0] else Sharing)
 if FULL:
+    declare("PooledSharing", DRIVERS[0], ThroughPgBouncer, SharingUnderFaults)
     declare("Pooled", DRIVERS[0], ThroughPgBouncer, RoundTrips)

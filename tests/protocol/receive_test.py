@@ -467,6 +467,7 @@ class Sqlite(EveryStore, ReceiveTest):
                     ("--consumer c --listen 127.0.0.1:0", 64, "--stdio CMD or --sagas FILE"),
                     ("--listen 127.0.0.1:0 --exec true", 78, "--consumer NAME"),
                     ("--consumer c --listen 127.0.0.1:0 --id-from json:id --exec true", 78, "json:/POINTER"),
+                    ("--consumer c --listen 127.0.0.1:0 --share-transactions * --exec true", 78, "needs PostgreSQL"),
                     ("--consumer c --exec true", 78, "either --from URL or --listen"),
                     ("--consumer c --from ftp://127.0.0.1 --exec true", 78, "kafka://"),
                     ("--consumer c --from amqp://127.0.0.1 --exec true", 78, "--from-queue"),

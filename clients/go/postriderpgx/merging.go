@@ -40,5 +40,6 @@ func (m mergingPool) Begin(ctx context.Context) (pgx.Tx, error) {
 		return m.pool.Begin(ctx)
 	}
 	m.request.HasBegun, m.request.Commits = true, commitQuery.IsValid()
+	m.request.IsOpen = func() bool { return tx.Conn().PgConn().TxStatus() == 'T' }
 	return tx, nil
 }

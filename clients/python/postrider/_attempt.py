@@ -46,6 +46,12 @@ class Attempt(Event, Generic[AttemptPayload]):
     """True if `inbox` has found the receipt of an earlier attempt, whose result is lost."""
     _has_receipt = False
     """True once `inbox` has committed the receipt, or has found it."""
+    _lines: dict[object, Any] | None = None
+    """The session's lines of shared transactions, if this message may join one."""
+    _group: Any = None
+    """The group whose transaction this attempt runs."""
+    _shared_receipts: list[Receipt] | None = None
+    """The receipts of that group, until its transaction claims them."""
     _names_modules = False
     """True if an exception's type is stored together with its module."""
     _is_recallable = False

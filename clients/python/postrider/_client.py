@@ -26,6 +26,7 @@ from ._jobs import Job
 from ._policy import check_name
 from ._sagas.calls import SagaCalls
 from ._schedules import Schedule, ScheduleOptions
+from ._sharing import with_inbox
 from ._statements import Due, Receipt, Statements, StepKind, Steps
 from ._transactions import Connect, Tx, in_transaction
 from ._writer import AggregateOf, BatchOptions, EventOptions, JobBatchOptions, JobOptions
@@ -262,7 +263,7 @@ class Client(SagaCalls):
         connection or session: `pool.connection`, a `sessionmaker`, or `postrider.django_connection`. The
         handler's own commits and its checkpoints take effect when that transaction commits.
         """
-        return functools.partial(in_transaction, self._tables, connect, self._once, self._aonce, is_inbox=True)
+        return functools.partial(with_inbox, self._tables, connect, self._once, self._aonce)
 
     def saga_step(self, connect: Connect[Tx], kind: StepKind = "action",
                   ) -> Callable[[Callable[[Attempt[P], Tx], object]], Callable[[Attempt[P]], object]]:

@@ -15,14 +15,16 @@ SET, RELEASE, ROLL_BACK = (f"{verb}SAVEPOINT postrider_commit" for verb in ("", 
 class Calls:
     """Records which of the two methods the handler has called."""
 
-    def __init__(self, *, has_savepoint: bool = False) -> None:
+    def __init__(self, *, has_savepoint: bool = False, is_shared: bool = False) -> None:
+        self.is_shared = is_shared
+        """True if a rollback can also undo the work of other handlers."""
         self.has_savepoint = has_savepoint
         """True if the first savepoint was sent together with the receipt."""
         self.committed = self.rolled_back = False
 
     def check(self) -> None:
         """A handler that never commits relies on our commit, so its rollback has discarded work that it expects."""
-        if self.rolled_back and not self.committed:
+        if self.rolled_back and (self.is_shared or not self.committed):
             raise TransactionEnded("The handler has rolled back its work and returned. Let the error propagate, or"
                                    " use a savepoint to undo only a part.")
 

@@ -1,5 +1,6 @@
 """The receipt of a handler under `inbox`, which must never stand for work that was not done."""
 
+from collections.abc import Sequence
 from contextlib import suppress
 from typing import Any
 
@@ -8,7 +9,7 @@ from ._attempt import Attempt
 from ._database_errors import codes_of, is_denied, is_unavailable
 from ._deferral import SET, Calls
 from ._drivers import Psycopg
-from ._errors import DatabaseFailed, TransactionEnded
+from ._errors import DatabaseFailed, Error, TransactionEnded
 from ._merging import Script, merged_begin
 from ._statements import COMMIT_GUARD, UNFINISHED_HASH, Receipt, Statements, Steps, partly_committed, transaction_ended
 
@@ -21,16 +22,24 @@ class Inbox:
     """One attempt on its way through the inbox: `enter`, and if that returns True, the handler and `leave`.
 
     MySQL and SQLite cannot refuse a handler's commit, so there the receipt is marked as unfinished until `leave`.
+    A shared transaction has several receipts, all of which must be new.
     """
 
     sends_begin = False
 
-    def __init__(self, receipt: Receipt) -> None:
-        self.receipt, self.is_marked = receipt, False
-        self.calls = Calls(has_savepoint=self.sends_begin)
+    def __init__(self, receipts: Sequence[Receipt]) -> None:
+        self.receipts, self.receipt, self.is_marked = receipts, receipts[0], False
+        self.is_shared = len(receipts) > 1
+        self.calls = Calls(has_savepoint=self.sends_begin, is_shared=self.is_shared)
+
+    def require_all(self, claimed: int) -> None:
+        if claimed != len(self.receipts):
+            raise Error("One of the messages already has a receipt.")
 
     def enter(self, sql: Statements) -> Steps[bool]:
-        if not (yield from sql.claim(self.receipt)):
+        if self.is_shared:
+            self.require_all((yield from sql.claim_all(self.receipts)))
+        elif not (yield from sql.claim(self.receipt)):
             return False
         if sql.dialect != "postgres":
             try:
@@ -66,12 +75,12 @@ class MergedInbox(Inbox):
 
     sends_begin = True
 
-    def __init__(self, receipt: Receipt, connection: Any) -> None:
-        super().__init__(receipt)
+    def __init__(self, receipts: Sequence[Receipt], connection: Any) -> None:
+        super().__init__(receipts)
         self.connection = connection
 
     def enter(self, sql: Statements) -> Steps[bool]:
-        script = Script("; ".join([str(merged_begin(self.connection)), sql.receipts_insert([self.receipt]),
+        script = Script("; ".join([str(merged_begin(self.connection)), sql.receipts_insert(self.receipts),
                                    COMMIT_GUARD.format("postrider_inbox"), SET]))
         try:
             _, (count,), *_ = yield script, ()
@@ -79,7 +88,9 @@ class MergedInbox(Inbox):
             if self.connection.pgconn.transaction_status != PSYCOPG_IN_ERROR and is_unavailable(error):
                 raise DatabaseFailed from error  # The transaction has not begun.
             raise
-        if not count:
+        if self.is_shared:
+            self.require_all(count)
+        elif not count:
             yield from sql.require_duplicate(self.receipt)
         return bool(count)
 
@@ -98,4 +109,5 @@ def can_merge(driver: Any) -> bool:
 
 def inbox_for(attempt: Attempt, driver: Any) -> Inbox:
     """If `can_merge` still holds, `in_transaction` has left BEGIN to the inbox."""
-    return MergedInbox(attempt.receipt, driver.connection) if can_merge(driver) else Inbox(attempt.receipt)
+    receipts, attempt._shared_receipts = attempt._shared_receipts or [attempt.receipt], None
+    return MergedInbox(receipts, driver.connection) if can_merge(driver) else Inbox(receipts)

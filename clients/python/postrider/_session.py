@@ -49,6 +49,7 @@ class Session:
         self.loop_is_woken = False
         self.cancellations = StopRequests()
         self.missing: set[str] = set()
+        self.lines: dict[object, object] = {}
         self.starts = Starts(self.send)
         self.turn_began, self.next_turn = time.monotonic(), asyncio.Lock()
         self.pid = os.getpid()

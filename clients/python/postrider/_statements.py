@@ -351,6 +351,15 @@ class Statements:
         yield from self.require_duplicate(receipt)
         return False
 
+    def claim_all(self, receipts: Sequence[Receipt]) -> Steps[int]:
+        """Returns how many of the receipts are new."""
+        if self.dialect != "postgres":  # There a handler could commit the receipts of messages that have not run.
+            raise Error("Messages share a transaction only on PostgreSQL.")
+        rows = yield (f"INSERT INTO {self.tables}inbox_receipts (consumer, source, message_id, content_hash) VALUES"
+                      f" {', '.join(['(?, ?, ?, ?)'] * len(receipts))} ON CONFLICT DO NOTHING RETURNING 1",
+                      tuple(value for receipt in receipts for value in receipt))
+        return len(rows)
+
     def receipts_insert(self, receipts: Sequence[Receipt]) -> str:
         """A statement for PostgreSQL without placeholders. Its values are hexadecimal, so they need no quoting."""
         rows = []

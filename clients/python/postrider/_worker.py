@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, TypeVar, overload
 
 from . import _django, _program
 from ._attempt import Attempt, Frame, Handler
-from ._calls import is_async
+from ._calls import is_async, log
 from ._errors import Duration, Error
 from ._event import to_json
 from ._event_types import EventType, type_of
@@ -57,7 +57,7 @@ class Worker:
         self._schedules: dict[str, Schedule] = {}
         self._jobs_left: int | None = None
         """The number of results after which the worker stops, if there is a limit."""
-        self._was_signalled = False
+        self._was_signalled = self._has_warned_of_middleware = False
 
     @overload
     def job(self, name: Job[P], *, cron: str | None = None, timezone: "str | ZoneInfo | None" = None,
@@ -224,7 +224,16 @@ class Worker:
         attempt, handler = Attempt(run, session), self._find(run)
         if is_transactional(handler):
             attempt._is_recallable = True
+            if run.get("share") and self._may_share():
+                attempt._lines = session.lines
         return attempt, None if handler is None else self._pipeline.around(handler)
+
+    def _may_share(self) -> bool:
+        """Middleware may set up state for its message, such as a tenant, that a shared transaction would lack."""
+        if self._pipeline.middleware and not self._has_warned_of_middleware:
+            self._has_warned_of_middleware = True
+            log.warning("Messages share no transactions, because the worker has middleware.")
+        return not self._pipeline.middleware
 
     def _count_result(self) -> bool:
         if not self._jobs_left:

@@ -20,6 +20,7 @@ export interface RunFrame {
   checkpoint?: string | null;
   keep_errors?: boolean;
   place?: number;
+  share?: boolean;
   receipt?: { consumer: string; source: string; message_id: string; content_hash: string };
   event: {
     id: string;
@@ -45,6 +46,7 @@ export interface State {
 /** The session with Postrider, or what replaces it in a test. */
 export interface UpdateReceiver {
   ask(id: number, fields: object): Promise<State>;
+  warn?(message: string): void;
   /** Says that the attempt waits for its first transaction, or no longer does. It is false if Postrider cannot tell. */
   reportWait?(id: number, isWaiting: boolean): boolean;
 }
@@ -72,6 +74,8 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   wasDuplicate: boolean | undefined;
   /** @internal True once `inbox` has committed the receipt, or has found it. */
   hasReceipt: boolean | undefined;
+  /** @internal True if the message may share its transaction with others. */
+  mayShare: boolean;
   /** @internal True if none of the job's own code runs before its first transaction. */
   isRecallable: boolean | undefined;
   /** @internal True once its first transaction has begun. */
@@ -97,6 +101,7 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
     this.number = run.attempt;
     this.isLast = run.last_attempt;
     this.keepsErrors = run.keep_errors !== false;
+    this.mayShare = run.share === true;
     this.job = run.job;
     this.queue = run.queue;
     this.jobId = run.delivery_id ?? undefined;
@@ -144,6 +149,16 @@ export class Attempt<Payload = unknown> extends Event<Payload> {
   /** @internal */
   reportWait(isWaiting: boolean): boolean {
     return this.#session.reportWait?.(this.#run.id, isWaiting) ?? false;
+  }
+
+  /** @internal */
+  warn(message: string): void {
+    this.#session.warn?.(message);
+  }
+
+  /** @internal Unlike `signal`, it creates nothing. */
+  get isCancelled(): boolean {
+    return this.#controller?.signal.aborted ?? false;
   }
 
   /** @internal */

@@ -32,6 +32,7 @@ import {
   type AnySaga, idOf, type SagaDefinition, type SagaInfo, type SagaKey, type SendOutcome, type Stored,
 } from "./sagas/values.js";
 import { deleteSchedule, newSchedule, type ScheduleOptions, setSchedule } from "./schedules.js";
+import { callAll, Line, type Member } from "./sharing.js";
 import { transactionalHandlers } from "./slots.js";
 import { type NewJob, Statements } from "./statements.js";
 import { type Dialect, drive, type Flow, type Steps, wait } from "./steps.js";
@@ -71,6 +72,7 @@ export class Client {
   readonly #options: ClientOptions;
   readonly #tables: string;
   readonly #transactions: Transactions;
+  readonly #lines = new WeakMap<object, Line>();
 
   constructor(options: ClientOptions = {}) {
     checkOptionsLeniently(options, ["schema", "prefix", "inject", "maxTransactions"]);
@@ -334,8 +336,17 @@ export class Client {
   inbox<Tx extends Transaction, Payload = unknown>(
     database: Database<Tx>, handler: TransactionalHandler<Payload, Tx>): Handler<Payload>;
   inbox<Tx extends Transaction, Payload>(database: Database<Tx> | Orm<Tx>, handler: TransactionalHandler<Payload, Tx>) {
-    return this.#transactional(database, handler, (tx, attempt, call, proof, merging) =>
+    const alone = this.#transactional(database, handler, (tx, attempt, call, proof, merging) =>
       (merging?.isOn ? this.#onceMerged(tx, attempt, call) : this.#once(tx, attempt, call, proof)), true);
+    const wrapped: Handler<Payload> = (attempt) => {
+      if (!attempt.mayShare || !attempt.isRecallable) return alone(attempt);
+      const line = this.#lines.get(database) ?? new Line();
+      this.#lines.set(database, line);
+      const call = (tx: Transaction) => handler(attempt, isOrm(database) ? (tx as Orm<Tx>).native : (tx as Tx));
+      return line.run({ attempt, call }, (members) => this.#together(database, attempt, members), () => alone(attempt));
+    };
+    transactionalHandlers.add(wrapped);
+    return wrapped;
   }
 
   /** Wraps the handler of a saga command, so that {@link answer} runs it in a transaction. */
@@ -434,6 +445,12 @@ export class Client {
     };
     transactionalHandlers.add(wrapped);
     return wrapped;
+  }
+
+  #together<Tx extends Transaction>(database: Database<Tx> | Orm<Tx>, leader: Attempt, members: Member[]) {
+    const [proof, merging]: [Proof, Merging] = [{}, {}];
+    const body = (tx: Tx) => callAll(tx, this.#tables, members, proof, merging);
+    return this.#transactions.run(database, leader, body, proof, merging);
   }
 
   /** Returns the handler's result, or nothing for a duplicate. */

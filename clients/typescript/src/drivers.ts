@@ -73,6 +73,10 @@ export const isOrm = <Tx>(database: object | Orm<Tx>): database is Orm<Tx> =>
 /** A pool of pg is not among these, because the check for a transaction tells it apart. */
 const isPool = (db: object) => (isOrm(db) ? !db.isTransaction() : "getConnection" in db);
 
+/** True if a client of pg knows that its next statement will run in a transaction. */
+export const isIdleInTransaction = (tx: object) =>
+  (tx as { readyForQuery?: boolean }).readyForQuery === true && (tx as PgClient).getTransactionStatus?.() === "T";
+
 export function connectionOf(tx: Transaction, admitsPool = false): Connection {
   if (isSqlite(tx)) {
     requireOwnTurn(tx);
@@ -97,7 +101,7 @@ export function connectionOf(tx: Transaction, admitsPool = false): Connection {
   }
   return new Postgres(
     async (sql, values) => (await tx.query(sql, values as never[])).rows,
-    () => (tx as { readyForQuery?: boolean }).readyForQuery === true && tx.getTransactionStatus?.() === "T",
+    () => isIdleInTransaction(tx),
   );
 }
 

@@ -50,11 +50,13 @@ export async function decodeJob({ schema }: Job<never, unknown>, attempt: Attemp
 export class Pipeline {
   readonly middleware: Middleware[] = [];
   readonly errorHooks: ErrorHook[] = [];
+  private hasWarnedOfMiddleware = false;
 
   around(handler: Handler, logger: Logger): Handler {
     if (this.middleware.length + this.errorHooks.length === 0) return handler;
     return (attempt) => {
       attempt.isCalledLater = this.middleware.length > 0;
+      if (attempt.mayShare && this.middleware.length > 0) this.refuseSharing(attempt, logger);
       const reported = new Set<unknown>();
       // Errors are reported where they arise, so that the hooks run in the scopes of the middleware around it.
       const runFrom = async (depth: number): Promise<unknown> => {
@@ -70,6 +72,13 @@ export class Pipeline {
       };
       return runFrom(0);
     };
+  }
+
+  /** Middleware may set up state for its message, such as a tenant, that a shared transaction would lack. */
+  private refuseSharing(attempt: Attempt, logger: Logger): void {
+    attempt.mayShare = false;
+    if (!this.hasWarnedOfMiddleware) logger.warn("Messages share no transactions, because the worker has middleware.");
+    this.hasWarnedOfMiddleware = true;
   }
 
   async report(error: unknown, attempt: Attempt, logger: Logger): Promise<void> {

@@ -84,6 +84,10 @@ export class Session {
     return new Promise((resolve) => this.states.set(id, resolve));
   }
 
+  warn(message: string): void {
+    this.options.logger.warn(message);
+  }
+
   reportWait(id: number, isWaiting: boolean): boolean {
     if (isWaiting) this.starts.wait(id);
     else this.starts.resume(id);

@@ -84,6 +84,8 @@ void add_receive(Command app) {
   add("--type-from", chosen.type_from, "LIST", "Where it has its type: as for --id-from, or topic");
   add("--key-from", chosen.key_from, "LIST",
       "Where it has the key that orders it: as for --id-from, topic or none");
+  add("--share-transactions", chosen.share_transactions, "LIST",
+      "Types of messages that a client's inbox may commit together, or * for all");
   add("--timeout", chosen.timeout, "DURATION", "Timeout of one attempt [default: 10m]");
   add("--retry-delays", chosen.retry_delays, "LIST",
       "Delay before each retry, or none [default: 1s,5s,30s,2m,10m]");

@@ -28,6 +28,7 @@ struct ReceiveCommandOptions : HandlerOptions {
   std::string id_from;
   std::string type_from;
   std::string key_from;
+  std::string share_transactions;
   std::optional<std::int64_t> concurrency;
   std::optional<std::int64_t> prefetch;
 };

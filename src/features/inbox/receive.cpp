@@ -19,6 +19,7 @@
 #include "daemon/monitor.hpp"
 #include "daemon/service_reporter.hpp"
 #include "daemon/telemetry.hpp"
+#include "features/common/tables.hpp"
 #include "features/housekeeping/housekeeping.hpp"
 #include "features/inbox/commands.hpp"
 #include "features/inbox/receiver_watch.hpp"
@@ -53,6 +54,7 @@ std::vector<config::Override> receive_overrides(const Call<ReceiveCommandOptions
   add("receive.id_from", given.id_from, "--id-from");
   add("receive.type_from", given.type_from, "--type-from");
   add("receive.key_from", given.key_from, "--key-from");
+  add("receive.share_transactions", given.share_transactions, "--share-transactions");
   if (given.prefetch) add("receive.prefetch", std::to_string(*given.prefetch), "--prefetch");
   if (given.concurrency)
     add("receive.concurrency", std::to_string(*given.concurrency), "--concurrency");
@@ -73,6 +75,17 @@ Result<void> check_receive_settings(const config::ReceiveSettings& settings) {
         "POSTRIDER_RECEIVE_WEBHOOK_SECRETS.");
   }
   return {};
+}
+
+/// Other databases cannot refuse a handler's commit, which would store the receipts of its group.
+Result<void> check_sharing(const Session& session) {
+  if (session.settings().receive.share_transactions.empty() ||
+      tables_of(session).dialect() == SqlDialect::postgres) {
+    return {};
+  }
+  return admin::config_error(
+      "sharing transactions needs PostgreSQL. Remove --share-transactions or "
+      "receive.share_transactions.");
 }
 
 /// Where messages come from.
@@ -154,10 +167,10 @@ class ReceiveRun {
         monitor_(settings_.metrics),
         telemetry_(settings_, log_),
         observer_(telemetry_, monitor_.metrics(), monitor_.health()),
-        dispatcher_(
-            {settings_.receive.retry_delays, settings_.receive.timeout, settings_.worker.kill_grace,
-             settings_.worker.grace, [] { ::kill(::getpid(), SIGTERM); }},
-            observer_) {}
+        dispatcher_({settings_.receive.retry_delays, settings_.receive.timeout,
+                     settings_.worker.kill_grace, settings_.worker.grace,
+                     [] { ::kill(::getpid(), SIGTERM); }, settings_.receive.share_transactions},
+                    observer_) {}
 
   Result<void> run() {
     const auto& given = settings_.receive;
@@ -298,8 +311,9 @@ ExitCode run_receive(const Call<ReceiveCommandOptions>& options, Console& consol
   if (const auto failed =
           session.open(Needs::store_and_receiver, console, receive_overrides(options)))
     return *failed;
-  for (const auto& usable : {check_receive_settings(session.settings().receive),
-                             harden_process(session), check_telemetry(session.settings())}) {
+  for (const auto& usable :
+       {check_receive_settings(session.settings().receive), check_sharing(session),
+        harden_process(session), check_telemetry(session.settings())}) {
     if (!usable) return console.fail("configuration", usable.error());
   }
   HostedRelay relay;

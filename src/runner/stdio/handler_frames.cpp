@@ -304,6 +304,8 @@ Result<void> append_run(std::string& out, AttemptId id, const Task& task, bool k
   if (!task.checkpoint.empty())
     out.append(R"(,"checkpoint":)").append(json_string(task.checkpoint));
   if (place != 0) out.append(R"(,"place":)").append(std::to_string(place));
+  if (task.receipt && task.event->headers.contains(share_pseudo_header))
+    out.append(R"(,"share":true)");
   if (!keep_errors) out.append(R"(,"keep_errors":false)");
   out.append(R"(,"event":)").append(*record);
   out.back() = '}';  // replaces the record's newline

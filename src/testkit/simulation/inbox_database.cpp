@@ -30,6 +30,7 @@ class JournalledInboxStore final : public InboxStore, public ReadAheadStore {
   }
 
   void roll_back() noexcept override {
+    shares_ = false;
     (void)statement([&] {
       sql_.roll_back(std::exchange(transaction_, autocommit));
       return Result<void>();
@@ -51,11 +52,12 @@ class JournalledInboxStore final : public InboxStore, public ReadAheadStore {
     });
   }
 
-  void expect_new(const ReceivedEvent& /*event*/) override {}
+  void expect_new(const ReceivedEvent& /*event*/) override { shares_ = application_.shares; }
 
   Result<InboxResult> claim(const InboxMessage& identity) override {
     return statement([&]() -> Result<InboxResult> {
       session_.claimed = identity;
+      if (shares_) return InboxResult::processed;
       const auto status = claim_receipt(identity);
       if (status == SqlStatus::waits) run_.history.reach(Situation::receipt_awaited);
       if (status == SqlStatus::ok) return InboxResult::processed;
@@ -69,6 +71,7 @@ class JournalledInboxStore final : public InboxStore, public ReadAheadStore {
   }
 
   Result<void> handle(const ReceivedEvent& event) override {
+    if (shares_) return statement([&] { return await_shared_transaction(); });
     return statement([&] {
       if (run_.planted("receipt_committed_first"))
         sql_.commit(std::exchange(transaction_, sql_.begin()));
@@ -212,6 +215,14 @@ class JournalledInboxStore final : public InboxStore, public ReadAheadStore {
     return Error{ErrorCode::busy, Disposition::retry, "locked", "simulation", ""};
   }
 
+  /// After a failure the message is repeated alone, as after a conflict.
+  Result<void> await_shared_transaction() {
+    if (session_.sharing == Sharing::committed) return {};
+    if (session_.sharing == Sharing::none) session_.sharing = Sharing::waiting;
+    session_.suspended = session_.sharing != Sharing::failed;
+    return checked(SqlStatus::busy);
+  }
+
   Error break_connection() {
     run_.history.note("a connection to the database breaks");
     session_.broken = true;
@@ -289,6 +300,7 @@ class JournalledInboxStore final : public InboxStore, public ReadAheadStore {
   SqlTable<StoredMessage, Identity>& messages_ = database_.messages;
   TransactionId& transaction_ = session_.transaction;
   std::size_t answered_ = 0;
+  bool shares_ = false;
 };
 
 }  // namespace

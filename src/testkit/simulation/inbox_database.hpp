@@ -25,6 +25,9 @@
 
 namespace postrider::simulation {
 
+/// Where a message stands that its client runs in a shared transaction.
+enum class Sharing : std::uint8_t { none, waiting, running, committed, failed };
+
 /// One connection, for one piece of work.
 struct InboxSession {
   std::vector<std::any> journal;
@@ -34,6 +37,7 @@ struct InboxSession {
   TransactionId transaction = autocommit;
   std::optional<InboxMessage> claimed;  ///< in the open transaction
   bool handled = false;
+  Sharing sharing = Sharing::none;
 };
 
 struct InboxDatabase {
@@ -54,6 +58,8 @@ struct InboxDatabase {
 struct InboxApplication {
   std::function<Result<void>(const ReceivedEvent&)> handle;
   std::function<void(const std::string& message_id)> on_effect_committed;
+  /// A clear message is left to the world, which runs it in a transaction together with others.
+  bool shares = false;
 };
 
 /// Starts at the beginning of the session's journal. Ownership: the references are borrowed.

@@ -5,6 +5,7 @@
 #include <deque>
 #include <limits>
 #include <map>
+#include <optional>
 
 #include "engine/inbox_processor.hpp"
 #include "testkit/simulation/inbox_database.hpp"
@@ -32,11 +33,18 @@ class InboxWorld {
     core::Work work;
     InboxSession session = {};
   };
+  // A client's transaction for several messages. Their work may end before it does.
+  struct SharedTransaction {
+    TransactionId id = autocommit;
+    std::map<std::uint64_t, InboxMessage> receipts = {};  // by the number of their work
+    std::size_t handled = 0;
+  };
   struct Process {
     std::string name;
     std::unique_ptr<core::ReceiverCore> core;
     std::vector<Handler> handlers;
     bool revoked = false;  // and has not heard of it
+    std::optional<SharedTransaction> shared = {};
   };
 
   void run_receiver();
@@ -58,6 +66,10 @@ class InboxWorld {
   void deliver_next(Process& receiver);
   bool run_handler(Process& receiver, std::size_t index);
   void finish(Process& receiver, std::uint64_t number, const Result<engine::WorkReport>& report);
+  /// False when there is nothing to do, or when it waits for a lock.
+  bool advance_shared(Process& receiver);
+  bool begin_shared(Process& receiver);
+  void end_shared(Process& receiver, bool commits);
   Result<void> handle(const ReceivedEvent& event);
   void enqueue(std::size_t index);
   void requeue();
@@ -77,6 +89,7 @@ class InboxWorld {
                           choices_.one_of({0U, 1U, 4U})};
   ReceiverOptions options_;
   bool reads_ahead_ = false;  // as `postrider receive` does
+  bool shares_ = false;
 
   std::vector<Published> published_;
   std::deque<IncomingMessage> queue_;
@@ -102,6 +115,7 @@ InboxWorld::InboxWorld(Run& run) : run_(run), receivers_(choices_.one_of({1U, 2U
   // Discarding it would leave a gap for good.
   if (options_.versions != VersionPolicy::accept) poison_to_come_ = false;
   reads_ahead_ = choices_.chance(70) && options_.versions == VersionPolicy::accept;
+  shares_ = choices_.chance(70) && reads_ahead_ && database_.sql.dialect() == Dialect::postgres;
   active_ = &receivers_.front();
 }
 
@@ -121,6 +135,7 @@ void InboxWorld::play() {
                 options_.concurrency, options_.retry_delays.size(), options_.halt_on_failure,
                 options_.versions == VersionPolicy::accept ? "unchecked" : "checked");
   if (reads_ahead_) history_.note("receivers read ahead");
+  if (shares_) history_.note("messages share transactions");
   for (auto& receiver : receivers_)
     start(receiver);
   play_moves(*this, moves, choices_, history_);
@@ -236,6 +251,7 @@ void InboxWorld::deliver_next(Process& receiver) {
 void InboxWorld::start(Process& receiver) {
   for (const auto& handler : receiver.handlers)
     database_.orphans.push_back(handler.session.transaction);
+  if (receiver.shared) database_.orphans.push_back(receiver.shared->id);
   if (&receiver == active_) requeue();
   receiver = {"receiver-" + std::to_string(++starts_),
               std::make_unique<core::ReceiverCore>(options_, run_.random),
@@ -273,11 +289,12 @@ bool InboxWorld::take_turn(Process& receiver) {
     if (!work) break;
     handlers.push_back({*std::move(work)});
   }
+  if (shares_ && choices_.chance(20) && advance_shared(receiver)) return true;
   const auto first = choices_.below(options_.concurrency);
   for (std::size_t i = 0; i < handlers.size(); ++i) {
     if (run_handler(receiver, (first + i) % handlers.size())) return true;
   }
-  return false;
+  return advance_shared(receiver);
 }
 
 /// False when it waits for a lock.
@@ -294,7 +311,7 @@ bool InboxWorld::run_handler(Process& receiver, std::size_t index) {
         session.suspended = killed = published_[std::stoul(event.payload)].kills;
         return handle(event);
       },
-      [&](const std::string& id) { on_effect(receiver, std::stoul(id)); }};
+      [&](const std::string& id) { on_effect(receiver, std::stoul(id)); }, shares_};
   const InboxStoreFactory connect = [&] {
     return resume_session(run_, database_, session, application);
   };
@@ -325,6 +342,61 @@ void InboxWorld::finish(Process& receiver, std::uint64_t number,
   if (code == inbox_code::version_gap) history_.reach(Situation::version_gap_awaited);
   if (code == inbox_code::content_conflict) history_.reach(Situation::content_conflict_kept);
   if (code == inbox_code::receiver_crashed) history_.reach(Situation::receiver_poison_found);
+}
+
+bool InboxWorld::begin_shared(Process& receiver) {
+  SharedTransaction shared;
+  for (auto& [work, session] : receiver.handlers) {
+    if (session.sharing != Sharing::waiting) continue;
+    session.sharing = Sharing::running;
+    shared.receipts.emplace(work.number, session.claimed.value());
+  }
+  if (shared.receipts.empty()) return false;
+  history_.note("{} begins a transaction for {} messages", receiver.name, shared.receipts.size());
+  shared.id = database_.sql.begin();
+  receiver.shared = std::move(shared);
+  return true;
+}
+
+bool InboxWorld::advance_shared(Process& receiver) {
+  if (!receiver.shared) return begin_shared(receiver);
+  auto& shared = *receiver.shared;
+  if (shared.handled == shared.receipts.size()) {
+    end_shared(receiver, !choices_.chance(database_.fault_percent));
+    return true;
+  }
+  const auto& receipt =
+      std::next(shared.receipts.begin(), static_cast<std::ptrdiff_t>(shared.handled))->second;
+  const auto status = database_.receipts.insert(shared.id, receipt.message_id, receipt.content_hash,
+                                                IfDuplicate::ignore);
+  if (status == SqlStatus::waits) return false;
+  const auto& message = published_[std::stoul(receipt.message_id)];
+  if (status == SqlStatus::ok) history_.note("{} handles {}", receiver.name, receipt.message_id);
+  if (status == SqlStatus::ok && message.kills) {
+    crash(receiver);
+  } else if (status == SqlStatus::ok && handle(message.event)) {
+    ++shared.handled;
+  } else {
+    end_shared(receiver, false);
+  }
+  return true;
+}
+
+void InboxWorld::end_shared(Process& receiver, bool commits) {
+  const auto shared = std::exchange(receiver.shared, std::nullopt).value();
+  const bool committed = commits && database_.sql.commit(shared.id) == SqlStatus::ok;
+  database_.sql.roll_back(shared.id);
+  history_.note("{} {} its shared transaction", receiver.name,
+                committed ? "commits" : "rolls back");
+  for (const auto& each : shared.receipts) {
+    if (committed) on_effect(receiver, std::stoul(each.second.message_id));
+  }
+  const bool confirmed = (committed && !choices_.chance(2 * database_.fault_percent)) ||
+                         run_.planted("shared_rollback_ignored");
+  for (auto& [work, session] : receiver.handlers) {
+    if (shared.receipts.contains(work.number))
+      session.sharing = confirmed ? Sharing::committed : Sharing::failed;
+  }
 }
 
 Result<void> InboxWorld::handle(const ReceivedEvent& event) {

@@ -44,7 +44,7 @@ const std::vector<World>& all_worlds() {
        200,
        {"ack_before_commit", "receipt_checked_by_select", "receipt_committed_first",
         "content_not_compared", "line_ignored", "version_gap_ignored", "redelivery_not_counted",
-        "inbox_commit_assumed", "read_ahead_not_updated"}},
+        "inbox_commit_assumed", "read_ahead_not_updated", "shared_rollback_ignored"}},
       {"saga",
        play_saga_world,
        80,

@@ -13,6 +13,8 @@ type Request struct {
 	Begin, Commit string
 	// The driver sets these before it calls the body, to say which of the two strings it uses.
 	HasBegun, Commits bool
+	// IsOpen needs no round trip. It is set together with HasBegun.
+	IsOpen func() bool
 	// Err is what the driver has returned, which the application's wrapper may swallow.
 	Err error
 
