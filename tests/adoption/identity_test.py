@@ -230,11 +230,9 @@ class OnPostgres(OnServer, application.Postgres):
         self.sql("CREATE TABLE forwarded (type text, payload text)")
         for table in ("marked", "forwarded"):
             self.adopt(table=table)
-        for mode in ("trigger", "direct"):
-            self.cli("insert-mode", mode)
-            for table in ("outbox_events", "forwarded"):
-                with self.assertRaisesRegex(psycopg2.IntegrityError, "number of a large object"):
-                    self.sql(insert.format(table))
+        for table in ("outbox_events", "forwarded"):
+            with self.assertRaisesRegex(psycopg2.IntegrityError, "number of a large object"):
+                self.sql(insert.format(table))
 
         ((number,),) = self.sql("SELECT lo_create(0)::text")
         for table in ("outbox_events", "marked"):

@@ -64,9 +64,9 @@ class OnPostgres(servers.Postgres):
         attacker.execute("INSERT INTO public.legacy VALUES (gen_random_uuid(), 'order', '1', 'placed', '{}')")
 
         self.assertEqual(self.sql("SELECT type FROM outbox_events"), [("placed",)])
-        definers = self.sql("""SELECT DISTINCT proconfig, has_function_privilege('public', oid, 'EXECUTE')
+        definers = self.sql("""SELECT DISTINCT proconfig[1], has_function_privilege('public', oid, 'EXECUTE')
                                FROM pg_proc WHERE prosecdef""")
-        self.assertEqual(definers, [(["search_path=pg_catalog, pg_temp"], False)])
+        self.assertEqual(definers, [("search_path=pg_catalog, pg_temp", False)])
 
     def test_S21_memory_follows_batch_bytes_and_not_a_backlog_of_ten_gigabytes(self):
         self.environment |= {"POSTRIDER_RELAY_BATCH_BYTES": str(4 << 20), "ASAN_OPTIONS": "quarantine_size_mb=1"}

@@ -19,6 +19,9 @@ std::string consequence_without(std::string_view trigger) {
   if (trigger.find("_tell_of_") != std::string_view::npos) {
     return "Workers are not notified, so jobs wait until the next poll.";
   }
+  if (trigger.starts_with("outbox_job_rows_")) {
+    return "The failures and results of a job can remain after it is purged or erased.";
+  }
   return "Rows can be changed in ways that a relay does not expect.";
 }
 

@@ -126,6 +126,11 @@ FROM (
       ('outbox_deliveries', 'outbox_deliveries_final_stays_final'),
       ('outbox_deliveries', 'outbox_deliveries_check_new'),
       ('outbox_deliveries', 'outbox_deliveries_check_changed'),
+      ('outbox_deliveries', 'outbox_job_rows_follow_delete'),
+      ('outbox_deliveries', 'outbox_job_rows_follow_truncate'),
+      ('outbox_deliveries', 'outbox_job_rows_keep_id'),
+      ('outbox_job_failures', 'outbox_job_rows_check_failure'),
+      ('outbox_job_results', 'outbox_job_rows_check_result'),
       ('outbox_partitions', 'outbox_partitions_token_ascends'),
       ('outbox_workers', 'outbox_workers_end_once'),
       ('outbox_deliveries', 'outbox_jobs_tell_of_new'),
@@ -141,6 +146,10 @@ WHERE (t.tgenabled IS NULL OR t.tgenabled NOT IN ('O', 'A'))
   AND (
     NOT starts_with(n.trigger, 'outbox_deliveries_check_')
     OR to_regproc('{schema}{prefix}outbox_check_delivery') IS NOT NULL)
+  -- Before step 023, foreign keys tie failures and results to their jobs.
+  AND (
+    NOT starts_with(n.trigger, 'outbox_job_rows_')
+    OR to_regproc('{schema}{prefix}outbox_check_job_rows') IS NOT NULL)
   -- In the insert mode `direct`, seq has a default in place of the trigger.
   AND NOT EXISTS (
     SELECT

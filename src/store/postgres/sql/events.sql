@@ -261,7 +261,7 @@ free AS MATERIALIZED (
     AND CASE WHEN d.kind = 'job' THEN NOT EXISTS (
       SELECT 1
       FROM {schema}{prefix}outbox_deliveries AS l
-      WHERE l.id = d.id
+      WHERE l.ctid = d.ctid
       FOR UPDATE SKIP LOCKED) END),
 deliveries AS (
   DELETE FROM {schema}{prefix}outbox_deliveries AS d
