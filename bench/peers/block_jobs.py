@@ -23,19 +23,25 @@ def start(stack: ExitStack, worker: Worker, db: str, count: int) -> list[Process
     return processes
 
 
-def jobs(bench: Bench, name: str) -> Figures:
-    """From the first handler until the database has recorded the last result. A slow worker gets 4 s."""
-    worker, count = WORKERS[name], bench.size(50000)
-    with bench.fresh(bench.with_jobs(worker, count)) as (db, _), ExitStack() as stack:
+def work_off(bench: Bench, worker: Worker, db: str, count: int, seconds: float) -> Figures:
+    """From the first handler until the database has recorded the last result, or for `seconds`."""
+    with ExitStack() as stack:
         spent = bench.meter(broker=False)
         processes = start(stack, worker, db, count)
-        if processes[0].says("all", 4):
+        if processes[0].says("all", seconds):
             until(lambda: sql(db, worker.open_jobs) == "0", 5, 0.005)
         done, ended = count - int(sql(db, worker.open_jobs)), time.monotonic()
         used = spent(processes, done)
         starts = processes[0].last_words()
     return {"per_s": done / (ended - min(at for _, at in starts) / 1e6), **used,
             "repeated": len(starts) - len({n for n, _ in starts})}
+
+
+def jobs(bench: Bench, name: str) -> Figures:
+    """A slow worker gets 4 s."""
+    worker, count = WORKERS[name], bench.size(50000)
+    with bench.fresh(bench.with_jobs(worker, count)) as (db, _):
+        return work_off(bench, worker, db, count, seconds=4)
 
 
 def job_latency(bench: Bench, name: str) -> Figures:
