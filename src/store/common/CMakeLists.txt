@@ -8,6 +8,7 @@ postrider_library(store_common
     durations_codec.cpp
     event_row.cpp
     headers_codec.cpp
+    held_jobs.hpp
     hooks_codec.hpp hooks_codec.cpp
     job_results.hpp
     job_without_event.hpp

@@ -54,6 +54,11 @@ enum class Situation : std::uint8_t {
   late_start_outlives_deadline,
   worker_slowed,
   suspect_isolated,
+  // held
+  held_job_completed,
+  held_job_dispatched,
+  hold_declined,
+  hold_lost,
   // inbox
   copy_of_processed_message,
   receipt_awaited,
@@ -117,6 +122,10 @@ inline constexpr auto situation_names =
                                      "late_start_outlives_deadline",
                                      "worker_slowed",
                                      "suspect_isolated",
+                                     "held_job_completed",
+                                     "held_job_dispatched",
+                                     "hold_declined",
+                                     "hold_lost",
                                      "copy_of_processed_message",
                                      "receipt_awaited",
                                      "effect_after_revocation",
