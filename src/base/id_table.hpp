@@ -16,11 +16,11 @@
 
 namespace postrider {
 
-/// Neighbouring ids share a page. So a stream of them costs an allocation per page and is read in
-/// the order of memory, where a node for each would cost an allocation and a cache miss.
+/// Neighbouring ids share a page. So a stream of them is read in the order of memory and reuses its
+/// pages, where a node for each would cost an allocation and a cache miss.
 ///
 /// `Id` is `std::uint64_t` or a `Named` one. A value stays at its address until it is erased.
-/// Memory: a page goes with its last value; at worst each value holds one.
+/// Memory: at worst each value holds a page, and up to `max_spare_pages` empty ones are kept.
 /// Thread safety: one thread at a time.
 template <class Id, class T>
 class IdTable {
@@ -30,15 +30,15 @@ class IdTable {
   [[nodiscard]] bool contains(Id id) const { return find(id) != nullptr; }
 
   /// Null when there is none.
-  [[nodiscard]] T* find(Id id) { return find_in(pages_, id); }
-  [[nodiscard]] const T* find(Id id) const { return find_in(pages_, id); }
+  [[nodiscard]] T* find(Id id) { return find_in(*this, id); }
+  [[nodiscard]] const T* find(Id id) const { return find_in(*this, id); }
   /// Requires: it is there.
   [[nodiscard]] T& at(Id id) { return existing(find(id)); }
   [[nodiscard]] const T& at(Id id) const { return existing(find(id)); }
 
   /// Requires: it is not there.
   T& add(Id id, T value = {}) {
-    auto& page = pages_[number_of(id) / page_slots];
+    auto& page = page_to_fill(number_of(id) / page_slots);
     auto& slot = page.slots[number_of(id) % page_slots];
     POSTRIDER_ASSERT(!slot);
     ++page.used;
@@ -48,17 +48,18 @@ class IdTable {
 
   /// False when there was none.
   bool erase(Id id) {
-    const auto page = pages_.find(number_of(id) / page_slots);
-    if (page == pages_.end()) return false;
-    auto& slot = page->second.slots[number_of(id) % page_slots];
+    auto* const page = page_of(*this, number_of(id) / page_slots);
+    if (page == nullptr) return false;
+    auto& slot = page->slots[number_of(id) % page_slots];
     if (!slot) return false;
     slot.reset();
     --size_;
-    if (--page->second.used == 0) pages_.erase(page);
+    if (--page->used == 0) retire(number_of(id) / page_slots);
     return true;
   }
 
   void clear() noexcept {
+    recent_.clear();
     pages_.clear();
     size_ = 0;
   }
@@ -78,11 +79,18 @@ class IdTable {
 
  private:
   static constexpr std::size_t page_slots = 32;
+  static constexpr std::size_t recent_pages = 1024;
+  static constexpr std::size_t max_spare_pages = 128;
 
   struct Page {
     Page() noexcept {}  // NOLINT(*-use-equals-default): that would zero all slots first
     std::size_t used = 0;
     std::array<std::optional<T>, page_slots> slots;
+  };
+  using Pages = std::unordered_map<std::uint64_t, Page>;
+  struct Recent {
+    std::uint64_t number = 0;
+    Page* page = nullptr;
   };
 
   static std::uint64_t number_of(Id id) {
@@ -93,11 +101,39 @@ class IdTable {
     }
   }
 
-  template <class Pages>
-  static auto* find_in(Pages& pages, Id id) {
-    const auto page = pages.find(number_of(id) / page_slots);
-    auto* slot = page == pages.end() ? nullptr : &page->second.slots[number_of(id) % page_slots];
+  template <class Table>
+  static auto page_of(Table& table, std::uint64_t number) -> decltype(&table.pages_.at(0)) {
+    if (table.recent_.empty()) return nullptr;
+    const auto& recent = table.recent_[number % recent_pages];
+    if (recent.page != nullptr && recent.number == number) return recent.page;
+    const auto found = table.pages_.find(number);
+    return found == table.pages_.end() ? nullptr : &found->second;
+  }
+
+  template <class Table>
+  static auto* find_in(Table& table, Id id) {
+    auto* const page = page_of(table, number_of(id) / page_slots);
+    auto* const slot = page == nullptr ? nullptr : &page->slots[number_of(id) % page_slots];
     return slot != nullptr && *slot ? &**slot : nullptr;
+  }
+
+  Page& page_to_fill(std::uint64_t number) {
+    if (auto* const page = page_of(*this, number)) return *page;
+    recent_.resize(recent_pages);
+    if (!spare_.empty()) {
+      spare_.back().key() = number;
+      pages_.insert(std::move(spare_.back()));
+      spare_.pop_back();
+    }
+    auto& page = pages_[number];
+    recent_[number % recent_pages] = {number, &page};
+    return page;
+  }
+
+  void retire(std::uint64_t number) {
+    if (auto& recent = recent_[number % recent_pages]; recent.number == number) recent = {};
+    auto page = pages_.extract(number);
+    if (spare_.size() < max_spare_pages) spare_.push_back(std::move(page));
   }
 
   template <class Value>
@@ -106,7 +142,9 @@ class IdTable {
     return *value;
   }
 
-  std::unordered_map<std::uint64_t, Page> pages_;
+  Pages pages_;
+  std::vector<Recent> recent_;  // finds a page without hashing; empty only if `pages_` is
+  std::vector<typename Pages::node_type> spare_;
   std::size_t size_ = 0;
 };
 

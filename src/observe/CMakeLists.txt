@@ -5,6 +5,7 @@ postrider_library(observe
     census.hpp census.cpp
     exporter.hpp exporter.cpp
     health.hpp health.cpp
+    histogram_batch.hpp
     log.hpp log.cpp log_limiter.hpp log_line.cpp
     lossy_sink.hpp lossy_sink.cpp
     metered.hpp metered.cpp

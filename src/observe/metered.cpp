@@ -9,6 +9,9 @@
 #include <prometheus/gauge.h>
 #include <prometheus/histogram.h>
 
+#include "base/id_table.hpp"
+#include "observe/histogram_batch.hpp"
+
 namespace postrider::observe {
 namespace {
 
@@ -236,8 +239,8 @@ class MeteredPublisher final : public Publisher {
       return result;
     }
     for (const auto& message : messages) {
-      auto& flight = flights_[message.attempt.value()];
-      flight = {begun, due_at(*message.event), {}};
+      flights_.erase(message.attempt);
+      auto& flight = flights_.add(message.attempt, {begun, due_at(*message.event), {}});
       for (const auto& follower : message.followers)
         flight.followers_due.push_back(due_at(*follower));
     }
@@ -267,21 +270,25 @@ class MeteredPublisher final : public Publisher {
   std::vector<MessageOutcome> counted(std::vector<MessageOutcome> outcomes) {
     const auto answered = now();
     const auto wall = system_clock().wall();
+    std::size_t confirmed = 0;
     for (const auto& [attempt, outcome] : outcomes) {
-      attempts_.at(outcome.kind)->Increment();
-      const auto flight = flights_.extract(attempt.value());
-      if (!flight || outcome.kind != OutcomeKind::confirmed) continue;
-      const auto observe_confirmed = [&](Timestamp due) {
-        duration_.Observe(in_seconds(answered - flight.mapped().sent));
-        // `due` is by the database's clock, which may be ahead of ours.
-        latency_.Observe(std::max(0.0, in_seconds(wall - due)));
-      };
-      observe_confirmed(flight.mapped().due);
-      for (std::size_t place = 0; place < outcome.followers; ++place) {
+      const auto* const flight = flights_.find(attempt);
+      if (outcome.kind != OutcomeKind::confirmed || flight == nullptr) {
         attempts_.at(outcome.kind)->Increment();
-        observe_confirmed(flight.mapped().followers_due.at(place));
+      } else {
+        for (std::size_t place = 0; place <= outcome.followers; ++place) {
+          const auto due = place == 0 ? flight->due : flight->followers_due.at(place - 1);
+          duration_.add(in_seconds(answered - flight->sent));
+          // `due` is by the database's clock, which may be ahead of ours.
+          latency_.add(std::max(0.0, in_seconds(wall - due)));
+          ++confirmed;
+        }
       }
+      flights_.erase(attempt);
     }
+    attempts_.at(OutcomeKind::confirmed)->Increment(static_cast<double>(confirmed));
+    duration_.flush();
+    latency_.flush();
     in_flight_.Set(static_cast<double>(flights_.size()));
     return outcomes;
   }
@@ -289,10 +296,10 @@ class MeteredPublisher final : public Publisher {
   const std::unique_ptr<Publisher> inner_;
   prometheus::Gauge& in_flight_;
   prometheus::Gauge& circuit_open_;
-  prometheus::Histogram& duration_;
-  prometheus::Histogram& latency_;
+  HistogramBatch duration_;
+  HistogramBatch latency_;
   std::map<OutcomeKind, prometheus::Counter*> attempts_;
-  std::unordered_map<std::uint64_t, Flight> flights_;  // by attempt; bounded by the window
+  IdTable<AttemptId, Flight> flights_;  // bounded by the window
 };
 
 class MeteredRunner final : public JobRunner {

@@ -29,6 +29,20 @@ TEST(IdTable, Agrees_with_a_map_while_ids_come_and_go) {
   EXPECT_THAT(left, ::testing::ElementsAreArray(model));
 }
 
+TEST(IdTable, An_old_value_is_found_after_any_number_of_later_ones) {
+  IdTable<std::uint64_t, std::uint64_t> table;
+  table.add(1, 1);
+  for (std::uint64_t id = 200; id < 100'000; ++id) {
+    table.add(id, id);
+    ASSERT_EQ(table.erase(id - 100), id >= 300);
+    ASSERT_EQ(table.at(1), 1U);
+  }
+
+  EXPECT_TRUE(table.erase(1));
+  EXPECT_FALSE(table.contains(1));
+  EXPECT_EQ(table.ids().size(), 100U);
+}
+
 TEST(IdTable, A_value_keeps_its_address_and_ends_when_it_is_erased) {
   IdTable<std::uint64_t, std::shared_ptr<int>> table;
   const auto shared = std::make_shared<int>();

@@ -77,14 +77,22 @@ void give_debezium_headers(const Event& event, const HeaderSink& sink) {
 }  // namespace
 
 Envelope wrap_body(const Event& event, const FormatOptions& format, const Binding& binding) {
-  Envelope envelope{{}, {}, event.content_type, std::nullopt};
+  Envelope envelope;
+  wrap_body_into(event, format, binding, envelope);
+  return envelope;
+}
+
+void wrap_body_into(const Event& event, const FormatOptions& format, const Binding& binding,
+                    Envelope& envelope) {
+  envelope.attributes.clear();
+  envelope.content_type = event.content_type;
+  envelope.document.reset();
   if (format.kind == MessageFormat::cloudevents) {
     add_attributes(event, format.source, binding, envelope);
   } else if (format.kind == MessageFormat::cloudevents_structured) {
     envelope.content_type = cloudevents_media_type;
     envelope.document = cloudevents_document(event, format.source);
   }
-  return envelope;
 }
 
 void for_each_header(const Event& event, const Envelope& envelope, MessageFormat format,
@@ -113,8 +121,17 @@ std::shared_ptr<const Event> as_sent(std::shared_ptr<const Event> event, const E
 }
 
 std::optional<std::string> partition_key(const Event& event, MessageFormat format) {
-  if (!event.aggregate) return std::nullopt;
-  return format == MessageFormat::debezium ? event.aggregate->id : aggregate_key(*event.aggregate);
+  std::string key;
+  if (!write_partition_key(event, format, key)) return std::nullopt;
+  return key;
+}
+
+bool write_partition_key(const Event& event, MessageFormat format, std::string& key) {
+  if (!event.aggregate) return false;
+  key.clear();
+  if (format != MessageFormat::debezium) key.append(event.aggregate->type).push_back('/');
+  key.append(event.aggregate->id);
+  return true;
 }
 
 void check_format(const FormatOptions& format, std::vector<std::string>& faults) {

@@ -64,6 +64,9 @@ struct Envelope {
 /// would cost a fifth of the rate. This one leaves `Envelope::headers` empty.
 [[nodiscard]] Envelope wrap_body(const Event& event, const FormatOptions& format,
                                  const Binding& binding);
+/// The same, in the memory of an envelope that it has filled before.
+void wrap_body_into(const Event& event, const FormatOptions& format, const Binding& binding,
+                    Envelope& envelope);
 /// The views are valid during the call.
 using HeaderSink = std::function<void(std::string_view name, std::string_view value)>;
 /// Gives `sink` what `wrap` would have put into `Envelope::headers`, each name once.
@@ -78,6 +81,8 @@ void for_each_header(const Event& event, const Envelope& envelope, MessageFormat
 /// What a broker partitions by: TYPE/ID of the aggregate, or its id alone in Debezium's layout.
 /// Nothing for an event without an aggregate.
 [[nodiscard]] std::optional<std::string> partition_key(const Event& event, MessageFormat format);
+/// The same, in the memory of `key`. Returns whether the event has one.
+[[nodiscard]] bool write_partition_key(const Event& event, MessageFormat format, std::string& key);
 
 /// Appends a sentence for each fault of `format`.
 void check_format(const FormatOptions& format, std::vector<std::string>& faults);

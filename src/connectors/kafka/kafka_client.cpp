@@ -77,7 +77,7 @@ Result<Client> Client::connect(rd_kafka_type_t type, const KafkaCluster& cluster
   if (login) login->install(conf->get());
 
   std::array<char, 256> reason{};  // names properties and files, never their content
-  Owned<rd_kafka_t> handle(rd_kafka_new(type, conf->get(), reason.data(), reason.size()));
+  OwnedClient handle(rd_kafka_new(type, conf->get(), reason.data(), reason.size()));
   if (!handle) {
     return invalid_settings(fmt::format("librdkafka: {}. Correct the setting.", reason.data()));
   }
@@ -95,7 +95,7 @@ Result<Client> Client::connect(rd_kafka_type_t type, const KafkaCluster& cluster
   return client;
 }
 
-Client::Client(Owned<rd_kafka_t> handle, Wakeup& wakeup, std::string sasl_mechanism)
+Client::Client(OwnedClient handle, Wakeup& wakeup, std::string sasl_mechanism)
     : handle_(std::move(handle)),
       queue_(event_queue(handle_.get())),
       sasl_mechanism_(std::move(sasl_mechanism)) {

@@ -59,6 +59,11 @@ class Client {
   [[nodiscard]] rd_kafka_t* handle() const noexcept { return handle_.get(); }
   [[nodiscard]] rd_kafka_queue_t* queue() const noexcept { return queue_.get(); }
 
+  /// Keeps `memory` until the client's threads have ended, which may be after the destructor.
+  void keep_alive(const std::shared_ptr<const void>& memory) {
+    handle_.get_deleter().borrowed = memory;
+  }
+
   /// Never waits; null when there is none. The wakeup is notified only after that was returned.
   [[nodiscard]] Owned<rd_kafka_event_t> next_event();
 
@@ -66,14 +71,14 @@ class Client {
   [[nodiscard]] const std::optional<Error>& failure() const noexcept { return failure_; }
 
  private:
-  Client(Owned<rd_kafka_t> handle, Wakeup& wakeup, std::string sasl_mechanism);
+  Client(OwnedClient handle, Wakeup& wakeup, std::string sasl_mechanism);
 
   /// Until `insistence`, refused connections and unknown names are no reason to give up.
   Result<void> await_metadata(const Wakeup& wakeup, Deadline insistence, Deadline deadline);
   void note_error(rd_kafka_event_t* event);
   [[nodiscard]] Error explain(rd_kafka_resp_err_t native) const;
 
-  Owned<rd_kafka_t> handle_;
+  OwnedClient handle_;
   Owned<rd_kafka_queue_t> queue_;
   std::string sasl_mechanism_;
   /// The last telling reason for which a connection failed; "all brokers down" gives none.

@@ -18,10 +18,10 @@ constexpr int most_ending_clients = 16;
 }  // namespace
 
 // librdkafka waits here, without a deadline, for a name lookup or an unanswered offset commit.
-void Destroy::operator()(rd_kafka_t* client) const noexcept {
+void DestroyClient::operator()(rd_kafka_t* client) const noexcept {
   static std::atomic<int> ending{0};
   const bool may_detach = ++ending <= most_ending_clients;
-  std::packaged_task<void()> destroy([client] {
+  std::packaged_task<void()> destroy([client, kept = borrowed] {
     const std::unique_ptr<TokenLogin> login(TokenLogin::of(client));
     rd_kafka_destroy_flags(client, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
     --ending;

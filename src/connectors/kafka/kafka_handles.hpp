@@ -9,8 +9,6 @@
 namespace postrider::kafka {
 
 struct Destroy {
-  /// Blocking: two seconds at most, unless many earlier clients are still ending.
-  void operator()(rd_kafka_t* client) const noexcept;
   void operator()(rd_kafka_conf_t* conf) const noexcept { rd_kafka_conf_destroy(conf); }
   void operator()(rd_kafka_error_t* error) const noexcept { rd_kafka_error_destroy(error); }
   void operator()(rd_kafka_event_t* event) const noexcept { rd_kafka_event_destroy(event); }
@@ -27,5 +25,16 @@ struct Destroy {
 
 template <class T>
 using Owned = std::unique_ptr<T, Destroy>;
+
+struct DestroyClient {
+  /// Blocking: two seconds at most, unless many earlier clients are still ending. After that, the
+  ///   client ends in the background.
+  void operator()(rd_kafka_t* client) const noexcept;
+
+  /// Memory that the client's threads may read until they have ended.
+  std::shared_ptr<const void> borrowed;
+};
+
+using OwnedClient = std::unique_ptr<rd_kafka_t, DestroyClient>;
 
 }  // namespace postrider::kafka

@@ -4,7 +4,6 @@
 #include <bit>
 
 #include "base/check_warning.hpp"
-#include "connectors/common/envelope.hpp"
 #include "connectors/kafka/kafka_durability.hpp"
 #include "connectors/kafka/kafka_errors.hpp"
 #include "connectors/kafka/kafka_outcome.hpp"
@@ -65,9 +64,10 @@ std::vector<const Message*> grouped_by_partition(std::span<const Message> messag
   const auto count = static_cast<std::size_t>(partitions);
   const bool pays = count > 1 && messages.size() >= std::max(least_grouped, 2 * count);
   std::vector<std::vector<const Message*>> groups(pays ? count : 1);
+  std::string key;
   for (const auto& message : messages) {
-    const auto key = pays ? publisher::partition_key(*message.event, format) : std::nullopt;
-    const auto partition = key ? pinned_partition(nullptr, *key, partitions) : 0;
+    const bool has_key = pays && publisher::write_partition_key(*message.event, format, key);
+    const auto partition = has_key ? pinned_partition(nullptr, key, partitions) : 0;
     groups[static_cast<std::size_t>(partition)].push_back(&message);
   }
   auto grouped = std::move(groups.front());
@@ -77,7 +77,9 @@ std::vector<const Message*> grouped_by_partition(std::span<const Message> messag
 }
 
 Producer::Producer(Client client, const KafkaOptions& options)
-    : options_(options), client_(std::move(client)) {}
+    : options_(options), client_(std::move(client)) {
+  client_.keep_alive(lent_);
+}
 
 Producer::~Producer() {
   rd_kafka_purge(client_.handle(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
@@ -85,7 +87,8 @@ Producer::~Producer() {
   }
 }
 
-bool Producer::send(const Message& message, const std::string& topic, Outcomes& outcomes) {
+bool Producer::send(const Message& message, const std::string& topic, Instant now,
+                    Outcomes& outcomes) {
   const auto error = produce(*message.event, topic, ++last_tag_);
   // After a fatal error the message shares the outcome of those in flight.
   if (error != RD_KAFKA_RESP_ERR_NO_ERROR && error != RD_KAFKA_RESP_ERR__FATAL) {
@@ -93,7 +96,8 @@ bool Producer::send(const Message& message, const std::string& topic, Outcomes& 
     outcomes.push_back({message.attempt, judge(report, options_.fail_unknown_topic)});
     return false;
   }
-  const auto expires_at = system_clock().steady() + message.timeout;
+  if (error == RD_KAFKA_RESP_ERR_NO_ERROR) lent_->add(last_tag_, message.event);
+  const auto expires_at = now + message.timeout;
   flights_.add(last_tag_, {message.attempt, expires_at, reports_});
   next_expiry_ = std::min(next_expiry_, expires_at);
   return error == RD_KAFKA_RESP_ERR_NO_ERROR;
@@ -106,23 +110,23 @@ rd_kafka_resp_err_t Producer::produce(const Event& event, const std::string& top
   if (!handle) handle.reset(rd_kafka_topic_new(client_.handle(), topic.c_str(), nullptr));
   if (!handle) return rd_kafka_last_error();
 
-  const auto envelope = publisher::wrap_body(event, options_.format, publisher::kafka_binding);
-  const auto value = envelope.body(event);
+  publisher::wrap_body_into(event, options_.format, publisher::kafka_binding, envelope_);
+  const auto value = envelope_.body(event);
   const char* const value_start = options_.tombstones && value.empty() ? nullptr : value.data();
-  const auto key = publisher::partition_key(event, options_.format.kind);
+  const bool has_key = publisher::write_partition_key(event, options_.format.kind, key_);
   const std::int32_t partition =
       options_.pin_partitions == 0
           ? RD_KAFKA_PARTITION_UA
-          : pinned_partition(handle.get(), key ? *key : event.id.value().to_string(),
+          : pinned_partition(handle.get(), has_key ? key_ : event.id.value().to_string(),
                              options_.pin_partitions);
-  auto headers = headers_of(event, envelope, options_.format.kind);
+  auto headers = headers_of(event, envelope_, options_.format.kind);
   // The RD_KAFKA_V_ macros are not standard C++.
   // clang-format off
   const auto error = rd_kafka_producev(client_.handle(),
       RD_KAFKA_VTYPE_RKT, handle.get(),
       RD_KAFKA_VTYPE_PARTITION, partition,
-      RD_KAFKA_VTYPE_MSGFLAGS, RD_KAFKA_MSG_F_COPY,
-      RD_KAFKA_VTYPE_KEY, key ? key->data() : nullptr, key ? key->size() : std::size_t{0},
+      RD_KAFKA_VTYPE_MSGFLAGS, envelope_.document ? RD_KAFKA_MSG_F_COPY : 0,
+      RD_KAFKA_VTYPE_KEY, has_key ? key_.data() : nullptr, has_key ? key_.size() : std::size_t{0},
       RD_KAFKA_VTYPE_VALUE, value_start, value.size(),
       RD_KAFKA_VTYPE_HEADERS, headers.get(),
       RD_KAFKA_VTYPE_OPAQUE, std::bit_cast<void*>(tag),
@@ -147,6 +151,7 @@ void Producer::take_reports(rd_kafka_event_t* batch, Outcomes& outcomes) {
     outcomes.reserve(outcomes.size() + flights_.size());
   while (const auto* const record = rd_kafka_event_message_next(batch)) {
     const auto tag = std::bit_cast<std::uintptr_t>(record->_private);
+    lent_->erase(tag);
     const auto* const flight = flights_.find(tag);
     if (flight == nullptr) continue;
     // What fails with its producer is not at fault itself, and is left to `abandon`.

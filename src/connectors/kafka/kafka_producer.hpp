@@ -16,6 +16,7 @@
 #include <postrider/publisher/kafka.hpp>
 
 #include "base/id_table.hpp"
+#include "connectors/common/envelope.hpp"
 #include "connectors/kafka/kafka_client.hpp"
 
 namespace postrider::kafka {
@@ -43,8 +44,9 @@ class Producer {
   Producer(const Producer&) = delete;
   Producer& operator=(const Producer&) = delete;
 
-  /// Queues the message; if that fails, appends its outcome and returns false.
-  bool send(const Message& message, const std::string& topic, Outcomes& outcomes);
+  /// Queues the message, whose timeout begins `now`. If that fails, it appends the outcome and
+  /// returns false.
+  bool send(const Message& message, const std::string& topic, Instant now, Outcomes& outcomes);
   /// Appends the outcomes of messages that were answered or have timed out.
   void collect(Outcomes& outcomes);
   /// Gives `outcome` to everything in flight.
@@ -72,6 +74,8 @@ class Producer {
     std::uint64_t reports_before;  ///< `reports_` when it was queued
   };
 
+  using Events = IdTable<std::uintptr_t, std::shared_ptr<const Event>>;
+
   rd_kafka_resp_err_t produce(const Event& event, const std::string& topic, std::uintptr_t tag);
   void take_reports(rd_kafka_event_t* batch, Outcomes& outcomes);
   void expire(Instant now, Outcomes& outcomes);
@@ -81,6 +85,10 @@ class Producer {
   std::map<std::string, Owned<rd_kafka_topic_t>> topics_;
   /// By a tag that is never reused, so that a late report finds nothing.
   IdTable<std::uintptr_t, Flight> flights_;
+  /// librdkafka reads a payload in place until it reports the record, even if we have given up.
+  std::shared_ptr<Events> lent_ = std::make_shared<Events>();
+  publisher::Envelope envelope_;  ///< This and the key are members to reuse their memory.
+  std::string key_;
   std::uintptr_t last_tag_ = 0;
   std::uint64_t reports_ = 0;
   std::int32_t partitions_ = 1;

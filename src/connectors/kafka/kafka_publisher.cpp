@@ -45,12 +45,17 @@ class KafkaPublisher final : public Publisher {
     if (!producer_) {
       if (auto up = connect(messages.front().timeout, deadline); !up) return up;
     }
+    auto now = system_clock().steady();
     for (const auto* next :
          grouped_by_partition(messages, options_.format.kind, producer_->partitions())) {
       const auto& message = *next;
-      if (!message.followers.empty() && batching_ && runs_.send(message, deadline)) continue;
+      if (!message.followers.empty() && batching_) {
+        const bool is_sent = runs_.send(message, deadline);
+        now = system_clock().steady();  // That may have had to connect.
+        if (is_sent) continue;
+      }
       if (const auto topic = admit(*message.event)) {
-        producer_->send(message, *topic, outcomes_);
+        producer_->send(message, *topic, now, outcomes_);
       } else {
         outcomes_.push_back({message.attempt, outcome_of(topic.error())});
       }

@@ -23,11 +23,12 @@ RunProducer::RunProducer(const KafkaOptions& options, Wakeup& wakeup, Admit admi
     : options_(options), wakeup_(wakeup), admit_(std::move(admit)) {}
 
 bool RunProducer::send(const Message& run, Deadline deadline) {
-  const auto now = system_clock().steady();
+  auto now = system_clock().steady();
   const auto topic = admit_(*run.event);
   const auto key = publisher::partition_key(*run.event, options_.format.kind);
   if (now < paused_until_ || !topic || !key) return false;
   if (!producer_ && !connect(run.timeout, deadline)) return false;
+  now = system_clock().steady();  // Connecting may have taken a while.
   if (now >= forget_keys_at_ || known_keys_.size() >= max_known_keys) {
     known_keys_.clear();
     forget_keys_at_ = now + key_lifetime;
@@ -40,7 +41,7 @@ bool RunProducer::send(const Message& run, Deadline deadline) {
       answers_.push_back({one.attempt, Outcome::unavailable(not_sent, "")});
       return false;
     }
-    return producer_->send(one, *topic, answers_) && !is_first;
+    return producer_->send(one, *topic, now, answers_) && !is_first;
   });
   return true;
 }

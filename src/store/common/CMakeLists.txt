@@ -6,6 +6,7 @@ postrider_library(store_common
     brief_lock_waits.hpp
     deferred_jobs.hpp deferred_jobs.cpp
     durations_codec.cpp
+    event_pool.hpp event_pool.cpp
     event_row.cpp
     headers_codec.cpp
     held_jobs.hpp

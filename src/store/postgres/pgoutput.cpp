@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
-#include <memory>
 #include <utility>
+
+#include "store/common/event_pool.hpp"
 
 namespace postrider::store::postgres {
 namespace {
@@ -62,21 +63,20 @@ EventColumns event_from(const FieldValues& values) {
   std::array<std::uint8_t, 16> id_bytes{};
   std::memcpy(id_bytes.data(), id->data(), id_bytes.size());
   EventColumns read;
-  auto event = std::make_shared<Event>();
-  event->seq = Seq(from_wire<std::int64_t>(*seq));
-  event->id = EventId(Uuid(id_bytes));
-  if (aggregate_type || aggregate_id) {
-    event->aggregate =
-        Aggregate{std::string(aggregate_type.value_or("")), std::string(aggregate_id.value_or(""))};
-  }
-  if (version) event->aggregate_version = from_wire<std::int64_t>(*version);
-  event->type = *type;
-  event->payload = payload.value_or(payload_bytes.value_or(""));
-  event->content_type = *content_type;
-  event->headers = read_headers(headers.value_or(""), read.malformed);
-  event->created_at = time_from_wire(*created_at);
-  if (available_at) event->available_at = time_from_wire(*available_at);
-  read.event = std::move(event);
+  EventView event;
+  event.seq = Seq(from_wire<std::int64_t>(*seq));
+  event.id = EventId(Uuid(id_bytes));
+  event.has_aggregate = aggregate_type || aggregate_id;
+  event.aggregate_type = aggregate_type.value_or("");
+  event.aggregate_id = aggregate_id.value_or("");
+  if (version) event.aggregate_version = from_wire<std::int64_t>(*version);
+  event.type = *type;
+  event.payload = payload.value_or(payload_bytes.value_or(""));
+  event.content_type = *content_type;
+  event.headers = read_headers(headers.value_or(""), read.malformed);
+  event.created_at = time_from_wire(*created_at);
+  if (available_at) event.available_at = time_from_wire(*available_at);
+  read.event = make_event(std::move(event));
   RawColumns raw;
   if (slot) raw.slot = from_wire<std::int32_t>(*slot);
   raw.has_aggregate = aggregate_type && aggregate_id;

@@ -5,14 +5,11 @@
 
 #include "base/utf8.hpp"
 #include "store/common/durations_codec.hpp"
+#include "store/common/event_pool.hpp"
 #include "store/common/headers_codec.hpp"
 
 namespace postrider::store::postgres {
 namespace {
-
-std::string string_at(const Rows& rows, int row, int column) {
-  return std::string(rows.text(row, column));
-}
 
 bool is_storable_name(std::string_view name) {
   const auto is_control = [](unsigned char byte) { return byte < 0x20U || byte == 0x7FU; };
@@ -70,28 +67,34 @@ Headers read_headers(std::string_view text, std::string& malformed) {
 
 EventColumns read_event_columns(const Rows& rows, int row, int first_column) {
   EventColumns read;
-  auto event = std::make_shared<Event>();
+  const auto view_if = [&](int at) {
+    return rows.is_null(row, at) ? std::nullopt : std::optional(rows.text(row, at));
+  };
+  EventView event;
   int column = first_column;
-  event->seq = Seq(rows.integer(row, column++));
-  event->id = EventId(rows.uuid(row, column++));
-  RawColumns raw;
-  raw.has_aggregate = !rows.is_null(row, column) && !rows.is_null(row, column + 1);
-  if (!rows.is_null(row, column) || !rows.is_null(row, column + 1)) {
-    event->aggregate = Aggregate{string_at(rows, row, column), string_at(rows, row, column + 1)};
-  }
-  column += 2;
-  event->aggregate_version = rows.integer_if(row, column++);
-  event->type = rows.text(row, column++);
-  raw.has_both_payloads = !rows.is_null(row, column) && !rows.is_null(row, column + 1);
+  event.seq = Seq(rows.integer(row, column++));
+  event.id = EventId(rows.uuid(row, column++));
+  const auto aggregate_type = view_if(column++);
+  const auto aggregate_id = view_if(column++);
+  event.has_aggregate = aggregate_type || aggregate_id;
+  event.aggregate_type = aggregate_type.value_or("");
+  event.aggregate_id = aggregate_id.value_or("");
+  event.aggregate_version = rows.integer_if(row, column++);
+  event.type = rows.text(row, column++);
+  const auto payload = view_if(column++);
+  const auto payload_bytes = view_if(column++);
   // Neither of the two is an empty payload.
-  event->payload = rows.text(row, rows.is_null(row, column) ? column + 1 : column);
-  column += 2;
-  event->content_type = rows.text(row, column++);
-  event->headers = read_headers(rows.text(row, column++), read.malformed);
-  event->created_at = rows.time(row, column++);
-  event->available_at = rows.time_if(row, column++);
+  event.payload = payload.value_or(payload_bytes.value_or(""));
+  event.content_type = rows.text(row, column++);
+  if (const auto headers = view_if(column++))
+    event.headers = read_headers(*headers, read.malformed);
+  event.created_at = rows.time(row, column++);
+  event.available_at = rows.time_if(row, column++);
+  read.event = make_event(std::move(event));
+  RawColumns raw;
   if (!rows.is_null(row, column)) raw.slot = rows.smallest_integer(row, column);
-  read.event = std::move(event);
+  raw.has_aggregate = aggregate_type && aggregate_id;
+  raw.has_both_payloads = payload && payload_bytes;
   check_event_columns(read, raw);
   return read;
 }
